@@ -53,7 +53,7 @@ export class Footprint {
         const entry = table.find(args[0] ?? '');
         if (entry?.kind !== 'store' || entry.command.access !== 'write') return;
         // What such a key contained before was not copied. In a database that was empty, there was nothing to copy.
-        if (!this.#isUsed(database)) this.#copyAll(keysOf(entry.command, args.slice(1)), database);
+        if (!this.#isUsed(database)) void this.#copyAll(keysOf(entry.command, args.slice(1)), database);
       },
     });
   }
