@@ -15,6 +15,7 @@ import {
   utimesSync,
   writeFileSync,
 } from 'node:fs';
+import { totalmem } from 'node:os';
 import { join } from 'node:path';
 import { withLock } from './build-lock.js';
 import { bundleLab } from './bundle-lab.js';
@@ -42,6 +43,11 @@ const MODULE = /\.tsx?$/;
 const COMPILED = /\.(js|js\.map|d\.ts)$/;
 
 process.chdir(join(import.meta.dirname, '..'));
+// esbuild is a Go program. With these settings it collects garbage only when it uses a quarter of the memory, which saves a third of its time.
+process.env.GOGC ??= 'off';
+process.env.GOMEMLIMIT ??= String(
+  Math.floor(Math.min(totalmem(), process.constrainedMemory() || Infinity) / 4),
+);
 
 const timeOf = path => statSync(path, { throwIfNoEntry: false })?.mtimeMs ?? 0;
 

@@ -56,7 +56,7 @@ const fewWorkloads = {
   setup(build) {
     const filter = /^\.\/(?:kafka|lin-kv|transactions)\.js$/;
     build.onResolve({ filter }, ({ path, importer }) =>
-      importer.endsWith(join('own-node', 'workloads', 'table.ts'))
+      importer.endsWith(join('own-node', 'workloads', 'create-workload.ts'))
         ? { path, namespace: 'left-out' }
         : undefined,
     );

@@ -38,6 +38,16 @@ const etcdApi = {
   },
 };
 
+/** Gives ink the one function of es-toolkit that it imports. The package's index would make the build read 400 more files. */
+const throttleOnly = {
+  name: 'throttle-only',
+  setup({ onLoad }) {
+    onLoad({ filter: /es-toolkit[\\/]dist[\\/]compat[\\/]index\.mjs$/ }, () => ({
+      contents: "export { throttle } from './function/throttle.mjs';",
+    }));
+  },
+};
+
 /** Returns the licences of the bundled packages. The licences require a copy next to the code. */
 function licencesOf({ inputs }) {
   const folders = new Set(
@@ -71,7 +81,7 @@ export async function bundlePrograms() {
     define: { 'process.env.NODE_ENV': '"production"' },
     logOverride: { 'assign-to-define': 'silent' },
     metafile: true,
-    plugins: [ownPlaces(PROGRAM), etcdApi],
+    plugins: [ownPlaces(PROGRAM), etcdApi, throttleOnly],
   });
   writeWhole(join(PROGRAM, LICENCES), Buffer.from(licencesOf(built.metafile).join(`\n${'-'.repeat(80)}\n`)));
   removeEarlier(PROGRAM, [built, { outputFiles: [{ path: LICENCES }] }]);

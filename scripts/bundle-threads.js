@@ -33,8 +33,6 @@ export async function bundleThreads() {
     minifyWhitespace: true,
     minifyIdentifiers: true,
     lineLimit: 120,
-    sourcemap: true,
-    sourcesContent: false,
     metafile: true,
     plugins: [ownPlaces(FOLDER)],
   });

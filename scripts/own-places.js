@@ -3,20 +3,33 @@
  *
  * @module
  */
-import { readFileSync } from 'node:fs';
+import { readdirSync, readFileSync } from 'node:fs';
 import { dirname, join, relative, sep } from 'node:path';
 
 /** Output folder of `bundle-programs.js`. It also contains the threads that programs start, as `thread-….js`. */
 export const PROGRAM = join('dist', 'program');
 const THREAD_PLACE = /new URL\('[./]+\/workers\/([\w-]+)\.js', import\.meta\.url\)/g;
 
+let filter;
+
+/** Matches the modules that use their own location. esbuild loads all other modules itself, which is much faster. */
+function placedModules() {
+  filter ??= new RegExp(
+    ['src', 'tui']
+      .flatMap(folder => readdirSync(folder, { recursive: true }).map(name => join(folder, name)))
+      .filter(path => /\.tsx?$/.test(path) && readFileSync(path).includes('import.meta.url'))
+      .map(path => `${(sep + path).replace(/\W/g, '\\$&')}$`)
+      .join('|'),
+  );
+  return filter;
+}
+
 /** Returns an esbuild plugin for a bundle in `folder`. */
 export const ownPlaces = folder => ({
   name: 'own-places',
   setup({ onLoad }) {
-    onLoad({ filter: /[\\/](src|tui)[\\/].*\.tsx?$/ }, ({ path }) => {
+    onLoad({ filter: placedModules() }, ({ path }) => {
       const text = readFileSync(path, 'utf8');
-      if (!text.includes('import.meta.url')) return undefined;
       const wayTo = file => relative(folder, file).split(sep).join('/') || '.';
       const url = `new URL('${wayTo(join('dist', relative('.', path)))}', import.meta.url).href`;
       const contents = text
