@@ -6,6 +6,7 @@
 import { Command } from 'commander';
 import { type CheckResult, HistoryError, ModelError, type Violation } from '../harness/check.js';
 import { checkHistoryFile } from '../harness/check-file.js';
+import { findsUnwrittenZero } from '../harness/initial-value.js';
 import { drawOperations } from '../harness/picture.js';
 import { found } from '../text/found.js';
 import { nameOfFile } from '../text/read-text.js';
@@ -19,11 +20,14 @@ interface CheckFlags {
   readonly seconds?: number;
   readonly json?: true;
   readonly threads?: number;
+  readonly initial?: string;
 }
 
 /** Maximum number of violations that are printed with their operations. For the others only the number is printed. */
 const MAX_SHOWN = 5;
 const MAX_UNDECIDED = 10;
+const STARTS_AT_ZERO =
+  'note: a client found the value 0 before any client wrote it. If the keys start at 0, check again with --initial 0.';
 
 export const checkCommand = (): Command =>
   new Command('check')
@@ -32,6 +36,7 @@ export const checkCommand = (): Command =>
     )
     .argument('<history>', 'history as JSON lines, or from Jepsen or porcupine; - reads standard input')
     .option('--json', 'print JSON')
+    .option('--initial <value>', 'value of every key at the start, such as 0 (default: the keys are absent)')
     .option('--threads <count>', 'number of threads (default: one per processor)', wholeNumber(1, 64))
     .option(
       '--seconds <count>',
@@ -52,6 +57,7 @@ const run = async (path: string, flags: CheckFlags): Promise<void> => {
     const result = await checkHistoryFile(path, {
       ...(flags.threads === undefined ? {} : { threads: flags.threads }),
       ...(flags.seconds === undefined ? {} : { searchMs: flags.seconds * 1000 }),
+      initial: flags.initial,
       signal: cancelling.signal,
       onProgress: ({ decided, keys, operations }) =>
         progress.update(
@@ -90,6 +96,11 @@ const show = (
   if (flags.json) printJson({ history: path, ...result, elapsedMs: Math.round(elapsedMs) });
   else if (isVerdictShown) print(`\n${proofText(result)}`);
   else print(verdictText(path, result, elapsedMs));
+  if (
+    flags.initial === undefined &&
+    result.violations.some(({ operations }) => findsUnwrittenZero(operations))
+  )
+    printError(STARTS_AT_ZERO);
   if (result.verdict === 'not-linearizable') process.exitCode = EXIT_FAILED;
   if (result.verdict === 'undecided') process.exitCode = EXIT_USAGE;
 };

@@ -21,6 +21,8 @@ import { ModelError } from './linearizability/effect.js';
 
 export interface CheckFileOptions extends Partial<CheckLimits> {
   readonly threads?: number;
+  /** Value of every key at the start. Default: the keys are absent. */
+  readonly initial?: string | undefined;
   /** Reports progress several times per second. */
   readonly onProgress?: (progress: CheckProgress) => void;
   /** Called once, as soon as the history is known not to be linearizable. The explanation of the violation takes longer. */
@@ -82,14 +84,21 @@ async function checkSource(source: HistorySource, options: CheckFileOptions): Pr
   const shards = threads * rounds;
   const tasks = Array.from(
     { length: shards },
-    (_, shard): ShardTask => ({ path, shard, shards, limits, progress: progress.memory }),
+    (_, shard): ShardTask => ({
+      path,
+      shard,
+      shards,
+      limits,
+      progress: progress.memory,
+      initial: options.initial,
+    }),
   );
   return merge(await runShards(tasks, threads, progress, options));
 }
 
-function checkAtOnce(path: string, { onViolation }: CheckFileOptions): CheckResult {
+function checkAtOnce(path: string, { onViolation, initial }: CheckFileOptions): CheckResult {
   const progress = new SharedProgress();
-  const task = { path, shard: 0, shards: 1, limits: IN_PROCESS_LIMITS, progress: progress.memory };
+  const task = { path, shard: 0, shards: 1, limits: IN_PROCESS_LIMITS, progress: progress.memory, initial };
   let isTold = false;
   const tell = (): void => {
     if (!isTold) onViolation?.(progress.read(), true);

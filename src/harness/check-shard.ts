@@ -9,6 +9,7 @@ import { SharedProgress } from './check-progress.js';
 import { HistoryError, type Operation, parseOperation } from './history.js';
 import { HistoryClock } from './history-clock.js';
 import { readLineBytes, readLines } from './history-file.js';
+import { withInitialValue } from './initial-value.js';
 import { LineScanner } from './line-scanner.js';
 import { withAnswerRead } from './linearizability/answers.js';
 import { ModelError } from './linearizability/effect.js';
@@ -23,6 +24,8 @@ export interface ShardTask {
   readonly shards: number;
   readonly limits: CheckLimits;
   readonly progress: SharedArrayBuffer;
+  /** Value of every key at the start. Default: the keys are absent. */
+  readonly initial?: string | undefined;
 }
 
 /** Limits for the check of one share. */
@@ -99,7 +102,8 @@ export function checkShard(task: ShardTask, onViolation?: () => void): ShardResu
   try {
     const operations = readShard(task, progress);
     if (progress.cancelled) return { kind: 'checked', result: undecidedShare(task.shard) };
-    const result = checkLinearizable(operations, {
+    const history = task.initial === undefined ? operations : withInitialValue(operations, task.initial);
+    const result = checkLinearizable(history, {
       ...task.limits,
       cancelled: () => progress.cancelled,
       hasVerdict: () => progress.violated,
@@ -110,7 +114,7 @@ export function checkShard(task: ShardTask, onViolation?: () => void): ShardResu
       onKeys: keys => progress.found(keys, operations.length),
       onDecided: () => progress.decide(),
     });
-    return { kind: 'checked', result };
+    return { kind: 'checked', result: { ...result, operations: operations.length } };
   } catch (error) {
     if (error instanceof HistoryError) return { kind: 'unusable', line: error.line, message: error.message };
     if (error instanceof ModelError) return firstUnusable(task.path, error);

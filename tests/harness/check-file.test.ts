@@ -72,6 +72,24 @@ test('exit 0 when linearizable, 1 with the proof when not, 2 when unusable', () 
   assert.is(raftkv('check', fileOf([''])).code, 2, 'nothing to judge');
 });
 
+test('registers that start at 0 get a hint, and --initial judges them', async () => {
+  const jepsen = (...calls: readonly string[]): string =>
+    fileOf(calls.flatMap(call => [`{:process 0 :type :invoke ${call}}`, `{:process 0 :type :ok ${call}}`]));
+  const fromZero = jepsen(':f :read :value 0', ':f :cas :value [0 1]', ':f :write :value 0');
+  const hinted = raftkv('check', fromZero);
+  assert.is(hinted.code, 1);
+  assert.match(hinted.stderr, '--initial 0');
+  assert.match(raftkv('check', fromZero, '--initial', '0').stdout, /: linearizable \(3 operations/);
+  assert.is((await checkHistoryFile(fromZero, { initial: '0', threads: 2 })).verdict, 'linearizable');
+
+  const staleZero = jepsen(':f :write :value 0', ':f :write :value 1', ':f :read :value 0');
+  const unhinted = raftkv('check', staleZero);
+  assert.equal([unhinted.code, unhinted.stderr], [1, '']);
+  const zeroComesBack = jepsen(':f :write :value 1', ':f :read :value 0');
+  for (const path of [staleZero, zeroComesBack, jepsen(':f :read :value nil')])
+    assert.is((await checkHistoryFile(path, { initial: '0' })).verdict, 'not-linearizable');
+});
+
 test('a damaged line is named by its number, exit 2', () => {
   const { code, stderr, stdout } = raftkv('check', fileOf([put, good, '{"client":1,"op":']));
   assert.is(code, 2);
