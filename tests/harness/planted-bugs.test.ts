@@ -36,6 +36,8 @@ interface Hunt {
   readonly expectation: string;
   /** Commands that end the fault. */
   readonly after: readonly string[];
+  /** Calls that the test's own load must make. A bug that strikes only some calls may show in the script's workload first. */
+  readonly leastCalls?: number;
 }
 
 interface Caught {
@@ -56,12 +58,12 @@ const MORE_CALLS = 50;
 
 async function untilItFails(cluster: Cluster, run: TestRun, hunt: Hunt): Promise<string> {
   const { once, again, expectation, after } = hunt;
+  const called = (calls: number): Promise<true> =>
+    eventually('calls of the test', 60_000, async () => run.load.counts().ok >= calls || undefined);
+  await called(hunt.leastCalls ?? 0);
   await execute(cluster, once);
   for (let turn = 0; turn < MOST_TURNS; turn++) {
-    const before = run.load.counts().ok;
-    await eventually('calls of the test', 60_000, async () =>
-      run.load.counts().ok >= before + MORE_CALLS ? true : undefined,
-    );
+    await called(run.load.counts().ok + MORE_CALLS);
     await execute(cluster, again);
     const answer = await cluster.execute(expectation);
     if (answer.kind !== 'failed' || answer.code !== 'expectation-failed') continue;
@@ -198,6 +200,7 @@ for (const [mutant, calls] of casesOf(JOB_FAULTS, 1)) {
       workloads: ['job-queue'],
       once: ['workload job-queue clients 4 reads 0.2'],
       again: ['wait 100ms'],
+      leastCalls: 2_000,
       expectation: 'expect linearizable',
       after: [],
     });
