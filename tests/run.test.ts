@@ -19,6 +19,7 @@ import { connect } from 'node:net';
 import { join } from 'node:path';
 import { test } from 'uvu';
 import { LONGEST } from './runner/longest.js';
+import { withSourcePlaces } from './runner/source-places.js';
 import { TestQueue } from './runner/test-queue.js';
 
 interface Run {
@@ -124,6 +125,15 @@ test('a file that hangs is given up, and what it has started ends with it', asyn
     socket.destroy();
     assert.equal(outcome, 'ECONNREFUSED');
   }
+});
+
+test('a stack trace names the line in the source file', () => {
+  const { stack = '' } = new Error('this very line');
+  const [, file = '', line = ''] = /([^\s(]+run\.test\.ts):(\d+):\d+/.exec(withSourcePlaces(stack)) ?? [];
+  assert.match(
+    readFileSync(file, 'utf8').split('\n')[Number(line) - 1] ?? '',
+    /new Error\('this very line'\)/,
+  );
 });
 
 test('the files that start first exist', () => {

@@ -20,6 +20,7 @@ import { join } from 'node:path';
 import { fillProcessors } from './runner/fill-processors.js';
 import { mentions, PARTS } from './runner/mentions.js';
 import type { Result } from './runner/result.js';
+import { withSourcePlaces } from './runner/source-places.js';
 import { endAll, runInProcess } from './runner/test-process.js';
 import { oneAfterTheOther, TestQueue } from './runner/test-queue.js';
 
@@ -46,7 +47,7 @@ function report(result: Result): void {
   process.stdout.write(
     `${mark} ${result.file} ${result.passed}/${result.total}${skipped} ${seconds} s${verdict}\n`,
   );
-  if (result.verdict !== '') process.stdout.write(`${result.output}\n`);
+  if (result.verdict !== '') process.stdout.write(`${withSourcePlaces(result.output)}\n`);
   for (const line of result.output.split('\n')) {
     if (result.verdict === '' && line.startsWith('skipped: ')) process.stdout.write(`     ${line}\n`);
   }

@@ -42,8 +42,10 @@ export function runInProcess(
   tell: (result: Result) => void,
 ): Promise<void> {
   return new Promise(resolve => {
-    const child = spawn(process.execPath, ['--enable-source-maps', RUN_FILES], {
-      env: { ...process.env, FORCE_COLOR: '0' },
+    const child = spawn(process.execPath, [RUN_FILES], {
+      // With NODE_EXTRA_CA_CERTS, every Node.js process reads all certificates when it starts, which takes three times as long as the rest
+      // of the start. Tests only connect to their own servers.
+      env: { ...process.env, FORCE_COLOR: '0', NODE_EXTRA_CA_CERTS: undefined },
       stdio: ['ignore', 'pipe', 'pipe', 'pipe'],
       // Creates a separate process group.
       detached: true,
