@@ -1,6 +1,9 @@
 /**
  * The network of a run. It delays, drops, duplicates, reorders and holds messages, according to the plan and the active faults.
  *
+ * The router's own links decide what the faults of single links do. The network adds the wire: it passes messages without encoding them, and knows
+ * each arrival time in advance, so that the lab can show messages in flight.
+ *
  * @module
  */
 import type { LinkFaults } from '../actions/link-faults.js';
@@ -9,6 +12,9 @@ import { ByteWriter } from '../node/wire/byte-writer.js';
 import { decodeMessage, encodeMessage, kindNumber } from '../node/wire/codec.js';
 import type { NodeMessage } from '../node/wire/messages.js';
 import { PERFECT_LINK } from '../runtime/router/link.js';
+import { DEFAULT_QUEUE_LIMITS } from '../runtime/router/link-queue.js';
+import { RAFT_LANGUAGE } from '../runtime/router/message-language.js';
+import { RouterLink } from '../runtime/router/router-link.js';
 import type { Coverage } from './coverage.js';
 import type { EventQueue } from './event-queue.js';
 import type { NetworkPlan } from './plan.js';
@@ -39,8 +45,7 @@ interface Parcel {
   isDelivered: boolean;
 }
 
-/** Maximum additional delay of a reordered message. */
-const REORDER_LAG_MS = 50;
+const keyOf = (from: number, to: number): number => from * 256 + to;
 
 /** Links through which no message passes. The blocks are counted per link, because faults can overlap. */
 class LinkBlocks {
@@ -48,13 +53,13 @@ class LinkBlocks {
   #blocked = 0;
 
   change(from: number, to: number, by: 1 | -1): void {
-    const link = from * 256 + to;
+    const link = keyOf(from, to);
     this.#counts.set(link, (this.#counts.get(link) ?? 0) + by);
     this.#blocked += by;
   }
 
   has(from: number, to: number): boolean {
-    return this.#blocked > 0 && (this.#counts.get(from * 256 + to) ?? 0) > 0;
+    return this.#blocked > 0 && (this.#counts.get(keyOf(from, to)) ?? 0) > 0;
   }
 
   clear(): void {
@@ -77,10 +82,9 @@ export class Network {
   #held: NodeMessage[] = [];
   #extraDrop = 0;
   #calm = false;
-  readonly #links = new LinkTable();
+  /** The links whose faults a user has set during the run. The faults of the plan affect the whole network instead. */
+  readonly #links = new Map<number, RouterLink>();
   #cloggedLinks: Clogged[] = [];
-  /** Arrival time of the last message that keeps its order, by link. */
-  readonly #inOrderMs = new Map<number, number>();
   /** Called for every message that is sent, including those that are lost. */
   onFlight: ((flight: Flight) => void) | null = null;
 
@@ -112,9 +116,9 @@ export class Network {
       this.#held.push(sent);
       return;
     }
-    const faults = this.#links.faultsOf(sender, to);
-    if (faults !== null) {
-      this.#underFaults(sender, to, sent, faults);
+    const link = this.#links.get(keyOf(sender, to));
+    if (link?.isPerfect === false) {
+      this.#underFaults(sender, to, sent, link);
       return;
     }
     const { drop, duplicate, reorder } = this.#plan;
@@ -166,30 +170,18 @@ export class Network {
     return this.#plan.minMs + exponential(this.#random, this.#plan.meanMs);
   }
 
-  /** Applies the faults of a link. As on a link between threads, jitter keeps the order of messages, and only the reorder fault breaks it. */
-  #underFaults(sender: number, to: number, message: NodeMessage, faults: LinkFaults): void {
-    if (faults.filtered.some(kind => kind === message.type) || this.#random.chance(faults.drop)) {
+  #underFaults(sender: number, to: number, message: NodeMessage, link: RouterLink): void {
+    const { nowMs } = this.#queue;
+    const fate = link.decide(kindNumber(message.type), nowMs, this.#random, () => this.#delayMs());
+    if (typeof fate === 'string') {
       this.#coverage.add('message-dropped');
       this.#fly(sender, to, message, null);
-      return;
-    }
-    if (faults.clogged) {
+    } else if (link.faults.clogged) {
       this.#coverage.add('message-clogged');
       this.#cloggedLinks.push({ from: sender, to, message });
-      return;
-    }
-    const copies = this.#random.chance(faults.duplicate) ? 2 : 1;
-    for (let copy = 0; copy < copies; copy++) {
-      const delayMs = this.#delayMs() + faults.delayMs + this.#random.unit() * faults.jitterMs;
-      const dueMs = this.#queue.nowMs + delayMs;
-      const link = sender * 256 + to;
-      const isReordered = this.#random.chance(faults.reorder);
-      const arrivesMs = isReordered
-        ? dueMs + this.#random.unit() * REORDER_LAG_MS
-        : Math.max(dueMs, this.#inOrderMs.get(link) ?? 0);
-      if (!isReordered) this.#inOrderMs.set(link, arrivesMs);
-      const sent = copy === 0 ? message : withOwnBytes(message);
-      this.#schedule(sender, to, sent, arrivesMs - this.#queue.nowMs);
+    } else {
+      for (const [copy, dueMs] of fate.entries())
+        this.#schedule(sender, to, copy === 0 ? message : withOwnBytes(message), dueMs - nowMs);
     }
   }
 
@@ -208,7 +200,7 @@ export class Network {
   }
 
   faults(from: number, to: number): LinkFaults {
-    return this.#links.get(from, to);
+    return this.#links.get(keyOf(from, to))?.faults ?? PERFECT_LINK;
   }
 
   /** Returns whether a fault of the plan blocks the link now, and which kind. */
@@ -219,11 +211,13 @@ export class Network {
 
   /** Changes the faults of a link. If this removes a clog, the held messages are released. */
   setFaults(from: number, to: number, faults: Partial<LinkFaults>): void {
-    this.#links.set(from, to, faults);
+    const changed = this.#links.get(keyOf(from, to)) ?? new RouterLink(DEFAULT_QUEUE_LIMITS, RAFT_LANGUAGE);
+    changed.set(faults);
+    this.#links.set(keyOf(from, to), changed);
     const held = this.#cloggedLinks;
-    this.#cloggedLinks = held.filter(link => this.#links.get(link.from, link.to).clogged);
+    this.#cloggedLinks = held.filter(link => this.faults(link.from, link.to).clogged);
     for (const link of held) {
-      if (!this.#cloggedLinks.includes(link))
+      if (!this.faults(link.from, link.to).clogged)
         this.#schedule(link.from, link.to, link.message, this.#delayMs());
     }
   }
@@ -277,28 +271,5 @@ function withOwnBytes(message: NodeMessage): NodeMessage {
       return { ...message, bytes: message.bytes.slice() };
     default:
       return message;
-  }
-}
-
-const isPerfect = ({ drop, delayMs, jitterMs, duplicate, reorder, clogged, filtered }: LinkFaults): boolean =>
-  drop + delayMs + jitterMs + duplicate + reorder === 0 && !clogged && filtered.length === 0;
-
-/** The faults of single links that a user sets during a run. The faults of the plan affect the whole network instead. */
-class LinkTable {
-  readonly #faults = new Map<number, LinkFaults>();
-
-  /** Returns null for a link without faults, which is the usual case. */
-  faultsOf(from: number, to: number): LinkFaults | null {
-    return this.#faults.size === 0 ? null : (this.#faults.get(from * 256 + to) ?? null);
-  }
-
-  get(from: number, to: number): LinkFaults {
-    return this.faultsOf(from, to) ?? PERFECT_LINK;
-  }
-
-  set(from: number, to: number, changes: Partial<LinkFaults>): void {
-    const faults = { ...this.get(from, to), ...changes };
-    if (isPerfect(faults)) this.#faults.delete(from * 256 + to);
-    else this.#faults.set(from * 256 + to, faults);
   }
 }

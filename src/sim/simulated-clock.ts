@@ -6,8 +6,6 @@
 import type { EventQueue } from './event-queue.js';
 
 const EPOCH_MS = Date.UTC(2026, 0, 1);
-/** Larger than the rounding error when times are converted between two clocks. */
-const ROUNDING_MS = 0.001;
 
 /** Returns the true time in milliseconds since 1970 for a time of the event queue. */
 export const trueUnixMs = (queueMs: number): number => EPOCH_MS + queueMs;
@@ -29,12 +27,16 @@ export class SimulatedClock {
     return trueUnixMs(this.#changedMs + this.#elapsedMs) + this.#offsetMs;
   }
 
+  get rate(): number {
+    return this.#rate;
+  }
+
   get isWrong(): boolean {
     return this.#offsetMs !== 0 || this.#rate !== 1;
   }
 
   /** A monotonic time that runs at the rate of this clock. */
-  get monotonicMs(): number {
+  monotonicMs(): number {
     return this.#monotonicAtChangeMs + this.#elapsedMs;
   }
 
@@ -43,14 +45,9 @@ export class SimulatedClock {
   }
 
   set(offsetMs: number, rate: number): void {
-    this.#monotonicAtChangeMs = this.monotonicMs;
+    this.#monotonicAtChangeMs = this.monotonicMs();
     this.#changedMs = this.#queue.nowMs;
     this.#offsetMs = offsetMs;
     this.#rate = rate;
-  }
-
-  /** Returns the queue time at which this clock has certainly reached the given value, unless its rate changes before. */
-  queueTimeOf(monotonicMs: number): number {
-    return this.#changedMs + (monotonicMs - this.#monotonicAtChangeMs) / this.#rate + ROUNDING_MS;
   }
 }

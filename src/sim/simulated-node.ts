@@ -1,5 +1,5 @@
 /**
- * A node of a run. It uses the same driver as the worker threads, with a disk that loses unsynced data and a clock that may be wrong.
+ * A node of a run. It uses the same driver and loop as the worker threads, with a disk that loses unsynced data and a clock that may be wrong.
  *
  * @module
  */
@@ -13,6 +13,7 @@ import { type NodeIndex, nodeIndex, raftIdOf } from '../node/peer-id.js';
 import type { TraceEvent } from '../node/trace.js';
 import type { NodeMessage } from '../node/wire/messages.js';
 import type { RaftId } from '../raft/ids.js';
+import { type LoopFlags, type LoopHooks, NodeLoop } from '../runtime/node-thread/node-loop.js';
 import { DiskError } from '../storage/disk.js';
 import { StorageError } from '../storage/storage-error.js';
 import type { Coverage } from './coverage.js';
@@ -23,7 +24,6 @@ import { exponential, type Random, randomFor } from './random.js';
 import { SimulatedClock } from './simulated-clock.js';
 import { SimulatedDisk } from './simulated-disk.js';
 import { recoveredLog, SimulatedFiles } from './simulated-files.js';
-import { TickClock } from './tick-clock.js';
 
 /** `lost`: the node rejected its files and does not come back. `idle`: the node was never started. */
 export type Life = 'idle' | 'up' | 'paused' | 'down' | 'lost' | 'removed';
@@ -47,6 +47,11 @@ export interface NodeListener {
 
 /** Duration of a turn that leaves work for the next turn. */
 const BUSY_TURN_MS = 0.02;
+/** Timers fire this much later, so that a rounding error between two clocks cannot make them fire too early. */
+const ROUNDING_MS = 0.001;
+const HEARTBEAT_TICKS = 1;
+/** A simulated node has no thread that others could block or wake. */
+const NO_THREAD: LoopFlags = { isPaused: false, sleepWhilePaused: () => {}, sleep: () => false };
 
 /** Small enough that some batches of the clients are larger. */
 const SMALLEST_LARGE_BATCH = 160;
@@ -66,11 +71,11 @@ export class SimulatedNode {
   #life: Life = 'idle';
   /** Changes with every start and crash. Events from an earlier generation are ignored. */
   #generation = 0;
-  #turnScheduled = false;
-  #inTurn = false;
-  readonly #time: TickClock;
-  /** Time of the next check for due ticks. */
-  #timerMs = Number.POSITIVE_INFINITY;
+  #loop: NodeLoop | null = null;
+  /** Whether the turn that has just ended left work for the next one. */
+  #hasMore = false;
+  /** Time on the node's clock of the last heartbeat that did not wake the node. Null if there was none since the last turn. */
+  #heardMs: number | null = null;
   incarnation = 0;
   /** False from the start under a new identity until this identity becomes a voter. */
   isMember = true;
@@ -83,7 +88,6 @@ export class SimulatedNode {
     this.#queue = queue;
     this.#coverage = coverage;
     this.#listener = listener;
-    this.#time = new TickClock(plan.tickMs);
     this.#turnRandom = randomFor(plan.seed, 'turns', index);
     this.#disk = new SimulatedDisk(queue, randomFor(plan.seed, 'disk', index), coverage, plan.syncMs);
     this.#files = new SimulatedFiles(this.#disk, this.index, plan);
@@ -124,9 +128,8 @@ export class SimulatedNode {
       return;
     this.#coverage.add(this.#life === 'idle' ? 'node-start' : 'node-restart');
     this.#generation += 1;
-    this.#turnScheduled = false;
     try {
-      this.#open();
+      this.#startLoop(this.#open());
       this.#life = 'up';
       this.isDamaged = false;
     } catch (error) {
@@ -140,15 +143,54 @@ export class SimulatedNode {
       if (!(error instanceof DiskError)) throw error;
       // An active disk fault made the start fail. The node stays down until the next start.
       this.#life = 'down';
-      return;
     }
-    this.#timerMs = Number.POSITIVE_INFINITY;
-    this.#time.start(this.#queue.nowMs + this.#turnRandom.unit() * this.#plan.tickMs);
-    this.#setTimer(this.#time.dueMs);
-    this.#wake(0);
   }
 
-  #open(): void {
+  #startLoop(driver: NodeDriver): void {
+    const queue = this.#queue;
+    const { tickMs, turnDelayMs } = this.#plan;
+    const hooks: LoopHooks = {
+      turn: () => {
+        this.#hasMore = driver.turn();
+        this.#listener.turnEnded(this.index);
+        return this.#hasMore;
+      },
+      tick: count => driver.tick(count),
+      quietTicks: () => driver.quietTicks,
+      turnDueMs: () => driver.turnDueMs,
+      heardAgoMs: () => {
+        const heardMs = this.#heardMs;
+        this.#heardMs = null;
+        return heardMs === null ? null : this.#clock.monotonicMs() - heardMs;
+      },
+      onPaused: () => {},
+    };
+    const soon = (action: () => void): void => {
+      const delayMs = turnDelayMs === 0 ? 0 : exponential(this.#turnRandom, turnDelayMs);
+      // Work that spans several turns must take some virtual time.
+      queue.after(Math.max(delayMs, this.#hasMore ? BUSY_TURN_MS : 0), action);
+      this.#hasMore = false;
+    };
+    const later = (action: () => void, delayMs: number): (() => void) => {
+      let isCancelled = false;
+      queue.after(delayMs + ROUNDING_MS, () => {
+        if (!isCancelled) action();
+      });
+      return () => {
+        isCancelled = true;
+      };
+    };
+    this.#heardMs = null;
+    this.#loop = new NodeLoop(NO_THREAD, this.#clock, tickMs, HEARTBEAT_TICKS, hooks, {
+      soon,
+      next: soon,
+      later,
+    });
+    this.#loop.start(this.#turnRandom.unit());
+    this.#loop.wake();
+  }
+
+  #open(): NodeDriver {
     const { index } = this;
     const storage = this.#files.open(this.incarnation);
     for (const report of storage.recovery.reports)
@@ -164,7 +206,7 @@ export class SimulatedNode {
         epoch: storage.recovery.starts,
         tickMs,
         electionTicks,
-        heartbeatTicks: 1,
+        heartbeatTicks: HEARTBEAT_TICKS,
         limits: {
           messageBytes,
           snapshotLogEntries: snapshotEntries,
@@ -176,6 +218,7 @@ export class SimulatedNode {
       },
       { host: this.#host(this.#generation), storage, machine },
     );
+    return this.#driver;
   }
 
   #host(generation: number): Host {
@@ -184,7 +227,7 @@ export class SimulatedNode {
     const isCurrent = (): boolean => generation === this.#generation;
     return {
       nowMs: () => this.#clock.nowMs,
-      monotonicMs: () => this.#clock.monotonicMs,
+      monotonicMs: () => this.#clock.monotonicMs(),
       random: () => this.#turnRandom.unit(),
       send: () => undefined,
       sendMessage: message => listener.send(index, message),
@@ -197,7 +240,7 @@ export class SimulatedNode {
         if (kind === 'membership') listener.membershipChanged(index);
       },
       wake: () => {
-        if (isCurrent()) this.#wakeNow();
+        if (isCurrent()) this.wake();
       },
       fault: error => {
         this.#coverage.add('node-faulted');
@@ -218,15 +261,11 @@ export class SimulatedNode {
 
   receive(messages: readonly NodeMessage[]): void {
     if (this.#life !== 'up' && this.#life !== 'paused') return;
-    let mustTurn = false;
     for (const message of messages) {
       if (this.#hearsQuietly(message)) continue;
       this.#driver?.receiveMessage(message);
-      mustTurn = true;
+      this.#loop?.heard();
     }
-    if (!mustTurn) return;
-    this.#time.heardSomething();
-    this.#wakeNow();
   }
 
   /**
@@ -237,84 +276,25 @@ export class SimulatedNode {
     if (message.type !== 'Heartbeat' || message.quiet !== true || this.#life !== 'up') return false;
     const { from, to, term } = message;
     if (to !== this.raftId || this.#driver?.hearLeader(from, term) !== true) return false;
-    this.#time.heardLeader(this.#queue.nowMs);
+    this.#heardMs = this.#clock.monotonicMs();
     return true;
   }
 
   /** Must be called after passing work to the driver from another event. Schedules a turn. */
   wake(): void {
-    this.#wake(0);
-  }
-
-  /** Called at the beginning of an event. A node without delay runs its turn within this event. */
-  #wakeNow(): void {
-    if (this.#plan.turnDelayMs > 0 || this.#inTurn) this.#wake(0);
-    else if (!this.#turnScheduled && this.#life === 'up') this.#turn();
-  }
-
-  #wake(atLeastMs: number): void {
-    if (this.#turnScheduled || this.#life === 'paused') return;
-    this.#turnScheduled = true;
-    const generation = this.#generation;
-    const delayMs = this.#plan.turnDelayMs === 0 ? 0 : exponential(this.#turnRandom, this.#plan.turnDelayMs);
-    this.#queue.after(Math.max(atLeastMs, delayMs), () => {
-      if (generation !== this.#generation) return;
-      this.#turnScheduled = false;
-      if (this.#life === 'up') this.#turn();
-    });
-  }
-
-  #turn(): void {
-    const driver = this.#driver;
-    if (driver === null) return;
-    const ticks = this.#time.take(this.#queue.nowMs);
-    if (ticks > 0) driver.tick(ticks);
-    this.#inTurn = true;
-    const again = driver.turn();
-    this.#inTurn = false;
-    this.#listener.turnEnded(this.index);
-    // Work that spans several turns must take some virtual time.
-    if (again) this.#wake(BUSY_TURN_MS);
-    this.#planTicks(driver);
-  }
-
-  /**
-   * Sets the timer only if the next tick is due earlier than planned. A timer that fires too early is cheaper than one that is replaced every time.
-   */
-  #planTicks(driver: NodeDriver): void {
-    const dueMs = this.#time.plan(driver.quietTicks, this.#clock.queueTimeOf(driver.turnDueMs));
-    if (dueMs < this.#timerMs) this.#setTimer(dueMs);
-  }
-
-  #setTimer(atMs: number): void {
-    const generation = this.#generation;
-    this.#timerMs = atMs;
-    this.#queue.at(atMs, () => {
-      if (generation === this.#generation && atMs === this.#timerMs) this.#timerFired();
-    });
-  }
-
-  #timerFired(): void {
-    this.#timerMs = Number.POSITIVE_INFINITY;
-    const driver = this.#driver;
-    if (driver === null || this.#life !== 'up') return;
-    this.#time.forgive(driver);
-    if (this.#time.dueMs > this.#queue.nowMs) this.#setTimer(this.#time.dueMs);
-    else this.#wakeNow();
+    this.#loop?.wake();
   }
 
   pause(): void {
-    if (this.#life === 'up') this.#life = 'paused';
+    if (this.#life !== 'up') return;
+    this.#life = 'paused';
+    this.#loop?.hold();
   }
 
   resume(): void {
     if (this.#life !== 'paused') return;
     this.#life = 'up';
-    this.#turnScheduled = false;
-    // Waiting messages are handled before the elapsed time counts.
-    this.#time.heardSomething();
-    this.#time.stoodStill(this.#queue.nowMs);
-    this.#wake(0);
+    this.#loop?.goOn();
   }
 
   /** Simulates a power failure. Each unsynced write is lost, torn or kept at random. */
@@ -333,6 +313,8 @@ export class SimulatedNode {
     this.#life = life;
     this.#generation += 1;
     this.#driver = null;
+    this.#loop?.stop();
+    this.#loop = null;
     this.#disk.release();
   }
 
@@ -361,8 +343,7 @@ export class SimulatedNode {
 
   setClock(offsetMs: number, rate: number): void {
     this.#clock.set(offsetMs, rate);
-    this.#time.setTickMs(this.#plan.tickMs / rate);
-    if (this.#driver !== null && this.#time.dueMs < this.#timerMs) this.#setTimer(this.#time.dueMs);
+    this.#loop?.clockChanged();
   }
 
   /** Gives a node that was removed or lost its files a new identity and empty files. Returns false for other nodes. */

@@ -1,5 +1,5 @@
 /**
- * Schedules the turns of a node in its thread. A turn runs soon after an input and handles all inputs of the same event
+ * Schedules the turns of a node, in its thread or in the simulator. A turn runs soon after an input and handles all inputs of the same event
  * loop round together.
  *
  * @module
@@ -29,12 +29,15 @@ export interface LoopHooks {
   readonly onPaused: () => void;
 }
 
+/** How other threads pause and wake the node. */
+export type LoopFlags = Pick<NodeFlags, 'isPaused' | 'sleepWhilePaused' | 'sleep'>;
+
 /** Interval for checking a clock that stands still (rate 0). */
 const STOPPED_CLOCK_POLL_MS = 100;
 
 export class NodeLoop {
   readonly #hooks: LoopHooks;
-  readonly #flags: NodeFlags;
+  readonly #flags: LoopFlags;
   readonly #clock: TickClock;
   readonly #tickMs: number;
   readonly #graceTicks: number;
@@ -59,7 +62,7 @@ export class NodeLoop {
    *   waiting messages first
    */
   constructor(
-    flags: NodeFlags,
+    flags: LoopFlags,
     clock: TickClock,
     tickMs: number,
     graceTicks: number,

@@ -81,8 +81,7 @@ export class RouterLink {
 
   /**
    * Decides what happens to each message of a frame. Returns the messages that pass immediately. The others are held or
-   * dropped. For each message, the random numbers are drawn in a fixed order: drop, duplicate, then for each copy
-   * reorder, jitter and travel time.
+   * dropped.
    *
    * `travelMs` returns the travel time for a type of message while the cluster is slowed down, so that users can see
    * the messages travel. Null: the message has no travel time and does not wait for earlier messages.
@@ -98,16 +97,16 @@ export class RouterLink {
     const passing: PackedMessage[] = [];
     for (let position = 0; position < messageCount(frame); position++) {
       const message = messageAt(frame, position);
-      const reason = this.#dropReason(message.kind, random);
-      if (reason !== null) {
+      // Released messages may have been due later. Nothing has to wait for them.
+      if (this.queue.length === 0) this.#inOrderDueMs = 0;
+      const fate = this.decide(message.kind, nowMs, random, travelMs);
+      if (typeof fate === 'string') {
         this.#counters.dropped++;
-        onDrop(reason, message);
+        onDrop(fate, message);
         continue;
       }
-      const copies = random.chance(this.#faults.duplicate) ? 2 : 1;
-      this.#counters.duplicated += copies - 1;
-      for (let copy = 0; copy < copies; copy++) {
-        const dueMs = this.#dueMs(nowMs, random, travelMs(message.kind));
+      this.#counters.duplicated += fate.length - 1;
+      for (const dueMs of fate) {
         if (dueMs <= nowMs && !this.#faults.clogged) passing.push(message);
         else {
           onHold(message);
@@ -118,9 +117,17 @@ export class RouterLink {
     return passing;
   }
 
-  #dropReason(kind: number, random: Random): DropReason | null {
+  /**
+   * Returns why the link drops a message, or the time at which each of its copies is due. The simulator decides its
+   * messages here, too. The random numbers are drawn in a fixed order: drop, duplicate, then for each copy travel time,
+   * reorder and jitter.
+   */
+  decide(kind: number, nowMs: number, random: Random, travelMs: TravelMs): DropReason | readonly number[] {
     if (this.#filteredKinds.has(kind)) return 'filter';
-    return random.chance(this.#faults.drop) ? 'drop' : null;
+    if (random.chance(this.#faults.drop)) return 'drop';
+    const isDuplicated = random.chance(this.#faults.duplicate);
+    const dueMs = this.#dueMs(nowMs, random, travelMs(kind));
+    return isDuplicated ? [dueMs, this.#dueMs(nowMs, random, travelMs(kind))] : [dueMs];
   }
 
   /**
@@ -133,8 +140,7 @@ export class RouterLink {
     const delay = delayMs + (jitterMs > 0 ? random.unit() * jitterMs : 0) + (travelMs ?? 0);
     if (travelMs === null) return nowMs + delay;
     if (isReordered) return nowMs + delay + random.unit() * REORDER_LAG_MS;
-    const earliestMs = this.queue.length === 0 ? 0 : this.#inOrderDueMs;
-    this.#inOrderDueMs = Math.max(nowMs + delay, earliestMs);
+    this.#inOrderDueMs = Math.max(nowMs + delay, this.#inOrderDueMs);
     return this.#inOrderDueMs;
   }
 
