@@ -1,12 +1,12 @@
 /** Tests every parser of the project with the same invalid input in each run. `npm run test:fuzz` runs without end. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { triesOf } from '../helpers/long-form.js';
+import { isLong } from '../helpers/long-form.js';
 import { fuzz } from './fuzz.js';
 import { TARGETS } from './parsers.js';
 
 const test = suite('parsers with broken input');
-const ROUNDS = triesOf(2_000);
+const ROUNDS = isLong ? 2_000 : 50;
 const SEED = 1;
 
 for (const target of Object.keys(TARGETS)) {

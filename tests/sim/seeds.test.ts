@@ -10,9 +10,9 @@ import { FAULT_NAMES } from '../../src/sim/plan.js';
 import { failureText, repeatArguments } from '../../src/sim/report-text.js';
 import { reportOf } from '../../src/sim/seed-report.js';
 import { Tally } from '../../src/sim/tally.js';
-import { triesOf } from '../helpers/long-form.js';
+import { isLong } from '../helpers/long-form.js';
 
-const SEEDS = triesOf(500);
+const SEEDS = isLong ? 500 : 20;
 /** Shorter than the default, so that many simulations fit into a test run. */
 const OPTIONS = { safetyMs: 10_000 };
 /** Maximum share of simulations in which a random fault found no target. Such a simulation proves less. */

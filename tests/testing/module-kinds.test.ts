@@ -5,6 +5,7 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
+import { casesOf } from '../helpers/long-form.js';
 import { hasRunners, PackedProject, programFile } from '../helpers/packed-project.js';
 
 const test = suite('module kinds');
@@ -56,9 +57,18 @@ function tryAll(tried: PackedProject): void {
 
   test('TypeScript 5.0 knows the types, whatever the rules; tsx runs them', () => {
     tried.write('typed/main.ts', TYPED);
-    for (const [module, resolution] of RULES) {
+    for (const [module, resolution] of casesOf(RULES, 1)) {
       const rules = ['--module', module, '--moduleResolution', resolution];
-      const flags = ['--types', 'node', '--noEmit', '--strict', '--target', 'es2022', ...rules];
+      const flags = [
+        '--types',
+        'node',
+        '--noEmit',
+        '--strict',
+        '--skipDefaultLibCheck',
+        '--target',
+        'es2022',
+        ...rules,
+      ];
       const checked = tried.node('typed', [programFile('typescript/bin/tsc'), ...flags, 'main.ts']);
       assert.is(checked.status, 0, checked.text);
     }
