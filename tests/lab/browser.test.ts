@@ -113,6 +113,10 @@ test('a history is judged, whatever stands in it', async () => {
   await page.click('text=Judge it');
   await until(page, `document.querySelector('dialog.check .calls .marked') !== null`);
   assert.match((await page.textContent('dialog.check')) ?? '', hostile);
+  await page.fill('dialog.check textarea', JSON.stringify({ ...lines[1], output: '0' }));
+  await page.click('text=Judge it');
+  await page.click('text=Judge with keys that start at 0');
+  await until(page, `document.querySelector('dialog.check .verdict.pass') !== null`);
   await page.fill('dialog.check textarea', '{"client":1,"op":"put"}');
   await page.click('text=Judge it');
   await until(page, `/line 1/.test(document.querySelector('dialog.check .verdict')?.textContent ?? '')`);

@@ -67,7 +67,7 @@ async function read(file: File | undefined): Promise<void> {
 }
 
 /** Checks the history in a separate thread. A hard history takes seconds, and the simulated cluster must continue to run. */
-async function judge(): Promise<void> {
+async function judge(initial: string | null = null): Promise<void> {
   const text = input.value;
   if (text.trim() === '') return;
   result.replaceChildren(html('p', {}, 'Searching for an order that explains every reply…'));
@@ -80,7 +80,7 @@ async function judge(): Promise<void> {
       result.replaceChildren(html('p', { class: 'fail' }, foreignText(data.message)));
     started.terminate();
   };
-  started.postMessage({ kind: 'check', text });
+  started.postMessage({ kind: 'check', text, initial });
 }
 
 function show(judged: Judged): void {
@@ -98,8 +98,20 @@ function show(judged: Judged): void {
   } as const;
   result.replaceChildren(
     html('p', { class: `verdict ${looks[verdict]}` }, foreignText(words[verdict])),
+    ...(judged.mayStartAtZero ? [zeroHint()] : []),
     ...violations.map(keyElement),
   );
+}
+
+function zeroHint(): HTMLElement {
+  const again = html('button', { type: 'button' }, 'Judge with keys that start at 0');
+  again.addEventListener('click', () => void judge('0'));
+  const hint = html(
+    'p',
+    {},
+    'A client found the value 0 before any client wrote it. The check assumes that keys are absent at the start.',
+  );
+  return html('div', {}, hint, html('div', { class: 'buttons' }, again));
 }
 
 function keyElement({ key, explanation, proof, around, leftOut }: JudgedKey): HTMLElement {

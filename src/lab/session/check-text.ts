@@ -11,6 +11,7 @@ import {
   type Verdict,
 } from '../../harness/check.js';
 import { readHistoryText } from '../../harness/history-text.js';
+import { findsUnwrittenZero, withInitialValue } from '../../harness/initial-value.js';
 
 export interface JudgedKey {
   readonly key: string;
@@ -30,6 +31,8 @@ export type Judged =
       readonly keys: number;
       readonly violations: readonly JudgedKey[];
       readonly undecidedKeys: readonly string[];
+      /** Whether a violation may only come from keys that start at 0. */
+      readonly mayStartAtZero: boolean;
     }
   | { readonly kind: 'unusable'; readonly message: string };
 
@@ -38,15 +41,18 @@ const MOST_KEYS = 20;
 /** Maximum number of operations to draw for a key. */
 const MOST_AROUND = 400;
 
-export function checkText(text: string): Judged {
+/** @param initial value of every key at the start; null if the keys are absent */
+export function checkText(text: string, initial: string | null): Judged {
   try {
-    const history = readHistoryText(text);
-    const { verdict, operations, keys, violations, undecidedKeys } = checkLinearizable(history, LIMITS);
+    const recorded = readHistoryText(text);
+    const history = initial === null ? recorded : withInitialValue(recorded, initial);
+    const { verdict, keys, violations, undecidedKeys } = checkLinearizable(history, LIMITS);
     return {
       kind: 'judged',
       verdict,
-      operations,
+      operations: recorded.length,
       keys,
+      mayStartAtZero: initial === null && violations.some(({ operations }) => findsUnwrittenZero(operations)),
       undecidedKeys: undecidedKeys.slice(0, MOST_KEYS),
       violations: violations.slice(0, MOST_KEYS).map(({ key, operations: proof, explanation }) => {
         const all = history.filter(operation => operation.key === key);

@@ -39,7 +39,7 @@ export type Request =
   | { readonly kind: 'explain-node'; readonly node: number }
   | { readonly kind: 'complete'; readonly line: string }
   /** Checks a history that does not belong to the session. */
-  | { readonly kind: 'check'; readonly text: string };
+  | { readonly kind: 'check'; readonly text: string; readonly initial: string | null };
 
 /** The damage to look for: `clients` for contradictory replies, `promise` for a broken guarantee between nodes, null for whichever comes first. */
 export type Harm = 'clients' | 'promise' | null;
@@ -190,7 +190,7 @@ export class Stage {
         return;
       }
       case 'check':
-        this.#post({ kind: 'checked', judged: checkText(request.text) });
+        this.#post({ kind: 'checked', judged: checkText(request.text, request.initial) });
     }
   }
 
