@@ -17,12 +17,17 @@ interface Request {
 /** Maximum number of waiting requests. Further requests are rejected. */
 const REQUESTS_MAX = 256;
 
+type Parts = Pick<
+  NodeParts,
+  'machine' | 'options' | 'clock' | 'raft' | 'reads' | 'snapshots' | 'membership' | 'transfer'
+>;
+
 export class ControlDesk {
-  readonly #parts: NodeParts;
+  readonly #parts: Parts;
   #requests: Request[] = [];
   #refused: ControlDone[] = [];
 
-  constructor(parts: NodeParts) {
+  constructor(parts: Parts) {
     this.#parts = parts;
   }
 

@@ -23,13 +23,30 @@ const ROUNDS_PER_TURN = 8;
 
 const PEER_KINDS: ReadonlySet<string> = new Set(MESSAGE_KINDS);
 
+type Parts = Pick<
+  NodeParts,
+  | 'host'
+  | 'machine'
+  | 'options'
+  | 'clock'
+  | 'raft'
+  | 'outbox'
+  | 'tracer'
+  | 'proposals'
+  | 'reads'
+  | 'applier'
+  | 'snapshots'
+  | 'pipeline'
+  | 'membership'
+>;
+
 export class CoreLoop {
-  readonly #parts: NodeParts;
+  readonly #parts: Parts;
   readonly #leadership: Leadership;
   /** Whether the last turn left committed entries to this one. */
   #hasPostponed = false;
 
-  constructor(parts: NodeParts, leadership: Leadership) {
+  constructor(parts: Parts, leadership: Leadership) {
     this.#parts = parts;
     this.#leadership = leadership;
   }

@@ -27,8 +27,29 @@ const ROUTINE: ReadonlySet<NodeMessage['type']> = new Set([
   'PublishReply',
 ]);
 
+type Parts = Pick<
+  NodeParts,
+  | 'host'
+  | 'machine'
+  | 'options'
+  | 'clock'
+  | 'raft'
+  | 'outbox'
+  | 'watch'
+  | 'proposals'
+  | 'reads'
+  | 'applier'
+  | 'snapshots'
+  | 'pipeline'
+  | 'placer'
+  | 'logClock'
+  | 'membership'
+  | 'checkpoints'
+  | 'mail'
+>;
+
 export class Inbound {
-  readonly #parts: NodeParts;
+  readonly #parts: Parts;
   readonly #core: CoreLoop;
   #earlyReads: (NodeMessage & { readonly type: 'ReadIndex' })[] = [];
   /** Number of messages dropped because they were malformed, not for this member, or from a wrong sender. */
@@ -36,7 +57,7 @@ export class Inbound {
   /** Number of messages that are not routine. While it stays the same, little has changed. */
   stirs = 0;
 
-  constructor(parts: NodeParts, core: CoreLoop) {
+  constructor(parts: Parts, core: CoreLoop) {
     this.#parts = parts;
     this.#core = core;
   }

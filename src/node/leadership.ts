@@ -7,13 +7,30 @@ import type { RaftId } from '../raft/ids.js';
 import type { Role } from '../raft/ready.js';
 import type { NodeParts } from './node-parts.js';
 
+type Parts = Pick<
+  NodeParts,
+  | 'host'
+  | 'machine'
+  | 'options'
+  | 'clock'
+  | 'raft'
+  | 'tracer'
+  | 'watch'
+  | 'proposals'
+  | 'reads'
+  | 'snapshots'
+  | 'logClock'
+  | 'membership'
+  | 'transfer'
+>;
+
 export class Leadership {
-  readonly #parts: NodeParts;
+  readonly #parts: Parts;
   #role: Role;
   #leader: RaftId;
   #term: number;
 
-  constructor(parts: NodeParts) {
+  constructor(parts: Parts) {
     this.#parts = parts;
     this.#role = parts.raft.role;
     this.#leader = parts.raft.leader;

@@ -10,11 +10,29 @@ import { nodeOf } from './peer-id.js';
 /** A leader transfers its leadership if its disk has finished nothing for this many election timeouts. */
 const STALL_ELECTIONS = 2;
 
+type Parts = Pick<
+  NodeParts,
+  | 'host'
+  | 'machine'
+  | 'options'
+  | 'clock'
+  | 'raft'
+  | 'watch'
+  | 'proposals'
+  | 'reads'
+  | 'snapshots'
+  | 'pipeline'
+  | 'placer'
+  | 'logClock'
+  | 'membership'
+  | 'transfer'
+>;
+
 export class Ticker {
-  readonly #parts: NodeParts;
+  readonly #parts: Parts;
   #nextHandOverTick = 0;
 
-  constructor(parts: NodeParts) {
+  constructor(parts: Parts) {
     this.#parts = parts;
   }
 
