@@ -79,15 +79,15 @@ test('there are enough of them, each with a name of its own and a source', () =>
   }
 });
 
-/** Rows of the table in `src/sim/README.md`: name and seed. The seed is null if a search did not find one. */
-const ROWS: readonly (readonly [string, number | null])[] = Array.from(
+/** Rows of the table in `src/sim/README.md`: name and seed. A mutant for which no seed was found has no such row. */
+const ROWS: readonly (readonly [string, number])[] = Array.from(
   readFileSync(new URL('../../../src/sim/README.md', import.meta.url), 'utf8').matchAll(
-    /^\| `([\w-]+)` \|.* \| (\d+|not in \d+ seeds) \| [^|]+ \| [^|]+ \|$/gm,
+    /^\| `([\w-]+)` \|.* \| (\d+) \| [^|]+ \| [^|]+ \|$/gm,
   ),
-  ([, name = '', seed = '']) => [name, seed.startsWith('not') ? null : Number(seed)],
+  ([, name = '', seed = '']) => [name, Number(seed)],
 );
 
-test('the table has a row for every mutant', () => {
+test('the table has a seed for every mutant', () => {
   assert.equal(
     ROWS.map(([name]) => name),
     MUTANTS.map(({ name }) => name),
@@ -96,15 +96,14 @@ test('the table has a row for every mutant', () => {
 });
 
 if (isLong) {
-  test('each seed of the table detects its mutant, and passes without it', () => {
-    for (const [name, seed] of ROWS) {
-      if (seed === null) continue;
+  for (const [name, seed] of ROWS) {
+    test(`seed ${seed} detects ${name}, and passes without it`, () => {
       const mutant = mutantNamed(name) ?? null;
       const plan = drawPlan(seed, { allFaults: true, ...mutant?.plan });
       assert.is(simulate(plan).violation, null, `${name}: seed ${seed} fails without the mutant`);
       assert.ok(simulateWith(mutant, plan).violation, `${name}: seed ${seed} does not detect it`);
-    }
-  });
+    });
+  }
 }
 
 test.run();
