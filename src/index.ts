@@ -42,7 +42,7 @@ export type { LinkCounters } from './runtime/router/link.js';
 export type { Matrix } from './runtime/router/matrix.js';
 export { NodeGone, RemoteError, RpcOverloaded, RpcTimeout } from './runtime/rpc.js';
 export { startCluster } from './runtime/start-cluster.js';
-export { isConverged } from './runtime/status/converged.js';
+export { isConverged } from './runtime/status/conditions.js';
 export type {
   ClusterEvent,
   ClusterEventKind,

@@ -34,12 +34,10 @@ import type { CommandLanguage } from './state/command-language.js';
 import { isRingShown } from './state/flights.js';
 import { type GuestFacts, type Home, homeOf, withGuest } from './state/guest.js';
 import type { Happening } from './state/happening.js';
-import { isServing } from './state/is-serving.js';
 import { selectedKey } from './state/key-list.js';
 import type { LocalCommand } from './state/local-command.js';
 import type { Look } from './state/look.js';
 import { openMessages, watchedLink } from './state/messages.js';
-import { isForeign } from './state/programs.js';
 import type { EntryAt, LinkAt } from './state/selected.js';
 import { send } from './state/send.js';
 import type { Settings } from './state/settings.js';
@@ -52,6 +50,7 @@ import {
   type State,
   type Toast,
 } from './state/state.js';
+import { isForeign, isServing } from './state/status-facts.js';
 import type { Effect, ReplayMove, Step } from './state/step.js';
 import { Store } from './state/store.js';
 import { copyOut, fileOut } from './take-out.js';

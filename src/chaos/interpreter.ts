@@ -13,8 +13,8 @@ import { type Action, rowOf } from './language/command-table.js';
 import type { LogKind } from './language/commands/command-row.js';
 import { KvFailure } from './language/commands/kv.js';
 import { ExpectationFailure } from './language/commands/session.js';
-import type { Answer } from './language/execution/answer.js';
 import {
+  type Answer,
   ExecutionContext,
   type InterpreterOptions,
   type Recording,

@@ -14,9 +14,10 @@ import {
   type CommandOutcome,
   type ConnectOptions,
   connect,
+  isNodesFault,
   type NodeAddress,
+  passes,
 } from './connection.js';
-import { isNodesFault, passes } from './passing-refusals.js';
 import type { ClientReply } from './reply.js';
 import type { ClientArgument } from './request.js';
 

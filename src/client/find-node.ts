@@ -6,8 +6,13 @@
 import { setMaxListeners } from 'node:events';
 import { setTimeout as delay } from 'node:timers/promises';
 import { ClientError } from './client-error.js';
-import { type CommandOutcome, type ConnectOptions, connect, type NodeAddress } from './connection.js';
-import { isNodesFault } from './passing-refusals.js';
+import {
+  type CommandOutcome,
+  type ConnectOptions,
+  connect,
+  isNodesFault,
+  type NodeAddress,
+} from './connection.js';
 import type { ClientReply } from './reply.js';
 import type { ClientArgument } from './request.js';
 

@@ -3,11 +3,16 @@
  *
  * @module
  */
+
+import type { Action, KvResult } from '../actions/action.js';
+import { ProcessControl, refuse } from '../process-nodes/process-control.js';
+import { ControlError } from '../runtime/control-error.js';
 import type { OpenControlPort } from '../runtime/control-port.js';
+import type { Performers } from '../runtime/perform.js';
 import { type CreateInterpreter, exposeCluster, type HostedCluster } from '../runtime/runtime-host.js';
 import { StatusFeed } from '../runtime/status/status-feed.js';
+import { waitUntil } from '../runtime/wait-until.js';
 import type { EtcdClusterData } from './etcd-cluster-spec.js';
-import { EtcdControl } from './etcd-control.js';
 import { EtcdRuntime } from './etcd-runtime.js';
 
 export function hostEtcd(
@@ -35,4 +40,62 @@ async function openEtcd(
     setWatched: () => {},
     stop: () => runtime.stop(),
   };
+}
+
+const MOVE_LIMIT_MS = 5_000;
+const SEEN_LIMIT_MS = 2_000;
+
+/** Control of a spawned etcd. */
+class EtcdControl extends ProcessControl {
+  readonly #runtime: EtcdRuntime;
+
+  constructor(runtime: EtcdRuntime) {
+    super(runtime, node => void runtime.member(node), 'etcd');
+    this.#runtime = runtime;
+  }
+
+  protected readonly actions: Performers = {
+    matrix: ({ rows }) => {
+      this.links.setMatrix(rows);
+      this.#runtime.network.linksChanged();
+    },
+    link: ({ from, to, faults }) => {
+      this.links.setLink(from, to, faults);
+      this.#runtime.network.linksChanged();
+    },
+    add: () => refuse('the members of a spawned etcd are those it was started with'),
+    remove: () => refuse('the members of a spawned etcd are those it was started with'),
+    request: ({ request }) =>
+      refuse(
+        request.kind === 'snapshot'
+          ? 'etcd decides itself when to snapshot: see snapshot_entries in the config'
+          : `etcd has no request for a ${request.kind}`,
+      ),
+    transfer: ({ node }) => this.#transfer(node),
+    debug: ({ variable, node }) => this.inspect(variable, node, `etcd does not tell ${variable}`),
+    kv: action => this.#kv(action),
+  };
+
+  /** Resolves when the status shows the new leader. */
+  async #transfer(to: number): Promise<void> {
+    const runtime = this.#runtime;
+    const target = runtime.member(to);
+    const { leader } = runtime.status();
+    if (leader === null) throw new ControlError('no-leader', 'no node leads a majority');
+    if (leader === to) return;
+    runtime.supervisor.running(to);
+    if (target.id === null) throw new ControlError('refused', `node ${to} has not said who it is yet`);
+    try {
+      await runtime.member(leader).watch.client.moveLeader(target.id, MOVE_LIMIT_MS);
+    } catch (error) {
+      throw new ControlError('refused', error instanceof Error ? error.message : String(error));
+    }
+    const hasMoved = (): boolean => ![null, leader].includes(runtime.status().leader);
+    await waitUntil(`node ${to} to be seen as the leader`, hasMoved, SEEN_LIMIT_MS);
+  }
+
+  /** @throws ControlError if the command was certainly not executed, because no member is running */
+  async #kv({ node, args }: Action<'kv'>): Promise<KvResult> {
+    return this.#runtime.kv(node ?? this.anyNode(), args);
+  }
 }

@@ -12,7 +12,7 @@ import { readPieces } from '../text/read-pieces.js';
 import { isStandardInput, readAvailable, unreadable } from '../text/read-text.js';
 import { foreignFormOf, foreignOperations } from './foreign/foreign-history.js';
 import { formatOperation, HistoryError } from './history.js';
-import { isSpread, objectsOf } from './history-objects.js';
+import { isSpread, objectsOf } from './history-text.js';
 
 export interface HistorySource {
   readonly path: string;

@@ -1,11 +1,12 @@
 /**
- * Reads a history from a text in any supported format: JSON lines, a JSON list, or the formats of Jepsen and porcupine.
+ * Reads a history from a text in any supported format: JSON lines, a JSON list, objects spread over several lines, or the
+ * formats of Jepsen and porcupine.
  *
  * @module
  */
 import { foreignFormOf, readForeignHistory } from './foreign/foreign-history.js';
+import { jsonObjects } from './foreign/json-objects.js';
 import { HistoryError, type Operation, parseHistory } from './history.js';
-import { isSpread, objectsOf } from './history-objects.js';
 
 /** Number of characters that are examined to detect the format. */
 const START_CHARACTERS = 64 * 1024;
@@ -21,4 +22,20 @@ export function readHistoryText(given: string): readonly Operation[] {
       : parseHistory(isSpread(start) ? [...objectsOf([text])].join('') : text);
   if (operations.length === 0) throw new HistoryError(1, 'the text contains no operations');
   return operations;
+}
+
+/** Returns whether the text is a single JSON list of operations, or has objects spread over several lines. */
+export const isSpread = (text: string): boolean => /^\s*(\[\s*(\{|$)|\{\s*\n)/.test(text);
+
+/**
+ * Yields each operation on one line. Where possible, operations keep their line number, because error messages name it.
+ *
+ * @param pieces pieces of the text
+ */
+export function* objectsOf(pieces: Iterable<string>): Iterable<string> {
+  let next = 1;
+  for (const { text, line } of jsonObjects(pieces)) {
+    yield `${'\n'.repeat(Math.max(0, line - next))}${text.replaceAll('\n', ' ')}\n`;
+    next = Math.max(next, line) + 1;
+  }
 }

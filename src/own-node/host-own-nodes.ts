@@ -15,7 +15,7 @@ import { StatusFeed } from '../runtime/status/status-feed.js';
 import type { ClientCalls, ClientPort } from './client-port.js';
 import type { OwnNodesSpec } from './own-nodes-spec.js';
 import { OwnRuntime } from './own-runtime.js';
-import { createServices } from './services/all.js';
+import { createServices } from './services.js';
 
 export interface OwnNodesData extends RuntimeWorkerData {
   readonly spec: OwnNodesSpec;

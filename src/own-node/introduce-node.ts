@@ -5,7 +5,7 @@
  */
 import type { Answer } from './client-port.js';
 import type { Conduct } from './conduct.js';
-import { idOf } from './node-id.js';
+import { idOf } from './message.js';
 import type { NodeNetwork } from './node-network.js';
 import type { NodeProcess } from './node-process.js';
 import { OwnNodeError } from './own-node-error.js';

@@ -52,3 +52,14 @@ const ERROR_CODES: ReadonlyMap<number, ErrorCode> = new Map([
 
 /** Returns whether the operation was certainly not executed. An unpublished code guarantees nothing. */
 export const isDefinite = (code: number): boolean => ERROR_CODES.get(code)?.isDefinite ?? false;
+
+/** `n0`, `n1` … */
+export const idOf = (node: number): string => `n${node}`;
+
+/** A node that belongs to the test environment and is not under test, such as `lin-kv`. Other nodes send requests to its name. */
+export interface Service {
+  /** Name of the service in `dest`. */
+  readonly id: string;
+  /** Returns the reply, or null for none. The caller adds `in_reply_to`. */
+  handle(request: Message & { readonly body: RpcBody }): RpcBody | null;
+}

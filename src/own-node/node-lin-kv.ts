@@ -3,11 +3,9 @@
  *
  * @module
  */
-import type { LinKv, LinKvAnswer } from '../engine/lin-kv/lin-kv.js';
-import type { Scalar } from '../engine/lin-kv/stored-json.js';
+import type { LinKv, LinKvAnswer, Scalar } from '../engine/lin-kv/lin-kv.js';
 import type { ClientPort } from './client-port.js';
-import type { Json, RpcBody } from './message.js';
-import { idOf } from './node-id.js';
+import { idOf, type Json, type RpcBody } from './message.js';
 import { FIRST_GATEWAY_CLIENT } from './node-network.js';
 
 const MISSING = 20;

@@ -15,12 +15,10 @@ import type { Answer, ClientPort, MessageCounts, Past } from './client-port.js';
 import { parseExactly, writeExactly } from './exact-json.js';
 import { canonical } from './judges/call.js';
 import { drawLatencyMs, type Latency } from './latency.js';
-import type { Json, Message, RpcBody } from './message.js';
-import { idOf } from './node-id.js';
+import { idOf, type Json, type Message, type RpcBody, type Service } from './message.js';
 import type { OwnTrace } from './own-trace.js';
 import { isRpcBody, readMessage, shown } from './read-message.js';
 import { Requests } from './requests.js';
-import type { Service } from './service.js';
 
 /** Writes a line to a node. Returns false if the node already has too much unread data. */
 type Write = (line: Uint8Array) => boolean;

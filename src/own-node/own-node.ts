@@ -3,10 +3,11 @@
  *
  * @module
  */
+
+import { createWriteStream, type WriteStream } from 'node:fs';
 import { Conduct } from './conduct.js';
-import type { LogFile } from './log-file.js';
 import { LogTerms } from './log-terms.js';
-import { idOf } from './node-id.js';
+import { idOf } from './message.js';
 import type { OwnTrace } from './own-trace.js';
 import { readToldState, type ToldState } from './told-state.js';
 
@@ -111,4 +112,30 @@ export function recogniseState(line: string, node: string, last: ToldState | nul
     commit: 0,
     applied: 0,
   };
+}
+
+/** Maximum amount of data that waits for the disk. If the disk is slower than the program, further lines are lost instead of filling the memory. */
+const MAX_WAITING_BYTES = 8 * 1024 * 1024;
+
+/** File with the standard error output of a node, next to its data. */
+export class LogFile {
+  readonly #stream: WriteStream;
+
+  constructor(path: string) {
+    this.#stream = createWriteStream(path, { flags: 'a', mode: 0o600 });
+    // Errors are ignored: the lines are also in memory, and the cluster can continue without the file.
+    this.#stream.on('error', () => {});
+  }
+
+  add(line: string): void {
+    if (this.#stream.writableLength < MAX_WAITING_BYTES) this.#stream.write(`${line}\n`);
+  }
+
+  close(): Promise<void> {
+    return new Promise(resolve => {
+      this.#stream.once('close', () => resolve());
+      this.#stream.end();
+      if (this.#stream.closed) resolve();
+    });
+  }
 }

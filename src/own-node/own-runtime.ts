@@ -16,18 +16,16 @@ import type { LifecycleEvent } from '../runtime/supervision/supervisor.js';
 import { TraceFile } from '../runtime/trace-file.js';
 import { introduceNode } from './introduce-node.js';
 import { RaftRules } from './judges/raft-rules.js';
-import { LogFile } from './log-file.js';
-import { idOf } from './node-id.js';
+import { idOf, type Service } from './message.js';
 import { NodeLinKv } from './node-lin-kv.js';
 import { NodeNetwork } from './node-network.js';
 import { NodeProcess } from './node-process.js';
 import { OwnLanguage } from './own-language.js';
-import { OwnNode } from './own-node.js';
+import { LogFile, OwnNode } from './own-node.js';
 import { OwnNodeError } from './own-node-error.js';
 import type { OwnNodesSpec } from './own-nodes-spec.js';
 import { OwnTrace } from './own-trace.js';
 import { linkCode } from './program-files.js';
-import type { Service } from './service.js';
 import { raftStatusOf, type ToldState } from './told-state.js';
 
 /** Number of log lines per node in each status. */

@@ -10,7 +10,7 @@ import { RpcClient } from '../runtime/rpc.js';
 import { openCluster } from '../runtime/start-cluster.js';
 import type { ClientCalls, ClientPort } from './client-port.js';
 import type { Latency } from './latency.js';
-import { idOf } from './node-id.js';
+import { idOf } from './message.js';
 import { OwnNodeError } from './own-node-error.js';
 import type { OwnNodesSpec } from './own-nodes-spec.js';
 import { findProgram } from './program.js';

@@ -4,8 +4,8 @@
  * @module
  */
 import type { NodeAddress } from './node-protocol.js';
-import type { OtherHosts } from './other-hosts.js';
 import type { Pace } from './pace.js';
+import type { OtherHosts } from './residents.js';
 import type { Roster } from './roster.js';
 import type { Router } from './router/router.js';
 import type { ClusterStatus, LinkStatus } from './status/status.js';

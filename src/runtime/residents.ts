@@ -3,11 +3,15 @@
  *
  * @module
  */
+
+import type { ClusterConfig } from '../config/cluster-config.js';
+import { NEWEST_LEVEL } from '../kv/level.js';
+import type { ControlRequest } from '../node/control.js';
 import { DataDirectory } from './data/data-directory.js';
-import { newestLevelOf } from './newest-level.js';
-import type { OtherHosts } from './other-hosts.js';
 import { Roster } from './roster.js';
 import type { RuntimeSpec } from './runtime-protocol.js';
+import type { LinkStatus } from './status/status.js';
+import type { NodeFacts } from './status/status-board.js';
 
 /** The cluster's id and level, and the locations of its nodes. */
 export interface Residents {
@@ -34,4 +38,20 @@ export function openResidents(spec: RuntimeSpec): Residents {
     durable: directory !== null,
     others: null,
   };
+}
+
+/** Determines the highest level to which this process lets its cluster rise. */
+export const newestLevelOf = ({ maxLevel }: ClusterConfig): number =>
+  maxLevel === 0 ? NEWEST_LEVEL : Math.min(maxLevel, NEWEST_LEVEL);
+
+/** Interface of a cluster's runtime to the nodes on other hosts. */
+export interface OtherHosts {
+  /** Hosts that keep the cluster below the newest level that this host supports. */
+  readonly heldBackBy: readonly string[];
+  /** Last reported status of a node. If its host is unreachable, the node counts as down. */
+  facts(node: number): NodeFacts;
+  /** Status of a link, as reported by the sender's host. Null if there is no report. */
+  link(from: number, to: number): LinkStatus | null;
+  /** Sends a request to a node. Resolves with the log index of the request. @throws ControlError */
+  ask(node: number, request: ControlRequest): Promise<number>;
 }

@@ -1,18 +1,22 @@
 /**
- * Creates a directory and all missing parents.
- *
- * The `recursive` option of Node never returns if a parent exists but accepts no new entries and reports that it does not exist. Examples
- * are `/proc` and a directory that was removed while it was some process's working directory.
+ * Creates directories and makes the names in them durable.
  *
  * @module
  */
-import { mkdirSync, statSync } from 'node:fs';
+import { closeSync, fsyncSync, mkdirSync, openSync, statSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 
 /** Mode of directories that contain clients' data. */
 export const OWNER_ENTERS = 0o700;
 
-/** Returns the topmost directory that was created, or null if the directory existed. @throws an error with a system `code` */
+/**
+ * Creates a directory and all missing parents. Returns the topmost directory that was created, or null if the directory existed.
+ *
+ * The `recursive` option of Node never returns if a parent exists but accepts no new entries and reports that it does not exist. Examples
+ * are `/proc` and a directory that was removed while it was some process's working directory.
+ *
+ * @throws an error with a system `code`
+ */
 export function makeDirectory(path: string, mode?: number): string | null {
   const directory = resolve(path);
   if (isDirectory(directory)) return null;
@@ -30,3 +34,19 @@ export function makeDirectory(path: string, mode?: number): string | null {
 /** @throws any error of `stat`, except that the path does not exist */
 const isDirectory = (path: string): boolean =>
   statSync(path, { throwIfNoEntry: false })?.isDirectory() ?? false;
+
+/** Error codes of file systems that can sync only files (some network and user-space file systems). Nothing more can be done then. */
+const NOT_FOR_DIRECTORIES = new Set(['EINVAL', 'ENOTSUP', 'EOPNOTSUPP', 'ENOSYS']);
+
+/** Makes the names in a directory durable. @throws an error with a system `code` */
+export function syncDirectory(path: string): void {
+  const descriptor = openSync(path, 'r');
+  try {
+    fsyncSync(descriptor);
+  } catch (error) {
+    const code = error instanceof Error && 'code' in error ? String(error.code) : '';
+    if (!NOT_FOR_DIRECTORIES.has(code)) throw error;
+  } finally {
+    closeSync(descriptor);
+  }
+}

@@ -11,10 +11,9 @@ import type { SnapshotMarker } from './log-record.js';
 import { META_FILE, type Meta, MetaFile } from './meta-file.js';
 import type { ConfState, HardState, RaftId, Snapshot, StorageIdentity } from './model.js';
 import { type RecoveredLog, recoverLog } from './recover-log.js';
-import type { RecoveryReport } from './recovery-report.js';
 import { isClusterId, SEGMENT_HEADER_BYTES, segmentSequence } from './segment-header.js';
 import { type FoundSnapshots, findSnapshots, SnapshotStore } from './snapshot-store.js';
-import { StorageError } from './storage-error.js';
+import { type RecoveryReport, StorageError } from './storage-error.js';
 import { createSegment, type LogLimits, restartsLog, WriteAheadLog } from './write-ahead-log.js';
 
 export interface StorageRecovery {

@@ -31,8 +31,7 @@ import {
   type FileUse,
   type SyncDone,
 } from './disk.js';
-import { makeDirectory, OWNER_ENTERS } from './make-directory.js';
-import { syncDirectory } from './sync-directory.js';
+import { makeDirectory, OWNER_ENTERS, syncDirectory } from './make-directory.js';
 
 const PIECE_BYTES = 8 * 1024 * 1024;
 /** Pause between two pieces, in which waiting syncs finish and others begin. */

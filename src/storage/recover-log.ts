@@ -16,7 +16,6 @@ import {
 } from './log-record.js';
 import type { HardState, StorageIdentity } from './model.js';
 import { RecordType, type RecordView } from './record.js';
-import type { RecoveryReport } from './recovery-report.js';
 import {
   checkOwner,
   decodeSegmentHeader,
@@ -27,7 +26,7 @@ import {
 } from './segment-header.js';
 import { isZero, type ScanResult, scanRecords } from './segment-scan.js';
 import { SegmentWriter } from './segment-writer.js';
-import { StorageError } from './storage-error.js';
+import { type RecoveryReport, StorageError } from './storage-error.js';
 import { applyMarker, type LogStart } from './write-ahead-log.js';
 
 export interface RecoveredLog extends LogStart {

@@ -5,12 +5,11 @@
  */
 import { type Disk, DiskError } from './disk.js';
 import type { Snapshot, StorageIdentity } from './model.js';
-import type { RecoveryReport } from './recovery-report.js';
 import { SnapshotFileWriter } from './snapshot-file-writer.js';
 import { snapshotIndex, snapshotName } from './snapshot-format.js';
 import { SnapshotReader } from './snapshot-reader.js';
 import { type SnapshotOffer, SnapshotReceiver } from './snapshot-receiver.js';
-import { StorageError } from './storage-error.js';
+import { type RecoveryReport, StorageError } from './storage-error.js';
 
 const OWN_TEMPORARY = 'snapshot-own.tmp';
 const RECEIVED_TEMPORARY = 'snapshot-received.tmp';

@@ -1,5 +1,5 @@
 /**
- * Errors of the storage, with a stable `code`.
+ * Errors of the storage and reports of its recovery, each with a stable `code`.
  *
  * @module
  */
@@ -56,4 +56,19 @@ function describePlace(place: DamagePlace): string {
   if (place.offset !== undefined) parts.push(`offset ${place.offset}`);
   if (place.index !== undefined) parts.push(`index ${place.index}`);
   return parts.length === 0 ? '' : ` (${parts.join(', ')})`;
+}
+
+/** A problem that recovery found and repaired. No acknowledged data was lost. */
+export interface RecoveryReport {
+  readonly code:
+    | 'meta-repaired'
+    | 'torn-tail'
+    | 'segment-discarded'
+    | 'leftover-removed'
+    | 'temporary-removed'
+    | 'snapshot-ahead'
+    | 'snapshot-damaged'
+    | 'term-raised';
+  readonly message: string;
+  readonly place: DamagePlace;
 }

@@ -1,7 +1,7 @@
 /** Simulates nodes without processes. One state machine answers for all of them, correctly unless a test adds a bug. */
 import type { Answer, ClientPort } from '../../src/own-node/client-port.js';
 import { isDefinite, type Json, type RpcBody } from '../../src/own-node/message.js';
-import { createServices } from '../../src/own-node/services/all.js';
+import { createServices } from '../../src/own-node/services.js';
 import type { NodeWorkloadName } from '../../src/own-node/workloads/names.js';
 
 /** Returns the answer of a node to a request; null if there is none. */

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { tagsOfBody, tagsOfLine } from '../../src/cli/judge/report/tags.js';
+import { tagsOfBody, tagsOfLine } from '../../src/cli/judge/report/lamport.js';
 import { RAFTKV } from '../helpers/serve.js';
 
 const test = suite('results page');

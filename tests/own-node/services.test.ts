@@ -2,7 +2,7 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { parseExactly, writeExactly } from '../../src/own-node/exact-json.js';
 import type { RpcBody } from '../../src/own-node/message.js';
-import { createServices } from '../../src/own-node/services/all.js';
+import { createServices } from '../../src/own-node/services.js';
 
 const test = suite('services');
 

@@ -9,23 +9,19 @@ import { explainSelection } from '../explain/explain.js';
 import { entryHolders } from '../explain/explain-entry.js';
 import { layoutFor } from '../frame/frame.js';
 import type { ActionName } from '../keys/keys.js';
-import { EVENT_FILTERS } from '../state/event-lines.js';
+import type { ShownClient } from '../state/activity-views.js';
+import { namedClient, selectedClient } from '../state/clients.js';
+import { EVENT_FILTERS, shownLine } from '../state/event-lines.js';
 import { selectedKey } from '../state/key-list.js';
 import { EMPTY_LINE } from '../state/line-editor.js';
 import { messageFilters } from '../state/messages.js';
-import { isForeign } from '../state/programs.js';
 import { FAR, moveSelection } from '../state/selection.js';
+import { send, sendUndoable } from '../state/send.js';
 import { digitOf, LINK_METRICS, PANELS, type State } from '../state/state.js';
-import { type ActionHandler, type Effect, only, type ReplayMove, type Step } from '../state/step.js';
+import { isForeign } from '../state/status-facts.js';
+import { type ActionHandler, note, only, type ReplayMove, withEffect } from '../state/step.js';
+import { linesBack } from '../state/undo.js';
 import { openCalls } from './calls-input.js';
-import {
-  breakClient,
-  delayClient,
-  healClients,
-  loseCommand,
-  loseReply,
-  silenceClient,
-} from './client-actions.js';
 import { copy } from './copy-action.js';
 import { dropFilter, openFilter, withQuery } from './filter-input.js';
 import { changeLoss, cutLink, toggleSymmetric, typeLoss } from './link-actions.js';
@@ -34,10 +30,28 @@ import { heal, isolateNode, killLeader, killNode, onNode, pauseNode, reviveNode 
 import { answerNo, answerYes, quit } from './questions.js';
 import { reverseOrder, sortOrMove } from './sort-actions.js';
 import { faster, slower, stepMessage, stepTerm, stopOrGoOn } from './time-actions.js';
-import { undoLast } from './undo-action.js';
 
-function withEffect(state: State, effect: Effect): Step {
-  return { state, effects: [effect] };
+/** Sends a command about the selected client. */
+function onClient(line: (client: ShownClient, state: State) => string): ActionHandler {
+  return (state, _key, around) => {
+    const client = selectedClient(state);
+    if (client !== null) return sendUndoable(state, [line(client, state)], around.nowMs);
+    return note(state, 'no client is selected');
+  };
+}
+
+/** Switches a fault of the whole connection on or off. A matching fault that was set by a typed command is switched off too. */
+function toggled(kind: 'silence' | 'delay', words: string): ActionHandler {
+  return onClient((client, { clients }) => {
+    const set = clients?.faults.find(
+      ({ effect, clients: which, commands }) =>
+        effect.kind === kind &&
+        commands === null &&
+        which.node === client.node &&
+        which.address === client.address,
+    );
+    return set === undefined ? `${namedClient(client)} ${words}` : `clients heal ${set.id}`;
+  });
 }
 
 /** Returns the next (or previous) item. After the last item comes the first. */
@@ -112,6 +126,24 @@ function replayMove(move: ReplayMove): ActionHandler {
   return state => withEffect(state, { kind: 'replay', move });
 }
 
+/** Undoes the last command of this terminal, or explains why that is not possible. */
+const undoLast: ActionHandler = (state, _key, around) => {
+  const last = state.undo.at(-1);
+  const status = state.frozen ? state.live.status : state.status;
+  if (last === undefined || status === null) return note(state, 'nothing to undo');
+  const line = shownLine(last.line);
+  const undone: State = { ...state, undo: state.undo.slice(0, -1) };
+  if (typeof last.change !== 'string') {
+    const next = undone.undo.length === 0 ? '' : '; press u again to undo the change before it';
+    return note(undone, `"${line}" cannot be undone: ${last.change.stays}${next}`);
+  }
+  const lines = linesBack(last, status);
+  if (lines.length > 0) return send(undone, lines, around.nowMs);
+  // The status does not contain the change of the command yet.
+  if (status.atMs === last.atMs) return note(state, `"${line}" is still running: undo it later`);
+  return note(undone, `"${line}" has already been undone`);
+};
+
 export const ACTIONS: Readonly<Record<ActionName, ActionHandler>> = {
   quit,
   interrupt: state => withEffect(state, { kind: 'quit' }),
@@ -172,12 +204,12 @@ export const ACTIONS: Readonly<Record<ActionName, ActionHandler>> = {
   'tour-stop': state => withEffect(state, { kind: 'tour', move: 'stop' }),
   'tour-yes': state => withEffect(state, { kind: 'tour', move: 'yes' }),
   'tour-no': state => withEffect(state, { kind: 'tour', move: 'no' }),
-  'client-break': breakClient,
-  'client-lose-reply': loseReply,
-  'client-lose-command': loseCommand,
-  'client-silence': silenceClient,
-  'client-delay': delayClient,
-  'clients-heal': healClients,
+  'client-break': onClient(client => `${namedClient(client)} break`),
+  'client-lose-reply': onClient(client => `${namedClient(client)} lose reply of next *`),
+  'client-lose-command': onClient(client => `${namedClient(client)} lose command of next *`),
+  'client-silence': toggled('silence', 'silence'),
+  'client-delay': toggled('delay', 'delay 200ms'),
+  'clients-heal': (state, _key, around) => sendUndoable(state, ['clients heal'], around.nowMs),
   calls: openCalls,
   mouse: state => {
     const on = !state.mouse;

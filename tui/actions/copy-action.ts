@@ -9,7 +9,7 @@ import { selectedKey } from '../state/key-list.js';
 import { fateText, messageText, selectedMessage } from '../state/messages.js';
 import { entryCursor, selectedEvent } from '../state/selection.js';
 import type { State } from '../state/state.js';
-import { type ActionHandler, only } from '../state/step.js';
+import { type ActionHandler, note } from '../state/step.js';
 import { clockTime } from '../terminal/format.js';
 
 /** Returns the text of the selected event. A command is copied as it was typed, a report with its time. */
@@ -68,8 +68,5 @@ function selectedText(state: State): string | null {
 export const copy: ActionHandler = state => {
   const text = selectedText(state);
   if (text !== null) return { state, effects: [{ kind: 'copy', text }] };
-  return only({
-    ...state,
-    toast: { kind: 'note', line: '', text: 'nothing is selected that could be copied' },
-  });
+  return note(state, 'nothing is selected that could be copied');
 };

@@ -9,7 +9,7 @@ import { EMPTY_LINE, setLine } from '../state/line-editor.js';
 import type { LinkAt } from '../state/selected.js';
 import { sendUndoable } from '../state/send.js';
 import type { State } from '../state/state.js';
-import { type ActionHandler, only, type Step, type Surroundings } from '../state/step.js';
+import { type ActionHandler, note, only, type Step, type Surroundings } from '../state/step.js';
 import { sendGuarded } from './node-actions.js';
 
 function dropOf(state: State, { from, to }: LinkAt): number {
@@ -34,7 +34,7 @@ function setLoss(state: State, drop: number, around: Surroundings): Step {
   const { status, link } = state;
   if (status === null) return only(state);
   if (link.from === link.to) {
-    return only({ ...state, toast: { kind: 'note', line: '', text: 'a node has no link to itself' } });
+    return note(state, 'a node has no link to itself');
   }
   const links = selectedLinks(state).filter(one => dropOf(state, one) !== drop);
   if (links.length === 0) return only(state);

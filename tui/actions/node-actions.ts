@@ -8,7 +8,7 @@ import type { ClusterStatus, NodeStatus } from '../../src/runtime/status/status.
 import { effectOfLosing, type QuorumEffect } from '../explain/quorum-effect.js';
 import { sendUndoable } from '../state/send.js';
 import type { State } from '../state/state.js';
-import { type ActionHandler, only, type Step, type Surroundings } from '../state/step.js';
+import { type ActionHandler, note, only, type Step, type Surroundings } from '../state/step.js';
 
 interface Target {
   readonly node: NodeStatus;
@@ -76,8 +76,7 @@ export const reviveNode: ActionHandler = (state, key, around) => {
 export const killLeader: ActionHandler = (state, _key, around) => {
   const { status } = state;
   if (status === null) return only(state);
-  if (status.leader === null)
-    return only({ ...state, toast: { kind: 'note', line: '', text: 'there is no leader to kill' } });
+  if (status.leader === null) return note(state, 'there is no leader to kill');
   return sendGuarded(state, ['kill leader'], effectOfLosing(status, [status.leader]), around);
 };
 
@@ -93,6 +92,6 @@ export const heal: ActionHandler = (state, _key, around) => {
         faults.clogged ||
         faults.filtered.length > 0),
   );
-  if (!isFaulty) return only({ ...state, toast: { kind: 'note', line: '', text: 'no link has a fault' } });
+  if (!isFaulty) return note(state, 'no link has a fault');
   return sendUndoable(state, ['heal'], around.nowMs);
 };

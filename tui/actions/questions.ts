@@ -7,11 +7,9 @@
 import { DATA } from '../../src/chaos/language/commands/command-row.js';
 import { sendUndoable } from '../state/send.js';
 import type { State } from '../state/state.js';
-import { type ActionHandler, type Effect, only, type Step } from '../state/step.js';
-import { userKeys } from '../state/user-keys.js';
+import { userKeys } from '../state/status-facts.js';
+import { type ActionHandler, only, type Step, withEffect } from '../state/step.js';
 import { count } from '../terminal/format.js';
-
-const withEffect = (state: State, effect: Effect): Step => ({ state, effects: [effect] });
 
 function ask(state: State, question: string, effect: 'quit'): Step {
   return only({ ...state, mode: { kind: 'confirm', question, lines: [], effect } });

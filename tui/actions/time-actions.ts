@@ -5,8 +5,8 @@
  */
 import { keepsOffice } from '../explain/voting.js';
 import { sendUndoable } from '../state/send.js';
-import { standsStill } from '../state/stands-still.js';
-import { type ActionHandler, only } from '../state/step.js';
+import { standsStill } from '../state/status-facts.js';
+import { type ActionHandler, note, only } from '../state/step.js';
 
 const SPEEDS = [1, 0.5, 0.2, 0.1, 0.05, 0.02, 0.01] as const;
 
@@ -20,7 +20,7 @@ function atSpeed(line: (speed: number, isStopped: boolean) => string | null): Ac
     const { speed } = state.status;
     if (speed === undefined) {
       const text = 'this cluster cannot be slowed down';
-      return only({ ...state, toast: { kind: 'note', line: '', text } });
+      return note(state, text);
     }
     const isFresh = state.askedSpeed !== null && around.nowMs - state.askedSpeed.atMs < REPORTED_MS;
     const now = isFresh ? (state.askedSpeed?.speed ?? speed) : speed;
@@ -56,5 +56,5 @@ export const stepTerm: ActionHandler = (state, key, around) => {
   const leader = state.status === null ? null : keepsOffice(state.status);
   if (leader === null) return atSpeed(() => 'step term')(state, key, around);
   const text = `all nodes follow n${leader}, so the term does not change: kill the leader first (K)`;
-  return only({ ...state, toast: { kind: 'note', line: '', text } });
+  return note(state, text);
 };

@@ -4,7 +4,8 @@
  * @module
  */
 import type { ClusterHandle } from '../../src/runtime/handle.js';
-import { CLIENTS_QUERY, type ClientsView, readClients } from '../state/clients.js';
+import type { ClientsView } from '../state/activity-views.js';
+import { CLIENTS_QUERY, readClients } from '../state/clients.js';
 
 const LOOK_MS = 500;
 

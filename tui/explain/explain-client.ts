@@ -4,7 +4,7 @@
  * @module
  */
 import { faultText } from '../../src/chaos/language/commands/print-clients.js';
-import type { ClientsView, ShownClient } from '../state/clients.js';
+import type { ClientsView, ShownClient } from '../state/activity-views.js';
 import { compact, duration } from '../terminal/format.js';
 import { storedText } from '../terminal/text.js';
 import type { Explanation } from './explanation.js';

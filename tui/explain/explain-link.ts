@@ -5,7 +5,7 @@
  */
 import type { LinkFaults } from '../../src/actions/link-faults.js';
 import type { ClusterStatus, LinkStatus } from '../../src/runtime/status/status.js';
-import { isForeign } from '../state/programs.js';
+import { isForeign } from '../state/status-facts.js';
 import { grouped, probability } from '../terminal/format.js';
 import type { Explanation } from './explanation.js';
 import { isRecorded } from './voting.js';

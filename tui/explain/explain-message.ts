@@ -6,7 +6,7 @@
 import type { ClusterStatus, LinkStatus, RaftStatus } from '../../src/runtime/status/status.js';
 import type { LinkMessages } from '../state/link-messages.js';
 import { isLost, numberOf, type SeenMessage } from '../state/messages.js';
-import { isForeign } from '../state/programs.js';
+import { isForeign } from '../state/status-facts.js';
 import { clockTime, grouped, milliseconds, probability } from '../terminal/format.js';
 import { deposes, isAnswered, replyTo, requestOf } from './exchange.js';
 import { programAnswers, programMessage } from './explain-program.js';

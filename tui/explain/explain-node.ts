@@ -5,11 +5,10 @@
  */
 import type { ClusterStatus, NodeStatus, RaftStatus } from '../../src/runtime/status/status.js';
 import { conflicts } from '../state/log-terms.js';
-import { isForeign } from '../state/programs.js';
+import { isForeign } from '../state/status-facts.js';
 import { count, duration, grouped, nodeNames } from '../terminal/format.js';
 import { lastLines, programState } from './explain-program.js';
-import type { Explanation } from './explanation.js';
-import { paceLines } from './pace-lines.js';
+import { type Explanation, paceLines } from './explanation.js';
 import { effectOfLosing } from './quorum-effect.js';
 import {
   type Candidacy,

@@ -19,8 +19,7 @@ import { explainEvent } from './explain-event.js';
 import { explainLink } from './explain-link.js';
 import { explainMessage } from './explain-message.js';
 import { explainNode } from './explain-node.js';
-import type { Explanation } from './explanation.js';
-import { paceLines } from './pace-lines.js';
+import { type Explanation, paceLines } from './explanation.js';
 import { reachableVoters } from './quorum-effect.js';
 import { isRecorded, leaderOf, votingOf } from './voting.js';
 

@@ -3,6 +3,8 @@
  *
  * @module
  */
+
+import type { ClusterStatus } from '../../src/runtime/status/status.js';
 import type { EntryAt } from '../state/selected.js';
 
 export interface Explanation {
@@ -16,4 +18,12 @@ export interface Explanation {
   /** Variable of the cluster with further details, such as `call:7` or `times:1284`. */
   readonly life?: string;
   readonly sinceMs?: number;
+}
+
+/** Explains how slowed time affects the stated times of timers, heartbeats and writes. */
+export function paceLines({ speed = 1 }: ClusterStatus): readonly string[] {
+  if (speed === 1) return [];
+  return speed === 0
+    ? ['Time between the nodes is stopped. No timer runs out and no write commits until it continues.']
+    : [`Time between the nodes runs at ${speed} of its speed: all times given here take longer.`];
 }

@@ -4,6 +4,7 @@
  * @module
  */
 
+import type { ClientFaultStatus, ConnectedClient } from '../../src/runtime/clients/client-api.js';
 import type { EntryAt } from './selected.js';
 
 /** Panel that shows a step of the tour best. */
@@ -127,3 +128,15 @@ export const NOTHING_JUDGED: LiveReport = {
   verdict: 'linearizable',
   proof: [],
 };
+
+export interface ShownClient extends ConnectedClient {
+  readonly callsPerSecond: number;
+}
+
+export interface ClientsView {
+  readonly atMs: number;
+  readonly clients: readonly ShownClient[];
+  readonly faults: readonly ClientFaultStatus[];
+  /** Reason why the clients could not be read; empty if they were read. */
+  readonly problem: string;
+}

@@ -3,28 +3,13 @@
  *
  * @module
  */
-import type {
-  ClientFaultStatus,
-  ClientsStatus,
-  ConnectedClient,
-} from '../../src/runtime/clients/client-api.js';
+import type { ClientsStatus, ConnectedClient } from '../../src/runtime/clients/client-api.js';
+import type { ClientsView, ShownClient } from './activity-views.js';
 import { ordered, type SortColumn } from './ordering.js';
 import type { State } from './state.js';
 
 /** Command that returns the clients as JSON. */
 export const CLIENTS_QUERY = 'debug clients';
-
-export interface ShownClient extends ConnectedClient {
-  readonly callsPerSecond: number;
-}
-
-export interface ClientsView {
-  readonly atMs: number;
-  readonly clients: readonly ShownClient[];
-  readonly faults: readonly ClientFaultStatus[];
-  /** Reason why the clients could not be read; empty if they were read. */
-  readonly problem: string;
-}
 
 const isSame = (one: ConnectedClient, other: ConnectedClient): boolean =>
   one.node === other.node && one.id === other.id && one.connectedAtMs === other.connectedAtMs;

@@ -5,8 +5,8 @@
  */
 import type { SeenMessage, SeenMessages } from '../../src/runtime/router/message-tap.js';
 import { isRoutine } from './messages.js';
-import { standsStill } from './stands-still.js';
 import type { State } from './state.js';
+import { standsStill } from './status-facts.js';
 
 /** Command that returns the messages in flight. Any node can reply, because the data belongs to the router. */
 export const FLIGHTS_QUERY = 'debug flights 0';

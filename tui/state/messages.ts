@@ -6,9 +6,9 @@
 import type { MessageFate, SeenMessage, SeenMessages } from '../../src/runtime/router/message-tap.js';
 import { milliseconds } from '../terminal/format.js';
 import { MESSAGE_FILTERS, type MessageFilter } from './link-messages.js';
-import { isForeign } from './programs.js';
 import type { LinkAt } from './selected.js';
 import type { State } from './state.js';
+import { isForeign } from './status-facts.js';
 
 export type { SeenMessage } from '../../src/runtime/router/message-tap.js';
 

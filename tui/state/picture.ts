@@ -1,8 +1,9 @@
 import type { ClusterStatus } from '../../src/runtime/status/status.js';
-import type { LinkRates } from './link-rates.js';
-import { nextRates } from './link-rates.js';
-import type { Sample } from './samples.js';
-import { addSample } from './samples.js';
+import type { TourView } from './activity-views.js';
+import type { EventLines } from './event-lines.js';
+import type { LinkMessages } from './link-messages.js';
+import { type LinkRates, nextRates } from './link-rates.js';
+import { addSample, type Sample } from './samples.js';
 
 export const NO_PICTURE: Picture = { status: null, samples: [], rates: null, leaderSinceMs: 0 };
 
@@ -24,4 +25,16 @@ export interface Picture {
   readonly rates: LinkRates | null;
   /** Time at which the current leader was elected, or the last leader was lost; milliseconds since the epoch. */
   readonly leaderSinceMs: number;
+}
+
+/** The state of a cluster at one time, as the screen shows it, without the user's selection. */
+export interface Moment {
+  /** Milliseconds since the epoch. */
+  readonly atMs: number;
+  readonly picture: Picture;
+  /** Event lines up to this time. */
+  readonly events: EventLines;
+  readonly tour: TourView | null;
+  /** Messages of the link that was shown; null: none was shown. */
+  readonly messages: LinkMessages | null;
 }

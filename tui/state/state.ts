@@ -4,22 +4,21 @@
  * @module
  */
 
+import type { Change } from '../../src/chaos/language/commands/command-row.js';
 import type { RecentCall } from '../../src/runtime/clients/recent-calls.js';
 import type { SeenMessages } from '../../src/runtime/router/message-tap.js';
-import type { LiveView, ReplayView, ScriptView, StoreView, TourView } from './activity-views.js';
-import type { ClientsView } from './clients.js';
+import type { LinkStatus, NodeStatus } from '../../src/runtime/status/status.js';
+import type { ClientsView, LiveView, ReplayView, ScriptView, StoreView, TourView } from './activity-views.js';
 import { type CommandHistory, historyOf } from './command-history.js';
 import { type EventLines, type EventQuery, NO_EVENTS } from './event-lines.js';
 import { EMPTY_LINE, type Line } from './line-editor.js';
 import type { LinkMessages, MessageFilter } from './link-messages.js';
 import type { Look } from './look.js';
 import { FIRST_COLUMN, type Order } from './ordering.js';
-import type { Picture } from './picture.js';
-import { NO_PICTURE } from './picture.js';
+import { NO_PICTURE, type Picture } from './picture.js';
 import type { Play } from './play.js';
 import type { EntryAt, LinkAt } from './selected.js';
 import type { Settings } from './settings.js';
-import type { Undoable } from './undo.js';
 
 /** Panels in the order of the digits that focus them. */
 export const PANELS = [
@@ -324,4 +323,17 @@ export function initialState({
     toast: null,
     running: 0,
   };
+}
+
+export interface Undoable {
+  /** Id of the command's first line in the events. */
+  readonly id: number;
+  readonly line: string;
+  readonly change: Exclude<Change, 'nothing'>;
+  /** Time of the stored state. */
+  readonly atMs: number;
+  readonly links: readonly Pick<LinkStatus, 'from' | 'to' | 'faults'>[];
+  readonly nodes: readonly NodeStatus['state'][];
+  readonly leader: number | null;
+  readonly speed: number;
 }

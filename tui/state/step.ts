@@ -75,3 +75,11 @@ export type ActionHandler = (state: State, key: string, around: Surroundings) =>
 export function only(state: State): Step {
   return { state, effects: [] };
 }
+
+export function withEffect(state: State, effect: Effect): Step {
+  return { state, effects: [effect] };
+}
+
+/** Shows a short message and changes nothing else. */
+export const note = (state: State, text: string): Step =>
+  only({ ...state, toast: { kind: 'note', line: '', text } });

@@ -5,28 +5,14 @@
  * @module
  */
 
-import type { Change } from '../../src/chaos/language/commands/command-row.js';
-import type { ClusterStatus, LinkStatus, NodeStatus } from '../../src/runtime/status/status.js';
+import type { ClusterStatus, NodeStatus } from '../../src/runtime/status/status.js';
 import { changeOf } from './command-changes.js';
-import type { State } from './state.js';
+import type { State, Undoable } from './state.js';
 
 /** Maximum number of commands that can be undone. Older commands are dropped. */
 const MAX_UNDO = 100;
 /** If more links than this have changed, one command sets the whole matrix. */
 const MOST_EDITS = 2;
-
-export interface Undoable {
-  /** Id of the command's first line in the events. */
-  readonly id: number;
-  readonly line: string;
-  readonly change: Exclude<Change, 'nothing'>;
-  /** Time of the stored state. */
-  readonly atMs: number;
-  readonly links: readonly Pick<LinkStatus, 'from' | 'to' | 'faults'>[];
-  readonly nodes: readonly NodeStatus['state'][];
-  readonly leader: number | null;
-  readonly speed: number;
-}
 
 /** Stores the current state before these commands are sent. They can be undone together. */
 export function rememberBefore(state: State, lines: readonly string[]): State {

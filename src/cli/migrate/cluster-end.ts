@@ -5,8 +5,7 @@
  */
 import { keySlot, SLOT_COUNT } from '../../gateway/key-slot.js';
 import { OperationFailed } from '../cli-error.js';
-import type { Libraries } from './libraries.js';
-import type { CommandWords, PlainReply, StoreEnd } from './store-end.js';
+import type { CommandWords, Libraries, PlainReply, StoreEnd } from './store-end.js';
 
 export interface SlotRange {
   readonly first: number;

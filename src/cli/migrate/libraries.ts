@@ -4,10 +4,7 @@
  * @module
  */
 import { OperationFailed } from '../cli-error.js';
-import type { PlainReply, StoreEnd } from './store-end.js';
-
-/** Source code of the libraries by name. */
-export type Libraries = ReadonlyMap<string, string>;
+import type { Libraries, PlainReply, StoreEnd } from './store-end.js';
 
 export interface CopiedLibraries {
   /** Names of the libraries that both stores now have. */

@@ -7,12 +7,11 @@ import type { ConnectOptions } from '../../client/connection.js';
 import { type ClientConnection, ClientError, connect, plain } from '../../client/index.js';
 import { clientAccess } from '../../config/client-access.js';
 import { InvalidOperation, OperationFailed } from '../cli-error.js';
-import { databaseInUrl } from '../database-in-url.js';
 import { credentialsFor, credentialsIn } from '../store-credentials.js';
 import { withoutPassword } from '../without-password.js';
 import { ClusterEnd, type SlotRange, slotRangesOf } from './cluster-end.js';
-import { type Libraries, librariesIn } from './libraries.js';
-import type { CommandWords, PlainReply, StoreEnd } from './store-end.js';
+import { librariesIn } from './libraries.js';
+import type { CommandWords, Libraries, PlainReply, StoreEnd } from './store-end.js';
 
 const CONNECT_TIMEOUT_MS = 5_000;
 /** Timeout of a reply, because a large store may be slow. */
@@ -169,4 +168,13 @@ class RedisEnd implements StoreEnd {
 function failureOf(error: unknown, name?: string): unknown {
   if (!(error instanceof ClientError)) return error;
   return new OperationFailed(`${name === undefined ? '' : `${name}: `}${error.message.replace(/^ERR /, '')}`);
+}
+
+/**
+ * Reads the database number in an address: `redis://HOST:PORT/1`. Returns 0 if there is no path, or null if the path is not a
+ * number.
+ */
+function databaseInUrl({ pathname }: URL): number | null {
+  if (pathname === '' || pathname === '/') return 0;
+  return /^\/\d{1,5}$/.test(pathname) ? Number(pathname.slice(1)) : null;
 }

@@ -4,8 +4,6 @@
  * @module
  */
 
-import type { Libraries } from './libraries.js';
-
 /** A reply without protocol types. Text has one character per byte, and arrays may be nested. */
 export type PlainReply = string | number | bigint | null | readonly PlainReply[];
 
@@ -27,3 +25,6 @@ export interface StoreEnd {
   libraries?(): Promise<Libraries>;
   close(): void;
 }
+
+/** Source code of the libraries by name. */
+export type Libraries = ReadonlyMap<string, string>;

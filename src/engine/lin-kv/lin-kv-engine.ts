@@ -18,8 +18,7 @@ import { NO_DEADLINE } from '../../kv/store/entry.js';
 import type { BatchId, CommandArguments, Engine, LeaderHint, Outcome } from '../engine.js';
 import { KeyTurns } from '../key-turns.js';
 import { type Failure, failureReply } from '../outcome-replies.js';
-import type { LinKv } from './lin-kv.js';
-import { bytesOfJson, jsonOfBytes, type Scalar } from './stored-json.js';
+import { bytesOfJson, jsonOfBytes, type LinKv, type Scalar } from './lin-kv.js';
 
 /** Number of attempts after which the command is refused, because other clients keep changing the same key. */
 const MAX_ATTEMPTS = 64;

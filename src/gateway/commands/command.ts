@@ -16,8 +16,7 @@ import type {
 } from '../gateway-command.js';
 import { toWire } from '../wire-text.js';
 import { categoriesOf } from './categories.js';
-import { keyFlags } from './key-flags.js';
-import { keySpecifications } from './key-specifications.js';
+import { keyFlags, keySpecifications } from './key-specifications.js';
 import { dispatch, subcommandsOf } from './subcommands.js';
 
 /** Commands that also read keys built from patterns in their arguments. */

@@ -1,13 +1,35 @@
 /**
- * The positions of the keys in a command, in the format of COMMAND INFO. Proxies and clients use them to find the keys even in commands
- * that they do not know.
+ * The positions and access flags of the keys in a command, in the format of COMMAND INFO. Proxies and clients use them to find
+ * the keys even in commands that they do not know.
  *
  * @module
  */
 import type { Command } from '../../kv/command.js';
 import type { KeyPositions } from '../../kv/key-places.js';
 import { type Reply, simple } from '../../kv/reply.js';
-import { DEFAULT_FLAGS } from './key-flags.js';
+
+const CHANGED = 'RW access update';
+
+/** The flags of a command whose row has none. */
+const DEFAULT_FLAGS = { read: 'RO access', write: CHANGED } as const;
+
+/**
+ * Returns the access flags of one key, as COMMAND GETKEYSANDFLAGS reports them.
+ *
+ * @param args arguments without the command name
+ * @param at position of the key among the keys of the command
+ */
+export function keyFlags(
+  { name, access, keyFlags: flags = DEFAULT_FLAGS[access] }: Command,
+  args: readonly string[],
+  at: number,
+): readonly string[] {
+  // SET reads the old value only with the GET option.
+  if (name === 'set' && args.slice(2).some(option => option.toUpperCase() === 'GET'))
+    return CHANGED.split(' ');
+  const ofKeys = flags.split('|');
+  return (ofKeys[Math.min(at, ofKeys.length - 1)] ?? flags).split(' ');
+}
 
 /** Commands whose access to the key depends on their options. */
 const VARIABLE_FLAGS: Readonly<Record<string, string>> = {

@@ -19,7 +19,6 @@ import { LATENCY_COMMANDS } from './latency.js';
 import { MEMORY_OF_NODE } from './memory.js';
 import { RAFT_COMMANDS } from './raft.js';
 import { REPLICATION_COMMANDS } from './replication.js';
-import { SAVING_COMMANDS } from './saving.js';
 import { SENTINEL_COMMANDS } from './sentinel.js';
 import { SERVER_COMMANDS } from './server.js';
 import { SUBSCRIPTION_COMMANDS } from './subscriptions.js';
@@ -37,7 +36,6 @@ const GATEWAY_COMMANDS: readonly GatewayCommand[] = [
   ...INFO_COMMANDS,
   ...LATENCY_COMMANDS,
   ...DURABILITY_COMMANDS,
-  ...SAVING_COMMANDS,
   ...REPLICATION_COMMANDS,
   ...CONFIG_COMMANDS,
   ...COMMAND_COMMANDS,

@@ -37,8 +37,26 @@ import { SET_COMMANDS } from './sets.js';
 import { SORT_COMMANDS } from './sort.js';
 import { BLOCKING_SORTED_SET_COMMANDS } from './sorted-sets/blocking.js';
 import { SORTED_SET_COMMANDS } from './sorted-sets/sorted-set-commands.js';
-import { STREAM_COMMANDS } from './streams/stream-commands.js';
+import { STREAM_ENTRY_COMMANDS } from './streams/xadd.js';
+import { STREAM_CLAIM_COMMANDS } from './streams/xclaim.js';
+import { STREAM_DELETION_COMMANDS } from './streams/xdelex.js';
+import { XGROUP } from './streams/xgroup.js';
+import { STREAM_INFO_COMMANDS } from './streams/xinfo.js';
+import { STREAM_PENDING_COMMANDS } from './streams/xpending.js';
+import { STREAM_RANGE_COMMANDS } from './streams/xrange.js';
+import { STREAM_READ_COMMANDS } from './streams/xread.js';
 import { STRING_COMMANDS } from './strings.js';
+
+const STREAM_COMMANDS: readonly Command[] = [
+  ...STREAM_ENTRY_COMMANDS,
+  ...STREAM_RANGE_COMMANDS,
+  ...STREAM_READ_COMMANDS,
+  XGROUP,
+  ...STREAM_PENDING_COMMANDS,
+  ...STREAM_DELETION_COMMANDS,
+  ...STREAM_CLAIM_COMMANDS,
+  ...STREAM_INFO_COMMANDS,
+];
 
 export const COMMANDS: readonly Command[] = [
   ...STRING_COMMANDS,

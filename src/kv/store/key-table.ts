@@ -12,7 +12,6 @@ import { ExpiryHeap } from './expiry-heap.js';
 import { IntList } from './int-list.js';
 import { KeyIndex } from './key-index.js';
 import { memoryOfValue } from './memory-bytes.js';
-import type { Moment } from './moment.js';
 import { Objects } from './objects.js';
 import { SlotSet } from './slot-set.js';
 import { StoreHash } from './store-hash.js';
@@ -38,8 +37,8 @@ export class KeyTable {
   readonly hash = new StoreHash(this);
   /** Slots that the snapshot in progress has already written or does not need. */
   captured = new SlotSet(0);
-  /** Long reads in progress. */
-  moments: readonly Moment[] = [];
+  /** Long reads in progress (`moment.ts`). The store calls `keep` before it changes a slot. */
+  moments: readonly { keep(slot: number): void }[] = [];
   /** Size of all keys and values as `memoryOfValue` measures it. */
   contentBytes = 0;
 

@@ -6,11 +6,10 @@
 import { Conduct } from '../../own-node/conduct.js';
 import { introduceNode } from '../../own-node/introduce-node.js';
 import { type Fault, faultText } from '../../own-node/judges/judgement.js';
-import type { Message } from '../../own-node/message.js';
-import { idOf } from '../../own-node/node-id.js';
+import { idOf, type Message } from '../../own-node/message.js';
 import { NodeNetwork } from '../../own-node/node-network.js';
 import { OwnLanguage } from '../../own-node/own-language.js';
-import { createServices } from '../../own-node/services/all.js';
+import { createServices } from '../../own-node/services.js';
 import type { NodeWorkloadName } from '../../own-node/workloads/names.js';
 import { runWorkload } from '../../own-node/workloads/run-workload.js';
 import { Router } from '../../runtime/router/router.js';

@@ -22,7 +22,7 @@ import {
 import { dirname } from 'node:path';
 import { FIRST_LEVEL, NEWEST_LEVEL } from '../../kv/level.js';
 import { checksum } from '../../storage/checksum.js';
-import { syncDirectory } from '../../storage/sync-directory.js';
+import { syncDirectory } from '../../storage/make-directory.js';
 import { reasonOf } from './file-reasons.js';
 
 const MAGIC = Buffer.from('RKVBACK\n', 'latin1');

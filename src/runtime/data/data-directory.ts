@@ -20,8 +20,7 @@ import {
 } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { FIRST_LEVEL, NEWEST_LEVEL } from '../../kv/level.js';
-import { makeDirectory, OWNER_ENTERS } from '../../storage/make-directory.js';
-import { syncDirectory } from '../../storage/sync-directory.js';
+import { makeDirectory, OWNER_ENTERS, syncDirectory } from '../../storage/make-directory.js';
 import { shellCommand } from '../../text/shell.js';
 import { isResidence, type Residence } from './residence.js';
 

@@ -10,7 +10,7 @@ import { FIRST_LEVEL } from '../../kv/level.js';
 import { DataDirectory } from '../data/data-directory.js';
 import { newNamesIn, renameHosts } from '../data/host-names.js';
 import type { Residence } from '../data/residence.js';
-import { newestLevelOf } from '../newest-level.js';
+import { newestLevelOf } from '../residents.js';
 import { Roster } from '../roster.js';
 import { type Founding, type FoundingState, found, missingHosts } from './founding.js';
 import { type HostIdentity, newestLevelOfHost } from './identity.js';

@@ -6,7 +6,7 @@
 import { RaftLog } from '../../raft/log.js';
 import { RaftState } from '../../raft/state.js';
 import { Tracker } from '../../raft/tracker.js';
-import { leavesBeforeSync } from './leaves-before-sync.js';
+import { leavesBeforeSync } from './core-patches.js';
 import type { Mutant } from './mutant.js';
 
 export const COMMIT_MUTANTS: readonly Mutant[] = [

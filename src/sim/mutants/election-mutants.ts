@@ -9,8 +9,7 @@ import { Raft } from '../../raft/raft.js';
 import { RaftState } from '../../raft/state.js';
 import { Tracker } from '../../raft/tracker.js';
 import { NodeStorage } from '../../storage/node-storage.js';
-import { watchCores } from './core-state.js';
-import { leavesBeforeSync } from './leaves-before-sync.js';
+import { leavesBeforeSync, watchCores } from './core-patches.js';
 import type { Mutant } from './mutant.js';
 
 export const ELECTION_MUTANTS: readonly Mutant[] = [

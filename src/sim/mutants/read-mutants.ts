@@ -8,7 +8,7 @@ import { Raft } from '../../raft/raft.js';
 import { ReadOnly } from '../../raft/read-only.js';
 import { RaftState } from '../../raft/state.js';
 import { Clients } from '../clients.js';
-import { watchCores } from './core-state.js';
+import { watchCores } from './core-patches.js';
 import type { Mutant, Patches } from './mutant.js';
 
 function readWithoutQuorum(patches: Patches): void {

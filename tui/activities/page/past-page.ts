@@ -5,7 +5,7 @@
  */
 import { basename } from 'node:path';
 import { nameOfFile } from '../../../src/text/read-text.js';
-import type { Moment } from '../../state/moment.js';
+import type { Moment } from '../../state/picture.js';
 import type { State } from '../../state/state.js';
 import { pageOfSession } from './session-page.js';
 import { pageOfTrace, titleOf } from './trace-page.js';

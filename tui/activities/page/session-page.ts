@@ -9,7 +9,7 @@ import type { Note, Verdict } from '../../../src/page/film/film.js';
 import { FilmRecorder } from '../../../src/page/recorder/film-recorder.js';
 import { replayPage } from '../../../src/page/replay-page.js';
 import type { EventLine } from '../../state/event-lines.js';
-import type { Moment } from '../../state/moment.js';
+import type { Moment } from '../../state/picture.js';
 import type { State } from '../../state/state.js';
 import { captionText } from '../replay/caption-text.js';
 import { aboutText } from './about.js';

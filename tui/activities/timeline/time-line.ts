@@ -4,7 +4,7 @@
  * @module
  */
 import type { ClusterStatus, LinkStatus } from '../../../src/runtime/status/status.js';
-import type { Moment } from '../../state/moment.js';
+import type { Moment } from '../../state/picture.js';
 
 /**
  * Shares equal parts between a value and an earlier one, so that many similar snapshots need little memory.

@@ -4,13 +4,8 @@
  * @module
  */
 import { faultText } from '../../../src/chaos/language/commands/print-clients.js';
-import {
-  CLIENT_ORDERS,
-  type ClientsView,
-  listedClients,
-  type ShownClient,
-  selectedClient,
-} from '../../state/clients.js';
+import type { ClientsView, ShownClient } from '../../state/activity-views.js';
+import { CLIENT_ORDERS, listedClients, selectedClient } from '../../state/clients.js';
 import { orderText } from '../../state/ordering.js';
 import { compact, count, duration } from '../../terminal/format.js';
 import { fit, fitRight, printable, storedText } from '../../terminal/text.js';

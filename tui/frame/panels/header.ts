@@ -5,9 +5,8 @@
  */
 import type { ClusterStatus } from '../../../src/runtime/status/status.js';
 import { reachableVoters } from '../../explain/quorum-effect.js';
-import { tellsRaft } from '../../state/programs.js';
-import { standsStill } from '../../state/stands-still.js';
 import type { ReplayPosition } from '../../state/state.js';
+import { standsStill, tellsRaft } from '../../state/status-facts.js';
 import { clockTime, compact, count, duration, milliseconds } from '../../terminal/format.js';
 import { inverse, type Row, rowWidth, type Span, span, spread } from '../rows.js';
 import type { View } from '../view.js';

@@ -14,7 +14,7 @@ import {
   selectedMessage,
   shownMessages,
 } from '../../state/messages.js';
-import { isForeign } from '../../state/programs.js';
+import { isForeign } from '../../state/status-facts.js';
 import { clockTime } from '../../terminal/format.js';
 import { fit, printable } from '../../terminal/text.js';
 import { type Row, rowWidth, type Span, span } from '../rows.js';

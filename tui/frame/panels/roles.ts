@@ -5,8 +5,8 @@
  */
 
 import { listedNodes } from '../../state/node-list.js';
-import { tellsRaft } from '../../state/programs.js';
 import { type Activity, type Sample, STEP_MS } from '../../state/samples.js';
+import { tellsRaft } from '../../state/status-facts.js';
 import { fit } from '../../terminal/text.js';
 import { type Row, type Span, span } from '../rows.js';
 import { PANEL_TITLES, type PanelDrawer, selecting, type View, windowStart } from '../view.js';

@@ -4,8 +4,7 @@
  * @module
  */
 import type { ArgumentReader } from '../argument-reader.js';
-import type { Answer } from '../execution/answer.js';
-import type { ExecutionContext } from '../execution/execution-context.js';
+import type { Answer, ExecutionContext } from '../execution/execution-context.js';
 
 export const COMMAND_GROUPS = [
   'KV',

@@ -7,8 +7,7 @@
 import type { KvResult } from '../../../actions/action.js';
 import { ControlError } from '../../../runtime/control-error.js';
 import type { ArgumentReader } from '../argument-reader.js';
-import type { Answer } from '../execution/answer.js';
-import type { ExecutionContext } from '../execution/execution-context.js';
+import type { Answer, ExecutionContext } from '../execution/execution-context.js';
 import { resolvePick } from '../execution/resolve-nodes.js';
 import { quoteBytes, words } from '../quote.js';
 import { type NodePick, printPick, readPick } from '../selector.js';

@@ -6,8 +6,7 @@
 import type { LinkFaults } from '../../../actions/link-faults.js';
 import { ControlError } from '../../../runtime/control-error.js';
 import type { ArgumentReader } from '../argument-reader.js';
-import type { Answer } from '../execution/answer.js';
-import type { ExecutionContext } from '../execution/execution-context.js';
+import type { Answer, ExecutionContext } from '../execution/execution-context.js';
 import { resolveEnd } from '../execution/resolve-nodes.js';
 import { type NodePick, printLinkEnd, readLinkEnd } from '../selector.js';
 

@@ -8,8 +8,7 @@ import type { ClientPattern } from '../../../runtime/clients/client-fault.js';
 import { ControlError } from '../../../runtime/control-error.js';
 import { printBytes } from '../../../runtime/stored-text.js';
 import { type ClientPick, printClientPick } from '../client-pick.js';
-import type { Answer } from '../execution/answer.js';
-import type { ExecutionContext } from '../execution/execution-context.js';
+import type { Answer, ExecutionContext } from '../execution/execution-context.js';
 import { isMember, resolvePick } from '../execution/resolve-nodes.js';
 import { type ClientAction, faultText, printClients } from './print-clients.js';
 

@@ -9,7 +9,7 @@ import { count } from '../../../text/count.js';
 import { type ArgumentReader, printDuration } from '../argument-reader.js';
 import { type Condition, isOfHistory, printCondition, readCondition, readExpectation } from '../condition.js';
 import { checkCondition } from '../execution/check-condition.js';
-import { pollFor } from '../execution/poll-condition.js';
+import { pollFor } from '../execution/poll.js';
 import { resolvePick } from '../execution/resolve-nodes.js';
 import { quoteText, words } from '../quote.js';
 import { FAULT_KINDS, type FaultKind } from '../random-fault.js';

@@ -6,8 +6,7 @@
 
 import { ControlError } from '../../../runtime/control-error.js';
 import type { ArgumentReader } from '../argument-reader.js';
-import type { Answer } from '../execution/answer.js';
-import type { ExecutionContext } from '../execution/execution-context.js';
+import type { Answer, ExecutionContext } from '../execution/execution-context.js';
 import { words } from '../quote.js';
 import { DEFAULT_CLIENTS, DEFAULT_READ_SHARE, WORKLOAD_WORDS, type WorkloadSettings } from '../workload.js';
 import { command } from './command-row.js';

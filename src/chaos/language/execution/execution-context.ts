@@ -8,6 +8,13 @@ import { ControlError } from '../../../runtime/control-error.js';
 import { Random } from '../../../runtime/random.js';
 import type { OpenWorkload, WorkloadRunner } from '../workload.js';
 
+/** The answer of a command that succeeded. */
+export interface Answer {
+  readonly text: string;
+  /** The answer as JSON-compatible data, for programs. Absent if the text contains everything. */
+  readonly data?: unknown;
+}
+
 export interface InterpreterOptions {
   /** Seed of the random choices that commands make. Default: the seed of the cluster. */
   readonly seed?: number;
