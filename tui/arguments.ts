@@ -6,6 +6,7 @@
 
 import { parseArgs } from 'node:util';
 import { parseHostPort } from '../src/addresses/host-port.js';
+import { messageOf } from '../src/text/errors.js';
 import { outputFile } from '../src/text/output-file.js';
 import { THEME_CHOICES, THEME_NAMES, type ThemeChoice } from './state/look.js';
 
@@ -248,6 +249,6 @@ export function parseArguments(argv: readonly string[]): ParsedArguments {
     };
     return { kind: 'run', args };
   } catch (error) {
-    return { kind: 'error', reason: error instanceof Error ? error.message : String(error) };
+    return { kind: 'error', reason: messageOf(error) };
   }
 }

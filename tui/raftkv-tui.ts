@@ -10,6 +10,7 @@ import { clientAccess } from '../src/config/client-access.js';
 import { programVersion } from '../src/config/program-version.js';
 import type { ClusterHandle } from '../src/runtime/handle.js';
 import { endWithin } from '../src/text/end-within.js';
+import { messageOf } from '../src/text/errors.js';
 import { guardOutput } from '../src/text/output.js';
 import { textFor } from '../src/text/printable.js';
 import { ReplayPlayer } from './activities/replay/recorded-cluster.js';
@@ -79,7 +80,7 @@ async function runWithoutTerminal({ args, plan, facts, script, tour }: Run): Pro
     isOpen = true;
   } catch (error) {
     if (start.signal.aborted) return ended;
-    complain(error instanceof Error ? error.message : String(error));
+    complain(messageOf(error));
     return 1;
   }
   try {
@@ -152,7 +153,7 @@ async function run(args: Arguments): Promise<number> {
       },
     };
   } catch (error) {
-    complain(error instanceof Error ? error.message : String(error));
+    complain(messageOf(error));
     return 2;
   }
   // A recording has no time of day. In UTC, its own clock starts with 00:00.

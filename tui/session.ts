@@ -9,6 +9,7 @@ import type { Script } from '../src/chaos/script/script.js';
 import { PortTaken } from '../src/client/index.js';
 import type { ClientAccess } from '../src/config/client-access.js';
 import type { ClusterHandle, CommandResult } from '../src/runtime/handle.js';
+import { messageOf } from '../src/text/errors.js';
 import { textFor } from '../src/text/printable.js';
 import { runLine } from './actions/prompt-input.js';
 import { Activities } from './activities/activities.js';
@@ -374,7 +375,7 @@ export class Session {
    * Otherwise the program ends, and the error is printed on the normal screen.
    */
   #fail(error: unknown): void {
-    const reason = error instanceof Error ? error.message : String(error);
+    const reason = messageOf(error);
     const phase: Phase = { kind: 'failed', reason };
     this.#happen({ kind: 'phase', phase }, 'status');
     if (error instanceof PortTaken && error.cluster !== null) this.#offer(`localhost:${error.cluster}`);

@@ -4,6 +4,7 @@
  * @module
  */
 import { writeFileSync } from 'node:fs';
+import { messageOf } from '../src/text/errors.js';
 import { shownLine } from './state/event-lines.js';
 import type { Toast } from './state/state.js';
 import { count } from './terminal/format.js';
@@ -11,7 +12,7 @@ import type { Screen } from './terminal/screen.js';
 
 const told = (kind: Toast['kind'], text: string): Toast => ({ kind, line: '', text });
 
-const failed = (error: unknown): Toast => told('bad', error instanceof Error ? error.message : String(error));
+const failed = (error: unknown): Toast => told('bad', messageOf(error));
 
 export async function copyOut(text: string, screen: Screen): Promise<Toast> {
   const lines = text.split('\n');

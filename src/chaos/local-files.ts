@@ -5,6 +5,7 @@
  */
 import type { CommandResult } from '../runtime/handle.js';
 import { count } from '../text/count.js';
+import { codeOf, messageOf } from '../text/errors.js';
 import type { Action } from './language/command-table.js';
 import type { Recording } from './language/execution/execution-context.js';
 import { parse } from './language/parse.js';
@@ -63,9 +64,7 @@ const writeRecording = (result: CommandResult, files: LocalFiles): CommandResult
   }
 };
 
-const messageOf = (error: unknown): string => (error instanceof Error ? error.message : String(error));
-
 export const failed = (error: unknown): CommandResult => {
-  const code = error instanceof Error && 'code' in error ? String(error.code) : 'file';
+  const code = codeOf(error) ?? 'file';
   return { kind: 'failed', text: messageOf(error), code };
 };

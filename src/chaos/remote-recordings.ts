@@ -10,6 +10,7 @@ import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import type { CommandResult } from '../runtime/handle.js';
 import { count } from '../text/count.js';
+import { codeOf } from '../text/errors.js';
 import { fromHome } from '../text/home-path.js';
 import type { Recording } from './language/execution/execution-context.js';
 import { print } from './language/print.js';
@@ -35,7 +36,7 @@ async function begin(path: string, execute: Execute): Promise<CommandResult> {
   try {
     if (!isWaiting(file)) writeFileSync(file, WAITING, { flag: 'wx', mode: OWNER_ONLY });
   } catch (error) {
-    const isTaken = error instanceof Error && 'code' in error && error.code === 'EEXIST';
+    const isTaken = codeOf(error) === 'EEXIST';
     return failed(isTaken ? new Error(`${file} is there already`) : error);
   }
   let isBegun = false;

@@ -5,9 +5,12 @@
  */
 import { existsSync } from 'node:fs';
 import { InvalidArgumentError } from 'commander';
+import { parseHostPort } from '../addresses/host-port.js';
+import type { NodeAddress } from '../client/index.js';
 import { type ClusterConfig, nodeCountOf } from '../config/cluster-config.js';
 import { ConfigError } from '../config/config-error.js';
 import { type LoadedConfig, loadConfig, loadMatrix } from '../config/load-config.js';
+import { InvalidOperation } from './cli-error.js';
 
 /** Returns a commander parser for integers in a range. */
 export const wholeNumber =
@@ -53,4 +56,11 @@ export const readName = (
   if (old === '') throw new InvalidArgumentError(`expected OLD=NEW, found ${text}`);
   if (names.has(old)) throw new InvalidArgumentError(`${old} is given twice`);
   return new Map([...names, [old, name]]);
+};
+
+/** Parses the value of `--connect`. @throws InvalidOperation */
+export const addressOf = (text: string): NodeAddress => {
+  const address = parseHostPort(text);
+  if (address === null) throw new InvalidOperation(`--connect: expected HOST:PORT, found ${text}`);
+  return address;
 };

@@ -4,15 +4,7 @@
  * @module
  */
 import { Command } from 'commander';
-import { parseHostPort } from '../addresses/host-port.js';
-import {
-  type ClientConnection,
-  ClientError,
-  connect,
-  findNode,
-  type NodeAddress,
-  plain,
-} from '../client/index.js';
+import { type ClientConnection, ClientError, connect, findNode, plain } from '../client/index.js';
 import { type ClientAccess, clientAccess } from '../config/client-access.js';
 import type { ClusterConfig } from '../config/cluster-config.js';
 import { FIRST_LEVEL } from '../kv/level.js';
@@ -21,7 +13,7 @@ import { DirectoryLocked } from '../runtime/data/directory-lock.js';
 import { exportData } from '../runtime/data/export-data.js';
 import type { BackupOffer } from '../runtime/node-thread/backups.js';
 import { checksum } from '../storage/checksum.js';
-import { configOf } from './arguments.js';
+import { addressOf, configOf } from './arguments.js';
 import { InvalidOperation, OperationFailed } from './cli-error.js';
 import { findServing } from './connection.js';
 import { print, printError, printJson } from './terminal.js';
@@ -140,12 +132,6 @@ const store = async (connection: ClientConnection, offer: BackupOffer, file: str
 
 const textOf = async (connection: ClientConnection, ...words: readonly string[]): Promise<string> =>
   String(plain(await connection.command(['RAFT', 'BACKUP', ...words])));
-
-const addressOf = (text: string): NodeAddress => {
-  const address = parseHostPort(text);
-  if (address === null) throw new InvalidOperation(`--connect: expected HOST:PORT, found ${text}`);
-  return address;
-};
 
 /** Options with which a command identifies itself to a cluster. Passwords are never accepted on the command line. */
 export interface AccessFlags {

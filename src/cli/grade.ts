@@ -9,6 +9,7 @@ import { join, resolve } from 'node:path';
 import { Command } from 'commander';
 import { Watchdog } from '../process-nodes/watchdog.js';
 import { makeDirectory } from '../storage/make-directory.js';
+import { messageOf } from '../text/errors.js';
 import { wholeNumber } from './arguments.js';
 import { EXIT_FAILED, InvalidOperation, UnusableFile } from './cli-error.js';
 import { type Grade, type GradeOptions, gradeOne } from './grade/grade-one.js';
@@ -90,7 +91,7 @@ const foldersIn = (directory: string): readonly string[] => {
       .filter(entry => entry.isDirectory() && !entry.name.startsWith('.'))
       .map(({ name }) => name);
   } catch (error) {
-    throw new UnusableFile(`${directory}: ${error instanceof Error ? error.message : String(error)}`);
+    throw new UnusableFile(`${directory}: ${messageOf(error)}`);
   }
   if (names.length === 0)
     throw new InvalidOperation(`expected a folder for each program in ${directory}, found none`);

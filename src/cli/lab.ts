@@ -9,6 +9,7 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { Command } from 'commander';
+import { messageOf } from '../text/errors.js';
 import { OperationFailed } from './cli-error.js';
 import { addRunFlags, planOptionsOf, type SimFlags } from './sim/flags.js';
 import { readPlan } from './sim/plan-io.js';
@@ -67,9 +68,7 @@ function written({ out }: LabFlags, code: string): string {
       readFileSync(PAGE, 'utf8').replace(PLACE, () => `${PLACE}${code}`),
     );
   } catch (error) {
-    throw new OperationFailed(
-      `the page cannot be written: ${error instanceof Error ? error.message : error}`,
-    );
+    throw new OperationFailed(`the page cannot be written: ${messageOf(error)}`);
   }
   return file;
 }

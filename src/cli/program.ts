@@ -5,8 +5,8 @@
  */
 import { type Command, CommanderError } from 'commander';
 import { ConfigError } from '../config/config-error.js';
+import { messageOf, systemErrorText } from '../text/errors.js';
 import { shellCommand } from '../text/shell.js';
-import { systemErrorText } from '../text/system-error.js';
 import { TextError } from '../text/text-error.js';
 import { EXIT_FAILED, EXIT_OK, EXIT_USAGE, InvalidOperation, UnusableFile } from './cli-error.js';
 import { printError } from './terminal.js';
@@ -49,7 +49,7 @@ const report = (error: unknown, program: Command, argv: readonly string[]): numb
     printError(usageOf(commandMeant(program, argv)));
     return EXIT_USAGE;
   }
-  const text = error instanceof Error ? error.message : String(error);
+  const text = messageOf(error);
   printError(`raftkv: ${systemErrorText(error) ?? text}${meant === null ? '' : ` (${meant})`}`);
   const isFile = error instanceof ConfigError || error instanceof TextError || error instanceof UnusableFile;
   return isFile ? EXIT_USAGE : EXIT_FAILED;

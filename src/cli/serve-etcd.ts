@@ -8,6 +8,7 @@ import type { ClusterConfig } from '../config/cluster-config.js';
 import { loadUsers } from '../config/users.js';
 import type { GatewayFacts } from '../metrics/gateway-metrics.js';
 import type { MetricsServer } from '../metrics/metrics-server.js';
+import { messageOf } from '../text/errors.js';
 import { portOrAuto } from './arguments.js';
 import { InvalidOperation, OperationFailed } from './cli-error.js';
 import { type EtcdAccessFlags, etcdAccessOf, withEtcdAccess } from './etcd-flags.js';
@@ -95,8 +96,6 @@ const factsOf = ({ gateway, engine }: EtcdFront): GatewayFacts => ({
     isLeader: member.reachable && member.leader === member.member,
   })),
 });
-
-const messageOf = (error: unknown): string => (error instanceof Error ? error.message : String(error));
 
 const shown = ({ engine }: EtcdFront): string => {
   const reachable = engine.members.filter(member => member.reachable);

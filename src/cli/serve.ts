@@ -14,6 +14,7 @@ import type { MetricsServer } from '../metrics/metrics-server.js';
 import type { ClusterStatus } from '../runtime/status/status.js';
 import { THREADS } from '../runtime/threads.js';
 import { endWithin } from '../text/end-within.js';
+import { messageOf } from '../text/errors.js';
 import { outputFileOf } from '../text/output-file.js';
 import { CONFIG_ARGUMENT_HELP, configOf, matrixOf, wholeNumber } from './arguments.js';
 import { InvalidOperation, OperationFailed } from './cli-error.js';
@@ -183,7 +184,7 @@ const withPorts = async (config: ClusterConfig, { host, port }: ServeFlags): Pro
     });
     return { ...config, portStart };
   } catch (error) {
-    throw new OperationFailed(error instanceof Error ? error.message : String(error));
+    throw new OperationFailed(messageOf(error));
   }
 };
 
@@ -264,8 +265,7 @@ const openMetrics = async (
     print(`metrics: http://${host}:${server.port}/metrics and /health`);
     return server;
   } catch (error) {
-    const why = error instanceof Error ? error.message : String(error);
-    throw new OperationFailed(`cannot serve metrics on port ${port}: ${why}`);
+    throw new OperationFailed(`cannot serve metrics on port ${port}: ${messageOf(error)}`);
   }
 };
 

@@ -4,7 +4,6 @@
  * @module
  */
 
-import { parseHostPort } from '../addresses/host-port.js';
 import {
   type ClientReply,
   connect,
@@ -18,7 +17,8 @@ import { controlEndpointsOf, endpointsOf } from '../config/cluster-config.js';
 import type { Access, ClusterControls, ClusterUnderTest } from '../harness/cluster-under-test.js';
 import type { Cluster, ClusterOptions } from '../index.js';
 import type { ClusterStatus } from '../runtime/status/status.js';
-import { configOf } from './arguments.js';
+import { messageOf } from '../text/errors.js';
+import { addressOf, configOf } from './arguments.js';
 import { AttachedControls } from './attached-controls.js';
 import { InvalidOperation, OperationFailed } from './cli-error.js';
 import { isClusterStatus, parseStatus } from './gateway-status.js';
@@ -116,12 +116,6 @@ const attach = (
 const nameOf = (node: NodeAddress | undefined): string =>
   node === undefined ? '?' : `${node.host}:${node.port}`;
 
-const addressOf = (text: string): NodeAddress => {
-  const address = parseHostPort(text);
-  if (address === null) throw new InvalidOperation(`--connect: expected HOST:PORT, found ${text}`);
-  return address;
-};
-
 /** Returns the status of the cluster to which the node at this address belongs. */
 const statusBehind = async (address: NodeAddress, access: Access): Promise<ClusterStatus> => {
   const reply = await askOnce(address, ['RAFT', 'STATUS'], access);
@@ -144,7 +138,7 @@ const explained = async <T>(answer: Promise<T>): Promise<T> => {
   try {
     return await answer;
   } catch (error) {
-    throw new OperationFailed(error instanceof Error ? error.message : String(error));
+    throw new OperationFailed(messageOf(error));
   }
 };
 

@@ -5,6 +5,7 @@
  */
 import { writeFileSync } from 'node:fs';
 import { basename } from 'node:path';
+import { messageOf } from '../text/errors.js';
 import { nameOfFile } from '../text/read-text.js';
 import { OperationFailed, UnusableFile } from './cli-error.js';
 import { print } from './terminal.js';
@@ -28,9 +29,7 @@ export const writePage = async ({ trace, html, source, title, isQuiet }: PageFil
   try {
     writeFileSync(html, page.html);
   } catch (error) {
-    throw new OperationFailed(
-      `the page cannot be written: ${error instanceof Error ? error.message : error}`,
-    );
+    throw new OperationFailed(`the page cannot be written: ${messageOf(error)}`);
   }
   if (isQuiet) return;
   print(`${html}: ${page.length}, ${Math.ceil(page.html.length / 1_000)} kB`);

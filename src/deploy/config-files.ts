@@ -7,6 +7,7 @@ import { createHash, randomBytes } from 'node:crypto';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, isAbsolute, join, normalize, resolve } from 'node:path';
 import { parseConfig } from '../config/parse-config.js';
+import { codeOf } from '../text/errors.js';
 import { DeployError } from './deploy-error.js';
 
 export interface ConfigFiles {
@@ -63,7 +64,7 @@ function makeSecret(file: string): void {
     writeFileSync(file, `${randomBytes(SECRET_BYTES).toString('hex')}\n`, { flag: 'wx', mode: 0o600 });
   } catch (error) {
     if (codeOf(error) === 'EEXIST') return;
-    throw new DeployError('local', `${file} cannot be written (${codeOf(error)})`);
+    throw new DeployError('local', `${file} cannot be written (${codeOf(error) ?? 'unknown'})`);
   }
 }
 
@@ -89,9 +90,6 @@ function read(file: string): Buffer {
   try {
     return readFileSync(file);
   } catch (error) {
-    throw new DeployError('local', `${file} cannot be read (${codeOf(error)})`);
+    throw new DeployError('local', `${file} cannot be read (${codeOf(error) ?? 'unknown'})`);
   }
 }
-
-const codeOf = (error: unknown): string =>
-  error instanceof Error && 'code' in error ? String(error.code) : 'unknown';

@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { escapeByte } from '../runtime/stored-text.js';
 
 /** Arguments that need no quotes in the command language. */
 const PLAIN = /^[!$%&()*+,\-./0-9:;<=>?@A-Z[\]^_`a-z{|}~]+$/;
@@ -20,5 +21,3 @@ const quote = (word: string): string => {
   );
   return `"${escaped}"`;
 };
-
-const escapeByte = (byte: string): string => `\\x${byte.charCodeAt(0).toString(16).padStart(2, '0')}`;

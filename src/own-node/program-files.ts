@@ -76,7 +76,7 @@ export const scriptText = (path: string): string =>
     : firstText(path, MAX_SCRIPT_BYTES);
 
 /** Returns an empty string if the file cannot be read. One character per byte. */
-function firstText(path: string, length: number): string {
+export function firstText(path: string, length: number): string {
   try {
     const file = openSync(path, 'r');
     try {

@@ -6,10 +6,10 @@
  *
  * @module
  */
-import { accessSync, closeSync, constants, openSync, readSync, statSync } from 'node:fs';
+import { accessSync, constants, statSync } from 'node:fs';
 import { delimiter, extname, isAbsolute, join, resolve } from 'node:path';
 import { OwnNodeError } from './own-node-error.js';
-import { codeNamedIn, scriptText } from './program-files.js';
+import { codeNamedIn, firstText, scriptText } from './program-files.js';
 
 export interface Program {
   /** The command as typed, for display. */
@@ -117,7 +117,7 @@ const inFull = (word: string, directory: string): string => {
 
 const isFile = (path: string): boolean => statSync(path, { throwIfNoEntry: false })?.isFile() ?? false;
 
-function isExecutable(file: string): boolean {
+export function isExecutable(file: string): boolean {
   try {
     accessSync(file, constants.X_OK);
     return true;
@@ -155,7 +155,7 @@ interface ProgramStart {
  * misleading one from a shell.
  */
 function programStart(file: string): ProgramStart {
-  const start = firstBytes(file);
+  const start = firstText(file, READ_BYTES);
   const isMarked = start.startsWith(BYTE_ORDER_MARK);
   const [line = ''] = start.slice(isMarked ? BYTE_ORDER_MARK.length : 0).split('\n', 1);
   if (!line.startsWith('#!')) return { problem: null, isForShell: start !== '' && !start.includes('\0') };
@@ -171,19 +171,3 @@ const OF_WINDOWS =
  * follow the name.
  */
 const isOfWindows = (line: string): boolean => /^#!\s*(?:\S*\/env\s+)?\S+\r$/.test(line);
-
-/** Returns an empty string if the file can be executed but not read. */
-function firstBytes(path: string): string {
-  let file: number;
-  try {
-    file = openSync(path, 'r');
-  } catch {
-    return '';
-  }
-  try {
-    const bytes = Buffer.alloc(READ_BYTES);
-    return bytes.toString('latin1', 0, readSync(file, bytes, 0, READ_BYTES, 0));
-  } finally {
-    closeSync(file);
-  }
-}

@@ -7,7 +7,7 @@
 import type { Operation } from '../harness/history.js';
 import { BatchBuilder } from '../kv/batch-builder.js';
 import { commandNamed } from '../kv/commands/all-commands.js';
-import type { Reply } from '../kv/reply.js';
+import { isErrorReply, type Reply } from '../kv/reply.js';
 import type { NodeDriver } from '../node/driver.js';
 import type { EventQueue } from './event-queue.js';
 import type { Plan } from './plan.js';
@@ -140,9 +140,6 @@ const OPCODES = {
   session: opcodeOf('RAFT.SESSION'),
 };
 
-const isError = (reply: Reply): boolean =>
-  typeof reply === 'object' && reply !== null && 'kind' in reply && reply.kind === 'error';
-
 export class SimulatedClient {
   readonly #id: number;
   readonly #clients: ClientDesk;
@@ -250,7 +247,7 @@ export class SimulatedClient {
       },
       result => {
         if (result.kind === 'reply') {
-          if (!isError(result.reply)) {
+          if (!isErrorReply(result.reply)) {
             this.#finish(call, result);
             return;
           }

@@ -6,6 +6,7 @@
  */
 import { accessSync, closeSync, constants, openSync, readSync, type Stats, statSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
+import { codeOf } from './errors.js';
 import { TextError } from './text-error.js';
 
 /** The beginning of each kind of file that this program writes. */
@@ -113,7 +114,7 @@ const REASONS: Readonly<Record<string, string>> = {
 };
 
 const reasonOf = (error: unknown): string => {
-  const code = error instanceof Error && 'code' in error ? String(error.code) : 'unknown error';
+  const code = codeOf(error) ?? 'unknown error';
   return REASONS[code] ?? `it cannot be written (${code})`;
 };
 

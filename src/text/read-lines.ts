@@ -7,6 +7,7 @@ import { createReadStream } from 'node:fs';
 import { Readable } from 'node:stream';
 import { createGunzip } from 'node:zlib';
 import { encodingOf } from './decode-text.js';
+import { codeOf } from './errors.js';
 import { isStandardInput, nameOfFile, readText, unreadable } from './read-text.js';
 import { TextError } from './text-error.js';
 
@@ -67,7 +68,7 @@ async function* chunksOf(file: string): AsyncGenerator<Buffer, undefined> {
     const isPacked = start[0] === 0x1f && start[1] === 0x8b;
     yield* isPacked ? (Readable.from(all()).pipe(createGunzip()) as AsyncIterable<Buffer>) : all();
   } catch (error) {
-    const code = error instanceof Error && 'code' in error ? String(error.code) : '';
+    const code = codeOf(error) ?? '';
     if (code.startsWith('Z_')) {
       throw new TextError('no-text', nameOfFile(file), 'the file is packed by gzip, and damaged or cut');
     }

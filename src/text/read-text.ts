@@ -7,6 +7,7 @@ import { constants } from 'node:buffer';
 import { readFileSync, readSync } from 'node:fs';
 import { gunzipSync } from 'node:zlib';
 import { decodeText, tooLarge } from './decode-text.js';
+import { codeOf } from './errors.js';
 import { TextError } from './text-error.js';
 
 /** Returns whether the path means standard input. It is read by its file descriptor, because opening `/dev/stdin` fails if it is a socket. */
@@ -39,7 +40,7 @@ function unpacked(bytes: Buffer, file: string): Buffer {
   try {
     return gunzipSync(bytes, { maxOutputLength: constants.MAX_STRING_LENGTH });
   } catch (error) {
-    const isLarge = error instanceof Error && 'code' in error && error.code === 'ERR_BUFFER_TOO_LARGE';
+    const isLarge = codeOf(error) === 'ERR_BUFFER_TOO_LARGE';
     if (isLarge) throw tooLarge(nameOfFile(file));
     throw new TextError('no-text', nameOfFile(file), 'the file is packed by gzip, and damaged or cut');
   }
@@ -69,7 +70,7 @@ const REASONS: Readonly<Record<string, string>> = {
 };
 
 const reasonOf = (error: unknown): string => {
-  const code = error instanceof Error && 'code' in error ? String(error.code) : 'unknown error';
+  const code = codeOf(error) ?? 'unknown error';
   return REASONS[code] ?? `the file cannot be read (${code})`;
 };
 
@@ -92,7 +93,7 @@ export function readAvailable(file: number, chunk: Buffer): number {
     try {
       return readSync(file, chunk, 0, chunk.length, null);
     } catch (error) {
-      const code = error instanceof Error && 'code' in error ? error.code : null;
+      const code = codeOf(error);
       if (code === 'EOF') return 0;
       if (code !== 'EAGAIN') throw error;
       Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, PAUSE_MS);

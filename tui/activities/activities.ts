@@ -13,6 +13,7 @@ import { withSettings } from '../../src/config/with-settings.js';
 import type { Cluster } from '../../src/index.js';
 import type { ClusterHandle, CommandResult } from '../../src/runtime/handle.js';
 import { bytesOfText } from '../../src/runtime/stored-text.js';
+import { messageOf } from '../../src/text/errors.js';
 import { readText } from '../../src/text/read-text.js';
 import type { LiveReport } from '../state/activity-views.js';
 import type { GuestFacts } from '../state/guest.js';
@@ -272,7 +273,7 @@ export class Activities {
       await this.#invite(options, name, 'session');
       await this.runScript(name, script);
     } catch (error) {
-      this.#note('bad', error instanceof Error ? error.message : String(error));
+      this.#note('bad', messageOf(error));
     }
   }
 

@@ -4,6 +4,7 @@
  * @module
  */
 import type { ClusterHandle } from '../../src/runtime/handle.js';
+import { messageOf } from '../../src/text/errors.js';
 import type { ClientsView } from '../state/activity-views.js';
 import { CLIENTS_QUERY, readClients } from '../state/clients.js';
 
@@ -38,7 +39,7 @@ export class ClientWatch {
       const { kind, text } = await handle.execute(CLIENTS_QUERY, 'tui');
       this.#view = kind === 'done' ? readClients(text, this.#view, Date.now()) : failed(text);
     } catch (error) {
-      this.#view = failed(error instanceof Error ? error.message : String(error));
+      this.#view = failed(messageOf(error));
     } finally {
       this.#isLooking = false;
     }

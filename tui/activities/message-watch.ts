@@ -4,6 +4,7 @@
  * @module
  */
 import type { ClusterHandle } from '../../src/runtime/handle.js';
+import { messageOf } from '../../src/text/errors.js';
 import type { LinkMessages } from '../state/link-messages.js';
 import { messagesQuery, readMessages } from '../state/messages.js';
 import type { LinkAt } from '../state/selected.js';
@@ -45,7 +46,7 @@ export class MessageWatch {
       const result = await handle.execute(messagesQuery(link), 'tui');
       show({ messages: this.#answer(link, result.kind === 'done' ? result.text : null, result.text) });
     } catch (error) {
-      show({ messages: failed(link, error instanceof Error ? error.message : String(error)) });
+      show({ messages: failed(link, messageOf(error)) });
     } finally {
       this.#isLooking = false;
     }

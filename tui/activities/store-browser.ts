@@ -9,6 +9,7 @@
 import { type ClientConnection, type ClientReply, connect } from '../../src/client/index.js';
 import type { ClientAccess } from '../../src/config/client-access.js';
 import type { ClusterStatus } from '../../src/runtime/status/status.js';
+import { messageOf } from '../../src/text/errors.js';
 import type { ReplicaValue, StoredKey, StoreView } from '../state/activity-views.js';
 import { nodeNames } from '../terminal/format.js';
 import { keyReport } from './key-report.js';
@@ -218,8 +219,4 @@ export class StoreBrowser {
     this.#connections.set(node, opening);
     return opening;
   }
-}
-
-function messageOf(error: unknown): string {
-  return error instanceof Error ? error.message : String(error);
 }

@@ -7,6 +7,7 @@ import { writeFileSync } from 'node:fs';
 import { withFiles } from '../../src/chaos/local-files.js';
 import { loadMatrix } from '../../src/config/load-config.js';
 import type { ClusterHandle, CommandResult } from '../../src/runtime/handle.js';
+import { messageOf } from '../../src/text/errors.js';
 import { fromHome } from '../../src/text/home-path.js';
 import { outputFile } from '../../src/text/output-file.js';
 
@@ -23,7 +24,7 @@ export function executeWithFiles(handle: ClusterHandle, source: 'tui' | 'script'
     try {
       return await execute(line);
     } catch (error) {
-      const text = error instanceof Error ? error.message : String(error);
+      const text = messageOf(error);
       return { kind: 'failed', text, code: 'internal' };
     }
   };

@@ -7,6 +7,7 @@ import { existsSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { parse } from '../../src/chaos/language/parse.js';
+import { messageOf } from '../../src/text/errors.js';
 import { readText } from '../../src/text/read-text.js';
 import { TextError } from '../../src/text/text-error.js';
 import { isKeyName, KEYS } from '../keys/keys.js';
@@ -85,7 +86,7 @@ export function parseSettings(text: string): ReadSettings {
     try {
       settings = withLine(settings, line);
     } catch (error) {
-      mistakes.push(`line ${at + 1}: ${error instanceof Error ? error.message : String(error)}`);
+      mistakes.push(`line ${at + 1}: ${messageOf(error)}`);
     }
   }
   return { settings, mistakes };

@@ -3,9 +3,9 @@
  *
  * @module
  */
-import { accessSync, constants, readdirSync, statSync } from 'node:fs';
+import { readdirSync, statSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import { runnerOf } from '../../own-node/program.js';
+import { isExecutable, runnerOf } from '../../own-node/program.js';
 import { quotedWord } from '../../text/shell.js';
 
 export type Found =
@@ -22,15 +22,6 @@ const BUILDS: Readonly<Record<string, string>> = {
   Makefile: 'make',
   'pom.xml': 'mvn package',
   'build.gradle': 'gradle build',
-};
-
-const isExecutable = (path: string): boolean => {
-  try {
-    accessSync(path, constants.X_OK);
-    return true;
-  } catch {
-    return false;
-  }
 };
 
 export function findStudentProgram(folder: string): Found {

@@ -13,6 +13,7 @@ import {
   rmSync,
   writeSync,
 } from 'node:fs';
+import { messageOf } from '../../text/errors.js';
 import { InvalidOperation, OperationFailed } from '../cli-error.js';
 
 /** Content of the file. */
@@ -77,7 +78,7 @@ export class Checkpoint {
       closeSync(file);
       renameSync(temporary, this.#file);
     } catch (error) {
-      throw new OperationFailed(`the checkpoint: ${error instanceof Error ? error.message : String(error)}`);
+      throw new OperationFailed(`the checkpoint: ${messageOf(error)}`);
     }
   }
 

@@ -5,6 +5,7 @@
  */
 import { constants } from 'node:os';
 import type { ClusterConfig } from '../../config/cluster-config.js';
+import { messageOf } from '../../text/errors.js';
 import { ProgramMissing } from '../../try/program.js';
 import { EXIT_FAILED, EXIT_OK, UnusableFile } from '../cli-error.js';
 import { print, printError, printJson } from '../terminal.js';
@@ -65,9 +66,7 @@ async function leaveClean({ empty }: TryBed): Promise<void> {
   try {
     await empty?.();
   } catch (error) {
-    printError(
-      `could not remove the data of the last run: ${error instanceof Error ? error.message : error}`,
-    );
+    printError(`could not remove the data of the last run: ${messageOf(error)}`);
   }
 }
 

@@ -24,7 +24,6 @@ export type MemberState =
       readonly leader: string;
       readonly term: number;
       readonly raftIndex: number;
-      readonly databaseBytes: number;
     };
 
 export class MemberWatch {
@@ -88,7 +87,6 @@ export class MemberWatch {
         leader: status.leader,
         term: Number(status.raftTerm),
         raftIndex: Number(status.raftIndex),
-        databaseBytes: Number(status.dbSize),
       };
     } catch (error) {
       const { message } = failureOf(error);
@@ -108,7 +106,7 @@ export class MemberWatch {
       );
       if (found === undefined) return { endpoint, reachable: false, why: 'not a member' };
       const { member_id: member, raft_term: term } = found.header;
-      const unknown = { version: '?', leader: '?', raftIndex: 0, databaseBytes: 0 };
+      const unknown = { version: '?', leader: '?', raftIndex: 0 };
       return { endpoint, reachable: true, member, term: Number(term), ...unknown };
     } catch (error) {
       return { endpoint, reachable: false, why: failureOf(error).message };

@@ -4,9 +4,10 @@
  * @module
  */
 import { svg } from '../../page/viewer/elements.js';
+import { between, wayOf } from '../../page/viewer/geometry.js';
 import { toneOf } from '../../page/viewer/ring.js';
 import type { BookedFlight } from '../session/flight-book.js';
-import { between, placeOf, radiusOf, wayOf } from './geometry.js';
+import { placeOf, radiusOf } from './geometry.js';
 
 /** Maximum number of dots. More could not be told apart. */
 const MOST = 160;

@@ -5,9 +5,9 @@
  */
 import type { PageRole } from '../../page/film/film.js';
 import { html } from '../../page/viewer/elements.js';
+import { clock } from '../../page/viewer/story.js';
 import type { Act } from '../experiment/experiment.js';
 import type { LaneChange } from '../session/lane-book.js';
-import { clock } from './story.js';
 
 const LANE_PIXELS = 11;
 const SHORTEST_MS = 8_000;

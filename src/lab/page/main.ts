@@ -5,6 +5,8 @@
  */
 import { byId, foreignText, html } from '../../page/viewer/elements.js';
 import { Logs } from '../../page/viewer/logs.js';
+import { clock } from '../../page/viewer/story.js';
+import { messageOf } from '../../text/errors.js';
 import { DEFAULT_EXPERIMENT, type Experiment } from '../experiment/experiment.js';
 import { momentOf } from '../experiment/link.js';
 import { experimentWithout, type Rule } from '../rules/rules.js';
@@ -26,7 +28,7 @@ import { SceneView } from './scene-card.js';
 import { openSceneMenu, showScenes } from './scene-menu.js';
 import { share } from './share.js';
 import { stopCard } from './stop-card.js';
-import { clock, LiveStory } from './story.js';
+import { LiveStory } from './story.js';
 import { Theater } from './theater.js';
 import { type Landmark, TimeControls } from './time-controls.js';
 import { Tries } from './tries.js';
@@ -152,7 +154,7 @@ async function openLink(code: string): Promise<void> {
   } catch (error) {
     begin(DEFAULT_EXPERIMENT, BEGIN_MS);
     play(false);
-    notice = error instanceof Error ? error.message : String(error);
+    notice = messageOf(error);
   }
 }
 

@@ -8,9 +8,10 @@
 
 import type { LinkView } from '../../page/film/view.js';
 import { svg } from '../../page/viewer/elements.js';
+import { between, type Point, wayOf } from '../../page/viewer/geometry.js';
 import { GLYPHS, toneOf } from '../../page/viewer/ring.js';
 import type { LiveNode, LiveView } from '../session/frame.js';
-import { between, type Point, placeOf, RING, radiusOf, wayOf } from './geometry.js';
+import { placeOf, RING, radiusOf } from './geometry.js';
 
 const MARGIN = 34;
 

@@ -4,6 +4,7 @@
  * @module
  */
 import { foreignText, html } from '../../page/viewer/elements.js';
+import { clock } from '../../page/viewer/story.js';
 import type { Line } from '../session/frame.js';
 
 const MOST_LINES = 400;
@@ -11,8 +12,6 @@ const MOST_LINES = 400;
 const ASKED = /^(?:api|script): (?:try )?/;
 /** The result of an `expect` command has a line of its own. */
 const EXPECTED = /^script: expect /;
-
-export const clock = (ms: number): string => `${(ms / 1_000).toFixed(ms < 100_000 ? 2 : 1)} s`;
 
 export class LiveStory {
   readonly element = html('ol', { class: 'story' });

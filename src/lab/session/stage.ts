@@ -8,6 +8,7 @@ import { SCENES } from '../../../tui/activities/tour/scenes.js';
 import { type Completion, complete } from '../../chaos/language/complete.js';
 import type { CommandResult } from '../../runtime/handle.js';
 import { MUTANTS } from '../../sim/mutants/mutants.js';
+import { messageOf } from '../../text/errors.js';
 import type { Act, Experiment } from '../experiment/experiment.js';
 import { experimentWithMutant, KNOWN_SEEDS } from '../rules/known-seeds.js';
 import { checkText, type Judged } from './check-text.js';
@@ -136,7 +137,7 @@ export class Stage {
       try {
         await this.#handle(request);
       } catch (error) {
-        this.#post({ kind: 'failed', message: error instanceof Error ? error.message : String(error) });
+        this.#post({ kind: 'failed', message: messageOf(error) });
       }
     });
     return this.#last;

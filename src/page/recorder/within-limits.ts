@@ -4,6 +4,8 @@
  *
  * @module
  */
+
+import { grouped } from '../../text/count.js';
 import { type Flight, isRelative, type Moment, type Note } from '../film/film.js';
 
 /** A moment with absolute times and values. */
@@ -91,7 +93,6 @@ function fittingGrain(moments: readonly DraftMoment[]): Grain {
   return GRAINS.find(fits) ?? COARSEST;
 }
 
-const grouped = (value: number): string => value.toLocaleString('en-US');
 const span = (ms: number): string => (ms < 1_000 ? `${ms} ms` : `${grouped(ms / 1_000)} s`);
 
 interface Limited {

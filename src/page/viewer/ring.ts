@@ -9,11 +9,14 @@ import type { PageRole } from '../film/film.js';
 import { partsOf } from '../film/split.js';
 import { isUp, type LinkView, type NodeView, type View, votersOf } from '../film/view.js';
 import { svg } from './elements.js';
+import { between, type Point, placeOnRing, wayOf } from './geometry.js';
 
 /** Margin for the timers and votes of the outermost nodes. */
 const MARGIN = 28;
 const RING = 166;
 const LARGEST = 46;
+/** Distance between a node and the end of a line. */
+const GAP = 10;
 /** With more nodes, there is only room for the name in each. */
 const MOST_WITH_TERM = 12;
 /** With more nodes, lines for all links would cover the picture. */
@@ -35,11 +38,6 @@ export const GLYPHS: Readonly<Record<PageRole, string>> = {
   removed: '',
 };
 
-interface Point {
-  readonly x: number;
-  readonly y: number;
-}
-
 /** Returns the colour class of a term. The colours repeat after eight terms, but the number of the term is always shown too. */
 export const toneOf = (term: number): string => (term === 0 ? 'none' : `t${term % 8}`);
 
@@ -58,7 +56,9 @@ export class Ring {
     const { nodes, places: count } = view;
     const radius = Math.min(LARGEST, (Math.PI * RING * 0.78) / Math.max(1, count));
     // Nodes that join later have a reserved position from the beginning, so that the others do not move.
-    const places = new Map(Array.from({ length: count }, (_, node) => [node, placeOf(node, count)]));
+    const places = new Map(
+      Array.from({ length: count }, (_, node) => [node, placeOnRing(node, count, RING)]),
+    );
     this.element.setAttribute('aria-label', labelOf(view));
     this.element.setAttribute('viewBox', frameOf([...places.values()], radius + MARGIN));
     this.#lines.replaceChildren(...linesOf(view, places, radius));
@@ -70,12 +70,6 @@ export class Ring {
       ...(arrows.length > MOST_LABELS ? [] : arrows.flatMap(arrow => labelElement(arrow, places, radius))),
     );
   }
-}
-
-function placeOf(at: number, count: number): Point {
-  if (count === 1) return { x: 0, y: 0 };
-  const angle = (2 * Math.PI * at) / count - Math.PI / 2;
-  return { x: RING * Math.cos(angle), y: RING * Math.sin(angle) };
 }
 
 /** Returns a view box with constant width and the smallest sufficient height. */
@@ -124,24 +118,8 @@ function timerElement(share: number, radius: number): SVGElement {
   return svg('circle', { class: 'timer', r: radius, transform: 'rotate(-90)', 'stroke-dasharray': dashes });
 }
 
-/** Returns the line between the edges of two nodes. The line is shifted to the side, so that both directions stay visible. */
-function wayOf(from: Point, to: Point, radius: number, aside: number): readonly [Point, Point] {
-  const length = Math.hypot(to.x - from.x, to.y - from.y) || 1;
-  const unit = { x: (to.x - from.x) / length, y: (to.y - from.y) / length };
-  const shifted = (point: Point, along: number): Point => ({
-    x: point.x + unit.x * along - unit.y * aside,
-    y: point.y + unit.y * along + unit.x * aside,
-  });
-  return [shifted(from, radius + 10), shifted(to, -radius - 10)];
-}
-
 const line = ([a, b]: readonly [Point, Point], name: string): SVGElement =>
   svg('line', { x1: a.x, y1: a.y, x2: b.x, y2: b.y, class: name });
-
-const between = ([a, b]: readonly [Point, Point], share: number): Point => ({
-  x: a.x + (b.x - a.x) * share,
-  y: a.y + (b.y - a.y) * share,
-});
 
 function linesOf(view: View, places: ReadonlyMap<number, Point>, radius: number): readonly SVGElement[] {
   const { nodes, links } = view;
@@ -161,12 +139,12 @@ function linesOf(view: View, places: ReadonlyMap<number, Point>, radius: number)
       const back = faults.get(`${b.node},${a.node}`);
       if (there === undefined && back === undefined) {
         const isOpen = isUp(a) && isUp(b) && nodes.length <= MOST_WITH_LINES;
-        if (isOpen) drawn.push(line(wayOf(from, to, radius, 0), parts === null ? 'open' : 'joined'));
+        if (isOpen) drawn.push(line(wayOf(from, to, radius + GAP, 0), parts === null ? 'open' : 'joined'));
       } else if (there !== undefined && back !== undefined && there.fault.text === back.fault.text) {
-        drawn.push(...faultElements(there, wayOf(from, to, radius, 0)));
+        drawn.push(...faultElements(there, wayOf(from, to, radius + GAP, 0)));
       } else {
-        if (there !== undefined) drawn.push(...faultElements(there, wayOf(from, to, radius, 7), true));
-        if (back !== undefined) drawn.push(...faultElements(back, wayOf(to, from, radius, 7), true));
+        if (there !== undefined) drawn.push(...faultElements(there, wayOf(from, to, radius + GAP, 7), true));
+        if (back !== undefined) drawn.push(...faultElements(back, wayOf(to, from, radius + GAP, 7), true));
       }
     }
   }
@@ -211,7 +189,7 @@ function labelElement(
 ): readonly SVGElement[] {
   const [start, end] = [places.get(from), places.get(to)];
   if (start === undefined || end === undefined || from === to) return [];
-  const { x, y } = between(wayOf(start, end, radius, 17), isLost ? 0.2 : 0.5);
+  const { x, y } = between(wayOf(start, end, radius + GAP, 17), isLost ? 0.2 : 0.5);
   return [svg('text', { class: 'label', x, y: y + 4, 'font-size': 12 }, label)];
 }
 
@@ -224,7 +202,7 @@ function arrowElements(
   const from = places.get(arrow.from);
   const to = places.get(arrow.to);
   if (from === undefined || to === undefined || arrow.from === arrow.to) return [];
-  const way = wayOf(from, to, radius, 5);
+  const way = wayOf(from, to, radius + GAP, 5);
   const name = `${arrow.kind} ${toneOf(arrow.term)}${arrow.isLost ? ' lost' : ''}`;
   const path = line([way[0], between(way, arrow.end)], `arrow ${name}`);
   const end = between(way, arrow.end);

@@ -12,6 +12,7 @@ import { DryRunDisk } from '../../storage/dry-run-disk.js';
 import { type Explanation, explain } from '../../storage/explain.js';
 import { NodeStorage } from '../../storage/node-storage.js';
 import { StorageError } from '../../storage/storage-error.js';
+import { messageOf } from '../../text/errors.js';
 import type { DataDirectory, NodeRecord } from './data-directory.js';
 import { type StoredMembership, storedMembership } from './stored-membership.js';
 
@@ -92,7 +93,7 @@ function isEmptyAt(path: string): boolean | DiskError {
   try {
     return !existsSync(path) || readdirSync(path).length === 0;
   } catch (error) {
-    return new DiskError('access-denied', path, error instanceof Error ? error.message : String(error));
+    return new DiskError('access-denied', path, messageOf(error));
   }
 }
 

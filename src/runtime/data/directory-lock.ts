@@ -26,6 +26,7 @@ import {
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { makeDirectory, OWNER_ENTERS } from '../../storage/make-directory.js';
+import { codeOf } from '../../text/errors.js';
 import { reasonOf } from './file-reasons.js';
 import {
   type Card,
@@ -173,8 +174,8 @@ function makeLock(content: string, file: string): boolean {
     symlinkSync(content, file);
     return true;
   } catch (error) {
-    if (hasCode(error, 'EEXIST')) return false;
-    if (WITHOUT_LINKS.some(code => hasCode(error, code))) return makeFile(content, file);
+    if (codeOf(error) === 'EEXIST') return false;
+    if (WITHOUT_LINKS.some(code => codeOf(error) === code)) return makeFile(content, file);
     throw error;
   }
 }
@@ -199,7 +200,7 @@ function makeFile(content: string, file: string): boolean {
     }
     return readLock(file) === content;
   } catch (error) {
-    if (hasCode(error, 'EEXIST')) return false;
+    if (codeOf(error) === 'EEXIST') return false;
     throw error;
   }
 }
@@ -245,9 +246,9 @@ function readLock(file: string): string | null {
   try {
     return readlinkSync(file);
   } catch (error) {
-    if (hasCode(error, 'ENOENT')) return null;
+    if (codeOf(error) === 'ENOENT') return null;
     // The lock is a regular file, as written by earlier versions.
-    if (hasCode(error, 'EINVAL')) return readFileSync(file, 'utf8');
+    if (codeOf(error) === 'EINVAL') return readFileSync(file, 'utf8');
     throw error;
   }
 }
@@ -265,6 +266,3 @@ function ownerOf(content: string): LockOwner {
 }
 
 const NOBODY: LockOwner = { pid: 0, startedAt: '' };
-
-const hasCode = (error: unknown, code: string): boolean =>
-  error instanceof Error && 'code' in error && error.code === code;

@@ -5,6 +5,7 @@
  * @module
  */
 import type { StateMachine } from '../../kv/state-machine.js';
+import { codeOf } from '../../text/errors.js';
 import { type BackupDescription, BackupFileWriter } from './backup-file.js';
 import { DirectoryLock, DirectoryUnusable } from './directory-lock.js';
 import { type StoredState, storedState } from './stored-state.js';
@@ -53,7 +54,7 @@ async function lockUnlessReadOnly(directory: string): Promise<DirectoryLock | nu
     return await DirectoryLock.acquireExisting(directory);
   } catch (error) {
     const { cause } = error instanceof DirectoryUnusable ? error : { cause: null };
-    if (cause instanceof Error && 'code' in cause && cause.code === 'EROFS') return null;
+    if (codeOf(cause) === 'EROFS') return null;
     throw error;
   }
 }

@@ -3,6 +3,8 @@
  *
  * @module
  */
+import { codeOf, messageOf } from '../../text/errors.js';
+
 const REASONS: Readonly<Record<string, string>> = {
   EACCES: 'this user may not write to it',
   EPERM: 'this user may not write to it',
@@ -21,6 +23,6 @@ const REASONS: Readonly<Record<string, string>> = {
 
 /** Translates the error code of a system call into words. Other errors keep their message. */
 export function reasonOf(error: unknown): string {
-  const code = error instanceof Error && 'code' in error ? String(error.code) : '';
-  return REASONS[code] ?? (error instanceof Error ? error.message : String(error));
+  const code = codeOf(error) ?? '';
+  return REASONS[code] ?? messageOf(error);
 }

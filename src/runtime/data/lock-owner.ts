@@ -26,6 +26,7 @@ import {
 import { connect, createServer, type Server } from 'node:net';
 import { basename, dirname, join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
+import { codeOf } from '../../text/errors.js';
 
 /** Content of a lock. It must stay below 60 bytes, so that the symbolic link needs no disk space. */
 export interface LockOwner {
@@ -169,7 +170,7 @@ export function isListening(path: string): Promise<boolean> {
         socket.destroy();
         resolve(true);
       });
-      socket.once('error', error => resolve(!hasCode(error, 'ECONNREFUSED') && !hasCode(error, 'ENOENT')));
+      socket.once('error', error => resolve(codeOf(error) !== 'ECONNREFUSED' && codeOf(error) !== 'ENOENT'));
     });
   });
 }
@@ -210,7 +211,7 @@ function isRunning({ pid, startedAt }: LockOwner): boolean {
   try {
     process.kill(pid, 0);
   } catch (error) {
-    if (hasCode(error, 'ESRCH')) return false;
+    if (codeOf(error) === 'ESRCH') return false;
   }
   return startOf(pid) === startedAt;
 }
@@ -242,6 +243,3 @@ function readLink(file: string): string {
     return '';
   }
 }
-
-const hasCode = (error: unknown, code: string): boolean =>
-  error instanceof Error && 'code' in error && error.code === code;

@@ -4,11 +4,18 @@
  *
  * @module
  */
-import { nodeIndex, nodeOf, raftIdOf } from '../../node/peer-id.js';
+import { nodeOf } from '../../node/peer-id.js';
 import type { RaftId } from '../../raft/ids.js';
-import { DataDirectory, type NodeRecord } from './data-directory.js';
+import { DataDirectory } from './data-directory.js';
 import { type ExaminedNode, examineNode, type NodeDiagnosis } from './diagnose-node.js';
-import { isNewer, majorityOf, nodesOf, type StoredMembership, voterGroups } from './stored-membership.js';
+import {
+  idOf,
+  isNewer,
+  majorityOf,
+  nodesOf,
+  type StoredMembership,
+  voterGroups,
+} from './stored-membership.js';
 
 type RepairErrorCode =
   | 'no-such-node'
@@ -90,8 +97,6 @@ function planIn(directory: DataDirectory, node: number): RepairPlan {
 interface ExaminedPeer extends ExaminedNode {
   readonly id: RaftId;
 }
-
-const idOf = ({ node, incarnation }: NodeRecord): RaftId => raftIdOf(nodeIndex(node), incarnation);
 
 /**
  * Groups of voters that must each have a majority, according to the newest log of the intact peers. The first group is

@@ -5,13 +5,14 @@
  *
  * @module
  */
-import { nodeOf } from '../../node/peer-id.js';
+import { nodeIndex, nodeOf, raftIdOf } from '../../node/peer-id.js';
 import { decodeConfChange } from '../../raft/conf-change.js';
 import { RaftError } from '../../raft/errors.js';
 import type { RaftId } from '../../raft/ids.js';
 import { Raft } from '../../raft/raft.js';
 import type { ConfState } from '../../raft/snapshot.js';
 import type { NodeStorage } from '../../storage/node-storage.js';
+import type { NodeRecord } from './data-directory.js';
 
 export interface StoredMembership {
   /** Term and index of the last log entry. They show how recent this membership is. */
@@ -70,3 +71,5 @@ export const majorityOf = (voters: readonly RaftId[]): number => Math.floor(vote
 
 export const nodesOf = (ids: readonly RaftId[]): readonly number[] =>
   ids.map(nodeOf).toSorted((a, b) => a - b);
+
+export const idOf = ({ node, incarnation }: NodeRecord): RaftId => raftIdOf(nodeIndex(node), incarnation);

@@ -10,13 +10,12 @@
 
 import type { StateMachine } from '../../kv/state-machine.js';
 import { loadMachine } from '../../node/load-machine.js';
-import { nodeIndex, raftIdOf } from '../../node/peer-id.js';
 import { EMPTY_DATA } from '../../raft/entry.js';
 import { DryRunDisk } from '../../storage/dry-run-disk.js';
 import { NodeStorage } from '../../storage/node-storage.js';
 import { DataDirectory, type NodeRecord } from './data-directory.js';
 import { examineNode } from './diagnose-node.js';
-import { isNewer, type StoredMembership } from './stored-membership.js';
+import { idOf, isNewer, type StoredMembership } from './stored-membership.js';
 
 export interface StoredState {
   readonly clusterId: string;
@@ -80,8 +79,6 @@ export function storedState(path: string): StoredState {
     wholeVoters: whole.length,
   };
 }
-
-const idOf = ({ node, incarnation }: NodeRecord) => raftIdOf(nodeIndex(node), incarnation);
 
 function replay(directory: DataDirectory, record: NodeRecord): Pick<StoredState, 'machine' | 'commit'> {
   const { node, incarnation } = record;

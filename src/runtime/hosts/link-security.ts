@@ -10,6 +10,7 @@ import { connect, isIP, type Socket } from 'node:net';
 import { checkServerIdentity, createSecureContext, TLSSocket, connect as tlsConnect } from 'node:tls';
 import { isLoopback } from '../../addresses/listen-addresses.js';
 import { readCertificates, readPrivateKey } from '../../config/pem-files.js';
+import { messageOf } from '../../text/errors.js';
 import type { LinkTlsFiles } from '../hosts-spec.js';
 import { LinkError } from './link-error.js';
 
@@ -69,8 +70,7 @@ function readTls({ certFile, keyFile, caFile }: LinkTlsFiles): LinkTls {
     createSecureContext(tls);
     return tls;
   } catch (error) {
-    const why = error instanceof Error ? error.message : String(error);
-    throw new LinkSecurityError('bad-certificate', `certificates of the host links: ${why}`);
+    throw new LinkSecurityError('bad-certificate', `certificates of the host links: ${messageOf(error)}`);
   }
 }
 

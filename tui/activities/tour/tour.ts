@@ -3,6 +3,8 @@
  *
  * @module
  */
+
+import { messageOf } from '../../../src/text/errors.js';
 import type { TourView } from '../../state/activity-views.js';
 import type { Scene, SceneStep, Stage } from './stage.js';
 
@@ -226,5 +228,3 @@ export class Tour {
     this.#timer = null;
   }
 }
-
-const messageOf = (error: unknown): string => (error instanceof Error ? error.message : String(error));

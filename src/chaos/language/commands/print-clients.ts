@@ -12,7 +12,7 @@ import type {
 import { printDuration } from '../argument-reader.js';
 import { type ClientPick, printClientPick } from '../client-pick.js';
 import { ordinal } from '../ordinal.js';
-import { quoteBytes } from '../quote.js';
+import { quoteBytes, words } from '../quote.js';
 
 /** The effect of a client fault, and which calls it affects. */
 export type ClientFaultWords = Omit<ClientFaultRequest, 'clients'>;
@@ -33,27 +33,25 @@ export const printClients = (action: ClientAction): string => {
     case 'clients-heal':
       return action.fault === null ? 'clients heal' : `clients heal ${action.fault}`;
     case 'clients-break':
-      return join('clients', printClientPick(action.clients), 'break');
+      return words('clients', printClientPick(action.clients), 'break');
     case 'clients-fault':
-      return join('clients', printClientPick(action.clients), printFault(action));
+      return words('clients', printClientPick(action.clients), printFault(action));
   }
 };
-
-const join = (...parts: readonly string[]): string => parts.filter(part => part !== '').join(' ');
 
 /** Prints the part of the line after the selected clients. */
 const printFault = ({ effect, commands, next, after, probability, forMs }: ClientFaultWords): string => {
   const count =
     after !== undefined ? ordinal(after + 1) : next === null ? '' : next === 1 ? 'next' : `next ${next}`;
   const period = forMs === null ? '' : `for ${printDuration(forMs)}`;
-  if (effect.kind === 'no-connections') return join('refuse', count, 'connections', period);
+  if (effect.kind === 'no-connections') return words('refuse', count, 'connections', period);
   const chance = probability === 1 ? '' : `probability ${probability}`;
-  const calls = commands === null ? '' : join('of', count, printCommand(commands), chance);
-  return join(printEffect(effect), calls, period);
+  const calls = commands === null ? '' : words('of', count, printCommand(commands), chance);
+  return words(printEffect(effect), calls, period);
 };
 
 const printCommand = ({ name, key }: CommandPattern): string =>
-  join(name?.replace('|', ' ') ?? '*', key === null ? '' : printKey(key));
+  words(name?.replace('|', ' ') ?? '*', key === null ? '' : printKey(key));
 
 /** Quotes a key that would otherwise be read as a keyword of this command. */
 const printKey = (key: string): string =>

@@ -6,6 +6,7 @@
 import type { KvResult } from '../../../actions/action.js';
 import { ControlError } from '../../../runtime/control-error.js';
 import type { ClusterStatus, NodeStatus } from '../../../runtime/status/status.js';
+import { messageOf } from '../../../text/errors.js';
 import { type Condition, compare, type Measure, ROLE_WORDS } from '../condition.js';
 import { quoteBytes } from '../quote.js';
 import type { ExecutionContext } from './execution-context.js';
@@ -218,7 +219,7 @@ const tryKv = async (
   try {
     return await control.perform({ kind: 'kv', node: node ?? null, args });
   } catch (error) {
-    const text = error instanceof Error ? error.message : String(error);
+    const text = messageOf(error);
     return { ok: false, text, value: null };
   }
 };

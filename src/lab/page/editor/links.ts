@@ -4,7 +4,8 @@
  * @module
  */
 import { html, svg } from '../../../page/viewer/elements.js';
-import { placeOf, radiusOf, wayOf } from '../geometry.js';
+import { wayOf } from '../../../page/viewer/geometry.js';
+import { placeOf, radiusOf } from '../geometry.js';
 
 type Pair = readonly [number, number];
 

@@ -5,6 +5,7 @@
  */
 import '../../browser/process.js';
 import '../../browser/buffer.js';
+import { messageOf } from '../../../text/errors.js';
 import { type Prepared, prepareProgram } from '../../editor/prepare-program.js';
 import { StillRunning } from '../../editor/still-running.js';
 import { currentNode, type StartNode } from '../../editor/tab-node.js';
@@ -71,6 +72,6 @@ async function run({ text, workload, rate, cuts }: TrialRequest): Promise<void> 
     });
     answer({ kind: 'done', result: await trial.run() });
   } catch (error) {
-    answer({ kind: 'failed', message: error instanceof Error ? error.message : String(error) });
+    answer({ kind: 'failed', message: messageOf(error) });
   }
 }

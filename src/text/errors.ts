@@ -1,8 +1,14 @@
 /**
- * Describes file system errors in words, with the name of the file.
+ * Reads the message and the code of a caught error, and describes file system errors in words.
  *
  * @module
  */
+
+export const messageOf = (error: unknown): string => (error instanceof Error ? error.message : String(error));
+
+/** Returns the `code` of an error, such as `ENOENT`, or null if it has none. */
+export const codeOf = (error: unknown): string | null =>
+  error instanceof Error && 'code' in error ? String(error.code) : null;
 
 const REASONS: Readonly<Record<string, string>> = {
   EACCES: 'no permission',
@@ -18,7 +24,7 @@ const REASONS: Readonly<Record<string, string>> = {
   ELOOP: 'its symbolic links lead in a circle',
 };
 
-/** Returns null for other errors. */
+/** Returns the file and the reason of a file system error. Returns null for other errors. */
 export function systemErrorText(error: unknown): string | null {
   if (!(error instanceof Error)) return null;
   const { code = '', path } = error as NodeJS.ErrnoException;

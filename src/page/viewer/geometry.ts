@@ -1,0 +1,33 @@
+/**
+ * Computes the positions of nodes and the lines between them.
+ *
+ * @module
+ */
+export interface Point {
+  readonly x: number;
+  readonly y: number;
+}
+
+/** Returns the position of a node on a ring with this radius, clockwise from the top. */
+export function placeOnRing(node: number, count: number, ring: number): Point {
+  if (count === 1) return { x: 0, y: 0 };
+  const angle = (2 * Math.PI * node) / count - Math.PI / 2;
+  return { x: ring * Math.cos(angle), y: ring * Math.sin(angle) };
+}
+
+/** Returns the line between the edges of two nodes. The line is shifted to the right, so that both directions stay visible. */
+export function wayOf(from: Point, to: Point, radius: number, aside: number): readonly [Point, Point] {
+  const length = Math.hypot(to.x - from.x, to.y - from.y) || 1;
+  const x = (to.x - from.x) / length;
+  const y = (to.y - from.y) / length;
+  const shifted = (point: Point, along: number): Point => ({
+    x: point.x + x * along - y * aside,
+    y: point.y + y * along + x * aside,
+  });
+  return [shifted(from, radius), shifted(to, -radius)];
+}
+
+export const between = ([a, b]: readonly [Point, Point], share: number): Point => ({
+  x: a.x + (b.x - a.x) * share,
+  y: a.y + (b.y - a.y) * share,
+});
