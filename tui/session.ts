@@ -16,12 +16,11 @@ import { Activities } from './activities/activities.js';
 import { clockNs } from './activities/live/clock.js';
 import { MessageWatch } from './activities/message-watch.js';
 import { plays } from './activities/plays.js';
-import { callsOf, lifeOf } from './activities/read-calls.js';
+import { type ReadEffect, readDetails } from './activities/read-details.js';
 import { CaptionTrace } from './activities/replay/caption-trace.js';
 import { ReplayPlayer } from './activities/replay/recorded-cluster.js';
 import { LivePast } from './activities/timeline/live-past.js';
 import { CommandQueue } from './command-queue.js';
-import { readEntry } from './explain/read-entry.js';
 import { plainFrame } from './frame/compose.js';
 import { drawFrame, isShown } from './frame/frame.js';
 import { Surface } from './frame/surface.js';
@@ -39,7 +38,7 @@ import { selectedKey } from './state/key-list.js';
 import type { LocalCommand } from './state/local-command.js';
 import type { Look } from './state/look.js';
 import { openMessages, watchedLink } from './state/messages.js';
-import type { EntryAt, LinkAt } from './state/selected.js';
+import type { LinkAt } from './state/selected.js';
 import { send } from './state/send.js';
 import type { Settings } from './state/settings.js';
 import {
@@ -52,7 +51,7 @@ import {
   type Toast,
 } from './state/state.js';
 import { isForeign, isServing } from './state/status-facts.js';
-import type { Effect, ReplayMove, Step } from './state/step.js';
+import type { Effect, Step } from './state/step.js';
 import { Store } from './state/store.js';
 import { copyOut, fileOut } from './take-out.js';
 import { ASK_BACKGROUND } from './terminal/answers.js';
@@ -317,7 +316,7 @@ export class Session {
   #prove(): void {
     if (this.#isProving) return;
     this.#isProving = true;
-    this.#activities?.prove();
+    this.#activities?.load.prove();
   }
 
   /**
@@ -328,7 +327,7 @@ export class Session {
     const { line, result, elapsedMs } = answer;
     const returnNs = clockNs();
     const callNs = returnNs - (elapsedMs + 1) * NS_PER_MS;
-    this.#activities?.heard({ line, result, callNs, returnNs });
+    this.#activities?.load.heard({ line, result, callNs, returnNs });
     this.#happen(answer, 'input');
   }
 
@@ -428,11 +427,6 @@ export class Session {
     for (const effect of effects) this.#perform(effect);
   }
 
-  /** Moves within a recording, or within the recorded past of a live cluster. */
-  #moveInTime(move: ReplayMove): void {
-    (this.#player ?? this.#past).move(move);
-  }
-
   #perform(effect: Effect): void {
     switch (effect.kind) {
       case 'execute':
@@ -454,22 +448,17 @@ export class Session {
         this.#screen.repaint();
         break;
       case 'read-entry':
-        void this.#readEntry(effect.at, effect.nodes);
-        break;
       case 'read-key':
-        void this.#readKey(effect.key);
-        break;
       case 'read-calls':
-        void this.#readCalls();
-        break;
       case 'read-life':
-        void this.#readLife(effect.life, effect.sinceMs);
+        void this.#read(effect);
         break;
       case 'local':
         this.#performLocal(effect.command);
         break;
       case 'replay':
-        this.#moveInTime(effect.move);
+        // A live cluster has a recorded past instead of a player.
+        (this.#player ?? this.#past).move(effect.move);
         break;
       case 'script':
         this.#activities?.moveScript(effect.move);
@@ -490,27 +479,9 @@ export class Session {
     }
   }
 
-  async #readEntry(at: EntryAt, nodes: readonly number[]): Promise<void> {
-    const opening = this.#shownCluster();
-    if (opening === null) return;
-    const knowledge = await readEntry(await opening, at, nodes);
-    this.#happen({ kind: 'entry', at, knowledge }, 'input');
-  }
-
-  async #readCalls(): Promise<void> {
-    const calls = await callsOf(await this.#shownCluster());
-    if (typeof calls !== 'string') return this.#happen({ kind: 'calls', calls }, 'input');
-    this.#happen({ kind: 'text', title: 'Calls of clients', lines: [calls] }, 'input');
-  }
-
-  async #readLife(life: string, sinceMs: number): Promise<void> {
-    const lines = await lifeOf(await this.#shownCluster(), life, sinceMs);
-    this.#happen({ kind: 'life', life, lines }, 'input');
-  }
-
-  async #readKey(key: string): Promise<void> {
-    const lines = (await this.#activities?.readKey(key)) ?? ['The cluster is not up yet.'];
-    this.#happen({ kind: 'key', key, lines }, 'input');
+  async #read(request: ReadEffect): Promise<void> {
+    const answer = await readDetails(request, await this.#shownCluster(), this.#activities?.store ?? null);
+    if (answer !== null) this.#happen(answer, 'input');
   }
 
   #performLocal(command: LocalCommand): void {

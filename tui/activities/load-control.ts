@@ -1,0 +1,118 @@
+/**
+ * Starts, pauses and stops the checked load on the user's own cluster.
+ *
+ * @module
+ */
+import type { ClientAccess } from '../../src/config/client-access.js';
+import type { ClusterHandle } from '../../src/runtime/handle.js';
+import type { LiveReport } from '../state/activity-views.js';
+import type { Activities as ActivityState } from '../state/state.js';
+import { LiveCheck } from './live/live-check.js';
+import { isChangedSince } from './live/logged-changes.js';
+import { type RanLine, userCommand } from './live/user-command.js';
+
+/** Interval for renewing the recording of calls, which the cluster stops if it is not renewed. */
+const NOTED_ANEW_MS = 5 * 60_000;
+/** Rate of the automatic load in operations per second: enough to detect lost writes, but too low to disturb the user. */
+const GENTLE_RATE = 20;
+
+export interface LoadHost {
+  /** The user's own cluster, to which this screen belongs. */
+  readonly home: ClusterHandle;
+  readonly access: ClientAccess;
+  /** Whether the nodes run an external program. */
+  readonly isForeign: () => boolean;
+  /** Whether the cluster is in memory and belongs to this screen. The screen then checks continuously that no write is lost. */
+  readonly isProven: boolean;
+  /** Returns the current commit index. */
+  readonly commit: () => number;
+  readonly show: (changed: Partial<ActivityState>) => void;
+}
+
+export class LoadControl {
+  /** Whether the user has set the load. The automatic load then does not start. */
+  isChosen = false;
+  readonly #host: LoadHost;
+  readonly #isPlaying: () => boolean;
+  #check: LiveCheck | null = null;
+  /** Timer that keeps the cluster recording client calls; null: the recording has not started. */
+  #noting: NodeJS.Timeout | null = null;
+  /** Whether the automatic load must start when the current tour or script is over. */
+  #isDue = false;
+
+  /** @param isPlaying whether a tour or a script is running */
+  constructor(host: LoadHost, isPlaying: () => boolean) {
+    this.#host = host;
+    this.#isPlaying = isPlaying;
+  }
+
+  /** Starts the automatic load. */
+  prove(): void {
+    // Start recording calls now, so that the life of each write can be shown later.
+    if (this.#host.isProven && this.#noting === null) {
+      const ask = (): void => void this.#host.home.execute('debug calls', 'tui').catch(() => {});
+      this.#noting = setInterval(ask, NOTED_ANEW_MS);
+      ask();
+    }
+    this.#isDue = !this.isChosen && this.#isPlaying();
+    if (!this.#isDue && !this.isChosen && this.#host.isProven && this.#check === null)
+      void this.setRate(GENTLE_RATE);
+  }
+
+  /** Starts the automatic load if a tour or a script has delayed it. */
+  proveIfDue(): void {
+    if (this.#isDue) this.prove();
+  }
+
+  /** Passes a typed command and its reply to the live check. */
+  heard(ran: RanLine): void {
+    const command = this.#check === null || !this.#host.isProven ? null : userCommand(ran);
+    if (command !== null) this.#check?.note(command);
+  }
+
+  /** Pauses the load while it would disturb a tour or script. @returns a function that resumes the load */
+  async pause(rests: (check: LiveCheck) => boolean): Promise<() => void> {
+    const resting = this.#check;
+    if (resting === null || !rests(resting)) return () => {};
+    this.#check = null;
+    await resting.stop();
+    return () => {
+      if (this.#check === null) void this.setRate(resting.view.rate, resting.view);
+    };
+  }
+
+  /**
+   * @param rate operations per second; null stops the load
+   * @param before the results of earlier checks, to which the new results are added
+   */
+  async setRate(rate: number | null, before: LiveReport | null = null): Promise<void> {
+    const running = this.#check;
+    this.#check = null;
+    await running?.stop();
+    if (rate === null) {
+      this.#host.show({ check: null });
+      return;
+    }
+    const { isProven, commit, home } = this.#host;
+    const { nodes } = await home.status();
+    const isNumeric = this.#host.isForeign();
+    this.#check = new LiveCheck(
+      {
+        nodes: nodes.filter(node => node.state !== 'removed').map(({ host, port }) => ({ host, port })),
+        access: this.#host.access,
+        rate,
+        prefix: isNumeric ? String(Date.now() % 1e9) : `~live:${Date.now().toString(36)}`,
+        isNumeric,
+        isApart: isProven,
+        before,
+      },
+      { commit, isChangedSince: (index, changed) => isChangedSince(home, index, changed) },
+      check => this.#host.show({ check }),
+    );
+  }
+
+  async stop(): Promise<void> {
+    if (this.#noting !== null) clearInterval(this.#noting);
+    await this.#check?.stop();
+  }
+}

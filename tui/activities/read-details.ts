@@ -1,0 +1,61 @@
+/**
+ * Reads the details that an open window still lacks: a log entry, a key, the latest calls, or the life of one call.
+ *
+ * @module
+ */
+import { lifeLines, timesLines } from '../../src/chaos/call-life.js';
+import type { CallLife, RecentCall, RecentList } from '../../src/runtime/clients/recent-calls.js';
+import type { ClusterHandle } from '../../src/runtime/handle.js';
+import type { EntryTimes } from '../../src/runtime/status/log-times.js';
+import { readEntry } from '../explain/read-entry.js';
+import type { Happening } from '../state/happening.js';
+import type { Effect } from '../state/step.js';
+import type { StoreWatch } from './store-watch.js';
+
+type Handle = Pick<ClusterHandle, 'execute'> | null;
+
+const NO_CLUSTER = 'The cluster is not up yet.';
+
+export type ReadEffect = Extract<Effect, { kind: `read-${string}` }>;
+
+/** Returns the answer for the state, or null if there is nothing to show. `handle` and `store` are null until the cluster is up. */
+export async function readDetails(
+  request: ReadEffect,
+  handle: Handle,
+  store: StoreWatch | null,
+): Promise<Happening | null> {
+  switch (request.kind) {
+    case 'read-entry': {
+      const { at, nodes } = request;
+      return handle === null ? null : { kind: 'entry', at, knowledge: await readEntry(handle, at, nodes) };
+    }
+    case 'read-key':
+      return { kind: 'key', key: request.key, lines: (await store?.readKey(request.key)) ?? [NO_CLUSTER] };
+    case 'read-calls': {
+      const calls = await callsOf(handle);
+      return typeof calls === 'string'
+        ? { kind: 'text', title: 'Calls of clients', lines: [calls] }
+        : { kind: 'calls', calls };
+    }
+    case 'read-life':
+      return { kind: 'life', life: request.life, lines: await lifeOf(handle, request.life, request.sinceMs) };
+  }
+}
+
+/** Returns the last calls, slow and unanswered ones first, without duplicates. Returns a text with the reason if there are none. */
+async function callsOf(handle: Handle): Promise<readonly RecentCall[] | string> {
+  if (handle === null) return NO_CLUSTER;
+  const result = await handle.execute('debug calls', 'tui');
+  if (result.kind !== 'done') return result.text;
+  const { notable, last } = JSON.parse(result.text) as RecentList;
+  return [...notable, ...last.filter(({ id }) => notable.every(call => call.id !== id))];
+}
+
+async function lifeOf(handle: Handle, life: string, sinceMs: number): Promise<readonly string[]> {
+  if (handle === null) return [NO_CLUSTER];
+  const result = await handle.execute(`debug ${life}`, 'tui');
+  if (result.kind !== 'done') return [result.text];
+  const known = JSON.parse(result.text) as CallLife | EntryTimes | null;
+  if (known === null) return ['The nodes that store it are unknown here.'];
+  return 'call' in known ? lifeLines(known) : timesLines(known, sinceMs);
+}
