@@ -17,7 +17,7 @@ const isSource = (file: string): boolean => /\.tsx?$/.test(file);
 const withoutEnding = (file: string): string => file.replace(/\.(tsx?|js)$/, '');
 
 /**
- * What the files of a folder may import from outside the folder: other folders of `src`, libraries, and `node:` for Node's own modules.
+ * The imports that the files of a folder may have from outside the folder: other folders of `src`, libraries, and `node:` for Node's own modules.
  * Folders that are missing here put the others together and may import everything.
  */
 const MAY_IMPORT: Readonly<Record<string, string>> = {

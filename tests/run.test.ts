@@ -130,7 +130,7 @@ test('the files that start first exist', () => {
   for (const file of LONGEST) assert.ok(existsSync(join(import.meta.dirname, `${file}.test.js`)), file);
 });
 
-/** Matches the first port of what a test file starts. */
+/** Matches the first port of a cluster or server that a test file starts. */
 const FIRST_PORT = /\b(?:PORT = |workspace\(\d+, |new ProgramCluster\()(\d+)/g;
 
 test('test files that run at the same time use different ports', () => {

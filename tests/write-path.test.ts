@@ -116,7 +116,7 @@ async function recordWay(): Promise<readonly string[]> {
     const socket = connect(nodes.find(({ node }) => node === leader)?.port ?? 0);
     for (let i = -SETS; i < SETS; i++) {
       const key = String(i + SETS).padStart(3, '0');
-      // The first commands end what an election leaves to do.
+      // The first commands complete the work that remains after an election.
       if (i >= 0) duringThisSet = new Set();
       const reply = await exchange(socket, `*3\r\n$3\r\nSET\r\n$3\r\n${key}\r\n$1\r\nv\r\n`);
       assert.is(reply, '+OK\r\n');

@@ -6,7 +6,7 @@
 import type { ClusterConfig } from '../config/cluster-config.js';
 import { PROGRAM_ARCHIVE } from './pack.js';
 
-/** Returns the text files by name. The archive of the program must lie beside them. */
+/** Returns the text files by name. The archive of the program must be in the same folder. */
 export function containerFiles(config: ClusterConfig, entry: string): ReadonlyMap<string, string> {
   return new Map([
     ['Dockerfile', dockerfile(config, entry)],

@@ -30,7 +30,7 @@ export interface HostReport {
 }
 
 export interface DeployOptions {
-  /** Only report what the deployment would do. */
+  /** If true, the deployment only reports its steps and changes nothing. */
   readonly isDryRun: boolean;
   /** Copy and install only. Another program, such as systemd, starts the servers. */
   readonly isInstallOnly: boolean;

@@ -1,5 +1,5 @@
 /**
- * What a command works with. One object lives as long as the state machine; its fields describe the command being executed.
+ * The context in which a command runs. One object lives as long as the state machine; its fields describe the command being executed.
  *
  * @module
  */

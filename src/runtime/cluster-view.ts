@@ -1,5 +1,5 @@
 /**
- * What can be seen of a cluster from this process: the status of all nodes and links, and the addresses of the members.
+ * This process's view of a cluster: the status of all nodes and links, and the addresses of the members.
  *
  * @module
  */

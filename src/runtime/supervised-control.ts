@@ -26,7 +26,7 @@ interface SupervisedCluster {
 export abstract class SupervisedControl implements ClusterControl {
   readonly clients: ClientsControl;
   protected readonly links: LinkControl;
-  /** What only this kind of cluster can do, or does in its own way. */
+  /** The actions that only this kind of cluster supports, or that it performs differently. */
   protected abstract readonly actions: Performers;
   readonly #cluster: SupervisedCluster;
   readonly #shared: Performers;

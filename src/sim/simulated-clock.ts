@@ -24,7 +24,7 @@ export class SimulatedClock {
     this.#queue = queue;
   }
 
-  /** The time of this clock in milliseconds since 1970. It is right again as soon as the fault is over. */
+  /** The time of this clock in milliseconds since 1970. It is correct again as soon as the fault is over. */
   get nowMs(): number {
     return trueUnixMs(this.#changedMs + this.#elapsedMs) + this.#offsetMs;
   }

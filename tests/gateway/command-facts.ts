@@ -1,5 +1,5 @@
 /**
- * Collects what the rows of the command table mean to clients, scripts and subscribers, as lines of text.
+ * Describes each row of the command table as clients, scripts and subscribers see it, in lines of text.
  *
  * @module
  */

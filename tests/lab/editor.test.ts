@@ -28,7 +28,7 @@ test.after(async () => {
 const VERDICT = 'dialog.editor .verdict';
 const FIELD = 'dialog.editor textarea';
 
-/** Runs the program as it is in the field. Returns the verdict. */
+/** Runs the program that the editor currently contains. Returns the verdict. */
 async function verdict(): Promise<string> {
   await page.click('#run-program');
   await until(page, `!document.querySelector('${VERDICT}').className.includes('runs')`);
@@ -40,7 +40,7 @@ async function choose(task: string): Promise<string> {
   return page.inputValue(FIELD);
 }
 
-/** Replaces a part of the program, which must be there. */
+/** Replaces a part of the program. Fails if the program does not contain it. */
 async function change(part: string, other: string): Promise<void> {
   const text = await page.inputValue(FIELD);
   assert.ok(text.includes(part), `no ${part} in ${text}`);
@@ -163,7 +163,7 @@ const say = (dest, body) => process.stdout.write(JSON.stringify({ src: me, dest,
 const ask = (dest, body) => new Promise(resolve => { waiting.set(++count, resolve); say(dest, { ...body, msg_id: count }); });
 async function add(delta) {
   for (;;) {
-    // A write shows the latest state to this node, so the read after it is not old.
+    // A write shows the latest state to this node, so the next read is not stale.
     await ask('seq-kv', { type: 'write', key: 'fresh', value: randomUUID() });
     const { value = 0 } = await ask('seq-kv', { type: 'read', key: KEY });
     if (delta === 0) return value;

@@ -18,7 +18,7 @@ test('there are ten at least, and each is a mutant of the simulator', () => {
   for (const { name } of RULES) assert.ok(mutantNamed(name), name);
 });
 
-/** What breaks first without each rule. The page explains the rule with this damage, so the damage must follow from the rule. */
+/** The first guarantee that breaks without each rule. The page explains the rule with this damage, so the damage must follow from the rule. */
 const DAMAGE: Readonly<Record<string, ViolationKind>> = {
   'two-votes-in-a-term': 'vote-changed',
   'vote-not-stored': 'vote-changed',

@@ -11,7 +11,7 @@ const test = suite('scenes in virtual time');
 const LIMIT_MS = 60_000;
 
 interface Played {
-  /** What there was to read, in order. */
+  /** The texts that the scene showed, in order. */
   readonly cards: readonly SceneCard[];
   readonly traceHash: string;
 }

@@ -16,7 +16,7 @@ import { freePort, openRelay } from './redis-setup.js';
 const suiteName = 'bytes in front of a real Redis';
 const long = 'x'.repeat(200_000);
 
-/** Lines of commands, each as one pipeline. A line that is no list is sent as it is. */
+/** Lines of commands, each as one pipeline. A line that is not a list is sent unchanged. */
 const PIPELINES: Readonly<Record<string, readonly (readonly string[] | string)[]>> = {
   'types of replies': [
     ['set', 'k', 'a\r\nb'],
@@ -114,7 +114,7 @@ const PIPELINES: Readonly<Record<string, readonly (readonly string[] | string)[]
 /** After these the server closes the connection. Bytes that arrive later would reset it, and the client could lose the error. */
 const LAST_WORDS: ReadonlySet<string> = new Set(['a request that is none', 'unbalanced quotes']);
 
-/** Ends every pipeline whose connection stays open, so that the test knows when all replies are there. */
+/** Ends every pipeline whose connection stays open, so that the test knows when all replies have arrived. */
 const END = 'the last reply';
 
 async function answersOf(port: number, bytes: string, random: Random | null): Promise<string> {
@@ -212,7 +212,7 @@ for (const version of [7, 8]) {
     for (const client of clients) client.command('blpop', 'never', '0');
     await until('they wait', () => relay.clientCount === 5);
     for (const client of clients) client.close();
-    // The test has a connection of its own, and opens another one to ask.
+    // The test has a connection of its own, and opens a second one for its queries.
     while ((await connectionsAt(port)) > 2) await new Promise(resolve => setImmediate(resolve));
     assert.is(relay.clientCount, 0);
   });

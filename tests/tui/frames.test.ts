@@ -367,7 +367,7 @@ test('what programs and scripts of others hold cannot reach the terminal', () =>
   for (const changed of [{ messages: view }, { script }]) {
     const frame = shown(during({ ...state, focus: 'script' in changed ? 'session' : 'messages' }, changed));
     assert.match(frame, 'x\\x1b[2J');
-    // biome-ignore lint/suspicious/noControlCharactersInRegex: control characters are what is looked for
+    // biome-ignore lint/suspicious/noControlCharactersInRegex: the test looks for control characters
     assert.not.match(frame, /[\x00-\x09\x0b-\x1f\x7f-\x9f\u202e]/);
   }
 });

@@ -39,7 +39,7 @@ export const isCommandName = (word: string): word is CommandName => Object.hasOw
 export const usageOf = (name: CommandName): readonly string[] =>
   COMMANDS[name].forms.map(form => `${name} ${form}`.trimEnd());
 
-/** What the arguments of a command stand for. */
+/** The value that the parser reads from the arguments of a command. */
 type ParsedBy<Row> = Row extends { readonly parse: (reader: ArgumentReader) => infer Read } ? Read : never;
 
 /** A parsed command without `try`. Keys and values are latin1 strings, one character per byte. Times are in milliseconds. */

@@ -13,7 +13,7 @@ import type { Limit, Measured } from './limits.js';
 
 export interface JudgeTest {
   readonly program: string;
-  /** Command in front of the program that takes the network from it. Default: none. */
+  /** Command prefix that runs the program without network access. Default: none. */
   readonly wrapper?: string;
   readonly nodes: number;
   readonly workload: NodeWorkloadName;

@@ -18,7 +18,7 @@ export interface ShrinkOptions {
 }
 
 const SHORTEST_S = 2;
-/** Maximum time for the nodes to reach the same data in each attempt. It is short, so that a program that needs long does not delay every attempt. */
+/** Maximum time for the nodes to reach the same data in each attempt. It is short, so that a slow program does not delay every attempt. */
 const CONVERGE_S = 5;
 const SILENT = { onNotice: () => undefined, onCall: () => undefined };
 

@@ -61,7 +61,7 @@ async function tryOn(
   }
 }
 
-/** Takes back what the last run has written to a server that goes on. */
+/** Removes the data that the last run wrote to a server that keeps running. */
 async function leaveClean({ empty }: TryBed): Promise<void> {
   try {
     await empty?.();

@@ -18,7 +18,7 @@ interface ReportedCall {
   readonly command: string;
   readonly outcome: string;
   readonly told: string | null;
-  /** What happened to the call, in sentences. */
+  /** Sentences that describe the outcome of the call. */
   readonly life: readonly string[];
 }
 

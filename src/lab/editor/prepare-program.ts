@@ -18,7 +18,7 @@ export type Prepared =
     }
   | { readonly kind: 'invalid'; readonly line: number; readonly message: string };
 
-/** Global values that each node gets as its own. */
+/** Global names for which each node gets a separate value. */
 export const OWN_GLOBALS = [
   'process',
   'console',

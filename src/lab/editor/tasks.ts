@@ -8,7 +8,7 @@ import type { NodeWorkloadName } from '../../own-node/workloads/names.js';
 export interface Task {
   readonly workload: NodeWorkloadName;
   readonly title: string;
-  /** What the nodes have to do. */
+  /** Description of the task that the nodes must solve. */
   readonly goal: string;
   /** Challenge of Gossip Glomers that tests the same on the bench. */
   readonly challenge: string;

@@ -1,5 +1,5 @@
 /**
- * What the page has to know about a run in the editor. The page itself does not load the code that runs it.
+ * Describes a run in the editor to the page. The page itself does not load the code that runs it.
  *
  * @module
  */
@@ -18,7 +18,7 @@ export interface SentMessage {
 
 export interface TrialResult {
   readonly isGood: boolean;
-  /** What went wrong, in a sentence. */
+  /** One sentence that describes the problem. */
   readonly verdict: string;
   /** Line of the program that the verdict is about, or null. */
   readonly line: number | null;

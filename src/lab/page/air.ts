@@ -9,7 +9,7 @@ import { toneOf } from '../../page/viewer/ring.js';
 import type { BookedFlight } from '../session/flight-book.js';
 import { placeOf, radiusOf } from './geometry.js';
 
-/** Maximum number of dots. More could not be told apart. */
+/** Maximum number of dots. A viewer could not distinguish more. */
 const MOST = 160;
 const MOST_LABELS = 5;
 

@@ -203,7 +203,7 @@ function receive(answer: Answer): void {
       commands.offer(answer.line, answer.completion);
       return;
     case 'checked':
-      // Only the thread of `history-check.ts` answers so.
+      // Only the thread of `history-check.ts` sends this answer.
       return;
     case 'failed':
       play(false);

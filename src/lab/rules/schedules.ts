@@ -24,7 +24,7 @@ const slowDisks = (atMs: number, nodes: readonly number[], syncMs: number): read
 /** Isolates the leader for a while. */
 export const LEADER_ALONE = again(3_000, 3, atMs => [act(atMs, 'isolate leader'), act(atMs + 1_800, 'heal')]);
 
-/** Isolates the leader for a while. Its clock is so slow that it goes on to believe that it leads. */
+/** Isolates the leader for a while. Its clock is so slow that it still believes that it leads. */
 export const OLD_LEADERS_WITH_SLOW_CLOCKS = again(3_000, 3, atMs => [
   act(atMs, 'clock leader 0 0.05'),
   act(atMs + 1, 'isolate leader'),

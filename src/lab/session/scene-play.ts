@@ -13,7 +13,7 @@ import type { ClusterStatus } from '../../runtime/status/status.js';
 /** The current step of a scene. */
 export interface SceneCard extends Pick<TourView, 'title' | 'step' | 'steps' | 'caption' | 'outcome'> {
   readonly state: TourView['state'];
-  /** The question of the step, while it is asked and until the step is over. */
+  /** The question of the current step. It stays until the step is over. */
   readonly question: { readonly text: string; readonly answer: boolean; readonly belief: string } | null;
 }
 

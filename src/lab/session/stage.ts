@@ -285,7 +285,7 @@ export class Stage {
       if (last !== null) this.#post({ kind: 'told', text: explainFlight(session, last).lines[0] ?? '' });
       return;
     }
-    // `#run` stops at every card by itself.
+    // `#run` already stops at every card.
     const { leaders } = session;
     await this.#run(limitMs, () => to === 'election' && session.leaders > leaders);
   }

@@ -24,7 +24,7 @@ interface Element {
   readonly add: NodeCall;
   /** First reply that shows that the element exists. */
   known: NodeCall | null;
-  /** Of the reads with and without the element, those that began last. */
+  /** The latest read that contains the element, and the latest read that lacks it, by start time. */
   present: NodeCall | null;
   absent: NodeCall | null;
 }

@@ -17,7 +17,7 @@ const RING = 166;
 const LARGEST = 46;
 /** Distance between a node and the end of a line. */
 const GAP = 10;
-/** With more nodes, there is only room for the name in each. */
+/** With more nodes, each circle has room only for the name. */
 const MOST_WITH_TERM = 12;
 /** With more nodes, lines for all links would cover the picture. */
 const MOST_WITH_LINES = 10;

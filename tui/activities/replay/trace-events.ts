@@ -49,7 +49,7 @@ export interface TracedEvent {
   readonly index: number;
   /** Node that received the vote; null: none. */
   readonly vote: number | null;
-  /** For `start`: index of the snapshot. */
+  /** Index of the snapshot, in a `start` event. */
   readonly snapshot: number;
   readonly state: string;
   /** For `start`: the external program that the node runs, if any. For `log`: a line that the program wrote. */

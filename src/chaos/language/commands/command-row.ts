@@ -21,7 +21,7 @@ export const COMMAND_GROUPS = [
 export type CommandGroup = (typeof COMMAND_GROUPS)[number];
 
 /**
- * What a command changes, for undo and for `--readonly`. `nothing`: it only reads. `links`, `nodes`, `leader`, `speed`:
+ * The kind of change that a command makes, for undo and for `--readonly`. `nothing`: it only reads. `links`, `nodes`, `leader`, `speed`:
  * it can be undone. `stays`: it cannot be undone, for the given reason; null: there is nothing that a user would want to
  * undo.
  */
@@ -39,7 +39,7 @@ interface Parsed {
   readonly kind: string;
 }
 
-/** What help, completion, the manual and the parser need. */
+/** The part of a row that help, completion, the manual and the parser read. */
 export interface CommandSpec {
   readonly group: CommandGroup;
   /**

@@ -41,7 +41,7 @@ export const resolveLink = (ends: Ends, context: ExecutionContext) => {
   return { from, to, name: `${from ?? '*'} → ${to ?? '*'}` };
 };
 
-/** Sets faults of the selected links. @param told what the links do from now on */
+/** Sets faults of the selected links. @param told description of the new faults, for the answer */
 export const onLink = async (
   ends: Ends,
   faults: Partial<LinkFaults>,

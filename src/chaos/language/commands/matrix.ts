@@ -16,7 +16,7 @@ export interface ShownMatrix {
 
 type Edit = OnLink<'edit', { readonly drop: number }>;
 
-/** What `edit`, `loss` and `cut` have in common. */
+/** The part of a row that `edit`, `loss` and `cut` share. */
 const EDIT: Pick<CommandRow<Edit>, 'change' | 'print' | 'run' | 'logs'> = {
   change: 'links',
   print: ({ from, to, drop }) => words('edit', printEnds(from, to), drop),

@@ -35,7 +35,7 @@ export interface Recording {
   readonly lines: number;
 }
 
-/** What the interpreter provides for commands about the session itself. */
+/** Functions that the interpreter provides to the commands that control the session. */
 export interface SessionTools {
   /** Returns the help of one command, or of all. Null: there is no such command. */
   readonly help: (command: string | null) => string | null;
