@@ -72,10 +72,15 @@ class OwnControl extends ProcessControl {
   }
 
   protected readonly actions: Performers = {
-    add: () => refuse('node_ids are told once, with init: no node can be added'),
-    remove: () => refuse('node_ids are told once, with init: kill the node instead'),
+    add: () => refuse('no node can be added, because the nodes get node_ids only once, with init'),
+    remove: () =>
+      refuse(
+        'no node can be removed, because the nodes get node_ids only once, with init: kill the node instead',
+      ),
     transfer: () =>
-      refuse('the protocol has no message that moves a leader: pause it, and others will stand'),
+      refuse(
+        'the protocol has no message that moves a leader: pause the leader, and the others will start an election',
+      ),
     request: ({ request }) => refuse(`the protocol has no message that asks for a ${request.kind}`),
     debug: ({ variable, node }) => this.#debug(variable, node),
     /** Executes a command with the messages of lin-kv. */
@@ -86,6 +91,6 @@ class OwnControl extends ProcessControl {
     if (variable === 'lines') return this.#runtime.node(node).lines();
     if (variable === 'types') return this.#runtime.language.names;
     const known = 'lines, types, conn_mat and messages:NODE';
-    return this.inspect(variable, node, `the program does not tell ${variable}; there are ${known}`);
+    return this.inspect(variable, node, `the program does not report ${variable}; available are ${known}`);
   }
 }

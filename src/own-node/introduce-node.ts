@@ -46,7 +46,7 @@ function foundIn(answer: Answer, process: Started, conduct: Conduct, timeoutMs: 
 /** Describes what the program did instead of a correct reply. */
 function reasonOf(process: Started, { firstMistake, lines, lastSent }: Conduct): string {
   if (firstMistake !== null) return firstMistake;
-  if (process.hasOpenLine) return 'it printed a line without an end: each message ends with a newline';
+  if (process.hasOpenLine) return 'it printed an incomplete line: each message must end with a newline';
   if (lines === 0) {
     return 'it printed nothing: it needs longer to start (--start-timeout allows it more seconds), it does not flush standard output, or it waits for the end of its input';
   }

@@ -121,7 +121,7 @@ export class NodeNetwork implements Omit<ClientPort, 'brokenRules'> {
     const node = this.#nodes.get(nodeId);
     if (node === undefined || !this.#running.has(node)) {
       await new Promise(resolve => setTimeout(resolve, Math.min(REFUSAL_MS, timeoutMs)));
-      return { kind: 'error', code: 1, text: `${nodeId} is not there`, isDefinite: true };
+      return { kind: 'error', code: 1, text: `${nodeId} is not running`, isDefinite: true };
     }
     this.#remember(clientId, body);
     return this.#requests.ask(clientId, timeoutMs, id => {

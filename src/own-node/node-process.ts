@@ -185,7 +185,7 @@ export class NodeProcess implements SupervisedProcess {
     const { file, isForShell } = this.#options.program;
     // The message comes from a shell that tried to run a program in another language.
     const reason = isForShell
-      ? `; a shell ran it, since its first line does not say what does, as #!/usr/bin/env ${runnerOf(file)} would`
+      ? `; a shell ran it, because its first line names no interpreter, such as #!/usr/bin/env ${runnerOf(file)}`
       : '';
     const text =
       error?.message ??
@@ -215,7 +215,7 @@ export class NodeProcess implements SupervisedProcess {
 
   async #greet(): Promise<void> {
     const failed = this.ended.then(({ error }) => {
-      throw error ?? new OwnNodeError('node-ended', 'it was ended while it started');
+      throw error ?? new OwnNodeError('node-ended', 'it was stopped while it was starting');
     });
     try {
       await Promise.race([this.#options.greet(this), failed]);

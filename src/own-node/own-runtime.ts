@@ -163,7 +163,7 @@ export class OwnRuntime extends ProcessCluster<NodeProcess> {
       },
       onTooLong: (bytes, limit) =>
         own.conduct.mistake(`expected a line of at most ${limit} bytes, found one of ${bytes}`),
-      onFlood: limit => own.conduct.mistake(`prints more than ${limit} lines a second: it has to wait`),
+      onFlood: limit => own.conduct.mistake(`prints more than ${limit} lines a second, so it is slowed down`),
       onExit: group => {
         this.watchdog.remove(group);
         this.network.detach(node);

@@ -90,8 +90,8 @@ function shellScriptIn(path: string): string {
 
 const cureOf = (name: string): string =>
   SOURCES.has(extname(name).toLowerCase())
-    ? 'it is source text: name the program that your compiler makes of it'
-    : `chmod +x it, or name what runs it, as in --node '${runnerOf(name)} ${name}'`;
+    ? 'it is source code: compile it and name the resulting program'
+    : `chmod +x it, or name its interpreter, as in --node '${runnerOf(name)} ${name}'`;
 
 function locate(name: string, directory: string, searchPath: string): string {
   const here = resolve(directory, name);

@@ -27,7 +27,7 @@ export function readMessage(line: string): ReadLine {
   return { ok: true, message: value as unknown as Message };
 }
 
-const ONE_LINE = 'a message as one line of JSON (what is no message belongs on standard error)';
+const ONE_LINE = 'a message as one line of JSON (all other output belongs on standard error)';
 
 /** Returns whether the body is a request or a reply, which both have a type. */
 export const isRpcBody = (body: Json | undefined): body is RpcBody =>

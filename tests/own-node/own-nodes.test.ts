@@ -92,7 +92,7 @@ test('the messages of a link are shown with what was in them', async () => {
 test('a killed node comes back as a new process that has its files', async () => {
   await ask(1, 'remember', { text: 'term 7' });
   await nodes.cluster.kill(1);
-  assert.equal(await ask(1, 'echo'), { kind: 'error', code: 1, text: 'n1 is not there', isDefinite: true });
+  assert.equal(await ask(1, 'echo'), { kind: 'error', code: 1, text: 'n1 is not running', isDefinite: true });
   await nodes.cluster.revive(1);
   const answer = await ask(1, 'recall');
   assert.is('text' in answer && answer.text, 'term 7');
@@ -157,10 +157,10 @@ test('a workload beside commands is judged when it stops, with all faults lifted
   assert.match(await run('isolate 1'), /^done/);
   assert.match(
     await run('workload stop'),
-    /^failed the link .* loses messages: heal and revive all come first/,
+    /^failed the link .* loses messages: run heal and revive all first/,
   );
   await run('heal');
-  assert.match(await run('workload stop'), /^done right by the rules of lin-kv: \d+ calls acknowledged/);
+  assert.match(await run('workload stop'), /^done correct by the rules of lin-kv: \d+ calls acknowledged/);
   assert.match(await run('workload mystery'), /^failed expected one of echo, .*, found mystery/);
 });
 
@@ -184,7 +184,7 @@ test('mistakes are named with the node, the line and what was expected; the othe
 
 test('a node that floods or hangs does not keep the others from answering, and can be killed', async () => {
   await ask(0, 'flood', {}, 1);
-  await isTold(0, 'lines a second: it has to wait');
+  await isTold(0, 'lines a second, so it is slowed down');
   await ask(1, 'hang', {}, 1);
   const answer = await ask(2, 'echo', { echo: 'here' });
   assert.is('echo' in answer && answer.echo, 'here');
@@ -268,7 +268,7 @@ test('nodes that never serve end the start, with the reason', async () => {
     quoted ?? '',
     /expected in_reply_to to be a number, the msg_id of a request, found init_ok with in_reply_to "\d+" for c0/,
   );
-  assert.match(endless ?? '', /a line without an end/);
+  assert.match(endless ?? '', /an incomplete line/);
   assert.match(astray ?? '', /it sent init_ok for n\d/);
 });
 

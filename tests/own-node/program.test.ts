@@ -61,9 +61,12 @@ for (const [text, reason] of [
   ['', /expected a program for --node, found nothing/],
   ['./missing', /found \.\/missing: no such file/],
   ['./bin', /found \.\/bin: a directory/],
-  ['./notes.txt', /notes\.txt cannot be executed: chmod \+x it, or name what runs it, as in --node 'python3/],
+  [
+    './notes.txt',
+    /notes\.txt cannot be executed: chmod \+x it, or name its interpreter, as in --node 'python3/,
+  ],
   ['./node.rb', /as in --node 'ruby \.\/node\.rb'/],
-  ['./node.c', /it is source text: name the program that your compiler makes of it/],
+  ['./node.c', /it is source code: compile it and name the resulting program/],
   ['./windows.py', /windows\.py has the line ends of Windows/],
   ['./marked.py', /marked\.py begins with a byte order mark/],
 ] as const) {

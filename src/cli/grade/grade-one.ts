@@ -137,7 +137,8 @@ export async function gradeOne(folder: string, name: string, options: GradeOptio
  * time.
  */
 const isFlood = (text: string): boolean =>
-  text.includes('it has to wait') || Number(/\(and (\d+) more like this\)/.exec(text)?.[1]) >= MANY_MISTAKES;
+  text.includes('so it is slowed down') ||
+  Number(/\(and (\d+) more like this\)/.exec(text)?.[1]) >= MANY_MISTAKES;
 
 /** Returns whether the nodes have different data and never sent a message to each other or to a service. More time would not help them. */
 const isSilent = ({ broken, figures }: Summary): boolean =>

@@ -15,7 +15,7 @@ export function judgeCounter(calls: readonly NodeCall[], before: Before | null =
   const starts = new Set(before?.reads.filter(isOk).map(({ output }) => output as number) ?? []);
   if (starts.size > 1) {
     const found = [...starts].sort((a, b) => a - b).join(', ');
-    const text = `before the load the nodes told different sums (${found}), so nobody can say what is right after it`;
+    const text = `the nodes returned different sums before the load (${found}), so the correct sum after it is unknown`;
     return judgement([silentNodes(calls)], [], text);
   }
   const [start = 0] = starts;
@@ -32,11 +32,11 @@ export function judgeCounter(calls: readonly NodeCall[], before: Before | null =
   return judgement(
     [
       faultOf('wrong-sum', wrong, read => ({
-        text: `${read.node} tells ${String(read.output)} at the end; possible is ${rangesOf(possible)}`,
+        text: `${read.node} returned ${String(read.output)} at the end; expected ${rangesOf(possible)}`,
         calls: last,
       })),
       faultOf('not-converged', differing, () => ({
-        text: 'after all faults were lifted the nodes tell different sums',
+        text: 'the nodes returned different sums after all faults had ended',
         calls: last,
       })),
       silentNodes(calls),

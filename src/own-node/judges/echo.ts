@@ -16,7 +16,7 @@ export function judgeEcho(calls: readonly NodeCall[], hadFaults: boolean): Judge
       calls: [call],
     })),
     faultOf('unanswered', unanswered, call => ({
-      text: `${call.node} did not answer, though nothing was wrong with the network`,
+      text: `${call.node} did not answer, although the network had no fault`,
       calls: [call],
     })),
   ]);

@@ -99,7 +99,7 @@ export function thinEvidence(calls: readonly NodeCall[]): string | null {
   for (const { what, group, least } of groups) {
     const answered = group.filter(isAnswered).length;
     if (answered < least && 2 * answered < group.length)
-      return `only ${answered} of ${group.length} ${what} were answered, too few to tell a right program from a wrong one`;
+      return `only ${answered} of ${group.length} ${what} were answered, too few to judge the program`;
   }
   return null;
 }
@@ -109,7 +109,7 @@ export const malformedAnswers = (calls: readonly NodeCall[]): Fault | null =>
   faultOf(
     'malformed',
     calls.filter(({ isMalformed }) => isMalformed),
-    call => ({ text: `${call.node} answered ${call.f} wrongly: ${call.problem ?? ''}`, calls: [] }),
+    call => ({ text: `${call.node} sent an invalid answer to ${call.f}: ${call.problem ?? ''}`, calls: [] }),
   );
 
 /** Reports nodes that did not reply to the last read, after all faults were removed. */
@@ -120,7 +120,7 @@ export function silentNodes(calls: readonly NodeCall[]): Fault | null {
   }
   const silent = [...last.values()].filter(call => !isOk(call));
   return faultOf('silent', silent, call => ({
-    text: `${call.node} did not tell what it knows, though all faults were lifted`,
+    text: `${call.node} did not answer the final read, although all faults had ended`,
     calls: [call],
   }));
 }
@@ -130,7 +130,7 @@ export function unavailable(calls: readonly NodeCall[]): Fault | null {
   const final = calls.filter(({ isFinal }) => isFinal);
   const isDown = calls.some(isAnswered) && !final.some(isAnswered);
   return faultOf('unavailable', isDown ? final.slice(-1) : [], call => ({
-    text: 'no node answered any more, though all faults were lifted',
+    text: 'no node answered at the end, although all faults had ended',
     calls: [call],
   }));
 }

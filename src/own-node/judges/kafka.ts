@@ -57,7 +57,7 @@ export function judgeKafka(calls: readonly NodeCall[]): Judgement {
   return judgement(
     [
       faultOf('lost-write', unseen.filter(isBehind), place => ({
-        text: `${where(place)} was acknowledged, and polls passed it by`,
+        text: `${where(place)} was acknowledged, but polls skipped it`,
         calls: [place.call],
       })),
       faultOf('inconsistent-offsets', log.conflicts, pair => ({
@@ -65,21 +65,21 @@ export function judgeKafka(calls: readonly NodeCall[]): Judgement {
         calls: pair.map(({ call }) => call),
       })),
       faultOf('duplicate', log.duplicates, pair => ({
-        text: `${where(pair[0])} is at offset ${pair[1].offset} too`,
+        text: `${where(pair[0])} also appears at offset ${pair[1].offset}`,
         calls: pair.map(({ call }) => call),
       })),
       faultOf(
         'G1a',
         polled.filter(place => byId.get(idOf(place))?.call.outcome === 'failed'),
-        place => ({ text: `${where(place)} was polled, though it was refused`, calls: [place.call] }),
+        place => ({ text: `${where(place)} was polled, although its send was refused`, calls: [place.call] }),
       ),
       faultOf(
         'invented',
         polled.filter(place => !byId.has(idOf(place))),
-        place => ({ text: `${where(place)} was polled, though nobody sent it`, calls: [place.call] }),
+        place => ({ text: `${where(place)} was polled, although no client sent it`, calls: [place.call] }),
       ),
       faultOf('poll-skip', skipped, ([before, after]) => ({
-        text: `a client went from offset ${before.offset} of key ${before.key} to ${after.offset}, past others that exist`,
+        text: `a client went from offset ${before.offset} of key ${before.key} to ${after.offset} and skipped the messages in between`,
         calls: [before.call, after.call],
       })),
       faultOf('nonmonotonic', backwards, ([before, after]) => ({
@@ -90,7 +90,7 @@ export function judgeKafka(calls: readonly NodeCall[]): Judgement {
         'unseen',
         unseen.filter(place => !isBehind(place)),
         place => ({
-          text: `${where(place)} was acknowledged, and no poll told of it, not even at the end`,
+          text: `${where(place)} was acknowledged, but no poll returned it, not even the final one`,
           calls: [place.call],
         }),
       ),

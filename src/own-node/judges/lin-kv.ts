@@ -86,6 +86,8 @@ export function judgeLinKv(calls: readonly NodeCall[]): Judgement {
       ? null
       : { name: 'not-linearizable', count: violations.length, text: shown.explanation, calls: [] };
   const undecided =
-    verdict === 'undecided' ? `${undecidedKeys.length} keys were too hard to decide in the time` : null;
+    verdict === 'undecided'
+      ? `${undecidedKeys.length} keys could not be checked within the time limit`
+      : null;
   return judgement([refusedButThere(calls), fault, unavailable(calls)], [], undecided);
 }

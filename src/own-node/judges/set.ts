@@ -80,23 +80,23 @@ export function judgeSet(calls: readonly NodeCall[], before: Before | null = nul
   return judgement(
     [
       faultOf('lost', lost, ({ value, add, present }) => ({
-        text: `${brief(value)} was acknowledged or seen, and no node has it any more`,
+        text: `${brief(value)} was acknowledged or read earlier, but no node has it now`,
         calls: present === null ? [add] : [add, present],
       })),
       faultOf('invented', invented, ([read, value]) => ({
-        text: `${read.node} told of ${brief(value)}, which nobody had sent`,
+        text: `${read.node} returned ${brief(value)}, which no client had sent`,
         calls: [],
       })),
       faultOf(
         'refused-but-there',
         all.filter(({ add, present }) => add.outcome === 'failed' && present !== null),
         ({ value, add }) => ({
-          text: `${brief(value)} is there, though its sender was told that it would never be`,
+          text: `${brief(value)} is in the set, although the request that added it was refused`,
           calls: [add],
         }),
       ),
       faultOf('not-converged', missing, ([element, read]) => ({
-        text: `after all faults were lifted ${read.node} still lacks ${brief(element.value)}`,
+        text: `${read.node} still lacks ${brief(element.value)} after all faults have ended`,
         calls: [element.add],
       })),
       silentNodes(calls),

@@ -116,7 +116,7 @@ export class WorkloadsBesideCommands {
     if (running === null) return (await this.#storeLoad?.stop()) ?? { ok: 0, failed: 0, unknown: 0 };
     const fault = faultIn(this.#options.status());
     if (fault !== null) {
-      const text = `${fault}: heal and revive all come first, since the judge asks every node in the end`;
+      const text = `${fault}: run heal and revive all first, because the judge reads from every node at the end`;
       throw new ControlError('refused', text);
     }
     running.end.abort();
@@ -143,7 +143,7 @@ export class WorkloadsBesideCommands {
 
 const ONLY_WHEN_STOPPED: Finding = {
   holds: false,
-  seen: 'no register, counter or other load of a store; of a workload of Maelstrom the judge speaks at workload stop',
+  seen: 'no register, counter or other load of a store; a workload of Maelstrom is judged at workload stop',
 };
 
 /** Returns a description of the first fault, or null if there is none. */
@@ -155,7 +155,7 @@ function faultIn({ nodes, links }: ClusterStatus): string | null {
 }
 
 function findingOf(name: string, { ok, faults, undecided }: WorkloadResult): Finding {
-  if (ok) return { holds: true, seen: `right by the rules of ${name}` };
+  if (ok) return { holds: true, seen: `correct by the rules of ${name}` };
   if (faults.length === 0) return { holds: false, seen: `undecided: ${undecided ?? ''}` };
   const shown = faults.slice(0, MAX_FAULTS).map(faultText);
   return { holds: false, isRefuted: true, seen: `wrong by the rules of ${name}\n${shown.join('\n')}` };

@@ -79,17 +79,17 @@ export function readFaults(
     invented: faultOf(
       'invented',
       seen.filter(({ write }) => write === undefined),
-      one => tell(one, 'which nobody wrote'),
+      one => tell(one, 'but no transaction wrote it'),
     ),
     aborted: faultOf(
       'G1a',
       seen.filter(({ write }) => write?.writer.call.outcome === 'failed'),
-      one => tell(one, 'whose transaction was aborted (aborted read)'),
+      one => tell(one, 'but the transaction that wrote it was aborted (aborted read)'),
     ),
     intermediate: faultOf(
       'G1b',
       seen.filter(({ write, reader, isLast }) => isLast && write?.isIntermediate && write.writer !== reader),
-      one => tell(one, 'which its transaction went on to change (intermediate read)'),
+      one => tell(one, 'but the transaction that wrote it changed it again (intermediate read)'),
     ),
   };
 }

@@ -54,10 +54,10 @@ export function judgeTransactions(
 
 const MEANING: Readonly<Record<Cycle['name'], string>> = {
   G0: 'writes of transactions are interleaved (dirty write)',
-  G1c: 'transactions saw writes of each other in a circle',
+  G1c: "transactions read each other's writes in a cycle",
   'G-single': 'a transaction missed a write that it depends on (read skew)',
-  'G-nonadjacent': 'transactions missed writes of each other, though not in a row',
-  G2: 'transactions missed writes of each other (write skew)',
+  'G-nonadjacent': 'several transactions in a cycle missed a write, but no two in a row',
+  G2: "transactions missed each other's writes (write skew)",
 };
 
 function cycleFault(
@@ -84,7 +84,7 @@ function cycleFault(
       const call = transactions[id]?.call;
       return call === undefined ? [] : [`  ${nameOf(id)} = ${sentence(call)}`];
     });
-    const reason = `${MEANING[name]}; ${levelName} does not allow it: no order fits`;
+    const reason = `${MEANING[name]}; ${levelName} does not allow this, because no order of the transactions explains it`;
     return { text: [reason, ...told, ...lines].join('\n'), calls: [] };
   });
 }
@@ -123,7 +123,7 @@ function addClientOrder(graph: DependencyGraph, transactions: readonly Transacti
   for (const { id, call } of [...transactions].sort((a, b) => a.call.callNs - b.call.callNs)) {
     const from = last.get(call.client);
     if (from !== undefined) {
-      graph.add({ from, to: id, relation: 'order', why: 'the same client asked for {from} before {to}' });
+      graph.add({ from, to: id, relation: 'order', why: 'the same client sent {from} before {to}' });
     }
     last.set(call.client, id);
   }

@@ -105,7 +105,7 @@ function addRead(
 function repeated(committed: readonly Transaction[]): Fault | null {
   const cases = listReads(committed).filter(({ list }) => new Set(list).size < list.length);
   return faultOf('duplicate-elements', cases, ({ reader, key }) => ({
-    text: `an element is twice in the list of key ${key}, though it was appended once`,
+    text: `an element appears twice in the list of key ${key}, although it was appended once`,
     calls: [reader.call],
   }));
 }
@@ -151,7 +151,7 @@ function internalFault(committed: readonly Transaction[]): Fault | null {
     return [];
   });
   return faultOf('internal', cases, ({ transaction, key }) => ({
-    text: `a transaction read key ${key} otherwise than it had read or left it itself`,
+    text: `a transaction read a value of key ${key} that contradicts its own earlier read or append`,
     calls: [transaction.call],
   }));
 }

@@ -125,7 +125,7 @@ function internalFault(committed: readonly Transaction[]): Fault | null {
     return [];
   });
   return faultOf('internal', cases, ({ transaction, key, known, value }) => ({
-    text: `a transaction read ${value} under key ${key}, where it had read or written ${known} itself`,
+    text: `a transaction read ${value} under key ${key}, although it had read or written ${known} there before`,
     calls: [transaction.call],
   }));
 }
