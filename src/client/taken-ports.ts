@@ -5,7 +5,6 @@
  */
 import { createServer } from 'node:net';
 import { isWildcard, listenAddresses } from '../addresses/listen-addresses.js';
-import { codeOf } from '../text/errors.js';
 import { connect } from './connection.js';
 
 interface PortRange {
@@ -109,7 +108,7 @@ export async function startAtPorts<Place, Started>(
     try {
       return await start(place);
     } catch (error) {
-      const isTaken = codeOf(error) === 'port-in-use';
+      const isTaken = error instanceof Error && 'code' in error && error.code === 'port-in-use';
       if (!isTaken || chooseAgain === null || left === 1) throw error;
       place = await chooseAgain();
     }
