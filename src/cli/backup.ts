@@ -13,6 +13,7 @@ import { DirectoryLocked } from '../runtime/data/directory-lock.js';
 import { exportData } from '../runtime/data/export-data.js';
 import type { BackupOffer } from '../runtime/node-thread/backups.js';
 import { checksum } from '../storage/checksum.js';
+import { plainCount } from '../text/count.js';
 import { addressOf, configOf } from './arguments.js';
 import { InvalidOperation, OperationFailed } from './cli-error.js';
 import { findServing } from './connection.js';
@@ -84,7 +85,7 @@ const fromFiles = async (directory: string, file: string, flags: BackupFlags): P
   if (flags.json) printJson({ file, keys, node, commit, voters, wholeVoters, backup });
   else
     print(
-      `${file}: ${keys} keys of node ${node}, everything up to entry ${backup.index} (term ${backup.term})`,
+      `${file}: ${plainCount(keys, 'key')} of node ${node}, everything up to entry ${backup.index} (term ${backup.term})`,
     );
   if (backup.index > commit) {
     printError(`entries ${commit + 1} to ${backup.index} are in the backup, but may not have been committed`);

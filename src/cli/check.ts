@@ -7,6 +7,7 @@ import { Command } from 'commander';
 import { type CheckResult, HistoryError, ModelError, type Violation } from '../harness/check.js';
 import { checkHistoryFile } from '../harness/check-file.js';
 import { drawOperations } from '../harness/picture.js';
+import { plainCount } from '../text/count.js';
 import { found } from '../text/found.js';
 import { nameOfFile } from '../text/read-text.js';
 import { TextError } from '../text/text-error.js';
@@ -97,7 +98,8 @@ const show = (
 const countsText = (
   { operations, keys }: Pick<CheckResult, 'operations' | 'keys'>,
   elapsedMs: number,
-): string => `${operations} operations, ${keys} keys, ${(elapsedMs / 1000).toFixed(2)} s`;
+): string =>
+  `${plainCount(operations, 'operation')}, ${plainCount(keys, 'key')}, ${(elapsedMs / 1000).toFixed(2)} s`;
 
 const verdictText = (path: string, result: CheckResult, elapsedMs: number): string => {
   const counts = countsText(result, elapsedMs);

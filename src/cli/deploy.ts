@@ -17,6 +17,7 @@ import { PROGRAM_ARCHIVE, packProgram } from '../deploy/pack.js';
 import { collectProgram } from '../deploy/program-files.js';
 import { systemdUnit, unitNameOf } from '../deploy/systemd-units.js';
 import { makeDirectory } from '../storage/make-directory.js';
+import { plainCount } from '../text/count.js';
 import { configOf, readName, wholeNumber } from './arguments.js';
 import { EXIT_FAILED, InvalidOperation, OperationFailed } from './cli-error.js';
 import { print, printError, printJson } from './terminal.js';
@@ -208,7 +209,7 @@ const showLogs = async (target: DeployTarget, flags: DeployFlags): Promise<void>
   report(
     results,
     flags,
-    lines => `the last ${lines.length} lines\n${lines.map(line => `  ${line}`).join('\n')}`,
+    lines => `the last ${plainCount(lines.length, 'line')}\n${lines.map(line => `  ${line}`).join('\n')}`,
     lines => ({ lines }),
   );
 };
@@ -233,7 +234,7 @@ const report = <T extends object | string>(
   const failed = results.filter(({ ok }) => !ok).length;
   if (failed === 0) return;
   process.exitCode = EXIT_FAILED;
-  if (!flags.json) printError(`${failed} of ${results.length} hosts failed`);
+  if (!flags.json) printError(`${failed} of ${plainCount(results.length, 'host')} failed`);
 };
 
 const USUAL_NODE = '/usr/bin/node';

@@ -11,6 +11,7 @@ import {
   problemsOf,
 } from '../runtime/data/inspect-data.js';
 import type { EntryRun, SegmentReport, SnapshotReport } from '../storage/inspect.js';
+import { plainCount } from '../text/count.js';
 import { EXIT_FAILED } from './cli-error.js';
 import { print, printJson } from './terminal.js';
 
@@ -36,14 +37,13 @@ const run = (directory: string, flags: InspectFlags): void => {
 
 const textOf = ({ path, cluster, nodes }: InspectedData, problems: readonly string[]): string => {
   const head =
-    cluster === null ? path : `${path}: cluster ${cluster.clusterId}, begun with ${cluster.founders} nodes`;
+    cluster === null
+      ? path
+      : `${path}: cluster ${cluster.clusterId}, begun with ${plainCount(cluster.founders, 'node')}`;
   const end =
     problems.length === 0
       ? ['no problems']
-      : [
-          `${problems.length} problem${problems.length === 1 ? '' : 's'}:`,
-          ...problems.map(text => `  ${text}`),
-        ];
+      : [`${plainCount(problems.length, 'problem')}:`, ...problems.map(text => `  ${text}`)];
   return [head, ...nodes.flatMap(nodeLines), ...end].join('\n');
 };
 
@@ -75,7 +75,7 @@ const logText = (segments: readonly SegmentReport[]): string => {
   const first = Math.min(...runs.map(run => run.first));
   const last = runs.at(-1)?.last ?? first;
   const bytes = segments.reduce((sum, segment) => sum + segment.bytes, 0);
-  return `entries ${first}–${last} in ${segments.length} segment${segments.length === 1 ? '' : 's'}, ${bytes} bytes`;
+  return `entries ${first}–${last} in ${plainCount(segments.length, 'segment')}, ${bytes} bytes`;
 };
 
 const MOST_RUNS = 6;

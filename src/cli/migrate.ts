@@ -6,6 +6,7 @@
 import { createHash } from 'node:crypto';
 import { Command } from 'commander';
 import { PASSWORD_VARIABLE } from '../config/users.js';
+import { plainCount } from '../text/count.js';
 import { InvalidOperation, OperationFailed } from './cli-error.js';
 import { ETCD_PASSWORD_VARIABLE, type EtcdAccessFlags, etcdAccessOf, withEtcdAccess } from './etcd-flags.js';
 import { Checkpoint } from './migrate/checkpoint.js';
@@ -143,7 +144,7 @@ const summary = (from: StoreEnd, to: StoreEnd, result: MigrationResult, seconds:
   const types = [...byType].map(([type, count]) => `${count} ${type}${type === 'hash' ? 'es' : 's'}`);
   const resumed = resumedAfter === 0 ? '' : ` (${resumedAfter} of them by an earlier run)`;
   return (
-    `${from.name} → ${to.name}: ${keys} keys${resumed} in ${seconds.toFixed(1)} s: ${types.join(', ')}\n` +
+    `${from.name} → ${to.name}: ${plainCount(keys, 'key')}${resumed} in ${seconds.toFixed(1)} s: ${types.join(', ')}\n` +
     `read both stores again and compared them: sha256 ${sha256}`
   );
 };

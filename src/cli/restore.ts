@@ -5,6 +5,7 @@
  */
 import { Command } from 'commander';
 import { type RestoredHost, restoreBackup } from '../runtime/data/restore-backup.js';
+import { plainCount } from '../text/count.js';
 import { shellCommand } from '../text/shell.js';
 import { configOf, wholeNumber } from './arguments.js';
 import { InvalidOperation } from './cli-error.js';
@@ -49,7 +50,7 @@ const run = async (file: string, flags: RestoreFlags): Promise<void> => {
       ? ['raftkv', 'serve', '--nodes', String(nodes), '--data', flags.data]
       : ['raftkv', 'serve', flags.config ?? 'config.txt', '--host', home.host, '--data', flags.data];
   print(
-    `${flags.data}: ${nodes} nodes with ${keys} keys, as of entry ${backup.index} (taken ${taken});\n` +
+    `${flags.data}: ${plainCount(nodes, 'node')} with ${plainCount(keys, 'key')}, as of entry ${backup.index} (taken ${taken});\n` +
       `start them with: ${shellCommand(start)}`,
   );
   if (home === null) return;

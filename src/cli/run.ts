@@ -10,6 +10,7 @@ import { Command } from 'commander';
 import type { ScriptReport, ScriptStep } from '../chaos/script/run-script.js';
 import type { ScriptResult } from '../harness/report/script-page.js';
 import { LOCAL_CONFIG } from '../runtime/cluster-options.js';
+import { plainCount } from '../text/count.js';
 import { found } from '../text/found.js';
 import { outputFileOf, reportFolder } from '../text/output-file.js';
 import { configOf, wholeNumber } from './arguments.js';
@@ -189,7 +190,7 @@ const printVerdict = (path: string, seed: number, report: ScriptReport): void =>
   const { ok, expectations, steps, elapsedMs, failure } = report;
   const verdict = `${ok ? 'PASS' : 'FAIL'} ${path}`;
   const seconds = (elapsedMs / 1000).toFixed(1);
-  const counts = `${steps} steps, ${expectations} expectations held, ${seconds} s, seed ${seed}`;
+  const counts = `${plainCount(steps, 'step')}, ${plainCount(expectations, 'expectation')} held, ${seconds} s, seed ${seed}`;
   print(`${verdict}: ${counts}`);
   if (failure !== null)
     print(`  line ${failure.line}: ${found(failure.command, MAX_SHOWN)}\n  ${failure.result.text}`);

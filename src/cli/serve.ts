@@ -13,6 +13,7 @@ import type { Cluster, ClusterOptions } from '../index.js';
 import type { MetricsServer } from '../metrics/metrics-server.js';
 import type { ClusterStatus } from '../runtime/status/status.js';
 import { THREADS } from '../runtime/threads.js';
+import { plainCount } from '../text/count.js';
 import { endWithin } from '../text/end-within.js';
 import { messageOf } from '../text/errors.js';
 import { outputFileOf } from '../text/output-file.js';
@@ -197,7 +198,7 @@ const sayWaiting = (nodes: number): NodeJS.Timeout => {
   const startedAt = performance.now();
   const say = (): void => {
     const seconds = Math.round((performance.now() - startedAt) / 1000);
-    log(`starting ${nodes} nodes and waiting for a leader, ${seconds} s so far`);
+    log(`starting ${plainCount(nodes, 'node')} and waiting for a leader, ${seconds} s so far`);
   };
   return setInterval(say, WAITING_MS).unref();
 };
@@ -236,10 +237,11 @@ const ownPorts = ({ nodes }: ClusterStatus, host: string | undefined): readonly 
     .filter(node => node.state !== 'removed' && (host === undefined || node.host === host))
     .map(({ port }) => port);
 
-const nodesOnPorts = (ports: readonly number[]): string =>
-  ports.length === 0
-    ? 'no nodes'
-    : `${ports.length} nodes on ports ${Math.min(...ports)}–${Math.max(...ports)}`;
+const nodesOnPorts = (ports: readonly number[]): string => {
+  if (ports.length === 0) return 'no nodes';
+  if (ports.length === 1) return `1 node on port ${ports[0]}`;
+  return `${ports.length} nodes on ports ${Math.min(...ports)}–${Math.max(...ports)}`;
+};
 
 const ofHost = (config: ClusterConfig, { host }: ServeFlags): string =>
   host === undefined || config.servers.length === 1

@@ -17,6 +17,7 @@ import { controlEndpointsOf, endpointsOf } from '../config/cluster-config.js';
 import type { Access, ClusterControls, ClusterUnderTest } from '../harness/cluster-under-test.js';
 import type { Cluster, ClusterOptions } from '../index.js';
 import type { ClusterStatus } from '../runtime/status/status.js';
+import { plainCount } from '../text/count.js';
 import { messageOf } from '../text/errors.js';
 import { addressOf, configOf } from './arguments.js';
 import { AttachedControls } from './attached-controls.js';
@@ -68,7 +69,7 @@ const startOwn = async (options: ClusterOptions): Promise<OpenTarget> => {
   const where = options.dataDirectory === undefined ? 'in memory' : 'on disk';
   return {
     cluster: {
-      label: `${status.nodes.length} nodes of its own, ${where}`,
+      label: `${plainCount(status.nodes.length, 'node')} of its own, ${where}`,
       nodes: addressesOf(status),
       controls: controlsOf(cluster),
       swap: 'ifeq',
@@ -102,7 +103,7 @@ const attach = (
   const controls = new AttachedControls([...control, ...nodes], access);
   return {
     cluster: {
-      label: `cluster of ${nodes.length} nodes at ${nameOf(nodes[0])}`,
+      label: `cluster of ${plainCount(nodes.length, 'node')} at ${nameOf(nodes[0])}`,
       nodes,
       controls,
       swap: 'ifeq',

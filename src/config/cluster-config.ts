@@ -5,6 +5,7 @@
  *
  * @module
  */
+import { plainCount } from '../text/count.js';
 
 /** Maximum number of nodes. A raft id stores the node number plus 1 in its low byte. */
 export const MAX_CONFIG_NODES = 255;
@@ -202,7 +203,7 @@ export const withNodeCount = (config: ClusterConfig, nodes: number): ClusterConf
     throw new RangeError(`expected a number of nodes 1–${MAX_CONFIG_NODES}, found ${nodes}`);
   }
   if (nodes % servers !== 0) {
-    throw new RangeError(`${nodes} nodes cannot be distributed evenly over ${servers} servers`);
+    throw new RangeError(`${plainCount(nodes, 'node')} cannot be distributed evenly over ${servers} servers`);
   }
   if (config.portStart + nodes / servers - 1 > LAST_PORT) {
     throw new RangeError(`${nodes} nodes from port ${config.portStart} on would need ports above 65535`);

@@ -5,6 +5,8 @@
  *
  * @module
  */
+
+import { plainCount } from '../text/count.js';
 import { found } from '../text/found.js';
 import { ConfigError } from './config-error.js';
 import { type Cell, type CellRows, isBlank, type Layout, layoutOf } from './matrix-layout.js';
@@ -92,10 +94,11 @@ const checkSize = (
     fail(sizeProblem(matrix.length, nodes), null);
   const size = nodes ?? matrix.length;
   for (const [row, cells] of matrix.entries()) {
-    if (cells.length !== size) fail(`row ${row}: expected ${size} values, found ${cells.length}`, row);
+    if (cells.length !== size)
+      fail(`row ${row}: expected ${plainCount(size, 'value')}, found ${cells.length}`, row);
   }
   if (matrix.length !== size) fail(`expected ${size} rows, found ${matrix.length}`, null);
 };
 
 export const sizeProblem = (size: number, nodes: number): string =>
-  `the matrix is ${size}×${size}, the cluster has ${nodes} ${nodes === 1 ? 'node' : 'nodes'}`;
+  `the matrix is ${size}×${size}, the cluster has ${plainCount(nodes, 'node')}`;

@@ -72,7 +72,7 @@ class EtcdControl extends ProcessControl {
           : `etcd has no request for a ${request.kind}`,
       ),
     transfer: ({ node }) => this.#transfer(node),
-    debug: ({ variable, node }) => this.inspect(variable, node, `etcd does not tell ${variable}`),
+    debug: ({ variable, node }) => this.inspect(variable, node, `etcd does not report ${variable}`),
     kv: action => this.#kv(action),
   };
 

@@ -10,6 +10,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Piscina } from 'piscina';
 import type { NodeAddress } from '../client/index.js';
+import { plainCount } from '../text/count.js';
 import type { CheckResult } from './check.js';
 import { checkHistoryFile } from './check-file.js';
 import type { Access } from './cluster-under-test.js';
@@ -194,7 +195,10 @@ function findingOf(result: CheckResult, counts: LoadCounts): Finding {
   switch (verdict) {
     case 'linearizable':
       if (counts.ok === 0) return NOTHING_PROVEN;
-      return { holds: true, seen: `${operations} calls on ${keys} keys are linearizable` };
+      return {
+        holds: true,
+        seen: `${plainCount(operations, 'call')} on ${plainCount(keys, 'key')} are linearizable`,
+      };
     case 'undecided':
       return { holds: false, seen: `undecided for ${undecidedKeys.slice(0, MAX_SHOWN).join(', ')}` };
     case 'not-linearizable': {

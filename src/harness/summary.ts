@@ -3,6 +3,8 @@
  *
  * @module
  */
+
+import { plainCount } from '../text/count.js';
 import type { CheckResult } from './check.js';
 import type { Circumstances } from './circumstances.js';
 import { READS } from './history.js';
@@ -120,14 +122,14 @@ export function summaryText(description: TestDescription, result: TestResult): s
     rows: measurements.byOperation.map(row => [row.op, row.ok, ms(row.p50Ms), ms(row.p99Ms), ms(row.maxMs)]),
   });
   const lines = [
-    `${description.title}: ${description.store}, ${description.clients} clients, seed ${description.seed}`,
+    `${description.title}: ${description.store}, ${plainCount(description.clients, 'client')}, seed ${description.seed}`,
     counters,
     latency,
     ...(result.table === null ? [] : [tableText(result.table)]),
     `Operations      ${measurements.operations} in ${seconds.toFixed(1)} s, ${Math.round(measurements.ok / seconds)} acknowledged per second`,
     `Faults          ${faults.length}`,
     readsText(reads),
-    `Linearizable    ${check.verdict === 'linearizable' ? 'yes' : check.verdict} (${check.keys} keys, ${(result.checkMs / 1000).toFixed(2)} s)`,
+    `Linearizable    ${check.verdict === 'linearizable' ? 'yes' : check.verdict} (${plainCount(check.keys, 'key')}, ${(result.checkMs / 1000).toFixed(2)} s)`,
     `Writes lost     ${result.lost.length}`,
     `Longest gap     ${ms(lengthOf(gap))} ms, ${(gap.fromMs / 1000).toFixed(2)} s into the run`,
     `History         ${description.history}`,

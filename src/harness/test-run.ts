@@ -5,6 +5,7 @@
  * @module
  */
 import { setTimeout as sleep } from 'node:timers/promises';
+import { plainCount } from '../text/count.js';
 import type { CheckResult } from './check.js';
 import { type CheckFileOptions, checkHistoryFile } from './check-file.js';
 import type { ClusterUnderTest } from './cluster-under-test.js';
@@ -184,7 +185,8 @@ export class TestRun {
     if (this.options.signal.aborted) reasons.push('the test was interrupted');
     if (check.verdict !== 'linearizable') reasons.push(`the history is ${check.verdict}`);
     if (lost.length > 0) reasons.push(`${lost.length} acknowledged writes are lost`);
-    if (unreadKeys.length > 0) reasons.push(`${unreadKeys.length} keys could not be read at the end`);
+    if (unreadKeys.length > 0)
+      reasons.push(`${plainCount(unreadKeys.length, 'key')} could not be read at the end`);
     if (measurements.ok === 0) reasons.push('no call was acknowledged, so the test proves nothing');
     const faults = this.nemesis?.periods ?? [];
     return {

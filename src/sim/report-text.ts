@@ -3,6 +3,8 @@
  *
  * @module
  */
+
+import { plainCount } from '../text/count.js';
 import type { PlanOptions } from './draw-plan.js';
 import type { SeedReport } from './seed-report.js';
 import type { Occurrence, Summary } from './tally.js';
@@ -29,7 +31,7 @@ export function failureText(report: SeedReport, repeat: string): string {
   if (violation === null) return '';
   const at = (violation.atMs / 1000).toFixed(3);
   return [
-    `FAIL seed ${seed} (${nodes} nodes): ${violation.kind} at ${at} s of simulated time`,
+    `FAIL seed ${seed} (${plainCount(nodes, 'node')}): ${violation.kind} at ${at} s of simulated time`,
     ...violation.message.split('\n').map(line => `  ${line}`),
     `  last events (t in ns of simulated time; trace ${report.traceHash}):`,
     ...lastEvents.slice(-LAST_EVENTS).map(line => `    ${line}`),
@@ -49,7 +51,7 @@ export function runText(report: SeedReport): string {
 
 export function summaryText(summary: Summary): string {
   const { runs, passed, vacuous, failed, simulatedMs, events, checks, operations } = summary;
-  const verdicts = `${runs} runs: ${passed} passed, ${failed} failed, ${vacuous} vacuous`;
+  const verdicts = `${plainCount(runs, 'run')}: ${passed} passed, ${failed} failed, ${vacuous} vacuous`;
   const reasons = summary.vacuousReasons.map(({ reason, runs: count }) => `${reason} ${count}×`).join(', ');
   return [
     coverageText(summary.coverage, runs),

@@ -10,6 +10,11 @@ export function grouped(value: number): string {
 }
 
 /** Formats a number with its noun, such as `1 voter` or `3 voters`. */
-export function count(value: number, noun: string): string {
-  return `${grouped(value)} ${noun}${value === 1 ? '' : 's'}`;
+export function count(value: number, noun: string, plural = `${noun}s`): string {
+  return `${grouped(value)} ${value === 1 ? noun : plural}`;
+}
+
+/** Like `count`, but without thousands separators. Scripts read the numbers in the output of commands. */
+export function plainCount(value: number, noun: string): string {
+  return `${value} ${noun}${value === 1 ? '' : 's'}`;
 }

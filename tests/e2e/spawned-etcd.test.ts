@@ -103,7 +103,7 @@ check(
     await healthy();
     await untilAnswered(old, ['GET', 'seen'], '"after"');
     await run('workload stop');
-    assert.match(await run('expect linearizable'), /calls on \d+ keys are linearizable/);
+    assert.match(await run('expect linearizable'), /calls on \d+ keys? are linearizable/);
     await run('expect no acknowledged write lost');
   },
 );

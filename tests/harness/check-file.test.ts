@@ -60,7 +60,7 @@ const manyKeys = (count: number): Operation[] =>
 test('exit 0 when linearizable, 1 with the proof when not, 2 when unusable', () => {
   const yes = raftkv('check', fileOf([put, good]));
   assert.is(yes.code, 0, yes.stderr);
-  assert.match(yes.stdout, /: linearizable \(2 operations, 1 keys/);
+  assert.match(yes.stdout, /: linearizable \(2 operations, 1 key,/);
 
   const no = raftkv('check', fileOf([put, good, stale]));
   assert.is(no.code, 1);

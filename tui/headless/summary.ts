@@ -5,7 +5,7 @@
  */
 
 import type { State } from '../state/state.js';
-import { count, duration, grouped } from '../terminal/format.js';
+import { count, duration } from '../terminal/format.js';
 
 export function summaryOf(state: State, ranMs: number): readonly string[] {
   const { facts, phase, status, events } = state;
@@ -15,7 +15,7 @@ export function summaryOf(state: State, ranMs: number): readonly string[] {
   const failed = commands.filter(line => line.outcome === 'failed').length;
   const crashes = status.nodes.reduce((sum, node) => sum + node.restarts, 0);
   const leader = status.leader === null ? 'no leader' : `leader n${status.leader}`;
-  const entries = status.commit === 1 ? '1 entry' : `${grouped(status.commit)} entries`;
+  const entries = count(status.commit, 'entry', 'entries');
   return [
     `raftkv: ${count(status.nodes.length, 'node')} for ${duration(ranMs)}, ${facts.store}, seed ${status.seed}`,
     `  term ${status.term}, ${leader}, ${entries} committed, ${count(crashes, 'restart')} of nodes`,

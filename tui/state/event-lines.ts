@@ -4,6 +4,7 @@
  * @module
  */
 import type { ClusterEvent, ClusterEventKind, ClusterStatus } from '../../src/runtime/status/status.js';
+import { plainCount } from '../../src/text/count.js';
 import { count } from '../terminal/format.js';
 import { printable } from '../terminal/text.js';
 import { textFilter } from './text-filter.js';
@@ -40,7 +41,7 @@ function countLoss(lines: Line[], event: ClusterEvent): boolean {
   if (line === undefined || before === null) return false;
   if (lines.length - at > NEAR_LINES || event.atMs - line.atMs > NEAR_MS) return false;
   const others = othersIn(before) + 1 + othersIn(loss);
-  const text = `${loss[1]}, and ${others} other${others === 1 ? '' : 's'} before it`;
+  const text = `${loss[1]}, and ${plainCount(others, 'other')} before it`;
   lines[at] = { ...line, node: event.node, text };
   return true;
 }

@@ -3,6 +3,8 @@
  *
  * @module
  */
+
+import { plainCount } from '../../text/count.js';
 import { withDecimalPoint } from '../../text/decimal-comma.js';
 import type { ArgumentReader } from './argument-reader.js';
 
@@ -35,7 +37,7 @@ export const readMatrixRows = (reader: ArgumentReader): readonly (readonly numbe
   let end = 0;
   const finishRow = (start: number, found: string): void => {
     const length = rows.at(-1)?.length ?? 0;
-    if (length !== size) reader.fail(start, `${size} values in row ${rows.length - 1}`, found);
+    if (length !== size) reader.fail(start, `${plainCount(size, 'value')} in row ${rows.length - 1}`, found);
   };
   for (const { text, start } of pieces) {
     const row = rows.at(-1) ?? [];

@@ -5,6 +5,7 @@
  */
 import { inForceMs } from '../../harness/nemesis.js';
 import { type Figure, faultText } from '../../own-node/judges/judgement.js';
+import { plainCount } from '../../text/count.js';
 import { shellCommand } from '../../text/shell.js';
 import { isGood, type Outcome, verdictOf } from './judge-test.js';
 import { measuredText } from './limits.js';
@@ -66,9 +67,9 @@ export const outcomeText = (outcome: Outcome): string => {
   const kinds = [...new Set(periods.map(({ kind }) => kind))].sort().join(', ');
   const inForce = `, in force for ${(inForceMs(periods) / 1_000).toFixed(1)} s`;
   return [
-    `${workload}: ${nodes} ${nodes === 1 ? 'node' : 'nodes'} of ${program}, ${seconds} s, seed ${seed}`,
-    `${calls.length} calls: ${count('ok')} acknowledged, ${count('failed')} refused, ${count('unknown')} unknown`,
-    `${periods.length} ${periods.length === 1 ? 'fault' : 'faults'}${kinds === '' ? '' : `: ${kinds}${inForce}`}`,
+    `${workload}: ${plainCount(nodes, 'node')} of ${program}, ${seconds} s, seed ${seed}`,
+    `${plainCount(calls.length, 'call')}: ${count('ok')} acknowledged, ${count('failed')} refused, ${count('unknown')} unknown`,
+    `${plainCount(periods.length, 'fault')}${kinds === '' ? '' : `: ${kinds}${inForce}`}`,
     ...result.figures.map(figureLine),
     ...measured.map(measuredText),
     verdictOf(outcome),

@@ -6,6 +6,7 @@
  */
 import type { FaultPeriod } from '../../harness/nemesis.js';
 import { DEFAULT_LEVEL } from '../../own-node/judges/transactions/levels.js';
+import { plainCount } from '../../text/count.js';
 import { shellCommand } from '../../text/shell.js';
 import { judgeProgram } from './judge-program.js';
 import type { JudgeTest, Outcome } from './judge-test.js';
@@ -79,10 +80,8 @@ function smallerThan(test: JudgeTest): readonly JudgeTest[] {
   ];
 }
 
-const counted = (count: number, what: string): string => `${count} ${what}${count === 1 ? '' : 's'}`;
-
 const sizeText = ({ nodes, clients = 1, seconds, plan = [] }: JudgeTest): string =>
-  `${counted(nodes, 'node')}, ${counted(clients, 'client')}, ${seconds} s, ${counted(plan.length, 'fault')}`;
+  `${plainCount(nodes, 'node')}, ${plainCount(clients, 'client')}, ${seconds} s, ${plainCount(plan.length, 'fault')}`;
 
 /** Returns null if the failure did not occur again, even with the original parameters. */
 export async function shrink(failed: Outcome, options: ShrinkOptions): Promise<Outcome | null> {

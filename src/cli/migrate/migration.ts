@@ -5,6 +5,7 @@
  */
 import { createHash } from 'node:crypto';
 import { VALUE_TYPES, type ValueType } from '../../kv/values/value-types.js';
+import { plainCount } from '../../text/count.js';
 import { OperationFailed } from '../cli-error.js';
 import type { ProgressLine } from '../progress-line.js';
 import type { Checkpoint } from './checkpoint.js';
@@ -62,7 +63,9 @@ export async function migrate(options: MigrationOptions): Promise<MigrationResul
 async function mustBeEmpty(to: StoreEnd): Promise<void> {
   const [size] = await to.read([['DBSIZE']]);
   if (Number(size) > 0) {
-    throw new OperationFailed(`${to.name} already has ${size} keys; use --overwrite to write to it anyway`);
+    throw new OperationFailed(
+      `${to.name} already has ${plainCount(size, 'key')}; use --overwrite to write to it anyway`,
+    );
   }
 }
 

@@ -6,6 +6,7 @@
 import { commentsOf, type ScriptComments } from '../../chaos/script/comments.js';
 import type { ScriptReport } from '../../chaos/script/run-script.js';
 import { TraceFile } from '../../runtime/trace-file.js';
+import { plainCount } from '../../text/count.js';
 
 /** Node number of lines that do not belong to a single node. */
 const CLUSTER = -1;
@@ -27,7 +28,7 @@ export class ScriptTrace {
 
   end({ ok, expectations, failure }: ScriptReport): void {
     if (ok) this.#caption(this.#comments.end);
-    const held = `${expectations} ${expectations === 1 ? 'expectation' : 'expectations'} held`;
+    const held = `${plainCount(expectations, 'expectation')} held`;
     const text = failure === null ? held : `line ${failure.line}: ${failure.command}: ${failure.result.text}`;
     this.#file.add(CLUSTER, { ev: 'verdict', ok, text });
     this.#file.close();

@@ -5,6 +5,7 @@
  */
 import { type Hunt, huntMutant } from '../../sim/hunt.js';
 import { MUTANTS } from '../../sim/mutants/mutants.js';
+import { plainCount } from '../../text/count.js';
 import { EXIT_FAILED } from '../cli-error.js';
 import { print, printJson } from '../terminal.js';
 import { planOptionsOf, type SimFlags, seedsOf } from './flags.js';
@@ -40,7 +41,7 @@ export async function runMutants(flags: SimFlags): Promise<void> {
 function huntText({ mutant, caught, runs, simulatedMs, elapsedMs }: Hunt): string {
   const name = mutant.name.padEnd(34);
   const cost = `${(simulatedMs / 1000).toFixed(0)} s simulated, ${(elapsedMs / 1000).toFixed(1)} s real`;
-  if (caught === null) return `SURVIVED ${name} ${runs} seeds, ${cost}`;
+  if (caught === null) return `SURVIVED ${name} ${plainCount(runs, 'seed')}, ${cost}`;
   const at = (caught.atMs / 1000).toFixed(1);
   return `caught   ${name} seed ${caught.seed}, ${caught.kind} at ${at} s (${cost})`;
 }

@@ -7,6 +7,7 @@ import { mutantNamed } from '../../sim/mutants/mutants.js';
 import { formatPlan, type PlanFile } from '../../sim/plan-file.js';
 import { type ShrinkResult, shrinkPlan } from '../../sim/shrink.js';
 import { simulateWith } from '../../sim/simulate-with.js';
+import { plainCount } from '../../text/count.js';
 import { shellCommand } from '../../text/shell.js';
 import { print, printError, printJson } from '../terminal.js';
 import type { SimFlags } from './flags.js';
@@ -24,7 +25,7 @@ export function shrinkAndSave(file: PlanFile, flags: SimFlags): void {
     run: plan => simulateWith(mutant, plan),
     maxRuns: MAX_RUNS,
     isLate: () => performance.now() > deadlineMs,
-    onStep: (plan, runs) => progress.show(runs, `, ${plan.faults.length} faults`),
+    onStep: (plan, runs) => progress.show(runs, `, ${plainCount(plan.faults.length, 'fault')}`),
   });
   progress.end();
   if (shrunk === null) {
@@ -38,10 +39,10 @@ export function shrinkAndSave(file: PlanFile, flags: SimFlags): void {
 }
 
 function shrinkText(file: PlanFile, { plan, result, runs, isMinimal }: ShrinkResult, path: string): string {
-  const from = `${file.plan.faults.length} faults, ${file.plan.safetyMs} ms, ${file.plan.nodes} nodes`;
-  const to = `${plan.faults.length} faults, ${plan.safetyMs} ms, ${plan.nodes} nodes, ${plan.workload.clients} clients`;
+  const from = `${plainCount(file.plan.faults.length, 'fault')}, ${file.plan.safetyMs} ms, ${plainCount(file.plan.nodes, 'node')}`;
+  const to = `${plainCount(plan.faults.length, 'fault')}, ${plan.safetyMs} ms, ${plainCount(plan.nodes, 'node')}, ${plainCount(plan.workload.clients, 'client')}`;
   return [
-    `shrunk in ${runs} runs${isMinimal ? '' : ' (limit reached)'}: ${from} → ${to}`,
+    `shrunk in ${plainCount(runs, 'run')}${isMinimal ? '' : ' (limit reached)'}: ${from} → ${to}`,
     formatPlan({ plan, mutant: file.mutant }).trimEnd(),
     `it still breaks ${result.violation?.kind}: ${result.violation?.message.split('\n')[0]}`,
     `  repeat: ${shellCommand(['raftkv', 'sim', '--plan', path])}`,

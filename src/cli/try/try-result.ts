@@ -4,6 +4,7 @@
  * @module
  */
 import type { Finding } from '../../runtime/findings/finding.js';
+import { plainCount } from '../../text/count.js';
 import type { TracedFinding } from '../../try/call-lives.js';
 import type { Habit } from '../../try/habits.js';
 
@@ -84,8 +85,7 @@ export function foundText({ findings, output }: Pick<TryResult, 'findings' | 'ou
 /** Returns the verdict and how to repeat it. */
 export function verdictText(result: TryResult): string {
   const { ok, failure, findings, faults, script, again, repeat, runs, seed, elapsedMs, calledOff } = result;
-  const about =
-    seed === null ? 'without any fault' : `${runs === 1 ? '1 run' : `${runs} runs`}, last seed ${seed}`;
+  const about = seed === null ? 'without any fault' : `${plainCount(runs, 'run')}, last seed ${seed}`;
   const verdict = ok ? (calledOff ? 'INTERRUPTED, no failure so far:' : 'PASS') : 'FAIL';
   const lines = [`${verdict} ${result.command}: ${about}, ${seconds(elapsedMs)}`];
   if (failure !== null && !findings.some(({ text }) => text === failure)) lines.push(`  ${failure}`);
@@ -106,5 +106,5 @@ const MAX_COMMANDS = 5;
 export function calmText({ calm }: Pick<TryResult, 'calm'>): string {
   const commands = calm.commands.slice(0, MAX_COMMANDS).map(({ command, calls }) => `${calls} ${command}`);
   const rest = calm.commands.length > MAX_COMMANDS ? ', …' : '';
-  return `without faults: ${seconds(calm.elapsedMs)}, ${calm.calls} calls (${commands.join(', ')}${rest})`;
+  return `without faults: ${seconds(calm.elapsedMs)}, ${plainCount(calm.calls, 'call')} (${commands.join(', ')}${rest})`;
 }

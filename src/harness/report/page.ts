@@ -3,6 +3,8 @@
  *
  * @module
  */
+
+import { plainCount } from '../../text/count.js';
 import { shellCommand } from '../../text/shell.js';
 import type { Violation } from '../check.js';
 import { clientText, READS } from '../history.js';
@@ -64,7 +66,7 @@ export function reportPage(description: TestDescription, result: TestResult): st
     lead: ok
       ? `All replies are linearizable (${grouped(check.keys)} keys), and no acknowledged write is missing.`
       : `${capital(reasons.join('; '))}.`,
-    facts: `${store}, ${clients} clients, seed ${seed}`,
+    facts: `${store}, ${plainCount(clients, 'client')}, seed ${seed}`,
     circumstances,
     tiles: tilesOf(result),
     sections: [

@@ -3,6 +3,8 @@
  *
  * @module
  */
+
+import { plainCount } from '../../text/count.js';
 import type { Circumstances } from '../circumstances.js';
 import { lengthOf, type Measurements } from '../measure.js';
 import type { FaultPeriod } from '../nemesis.js';
@@ -74,7 +76,7 @@ export function scriptPage(result: ScriptResult): string {
     title: script,
     ok,
     lead: leadOf(result),
-    facts: `${nodes} nodes in memory, seed ${seed}`,
+    facts: `${plainCount(nodes, 'node')} in memory, seed ${seed}`,
     circumstances: result.circumstances,
     tiles: tilesOf(result),
     sections: [

@@ -3,6 +3,8 @@
  *
  * @module
  */
+
+import { count } from '../../text/count.js';
 import { GAP_MS, lengthOf, type Measurements } from '../measure.js';
 import type { FaultPeriod } from '../nemesis.js';
 import type { MatrixChange, Timeline } from '../observer.js';
@@ -195,7 +197,7 @@ function faultSection({ faults }: OverTime): readonly Section[] {
     {
       id: 'faults',
       title: 'Faults',
-      body: table(['from s', 'to s', 'command'], rows, `${grouped(faults.length)} faults`),
+      body: table(['from s', 'to s', 'command'], rows, count(faults.length, 'fault')),
     },
   ];
 }

@@ -3,6 +3,8 @@
  *
  * @module
  */
+
+import { plainCount } from '../../text/count.js';
 import type { Circumstances } from '../circumstances.js';
 import type { FaultPeriod } from '../nemesis.js';
 import type { Timeline } from '../observer.js';
@@ -66,7 +68,7 @@ export function tryPage(tried: TriedProgram): string {
     title: command,
     ok,
     lead: leadOf(tried),
-    facts: `${nodes} nodes in memory, ${seed === null ? 'no faults' : `run ${runs}, seed ${seed}`}`,
+    facts: `${plainCount(nodes, 'node')} in memory, ${seed === null ? 'no faults' : `run ${runs}, seed ${seed}`}`,
     circumstances: tried.circumstances,
     tiles: tilesOf(tried),
     sections: [

@@ -7,6 +7,7 @@
 import type { Operation } from '../../harness/check.js';
 import { intervalsOf, operationText } from '../../harness/picture.js';
 import { foreignText, html } from '../../page/viewer/elements.js';
+import { plainCount } from '../../text/count.js';
 import type { Judged, JudgedKey } from '../session/check-text.js';
 import type { Answer } from '../session/stage.js';
 import { Window } from './dialog.js';
@@ -89,7 +90,7 @@ function show(judged: Judged): void {
     return;
   }
   const { verdict, operations, keys, violations, undecidedKeys } = judged;
-  const counts = `${operations} operations on ${keys} ${keys === 1 ? 'key' : 'keys'}`;
+  const counts = `${operations} operations on ${plainCount(keys, 'key')}`;
   const looks = { linearizable: 'pass', 'not-linearizable': 'fail', undecided: 'doubt' } as const;
   const words = {
     linearizable: `Linearizable: one order explains all replies (${counts}).`,

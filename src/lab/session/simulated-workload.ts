@@ -16,6 +16,7 @@ import { LoadRandom } from '../../harness/random.js';
 import type { Call, CallOutcome, Workload } from '../../harness/workloads/workload.js';
 import { WORKLOADS, type WorkloadName } from '../../harness/workloads/workloads.js';
 import type { SimulatedNode } from '../../sim/simulated-node.js';
+import { plainCount } from '../../text/count.js';
 import type { SimulatedGateways } from './simulated-gateways.js';
 import type { VirtualTime } from './virtual-time.js';
 
@@ -210,7 +211,10 @@ export class SimulatedWorkload implements WorkloadRunner {
       return { holds: false, isRefuted: true, seen: violations[0]?.explanation ?? '' };
     if (!this.#operations.some(({ ok }) => ok === true))
       return { holds: false, seen: 'no call was acknowledged, so nothing is proven' };
-    return { holds: true, seen: `${operations} calls on ${keys} keys are linearizable` };
+    return {
+      holds: true,
+      seen: `${plainCount(operations, 'call')} on ${plainCount(keys, 'key')} are linearizable`,
+    };
   }
 
   async close(): Promise<void> {

@@ -21,6 +21,7 @@ import {
 import { join, resolve } from 'node:path';
 import { FIRST_LEVEL, NEWEST_LEVEL } from '../../kv/level.js';
 import { makeDirectory, OWNER_ENTERS, syncDirectory } from '../../storage/make-directory.js';
+import { plainCount } from '../../text/count.js';
 import { shellCommand } from '../../text/shell.js';
 import { isResidence, type Residence } from './residence.js';
 
@@ -124,7 +125,7 @@ export class DataDirectory {
     if (content.founders !== founders) {
       throw new DataDirectoryError(
         'wrong-size',
-        `${directory} holds a cluster that began with ${content.founders} nodes, not ${founders}`,
+        `${directory} holds a cluster that began with ${plainCount(content.founders, 'node')}, not ${founders}`,
       );
     }
     const opened = new DataDirectory(directory, content);

@@ -5,6 +5,7 @@
  */
 import { chmodSync, lstatSync, readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
+import { plainCount } from '../../text/count.js';
 
 const OTHERS = 0o077;
 
@@ -17,7 +18,7 @@ const OTHERS = 0o077;
 export function tighten(path: string): string | null {
   const before = closed(path, statSync);
   const inside = entriesOf(path).filter(entry => closed(entry, lstatSync) !== null).length;
-  const files = inside === 1 ? '1 file' : `${inside} files`;
+  const files = plainCount(inside, 'file');
   if (before !== null) {
     const rest = inside === 0 ? '' : `, and so are ${files} in it`;
     return `${path} was open to other users (${before}): now it is its owner's only${rest}`;

@@ -7,6 +7,7 @@ import type { ClientsStatus, ConnectedClient } from '../../../runtime/clients/cl
 import type { ClientPattern } from '../../../runtime/clients/client-fault.js';
 import { ControlError } from '../../../runtime/control-error.js';
 import { printBytes } from '../../../runtime/stored-text.js';
+import { plainCount } from '../../../text/count.js';
 import { type ClientPick, printClientPick } from '../client-pick.js';
 import type { Answer, ExecutionContext } from '../execution/execution-context.js';
 import { isMember, resolvePick } from '../execution/resolve-nodes.js';
@@ -27,7 +28,7 @@ export const runClients = async (action: ClientAction, context: ExecutionContext
     case 'clients-break': {
       const closed = await clients.disconnect(patternOf(action.clients, context));
       if (closed === 0) throw new ControlError('refused', `${nobody(action.clients)} is connected`);
-      return { text: `${closed} ${closed === 1 ? 'connection' : 'connections'} closed`, data: closed };
+      return { text: `${plainCount(closed, 'connection')} closed`, data: closed };
     }
     case 'clients-fault': {
       const { kind: _, clients: pick, ...words } = action;

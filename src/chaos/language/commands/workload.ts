@@ -5,6 +5,7 @@
  */
 
 import { ControlError } from '../../../runtime/control-error.js';
+import { plainCount } from '../../../text/count.js';
 import type { ArgumentReader } from '../argument-reader.js';
 import type { Answer, ExecutionContext } from '../execution/execution-context.js';
 import { words } from '../quote.js';
@@ -87,7 +88,7 @@ const startWorkload = async (settings: WorkloadSettings, context: ExecutionConte
   await runner.start(settings);
   const { workloads, clients, rate } = settings;
   const pace = rate === null ? '' : `, ${rate} calls a second`;
-  const text = `${clients} clients: ${workloads.join(', ')}${pace}`;
+  const text = `${plainCount(clients, 'client')}: ${workloads.join(', ')}${pace}`;
   return runner.history === null ? { text } : { text, data: runner.history };
 };
 
@@ -97,7 +98,7 @@ const stopWorkload = async (context: ExecutionContext): Promise<Answer> => {
   if (!runner.isRunning) throw new ControlError('refused', 'no workload is running');
   const counts = await runner.stop();
   const { ok, failed, unknown, verdict } = counts;
-  const text = `${ok} calls acknowledged, ${failed} refused, ${unknown} unknown`;
+  const text = `${plainCount(ok, 'call')} acknowledged, ${failed} refused, ${unknown} unknown`;
   if (verdict === undefined) return { text, data: counts };
   if (!verdict.holds) throw new ControlError('refused', `${verdict.seen}\n${text}`);
   return { text: `${verdict.seen}: ${text}`, data: counts };

@@ -14,6 +14,7 @@ import { escapeHtml, grouped, type Section, table } from '../../../harness/repor
 import { timelineData, timelineSections } from '../../../harness/report/timeline.js';
 import { isOk } from '../../../own-node/judges/call.js';
 import { type Fault, faultText } from '../../../own-node/judges/judgement.js';
+import { plainCount } from '../../../text/count.js';
 import { circumstancesOf } from '../../circumstances.js';
 import { isGood, type Outcome, verdictOf } from '../judge-test.js';
 import { measuredText } from '../limits.js';
@@ -48,7 +49,7 @@ export function programPage({ outcome, run, startedAt, title, command, replay }:
     title,
     ok: isGood(outcome),
     lead: `${verdictOf(outcome)}${isGood(outcome) ? `: every rule of ${workload} was kept.` : ''}`,
-    facts: `${nodes} ${nodes === 1 ? 'node' : 'nodes'} of ${program}, seed ${seed}`,
+    facts: `${plainCount(nodes, 'node')} of ${program}, seed ${seed}`,
     circumstances: circumstancesOf(startedAt, settingsOf(outcome)),
     tiles: tilesOf(outcome),
     sections: [
@@ -156,7 +157,7 @@ function logsHtml({ logs }: Run): string {
       const count =
         lines.length > shown.length
           ? `the last ${shown.length} of ${lines.length} lines`
-          : `${lines.length} lines`;
+          : plainCount(lines.length, 'line');
       return `<details><summary>${escapeHtml(node)}: ${count}</summary><pre>${escapeHtml(shown.join('\n'))}</pre></details>`;
     })
     .join('');
