@@ -64,7 +64,7 @@ async function mustBeEmpty(to: StoreEnd): Promise<void> {
   const [size] = await to.read([['DBSIZE']]);
   if (Number(size) > 0) {
     throw new OperationFailed(
-      `${to.name} already has ${plainCount(size, 'key')}; use --overwrite to write to it anyway`,
+      `${to.name} already has ${plainCount(Number(size), 'key')}; use --overwrite to write to it anyway`,
     );
   }
 }
