@@ -12,8 +12,7 @@ import { traceOfLog } from '../own-node/trace-of-log.js';
 import { outputFileOf } from '../text/output-file.js';
 import { isStandardInput, readUnpackedText } from '../text/read-text.js';
 import { EXIT_FAILED, InvalidOperation } from './cli-error.js';
-import { terminalProgram } from './terminal-program.js';
-import { writePage } from './write-page.js';
+import { terminalProgram, writePage } from './write-page.js';
 
 interface ReplayFlags {
   readonly html?: string;

@@ -3,13 +3,13 @@
  *
  * @module
  */
-import { writeFileSync } from 'node:fs';
+import { existsSync, writeFileSync } from 'node:fs';
 import { basename } from 'node:path';
+import { fileURLToPath } from 'node:url';
 import { messageOf } from '../text/errors.js';
 import { nameOfFile } from '../text/read-text.js';
 import { OperationFailed, UnusableFile } from './cli-error.js';
 import { print } from './terminal.js';
-import { terminalProgram } from './terminal-program.js';
 
 export interface PageFile {
   readonly trace: string;
@@ -44,3 +44,14 @@ const unusableIfDamaged = async <Result>(made: Promise<Result>): Promise<Result>
     throw error instanceof TraceError ? new UnusableFile(error.message) : error;
   }
 };
+
+/**
+ * Finds the terminal program.
+ *
+ * @throws OperationFailed if it is missing, because `raftkv deploy` installs only the files that a server needs
+ */
+export function terminalProgram(): string {
+  const program = fileURLToPath(new URL('../../tui/main.js', import.meta.url));
+  if (existsSync(program)) return program;
+  throw new OperationFailed('this installation has no terminal UI, which replays recordings');
+}

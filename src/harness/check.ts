@@ -8,8 +8,7 @@
 import type { Operation } from './history.js';
 import { withAnswerRead } from './linearizability/answers.js';
 import { compileKey } from './linearizability/compile.js';
-import { evidenceIn } from './linearizability/evidence.js';
-import { explain } from './linearizability/explain.js';
+import { evidenceIn, explain } from './linearizability/explain.js';
 import { DEFAULT_LIMITS, Decision, type SearchLimits, type Verdict } from './linearizability/search.js';
 
 export type { Operation, OperationOutcome, OperationOutput } from './history.js';

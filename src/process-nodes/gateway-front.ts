@@ -13,14 +13,47 @@ import type { UserAccount } from '../config/users.js';
 import type { Engine, LeaderHint } from '../engine/engine.js';
 import { Gateway } from '../gateway/gateway.js';
 import { tlsOptionsOf } from '../gateway/tls.js';
+import type { FrontLetter } from '../node/front-mail.js';
+import { nodeIndex } from '../node/peer-id.js';
 import type { ClientBoard, RunningGateway } from '../runtime/clients/client-board.js';
 import { runningGateway } from '../runtime/clients/running-gateway.js';
 import type { ClusterHandle } from '../runtime/handle.js';
 import type { NodeAddress } from '../runtime/node-protocol.js';
+import type { OtherFronts } from '../runtime/node-thread/front.js';
 import { KvCalls } from '../runtime/node-thread/kv-calls.js';
 import type { NodeReport } from '../runtime/status/node-report.js';
 import { CountingEngine } from './counting-engine.js';
-import type { FrontHub } from './front-hub.js';
+
+type Listener = (letter: FrontLetter) => void;
+
+/** Connects the gateways in front of processes. They run in one thread, so no message between them is lost. */
+export class FrontHub {
+  readonly #listeners = new Map<number, Listener>();
+  #lastNumber = 0;
+
+  /** Adds the gateway of `node`. It receives messages from its call of `listen` until `leave`. */
+  join(node: number): OtherFronts {
+    const from = nodeIndex(node);
+    return {
+      tell: bytes => {
+        const others = [...this.#listeners].filter(([other]) => other !== node);
+        const number = ++this.#lastNumber;
+        // Replies must arrive after the sender knows the number of its message.
+        setImmediate(() => {
+          for (const [, listener] of others) listener({ from, kind: 'message', number, bytes });
+        });
+        return { number, to: others.map(([other]) => other) };
+      },
+      answer: ({ from: to, number }, bytes) =>
+        this.#listeners.get(to)?.({ from, kind: 'answer', number, bytes }),
+      listen: listener => this.#listeners.set(node, listener),
+    };
+  }
+
+  leave(node: number): void {
+    this.#listeners.delete(node);
+  }
+}
 
 /** An engine that uses a single process. */
 export interface ProcessEngine extends Engine {

@@ -23,8 +23,7 @@ import {
   type SupervisedProcess,
   Supervisor,
 } from '../runtime/supervision/supervisor.js';
-import { FrontHub } from './front-hub.js';
-import { GatewayFront, type ProcessEngine } from './gateway-front.js';
+import { FrontHub, GatewayFront, type ProcessEngine } from './gateway-front.js';
 import { Watchdog } from './watchdog.js';
 
 export interface ProcessClusterOptions {

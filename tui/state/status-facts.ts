@@ -27,8 +27,10 @@ export const userKeys = ({ keys }: NodeStatus, check: LiveView | null): number =
   Math.max(0, keys - (check?.isApart === true ? 1 : 0));
 
 /**
- * Counts the killed leaders in a new status. @param leader the leader in the previous status @param seen sequence
- * number of the newest known event
+ * Counts the killed leaders in a new status.
+ *
+ * @param leader the leader in the previous status
+ * @param seen sequence number of the newest known event
  */
 export function leaderKills({ events }: ClusterStatus, leader: number | null, seen: number): number {
   let leading = leader;

@@ -6,9 +6,10 @@
 import { clientText, type Operation } from '../history.js';
 import { operationText } from '../picture.js';
 import { compileKey } from './compile.js';
-import { type Evidence, evidenceIn } from './evidence.js';
+import { shrinkingOf } from './growth/growth-of.js';
 import { search } from './search.js';
 import { LIMITS, smallestProof } from './smallest-proof.js';
+import { brokenPromiseIn } from './stream/broken-promise.js';
 
 export interface Explanation {
   readonly key: string;
@@ -147,4 +148,23 @@ export function contradictionIn(operations: readonly Operation[], isTimeUp: () =
   const order = orderWithout(operations);
   if (order === null) return isTimeUp() ? 'unknown' : 'none';
   return turnedRound(order) ?? 'unknown';
+}
+
+interface Evidence {
+  readonly operations: readonly Operation[];
+  /** The rule that the operations break, as a sentence. */
+  readonly rule: string;
+}
+
+const GROWS = 'The data of this key can only grow, but a later call returned less than an earlier one.';
+
+/**
+ * Finds the few operations that prove by themselves that a history is not linearizable, if this is possible without a search.
+ * Returns null if no such operations were found. The history may still not be linearizable.
+ *
+ * @throws ModelError
+ */
+export function evidenceIn(history: readonly Operation[]): Evidence | null {
+  const operations = shrinkingOf(history);
+  return operations === null ? brokenPromiseIn(history) : { operations, rule: GROWS };
 }

@@ -1,10 +1,10 @@
 /**
- * The menu "Turn off a rule": lists the rules, and explains why each exists.
+ * The menu "Turn off a rule", which lists the rules and explains why each exists, and the explanation of the rule that is off.
  *
  * @module
  */
-import { html } from '../../page/viewer/elements.js';
-import { RULES, type Rule } from '../rules/rules.js';
+import { byId, html } from '../../page/viewer/elements.js';
+import { RULES, type Rule, ruleNamed } from '../rules/rules.js';
 import type { OtherRule } from '../session/stage.js';
 import { Window } from './dialog.js';
 
@@ -68,4 +68,30 @@ function choice(rule: Rule, choose: (rule: Rule) => void): HTMLElement {
     choose(rule);
   });
   return html('li', {}, button);
+}
+
+const line = (head: string, text: string): HTMLElement => html('p', {}, html('b', {}, `${head}: `), text);
+
+/**
+ * Explains the rule that is turned off, as long as a run without the rule is open.
+ *
+ * @param others the rules that have no explanation of their own in the page
+ */
+export function showLesson(name: string | null, others: ReadonlyMap<string, OtherRule>): void {
+  const lesson = byId('lesson');
+  const rule = name === null ? undefined : ruleNamed(name);
+  const other = others.get(name ?? '');
+  lesson.hidden = rule === undefined && other === undefined;
+  if (rule !== undefined)
+    lesson.replaceChildren(
+      html('h2', {}, `Rule off: ${rule.without}`),
+      line('The rule', rule.rule),
+      line('Why it is there', rule.why),
+    );
+  else if (other !== undefined)
+    lesson.replaceChildren(
+      html('h2', {}, 'Rule off'),
+      html('p', {}, other.breaks),
+      line('Source', other.source),
+    );
 }

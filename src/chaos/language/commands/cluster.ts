@@ -143,8 +143,9 @@ const TIMES = /^times:(\d{1,15})$/;
 
 /**
  * The `debug` variables about client calls. `debug calls` lists the latest calls, `debug call:ID` shows the life of one call,
- * and `debug times:INDEX` shows which nodes store a log entry. Returns undefined if the variable is not one of these. @throws
- * ControlError
+ * and `debug times:INDEX` shows which nodes store a log entry. Returns undefined if the variable is not one of these.
+ *
+ * @throws ControlError
  */
 async function recentCalls(
   variable: string,

@@ -19,8 +19,7 @@ import {
   positionOfScore,
   scoreOfPosition,
 } from './geo-cells.js';
-import { distanceReply, positionReply } from './replies.js';
-import { radiusAroundMember, radiusAroundPlace, search } from './search.js';
+import { distanceReply, positionReply, radiusAroundMember, radiusAroundPlace, search } from './search.js';
 import { parsePlace, parseUnit } from './units.js';
 
 /** Converts positions to scores and runs ZADD. */

@@ -15,9 +15,25 @@ import { SortedSetValue } from '../../values/sorted-set-value.js';
 import { storeResult } from '../sorted-sets/result.js';
 import { cellsAround, distanceInside } from './geo-area.js';
 import { type Position, positionOfScore, scoresIn } from './geo-cells.js';
-import { distanceReply, positionReply } from './replies.js';
 import { parseSearchOptions, type SearchForm, type SearchOptions } from './search-options.js';
 import { type MeasuredShape, parseCircle, parsePlace } from './units.js';
+
+const DISTANCE_PLACES = 4;
+const DEGREE_PLACES = 17;
+
+/** A distance is a bulk string, also in RESP3. */
+export function distanceReply(distance: number): string {
+  return distance.toFixed(DISTANCE_PLACES);
+}
+
+export function positionReply({ longitude, latitude }: Position): Reply {
+  return [longitude, latitude].map(degrees => ({ kind: 'decimal', text: shortest(degrees) }));
+}
+
+/** Formats with at most 17 decimal places, without trailing zeros. */
+function shortest(degrees: number): string {
+  return degrees.toFixed(DEGREE_PLACES).replace(/\.?0+$/, '');
+}
 
 const NO_POSITION = error('ERR could not decode requested zset member');
 
