@@ -71,7 +71,7 @@ test('the first texts run and have a mistake, which the judge names', async () =
   for (const [task, reason] of [
     ['echo', /^".*" came back as ".*" \(changed/],
     ['unique-ids', /^Id \d+ was given by n\d and n\d \(given-twice/],
-    ['broadcast', /still lacks \d+ \(not-converged/],
+    ['broadcast', /still lacks \d+ after all faults have ended \(not-converged/],
     ['g-counter', /^N\d returned \d+ at the end; expected \d+ \(wrong-sum/],
   ] as const) {
     await choose(task);
@@ -97,7 +97,7 @@ test('a broadcast is mended step by step, and passes on the bench unchanged', as
 
   // A message that was sent while a link was cut never arrives.
   await page.click('text=Cut the cluster in two');
-  assert.match(await verdict(), /still lacks \d+ \(not-converged/);
+  assert.match(await verdict(), /still lacks \d+ after all faults have ended \(not-converged/);
   await change(
     '// The reply to each type',
     `setInterval(() => {
