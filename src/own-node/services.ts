@@ -39,7 +39,7 @@ function answerKv(body: RpcBody, current: Json | undefined): KvAnswer {
 }
 
 /** `lin-kv`: a linearizable key-value store. */
-export function createLinKvService(): Service {
+function createLinKvService(): Service {
   const values = new Map<string, Json>();
   return {
     id: 'lin-kv',
@@ -67,7 +67,7 @@ interface Version {
  * repeatedly catches up. All other requests use the latest state. This matches `Sequential` in
  * https://github.com/jepsen-io/maelstrom/blob/72935e2/src/maelstrom/service.clj
  */
-export function createSeqKvService(random: LoadRandom): Service {
+function createSeqKvService(random: LoadRandom): Service {
   /** Versions of each key, oldest first. */
   const versions = new Map<string, Version[]>();
   const seenBy = new Map<string, number>();
@@ -118,7 +118,7 @@ interface Replica {
  * `lww-kv`: two replicas that reply independently and sometimes merge their data. The last write wins, and other writes are
  * lost. It matches `Eventual` and `LWWKV` in https://github.com/jepsen-io/maelstrom/blob/72935e2/src/maelstrom/service.clj
  */
-export function createLwwKvService(random: LoadRandom): Service {
+function createLwwKvService(random: LoadRandom): Service {
   const replicas = Array.from({ length: REPLICAS }, (): Replica => ({ clock: 0, values: new Map() }));
   const anyone = (): Replica => replicas[random.below(REPLICAS)] as Replica;
   return {

@@ -36,7 +36,7 @@ export interface PollOptions {
 }
 
 /** Returns the observation that ended the polling, or the last observation after a timeout. @throws any error of `check` */
-export const poll = async (options: PollOptions): Promise<PollResult> => {
+const poll = async (options: PollOptions): Promise<PollResult> => {
   const { check, ms, until, clock } = options;
   const startedAt = clock.now();
   const elapsed = () => clock.now() - startedAt;
