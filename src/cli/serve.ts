@@ -13,7 +13,9 @@ import type { Cluster, ClusterOptions } from '../index.js';
 import type { MetricsServer } from '../metrics/metrics-server.js';
 import type { ClusterStatus } from '../runtime/status/status.js';
 import { THREADS } from '../runtime/threads.js';
+import { plainCount } from '../text/count.js';
 import { endWithin } from '../text/end-within.js';
+import { messageOf } from '../text/errors.js';
 import { outputFileOf } from '../text/output-file.js';
 import { CONFIG_ARGUMENT_HELP, configOf, matrixOf, wholeNumber } from './arguments.js';
 import { InvalidOperation, OperationFailed } from './cli-error.js';
@@ -183,7 +185,7 @@ const withPorts = async (config: ClusterConfig, { host, port }: ServeFlags): Pro
     });
     return { ...config, portStart };
   } catch (error) {
-    throw new OperationFailed(error instanceof Error ? error.message : String(error));
+    throw new OperationFailed(messageOf(error));
   }
 };
 
@@ -196,7 +198,7 @@ const sayWaiting = (nodes: number): NodeJS.Timeout => {
   const startedAt = performance.now();
   const say = (): void => {
     const seconds = Math.round((performance.now() - startedAt) / 1000);
-    log(`starting ${nodes} nodes and waiting for a leader, ${seconds} s so far`);
+    log(`starting ${plainCount(nodes, 'node')} and waiting for a leader, ${seconds} s so far`);
   };
   return setInterval(say, WAITING_MS).unref();
 };
@@ -235,10 +237,11 @@ const ownPorts = ({ nodes }: ClusterStatus, host: string | undefined): readonly 
     .filter(node => node.state !== 'removed' && (host === undefined || node.host === host))
     .map(({ port }) => port);
 
-const nodesOnPorts = (ports: readonly number[]): string =>
-  ports.length === 0
-    ? 'no nodes'
-    : `${ports.length} nodes on ports ${Math.min(...ports)}–${Math.max(...ports)}`;
+const nodesOnPorts = (ports: readonly number[]): string => {
+  if (ports.length === 0) return 'no nodes';
+  if (ports.length === 1) return `1 node on port ${ports[0]}`;
+  return `${ports.length} nodes on ports ${Math.min(...ports)}–${Math.max(...ports)}`;
+};
 
 const ofHost = (config: ClusterConfig, { host }: ServeFlags): string =>
   host === undefined || config.servers.length === 1
@@ -264,8 +267,7 @@ const openMetrics = async (
     print(`metrics: http://${host}:${server.port}/metrics and /health`);
     return server;
   } catch (error) {
-    const why = error instanceof Error ? error.message : String(error);
-    throw new OperationFailed(`cannot serve metrics on port ${port}: ${why}`);
+    throw new OperationFailed(`cannot serve metrics on port ${port}: ${messageOf(error)}`);
   }
 };
 

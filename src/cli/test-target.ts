@@ -4,7 +4,6 @@
  * @module
  */
 
-import { parseHostPort } from '../addresses/host-port.js';
 import {
   type ClientReply,
   connect,
@@ -18,7 +17,9 @@ import { controlEndpointsOf, endpointsOf } from '../config/cluster-config.js';
 import type { Access, ClusterControls, ClusterUnderTest } from '../harness/cluster-under-test.js';
 import type { Cluster, ClusterOptions } from '../index.js';
 import type { ClusterStatus } from '../runtime/status/status.js';
-import { configOf } from './arguments.js';
+import { plainCount } from '../text/count.js';
+import { messageOf } from '../text/errors.js';
+import { addressOf, configOf } from './arguments.js';
 import { AttachedControls } from './attached-controls.js';
 import { InvalidOperation, OperationFailed } from './cli-error.js';
 import { isClusterStatus, parseStatus } from './gateway-status.js';
@@ -68,7 +69,7 @@ const startOwn = async (options: ClusterOptions): Promise<OpenTarget> => {
   const where = options.dataDirectory === undefined ? 'in memory' : 'on disk';
   return {
     cluster: {
-      label: `${status.nodes.length} nodes of its own, ${where}`,
+      label: `${plainCount(status.nodes.length, 'node')} of its own, ${where}`,
       nodes: addressesOf(status),
       controls: controlsOf(cluster),
       swap: 'ifeq',
@@ -102,7 +103,7 @@ const attach = (
   const controls = new AttachedControls([...control, ...nodes], access);
   return {
     cluster: {
-      label: `cluster of ${nodes.length} nodes at ${nameOf(nodes[0])}`,
+      label: `cluster of ${plainCount(nodes.length, 'node')} at ${nameOf(nodes[0])}`,
       nodes,
       controls,
       swap: 'ifeq',
@@ -115,12 +116,6 @@ const attach = (
 
 const nameOf = (node: NodeAddress | undefined): string =>
   node === undefined ? '?' : `${node.host}:${node.port}`;
-
-const addressOf = (text: string): NodeAddress => {
-  const address = parseHostPort(text);
-  if (address === null) throw new InvalidOperation(`--connect: expected HOST:PORT, found ${text}`);
-  return address;
-};
 
 /** Returns the status of the cluster to which the node at this address belongs. */
 const statusBehind = async (address: NodeAddress, access: Access): Promise<ClusterStatus> => {
@@ -144,7 +139,7 @@ const explained = async <T>(answer: Promise<T>): Promise<T> => {
   try {
     return await answer;
   } catch (error) {
-    throw new OperationFailed(error instanceof Error ? error.message : String(error));
+    throw new OperationFailed(messageOf(error));
   }
 };
 

@@ -5,7 +5,7 @@
  */
 import type { Answer } from './client-port.js';
 import type { Conduct } from './conduct.js';
-import { idOf } from './node-id.js';
+import { idOf } from './message.js';
 import type { NodeNetwork } from './node-network.js';
 import type { NodeProcess } from './node-process.js';
 import { OwnNodeError } from './own-node-error.js';
@@ -46,7 +46,7 @@ function foundIn(answer: Answer, process: Started, conduct: Conduct, timeoutMs: 
 /** Describes what the program did instead of a correct reply. */
 function reasonOf(process: Started, { firstMistake, lines, lastSent }: Conduct): string {
   if (firstMistake !== null) return firstMistake;
-  if (process.hasOpenLine) return 'it printed a line without an end: each message ends with a newline';
+  if (process.hasOpenLine) return 'it printed an incomplete line: each message must end with a newline';
   if (lines === 0) {
     return 'it printed nothing: it needs longer to start (--start-timeout allows it more seconds), it does not flush standard output, or it waits for the end of its input';
   }

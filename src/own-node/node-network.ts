@@ -15,12 +15,10 @@ import type { Answer, ClientPort, MessageCounts, Past } from './client-port.js';
 import { parseExactly, writeExactly } from './exact-json.js';
 import { canonical } from './judges/call.js';
 import { drawLatencyMs, type Latency } from './latency.js';
-import type { Json, Message, RpcBody } from './message.js';
-import { idOf } from './node-id.js';
+import { idOf, type Json, type Message, type RpcBody, type Service } from './message.js';
 import type { OwnTrace } from './own-trace.js';
 import { isRpcBody, readMessage, shown } from './read-message.js';
 import { Requests } from './requests.js';
-import type { Service } from './service.js';
 
 /** Writes a line to a node. Returns false if the node already has too much unread data. */
 type Write = (line: Uint8Array) => boolean;
@@ -123,7 +121,7 @@ export class NodeNetwork implements Omit<ClientPort, 'brokenRules'> {
     const node = this.#nodes.get(nodeId);
     if (node === undefined || !this.#running.has(node)) {
       await new Promise(resolve => setTimeout(resolve, Math.min(REFUSAL_MS, timeoutMs)));
-      return { kind: 'error', code: 1, text: `${nodeId} is not there`, isDefinite: true };
+      return { kind: 'error', code: 1, text: `${nodeId} is not running`, isDefinite: true };
     }
     this.#remember(clientId, body);
     return this.#requests.ask(clientId, timeoutMs, id => {

@@ -1,11 +1,11 @@
 /**
- * What can be seen of a cluster from this process: the status of all nodes and links, and the addresses of the members.
+ * This process's view of a cluster: the status of all nodes and links, and the addresses of the members.
  *
  * @module
  */
 import type { NodeAddress } from './node-protocol.js';
-import type { OtherHosts } from './other-hosts.js';
 import type { Pace } from './pace.js';
+import type { OtherHosts } from './residents.js';
 import type { Roster } from './roster.js';
 import type { Router } from './router/router.js';
 import type { ClusterStatus, LinkStatus } from './status/status.js';

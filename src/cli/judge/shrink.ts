@@ -6,6 +6,7 @@
  */
 import type { FaultPeriod } from '../../harness/nemesis.js';
 import { DEFAULT_LEVEL } from '../../own-node/judges/transactions/levels.js';
+import { plainCount } from '../../text/count.js';
 import { shellCommand } from '../../text/shell.js';
 import { judgeProgram } from './judge-program.js';
 import type { JudgeTest, Outcome } from './judge-test.js';
@@ -18,7 +19,7 @@ export interface ShrinkOptions {
 }
 
 const SHORTEST_S = 2;
-/** Maximum time for the nodes to reach the same data in each attempt. It is short, so that a program that needs long does not delay every attempt. */
+/** Maximum time for the nodes to reach the same data in each attempt. It is short, so that a slow program does not delay every attempt. */
 const CONVERGE_S = 5;
 const SILENT = { onNotice: () => undefined, onCall: () => undefined };
 
@@ -79,10 +80,8 @@ function smallerThan(test: JudgeTest): readonly JudgeTest[] {
   ];
 }
 
-const counted = (count: number, what: string): string => `${count} ${what}${count === 1 ? '' : 's'}`;
-
 const sizeText = ({ nodes, clients = 1, seconds, plan = [] }: JudgeTest): string =>
-  `${counted(nodes, 'node')}, ${counted(clients, 'client')}, ${seconds} s, ${counted(plan.length, 'fault')}`;
+  `${plainCount(nodes, 'node')}, ${plainCount(clients, 'client')}, ${seconds} s, ${plainCount(plan.length, 'fault')}`;
 
 /** Returns null if the failure did not occur again, even with the original parameters. */
 export async function shrink(failed: Outcome, options: ShrinkOptions): Promise<Outcome | null> {

@@ -5,6 +5,7 @@
  */
 import { constants } from 'node:os';
 import type { ClusterConfig } from '../../config/cluster-config.js';
+import { messageOf } from '../../text/errors.js';
 import { ProgramMissing } from '../../try/program.js';
 import { EXIT_FAILED, EXIT_OK, UnusableFile } from '../cli-error.js';
 import { print, printError, printJson } from '../terminal.js';
@@ -60,14 +61,12 @@ async function tryOn(
   }
 }
 
-/** Takes back what the last run has written to a server that goes on. */
+/** Removes the data that the last run wrote to a server that keeps running. */
 async function leaveClean({ empty }: TryBed): Promise<void> {
   try {
     await empty?.();
   } catch (error) {
-    printError(
-      `could not remove the data of the last run: ${error instanceof Error ? error.message : error}`,
-    );
+    printError(`could not remove the data of the last run: ${messageOf(error)}`);
   }
 }
 

@@ -3,6 +3,8 @@
  *
  * @module
  */
+
+import { plainCount } from '../../text/count.js';
 import type { Circumstances } from '../circumstances.js';
 import type { FaultPeriod } from '../nemesis.js';
 import type { Timeline } from '../observer.js';
@@ -18,7 +20,7 @@ interface ReportedCall {
   readonly command: string;
   readonly outcome: string;
   readonly told: string | null;
-  /** What happened to the call, in sentences. */
+  /** Sentences that describe the outcome of the call. */
   readonly life: readonly string[];
 }
 
@@ -66,7 +68,7 @@ export function tryPage(tried: TriedProgram): string {
     title: command,
     ok,
     lead: leadOf(tried),
-    facts: `${nodes} nodes in memory, ${seed === null ? 'no faults' : `run ${runs}, seed ${seed}`}`,
+    facts: `${plainCount(nodes, 'node')} in memory, ${seed === null ? 'no faults' : `run ${runs}, seed ${seed}`}`,
     circumstances: tried.circumstances,
     tiles: tilesOf(tried),
     sections: [

@@ -5,6 +5,8 @@
  */
 import { byId, foreignText, html } from '../../page/viewer/elements.js';
 import { Logs } from '../../page/viewer/logs.js';
+import { clock } from '../../page/viewer/story.js';
+import { messageOf } from '../../text/errors.js';
 import { DEFAULT_EXPERIMENT, type Experiment } from '../experiment/experiment.js';
 import { momentOf } from '../experiment/link.js';
 import { experimentWithout, type Rule } from '../rules/rules.js';
@@ -19,14 +21,13 @@ import { openHistoryCheck } from './history-check.js';
 import { Inspector } from './inspector.js';
 import { listenToKeys } from './keys.js';
 import { LiveLanes } from './lanes.js';
-import { showLesson } from './lesson.js';
 import { LiveRing } from './ring.js';
-import { openRuleMenu, showOtherRules } from './rule-menu.js';
+import { openRuleMenu, showLesson, showOtherRules } from './rule-menu.js';
 import { SceneView } from './scene-card.js';
 import { openSceneMenu, showScenes } from './scene-menu.js';
 import { share } from './share.js';
 import { stopCard } from './stop-card.js';
-import { clock, LiveStory } from './story.js';
+import { LiveStory } from './story.js';
 import { Theater } from './theater.js';
 import { type Landmark, TimeControls } from './time-controls.js';
 import { Tries } from './tries.js';
@@ -152,7 +153,7 @@ async function openLink(code: string): Promise<void> {
   } catch (error) {
     begin(DEFAULT_EXPERIMENT, BEGIN_MS);
     play(false);
-    notice = error instanceof Error ? error.message : String(error);
+    notice = messageOf(error);
   }
 }
 
@@ -201,7 +202,7 @@ function receive(answer: Answer): void {
       commands.offer(answer.line, answer.completion);
       return;
     case 'checked':
-      // Only the thread of `history-check.ts` answers so.
+      // Only the thread of `history-check.ts` sends this answer.
       return;
     case 'failed':
       play(false);

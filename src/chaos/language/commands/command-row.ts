@@ -4,8 +4,7 @@
  * @module
  */
 import type { ArgumentReader } from '../argument-reader.js';
-import type { Answer } from '../execution/answer.js';
-import type { ExecutionContext } from '../execution/execution-context.js';
+import type { Answer, ExecutionContext } from '../execution/execution-context.js';
 
 export const COMMAND_GROUPS = [
   'KV',
@@ -22,7 +21,7 @@ export const COMMAND_GROUPS = [
 export type CommandGroup = (typeof COMMAND_GROUPS)[number];
 
 /**
- * What a command changes, for undo and for `--readonly`. `nothing`: it only reads. `links`, `nodes`, `leader`, `speed`:
+ * The kind of change that a command makes, for undo and for `--readonly`. `nothing`: it only reads. `links`, `nodes`, `leader`, `speed`:
  * it can be undone. `stays`: it cannot be undone, for the given reason; null: there is nothing that a user would want to
  * undo.
  */
@@ -40,7 +39,7 @@ interface Parsed {
   readonly kind: string;
 }
 
-/** What help, completion, the manual and the parser need. */
+/** The part of a row that help, completion, the manual and the parser read. */
 export interface CommandSpec {
   readonly group: CommandGroup;
   /**
