@@ -142,13 +142,21 @@ test('the files that start first exist', () => {
 
 /** Matches the first port of a cluster or server that a test file starts. */
 const FIRST_PORT = /\b(?:PORT = |workspace\(\d+, |new ProgramCluster\()(\d+)/g;
+/** Linux gives ports from this one on to outgoing connections. One of those could occupy the port before the test listens on it. */
+const FIRST_OUTGOING_PORT = 32_768;
+/** The control port is the highest port that a cluster derives from its first one. */
+const CONTROL_PORT_OFFSET = 11_000;
 
-test('test files that run at the same time use different ports', () => {
+test('test files use different ports, which no outgoing connection can occupy', () => {
   const users = new Map<string, string>();
   const files = readdirSync(import.meta.dirname, { recursive: true }).map(String);
   for (const file of files.filter(name => name.endsWith('.test.js'))) {
     for (const [, port = ''] of readFileSync(join(import.meta.dirname, file), 'utf8').matchAll(FIRST_PORT)) {
       assert.equal(users.get(port) ?? file, file, `port ${port} is used twice`);
+      assert.ok(
+        Number(port) + CONTROL_PORT_OFFSET < FIRST_OUTGOING_PORT,
+        `${file}: port ${port} is too high`,
+      );
       users.set(port, file);
     }
   }

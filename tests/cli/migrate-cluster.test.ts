@@ -23,7 +23,7 @@ import { eventually } from '../helpers/serve.js';
 import { isRedisInstalled } from '../kv/redis-process.js';
 
 const test = suite('migrate from a Redis Cluster');
-const PORTS = [27_310, 27_311, 27_312];
+const PORTS = [12_310, 12_311, 12_312];
 const KEYS = 300;
 
 (isRedisInstalled() ? test : test.skip)('three masters: every key arrives, there and back', async () => {

@@ -6,10 +6,10 @@ import * as assert from 'uvu/assert';
 import { eventually, type Server, startServer, workspace } from '../helpers/serve.js';
 
 const test = suite('serve: the start');
-const PORT = 27_220;
-const METRICS_PORT = 27_229;
+const PORT = 12_220;
+const METRICS_PORT = 12_229;
 /** The first of about a hundred ports that no other test uses. */
-const FREE_PORTS = 39_500;
+const FREE_PORTS = 13_500;
 const space = workspace(1, PORT);
 const start = (...args: readonly string[]): Promise<Server> =>
   startServer([space.config, '--data', space.data, ...args]);

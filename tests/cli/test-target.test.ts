@@ -27,7 +27,7 @@ const folder = mkdtempSync(join(tmpdir(), 'raftkv-target-'));
 test.after(() => rmSync(folder, { recursive: true, force: true }));
 
 const PASSWORD = 'pass/word:1';
-const REDIS_PORT = 22_031;
+const REDIS_PORT = 14_031;
 const MILLISECONDS = 1_500;
 
 /** One operation of each workload. */

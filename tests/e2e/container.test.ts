@@ -15,7 +15,7 @@ import { connect } from '../../src/client/index.js';
 import { eventually, raftkv, workspace } from '../helpers/serve.js';
 
 const test = suite('container');
-const PORT = 27_060;
+const PORT = 12_060;
 const USER_ID = 1000;
 
 /** Beginning of a script that switches to the new root directory. All changes there are kept in memory. */

@@ -15,8 +15,8 @@ import { hasSshServer, SshServer } from '../helpers/ssh-server.js';
 const test = suite('deploy to a single host');
 const check = hasSshServer() ? test : test.skip;
 const HOST = '127.0.0.2';
-const PORT = 27_040;
-const ssh = new SshServer(27_041);
+const PORT = 12_040;
+const ssh = new SshServer(12_041);
 const space = workspace(1, PORT);
 
 const deploy = (...args: readonly string[]): Promise<Ran> =>

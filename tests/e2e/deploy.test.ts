@@ -22,8 +22,8 @@ import { hasProgram, RAFTKV, type Ran, workspace } from '../helpers/serve.js';
 import { hasSshServer, SshServer } from '../helpers/ssh-server.js';
 
 const test = suite('deploy');
-const SSH_PORT = 27_001;
-const PORT = 27_010;
+const SSH_PORT = 12_001;
+const PORT = 12_010;
 const HOSTS = ['127.0.0.2', '127.0.0.3'] as const;
 /** A host of another config, at which no program listens. */
 const ABSENT_HOST = '127.0.0.77';

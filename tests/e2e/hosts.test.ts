@@ -22,7 +22,7 @@ import { haveEqualStates } from '../equal-states.js';
 import { enter, hostsHere, isInside, type TestHost } from '../helpers/host-network.js';
 import { eventually, RAFTKV, type Server, startServer, workspace } from '../helpers/serve.js';
 
-const PORT = 25_100;
+const PORT = 14_100;
 const NODES_PER_HOST = 2;
 /** `RAFTKV_TEST_SECONDS` makes the test longer. */
 const LOAD_SECONDS = Number(process.env.RAFTKV_TEST_SECONDS ?? 7);

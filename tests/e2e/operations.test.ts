@@ -16,8 +16,8 @@ import type { ClusterStatus } from '../../src/runtime/status/status.js';
 import { eventually, hasProgram, RAFTKV, type Ran, workspace } from '../helpers/serve.js';
 
 const test = suite('the page about operations');
-const PORT = 27_200;
-const METRICS_PORT = 27_210;
+const PORT = 12_200;
+const METRICS_PORT = 12_210;
 const HOSTS = [1, 2, 3];
 const PATIENT_MS = 60_000;
 const PAGE = readFileSync(new URL('../../../docs/operations.md', import.meta.url), 'utf8');

@@ -11,7 +11,7 @@ import { connect, plain } from '../../src/client/index.js';
 import { eventually, type Server, startServer, workspace } from '../helpers/serve.js';
 
 const test = suite('a small container');
-const PORT = 27_240;
+const PORT = 12_240;
 const MIB = 2 ** 20;
 const VALUE = 'x'.repeat(2_000);
 const BATCH = 250;

@@ -17,8 +17,8 @@ import { eventually, hasProgram, RAFTKV, startServer, workspace } from '../helpe
 const test = suite('spawned etcd');
 const check = hasProgram('etcd') ? test : test.skip;
 const MEMBERS = 3;
-const PORT = 27_110;
-const ETCD_PORT = 27_120;
+const PORT = 12_110;
+const ETCD_PORT = 12_120;
 const PATIENT = { timeoutMs: 30_000 };
 /** Long timeouts, because elections on a busy machine take several rounds. */
 const CONFIG = {

@@ -13,7 +13,7 @@ const SERVERS = ['127.0.3.1', '127.0.3.2', '127.0.3.3'] as const;
 const CONFIG = {
   servers: SERVERS,
   nodesPerServer: 1,
-  portStart: 25_400,
+  portStart: 14_400,
   heartbeatMs: 50,
   electionTimeoutMinMs: 300,
   electionTimeoutMaxMs: 600,

@@ -18,7 +18,7 @@ import { Authority, pemOf } from '../../helpers/certificates.js';
 import { eventually, hasProgram } from '../../helpers/serve.js';
 import { A, B, frameOf, LinkedHost, withHosts } from './hosts-harness.js';
 
-const PORT = 25_320;
+const PORT = 14_320;
 const MIB = 1024 * 1024;
 const CHUNK = kind('SnapshotChunk');
 const HEARTBEAT = kind('Heartbeat');

@@ -32,7 +32,7 @@ import {
 } from './hosts-harness.js';
 import { FaultyProxy } from './link-proxy.js';
 
-const PORT = 25_300;
+const PORT = 14_300;
 const GIB = 2 ** 30;
 const HOSTS = [A, B, C].map(host => ({ host, port: PORT }));
 
