@@ -8,20 +8,11 @@
  */
 import type { RaftId } from '../raft/ids.js';
 import type { Raft } from '../raft/raft.js';
+import type { FrontLetter } from './host.js';
 import { membersOf } from './membership.js';
 import type { Outbox } from './outbox.js';
 import { type NodeIndex, nodeOf } from './peer-id.js';
 import type { Publish, PublishReply } from './wire/messages.js';
-
-/** A message from another node's gateway, or its reply to a message of this node's gateway. */
-export interface FrontLetter {
-  readonly from: NodeIndex;
-  readonly kind: 'message' | 'answer';
-  /** A reply has the number of the message to which it replies. */
-  readonly number: number;
-  /** Valid only until the receiving function returns. */
-  readonly bytes: Uint8Array;
-}
 
 interface Correspondent {
   readonly id: RaftId;

@@ -5,7 +5,6 @@
  * @module
  */
 
-import type { FrontLetter } from './front-mail.js';
 import type { Outcome } from './outcome.js';
 import type { Trace } from './trace.js';
 import type { Frame } from './wire/frame.js';
@@ -20,6 +19,16 @@ export type DriverEventKind =
   | 'snapshot'
   | 'membership'
   | 'alarm';
+
+/** A message from another node's gateway, or its reply to a message of this node's gateway. */
+export interface FrontLetter {
+  readonly from: NodeIndex;
+  readonly kind: 'message' | 'answer';
+  /** A reply has the number of the message to which it replies. */
+  readonly number: number;
+  /** Valid only until the receiving function returns. */
+  readonly bytes: Uint8Array;
+}
 
 export interface Host {
   /** Time of the node's own clock in ms since 1970, which may be wrong or jump. The cluster derives Unix time from the clocks of all nodes. */

@@ -13,7 +13,7 @@ import type { UserAccount } from '../config/users.js';
 import type { Engine, LeaderHint } from '../engine/engine.js';
 import { Gateway } from '../gateway/gateway.js';
 import { tlsOptionsOf } from '../gateway/tls.js';
-import type { FrontLetter } from '../node/front-mail.js';
+import type { FrontLetter } from '../node/host.js';
 import { nodeIndex } from '../node/peer-id.js';
 import type { ClientBoard, RunningGateway } from '../runtime/clients/client-board.js';
 import { runningGateway } from '../runtime/clients/running-gateway.js';

@@ -5,8 +5,7 @@
  */
 import type { StateMachine } from '../kv/state-machine.js';
 import { NodeDriver } from '../node/driver.js';
-import type { FrontLetter } from '../node/front-mail.js';
-import type { DriverEventKind, Host } from '../node/host.js';
+import type { DriverEventKind, FrontLetter, Host } from '../node/host.js';
 import { loadMachine } from '../node/load-machine.js';
 import type { Outcome } from '../node/outcome.js';
 import { type NodeIndex, nodeIndex, raftIdOf } from '../node/peer-id.js';

@@ -9,8 +9,7 @@
  * @module
  */
 import { checkLinearizable } from '../harness/check.js';
-import type { FrontLetter } from '../node/front-mail.js';
-import type { DriverEventKind } from '../node/host.js';
+import type { DriverEventKind, FrontLetter } from '../node/host.js';
 import { NodeError } from '../node/node-error.js';
 import type { Outcome } from '../node/outcome.js';
 import type { NodeIndex } from '../node/peer-id.js';

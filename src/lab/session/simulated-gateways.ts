@@ -9,7 +9,7 @@ import { Gateway } from '../../gateway/gateway.js';
 import type { GatewayAdmin } from '../../gateway/gateway-command.js';
 import type { NodeEndpoint } from '../../gateway/options.js';
 import type { NodeDriver } from '../../node/driver.js';
-import type { FrontLetter } from '../../node/front-mail.js';
+import type { FrontLetter } from '../../node/host.js';
 import { ClientBoard, type ClientGateway } from '../../runtime/clients/client-board.js';
 import type { NodeClients } from '../../runtime/clients/node-clients.js';
 import type { ClusterEventKind } from '../../runtime/status/status.js';

@@ -4,7 +4,7 @@
  * @module
  */
 import type { Engine } from '../../engine/engine.js';
-import type { FrontLetter } from '../../node/front-mail.js';
+import type { FrontLetter } from '../../node/host.js';
 import type { CallReport, NodeClients } from '../clients/node-clients.js';
 import type { ClusterHandle } from '../handle.js';
 import type { NodeAddress, NodeSpec } from '../node-protocol.js';
