@@ -106,21 +106,22 @@ export function dataAfter(operations: readonly Operation[]): readonly KeptKey[] 
 }
 
 /**
- * Sorts the executed writes by log index. A blocking command that had to wait has no log index. It was executed when it
- * got its reply.
+ * Sorts the executed writes by log index. Commands of several clients can share one log entry, which contains them in the
+ * order of their arrival. A blocking command that had to wait has no log index. It was executed when it got its reply.
  */
 function inLogOrder(operations: readonly Operation[]): readonly Operation[] {
   const endOf = ({ call }: Operation): number => call.toldAtMs ?? call.atMs;
   const executed = operations.filter(({ call, isWrite }) => isWrite && call.outcome === 'done');
   let last = 0;
   const placed = executed
-    .toSorted((a, b) => endOf(a) - endOf(b))
-    .map(operation => {
-      const index = operation.call.index ?? last;
-      last = Math.max(last, index);
-      return { operation, index };
+    .map((operation, arrival) => ({ operation, arrival }))
+    .sort((a, b) => endOf(a.operation) - endOf(b.operation))
+    .map(({ operation, arrival }) => {
+      const { index } = operation.call;
+      last = Math.max(last, index ?? last);
+      return { operation, index: index ?? last, place: index === undefined ? executed.length : arrival };
     });
-  return placed.sort((a, b) => a.index - b.index).map(({ operation }) => operation);
+  return placed.sort((a, b) => a.index - b.index || a.place - b.place).map(({ operation }) => operation);
 }
 
 class ReplayedStore {

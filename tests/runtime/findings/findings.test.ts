@@ -675,4 +675,17 @@ test('of a command that only another server knows, the finding says no more than
   assert.equal(findingsIn([lost, call(30, 'json.arrappend doc $ 2', '[(integer) 2]')], options), []);
 });
 
+test('commands of two clients in one log entry are replayed in the order of their arrival, even if one gets no reply', () => {
+  const recording = new Recording()
+    .opened(0, 1)
+    .opened(0, 2)
+    .call(5, 'set lock ann NX')
+    .call(100, 'set lock bob NX', { connection: 2, told: '(nil)', tookMs: 30 })
+    .lost(101, 'del lock', { sharesEntry: true })
+    .call(140, 'set lock cem NX', { connection: 2 })
+    .opened(150, 3)
+    .call(160, 'del lock', { connection: 3, told: '(integer) 1' });
+  assert.match(judge(recording)[0]?.text ?? '', /: lock, which contained cem, is gone$/);
+});
+
 test.run();

@@ -13,6 +13,8 @@ interface Details {
   /** The reply that the client received; null if there was none. */
   readonly told?: string | null;
   readonly tookMs?: number;
+  /** Whether the command is in the same log entry as the previous one. */
+  readonly sharesEntry?: true;
 }
 
 /** Start time of the recording. */
@@ -40,7 +42,7 @@ export class Recording {
       told,
       toldAtMs: told === null ? null : BEGAN_AT_MS + atMs + tookMs,
       fault,
-      ...(outcome === 'done' ? { index: ++this.#index } : {}),
+      ...(outcome === 'done' ? { index: details.sharesEntry ? this.#index : ++this.#index } : {}),
     };
     this.events.push(call);
     return this;
