@@ -4,6 +4,7 @@
  * @module
  */
 
+import { randomInt } from 'node:crypto';
 import { resolve } from 'node:path';
 import type { Script } from '../../chaos/script/script.js';
 import { choosePorts, startAtPorts } from '../../client/index.js';
@@ -41,6 +42,8 @@ export interface BedFlags extends TargetFlags {
 const DEFAULT_NODES = 3;
 /** Default port of Redis clients. */
 const REDIS_PORT = 6379;
+/** These ports lie below those that systems give to outgoing connections. */
+const SPARE_PORTS = [20_000, 30_000] as const;
 
 /** @throws OperationFailed, and errors of the script */
 export async function openBed(flags: BedFlags, config: ClusterConfig, signal: AbortSignal): Promise<TryBed> {
@@ -96,8 +99,20 @@ async function startAt<Started>(
   config: ClusterConfig,
   start: (config: ClusterConfig) => Promise<Started>,
 ): Promise<Started> {
-  const choose = (): Promise<number> => portFor(config.nodesPerServer, wanted);
-  return startAtPorts(await choose(), choose, portStart => start({ ...config, portStart }));
+  const count = config.nodesPerServer;
+  const first = await portFor(count, wanted);
+  // Several `raftkv try` that start at the same time would race for the next free port again and again.
+  const chooseAgain = (): Promise<number> =>
+    wanted === undefined ? freePortFrom(randomInt(...SPARE_PORTS), count) : portFor(count, wanted);
+  return startAtPorts(first, chooseAgain, async portStart => {
+    const started = await start({ ...config, portStart });
+    if (wanted === undefined && portStart !== REDIS_PORT) {
+      printError(
+        `port ${REDIS_PORT} is in use: a program that ignores REDIS_URL connects to the wrong server`,
+      );
+    }
+    return started;
+  });
 }
 
 function scriptAt(path: string, { nodes = DEFAULT_NODES }: BedFlags, config: ClusterConfig): ScriptFile {
@@ -106,13 +121,11 @@ function scriptAt(path: string, { nodes = DEFAULT_NODES }: BedFlags, config: Clu
   return file;
 }
 
+const freePortFrom = (first: number, count: number): Promise<number> =>
+  choosePorts({ first, count }, 'auto', { free: () => '', cluster: () => '' });
+
 async function portFor(count: number, wanted: number | undefined): Promise<number> {
-  const range = { first: wanted ?? REDIS_PORT, count };
-  const free = await choosePorts(range, 'auto', { free: () => '', cluster: () => '' });
-  if (free === range.first) return free;
-  if (wanted !== undefined) {
-    throw new OperationFailed(`ports ${wanted}–${wanted + count - 1} are not all free; use --port ${free}`);
-  }
-  printError(`port ${REDIS_PORT} is in use: a program that ignores REDIS_URL connects to the wrong server`);
-  return free;
+  const free = await freePortFrom(wanted ?? REDIS_PORT, count);
+  if (wanted === undefined || free === wanted) return free;
+  throw new OperationFailed(`ports ${wanted}–${wanted + count - 1} are not all free; use --port ${free}`);
 }
