@@ -12,9 +12,10 @@ const sleep = ms => new Promise(resolve => setTimeout(resolve, ms));
 async function work(name) {
   const redis = new Redis(process.env.REDIS_URL);
   redis.on('error', () => {});
-  for (let turn = 1; turn <= 3; turn++) {
+  for (let turn = 1; turn <= 2; turn++) {
     while ((await patiently(() => redis.set('lock', name, 'PX', 2000, 'NX'))) !== 'OK') await sleep(2);
-    await sleep(150);
+    // The work takes much longer than a reconnect, so that the second DEL arrives while the next worker has the lock.
+    await sleep(400);
     await patiently(() => redis.del('lock'));
   }
   redis.disconnect();

@@ -1,5 +1,6 @@
 /**
- * redis-lock 1.0.0: three workers take turns. The answer to `DEL` is lost; who calls `done` again deletes the lock that somebody else has by then.
+ * redis-lock 1.0.0: two workers take turns. The reply to `DEL` is lost. The first worker calls `done` again, and deletes the lock that the
+ * second worker has by then.
  */
 
 import redisLock from 'redis-lock';
@@ -7,23 +8,25 @@ import { createClient } from 'redis4';
 
 const sleep = ms => new Promise(resolve => setTimeout(resolve, ms));
 
-async function work() {
+async function connect() {
   const client = createClient({ url: process.env.REDIS_URL });
   client.on('error', () => {});
-  await client.connect();
-  const lock = redisLock(client, 5);
-  for (let turn = 1; turn <= 3; turn++) {
-    const done = await lock('stock');
-    await sleep(100);
-    while (
-      !(await done().then(
-        () => true,
-        () => false,
-      ))
-    )
-      await sleep(30);
-  }
+  return client.connect();
 }
 
-await Promise.all([work(), work(), work()]);
+/** The pause before a retry ends in the middle of the other worker's turn. Between two turns, a second `DEL` would find no lock. */
+async function work(client) {
+  const done = await redisLock(client, 5)('stock');
+  await sleep(1000);
+  while (
+    !(await done().then(
+      () => true,
+      () => false,
+    ))
+  )
+    await sleep(400);
+}
+
+const clients = await Promise.all([connect(), connect()]);
+await Promise.all(clients.map(work));
 process.exit(0);

@@ -5,7 +5,8 @@ import { Mutex } from 'redis-semaphore';
 const redis = new Redis(process.env.REDIS_URL);
 redis.on('error', () => {});
 for (let report = 1; report <= 5; report++) {
-  const mutex = new Mutex(redis, `report-${report}`);
+  // By default `acquire` gives up after 10 s, just when the lock expires. Chance then decides whether the last attempt succeeds.
+  const mutex = new Mutex(redis, `report-${report}`, { acquireTimeout: 1000 });
   await mutex.acquire();
   console.log(`report ${report} is made`);
   await mutex.release();
