@@ -3,8 +3,8 @@ import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 
-/** The Python of the user's environment, or that of the system, which has Debian's packages. */
-const PYTHONS = ['python3', '/usr/bin/python3'];
+/** The Python of the user's environment, that of the system with Debian's packages, and the one that CI installs with redis-py 4.4. */
+const PYTHONS = ['python3', '/usr/bin/python3', 'python-redis4'];
 
 /** Library, program, the fault, and for Python the module that the program needs with the way to install it. */
 export const FOUND = [
@@ -26,10 +26,23 @@ export const FOUND = [
   ],
   ['huey 2.6.0', 'huey_queue.py', 'break before reply of 4th brpop', 'huey', 'pip install huey==2.6.0 redis'],
   ['RQ 1.13', 'rq_queue.py', 'break before reply of 4th lpop', 'rq', 'apt install python3-rq'],
+  [
+    'redis-py 4.4.2',
+    'redis_asyncio.py',
+    'delay 1250ms of next get',
+    'redis==4.4.2',
+    'pip install redis==4.4.2',
+  ],
 ];
+
+/** Python code that fails unless the module is installed. `redis==4.4.2` asks for one version. */
+function checkOf(module) {
+  const [name, version] = module.split('==');
+  return `import ${name}${version === undefined ? '' : `; assert ${name}.__version__ == '${version}'`}`;
+}
 
 /** The interpreter that has the libraries of a program. Undefined if they are not installed. */
 export const interpreterFor = module =>
   module === undefined
     ? [process.execPath].find(() => existsSync(join(import.meta.dirname, 'node/node_modules')))
-    : PYTHONS.find(python => spawnSync(python, ['-c', `import ${module}`]).status === 0);
+    : PYTHONS.find(python => spawnSync(python, ['-c', checkOf(module)]).status === 0);

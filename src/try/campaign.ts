@@ -14,10 +14,11 @@ import { crossCheck, meantFor, type Proof, suspectsIn } from './cross-check.js';
 import { drawSchedule, type FaultKind } from './draw-schedule.js';
 import { exitText } from './exit-text.js';
 import { type Habit, habitsIn } from './habits.js';
+import { checkLateReply, type LateOptions, lateRiskIn, lateSuspectIn, probesFor } from './late-replies.js';
 import { differenceOf, type Outcome, outcomeOf } from './outcome.js';
 import type { ProgramOptions } from './program.js';
 import { linesOf, type PlannedFault, type Schedule } from './schedule.js';
-import { runTrial, type Trial, type TrialOptions } from './trial.js';
+import { longestDelayMs, runTrial, type Trial, type TrialOptions } from './trial.js';
 
 interface CampaignOptions {
   readonly cluster: Cluster;
@@ -33,7 +34,7 @@ export interface JudgedTrial {
   readonly trial: Trial;
   readonly findings: readonly Finding[];
   readonly failure: Failure | null;
-  /** Runs with and without a lost reply that prove the failure; null: the record of this run is enough. */
+  /** Runs with and without a lost or late reply that prove the failure; null: the record of this run is enough. */
   readonly proof: Proof | null;
 }
 
@@ -58,8 +59,17 @@ const CALM_RUNS = 2;
 const MOST_SUSPECTS = 3;
 const MOST_LOOKS = 4;
 const MOST_CHECKED_MS = 300_000;
+/** Name under which the checks of late replies are counted. No command has this name. */
+const LATE_REPLIES = 'late replies';
 
 const scriptFor = (schedule: Schedule): Script => parseScript(linesOf(schedule).join('\n'));
+
+/** Adds a possible reason to a run in which the program has failed after a late reply. */
+function withLateRisk(judged: JudgedTrial): JudgedTrial {
+  const delayMs = judged.failure === null ? 0 : longestDelayMs(judged.trial);
+  const risk = delayMs === 0 ? null : lateRiskIn(judged.trial, delayMs);
+  return risk === null ? judged : { ...judged, findings: [...judged.findings, risk] };
+}
 
 export class Campaign {
   readonly #options: CampaignOptions;
@@ -92,7 +102,51 @@ export class Campaign {
     const { failure } = judged;
     // An exit status or a time limit does not say why the program failed.
     const isClear = failure !== null && failure.kind !== 'exit' && failure.kind !== 'limit';
-    return isClear ? judged : ((await this.#lookCloser(judged)) ?? judged);
+    if (isClear) return judged;
+    return (await this.#lookAtDelay(judged)) ?? (await this.#lookCloser(judged)) ?? withLateRisk(judged);
+  }
+
+  /**
+   * Delays single replies for longer than most programs wait. Only a reply that reaches the wrong call counts in these runs,
+   * because a program need not survive such a delay. Returns null if there is nothing to report.
+   */
+  async probeLateReplies(): Promise<JudgedTrial | null> {
+    const [calm] = this.#calm;
+    let risk: JudgedTrial | null = null;
+    for (const suspect of calm === undefined ? [] : probesFor(calm)) {
+      const proof = await checkLateReply(suspect, this.#lateOptions);
+      if (proof === null) continue;
+      const { finding, trial } = proof;
+      const failure = isFailure(finding, this.#options.verdict) ? failureBy(finding) : null;
+      const judged = { trial, findings: [finding], failure, proof };
+      if (finding.level === 'wrong') return judged;
+      risk ??= judged;
+    }
+    return risk;
+  }
+
+  /** Checks whether a delayed reply has reached the wrong call. */
+  async #lookAtDelay({ trial }: JudgedTrial): Promise<JudgedTrial | null> {
+    const delayMs = longestDelayMs(trial);
+    const looks = this.#cleared.get(LATE_REPLIES) ?? 0;
+    const suspect = delayMs === 0 || looks >= MOST_LOOKS ? null : lateSuspectIn(trial, this.#calm);
+    if (suspect === null) return null;
+    this.#cleared.set(LATE_REPLIES, looks + 1);
+    const proof = await checkLateReply(suspect, this.#lateOptions, delayMs);
+    return proof === null || !isFailure(proof.finding, this.#options.verdict)
+      ? null
+      : this.#judge(proof.trial, proof);
+  }
+
+  get #lateOptions(): LateOptions {
+    return {
+      run: schedule => this.#try(scriptFor(schedule), 1, 'kept'),
+      calm: async count => {
+        while (this.#calm.length < count) await this.runCalm();
+        return this.#calm;
+      },
+      isOver: () => this.#options.program.signal?.aborted === true,
+    };
   }
 
   async #runOnce(
@@ -306,7 +360,7 @@ function failureOf(
     };
   }
   const finding = findings.find(each => isFailure(each, options));
-  if (finding !== undefined) return { kind: `${finding.kind} ${commandOf(finding)}`, text: finding.text };
+  if (finding !== undefined) return failureBy(finding);
   if (end.how === 'limit') {
     return {
       kind: 'limit',
@@ -318,6 +372,11 @@ function failureOf(
   }
   return null;
 }
+
+const failureBy = (finding: Finding): Failure => ({
+  kind: `${finding.kind} ${commandOf(finding)}`,
+  text: finding.text,
+});
 
 const isFailure = (finding: Finding, { isStrict, accepted }: VerdictOptions): boolean =>
   (isStrict || finding.level === 'wrong') && !isAccepted(finding, accepted);

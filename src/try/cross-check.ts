@@ -12,7 +12,7 @@ import { ordinal } from '../chaos/language/ordinal.js';
 import type { RecordedEvent } from '../runtime/clients/recorded-call.js';
 import type { Finding } from '../runtime/findings/finding.js';
 import { isLimiterCount } from '../runtime/findings/limiters.js';
-import { isLost, operationsIn } from '../runtime/findings/operation.js';
+import { isLost, type Operation, operationsIn } from '../runtime/findings/operation.js';
 import { hasLostChange, provenFinding } from '../runtime/findings/proven.js';
 import { ProgramRecord } from '../runtime/findings/record.js';
 import { replay } from '../runtime/findings/replay.js';
@@ -32,7 +32,7 @@ export interface Proof {
 }
 
 /** A command of a run, identified by its position among all commands with the same name. */
-interface Suspect {
+export interface Suspect {
   readonly command: string;
   readonly place: number;
 }
@@ -53,24 +53,27 @@ const RUNS_WITHOUT = 2;
 const MOST_MISSES = 4;
 
 /** Returns the commands that were executed without a reply to the client, in the order of the run. */
-export function suspectsIn({ events }: Trial): readonly Suspect[] {
+export const suspectsIn = ({ events }: Trial): readonly Suspect[] =>
+  [...placesOf(operationsIn(events))].flatMap(([operation, suspect]) => (isLost(operation) ? [suspect] : []));
+
+/** Returns the position by which a fault finds each operation. */
+export function placesOf(operations: readonly Operation[]): ReadonlyMap<Operation, Suspect> {
   const counts = new Map<string, number>();
-  const suspects: Suspect[] = [];
-  for (const operation of operationsIn(events)) {
+  const places = new Map<Operation, Suspect>();
+  for (const operation of operations) {
     const command = (operation.call.args[0] ?? '').toLowerCase();
     // The fault counts a transaction once for each command name in it.
     const names = new Set([command, ...operation.commands.map(each => each.command.name)]);
     for (const name of names) counts.set(name, (counts.get(name) ?? 0) + 1);
-    if (isLost(operation)) suspects.push({ command, place: counts.get(command) ?? 1 });
+    places.set(operation, { command, place: counts.get(command) ?? 1 });
   }
-  return suspects;
+  return places;
 }
 
-const scheduleOf = (what: 'reply' | 'command', { command, place }: Suspect): Schedule => {
+/** Returns a schedule with one fault, such as `lose reply`, at one command. */
+export const faultAt = (effect: string, { command, place }: Suspect): Schedule => {
   const which = place === 1 ? 'next' : ordinal(place);
-  return [
-    { lines: [{ atMs: null, line: `clients break before ${what} of ${which} ${command}` }], plainer: null },
-  ];
+  return [{ lines: [{ atMs: null, line: `clients ${effect} of ${which} ${command}` }], plainer: null }];
 };
 
 /** Returns null if the lost reply does not change the result, or if the runs allow no conclusion. */
@@ -78,8 +81,8 @@ export async function crossCheck(
   suspect: Suspect,
   { run, calm, calmEvents, isOver }: CrossCheckOptions,
 ): Promise<Proof | null> {
-  const withIt = scheduleOf('reply', suspect);
-  const withoutIt = scheduleOf('command', suspect);
+  const withIt = faultAt('break before reply', suspect);
+  const withoutIt = faultAt('break before command', suspect);
   const controls: Outcome[] = [];
   let harm: string | null = null;
   let last: Trial | null = null;

@@ -1,11 +1,11 @@
 /**
- * Detects a store that rejected every command of a program for lack of a valid login or permission.
+ * Detects a store that rejected every command of a program for lack of a valid login, a permission or a free connection.
  *
  * @module
  */
 import type { RecordedEvent } from '../runtime/clients/recorded-call.js';
 
-const REFUSED = /^\(error\) ((NOAUTH|WRONGPASS|NOPERM)\b.*)/;
+const REFUSED = /^\(error\) ((NOAUTH|WRONGPASS|NOPERM|ERR max number of clients)\b.*)/;
 
 /** Returns the first error reply if all commands were rejected. Returns null if a command was executed, or if the program sent none. */
 export function refusalIn(events: readonly RecordedEvent[]): string | null {

@@ -93,6 +93,13 @@ export async function runTrial(options: TrialOptions): Promise<Trial> {
   return { end, events, faults, steps, failedStep, beganAtMs, timeline };
 }
 
+/** Returns the longest time by which a fault of the run has delayed replies; 0 if there was no such fault. */
+export const longestDelayMs = ({ steps }: Trial): number =>
+  steps.reduce((longestMs, { result }) => {
+    const effect = result.kind === 'done' && isFault(result.data) ? result.data.effect : null;
+    return effect?.kind === 'delay' ? Math.max(longestMs, effect.delayMs) : longestMs;
+  }, 0);
+
 /** Whether the result of a command describes a client fault that it has set. */
 const isFault = (data: unknown): data is ClientFault =>
   typeof data === 'object' && data !== null && 'id' in data && 'effect' in data;

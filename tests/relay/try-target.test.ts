@@ -49,15 +49,13 @@ for (const version of [7, 8]) {
   });
 }
 
-/** Mistakes that no repeated command shows, each with the same program without the mistake. */
-const PAIRS = [
+/** Mistakes that no repeated command shows. `same-findings.test.ts` tries the same programs without the mistake. */
+const MISTAKES = [
   ['pay-twice.mjs', 'delay 600ms of next get paid:3', /^GET paid:3 told two clients .* was executed twice$/],
-  ['pay-once.mjs', 'delay 600ms of next set paid:3', /^$/],
   ['mail-new-id.mjs', 'break before reply of 5th hset', /^HSET mails .* instead of 20$/],
-  ['mail-same-id.mjs', 'break before reply of 5th hset', /^$/],
 ] as const;
 
-for (const [program, fault, expected] of PAIRS) {
+for (const [program, fault, expected] of MISTAKES) {
   (isRedisInstalled(7) ? test : test.skip)(`two clients, or a new id: ${program}`, async () => {
     const port = await freePort();
     const redis = await RedisProcess.start(port, 7);
@@ -68,6 +66,26 @@ for (const [program, fault, expected] of PAIRS) {
     }
   });
 }
+
+(isRedisInstalled(7) ? test : test.skip)(
+  'a server without a free connection for the program is named as the reason',
+  async () => {
+    const port = await freePort();
+    const redis = await RedisProcess.start(port, 7);
+    try {
+      // One connection belongs to this test, and one to the gateway.
+      await redis.call(['config', 'set', 'maxclients', '2']);
+      const program = ['sh', '-c', 'redis-cli -p $REDIS_PORT get a'];
+      const { stderr } = tryOut('--target', `redis://127.0.0.1:${port}`, '--', ...program);
+      assert.match(
+        stderr,
+        /refused every command of .*: ERR max number of clients reached; the gateway needs/,
+      );
+    } finally {
+      await redis.stop();
+    }
+  },
+);
 
 test('options that have no meaning are refused', () => {
   for (const [flags, reason] of [

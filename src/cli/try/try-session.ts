@@ -123,6 +123,8 @@ export class TrySession {
     const { script } = this.#bed;
     const runs = this.#flags.runs ?? (script === null ? USUAL_RUNS : 1);
     const limitMs = this.#flags.runs === undefined ? USUAL_MINUTES * 60_000 : Number.POSITIVE_INFINITY;
+    const crossed = script === null && runs > 1 ? await this.#probeLateReplies() : null;
+    if (crossed !== null) return crossed;
     let last: LastRun | null = null;
     for (let run = 1; run <= runs; run++) {
       if (run > 1 && performance.now() - startedAt > limitMs) break;
@@ -135,6 +137,24 @@ export class TrySession {
     }
     this.#progress.end();
     return last;
+  }
+
+  /** Returns null unless the program fails because a late reply reaches the wrong call. */
+  async #probeLateReplies(): Promise<LastRun | null> {
+    const judged = this.#flags.faults.includes('delay') ? await this.#campaign.probeLateReplies() : null;
+    if (judged?.proof == null || this.#signal.aborted) return null;
+    await this.#remember(judged);
+    if (judged.failure === null) return null;
+    const { schedule, again } = judged.proof;
+    return {
+      judged,
+      seed: this.#flags.seed,
+      runs: 1,
+      faults: linesOf(schedule),
+      schedule,
+      again,
+      script: null,
+    };
   }
 
   async #runScript(script: Script, run: number): Promise<LastRun> {
@@ -280,7 +300,10 @@ export class TrySession {
   }
 
   #refusedText(refusal: string): string {
-    return `the store refused every command of ${this.#command}: ${refusal}; REDIS_URL and REDIS_PASSWORD contain the password of this cluster`;
+    const hint = refusal.startsWith('ERR')
+      ? 'the gateway needs one connection for itself, and one for each of the program'
+      : 'REDIS_URL and REDIS_PASSWORD contain the password of this cluster';
+    return `the store refused every command of ${this.#command}: ${refusal}; ${hint}`;
   }
 
   #strangerText({ trial: { end } }: JudgedTrial): string {

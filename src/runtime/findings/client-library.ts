@@ -23,6 +23,8 @@ interface Habits {
   readonly afterRefusal: string;
   /** Setting for the delay between connection attempts. */
   readonly reconnects: string;
+  /** True if the library queues its calls, and gives each reply to the oldest call even if nobody waits for it any more. */
+  readonly matchesReplies?: true;
 }
 
 const HABITS: Readonly<Record<string, Habits>> = {
@@ -35,12 +37,14 @@ const HABITS: Readonly<Record<string, Habits>> = {
       'ioredis rejects a transaction that was interrupted after its first reply, and does not retry it (6.0.0)',
     afterRefusal: 'ioredis retries a rejected command if reconnectOnError returns 2 for the error (6.0.0)',
     reconnects: 'retryStrategy of ioredis',
+    matchesReplies: true,
   },
   // Source: dist/lib/client/commands-queue.js and socket.js of @redis/client 6.3.1
   'node-redis': {
     sendsAgain: 'node-redis does not retry commands that got no reply (6.3.1)',
     afterRefusal: 'node-redis does not retry rejected commands (6.3.1)',
     reconnects: 'socket.reconnectStrategy of node-redis',
+    matchesReplies: true,
   },
   // Source: options.go and error.go of v9
   'go-redis': {

@@ -15,6 +15,8 @@ import type { RecordedCall } from '../clients/recorded-call.js';
  * - `lost-update`: a program updated a value by reading and writing it, and overwrote a concurrent write of another
  *   client.
  * - `claimed-twice`: two clients found the same key missing, and both did the work that only the first one should do.
+ * - `crossed-reply`: a client stopped waiting for a late reply, kept the connection, and took this reply for that of a
+ *   later call. Only `raftkv try` finds this, because the record does not show what a program does with a reply.
  * - `never-expires`: a key that normally gets an expiry time has none, because a fault happened before it was set.
  * - `stale-read`: a program did not see its own write, because it read from another node that may lag behind.
  * - `unconfirmed`: a write was executed, but the program never found out whether it was.
@@ -28,6 +30,7 @@ export const FINDING_KINDS = [
   'lock-overtime',
   'lost-update',
   'claimed-twice',
+  'crossed-reply',
   'never-expires',
   'stale-read',
   'unconfirmed',

@@ -69,6 +69,11 @@ export class ProgramRecord {
     return same.slice(same.indexOf(operation) + 1);
   }
 
+  /** Position in the list of operations. */
+  placeOf(operation: Operation): number {
+    return this.#places.get(operation) ?? 0;
+  }
+
   /** Returns the first later operation that meets the condition. */
   nextAfter(operation: Operation, condition: (other: Operation) => boolean): Operation | undefined {
     for (let place = (this.#places.get(operation) ?? 0) + 1; place < this.operations.length; place++) {

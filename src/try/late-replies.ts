@@ -1,0 +1,238 @@
+/**
+ * Checks whether a late reply reaches the wrong call.
+ *
+ * A client that stops waiting for a reply must close the connection, or skip the reply when it arrives. Otherwise the next
+ * call takes this reply for its own. The calls alone never prove that mistake, because a client that pipelines sends the
+ * same bytes. The proof is the late reply in the place of another call's reply (`used-replies.ts`). In a control run the
+ * reply never arrives. If the place looks the same then, the program has the text from elsewhere, such as a default value.
+ *
+ * @module
+ */
+import { printDuration } from '../chaos/language/argument-reader.js';
+import { habitsOf } from '../runtime/findings/client-library.js';
+import { commandText } from '../runtime/findings/describe.js';
+import type { Finding } from '../runtime/findings/finding.js';
+import type { Operation } from '../runtime/findings/operation.js';
+import { formOf } from '../runtime/findings/text-form.js';
+import { faultAt, type Proof, placesOf, type Suspect } from './cross-check.js';
+import { exitText } from './exit-text.js';
+import type { Schedule } from './schedule.js';
+import type { Trial } from './trial.js';
+import { type Crossing, crossingIn, harmText, ownTexts, type Reading, UsedReplies } from './used-replies.js';
+
+export interface LateOptions {
+  /** Runs the program with the faults of the schedule. */
+  readonly run: (schedule: Schedule) => Promise<Trial>;
+  /** Returns at least this many runs without faults. */
+  readonly calm: (count: number) => Promise<readonly Trial[]>;
+  readonly isOver: () => boolean;
+}
+
+/** The first delay outlasts time limits of up to two seconds. */
+const PROBE_DELAY_MS = 2_500;
+const MOST_PROBES = 2;
+/** Number of calls among which the probes are chosen. */
+const MOST_CANDIDATES = 200;
+/** Number of runs that must show the crossing, and number of runs that may miss it because the timing was different. */
+const RUNS_WITH = 3;
+const MOST_MISSES = 3;
+const CALM_RUNS = 2;
+/** A client that sends its next call sooner has not waited for the reply. */
+const LEAST_WAIT_MS = 20;
+/** The next call waits about as long as the first one did. The late reply must arrive during this time. */
+const DELAY_PER_WAIT = 1.4;
+const CONTROL_MARGIN_MS = 1_000;
+
+const REMEDY =
+  'Close the connection when a call is cancelled or times out; the asyncio client of redis-py 4.4.2 keeps it open, and that of 7.4.0 closes it';
+
+const analysed = new WeakMap<Trial, UsedReplies>();
+
+function repliesOf(trial: Trial): UsedReplies {
+  const replies = analysed.get(trial) ?? new UsedReplies(trial);
+  analysed.set(trial, replies);
+  return replies;
+}
+
+/** Returns calls whose replies are worth a delay: the program uses the reply, and that of a later call on the connection. */
+export function probesFor(calm: Trial): readonly Suspect[] {
+  const replies = repliesOf(calm);
+  const shapes = new Map<string, Operation>();
+  for (const reading of replies.readings.slice(0, MOST_CANDIDATES)) {
+    const { operation } = reading;
+    const shape = JSON.stringify([operation.call.args[0], operation.keys.map(familyOf)]);
+    if (shapes.size >= MOST_PROBES || shapes.has(shape)) continue;
+    const isPair = (next: Reading): boolean =>
+      replies.isUsed(reading, ownTexts(reading, next)) && replies.isUsed(next, ownTexts(next, reading));
+    if (replies.after(reading).slice(0, 2).some(isPair)) shapes.set(shape, operation);
+  }
+  const places = placesOf(replies.record.operations);
+  return [...shapes.values()].flatMap(operation => places.get(operation) ?? []);
+}
+
+/** `0:address:ann` and `0:address:bob` belong to the same family of keys. */
+const familyOf = (key: string): string => formOf(key.replace(/^(\d+:.+:)[^:]*$/s, '$1'));
+
+/** Returns the call whose reply seems to have reached another call in this run. */
+export function lateSuspectIn(trial: Trial, calm: readonly Trial[]): Suspect | null {
+  const replies = repliesOf(trial);
+  const crossing = crossingIn(replies, calm.map(repliesOf));
+  return crossing === null
+    ? null
+    : (placesOf(replies.record.operations).get(crossing.source.operation) ?? null);
+}
+
+/** Returns a risk if the program has failed after it gave up on the one reply that a fault delayed. */
+export function lateRiskIn(trial: Trial, delayMs: number): Finding | null {
+  const wait = waitIn(trial, delayMs);
+  return wait === null ? null : riskOf(wait);
+}
+
+/** A run in which the reply of one call was late. */
+interface LateRun {
+  readonly trial: Trial;
+  readonly delayMs: number;
+  readonly late: Operation;
+  /** The next call on the same connection. */
+  readonly next: Operation;
+  readonly waitedMs: number;
+}
+
+/** The record has the time at which a reply was ready. The late reply, and those behind it, reached the client later. */
+function withArrivals(trial: Trial, delayMs: number): Trial {
+  const late = trial.events.find(event => event.kind === 'call' && event.fault !== null);
+  if (late?.kind !== 'call' || late.toldAtMs === null) return trial;
+  const arrivalMs = late.toldAtMs + delayMs;
+  const from = trial.events.indexOf(late);
+  const events = trial.events.map((event, at) =>
+    event.kind === 'call' && event.connection === late.connection && event.toldAtMs !== null && at >= from
+      ? { ...event, toldAtMs: Math.max(event.toldAtMs, arrivalMs) }
+      : event,
+  );
+  return { ...trial, events };
+}
+
+/** Returns null if no reply was late, or if the client has not used the connection again. */
+function waitIn(trial: Trial, delayMs: number): LateRun | null {
+  const { record } = repliesOf(trial);
+  const late = record.operations.find(({ call }) => call.fault !== null);
+  if (late === undefined || late.call.told === null) return null;
+  const next = record.nextAfter(late, ({ call }) => call.connection === late.call.connection);
+  return next === undefined
+    ? null
+    : { trial, delayMs, late, next, waitedMs: next.call.atMs - late.call.atMs };
+}
+
+const delayAt = (suspect: Suspect, delayMs: number): Schedule =>
+  faultAt(`delay ${printDuration(delayMs)}`, suspect);
+
+const runLate = async (suspect: Suspect, delayMs: number, { run }: LateOptions): Promise<LateRun | null> =>
+  waitIn(withArrivals(await run(delayAt(suspect, delayMs)), delayMs), delayMs);
+
+/** Whether the client waited for the reply, and sent its next call before the reply arrived. */
+const hasGivenUp = ({ waitedMs, delayMs }: LateRun): boolean =>
+  waitedMs >= LEAST_WAIT_MS && waitedMs <= delayMs - LEAST_WAIT_MS;
+
+/** Returns only a crossing of the late reply itself. */
+function crossingOf({ trial, late }: LateRun, calm: readonly Trial[]): Crossing | null {
+  const crossing = crossingIn(repliesOf(trial), calm.map(repliesOf));
+  const source = crossing?.source.operation.call;
+  return source?.connection === late.call.connection && source.told === late.call.told ? crossing : null;
+}
+
+/**
+ * Returns a proof of the mistake, or a risk if the program only fails after it has given up on the reply. Returns null if
+ * neither is the case.
+ *
+ * @param knownDelayMs delay with which a reply has already seemed to reach another call
+ */
+export async function checkLateReply(
+  suspect: Suspect,
+  options: LateOptions,
+  knownDelayMs?: number,
+): Promise<Proof | null> {
+  const first = options.isOver() ? null : await runLate(suspect, knownDelayMs ?? PROBE_DELAY_MS, options);
+  if (first === null) return null;
+  const calm = await options.calm(1);
+  // After a long delay the program may have ended, or a pool may have noticed the reply on an idle connection.
+  const needsFit = hasGivenUp(first) && (knownDelayMs === undefined || crossingOf(first, calm) === null);
+  const fittedMs = 10 * Math.ceil((first.waitedMs * DELAY_PER_WAIT) / 10);
+  const fitted = needsFit && !options.isOver() ? await runLate(suspect, fittedMs, options) : null;
+  const runs = fitted === null ? [first] : [fitted, first];
+  const crossed = runs.find(run => crossingOf(run, calm) !== null);
+  const proof = crossed === undefined ? null : await prove(suspect, crossed, options);
+  const last = fitted ?? first;
+  const risk = proof === null ? riskOf(last) : null;
+  if (risk === null) return proof;
+  return {
+    finding: risk,
+    trial: last.trial,
+    schedule: delayAt(suspect, last.delayMs),
+    again: { failed: 1, runs: 1 },
+  };
+}
+
+async function prove(suspect: Suspect, first: LateRun, options: LateOptions): Promise<Proof | null> {
+  const calm = await options.calm(CALM_RUNS);
+  const found: { readonly run: LateRun; readonly crossing: Crossing }[] = [];
+  let runs = 0;
+  while (found.length < RUNS_WITH) {
+    if (runs - found.length > MOST_MISSES || options.isOver()) return null;
+    const run = runs++ === 0 ? first : await runLate(suspect, first.delayMs, options);
+    const crossing = run === null ? null : crossingOf(run, calm);
+    if (run !== null && crossing !== null) found.push({ run, crossing });
+  }
+  const last = found.at(-1);
+  if (last === undefined) return null;
+  const control = await runWithoutReply(suspect, last.run, options);
+  if (control === null || found.some(({ crossing }) => control.has(crossing.use.text))) return null;
+  const { trial, delayMs } = last.run;
+  const schedule = delayAt(suspect, delayMs);
+  return { finding: findingOf(last.run, last.crossing), trial, schedule, again: { failed: RUNS_WITH, runs } };
+}
+
+/**
+ * The connection is without replies for at least as long as with the delay, and its commands are executed all the same. It
+ * breaks before the reply is due, so that a call without a time limit ends, too. Returns null if the run allows no conclusion.
+ */
+async function runWithoutReply(
+  suspect: Suspect,
+  { trial: { end }, delayMs }: LateRun,
+  { run, isOver }: LateOptions,
+): Promise<UsedReplies | null> {
+  const breaksAtMs = Math.ceil(end.elapsedMs) + delayMs + CONTROL_MARGIN_MS;
+  const breaking = { lines: [{ atMs: breaksAtMs, line: 'clients break' }], plainer: null };
+  for (let misses = 0; misses <= MOST_MISSES && !isOver(); misses++) {
+    const replies = repliesOf(await run([...delayAt(suspect, 2 * breaksAtMs), breaking]));
+    const lost = replies.record.operations.find(({ call }) => call.fault !== null);
+    const isInTime = lost !== undefined && replies.record.since(lost.call) + delayMs <= breaksAtMs;
+    if (isInTime && !isOver()) return replies;
+  }
+  return null;
+}
+
+function lateText({ trial, late, delayMs }: LateRun): string {
+  const { record } = repliesOf(trial);
+  return `The reply to ${commandText(late)}, sent ${record.momentOf(late.call)}, was ${delayMs} ms late${record.faultOf(late.call)}`;
+}
+
+function findingOf(run: LateRun, crossing: Crossing): Finding {
+  const victim = crossing.victim.operation;
+  const text =
+    `${lateText(run)}. The client stopped waiting but kept the connection, and ${commandText(victim)} got this reply, ` +
+    `${run.late.call.told}, instead of its own: ${harmText(crossing)}`;
+  const about = { kind: 'crossed-reply', level: 'wrong', text, remedy: REMEDY } as const;
+  return repliesOf(run.trial).record.finding(about, [run.late, victim]);
+}
+
+function riskOf(run: LateRun): Finding | null {
+  const { trial, late, next, waitedMs } = run;
+  const { record } = repliesOf(trial);
+  const hasFailed = trial.end.how === 'exited' && trial.end.exitCode !== 0;
+  if (!hasFailed || !hasGivenUp(run) || habitsOf(record.libraryOf(late.call)).matchesReplies) return null;
+  const text =
+    `${lateText(run)}. The client sent ${commandText(next)} on the same connection after ${waitedMs} ms, and ${exitText(trial.end)}. ` +
+    'Unless the client skips late replies, a later call got the reply of the first';
+  const about = { kind: 'crossed-reply', level: 'risk', text, remedy: REMEDY } as const;
+  return record.finding(about, [late, next]);
+}
