@@ -41,7 +41,10 @@ withRedis('faults strike, findings tell of them, and reset leaves what was there
   await redis.set('kept', 'changed');
   assert.is(await existing?.call(['llen', 'jobs']), 2);
   const [finding] = await server.findings();
-  assert.match(String(finding?.text), /^LPUSH jobs a was executed .* The program sent it again .* jobs contains a twice$/);
+  assert.match(
+    String(finding?.text),
+    /^LPUSH jobs a was executed .* The program sent it again .* jobs contains a twice$/,
+  );
   await server.reset();
   assert.equal(await existing?.call(['keys', '*']), ['kept']);
   assert.is(await existing?.call(['get', 'kept']), 'as it was');

@@ -107,8 +107,7 @@ export async function filmTrace(path: string): Promise<TraceFilm> {
   const { nodes, endMs, verdict, introduction } = projector;
   if (nodes === 0) throw named(path, broken ?? new TraceError('there are no events in this file'));
   const notes = broken === null ? [] : ['The last line of the trace is incomplete and was ignored.'];
-  if (unknown.size > 0)
-    notes.push(`Ignored events of a newer version: ${[...unknown].join(', ')}.`);
+  if (unknown.size > 0) notes.push(`Ignored events of a newer version: ${[...unknown].join(', ')}.`);
   if (left > 0) notes.push(`Of the logs, only the first ${MOST_LOG_LINES} lines are here.`);
   return { recorder: projector.end(), nodes, endMs, verdict, introduction, lines: written, notes };
 }
