@@ -40,7 +40,11 @@ async function compare(version: number, run: (port: number) => Promise<string>):
     const expected = await run(port);
     await redis.call(['FLUSHALL']);
     const relay = await openRelay(port);
-    assert.fixture(await run(relay.port).finally(() => relay.close()), expected);
+    try {
+      assert.fixture(await run(relay.port), expected);
+    } finally {
+      await relay.close();
+    }
     await redis.call(['FLUSHALL']);
     // As in `raftkv try`: the gateway reads and records every call, and copies keys before they change.
     await redis.call(['SELECT', '3']);

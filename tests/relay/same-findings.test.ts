@@ -121,15 +121,19 @@ async function bugsOf(
 ): Promise<string> {
   const port = await freePort();
   const redis = store === 'own' ? null : await RedisProcess.start(port, store);
-  const { findings, failure } = await tryResult({
-    program: [interpreter, join(EXAMPLES, folder, file)],
-    fault,
-    flags: redis === null ? [] : ['--target', `redis://127.0.0.1:${port}`],
-  }).finally(() => redis?.stop());
-  const bugs = findings
-    .filter(({ level }) => level === 'wrong')
-    .map(({ kind, calls }) => `${kind} ${/^\w*/.exec(calls[0]?.command ?? '')?.[0]}`);
-  return bugs.length === 0 ? (failure ?? '') : [...new Set(bugs)].sort().join(', ');
+  try {
+    const { findings, failure } = await tryResult({
+      program: [interpreter, join(EXAMPLES, folder, file)],
+      fault,
+      flags: redis === null ? [] : ['--target', `redis://127.0.0.1:${port}`],
+    });
+    const bugs = findings
+      .filter(({ level }) => level === 'wrong')
+      .map(({ kind, calls }) => `${kind} ${/^\w*/.exec(calls[0]?.command ?? '')?.[0]}`);
+    return bugs.length === 0 ? (failure ?? '') : [...new Set(bugs)].sort().join(', ');
+  } finally {
+    await redis?.stop();
+  }
 }
 
 const test = suite('the same findings on every store');
