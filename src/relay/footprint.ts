@@ -13,7 +13,7 @@ import type { CommandTable } from '../gateway/gateway-command.js';
 import { keysOf } from '../kv/command.js';
 import { ControlError } from '../runtime/control-error.js';
 import { openOperator, type TargetFacts } from './greet-target.js';
-import type { Target } from './relay.js';
+import type { Target } from './open-server.js';
 import { ScriptWrites } from './script-writes.js';
 
 interface Copy {

@@ -6,7 +6,7 @@
 import { printHostPort } from '../addresses/host-port.js';
 import { type ClientConnection, ClientError, connect, plain } from '../client/index.js';
 import { ControlError } from '../runtime/control-error.js';
-import type { Target } from './relay.js';
+import type { Target } from './open-server.js';
 
 /** What a server says about itself. */
 export interface TargetFacts {

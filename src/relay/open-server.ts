@@ -5,8 +5,11 @@
  */
 import { connect, isIP, type Socket } from 'node:net';
 import { connect as connectTls } from 'node:tls';
+import type { ConnectOptions } from '../client/connection.js';
 import type { CommandArguments } from '../engine/engine.js';
-import type { Target } from './relay.js';
+
+/** Address of the server, and what the gateway tells the server about itself. */
+export type Target = Omit<ConnectOptions, 'timeoutMs' | 'encoding' | 'signal'>;
 
 const READ_BYTES = 64 * 1024;
 /**

@@ -4,7 +4,6 @@
  * @module
  */
 import type { Socket } from 'node:net';
-import type { ConnectOptions } from '../client/connection.js';
 import { ClientDoor } from '../gateway/client-door.js';
 import { COMMAND_TABLE } from '../gateway/commands/lookup.js';
 import { ClientFaults } from '../gateway/faults/client-faults.js';
@@ -18,12 +17,10 @@ import type { NodeClients } from '../runtime/clients/node-clients.js';
 import type { GatewayCounters } from '../runtime/status/status.js';
 import { CallOrder } from './call-order.js';
 import type { Footprint } from './footprint.js';
+import type { Target } from './open-server.js';
 import { greetingOf, openServer } from './open-server.js';
 import { RelayConnection, type RelayServices } from './relay-connection.js';
 import { Session } from './session.js';
-
-/** Address of the server, and what the gateway tells the server about itself. */
-export type Target = Omit<ConnectOptions, 'timeoutMs' | 'encoding' | 'signal'>;
 
 export interface RelayOptions {
   readonly target: Target;

@@ -11,8 +11,8 @@ import type { CommandArguments } from '../engine/engine.js';
 import { splitInline } from '../gateway/resp/inline.js';
 import { ProtocolError } from '../gateway/resp/protocol-error.js';
 import { requestOf } from './frames/request-words.js';
+import type { Target } from './open-server.js';
 import { greetingOf, openServer } from './open-server.js';
-import type { Target } from './relay.js';
 
 /** `+1798139968.355591 [0 lua] "set" "key" "value"`, with the database and the client or `lua`. */
 const LINE = /^\+\d+\.\d+ \[(\d+) ([^\]]*)\] (.*)$/s;

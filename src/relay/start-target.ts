@@ -10,7 +10,7 @@ import { ControlError } from '../runtime/control-error.js';
 import { asControlError } from '../runtime/control-failure.js';
 import { RpcClient } from '../runtime/rpc.js';
 import { openCluster } from '../runtime/start-cluster.js';
-import type { Target } from './relay.js';
+import type { Target } from './open-server.js';
 import type { StoreCalls, TargetSpec } from './target-spec.js';
 
 /** A large server takes its time to delete everything. */

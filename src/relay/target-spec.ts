@@ -5,7 +5,7 @@
  */
 import type { MessagePort } from 'node:worker_threads';
 import type { RuntimeSpec, RuntimeWorkerData } from '../runtime/runtime-protocol.js';
-import type { Target } from './relay.js';
+import type { Target } from './open-server.js';
 
 export interface TargetSpec extends RuntimeSpec {
   readonly target: Target;
