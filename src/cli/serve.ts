@@ -237,11 +237,11 @@ const ownPorts = ({ nodes }: ClusterStatus, host: string | undefined): readonly 
     .filter(node => node.state !== 'removed' && (host === undefined || node.host === host))
     .map(({ port }) => port);
 
-const nodesOnPorts = (ports: readonly number[]): string => {
-  if (ports.length === 0) return 'no nodes';
-  if (ports.length === 1) return `1 node on port ${ports[0]}`;
-  return `${ports.length} nodes on ports ${Math.min(...ports)}–${Math.max(...ports)}`;
-};
+/** The form is the same for a single node, because programs read the port from the `ready` line with `ports (\d+)`. */
+const nodesOnPorts = (ports: readonly number[]): string =>
+  ports.length === 0
+    ? 'no nodes'
+    : `${ports.length} nodes on ports ${Math.min(...ports)}–${Math.max(...ports)}`;
 
 const ofHost = (config: ClusterConfig, { host }: ServeFlags): string =>
   host === undefined || config.servers.length === 1

@@ -39,7 +39,7 @@ test('servers that look for free ports at the same time find different ones', as
   const servers = started.flatMap(start => (start.status === 'fulfilled' ? [start.value] : []));
   await Promise.all(servers.map(server => server.end('SIGTERM')));
   shared.remove();
-  const ports = servers.map(server => /^ready: 1 node on port (\d+)/m.exec(server.output())?.[1]);
+  const ports = servers.map(server => /^ready: .* on ports (\d+)/m.exec(server.output())?.[1]);
   assert.is(new Set(ports).size, 3, String(started.map(start => Reflect.get(start, 'reason'))));
 });
 

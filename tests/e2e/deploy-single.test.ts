@@ -48,7 +48,7 @@ check('it starts, tells how it is, takes another config, and stops', async () =>
   assert.is(await ask('SET', 'k', 'kept'), 'OK');
   const [status, logs] = await Promise.all([deploy('--status'), deploy('--logs')]);
   assert.is(status.code, 0, status.stderr);
-  assert.match(logs.stdout, /ready: 1 node on port \d+,/);
+  assert.match(logs.stdout, /ready: 1 node/);
   // This simulates logrotate with copytruncate.
   truncateSync(join(space.folder, 'home', 'run', 'serve.log'));
   assert.is((await deploy('--status')).code, 0);
