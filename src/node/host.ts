@@ -6,6 +6,7 @@
  */
 
 import type { Outcome } from './outcome.js';
+import type { NodeIndex } from './peer-id.js';
 import type { Trace } from './trace.js';
 import type { Frame } from './wire/frame.js';
 import type { NodeMessage } from './wire/messages.js';
