@@ -14,6 +14,7 @@ const MOST_STEPS = 15;
  * @throws if no entry contains the text
  */
 export async function explainedEntry(terminal: TmuxTerminal, text: string): Promise<string> {
+  let direction = 'Left';
   for (let step = 0; step < MOST_STEPS; step++) {
     terminal.press('Enter');
     const screen = await terminal.waitFor(
@@ -23,8 +24,10 @@ export async function explainedEntry(terminal: TmuxTerminal, text: string): Prom
     );
     if (screen.includes(text)) return screen;
     terminal.press('Escape');
-    await terminal.waitFor('the panels', shown => shown.includes('? help'));
-    terminal.press('Left');
+    const panels = await terminal.waitFor('the panels', shown => shown.includes('? help'));
+    // The cursor starts at the last entry that the screen showed at that time. The wanted entry may have appeared later.
+    if (panels.includes('Log entry 1 of')) direction = 'Right';
+    terminal.press(direction);
   }
   throw new Error(`no entry holds ${text}; the screen is\n${terminal.screen()}`);
 }
