@@ -37,7 +37,7 @@ export interface BenchFlags {
   /** Other stores to measure if they are installed. */
   readonly against: readonly PeerName[];
   /** Largest number of keys for the growth benchmark. */
-  readonly mostKeys: number;
+  readonly maxKeys: number;
   /** Duration of the soak test. */
   readonly minutes: number;
   /** The performance targets that were measured so far. */

@@ -164,7 +164,7 @@ const flags: BenchFlags = {
   roundsGiven: values.rounds !== '',
   secondsGiven: values.seconds !== '',
   against: values.against.split(',').filter(Boolean).map(peerName),
-  mostKeys: Number(values['most-keys']),
+  maxKeys: Number(values['most-keys']),
   minutes: Number(values.minutes),
   names: positionals.slice(1),
   targets: new Targets(),

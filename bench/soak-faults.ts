@@ -35,7 +35,7 @@ const ANSWERED_WITHIN_MS = 30_000;
  *
  * @returns name of the fault
  */
-export async function strike(ports: readonly number[], turn: number): Promise<string> {
+export async function inject(ports: readonly number[], turn: number): Promise<string> {
   const fault = FAULTS[turn % FAULTS.length];
   if (fault === undefined) throw new Error('there are no faults');
   const leader = (await leaderOf(ports[0] ?? 0)) ?? 0;

@@ -14,7 +14,7 @@ import * as assert from 'uvu/assert';
 import { findingsIn } from '../src/check/findings/find.js';
 import { Nemesis } from '../src/check/nemesis.js';
 import { AttachedControls } from '../src/cli/attached-controls.js';
-import { faultPeriods } from '../src/cli/run/fault-periods.js';
+import { faultPeriods } from '../src/cluster/chaos/script/fault-periods.js';
 import { runScript, type ScriptStep } from '../src/cluster/chaos/script/run-script.js';
 import { parseScript } from '../src/cluster/chaos/script/script.js';
 import { eventOf } from '../src/cluster/events/event-text.js';

@@ -27,7 +27,7 @@ import { RaftLog } from '../src/store/raft/log/log.js';
 import { RaftState } from '../src/store/raft/state.js';
 import type { PeerMessage } from '../src/store/raft/types/message.js';
 import { until } from './cluster/echo-process.js';
-import { CALM_ELECTIONS } from './helpers/calm-elections.js';
+import { STABLE_ELECTIONS } from './helpers/stable-elections.js';
 
 const ROOT = resolve(import.meta.dirname, '../..');
 const SETS = 20;
@@ -107,7 +107,7 @@ const exchange = (socket: Socket, text: string): Promise<string> =>
 
 async function recordWay(): Promise<readonly string[]> {
   const dataDirectory = mkdtempSync(join(tmpdir(), 'write-path-'));
-  const spec = resolveOptions({ nodes: 3, seed: 1, threads: 'one', dataDirectory, config: CALM_ELECTIONS });
+  const spec = resolveOptions({ nodes: 3, seed: 1, threads: 'one', dataDirectory, config: STABLE_ELECTIONS });
   const execute = async () => ({ kind: 'done', text: '' }) as const;
   const runtime = new ClusterRuntime(spec, openPlacement(spec), execute, launchInThread(openGateway));
   try {

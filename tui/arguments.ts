@@ -125,11 +125,11 @@ const OPTIONS = {
   version: { type: 'boolean', short: 'V' },
 } as const;
 
-function integer(text: string | undefined, name: string, most: number): number | null {
+function integer(text: string | undefined, name: string, max: number): number | null {
   if (text === undefined) return null;
   const value = Number(text);
-  if (!/^\d+$/.test(text) || value > most)
-    throw new Error(`--${name}: expected a number up to ${most}, found ${text}`);
+  if (!/^\d+$/.test(text) || value > max)
+    throw new Error(`--${name}: expected a number up to ${max}, found ${text}`);
   return value;
 }
 

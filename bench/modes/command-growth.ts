@@ -18,8 +18,8 @@ const QUICK_LARGE = 40_000;
 /** A command may slow down this many times more than in Redis, because the times of a few microseconds vary. */
 const ALLOWED = 3;
 const ROUNDS = 3;
-const LEAST_MS = 10;
-const MOST_REPETITIONS = 256;
+const MIN_MS = 10;
+const MAX_REPETITIONS = 256;
 const REDIS_PORT_OFFSET = 20;
 
 /** Microseconds per sample. Null if the store replied with an error, as Redis does for the commands that it does not have. */
@@ -89,10 +89,10 @@ async function timesOf(port: number, names: readonly string[], size: number): Pr
       let count = 1;
       // The first run may convert the value.
       await repeat(count);
-      while (count < MOST_REPETITIONS && (await repeat(count)) < LEAST_MS) count *= 4;
-      let leastMs = Number.POSITIVE_INFINITY;
-      for (let round = 0; round < ROUNDS; round++) leastMs = Math.min(leastMs, await repeat(count));
-      times.set(name, client.errors.splice(0).length > 0 ? null : (1000 * leastMs) / count);
+      while (count < MAX_REPETITIONS && (await repeat(count)) < MIN_MS) count *= 4;
+      let minMs = Number.POSITIVE_INFINITY;
+      for (let round = 0; round < ROUNDS; round++) minMs = Math.min(minMs, await repeat(count));
+      times.set(name, client.errors.splice(0).length > 0 ? null : (1000 * minMs) / count);
     }
     return times;
   } finally {

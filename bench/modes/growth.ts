@@ -45,7 +45,7 @@ interface Size {
 
 export async function benchGrowth(flags: BenchFlags): Promise<void> {
   const sizes: Size[] = [];
-  for (const keys of SIZES.filter(size => size <= flags.mostKeys)) {
+  for (const keys of SIZES.filter(size => size <= flags.maxKeys)) {
     sizes.push(await measure(keys, flags));
     say(line(sizes.at(-1)));
   }

@@ -13,7 +13,7 @@ import { spreadOf } from '../statistics/spread.js';
 
 const MAX_TO_PICTURE_MS = 1_000;
 /** Browsers draw at most 60 pictures a second. A few may be late. */
-const LEAST_RATES: ReadonlyMap<number, number> = new Map([
+const MIN_RATES: ReadonlyMap<number, number> = new Map([
   [5, 57],
   [10, 30],
 ]);
@@ -34,7 +34,7 @@ export async function benchLab(flags: BenchFlags): Promise<void> {
     return;
   }
   const firstMs: number[] = [];
-  const rates = new Map([...LEAST_RATES.keys()].map(nodes => [nodes, [] as number[]]));
+  const rates = new Map([...MIN_RATES.keys()].map(nodes => [nodes, [] as number[]]));
   const browser = await LabBrowser.open();
   try {
     for (let round = 1; round <= flags.rounds; round++) {
@@ -66,12 +66,12 @@ function report(
     `| first picture | ${Math.round(first)} ms | ≤ ${MAX_TO_PICTURE_MS} ms |`,
     ...medians.map(
       ({ nodes, rate }) =>
-        `| pictures a second, ${nodes} nodes | ${rate.toFixed(0)} | ≥ ${LEAST_RATES.get(nodes)} |`,
+        `| pictures a second, ${nodes} nodes | ${rate.toFixed(0)} | ≥ ${MIN_RATES.get(nodes)} |`,
     ),
   ];
   const result = { firstMs, rates: Object.fromEntries(rates) };
   process.stdout.write(flags.json ? `${JSON.stringify(result)}\n` : `${lines.join('\n')}\n`);
   say(`kept in ${keepResult('lab', result)}`);
-  const isSlow = medians.some(({ nodes, rate }) => rate < (LEAST_RATES.get(nodes) ?? 0));
+  const isSlow = medians.some(({ nodes, rate }) => rate < (MIN_RATES.get(nodes) ?? 0));
   if (first > MAX_TO_PICTURE_MS || isSlow) process.exitCode = 1;
 }

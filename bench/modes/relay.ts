@@ -24,7 +24,7 @@ const PIECE_MS = 800;
 /** So many that almost every SET creates a key. */
 const NEW_KEYS = 1_000_000;
 const MAX_ADDED_US = 25;
-const LEAST_SHARE = 0.7;
+const MIN_SHARE = 0.7;
 
 /** Figures of one way to the server: median latency of a lone client, and throughput of many. */
 interface Way {
@@ -118,7 +118,7 @@ export async function benchRelay(flags: BenchFlags): Promise<void> {
     value: share,
     shown: share.toFixed(2),
     better: 'higher',
-    floor: LEAST_SHARE,
+    floor: MIN_SHARE,
     goal: null,
   });
   for (const row of targets.rows) flags.targets.add(row);

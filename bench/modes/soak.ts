@@ -20,7 +20,7 @@ import { othersCpuSeconds, usageOf } from '../process-usage.js';
 import { keepResult, say } from '../results.js';
 import { DEFAULT_LOAD, runFill, runProgram } from '../run-load.js';
 import { type Served, serve } from '../serve.js';
-import { strike } from '../soak-faults.js';
+import { inject } from '../soak-faults.js';
 import { type Drift, driftOf, FEWEST_SAMPLES } from '../statistics/drift.js';
 import { spreadOf, thousands } from '../statistics/spread.js';
 
@@ -67,8 +67,8 @@ interface Sample {
 type Figure = Exclude<keyof Sample, 'fault' | 'errors' | 'firstError'>;
 
 export async function benchSoak(given: BenchFlags): Promise<void> {
-  const flags = { ...given, mostKeys: Math.min(given.mostKeys, MAX_KEYS) };
-  const { minutes, mostKeys } = flags;
+  const flags = { ...given, maxKeys: Math.min(given.maxKeys, MAX_KEYS) };
+  const { minutes, maxKeys } = flags;
   const served = await serve({
     nodes: NODES,
     durable: true,
@@ -77,8 +77,8 @@ export async function benchSoak(given: BenchFlags): Promise<void> {
     settings: { snapshot_entries: SNAPSHOT_ENTRIES },
   });
   try {
-    const seconds = await runFill(served.ports[0] ?? 0, mostKeys);
-    say(`${thousands(mostKeys)} keys set in ${seconds.toFixed(0)} s`);
+    const seconds = await runFill(served.ports[0] ?? 0, maxKeys);
+    say(`${thousands(maxKeys)} keys set in ${seconds.toFixed(0)} s`);
     say(`| minute | ${HEAD} | went wrong |`);
     const samples: Sample[] = [];
     for (let minute = 1; minute <= minutes; minute++) {
@@ -101,7 +101,7 @@ async function takeSample(served: Served, minute: number, flags: BenchFlags): Pr
     ports: served.ports,
     connections: CONNECTIONS,
     rate: RATE,
-    keys: flags.mostKeys,
+    keys: flags.maxKeys,
     valueBytes: DEFAULT_LOAD.valueBytes,
     durationMs: LOAD_MS,
   };
@@ -109,7 +109,7 @@ async function takeSample(served: Served, minute: number, flags: BenchFlags): Pr
   const othersBefore = othersCpuSeconds() - before;
   const startedAt = performance.now();
   const steady = runProgram(STEADY_PROGRAM, load, 2 * MINUTE_MS);
-  const fault = minute % MINUTES_A_FAULT === 0 ? await strikeLater(served, minute) : null;
+  const fault = minute % MINUTES_A_FAULT === 0 ? await injectLater(served, minute) : null;
   const { operations, errors, firstError, p50Ms, p99Ms } = (await steady) as SteadyResult;
   const elapsedMs = performance.now() - startedAt;
   const after = usageOf([served.pid]).cpuSeconds;
@@ -123,9 +123,9 @@ async function takeSample(served: Served, minute: number, flags: BenchFlags): Pr
   };
 }
 
-async function strikeLater(served: Served, minute: number): Promise<string> {
+async function injectLater(served: Served, minute: number): Promise<string> {
   await new Promise(resolve => setTimeout(resolve, FAULT_AFTER_MS));
-  return strike(served.ports, minute / MINUTES_A_FAULT - 1);
+  return inject(served.ports, minute / MINUTES_A_FAULT - 1);
 }
 
 async function roomOf(served: Served) {

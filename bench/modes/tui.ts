@@ -23,7 +23,7 @@ import { spreadOf, thousands } from '../statistics/spread.js';
 const PROGRAM = fileURLToPath(new URL('../../tui/main.js', import.meta.url));
 const READY_WITHIN_MS = 30_000;
 const LIFETIME_MS = 300_000;
-const LEAST_RATIO = 0.9;
+const MIN_RATIO = 0.9;
 const MAX_CORE = 0.35;
 /**
  * Number of turns of each program per round, with the same load. The speed of the machine changes by up to half from one minute to the
@@ -216,7 +216,7 @@ function report(shown: Shown, rounds: readonly Round[], flags: BenchFlags): void
     '|---|---|---|',
     `| headless, operations a second | ${median(headless)} | |`,
     `| with the screen, operations a second | ${median(onScreen)} | |`,
-    `| ratio | ${range} | ≥ ${LEAST_RATIO} |`,
+    `| ratio | ${range} | ≥ ${MIN_RATIO} |`,
     `| terminal thread, share of a core | ${core.toFixed(2)} | ≤ ${MAX_CORE} |`,
   ];
   const result = { ratio, core, rounds };
@@ -226,7 +226,7 @@ function report(shown: Shown, rounds: readonly Round[], flags: BenchFlags): void
     value: ratio,
     shown: range,
     better: 'higher',
-    floor: LEAST_RATIO,
+    floor: MIN_RATIO,
     goal: 0.97,
   });
   const bars = [
@@ -235,5 +235,5 @@ function report(shown: Shown, rounds: readonly Round[], flags: BenchFlags): void
   ];
   const plot = { title: `Terminal UI, ${shown.name}`, unit: 'operations/s', bars };
   say(`kept in ${keepResult(`tui-${shown.nodes}`, result, [plot])}`);
-  if (ratio < LEAST_RATIO || core > MAX_CORE) process.exitCode = 1;
+  if (ratio < MIN_RATIO || core > MAX_CORE) process.exitCode = 1;
 }

@@ -11,7 +11,7 @@ import { say } from '../results.js';
 import { DEFAULT_LOAD, type MeasuredLoad, measureLoad } from '../run-load.js';
 import { type Served, type ServeOptions, serve } from '../serve.js';
 import type { Plot } from './plots.js';
-import { type Judgement, judge } from './regression.js';
+import { judge, type Verdict } from './regression.js';
 import { showSpread, spreadOf } from './spread.js';
 
 const PAIRS = 4;
@@ -23,9 +23,9 @@ const COMPILE_MS = 2_000;
 export interface Comparison {
   readonly load: string;
   /** Comparison of the CPU time per operation. */
-  readonly cpu: Judgement;
+  readonly cpu: Verdict;
   /** Comparison of the wall time per operation. */
-  readonly time: Judgement;
+  readonly time: Verdict;
   readonly ours: readonly MeasuredLoad[];
   readonly other: readonly MeasuredLoad[];
 }
@@ -90,7 +90,7 @@ function compare(
   other: readonly MeasuredLoad[],
   lossAllowed: number,
 ): Comparison {
-  const judged = (figure: (load: MeasuredLoad) => number): Judgement =>
+  const judged = (figure: (load: MeasuredLoad) => number): Verdict =>
     judge({ ours: ours.map(figure), other: other.map(figure) }, lossAllowed);
   return {
     load,
@@ -115,7 +115,7 @@ export const plotsOf = (rows: readonly Comparison[], names: readonly [string, st
 export function showComparison({ load, cpu, time, ours, other }: Comparison): string {
   const micros = (loads: readonly MeasuredLoad[]): string =>
     spreadOf(loads.map(({ cpuMicroseconds }) => cpuMicroseconds)).median.toFixed(1);
-  const one = (name: string, { ratio, interval, noise, verdict }: Judgement): string => {
+  const one = (name: string, { ratio, interval, noise, verdict }: Verdict): string => {
     const sure =
       interval === null ? '' : `with 95 % certainty ${interval.map(end => end.toFixed(2)).join('–')}, `;
     return `${name} ${showSpread(ratio, 2)} × (${sure}the same one differs by ${(noise * 100).toFixed(0)} %: ${WORDS[verdict]})`;
@@ -123,7 +123,7 @@ export function showComparison({ load, cpu, time, ours, other }: Comparison): st
   return `${load}: ${one('CPU', cpu)}, ${micros(ours)} against ${micros(other)} µs/op; ${one('time', time)}`;
 }
 
-const WORDS: Readonly<Record<Judgement['verdict'], string>> = {
+const WORDS: Readonly<Record<Verdict['verdict'], string>> = {
   fine: 'fine',
   slower: 'slower',
   'too-noisy': 'too noisy to judge',

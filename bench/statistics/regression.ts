@@ -22,7 +22,7 @@ interface Alternation {
   readonly other: readonly number[];
 }
 
-export interface Judgement {
+export interface Verdict {
   readonly verdict: 'fine' | 'slower' | 'too-noisy';
   /** Our value divided by the mean of its neighbours. A value above 1 means that this build is slower. */
   readonly ratio: Spread;
@@ -53,7 +53,7 @@ export function medianInterval(values: readonly number[]): Interval | null {
  * Decides whether our build is slower. From six pairs on, the confidence interval decides. With fewer pairs, the median and all pairs except one
  * must exceed the accepted slowdown, and the noise must be below it.
  */
-export function judge({ ours, other }: Alternation, lossAllowed = LOSS_ALLOWED): Judgement {
+export function judge({ ours, other }: Alternation, lossAllowed = LOSS_ALLOWED): Verdict {
   const ratios = ours.map((value, turn) => value / mean(at(other, turn), at(other, turn + 1)));
   const noise = Math.max(...other.slice(1).map((value, turn) => difference(value, at(other, turn))));
   const limit = 1 + lossAllowed;

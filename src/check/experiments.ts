@@ -170,11 +170,11 @@ const phaseNamed = (result: TestResult, name: string) =>
 async function runKillNodes(run: TestRun, options: ExperimentOptions): Promise<TestResult> {
   const size = run.cluster.nodes.length;
   const minority = Math.floor((size - 1) / 2);
-  const most = Math.min(options.kill ?? minority, size - 1);
-  const stepMs = options.durationMs / (most + 1);
+  const max = Math.min(options.kill ?? minority, size - 1);
+  const stepMs = options.durationMs / (max + 1);
   const rows: (readonly (string | number)[])[] = [];
   const killedAtMs: number[] = [];
-  for (let dead = 0; dead <= most && !run.options.signal.aborted; dead++) {
+  for (let dead = 0; dead <= max && !run.options.signal.aborted; dead++) {
     if (dead > 0) {
       killedAtMs.push(run.nowMs());
       await run.cluster.controls?.execute('kill random');

@@ -62,7 +62,7 @@ export interface NemesisOptions {
 const FAULT_SHARE = 0.6;
 
 /** Minimum share of a fault's duration. If the run ends earlier than that, the fault is skipped. */
-const LEAST_SHARE = 0.25;
+const MIN_SHARE = 0.25;
 
 /** Time in which the messages of each node are counted. */
 const LOOK_MS = 400;
@@ -79,7 +79,7 @@ const PARTITIONS: readonly (readonly [words: Words, nodes: number])[] = [
 ];
 
 const partitionsOf = (nodes: number): readonly Words[] =>
-  PARTITIONS.flatMap(([words, least]) => (least <= nodes ? [words] : []));
+  PARTITIONS.flatMap(([words, min]) => (min <= nodes ? [words] : []));
 
 /** Returns the kinds that are possible with this number of nodes. A single node has no links to cut. */
 export const possibleKinds = (kinds: readonly NemesisKind[], nodes: number): readonly NemesisKind[] =>
@@ -141,7 +141,7 @@ export class Nemesis {
       const startedAt = nowMs();
       const spanMs = intervalMs * (lengths[turn % lengths.length] ?? 1);
       const faultMs = Math.min(spanMs * FAULT_SHARE, endsAt - startedAt);
-      const isLongEnough = turn === 0 || faultMs >= spanMs * FAULT_SHARE * LEAST_SHARE;
+      const isLongEnough = turn === 0 || faultMs >= spanMs * FAULT_SHARE * MIN_SHARE;
       if (fault !== null && isLongEnough) await this.#fault(fault, faultMs, turn % 2 === 1, signal);
       const restMs = Math.min(spanMs - (nowMs() - startedAt), endsAt - nowMs());
       if (restMs > 0) await pause(restMs, signal);

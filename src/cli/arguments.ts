@@ -14,11 +14,11 @@ import { InvalidOperation } from '../base/console/cli-error.js';
 
 /** Returns a commander parser for integers in a range. */
 export const wholeNumber =
-  (least: number, most: number) =>
+  (min: number, max: number) =>
   (text: string): number => {
     const value = Number(text);
-    if (!/^\d+$/.test(text) || value < least || value > most) {
-      throw new InvalidArgumentError(`expected a number ${least}–${most}`);
+    if (!/^\d+$/.test(text) || value < min || value > max) {
+      throw new InvalidArgumentError(`expected a number ${min}–${max}`);
     }
     return value;
   };

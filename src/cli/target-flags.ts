@@ -5,20 +5,8 @@
  */
 import type { Command } from 'commander';
 import { InvalidOperation } from '../base/console/cli-error.js';
+import type { SpawnFlags, TargetFlags } from '../try/proxy/target-options.js';
 import { wholeNumber } from './arguments.js';
-import { type TargetAddress, targetAddressOf } from './target-address.js';
-
-export interface TargetFlags {
-  readonly target?: string;
-  readonly database?: number;
-  readonly restartCommand?: string;
-}
-
-/** Options with which `raftkv try` starts a real server of its own. */
-export interface SpawnFlags {
-  readonly spawn?: string;
-  readonly rdb?: string;
-}
 
 export const withSpawnFlags = (command: Command): Command =>
   command
@@ -66,19 +54,6 @@ export const withTargetFlags = (command: Command, condition = ''): Command =>
       '--restart-command <line>',
       'with --target: shell command that restarts the server, for faults that do so',
     );
-
-/** @throws InvalidOperation if there is no valid address */
-export function targetOptionsOf({ target, database, restartCommand }: TargetFlags): {
-  readonly target: TargetAddress;
-  readonly restartCommand?: string;
-} {
-  if (target === undefined) throw new InvalidOperation('--engine redis needs --target redis://HOST:PORT');
-  const address = targetAddressOf(target);
-  return {
-    target: { ...address, database: database ?? address.database },
-    ...(restartCommand === undefined ? {} : { restartCommand }),
-  };
-}
 
 /** @throws InvalidOperation for options that have no meaning without `--target` */
 export function checkTargetFlags({ target, database, restartCommand }: TargetFlags): void {

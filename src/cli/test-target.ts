@@ -21,10 +21,10 @@ import type { Access, ClusterUnderTest } from '../check/cluster-under-test.js';
 import type { ClusterOptions } from '../cluster/cluster-options.js';
 import { controlsOf } from '../cluster/harness-controls.js';
 import type { ClusterStatus } from '../cluster/status/status.js';
+import { targetAddressOf } from '../try/proxy/target-address.js';
 import { addressOf, configOf } from './arguments.js';
 import { AttachedControls } from './attached-controls.js';
 import { isClusterStatus, parseStatus } from './gateway-status.js';
-import { targetAddressOf } from './target-address.js';
 
 export interface TargetFlags {
   readonly config?: string;

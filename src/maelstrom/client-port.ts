@@ -3,8 +3,9 @@
  *
  * @module
  */
-import type { Mistake } from './conduct.js';
+
 import type { RpcBody } from './protocol/message.js';
+import type { ProtocolError } from './protocol-errors.js';
 
 /** Result of a request, as its client sees it. */
 export type Answer =
@@ -60,4 +61,4 @@ export interface ClientPort {
 }
 
 /** Methods that another thread can call. */
-export type ClientCalls = Omit<ClientPort, 'nodeIds'> & { mistakes(): Promise<readonly Mistake[]> };
+export type ClientCalls = Omit<ClientPort, 'nodeIds'> & { mistakes(): Promise<readonly ProtocolError[]> };

@@ -4,11 +4,11 @@
  * @module
  */
 import type { Answer } from './client-port.js';
-import type { Conduct } from './conduct.js';
 import type { NodeNetwork } from './node-network.js';
 import { OwnNodeError } from './own-node-error.js';
 import { idOf } from './protocol/message.js';
 import { shown } from './protocol/read-message.js';
+import type { ProtocolErrorLog } from './protocol-errors.js';
 
 /** The parts of a node's process that the start needs. */
 interface Started {
@@ -38,7 +38,7 @@ export async function introduceNode(
   network: NodeNetwork,
   node: number,
   process: Started,
-  conduct: Conduct,
+  protocolErrors: ProtocolErrorLog,
   timeoutMs: number,
 ): Promise<void> {
   network.attach(node, line => process.write(line));
@@ -46,17 +46,25 @@ export async function introduceNode(
   const answer = await network.request('c0', idOf(node), init, timeoutMs);
   if (answer.kind === 'reply' && answer.body.type === 'init_ok') return network.welcome(node);
   const isSilent =
-    answer.kind === 'nothing' && conduct.firstMistake === null && !process.hasOpenLine && conduct.lines === 0;
+    answer.kind === 'nothing' &&
+    protocolErrors.firstProtocolError === null &&
+    !process.hasOpenLine &&
+    protocolErrors.lines === 0;
   throw new InitFailure(
-    `expected init_ok as the answer to init, found ${foundIn(answer, process, conduct, timeoutMs)}`,
+    `expected init_ok as the answer to init, found ${foundIn(answer, process, protocolErrors, timeoutMs)}`,
     isSilent,
   );
 }
 
-function foundIn(answer: Answer, process: Started, conduct: Conduct, timeoutMs: number): string {
+function foundIn(
+  answer: Answer,
+  process: Started,
+  protocolErrors: ProtocolErrorLog,
+  timeoutMs: number,
+): string {
   switch (answer.kind) {
     case 'nothing':
-      return `nothing within ${timeoutMs / 1000} s; ${reasonOf(process, conduct)}`;
+      return `nothing within ${timeoutMs / 1000} s; ${reasonOf(process, protocolErrors)}`;
     case 'error':
       return shown(`error ${answer.code} ${answer.text}`);
     case 'reply':
@@ -65,8 +73,8 @@ function foundIn(answer: Answer, process: Started, conduct: Conduct, timeoutMs: 
 }
 
 /** Describes what the program did instead of a correct reply. */
-function reasonOf(process: Started, { firstMistake, lines, lastSent }: Conduct): string {
-  if (firstMistake !== null) return firstMistake;
+function reasonOf(process: Started, { firstProtocolError, lines, lastSent }: ProtocolErrorLog): string {
+  if (firstProtocolError !== null) return firstProtocolError;
   if (process.hasOpenLine) return 'it printed an incomplete line: each message must end with a newline';
   if (lines === 0) return 'it printed nothing';
   return lastSent === null ? 'it printed something else' : `it sent ${lastSent}`;

@@ -57,8 +57,8 @@ export class LogTerms {
   }
 
   /** Returns the terms of the newest entries, oldest first. */
-  tail(most: number): readonly number[] {
-    const count = Math.min(most, this.length);
+  tail(max: number): readonly number[] {
+    const count = Math.min(max, this.length);
     return Array.from({ length: count }, (_, index) => this.at(this.length - count + index + 1));
   }
 }

@@ -13,12 +13,12 @@ import { nodeIndex } from '../store/node/peer-id.js';
 import type { Frame } from '../store/node/wire/frame.js';
 import { canonical } from './checkers/call.js';
 import type { Answer, ClientPort, MessageCounts, Past } from './client-port.js';
-import type { MistakeCode } from './conduct.js';
 import { drawLatencyMs, type Latency } from './latency.js';
 import type { OwnTrace } from './own-trace.js';
 import { parseExactly, writeExactly } from './protocol/exact-json.js';
 import { idOf, type Json, type Message, type RpcBody, type Service } from './protocol/message.js';
 import { isRpcBody, readMessage, shown } from './protocol/read-message.js';
+import type { ProtocolErrorCode } from './protocol-errors.js';
 import { Requests } from './requests.js';
 
 /** Writes a line to a node. Returns false if the node already has too much unread data. */
@@ -28,7 +28,7 @@ export interface NetworkOptions {
   readonly router: Router;
   readonly services: readonly Service[];
   /** Called when a node violates the protocol. */
-  readonly onMistake: (node: number, text: string, code?: MistakeCode) => void;
+  readonly onProtocolError: (node: number, text: string, code?: ProtocolErrorCode) => void;
   readonly trace: Pick<OwnTrace, 'sent' | 'delivered'> | null;
   /** Number of earlier runs with the same files of the nodes. */
   readonly livesBefore: number;
@@ -38,9 +38,9 @@ export interface NetworkOptions {
 }
 
 /** Number of request ids per run. No client sends more requests, and some programs accept only 32-bit ids. */
-const IDS_PER_LIFE = 1_000_000;
+const IDS_PER_GENERATION = 1_000_000;
 /** Smallest key of a workload after earlier requests. Keys that people type by hand are lower. */
-const LEAST_NEW_NUMBER = 10_000;
+const MIN_NEW_NUMBER = 10_000;
 /** First client number for the nodes' ports and for commands. Workloads use lower numbers. */
 export const FIRST_GATEWAY_CLIENT = 90_000;
 /** Maximum number of remembered keys that these clients wrote. The newest are kept. */
@@ -74,7 +74,7 @@ export class NodeNetwork implements Omit<ClientPort, 'brokenRules'> {
 
   constructor(options: NetworkOptions) {
     this.#options = options;
-    this.#requests = new Requests(options.livesBefore * IDS_PER_LIFE);
+    this.#requests = new Requests(options.livesBefore * IDS_PER_GENERATION);
     this.#latencies = new LoadRandom(options.seed, 0x1a7);
     this.nodeIds = Array.from({ length: options.router.size }, (_, node) => idOf(node));
     this.#nodes = new Map(this.nodeIds.map((id, node) => [id, node]));
@@ -113,8 +113,8 @@ export class NodeNetwork implements Omit<ClientPort, 'brokenRules'> {
   }
 
   async past(): Promise<Past> {
-    const asked = this.#asked === 0 ? 0 : LEAST_NEW_NUMBER + this.#asked;
-    const firstNew = this.#options.livesBefore * IDS_PER_LIFE + asked;
+    const asked = this.#asked === 0 ? 0 : MIN_NEW_NUMBER + this.#asked;
+    const firstNew = this.#options.livesBefore * IDS_PER_GENERATION + asked;
     return { firstNew, keysOfOthers: [...this.#keysOfOthers] };
   }
 
@@ -148,14 +148,18 @@ export class NodeNetwork implements Omit<ClientPort, 'brokenRules'> {
   send(from: number, line: string): Message | null {
     const read = readMessage(line);
     if (!read.ok) {
-      this.#options.onMistake(from, read.problem, 'invalid-message');
+      this.#options.onProtocolError(from, read.problem, 'invalid-message');
       return null;
     }
     const { message } = read;
     // A node may forward a request with the client still as its sender.
     if (!this.#nodes.has(message.src) && !isClient(message.src) && !this.#services.has(message.src)) {
       const found = shown(JSON.stringify(message.src));
-      this.#options.onMistake(from, `expected src to be ${idOf(from)}, found ${found}`, 'invalid-message');
+      this.#options.onProtocolError(
+        from,
+        `expected src to be ${idOf(from)}, found ${found}`,
+        'invalid-message',
+      );
     }
     const to = this.#nodes.get(message.dest);
     if (to !== undefined) {
@@ -166,7 +170,7 @@ export class NodeNetwork implements Omit<ClientPort, 'brokenRules'> {
     const isService = this.#services.has(message.dest);
     if (!isService && !isClient(message.dest)) {
       const known = [...this.nodeIds, ...this.#services.keys()].join(', ');
-      this.#options.onMistake(
+      this.#options.onProtocolError(
         from,
         `expected dest to be a client or one of ${known}, found ${message.dest}`,
         'invalid-message',
@@ -232,7 +236,10 @@ export class NodeNetwork implements Omit<ClientPort, 'brokenRules'> {
     const message = parseExactly(Buffer.from(bytes).toString('utf8')) as unknown as Message;
     const { src, dest, body } = message;
     if (!isRpcBody(body)) {
-      this.#options.onMistake(from, `expected a body with a type for ${dest}, found ${JSON.stringify(body)}`);
+      this.#options.onProtocolError(
+        from,
+        `expected a body with a type for ${dest}, found ${JSON.stringify(body)}`,
+      );
       return;
     }
     const service = this.#services.get(dest);
@@ -251,10 +258,10 @@ export class NodeNetwork implements Omit<ClientPort, 'brokenRules'> {
     const received = this.#requests.receive(clientId, body);
     const what = `${body.type} with in_reply_to ${body.in_reply_to === undefined ? 'missing' : JSON.stringify(body.in_reply_to)} for ${clientId}`;
     if (received === 'again')
-      this.#options.onMistake(from, `expected one answer to a request, found another: ${what}`);
+      this.#options.onProtocolError(from, `expected one answer to a request, found another: ${what}`);
     if (received === 'unasked') {
       const wanted = typeof body.in_reply_to === 'string' ? 'a number, ' : '';
-      this.#options.onMistake(
+      this.#options.onProtocolError(
         from,
         `expected in_reply_to to be ${wanted}the msg_id of a request, found ${what}`,
       );

@@ -224,8 +224,8 @@ export class NodeProcess implements SupervisedProcess {
   /** Returns the last line that names an error, otherwise the last line. Lines that begin with a space or dots are source code in a stack trace. */
   #lastWords(): string {
     const lines = this.#lastLines.filter(line => line.trim() !== '');
-    const telling = lines.findLast(line => /^(?!\s|\.{3}).*(error|exception|panic|fatal)/i.test(line));
-    const line = telling ?? lines.at(-1);
+    const errorLine = lines.findLast(line => /^(?!\s|\.{3}).*(error|exception|panic|fatal)/i.test(line));
+    const line = errorLine ?? lines.at(-1);
     return line === undefined ? '' : shown(line.trim());
   }
 

@@ -5,10 +5,10 @@
  */
 
 import { createWriteStream, type WriteStream } from 'node:fs';
-import { Conduct, type Mistake } from './conduct.js';
 import { LogTerms } from './log-terms.js';
 import type { OwnTrace } from './own-trace.js';
 import { idOf } from './protocol/message.js';
+import { type ProtocolError, ProtocolErrorLog } from './protocol-errors.js';
 import { type ReportedState, readReportedState } from './reported-state.js';
 
 const KEPT_LINES = 500;
@@ -20,13 +20,13 @@ interface OwnNodeOptions {
   /** Null if the lines are kept only in memory. */
   readonly logFile: LogFile | null;
   /** Called when the program violates the protocol. */
-  readonly onMistake: (mistake: Mistake) => void;
+  readonly onProtocolError: (mistake: ProtocolError) => void;
 }
 
 export class OwnNode {
   readonly #options: OwnNodeOptions;
   readonly #lines: string[] = [];
-  #conduct: Conduct;
+  #protocolErrors: ProtocolErrorLog;
   /** Last state of the previous process. Fields that the new process does not report keep their value. */
   #earlier: ReportedState | null = null;
   /** Whether the program reports its state itself. Other lines are then not interpreted. */
@@ -36,16 +36,16 @@ export class OwnNode {
 
   constructor(options: OwnNodeOptions) {
     this.#options = options;
-    this.#conduct = new Conduct(options.onMistake);
+    this.#protocolErrors = new ProtocolErrorLog(options.onProtocolError);
   }
 
-  get conduct(): Conduct {
-    return this.#conduct;
+  get protocolErrors(): ProtocolErrorLog {
+    return this.#protocolErrors;
   }
 
   /** Resets the data of the previous process. */
   restart(): void {
-    this.#conduct = new Conduct(this.#options.onMistake);
+    this.#protocolErrors = new ProtocolErrorLog(this.#options.onProtocolError);
     this.#earlier = this.state ?? this.#earlier;
     this.state = null;
   }
@@ -78,8 +78,8 @@ export class OwnNode {
   }
 
   /** Returns the newest lines on standard error, oldest first. */
-  lines(most = KEPT_LINES): readonly string[] {
-    return this.#lines.slice(-most);
+  lines(max = KEPT_LINES): readonly string[] {
+    return this.#lines.slice(-max);
   }
 }
 

@@ -15,7 +15,6 @@ import type { LifecycleEvent } from '../cluster/supervisor/supervisor.js';
 import { TraceFile } from '../cluster/trace-file.js';
 import { LinKvEngine } from '../store/engine/lin-kv/lin-kv-engine.js';
 import { RaftRules } from './checkers/raft-rules.js';
-import type { Mistake } from './conduct.js';
 import { introduceNode } from './introduce-node.js';
 import { NodeLinKv } from './node-lin-kv.js';
 import { NodeNetwork } from './node-network.js';
@@ -27,6 +26,7 @@ import type { OwnNodesSpec } from './own-nodes-spec.js';
 import { OwnTrace } from './own-trace.js';
 import { linkCode } from './program-files.js';
 import { idOf, type Service } from './protocol/message.js';
+import type { ProtocolError } from './protocol-errors.js';
 import { type ReportedState, raftStatusOf } from './reported-state.js';
 
 /** Number of log lines per node in each status. */
@@ -36,7 +36,7 @@ const SHOWN_TYPES = 50;
 
 const MAX_BROKEN_RULES = 100;
 /** Later mistakes are kept only if they have a new code. */
-const MAX_MISTAKES = 50;
+const MAX_PROTOCOL_ERRORS = 50;
 
 export class OwnRuntime extends ProcessCluster<NodeProcess> {
   readonly language: OwnLanguage;
@@ -48,7 +48,7 @@ export class OwnRuntime extends ProcessCluster<NodeProcess> {
   readonly #rules = new RaftRules();
   /** Descriptions of the first broken rules. */
   readonly brokenRules: string[] = [];
-  readonly mistakes: Mistake[] = [];
+  readonly mistakes: ProtocolError[] = [];
 
   constructor(
     spec: OwnNodesSpec,
@@ -74,7 +74,7 @@ export class OwnRuntime extends ProcessCluster<NodeProcess> {
     this.network = new NodeNetwork({
       router: this.router,
       services,
-      onMistake: (node, text, code) => this.node(node).conduct.mistake(text, code),
+      onProtocolError: (node, text, code) => this.node(node).protocolErrors.mistake(text, code),
       trace: this.#trace,
       livesBefore: spec.dataDirectory === null ? 0 : countLives(spec.dataDirectory),
       latency: spec.latency,
@@ -88,9 +88,10 @@ export class OwnRuntime extends ProcessCluster<NodeProcess> {
       node,
       trace: this.#trace,
       logFile: logs === null ? null : new LogFile(join(logs, `${idOf(node)}.log`)),
-      onMistake: ({ code, text }) => {
+      onProtocolError: ({ code, text }) => {
         this.board.event(node, { code: 'protocol-violation', mistake: code, message: text });
-        const isKept = this.mistakes.length < MAX_MISTAKES || !this.mistakes.some(kept => kept.code === code);
+        const isKept =
+          this.mistakes.length < MAX_PROTOCOL_ERRORS || !this.mistakes.some(kept => kept.code === code);
         if (isKept) this.mistakes.push({ code, text: `node ${node}: ${text}` });
       },
     });
@@ -144,8 +145,8 @@ export class OwnRuntime extends ProcessCluster<NodeProcess> {
   #report(): void {
     const states = this.#nodes.map(({ state }) => state);
     for (const node of this.#nodes.keys()) {
-      const front = this.frontOf(node).report();
-      this.board.report(node, ownReport(raftStatusOf(node, states), front));
+      const gatewayReport = this.gatewayOf(node).report();
+      this.board.report(node, ownReport(raftStatusOf(node, states), gatewayReport));
     }
   }
 
@@ -162,22 +163,23 @@ export class OwnRuntime extends ProcessCluster<NodeProcess> {
       directory,
       onStarted: group => this.watchdog.add(group),
       onOutput: line => {
-        own.conduct.lines++;
+        own.protocolErrors.lines++;
         const message = this.network.send(node, line);
-        if (message !== null) own.conduct.see(message);
+        if (message !== null) own.protocolErrors.see(message);
       },
       onLog: line => {
         if (own.log(line)) this.#check(node, own.state);
       },
       onTooLong: (bytes, limit) =>
-        own.conduct.mistake(`expected a line of at most ${limit} bytes, found one of ${bytes}`),
+        own.protocolErrors.mistake(`expected a line of at most ${limit} bytes, found one of ${bytes}`),
       onFlood: limit =>
-        own.conduct.mistake(`prints more than ${limit} lines a second, so it is slowed down`, 'flood'),
+        own.protocolErrors.mistake(`prints more than ${limit} lines a second, so it is slowed down`, 'flood'),
       onExit: group => {
         this.watchdog.remove(group);
         this.network.detach(node);
       },
-      greet: process => introduceNode(this.network, node, process, own.conduct, this.#spec.startTimeoutMs),
+      greet: process =>
+        introduceNode(this.network, node, process, own.protocolErrors, this.#spec.startTimeoutMs),
     });
   }
 
@@ -232,9 +234,9 @@ const NOTHING_REPORTED: Omit<NodeReport, 'raft'> = {
  *
  * The applied state is not hashed, so it counts as equal on all nodes.
  */
-const ownReport = (raft: RaftStatus | null, front: Partial<NodeReport>): NodeReport => ({
+const ownReport = (raft: RaftStatus | null, gatewayReport: Partial<NodeReport>): NodeReport => ({
   ...NOTHING_REPORTED,
-  ...front,
+  ...gatewayReport,
   raft,
   hashedIndex: raft?.applied ?? 0,
 });

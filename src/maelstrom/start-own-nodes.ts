@@ -9,12 +9,12 @@ import { type ClusterOptions, resolveOptions } from '../cluster/cluster-options.
 import { RpcClient } from '../cluster/rpc/rpc.js';
 import { openCluster } from '../cluster/start-cluster.js';
 import type { ClientCalls, ClientPort } from './client-port.js';
-import type { Mistake } from './conduct.js';
 import type { Latency } from './latency.js';
 import { OwnNodeError } from './own-node-error.js';
 import type { OwnNodesSpec } from './own-nodes-spec.js';
 import { findProgram } from './program.js';
 import { idOf } from './protocol/message.js';
+import type { ProtocolError } from './protocol-errors.js';
 import type { WorkloadOptions, WorkloadResult } from './workloads/run-workload.js';
 
 const ENTRY = new URL('../../workers/own-nodes.js', import.meta.url);
@@ -61,7 +61,7 @@ export interface OwnNodes {
    */
   judge(options: WorkloadOptions): Promise<WorkloadResult>;
   /** Returns the first violations of the protocol. `onNotice` gets their texts when they happen. */
-  mistakes(): Promise<readonly Mistake[]>;
+  mistakes(): Promise<readonly ProtocolError[]>;
 }
 
 /**

@@ -32,7 +32,7 @@ export interface ShrinkResult {
 
 /** Time that is kept after the violation, so that the violation itself is not cut off. */
 const MARGIN_MS = 50;
-const LEAST_SAFETY_MS = 100;
+const MIN_SAFETY_MS = 100;
 
 /** Returns null if the plan causes no violation. */
 export function shrinkPlan(plan: Plan, options: ShrinkOptions): ShrinkResult | null {
@@ -97,7 +97,7 @@ class Shrinker {
     if (atMs + MARGIN_MS < this.#plan.safetyMs) this.#tryUntil(Math.ceil(atMs) + MARGIN_MS);
     for (;;) {
       const half = Math.round(this.#plan.safetyMs / 2);
-      if (half < LEAST_SAFETY_MS || !this.#tryUntil(half)) break;
+      if (half < MIN_SAFETY_MS || !this.#tryUntil(half)) break;
     }
     for (const part of [0.7, 0.85, 0.95]) this.#tryUntil(Math.round(this.#plan.safetyMs * part));
   }
@@ -150,7 +150,7 @@ class Shrinker {
 
   #shorterFaults(): void {
     for (const [at, fault] of this.#plan.faults.entries()) {
-      if (fault.forMs <= LEAST_SAFETY_MS) continue;
+      if (fault.forMs <= MIN_SAFETY_MS) continue;
       const shorter = { ...fault, forMs: Math.round(fault.forMs / 2) };
       this.#try({ faults: this.#plan.faults.map((other, i) => (i === at ? shorter : other)) });
     }

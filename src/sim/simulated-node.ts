@@ -27,7 +27,7 @@ import { SimulatedDisk } from './simulated-disk.js';
 import { recoveredLog, SimulatedFiles } from './simulated-files.js';
 
 /** `lost`: the node rejected its files and does not come back. `idle`: the node was never started. */
-export type Life = 'idle' | 'up' | 'paused' | 'down' | 'lost' | 'removed';
+export type Lifecycle = 'idle' | 'up' | 'paused' | 'down' | 'lost' | 'removed';
 
 /** Receives the events of a node. */
 export interface NodeListener {
@@ -69,7 +69,7 @@ export class SimulatedNode {
   readonly #clock: SimulatedClock;
   #driver: NodeDriver | null = null;
   #machine: StateMachine | null = null;
-  #life: Life = 'idle';
+  #lifecycle: Lifecycle = 'idle';
   /** Changes with every start and crash. Events from an earlier generation are ignored. */
   #generation = 0;
   #loop: NodeLoop | null = null;
@@ -101,18 +101,18 @@ export class SimulatedNode {
     this.#clock = new SimulatedClock(queue);
   }
 
-  get life(): Life {
-    return this.#life;
+  get life(): Lifecycle {
+    return this.#lifecycle;
   }
 
   /** The driver, or null unless the node is up. A paused node does not respond either. */
   get driver(): NodeDriver | null {
-    return this.#life === 'up' ? this.#driver : null;
+    return this.#lifecycle === 'up' ? this.#driver : null;
   }
 
   /** The state machine, or null if the node is down or paused. */
   get machine(): StateMachine | null {
-    return this.#life === 'up' ? this.#machine : null;
+    return this.#lifecycle === 'up' ? this.#machine : null;
   }
 
   /** The driver, even if the node is paused. */
@@ -131,25 +131,30 @@ export class SimulatedNode {
   }
 
   start(): void {
-    if (this.#life === 'up' || this.#life === 'paused' || this.#life === 'removed' || this.#life === 'lost')
+    if (
+      this.#lifecycle === 'up' ||
+      this.#lifecycle === 'paused' ||
+      this.#lifecycle === 'removed' ||
+      this.#lifecycle === 'lost'
+    )
       return;
-    this.#coverage.add(this.#life === 'idle' ? 'node-start' : 'node-restart');
+    this.#coverage.add(this.#lifecycle === 'idle' ? 'node-start' : 'node-restart');
     this.#generation += 1;
     try {
       this.#startLoop(this.#open());
-      this.#life = 'up';
+      this.#lifecycle = 'up';
       this.isDamaged = false;
     } catch (error) {
       if (error instanceof StorageError) {
         this.#coverage.add('node-refused-its-files');
-        this.#life = 'lost';
+        this.#lifecycle = 'lost';
         if (!this.isDamaged)
           this.#listener.alarm(this.index, `refuses files that nobody damaged: ${error.message}`);
         return;
       }
       if (!(error instanceof DiskError)) throw error;
       // An active disk fault made the start fail. The node stays down until the next start.
-      this.#life = 'down';
+      this.#lifecycle = 'down';
     }
   }
 
@@ -271,7 +276,7 @@ export class SimulatedNode {
   }
 
   receive(messages: readonly NodeMessage[]): void {
-    if (this.#life !== 'up' && this.#life !== 'paused') return;
+    if (this.#lifecycle !== 'up' && this.#lifecycle !== 'paused') return;
     for (const message of messages) {
       if (this.#hearsQuietly(message)) continue;
       this.#driver?.receiveMessage(message);
@@ -284,7 +289,7 @@ export class SimulatedNode {
    * get no reply.
    */
   #hearsQuietly(message: NodeMessage): boolean {
-    if (message.type !== 'Heartbeat' || message.quiet !== true || this.#life !== 'up') return false;
+    if (message.type !== 'Heartbeat' || message.quiet !== true || this.#lifecycle !== 'up') return false;
     const { from, to, term } = message;
     if (to !== this.raftId || this.#driver?.onLeaderContact(from, term) !== true) return false;
     this.#heardMs = this.#clock.monotonicMs();
@@ -297,31 +302,31 @@ export class SimulatedNode {
   }
 
   pause(): void {
-    if (this.#life !== 'up') return;
-    this.#life = 'paused';
+    if (this.#lifecycle !== 'up') return;
+    this.#lifecycle = 'paused';
     this.#loop?.hold();
   }
 
   resume(): void {
-    if (this.#life !== 'paused') return;
-    this.#life = 'up';
+    if (this.#lifecycle !== 'paused') return;
+    this.#lifecycle = 'up';
     this.#loop?.goOn();
   }
 
   /** Simulates a power failure. Each unsynced write is lost, torn or kept at random. */
   crash(): void {
-    if (this.#life !== 'up' && this.#life !== 'paused') return;
+    if (this.#lifecycle !== 'up' && this.#lifecycle !== 'paused') return;
     this.#end('down');
     this.#disk.crash();
   }
 
   /** Ends a node that is no longer a member, whether the node knows this or not. */
   retire(): void {
-    if (this.#life !== 'removed') this.#end('removed');
+    if (this.#lifecycle !== 'removed') this.#end('removed');
   }
 
-  #end(life: Life): void {
-    this.#life = life;
+  #end(life: Lifecycle): void {
+    this.#lifecycle = life;
     this.#generation += 1;
     this.#driver = null;
     this.#loop?.stop();
@@ -359,12 +364,12 @@ export class SimulatedNode {
 
   /** Gives a node that was removed or lost its files a new identity and empty files. Returns false for other nodes. */
   reincarnate(): boolean {
-    if (this.#life !== 'removed' && this.#life !== 'lost') return false;
+    if (this.#lifecycle !== 'removed' && this.#lifecycle !== 'lost') return false;
     this.incarnation += 1;
     this.isMember = false;
     this.isDamaged = false;
     this.#files.wipe();
-    this.#life = 'idle';
+    this.#lifecycle = 'idle';
     return true;
   }
 }

@@ -136,9 +136,9 @@ export class Campaign {
    * because no design survives every delay. Returns null if there is nothing to report.
    */
   async probeLateReplies(): Promise<CheckedTrial | null> {
-    const [calm] = this.#baseline;
+    const [baseline] = this.#baseline;
     let risk: CheckedTrial | null = null;
-    for (const suspect of calm === undefined ? [] : probesFor(calm)) {
+    for (const suspect of baseline === undefined ? [] : probesFor(baseline)) {
       const proof = await checkLateReply(suspect, this.#lateOptions);
       if (proof === null) continue;
       const { finding, trial } = proof;
@@ -253,15 +253,15 @@ export class Campaign {
       for (let run = 0; run < RUNS_TO_BELIEVE; run++) if (!(await failsOnce(candidate))) return false;
       return true;
     };
-    const least = schedule.length > 1 ? await reduceSchedule(schedule, { fails, isOver }) : schedule;
+    const shortest = schedule.length > 1 ? await reduceSchedule(schedule, { fails, isOver }) : schedule;
     const again = { failed: 0, runs: 0 };
     while (again.runs < RUNS_AT_THE_END && !isOver()) {
-      const hasFailed = await failsOnce(least);
+      const hasFailed = await failsOnce(shortest);
       if (isOver()) break;
       again.runs++;
       if (hasFailed) again.failed++;
     }
-    return { checked: last, schedule: least, again };
+    return { checked: last, schedule: shortest, again };
   }
 
   async #try(script: Script, seed: number, output: ProgramOptions['output']): Promise<Trial> {
@@ -307,16 +307,16 @@ export async function reduceSchedule(
   schedule: Schedule,
   { fails, isOver }: ReduceOptions,
 ): Promise<Schedule> {
-  let least = schedule;
+  let shortest = schedule;
   const isEnough = async (candidate: Schedule): Promise<boolean> => {
     const isFailing = await fails(candidate);
-    if (isFailing) least = candidate;
+    if (isFailing) shortest = candidate;
     return isFailing;
   };
   const search = fewer(schedule);
   let step = search.next();
   while (!step.done && !isOver()) step = search.next(await isEnough(step.value));
-  return least;
+  return shortest;
 }
 
 /** Thrown if the cluster cannot be reset. */

@@ -121,10 +121,10 @@ export async function crossCheck(
 export function meantFor({ events }: Pick<Trial, 'events'>): (fact: Fact) => boolean {
   const record = new ProgramRecord(settleUnknown(events));
   const { operations } = record;
-  const unheard = operations.filter(isLost);
-  if (unheard.length > 0 && unheard.every(operation => isLimiterCount(record, operation)))
+  const withLostReply = operations.filter(isLost);
+  if (withLostReply.length > 0 && withLostReply.every(operation => isLimiterCount(record, operation)))
     return ({ name }) => name === 'exit';
-  const lost = new Set(unheard.flatMap(({ keys }) => keys));
+  const lost = new Set(withLostReply.flatMap(({ keys }) => keys));
   const harmless = new Set([...keysWorkedOff(operations)].filter(key => lost.has(key)));
   for (const key of keysOfNoticedRepetitions(events)) harmless.add(key);
   return ({ key }) => key === null || !harmless.has(key);

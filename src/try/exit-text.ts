@@ -6,7 +6,7 @@
 import type { ProgramEnd } from './program.js';
 
 /** Printed by Node.js if an event emitter emits `error` without a listener. */
-const UNHEARD = /Unhandled 'error' event/;
+const UNHANDLED_ERROR = /Unhandled 'error' event/;
 /** Matches an error that Node.js, Python or another runtime prints at the start of a line, or pytest after `E`. */
 const ERROR = /^(?:E )?\s*(?:\[?(?:Uncaught )?)((?:[\w$.]+\.)?(?:[A-Z][\w$]*)?(?:Error|Exception)\b[^\n]*)/gm;
 const LONGEST = 160;
@@ -22,7 +22,7 @@ export function exitText({ exitCode, output }: Pick<ProgramEnd, 'exitCode' | 'ou
   const ended = `the program ended with exit status ${exitCode}`;
   const error = lastErrorIn(output);
   const named = error === undefined ? '' : `: ${error}`;
-  if (UNHEARD.test(output)) {
+  if (UNHANDLED_ERROR.test(output)) {
     return `${ended}, because the program does not handle the event “error” of its client; add client.on('error', …)${named}`;
   }
   return `${ended}${named}`;

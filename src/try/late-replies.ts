@@ -40,7 +40,7 @@ const RUNS_WITH = 3;
 const MAX_MISSES = 3;
 const BASELINE_RUNS = 2;
 /** A client that sends its next call sooner has not waited for the reply. */
-const LEAST_WAIT_MS = 20;
+const MIN_WAIT_MS = 20;
 /** The next call waits about as long as the first one did. The late reply must arrive during this time. */
 const DELAY_PER_WAIT = 1.4;
 const CONTROL_MARGIN_MS = 1_000;
@@ -133,7 +133,7 @@ const runLate = async (suspect: Suspect, delayMs: number, { run }: LateOptions):
 
 /** Whether the client waited for the reply, and sent its next call before the reply arrived. */
 const hasGivenUp = ({ waitedMs, delayMs }: LateRun): boolean =>
-  waitedMs >= LEAST_WAIT_MS && waitedMs <= delayMs - LEAST_WAIT_MS;
+  waitedMs >= MIN_WAIT_MS && waitedMs <= delayMs - MIN_WAIT_MS;
 
 /** Returns only a crossing of the late reply itself. */
 function crossingOf({ trial, late }: LateRun, baseline: readonly Trial[]): Crossing | null {

@@ -42,7 +42,7 @@ const LONG_OUTPUT = 30_000;
 const LAST_LINES = 20;
 const MAX_PARTS = 200;
 const LONGEST_LINE = 120;
-const LEAST_START = 5;
+const MIN_START = 5;
 /** A duration or a time of day. */
 const TIME = /\d ?(?:ms|s|seconds)\b|\d:\d\d:\d\d|duration/i;
 
@@ -229,7 +229,7 @@ function insteadText({ name }: Fact, outcome: Outcome, other: Outcome): string |
   const line = name.slice('line '.length);
   const known = new Set(other.lines);
   const unknown = outcome.lines.filter(each => !known.has(each));
-  const start = line.slice(0, Math.max(LEAST_START, Math.ceil(line.length / 3)));
+  const start = line.slice(0, Math.max(MIN_START, Math.ceil(line.length / 3)));
   const instead =
     unknown.find(each => formOf(each) === formOf(line)) ?? unknown.find(each => each.startsWith(start));
   return instead === undefined ? null : `the program printed ${quoted(instead)} instead of ${quoted(line)}`;

@@ -159,7 +159,7 @@ class ProcessGroup {
   }
 
   get lives(): boolean {
-    return groupLives(this.#id) || this.#marked.length > 0;
+    return isGroupAlive(this.#id) || this.#marked.length > 0;
   }
 
   /** The processes whose environment has the mark, also daemons that left the group. None if the system does not show the environment. */
@@ -214,7 +214,7 @@ class ProcessGroup {
 const MARK = 'RAFTKV_TRY';
 
 /** Whether any process of the group is still running. */
-function groupLives(id: number): boolean {
+function isGroupAlive(id: number): boolean {
   try {
     process.kill(-id, 0);
   } catch {

@@ -19,10 +19,10 @@ import { openEtcd } from '../../src/ops/migrate/etcd-end.js';
 import { type MigrationResult, migrate } from '../../src/ops/migrate/migration.js';
 import { openRedis, redisAddressOf } from '../../src/ops/migrate/redis-end.js';
 import type { StoreEnd } from '../../src/ops/migrate/store-end.js';
-import { EtcdMembers, hasEtcd } from '../helpers/etcd-members.js';
 import { triesOf } from '../helpers/long-form.js';
 import { MemoryStore } from '../helpers/memory-store.js';
 import { fillStore, hashOfStore } from '../helpers/migration-data.js';
+import { EtcdMembers, hasEtcd } from '../helpers/servers/etcd-members.js';
 import { isRedisInstalled, RedisProcess } from '../store/kv/redis-process.js';
 import { freePort } from '../try/proxy/redis-setup.js';
 

@@ -18,8 +18,8 @@ import { type TestResult, TestRun } from '../../src/check/test-run.js';
 import { MIXABLE } from '../../src/check/workloads/workloads.js';
 import { openTarget, type TargetFlags } from '../../src/cli/test-target.js';
 import { startCluster } from '../../src/index.js';
-import { Authority } from '../helpers/certificates.js';
 import { eventually, hasProgram, raftkv } from '../helpers/serve.js';
+import { Authority } from '../helpers/servers/certificates.js';
 
 const test = suite('targets of tests');
 

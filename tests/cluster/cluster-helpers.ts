@@ -8,7 +8,7 @@ import { connect } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type Cluster, type ClusterOptions, startCluster } from '../../src/index.js';
-import { CALM_ELECTIONS } from '../helpers/calm-elections.js';
+import { STABLE_ELECTIONS } from '../helpers/stable-elections.js';
 
 /** `TEST_THREADS=one` runs the same tests with all nodes in one thread. */
 const THREADS: Pick<ClusterOptions, 'threads'> = process.env.TEST_THREADS === 'one' ? { threads: 'one' } : {};
@@ -18,7 +18,7 @@ export async function withCluster(
   options: ClusterOptions,
   use: (cluster: Cluster) => Promise<void>,
 ): Promise<void> {
-  const config = { ...CALM_ELECTIONS, ...options.config };
+  const config = { ...STABLE_ELECTIONS, ...options.config };
   const cluster = await startCluster({ nodes: 3, seed: 7, ...THREADS, ...options, config });
   try {
     await use(cluster);

@@ -27,7 +27,7 @@ export function startEcho(spec: EchoSpec = {}, maxHeapMb = 64): EchoNode {
     {
       name: 'echo',
       entry: new URL('./echo-worker.js', import.meta.url),
-      identity: { node: 0, life: 1 },
+      identity: { node: 0, generation: 1 },
       forwarding: createForwardingTable(),
       spec,
       exposeCluster: () => {},

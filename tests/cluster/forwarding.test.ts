@@ -30,8 +30,8 @@ function free(table: ForwardingTable): string {
   const links = [0, 1, 2].flatMap(from => [0, 1, 2].map(to => ({ from, to })));
   return links
     .flatMap(({ from, to }) => {
-      const life = table.receiver(from, to);
-      return life === null ? [] : [`${from}${to}:${life}`];
+      const generation = table.receiver(from, to);
+      return generation === null ? [] : [`${from}${to}:${generation}`];
     })
     .join(' ');
 }
@@ -149,7 +149,7 @@ function sender() {
   const forwarder = new Forwarder(shared);
   const { port1, port2 } = new MessageChannel();
   const flags = createNodeFlags();
-  forwarder.connect(1, peerBehind({ node: 1, life: 12, port: port1, flags }));
+  forwarder.connect(1, peerBehind({ node: 1, generation: 12, port: port1, flags }));
   const close = (): void => port1.close();
   return { table, forwarder, port: port2, flags: new NodeFlags(flags), close };
 }

@@ -4,7 +4,7 @@
  * @module
  */
 
-import type { Life } from '../../src/cluster/router/forwarding-table.js';
+import type { Generation } from '../../src/cluster/router/forwarding-table.js';
 import { messageAt, messageCount, packFrame } from '../../src/cluster/router/frame-pack.js';
 import { type Drop, Router, type RouterOptions } from '../../src/cluster/router/router.js';
 import { nodeIndex } from '../../src/store/node/peer-id.js';
@@ -52,7 +52,7 @@ export class RouterHarness {
     return this.#timers.length;
   }
 
-  attach(node: number, life: Life | null = null): void {
+  attach(node: number, generation: Generation | null = null): void {
     const deliver = (frame: Frame): boolean => {
       this.frames.push(frame);
       for (let position = 0; position < messageCount(frame); position++) {
@@ -67,7 +67,7 @@ export class RouterHarness {
       }
       return true;
     };
-    this.router.attach(node, deliver, life);
+    this.router.attach(node, deliver, generation);
   }
 
   /** Sends one frame whose messages contain the given numbers. */

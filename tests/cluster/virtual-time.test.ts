@@ -6,7 +6,7 @@
 import * as assert from 'node:assert/strict';
 import { suite } from 'uvu';
 import { resolveOptions } from '../../src/cluster/cluster-options.js';
-import type { Front } from '../../src/cluster/node-thread/front.js';
+import type { NodeGateway } from '../../src/cluster/node-thread/node-gateway.js';
 import { launchInThread } from '../../src/cluster/one-thread/launch-in-thread.js';
 import { ClusterRuntime } from '../../src/cluster/runtime/cluster-runtime.js';
 import { openPlacement } from '../../src/cluster/runtime/placement.js';
@@ -16,7 +16,7 @@ import { VirtualTime } from '../helpers/virtual-time.js';
 const virtual = suite('virtual time');
 
 /** A frontend without clients. */
-const FRONT: Front = {
+const FRONT: NodeGateway = {
   port: 1,
   clientCount: () => 0,
   counters: () => ({

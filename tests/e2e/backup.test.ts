@@ -18,8 +18,8 @@ import * as assert from 'uvu/assert';
 import { ClusterClient, type NodeAddress, plain } from '../../src/base/client/index.js';
 import { restoreBackup } from '../../src/cluster/data/restore-backup.js';
 import { type Cluster, startCluster } from '../../src/index.js';
-import { Authority } from '../helpers/certificates.js';
 import { eventually, hasProgram, RAFTKV, type Ran } from '../helpers/serve.js';
+import { Authority } from '../helpers/servers/certificates.js';
 
 const NODES = 3;
 const PASSWORD = 'admin-Secret-1';

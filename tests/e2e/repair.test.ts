@@ -8,8 +8,8 @@ import { planRepair } from '../../src/cluster/data/repair-node.js';
 import { type Cluster, startCluster } from '../../src/index.js';
 import { getSurely, putSurely } from '../cluster/cluster-helpers.js';
 import { haveEqualStates } from '../equal-states.js';
-import { withAskedServer } from '../helpers/asked-server.js';
 import { eventually, raftkv, workspace } from '../helpers/serve.js';
+import { withAskedServer } from '../helpers/servers/asked-server.js';
 
 const PORT = 9400;
 const NODES = 3;

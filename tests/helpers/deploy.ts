@@ -5,7 +5,7 @@
  */
 import { execFile } from 'node:child_process';
 import { RAFTKV, type Ran } from './serve.js';
-import type { SshServer } from './ssh-server.js';
+import type { SshServer } from './servers/ssh-server.js';
 
 const LIMIT_MS = 90_000;
 

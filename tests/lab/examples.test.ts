@@ -4,8 +4,8 @@ import { join, resolve } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { runSimulated } from '../../src/cli/run/run-simulated.js';
-import type { ScriptFile } from '../../src/cli/run/script-files.js';
 import { parseScript } from '../../src/cluster/chaos/script/script.js';
+import type { ScriptFile } from '../../src/cluster/chaos/script/script-files.js';
 
 const test = suite('examples in virtual time');
 

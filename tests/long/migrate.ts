@@ -16,8 +16,8 @@ import { openEtcd } from '../../src/ops/migrate/etcd-end.js';
 import { migrate } from '../../src/ops/migrate/migration.js';
 import { openRedis } from '../../src/ops/migrate/redis-end.js';
 import type { StoreEnd } from '../../src/ops/migrate/store-end.js';
-import { EtcdMembers, hasEtcd } from '../helpers/etcd-members.js';
 import { fillStore, hashOfStore } from '../helpers/migration-data.js';
+import { EtcdMembers, hasEtcd } from '../helpers/servers/etcd-members.js';
 
 const keys = Number(process.argv[2] ?? 100_000);
 const say = (line: string): void => void process.stdout.write(`${line}\n`);

@@ -22,7 +22,7 @@ const folder = mkdtempSync(join(tmpdir(), 'raftkv-challenges-'));
 test.after(() => rmSync(folder, { recursive: true, force: true }));
 const run = spawnSync('python3', ['--version']).status === 0 ? test : test.skip;
 
-interface Mistake {
+interface ProtocolError {
   readonly name: string;
   /** Replacements in the program. Each pair contains a text that occurs exactly once, and its replacement. */
   readonly changes: readonly (readonly [string, string])[];
@@ -32,13 +32,13 @@ interface Mistake {
 
 interface Case {
   readonly right: string;
-  readonly wrong: Mistake & { readonly of?: string };
+  readonly wrong: ProtocolError & { readonly of?: string };
 }
 
 const BROADCAST = 'challenges/broadcast.py';
 const LOG = 'challenges/log.py';
 const TRANSACTIONS = 'challenges/transactions.py';
-const OWN_LOGS: Mistake = {
+const OWN_LOGS: ProtocolError = {
   name: 'every node has logs of its own',
   changes: [['return names[int(key) % len(names)]', 'return me']],
   says: /inconsistent-offsets/,
@@ -192,7 +192,7 @@ const CASES: Readonly<Record<string, Case>> = {
   },
 };
 
-function programWith({ changes, name }: Mistake, source: string): string {
+function programWith({ changes, name }: ProtocolError, source: string): string {
   let text = readFileSync(join(EXAMPLES, source), 'utf8');
   for (const [from, to] of changes) {
     assert.is(text.split(from).length, 2, `${source} has once: ${from}`);

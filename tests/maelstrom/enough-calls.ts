@@ -2,8 +2,8 @@
 import { isOk } from '../../src/maelstrom/checkers/call.js';
 import type { WorkloadOptions } from '../../src/maelstrom/workloads/run-workload.js';
 
-const LEAST_ACKNOWLEDGED = 100;
-const LEAST_OF_A_KIND = 10;
+const MIN_ACKNOWLEDGED = 100;
+const MIN_OF_A_KIND = 10;
 
 /** @param after the load lasts at least until this has settled */
 export function untilEnoughCalls(
@@ -19,7 +19,7 @@ export function untilEnoughCalls(
       acknowledged.set(call.f, (acknowledged.get(call.f) ?? 0) + (isOk(call) ? 1 : 0));
       const counts = [...acknowledged.values()];
       const all = counts.reduce((sum, count) => sum + count, 0);
-      if (all >= LEAST_ACKNOWLEDGED && Math.min(...counts) >= LEAST_OF_A_KIND) void after.then(end, end);
+      if (all >= MIN_ACKNOWLEDGED && Math.min(...counts) >= MIN_OF_A_KIND) void after.then(end, end);
     },
   };
 }

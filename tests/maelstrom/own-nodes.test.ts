@@ -212,7 +212,7 @@ test('a node that ends by itself stays down, with its last words', async () => {
 });
 
 test('messages between nodes and with services take the latency, those with clients none', async () => {
-  const proxy = join(import.meta.dirname, '../helpers/service-proxy.js');
+  const proxy = join(import.meta.dirname, '../helpers/servers/service-proxy.js');
   const { cluster, clients } = await startOwnNodes({
     program: `node ${proxy}`,
     nodes: 2,
@@ -234,7 +234,7 @@ test('messages between nodes and with services take the latency, those with clie
 });
 
 test('the timeout of a workload grows with the latency, in a test and beside commands', async () => {
-  const proxy = join(import.meta.dirname, '../helpers/service-proxy.js');
+  const proxy = join(import.meta.dirname, '../helpers/servers/service-proxy.js');
   // A reply takes 1.2 s. The usual timeout of lin-kv is 1 s.
   const slow = await startOwnNodes({
     program: `node ${proxy}`,

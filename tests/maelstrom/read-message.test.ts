@@ -2,8 +2,8 @@
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { outcomeText } from '../../src/maelstrom/challenge/outcome-text.js';
-import type { MistakeCode } from '../../src/maelstrom/conduct.js';
 import { readMessage } from '../../src/maelstrom/protocol/read-message.js';
+import type { ProtocolErrorCode } from '../../src/maelstrom/protocol-errors.js';
 
 const test = suite('lines of a node');
 
@@ -26,7 +26,7 @@ test('an object that was printed without converting it to JSON names the functio
 });
 
 test('a program that passes with other output is told that Maelstrom would fail it', () => {
-  const outcome = (code: MistakeCode) =>
+  const outcome = (code: ProtocolErrorCode) =>
     ({
       test: { program: './node', nodes: 1, workload: 'echo', seconds: 1, seed: 1 },
       result: { ok: true, faults: [], figures: [], calls: [], undecided: null, zeroNs: 0 },

@@ -8,7 +8,7 @@ const test = suite('reported state');
 
 /** Returns the rules that one node breaks with these lines on standard error. `restart` starts a new process. */
 function brokenBy(...lines: readonly string[]): readonly string[] {
-  const node = new OwnNode({ node: 0, trace: null, logFile: null, onMistake: () => undefined });
+  const node = new OwnNode({ node: 0, trace: null, logFile: null, onProtocolError: () => undefined });
   const rules = new RaftRules();
   return lines.flatMap(line => {
     if (line === 'restart') node.restart();

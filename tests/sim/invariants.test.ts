@@ -15,7 +15,7 @@ const EMPTY: RecoveredLog = { base: 0, snapshotIndex: 0, entries: [] };
 const idOf = (node: number): number => node + 1;
 
 /** Writes a trace step by step. */
-class Story {
+class EventList {
   readonly #invariants = new Invariants(
     () => 1234,
     () => VOTERS,
@@ -85,13 +85,13 @@ class Story {
 }
 
 /** Node 0 is the leader of term 1. All nodes have entry 1, which node 0 has committed. */
-const committed = (): Story => {
-  const story = new Story().startAll().elect(0, 1);
+const committed = (): EventList => {
+  const story = new EventList().startAll().elect(0, 1);
   for (const node of VOTERS) story.append(node, 1, 1).ack(node, 1, 1);
   return story.commit(0, 1);
 };
 
-const BROKEN: readonly (readonly [ViolationKind, string, (story: Story) => void, Story?])[] = [
+const BROKEN: readonly (readonly [ViolationKind, string, (story: EventList) => void, EventList?])[] = [
   [
     'election-safety',
     'two leaders in a term',
@@ -197,7 +197,7 @@ const BROKEN: readonly (readonly [ViolationKind, string, (story: Story) => void,
 for (const [kind, what, tell] of BROKEN) {
   test(`${kind}: ${what}`, () => {
     try {
-      tell(new Story());
+      tell(new EventList());
       assert.unreachable('nothing was noticed');
     } catch (error) {
       assert.instance(error, Violation, String(error));
@@ -209,7 +209,7 @@ for (const [kind, what, tell] of BROKEN) {
   });
 }
 
-const AFTER_COMMIT: readonly (readonly [ViolationKind, string, (story: Story) => void])[] = [
+const AFTER_COMMIT: readonly (readonly [ViolationKind, string, (story: EventList) => void])[] = [
   [
     'committed-entry-truncated',
     'another node truncates what is committed',
@@ -274,7 +274,7 @@ test('a life without faults breaks nothing', () => {
 });
 
 test('a leader of an earlier term, elected late, need not have what a later one committed', () => {
-  const story = new Story().startAll();
+  const story = new EventList().startAll();
   for (const node of VOTERS) story.term(node, 1).vote(node, 1, 2);
   for (const node of [0, 1]) story.term(node, 2).vote(node, 2, 0);
   story.observe(0, { ev: 'leader', term: 2 });
@@ -283,11 +283,11 @@ test('a leader of an earlier term, elected late, need not have what a later one 
 });
 
 test('what was never acknowledged may be lost', () => {
-  new Story().startAll().term(1, 1).append(1, 1, 1).start(1, { term: 0 });
+  new EventList().startAll().term(1, 1).append(1, 1, 1).start(1, { term: 0 });
 });
 
 test('a new identity is not bound by the promises of the one before', () => {
-  new Story().startAll().vote(2, 3, 0).append(2, 1, 1).ack(2, 1, 1).forget(2).start(2);
+  new EventList().startAll().vote(2, 3, 0).append(2, 1, 1).ack(2, 1, 1).forget(2).start(2);
 });
 
 test.run();

@@ -6,7 +6,7 @@
 import { resolve } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { TryResult } from '../../src/cli/try/try-result.js';
+import type { TryResult } from '../../src/try/session/try-result.js';
 import { isLong } from '../helpers/long-form.js';
 import { tryResult } from '../helpers/try-result.js';
 

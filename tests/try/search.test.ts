@@ -7,7 +7,6 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { RecordedEvent } from '../../src/check/calls/recorded-call.js';
 import { findingsIn } from '../../src/check/findings/find.js';
-import { repeatCommand } from '../../src/cli/try/repeat-command.js';
 import { parse } from '../../src/cluster/chaos/language/parse.js';
 import { print } from '../../src/cluster/chaos/language/print.js';
 import { coverageText } from '../../src/try/search/coverage.js';
@@ -15,6 +14,7 @@ import { FAULT_KINDS, type FaultKind } from '../../src/try/search/fault-kinds.js
 import { replayFaults } from '../../src/try/search/replay.js';
 import { Search } from '../../src/try/search/search.js';
 import { symptomOf } from '../../src/try/search/symptom.js';
+import { repeatCommand } from '../../src/try/session/repeat-command.js';
 import { Recording } from '../check/findings/recording.js';
 
 /** Runs all steps as if the program survived them. */

@@ -8,7 +8,7 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { annotationsOf } from '../../src/cli/try/annotations.js';
+import { annotationsOf } from '../../src/try/session/annotations.js';
 import { tryResult } from '../helpers/try-result.js';
 import { isRedisInstalled } from '../store/kv/redis-process.js';
 

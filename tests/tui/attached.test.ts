@@ -13,9 +13,9 @@ import { fileURLToPath } from 'node:url';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { type Cluster, startCluster } from '../../src/index.js';
-import { Authority } from '../helpers/certificates.js';
 import { mutantNode } from '../helpers/mutant-node.js';
 import { hasProgram } from '../helpers/serve.js';
+import { Authority } from '../helpers/servers/certificates.js';
 import { explainedEntry } from './explained-entry.js';
 import { hasTmux, TmuxTerminal } from './tmux-terminal.js';
 

@@ -71,9 +71,9 @@ export class LoadControl {
   }
 
   /** Pauses the load while it would disturb a tour or script. @returns a function that resumes the load */
-  async pause(rests: (check: LiveCheck) => boolean): Promise<() => void> {
+  async pause(shouldPause: (check: LiveCheck) => boolean): Promise<() => void> {
     const resting = this.#check;
-    if (resting === null || !rests(resting)) return () => {};
+    if (resting === null || !shouldPause(resting)) return () => {};
     this.#check = null;
     await resting.stop();
     return () => {

@@ -62,7 +62,7 @@ const LOAD_WIDTH = 60;
 const MIN_LOAD_HEIGHT = 8;
 const MIN_NODES_WIDTH = 50;
 /** Minimum width of the nodes panel with the term, log and commit index of each node. */
-const LEAST_BESIDE = 40;
+const MIN_BESIDE = 40;
 
 /** Returns the width of a cell in the link matrix. Wide cells show decimals. */
 export function linkCellWidth(columns: number, nodes: number): number {
@@ -85,9 +85,9 @@ const STRIP: Band = { kind: 'strip', height: 1 };
 
 function topBand(input: LayoutInput, available: number): Band {
   const { columns, nodes, hasLoad, borrowed } = input;
-  const least = MIN_EVENTS_HEIGHT + (hasLoad ? 1 : 0);
+  const min = MIN_EVENTS_HEIGHT + (hasLoad ? 1 : 0);
   const detail = available + borrowed >= nodes + TABLE_FRAME + 1 + MIN_EVENTS_HEIGHT + 4 ? 1 : 0;
-  const height = Math.max(5, Math.min(nodes + TABLE_FRAME + detail, available - least));
+  const height = Math.max(5, Math.min(nodes + TABLE_FRAME + detail, available - min));
   const wanted = Math.max(
     linksWidth(nodes, linkCellWidth(columns, nodes)),
     columns >= WIDE_COLUMNS ? WIDE_LINKS_WIDTH : 0,
@@ -133,7 +133,7 @@ function isPlaced(bands: readonly Band[], panel: PanelId): boolean {
 
 /** Places the nodes, with their most important columns, beside the focused panel. If there is room, the events are below both. */
 function besideNodes({ columns, nodes, focus }: LayoutInput, available: number): readonly Band[] {
-  const left = Math.max(LEAST_BESIDE, Math.floor(columns / 2));
+  const left = Math.max(MIN_BESIDE, Math.floor(columns / 2));
   const needed = nodes + TABLE_FRAME;
   const height = available - needed >= MIN_EVENTS_HEIGHT ? needed : available;
   const both = panels(height, ['nodes', left], [focus, columns - left]);

@@ -18,11 +18,11 @@ export class Expected {
 
 /** Spreadsheets write whole numbers with `.0`. A value such as `27.000` is rejected, because it may mean 27 or 27000. */
 export const integer =
-  (least: number, most: number, what: string): Reader<number> =>
+  (min: number, max: number, what: string): Reader<number> =>
   text => {
     const value = Number(text);
-    const fits = /^\d+(\.0{1,2})?$/.test(text) && value >= least && value <= most;
-    return fits ? value : new Expected(`${what} ${least}–${most}`);
+    const fits = /^\d+(\.0{1,2})?$/.test(text) && value >= min && value <= max;
+    return fits ? value : new Expected(`${what} ${min}–${max}`);
   };
 
 export const port = integer(1, 65_535, 'a port');
@@ -34,7 +34,7 @@ const TIME = /^(\d+\.?\d*|\.\d+)(e[+-]?\d+)?\s*(s|ms|sec|seconds?|milliseconds?)
  * milliseconds without a unit, which the Raft paper and many programs use.
  */
 export const seconds =
-  (most: number): Reader<number> =>
+  (max: number): Reader<number> =>
   text => {
     const [, number = '', exponent = '', unit = 's'] = TIME.exec(withDecimalPoint(text)) ?? [];
     const isMilliseconds = /^m/i.test(unit);
@@ -42,10 +42,10 @@ export const seconds =
     // `1.500ms` is rejected: timers here do not measure microseconds, so the point probably separates thousands.
     if (isMilliseconds && /^\d+\.\d{3}$/.test(number))
       return new Expected('a time without a thousands separator');
-    if (number !== '' && value >= 1 && value <= most * 1000) return value;
-    const isLong = number !== '' && !isMilliseconds && value > most * 1000;
+    if (number !== '' && value >= 1 && value <= max * 1000) return value;
+    const isLong = number !== '' && !isMilliseconds && value > max * 1000;
     return new Expected(
-      `a time in seconds 0.001–${most}${isLong ? ` (milliseconds are written ${number}ms)` : ''}`,
+      `a time in seconds 0.001–${max}${isLong ? ` (milliseconds are written ${number}ms)` : ''}`,
     );
   };
 

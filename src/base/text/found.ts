@@ -7,12 +7,12 @@ import { printableLine } from './printable.js';
 
 const MAX_CHARACTERS = 60;
 
-/** @param most maximum number of characters to show */
-export function found(text: string, most = MAX_CHARACTERS): string {
+/** @param max maximum number of characters to show */
+export function found(text: string, max = MAX_CHARACTERS): string {
   if (text === '') return 'nothing';
   // Only the beginning is processed, because the text may have megabytes.
-  const start = Array.from(text.slice(0, 2 * most))
-    .slice(0, most)
+  const start = Array.from(text.slice(0, 2 * max))
+    .slice(0, max)
     .join('');
   const shown = printableLine(start);
   return start.length === text.length ? shown : `${shown}… (${text.length} characters)`;

@@ -16,14 +16,14 @@ type Mentions = ReadonlyMap<string, number>;
  * from the lost reply. If the program counted existing things that have numbers themselves, it would also use the
  * number from the lost reply.
  *
- * @param unheard reply of the first of the two executions, which the client did not receive
+ * @param lostReply reply of the first of the two executions, which the client did not receive
  */
 export function isDrawnForNames(
   record: ProgramRecord,
   { identity, call }: Operation,
-  unheard: Reply,
+  lostReply: Reply,
 ): boolean {
-  if (typeof unheard !== 'number' && typeof unheard !== 'bigint') return false;
+  if (typeof lostReply !== 'number' && typeof lostReply !== 'bigint') return false;
   const baseline = record.baselineOperations.filter(operations => drawnIn(operations, identity).length > 0);
   const runs = [record.operations, ...baseline].map(operations => ({
     drawn: drawnIn(operations, identity),
@@ -33,7 +33,7 @@ export function isDrawnForNames(
   if (here === undefined || here.drawn.length === 0) return false;
   return [...here.places].some(
     ([place, mentions]) =>
-      (mentions.get(String(unheard)) ?? 0) < call.atMs &&
+      (mentions.get(String(lostReply)) ?? 0) < call.atMs &&
       runs.every(({ drawn, places }) => areAllIn(drawn, places.get(place))),
   );
 }

@@ -10,12 +10,12 @@ import { claimedTwice } from './patterns/claimed-twice.js';
 import { givenUp, unconfirmed } from './patterns/left-open.js';
 import { lockOvertime } from './patterns/locks.js';
 import { lostUpdates } from './patterns/lost-updates.js';
-import { isUnheardMove, movedAndForgotten } from './patterns/moved.js';
+import { isMoveWithLostReply, movedAndForgotten } from './patterns/moved.js';
 import { neverExpires } from './patterns/never-expires.js';
 import { reconnectStorm } from './patterns/reconnects.js';
 import { repetitionsIn, sentTwice } from './patterns/sent-twice.js';
 import { readsElsewhere, staleReads } from './patterns/stale-reads.js';
-import { isTaken, isUnheardTake, takenAndLost } from './patterns/taken.js';
+import { isTaken, isTakeWithLostReply, takenAndLost } from './patterns/taken.js';
 import { unknownSentTwice } from './patterns/unknown-commands.js';
 import { ProgramRecord, type RecordOptions } from './record.js';
 import { replay } from './replay.js';
@@ -27,9 +27,9 @@ export function findingsIn(
   options: RecordOptions = {},
 ): readonly Finding[] {
   const record = new ProgramRecord(settleUnknown(events), options);
-  const repetitions = repetitionsIn(record).filter(({ first }) => !isUnheardTake(first));
+  const repetitions = repetitionsIn(record).filter(({ first }) => !isTakeWithLostReply(first));
   const reads = readsElsewhere(record);
-  const taken = record.operations.filter(operation => isTaken(operation) || isUnheardMove(operation));
+  const taken = record.operations.filter(operation => isTaken(operation) || isMoveWithLostReply(operation));
   const effects = new Set([...repetitions.flatMap(({ first, second }) => [first, second]), ...taken]);
   // Most records contain nothing that needs a replay.
   const replayed =

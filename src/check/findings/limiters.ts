@@ -13,7 +13,7 @@ import { replay } from './replay.js';
 const LONGEST_WINDOW_MS = 86_400_000;
 
 /** Further executions of the same count that must have changed the key. A key that only the retry changes again may be a mark. */
-const LEAST_OTHERS = 2;
+const MIN_OTHERS = 2;
 const MAX_LOOKS = 50;
 
 /** True if the operation counts in keys that expire soon. */
@@ -41,9 +41,7 @@ export function isLimiterCount(record: ProgramRecord, operation: Operation): boo
   // A script that wanted a mark would set it and change nothing the second time.
   const isLimiterScript =
     isScript && changes.every(({ after }) => typeof after === 'string' || after?.type === 'zset');
-  return (
-    changes.length > 0 && changes.every(isCount) && counts.length >= (isLimiterScript ? 1 : LEAST_OTHERS)
-  );
+  return changes.length > 0 && changes.every(isCount) && counts.length >= (isLimiterScript ? 1 : MIN_OTHERS);
 }
 
 /** A client sends the same script with EVAL on a new connection, and with EVALSHA afterwards. */

@@ -80,8 +80,8 @@ export function zpopmin(operation: Operation, values: Interner): Effect {
   if (ok !== true || output === undefined) return changing('zpopmin', entries => entries.slice(1), values);
   const replied = entriesOf(operation, output ?? []);
   if (replied.length === 0) return holding([], values);
-  const change: Change = ([least, ...others]) =>
-    replied.length === 1 && least === replied[0] ? others : undefined;
+  const change: Change = ([min, ...others]) =>
+    replied.length === 1 && min === replied[0] ? others : undefined;
   return changing(`zpopmin ${replied[0]}`, change, values);
 }
 

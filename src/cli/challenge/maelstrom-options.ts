@@ -64,10 +64,10 @@ interface Concurrency {
 const FAULTS = ['partition', 'kill', 'pause', 'one-way', 'duplicate', 'reorder'] as const;
 
 const numberFrom =
-  (least: number, what: string) =>
+  (min: number, what: string) =>
   (text: string): number => {
     const value = Number(text);
-    if (text.trim() === '' || !(value >= least) || !Number.isFinite(value))
+    if (text.trim() === '' || !(value >= min) || !Number.isFinite(value))
       throw new InvalidArgumentError(`expected ${what}, found ${found(text)}`);
     return value;
   };

@@ -9,7 +9,7 @@ import { print } from '../../base/console/terminal.js';
 import { readCopyFile } from '../../try/proxy/shared/copy-file.js';
 import { finishRestore } from '../../try/proxy/shared/finish-restore.js';
 import { ServerData } from '../../try/proxy/shared/server-data.js';
-import { targetAddressOf } from '../target-address.js';
+import { targetAddressOf } from '../../try/proxy/target-address.js';
 
 interface Flags {
   readonly target?: string;

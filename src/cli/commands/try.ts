@@ -17,10 +17,10 @@ import {
   GENERAL_FAULTS,
   USUAL_FAULTS,
 } from '../../try/search/fault-kinds.js';
+import { type TryFlags, USUAL_MINUTES, USUAL_RUNS } from '../../try/session/flags.js';
 import { configOf, namesIn, wholeNumber } from '../arguments.js';
+import { runTry } from '../run-try.js';
 import { checkSpawnFlags, checkTargetFlags, withSpawnFlags, withTargetFlags } from '../target-flags.js';
-import { type TryFlags, USUAL_MINUTES, USUAL_RUNS } from '../try/flags.js';
-import { runTry } from '../try/run-try.js';
 
 export const tryCommand = (): Command => withTargetFlags(withSpawnFlags(plainCommand())).action(run);
 

@@ -11,11 +11,11 @@ import { Observer } from '../../check/observer.js';
 import { grouped } from '../../check/report/html.js';
 import { circumstancesOf } from '../../check/report/run-circumstances.js';
 import type { ScriptResult } from '../../check/report/script-page.js';
+import { faultPeriods } from '../../cluster/chaos/script/fault-periods.js';
 import { runScript, type ScriptReport, type ScriptStep } from '../../cluster/chaos/script/run-script.js';
+import { scriptExecutor } from '../../cluster/chaos/script/script-executor.js';
+import type { ScriptFile } from '../../cluster/chaos/script/script-files.js';
 import type { Cluster } from '../../cluster/cluster.js';
-import { faultPeriods } from './fault-periods.js';
-import { scriptExecutor } from './script-executor.js';
-import type { ScriptFile } from './script-files.js';
 
 interface RunOptions {
   /** Replaces the initial seed of the script. */

@@ -6,9 +6,9 @@
 
 import { OperationFailed } from '../../base/console/cli-error.js';
 import type { ScriptReport, ScriptStep } from '../../cluster/chaos/script/run-script.js';
+import type { ScriptFile } from '../../cluster/chaos/script/script-files.js';
 import { DEFAULT_EXPERIMENT } from '../../lab/experiment/experiment.js';
 import { LabSession } from '../../lab/session/session.js';
-import type { ScriptFile } from './script-files.js';
 
 /** Limit of virtual time. A script that never ends would otherwise run forever. */
 const LONGEST_MS = 24 * 3_600_000;

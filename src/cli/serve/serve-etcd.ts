@@ -13,7 +13,7 @@ import type { GatewayFacts } from '../../ops/metrics/gateway-metrics.js';
 import type { MetricsServer } from '../../ops/metrics/metrics-server.js';
 import { portOrAuto } from '../arguments.js';
 import { type EtcdAccessFlags, etcdAccessOf, withEtcdAccess } from './etcd-flags.js';
-import type { EtcdFront } from './etcd-front.js';
+import type { EtcdGateway } from './etcd-gateway.js';
 import { atTime, log } from './server-log.js';
 
 export interface EtcdFlags extends EtcdAccessFlags {
@@ -41,24 +41,24 @@ export const serveEtcd = async (
 ): Promise<void> => {
   if (flags.endpoints === undefined) throw new InvalidOperation('--engine etcd needs --endpoints or --spawn');
   const etcd = etcdAccessOf(flags.endpoints, flags, process.env);
-  const { openEtcdFront } = await import('./etcd-front.js');
+  const { openEtcdGateway } = await import('./etcd-gateway.js');
   const [host = 'localhost'] = config.servers;
   const port = flags.port === 'auto' ? 0 : (flags.port ?? config.portStart);
   const users = loadUsers(config, process.env, log);
-  let front: EtcdFront | null = null;
-  const metrics = await openMetrics(() => front, config, flags);
+  let gateway: EtcdGateway | null = null;
+  const metrics = await openMetrics(() => gateway, config, flags);
   try {
-    front = await openEtcdFront({ etcd, host, port, config, users, report: log });
-    print(`ready: gateway at ${host}:${front.port} in front of ${shown(front)}${atTime()}`);
+    gateway = await openEtcdGateway({ etcd, host, port, config, users, report: log });
+    print(`ready: gateway at ${host}:${gateway.port} in front of ${shown(gateway)}${atTime()}`);
     log(`${await stopped}: stopping`);
   } finally {
     await metrics?.close();
-    await front?.close();
+    await gateway?.close();
   }
 };
 
 const openMetrics = async (
-  frontNow: () => EtcdFront | null,
+  currentGateway: () => EtcdGateway | null,
   config: ClusterConfig,
   flags: EtcdFlags,
 ): Promise<MetricsServer | null> => {
@@ -69,13 +69,13 @@ const openMetrics = async (
   try {
     const server = await serveMetrics(config.metricsHost, port, {
       metrics: async () => {
-        const front = frontNow();
-        return front === null ? '' : gatewayMetrics(factsOf(front));
+        const gateway = currentGateway();
+        return gateway === null ? '' : gatewayMetrics(factsOf(gateway));
       },
       health: async () => {
-        const front = frontNow();
-        if (front === null) return STARTING;
-        const isHealthy = front.engine.isLed;
+        const gateway = currentGateway();
+        if (gateway === null) return STARTING;
+        const isHealthy = gateway.engine.isLed;
         return { isHealthy, facts: { status: isHealthy ? 'ok' : 'no-leader', engine: 'etcd' } };
       },
     });
@@ -86,7 +86,7 @@ const openMetrics = async (
   }
 };
 
-const factsOf = ({ gateway, engine }: EtcdFront): GatewayFacts => ({
+const factsOf = ({ gateway, engine }: EtcdGateway): GatewayFacts => ({
   ...gateway.metrics(),
   conflicts: engine.conflicts,
   isLed: engine.isLed,
@@ -97,7 +97,7 @@ const factsOf = ({ gateway, engine }: EtcdFront): GatewayFacts => ({
   })),
 });
 
-const shown = ({ engine }: EtcdFront): string => {
+const shown = ({ engine }: EtcdGateway): string => {
   const reachable = engine.members.filter(member => member.reachable);
   const [first] = reachable;
   const version = first?.reachable === true ? first.version : '?';

@@ -63,7 +63,7 @@ export const loadStart = async (
   if (flags.engine === 'redis') {
     const [{ startTarget }, { targetOptionsOf }] = await Promise.all([
       import('../../try/proxy/start-target.js'),
-      import('../target-flags.js'),
+      import('../../try/proxy/target-options.js'),
     ]);
     const target = targetOptionsOf(flags);
     return async options => (await startTarget({ ...options, ...target })).cluster;

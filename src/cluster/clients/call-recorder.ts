@@ -14,7 +14,7 @@ import type { CallReport } from './node-clients.js';
 const MAX_EVENTS = 500_000;
 
 /** State for one run of a node. */
-interface Life {
+interface NodeRun {
   /** Open connections, by the number that the gateway uses. */
   readonly connections: Map<number, RecordedConnection>;
   /** Positions of unfinished calls in the list of events. */
@@ -25,7 +25,7 @@ export class CallRecorder {
   isOn = false;
   readonly #onFull: () => void;
   #events: RecordedEvent[] = [];
-  readonly #lives = new Map<number, Life>();
+  readonly #runs = new Map<number, NodeRun>();
   #lastConnection = 0;
 
   /** @param onFull called once per record when the limit is reached */
@@ -40,27 +40,27 @@ export class CallRecorder {
   begin(): void {
     this.isOn = true;
     this.#events = [];
-    this.#lives.clear();
+    this.#runs.clear();
   }
 
-  /** @param life number of the node's run, unique in this process */
-  receive(life: number, reports: readonly CallReport[]): void {
+  /** @param run number of the node's run, unique in this process */
+  receive(run: number, reports: readonly CallReport[]): void {
     if (!this.isOn) return;
-    const known = this.#lives.get(life) ?? { connections: new Map(), open: new Map() };
-    this.#lives.set(life, known);
+    const known = this.#runs.get(run) ?? { connections: new Map(), open: new Map() };
+    this.#runs.set(run, known);
     for (const report of reports) this.#take(known, report);
   }
 
   /** Closes all connections of a node whose thread has ended. */
-  end(life: number): void {
-    const { connections } = this.#lives.get(life) ?? {};
-    this.#lives.delete(life);
+  end(run: number): void {
+    const { connections } = this.#runs.get(run) ?? {};
+    this.#runs.delete(run);
     for (const connection of connections?.values() ?? []) {
       this.#add({ ...connection, kind: 'closed', atMs: Date.now(), by: 'node' });
     }
   }
 
-  #take({ connections, open }: Life, report: CallReport): void {
+  #take({ connections, open }: NodeRun, report: CallReport): void {
     switch (report.kind) {
       case 'struck':
       case 'marked':

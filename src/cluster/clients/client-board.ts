@@ -51,7 +51,7 @@ export class ClientBoard implements ClientsControl {
   readonly #emit: ClientBoardOptions['emit'];
   #lastMark = 0;
   /** For each requested mark, the function to call when a node has reported it or has ended. Nodes are identified by the number of their run. */
-  readonly #marked = new Map<number, (life: number) => void>();
+  readonly #marked = new Map<number, (generation: number) => void>();
   readonly #recent = new RecentCalls();
   readonly #entryTimes: NonNullable<ClientBoardOptions['entryTimes']>;
   /** True while the gateways report calls for the list of recent calls. */
@@ -90,18 +90,18 @@ export class ClientBoard implements ClientsControl {
    */
   async #receiveAll(): Promise<void> {
     const mark = ++this.#lastMark;
-    const lives = new Set<number>();
+    const generations = new Set<number>();
     let onMarked = (): void => {};
-    this.#marked.set(mark, life => {
-      lives.add(life);
+    this.#marked.set(mark, generation => {
+      generations.add(generation);
       onMarked();
     });
     const { length } = await this.#askAll(gateway => gateway.markCalls(mark));
-    if (lives.size < length) {
+    if (generations.size < length) {
       await new Promise<void>(resolve => {
         const timer = setTimeout(resolve, MARK_LIMIT_MS);
         onMarked = () => {
-          if (lives.size < length) return;
+          if (generations.size < length) return;
           clearTimeout(timer);
           resolve();
         };
@@ -110,22 +110,22 @@ export class ClientBoard implements ClientsControl {
     this.#marked.delete(mark);
   }
 
-  /** Handles the reports of a gateway. `life` is the number of the node's run, unique in this process. */
-  receive(node: number, life: number, reports: readonly CallReport[]): void {
+  /** Handles the reports of a gateway. `generation` is the number of the node's run, unique in this process. */
+  receive(node: number, generation: number, reports: readonly CallReport[]): void {
     for (const report of reports) {
       if (report.kind === 'struck') this.#emit(node, { code: 'client-fault', message: report.text });
-      if (report.kind === 'marked') this.#marked.get(report.mark)?.(life);
+      if (report.kind === 'marked') this.#marked.get(report.mark)?.(generation);
     }
-    this.recorder.receive(life, reports);
-    if (this.#recent.isOn) this.#recent.receive(life, reports);
+    this.recorder.receive(generation, reports);
+    if (this.#recent.isOn) this.#recent.receive(generation, reports);
     else if (this.#isWatching) this.#unwatch();
   }
 
   /** Call this when a node's thread or its gateway has ended. */
-  end(life: number): void {
-    for (const onMarked of this.#marked.values()) onMarked(life);
-    this.recorder.end(life);
-    this.#recent.end(life);
+  end(generation: number): void {
+    for (const onMarked of this.#marked.values()) onMarked(generation);
+    this.recorder.end(generation);
+    this.#recent.end(generation);
   }
 
   /** Initial client settings for a node that starts. */
@@ -138,7 +138,7 @@ export class ClientBoard implements ClientsControl {
     return this.#recent.list(count);
   }
 
-  async life(id: number): Promise<CallLife | null> {
+  async generation(id: number): Promise<CallLife | null> {
     await this.#watch();
     const call = this.#recent.get(id);
     if (call === null) return null;

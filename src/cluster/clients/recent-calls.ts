@@ -73,10 +73,10 @@ export class RecentCalls {
     return wasOn;
   }
 
-  /** @param life number of the node's run, unique in this process */
-  receive(life: number, reports: readonly CallReport[]): void {
-    const open = this.#open.get(life) ?? new Map<number, number>();
-    this.#open.set(life, open);
+  /** @param generation number of the node's run, unique in this process */
+  receive(generation: number, reports: readonly CallReport[]): void {
+    const open = this.#open.get(generation) ?? new Map<number, number>();
+    this.#open.set(generation, open);
     for (const report of reports) {
       if (report.kind === 'asked') {
         if (isAside(report.event)) continue;
@@ -94,14 +94,14 @@ export class RecentCalls {
   }
 
   /** Ends the calls of a node whose thread has ended. Its unfinished calls stay without a reply. */
-  end(life: number): void {
-    for (const id of this.#open.get(life)?.values() ?? []) {
+  end(generation: number): void {
+    for (const id of this.#open.get(generation)?.values() ?? []) {
       const call = this.#calls.get(id);
       if (call === undefined) continue;
       this.#calls.set(call.id, { ...call, isOpen: false });
       this.#keepNotable({ ...call, isOpen: false });
     }
-    this.#open.delete(life);
+    this.#open.delete(generation);
   }
 
   get(id: number): RecentCall | null {
@@ -141,8 +141,8 @@ export class RecentCalls {
     this.#forget(this.#notable, MAX_NOTABLE);
   }
 
-  #forget(calls: Map<number, RecentCall>, most: number): void {
+  #forget(calls: Map<number, RecentCall>, max: number): void {
     const [oldest] = calls.keys();
-    if (calls.size > most && oldest !== undefined) calls.delete(oldest);
+    if (calls.size > max && oldest !== undefined) calls.delete(oldest);
   }
 }

@@ -42,11 +42,11 @@ export function newNamesIn(directory: DataDirectory, config: ClusterConfig): Hos
  */
 function formerHost(directory: DataDirectory, config: ClusterConfig, place: number): string | undefined {
   const server = config.servers[place];
-  const residents = [
+  const localNodes = [
     ...directory.nodes.map(({ node }) => ({ node, host: directory.host })),
     ...directory.elsewhere,
   ].filter(({ node }) => node < directory.founders && hostOfFounder(config, node) === server);
-  const hosts = new Set(residents.map(({ host }) => host));
+  const hosts = new Set(localNodes.map(({ host }) => host));
   return hosts.size === 1 ? [...hosts][0] : undefined;
 }
 

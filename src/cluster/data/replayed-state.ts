@@ -15,7 +15,7 @@ import { APPLYING, type StoredState, storedState } from './stored-state.js';
 
 const ENTRY = new URL('../../../workers/replay.js', import.meta.url);
 /** Share of the process's memory at which the replay stops. The system would otherwise kill the process before it names the entry. */
-const MOST_MEMORY = 0.9;
+const MAX_MEMORY = 0.9;
 const MEMORY_CHECK_MS = 20;
 const OUT_OF_MEMORY = 'ERR_WORKER_OUT_OF_MEMORY';
 /** An entry that stores only its arguments adds less than this. */
@@ -65,7 +65,7 @@ export async function replayedState(...[path, options]: ReplayTask): Promise<Rep
     resourceLimits: { stackSizeMb: THREAD_STACK_MB, maxOldGenerationSizeMb: heapMb },
   });
   const watch = setInterval(() => {
-    if (process.memoryUsage.rss() < MOST_MEMORY * processMb * MIB) return;
+    if (process.memoryUsage.rss() < MAX_MEMORY * processMb * MIB) return;
     clearInterval(watch);
     const error = new Error(`out of memory: this process may use ${processMb} MiB`);
     worker.emit('error', Object.assign(error, { code: OUT_OF_MEMORY }));

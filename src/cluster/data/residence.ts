@@ -30,8 +30,8 @@ export function isResidence(value: unknown): value is Residence {
   );
 }
 
-const isWhole = (value: unknown, most: number): boolean =>
-  typeof value === 'number' && Number.isInteger(value) && value >= 0 && value <= most;
+const isWhole = (value: unknown, max: number): boolean =>
+  typeof value === 'number' && Number.isInteger(value) && value >= 0 && value <= max;
 
 /** Merges the received record of a node into the known one. Returns `known` itself if the received record adds nothing. */
 export function mergeResidence(known: Residence, heard: Residence): Residence {

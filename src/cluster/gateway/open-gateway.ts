@@ -4,12 +4,12 @@
  * @module
  */
 
-import type { OpenFront } from '../node-thread/front.js';
+import type { OpenNodeGateway } from '../node-thread/node-gateway.js';
 import { clientLimits } from '../threads/client-limits.js';
 import { tlsOptionsOf } from './config/tls.js';
 import { Gateway } from './gateway.js';
 
-export const openGateway: OpenFront = async context => {
+export const openGateway: OpenNodeGateway = async context => {
   const { engine, spec, addresses, admin, others, reportCalls, backups, report } = context;
   const { isDataFull, dataLimitBytes, dataBytes } = context;
   const own = spec.addresses.find(({ node }) => node === spec.node);

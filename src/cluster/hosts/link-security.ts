@@ -30,7 +30,7 @@ export interface LinkSecurity {
   readonly tls: LinkTls | null;
 }
 
-const LEAST_SECRET_BYTES = 16;
+const MIN_SECRET_BYTES = 16;
 
 /** Thrown if the security settings do not allow the host to start its links. */
 class LinkSecurityError extends Error {
@@ -48,8 +48,8 @@ export function linkSecurity(
   files: LinkTlsFiles | null,
   servers: readonly string[],
 ): LinkSecurity {
-  if (secret !== null && Buffer.byteLength(secret) < LEAST_SECRET_BYTES) {
-    const text = `the secret of the host links is too short: at least ${LEAST_SECRET_BYTES} bytes are required`;
+  if (secret !== null && Buffer.byteLength(secret) < MIN_SECRET_BYTES) {
+    const text = `the secret of the host links is too short: at least ${MIN_SECRET_BYTES} bytes are required`;
     throw new LinkSecurityError('weak-secret', text);
   }
   const outside = servers.find(server => !isLoopback(server));

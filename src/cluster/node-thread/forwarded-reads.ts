@@ -23,7 +23,7 @@ import {
   refused,
 } from '../../store/node/requests/outcome.js';
 import type { ClusterTime } from '../time/cluster-time.js';
-import type { OtherFronts } from './front.js';
+import type { OtherGateways } from './node-gateway.js';
 
 const READ = 255;
 const REFUSED = 0;
@@ -37,7 +37,7 @@ interface ForwardParts {
   readonly node: number;
   /** Executes the reads of other nodes. */
   readonly engine: Engine;
-  readonly others: Pick<OtherFronts, 'broadcast' | 'answer'>;
+  readonly others: Pick<OtherGateways, 'broadcast' | 'answer'>;
   readonly later: ClusterTime['later'];
   readonly timeoutMs: number;
   readonly settle: (outcome: Outcome) => void;

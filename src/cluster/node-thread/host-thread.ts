@@ -10,7 +10,7 @@ import { NodeFlags } from '../router/node-flags.js';
 import { describeError, exposeRpc, RpcClient } from '../rpc/rpc.js';
 import type { LifecycleSignal, NodeWorkerData } from '../supervisor/node-process.js';
 import { MACHINE_TIME } from '../time/cluster-time.js';
-import type { OpenFront } from './front.js';
+import type { OpenNodeGateway } from './node-gateway.js';
 import { drawHashKey, NodeHost } from './node-host.js';
 import { ThreadLinks } from './node-links.js';
 import type { NodePlace } from './node-place.js';
@@ -21,14 +21,14 @@ const CLUSTER_CALL_TIMEOUT_MS = 120_000;
 export async function hostNode(
   data: NodeWorkerData<NodeSpec>,
   signals: MessagePort,
-  openFront: OpenFront,
+  openNodeGateway: OpenNodeGateway,
 ): Promise<void> {
   const place = threadPlace(data, signals);
   try {
     drawHashKey();
     const host = new NodeHost(place);
     signals.on('message', () => host.rouse());
-    await host.open(openFront);
+    await host.open(openNodeGateway);
   } catch (error) {
     place.fail(error);
   }

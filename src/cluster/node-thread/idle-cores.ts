@@ -51,7 +51,7 @@ export class IdleCores {
 const WINDOW_MS = 100;
 
 /** Minimum number of calls per window for a high rate. At lower rates, other delays matter more than the wake-up of cores. */
-const LEAST_CALLS = 50;
+const MIN_CALLS = 50;
 
 /** Detects whether clients call a node so often that the wake-up time of the CPU cores is a large part of their latency. */
 export class CallRate {
@@ -64,7 +64,7 @@ export class CallRate {
     // A window ends with the first call after `WINDOW_MS`, so a pause between calls makes it longer.
     const windows = (nowMs - this.#startedAtMs) / WINDOW_MS;
     if (windows >= 1) {
-      this.#isHigh = this.#calls >= LEAST_CALLS * windows;
+      this.#isHigh = this.#calls >= MIN_CALLS * windows;
       this.#startedAtMs = nowMs;
       this.#calls = 0;
     }

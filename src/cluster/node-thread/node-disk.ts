@@ -11,8 +11,8 @@ import {
   type Disk,
   DiskError,
   type DiskFile,
-  FileInFront,
   type FileUse,
+  ForwardingFile,
   type SyncDone,
 } from '../../store/storage/disk/disk.js';
 import { FaultyDisk } from '../../store/storage/disk/faulty-disk.js';
@@ -131,7 +131,7 @@ class MeasuredDisk implements Disk {
   }
 }
 
-class MeasuredFile extends FileInFront {
+class MeasuredFile extends ForwardingFile {
   readonly #syncs: LatencyHistogram;
   readonly #now: () => number;
 
@@ -220,7 +220,7 @@ class MortalDisk implements Disk {
   }
 }
 
-class MortalFile extends FileInFront {
+class MortalFile extends ForwardingFile {
   readonly #disk: MortalDisk;
   readonly #onClose: () => void;
 

@@ -30,13 +30,13 @@ import { Backups } from './backups.js';
 import { type DataLimit, dataLimitOf } from './data-limit.js';
 import { driverSettings, nodeTiming } from './driver-settings.js';
 import { ForwardedReads } from './forwarded-reads.js';
-import type { Front, OpenFront, OtherFronts } from './front.js';
 import { IdleCores } from './idle-cores.js';
 import { KvCalls } from './kv-calls.js';
 import { MessageTrace } from './message-trace.js';
 import { nodeApi } from './node-api.js';
 import { NodeClock } from './node-clock.js';
 import { type NodeDisk, openNodeDisk, openNodeStorage } from './node-disk.js';
+import type { NodeGateway, OpenNodeGateway, OtherGateways } from './node-gateway.js';
 import { type LoopHooks, NodeLoop } from './node-loop.js';
 import type { NodePlace } from './node-place.js';
 import { NodeReporter } from './node-reporter.js';
@@ -76,7 +76,7 @@ export class NodeHost {
   /** Shared with the front and updated in place. */
   readonly #addresses: NodeAddress[];
   #isOtherFull = false;
-  #front: Front | null = null;
+  #gateway: NodeGateway | null = null;
   #cancelRousing: () => void = () => {};
   #isLetGo = false;
   #hasEnded = false;
@@ -178,8 +178,8 @@ export class NodeHost {
   }
 
   /** Opens the node's port, then starts to participate in the cluster. */
-  async open(openFront: OpenFront): Promise<void> {
-    const front = await openFront({
+  async open(openNodeGateway: OpenNodeGateway): Promise<void> {
+    const gateway = await openNodeGateway({
       engine: this.#engines.open(),
       spec: this.#spec,
       addresses: this.#addresses,
@@ -192,13 +192,13 @@ export class NodeHost {
       dataBytes: () => this.#machine.byteSize,
       report: text => this.#place.emit({ kind: 'event', detail: { code: 'gateway-problem', message: text } }),
     });
-    this.#front = front;
+    this.#gateway = gateway;
     // The node was killed while its port was being opened.
     if (this.#hasEnded) {
-      await front.close();
+      await gateway.close();
       return;
     }
-    this.#place.emit({ kind: 'listening', port: front.port });
+    this.#place.emit({ kind: 'listening', port: gateway.port });
     this.#place.serve(
       nodeApi({
         driver: this.#driver,
@@ -206,7 +206,7 @@ export class NodeHost {
         clock: this.#clock,
         disk: this.#disk,
         kv: this.#kv,
-        clients: front.clients,
+        clients: gateway.clients,
         control: request => this.#control(request),
         setAddresses: addresses => this.#setAddresses(addresses),
         stop: () => this.#stop(),
@@ -223,7 +223,7 @@ export class NodeHost {
     this.#loop.wake();
   }
 
-  #others(): OtherFronts {
+  #others(): OtherGateways {
     return {
       broadcast: bytes => {
         const reported = this.#driver.broadcast(bytes);
@@ -243,11 +243,11 @@ export class NodeHost {
   /** Pauses the node until `goOn`. Clients can still connect but receive no replies. Other nodes in this thread continue. */
   hold(): void {
     this.#loop.hold();
-    this.#front?.hold(true);
+    this.#gateway?.hold(true);
   }
 
   goOn(): void {
-    this.#front?.hold(false);
+    this.#gateway?.hold(false);
     this.#loop.goOn();
   }
 
@@ -259,7 +259,7 @@ export class NodeHost {
     this.#hasEnded = true;
     this.#disk.end();
     this.#letGo();
-    await this.#front?.close();
+    await this.#gateway?.close();
   }
 
   /** Releases everything except the disk and the port. */
@@ -435,24 +435,24 @@ export class NodeHost {
   }
 
   #reportIfDue(): void {
-    if (this.#reporter.isDue(this.#front?.clientCount() ?? 0)) this.#report();
+    if (this.#reporter.isDue(this.#gateway?.clientCount() ?? 0)) this.#report();
   }
 
   #report(): void {
-    const front = this.#front;
+    const gateway = this.#gateway;
     const news = this.#dataLimit.news();
     if (news !== null) this.#place.emit({ kind: 'event', detail: { code: 'data-limit', message: news } });
-    const clients = front?.clientCount() ?? 0;
+    const clients = gateway?.clientCount() ?? 0;
     this.#reportedRole = this.#driver.role;
     this.#reportedLeader = this.#driver.leader;
     const report = this.#reporter.report(clients);
-    const gateway = front === null ? {} : { gateway: front.counters() };
+    const counters = gateway === null ? {} : { gateway: gateway.counters() };
     const full = this.#dataLimit.isReached ? ({ isFull: true } as const) : {};
     this.#reportedDisk = this.#diskTrouble;
     const trouble = this.#trouble;
     this.#place.emit({
       kind: 'report',
-      report: { ...report, ...gateway, ...full, ...(trouble && { trouble }) },
+      report: { ...report, ...counters, ...full, ...(trouble && { trouble }) },
     });
   }
 
@@ -486,7 +486,7 @@ export class NodeHost {
   async #stop(): Promise<void> {
     this.#driver.stop();
     this.#letGo();
-    await this.#front?.close();
+    await this.#gateway?.close();
     this.#backups.close();
     this.#storage.close();
   }

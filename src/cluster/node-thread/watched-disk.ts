@@ -7,7 +7,7 @@
 import { existsSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { codeOf } from '../../base/text/errors.js';
-import { DiskError, type DiskFile, FileInFront, type FileUse } from '../../store/storage/disk/disk.js';
+import { DiskError, type DiskFile, type FileUse, ForwardingFile } from '../../store/storage/disk/disk.js';
 import { RealDisk } from '../../store/storage/disk/real-disk.js';
 import { CLUSTER_FILE } from '../data/data-directory.js';
 
@@ -79,7 +79,7 @@ export class WatchedDisk extends RealDisk {
 }
 
 /** Keeps the expected size up to date. A change of the size would hide a truncation, so the file is checked first. */
-class WatchedFile extends FileInFront {
+class WatchedFile extends ForwardingFile {
   readonly #expected: Expected;
 
   constructor(file: DiskFile, expected: Expected) {

@@ -9,7 +9,7 @@
  */
 
 import type { NodeApi, NodeSignal } from '../node-protocol.js';
-import type { OpenFront } from '../node-thread/front.js';
+import type { OpenNodeGateway } from '../node-thread/node-gateway.js';
 import { NodeHost } from '../node-thread/node-host.js';
 import type { NodePlace } from '../node-thread/node-place.js';
 import { Mailbox } from '../router/mailbox.js';
@@ -51,7 +51,7 @@ export class InThreadNode implements RunningNode {
   constructor(
     launch: NodeLaunch,
     hooks: NodeProcessHooks<NodeSignal>,
-    openFront: OpenFront,
+    openNodeGateway: OpenNodeGateway,
     time: ClusterTime,
   ) {
     this.#name = launch.name;
@@ -72,7 +72,7 @@ export class InThreadNode implements RunningNode {
     });
     // Start later, so that the caller has this object before the node sends its first signal.
     time.soon(() => {
-      this.#begun = this.#begin(this.#placeOf(launch, time), openFront);
+      this.#begun = this.#begin(this.#placeOf(launch, time), openNodeGateway);
     });
   }
 
@@ -86,8 +86,8 @@ export class InThreadNode implements RunningNode {
   }
 
   #meet(other: InThreadNode): void {
-    const { node, life } = other.#identity;
-    this.#links.forwarder.connect(node, { life, mailbox: other.mailbox });
+    const { node, generation } = other.#identity;
+    this.#links.forwarder.connect(node, { generation, mailbox: other.mailbox });
   }
 
   setWatched(isWatched: boolean): void {
@@ -121,11 +121,11 @@ export class InThreadNode implements RunningNode {
     if (!isHeld) this.#host?.goOn();
   }
 
-  async #begin(place: NodePlace, openFront: OpenFront): Promise<void> {
+  async #begin(place: NodePlace, openNodeGateway: OpenNodeGateway): Promise<void> {
     if (this.#isOver) return;
     try {
       this.#host = new NodeHost(place);
-      await this.#host.open(openFront);
+      await this.#host.open(openNodeGateway);
     } catch (error) {
       place.fail(error);
     }

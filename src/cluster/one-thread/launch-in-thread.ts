@@ -4,7 +4,7 @@
  * @module
  */
 
-import type { OpenFront } from '../node-thread/front.js';
+import type { OpenNodeGateway } from '../node-thread/node-gateway.js';
 import type { LaunchNode } from '../supervisor/running-node.js';
 import { type ClusterTime, MACHINE_TIME } from '../time/cluster-time.js';
 import { InThreadNode } from './in-thread-node.js';
@@ -15,11 +15,11 @@ import { TurnQueue } from './turn-queue.js';
  *   notice that its lease has ended, because another host may have elected a new leader.
  */
 export function launchInThread(
-  openFront: OpenFront,
+  openNodeGateway: OpenNodeGateway,
   time: ClusterTime = MACHINE_TIME,
   isWhole = true,
 ): LaunchNode {
   const turns = new TurnQueue(time);
   const shared = isWhole ? turns : { ...time, soon: turns.soon, next: turns.next };
-  return (launch, hooks) => new InThreadNode(launch, hooks, openFront, shared);
+  return (launch, hooks) => new InThreadNode(launch, hooks, openNodeGateway, shared);
 }

@@ -4,13 +4,13 @@
  * @module
  */
 import { bodyBytes, type Frame } from '../../store/node/wire/frame.js';
-import { ForwardingTable, type Life } from './forwarding-table.js';
+import { ForwardingTable, type Generation } from './forwarding-table.js';
 import { messageCount } from './frame-pack.js';
 import type { Mailbox } from './mailbox.js';
 
 /** Connection to another node. It is valid for one run of that node. */
 export interface Peer {
-  readonly life: Life;
+  readonly generation: Generation;
   readonly mailbox: Mailbox;
   /** Closes the connection after the other node has restarted. */
   readonly close?: () => void;
@@ -36,10 +36,10 @@ export class Forwarder {
    */
   forward(frame: Frame): boolean {
     const { from, to } = frame;
-    const life = this.#table.receiver(from, to);
+    const generation = this.#table.receiver(from, to);
     const peer = this.#peers[to];
     // The node may have just started, and the port to it may not have arrived yet.
-    if (life === null || peer?.life !== life) return false;
+    if (generation === null || peer?.generation !== generation) return false;
     // Read these values first, because a posted frame belongs to another thread.
     const messages = messageCount(frame);
     const bytes = bodyBytes(frame);

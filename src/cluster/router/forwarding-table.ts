@@ -13,12 +13,12 @@
 /** Upper limit for node numbers, which are below 255. */
 const NODES = 256;
 const LINKS = NODES * NODES;
-const LIVES_BYTES = LINKS * Int32Array.BYTES_PER_ELEMENT;
+const GENERATIONS_BYTES = LINKS * Int32Array.BYTES_PER_ELEMENT;
 /** Number of counters per link: messages and bytes. */
 const COUNTS_PER_LINK = 2;
 
 /** Number of one run of a node, from the start to the end of its thread. At least 1 and never reused. */
-export type Life = number;
+export type Generation = number;
 
 export interface Forwarded {
   readonly messages: number;
@@ -27,31 +27,31 @@ export interface Forwarded {
 
 /** Creates the table. Memory pages are only allocated when they are written to. */
 export const createForwardingTable = (): SharedArrayBuffer =>
-  new SharedArrayBuffer(LIVES_BYTES + LINKS * COUNTS_PER_LINK * Float64Array.BYTES_PER_ELEMENT);
+  new SharedArrayBuffer(GENERATIONS_BYTES + LINKS * COUNTS_PER_LINK * Float64Array.BYTES_PER_ELEMENT);
 
 export class ForwardingTable {
-  /** Current life of the receiver for each pair of sender and receiver. 0: frames go through the router's thread. */
-  readonly #lives: Int32Array;
+  /** Current generation of the receiver for each pair of sender and receiver. 0: frames go through the router's thread. */
+  readonly #generations: Int32Array;
   /** Counters of each link. Only the sender's thread writes them. */
   readonly #counts: Float64Array;
 
   constructor(shared: SharedArrayBuffer) {
-    this.#lives = new Int32Array(shared, 0, LINKS);
-    this.#counts = new Float64Array(shared, LIVES_BYTES);
+    this.#generations = new Int32Array(shared, 0, LINKS);
+    this.#counts = new Float64Array(shared, GENERATIONS_BYTES);
   }
 
   /**
-   * Sets the destination for all later frames of a link. Only the router calls this. If `life` is null, all frames go
+   * Sets the destination for all later frames of a link. Only the router calls this. If `generation` is null, all frames go
    * through the router's thread.
    */
-  set(from: number, to: number, life: Life | null): void {
-    Atomics.store(this.#lives, from * NODES + to, life ?? 0);
+  set(from: number, to: number, generation: Generation | null): void {
+    Atomics.store(this.#generations, from * NODES + to, generation ?? 0);
   }
 
-  /** Returns the receiver's life if frames can skip the router's thread, otherwise null. */
-  receiver(from: number, to: number): Life | null {
-    const life = Atomics.load(this.#lives, from * NODES + to);
-    return life === 0 ? null : life;
+  /** Returns the receiver's generation if frames can skip the router's thread, otherwise null. */
+  receiver(from: number, to: number): Generation | null {
+    const generation = Atomics.load(this.#generations, from * NODES + to);
+    return generation === 0 ? null : generation;
   }
 
   /** Counts forwarded messages. Only the sender calls this. */

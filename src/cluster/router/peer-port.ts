@@ -7,7 +7,7 @@
 import type { MessagePort } from 'node:worker_threads';
 import type { Frame } from '../../store/node/wire/frame.js';
 import type { Peer } from './forwarder.js';
-import type { Life } from './forwarding-table.js';
+import type { Generation } from './forwarding-table.js';
 import { directFrame } from './frame-pack.js';
 import { Mailbox } from './mailbox.js';
 import { NodeFlags } from './node-flags.js';
@@ -15,7 +15,7 @@ import { NodeFlags } from './node-flags.js';
 /** Connection to another node's mailbox. It is valid until that node's thread ends. */
 export interface PeerPort {
   readonly node: number;
-  readonly life: Life;
+  readonly generation: Generation;
   readonly port: MessagePort;
   readonly flags: SharedArrayBuffer;
 }
@@ -33,8 +33,8 @@ export const postTo =
  * Creates the peer for a port. Frames from the peer also arrive on this port, and the caller must decode them with
  * `receivedFrame`.
  */
-export const peerBehind = ({ life, port, flags }: PeerPort): Peer => ({
-  life,
+export const peerBehind = ({ generation, port, flags }: PeerPort): Peer => ({
+  generation,
   mailbox: new Mailbox(postTo(port, directFrame), new NodeFlags(flags)),
   close: () => port.close(),
 });

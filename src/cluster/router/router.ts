@@ -17,7 +17,7 @@ import { bodyBytes, type Frame } from '../../store/node/wire/frame.js';
 import type { DeliveredMessage } from '../actions/action.js';
 import type { LinkFaults } from '../actions/link-faults.js';
 import type { Pace } from '../time/pace.js';
-import type { Forwarded, ForwardingTable, Life } from './forwarding-table.js';
+import type { Forwarded, ForwardingTable, Generation } from './forwarding-table.js';
 import { messageCount, type PackedMessage, packFrame } from './frame-pack.js';
 import type { LinkCounters } from './link.js';
 import { DEFAULT_QUEUE_LIMITS, type QueueLimits } from './link-queue.js';
@@ -44,7 +44,7 @@ export interface RouterOptions {
   /** Speed of time for the messages that links hold. Default: the speed of `now`. */
   readonly pace?: Pace;
   /** Minimum and maximum travel time of a message while the cluster is slowed down, so that users can see it. */
-  readonly travelMs?: readonly [least: number, most: number];
+  readonly travelMs?: readonly [min: number, max: number];
   /** Runs `action` once after a delay. Returns a function that cancels it. */
   readonly schedule: (action: () => void, delayMs: number) => () => void;
   readonly limits?: QueueLimits;
@@ -66,7 +66,7 @@ export class Router {
   readonly #tap: MessageTap;
   readonly #mailboxes = new Map<number, Deliver>();
   /** Current lives of the nodes in this process that have direct connections to each other. */
-  readonly #lives = new Map<number, Life>();
+  readonly #generations = new Map<number, Generation>();
   /** `#links[from][to]`. */
   readonly #links: RouterLink[][] = [];
   /** Keys of the links that hold messages. */
@@ -111,18 +111,18 @@ export class Router {
     }
   }
 
-  /** @param life number of the node's current run if its thread belongs to this process; null if the node lives elsewhere */
-  attach(node: number, deliver: Deliver, life: Life | null = null): void {
+  /** @param generation number of the node's current run if its thread belongs to this process; null if the node lives elsewhere */
+  attach(node: number, deliver: Deliver, generation: Generation | null = null): void {
     this.#mailboxes.set(node, deliver);
-    if (life === null) this.#lives.delete(node);
-    else this.#lives.set(node, life);
+    if (generation === null) this.#generations.delete(node);
+    else this.#generations.set(node, generation);
     this.#tableNode(node);
   }
 
   /** Disconnects a node. From then on, all messages to it are lost. */
   detach(node: number): void {
     this.#mailboxes.delete(node);
-    this.#lives.delete(node);
+    this.#generations.delete(node);
     this.#tableNode(node);
   }
 
@@ -237,7 +237,7 @@ export class Router {
     this.#cancelTimer = null;
     this.#tap.dispose();
     this.#mailboxes.clear();
-    this.#lives.clear();
+    this.#generations.clear();
     this.#holding.clear();
     this.#tableAll();
   }
@@ -247,8 +247,8 @@ export class Router {
     const { forwarding } = this.#options;
     if (forwarding === undefined) return;
     const isPassed = this.#link(from, to).isPerfect && !this.#isSlowed && !this.#tap.isOn;
-    const isFree = isPassed && this.#lives.has(from);
-    forwarding.set(from, to, isFree ? (this.#lives.get(to) ?? null) : null);
+    const isFree = isPassed && this.#generations.has(from);
+    forwarding.set(from, to, isFree ? (this.#generations.get(to) ?? null) : null);
   }
 
   #tableNode(node: number): void {
@@ -334,8 +334,8 @@ export class Router {
    * useless.
    */
   readonly #travelMs = (kind: number): number | null => {
-    const { travelMs: [least, most] = [0, 0] } = this.#options;
-    return this.language.isAside?.(kind) ? null : least + this.#random.unit() * (most - least);
+    const { travelMs: [min, max] = [0, 0] } = this.#options;
+    return this.language.isAside?.(kind) ? null : min + this.#random.unit() * (max - min);
   };
 
   /** Sets the timer for held messages. While time stands still, no message becomes due. */

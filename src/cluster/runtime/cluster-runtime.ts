@@ -77,7 +77,7 @@ export class ClusterRuntime {
    */
   constructor(
     spec: RuntimeSpec,
-    residents: Placement,
+    placement: Placement,
     execute: (line: string) => Promise<CommandResult>,
     launchNode: LaunchNode = launchThreads(new URL(spec.nodeEntry), spec.memory),
     time = MACHINE_TIME,
@@ -85,13 +85,13 @@ export class ClusterRuntime {
     this.#time = time;
     this.#pace = new Pace(undefined, time.sharedMs);
     this.spec = spec;
-    this.#others = residents.others;
-    this.roster = residents.roster;
+    this.#others = placement.others;
+    this.roster = placement.roster;
     this.board = new StatusBoard(
       {
         startedAtMs: time.wallMs(),
         seed: spec.seed,
-        durable: residents.durable,
+        durable: placement.durable,
         electionTimeoutMs: spec.config.electionTimeoutMaxMs,
         heartbeatMs: spec.config.heartbeatMs,
         control: controlEndpointsOf(spec.config),
@@ -109,17 +109,14 @@ export class ClusterRuntime {
       emit: (node, detail) => this.board.event(node, detail),
     });
     const forwarding = createForwardingTable();
-    const [leastTravel, mostTravel] = TRAVEL_SHARE;
+    const [minTravel, maxTravel] = TRAVEL_SHARE;
     const drops = new DropSampler(time.wallMs, loss => this.board.event(loss.from, loss));
     this.router = new Router({
       size: Math.max(...this.roster.nodes) + 1,
       seed: deriveSeed(spec.seed, ROUTER_SEED_PART),
       now: time.runningMs,
       pace: this.#pace,
-      travelMs: [
-        spec.config.electionTimeoutMinMs * leastTravel,
-        spec.config.electionTimeoutMinMs * mostTravel,
-      ],
+      travelMs: [spec.config.electionTimeoutMinMs * minTravel, spec.config.electionTimeoutMinMs * maxTravel],
       schedule: time.later,
       forwarding: new ForwardingTable(forwarding),
       onDrop: drop => drops.add(drop),
@@ -154,12 +151,12 @@ export class ClusterRuntime {
       router,
       board,
       pace: this.#pace,
-      others: residents.others,
+      others: placement.others,
     });
     this.#launcher = new NodeLauncher({
       spec,
-      clusterId: residents.clusterId,
-      level: residents.level,
+      clusterId: placement.clusterId,
+      level: placement.level,
       roster,
       router,
       board,

@@ -7,7 +7,7 @@
 import { deriveSeed } from '../../base/random.js';
 import type { ClientBoard } from '../clients/client-board.js';
 import type { NodeAddress, NodeClusterApi, NodeSignal, NodeSpec } from '../node-protocol.js';
-import type { Life } from '../router/forwarding-table.js';
+import type { Generation } from '../router/forwarding-table.js';
 import type { Router } from '../router/router.js';
 import type { RuntimeSpec } from '../runtime-protocol.js';
 import type { StatusBoard } from '../status/status-board.js';
@@ -54,7 +54,7 @@ export class NodeLauncher {
   /** True while a client watches the status. */
   isWatched = false;
   readonly #parts: LauncherParts;
-  #lastLife: Life = 0;
+  #lastGeneration: Generation = 0;
   /** Running nodes that are connected to each other. */
   readonly #serving = new Set<RunningNode>();
 
@@ -65,11 +65,11 @@ export class NodeLauncher {
 
   launch(node: number): RunningNode {
     let isAttached = false;
-    const life = ++this.#lastLife;
+    const generation = ++this.#lastGeneration;
     const process = this.#parts.launchNode(
       {
         name: `node-${node}`,
-        identity: { node, life },
+        identity: { node, generation },
         forwarding: this.#parts.forwarding,
         spec: this.#nodeSpec(node),
         cluster: this.#parts.api,
@@ -84,18 +84,18 @@ export class NodeLauncher {
           this.#parts.roster.markStarted(node);
           for (const peer of this.#serving) peer.connect(process);
           this.#serving.add(process);
-          this.#parts.router.attach(node, frame => process.mailbox.post(frame), life);
+          this.#parts.router.attach(node, frame => process.mailbox.post(frame), generation);
           isAttached = true;
           this.#parts.sleeps.add(process.sleeper);
         },
         onSignal: signal => {
-          if (signal.kind === 'calls') this.#parts.clients.receive(node, life, signal.reports);
+          if (signal.kind === 'calls') this.#parts.clients.receive(node, generation, signal.reports);
           else this.#parts.onSignal(node, signal);
         },
         onOutput: line => this.#parts.board.event(node, { code: 'node-output', message: line }),
         onExit: exit => {
           this.#parts.router.detach(node);
-          this.#parts.clients.end(life);
+          this.#parts.clients.end(generation);
           this.#serving.delete(process);
           this.#parts.sleeps.remove(process.sleeper);
           this.#parts.board.restarted(node);

@@ -14,7 +14,7 @@ import { mergeResidence, type Residence } from '../data/residence.js';
 import type { ClockFault, DiskSpec, NodeAddress } from '../node-protocol.js';
 import { ControlError } from '../rpc/control-error.js';
 
-export interface Resident {
+export interface RosterEntry {
   readonly record: NodeRecord;
   /** Server on which the node runs. */
   readonly host: string;
@@ -42,7 +42,7 @@ export class Roster {
   readonly #founders: number;
   readonly #directory: DataDirectory | null;
   readonly #self: string | null;
-  readonly #residents = new Map<number, Resident>();
+  readonly #entries = new Map<number, RosterEntry>();
   /** Called when a node was added or removed, moved to another host or started for the first time. */
   onChange: (node: number) => void = () => {};
 
@@ -58,12 +58,12 @@ export class Roster {
   }
 
   get size(): number {
-    return this.#residents.size;
+    return this.#entries.size;
   }
 
   /** Numbers of all current and former nodes, in ascending order. */
   get nodes(): readonly number[] {
-    return [...this.#residents.keys()].sort((one, other) => one - other);
+    return [...this.#entries.keys()].sort((one, other) => one - other);
   }
 
   get addresses(): readonly NodeAddress[] {
@@ -86,11 +86,11 @@ export class Roster {
   }
 
   has(node: number): boolean {
-    return this.#residents.has(node);
+    return this.#entries.has(node);
   }
 
-  get(node: number): Resident {
-    const resident = this.#residents.get(node);
+  get(node: number): RosterEntry {
+    const resident = this.#entries.get(node);
     if (resident === undefined) throw new ControlError('bad-node', `there is no node ${node}`);
     return resident;
   }
@@ -108,8 +108,8 @@ export class Roster {
     };
   }
 
-  update(node: number, change: Partial<Omit<Resident, 'record'>>): void {
-    this.#residents.set(node, { ...this.get(node), ...change });
+  update(node: number, change: Partial<Omit<RosterEntry, 'record'>>): void {
+    this.#entries.set(node, { ...this.get(node), ...change });
   }
 
   /** Adds a new node, or a removed node as a new member, to this process. */
@@ -123,13 +123,13 @@ export class Roster {
     this.#directory?.markStarted(node);
     const resident = this.get(node);
     if (resident.record.hasStarted) return;
-    this.#residents.set(node, { ...resident, record: { ...resident.record, hasStarted: true } });
+    this.#entries.set(node, { ...resident, record: { ...resident.record, hasStarted: true } });
     this.onChange(node);
   }
 
   remove(node: number): void {
     const resident = this.get(node);
-    this.#residents.set(node, { ...resident, record: { ...resident.record, isRemoved: true } });
+    this.#entries.set(node, { ...resident, record: { ...resident.record, isRemoved: true } });
     if (this.isLocal(node)) this.#directory?.removeNode(node);
     else this.#directory?.settle(this.#residence(node));
     this.onChange(node);
@@ -137,13 +137,13 @@ export class Roster {
 
   /** Merges information about a node from another host. */
   receive(heard: Residence): void {
-    const known = this.#residents.has(heard.node) ? this.#residence(heard.node) : null;
+    const known = this.#entries.has(heard.node) ? this.#residence(heard.node) : null;
     const merged = known === null ? heard : mergeResidence(known, heard);
     if (merged === known) return;
     const { host, ...record } = merged;
     const isSame = known?.incarnation === record.incarnation && known.host === host;
     if (!isSame) this.#enter(record, host);
-    else this.#residents.set(heard.node, { ...this.get(heard.node), record });
+    else this.#entries.set(heard.node, { ...this.get(heard.node), record });
     this.#directory?.settle(merged);
     this.onChange(heard.node);
   }
@@ -159,7 +159,7 @@ export class Roster {
 
   #enter(record: NodeRecord, host: string): void {
     const { node } = record;
-    this.#residents.set(node, {
+    this.#entries.set(node, {
       record,
       host,
       address: { node, ...nodeAddress(this.#config, node, host) },
@@ -170,7 +170,7 @@ export class Roster {
   }
 
   #memoryRecord(node: number): NodeRecord {
-    const known = this.#residents.get(node)?.record;
+    const known = this.#entries.get(node)?.record;
     const incarnation = known === undefined ? 0 : known.incarnation + 1;
     return { node, incarnation, hasStarted: false, isRemoved: false };
   }

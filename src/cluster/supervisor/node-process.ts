@@ -9,7 +9,7 @@ import { MessageChannel, type MessagePort, type ResourceLimits, Worker } from 'n
 import { Progress } from '../../store/kv/progress.js';
 import type { Frame } from '../../store/node/wire/frame.js';
 import type { NodeLifecycle } from '../node-protocol.js';
-import type { Life } from '../router/forwarding-table.js';
+import type { Generation } from '../router/forwarding-table.js';
 import { Mailbox } from '../router/mailbox.js';
 import { createNodeFlags, NodeFlags } from '../router/node-flags.js';
 import { type PeerPort, postTo } from '../router/peer-port.js';
@@ -50,7 +50,7 @@ export interface NodeWorkerData<Spec> {
 /** Identifies the node to its peers. */
 export interface NodeIdentity {
   readonly node: number;
-  readonly life: Life;
+  readonly generation: Generation;
 }
 
 export interface NodeProcessOptions {

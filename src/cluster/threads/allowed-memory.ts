@@ -34,8 +34,8 @@ export function allowedMemory(read: Read = readOrNull, machineBytes = totalmem()
     LIMITS[type].map(name => Number(read(join(directory, name))?.trim() || Number.NaN)),
   );
   // "max" is not a number and is skipped. Version 1 reports no limit as a number larger than the memory of any machine.
-  const least = Math.min(machineBytes, ...limits.filter(limit => limit > 0));
-  return { bytes: least, isLimited: least < machineBytes };
+  const min = Math.min(machineBytes, ...limits.filter(limit => limit > 0));
+  return { bytes: min, isLimited: min < machineBytes };
 }
 
 interface Group {

@@ -20,10 +20,10 @@ const MIB = 2 ** 20;
 const SHARE_FOR_NODES = 0.75;
 /** Default heap limit. A single node may use more than its share while the other nodes need less. */
 const USUAL_HEAP_MB = 2_048;
-const LEAST_HEAP_MB = 256;
+const MIN_HEAP_MB = 256;
 /** A young generation above the default size avoids garbage collections on the data path (measured). */
 const YOUNG_MB = 32;
-const LEAST_YOUNG_MB = 4;
+const MIN_YOUNG_MB = 4;
 
 /** Memory of a process without data (measured). */
 const PROGRAM_NEEDS_MB = 64;
@@ -45,8 +45,8 @@ export function planMemory(nodes: number, allowed: AllowedMemory = allowedMemory
     processMb,
     shareMb,
     // If the heap limit is high, the engine lets the heap grow to several times the size of the live data.
-    heapMb: Math.max(LEAST_HEAP_MB, Math.min(USUAL_HEAP_MB, Math.floor(forNodes)), shareMb),
-    youngMb: Math.max(LEAST_YOUNG_MB, Math.min(YOUNG_MB, Math.floor(shareMb / 8))),
+    heapMb: Math.max(MIN_HEAP_MB, Math.min(USUAL_HEAP_MB, Math.floor(forNodes)), shareMb),
+    youngMb: Math.max(MIN_YOUNG_MB, Math.min(YOUNG_MB, Math.floor(shareMb / 8))),
   };
 }
 

@@ -27,7 +27,7 @@ class Reorder<Item extends Timed> {
   readonly #take: (item: Item) => void;
   #waiting: Item[] = [];
   #newestMs = Number.NEGATIVE_INFINITY;
-  #most = BATCH;
+  #max = BATCH;
 
   /** @param take - receives each item in the order of time */
   constructor(take: (item: Item) => void) {
@@ -37,7 +37,7 @@ class Reorder<Item extends Timed> {
   add(item: Item): void {
     this.#waiting.push(item);
     this.#newestMs = Math.max(this.#newestMs, item.atMs);
-    if (this.#waiting.length >= this.#most) this.#release(this.#newestMs - LATEST_MS);
+    if (this.#waiting.length >= this.#max) this.#release(this.#newestMs - LATEST_MS);
   }
 
   /** Releases all remaining items. */
@@ -51,7 +51,7 @@ class Reorder<Item extends Timed> {
     const count = from === -1 ? items.length : from;
     for (const item of items.slice(0, count)) this.#take(item);
     this.#waiting = items.slice(count);
-    this.#most = Math.max(BATCH, 2 * this.#waiting.length);
+    this.#max = Math.max(BATCH, 2 * this.#waiting.length);
   }
 }
 

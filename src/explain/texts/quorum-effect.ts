@@ -32,12 +32,12 @@ export function reachableVoters(status: ClusterStatus): number {
   const leader = keepsOffice(status);
   if (leader !== null) return reachedBy(status, leader).length;
   const running = votingOf(status).voters.filter(voter => status.nodes[voter]?.state === 'up');
-  let most = 0;
+  let max = 0;
   for (const voter of running) {
-    most = Math.max(most, supportersOf(status, voter));
-    if (most === running.length) break;
+    max = Math.max(max, supportersOf(status, voter));
+    if (max === running.length) break;
   }
-  return most;
+  return max;
 }
 
 /** Returns `reachableVoters` as it would be without filters, which drop only some types of messages. */

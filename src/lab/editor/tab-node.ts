@@ -232,10 +232,8 @@ function createCrypto(random: Random) {
     const hex = randomBytes(16).toString('hex');
     return `${hex.slice(0, 8)}-${hex.slice(8, 12)}-4${hex.slice(13, 16)}-a${hex.slice(17, 20)}-${hex.slice(20)}`;
   };
-  const randomInt = (least: number, most?: number): number =>
-    most === undefined
-      ? Math.floor(random.unit() * least)
-      : least + Math.floor(random.unit() * (most - least));
+  const randomInt = (min: number, max?: number): number =>
+    max === undefined ? Math.floor(random.unit() * min) : min + Math.floor(random.unit() * (max - min));
   const crypto = { getRandomValues, randomBytes, randomUUID, randomInt };
   return { ...crypto, webcrypto: crypto };
 }

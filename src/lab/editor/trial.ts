@@ -6,11 +6,11 @@
 
 import { Router } from '../../cluster/router/router.js';
 import { type Fault, FIGURES, faultText } from '../../maelstrom/checkers/check-result.js';
-import { Conduct } from '../../maelstrom/conduct.js';
 import { InitFailure, introduceNode } from '../../maelstrom/introduce-node.js';
 import { NodeNetwork } from '../../maelstrom/node-network.js';
 import { OwnLanguage } from '../../maelstrom/own-language.js';
 import { idOf, type Message } from '../../maelstrom/protocol/message.js';
+import { ProtocolErrorLog } from '../../maelstrom/protocol-errors.js';
 import { createServices } from '../../maelstrom/services.js';
 import type { NodeWorkloadName } from '../../maelstrom/workloads/names.js';
 import { runWorkload } from '../../maelstrom/workloads/run-workload.js';
@@ -76,7 +76,7 @@ export class Trial {
     this.#network = new NodeNetwork({
       router: this.#router,
       services: createServices(SEED),
-      onMistake: (node, text) => this.#mistake(node, text),
+      onProtocolError: (node, text) => this.#mistake(node, text),
       trace: { sent: (_, __, ___, message) => this.#see(message), delivered: () => undefined },
       livesBefore: 0,
       latency: null,
@@ -183,8 +183,8 @@ export class Trial {
   /** @throws OwnNodeError if the program does not reply to `init` */
   async #start(node: number): Promise<void> {
     const { start, stillRunning } = this.#options;
-    const conduct = new Conduct(({ text }) => this.#mistakes.push(`${idOf(node)}, ${text}`));
-    this.#conducts.set(node, conduct);
+    const protocolErrors = new ProtocolErrorLog(({ text }) => this.#mistakes.push(`${idOf(node)}, ${text}`));
+    this.#conducts.set(node, protocolErrors);
     const ended = new Promise<never>((_, reject) => {
       const program = new TabNode({
         start,
@@ -192,9 +192,9 @@ export class Trial {
         seed: SEED,
         stillRunning,
         onOutput: line => {
-          conduct.lines++;
+          protocolErrors.lines++;
           const message = this.#network.send(node, line);
-          if (message !== null) conduct.see(message);
+          if (message !== null) protocolErrors.see(message);
         },
         onLog: line => {
           if (this.#logs.length < SHOWN_LINES) this.#logs.push(`${this.#time()} ${idOf(node)}: ${line}`);
@@ -210,10 +210,10 @@ export class Trial {
     ended.catch(() => undefined);
     const program = this.#programs.get(node) as TabNode;
     program.start();
-    await Promise.race([introduceNode(this.#network, node, program, conduct, INIT_MS), ended]);
+    await Promise.race([introduceNode(this.#network, node, program, protocolErrors, INIT_MS), ended]);
   }
 
-  readonly #conducts = new Map<number, Conduct>();
+  readonly #conducts = new Map<number, ProtocolErrorLog>();
   readonly #programs = new Map<number, TabNode>();
 
   #mistake(node: number, text: string): void {

@@ -142,10 +142,10 @@ function demand(holds: boolean, what: string): asserts holds {
   if (!holds) throw new LinkError(`this link cannot be used: ${what}`);
 }
 
-const isWithin = (value: unknown, least: number, most: number): value is number =>
-  typeof value === 'number' && value >= least && value <= most;
-const isText = (value: unknown, most: number): value is string =>
-  typeof value === 'string' && value.length <= most;
+const isWithin = (value: unknown, min: number, max: number): value is number =>
+  typeof value === 'number' && value >= min && value <= max;
+const isText = (value: unknown, max: number): value is string =>
+  typeof value === 'string' && value.length <= max;
 
 function checked(given: unknown): LinkTarget {
   demand(typeof given === 'object' && given !== null, 'it holds no experiment');

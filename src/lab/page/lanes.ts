@@ -5,9 +5,9 @@
  */
 import type { PageRole } from '../../explain/page/recording/recording.js';
 import { html } from '../../explain/page/viewer/elements.js';
-import { clock } from '../../explain/page/viewer/story.js';
+import { clock } from '../../explain/page/viewer/event-list.js';
 import type { Act } from '../experiment/experiment.js';
-import type { LaneChange } from '../session/lane-book.js';
+import type { LaneChange } from '../session/logs/lane-log.js';
 
 /** The height of a lane, if the canvas has room for it. */
 const LANE_REM = 1.15;

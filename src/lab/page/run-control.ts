@@ -111,7 +111,7 @@ export class RunControl {
     this.#simulation.isPlaying = isPlaying;
     this.controls.showPlaying(isPlaying);
     if (!isPlaying) return;
-    this.screen.tell('');
+    this.screen.showHint('');
     this.screen.showStop(null);
   }
 
@@ -138,7 +138,7 @@ export class RunControl {
   #move(request: Request): void {
     this.#awaited = null;
     this.play(false);
-    this.screen.tell('');
+    this.screen.showHint('');
     this.ask(request);
   }
 
@@ -153,7 +153,9 @@ export class RunControl {
     this.#branch();
     this.ask({ kind: 'act', line, ...(node === null ? {} : { node }) });
     if (!this.#simulation.isPlaying)
-      this.screen.tell('Time is paused. A command that needs other nodes is answered when you press Play.');
+      this.screen.showHint(
+        'Time is paused. A command that needs other nodes is answered when you press Play.',
+      );
   }
 
   #branch(): void {
@@ -180,7 +182,7 @@ export class RunControl {
     else if (answer.kind === 'said') this.#receiveReply(answer);
     else if (answer.kind === 'explained') this.selection.explain(answer.title, answer.lines);
     else if (answer.kind === 'told') {
-      this.screen.tell(answer.text);
+      this.screen.showHint(answer.text);
       say(answer.text);
     } else if (answer.kind === 'failed') {
       this.#opening = 0;

@@ -5,16 +5,16 @@
  */
 import type { ClusterEvents } from '../../explain/page/viewer/cluster.js';
 import { byId, foreignText, html } from '../../explain/page/viewer/elements.js';
-import { clock } from '../../explain/page/viewer/story.js';
+import { clock } from '../../explain/page/viewer/event-list.js';
 import type { Experiment } from '../experiment/experiment.js';
 import type { LabView, Line, LiveView, Stop } from '../session/lab-view.js';
 import { announce, say } from './announcer.js';
 import { LiveLanes } from './lanes.js';
+import { LiveEventList } from './panel/event-list.js';
 import { type SceneEvents, SceneView } from './panel/scene-card.js';
 import { stopCard } from './panel/stop-card.js';
-import { LiveStory } from './panel/story.js';
-import { Air } from './picture/air.js';
 import { LiveLogs } from './picture/logs.js';
+import { MessageLayer } from './picture/message-layer.js';
 import { LiveRing } from './picture/ring.js';
 import { showVerdict } from './verdict.js';
 
@@ -31,9 +31,9 @@ export class Screen {
   readonly scene: SceneView;
   readonly lanes: LiveLanes;
   readonly #events: ScreenEvents;
-  readonly #air: Air;
+  readonly #messageLayer: MessageLayer;
   readonly #logs = new LiveLogs();
-  readonly #story: LiveStory;
+  readonly #eventList: LiveEventList;
   #isFirstShown = false;
 
   constructor(events: ScreenEvents) {
@@ -41,11 +41,11 @@ export class Screen {
     this.ring = new LiveRing(events);
     this.scene = new SceneView(byId('scene'), events);
     this.lanes = new LiveLanes(events.goTo);
-    this.#air = new Air(this.ring.air, events.onMessage);
-    this.#story = new LiveStory(events.goTo);
+    this.#messageLayer = new MessageLayer(this.ring.messageLayer, events.onMessage);
+    this.#eventList = new LiveEventList(events.goTo);
     byId('ring').append(this.ring.element);
     byId('logs').append(this.#logs.element);
-    byId('story').append(this.#story.element);
+    byId('story').append(this.#eventList.element);
     byId('lanes').append(this.lanes.element);
     addEventListener('resize', () => this.lanes.draw(true));
   }
@@ -59,23 +59,23 @@ export class Screen {
 
   /** Removes messages, events and cards, because the run starts again and reports them anew. */
   rewind(): void {
-    this.#air.clear();
-    this.#story.forgetFrom(0);
+    this.#messageLayer.clear();
+    this.#eventList.forgetFrom(0);
     this.showStop(null);
   }
 
   /** Removes the recorded future. It will not happen again after a new action. */
   branch(atMs: number): void {
     this.lanes.branch(atMs);
-    this.#story.forgetFrom(atMs + 0.001);
+    this.#eventList.forgetFrom(atMs + 0.001);
   }
 
   /** Takes over what is new in a frame. It must get every frame, unlike `draw`. */
   add(frame: LabView, { acts }: Experiment): void {
     const { view } = frame;
-    this.#air.add(frame.flights);
-    this.#air.drop(frame.dropped);
-    this.#story.add(frame.lines);
+    this.#messageLayer.add(frame.flights);
+    this.#messageLayer.drop(frame.dropped);
+    this.#eventList.add(frame.lines);
     this.lanes.show(view.atMs, view.places, frame.lanes, acts);
     const told = this.scene.show(frame.card);
     showVerdict(frame);
@@ -84,11 +84,11 @@ export class Screen {
   }
 
   addLine(line: Line): void {
-    this.#story.add([line]);
+    this.#eventList.add([line]);
   }
 
   /** Shows a sentence above the list of events. An empty one removes it. */
-  tell(text: string): void {
+  showHint(text: string): void {
     byId('told').replaceChildren(...(text === '' ? [] : [foreignText(text)]));
   }
 
@@ -105,7 +105,7 @@ export class Screen {
     this.ring.show(view);
     if (!this.#isFirstShown) performance.mark(FIRST_PICTURE);
     this.#isFirstShown = true;
-    this.#air.show(view, isSlow);
+    this.#messageLayer.show(view, isSlow);
     this.#logs.show(view);
     showState(view);
     byId('clock').textContent = clock(view.atMs);

@@ -38,9 +38,9 @@ export class Tries {
       button.addEventListener('click', () => act(...lines));
       element.append(button);
     }
-    const mend = html('button', { type: 'button', class: 'good' }, 'Mend everything');
-    mend.addEventListener('click', () => act(...mendingOf(nodes())));
-    element.append(mend);
+    const heal = html('button', { type: 'button', class: 'good' }, 'Mend everything');
+    heal.addEventListener('click', () => act(...mendingOf(nodes())));
+    element.append(heal);
     const sizes = Array.from({ length: MAX_NODES }, (_, at) =>
       html('option', { value: at + 1 }, at === 0 ? '1 node' : `${at + 1} nodes`),
     );

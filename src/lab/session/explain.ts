@@ -7,7 +7,7 @@
 import type { SeenMessage } from '../../cluster/router/message-tap.js';
 import { explainMessage } from '../../explain/texts/explain-message.js';
 import { explainNode } from '../../explain/texts/explain-node.js';
-import type { BookedFlight } from './flight-book.js';
+import type { LoggedFlight } from './logs/flight-log.js';
 import type { LabSession } from './session.js';
 
 export interface Explained {
@@ -35,7 +35,7 @@ export function explainFlight(session: LabSession, id: number): Explained {
 }
 
 function seenAt(
-  { id, from, to, kind, fields, sentMs, arrivesMs, isLost }: BookedFlight,
+  { id, from, to, kind, fields, sentMs, arrivesMs, isLost }: LoggedFlight,
   nowMs: number,
 ): SeenMessage {
   const fate = isLost ? 'drop' : arrivesMs <= nowMs ? 'delivered' : 'held';

@@ -14,10 +14,10 @@ import type { SimulatedNode } from '../../sim/simulated-node.js';
 import type { EntryId } from '../../sim/violation.js';
 import { isDirected } from '../experiment/experiment.js';
 import type { Blame } from './blame.js';
-import { type ClientCall, nanosecondsOf, utf8Of } from './call-book.js';
-import type { BookedFlight } from './flight-book.js';
-import type { LaneChange } from './lane-book.js';
-import type { LoadCall } from './load-book.js';
+import { type ClientCall, nanosecondsOf, utf8Of } from './logs/call-log.js';
+import type { LoggedFlight } from './logs/flight-log.js';
+import type { LaneChange } from './logs/lane-log.js';
+import type { LoadCall } from './logs/load-log.js';
 import { type EntryText, entriesOf, valueAt } from './node-data.js';
 import type { SceneCard } from './scene-play.js';
 import type { LabSession, SessionViolation } from './session.js';
@@ -76,7 +76,7 @@ export type Stop =
 export interface LabView {
   readonly view: LiveView;
   /** Messages sent since the previous frame. */
-  readonly flights: readonly BookedFlight[];
+  readonly flights: readonly LoggedFlight[];
   readonly lines: readonly Line[];
   readonly lanes: readonly LaneChange[];
   readonly operations: number;

@@ -5,7 +5,7 @@
  */
 import type { SimulatedNode } from '../../sim/simulated-node.js';
 import type { NodeDriver } from '../../store/node/driver.js';
-import { utf8Of } from './call-book.js';
+import { utf8Of } from './logs/call-log.js';
 
 export interface EntryText {
   readonly index: number;

@@ -7,15 +7,15 @@
 import type { Chapter } from '../essay/chapter.js';
 import { experimentOfChapter } from '../essay/chapters.js';
 import { scheduleOf } from '../essay/directed-scene.js';
-import type { BookedFlight } from './flight-book.js';
 import { type LiveView, Projector } from './lab-view.js';
+import type { LoggedFlight } from './logs/flight-log.js';
 import { LabSession } from './session.js';
 import type { NextRound } from './virtual-time.js';
 
 export interface Playback {
   /** Sorted by time. The last one shows the end. */
   readonly views: readonly LiveView[];
-  readonly flights: readonly BookedFlight[];
+  readonly flights: readonly LoggedFlight[];
 }
 
 const PICTURE_MS = 4;

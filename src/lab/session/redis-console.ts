@@ -9,7 +9,7 @@ import { ReplyParser } from '../../base/client/reply-parser.js';
 import { encodeRequest } from '../../base/client/request.js';
 import type { CommandResult } from '../../cluster/handle.js';
 import type { Group } from '../../sim/group.js';
-import type { CallBook } from './call-book.js';
+import type { CallLog } from './logs/call-log.js';
 import type { RedisLine } from './redis-line.js';
 import type { SimulatedGateways } from './simulated-gateways.js';
 
@@ -35,11 +35,11 @@ const textOf = (reply: ClientReply): string =>
 export class RedisConsole {
   readonly #gateways: SimulatedGateways;
   readonly #report: (text: string) => void;
-  readonly #calls: CallBook;
+  readonly #calls: CallLog;
   readonly #lines = new Map<number, Line>();
 
   /** @param report called with messages that the server sends without a request */
-  constructor(gateways: SimulatedGateways, calls: CallBook, report: (text: string) => void) {
+  constructor(gateways: SimulatedGateways, calls: CallLog, report: (text: string) => void) {
     this.#calls = calls;
     this.#gateways = gateways;
     this.#report = report;

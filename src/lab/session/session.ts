@@ -19,11 +19,11 @@ import type { TraceEvent } from '../../store/node/trace/trace.js';
 import { type Act, type Experiment, planOf } from '../experiment/experiment.js';
 import { droppedMessage, mayUseKeys } from './act-kinds.js';
 import { type Blame, blameOf } from './blame.js';
-import { CallBook } from './call-book.js';
-import { FlightBook } from './flight-book.js';
-import { LaneBook } from './lane-book.js';
 import { LiveChecker, type LiveVerdict } from './live-checker.js';
-import { LoadBook } from './load-book.js';
+import { CallLog } from './logs/call-log.js';
+import { FlightLog } from './logs/flight-log.js';
+import { LaneLog } from './logs/lane-log.js';
+import { LoadLog } from './logs/load-log.js';
 import { RedisConsole } from './redis-console.js';
 import { redisLineOf } from './redis-line.js';
 import { mustBeRead, playScene, type SceneCard } from './scene-play.js';
@@ -52,10 +52,10 @@ export type SessionViolation = NonNullable<SimulationResult['violation']>;
 export class LabSession {
   readonly simulation: Simulation;
   readonly board: SimulatedBoard;
-  readonly flights: FlightBook;
-  readonly calls: CallBook;
-  readonly load: LoadBook;
-  readonly lanes = new LaneBook();
+  readonly flights: FlightLog;
+  readonly calls: CallLog;
+  readonly load: LoadLog;
+  readonly lanes = new LaneLog();
   readonly control: SimulatedControl;
   readonly time: VirtualTime;
   /** Called just before a node crashes. */
@@ -138,12 +138,12 @@ export class LabSession {
     const { clients, takers, everyType } = plan.workload;
     const hasOtherClients =
       clients + takers > 0 || everyType || experiment.script !== null || experiment.scene !== null;
-    this.calls = new CallBook(this.time.now, !hasOtherClients);
+    this.calls = new CallLog(this.time.now, !hasOtherClients);
     this.#console = new RedisConsole(this.#gateways, this.calls, text =>
       this.board.board.event(null, { code: 'unrequested-reply', message: text }),
     );
-    this.load = new LoadBook(simulation.clients, this.time.now);
-    this.flights = new FlightBook(simulation);
+    this.load = new LoadLog(simulation.clients, this.time.now);
+    this.flights = new FlightLog(simulation);
     this.control = new SimulatedControl({
       simulation,
       board: this.board,

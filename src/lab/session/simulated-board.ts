@@ -8,10 +8,10 @@ import type { ClusterStatus, LinkStatus, NodeState } from '../../cluster/status/
 import { type NodeFacts, StatusBoard } from '../../cluster/status/status-board.js';
 import type { Plan } from '../../sim/plan/plan.js';
 import { trueUnixMs } from '../../sim/simulated-clock.js';
-import type { Life, SimulatedNode } from '../../sim/simulated-node.js';
+import type { Lifecycle, SimulatedNode } from '../../sim/simulated-node.js';
 import type { Simulation } from '../../sim/simulation.js';
 
-const STATES: Readonly<Record<Life, NodeState>> = {
+const STATES: Readonly<Record<Lifecycle, NodeState>> = {
   idle: 'removed',
   up: 'up',
   paused: 'paused',

@@ -31,7 +31,7 @@ export interface GatewaysParts {
 interface OpenGateway {
   readonly driver: NodeDriver;
   readonly gateway: Gateway;
-  readonly life: number;
+  readonly generation: number;
   /** Receives the messages from gateways of other nodes. */
   readonly take: (message: GatewayMessage) => void;
 }
@@ -46,7 +46,7 @@ export class SimulatedGateways {
   readonly clients: ClientBoard;
   readonly #parts: GatewaysParts;
   readonly #open = new Map<number, OpenGateway>();
-  #lastLife = 0;
+  #lastGeneration = 0;
   #lastPort = 50_000;
 
   constructor(parts: GatewaysParts) {
@@ -94,7 +94,7 @@ export class SimulatedGateways {
     const open = this.#open.get(node);
     if (open === undefined) return;
     this.#open.delete(node);
-    this.clients.end(open.life);
+    this.clients.end(open.generation);
     void open.gateway.close();
   }
 
@@ -105,7 +105,7 @@ export class SimulatedGateways {
     if (known?.driver === driver) return known;
     const engine = this.#parts.store.engineOf(node);
     if (engine === null) return null;
-    const life = ++this.#lastLife * MAX_NODES + index;
+    const generation = ++this.#lastGeneration * MAX_NODES + index;
     const addresses = this.#parts
       .nodes()
       .filter(other => other.life !== 'idle')
@@ -119,7 +119,7 @@ export class SimulatedGateways {
         host: 'localhost',
         port: FIRST_PORT + index,
         nodes: addresses,
-        reportCalls: reports => this.clients.receive(index, life, reports),
+        reportCalls: reports => this.clients.receive(index, generation, reports),
         others: {
           broadcast: bytes => {
             const reported = driver.broadcast(bytes);
@@ -141,7 +141,7 @@ export class SimulatedGateways {
     const { clientFaults, recordsCalls } = this.clients.forNewNode;
     gateway.clients.setClientFaults(clientFaults);
     gateway.clients.recordCalls(recordsCalls);
-    const open = { driver, gateway, life, take: (message: GatewayMessage) => messages.take(message) };
+    const open = { driver, gateway, generation, take: (message: GatewayMessage) => messages.take(message) };
     this.#open.set(index, open);
     return open;
   }

@@ -18,7 +18,7 @@ import { NONE } from '../../store/raft/types/ids.js';
 import type { VirtualTime } from './virtual-time.js';
 
 /** The engines of a node from its start until it ends. */
-interface Life {
+interface NodeRun {
   readonly driver: NodeDriver;
   readonly engines: EmbeddedEngines;
   readonly calls: KvCalls;
@@ -28,7 +28,7 @@ interface Life {
 
 export class SimulatedStore {
   readonly #time: VirtualTime;
-  readonly #lives = new Map<number, Life>();
+  readonly #lives = new Map<number, NodeRun>();
 
   constructor(time: VirtualTime) {
     this.#time = time;
@@ -67,7 +67,7 @@ export class SimulatedStore {
     for (const notify of life.open) notify();
   }
 
-  #lifeOf(node: SimulatedNode): Life | null {
+  #lifeOf(node: SimulatedNode): NodeRun | null {
     const { driver } = node;
     if (driver === null) return null;
     const known = this.#lives.get(node.index);

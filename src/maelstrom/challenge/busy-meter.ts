@@ -54,10 +54,10 @@ export class BusyMeter {
   }
 
   /** Returns the share of the measured time that was spent in waits longer than this. */
-  shareOfWaitsOver(leastMs: number): number {
+  shareOfWaitsOver(minMs: number): number {
     const sum = (waitsMs: readonly number[]): number => waitsMs.reduce((all, wait) => all + wait, 0);
     const allMs = sum(this.#waits) + INTERVAL_MS * this.#waits.length;
-    return allMs === 0 ? 0 : sum(this.#waits.filter(wait => wait > leastMs)) / allMs;
+    return allMs === 0 ? 0 : sum(this.#waits.filter(wait => wait > minMs)) / allMs;
   }
 
   /** See `excuseIn`. */

@@ -5,8 +5,8 @@
  */
 import { type FaultPeriod, inForceMs, type NemesisKind } from '../../check/nemesis.js';
 import type { LevelName } from '../checkers/transactions/levels.js';
-import type { Mistake } from '../conduct.js';
 import type { Latency } from '../latency.js';
+import type { ProtocolError } from '../protocol-errors.js';
 import type { NodeWorkloadName } from '../workloads/names.js';
 import type { WorkloadResult } from '../workloads/run-workload.js';
 import type { TopologyName } from '../workloads/topology.js';
@@ -69,7 +69,7 @@ export interface Outcome {
   /** First protocol violations and other problems. */
   readonly notices: readonly string[];
   /** The protocol violations among the notices, each with a code. */
-  readonly mistakes: readonly Mistake[];
+  readonly mistakes: readonly ProtocolError[];
   /** 99th percentile of the time that a process waited for the processor. */
   readonly longWaitMs: number;
   /** Reason why there is no verdict although no rule was broken. Null if there is a verdict. */
@@ -94,11 +94,11 @@ export function verdictOf(outcome: Outcome): string {
 }
 
 /** Minimum share of the load's duration with a fault. With less, a program that tolerates no faults could pass. */
-const LEAST_FAULT_SHARE = 0.05;
+const MIN_FAULT_SHARE = 0.05;
 
 /** Returns a message if there were almost no faults. Such a run proves no more than a run without faults. Otherwise returns null. */
 export function withoutFaults(periods: readonly FaultPeriod[], { faults, seconds }: NodeTest): string | null {
   const inForce = inForceMs(periods) / 1_000;
-  if (faults.length === 0 || inForce >= LEAST_FAULT_SHARE * seconds) return null;
+  if (faults.length === 0 || inForce >= MIN_FAULT_SHARE * seconds) return null;
   return `faults were active for ${inForce.toFixed(1)} s of ${seconds} s: run the test longer, or with more frequent faults`;
 }

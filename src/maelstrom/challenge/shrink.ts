@@ -60,8 +60,8 @@ const cutAt = (test: NodeTest, seconds: number): NodeTest => ({
 /** Returns smaller runs, starting with those that save most. */
 function smallerThan(test: NodeTest): readonly NodeTest[] {
   const { nodes, clients = 1, seconds, plan = [] } = test;
-  const least = test.workload === 'echo' ? 1 : Math.min(nodes, 2);
-  const fewer = [least, Math.ceil(nodes / 2), nodes - 1].filter(count => count < nodes && count >= 1);
+  const min = test.workload === 'echo' ? 1 : Math.min(nodes, 2);
+  const fewer = [min, Math.ceil(nodes / 2), nodes - 1].filter(count => count < nodes && count >= 1);
   return [
     ...(plan.length > 0 ? [{ ...test, plan: [] }] : []),
     ...(seconds > SHORTEST_S ? [cutAt(test, Math.max(SHORTEST_S, Math.ceil(seconds / 2)))] : []),

@@ -25,7 +25,7 @@ export async function sideBySide<Item>(
   work: (item: Item) => Promise<void>,
 ): Promise<void> {
   const processors = cpus().length;
-  const most = jobs ?? MAX_PER_PROCESSOR * processors;
+  const max = jobs ?? MAX_PER_PROCESSOR * processors;
   const first = jobs ?? FIRST_PER_PROCESSOR * processors;
   let allowed = first;
   const waiting = [...items];
@@ -47,7 +47,7 @@ export async function sideBySide<Item>(
     meter.stop();
     meter = new BusyMeter();
     const hasRoom = waitMs < SHORT_WAIT_MS && freemem() / totalmem() > FREE_MEMORY;
-    if (hasRoom && running.size >= allowed && allowed < most) allowed++;
+    if (hasRoom && running.size >= allowed && allowed < max) allowed++;
     else if (waitMs > LONG_WAIT_MS && allowed > first) allowed--;
     start();
   };

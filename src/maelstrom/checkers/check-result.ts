@@ -101,8 +101,8 @@ export function neverAcknowledged(calls: readonly NodeCall[]): Fault | null {
 }
 
 /** Minimum number of replies. With fewer, a wrong program can look like a correct one. */
-const LEAST_ANSWERS = 50;
-const LEAST_ANSWERS_OF_A_KIND = 10;
+const MIN_ANSWERS = 50;
+const MIN_ANSWERS_OF_A_KIND = 10;
 
 /**
  * Returns why there are too few replies for a verdict, or null if there are enough. A small number of calls is enough if most of them got a
@@ -112,16 +112,16 @@ export function thinEvidence(calls: readonly NodeCall[]): string | null {
   const load = calls.filter(({ isFinal }) => !isFinal);
   const kinds = [...new Set(load.map(({ f }) => f))];
   const groups = [
-    { what: 'calls', group: load, least: LEAST_ANSWERS },
+    { what: 'calls', group: load, min: MIN_ANSWERS },
     ...kinds.map(f => ({
       what: `calls of ${f}`,
       group: load.filter(call => call.f === f),
-      least: LEAST_ANSWERS_OF_A_KIND,
+      min: MIN_ANSWERS_OF_A_KIND,
     })),
   ];
-  for (const { what, group, least } of groups) {
+  for (const { what, group, min } of groups) {
     const answered = group.filter(isAnswered).length;
-    if (answered < least && 2 * answered < group.length)
+    if (answered < min && 2 * answered < group.length)
       return `only ${answered} of ${group.length} ${what} were answered, too few to judge the program`;
   }
   const [unproven] = unprovenKinds(calls);

@@ -7,7 +7,7 @@ import { isOk, type NodeCall } from './call.js';
 import { type Fault, faultOf } from './check-result.js';
 
 /** Number of lookups that must all miss a commit. */
-const LEAST_LOOKUPS = 3;
+const MIN_LOOKUPS = 3;
 
 interface Lookup {
   readonly key: string;
@@ -45,7 +45,7 @@ function lostCommits(calls: readonly NodeCall[], lookups: readonly Lookup[]): Fa
     const commit = commits.get(`${call.node} ${key}`);
     return commit !== undefined && commit.returnNs < call.callNs ? [{ key, call, commit }] : [];
   });
-  return faultOf('lost-commit', missed.length < LEAST_LOOKUPS ? [] : missed, ({ key, call, commit }) => ({
+  return faultOf('lost-commit', missed.length < MIN_LOOKUPS ? [] : missed, ({ key, call, commit }) => ({
     text: `a client committed the offsets that it had polled from key ${key}, but list_committed_offsets never returned a committed offset`,
     calls: [commit, call],
   }));

@@ -14,9 +14,9 @@ import { quotedWord } from '../../base/text/shell.js';
 import type { Watchdog } from '../../cluster/external/process-nodes/watchdog.js';
 import { BusyMeter } from '../challenge/busy-meter.js';
 import { FIGURES } from '../checkers/check-result.js';
-import type { Mistake } from '../conduct.js';
 import { NO_NODE_SERVES, TIMED_OUT } from '../own-node-error.js';
 import { isExecutable, runnerOf } from '../program.js';
+import type { ProtocolError } from '../protocol-errors.js';
 import type { SceneResult } from '../scenes/play-scenes.js';
 import { killMarked, MARK, recentProcessesWith } from './marked-processes.js';
 
@@ -143,7 +143,7 @@ export interface Summary {
   readonly broken: readonly { readonly name: string; readonly text: string }[];
   readonly ended: readonly string[];
   readonly endedCodes: readonly (string | null)[];
-  readonly mistakes: readonly Mistake[];
+  readonly mistakes: readonly ProtocolError[];
   readonly undecided: string | null;
   readonly longWaitMs: number;
   readonly figures: readonly { readonly name: string; readonly value: number }[];

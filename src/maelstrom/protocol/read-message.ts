@@ -54,8 +54,8 @@ function wrong(expected: string, line: string): ReadLine {
 }
 
 /** Shortens a line from another program and removes control characters, which a terminal could interpret. */
-export function shown(line: string, most = MAX_SHOWN): string {
-  const text = line.slice(0, most + 1).replace(/\p{Cc}/gu, ' ');
+export function shown(line: string, max = MAX_SHOWN): string {
+  const text = line.slice(0, max + 1).replace(/\p{Cc}/gu, ' ');
   if (text.trim() === '') return 'an empty line';
-  return text.length > most ? `${text.slice(0, most)}…` : text;
+  return text.length > max ? `${text.slice(0, max)}…` : text;
 }

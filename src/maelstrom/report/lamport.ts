@@ -60,8 +60,8 @@ const typeOf = (body: unknown): string =>
 
 const tenths = (ms: number): number => Math.round(ms * 10) / 10;
 
-const cutText = (most: number, all: number, what: string): string =>
-  all > most ? `Only the first ${most} of ${all} ${what} are here. ` : '';
+const cutText = (max: number, all: number, what: string): string =>
+  all > max ? `Only the first ${max} of ${all} ${what} are here. ` : '';
 
 const filter = (id: string, name: string, hint: string): string =>
   `<label>${name} <input type="search" id="lamport-${id}" size="8" placeholder="${hint}"></label>`;

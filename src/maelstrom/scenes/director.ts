@@ -21,9 +21,9 @@ export interface Write {
 /** Written values have so many digits that no term, index or id in a message looks like one. They fit into 32 bits. */
 const FIRST_VALUE = 731_900_000;
 /** The interval between probes grows with the time waited. A steady stream of writes keeps some leaders from finding the end of a conflict. */
-const PROBE_INTERVAL = { leastMs: 100, mostMs: 1_000, shareOfWait: 0.125 } as const;
+const PROBE_INTERVAL = { minMs: 100, maxMs: 1_000, shareOfWait: 0.125 } as const;
 /** Limits of the time in which a connected majority must acknowledge a write. The longest one applies. */
-const PROGRESS = { leastMs: 15_000, heartbeats: 150, firstElections: 8 } as const;
+const PROGRESS = { minMs: 15_000, heartbeats: 150, firstElections: 8 } as const;
 /** Number of messages that show that the nodes ran, and had many chances to elect a leader. */
 const MANY_MESSAGES = 100;
 const OBSERVED_HEARTBEATS = 4;
@@ -245,9 +245,9 @@ export class Director {
   async leaderAmong(nodes: readonly string[]): Promise<string> {
     const { cluster, protocol } = this;
     const mark = cluster.traffic.length;
-    const leastMs = Math.max(PROBE_INTERVAL.leastMs, protocol.heartbeatMs / 2);
+    const minMs = Math.max(PROBE_INTERVAL.minMs, protocol.heartbeatMs / 2);
     const limitMs = Math.max(
-      PROGRESS.leastMs,
+      PROGRESS.minMs,
       PROGRESS.heartbeats * protocol.heartbeatMs,
       PROGRESS.firstElections * this.#firstElectionMs,
     );
@@ -256,7 +256,7 @@ export class Director {
     const delivered = (): readonly PeerMessage[] =>
       cluster.traffic.slice(mark).filter(({ to, isDelivered }) => isDelivered && nodes.includes(to));
     for (let waitedMs = 0, intervalMs = 0; waitedMs < 2 * limitMs; waitedMs += intervalMs) {
-      intervalMs = Math.max(leastMs, Math.min(PROBE_INTERVAL.mostMs, PROBE_INTERVAL.shareOfWait * waitedMs));
+      intervalMs = Math.max(minMs, Math.min(PROBE_INTERVAL.maxMs, PROBE_INTERVAL.shareOfWait * waitedMs));
       const [node = '', value] = [nodes[probes.length % nodes.length], this.newValue()];
       const before = lastAcknowledged();
       const call = cluster.call(node, { type: 'write', key: ++this.#lastKey, value });
@@ -281,7 +281,8 @@ export class Director {
         'not-reached',
         'writes are acknowledged, but no node replicates them as a leader does',
       );
-    const reason = cluster.firstMistake ?? probes.findLast(({ call }) => call.hasReply)?.call.record.problem;
+    const reason =
+      cluster.firstProtocolError ?? probes.findLast(({ call }) => call.hasReply)?.call.record.problem;
     throw new SceneEnd('not-reached', `${listed(nodes)} acknowledged no write: ${reason ?? 'no reply'}`);
   }
 

@@ -55,7 +55,7 @@ export class SceneCluster {
   /** Decides whether a message is delivered when it is sent. */
   admits: (message: PeerMessage) => boolean = () => true;
   /** The first line on standard output that was no message. */
-  firstMistake: string | null = null;
+  firstProtocolError: string | null = null;
   readonly #options: SceneClusterOptions;
   readonly #directory: string;
   readonly #startedAt = performance.now();
@@ -203,14 +203,14 @@ export class SceneCluster {
     const isOver = (): boolean => this.#ready.has(node) || hasEnded || signal.aborted;
     for (let waitedMs = 0; !isOver() && waitedMs < startTimeoutMs; waitedMs += POLL_MS) await sleep(POLL_MS);
     if (this.#ready.has(node)) return;
-    const found = this.firstMistake ?? `nothing within ${startTimeoutMs / 1_000} s`;
+    const found = this.firstProtocolError ?? `nothing within ${startTimeoutMs / 1_000} s`;
     throw new OwnNodeError('start-timeout', `expected init_ok as the answer to init, found ${found}`);
   }
 
   #route(from: string, line: string): void {
     const read = readMessage(line);
     if (!read.ok) {
-      this.firstMistake ??= `${from}: ${read.problem}`;
+      this.firstProtocolError ??= `${from}: ${read.problem}`;
       return;
     }
     const { dest: to, body } = read.message;

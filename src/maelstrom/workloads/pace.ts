@@ -17,7 +17,7 @@ export const steadyPace = (rate: number): Pace => ({ rate, record: () => undefin
 
 const WINDOW_MS = 500;
 const FIRST_PER_CLIENT = 10;
-const LEAST_PER_CLIENT = 2;
+const MIN_PER_CLIENT = 2;
 const FASTER = 1.5;
 const SLOWER = 0.5;
 /** Share of replies in a window that may be missing. */
@@ -28,8 +28,8 @@ const QUEUE_MS = 30;
 
 /** Raises the rate while the latency stays low. Lowers it when replies are missing or the latency grows. */
 export class AdaptivePace implements Pace {
-  readonly #least: number;
-  readonly #most: number;
+  readonly #min: number;
+  readonly #max: number;
   readonly #nowMs: () => number;
   #rate: number;
   #windowEndsMs: number;
@@ -37,11 +37,11 @@ export class AdaptivePace implements Pace {
   #latencies: number[] = [];
   #missing = 0;
 
-  /** @param most maximum number of operations per second of all clients together */
-  constructor(clients: number, most: number, nowMs: () => number = () => performance.now()) {
-    this.#most = most;
-    this.#least = Math.min(most, clients * LEAST_PER_CLIENT);
-    this.#rate = Math.min(most, clients * FIRST_PER_CLIENT);
+  /** @param max maximum number of operations per second of all clients together */
+  constructor(clients: number, max: number, nowMs: () => number = () => performance.now()) {
+    this.#max = max;
+    this.#min = Math.min(max, clients * MIN_PER_CLIENT);
+    this.#rate = Math.min(max, clients * FIRST_PER_CLIENT);
     this.#nowMs = nowMs;
     this.#windowEndsMs = nowMs() + WINDOW_MS;
   }
@@ -67,7 +67,7 @@ export class AdaptivePace implements Pace {
       const isLate = medianMs > this.#bestMs * QUEUE_FACTOR + QUEUE_MS;
       const isDrowning = isLate || this.#missing > (answers + this.#missing) * MISSING_SHARE;
       const next = this.#rate * (isDrowning ? SLOWER : FASTER);
-      this.#rate = Math.min(this.#most, Math.max(this.#least, next));
+      this.#rate = Math.min(this.#max, Math.max(this.#min, next));
     }
     this.#latencies = [];
     this.#missing = 0;

@@ -118,11 +118,11 @@ export async function runWorkload(port: ClientPort, options: WorkloadOptions): P
 }
 
 /** Counts like Maelstrom's `availability-checker`: every call that was refused, for any reason, counts as not available. */
-function notAvailable(calls: readonly NodeCall[], least: number): Fault | null {
+function notAvailable(calls: readonly NodeCall[], min: number): Fault | null {
   const missing = calls.filter(call => !isOk(call));
   const share = calls.length === 0 ? 1 : 1 - missing.length / calls.length;
-  if (share >= least) return null;
-  const wanted = least === 1 ? 'every call' : `${100 * least} % of the calls`;
+  if (share >= min) return null;
+  const wanted = min === 1 ? 'every call' : `${100 * min} % of the calls`;
   return faultOf('not-available', missing, call => ({
     text: `${wanted} must be acknowledged, ${(100 * share).toFixed(2)} % of ${calls.length} were`,
     calls: [call],

@@ -14,8 +14,8 @@ export interface Stall {
 const INTERVAL_MS = 50;
 /** Shorter waits do not add up to a timeout. */
 const SHORTEST_STALL_NS = 100e6;
-const LEAST_FOR_A_CALL_NS = 500e6;
-const LEAST_FOR_CONVERGENCE_NS = 2e9;
+const MIN_FOR_A_CALL_NS = 500e6;
+const MIN_FOR_CONVERGENCE_NS = 2e9;
 
 export class StallLog {
   readonly stalls: Stall[] = [];
@@ -48,12 +48,12 @@ export class StallLog {
   }
 }
 
-/** Returns whether stalls took at least half of the period, and at least `leastNs`. */
-function isStalled(stalls: readonly Stall[], fromNs: number, toNs: number, leastNs: number): boolean {
+/** Returns whether stalls took at least half of the period, and at least `minNs`. */
+function isStalled(stalls: readonly Stall[], fromNs: number, toNs: number, minNs: number): boolean {
   const overlapOf = (stall: Stall): number =>
     Math.max(0, Math.min(toNs, stall.toNs) - Math.max(fromNs, stall.fromNs));
   const stalledNs = stalls.reduce((sum, stall) => sum + overlapOf(stall), 0);
-  return stalledNs >= Math.max(leastNs, (toNs - fromNs) / 2);
+  return stalledNs >= Math.max(minNs, (toNs - fromNs) / 2);
 }
 
 /** Returns whether stalls explain the fault. No stall explains a wrong reply. */
@@ -64,7 +64,7 @@ export function isDueToStalls(
 ): boolean {
   const wereStalled = (missing: readonly NodeCall[]): boolean =>
     missing.length > 0 &&
-    missing.every(({ callNs, returnNs }) => isStalled(stalls, callNs, returnNs, LEAST_FOR_A_CALL_NS));
+    missing.every(({ callNs, returnNs }) => isStalled(stalls, callNs, returnNs, MIN_FOR_A_CALL_NS));
   switch (name) {
     case 'not-available':
     case 'unanswered':
@@ -90,7 +90,7 @@ export function isDueToStalls(
 function isEndStalled(calls: readonly NodeCall[], stalls: readonly Stall[]): boolean {
   const fromNs = calls.reduce((last, { isFinal, callNs }) => (isFinal ? last : Math.max(last, callNs)), 0);
   const toNs = calls.reduce((last, { returnNs }) => Math.max(last, returnNs), 0);
-  return isStalled(stalls, fromNs, toNs, LEAST_FOR_CONVERGENCE_NS);
+  return isStalled(stalls, fromNs, toNs, MIN_FOR_CONVERGENCE_NS);
 }
 
 export function stallText(excused: readonly Fault[], stalls: readonly Stall[]): string {

@@ -109,11 +109,11 @@ class EtcdEnd implements StoreEnd {
 
 /** Divides commands into parts. Commands on the same key stay together and in order. */
 function partsOf(commands: readonly CommandWords[]): CommandWords[][] {
-  const most = Math.ceil(commands.length / PARALLEL_BATCHES);
+  const max = Math.ceil(commands.length / PARALLEL_BATCHES);
   const parts: CommandWords[][] = [];
   let part: CommandWords[] = [];
   for (const words of commands) {
-    if (part.length >= most && part.at(-1)?.[1] !== words[1]) {
+    if (part.length >= max && part.at(-1)?.[1] !== words[1]) {
       parts.push(part);
       part = [];
     }

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { type Disk, FileInFront, type SyncDone } from '../../store/storage/disk/disk.js';
+import { type Disk, ForwardingFile, type SyncDone } from '../../store/storage/disk/disk.js';
 import { FaultyDisk } from '../../store/storage/disk/faulty-disk.js';
 import { NodeStorage } from '../../store/storage/node-storage.js';
 import { segmentSequence } from '../../store/storage/segment-header.js';
@@ -11,7 +11,7 @@ import { StorageError } from '../../store/storage/storage-error.js';
 import type { Mutant } from './mutant.js';
 
 /** A file that reports a sync without syncing. */
-class UnsyncedFile extends FileInFront {
+class UnsyncedFile extends ForwardingFile {
   override sync(done: SyncDone): void {
     done(null);
   }

@@ -38,7 +38,7 @@ const LATEST_FIRST = 0.7;
 const MANY_KINDS = 10;
 
 /** Minimum number of nodes for each kind of fault. With fewer nodes, the fault is impossible, or fewer than two nodes would be left. */
-const LEAST_NODES: Readonly<Record<FaultName, number>> = {
+const MIN_NODES: Readonly<Record<FaultName, number>> = {
   crash: 1,
   pause: 1,
   partition: 2,
@@ -123,7 +123,7 @@ interface PlanOutline {
 
 /** Chooses from the allowed kinds that are possible with this number of nodes. */
 function drawKinds(random: Random, nodes: number, options: PlanOptions): readonly FaultName[] {
-  const allowed = (options.faults ?? FAULT_NAMES).filter(kind => nodes >= LEAST_NODES[kind]);
+  const allowed = (options.faults ?? FAULT_NAMES).filter(kind => nodes >= MIN_NODES[kind]);
   const kinds = options.allFaults === true ? allowed : allowed.filter(() => random.chance(0.5));
   // If nodes are removed from a small group and none can be added, a damaged node could cost the quorum.
   const shrinks = kinds.includes('remove') && nodes < 5 && !kinds.includes('add');

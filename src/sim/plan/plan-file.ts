@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { jsonMistake } from '../../base/text/json-mistake.js';
+import { jsonError } from '../../base/text/json-error.js';
 import { FAULT_NAMES, type Fault, type NetworkPlan, type Plan, type WorkloadPlan } from './plan.js';
 
 export interface PlanFile {
@@ -43,7 +43,7 @@ export function parsePlan(text: string): PlanFile {
   try {
     value = JSON.parse(text);
   } catch (error) {
-    throw new PlanFileError(`not a plan: ${jsonMistake(text, error)}`);
+    throw new PlanFileError(`not a plan: ${jsonError(text, error)}`);
   }
   const root = new Fields(value, 'plan');
   const version = root.count('version', 1);
@@ -183,10 +183,10 @@ class Fields {
     return this.#get(name) !== undefined;
   }
 
-  counts(name: string, least: number): number[] {
+  counts(name: string, min: number): number[] {
     return this.#array(name).map(value => {
-      if (typeof value === 'number' && Number.isInteger(value) && value >= least) return value;
-      throw this.wrong(name, `whole numbers of at least ${least}`);
+      if (typeof value === 'number' && Number.isInteger(value) && value >= min) return value;
+      throw this.wrong(name, `whole numbers of at least ${min}`);
     });
   }
 
@@ -207,8 +207,8 @@ class Fields {
   }
 
   /** Reads a number. Older files lack this field, and `absent` is used for them. */
-  countOr(name: string, absent: number, most: number): number {
-    return this.#get(name) === undefined ? absent : this.count(name, 0, most);
+  countOr(name: string, absent: number, max: number): number {
+    return this.#get(name) === undefined ? absent : this.count(name, 0, max);
   }
 
   positive(name: string): number {
@@ -217,11 +217,10 @@ class Fields {
     return value;
   }
 
-  count(name: string, least: number, most = Number.MAX_SAFE_INTEGER): number {
+  count(name: string, min: number, max = Number.MAX_SAFE_INTEGER): number {
     const value = this.number(name);
-    if (!Number.isInteger(value) || value < least)
-      throw this.wrong(name, `a whole number of at least ${least}`);
-    if (value > most) throw this.wrong(name, `at most ${most}, found ${value}`);
+    if (!Number.isInteger(value) || value < min) throw this.wrong(name, `a whole number of at least ${min}`);
+    if (value > max) throw this.wrong(name, `at most ${max}, found ${value}`);
     return value;
   }
 
@@ -250,9 +249,9 @@ class Fields {
     return new Fields(this.#get(name), `${this.#path}.${name}`);
   }
 
-  list(name: string, most: number): Fields[] {
+  list(name: string, max: number): Fields[] {
     const length = this.#array(name).length;
-    if (length > most) throw this.wrong(name, `at most ${most} of them, found ${length}`);
+    if (length > max) throw this.wrong(name, `at most ${max} of them, found ${length}`);
     return this.#array(name).map((item, at) => new Fields(item, `${this.#path}.${name}[${at}]`));
   }
 

@@ -83,13 +83,13 @@ export function complaintsOf(scenario: Scenario, result: SimulationResult): read
   if (violation !== null)
     return [`${violation.kind} at ${violation.atMs.toFixed(0)} ms: ${violation.message}`];
   const complaints: string[] = [];
-  for (const [what, least] of Object.entries(scenario.atLeast)) {
+  for (const [what, min] of Object.entries(scenario.atLeast)) {
     const count = coverage[what] ?? 0;
-    if (count < least) complaints.push(`${what} ${count}×, expected at least ${least}`);
+    if (count < min) complaints.push(`${what} ${count}×, expected at least ${min}`);
   }
-  for (const [what, most] of Object.entries(scenario.atMost)) {
+  for (const [what, max] of Object.entries(scenario.atMost)) {
     const count = coverage[what] ?? 0;
-    if (count > most) complaints.push(`${what} ${count}×, expected at most ${most}`);
+    if (count > max) complaints.push(`${what} ${count}×, expected at most ${max}`);
   }
   return complaints;
 }

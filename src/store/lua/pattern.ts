@@ -119,10 +119,10 @@ export class Matcher {
         p = classEnd + 1;
         continue;
       }
-      if (suffix === 42) return this.#expandMost(s, p, classEnd);
+      if (suffix === 42) return this.#expandGreedy(s, p, classEnd);
       if (suffix === 43)
-        return this.#isSingleMatch(s, p, classEnd) ? this.#expandMost(s + 1, p, classEnd) : -1;
-      if (suffix === 45) return this.#expandLeast(s, p, classEnd);
+        return this.#isSingleMatch(s, p, classEnd) ? this.#expandGreedy(s + 1, p, classEnd) : -1;
+      if (suffix === 45) return this.#expandLazy(s, p, classEnd);
       if (!this.#isSingleMatch(s, p, classEnd)) return -1;
       s++;
       p = classEnd;
@@ -201,7 +201,7 @@ export class Matcher {
     return -1;
   }
 
-  #expandMost(s: number, p: number, classEnd: number): number {
+  #expandGreedy(s: number, p: number, classEnd: number): number {
     let count = 0;
     while (this.#isSingleMatch(s + count, p, classEnd)) count++;
     this.#machine.takeSteps(count >>> 1);
@@ -212,7 +212,7 @@ export class Matcher {
     return -1;
   }
 
-  #expandLeast(s: number, p: number, classEnd: number): number {
+  #expandLazy(s: number, p: number, classEnd: number): number {
     for (let at = s; ; at++) {
       const found = this.#match(at, classEnd + 1);
       if (found >= 0) return found;

@@ -60,8 +60,8 @@ function oddMembers<Member>(checkpoint: ReadonlyMap<Member, string>): readonly M
   const counts = new Map<string, number>();
   for (const hash of checkpoint.values()) counts.set(hash, (counts.get(hash) ?? 0) + 1);
   if (counts.size <= 1) return [];
-  const most = Math.max(...counts.values());
-  const winners = [...counts].filter(([, count]) => count === most);
+  const max = Math.max(...counts.values());
+  const winners = [...counts].filter(([, count]) => count === max);
   const usual = winners.length === 1 ? winners[0]?.[0] : undefined;
   return [...checkpoint].filter(([, hash]) => hash !== usual).map(([member]) => member);
 }

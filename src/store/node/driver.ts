@@ -39,7 +39,7 @@ import { Ticker } from './ticker.js';
 import type { Frame } from './wire/frame.js';
 import type { NodeMessage } from './wire/messages.js';
 
-type Life = 'running' | 'stopped' | 'faulty' | 'removed';
+type Lifecycle = 'running' | 'stopped' | 'faulty' | 'removed';
 
 export class NodeDriver {
   readonly #parts: NodeParts;
@@ -47,9 +47,9 @@ export class NodeDriver {
   readonly #core: CoreLoop;
   readonly #inbound: Inbound;
   readonly #ticker: Ticker;
-  readonly #desk: ControlQueue;
+  readonly #control: ControlQueue;
   readonly #resends: ResendTimer;
-  #life: Life = 'running';
+  #lifecycle: Lifecycle = 'running';
   #outcomes: Outcome[] = [];
   #sequence = 0;
 
@@ -60,23 +60,23 @@ export class NodeDriver {
     this.#core = new CoreLoop(this.#parts, this.#leadership);
     this.#inbound = new Inbound(this.#parts, this.#core);
     this.#ticker = new Ticker(this.#parts);
-    this.#desk = new ControlQueue(this.#parts);
+    this.#control = new ControlQueue(this.#parts);
     this.#resends = new ResendTimer(this.#parts.raft);
   }
 
   /** Queues a frame. @returns false if the frame is lost, because the mailbox is full or the node has ended */
   receive(frame: Frame): boolean {
-    return this.#life === 'running' && this.#parts.mailbox.put(frame);
+    return this.#lifecycle === 'running' && this.#parts.mailbox.put(frame);
   }
 
   /** Queues one message without encoding (`Host.sendMessage`). The message must not be changed afterwards. */
   receiveMessage(message: NodeMessage): boolean {
-    return this.#life === 'running' && this.#parts.mailbox.putMessage(message);
+    return this.#lifecycle === 'running' && this.#parts.mailbox.putMessage(message);
   }
 
   /** Handles a quiet heartbeat, like `Raft.hearLeader`. It takes effect at once, before any later ticks. */
   onLeaderContact(leader: RaftId, term: number): boolean {
-    if (this.#life !== 'running' || !this.#parts.raft.onLeaderContact(leader, term)) return false;
+    if (this.#lifecycle !== 'running' || !this.#parts.raft.onLeaderContact(leader, term)) return false;
     this.#parts.watch.heard(true);
     return true;
   }
@@ -127,41 +127,41 @@ export class NodeDriver {
 
   /** Sends a message to the gateways of all other members. It leaves with the next turn. @returns null if the node has stopped */
   broadcast(bytes: Uint8Array): ReturnType<GatewayMessages['broadcast']> | null {
-    return this.#life === 'running' ? this.#parts.mail.broadcast(bytes) : null;
+    return this.#lifecycle === 'running' ? this.#parts.gatewayMessages.broadcast(bytes) : null;
   }
 
   /** Replies to a message from another node's gateway. */
   answer(node: NodeIndex, number: number, bytes: Uint8Array): void {
-    if (this.#life === 'running') this.#parts.mail.answer(node, number, bytes);
+    if (this.#lifecycle === 'running') this.#parts.gatewayMessages.answer(node, number, bytes);
   }
 
   /** Call this when the clocks of a majority were set, perhaps including this node's clock. The node then reads all clocks again. */
   clocksWereSet(): void {
-    if (this.#life === 'running') this.#parts.logClock.askAnew();
+    if (this.#lifecycle === 'running') this.#parts.logClock.askAnew();
   }
 
   /** Queues an operator's request. `done` is called once, during a later turn or during `stop`. */
   control(request: ControlRequest, done: ControlDone): void {
-    this.#desk.put(request, done);
+    this.#control.put(request, done);
   }
 
   /** Does all due work. @returns whether there is more work, so that the host must call it again soon */
   turn(): boolean {
-    if (this.#life === 'running') {
+    if (this.#lifecycle === 'running') {
       try {
         this.#run();
       } catch (error) {
         this.#fail(error instanceof Error ? error : new NodeError('core-failed', String(error)));
       }
     }
-    if (this.#life !== 'running') this.#desk.abandon('the node has stopped');
+    if (this.#lifecycle !== 'running') this.#control.abandon('the node has stopped');
     this.#answer();
-    return this.#life === 'running' && this.#hasMore();
+    return this.#lifecycle === 'running' && this.#hasMore();
   }
 
   /** Stops the node. Each waiting client gets an outcome that is certain or `unknown`. Nothing more is sent or written. */
   stop(): void {
-    if (this.#life === 'running') this.#end('stopped', 'the node stops');
+    if (this.#lifecycle === 'running') this.#end('stopped', 'the node stops');
     this.#answer();
   }
 
@@ -170,7 +170,7 @@ export class NodeDriver {
   }
 
   get isRunning(): boolean {
-    return this.#life === 'running';
+    return this.#lifecycle === 'running';
   }
 
   /** `NONE` if the leader is unknown. */
@@ -273,7 +273,7 @@ export class NodeDriver {
     for (const frame of mailbox.takeFrames()) this.#inbound.take(frame);
     for (const message of mailbox.takeMessages()) this.#inbound.takeMessage(message);
     for (; ticks > 0; ticks--) this.#ticker.tick();
-    this.#desk.work();
+    this.#control.work();
     this.#leadership.notice();
     this.#inbound.releaseReads();
     placer.place(clock.tick);
@@ -307,7 +307,7 @@ export class NodeDriver {
   }
 
   #refusalOf(id: BatchId, bytes: number): Outcome | null {
-    if (this.#life !== 'running') return refused(id, 'stopping', 'the node has stopped');
+    if (this.#lifecycle !== 'running') return refused(id, 'stopping', 'the node has stopped');
     const { options, proposals, reads } = this.#parts;
     const { clientBatches, clientBytes } = options.limits;
     const batches = proposals.count + reads.waiting;
@@ -329,15 +329,15 @@ export class NodeDriver {
     this.#parts.host.fault(error);
   }
 
-  #end(life: Life, why: string): void {
+  #end(lifecycle: Lifecycle, why: string): void {
     const { proposals, reads, membership, transfer, snapshots, host } = this.#parts;
-    this.#life = life;
+    this.#lifecycle = lifecycle;
     proposals.abandon('stopping', why);
     reads.abandon('stopping', why);
     membership.abandon();
     transfer.abandon();
-    this.#desk.abandon(why);
-    if (life !== 'faulty') snapshots.close();
-    if (life === 'removed') host.removed();
+    this.#control.abandon(why);
+    if (lifecycle !== 'faulty') snapshots.close();
+    if (lifecycle === 'removed') host.removed();
   }
 }

@@ -45,7 +45,7 @@ type Parts = Pick<
   | 'logClock'
   | 'membership'
   | 'checkpoints'
-  | 'mail'
+  | 'gatewayMessages'
 >;
 
 export class Inbound {
@@ -153,7 +153,7 @@ export class Inbound {
   };
 
   #gatewayMessage(message: Publish | PublishReply): void {
-    const gatewayMessage = this.#parts.mail.receive(message);
+    const gatewayMessage = this.#parts.gatewayMessages.receive(message);
     if (gatewayMessage === null) this.dropped += 1;
     else this.#parts.host.gatewayMessage?.(gatewayMessage);
   }

@@ -55,7 +55,7 @@ export interface NodeParts extends DriverParts {
   readonly membership: Membership;
   readonly checkpoints: Checkpoints;
   readonly transfer: Transfer;
-  readonly mail: GatewayMessages;
+  readonly gatewayMessages: GatewayMessages;
 }
 
 /** `finish` receives the outcome of each batch. */
@@ -126,7 +126,7 @@ export function assembleParts(
     membership,
     checkpoints,
     transfer: new Transfer(),
-    mail: new GatewayMessages(raft, outbox, epoch),
+    gatewayMessages: new GatewayMessages(raft, outbox, epoch),
   };
 }
 

@@ -72,7 +72,7 @@ export class Snapshots {
         tracer.snapshot(index, hash);
         host.event({ code: 'snapshot-made', index });
       },
-      failed: error => this.#makingFailed(error),
+      failed: error => this.#creationFailed(error),
     });
   }
 
@@ -303,7 +303,7 @@ export class Snapshots {
     return bytes > (machine.byteSize - largeStateBytes) * LOG_SHARE_OF_STATE;
   }
 
-  #makingFailed(error: Error): void {
+  #creationFailed(error: Error): void {
     this.#notBeforeTick = this.#nowTick + this.#parts.options.electionTicks * RETRY_ELECTIONS;
     this.#parts.host.event({ code: 'snapshot-not-made', error: error.message });
   }

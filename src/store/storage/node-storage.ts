@@ -188,8 +188,8 @@ export class NodeStorage {
   compact(index: number, keepEntries: number, keepBytes = Number.POSITIVE_INFINITY): void {
     const newest = this.snapshot()?.index ?? 0;
     let limit = Math.min(index, newest);
-    const least = Math.max(index - keepEntries, this.firstIndex() - 1);
-    for (let bytes = 0; limit > least; limit--) {
+    const min = Math.max(index - keepEntries, this.firstIndex() - 1);
+    for (let bytes = 0; limit > min; limit--) {
       bytes += this.#log.index.position(limit)?.dataLength ?? 0;
       if (bytes > keepBytes) break;
     }

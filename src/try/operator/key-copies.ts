@@ -33,10 +33,10 @@ export class KeyCopies {
     this.#connection = connection;
   }
 
-  /** Returns the names of all keys; null if there are more than `most`. */
-  async names(database: number, most: number): Promise<readonly string[] | null> {
+  /** Returns the names of all keys; null if there are more than `max`. */
+  async names(database: number, max: number): Promise<readonly string[] | null> {
     await this.#connection.command(['SELECT', String(database)]);
-    if (Number(plain(await this.#connection.command(['DBSIZE']))) > most) return null;
+    if (Number(plain(await this.#connection.command(['DBSIZE']))) > max) return null;
     const names = plain(await this.#connection.command(['KEYS', '*']));
     return Array.isArray(names) ? names.map(String) : null;
   }

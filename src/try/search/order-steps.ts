@@ -14,7 +14,7 @@ const LOOK_BACK = 8;
 /** Calls that are further apart do not race. */
 const LONGEST_GAP_MS = 2_000;
 /** A held call waits this long, plus twice the gap, for the other call. That call never comes if it needs the reply of the held one. */
-const LEAST_WAIT_MS = 300;
+const MIN_WAIT_MS = 300;
 const FOLLOW_MS = 10;
 /** Number of calls of a client, from its held call on, that may also run between two calls of another client. */
 const MAX_INSERTED = 3;
@@ -192,7 +192,7 @@ function stepOf(
   const site = sites.get(earlier);
   if (site === undefined) return [];
   const gapMs = later.event.atMs - earlier.event.atMs;
-  const withinMs = LEAST_WAIT_MS + 100 * Math.ceil((2 * gapMs) / 100);
+  const withinMs = MIN_WAIT_MS + 100 * Math.ceil((2 * gapMs) / 100);
   const address = narrowAddress(earlier, arrivals);
   const until = { name: later.main.name, key: keyPatternOf(later) };
   // A call that another fault holds may be let go before this one comes.

@@ -17,7 +17,7 @@ export interface Site {
 }
 
 /** Number of keys that must differ only in their last part before they count as one pattern, such as `rate:ann` and `rate:bob`. */
-const LEAST_SIBLINGS = 3;
+const MIN_SIBLINGS = 3;
 const HASH_CHARACTERS = 7;
 const SEPARATOR = /([:/.{}|#=\s])/;
 const LAST_PART = /(?<=[:/.])[^:/.]+$/;
@@ -71,7 +71,7 @@ export class Sites {
       const family = `${main.name} ${pattern.replace(LAST_PART, '*')}`;
       const known = (members.get(family) ?? new Set<string>()).add(pattern);
       members.set(family, known);
-      if (known.size >= LEAST_SIBLINGS) this.#families.add(family);
+      if (known.size >= MIN_SIBLINGS) this.#families.add(family);
     }
   }
 

@@ -9,7 +9,7 @@ import { fileURLToPath } from 'node:url';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { shippedFile } from '../../../src/base/config/load-config.js';
-import { LEAST_NODE } from '../../../src/base/config/node-version.js';
+import { MIN_NODE } from '../../../src/base/config/node-version.js';
 
 const built = (file: string): string => fileURLToPath(new URL(`../../../${file}`, import.meta.url));
 
@@ -26,7 +26,7 @@ test('the least version is that of package.json', () => {
   const { engines } = JSON.parse(readFileSync(shippedFile('package.json'), 'utf8')) as {
     readonly engines: { readonly node: string };
   };
-  assert.is(engines.node, `>=${LEAST_NODE}`);
+  assert.is(engines.node, `>=${MIN_NODE}`);
 });
 
 for (const [name, path] of PROGRAMS) {

@@ -12,7 +12,7 @@ import { DEFAULT_CONFIG } from '../../../src/base/config/cluster-config.js';
 import { InvalidOperation, OperationFailed } from '../../../src/base/console/cli-error.js';
 import { serveCommand } from '../../../src/cli/commands/serve.js';
 import { type EtcdAccessFlags, etcdAccessOf } from '../../../src/cli/serve/etcd-flags.js';
-import { openEtcdFront } from '../../../src/cli/serve/etcd-front.js';
+import { openEtcdGateway } from '../../../src/cli/serve/etcd-gateway.js';
 
 const test = suite('serve --engine etcd');
 
@@ -53,8 +53,8 @@ for (const [given, said] of [
 
 test('says which member does not answer, and why', async () => {
   const etcd = { endpoints: ['127.0.0.1:1'] };
-  const front = { etcd, host: '127.0.0.1', port: 0, config: DEFAULT_CONFIG, users: [], waitMs: 1 };
-  const failure = await openEtcdFront(front).then(
+  const gateway = { etcd, host: '127.0.0.1', port: 0, config: DEFAULT_CONFIG, users: [], waitMs: 1 };
+  const failure = await openEtcdGateway(gateway).then(
     () => null,
     (error: unknown) => error,
   );

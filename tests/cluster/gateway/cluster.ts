@@ -6,7 +6,7 @@
 import * as assert from 'uvu/assert';
 import type { NodeAddress } from '../../../src/base/client/index.js';
 import { type Cluster, startCluster } from '../../../src/index.js';
-import { CALM_ELECTIONS } from '../../helpers/calm-elections.js';
+import { STABLE_ELECTIONS } from '../../helpers/stable-elections.js';
 
 const NODES = 3;
 
@@ -23,7 +23,7 @@ export async function withCluster(
   const cluster = await startCluster({
     nodes: NODES,
     seed: 11,
-    config: { ...CALM_ELECTIONS, followerWrites: redirect ? 'redirect' : 'forward' },
+    config: { ...STABLE_ELECTIONS, followerWrites: redirect ? 'redirect' : 'forward' },
   });
   try {
     await use(cluster, await addressesOf(cluster));

@@ -5,7 +5,7 @@
  */
 
 import type { Operation } from '../../../src/check/findings/operation.js';
-import { isUnheardTake } from '../../../src/check/findings/patterns/taken.js';
+import { isTakeWithLostReply } from '../../../src/check/findings/patterns/taken.js';
 import { hasSubcommands, isRedisCommand } from '../../../src/cluster/clients/redis-commands.js';
 import { COMMAND_COMMANDS } from '../../../src/cluster/gateway/commands/command.js';
 import { COMMAND_TABLE } from '../../../src/cluster/gateway/commands/lookup.js';
@@ -141,7 +141,7 @@ export function callFacts(words: readonly string[]): string {
     : String(keys);
   return [
     mayGrow(command, args) ? 'adds' : 'never adds',
-    isUnheardTake(unheard(command)) ? 'takes' : 'keeps',
+    isTakeWithLostReply(unheard(command)) ? 'takes' : 'keeps',
     scriptCost(words),
     events(command, words),
     flags,

@@ -12,8 +12,8 @@ import { ClientError } from '../../../src/base/client/client-error.js';
 import { ClusterClient } from '../../../src/base/client/cluster-client.js';
 import { type ClientConnection, type CommandOutcome, connect } from '../../../src/base/client/connection.js';
 import { plain } from '../../../src/base/client/reply.js';
-import type { FaultyProxy } from '../../helpers/faulty-proxy.js';
 import { eventually } from '../../helpers/serve.js';
+import type { FaultyProxy } from '../../helpers/servers/faulty-proxy.js';
 import { withTorment } from './torment.js';
 
 const SECONDS = Number(process.env.CONTRACT_SECONDS ?? 3);

@@ -18,10 +18,10 @@ export interface TestGateway {
   readonly port: number;
 }
 
-/** An engine that is not in memory. `setFront` receives the address at which clients find its gateway. */
+/** An engine that is not in memory. `setGateway` receives the address at which clients find its gateway. */
 export interface OtherEngine {
   readonly engine: Engine;
-  setFront(front: LeaderHint): void;
+  setGateway(front: LeaderHint): void;
   close(): void;
 }
 
@@ -65,7 +65,7 @@ export async function startGateway(
   await gateway.listen();
   const { port } = gateway;
   engine.hint = { node: 0, host: '127.0.0.1', port };
-  other?.setFront(engine.hint);
+  other?.setGateway(engine.hint);
   return { gateway, engine, port };
 }
 

@@ -6,7 +6,7 @@
  */
 import * as assert from 'uvu/assert';
 import { type Cluster, startCluster } from '../../../src/index.js';
-import { FaultyProxy } from '../../helpers/faulty-proxy.js';
+import { FaultyProxy } from '../../helpers/servers/faulty-proxy.js';
 
 const LEADER_FAULTS = ['kill', 'pause', 'isolate', 'transfer'] as const;
 type LeaderFault = (typeof LEADER_FAULTS)[number];

@@ -14,8 +14,8 @@ import {
 } from '../../../src/cluster/hosts/messages-codec.js';
 import { encodeHeader, type Lane } from '../../../src/cluster/hosts/wire.js';
 import { MESSAGE_KINDS, type MessageKind } from '../../../src/store/node/wire/frame.js';
-import { Authority, pemOf } from '../../helpers/certificates.js';
 import { eventually, hasProgram } from '../../helpers/serve.js';
+import { Authority, pemOf } from '../../helpers/servers/certificates.js';
 import { A, B, frameOf, LinkedHost, withHosts } from './hosts-harness.js';
 
 const PORT = 14_320;

@@ -10,7 +10,7 @@ import { PlaybackRecorder } from '../../../src/explain/page/recorder/recorder.js
 import { arrowsOf } from '../../../src/explain/page/recording/arrows.js';
 import { Moments } from '../../../src/explain/page/recording/moments.js';
 import { termAt, type View } from '../../../src/explain/page/recording/view.js';
-import { captionAt, happeningAt, linkLines } from '../../../src/explain/page/recording/words.js';
+import { activityAt, captionAt, linkLines } from '../../../src/explain/page/recording/words.js';
 import { recordTrace } from '../../../src/explain/replay/trace-recording.js';
 import { statusOf } from '../../tui/fixtures.js';
 import { FIGURE_8 } from './figure-8.js';
@@ -67,7 +67,7 @@ test('steps tell votes one by one, with the messages that brought them about', a
   for (let at = moments.stepFrom(from, 1); told.length < 5; at = moments.stepFrom(at, 1)) {
     const arrows = arrowsOf(moments.at(at - 1), moments.at(at), []);
     told.push(
-      [happeningAt(moments, at), ...arrows.map(({ from, to, text }) => `${from}>${to} ${text}`)].join(' | '),
+      [activityAt(moments, at), ...arrows.map(({ from, to, text }) => `${from}>${to} ${text}`)].join(' | '),
     );
   }
   assert.equal(told, [

@@ -15,9 +15,9 @@ import { KeyRange } from '../../../src/store/engine/etcd/key-range.js';
 import { MemberWatch } from '../../../src/store/engine/etcd/member-watch.js';
 import type { EtcdOptions } from '../../../src/store/engine/etcd/options.js';
 import { isErrorReply } from '../../../src/store/kv/replies/reply.js';
-import { Authority, pemOf } from '../../helpers/certificates.js';
-import { EtcdMembers, hasEtcd } from '../../helpers/etcd-members.js';
 import { eventually, hasProgram } from '../../helpers/serve.js';
+import { Authority, pemOf } from '../../helpers/servers/certificates.js';
+import { EtcdMembers, hasEtcd } from '../../helpers/servers/etcd-members.js';
 import { EngineClient, repliesOf } from './engine-client.js';
 
 const test = suite('access to etcd');

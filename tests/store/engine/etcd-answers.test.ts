@@ -9,7 +9,7 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { EtcdEngine } from '../../../src/store/engine/etcd/etcd-engine.js';
 import { isErrorReply } from '../../../src/store/kv/replies/reply.js';
-import { EtcdMembers, hasEtcd } from '../../helpers/etcd-members.js';
+import { EtcdMembers, hasEtcd } from '../../helpers/servers/etcd-members.js';
 import { EngineClient, repliesOf } from './engine-client.js';
 
 const test = suite('answers of etcd');

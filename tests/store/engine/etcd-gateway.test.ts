@@ -5,7 +5,7 @@
  * @module
  */
 import { suite } from 'uvu';
-import { hasEtcd } from '../../helpers/etcd-members.js';
+import { hasEtcd } from '../../helpers/servers/etcd-members.js';
 
 if (hasEtcd) {
   await import('./etcd-gateway-suites.js');

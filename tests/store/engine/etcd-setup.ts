@@ -5,7 +5,7 @@
  */
 import { EtcdEngine } from '../../../src/store/engine/etcd/etcd-engine.js';
 import { replaceEngine } from '../../cluster/gateway/helpers.js';
-import { EtcdMembers } from '../../helpers/etcd-members.js';
+import { EtcdMembers } from '../../helpers/servers/etcd-members.js';
 
 let starting: Promise<EtcdMembers> | null = null;
 const engines: EtcdEngine[] = [];
@@ -33,5 +33,5 @@ export async function stopEtcd(): Promise<void> {
 
 replaceEngine(async () => {
   const engine = await openEngine();
-  return { engine, setFront: front => engine.setFront(front), close: () => engine.close() };
+  return { engine, setGateway: front => engine.setGateway(front), close: () => engine.close() };
 });

@@ -11,8 +11,8 @@ import type { Outcome } from '../../../src/store/engine/engine.js';
 import { deadlineOfLease } from '../../../src/store/engine/etcd/deadline-lease.js';
 import { EtcdEngine } from '../../../src/store/engine/etcd/etcd-engine.js';
 import { isErrorReply, type Reply } from '../../../src/store/kv/replies/reply.js';
-import { EtcdMembers, hasEtcd } from '../../helpers/etcd-members.js';
-import { FaultyProxy } from '../../helpers/faulty-proxy.js';
+import { EtcdMembers, hasEtcd } from '../../helpers/servers/etcd-members.js';
+import { FaultyProxy } from '../../helpers/servers/faulty-proxy.js';
 import { EngineClient, repliesOf } from './engine-client.js';
 
 const test = suite('the etcd engine');

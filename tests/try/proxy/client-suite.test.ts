@@ -17,7 +17,7 @@ const GO_LIBRARIES = '/usr/share/gocode';
 const REDIGO = 'github.com/gomodule/redigo/redis';
 const LIMIT_MS = 100_000;
 /** Tests of the whole library. Fewer would pass if the server did not start. */
-const LEAST_TESTS = 60;
+const MIN_TESTS = 60;
 
 const test = suite('tests of a client library');
 const hasGo = spawnSync('go', ['version']).status === 0;
@@ -33,7 +33,7 @@ async function resultsWith(program: string, server: string): Promise<readonly st
     { cwd: folder, encoding: 'utf8', timeout: LIMIT_MS },
   );
   const results = [...stdout.matchAll(/^ *--- (\w+: \S+)/gm)].map(([, result = '']) => result);
-  assert.ok(results.length > LEAST_TESTS, stdout + stderr);
+  assert.ok(results.length > MIN_TESTS, stdout + stderr);
   return results;
 }
 

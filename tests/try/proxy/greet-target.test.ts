@@ -13,8 +13,8 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { ClientTls } from '../../../src/base/client/connection.js';
 import { greetTarget } from '../../../src/try/proxy/greet-target.js';
-import { Authority } from '../../helpers/certificates.js';
 import { hasProgram } from '../../helpers/serve.js';
+import { Authority } from '../../helpers/servers/certificates.js';
 import { isRedisInstalled } from '../../store/kv/redis-process.js';
 import { freePort } from './redis-setup.js';
 

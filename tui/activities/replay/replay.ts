@@ -89,7 +89,7 @@ export class Replay implements Recorded {
   constructor(events: readonly TracedEvent[]) {
     this.#events = events;
     this.#messages = new TracedMessages(events);
-    const nodes = events.reduce((most, { node }) => Math.max(most, node + 1), 0);
+    const nodes = events.reduce((max, { node }) => Math.max(max, node + 1), 0);
     this.#past = new Past(nodes);
     this.#kept = [{ position: 0, past: new Past(this.#past) }];
     this.#captions = events.flatMap(({ text, cluster: fact }, position) =>

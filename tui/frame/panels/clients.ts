@@ -93,9 +93,9 @@ export const drawClients: PanelDrawer = (view, width, height) => {
     const isOver = fault.left === 0;
     return [span(` ${printable(faultText(fault))}`, isOver ? 'dim' : 'warning')];
   });
-  const most = Math.max(1, Math.floor((height - 1) * FAULTS_SHARE));
+  const max = Math.max(1, Math.floor((height - 1) * FAULTS_SHARE));
   // The newest faults are at the end of the list.
-  const reported = faults.slice(-most);
+  const reported = faults.slice(-max);
   if (all === null || all.clients.length === 0) {
     return { title, rows: [[span(` ${emptyText(view)}`, 'dim')], ...reported] };
   }

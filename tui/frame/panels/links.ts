@@ -62,9 +62,9 @@ function lossOf({ faults }: LinkStatus, width: number, glyphs: Glyphs): Shown {
 
 /** Returns the power of ten by which all numbers are divided, so that the largest one fits its cell. The title shows this factor. */
 function scaleFor(values: readonly number[], width: number): number {
-  const most = 10 ** Math.max(1, width - 1);
+  const max = 10 ** Math.max(1, width - 1);
   let scale = 1;
-  while (Math.max(0, ...values) / scale >= most - 0.5) scale *= 10;
+  while (Math.max(0, ...values) / scale >= max - 0.5) scale *= 10;
   return scale;
 }
 

@@ -99,7 +99,7 @@ function headRow(first: number, last: number, cursor: number | null, view: View)
   ];
 }
 
-const LEAST_LINES = 3;
+const MIN_LINES = 3;
 
 /** Draws the standard error of a node whose program reports no log entries. */
 function drawLines(node: NodeStatus | undefined, width: number, height: number): ReturnType<PanelDrawer> {
@@ -110,7 +110,7 @@ function drawLines(node: NodeStatus | undefined, width: number, height: number):
   );
   if (lines.length === 0) return { title, rows: [...hint, [span('nothing so far', 'dim')]] };
   // The hint leaves room for the newest lines.
-  const above = height - hint.length < Math.min(lines.length, LEAST_LINES) ? [] : hint;
+  const above = height - hint.length < Math.min(lines.length, MIN_LINES) ? [] : hint;
   const below = lines.slice(above.length - height).map((line): Row => [span(fit(printable(line), width))]);
   return { title, rows: [...above, ...below] };
 }

@@ -205,7 +205,7 @@ export function drawOverlay(
   const lines = mode.lines.flatMap(line =>
     isTabular(line) ? [printable(line)] : wrap(printable(line), widest),
   );
-  const needed = lines.reduce((most, line) => Math.max(most, textWidth(line)), textWidth(mode.title) + 2);
+  const needed = lines.reduce((max, line) => Math.max(max, textWidth(line)), textWidth(mode.title) + 2);
   const boxWidth = withoutSlivers(Math.max(40, Math.min(width, needed + FRAME_WIDTH)), width);
   const size = placed(boxWidth, Math.min(height, lines.length + FRAME_HEIGHT), width, height);
   return scrolled(

@@ -10,8 +10,8 @@ import { listedNodes } from './node-list.js';
 /** Larger than the length of any list: moves to the first or last item. */
 export const FAR = 100_000;
 
-function clamp(value: number, most: number): number {
-  return Math.max(0, Math.min(most, value));
+function clamp(value: number, max: number): number {
+  return Math.max(0, Math.min(max, value));
 }
 
 /** Returns the selected entry in the log panel. Returns null if the panel is not focused or there is no log. */
@@ -81,16 +81,16 @@ export function moveSelection(state: State, down: number, right: number): State 
       if (right === 0) return moveMessage(state, down);
       return { ...state, link: moveReceiver(state.link, right, last), message: null };
     case 'events': {
-      const most = Math.max(0, selectLines(state.events.lines, state.query).length - 1);
-      return { ...state, eventScroll: clamp(state.eventScroll - down, most) };
+      const max = Math.max(0, selectLines(state.events.lines, state.query).length - 1);
+      return { ...state, eventScroll: clamp(state.eventScroll - down, max) };
     }
     case 'store': {
-      const most = Math.max(0, (state.store?.keys.length ?? 1) - 1);
-      return { ...state, storeScroll: clamp(state.storeScroll + down, most) };
+      const max = Math.max(0, (state.store?.keys.length ?? 1) - 1);
+      return { ...state, storeScroll: clamp(state.storeScroll + down, max) };
     }
     case 'clients': {
-      const most = Math.max(0, (state.clients?.clients.length ?? 1) - 1);
-      return { ...state, client: clamp(state.client + down, most) };
+      const max = Math.max(0, (state.clients?.clients.length ?? 1) - 1);
+      return { ...state, client: clamp(state.client + down, max) };
     }
     case 'log':
       if (Math.abs(down) === FAR) return moveEntry(state, down);

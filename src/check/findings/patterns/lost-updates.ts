@@ -27,7 +27,7 @@ interface Loss extends Step {
   readonly other: Operation;
 }
 
-const LEAST_STEPS = 3;
+const MIN_STEPS = 3;
 
 /** Returns the text that the operation writes. Null if it does not write a text, or only under a condition. */
 function textWritten(operation: Operation): string | null {
@@ -88,7 +88,7 @@ function isCounted(steps: readonly Step[]): boolean {
       : [growthOf(before ?? '0', after, write.call.atMs)],
   );
   const [first] = growths;
-  if (growths.length < LEAST_STEPS || first === undefined || first === null) return false;
+  if (growths.length < MIN_STEPS || first === undefined || first === null) return false;
   return (
     first.some(added => added !== 0) &&
     growths.every(growth => growth !== null && String(growth) === String(first))
@@ -99,7 +99,7 @@ function isCounted(steps: readonly Step[]): boolean {
 function isCollected(steps: readonly Step[]): boolean {
   const grown = steps.flatMap(({ before, after }) => (typeof before === 'string' ? [{ before, after }] : []));
   return (
-    grown.length >= LEAST_STEPS &&
+    grown.length >= MIN_STEPS &&
     grown.every(({ before, after }) => {
       const words = wordsOf(after);
       const kept = wordsOf(before);

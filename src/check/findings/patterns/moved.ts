@@ -19,7 +19,7 @@ function looksAt({ command, args }: DataCommand, list: string): boolean {
   return (shows && command.family === 'list') || hasTrait(command, 'deletes-key');
 }
 
-export const isUnheardMove = (operation: Operation): boolean =>
+export const isMoveWithLostReply = (operation: Operation): boolean =>
   isLost(operation) &&
   operation.commands.length === 1 &&
   operation.commands.every(({ command }) => hasTrait(command, 'moves-element'));
@@ -27,13 +27,13 @@ export const isUnheardMove = (operation: Operation): boolean =>
 /**
  * Finds moves without a later look at the destination. Operations without any follow-up are reported as `unconfirmed`
  * instead.
- * @param effects effects of each operation that matches `isUnheardMove`
+ * @param effects effects of each operation that matches `isMoveWithLostReply`
  */
 export const movedAndForgotten = (
   record: ProgramRecord,
   effects: ReadonlyMap<Operation, Replayed>,
 ): readonly Finding[] =>
-  record.operations.filter(isUnheardMove).flatMap(operation => {
+  record.operations.filter(isMoveWithLostReply).flatMap(operation => {
     const reply = effects.get(operation)?.reply;
     const place = operation.commands[0]?.args[1] ?? '';
     if (typeof reply !== 'string' || !record.isFollowedUp(operation)) return [];

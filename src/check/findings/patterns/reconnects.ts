@@ -42,16 +42,16 @@ interface Storm {
 /** @param useful connections with at least one reply; they do not count as failed attempts */
 function stormIn(events: readonly RecordedConnection[], useful: ReadonlySet<number>): Storm | null {
   let open = 0;
-  let most = 1;
+  let max = 1;
   const opened: RecordedConnection[] = [];
   for (const event of events) {
     open = Math.max(0, open + (event.kind === 'opened' ? 1 : -1));
-    most = Math.max(most, open);
+    max = Math.max(max, open);
     if (event.kind === 'opened' && !useful.has(event.connection)) opened.push(event);
   }
   for (const [at, first] of opened.entries()) {
     const attempts = opened.slice(at).filter(({ atMs }) => atMs < first.atMs + WINDOW_MS).length;
-    if (attempts > MAX_ATTEMPTS * most) return { first, attempts, open: most };
+    if (attempts > MAX_ATTEMPTS * max) return { first, attempts, open: max };
   }
   return null;
 }

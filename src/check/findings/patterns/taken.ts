@@ -18,12 +18,12 @@ const SIGNAL = /:marker$/;
  * True if the operation removed data but the client received no reply. If the client sends the command again, it gets
  * the next element, so this is no repetition.
  */
-export const isUnheardTake = (operation: Operation): boolean =>
+export const isTakeWithLostReply = (operation: Operation): boolean =>
   isLost(operation) && operation.commands.length === 1 && operation.commands[0]?.command.takes === true;
 
 /** True if the lost reply contained the only copy of the removed data. */
 export const isTaken = (operation: Operation): boolean =>
-  isUnheardTake(operation) && !operation.keys.every(key => SIGNAL.test(key));
+  isTakeWithLostReply(operation) && !operation.keys.every(key => SIGNAL.test(key));
 
 /** GETDEL is the usual way to read a one-time secret, which must rather be lost than be read twice. */
 export const isReadOnce = ({ commands }: Operation): boolean =>

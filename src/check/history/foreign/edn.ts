@@ -30,7 +30,7 @@ export class EdnError extends Error {
 }
 
 /** Internal error of the reader. `at` is a position in the buffered text. */
-class Mistake extends Error {
+class ReadError extends Error {
   readonly at: number;
   /** Set if the text ended too early. The next piece may complete the value. */
   readonly isCut: boolean;
@@ -115,7 +115,7 @@ export class EdnReader {
         const result = read();
         if (this.#at < this.#text.length || !this.#extend(start)) return result;
       } catch (error) {
-        if (!(error instanceof Mistake)) throw error;
+        if (!(error instanceof ReadError)) throw error;
         if (!error.isCut || !this.#extend(start)) throw new EdnError(this.#lineAt(error.at), error.message);
       }
     }
@@ -174,7 +174,7 @@ export class EdnReader {
   #value(): Edn {
     this.#pass();
     const start = this.#at;
-    if (start >= this.#text.length) throw new Mistake(start, 'expected a value, found the end', true);
+    if (start >= this.#text.length) throw new ReadError(start, 'expected a value, found the end', true);
     const code = this.#text.charCodeAt(start);
     if (code === MARKS.quote) return this.#string();
     if (code === MARKS.hash) return this.#tagged();
@@ -182,7 +182,7 @@ export class EdnReader {
     if (closing === undefined) return this.#word();
     this.#depth += 1;
     if (this.#depth > MAX_DEPTH)
-      throw new Mistake(start, `expected at most ${MAX_DEPTH} brackets within each other`);
+      throw new ReadError(start, `expected at most ${MAX_DEPTH} brackets within each other`);
     this.#at += 1;
     const value = code === OPEN_MAP ? this.#map(start) : this.#items(start, closing);
     this.#depth -= 1;
@@ -199,7 +199,7 @@ export class EdnReader {
     const map = new Map<string, Edn>();
     while (!this.#closes(start, '}')) {
       const key = this.#value();
-      if (this.#closes(start, '}')) throw new Mistake(start, 'expected a value for every key of the map');
+      if (this.#closes(start, '}')) throw new ReadError(start, 'expected a value for every key of the map');
       map.set(key instanceof Keyword ? key.name : String(key), this.#value());
     }
     return map;
@@ -209,7 +209,7 @@ export class EdnReader {
     if (this.#takes(closing)) return true;
     if (this.#at < this.#text.length) return false;
     const problem = `expected ${closing} for the ${this.#text[start]} here, found the end`;
-    throw new Mistake(start, problem, true);
+    throw new ReadError(start, problem, true);
   }
 
   #string(): string {
@@ -233,7 +233,7 @@ export class EdnReader {
       at += isCode ? 5 : 1;
       from = at + 1;
     }
-    throw new Mistake(start, 'expected " at the end of the text that begins here', true);
+    throw new ReadError(start, 'expected " at the end of the text that begins here', true);
   }
 
   /** Parses a value that begins with `#`: `#{…}` is a set, and `#tag value` becomes its value. */
@@ -261,7 +261,7 @@ export class EdnReader {
       else isWhole = false;
     }
     if (end === start)
-      throw new Mistake(start, `expected a value, found ${text[start] ?? 'the end'}`, end >= text.length);
+      throw new ReadError(start, `expected a value, found ${text[start] ?? 'the end'}`, end >= text.length);
     this.#at = end;
     if (isWhole && end - start <= SAFE_DIGITS) return number;
     return this.#meaningOf(text.slice(start, end));

@@ -26,9 +26,9 @@ function listOf(value: unknown): readonly string[] | null {
 /** Returns the length of the common prefix, in bytes or items. */
 function commonLength(a: Content, b: Content): number {
   if (typeof a === 'string' && typeof b === 'string' && b.startsWith(a)) return a.length;
-  const most = Math.min(a.length, b.length);
+  const max = Math.min(a.length, b.length);
   let at = 0;
-  while (at < most && a[at] === b[at]) at += 1;
+  while (at < max && a[at] === b[at]) at += 1;
   return at;
 }
 

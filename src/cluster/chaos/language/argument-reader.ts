@@ -4,9 +4,9 @@
  * @module
  */
 import { withDecimalPoint } from '../../../base/text/decimal-comma.js';
-import { isOneSlipAway } from './slip.js';
 import { CommandSyntaxError } from './syntax-error.js';
 import type { Token } from './tokenizer.js';
+import { isOneTypoAway } from './typo.js';
 
 /** Facts about the cluster and the session that the parser checks arguments against. Absent fields are not checked. */
 export interface ParseContext {
@@ -121,11 +121,11 @@ export class ArgumentReader {
     return token.text;
   }
 
-  integer(least: number, most: number, what: string): number {
-    const expected = `${what} ${least}–${most}`;
+  integer(min: number, max: number, what: string): number {
+    const expected = `${what} ${min}–${max}`;
     const token = this.next(expected);
     const value = Number(token.text);
-    if (!/^\d+$/.test(token.text) || value < least || value > most) {
+    if (!/^\d+$/.test(token.text) || value < min || value > max) {
       this.fail(token.start, expected, token.text || '""');
     }
     return value;
@@ -187,7 +187,7 @@ export class ArgumentReader {
   #nearNode(text: string): string | null {
     if (this.context.names?.has(text)) return `$${text}`;
     if (text.length < 3) return null;
-    return NODE_WORDS.find(word => isOneSlipAway(text.toLowerCase(), word)) ?? null;
+    return NODE_WORDS.find(word => isOneTypoAway(text.toLowerCase(), word)) ?? null;
   }
 
   knownName(name: string, start: number): string {

@@ -5,9 +5,9 @@
  */
 import { ArgumentReader, type ParseContext } from './argument-reader.js';
 import { type Action, COMMAND_NAMES, COMMANDS, type CommandName, isCommandName } from './command-table.js';
-import { isOneSlipAway } from './slip.js';
 import { CommandSyntaxError } from './syntax-error.js';
 import { type Token, tokenize } from './tokenizer.js';
+import { isOneTypoAway } from './typo.js';
 
 export type { ParseContext } from './argument-reader.js';
 
@@ -95,5 +95,5 @@ const MEANT: Readonly<Record<string, CommandName>> = {
 const nearestName = (text: string): CommandName | null => {
   if (text.length < 3) return null;
   const meant = Object.hasOwn(MEANT, text) ? MEANT[text] : undefined;
-  return meant ?? COMMAND_NAMES.find(name => isOneSlipAway(text, name)) ?? null;
+  return meant ?? COMMAND_NAMES.find(name => isOneTypoAway(text, name)) ?? null;
 };

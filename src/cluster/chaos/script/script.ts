@@ -10,9 +10,9 @@ import { ArgumentReader, type ParseContext, printDuration } from '../language/ar
 import type { Action } from '../language/command-table.js';
 import { isCommandName } from '../language/command-table.js';
 import { parseTokens, wordsOf } from '../language/parse.js';
-import { isOneSlipAway } from '../language/slip.js';
 import { CommandSyntaxError } from '../language/syntax-error.js';
 import type { Token } from '../language/tokenizer.js';
+import { isOneTypoAway } from '../language/typo.js';
 
 export interface CommandStatement {
   readonly kind: 'command';
@@ -157,7 +157,7 @@ class ScriptParser {
    */
   #checkScriptWord(reader: ArgumentReader): void {
     const text = reader.peekText()?.toLowerCase() ?? '';
-    const near = isCommandName(text) ? undefined : SCRIPT_WORDS.find(word => isOneSlipAway(text, word));
+    const near = isCommandName(text) ? undefined : SCRIPT_WORDS.find(word => isOneTypoAway(text, word));
     if (near !== undefined) reader.failHere(`a command, perhaps ${near}`);
   }
 

@@ -170,7 +170,7 @@ export class EtcdRuntime extends ProcessCluster<MemberProcess> {
       electionTimeoutMs,
       nodeOf: id => this.#members.find(other => other.id === id)?.plan.node ?? null,
       sightings: this.#members.map(({ sightings }) => sightings),
-      front: this.frontOf(node).report(),
+      gatewayReport: this.gatewayOf(node).report(),
     });
     this.board.report(node, report);
     if (report.raft?.role !== 'leader' || member.ledTerm >= status.term) return;

@@ -26,18 +26,18 @@ export function unseal(bytes: Uint8Array): { readonly message: Uint8Array; reado
 
 /** Set of the newest numbers. Older ones are dropped. */
 export class RecentNumbers {
-  readonly #most: number;
+  readonly #max: number;
   readonly #numbers = new Set<number>();
 
-  constructor(most: number) {
-    this.#most = most;
+  constructor(max: number) {
+    this.#max = max;
   }
 
   /** Adds a number. Returns false if it was added before. */
   add(number: number): boolean {
     if (this.#numbers.has(number)) return false;
     this.#numbers.add(number);
-    if (this.#numbers.size > this.#most) {
+    if (this.#numbers.size > this.#max) {
       for (const oldest of this.#numbers) {
         this.#numbers.delete(oldest);
         break;

@@ -30,7 +30,7 @@ const PEER_PORT = 2380;
 const LOCALHOST = '127.0.0.1';
 const LARGEST_ELECTION_TIMEOUT_MS = 50_000;
 /** Minimum election timeout that etcd accepts, in heartbeats. */
-const LEAST_HEARTBEATS = 5;
+const MIN_HEARTBEATS = 5;
 
 /**
  * @param directory directory for the data of all members
@@ -97,14 +97,14 @@ const listen = (server: Server, host: string, port: number): Promise<number> =>
 
 /** @throws EtcdClusterError `bad-options` if etcd does not accept the timings */
 export function checkTimings({ heartbeatMs, electionTimeoutMinMs }: ClusterConfig): void {
-  if (electionTimeoutMinMs < LEAST_HEARTBEATS * heartbeatMs) {
+  if (electionTimeoutMinMs < MIN_HEARTBEATS * heartbeatMs) {
     const found = `${electionTimeoutMinMs / 1000} and ${heartbeatMs / 1000}`;
-    const text = `etcd needs an election_timeout_start of at least ${LEAST_HEARTBEATS} × heartbeat_timeout, found ${found}`;
+    const text = `etcd needs an election_timeout_start of at least ${MIN_HEARTBEATS} × heartbeat_timeout, found ${found}`;
     throw new EtcdClusterError('bad-options', text);
   }
   if (electionTimeoutMinMs > LARGEST_ELECTION_TIMEOUT_MS) {
-    const most = LARGEST_ELECTION_TIMEOUT_MS / 1000;
-    throw new EtcdClusterError('bad-options', `etcd needs an election_timeout_start of at most ${most}`);
+    const max = LARGEST_ELECTION_TIMEOUT_MS / 1000;
+    throw new EtcdClusterError('bad-options', `etcd needs an election_timeout_start of at most ${max}`);
   }
 }
 

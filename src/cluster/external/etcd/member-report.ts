@@ -46,11 +46,11 @@ export interface ReportParts {
   readonly sightings: readonly MemberSightings[];
   readonly electionTimeoutMs: number;
   /** Status of the gateway in front of the member. */
-  readonly front: Pick<NodeReport, 'clients' | 'writes' | 'reads' | 'writeLatency' | 'gateway'>;
+  readonly gatewayReport: Pick<NodeReport, 'clients' | 'writes' | 'reads' | 'writeLatency' | 'gateway'>;
 }
 
 export function reportOf(parts: ReportParts): NodeReport {
-  const { status, metrics, syncMs, busy, front } = parts;
+  const { status, metrics, syncMs, busy, gatewayReport } = parts;
   return {
     raft: raftStatus(parts),
     heapBytes: metrics?.residentBytes ?? 0,
@@ -62,7 +62,7 @@ export function reportOf(parts: ReportParts): NodeReport {
     hashedIndex: 0,
     syncMsP50: syncMs.p50,
     syncMsP99: syncMs.p99,
-    ...front,
+    ...gatewayReport,
   };
 }
 

@@ -21,7 +21,7 @@ import { StatusBoard } from '../../status/status-board.js';
 import { lifecycleDetail } from '../../supervisor/lifecycle-detail.js';
 import { type LifecycleEvent, type SupervisedProcess, Supervisor } from '../../supervisor/supervisor.js';
 import { MACHINE_TIME } from '../../time/cluster-time.js';
-import { FrontHub, GatewayFront, type ProcessEngine } from './gateway-front.js';
+import { GatewayHub, type ProcessEngine, ProcessGateway } from './process-gateway.js';
 import { Watchdog } from './watchdog.js';
 
 export interface ProcessClusterOptions {
@@ -47,7 +47,7 @@ export abstract class ProcessCluster<Process extends SupervisedProcess> {
   readonly supervisor: Supervisor<Process>;
   readonly board: StatusBoard;
   readonly clients: ClientBoard;
-  protected readonly fronts: readonly GatewayFront[];
+  protected readonly gateways: readonly ProcessGateway[];
   protected readonly watchdog: Watchdog;
   readonly #addresses: NodeAddress[];
   #isServing = false;
@@ -70,8 +70,8 @@ export abstract class ProcessCluster<Process extends SupervisedProcess> {
     );
     this.clients = new ClientBoard({
       seed,
-      checkNode: node => void this.frontOf(node),
-      gateways: () => this.fronts.flatMap(({ clients }) => clients ?? []),
+      checkNode: node => void this.gatewayOf(node),
+      gateways: () => this.gateways.flatMap(({ clients }) => clients ?? []),
       emit: (node, detail) => this.board.event(node, detail),
     });
     const drops = new DropSampler(Date.now, loss => this.board.event(loss.from, loss));
@@ -84,11 +84,11 @@ export abstract class ProcessCluster<Process extends SupervisedProcess> {
       ...(language === undefined ? {} : { language }),
     });
     this.#addresses = endpointsOf(config).map(({ host, port }, node) => ({ node, host, port }));
-    const hub = new FrontHub();
-    this.fronts = Array.from(
+    const hub = new GatewayHub();
+    this.gateways = Array.from(
       { length: spec.nodes },
       (_, node) =>
-        new GatewayFront({
+        new ProcessGateway({
           node,
           createEngine: () => createEngine(node),
           maxValueBytes,
@@ -122,17 +122,17 @@ export abstract class ProcessCluster<Process extends SupervisedProcess> {
   }
 
   /** Returns the gateway of a node. @throws ControlError `bad-node` */
-  frontOf(node: number): GatewayFront {
-    const front = this.fronts[node];
-    if (front === undefined) throw new ControlError('bad-node', `there is no node ${node}`);
-    return front;
+  gatewayOf(node: number): ProcessGateway {
+    const gateway = this.gateways[node];
+    if (gateway === undefined) throw new ControlError('bad-node', `there is no node ${node}`);
+    return gateway;
   }
 
   /** Executes a client command on the node. @throws ControlError `bad-node`, `node-down` */
   async kv(node: number, args: readonly string[]): Promise<KvResult> {
-    const front = this.frontOf(node);
+    const gateway = this.gatewayOf(node);
     if (this.supervisor.describe(node).state !== 'paused') this.supervisor.running(node);
-    const result = await front.kv(args);
+    const result = await gateway.kv(args);
     if (result === null) throw new ControlError('node-down', `node ${node} is down`);
     // Other programs do not report the log position of a command.
     return { ...result, index: null, term: null };
@@ -141,13 +141,13 @@ export abstract class ProcessCluster<Process extends SupervisedProcess> {
   /** Opens the gateways of all nodes that are up. From now on, each gateway opens when its node is up. */
   protected async serve(): Promise<void> {
     this.#isServing = true;
-    const serving = this.fronts.filter((_, node) => this.supervisor.describe(node).state === 'up');
-    await Promise.all(serving.map(front => front.open()));
+    const serving = this.gateways.filter((_, node) => this.supervisor.describe(node).state === 'up');
+    await Promise.all(serving.map(gateway => gateway.open()));
   }
 
   async stop(): Promise<void> {
     this.clients.faults.dispose();
-    await Promise.all(this.fronts.map(front => front.close()));
+    await Promise.all(this.gateways.map(gateway => gateway.close()));
     await this.supervisor.stopAll();
     await this.closeNetwork();
     this.router.dispose();
@@ -156,7 +156,7 @@ export abstract class ProcessCluster<Process extends SupervisedProcess> {
 
   status(): ClusterStatus {
     const { supervisor, router, board } = this;
-    const nodes = this.fronts.map((_, node) => {
+    const nodes = this.gateways.map((_, node) => {
       const lines = this.linesOf(node);
       return {
         ...(supervisor.nodes.includes(node) ? supervisor.describe(node) : NOT_STARTED),
@@ -189,10 +189,10 @@ export abstract class ProcessCluster<Process extends SupervisedProcess> {
     if (address !== undefined) this.#addresses[node] = { ...address, isUp };
     this.changed(node, event);
     if (event.kind === 'paused' || event.kind === 'resumed') return;
-    const front = this.fronts[node];
-    if (event.kind !== 'up') void front?.close();
+    const gateway = this.gateways[node];
+    if (event.kind !== 'up') void gateway?.close();
     else if (this.#isServing) {
-      front?.open().catch((error: unknown) => {
+      gateway?.open().catch((error: unknown) => {
         const why = error instanceof Error ? error.message : String(error);
         this.board.event(node, { code: 'gateway-closed', error: why });
       });

@@ -121,7 +121,7 @@ export class Batches {
   readonly #long: LongCommands;
   readonly #settings: Settings;
   readonly #metrics: GatewayMetrics;
-  readonly #scriptRests = new ScriptBackoff();
+  readonly #scriptBackoff = new ScriptBackoff();
   readonly #inFlight = new Map<BatchId, BatchInFlight>();
   #builder: BatchBuilder;
   readonly #writes = wayOf({ isWrite: true });
@@ -203,7 +203,7 @@ export class Batches {
       segment.encode(this.#builder);
       this.#submitBuilt({ submitters: [submitter], way, bytes: segment.bytes });
     };
-    const restMs = segment.hasScript ? this.#scriptRests.next(performance.now()) : 0;
+    const restMs = segment.hasScript ? this.#scriptBackoff.next(performance.now()) : 0;
     if (restMs > 0) setTimeout(submit, restMs);
     else submit();
   }

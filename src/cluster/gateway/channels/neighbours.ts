@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { OtherFronts } from '../../node-thread/front.js';
+import type { OtherGateways } from '../../node-thread/node-gateway.js';
 
 /** Timeout for the answers of other nodes, in milliseconds. */
 const WAIT_TIMEOUT_MS = 500;
@@ -23,13 +23,13 @@ interface Inquiry {
 }
 
 export class Neighbours {
-  readonly #others: OtherFronts | null;
+  readonly #others: OtherGateways | null;
   readonly #inquiries = new Map<number, Inquiry>();
   /** Nodes that did not answer the last question in time. Later questions do not wait for these nodes until they answer again. */
   readonly #silent = new Set<number>();
 
   /** @param others null if there are no other nodes */
-  constructor(others: OtherFronts | null, answer: AnswerQuestion) {
+  constructor(others: OtherGateways | null, answer: AnswerQuestion) {
     this.#others = others;
     others?.listen(message => {
       if (message.kind === 'message') others.answer(message, answer(message.bytes));

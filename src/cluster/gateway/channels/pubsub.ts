@@ -10,7 +10,7 @@
  */
 import { ByteReader } from '../../../store/kv/bytes/byte-reader.js';
 import { ByteWriter } from '../../../store/kv/bytes/byte-writer.js';
-import type { OtherFronts } from '../../node-thread/front.js';
+import type { OtherGateways } from '../../node-thread/node-gateway.js';
 import { announcedNodes } from '../announced-nodes.js';
 import { type KeyEvent, keyEventsOf, namedEvent } from '../config/key-events.js';
 import type { Settings } from '../config/settings.js';
@@ -69,7 +69,12 @@ export class PubSub {
     },
   };
 
-  constructor(settings: Settings, watch: KeyWatch, cluster: StatusSource | null, others: OtherFronts | null) {
+  constructor(
+    settings: Settings,
+    watch: KeyWatch,
+    cluster: StatusSource | null,
+    others: OtherGateways | null,
+  ) {
     this.#settings = settings;
     this.#watch = watch;
     this.#clusterEvents = new ClusterEvents(cluster, (event, leader) => {

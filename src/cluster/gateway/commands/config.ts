@@ -49,12 +49,12 @@ const count = (
     | 'keepAliveSeconds'
     | 'trackedKeys'
     | 'latencyThresholdMs',
-  least: number,
+  min: number,
 ): Parameter => ({
   get: settings => String(settings[name]),
   set: (settings, value) => {
-    if (!/^(-1|\d{1,12})$/.test(value) || Number(value) < least)
-      return `argument must be a number from ${least} on`;
+    if (!/^(-1|\d{1,12})$/.test(value) || Number(value) < min)
+      return `argument must be a number from ${min} on`;
     settings[name] = Number(value);
     return null;
   },
@@ -88,9 +88,9 @@ const REAL: readonly (readonly [string, Parameter])[] = [
       set: (settings, value) => {
         // Every write waits for a majority, whatever the setting. A lower number is stored without effect. A higher number is refused,
         // because the node could not keep that promise.
-        const most = Math.floor(settings.nodes.length / 2);
-        if (!/^\d{1,5}$/.test(value) || Number(value) > most) {
-          return `argument must be between 0 and ${most}, the replicas that have every write before it is acknowledged`;
+        const max = Math.floor(settings.nodes.length / 2);
+        if (!/^\d{1,5}$/.test(value) || Number(value) > max) {
+          return `argument must be between 0 and ${max}, the replicas that have every write before it is acknowledged`;
         }
         settings.minReplicas = Number(value);
         return null;

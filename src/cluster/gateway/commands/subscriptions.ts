@@ -20,7 +20,7 @@ import { dispatch } from './subcommands.js';
  * Maximum number of subscriptions per connection. The limit for patterns is low because the node compares every published message with
  * every pattern.
  */
-const MOST: Readonly<Record<SubscriptionKind, number>> = {
+const MAX_SUBSCRIPTIONS: Readonly<Record<SubscriptionKind, number>> = {
   channel: 1_000_000,
   pattern: 1000,
   shard: 1_000_000,
@@ -30,8 +30,8 @@ const NO_KEY_EVENTS = error('ERR this engine does not tell which keys change');
 
 function begin(word: string, kind: SubscriptionKind): GatewayCommand['run'] {
   return (client, names, { pubsub }): CommandResultReply | ErrorReply => {
-    if (client.state.subscriptions[kind].size + names.length > MOST[kind]) {
-      return error(`ERR more than ${MOST[kind]} subscriptions by ${word.toUpperCase()}`);
+    if (client.state.subscriptions[kind].size + names.length > MAX_SUBSCRIPTIONS[kind]) {
+      return error(`ERR more than ${MAX_SUBSCRIPTIONS[kind]} subscriptions by ${word.toUpperCase()}`);
     }
     if (!names.every(name => pubsub.carries(name))) return NO_KEY_EVENTS;
     for (const name of names) {
@@ -157,7 +157,7 @@ export const SUBSCRIPTION_COMMANDS: readonly GatewayCommand[] = [
     inTransaction: 'never',
     arity: -2,
     summary: 'Subscribes to channels whose names match patterns',
-    difference: `At most ${MOST.pattern} patterns per connection.`,
+    difference: `At most ${MAX_SUBSCRIPTIONS.pattern} patterns per connection.`,
     run: begin('psubscribe', 'pattern'),
   },
   {

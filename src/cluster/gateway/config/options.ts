@@ -6,7 +6,7 @@
 import { DEFAULT_LIMITS, type Limits } from '../../../store/kv/limits.js';
 import type { CallReport } from '../../clients/node-clients.js';
 import type { BackupSource } from '../../node-thread/backups.js';
-import type { OtherFronts } from '../../node-thread/front.js';
+import type { OtherGateways } from '../../node-thread/node-gateway.js';
 import { DEFAULT_PARSER_LIMITS, type ParserLimits } from '../resp/limits.js';
 import type { TlsOptions } from './tls.js';
 import type { UserAccount } from './users.js';
@@ -107,7 +107,7 @@ export interface GatewayOptions {
    * Connection to the gateways of the other nodes, for commands such as PUBLISH that concern the clients of all nodes. Default: there are
    * no other gateways.
    */
-  readonly others?: OtherFronts;
+  readonly others?: OtherGateways;
   /** Receives the commands and replies of clients while they are recorded. Default: recording is not possible. */
   readonly reportCalls?: (reports: readonly CallReport[]) => void;
   /** Source of snapshots for RAFT BACKUP. Default: none. */

@@ -136,7 +136,7 @@ export class ConnectionWatch {
       return false;
     }
     const fault = !isSpared && segment.isEmpty ? faults.inject(state, targets) : null;
-    return fault === null ? this.#start(args, targets) : this.#suffer(fault, args, targets);
+    return fault === null ? this.#start(args, targets) : this.#inject(fault, args, targets);
   }
 
   /**
@@ -208,15 +208,15 @@ export class ConnectionWatch {
       else this.#hasInjected = outcome.kind === 'done' && !(isGroup && isNil(outcome.replies[first] ?? null));
     }
     if (this.#calls.isEmpty) return;
-    const telling = this.#telling(isAnswered);
+    const replyState = this.#replyState(isAnswered);
     let local = 0;
     for (let at = 0; at <= commands.length; at++) {
       for (let next = locals[local]; next?.after === at; next = locals[++local]) {
-        this.#calls.answer(next.reply, telling);
+        this.#calls.answer(next.reply, replyState);
       }
       if (at === commands.length || outcome === null) break;
       const reply = outcome.kind === 'done' ? (outcome.replies[first + at] ?? null) : failureReply(outcome);
-      this.#calls.settle(outcome, reply, telling);
+      this.#calls.settle(outcome, reply, replyState);
     }
     this.#parts.services.calls.flush();
   }
@@ -225,7 +225,7 @@ export class ConnectionWatch {
   answered(reply: Reply, isAnswered: boolean): void {
     this.#hasInjected = outcomeOf(reply) === 'done' && !isNil(reply);
     if (this.#calls.isEmpty) return;
-    this.#calls.answer(reply, this.#telling(isAnswered));
+    this.#calls.answer(reply, this.#replyState(isAnswered));
     this.#parts.services.calls.flush();
   }
 
@@ -238,7 +238,7 @@ export class ConnectionWatch {
     const { reply, outcome, index, protocol } = answer;
     this.#hasInjected = outcome === 'done' && answer.hasEffect;
     if (!this.#calls.isEmpty) {
-      this.#calls.end(outcome, reply, { ...this.#telling(isAnswered), protocol }, index);
+      this.#calls.end(outcome, reply, { ...this.#replyState(isAnswered), protocol }, index);
     }
   }
 
@@ -254,7 +254,7 @@ export class ConnectionWatch {
     this.#calls.drop(this.#lostTo?.id ?? null, outcome);
   }
 
-  #suffer(fault: ClientFault, args: string[], targets: readonly TargetCommand[]): boolean {
+  #inject(fault: ClientFault, args: string[], targets: readonly TargetCommand[]): boolean {
     const { state, segment, output, services } = this.#parts;
     const { effect } = fault;
     // Replies of earlier commands are sent before the fault takes effect.
@@ -356,13 +356,15 @@ export class ConnectionWatch {
     this.#injectionText = null;
   }
 
-  #telling(isAnswered: boolean): ReplyState {
-    if (this.#packetLostTo !== null) return { isTold: false, instead: null, fault: this.#packetLostTo.id };
+  #replyState(isAnswered: boolean): ReplyState {
+    if (this.#packetLostTo !== null)
+      return { isDelivered: false, instead: null, fault: this.#packetLostTo.id };
     const fault = this.#injection;
-    if (fault === null || !this.#isAffected(fault)) return { isTold: isAnswered, instead: null, fault: null };
+    if (fault === null || !this.#isAffected(fault))
+      return { isDelivered: isAnswered, instead: null, fault: null };
     const isTimeout = fault.effect.kind === 'error' && fault.effect.code === 'TIMEOUT';
     return {
-      isTold: isAnswered && !cutsAnswer(fault),
+      isDelivered: isAnswered && !cutsAnswer(fault),
       instead: isTimeout ? TIMEOUT_REPLY : null,
       fault: fault.id,
     };

@@ -429,13 +429,13 @@ export class Connection implements Client, Submitter {
     const { segment, state } = this;
     const { tap, faults, calls } = this.#services;
     const { limits } = this.#services.settings;
-    const mostCommands = state.replyMode === 'skip' ? 1 : limits.segmentCommands;
+    const maxCommands = state.replyMode === 'skip' ? 1 : limits.segmentCommands;
     if (faults.isOn || calls.isOn) this.#watch ??= this.#openWatch();
     else if (this.#watch?.rest() === true) this.#watch = null;
     const watch = this.#watch;
     let args: string[] | null = null;
     segment.database = state.database;
-    const hasRoom = (): boolean => segment.length < mostCommands && segment.bytes < limits.segmentBytes;
+    const hasRoom = (): boolean => segment.length < maxCommands && segment.bytes < limits.segmentBytes;
     while (this.#phase === 'open' && hasRoom() && segment.isIn(state.database)) {
       try {
         args = watch?.takeNext() ?? this.#input.next();

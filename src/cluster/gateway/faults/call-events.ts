@@ -212,14 +212,14 @@ export class CallEvents {
 
   /** Closes the connection when the commands that the client has sent are executed. */
   breakAfterPacket(client: Target, isExecuted: () => boolean): void {
-    const [leastMs, mostMs] = PACKET_MS;
-    const limitMs = performance.now() + mostMs;
+    const [minMs, maxMs] = PACKET_MS;
+    const limitMs = performance.now() + maxMs;
     const timer = setInterval(() => {
       const peer = this.#peerOf(client);
       if (peer?.state.isWaiting === false && !isExecuted() && performance.now() < limitMs) return;
       clearInterval(timer);
       peer?.breakOff();
-    }, leastMs).unref();
+    }, minMs).unref();
   }
 
   #peerOf(client: Target): Peer | undefined {

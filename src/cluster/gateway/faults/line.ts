@@ -97,8 +97,8 @@ export class Line {
 
   #sendPart(piece: Piece): void {
     const { bytesPerSecond } = this.#faults;
-    const most = Math.max(1, Math.floor((bytesPerSecond * STEP_MS) / 1000));
-    const part = piece.text.slice(0, most);
+    const max = Math.max(1, Math.floor((bytesPerSecond * STEP_MS) / 1000));
+    const part = piece.text.slice(0, max);
     piece.text = piece.text.slice(part.length);
     if (piece.text === '') this.#pieces.shift();
     this.#length -= part.length;

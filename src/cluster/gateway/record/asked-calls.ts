@@ -14,7 +14,7 @@ import type { Asker, CallJournal } from './call-journal.js';
 /** Describes what the client receives of a reply. */
 export interface ReplyState {
   /** False if the client receives nothing or only a part of the reply. */
-  readonly isTold: boolean;
+  readonly isDelivered: boolean;
   /** Reply that the client receives in place of the real one; null if it receives the real reply. */
   readonly instead: Reply;
   readonly fault: number | null;
@@ -49,14 +49,14 @@ export class AskedCalls {
   }
 
   /** Called when the outcome of a store command is known. */
-  settle(outcome: Outcome, reply: Reply, telling: ReplyState): void {
+  settle(outcome: Outcome, reply: Reply, replyState: ReplyState): void {
     const kind = outcome.kind === 'done' ? 'done' : outcome.kind;
-    this.end(kind, reply, telling, outcome.kind === 'done' ? outcome.index : undefined);
+    this.end(kind, reply, replyState, outcome.kind === 'done' ? outcome.index : undefined);
   }
 
   /** Called when the gateway has answered a command itself. */
-  answer(reply: Reply, telling: ReplyState): void {
-    this.end(outcomeOf(reply), reply, telling);
+  answer(reply: Reply, replyState: ReplyState): void {
+    this.end(outcomeOf(reply), reply, replyState);
   }
 
   /** Called when the last recorded command has no reply at all. */
@@ -78,14 +78,14 @@ export class AskedCalls {
   }
 
   /** Ends the oldest call. */
-  end(outcome: CallOutcome, reply: Reply, telling: ReplyState, index?: number): void {
-    const { isTold, instead, fault, protocol } = telling;
+  end(outcome: CallOutcome, reply: Reply, replyState: ReplyState, index?: number): void {
+    const { isDelivered, instead, fault, protocol } = replyState;
     const call = this.#calls.shift();
     // The client sent this command before the recording started.
     if (call === undefined) return;
     // A transaction without a result was not executed, because a watched key had changed.
     const isAborted = this.#transactions.delete(call) && isNil(reply);
-    const reported = isTold ? received(recordedReply(instead ?? reply)) : NOT_RECEIVED;
+    const reported = isDelivered ? received(recordedReply(instead ?? reply)) : NOT_RECEIVED;
     this.#journal.end(call, {
       outcome: isAborted ? 'refused' : outcome,
       ...reported,

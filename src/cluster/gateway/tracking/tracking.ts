@@ -142,8 +142,8 @@ export class Tracking implements ChangeObserver {
 
   /** Invalidates the oldest keys above the limit. */
   limitKeys(): void {
-    const most = this.#parts.settings.trackedKeys;
-    while (most > 0 && this.#keys.size > most) {
+    const max = this.#parts.settings.trackedKeys;
+    while (max > 0 && this.#keys.size > max) {
       const key = this.#keys.oldest ?? '';
       for (const reader of this.#keys.readersOf(key)) this.#changed(this.#tracked.get(reader), key, null);
       this.#keys.forget(key);

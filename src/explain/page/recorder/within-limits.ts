@@ -144,13 +144,13 @@ function encoded(moments: readonly DraftMoment[]): readonly Delta[] {
 
 /** Keeps the first messages of each second, as many as the limit allows. */
 function fewerFlights(flights: readonly Flight[]): readonly Flight[] {
-  for (const most of [Number.POSITIVE_INFINITY, 200, 100, 50, 20, 10, 5, 2, 1]) {
+  for (const max of [Number.POSITIVE_INFINITY, 200, 100, 50, 20, 10, 5, 2, 1]) {
     const counts = new Map<number, number>();
     const kept = flights.filter(([atMs]) => {
       const second = Math.floor(atMs / 1_000);
       const count = (counts.get(second) ?? 0) + 1;
       counts.set(second, count);
-      return count <= most;
+      return count <= max;
     });
     if (kept.length <= MAX_FLIGHTS) return kept;
   }

@@ -28,7 +28,7 @@ export function captionAt(moments: Moments, at: number): string {
 }
 
 /** Describes the events at this moment. Without events, describes the changes of the logs. Between two steps, describes the last step. */
-export function happeningAt(moments: Moments, at: number): string {
+export function activityAt(moments: Moments, at: number): string {
   const step = moments.stepFrom(at + 1, -1);
   const notes = moments.notesAt(step).filter(note => !isCaption(note));
   if (notes.length > 0 || step === 0) return notes.map(noteText).join(' · ');

@@ -39,7 +39,7 @@ export interface ClusterLook {
 export class ClusterPicture {
   readonly element: SVGSVGElement;
   /** Layer of the messages. It is on top, so that nodes do not hide their labels. */
-  readonly air = svg('g', { class: 'air' });
+  readonly messageLayer = svg('g', { class: 'air' });
   readonly #links = svg('g');
   readonly #nodes = svg('g');
   readonly #events: ClusterEvents | null;
@@ -50,7 +50,7 @@ export class ClusterPicture {
   /** @param events null for a picture that cannot be clicked */
   constructor(events: ClusterEvents | null) {
     this.#events = events;
-    this.element = svg('svg', { class: 'ring' }, this.#links, this.#nodes, this.air);
+    this.element = svg('svg', { class: 'ring' }, this.#links, this.#nodes, this.messageLayer);
   }
 
   show({ places, nodes, links, sideRoom, isLinkDrawn, selectedLink }: ClusterLook): void {

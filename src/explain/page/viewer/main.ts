@@ -8,14 +8,14 @@ import { arrowsOf } from '../recording/arrows.js';
 import { Moments } from '../recording/moments.js';
 import type { LogLine, Recording } from '../recording/recording.js';
 import type { View } from '../recording/view.js';
-import { captionAt, happeningAt, isCaption, linkLines, noteText } from '../recording/words.js';
+import { activityAt, captionAt, isCaption, linkLines, noteText } from '../recording/words.js';
 import { byId, foreignText, html } from './elements.js';
+import { clock, EventList } from './event-list.js';
 import { captionPlaces, lanesElement } from './lanes.js';
 import { Lines } from './lines.js';
 import { Logs } from './logs.js';
 import { Player } from './player.js';
 import { Ring } from './ring.js';
-import { clock, Story } from './story.js';
 import { toggleTheme } from './theme.js';
 
 /** Times are rounded to tenths of a millisecond, so this much tolerance is needed. */
@@ -55,7 +55,7 @@ function pictureElement(moments: Moments, at: number): HTMLElement {
   ring.show(now, arrowsOf(before, now, []), false);
   const logs = new Logs(`The logs after ${clock(now.atMs)}`);
   logs.show(now, LOG_PIXELS);
-  const said = captionAt(moments, at) || turnBefore(moments, at) || happeningAt(moments, at);
+  const said = captionAt(moments, at) || turnBefore(moments, at) || activityAt(moments, at);
   const caption = html('figcaption', {}, html('b', {}, clock(now.atMs)), ' ', foreignText(said));
   return html('figure', {}, caption, ring.element, logs.element);
 }
@@ -73,7 +73,7 @@ const moments = new Moments(recording);
 const ring = new Ring();
 const logs = new Logs('All logs: one cell per entry, with its term');
 const player = new Player(moments, show);
-const story = new Story(moments, at => player.goTo(at));
+const eventList = new EventList(moments, at => player.goTo(at));
 const logLines = JSON.parse(byId('log-lines').textContent) as readonly LogLine[];
 const lines = new Lines(logLines, ms => player.goTo(moments.before(ms + ROUNDED_MS)));
 const slider = byId('slider') as HTMLInputElement;
@@ -97,7 +97,7 @@ function show(at: number, isPlaying: boolean): void {
   byId('clock').textContent = `${clock(now.atMs)} of ${clock(moments.endMs)}`;
   byId('play').setAttribute('aria-label', isPlaying ? 'Stop' : 'Play');
   byId('play').classList.toggle('playing', isPlaying);
-  story.show(at);
+  eventList.show(at);
   lines.show(now.atMs);
   if (!isPlaying) history.replaceState(null, '', `#${(now.atMs / 1_000).toFixed(4)}`);
 }
@@ -112,7 +112,7 @@ function showWords(at: number, now: View, isPlaying: boolean): void {
   byId('caption').hidden = caption === '';
   // Screen readers announce a moment after a manual step, but stay silent while the recording plays.
   byId('now').setAttribute('aria-live', isPlaying ? 'off' : 'polite');
-  byId('now').replaceChildren(foreignText(happeningAt(moments, at)));
+  byId('now').replaceChildren(foreignText(activityAt(moments, at)));
   byId('links').replaceChildren(...linkLines(now).map(line => html('li', {}, line)));
 }
 
@@ -186,8 +186,8 @@ lanes.addEventListener('click', event => {
   const { left, width } = lanes.getBoundingClientRect();
   player.goTo(moments.before(((event.clientX - left) / width) * moments.endMs));
 });
-if (story.isEmpty) byId('story').hidden = true;
-else byId('story').append(story.element);
+if (eventList.isEmpty) byId('story').hidden = true;
+else byId('story').append(eventList.element);
 if (logLines.length > 0) byId('lines').append(lines.element);
 slider.max = String(moments.endMs);
 slider.addEventListener('input', () => player.goTo(moments.before(Number(slider.value))));

@@ -47,7 +47,7 @@ export class Ring {
       isLinkDrawn: (one, other) => parts?.some(part => part.includes(one) && part.includes(other)) ?? true,
     });
     const drawn = arrows.filter(({ from, to }) => from !== to && from < places && to < places);
-    this.#picture.air.replaceChildren(
+    this.#picture.messageLayer.replaceChildren(
       ...drawn.flatMap(arrow => arrowElements(arrow, wayOfArrow(arrow, places, 6), isMoving)),
       ...(arrows.length > MAX_LABELS ? [] : drawn.map(arrow => labelElement(arrow, places))),
     );

@@ -7,12 +7,12 @@ import { foreignText, html } from '../../../explain/page/viewer/elements.js';
 import type { Chapter } from '../../essay/chapter.js';
 import { captionOf, type Schedule, scheduleOf } from '../../essay/directed-scene.js';
 import { ruleLink } from '../../experiment/named-link.js';
-import type { BookedFlight } from '../../session/flight-book.js';
 import type { LiveView } from '../../session/lab-view.js';
+import type { LoggedFlight } from '../../session/logs/flight-log.js';
 import type { Playback } from '../../session/playback.js';
-import { Air } from '../picture/air.js';
 import { replyText, stateOf } from '../picture/clients.js';
 import { LiveLogs } from '../picture/logs.js';
+import { MessageLayer } from '../picture/message-layer.js';
 import { LiveRing } from '../picture/ring.js';
 
 /** Virtual milliseconds per real millisecond. A message then travels for a third of a second. */
@@ -21,7 +21,7 @@ const SPEED = 0.06;
 const READ_MS = 28;
 
 /** A scene chooses its candidate by dropping the pre-votes of other nodes. That is not a fault of the story, so the figure leaves it out. */
-const isInStory = ({ kind, isLost }: BookedFlight): boolean => kind !== 'PreVote' || !isLost;
+const isInEventList = ({ kind, isLost }: LoggedFlight): boolean => kind !== 'PreVote' || !isLost;
 
 /** Shows only the roles of the paper, and no election timers, because the scene decides when they expire. */
 const simplified = (view: LiveView): LiveView => ({
@@ -39,7 +39,7 @@ export class Figure {
   readonly #chapter: Chapter;
   readonly #schedule: Schedule;
   readonly #ring = new LiveRing(null);
-  readonly #air = new Air(this.#ring.air, () => undefined);
+  readonly #messageLayer = new MessageLayer(this.#ring.messageLayer, () => undefined);
   readonly #logs = new LiveLogs();
   readonly #switch = html('button', { type: 'button', role: 'switch', class: 'switch' });
   readonly #caption = html('p', { class: 'caption', 'aria-live': 'polite' });
@@ -170,9 +170,9 @@ export class Figure {
     if (recording === undefined || found === undefined) return;
     const view = simplified(found);
     this.#ring.show(view);
-    this.#air.clear();
-    this.#air.add(recording.flights.filter(isInStory));
-    this.#air.show({ ...view, atMs }, true);
+    this.#messageLayer.clear();
+    this.#messageLayer.add(recording.flights.filter(isInEventList));
+    this.#messageLayer.show({ ...view, atMs }, true);
     this.#logs.show(view);
     this.#calls.replaceChildren(
       ...view.calls.map(call =>

@@ -6,7 +6,7 @@
 import { svg } from '../../../explain/page/viewer/elements.js';
 import { placeOf, radiusOf } from '../../../explain/page/viewer/geometry.js';
 import type { LiveView, ShownCall } from '../../session/lab-view.js';
-import type { LoadCall } from '../../session/load-book.js';
+import type { LoadCall } from '../../session/logs/load-log.js';
 
 /** Room that a client needs beside its node. */
 export const CLIENT_ROOM = 192;

@@ -21,7 +21,7 @@ function belowOf({ role, votes, value, trouble }: LiveNode, { quorum, key }: Liv
 export class LiveRing {
   readonly element: SVGSVGElement;
   /** Layer of the messages. */
-  readonly air: SVGElement;
+  readonly messageLayer: SVGElement;
   readonly #picture: ClusterPicture;
   readonly #clients = new Clients();
   selected: number | readonly [number, number] | null = null;
@@ -30,8 +30,8 @@ export class LiveRing {
   constructor(events: ClusterEvents | null) {
     this.#picture = new ClusterPicture(events);
     this.element = this.#picture.element;
-    this.air = this.#picture.air;
-    this.air.before(this.#clients.element);
+    this.messageLayer = this.#picture.messageLayer;
+    this.messageLayer.before(this.#clients.element);
   }
 
   show(view: LiveView): void {

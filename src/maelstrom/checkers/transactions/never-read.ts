@@ -8,7 +8,7 @@ import { type Fault, faultOf } from '../check-result.js';
 import { externalOf, type Transaction } from './transaction.js';
 
 /** Number of reads that must all miss an earlier write at the same node. */
-const LEAST_READS = 20;
+const MIN_READS = 20;
 
 export function neverRead(transactions: readonly Transaction[]): Fault | null {
   const written = new Set<string>();
@@ -27,7 +27,7 @@ export function neverRead(transactions: readonly Transaction[]): Fault | null {
     const write = firstWrites.get(`${call.node} ${key}`);
     return write !== undefined && write.returnNs < call.callNs ? [{ key, write, call }] : [];
   });
-  return faultOf('never-read', missed.length < LEAST_READS ? [] : missed, ({ key, write, call }) => ({
+  return faultOf('never-read', missed.length < MIN_READS ? [] : missed, ({ key, write, call }) => ({
     text: `no transaction ever read a write of another one, not even at the same node, as here with key ${key}`,
     calls: [write, call],
   }));

@@ -14,7 +14,7 @@ import { isLoopback } from '../../../base/addresses/listen-addresses.js';
 import { EtcdFailure, failureOf } from './etcd-failure.js';
 import type { EtcdOptions, EtcdTls } from './options.js';
 
-const TOLD_NAME = 'etcd';
+const SERVER_NAME = 'etcd';
 
 type Connector = (target: unknown, options: Readonly<Record<string, unknown>>, call: unknown) => unknown;
 
@@ -50,7 +50,7 @@ function allowAddress(etcd: Etcd3, endpoint: string): void {
       checkServerIdentity: (_, certificate) => checkServerIdentity(host, certificate),
     };
     channelCredentials._createSecureConnector = (target, options, call) =>
-      connect(target, { ...options, 'grpc.ssl_target_name_override': TOLD_NAME }, call);
+      connect(target, { ...options, 'grpc.ssl_target_name_override': SERVER_NAME }, call);
   }
 }
 

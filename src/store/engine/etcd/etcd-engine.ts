@@ -39,7 +39,7 @@ export class EtcdEngine implements Engine {
   readonly #turns = new KeyTurns();
   readonly #members: MemberWatch;
   #listener: (outcome: Outcome) => void = () => undefined;
-  #front: LeaderHint | null = null;
+  #gateway: LeaderHint | null = null;
 
   constructor(options: EtcdOptions) {
     const limits = { ...ETCD_DEFAULTS, ...options };
@@ -85,8 +85,8 @@ export class EtcdEngine implements Engine {
   }
 
   /** Sets the address at which clients reach the gateway of this engine. */
-  setFront(front: LeaderHint): void {
-    this.#front = front;
+  setGateway(gateway: LeaderHint): void {
+    this.#gateway = gateway;
   }
 
   /** Number of transactions since the start that failed because another client had changed a key. */
@@ -119,7 +119,7 @@ export class EtcdEngine implements Engine {
 
   /** Returns this gateway, because every gateway accepts writes. Null while etcd has no leader. */
   leader(): LeaderHint | null {
-    return this.isLed ? this.#front : null;
+    return this.isLed ? this.#gateway : null;
   }
 
   readonly databases = 1;

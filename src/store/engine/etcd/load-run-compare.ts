@@ -24,7 +24,7 @@ const MAX_PAUSE_MS = 20;
  * Minimum timeout of a transaction, even if most of the time has already passed. If the transaction were cancelled early, its outcome would
  * be unknown.
  */
-const LEAST_COMMIT_MS = 1_000;
+const MIN_COMMIT_MS = 1_000;
 /** Approximate size of an operation without key and value. */
 const OPERATION_BYTES = 64;
 const SEEDS = 2 ** 31;
@@ -152,7 +152,7 @@ export class LoadRunCompare {
   ): Promise<ITxnResponse | null> {
     const request = this.#transactionOf(keys, fetched, writes);
     try {
-      return await this.#client.once(Math.max(untilMs, performance.now() + LEAST_COMMIT_MS), (etcd, limit) =>
+      return await this.#client.once(Math.max(untilMs, performance.now() + MIN_COMMIT_MS), (etcd, limit) =>
         etcd.kv.txn(request, limit),
       );
     } catch (error) {
@@ -176,7 +176,7 @@ export class LoadRunCompare {
         keys,
         0,
         false,
-        Math.max(untilMs, performance.now() + LEAST_COMMIT_MS),
+        Math.max(untilMs, performance.now() + MIN_COMMIT_MS),
       );
       if (now.revision === before.revision) return true;
       return keys.some(key => {

@@ -47,7 +47,7 @@ export class LinKvEngine implements Engine {
   readonly #store: LinKv;
   readonly #turns = new KeyTurns();
   #listener: (outcome: Outcome) => void = () => undefined;
-  #front: LeaderHint | null = null;
+  #gateway: LeaderHint | null = null;
   #isClosed = false;
 
   constructor(store: LinKv) {
@@ -61,8 +61,8 @@ export class LinKvEngine implements Engine {
   }
 
   /** Sets the address at which clients reach the gateway of this engine. */
-  setFront(front: LeaderHint): void {
-    this.#front = front;
+  setGateway(gateway: LeaderHint): void {
+    this.#gateway = gateway;
   }
 
   submit(id: BatchId, batch: BatchBuilder): void {
@@ -102,7 +102,7 @@ export class LinKvEngine implements Engine {
 
   /** Every gateway accepts writes. The program behind it decides which node executes them. */
   leader(): LeaderHint | null {
-    return this.#front;
+    return this.#gateway;
   }
 
   describe(): Readonly<Record<string, unknown>> {

@@ -18,9 +18,9 @@ export const PART = { none: 0, first: 1, next: 2, last: 3 } as const;
 export const partOf = (data: Uint8Array): number =>
   levelOf(data) < PARTS_LEVEL ? PART.none : (data[PART_AT] ?? PART.none) & ~FULL;
 
-/** Returns the part of `whole` that begins at `start`, with at most `most` bytes of it. */
-export function encodePart(whole: Uint8Array, start: number, most: number): Uint8Array {
-  const end = Math.min(start + most, whole.length);
+/** Returns the part of `whole` that begins at `start`, with at most `max` bytes of it. */
+export function encodePart(whole: Uint8Array, start: number, max: number): Uint8Array {
+  const end = Math.min(start + max, whole.length);
   const data = new Uint8Array(BATCH_HEADER_BYTES + end - start);
   data.set(encodeTimeTick(0, Math.max(PARTS_LEVEL, levelOf(whole))));
   data[PART_AT] = end === whole.length ? PART.last : start === 0 ? PART.first : PART.next;

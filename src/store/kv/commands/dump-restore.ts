@@ -6,8 +6,8 @@
 
 import type { Command, Context, Steps } from '../execution/command.js';
 import { ONE_KEY } from '../execution/key-places.js';
-import { keeping, type Made, type Making } from '../execution/making.js';
 import { inSteps } from '../execution/steps.js';
+import { keeping, type Made, type StoredResult } from '../execution/stored-result.js';
 import { parsePosition } from '../numbers/integer.js';
 import { LONG_BYTES, LONG_DUMP, LONG_ELEMENTS, type Pausing } from '../pausing.js';
 import { dump, dumpInSteps } from '../rdb/dump.js';
@@ -59,7 +59,7 @@ function parseOptions(options: readonly string[]): RestoreOptions | ErrorReply {
 }
 
 /** The value is built before the command checks whether the key accepts it, because the arguments alone determine the value. */
-function makeRestored(context: Context, args: readonly string[]): Making | ErrorReply {
+function makeRestored(context: Context, args: readonly string[]): StoredResult | ErrorReply {
   const [target = '', , data = '', ...rest] = args;
   const options = parseOptions(rest);
   if ('kind' in options) return options;

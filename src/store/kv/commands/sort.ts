@@ -7,8 +7,8 @@
 import type { Begin, Command, Steps } from '../execution/command.js';
 import { RESULT_TOO_LARGE } from '../execution/entry-budget.js';
 import { ONE_KEY, type WordAt } from '../execution/key-places.js';
-import { keepMade, type Made } from '../execution/making.js';
 import { finish, firstStep, inSteps } from '../execution/steps.js';
+import { keepMade, type Made } from '../execution/stored-result.js';
 import { parseLooseDouble } from '../numbers/double.js';
 import { parsePosition } from '../numbers/integer.js';
 import { LONG_ELEMENTS, type Pausing, SEEN_IN_A_STEP, STEP_ELEMENTS } from '../pausing.js';

@@ -15,7 +15,7 @@ export const BYTES_A_STEP = 256;
 /** Steps to read all registers of a HyperLogLog, however short its string is. */
 const REGISTERS_STEPS = 500;
 /** Maximum number of cells in the table of LCS. They need 64 MiB and a tenth of a second. */
-export const MOST_LCS_CELLS = 2 ** 24;
+export const MAX_LCS_CELLS = 2 ** 24;
 /** Level from which `size-below-level-4` ignores the size. */
 const LEVEL_OF_CORRECTED_COSTS = 4;
 
@@ -137,7 +137,7 @@ const subtracting: Cost = (context, args, command) => {
 
 const combiningBits: Cost = (context, args, command) => {
   const lengths = sourcesOf(context, args, command).map(lengthOf);
-  return (lengths.length * lengths.reduce((most, length) => Math.max(most, length), 0)) / BYTES_A_STEP;
+  return (lengths.length * lengths.reduce((max, length) => Math.max(max, length), 0)) / BYTES_A_STEP;
 };
 
 const merging: Cost = (context, keys) =>
@@ -182,7 +182,7 @@ const MEASURED_COSTS = new Map<string, Cost>([
     (context, [one, other]) =>
       Math.min(
         (lengthOf(valueAt(context, one)) + 1) * (lengthOf(valueAt(context, other)) + 1),
-        MOST_LCS_CELLS,
+        MAX_LCS_CELLS,
       ) / 8,
   ],
 ]);

@@ -15,7 +15,7 @@ const MIB = 1024 * 1024;
 /** Data that one entry may add if the store has no data limit. */
 const UNLIMITED_GROWTH_BYTES = 512 * MIB;
 /** A script or transaction that has begun to write may exceed the limit by a quarter, and at least by this much, so that it usually ends whole. */
-const LEAST_RESERVE_BYTES = 16 * MIB;
+const MIN_RESERVE_BYTES = 16 * MIB;
 /** Size by which the replies of an entry, or the values that one command looks up, may exceed the size of the data. */
 const SPARE_REPLY_BYTES = 128 * MIB;
 
@@ -79,7 +79,7 @@ export class EntryBudget {
    * @param mayUseReserve whether the command belongs to a transaction, or to a script that has already written
    */
   growthRefusal(mayUseReserve: boolean): ErrorReply | null {
-    const reserve = mayUseReserve ? Math.max(LEAST_RESERVE_BYTES, this.#limitBytes / 4) : 0;
+    const reserve = mayUseReserve ? Math.max(MIN_RESERVE_BYTES, this.#limitBytes / 4) : 0;
     if (this.#dataBytes() < this.#limitBytes + reserve) return null;
     return this.#limit.bytes === 0 ? TOO_MUCH_AT_ONCE : DATA_FULL;
   }

@@ -44,8 +44,8 @@ export function optionReach(option: 'COUNT' | 'LIMIT', otherwise: Reach): Reach 
   const length = option === 'LIMIT' ? 2 : 1;
   return (args, size, look) => {
     const at = args.findIndex((word, place) => place > 1 && word.toUpperCase() === option);
-    const most = at < 0 ? -1 : Number(args[at + length]);
-    return most < 0 ? otherwise(args, size, look) : Math.min(most, size);
+    const max = at < 0 ? -1 : Number(args[at + length]);
+    return max < 0 ? otherwise(args, size, look) : Math.min(max, size);
   };
 }
 

@@ -130,11 +130,11 @@ class Compression {
 
 /** Returns the number of equal bytes from `a` and `b` on, which is at least three. */
 function sameBytes(input: Uint8Array, a: number, b: number): number {
-  const most = Math.min(input.length - b - 2, LONGEST);
+  const max = Math.min(input.length - b - 2, LONGEST);
   let same = 3;
   // The original compares the first bytes in groups of sixteen, regardless of the limit.
-  const unlimited = most > 16 ? 19 : 0;
-  while ((same < unlimited || same < most) && input[a + same] === input[b + same]) same++;
+  const unlimited = max > 16 ? 19 : 0;
+  while ((same < unlimited || same < max) && input[a + same] === input[b + same]) same++;
   return same;
 }
 

@@ -337,13 +337,13 @@ export class EntryLog {
   #sparsest(): number {
     if (this.#used - this.#live < CHUNK_BYTES / 2 || this.#live > LIVE_SHARE_MIN * this.#used) return -1;
     let sparsest = -1;
-    let leastShare = LIVE_SHARE_MIN;
+    let minShare = LIVE_SHARE_MIN;
     for (const [number, chunk] of this.#chunks.entries()) {
       if (number === this.#open || chunk.used === 0) continue;
       const share = chunk.live / chunk.used;
-      if (share < leastShare) {
+      if (share < minShare) {
         sparsest = number;
-        leastShare = share;
+        minShare = share;
       }
     }
     return sparsest;

@@ -127,5 +127,5 @@ export function moveFieldDeadlines(value: Value, moveMs: number): void {
   value.moveDeadlines(deadlineMs => (isUnixDeadline(deadlineMs) ? deadlineMs + moveMs : deadlineMs));
 }
 
-const dueFieldsOf = (value: Value, nowMs: number, most: number): readonly string[] =>
-  value instanceof ExpiringHash ? value.dueFields(nowMs, most) : [];
+const dueFieldsOf = (value: Value, nowMs: number, max: number): readonly string[] =>
+  value instanceof ExpiringHash ? value.dueFields(nowMs, max) : [];

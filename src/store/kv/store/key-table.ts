@@ -172,11 +172,11 @@ export class KeyTable {
   }
 
   /**
-   * Moves at most `most` entries out of sparse chunks, to free the memory of these chunks. Call it between two commands, because references change.
+   * Moves at most `max` entries out of sparse chunks, to free the memory of these chunks. Call it between two commands, because references change.
    */
-  tidy(most: number): void {
+  tidy(max: number): void {
     this.hash.goOn();
-    for (let left = most; left > 0; left--) {
+    for (let left = max; left > 0; left--) {
       const ref = this.log.nextToMove();
       if (ref === NO_REF) return;
       this.#rescue(ref);

@@ -238,8 +238,8 @@ export class Store {
       this.#enter(table.create(hash, key, keyStart, keyEnd, value, valueStart, valueEnd), deadlineMs);
       return;
     }
-    const isUnheard = this.#shared.observer === null;
-    if (isUnheard && deadlineMs <= NO_DEADLINE && table.log.isPlainFor(ref, valueEnd - valueStart)) {
+    const isUnobserved = this.#shared.observer === null;
+    if (isUnobserved && deadlineMs <= NO_DEADLINE && table.log.isPlainFor(ref, valueEnd - valueStart)) {
       if (this.#isSeen) this.#captureBefore(table.log.slotOf(ref));
       const version = ++this.#shared.changeCount;
       table.contentBytes += table.hash.overwrite(ref, value, valueStart, valueEnd, version);
@@ -293,7 +293,7 @@ export class Store {
    * @param entry undefined if the key is missing
    */
   patchValue(key: string, entry: EntryHead | undefined, text: string, patches: readonly Patch[]): void {
-    const length = patches.reduce((most, { at, bytes }) => Math.max(most, at + bytes.length), text.length);
+    const length = patches.reduce((max, { at, bytes }) => Math.max(max, at + bytes.length), text.length);
     if (length <= INLINE_BYTES_MAX) {
       if (entry === undefined) this.put(key, patched(text, patches));
       else this.replaceValue(entry, patched(text, patches));
@@ -348,13 +348,13 @@ export class Store {
     const ref = table.index.find(key, start, end, hash);
     if (ref === NO_REF) return false;
     const deadlineMs = table.deadlineOf(ref);
-    if (this.#isUnheard) this.#take(ref, hash);
+    if (this.#isUnobserved) this.#take(ref, hash);
     else this.remove(this.#headOf(ref, table.keyOf(ref), hash));
     return deadlineMs === NO_DEADLINE || deadlineMs > this.#shared.nowMs;
   }
 
   /** Whether a removed key affects only this table: there is no observer, and no hash has fields with a TTL. */
-  get #isUnheard(): boolean {
+  get #isUnobserved(): boolean {
     return this.#shared.observer === null && this.fields.nextDeadlineMs === null;
   }
 
@@ -415,7 +415,7 @@ export class Store {
     let removed = 0;
     while (removed < limit && expiry.size > 0 && expiry.deadlineAt(0) <= this.#shared.nowMs) {
       const ref = expiry.first();
-      if (this.#isUnheard) {
+      if (this.#isUnobserved) {
         this.#shared.tally.expired++;
         this.#take(ref, index.hashOf(log.chunkOf(ref).bytes, log.keyStart(ref), log.valueStart(ref)));
       } else this.remove(this.headAt(log.slotOf(ref)));
@@ -430,9 +430,9 @@ export class Store {
     this.#expectedHash = hash;
   }
 
-  /** Moves at most `most` entries to free memory (`Databases.tidy`). */
-  tidy(most: number): void {
-    this.#table.tidy(most);
+  /** Moves at most `max` entries to free memory (`Databases.tidy`). */
+  tidy(max: number): void {
+    this.#table.tidy(max);
   }
 
   /** Starts or ends showing entries to a snapshot before they change. */

@@ -19,9 +19,9 @@ export class CollisionBucket<V> implements TextEntries<V> {
   }
 
   static of<V>(others: TextEntries<V>): CollisionBucket<V> {
-    const crowd = new CollisionBucket<V>();
-    others.visit((hash, text, value) => crowd.set(hash, text, value));
-    return crowd;
+    const bucket = new CollisionBucket<V>();
+    others.visit((hash, text, value) => bucket.set(hash, text, value));
+    return bucket;
   }
 
   get size(): number {

@@ -62,10 +62,10 @@ export class ExpiringHash extends HashValue {
     return deadlineMs !== undefined && deadlineMs <= nowMs;
   }
 
-  /** Returns the fields that have expired by `nowMs`, earliest deadline first, at most `most` of them. */
-  dueFields(nowMs: number, most: number): string[] {
+  /** Returns the fields that have expired by `nowMs`, earliest deadline first, at most `max` of them. */
+  dueFields(nowMs: number, max: number): string[] {
     const fields: string[] = [];
-    this.#deadlines.visit(0, Math.min(most, this.dueCount(nowMs)), field => fields.push(field));
+    this.#deadlines.visit(0, Math.min(max, this.dueCount(nowMs)), field => fields.push(field));
     return fields;
   }
 

@@ -125,10 +125,10 @@ export class ListValue implements Collection {
   *take(end: ListEnd, count: number, left: readonly number[] = []): Pausing<string[]> {
     const { length } = this.#items;
     const isHead = end === 'head';
-    const most = Math.min(count, length);
+    const max = Math.min(count, length);
     const items: string[] = [];
     let nextLeft = isHead ? 0 : left.length - 1;
-    for (let taken = 0; taken < most; taken++) {
+    for (let taken = 0; taken < max; taken++) {
       const item = (isHead ? this.popHead() : this.popTail()) ?? '';
       if (left[nextLeft] === (isHead ? taken : length - 1 - taken)) nextLeft += isHead ? 1 : -1;
       else items.push(item);

@@ -47,10 +47,10 @@ function makeLibrary(reader: ArgumentReader, settings: JsonSettings): LuaTable {
   const { machine } = reader.operations;
 
   const integerSetting =
-    (name: 'encodeDepth' | 'decodeDepth' | 'precision', least: number, most: number) =>
+    (name: 'encodeDepth' | 'decodeDepth' | 'precision', min: number, max: number) =>
     (args: Args): Result => {
       settings.isChanged = true;
-      if (args[0] !== undefined) settings[name] = inRange(reader, args, 0, least, most);
+      if (args[0] !== undefined) settings[name] = inRange(reader, args, 0, min, max);
       return settings[name];
     };
 
@@ -100,9 +100,9 @@ function makeLibrary(reader: ArgumentReader, settings: JsonSettings): LuaTable {
   return library;
 }
 
-function inRange(reader: ArgumentReader, args: Args, at: number, least: number, most: number): number {
+function inRange(reader: ArgumentReader, args: Args, at: number, min: number, max: number): number {
   const value = reader.integer(args, at);
-  if (value < least || value > most) throw reader.error(at, `expected integer between ${least} and ${most}`);
+  if (value < min || value > max) throw reader.error(at, `expected integer between ${min} and ${max}`);
   return value;
 }
 

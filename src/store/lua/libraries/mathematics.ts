@@ -64,10 +64,10 @@ export function mathLibrary(reader: ArgumentReader, random: RandomNumbers): LuaT
       return largest;
     },
     min: args => {
-      let least = reader.number(args, 0);
+      let min = reader.number(args, 0);
       for (let at = 1; at < args.length; at++)
-        if (reader.number(args, at) < least) least = reader.number(args, at);
-      return least;
+        if (reader.number(args, at) < min) min = reader.number(args, at);
+      return min;
     },
     modf: args => {
       const value = reader.number(args, 0);

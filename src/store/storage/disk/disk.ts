@@ -79,7 +79,7 @@ export function readWholeFile(disk: Disk, name: string): Uint8Array {
 }
 
 /** A file that forwards every call to another file. Extend it for a file that behaves differently in one respect. */
-export class FileInFront implements DiskFile {
+export class ForwardingFile implements DiskFile {
   readonly name: string;
   protected readonly file: DiskFile;
 

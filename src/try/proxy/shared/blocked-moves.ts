@@ -9,7 +9,7 @@ import type { CommandArguments } from '../../../store/engine/engine.js';
 const FILLS_LIST = /^(?:[lr]push|b?lmove|b?rpoplpush|rename|renamenx|copy|move|restore|sort)$/i;
 const BLOCKS = /^(?:blmove|brpoplpush)$/i;
 /** Above this number of sources, a move may be waiting anywhere. */
-const MOST_SOURCES = 10_000;
+const MAX_SOURCES = 10_000;
 
 export class BlockedMoves {
   /** Databases in which a move with unknown keys may be waiting. Null: all of them. */
@@ -27,7 +27,7 @@ export class BlockedMoves {
     const [name = '', source = '', destination = ''] = args;
     if (!BLOCKS.test(name)) return;
     const id = `${database}:${source}`;
-    if (this.#destinations.size >= MOST_SOURCES) this.#unknownIn = null;
+    if (this.#destinations.size >= MAX_SOURCES) this.#unknownIn = null;
     else this.#destinations.set(id, (this.#destinations.get(id) ?? new Set<string>()).add(destination));
   }
 

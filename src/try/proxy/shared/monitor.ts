@@ -20,7 +20,7 @@ const LINE = /^\+\d+\.\d+ \[(\d+) (.*?)\] (?=")/;
 const SILENCE_LIMIT_MS = 30_000;
 const MODULE_CLIENT = /^(?:\?:0)?$/;
 /** Above this number, waiting calls of modules count as those of another client. */
-const MOST_MODULE_CALLS = 100_000;
+const MAX_MODULE_CALLS = 100_000;
 const ESCAPES: Readonly<Record<string, string>> = { n: '\n', r: '\r', t: '\t', a: '\x07', b: '\b' };
 
 export interface MonitorEvents {
@@ -151,7 +151,7 @@ export class Monitor {
     }
     if (MODULE_CLIENT.test(client)) {
       this.#moduleCalls.push({ args: wordsIn(line, head.length), database: Number(database) });
-      if (this.#moduleCalls.length > MOST_MODULE_CALLS) this.#reportModuleCalls('other');
+      if (this.#moduleCalls.length > MAX_MODULE_CALLS) this.#reportModuleCalls('other');
       return;
     }
     if (client !== 'lua') this.#sender = client;

@@ -28,9 +28,9 @@ function placeText({ database, key }: Place): string {
   return database === 0 ? `"${name}"` : `"${name}" in database ${database}`;
 }
 
-function listText(places: readonly Place[], most: number): string {
-  const more = places.length > most ? ` and ${grouped(places.length - most)} more` : '';
-  return `${places.slice(0, most).map(placeText).join(', ')}${more}`;
+function listText(places: readonly Place[], max: number): string {
+  const more = places.length > max ? ` and ${grouped(places.length - max)} more` : '';
+  return `${places.slice(0, max).map(placeText).join(', ')}${more}`;
 }
 
 /** @param keys null if the server does not tell */
@@ -57,14 +57,14 @@ export const forceText = (path: string): string =>
   `the earlier values are in ${printableLine(path)}; to overwrite the present ones, run: ${shellCommand(['raftkv', 'restore-keys', '--force', path])}; to keep them, delete the file`;
 
 /** Returns one line for each reason. */
-export const keptTexts = (kept: RestoreResult['kept'], most = MAX_NAMED): readonly string[] =>
+export const keptTexts = (kept: RestoreResult['kept'], max = MAX_NAMED): readonly string[] =>
   Object.entries(REASONS).flatMap(([reason, text]) => {
     const places = kept.filter(each => each.reason === reason).map(({ entry }) => entry);
-    return places.length === 0 ? [] : [`${text}: ${listText(places, most)}`];
+    return places.length === 0 ? [] : [`${text}: ${listText(places, max)}`];
   });
 
-export function failedText(failed: RestoreResult['failed'], path: string, most = MAX_NAMED): string {
+export function failedText(failed: RestoreResult['failed'], path: string, max = MAX_NAMED): string {
   const places = failed.map(({ entry }) => entry);
   const why = printableLine(failed[0]?.error ?? '');
-  return `could not restore ${listText(places, most)} (${why}); ${finishText(path)}`;
+  return `could not restore ${listText(places, max)} (${why}); ${finishText(path)}`;
 }

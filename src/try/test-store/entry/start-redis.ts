@@ -95,8 +95,8 @@ function spawnOf({ spawn, rdb, target, nodes = 1 }: RedisOptions): StoreSpec['sp
   return { command: spawn, ...(rdb === undefined ? {} : { dump: resolve(rdb) }) };
 }
 
-const isWithin = (value: number, least: number, most: number): boolean =>
-  Number.isInteger(value) && value >= least && value <= most;
+const isWithin = (value: number, min: number, max: number): boolean =>
+  Number.isInteger(value) && value >= min && value <= max;
 
 function fail(name: string, expected: string, found: unknown): never {
   throw new ControlError('bad-value', `${name}: expected ${expected}; found ${String(found)}`);

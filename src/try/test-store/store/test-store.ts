@@ -24,7 +24,7 @@ const WAIT_LIMIT_MS = 30_000;
 const LONGEST_ADVANCE_MS = 100 * 365 * 24 * 3_600_000;
 /** Maximum difference between the store's Unix time and the real time. EXPIRETIME returns whole seconds. */
 const TIME_TOLERANCE_S = 1.5;
-const PROBE_LIFE_S = 1000;
+const PROBE_TTL_S = 1000;
 
 export class TestStore extends ClientCalls implements StoreApi {
   readonly #nodes: number;
@@ -62,7 +62,7 @@ export class TestStore extends ClientCalls implements StoreApi {
 
   async reset(): Promise<void> {
     const { clients } = this;
-    await mendNodes(this.#control, this.#runtime.roster, this.#nodes);
+    await resetNodes(this.#control, this.#runtime.roster, this.#nodes);
     await this.#allUp();
     await clients.heal();
     await clients.reset();
@@ -126,8 +126,8 @@ export class TestStore extends ClientCalls implements StoreApi {
   /** Waits until the log uses the current Unix time again, and then sends the clock to every node. */
   async #seeToday(): Promise<void> {
     for (;;) {
-      await this.#ask('SET', 'today', '', 'EX', String(PROBE_LIFE_S));
-      const seenS = Number((await this.#ask('EXPIRETIME', 'today')).replace(/\D+/, '')) - PROBE_LIFE_S;
+      await this.#ask('SET', 'today', '', 'EX', String(PROBE_TTL_S));
+      const seenS = Number((await this.#ask('EXPIRETIME', 'today')).replace(/\D+/, '')) - PROBE_TTL_S;
       if (Math.abs(seenS - Date.now() / 1000) < TIME_TOLERANCE_S) break;
     }
     await this.#runtime.sendClocks();
@@ -145,11 +145,11 @@ export class TestStore extends ClientCalls implements StoreApi {
  *
  * @param founders number of nodes with which the store was started
  */
-async function mendNodes(control: RuntimeControl, roster: Roster, founders: number): Promise<void> {
+async function resetNodes(control: RuntimeControl, roster: Roster, founders: number): Promise<void> {
   await control.perform({ kind: 'heal' });
   await control.perform({ kind: 'speed', speed: 1 });
   const { nodes } = control.status();
-  await Promise.all(nodes.map(({ node, state }) => mendNode(control, roster, node, state)));
+  await Promise.all(nodes.map(({ node, state }) => resetNode(control, roster, node, state)));
   // Membership changes run one after the other.
   for (const { node, state } of nodes) {
     if (state === 'removed' && node < founders) await control.perform({ kind: 'add', node, host: null });
@@ -157,7 +157,12 @@ async function mendNodes(control: RuntimeControl, roster: Roster, founders: numb
   }
 }
 
-async function mendNode(control: RuntimeControl, roster: Roster, node: number, state: string): Promise<void> {
+async function resetNode(
+  control: RuntimeControl,
+  roster: Roster,
+  node: number,
+  state: string,
+): Promise<void> {
   const { clock, diskFault } = roster.get(node);
   if (state === 'paused') await control.perform({ kind: 'resume', node });
   if (diskFault.kind !== 'ok') await control.perform({ kind: 'disk', node, fault: { kind: 'ok' } });

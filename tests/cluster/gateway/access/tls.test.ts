@@ -15,8 +15,8 @@ import { ClientError } from '../../../../src/base/client/client-error.js';
 import { type ClientTls, connect } from '../../../../src/base/client/connection.js';
 import { plain } from '../../../../src/base/client/reply.js';
 import type { TlsOptions } from '../../../../src/cluster/gateway/config/tls.js';
-import { Authority, type Certificate, pemOf } from '../../../helpers/certificates.js';
 import { hasProgram } from '../../../helpers/serve.js';
+import { Authority, type Certificate, pemOf } from '../../../helpers/servers/certificates.js';
 import { RawClient, startGateway, type TestGateway, until } from '../helpers.js';
 
 const test = suite('tls');

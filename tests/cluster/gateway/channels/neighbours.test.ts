@@ -2,12 +2,12 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { Neighbours } from '../../../../src/cluster/gateway/channels/neighbours.js';
-import type { OtherFronts } from '../../../../src/cluster/node-thread/front.js';
+import type { OtherGateways } from '../../../../src/cluster/node-thread/node-gateway.js';
 
 test('after a timeout, questions do not wait for the silent node until it answers again', async () => {
   let number = 0;
-  let receive: Parameters<OtherFronts['listen']>[0] = () => {};
-  const others: OtherFronts = {
+  let receive: Parameters<OtherGateways['listen']>[0] = () => {};
+  const others: OtherGateways = {
     broadcast: () => ({ number: ++number, to: [1, 2] }),
     answer: () => {},
     listen: listener => {

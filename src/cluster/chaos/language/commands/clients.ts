@@ -13,7 +13,7 @@ import { hasSubcommands, isRedisCommand, REDIS_COMMANDS } from '../../../clients
 import type { ArgumentReader } from '../argument-reader.js';
 import { readClientPick } from '../client-pick.js';
 import { placeOf } from '../ordinal.js';
-import { isOneSlipAway } from '../slip.js';
+import { isOneTypoAway } from '../typo.js';
 import { command } from './command-row.js';
 import {
   type ClientAction,
@@ -121,9 +121,9 @@ const readBreak = (reader: ArgumentReader): ClientFaultWords => {
   if (at === 'before' && reader.keyword('replies')) {
     return { effect: { kind: 'lose-packet' }, ...readCalls(reader), forMs: readPeriod(reader) };
   }
-  const isUnheard = at === 'before' && reader.keyword('command');
-  if (!isUnheard) reader.expectKeyword('reply');
-  const effect: ClientEffect = isUnheard ? { kind: 'lose-command', closes: true } : { kind: 'break', at };
+  const isCommandLost = at === 'before' && reader.keyword('command');
+  if (!isCommandLost) reader.expectKeyword('reply');
+  const effect: ClientEffect = isCommandLost ? { kind: 'lose-command', closes: true } : { kind: 'break', at };
   return { effect, ...readCalls(reader), forMs: readPeriod(reader) };
 };
 
@@ -222,7 +222,7 @@ const readCount = (reader: ArgumentReader): number =>
 const readCommand = (reader: ArgumentReader, keywords: readonly string[]): CommandPattern => {
   const [name = '', ...words] = (reader.peekText() ?? '').toLowerCase().split('|');
   if (name !== '*' && !isRedisCommand(name)) {
-    const near = name.length < 3 ? undefined : REDIS_COMMANDS.find(other => isOneSlipAway(name, other));
+    const near = name.length < 3 ? undefined : REDIS_COMMANDS.find(other => isOneTypoAway(name, other));
     reader.failHere(`a Redis command, ${near === undefined ? 'or * for all' : `perhaps ${near}`}`);
   }
   reader.next('a Redis command');

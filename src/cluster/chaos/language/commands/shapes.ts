@@ -48,8 +48,8 @@ const readPartition = (reader: ArgumentReader): PartitionShape => {
   }
   if (/^\d+$/.test(reader.peekText() ?? '') && isLastWord) {
     // At least one node must be left for the other side.
-    const most = Math.max(1, (reader.context.nodes ?? 255) - 1);
-    return { kind: 'count', nodes: reader.integer(1, most, 'a number of nodes') };
+    const max = Math.max(1, (reader.context.nodes ?? 255) - 1);
+    return { kind: 'count', nodes: reader.integer(1, max, 'a number of nodes') };
   }
   return { kind: 'groups', groups: readGroups(reader) };
 };

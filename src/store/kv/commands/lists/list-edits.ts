@@ -43,12 +43,12 @@ function* placesOf(
   }
 }
 
-/** Returns the first `most` positions. */
-function* firstPlaces(places: Iterable<number | undefined>, most: number): Pausing<number[]> {
+/** Returns the first `max` positions. */
+function* firstPlaces(places: Iterable<number | undefined>, max: number): Pausing<number[]> {
   const found: number[] = [];
   for (const place of places) {
     if (place === undefined) yield;
-    else if (found.push(place) === most) break;
+    else if (found.push(place) === max) break;
   }
   return found;
 }
@@ -67,8 +67,8 @@ function lrem(context: Context, args: readonly string[]): Reply | Steps {
 }
 
 function* removeItems(store: Store, list: Held<'list'>, item: string, count: number): Steps {
-  const most = count === 0 ? Number.POSITIVE_INFINITY : Math.abs(count);
-  const places = yield* firstPlaces(placesOf(list.value, item, count < 0), most);
+  const max = count === 0 ? Number.POSITIVE_INFINITY : Math.abs(count);
+  const places = yield* firstPlaces(placesOf(list.value, item, count < 0), max);
   const [one, other] = [places[0] ?? 0, places.at(-1) ?? 0];
   if (places.length === 0) return 0;
   if (count < 0) places.reverse();
@@ -176,8 +176,8 @@ function lpos(context: Context, args: readonly string[]): Reply | Steps {
 
 function* findItem(list: ListValue, item: string, { rank, count, reach }: Search): Steps {
   const passed = Math.abs(rank) - 1;
-  const most = count === 0 ? Number.POSITIVE_INFINITY : passed + (count ?? 1);
-  const places = yield* firstPlaces(placesOf(list, item, rank < 0, reach), most);
+  const max = count === 0 ? Number.POSITIVE_INFINITY : passed + (count ?? 1);
+  const places = yield* firstPlaces(placesOf(list, item, rank < 0, reach), max);
   const found = places.slice(passed);
   return count === null ? (found[0] ?? NIL) : found;
 }

@@ -7,9 +7,9 @@
 import type { Begin, Command, Context, Steps } from '../../execution/command.js';
 import { WRONG, type WrongType } from '../../execution/context.js';
 import { ALL_KEYS, COUNTED_KEYS, ONE_KEY, TWO_KEYS } from '../../execution/key-places.js';
-import { keeping } from '../../execution/making.js';
 import { wordsReach } from '../../execution/reach.js';
 import { finish, gather, inSteps } from '../../execution/steps.js';
+import { keeping } from '../../execution/stored-result.js';
 import { SMOVE_EVENTS } from '../../key-event-names.js';
 import { parsePosition } from '../../numbers/integer.js';
 import { CHANGED_IN_A_STEP, LONG_ELEMENTS } from '../../pausing.js';
@@ -61,7 +61,7 @@ type Work = (sets: readonly SetValue[]) => number;
 
 const allMembers: Work = sets => sets.reduce((sum, { size }) => sum + size, 0);
 const smallestInAll: Work = sets =>
-  sets.length * sets.reduce((least, { size }) => Math.min(least, size), Number.POSITIVE_INFINITY);
+  sets.length * sets.reduce((min, { size }) => Math.min(min, size), Number.POSITIVE_INFINITY);
 const firstInAll: Work = sets => sets.length * (sets[0]?.size ?? 0);
 
 /** Runs `steps` on the sets. A long operation works on copies, because the sets may change before its last step. */
@@ -95,9 +95,9 @@ function answering(operation: Operation, work: Work): Begin {
 }
 
 /** Builds a set with the members that an operation returns, in the same order. Members of the first set are shared with it where possible. */
-type Making = Generator<undefined, SetValue>;
+type StoredResult = Generator<undefined, SetValue>;
 
-function* setOf(members: Found): Making {
+function* setOf(members: Found): StoredResult {
   const set = new SetValue();
   for (const member of members) {
     if (member === undefined) yield;
@@ -106,7 +106,7 @@ function* setOf(members: Found): Making {
   return set;
 }
 
-function* makeUnion([first = EMPTY_SET, ...others]: readonly SetValue[]): Making {
+function* makeUnion([first = EMPTY_SET, ...others]: readonly SetValue[]): StoredResult {
   const result = first.copy();
   for (const set of others) {
     for (const member of pausing(set.values())) {
@@ -117,15 +117,15 @@ function* makeUnion([first = EMPTY_SET, ...others]: readonly SetValue[]): Making
   return result;
 }
 
-function* makeIntersection(sets: readonly SetValue[]): Making {
+function* makeIntersection(sets: readonly SetValue[]): StoredResult {
   const [first = EMPTY_SET] = sets;
   return sets.every(set => set === first) ? first.copy() : yield* setOf(intersection(sets));
 }
 
-function* makeDifference(sets: readonly SetValue[]): Making {
+function* makeDifference(sets: readonly SetValue[]): StoredResult {
   const [first = EMPTY_SET, ...others] = sets;
-  const mostTaken = others.reduce((sum, set) => sum + set.size, 0);
-  if (2 * mostTaken > first.size) return yield* setOf(difference(sets));
+  const maxRemoved = others.reduce((sum, set) => sum + set.size, 0);
+  if (2 * maxRemoved > first.size) return yield* setOf(difference(sets));
   const result = first.copy();
   for (const set of others) {
     for (const member of pausing(set.values())) {
@@ -142,7 +142,7 @@ function copiesOf(sets: readonly SetValue[]): readonly SetValue[] {
   return sets.map(set => copies.get(set) ?? set);
 }
 
-const storing = (make: (sets: readonly SetValue[]) => Making, work: Work) =>
+const storing = (make: (sets: readonly SetValue[]) => StoredResult, work: Work) =>
   keeping((context, [target = '', ...keys]) => {
     const sets = setsAt(context, keys);
     if (sets === WRONG) return WRONG_TYPE;

@@ -5,8 +5,8 @@
  */
 
 import type { Begin, Context, Steps } from '../../execution/command.js';
-import { keeping } from '../../execution/making.js';
 import { finish } from '../../execution/steps.js';
+import { keeping } from '../../execution/stored-result.js';
 import { parseDouble } from '../../numbers/double.js';
 import { parsePosition } from '../../numbers/integer.js';
 import { LONG_ELEMENTS, type Pausing, STEP_ELEMENTS } from '../../pausing.js';

@@ -5,7 +5,7 @@
  */
 
 import type { Command, Context, Steps } from '../../execution/command.js';
-import { MOST_LCS_CELLS } from '../../execution/command-costs.js';
+import { MAX_LCS_CELLS } from '../../execution/command-costs.js';
 import { WRONG } from '../../execution/context.js';
 import { TWO_KEYS } from '../../execution/key-places.js';
 import { firstStep, inSteps } from '../../execution/steps.js';
@@ -113,7 +113,7 @@ function lcs(context: Context, args: readonly string[]): Reply | Steps {
   if (a === WRONG || b === WRONG) return NOT_STRINGS;
   const options = parseLcsOptions(args);
   if (typeof options !== 'object' || options === null || !('indexes' in options)) return options;
-  if ((a.length + 1) * (b.length + 1) > MOST_LCS_CELLS) return TOO_LARGE;
+  if ((a.length + 1) * (b.length + 1) > MAX_LCS_CELLS) return TOO_LARGE;
   return firstStep(compare(a, b, options));
 }
 

@@ -195,12 +195,12 @@ export class StreamValue implements Collection {
   /** Like `trim`, but removes only entries for which `mayGo` returns true. Returns their ids. */
   trimChosen({ to, limit }: Trim, mayGo: (id: StreamId) => boolean): readonly StreamId[] {
     const ids: StreamId[] = [];
-    const most = 'length' in to ? this.#size - to.length : Number.POSITIVE_INFINITY;
+    const max = 'length' in to ? this.#size - to.length : Number.POSITIVE_INFINITY;
     for (const [, { entries, liveCount, firstId }] of this.nodes.from(FIRST_ID)) {
-      if (ids.length >= most || ('id' in to && firstId >= to.id)) break;
+      if (ids.length >= max || ('id' in to && firstId >= to.id)) break;
       if (limit > 0 && ids.length + liveCount > limit) break;
       for (const { id, isDeleted } of entries) {
-        if (ids.length >= most || ('id' in to && id >= to.id)) break;
+        if (ids.length >= max || ('id' in to && id >= to.id)) break;
         if (!isDeleted && mayGo(id)) ids.push(id);
       }
     }

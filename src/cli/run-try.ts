@@ -1,0 +1,99 @@
+/**
+ * Runs `raftkv try`, from the start of the cluster to the exit status.
+ *
+ * @module
+ */
+import { constants } from 'node:os';
+import type { ClusterConfig } from '../base/config/cluster-config.js';
+import { EXIT_FAILED, EXIT_OK, UnusableFile } from '../base/console/cli-error.js';
+import { print, printError, printJson } from '../base/console/terminal.js';
+import { messageOf } from '../base/text/errors.js';
+import { ProgramMissing } from '../try/program.js';
+import { annotationsOf } from '../try/session/annotations.js';
+import type { TryFlags } from '../try/session/flags.js';
+import { openEnvironment, type TestEnvironment } from '../try/session/open-environment.js';
+import { withJobs } from '../try/session/open-jobs.js';
+import { foundText, type TryResult, verdictText } from '../try/session/try-result.js';
+import { TrySession } from '../try/session/try-session.js';
+
+const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
+const REPEAT_MS = 1000;
+const statusOf = (signal: NodeJS.Signals): number => 128 + constants.signals[signal];
+
+/** @returns the exit status; if the program failed in its only run, this is the program's exit status */
+export async function runTry(
+  words: readonly string[],
+  flags: TryFlags,
+  config: ClusterConfig,
+): Promise<number> {
+  const calling = new AbortController();
+  let firstAtMs = 0;
+  /** On a busy machine, npm's copy of a signal can be late. It must not cost the keys of a shared server their restore. */
+  let spareRepeats = flags.target !== undefined && process.env.npm_command !== undefined ? 1 : 0;
+  const callOff = (signal: NodeJS.Signals): void => {
+    // A second signal ends the program without waiting. npx passes on the terminal's signal, which then arrives twice in a row.
+    if (!calling.signal.aborted) firstAtMs = performance.now();
+    else if (spareRepeats-- <= 0 && performance.now() - firstAtMs > REPEAT_MS) process.exit(statusOf(signal));
+    calling.abort(signal);
+  };
+  for (const signal of SIGNALS) process.on(signal, callOff);
+  try {
+    const result = await tryOn(words, flags, config, calling.signal);
+    return calling.signal.aborted ? statusOf(calling.signal.reason) : exitStatusOf(result);
+  } catch (error) {
+    if (calling.signal.aborted) return statusOf(calling.signal.reason);
+    throw error instanceof ProgramMissing ? new UnusableFile(error.message) : error;
+  } finally {
+    for (const signal of SIGNALS) process.off(signal, callOff);
+  }
+}
+
+async function tryOn(
+  words: readonly string[],
+  flags: TryFlags,
+  config: ClusterConfig,
+  signal: AbortSignal,
+): Promise<TryResult> {
+  const environment = await openEnvironment(flags, config, signal);
+  try {
+    const { result, hasReported } = await withJobs(
+      { flags, config, nodes: environment.nodes.length, signal },
+      async others => {
+        const session = new TrySession(words, flags, environment, environment.halt ?? signal, others);
+        return {
+          result: await session.run().finally(() => session.close()),
+          hasReported: session.hasReported,
+        };
+      },
+    );
+    // A run in which the gateway refused a command has no verdict.
+    if (environment.halt?.aborted === true && !signal.aborted) await environment.empty?.();
+    // Prints the result before the cluster stops, because the user who interrupted the run may not wait for that.
+    if (flags.json) printJson(result);
+    else print(hasReported ? verdictText(result) : `${foundText(result)}${verdictText(result)}`);
+    if (process.env.GITHUB_ACTIONS === 'true' && !flags.json)
+      for (const line of annotationsOf(result, process.env.GITHUB_WORKSPACE)) print(line);
+    // Keys that cannot be restored are a failure, whatever the verdict is.
+    if (environment.halt !== undefined) await environment.empty?.();
+    return result;
+  } finally {
+    await leaveClean(environment);
+    await environment.cluster.stop();
+  }
+}
+
+/** Removes the data that the last run wrote to a server that keeps running. */
+async function leaveClean({ empty, halt }: TestEnvironment): Promise<void> {
+  try {
+    await empty?.();
+  } catch (error) {
+    printError(
+      `${halt === undefined ? 'could not remove the data of the last run: ' : ''}${messageOf(error)}`,
+    );
+  }
+}
+
+function exitStatusOf({ verdict, runs, exitCode }: TryResult): number {
+  if (verdict === 'pass') return EXIT_OK;
+  return runs > 1 || exitCode === 0 ? EXIT_FAILED : exitCode;
+}

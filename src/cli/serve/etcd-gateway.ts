@@ -1,0 +1,84 @@
+/**
+ * Opens a gateway in front of an etcd cluster.
+ *
+ * @module
+ */
+import type { ClusterConfig } from '../../base/config/cluster-config.js';
+import type { UserAccount } from '../../base/config/users.js';
+import { OperationFailed } from '../../base/console/cli-error.js';
+import { tlsOptionsOf } from '../../cluster/gateway/config/tls.js';
+import { Gateway } from '../../cluster/gateway/gateway.js';
+import { EtcdEngine } from '../../store/engine/etcd/etcd-engine.js';
+import { EtcdFailure } from '../../store/engine/etcd/etcd-failure.js';
+import { ETCD_DEFAULTS, type EtcdOptions } from '../../store/engine/etcd/options.js';
+
+export interface EtcdGatewayOptions {
+  readonly etcd: EtcdOptions;
+  readonly host: string;
+  /** 0 selects any free port. */
+  readonly port: number;
+  /** Limits and certificates of the gateway. */
+  readonly config: Pick<
+    ClusterConfig,
+    'maxClients' | 'maxKeyBytes' | 'maxValueBytes' | 'tlsCertFile' | 'tlsKeyFile' | 'tlsCaFile' | 'tlsClients'
+  >;
+  readonly users: readonly UserAccount[];
+  /** Reports messages to the operator of the server. */
+  readonly report?: (text: string) => void;
+  /** Maximum time to wait for a member that knows a leader. Default 10 seconds. */
+  readonly waitMs?: number;
+}
+
+export interface EtcdGateway {
+  readonly port: number;
+  readonly engine: EtcdEngine;
+  readonly gateway: Gateway;
+  close(): Promise<void>;
+}
+
+const WAIT_MS = 10_000;
+/** Space for the key and other data in an etcd request, which must also contain the value. */
+const REQUEST_MARGIN_BYTES = 4 * 1024;
+
+/** @throws OperationFailed if etcd has no leader in time, GatewayError if the gateway cannot listen */
+export async function openEtcdGateway(options: EtcdGatewayOptions): Promise<EtcdGateway> {
+  const engine = new EtcdEngine(options.etcd);
+  const gateway = new Gateway(gatewayOptions(options), engine);
+  try {
+    await engine.start();
+    await engine.untilLed(options.waitMs ?? WAIT_MS);
+    await gateway.listen();
+  } catch (error) {
+    engine.close();
+    throw error instanceof EtcdFailure ? new OperationFailed(error.message) : error;
+  }
+  engine.setGateway({ node: 0, host: options.host, port: gateway.port });
+  return {
+    port: gateway.port,
+    engine,
+    gateway,
+    close: async () => {
+      await gateway.close();
+      engine.close();
+    },
+  };
+}
+
+function gatewayOptions({ etcd, host, port, config, users, report }: EtcdGatewayOptions) {
+  const { maxClients, maxKeyBytes, maxValueBytes } = config;
+  const maxBytes = (etcd.maxRequestBytes ?? ETCD_DEFAULTS.maxRequestBytes) - REQUEST_MARGIN_BYTES;
+  const tls = tlsOptionsOf(config);
+  return {
+    node: 0,
+    host,
+    port,
+    nodes: [{ node: 0, host, port }],
+    users,
+    ...(tls === null ? {} : { tls }),
+    ...(report === undefined ? {} : { notify: report }),
+    limits: {
+      clients: maxClients,
+      sizes: { keyBytes: maxKeyBytes, valueBytes: Math.min(maxValueBytes, maxBytes) },
+    },
+  };
+}

@@ -1,0 +1,101 @@
+/**
+ * Calculates from the commands of a finished script when faults were active.
+ *
+ * @module
+ */
+
+import type { FaultPeriod } from '../../../check/nemesis.js';
+import type { ScriptStep } from './run-script.js';
+
+type Domain = 'nodes' | 'paused' | 'links' | 'clock' | 'disk' | 'clients';
+
+/** What a command does to the faults. `kind` selects the colour in a report. */
+type Effect =
+  | { readonly does: 'start'; readonly domain: Domain; readonly kind: string }
+  | { readonly does: 'end'; readonly domain: Domain }
+  | { readonly does: 'last'; readonly forMs: number; readonly kind: string };
+
+const start = (domain: Domain, kind: string): Effect => ({ does: 'start', domain, kind });
+const end = (domain: Domain): Effect => ({ does: 'end', domain });
+const last = (forMs: number, kind: string): Effect => ({ does: 'last', forMs, kind });
+
+function effectOf({ action, elapsedMs, result }: ScriptStep): Effect | null {
+  if (result.kind !== 'done' || result.hasFailed === true) return null;
+  switch (action.kind) {
+    case 'kill':
+      return start('nodes', 'kill');
+    case 'revive':
+      return end('nodes');
+    case 'restart':
+      return last(elapsedMs, 'kill');
+    case 'pause':
+      return start('paused', 'pause');
+    case 'resume':
+      return end('paused');
+    case 'partition':
+    case 'isolate':
+    case 'bridge':
+    case 'ring':
+    case 'upload':
+    case 'matrix':
+      return start('links', 'partition');
+    case 'edit':
+      return start('links', 'drop');
+    case 'filter':
+      return action.on ? start('links', 'drop') : end('links');
+    case 'clog':
+      return action.on ? start('links', 'delay') : end('links');
+    case 'delay':
+    case 'duplicate':
+    case 'reorder':
+      return start('links', 'delay');
+    case 'heal':
+    case 'reset':
+      return end('links');
+    case 'clock':
+      return action.offsetMs === 0 && action.rate === 1 ? end('clock') : start('clock', 'clock');
+    case 'disk':
+      return action.fault.kind === 'ok' ? end('disk') : start('disk', 'disk');
+    case 'clients-fault': {
+      const forMs = (result.data as { readonly forMs?: number | null } | undefined)?.forMs ?? null;
+      return forMs === null ? start('clients', 'other') : last(forMs, 'other');
+    }
+    case 'clients-break':
+      return last(0, 'other');
+    case 'clients-heal':
+      return end('clients');
+    case 'random':
+      return last(elapsedMs, 'other');
+    default:
+      return null;
+  }
+}
+
+/**
+ * Returns the periods of all faults. A fault lasts until a command repairs its part. `revive 1` thus ends all kills, which is inexact but
+ * sufficient for charts.
+ *
+ * @param untilMs end of the script
+ */
+export function faultPeriods(steps: readonly ScriptStep[], untilMs: number): readonly FaultPeriod[] {
+  const periods: FaultPeriod[] = [];
+  const open = new Map<Domain, Omit<FaultPeriod, 'toMs'>[]>();
+  const close = (domain: Domain, toMs: number): void => {
+    for (const fault of open.get(domain) ?? []) periods.push({ ...fault, toMs });
+    open.delete(domain);
+  };
+  for (const step of steps) {
+    const effect = effectOf(step);
+    const { command: line, atMs: fromMs, elapsedMs } = step;
+    if (effect?.does === 'end') close(effect.domain, fromMs + elapsedMs);
+    else if (effect?.does === 'last') {
+      periods.push({ kind: effect.kind, line, fromMs, toMs: Math.min(untilMs, fromMs + effect.forMs) });
+    } else if (effect !== null) {
+      const faults = open.get(effect.domain) ?? [];
+      faults.push({ kind: effect.kind, line, fromMs });
+      open.set(effect.domain, faults);
+    }
+  }
+  for (const domain of open.keys()) close(domain, untilMs);
+  return periods.sort((a, b) => a.fromMs - b.fromMs);
+}

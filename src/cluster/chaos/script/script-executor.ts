@@ -1,0 +1,23 @@
+/**
+ * Runs the lines of a script on a cluster. Paths in the lines are relative to the script.
+ *
+ * @module
+ */
+import { writeFileSync } from 'node:fs';
+import { dirname, resolve } from 'node:path';
+import { loadMatrix } from '../../../base/config/load-config.js';
+import { fromHome } from '../../../base/text/home-path.js';
+import { outputFile } from '../../../base/text/output-file.js';
+import type { Cluster } from '../../cluster.js';
+import type { CommandResult } from '../../handle.js';
+import { withFiles } from '../local-files.js';
+
+/** @param path the script; paths are relative to the current directory if there is none */
+export const scriptExecutor = (cluster: Cluster, path = ''): ((line: string) => Promise<CommandResult>) => {
+  const placeOf = (name: string): string => resolve(dirname(path), fromHome(name));
+  return withFiles(line => cluster.execute(line, 'script'), {
+    readMatrix: name => loadMatrix(placeOf(name)),
+    writeText: (name, text) => writeFileSync(placeOf(name), text, { mode: 0o600 }),
+    checkRecording: name => void outputFile(placeOf(name), 'recording'),
+  });
+};

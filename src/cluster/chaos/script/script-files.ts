@@ -1,0 +1,104 @@
+/**
+ * Finds and reads script files. All files are read before the first script runs.
+ *
+ * @module
+ */
+import { readdirSync, statSync } from 'node:fs';
+import { dirname, join, resolve } from 'node:path';
+import type { ClusterConfig } from '../../../base/config/cluster-config.js';
+import { loadMatrix } from '../../../base/config/load-config.js';
+import { scriptFileOf } from '../../../base/config/shipped-scripts.js';
+import { withSettings } from '../../../base/config/with-settings.js';
+import { OperationFailed, UnusableFile } from '../../../base/console/cli-error.js';
+import { fromHome } from '../../../base/text/home-path.js';
+import { isStandardInput, nameOfFile, readText } from '../../../base/text/read-text.js';
+import type { Action } from '../language/command-table.js';
+import { hasCommands, parseScript, type Script, ScriptError, type Statement } from './script.js';
+
+export interface ScriptFile {
+  readonly path: string;
+  readonly text: string;
+  readonly script: Script;
+  readonly nodes: number;
+  /** The config, including the script's own settings. */
+  readonly config: ClusterConfig;
+}
+
+const DEFAULT_NODES = 5;
+
+interface ReadOptions {
+  readonly config: ClusterConfig;
+  /** Number of nodes for scripts that do not set it. Default 5. */
+  readonly nodes?: number | undefined;
+  /** Whether the nodes define their own message names. */
+  readonly anyMessage?: boolean;
+}
+
+/** @throws OperationFailed if there is no script, UnusableFile with all mistakes in a script, TextError, ConfigError with the line in the script */
+export const readScripts = (paths: readonly string[], options: ReadOptions): readonly ScriptFile[] =>
+  paths
+    .map(scriptFileOf)
+    .flatMap(scriptsAt)
+    .map(path => readScript(path, options));
+
+const scriptsAt = (path: string): readonly string[] => {
+  if (isStandardInput(path)) return [path];
+  const stats = statSync(path, { throwIfNoEntry: false });
+  if (stats === undefined) throw new OperationFailed(`${path}: no such file`);
+  if (!stats.isDirectory()) return [path];
+  const scripts = readdirSync(path).filter(name => name.endsWith('.chaos'));
+  if (scripts.length === 0) throw new OperationFailed(`${path}: the folder contains no *.chaos files`);
+  return scripts.sort().map(name => join(path, name));
+};
+
+const readScript = (path: string, options: ReadOptions): ScriptFile => {
+  const text = readText(path);
+  try {
+    const nodes = nodesIn(text) ?? options.nodes ?? DEFAULT_NODES;
+    const script = parseScript(text, { nodes, anyMessage: options.anyMessage ?? false });
+    if (!hasCommands(script)) throw new UnusableFile(`${nameOfFile(path)}: the file contains no commands`);
+    checkMatrices(script.statements, path, nodes);
+    return {
+      path,
+      text,
+      script,
+      nodes,
+      config: withFreePorts(withSettings(script.settings, path, options.config)),
+    };
+  } catch (error) {
+    if (!(error instanceof ScriptError)) throw error;
+    const lines = error.errors.map(({ message }) => `${nameOfFile(path)}: ${message}`);
+    throw new UnusableFile(lines.join('\n'));
+  }
+};
+
+/** Checks the matrices that the script uploads. Their paths are relative to the script. @throws ConfigError */
+const checkMatrices = (statements: readonly Statement[], path: string, nodes: number): void => {
+  const actions = actionsIn(statements);
+  // A script that changes the number of nodes may use matrices of different sizes.
+  const isFixed = actions.every(({ kind }) => kind !== 'add');
+  const files = new Set(actions.flatMap(action => (action.kind === 'upload' ? [action.path] : [])));
+  for (const file of files) loadMatrix(resolve(dirname(path), fromHome(file)), isFixed ? nodes : undefined);
+};
+
+/** Returns all actions except those in `try`, which may fail. */
+const actionsIn = (statements: readonly Statement[]): readonly Action[] =>
+  statements.flatMap(statement =>
+    statement.kind === 'repeat' ? actionsIn(statement.body) : [statement.action],
+  );
+
+/** Returns the number of nodes that the script sets. The parser checks that this line comes before any command. */
+const nodesIn = (text: string): number | null => {
+  const match = /^\s*nodes\s+(\d+)\s*(#.*)?$/m.exec(text);
+  return match === null ? null : Number(match[1]);
+};
+
+/** The cluster of a script uses free ports, so that several scripts can run at the same time. */
+const withFreePorts = (config: ClusterConfig): ClusterConfig => ({
+  ...config,
+  servers: ['127.0.0.1'],
+  portStart: 0,
+});
+
+/** Returns what a script needs beyond Raft and `lin-kv`, according to a comment such as `# needs: pre-vote`. Null if it has no such comment. */
+export const needsOf = ({ text }: ScriptFile): string | null => /#\s*needs: (.*\S)/.exec(text)?.[1] ?? null;

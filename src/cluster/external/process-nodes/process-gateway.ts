@@ -1,0 +1,207 @@
+/**
+ * Access of Redis clients to a node that is a process. It consists of a gateway whose engine uses only this process, and the operator's
+ * commands.
+ *
+ * If a node is cut off, clients at its gateway get only the replies that this node can give, so no linearizable reads.
+ *
+ * @module
+ */
+
+import type { ClusterConfig } from '../../../base/config/cluster-config.js';
+import type { UserAccount } from '../../../base/config/users.js';
+import type { Engine, LeaderHint } from '../../../store/engine/engine.js';
+import type { GatewayMessage } from '../../../store/node/host.js';
+import { nodeIndex } from '../../../store/node/peer-id.js';
+import type { KvResult } from '../../actions/action.js';
+import type { ClientBoard, RunningGateway } from '../../clients/client-board.js';
+import { runningGateway } from '../../clients/running-gateway.js';
+import { tlsOptionsOf } from '../../gateway/config/tls.js';
+import { Gateway } from '../../gateway/gateway.js';
+import type { ClusterHandle } from '../../handle.js';
+import type { NodeAddress } from '../../node-protocol.js';
+import { KvCalls } from '../../node-thread/kv-calls.js';
+import type { OtherGateways } from '../../node-thread/node-gateway.js';
+import type { NodeReport } from '../../status/node-report.js';
+import { CountingEngine } from './counting-engine.js';
+
+type Listener = (message: GatewayMessage) => void;
+
+/** Connects the gateways in front of processes. They run in one thread, so no message between them is lost. */
+export class GatewayHub {
+  readonly #listeners = new Map<number, Listener>();
+  #lastNumber = 0;
+
+  /** Adds the gateway of `node`. It receives messages from its call of `listen` until `leave`. */
+  join(node: number): OtherGateways {
+    const from = nodeIndex(node);
+    return {
+      broadcast: bytes => {
+        const others = [...this.#listeners].filter(([other]) => other !== node);
+        const number = ++this.#lastNumber;
+        // Replies must arrive after the sender knows the number of its message.
+        setImmediate(() => {
+          for (const [, listener] of others) listener({ from, kind: 'message', number, bytes });
+        });
+        return { number, to: others.map(([other]) => other) };
+      },
+      answer: ({ from: to, number }, bytes) =>
+        this.#listeners.get(to)?.({ from, kind: 'answer', number, bytes }),
+      listen: listener => this.#listeners.set(node, listener),
+    };
+  }
+
+  leave(node: number): void {
+    this.#listeners.delete(node);
+  }
+}
+
+/** An engine that uses a single process. */
+export interface ProcessEngine extends Engine {
+  /** Sets the address at which clients reach the gateway of this engine. */
+  setGateway(gateway: LeaderHint): void;
+  /** Starts to monitor the process, if the engine does that. */
+  start(): Promise<void>;
+  close(): void;
+}
+
+export interface ProcessGatewayOptions {
+  readonly node: number;
+  /** Creates an engine. One is for the clients and one for the operator. */
+  readonly createEngine: () => ProcessEngine;
+  /** Maximum size of a value in this store, even if the config allows more. */
+  readonly maxValueBytes: number;
+  readonly config: ClusterConfig;
+  readonly users: readonly UserAccount[];
+  /** Addresses of the gateways. The array is updated in place. */
+  readonly addresses: NodeAddress[];
+  readonly admin: Pick<ClusterHandle, 'execute' | 'status'>;
+  /** Connects all gateways. */
+  readonly hub: GatewayHub;
+  /** Clients of all nodes. */
+  readonly board: ClientBoard;
+  /** Reports a message to the operator of the server. */
+  readonly report: (text: string) => void;
+}
+
+/** Upper limit of node numbers, which must be below it. */
+const MAX_NODES = 256;
+
+interface OpenedGateway {
+  readonly gateway: Gateway;
+  readonly engine: ProcessEngine;
+  readonly counts: CountingEngine;
+  readonly operator: ProcessEngine;
+  readonly kv: KvCalls;
+  /** Number of this opening, which separates it from earlier ones in the record of calls. */
+  readonly generation: number;
+}
+
+export class ProcessGateway {
+  readonly #options: ProcessGatewayOptions;
+  #open: OpenedGateway | null = null;
+  #lastGeneration = 0;
+  #lastChange: Promise<unknown> = Promise.resolve();
+
+  constructor(options: ProcessGatewayOptions) {
+    this.#options = options;
+  }
+
+  /** @throws GatewayError `port-in-use` */
+  open(): Promise<void> {
+    return this.#inTurn(() => this.#openNow());
+  }
+
+  /** Closes the port and gives up running commands. Their outcome is unknown. */
+  close(): Promise<void> {
+    return this.#inTurn(() => this.#closeNow());
+  }
+
+  /** Runs the action after the previous one, because a node may be started again while its port is still being closed. */
+  #inTurn(action: () => Promise<void>): Promise<void> {
+    const result = this.#lastChange.then(action);
+    this.#lastChange = result.catch(() => {});
+    return result;
+  }
+
+  async #openNow(): Promise<void> {
+    if (this.#open !== null) return;
+    const { node, createEngine, addresses, board } = this.#options;
+    const engine = createEngine();
+    const operator = createEngine();
+    const counts = new CountingEngine(engine);
+    const generation = ++this.#lastGeneration * MAX_NODES + node;
+    const gateway = new Gateway(this.#gatewayOptions(generation), counts, this.#options.admin);
+    const { clientFaults, recordsCalls } = board.forNewNode;
+    gateway.clients.setClientFaults(clientFaults);
+    gateway.clients.recordCalls(recordsCalls);
+    const kv = new KvCalls(operator, this.#sizes(), () => false);
+    this.#open = { gateway, engine, counts, operator, kv, generation };
+    try {
+      await gateway.listen();
+    } catch (error) {
+      await this.#closeNow();
+      throw error;
+    }
+    const { host } = this.#address();
+    addresses[node] = { node, host, port: gateway.port };
+    engine.setGateway({ node, host, port: gateway.port });
+    void engine.start();
+  }
+
+  async #closeNow(): Promise<void> {
+    const open = this.#open;
+    this.#open = null;
+    this.#options.hub.leave(this.#options.node);
+    if (open === null) return;
+    open.engine.close();
+    open.operator.close();
+    await open.gateway.close();
+    this.#options.board.end(open.generation);
+  }
+
+  /** Null if the member is down. */
+  get clients(): RunningGateway | null {
+    return this.#open === null ? null : runningGateway(this.#open.gateway.clients);
+  }
+
+  report(): Pick<NodeReport, 'clients' | 'writes' | 'reads' | 'writeLatency' | 'gateway'> {
+    const { gateway, counts } = this.#open ?? {};
+    return {
+      clients: gateway?.clientCount ?? 0,
+      writes: counts?.writes ?? 0,
+      reads: counts?.reads ?? 0,
+      writeLatency: counts?.writeLatency.take() ?? null,
+      ...(gateway === undefined ? {} : { gateway: gateway.counters() }),
+    };
+  }
+
+  /** Returns null if the node is down. */
+  async kv(args: readonly string[]): Promise<KvResult | null> {
+    return (await this.#open?.kv.run(args)) ?? null;
+  }
+
+  #address(): NodeAddress {
+    const { node, addresses } = this.#options;
+    return addresses[node] ?? { node, host: 'localhost', port: 0 };
+  }
+
+  #sizes(): { readonly keyBytes: number; readonly valueBytes: number } {
+    const { config, maxValueBytes } = this.#options;
+    return { keyBytes: config.maxKeyBytes, valueBytes: Math.min(config.maxValueBytes, maxValueBytes) };
+  }
+
+  #gatewayOptions(generation: number): ConstructorParameters<typeof Gateway>[0] {
+    const { config, users, addresses, hub, board, node, report } = this.#options;
+    const tls = tlsOptionsOf(config);
+    return {
+      ...this.#address(),
+      nodes: addresses,
+      users,
+      others: hub.join(node),
+      reportCalls: reports => board.receive(node, generation, reports),
+      notify: report,
+      ...(tls === null ? {} : { tls }),
+      limits: { clients: config.maxClients, sizes: this.#sizes() },
+    };
+  }
+}

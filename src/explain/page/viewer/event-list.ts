@@ -1,0 +1,59 @@
+/**
+ * A list of all events. A click on an event jumps to its moment.
+ *
+ * @module
+ */
+
+import type { Moments } from '../recording/moments.js';
+import { isAsked, isCaption } from '../recording/words.js';
+import { foreignText, html } from './elements.js';
+
+/** Maximum number of lines. More would make the page slow to open; the timeline still reaches every moment. */
+const MAX_LINES = 3_000;
+
+export const clock = (ms: number): string => `${(ms / 1_000).toFixed(ms < 100_000 ? 2 : 1)} s`;
+
+interface Line {
+  readonly at: number;
+  readonly item: HTMLElement;
+  readonly button: HTMLElement;
+}
+
+export class EventList {
+  readonly element = html('ol', { class: 'story' });
+  readonly #lines: Line[] = [];
+  #current: Line | null = null;
+
+  constructor(moments: Moments, goTo: (at: number) => void) {
+    for (const [at, atMs] of moments.times.entries()) {
+      if (this.#lines.length >= MAX_LINES) break;
+      for (const note of moments.notesAt(at)) {
+        const [kind, node, text] = note;
+        if (text === '') continue;
+        const name = isCaption(note) ? 'caption' : isAsked(note) ? 'asked' : kind;
+        const who = node === -1 ? [] : [html('b', {}, `n${node} `)];
+        const button = html('button', { type: 'button' }, html('time', {}, clock(atMs)));
+        button.append(html('span', {}, ...who, foreignText(text)));
+        button.addEventListener('click', () => goTo(at));
+        const item = html('li', { class: name }, button);
+        this.element.append(item);
+        this.#lines.push({ at, item, button });
+      }
+    }
+  }
+
+  get isEmpty(): boolean {
+    return this.#lines.length === 0;
+  }
+
+  /** Marks the last event up to this moment, and scrolls the list to it. The page itself does not scroll. */
+  show(at: number): void {
+    const line = this.#lines.findLast(other => other.at <= at) ?? null;
+    if (line === this.#current) return;
+    this.#current?.button.removeAttribute('aria-current');
+    this.#current = line;
+    if (line === null) return;
+    line.button.setAttribute('aria-current', 'true');
+    this.element.scrollTop = line.item.offsetTop - this.element.clientHeight / 2;
+  }
+}

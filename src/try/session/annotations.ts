@@ -1,0 +1,54 @@
+/**
+ * Findings as workflow commands of GitHub Actions, which shows them at the source line of the call.
+ *
+ * @module
+ */
+import { isAbsolute, relative, resolve } from 'node:path';
+import { SYMPTOM_TEXTS } from '../search/symptom.js';
+import type { TryResult } from './try-result.js';
+
+const escaped = (text: string, special: RegExp): string => text.replace(special, encodeURIComponent);
+
+/** Splits `file:line`. */
+export function placeIn(source: string): { readonly file: string; readonly line: string } {
+  const at = source.lastIndexOf(':');
+  return { file: source.slice(0, at), line: source.slice(at + 1) };
+}
+
+/** Returns the source line of the failure; null if it is not known. */
+export function sourceOf({ findings, failedSites, failure }: TryResult): string | null {
+  const site = failure === null ? failedSites[0] : failedSites.findLast(({ symptom }) => symptom !== 'error');
+  const finding = findings.find(({ text }) => text === failure);
+  return finding?.calls[0]?.source ?? (site ?? failedSites[0])?.source ?? null;
+}
+
+/** GitHub wants paths from the root of the repository, also if the step runs in another folder. */
+function pathFrom(root: string | undefined, file: string): string {
+  const path = root === undefined ? file : relative(root, resolve(file));
+  return path.startsWith('..') || isAbsolute(path) ? file : path;
+}
+
+/** @param root folder of the repository */
+export function annotationsOf(result: TryResult, root?: string): readonly string[] {
+  const annotation = (
+    level: 'error' | 'warning',
+    source: string | null | undefined,
+    text: string,
+  ): readonly string[] => {
+    if (source == null) return [];
+    const { file, line } = placeIn(source);
+    return [
+      `::${level} file=${escaped(pathFrom(root, file), /[%\r\n:,]/g)},line=${line},title=raftkv try::${escaped(text, /[%\r\n]/g)}`,
+    ];
+  };
+  const risks = result.findings.filter(({ level }) => level === 'risk');
+  return [
+    ...(result.failure === null ? [] : annotation('error', sourceOf(result), result.failure)),
+    ...result.failedSites
+      .filter(({ symptom }) => symptom === 'error')
+      .flatMap(({ site, source }) =>
+        annotation('warning', source, `${SYMPTOM_TEXTS.error} after a fault at ${site}`),
+      ),
+    ...risks.flatMap(({ calls, text }) => annotation('warning', calls[0]?.source, text)),
+  ];
+}

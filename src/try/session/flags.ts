@@ -1,0 +1,40 @@
+/**
+ * Options of `raftkv try` after parsing.
+ *
+ * @module
+ */
+import type { Acceptance } from '../acceptance.js';
+import type { SpawnFlags, TargetFlags } from '../proxy/target-options.js';
+import type { FaultKind } from '../search/fault-kinds.js';
+
+/** If the search needs fewer runs, random combinations of faults fill up to this number. */
+export const USUAL_RUNS = 20;
+export const USUAL_MINUTES = 5;
+
+export interface TryFlags extends TargetFlags, SpawnFlags {
+  /** Whether the target is emptied before each run. */
+  readonly flush?: true;
+  /** Number of runs. Default: as many as the search needs, within a few minutes. */
+  readonly runs?: number;
+  readonly seed: number;
+  /** Number of runs at the same time. */
+  readonly jobs: number;
+  readonly script?: string;
+  readonly faults: readonly FaultKind[];
+  readonly save?: string;
+  /** Maximum time in seconds to shorten a failing script. 0 keeps the first one. */
+  readonly shorten: number;
+  readonly accept: readonly Acceptance[];
+  readonly strict?: true;
+  readonly env: Readonly<Record<string, string>>;
+  readonly timeLimit: number;
+  readonly stopAfter?: number;
+  readonly nodes?: number;
+  readonly port?: number;
+  readonly config?: string;
+  readonly report?: string;
+  readonly json?: true;
+  readonly quiet?: true;
+  /** Whether a hook in the program notes the source line of each call. */
+  readonly sourceLines: boolean;
+}

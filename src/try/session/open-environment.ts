@@ -1,0 +1,191 @@
+/**
+ * Opens the cluster for `raftkv try` at an address that the program will find, and reads the script if there is one.
+ *
+ * @module
+ */
+
+import { randomInt } from 'node:crypto';
+import { existsSync } from 'node:fs';
+import { resolve } from 'node:path';
+import { choosePorts, startAtPorts } from '../../base/client/index.js';
+import { clientAccess } from '../../base/config/client-access.js';
+import { type ClusterConfig, withNodeCount } from '../../base/config/cluster-config.js';
+import { OperationFailed } from '../../base/console/cli-error.js';
+import { printError } from '../../base/console/terminal.js';
+import { messageOf } from '../../base/text/errors.js';
+import type { Script } from '../../cluster/chaos/script/script.js';
+import { scriptExecutor } from '../../cluster/chaos/script/script-executor.js';
+import { readScripts, type ScriptFile } from '../../cluster/chaos/script/script-files.js';
+import type { Cluster } from '../../cluster/cluster.js';
+import type { CommandResult } from '../../cluster/handle.js';
+import { mayAffectNodes } from '../campaign.js';
+import type { StoreAccess, StoreAddress } from '../program-environment.js';
+import type { RunningTarget } from '../proxy/start-target.js';
+import { type SpawnFlags, type TargetFlags, targetOptionsOf } from '../proxy/target-options.js';
+import type { SharedData } from '../proxy/target-spec.js';
+
+export interface TestEnvironment {
+  readonly cluster: Cluster;
+  /** Addresses of the nodes. The program gets the first one. */
+  readonly nodes: readonly StoreAddress[];
+  readonly access: StoreAccess;
+  /** Null if the faults are random. */
+  readonly script: Script | null;
+  /** Runs a line of the script. Paths in it are relative to the script. */
+  readonly execute: (line: string) => Promise<CommandResult>;
+  /** Empties a store that is not this project's own. */
+  readonly empty?: () => Promise<void>;
+  /** Only for a server with data of its own. Aborted by the user's signal, or when the gateway refuses a command. `empty` then throws the reason. */
+  readonly halt?: AbortSignal;
+}
+
+export interface EnvironmentFlags extends TargetFlags, SpawnFlags {
+  readonly flush?: true;
+  readonly script?: string;
+  readonly nodes?: number;
+  readonly port?: number;
+}
+
+const DEFAULT_NODES = 3;
+/** Default port of Redis clients. */
+const REDIS_PORT = 6379;
+/** These ports lie below those that systems give to outgoing connections. */
+const SPARE_PORTS = [20_000, 30_000] as const;
+
+/** @throws OperationFailed, and errors of the script */
+export async function openEnvironment(
+  flags: EnvironmentFlags,
+  config: ClusterConfig,
+  signal: AbortSignal,
+): Promise<TestEnvironment> {
+  const file = flags.script === undefined ? null : scriptAt(flags.script, flags, config);
+  if (flags.target !== undefined || flags.spawn !== undefined)
+    return openTargetEnvironment(flags, config, file, signal);
+  const nodes = file?.nodes ?? flags.nodes ?? DEFAULT_NODES;
+  const placed = withNodeCount({ ...(file?.config ?? config), servers: ['127.0.0.1'] }, nodes);
+  // Only faults of links and disks need a thread for each node. In one thread, a saved script gets its replies as fast as the search did.
+  const threads = file?.script.statements.some(mayAffectNodes) === true ? 'many' : 'one';
+  // Loaded only here, so that errors in options are reported at once.
+  const { startCluster } = await import('../../cluster/start-cluster.js');
+  const options = { seed: file?.script.seed ?? 1, threads, signal } as const;
+  const cluster = await startAt(flags.port, placed, at => startCluster({ ...options, config: at }));
+  const status = await cluster.status();
+  return {
+    cluster,
+    nodes: status.nodes.map(({ host, port }) => ({ host, port })),
+    access: {
+      ...clientAccess(placed, process.env),
+      ...(placed.tlsCaFile === '' ? {} : { authorityFile: resolve(placed.tlsCaFile) }),
+    },
+    script: file?.script ?? null,
+    execute: scriptExecutor(cluster, file?.path),
+  };
+}
+
+/** Opens a gateway in front of a real server: one that already runs, or a private one. */
+async function openTargetEnvironment(
+  flags: EnvironmentFlags,
+  config: ClusterConfig,
+  file: ScriptFile | null,
+  signal: AbortSignal,
+): Promise<TestEnvironment> {
+  const { startTarget } = await import('../proxy/start-target.js');
+  const { spawn, rdb, database = 0, flush = false } = flags;
+  const server =
+    spawn === undefined
+      ? targetOptionsOf(flags)
+      : { spawn: { command: spawn, ...(rdb === undefined ? {} : { dump: resolve(rdb) }) }, database };
+  const placed = withNodeCount({ ...config, servers: ['127.0.0.1'], tlsCertFile: '' }, 1);
+  const options = {
+    ...server,
+    seed: file?.script.seed ?? 1,
+    takesBack: !flush,
+    users: [],
+    onNotice: printError,
+    signal,
+  };
+  const running = await startAt(flags.port, placed, at => startTarget({ ...options, config: at }));
+  const { cluster, sharedData } = running;
+  if (flush) printError('--flush: all databases of the server are emptied before each run and at the end');
+  const { nodes } = await cluster.status();
+  return {
+    cluster,
+    nodes: nodes.map(({ host, port }) => ({ host, port })),
+    access: {},
+    script: file?.script ?? null,
+    execute: scriptExecutor(cluster, file?.path),
+    ...(sharedData === null ? { empty: () => running.reset(flush) } : protect(running, sharedData, signal)),
+  };
+}
+
+/** Tells what happens to the data of a shared server, however the process ends. */
+function protect(
+  { cluster, reset, onRefusal }: RunningTarget,
+  { plan, path, hint }: SharedData,
+  signal: AbortSignal,
+): Pick<TestEnvironment, 'empty' | 'halt'> {
+  printError(plan);
+  const halting = new AbortController();
+  onRefusal(reason => halting.abort(reason));
+  signal.addEventListener('abort', () => halting.abort(signal.reason), { once: true });
+  let lastFailure = '';
+  // The last restore comes before the gateway stops, and says itself what it has left in the file.
+  const warn = (): void => {
+    if (existsSync(path)) printError(hint);
+  };
+  process.once('exit', warn);
+  void cluster.ended.then(gone => gone === null && process.off('exit', warn));
+  const empty = async (): Promise<void> => {
+    try {
+      await reset(false);
+    } catch (error) {
+      const isNew = !lastFailure.includes(messageOf(error));
+      lastFailure = messageOf(error);
+      // After a signal, nobody reports an error that is thrown.
+      if (isNew && signal.aborted) printError(lastFailure);
+      else if (isNew) throw new OperationFailed(lastFailure);
+    }
+  };
+  return { empty, halt: halting.signal };
+}
+
+/** Starts a cluster at free ports. */
+async function startAt<Started>(
+  wanted: number | undefined,
+  config: ClusterConfig,
+  start: (config: ClusterConfig) => Promise<Started>,
+): Promise<Started> {
+  const count = config.nodesPerServer;
+  const first = await portFor(count, wanted);
+  // Several `raftkv try` that start at the same time would race for the next free port again and again.
+  const chooseAgain = (): Promise<number> =>
+    wanted === undefined ? freePortFrom(randomInt(...SPARE_PORTS), count) : portFor(count, wanted);
+  return startAtPorts(first, chooseAgain, async portStart => {
+    const started = await start({ ...config, portStart });
+    if (wanted === undefined && portStart !== REDIS_PORT) {
+      printError(
+        `port ${REDIS_PORT} is in use: a program that ignores REDIS_URL connects to the wrong server`,
+      );
+    }
+    return started;
+  });
+}
+
+function scriptAt(
+  path: string,
+  { nodes = DEFAULT_NODES }: EnvironmentFlags,
+  config: ClusterConfig,
+): ScriptFile {
+  const [file, another] = readScripts([path], { config, nodes });
+  if (file === undefined || another !== undefined) throw new OperationFailed(`${path}: expected one script`);
+  return file;
+}
+
+const freePortFrom = (first: number, count: number): Promise<number> =>
+  choosePorts({ first, count }, 'auto', { free: () => '', cluster: () => '' });
+
+async function portFor(count: number, wanted: number | undefined): Promise<number> {
+  const free = await freePortFrom(wanted ?? REDIS_PORT, count);
+  if (wanted === undefined || free === wanted) return free;
+  throw new OperationFailed(`ports ${wanted}–${wanted + count - 1} are not all free; use --port ${free}`);
+}
