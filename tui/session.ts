@@ -154,7 +154,7 @@ export class UiSession {
     if (player != null) {
       player.show();
       this.#messages = new MessageWatch({
-        handle,
+        read: async link => player.messagesOf(link),
         watchedLink: () => watchedLink(this.#store.state),
         show: changed => this.#happen({ kind: 'activity', changed }, 'input'),
         epochMs: 0,

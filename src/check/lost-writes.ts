@@ -33,13 +33,17 @@ export function findLostWrites(path: string): readonly LostWrite[] {
       const operation = parseOperation(text, line);
       const key = keys.get(operation.key) ?? { writes: [], final: null };
       keys.set(operation.key, key);
-      if (READS.has(operation.op) && text.includes('"phase":"final"')) {
+      if (READS.has(operation.op) && isFinal(text)) {
         if (operation.ok === true) key.final = operation;
       } else if (WRITES.has(operation.op)) key.writes.push(operation);
     },
   });
   return [...keys].flatMap(([key, history]) => lostOf(key, history)).slice(0, MAX_REPORTED);
 }
+
+/** Most lines are of other phases, and are not parsed a second time. */
+const isFinal = (json: string): boolean =>
+  json.includes('final') && (JSON.parse(json) as { readonly phase?: unknown }).phase === 'final';
 
 const WRITES: ReadonlySet<string> = new Set([
   'put',

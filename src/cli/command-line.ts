@@ -18,6 +18,7 @@ import { lineOfArguments } from '../cluster/chaos/language/quote.js';
 import { remarkOn } from '../cluster/chaos/language/remark.js';
 import { CommandSyntaxError } from '../cluster/chaos/language/syntax-error.js';
 import { withRemoteRecordings } from '../cluster/chaos/remote-recordings.js';
+import { matrixOf } from '../cluster/old-texts.js';
 import { type LocatedCluster, runOnControl } from './connection.js';
 
 /**
@@ -62,6 +63,10 @@ export const runLine = async (config: LocatedCluster, line: string): Promise<str
   return remark === null ? result.text : `${result.text}; ${remark}`;
 };
 
+/** Returns the connection matrix of a running cluster. @throws OperationFailed */
+export const readMatrix = async (config: LocatedCluster): Promise<readonly (readonly number[])[]> =>
+  matrixOf(await runOnControl(config, 'matrix'));
+
 const withInlineMatrix = (action: Action): Action => {
   if (action.kind === 'try') return { kind: 'try', action: withInlineMatrix(action.action) };
   return action.kind === 'upload' ? { kind: 'matrix', rows: loadMatrix(action.path) } : action;
@@ -71,8 +76,7 @@ const withInlineMatrix = (action: Action): Action => {
 const checkSize = async (config: LocatedCluster, typed: Action, sent: Action): Promise<void> => {
   const [upload, matrix] = [typed, sent].map(action => (action.kind === 'try' ? action.action : action));
   if (upload?.kind !== 'upload' || matrix?.kind !== 'matrix' || matrix.rows === null) return;
-  // The reply has the format of a matrix file: one line for each node.
-  const nodes = (await runOnControl(config, 'matrix')).text.split('\n').length;
+  const nodes = (await readMatrix(config)).length;
   if (matrix.rows.length === nodes) return;
   throw new ConfigError('bad-matrix', nameOfFile(upload.path), 0, sizeProblem(matrix.rows.length, nodes));
 };

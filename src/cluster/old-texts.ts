@@ -14,6 +14,8 @@ import type { KvResult } from './actions/action.js';
 import type { CommandDetail, EventDetail, LoggedEvent } from './events/event-detail.js';
 import type { CommandResult, FaultTargets } from './handle.js';
 
+type DoneResult = CommandResult & { readonly kind: 'done' };
+
 /** Returns the detail of an event. Null for an event of an older version whose text says nothing that a reader needs. */
 export const detailOf = (event: Omit<LoggedEvent, 'node'>): EventDetail | null =>
   event.detail ?? detailInText(event);
@@ -115,6 +117,13 @@ function targetsIn(text: string): FaultTargets | null {
   }
   return null;
 }
+
+/** Returns the rows in the result of `matrix`. An older version sends only the text, with one line for each node. */
+export const matrixOf = ({ data, text }: DoneResult): readonly (readonly number[])[] =>
+  (data as number[][] | undefined) ?? text.split('\n').map(row => row.split(' ').map(Number));
+
+/** Returns the value in the result of `debug`. An older version sends only the text. @throws SyntaxError */
+export const debugValueOf = ({ data, text }: DoneResult): unknown => data ?? JSON.parse(text);
 
 /** Returns the reply to a command on keys. From an older version, only nil, integers and strings are known. */
 export function replyOf({ reply, text, value }: Partial<KvResult>): RecordedReply | null {

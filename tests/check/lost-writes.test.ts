@@ -35,6 +35,11 @@ test('a register that ends with an older value has lost what came after it', () 
   assert.is(lostIn(...writes, final('get', 'of nobody')).length, 1);
 });
 
+test('only the phase of a read makes it final, not a field of its value', () => {
+  const early = done('get', undefined, 'a', { note: { phase: 'final' } });
+  assert.equal(lostIn(done('put', 'a', 'OK'), done('put', 'b', 'OK'), early), []);
+});
+
 test('writes that overlap may end either way, and unknown or refused ones may be missing', () => {
   const early = done('put', 'a', 'OK', { return_ns: 1e6 });
   const late = done('put', 'b', 'OK', { return_ns: 1e6 });

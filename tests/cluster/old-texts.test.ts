@@ -10,7 +10,7 @@ import { ClientError } from '../../src/base/client/client-error.js';
 import type { ClientConnection } from '../../src/base/client/connection.js';
 import type { RecordedEvent } from '../../src/check/calls/recorded-call.js';
 import { checkedDetail } from '../../src/cluster/events/checked-detail.js';
-import { detailOf, replyOf, withReply } from '../../src/cluster/old-texts.js';
+import { debugValueOf, detailOf, matrixOf, replyOf, withReply } from '../../src/cluster/old-texts.js';
 import { executeRemotely } from '../../src/cluster/remote-command.js';
 import { Recording } from '../check/findings/recording.js';
 
@@ -108,6 +108,17 @@ test('an older server executes a line once, and its answer becomes data', async 
     kind: 'result',
     result: { kind: 'invalid', text: 'Invalid operation: column 1', reason: 'column 1' },
   });
+});
+
+test('the matrix and a debug value come from the data, and from the text of an older server', () => {
+  const rows = [
+    [0, 0.6],
+    [1, 0],
+  ];
+  assert.equal(matrixOf({ kind: 'done', text: 'reworded', data: rows }), rows);
+  assert.equal(matrixOf({ kind: 'done', text: '0 0.6\n1 0' }), rows);
+  assert.equal(debugValueOf({ kind: 'done', text: 'reworded', data: { nowMs: 1 } }), { nowMs: 1 });
+  assert.equal(debugValueOf({ kind: 'done', text: '{ "nowMs": 1 }' }), { nowMs: 1 });
 });
 
 test('a line whose reply is missing is not sent again', async () => {

@@ -16,6 +16,7 @@ import type { ClusterHandle, CommandResult } from '../../src/cluster/handle.js';
 import { SCENES, sceneNamed } from '../../src/explain/tour/scenes.js';
 import { Stage } from '../../src/explain/tour/stage.js';
 import { readingMs, type SceneReport, Tour, type TourOptions } from '../../src/explain/tour/tour.js';
+import { readMessages } from '../../src/explain/view/messages.js';
 import type { LinkAt } from '../../src/explain/view/selected.js';
 import type { Cluster } from '../../src/index.js';
 import type { GuestFacts } from '../state/guest.js';
@@ -69,7 +70,11 @@ export class Activities {
     this.#host = host;
     this.store = new StoreWatch(host);
     this.load = new LoadControl(host, () => this.#tour !== null || this.#script !== null);
-    this.#messages = new MessageWatch(host);
+    this.#messages = new MessageWatch({
+      read: link => readMessages(host.handle, link),
+      watchedLink: () => host.watchedLink(),
+      show: changed => host.show(changed),
+    });
     this.#clients = new ClientWatch(host);
     this.#flights = new FlightWatch(host);
   }

@@ -6,7 +6,7 @@
 
 import type { ClusterHandle } from '../../src/cluster/handle.js';
 import type { SeenMessages } from '../../src/cluster/router/message-tap.js';
-import { readMessages } from '../../src/explain/view/messages.js';
+import { messagesIn } from '../../src/explain/view/messages.js';
 import { FLIGHTS_QUERY } from '../state/flights.js';
 
 const LOOK_MS = 150;
@@ -36,8 +36,7 @@ export class FlightWatch {
     if (this.#isLooking || !isRingShown()) return;
     this.#isLooking = true;
     try {
-      const result = await handle.execute(FLIGHTS_QUERY, 'tui');
-      if (result.kind === 'done') show({ flights: readMessages(result.text) });
+      show({ flights: messagesIn(await handle.execute(FLIGHTS_QUERY, 'tui')) });
     } catch {
       // An older cluster does not support this request. The ring then shows only the nodes.
     } finally {

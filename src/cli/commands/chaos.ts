@@ -8,7 +8,7 @@ import { InvalidOperation } from '../../base/console/cli-error.js';
 import { print, printJson } from '../../base/console/terminal.js';
 import { isCommandName } from '../../cluster/chaos/language/command-table.js';
 import { helpText } from '../../cluster/chaos/language/help.js';
-import { lineOfWords, runLine } from '../command-line.js';
+import { lineOfWords, readMatrix, runLine } from '../command-line.js';
 import type { LocatedCluster } from '../connection.js';
 import { type LocationFlags, locateCluster, splitConfig, withLocationOptions } from '../locate-cluster.js';
 
@@ -58,12 +58,11 @@ const showMatrix = async (
   if (node !== undefined && !/^\d+$/.test(node)) {
     throw new InvalidOperation(`expected a node, found ${word}`);
   }
-  const rows = (await runLine(config, 'matrix')).split('\n');
+  const rows = await readMatrix(config);
   const shown = node === undefined ? rows : rows.slice(Number(node), Number(node) + 1);
   if (shown.length === 0) {
     throw new InvalidOperation(`expected a node 0–${rows.length - 1}, found ${node}`);
   }
-  if (!flags.json) return print(shown.join('\n'));
-  const numbers = shown.map(row => row.split(' ').map(Number));
-  printJson(node === undefined ? numbers : numbers[0]);
+  if (flags.json) printJson(node === undefined ? shown : shown[0]);
+  else print(shown.map(row => row.join(' ')).join('\n'));
 };

@@ -5,25 +5,21 @@
  */
 
 import { milliseconds } from '../../base/display/format.js';
+import type { ClusterHandle, CommandResult } from '../../cluster/handle.js';
+import { debugValueOf } from '../../cluster/old-texts.js';
 import type { MessageFate, SeenMessage, SeenMessages } from '../../cluster/router/message-tap.js';
 import type { LinkAt } from './selected.js';
 
 export type { SeenMessage } from '../../cluster/router/message-tap.js';
 
-/** Returns the command that requests the messages between two nodes. */
-export function messagesQuery({ from, to }: LinkAt): string {
-  return `debug messages:${to} ${from}`;
-}
+/** Asks a cluster for the messages between two nodes. @throws as `messagesIn` */
+export const readMessages = async (handle: ClusterHandle, { from, to }: LinkAt): Promise<SeenMessages> =>
+  messagesIn(await handle.execute(`debug messages:${to} ${from}`, 'tui'));
 
-/** Returns the link of such a command. Returns null for any other command. */
-export function linkAsked(line: string): LinkAt | null {
-  const [, to, from] = /^debug messages:(\d+) (\d+)$/.exec(line) ?? [];
-  return from === undefined ? null : { from: Number(from), to: Number(to) };
-}
-
-/** @throws SyntaxError, or TypeError if the text does not contain messages */
-export function readMessages(text: string): SeenMessages {
-  const answer = JSON.parse(text) as Partial<SeenMessages> | null;
+/** @throws Error if the command has failed, or its result contains no messages */
+export function messagesIn(result: CommandResult): SeenMessages {
+  if (result.kind !== 'done') throw new Error(result.text);
+  const answer = debugValueOf(result) as Partial<SeenMessages> | null;
   if (!Array.isArray(answer?.messages) || typeof answer.nowMs !== 'number') {
     throw new TypeError('this cluster does not report its messages');
   }

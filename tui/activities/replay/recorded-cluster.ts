@@ -4,8 +4,9 @@
  * @module
  */
 import type { ClusterHandle, CommandResult } from '../../../src/cluster/handle.js';
+import type { SeenMessages } from '../../../src/cluster/router/message-tap.js';
 import type { ClusterStatus } from '../../../src/cluster/status/status.js';
-import { linkAsked } from '../../../src/explain/view/messages.js';
+import type { LinkAt } from '../../../src/explain/view/selected.js';
 import type { SessionEvent } from '../../state/session-event.js';
 import { Player } from './player.js';
 import type { Replay } from './replay.js';
@@ -28,19 +29,16 @@ export class ReplayPlayer extends Player {
   /** Returns a handle for the parts of the program that need a cluster. */
   handle(): ClusterHandle {
     return {
-      execute: async line => this.#execute(line),
+      execute: async () => REFUSAL,
       status: async (): Promise<ClusterStatus> => this.#status(),
       subscribe: () => () => {},
       stop: async () => this.stop(),
     };
   }
 
-  /** Executes a command. A recording supports only the request for messages. */
-  #execute(line: string): CommandResult {
-    const link = linkAsked(line);
-    if (link === null) return REFUSAL;
-    const messages = this.#replay.messagesBetween(link.from, link.to);
-    return { kind: 'done', text: JSON.stringify({ nowMs: this.#replay.atMs, messages }) };
+  /** Returns the messages of a link up to the shown time. */
+  messagesOf({ from, to }: LinkAt): SeenMessages {
+    return { nowMs: this.#replay.atMs, messages: this.#replay.messagesBetween(from, to) };
   }
 
   #status(): ClusterStatus {

@@ -31,7 +31,7 @@ function commandsOf(
   { nodes, calls }: LiveView,
 ): readonly (readonly string[])[] {
   if (kind === 'Propose')
-    return calls.filter(({ node, end }) => node === from && end === null).map(({ text }) => text.split(' '));
+    return calls.filter(({ node, end }) => node === from && end === null).map(({ shownWords }) => shownWords);
   const sender = nodes.find(({ node }) => node === from);
   if (kind !== 'AppendEntries' || sender === undefined) return [];
   return Array.from({ length: Number(fields.entries) }, (_, at) =>

@@ -14,7 +14,8 @@ export interface ClientCall {
   readonly client: string;
   /** Words as latin1 strings, one character per byte. */
   readonly words: readonly string[];
-  /** The command for people to read. */
+  /** The words and the whole command for people to read. */
+  readonly shownWords: readonly string[];
   readonly text: string;
   readonly sentMs: number;
   /** Null while the client waits. */
@@ -25,7 +26,7 @@ export interface ClientCall {
   } | null;
 }
 
-/** Number of calls after which the book stops checking, because each check looks at all of them. */
+/** Number of calls after which the log stops checking, because each check looks at all of them. */
 const MAX_CHECKED = 200;
 
 export const utf8Of = (latin1: string): string => Buffer.from(latin1, 'latin1').toString('utf8');
@@ -50,7 +51,7 @@ export class CallLog {
     return this.#violation;
   }
 
-  /** The calls as a history for the checker. Empty if the book does not check them. */
+  /** The calls as a history for the checker. Empty if the log does not check them. */
   get history(): readonly Operation[] {
     return this.#isChecked ? this.#calls.flatMap(call => operationOf(call) ?? []) : [];
   }
@@ -63,7 +64,16 @@ export class CallLog {
   /** Records a call, and returns the function that records its end. */
   begin(node: number, words: readonly string[]): (result: CommandResult, reply: ClientReply | null) => void {
     const client = String.fromCharCode(65 + node);
-    const call = { node, client, words, text: utf8Of(words.join(' ')), sentMs: this.#nowMs(), end: null };
+    const shownWords = words.map(utf8Of);
+    const call = {
+      node,
+      client,
+      words,
+      shownWords,
+      text: shownWords.join(' '),
+      sentMs: this.#nowMs(),
+      end: null,
+    };
     const at = this.#calls.push(call) - 1;
     if (operationOf(call) === null || at >= MAX_CHECKED) this.stopChecking();
     return (result, reply) => {

@@ -19,7 +19,7 @@ export interface LoadCall {
   readonly isBlamed: boolean;
 }
 
-interface Booked {
+interface LoggedCall {
   readonly call: Invocation;
   node: number;
   entry: EntryId | null;
@@ -41,31 +41,31 @@ const wordsOf = ({ op, key, value }: Invocation): readonly string[] => [
 
 export class LoadLog {
   readonly #nowMs: () => number;
-  readonly #calls = new Map<string, Booked>();
+  readonly #calls = new Map<string, LoggedCall>();
   /** The latest call of each client, oldest first. */
-  readonly #latest = new Map<number, Booked>();
+  readonly #latest = new Map<number, LoggedCall>();
 
   constructor(clients: Clients, nowMs: () => number) {
     this.#nowMs = nowMs;
     clients.observer = {
       sent: (call, node) => this.#sent(call, node),
       done: (call, entry) => {
-        const booked = this.#calls.get(idOf(call));
-        if (booked !== undefined && call.op !== 'get') booked.entry = entry;
+        const logged = this.#calls.get(idOf(call));
+        if (logged !== undefined && call.op !== 'get') logged.entry = entry;
       },
       ended: operation => {
-        const booked = this.#calls.get(idOf(operation));
-        if (booked !== undefined) booked.end = { atMs: nowMs(), operation };
+        const logged = this.#calls.get(idOf(operation));
+        if (logged !== undefined) logged.end = { atMs: nowMs(), operation };
       },
     };
   }
 
   #sent(call: Invocation, node: number): void {
-    const booked = this.#calls.get(idOf(call)) ?? { call, node, entry: null, end: null };
-    booked.node = node;
-    this.#calls.set(idOf(call), booked);
+    const logged = this.#calls.get(idOf(call)) ?? { call, node, entry: null, end: null };
+    logged.node = node;
+    this.#calls.set(idOf(call), logged);
     this.#latest.delete(call.client);
-    this.#latest.set(call.client, booked);
+    this.#latest.set(call.client, logged);
     const [oldest] = this.#calls.keys();
     if (this.#calls.size > KEPT && oldest !== undefined) this.#calls.delete(oldest);
   }
@@ -75,16 +75,16 @@ export class LoadLog {
     const marked = this.#find(blamed);
     const sinceMs = this.#nowMs() - STAYS_MS;
     const recent = [...this.#latest.values()].filter(
-      booked =>
-        (booked.end === null || booked.end.atMs > sinceMs) &&
-        !marked.some(({ call }) => call.client === booked.call.client),
+      logged =>
+        (logged.end === null || logged.end.atMs > sinceMs) &&
+        !marked.some(({ call }) => call.client === logged.call.client),
     );
-    return [...recent, ...marked].map(booked => ({
-      client: booked.call.client,
-      node: booked.node,
-      words: wordsOf(booked.call),
-      ended: booked.end?.operation ?? null,
-      isBlamed: marked.includes(booked),
+    return [...recent, ...marked].map(logged => ({
+      client: logged.call.client,
+      node: logged.node,
+      words: wordsOf(logged.call),
+      ended: logged.end?.operation ?? null,
+      isBlamed: marked.includes(logged),
     }));
   }
 
@@ -93,7 +93,7 @@ export class LoadLog {
     return this.#find(calls).flatMap(({ entry }) => entry ?? []);
   }
 
-  #find(calls: readonly Operation[]): readonly Booked[] {
+  #find(calls: readonly Operation[]): readonly LoggedCall[] {
     return calls.flatMap(call => this.#calls.get(idOf(call)) ?? []);
   }
 }
