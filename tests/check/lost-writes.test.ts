@@ -35,9 +35,11 @@ test('a register that ends with an older value has lost what came after it', () 
   assert.is(lostIn(...writes, final('get', 'of nobody')).length, 1);
 });
 
-test('only the phase of a read makes it final, not a field of its value', () => {
-  const early = done('get', undefined, 'a', { note: { phase: 'final' } });
-  assert.equal(lostIn(done('put', 'a', 'OK'), done('put', 'b', 'OK'), early), []);
+test('a final read is recognised in a history that has spaces after its colons', () => {
+  const path = join(folder, 'spaces.jsonl');
+  const lines = [done('put', 'a', 'OK'), done('put', 'b', 'OK'), final('get', 'a')];
+  writeFileSync(path, lines.map(line => `${JSON.stringify(line).replaceAll('":', '": ')}\n`).join(''));
+  assert.is(findLostWrites(path).length, 1);
 });
 
 test('writes that overlap may end either way, and unknown or refused ones may be missing', () => {

@@ -138,7 +138,7 @@ export class ClientBoard implements ClientsControl {
     return this.#recent.list(count);
   }
 
-  async generation(id: number): Promise<CallLife | null> {
+  async life(id: number): Promise<CallLife | null> {
     await this.#watch();
     const call = this.#recent.get(id);
     if (call === null) return null;

@@ -40,10 +40,10 @@ test('a write whose answer is lost tells its entry, who stored it, and the retry
     const second = await place();
     await second.command(order);
     second.close();
-    let generation = await ask<CallLife>(`call:${lost.id}`);
+    let life = await ask<CallLife>(`call:${lost.id}`);
     // The leader commits when a majority has stored the entry; the last follower may get it a tick later.
-    while (generation.entry?.stored.length !== 3) generation = await ask<CallLife>(`call:${lost.id}`);
-    const said = lifeLines(generation).join('\n');
+    while (life.entry?.stored.length !== 3) life = await ask<CallLife>(`call:${lost.id}`);
+    const said = lifeLines(life).join('\n');
     assert.match(
       said,
       /^SET order:7 "placed twice"\n[\d:.]+: "shop" sent it to n1\.\nIt was executed\.\nIt is entry \d+ of the log/,
