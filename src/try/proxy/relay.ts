@@ -19,7 +19,8 @@ import type { GatewayCounters } from '../../cluster/status/status.js';
 import { CallOrder } from './call-order.js';
 import type { Target } from './open-server.js';
 import { greetingOf, openServer } from './open-server.js';
-import { RelayConnection, type RelayServices } from './relay-connection.js';
+import { RelayConnection } from './relay-connection.js';
+import type { RelayServices } from './request-dispatcher.js';
 import { ConnectionState } from './session.js';
 import type { Footprint } from './shared/footprint.js';
 
