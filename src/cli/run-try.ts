@@ -11,10 +11,9 @@ import { messageOf } from '../base/text/errors.js';
 import { ProgramMissing } from '../try/program.js';
 import { annotationsOf } from '../try/session/annotations.js';
 import type { TryFlags } from '../try/session/flags.js';
-import { openEnvironment, type TestEnvironment } from '../try/session/open-environment.js';
-import { withJobs } from '../try/session/open-jobs.js';
+import type { TestEnvironment } from '../try/session/open-environment.js';
+import { openJobs } from '../try/session/open-jobs.js';
 import { foundText, type TryResult, verdictText } from '../try/session/try-result.js';
-import { TrySession } from '../try/session/try-session.js';
 
 const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
 const REPEAT_MS = 1000;
@@ -54,23 +53,19 @@ async function tryOn(
   config: ClusterConfig,
   signal: AbortSignal,
 ): Promise<TryResult> {
-  const environment = await openEnvironment(flags, config, signal);
+  // This thread loads the search while the threads of the stores start.
+  const [[environment, ...others], { TrySession }] = await Promise.all([
+    openJobs(flags, config, signal),
+    import('../try/session/try-session.js'),
+  ]);
   try {
-    const { result, hasReported } = await withJobs(
-      { flags, config, nodes: environment.nodes.length, signal },
-      async others => {
-        const session = new TrySession(words, flags, environment, environment.halt ?? signal, others);
-        return {
-          result: await session.run().finally(() => session.close()),
-          hasReported: session.hasReported,
-        };
-      },
-    );
+    const session = new TrySession(words, flags, environment, environment.halt ?? signal, others);
+    const result = await session.run().finally(() => session.close());
     // A run in which the gateway refused a command has no verdict.
     if (environment.halt?.aborted === true && !signal.aborted) await environment.empty?.();
     // Prints the result before the cluster stops, because the user who interrupted the run may not wait for that.
     if (flags.json) printJson(result);
-    else print(hasReported ? verdictText(result) : `${foundText(result)}${verdictText(result)}`);
+    else print(session.hasReported ? verdictText(result) : `${foundText(result)}${verdictText(result)}`);
     if (process.env.GITHUB_ACTIONS === 'true' && !flags.json)
       for (const line of annotationsOf(result, process.env.GITHUB_WORKSPACE)) print(line);
     // Keys that cannot be restored are a failure, whatever the verdict is.
@@ -78,7 +73,7 @@ async function tryOn(
     return result;
   } finally {
     await leaveClean(environment);
-    await environment.cluster.stop();
+    await Promise.all([environment, ...others].map(({ cluster }) => cluster.stop()));
   }
 }
 

@@ -8,7 +8,7 @@
 import { fewer } from '../base/minimize.js';
 import { findingsIn } from '../check/findings/find.js';
 import type { Finding, FindingKind } from '../check/findings/finding.js';
-import { parseScript, type Script, type Statement } from '../cluster/chaos/script/script.js';
+import { parseScript, type Script } from '../cluster/chaos/script/script.js';
 import type { Cluster } from '../cluster/cluster.js';
 import { type Acceptance, isAccepted } from './acceptance.js';
 import { type CommandProfile, profilesIn } from './command-profile.js';
@@ -19,6 +19,7 @@ import { differenceOf, endsAsUsual, type Outcome, outcomeOf } from './outcome.js
 import type { ProgramOptions } from './program.js';
 import { linesOf, type Schedule } from './schedule.js';
 import { isConnectionError } from './search/symptom.js';
+import { StoreReset } from './store-reset.js';
 import { longestDelayMs, runTrial, type Trial, type TrialOptions } from './trial.js';
 
 interface CampaignOptions {
@@ -87,17 +88,16 @@ function withLateRisk(checked: CheckedTrial): CheckedTrial {
 export class Campaign {
   readonly #options: CampaignOptions;
   #baseline: readonly Trial[] = [];
-  /** Outcomes of the runs without faults. */
-  readonly #baselineOutcomes: Outcome[] = [];
+  readonly #outcomes: Outcome[] = [];
   /** Number of checks of each command that found no failure. */
   readonly #cleared = new Map<string, number>();
   #checkedMs = 0;
   #failedCheck: FailedCheck | null = null;
-  /** Whether the last run may have left nodes or links broken. */
-  #needsRepair = true;
+  readonly #reset: StoreReset;
 
   constructor(options: CampaignOptions) {
     this.#options = options;
+    this.#reset = new StoreReset(options.cluster, options.empty);
   }
 
   /** Commands that the program sends in a run without faults. */
@@ -110,12 +110,17 @@ export class Campaign {
     return this.#failedCheck;
   }
 
+  /** Outcomes of the runs without faults. An outcome replays all calls, and many searches need none. */
+  get #baselineOutcomes(): readonly Outcome[] {
+    this.#outcomes.push(...this.#baseline.slice(this.#outcomes.length).map(outcomeOf));
+    return this.#outcomes;
+  }
+
   /** Runs the program without faults. */
   async runBaseline(): Promise<CheckedTrial> {
     const trial = await this.#try(NOTHING, 0, 'kept');
     this.#noteCheck(trial, []);
     this.#baseline = [...this.#baseline, trial];
-    this.#baselineOutcomes.push(outcomeOf(trial));
     return this.#check(trial);
   }
 
@@ -208,10 +213,11 @@ export class Campaign {
    * that the command was not executed. The extra runs differ only in this reply.
    */
   async #lookCloser({ trial }: CheckedTrial): Promise<CheckedTrial | null> {
-    const outcome = outcomeOf(trial);
     const suspects = suspectsIn(trial).filter(({ command }) => (this.#cleared.get(command) ?? 0) < MAX_LOOKS);
+    if (suspects.length === 0) return null;
+    const outcome = outcomeOf(trial);
     const isOther = (): boolean => differenceOf(outcome, this.#baselineOutcomes, meantFor(trial)) !== null;
-    if (suspects.length === 0 || !isOther()) return null;
+    if (!isOther()) return null;
     while (this.#baselineOutcomes.length < BASELINE_RUNS) await this.runBaseline();
     if (!isOther()) return null;
     const startedAt = performance.now();
@@ -266,9 +272,10 @@ export class Campaign {
 
   async #try(script: Script, seed: number, output: ProgramOptions['output']): Promise<Trial> {
     const { cluster, program, how } = this.#options;
-    await resetCluster(cluster, seed, this.#needsRepair, this.#options.empty);
-    this.#needsRepair = script.statements.some(mayAffectNodes);
-    return runTrial({ ...how, cluster, script, program: { ...program, output } });
+    await this.#reset.beforeRun(script, seed);
+    const trial = await runTrial({ ...how, cluster, script, program: { ...program, output } });
+    await this.#reset.afterRun();
+    return trial;
   }
 
   #check(trial: Trial, proof: Proof | null = null): CheckedTrial {
@@ -317,57 +324,6 @@ export async function reduceSchedule(
   let step = search.next();
   while (!step.done && !isOver()) step = search.next(await isEnough(step.value));
   return shortest;
-}
-
-/** Thrown if the cluster cannot be reset. */
-class ResetError extends Error {
-  override readonly name = 'ResetError';
-  readonly code = 'bed-broken';
-}
-
-export const mayAffectNodes = (statement: Statement): boolean =>
-  statement.kind !== 'command' ||
-  statement.action.kind !== 'clients-fault' ||
-  statement.action.effect.kind === 'run';
-
-const HEALING = ['heal', 'try resume all', 'try revive all'];
-const EMPTYING = [['FLUSHALL'], ['SCRIPT', 'FLUSH'], ['FUNCTION', 'FLUSH']];
-
-/**
- * Resets a cluster between the runs of a program, so that every run starts with the same state.
- *
- * Removes all faults and empties the store.
- *
- * @param empty empties a store that is not this project's own
- * @throws ResetError, and errors of `empty`
- */
-async function resetCluster(
-  cluster: Cluster,
-  seed: number,
-  needsRepair: boolean,
-  empty: (() => Promise<void>) | undefined,
-): Promise<void> {
-  const { nodes } = needsRepair ? await cluster.status() : { nodes: [] };
-  const mended = nodes.flatMap(({ node, diskFault, clockOffsetMs, clockRate = 1 }) => [
-    ...(diskFault === null ? [] : [`disk ${node} ok`]),
-    ...(clockOffsetMs === 0 && clockRate === 1 ? [] : [`clock ${node} 0`]),
-  ]);
-  const repairs = needsRepair ? [...HEALING, ...mended, 'wait until converged within 20s'] : [];
-  const lines = ['clients heal', ...repairs, `seed ${seed}`];
-  for (const line of lines) {
-    const result = await cluster.execute(line);
-    if (result.kind !== 'done') throw new ResetError(`the cluster did not recover: ${line}: ${result.text}`);
-  }
-  if (empty !== undefined) {
-    await empty();
-    return;
-  }
-  const results = await Promise.all(EMPTYING.map(command => cluster.command(command)));
-  const failed = results.find(({ ok }) => !ok);
-  if (failed === undefined) return;
-  // On a busy machine, the nodes may have begun an election without any fault.
-  if (!needsRepair) return resetCluster(cluster, seed, true, empty);
-  throw new ResetError(`the store could not be emptied: ${failed.text}`);
 }
 
 /** Decides whether a run failed, and identifies the kind of failure so that another run can be compared. */

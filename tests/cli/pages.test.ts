@@ -54,7 +54,7 @@ test('every command line of the pages names a command and flags that exist', () 
   assert.equal(wrong, []);
 });
 
-test('the package contains everything that its pages link to', () => {
+test('the package contains the hooks of try, and everything that its pages link to', () => {
   const { stdout } = spawnSync('npm', ['pack', '--dry-run', '--json', '--ignore-scripts'], {
     cwd: ROOT,
     encoding: 'utf8',
@@ -74,6 +74,7 @@ test('the package contains everything that its pages link to', () => {
         }),
       ),
     );
+  assert.ok(['src/try/hooks/hook.cjs', 'src/try/hooks/sitecustomize.py'].every(isPacked));
   assert.ok(links.length > 100, `${links.length} links`);
   assert.equal(
     links.filter(({ target }) => !isPacked(target)),

@@ -119,6 +119,20 @@ test('two jobs cover what one covers', async () => {
   assert.equal([verdict, coverage?.faults], ['pass', { planned: 2, tried: 2, missed: 0 }]);
 });
 
+test('two jobs do not blame a program that cannot run beside itself', async () => {
+  const folder = mkdtempSync(join(tmpdir(), 'raftkv-test-'));
+  // The run that gets the lock keeps it until the other run has failed.
+  const line =
+    'cd "$0"; mkdir lock || { touch refused; exit 9; }; until test -e refused; do sleep 0.01; done; "$@"; rmdir lock';
+  try {
+    const flags = [...QUICK, '--jobs', '2'];
+    const ended = tryResult({ program: ['sh', '-c', line, folder, ...program('evict')], flags });
+    assert.match(await ended.then(JSON.stringify, String), /--jobs needs a program .* exit status 9/);
+  } finally {
+    rmSync(folder, { recursive: true });
+  }
+});
+
 test('no pass if the fault of a script never strikes', async () => {
   const { verdict, ok, missed } = await tryResult({
     program: program('evict'),

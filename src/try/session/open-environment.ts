@@ -14,15 +14,14 @@ import { OperationFailed } from '../../base/console/cli-error.js';
 import { printError } from '../../base/console/terminal.js';
 import { messageOf } from '../../base/text/errors.js';
 import type { Script } from '../../cluster/chaos/script/script.js';
-import { scriptExecutor } from '../../cluster/chaos/script/script-executor.js';
-import { readScripts, type ScriptFile } from '../../cluster/chaos/script/script-files.js';
+import type { ScriptFile } from '../../cluster/chaos/script/script-files.js';
 import type { Cluster } from '../../cluster/cluster.js';
 import type { CommandResult } from '../../cluster/handle.js';
-import { mayAffectNodes } from '../campaign.js';
 import type { StoreAccess, StoreAddress } from '../program-environment.js';
 import type { RunningTarget } from '../proxy/start-target.js';
 import { type SpawnFlags, type TargetFlags, targetOptionsOf } from '../proxy/target-options.js';
 import type { SharedData } from '../proxy/target-spec.js';
+import { mayAffectNodes } from '../store-reset.js';
 
 export interface TestEnvironment {
   readonly cluster: Cluster;
@@ -43,10 +42,12 @@ export interface EnvironmentFlags extends TargetFlags, SpawnFlags {
   readonly flush?: true;
   readonly script?: string;
   readonly nodes?: number;
-  readonly port?: number;
+  /** `spare`: any free port, because the program reads the address from its environment. */
+  readonly port?: number | 'spare';
 }
 
 const DEFAULT_NODES = 3;
+const LEADER_LIMIT_MS = 5_000;
 /** Default port of Redis clients. */
 const REDIS_PORT = 6379;
 /** These ports lie below those that systems give to outgoing connections. */
@@ -58,7 +59,7 @@ export async function openEnvironment(
   config: ClusterConfig,
   signal: AbortSignal,
 ): Promise<TestEnvironment> {
-  const file = flags.script === undefined ? null : scriptAt(flags.script, flags, config);
+  const file = flags.script === undefined ? null : await scriptAt(flags.script, flags, config);
   if (flags.target !== undefined || flags.spawn !== undefined)
     return openTargetEnvironment(flags, config, file, signal);
   const nodes = file?.nodes ?? flags.nodes ?? DEFAULT_NODES;
@@ -67,8 +68,15 @@ export async function openEnvironment(
   const threads = file?.script.statements.some(mayAffectNodes) === true ? 'many' : 'one';
   // Loaded only here, so that errors in options are reported at once.
   const { startCluster } = await import('../../cluster/start-cluster.js');
-  const options = { seed: file?.script.seed ?? 1, threads, signal } as const;
+  // The seed of a script with faults of nodes chooses its first leader.
+  const options = {
+    seed: file?.script.seed ?? 1,
+    threads,
+    signal,
+    waitForLeader: threads === 'many',
+  } as const;
   const cluster = await startAt(flags.port, placed, at => startCluster({ ...options, config: at }));
+  if (!options.waitForLeader) await electFirstNode(cluster, placed);
   const status = await cluster.status();
   return {
     cluster,
@@ -78,8 +86,26 @@ export async function openEnvironment(
       ...(placed.tlsCaFile === '' ? {} : { authorityFile: resolve(placed.tlsCaFile) }),
     },
     script: file?.script ?? null,
-    execute: scriptExecutor(cluster, file?.path),
+    execute: await executorOf(cluster, file),
   };
+}
+
+/** Saves the election timeout. The program is connected to node 0, whose calls then need no forwarding. Stops the cluster if this fails. */
+async function electFirstNode(cluster: Cluster, { electionTimeoutMaxMs }: ClusterConfig): Promise<void> {
+  try {
+    // The node refuses if it leads already. If it loses, a normal election follows.
+    await cluster.execute('timeout 0');
+    await cluster.waitForLeader({ timeoutMs: 20 * electionTimeoutMaxMs + LEADER_LIMIT_MS });
+  } catch (error) {
+    await cluster.stop();
+    throw error;
+  }
+}
+
+/** The command language is loaded late, so that the store's thread can start first. */
+async function executorOf(cluster: Cluster, file: ScriptFile | null): Promise<TestEnvironment['execute']> {
+  const { scriptExecutor } = await import('../../cluster/chaos/script/script-executor.js');
+  return scriptExecutor(cluster, file?.path);
 }
 
 /** Opens a gateway in front of a real server: one that already runs, or a private one. */
@@ -113,7 +139,7 @@ async function openTargetEnvironment(
     nodes: nodes.map(({ host, port }) => ({ host, port })),
     access: {},
     script: file?.script ?? null,
-    execute: scriptExecutor(cluster, file?.path),
+    execute: await executorOf(cluster, file),
     ...(sharedData === null ? { empty: () => running.reset(flush) } : protect(running, sharedData, signal)),
   };
 }
@@ -151,15 +177,15 @@ function protect(
 
 /** Starts a cluster at free ports. */
 async function startAt<Started>(
-  wanted: number | undefined,
+  wanted: EnvironmentFlags['port'],
   config: ClusterConfig,
   start: (config: ClusterConfig) => Promise<Started>,
 ): Promise<Started> {
   const count = config.nodesPerServer;
-  const first = await portFor(count, wanted);
-  // Several `raftkv try` that start at the same time would race for the next free port again and again.
+  // Stores that start at the same time would race for the next free port again and again.
   const chooseAgain = (): Promise<number> =>
-    wanted === undefined ? freePortFrom(randomInt(...SPARE_PORTS), count) : portFor(count, wanted);
+    typeof wanted === 'number' ? portFor(count, wanted) : freePortFrom(randomInt(...SPARE_PORTS), count);
+  const first = await (wanted === undefined ? portFor(count, wanted) : chooseAgain());
   return startAtPorts(first, chooseAgain, async portStart => {
     const started = await start({ ...config, portStart });
     if (wanted === undefined && portStart !== REDIS_PORT) {
@@ -171,11 +197,12 @@ async function startAt<Started>(
   });
 }
 
-function scriptAt(
+async function scriptAt(
   path: string,
   { nodes = DEFAULT_NODES }: EnvironmentFlags,
   config: ClusterConfig,
-): ScriptFile {
+): Promise<ScriptFile> {
+  const { readScripts } = await import('../../cluster/chaos/script/script-files.js');
   const [file, another] = readScripts([path], { config, nodes });
   if (file === undefined || another !== undefined) throw new OperationFailed(`${path}: expected one script`);
   return file;

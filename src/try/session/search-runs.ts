@@ -23,8 +23,6 @@ interface SearchRunsOptions {
   readonly output: ProgramOptions['output'];
   readonly progress: ProgressLine;
   readonly signal: AbortSignal;
-  /** Called before the first run of each campaign but the first, while the first already works. */
-  readonly prepare: (campaign: Campaign) => Promise<void>;
   /** Called after each run, while the cluster still knows its calls. */
   readonly onRun: (checked: CheckedTrial) => Promise<void>;
 }
@@ -68,9 +66,8 @@ export class SearchRuns {
     const endMs =
       performance.now() + (flags.runs === undefined ? USUAL_MINUTES * 60_000 : Number.POSITIVE_INFINITY);
     const ends = await Promise.allSettled(
-      campaigns.map(async (campaign, at) => {
+      campaigns.map(async campaign => {
         try {
-          if (at > 0) await this.#options.prepare(campaign);
           await this.#work(campaign, endMs);
         } catch (error) {
           this.#isBroken = true;

@@ -20,6 +20,7 @@ import { Search } from '../search/search.js';
 import { isConnectionError, isLeftOpen } from '../search/symptom.js';
 import { SourceLines } from '../source-lines.js';
 import type { TryFlags } from './flags.js';
+import { runBaselines } from './job-baselines.js';
 import type { TestEnvironment } from './open-environment.js';
 import { repeatCommand } from './repeat-command.js';
 import { withClock } from './run-progress.js';
@@ -136,7 +137,7 @@ export class TrySession {
   async run(): Promise<TryResult> {
     const startedAt = performance.now();
     this.#progress.update(null, 'run without faults');
-    const baseline = await this.#campaign.runBaseline();
+    const baseline = await runBaselines(this.#campaign, this.#otherCampaigns);
     this.#progress.end();
     this.#signal.throwIfAborted();
     const { profiles } = this.#campaign;
@@ -204,7 +205,6 @@ export class TrySession {
       output: this.#output,
       progress: this.#progress,
       signal: this.#signal,
-      prepare: campaign => this.#prepareJob(campaign),
       onRun: checked => this.#remember(checked),
     });
     this.#searching = { search, runs };
@@ -212,16 +212,6 @@ export class TrySession {
     if (crossed !== null) return crossed;
     const last = await runs.run();
     return last === null ? null : this.#lastOf(last);
-  }
-
-  /** @throws OperationFailed if the program does not work with this further store */
-  async #prepareJob(campaign: Campaign): Promise<void> {
-    const { failure } = await campaign.runBaseline();
-    if (this.#signal.aborted || (failure === null && campaign.profiles.length > 0)) return;
-    const why = failure?.text ?? 'the program sent no command to it';
-    throw new OperationFailed(
-      `--jobs needs a program that reads the address of its store from the environment and shares nothing else; with another store: ${why}`,
-    );
   }
 
   #lastOf({ checked, seed, schedule }: SearchedRun): LastRun {
