@@ -10,10 +10,17 @@ import { findingsIn } from '../check/findings/find.js';
 import type { Finding, FindingKind } from '../check/findings/finding.js';
 import { parseScript, type Script } from '../cluster/chaos/script/script.js';
 import type { Cluster } from '../cluster/cluster.js';
-import { type Acceptance, isAccepted } from './acceptance.js';
 import { type CommandProfile, profilesIn } from './command-profile.js';
 import { crossCheck, meantFor, type Proof, suspectsIn } from './cross-check.js';
-import { exitText, lastErrorIn } from './exit-text.js';
+import { lastErrorIn } from './exit-text.js';
+import {
+  type Failure,
+  failureBy,
+  failureOf,
+  isFailure,
+  isSameFailure,
+  type VerdictOptions,
+} from './failure.js';
 import { checkLateReply, type LateOptions, lateRiskIn, lateSuspectIn, probesFor } from './late-replies.js';
 import { differenceOf, endsAsUsual, type Outcome, outcomeOf } from './outcome.js';
 import type { ProgramOptions } from './program.js';
@@ -71,8 +78,6 @@ const MAX_LOOKS = 4;
 const MAX_CHECKED_MS = 300_000;
 /** Findings that prove no bug if the program ends as it does without faults. */
 const EXCUSABLE: readonly FindingKind[] = ['taken-and-lost', 'lock-overtime', 'stale-read'];
-/** Name under which the checks of late replies are counted. No command has this name. */
-const LATE_REPLIES = 'late replies';
 
 const isExcusable = ({ kind, level }: Finding): boolean => level === 'wrong' && EXCUSABLE.includes(kind);
 
@@ -91,6 +96,8 @@ export class Campaign {
   readonly #outcomes: Outcome[] = [];
   /** Number of checks of each command that found no failure. */
   readonly #cleared = new Map<string, number>();
+  /** Number of checks of a delayed reply. */
+  #lateChecks = 0;
   #checkedMs = 0;
   #failedCheck: FailedCheck | null = null;
   readonly #reset: StoreReset;
@@ -158,10 +165,10 @@ export class Campaign {
   /** Checks whether a delayed reply has reached the wrong call. */
   async #lookAtDelay({ trial }: CheckedTrial): Promise<CheckedTrial | null> {
     const delayMs = longestDelayMs(trial);
-    const looks = this.#cleared.get(LATE_REPLIES) ?? 0;
-    const suspect = delayMs === 0 || looks >= MAX_LOOKS ? null : lateSuspectIn(trial, this.#baseline);
+    const suspect =
+      delayMs === 0 || this.#lateChecks >= MAX_LOOKS ? null : lateSuspectIn(trial, this.#baseline);
     if (suspect === null) return null;
-    this.#cleared.set(LATE_REPLIES, looks + 1);
+    this.#lateChecks++;
     const proof = await checkLateReply(suspect, this.#lateOptions, delayMs);
     return proof === null || !isFailure(proof.finding, this.#options.verdict)
       ? null
@@ -199,7 +206,7 @@ export class Campaign {
   ): Promise<CheckedTrial> {
     const trial = await this.#try(script, seed, output);
     const checked = this.#check(trial);
-    const isByCount = checked.failure?.kind.startsWith('sent-twice') === true;
+    const isByCount = checked.failure?.kind === 'finding' && checked.failure.finding.kind === 'sent-twice';
     const isByResult =
       checked.failure !== null && trial.end.exitCode === 0 && checked.findings.some(isExcusable);
     if (!(isByCount || isByResult) || this.#baseline.length > 1) return checked;
@@ -251,7 +258,7 @@ export class Campaign {
     let last = failed;
     const failsOnce = async (candidate: Schedule): Promise<boolean> => {
       const checked = await this.#runOnce(scriptFor(candidate), seed);
-      if (isOver() || checked.failure?.kind !== failed.failure?.kind) return false;
+      if (isOver() || !isSameFailure(checked.failure, failed.failure)) return false;
       last = checked;
       return true;
     };
@@ -325,55 +332,3 @@ export async function reduceSchedule(
   while (!step.done && !isOver()) step = search.next(await isEnough(step.value));
   return shortest;
 }
-
-/** Decides whether a run failed, and identifies the kind of failure so that another run can be compared. */
-interface Failure {
-  /** Identifies the kind of failure. It is the same for all failures of this kind. */
-  readonly kind: string;
-  /** Description without a full stop. */
-  readonly text: string;
-}
-
-interface VerdictOptions {
-  /** Findings that do not count as failures. */
-  readonly accepted: readonly Acceptance[];
-  /** Treats every finding as a failure, including risks. */
-  readonly isStrict: boolean;
-  readonly limitMs: number;
-}
-
-/** Returns null if the program succeeded. Findings take precedence over the exit status, because they explain it. */
-function failureOf(
-  { end, failedStep }: Trial,
-  findings: readonly Finding[],
-  options: VerdictOptions,
-): Failure | null {
-  if (failedStep !== null) {
-    return {
-      kind: 'script',
-      text: `line ${failedStep.line}: ${failedStep.command}: ${failedStep.result.text}`,
-    };
-  }
-  const finding = findings.find(each => isFailure(each, options));
-  if (finding !== undefined) return failureBy(finding);
-  if (end.how === 'limit') {
-    return {
-      kind: 'limit',
-      text: `the program did not finish within ${options.limitMs / 1000} s, and was stopped`,
-    };
-  }
-  if (end.how === 'exited' && end.exitCode !== 0) {
-    return { kind: 'exit', text: exitText(end) };
-  }
-  return null;
-}
-
-const failureBy = (finding: Finding): Failure => ({
-  kind: `${finding.kind} ${commandOf(finding)}`,
-  text: finding.text,
-});
-
-const isFailure = (finding: Finding, { isStrict, accepted }: VerdictOptions): boolean =>
-  (isStrict || finding.level === 'wrong') && !isAccepted(finding, accepted);
-
-const commandOf = ({ calls: [first] }: Finding): string => first?.names[0]?.toUpperCase() ?? '';

@@ -21,7 +21,7 @@ import { ProgramRecord } from '../check/findings/record.js';
 import { replay } from '../check/findings/replay.js';
 import { settleUnknown } from '../check/findings/unknown-outcomes.js';
 import { ordinal } from '../cluster/chaos/language/ordinal.js';
-import { differenceOf, type Fact, type Outcome, outcomeOf } from './outcome.js';
+import { differenceOf, type Fact, keyOf, type Outcome, outcomeOf } from './outcome.js';
 import type { Schedule } from './schedule.js';
 import type { Trial } from './trial.js';
 
@@ -123,11 +123,11 @@ export function meantFor({ events }: Pick<Trial, 'events'>): (fact: Fact) => boo
   const { operations } = record;
   const withLostReply = operations.filter(isLost);
   if (withLostReply.length > 0 && withLostReply.every(operation => isLimiterCount(record, operation)))
-    return ({ name }) => name === 'exit';
+    return ({ subject }) => subject.kind === 'exit';
   const lost = new Set(withLostReply.flatMap(({ keys }) => keys));
   const harmless = new Set([...keysWorkedOff(operations)].filter(key => lost.has(key)));
   for (const key of keysOfNoticedRepetitions(events)) harmless.add(key);
-  return ({ key }) => key === null || !harmless.has(key);
+  return fact => !harmless.has(keyOf(fact) ?? '');
 }
 
 /** Returns the keys, with their database, that scripts changed when they recognised a repetition. */

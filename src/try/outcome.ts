@@ -14,20 +14,26 @@ import type { Value } from '../store/kv/values/value-types.js';
 import { exitText } from './exit-text.js';
 import type { Trial } from './trial.js';
 
+/** The property of a run that a fact describes. A form is a text with its numbers and ids replaced by `#`. */
+type Subject =
+  | { readonly kind: 'exit' }
+  | { readonly kind: 'line'; readonly line: string }
+  | { readonly kind: 'line-count' | 'key-count'; readonly form: string }
+  /** `key` includes its database, as in `0:jobs`. `member` is a field of a hash or a member of a sorted set. */
+  | { readonly kind: 'text' | 'size' | 'content' | 'member'; readonly key: string; readonly member?: string };
+
 export interface Fact {
-  /** Identifies the compared property. The name is the same in all runs. */
-  readonly name: string;
+  readonly subject: Subject;
   readonly value: string;
   /**
    * Describes the difference: `is` is the value in this run, `was` the value in the other runs. Null means that the run
    * has no such fact.
    */
   readonly text: (is: string | null, was: string | null) => string;
-  /** Key with its database, as in `0:jobs`; null: the fact concerns no key, or many keys. */
-  readonly key: string | null;
 }
 
 export interface Outcome {
+  /** By `idOf`. */
   readonly facts: ReadonlyMap<string, Fact>;
   /** Lines that the program printed. */
   readonly lines: readonly string[];
@@ -46,29 +52,37 @@ const MIN_START = 5;
 /** A duration or a time of day. */
 const TIME = /\d ?(?:ms|s|seconds)\b|\d:\d\d:\d\d|duration/i;
 
+/** Equal for the facts of different runs that describe the same property. */
+const idOf = ({ subject }: Pick<Fact, 'subject'>): string => JSON.stringify(subject);
+
+const valueIn = ({ facts }: Outcome, fact: Pick<Fact, 'subject'>): string | null =>
+  facts.get(idOf(fact))?.value ?? null;
+
+/** Returns null if the fact concerns no key, or many keys. */
+export const keyOf = ({ subject }: Fact): string | null => ('key' in subject ? subject.key : null);
+
 export function outcomeOf({ end, events }: Pick<Trial, 'end' | 'events'>): Outcome {
   const isLong = end.output.length > LONG_OUTPUT;
   const all = end.output.split(/\r?\n/).filter(line => line.trim() !== '');
   const lines = isLong ? all.slice(-LAST_LINES) : all;
   const kept = events.length > MAX_EVENTS ? [] : dataAfter(operationsIn(settleUnknown(events)));
-  const facts = [
+  const facts: readonly Fact[] = [
     {
-      name: 'exit',
+      subject: { kind: 'exit' },
       value: `${end.how} ${end.exitCode}`,
-      key: null,
       text: () => 'the program ended otherwise',
     },
     ...lineFacts(lines),
-    ...(isLong ? [] : countFacts('lines', lines)),
+    ...(isLong ? [] : countFacts('line-count', lines)),
     ...kept.flatMap(keyFacts),
     ...countFacts(
-      'keys',
+      'key-count',
       kept.map(({ key }) => key),
     ),
   ];
   const isLate = end.how === 'limit';
   return {
-    facts: new Map(facts.map(fact => [fact.name, fact])),
+    facts: new Map(facts.map(fact => [idOf(fact), fact])),
     lines,
     end: isLate ? 'the program did not finish within its time limit' : exitText(end),
   };
@@ -79,27 +93,25 @@ const quoted = (line: string): string =>
 
 const lineFacts = (lines: readonly string[]): readonly Fact[] =>
   [...countsOf(lines)].map(([line, count]) => ({
-    name: `line ${line}`,
+    subject: { kind: 'line', line },
     value: String(count),
-    key: null,
     text: is =>
       is === null
         ? `the program did not print ${quoted(line)}`
         : `the program printed ${quoted(line)} ${is} times instead of ${count}`,
   }));
 
-/** Counts the texts of each form. A form is the text with its numbers and ids replaced by `#`. */
-function countFacts(what: 'lines' | 'keys', texts: readonly string[]): readonly Fact[] {
+/** Counts the texts of each form. */
+function countFacts(kind: 'line-count' | 'key-count', texts: readonly string[]): readonly Fact[] {
   const examples = new Map(texts.map(text => [formOf(text), text]));
   return [...countsOf(texts.map(formOf))]
     .filter(([form]) => form.includes('#'))
     .map(([form, count]) => ({
-      name: `${what} ${form}`,
+      subject: { kind, form },
       value: String(count),
-      key: null,
       text: (is, was) => {
         const example = examples.get(form) ?? form;
-        return what === 'lines'
+        return kind === 'line-count'
           ? `the program printed ${is ?? 0} lines like ${quoted(example)} instead of ${was}`
           : `at the end there are ${is ?? 0} keys like ${wordText(example)} instead of ${was}`;
       },
@@ -117,50 +129,42 @@ function keyFacts(kept: KeptKey): readonly Fact[] {
   const { database, key, value } = kept;
   if (isBrief(kept)) return [];
   const name = `${database}:${key}`;
-  const fact = (part: string, reported: string, text: Fact['text']): Fact => ({
-    name: `data ${name} ${part}`,
-    value: reported,
-    key: name,
-    text,
-  });
   const shown = wordText(key);
   if (typeof value === 'string') {
-    return [
-      fact('text', value, (is, was) =>
-        is === null
-          ? `${shown} is missing at the end`
-          : `${shown} is ${valueText(is)} at the end instead of ${valueText(was)}`,
-      ),
-    ];
+    const text: Fact['text'] = (is, was) =>
+      is === null
+        ? `${shown} is missing at the end`
+        : `${shown} is ${valueText(is)} at the end instead of ${valueText(was)}`;
+    return [{ subject: { kind: 'text', key: name }, value, text }];
   }
-  const size = fact(
-    'size',
-    String(value.size),
-    (is, was) => `${shown} has ${is ?? 0} elements at the end instead of ${was}`,
-  );
-  const hash = fact('content', String(value.contentHash), () => `${shown} has other contents at the end`);
-  return [size, ...partFacts(value, shown, fact), hash];
+  return [
+    {
+      subject: { kind: 'size', key: name },
+      value: String(value.size),
+      text: (is, was) => `${shown} has ${is ?? 0} elements at the end instead of ${was}`,
+    },
+    ...memberFacts(value, name, shown),
+    {
+      subject: { kind: 'content', key: name },
+      value: String(value.contentHash),
+      text: () => `${shown} has other contents at the end`,
+    },
+  ];
 }
 
-function partFacts(
-  value: Exclude<Value, string>,
-  shown: string,
-  fact: (part: string, reported: string, text: Fact['text']) => Fact,
-): readonly Fact[] {
+function memberFacts(value: Exclude<Value, string>, key: string, shown: string): readonly Fact[] {
   const hasPairs = (value.type === 'hash' || value.type === 'zset') && value.textCount === 2 * value.size;
   if (!hasPairs || value.size > MAX_PARTS) return [];
   const texts = [...value.texts()];
-  return texts.flatMap((part, at) =>
-    at % 2 === 1
+  return texts.flatMap((member, at): readonly Fact[] => {
+    const text: Fact['text'] = (is, was) =>
+      is === null
+        ? `${wordText(member)} is missing in ${shown} at the end`
+        : `${wordText(member)} in ${shown} is ${valueText(is)} at the end instead of ${valueText(was)}`;
+    return at % 2 === 1
       ? []
-      : [
-          fact(`part ${part}`, texts[at + 1] ?? '', (is, was) =>
-            is === null
-              ? `${wordText(part)} is missing in ${shown} at the end`
-              : `${wordText(part)} in ${shown} is ${valueText(is)} at the end instead of ${valueText(was)}`,
-          ),
-        ],
-  );
+      : [{ subject: { kind: 'member', key, member }, value: texts[at + 1] ?? '', text }];
+  });
 }
 
 const valueText = (text: string | null): string =>
@@ -170,6 +174,13 @@ function countsOf(texts: readonly string[]): ReadonlyMap<string, number> {
   const counts = new Map<string, number>();
   for (const text of texts) counts.set(text, (counts.get(text) ?? 0) + 1);
   return counts;
+}
+
+/** Returns the facts that are the same in all other runs, and different in this run. */
+function differencesOf(outcome: Outcome, [first, ...rest]: readonly Outcome[]): readonly Fact[] {
+  return [...(first?.facts.values() ?? [])].filter(
+    fact => valueIn(outcome, fact) !== fact.value && rest.every(other => valueIn(other, fact) === fact.value),
+  );
 }
 
 /**
@@ -183,23 +194,21 @@ export function differenceOf(
   others: readonly Outcome[],
   isMeant: (fact: Fact) => boolean = () => true,
 ): string | null {
-  const [first, ...rest] = others;
-  if (first === undefined) return null;
-  const different = [...first.facts.values()].filter(
-    ({ name, value }) =>
-      outcome.facts.get(name)?.value !== value && rest.every(({ facts }) => facts.get(name)?.value === value),
-  );
-  const reported = different.filter(isMeant);
+  const reported = differencesOf(outcome, others).filter(isMeant);
   // Prefer the program's own output, because users understand it best.
   const fact =
-    reported.find(({ name }) => name === 'exit') ??
-    reported.find(({ name }) => name.startsWith('line ')) ??
+    reported.find(({ subject }) => subject.kind === 'exit') ??
+    reported.find(({ subject }) => subject.kind === 'line') ??
     reported[0];
   if (fact === undefined) return null;
-  if (fact.name === 'exit') return outcome.end;
-  return (
-    insteadText(fact, outcome, first) ?? fact.text(outcome.facts.get(fact.name)?.value ?? null, fact.value)
-  );
+  const { subject } = fact;
+  if (subject.kind === 'exit') return outcome.end;
+  const is = valueIn(outcome, fact);
+  const instead =
+    subject.kind === 'line' && is === null
+      ? insteadText(subject.line, outcome, others[0]?.lines ?? [])
+      : null;
+  return instead ?? fact.text(is, fact.value);
 }
 
 /**
@@ -207,27 +216,24 @@ export function differenceOf(
  * have done anything.
  */
 export function endsAsUsual(outcome: Outcome, usual: readonly Outcome[]): boolean {
-  const isUsual = ({ name, value }: Fact): boolean =>
-    usual.every(({ facts }) => facts.get(name)?.value === value);
+  const isUsual = (fact: Fact): boolean => usual.every(other => valueIn(other, fact) === fact.value);
   const facts = [...outcome.facts.values()];
-  const isLeftOver = ({ key, name }: Fact): boolean =>
-    key !== null && usual.every(other => !other.facts.has(name));
+  const isLeftOver = (fact: Fact): boolean =>
+    keyOf(fact) !== null && usual.every(other => valueIn(other, fact) === null);
   // A total that varies without faults may still show a loss, so only lines with times may differ.
   const printsAs = ({ lines }: Outcome): boolean =>
-    lines.every(line => outcome.facts.has(`line ${line}`) || TIME.test(line));
+    lines.every(line => valueIn(outcome, { subject: { kind: 'line', line } }) !== null || TIME.test(line));
   return (
     usual.some(printsAs) &&
-    facts.some(fact => fact.name !== 'exit' && isUsual(fact)) &&
+    facts.some(fact => fact.subject.kind !== 'exit' && isUsual(fact)) &&
     !facts.some(isLeftOver) &&
     differenceOf(outcome, usual) === null
   );
 }
 
 /** Describes a line that was replaced by another line with the same form or the same beginning. Returns null if there is no such line. */
-function insteadText({ name }: Fact, outcome: Outcome, other: Outcome): string | null {
-  if (!name.startsWith('line ') || outcome.facts.has(name)) return null;
-  const line = name.slice('line '.length);
-  const known = new Set(other.lines);
+function insteadText(line: string, outcome: Outcome, usualLines: readonly string[]): string | null {
+  const known = new Set(usualLines);
   const unknown = outcome.lines.filter(each => !known.has(each));
   const start = line.slice(0, Math.max(MIN_START, Math.ceil(line.length / 3)));
   const instead =

@@ -5,7 +5,7 @@
  */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { endsAsUsual, type Outcome, outcomeOf } from '../../src/try/outcome.js';
+import { differenceOf, endsAsUsual, type Fact, type Outcome, outcomeOf } from '../../src/try/outcome.js';
 import { Recording } from '../check/findings/recording.js';
 
 function ended(output: string, ...commands: readonly string[]): Outcome {
@@ -29,6 +29,20 @@ test('a key that is left over is another result', () => {
 test('a program that prints and stores nothing shows no result', () => {
   assert.not(endsAsUsual(ended(''), [ended('')]));
   assert.ok(endsAsUsual(ended('', 'set done 1'), [ended('', 'set done 1')]));
+});
+
+test('a field of one key is not mistaken for another key', () => {
+  const usual = ended('', 'hset a text 1', 'set b 1');
+  const { events } = new Recording().call(0, 'set b 1').call(1, 'set KEY 1');
+  const renamed = events.map(event =>
+    event.kind === 'call' ? { ...event, args: event.args.map(arg => arg.replace('KEY', 'a part')) } : event,
+  );
+  const end = { how: 'exited', exitCode: 0, elapsedMs: 1, output: '', leftProcesses: false } as const;
+  const isField = ({ subject }: Fact): boolean => subject.kind === 'member';
+  assert.is(
+    differenceOf(outcomeOf({ end, events: renamed }), [usual], isField),
+    'text is missing in a at the end',
+  );
 });
 
 test.run();
