@@ -8,6 +8,7 @@
 import { bytesOfText } from '../base/stored-text.js';
 import { FINDING_KINDS, type Finding, type FindingKind } from '../check/findings/finding.js';
 import { globMatcher } from '../store/kv/glob.js';
+import { widePattern } from './search/sites.js';
 
 export interface Acceptance {
   readonly kind: FindingKind;
@@ -23,6 +24,14 @@ export function acceptanceOf(text: string): Acceptance | null {
   const kind = FINDING_KINDS.find(each => each === name);
   if (kind === undefined) return null;
   return { kind, command: command === '*' ? null : command.toLowerCase(), key };
+}
+
+/** Returns the text that accepts this finding, and others only if they concern the same command and a key of the same pattern. */
+export function acceptanceFor({ kind, calls: [call] }: Finding): string {
+  const [command, key = ''] = [call?.names[0], call?.keys[0]];
+  if (command === undefined) return kind;
+  // A comma separates acceptances on the command line.
+  return key === '' ? `${kind}:${command}` : `${kind}:${command}:${widePattern(key).replaceAll(',', '?')}`;
 }
 
 export const isAccepted = (finding: Finding, acceptances: readonly Acceptance[]): boolean =>

@@ -19,10 +19,11 @@ import {
   failureOf,
   isFailure,
   isSameFailure,
+  isUndecided,
   type VerdictOptions,
 } from './failure.js';
 import { checkLateReply, type LateOptions, lateRiskIn, lateSuspectIn, probesFor } from './late-replies.js';
-import { differenceOf, endsAsUsual, type Outcome, outcomeOf } from './outcome.js';
+import { differenceOf, endsAsUsual, type Outcome, outcomeOf, passesOwnChecks } from './outcome.js';
 import type { ProgramOptions } from './program.js';
 import { linesOf, type Schedule } from './schedule.js';
 import { isConnectionError } from './search/symptom.js';
@@ -45,6 +46,8 @@ export interface CheckedTrial {
   readonly cluster: Cluster;
   readonly findings: readonly Finding[];
   readonly failure: Failure | null;
+  /** In a run without a failure: the first finding that leaves the verdict undecided. */
+  readonly undecided?: Finding;
   /** Runs with and without a lost or late reply that prove the failure; null: the record of this run is enough. */
   readonly proof: Proof | null;
 }
@@ -76,10 +79,15 @@ const BASELINE_RUNS = 2;
 const MAX_SUSPECTS = 3;
 const MAX_LOOKS = 4;
 const MAX_CHECKED_MS = 300_000;
-/** Findings that prove no bug if the program ends as it does without faults. */
-const EXCUSABLE: readonly FindingKind[] = ['taken-and-lost', 'lock-overtime', 'stale-read'];
+/** Findings that may prove no bug if the program ends as it does without faults. */
+const EXCUSABLE: readonly FindingKind[] = ['sent-twice', 'taken-and-lost', 'lock-overtime', 'stale-read'];
 
 const isExcusable = ({ kind, level }: Finding): boolean => level === 'wrong' && EXCUSABLE.includes(kind);
+
+const endingOf = (outcome: Outcome, usual: readonly Outcome[]) => ({
+  passesOwnChecks: passesOwnChecks(outcome, usual),
+  endsAsUsual: endsAsUsual(outcome, usual),
+});
 
 const scriptFor = (schedule: Schedule): Script => parseScript(linesOf(schedule).join('\n'));
 
@@ -139,7 +147,8 @@ export class Campaign {
     // A program that ends with the error of the fault does so whether or not the command was executed.
     const hasRaised =
       failure?.kind === 'exit' && isConnectionError(lastErrorIn(checked.trial.end.output) ?? '');
-    if (isClear || hasRaised || !checked.trial.isRecordComplete) return checked;
+    const isKnown = isClear || hasRaised || checked.findings.some(({ doubt }) => doubt !== undefined);
+    if (isKnown || !checked.trial.isRecordComplete) return checked;
     return (await this.#lookAtDelay(checked)) ?? (await this.#lookCloser(checked)) ?? withLateRisk(checked);
   }
 
@@ -290,12 +299,12 @@ export class Campaign {
     const baseline = this.#baseline.filter(other => other !== trial).map(other => other.events);
     // The record does not explain the data if a fault has changed keys, or if the program has run twice. Its own checks decide then.
     const seen = trial.isRecordComplete ? findingsIn(events, { beganAtMs, faults, baseline }) : [];
-    const isExcused =
-      seen.some(isExcusable) &&
-      baseline.length === this.#baseline.length &&
-      trial.end.how === 'exited' &&
-      endsAsUsual(outcomeOf(trial), this.#baselineOutcomes);
-    const found = isExcused ? findingsIn(events, { beganAtMs, faults, baseline, endsAsUsual: true }) : seen;
+    const mayBeExcused =
+      seen.some(isExcusable) && baseline.length === this.#baseline.length && trial.end.how === 'exited';
+    const ending = mayBeExcused ? endingOf(outcomeOf(trial), this.#baselineOutcomes) : null;
+    const found = ending?.passesOwnChecks
+      ? findingsIn(events, { beganAtMs, faults, baseline, ...ending })
+      : seen;
     // Leave out the risks that concern the same call as the proven finding.
     const [proven] = proof?.finding.calls ?? [];
     const others = found.filter(
@@ -304,7 +313,9 @@ export class Campaign {
     );
     const findings = proof === null ? found : [proof.finding, ...others];
     const { cluster, verdict } = this.#options;
-    return { trial, cluster, findings, failure: failureOf(trial, findings, verdict), proof };
+    const failure = failureOf(trial, findings, verdict);
+    const undecided = failure === null ? findings.find(each => isUndecided(each, verdict)) : undefined;
+    return { trial, cluster, findings, failure, proof, ...(undecided === undefined ? {} : { undecided }) };
   }
 }
 

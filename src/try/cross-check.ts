@@ -21,7 +21,7 @@ import { ProgramRecord } from '../check/findings/record.js';
 import { replay } from '../check/findings/replay.js';
 import { settleUnknown } from '../check/findings/unknown-outcomes.js';
 import { ordinal } from '../cluster/chaos/language/ordinal.js';
-import { differenceOf, type Fact, keyOf, type Outcome, outcomeOf } from './outcome.js';
+import { differenceOf, type Fact, harmKindOf, keyOf, type Outcome, outcomeOf } from './outcome.js';
 import type { Schedule } from './schedule.js';
 import type { Trial } from './trial.js';
 
@@ -107,7 +107,12 @@ export async function crossCheck(
   }
   if (last === null || harm === null) return null;
   const { events, beganAtMs, faults } = last;
-  const finding = provenFinding(events, { beganAtMs, faults, baseline: baselineEvents }, harm);
+  const kind = harmKindOf(outcomeOf(last), [...baseline, ...controls], meantFor(last));
+  const finding = provenFinding(
+    events,
+    { beganAtMs, faults, baseline: baselineEvents },
+    { text: harm, kind },
+  );
   if (finding === null) return null;
   return { finding, trial: last, schedule: withIt, again: { failed: RUNS_WITH, runs: RUNS_WITH } };
 }

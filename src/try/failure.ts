@@ -53,6 +53,9 @@ export const failureBy = (finding: Finding): Failure => ({ kind: 'finding', find
 export const isFailure = (finding: Finding, { isStrict, accepted }: VerdictOptions): boolean =>
   (isStrict || finding.level === 'wrong') && !isAccepted(finding, accepted);
 
+export const isUndecided = (finding: Finding, { accepted }: VerdictOptions): boolean =>
+  finding.doubt !== undefined && !isAccepted(finding, accepted);
+
 /** Two findings are the same failure if they have the same kind and concern the same command. */
 export function isSameFailure(one: Failure | null, other: Failure | null): boolean {
   if (one?.kind !== 'finding' || other?.kind !== 'finding') return one?.kind === other?.kind;

@@ -7,6 +7,7 @@
 
 import { wordText } from '../check/findings/describe.js';
 import { operationsIn } from '../check/findings/operation.js';
+import type { Harm } from '../check/findings/proven.js';
 import { dataAfter, type KeptKey } from '../check/findings/replay.js';
 import { formOf } from '../check/findings/text-form.js';
 import { settleUnknown } from '../check/findings/unknown-outcomes.js';
@@ -211,6 +212,37 @@ export function differenceOf(
   return instead ?? fact.text(is, fact.value);
 }
 
+/** Sorts the difference that `differenceOf` has found. */
+export function harmKindOf(
+  outcome: Outcome,
+  usual: readonly Outcome[],
+  isMeant: (fact: Fact) => boolean,
+): Harm['kind'] {
+  const keyFormsIn = ({ facts }: Outcome): readonly string[] =>
+    [...facts.values()]
+      .filter(isMeant)
+      .flatMap(fact => keyOf(fact) ?? [])
+      .map(formOf);
+  const keyForms = new Set(usual.flatMap(keyFormsIn));
+  const hasOtherKey = keyFormsIn(outcome).some(form => !keyForms.has(form));
+  if (hasOtherKey || !differencesOf(outcome, usual).filter(isMeant).every(isOutput)) return 'result';
+  const lineForms = new Set(usual.flatMap(({ lines }) => lines.map(formOf)));
+  return outcome.lines.every(line => lineForms.has(formOf(line))) ? 'amount' : 'message';
+}
+
+const isOutput = ({ subject: { kind } }: Fact): boolean => kind === 'line' || kind === 'line-count';
+
+/** Whether a run has the exit status and the output of the runs without faults. */
+export function passesOwnChecks(outcome: Outcome, usual: readonly Outcome[]): boolean {
+  // A total that varies without faults may still show a loss, so only lines with times may differ.
+  const printsAs = ({ lines }: Outcome): boolean =>
+    lines.every(line => valueIn(outcome, { subject: { kind: 'line', line } }) !== null || TIME.test(line));
+  return (
+    usual.some(printsAs) &&
+    !differencesOf(outcome, usual).some(fact => isOutput(fact) || fact.subject.kind === 'exit')
+  );
+}
+
 /**
  * Whether a run has the result of the runs without faults. False if these show no result: a program that prints and stores nothing may
  * have done anything.
@@ -220,11 +252,8 @@ export function endsAsUsual(outcome: Outcome, usual: readonly Outcome[]): boolea
   const facts = [...outcome.facts.values()];
   const isLeftOver = (fact: Fact): boolean =>
     keyOf(fact) !== null && usual.every(other => valueIn(other, fact) === null);
-  // A total that varies without faults may still show a loss, so only lines with times may differ.
-  const printsAs = ({ lines }: Outcome): boolean =>
-    lines.every(line => valueIn(outcome, { subject: { kind: 'line', line } }) !== null || TIME.test(line));
   return (
-    usual.some(printsAs) &&
+    passesOwnChecks(outcome, usual) &&
     facts.some(fact => fact.subject.kind !== 'exit' && isUsual(fact)) &&
     !facts.some(isLeftOver) &&
     differenceOf(outcome, usual) === null

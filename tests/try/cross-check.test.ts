@@ -68,12 +68,35 @@ const CLAIM = {
 
 test('a claim whose answer is lost and whose repetition is refused is found by the job that nobody does', async () => {
   const proof = await check({ ...CLAIM, prints: run => (run === 'reply' ? '0 jobs done' : '1 jobs done') });
-  assert.is(proof?.finding.kind, 'other-answer');
+  assert.equal([proof?.finding.kind, proof?.finding.level], ['other-answer', 'wrong']);
   assert.match(
     proof?.finding.text ?? '',
     /^ZREM due job was executed .* but its reply, \(integer\) 1, was lost .* got \(integer\) 0: the program printed “0 jobs done” instead of “1 jobs done”$/,
   );
   assert.equal(linesOf(proof?.schedule ?? []), ['clients break before reply of next zrem']);
+});
+
+test('another reply that changes only a message leaves the verdict open', async () => {
+  const mark = { line: 'set theme dark nx', told: 'OK', toldAgain: '(nil)' };
+  for (const program of [
+    { ...mark, prints: (run: string) => (run === 'reply' ? 'already there' : 'written') },
+    { ...mark, prints: (run: string) => (run === 'reply' ? '0 written' : '1 written') },
+    { ...CLAIM, prints: (run: string) => (run === 'reply' ? 'was not planned' : 'cancelled') },
+  ]) {
+    const { kind, level, doubt } = (await check(program))?.finding ?? {};
+    assert.equal([kind, level, typeof doubt], ['other-answer', 'risk', 'string']);
+  }
+});
+
+test('the advice after a lost delivery is to read the pending entries', async () => {
+  const proof = await check({
+    before: ['xgroup create s g 0 mkstream', 'xadd s 1-0 n 1', 'xadd s 2-0 n 2'],
+    line: 'xreadgroup group g c count 1 streams s >',
+    told: '["1-0"]',
+    toldAgain: '["2-0"]',
+    prints: run => (run === 'reply' ? '1 done' : '2 done'),
+  });
+  assert.match(proof?.finding.remedy ?? '', /^Read the pending entries/);
 });
 
 test('who removes what is done, and asks for no answer, is not accused', async () => {

@@ -113,6 +113,25 @@ test('a lost element proves a bug only if the program then ends with another res
   );
 });
 
+test('a finding that a correct design also has is undecided, and passes with the printed --accept', async () => {
+  const flags = [...QUICK, '--faults', 'reply', '--runs', '2'];
+  const { verdict, runs, accept, faults, findings } = await tryResult({ program: program('version'), flags });
+  assert.equal(
+    [verdict, runs, accept, faults, findings[0]?.kind],
+    ['undecided', 2, 'sent-twice:incr:version', ['clients break before reply of next incr'], 'sent-twice'],
+  );
+  const fault = 'break before reply of next incr';
+  const replays = await Promise.all(
+    [[], ['--accept', accept ?? '']].map(words =>
+      tryResult({ program: program('version'), fault, flags: words }),
+    ),
+  );
+  assert.equal(
+    replays.map(replay => replay.verdict),
+    ['undecided', 'pass'],
+  );
+});
+
 test('two jobs cover what one covers', async () => {
   const flags = [...QUICK, '--faults', 'reply', '--runs', '2', '--jobs', '2'];
   const { verdict, coverage } = await tryResult({ program: program('evict'), flags });

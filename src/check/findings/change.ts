@@ -21,6 +21,12 @@ export function isEqual(one: Value | null, other: Value | null): boolean {
   return one.type === other.type && one.size === other.size && one.contentHash === other.contentHash;
 }
 
+/** Number of elements of a collection; 0 for any other value. */
+export const sizeOf = (value: Value | null): number =>
+  value === null || typeof value === 'string' ? 0 : value.size;
+
+export const removesElement = ({ before, after }: KeyChange): boolean => sizeOf(after) < sizeOf(before);
+
 /** Collections with more elements are not compared element by element. */
 const MAX_COMPARED = 10_000;
 

@@ -8,8 +8,7 @@
 
 import { keysOf } from '../../store/kv/execution/command.js';
 import { hasTrait } from '../../store/kv/execution/usage.js';
-import type { Value } from '../../store/kv/values/value-types.js';
-import type { KeyChange } from './change.js';
+import { type KeyChange, removesElement, sizeOf } from './change.js';
 import type { DataCommand, Operation } from './operation.js';
 import { type Replayed, replay } from './replay.js';
 
@@ -34,7 +33,7 @@ function keysTakenFromByScripts(operations: readonly Operation[]): readonly stri
   if (scripts.length === 0) return [];
   const effects = new Set(scripts.slice(0, MAX_SCRIPTS));
   return [...replay(operations, { effects, reads: new Map() }).values()].flatMap(({ changes }) =>
-    changes.filter(({ before, after }) => sizeOf(after) < sizeOf(before)).map(nameOf),
+    changes.filter(removesElement).map(nameOf),
   );
 }
 
@@ -55,6 +54,3 @@ export const isConsumed = ({ changes }: Replayed, workedOff: ReadonlySet<string>
   changes.every(change => workedOff.has(nameOf(change)));
 
 const nameOf = ({ database, key }: Pick<KeyChange, 'database' | 'key'>): string => `${database}:${key}`;
-
-const sizeOf = (value: Value | null): number =>
-  value === null || typeof value === 'string' ? 0 : value.size;

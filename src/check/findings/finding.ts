@@ -43,10 +43,15 @@ export type FindingKind = (typeof FINDING_KINDS)[number];
 export interface Finding {
   readonly kind: FindingKind;
   /**
-   * `wrong`: the data or a reply proves the mistake. `risk`: the program cannot know the outcome, but no harm was done
-   * this time.
+   * `wrong`: the data or a reply proves the mistake. `risk`: no harm was done this time, or a correct design has the same
+   * calls.
    */
   readonly level: 'wrong' | 'risk';
+  /**
+   * Set for a risk that has changed the result of the program: says what only the program's author knows, without a full stop. The
+   * verdict is undecided then.
+   */
+  readonly doubt?: string;
   /** The calls, the time and the fault, in one sentence. */
   readonly text: string;
   /** Advice in one sentence. */

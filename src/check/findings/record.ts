@@ -21,6 +21,8 @@ export interface RecordOptions {
   readonly baseline?: readonly (readonly RecordedEvent[])[];
   /** True if the program's output and data at the end are those of the runs without faults. Its design then allows for what happened. */
   readonly endsAsUsual?: boolean;
+  /** True if the program's exit status and output are those of the runs without faults, whatever the data is. */
+  readonly passesOwnChecks?: boolean;
 }
 
 export class ProgramRecord {
@@ -29,6 +31,7 @@ export class ProgramRecord {
   /** True if there is at least one record without faults. */
   readonly hasBaseline: boolean;
   readonly endsAsUsual: boolean;
+  readonly passesOwnChecks: boolean;
   readonly #events: readonly RecordedEvent[];
   /** Positions in the record, counted from 1. Empty until the first finding. */
   #lines: ReadonlyMap<RecordedEvent, number> = new Map();
@@ -51,6 +54,7 @@ export class ProgramRecord {
     this.connections = events.filter(event => event.kind !== 'call');
     this.hasBaseline = (options.baseline ?? []).length > 0;
     this.endsAsUsual = options.endsAsUsual ?? false;
+    this.passesOwnChecks = options.passesOwnChecks ?? false;
     this.#beganAtMs = options.beganAtMs ?? events[0]?.atMs ?? 0;
     this.#faults = options.faults ?? new Map();
     this.#byIdentity = byIdentity(this.operations);

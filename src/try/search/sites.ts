@@ -35,7 +35,9 @@ const patternOf = (key: string, isVariable: (part: string) => boolean): string =
 /** Returns the narrowest pattern that will probably match the same key in the next run. */
 export const narrowPattern = (key: string): string => patternOf(key, part => RANDOM.test(part));
 
-const widePattern = (key: string): string => patternOf(key, part => /\d/.test(part) || RANDOM.test(part));
+/** Returns the pattern for all keys that differ from this one only in their ids. */
+export const widePattern = (key: string): string =>
+  patternOf(key, part => /\d/.test(part) || RANDOM.test(part));
 
 function scriptOf({ event: { args }, main, transaction }: ProgramCall): string {
   const [, script = ''] = args;

@@ -5,6 +5,7 @@
  */
 
 import { plainCount } from '../../base/text/count.js';
+import { shellCommand } from '../../base/text/shell.js';
 import type { Finding } from '../../check/findings/finding.js';
 import type { TracedFinding } from '../call-lives.js';
 import type { CommandProfile } from '../command-profile.js';
@@ -22,7 +23,7 @@ export interface FailedSite {
 export interface TryResult {
   /** Whether the verdict is `pass`. */
   readonly ok: boolean;
-  /** `undecided`: no fault struck, the runs were interrupted, or the program failed in a way that proves no bug. */
+  /** `undecided`: no fault struck, the runs were interrupted, or a failure or a finding proves no bug. */
   readonly verdict: 'pass' | 'fail' | 'undecided';
   /** Why the verdict is `undecided`; otherwise null. */
   readonly doubt: string | null;
@@ -64,6 +65,8 @@ export interface TryResult {
   readonly again: { readonly failed: number; readonly runs: number } | null;
   /** Command that repeats the failure. */
   readonly repeat: string;
+  /** Value for `--accept` that ignores the finding which decided the verdict. Null if that would not change the verdict. */
+  readonly accept: string | null;
   /** Last output of the program, if it failed and its output was not shown. */
   readonly output: string;
 }
@@ -142,8 +145,8 @@ export function verdictText(result: TryResult): string {
   }
   if (!ok && script !== null) lines.push(`  script: ${script}`);
   if (!ok && !isOpen && seed !== null) lines.push(`  repeat with: ${repeat}`);
-  const proven = findings.find(({ text }) => text === failure);
-  if (proven !== undefined) lines.push(`  if your design allows this: --accept ${proven.kind}`);
+  if (result.accept !== null)
+    lines.push(`  if your design allows this: ${shellCommand(['--accept', result.accept])}`);
   return lines.join('\n');
 }
 

@@ -9,6 +9,7 @@ import { type ProgressLine, progressLine, SILENT } from '../../base/console/prog
 import { print } from '../../base/console/terminal.js';
 import { shellCommand } from '../../base/text/shell.js';
 import type { Script } from '../../cluster/chaos/script/script.js';
+import { acceptanceFor } from '../acceptance.js';
 import { type TracedFinding, withLives } from '../call-lives.js';
 import { Campaign, type CheckedTrial } from '../campaign.js';
 import type { ProgramEnd, ProgramOptions } from '../program.js';
@@ -52,6 +53,12 @@ const UNSTEADY = 'the program failed once, but not again with the same faults';
 interface DoubtfulRun {
   readonly run: SearchedRun;
   readonly doubt: string;
+}
+
+/** Returns null if no finding decides the verdict, or if the program's own check has failed too. */
+function acceptanceOfRun({ failure, undecided, trial: { end } }: CheckedTrial): string | null {
+  const finding = failure?.kind === 'finding' ? failure.finding : undecided;
+  return finding !== undefined && (end.how === 'ended' || end.exitCode === 0) ? acceptanceFor(finding) : null;
 }
 
 export class TrySession {
@@ -175,10 +182,13 @@ export class TrySession {
     const {
       unsteady: [unsteady],
       raised,
+      undecided,
     } = this.#searching.runs;
     const isRaised = this.#flags.strict !== true && raised?.checked === last?.checked;
     if (last?.checked.failure != null && !isRaised) return null;
     if (unsteady !== undefined) return { run: unsteady, doubt: UNSTEADY };
+    if (undecided?.checked.undecided?.doubt !== undefined)
+      return { run: undecided, doubt: undecided.checked.undecided.doubt };
     if (raised !== null) {
       const doubt = `an error that reaches the caller proves no bug; --strict makes it a failure. The first time, ${raised.checked.failure?.text}`;
       return { run: raised, doubt };
@@ -230,7 +240,11 @@ export class TrySession {
   /** Returns null if it was interrupted before the end of the first run. */
   async #runScripts(script: Script): Promise<LastRun | null> {
     let last: LastRun | null = null;
-    for (let run = 1; run <= (this.#flags.runs ?? 1) && last?.checked.failure == null; run++) {
+    for (
+      let run = 1;
+      run <= (this.#flags.runs ?? 1) && (last?.checked.failure ?? last?.checked.undecided) === undefined;
+      run++
+    ) {
       const next = await this.#runScript(script, run);
       // A run that was interrupted from outside proves nothing.
       if (this.#signal.aborted) break;
@@ -283,7 +297,10 @@ export class TrySession {
     for (const finding of findings) {
       // The verdict lists the site of such a call.
       if (failure?.kind === 'exit' && isLeftOpen(finding)) continue;
-      const name = `${finding.kind} ${finding.calls[0]?.names[0]}`;
+      const name =
+        finding.doubt === undefined
+          ? `${finding.kind} ${finding.calls[0]?.names[0]}`
+          : acceptanceFor(finding);
       if (this.#risks.has(name)) continue;
       const [traced] = await withLives([finding], trial, cluster);
       if (traced !== undefined) this.#risks.set(name, traced);
@@ -320,7 +337,7 @@ export class TrySession {
     const reason = checked.findings.filter(({ level }) => level === 'wrong').map(findingText);
     const comment = [
       this.#repeat(path),
-      ...(reason.length > 0 ? reason : [checked.failure?.text ?? '']),
+      ...(reason.length > 0 ? reason : [(checked.failure ?? checked.undecided)?.text ?? '']),
     ].join('\n');
     writeFileSync(path, scriptOf(schedule, { nodes: this.#environment.nodes.length, seed, comment }));
     return path;
@@ -348,7 +365,8 @@ export class TrySession {
     const { seed = null, runs = 0, faults = [], again = null, script = null } = last ?? {};
     const { search, runs: searched } = this.#searching ?? {};
     const unsteady = searched?.unsteady ?? [];
-    const doubt = last?.doubt ?? (failure === null ? this.#doubtWithoutFailure : null);
+    const doubt =
+      last?.doubt ?? checked.undecided?.doubt ?? (failure === null ? this.#doubtWithoutFailure : null);
     // The output of a test that saw a connection error is long, and says only that.
     const isReporting = failure !== null && (doubt === null || searched?.raised?.checked !== checked);
     const verdict = doubt !== null ? 'undecided' : failure === null ? 'pass' : 'fail';
@@ -378,6 +396,7 @@ export class TrySession {
       script,
       again,
       repeat: this.#repeat(script),
+      accept: acceptanceOfRun(checked),
       output: isReporting && trial.end.exitCode !== 0 ? trial.end.output : '',
     };
   }

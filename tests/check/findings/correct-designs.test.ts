@@ -30,12 +30,49 @@ test('a program may miss its write at a replica if it then asks the primary', ()
   assert.equal(levelsIn(recording.call(30, 'get k', { told: '"v"' })), ['stale-read risk']);
 });
 
-test('a cache entry that MGET has missed may be removed twice', () => {
-  const removedTwice = (recording: Recording): Recording =>
-    recording.call(5, 'set page old').lost(10, 'del page').call(20, 'set page new').call(30, 'del page');
-  const cache = new Recording().call(0, 'mget page stamp', { told: '[(nil), (nil)]' });
-  assert.equal(levelsIn(removedTwice(cache)), ['sent-twice risk']);
-  assert.equal(levelsIn(removedTwice(new Recording())), ['sent-twice wrong']);
+const other = { connection: 2 };
+const retried = (command: string, between: string, before = 'ping'): readonly string[] =>
+  levelsIn(new Recording().call(0, before).lost(10, command).call(20, between, other).call(30, command));
+
+test('the last writer may win: a retry that acts like one late command proves no bug', () => {
+  for (const [command = '', between = '', before] of [
+    ['set status busy', 'set status away'],
+    ['hset user status busy', 'hset user status away'],
+    ['sadd online ann', 'srem online ann'],
+    ['set hits 0', 'incr hits'],
+    ['del page', 'set page new', 'set page old'],
+  ]) {
+    assert.equal(retried(command, between, before), ['sent-twice risk'], command);
+  }
+});
+
+test('a retry is a bug if another client has relied on the first execution', () => {
+  const finish =
+    "eval if(redis.call('get',KEYS[1])=='open')then(redis.call)('set',KEYS[1],'done');return(1)end 1 job";
+  for (const [command = '', between = '', before] of [
+    ['set job open', finish],
+    ['set ticket 7', 'getdel ticket'],
+    ['del busy', 'set busy b nx', 'set busy a nx'],
+    ['del lock', 'set lock b', 'set lock a'],
+    // The other client has read the sum before it removed the key.
+    ['incrby sum 5', 'del sum'],
+  ]) {
+    assert.equal(retried(command, between, before), ['sent-twice wrong'], command);
+  }
+});
+
+test('a counter may be a version number if it grows by 1 and the program reads it without complaint', () => {
+  const weightOf = (command: string, read: string, passesOwnChecks = true): readonly unknown[] => {
+    const { events } = new Recording().lost(0, command).call(10, command).call(20, read);
+    const [finding] = findingsIn(events, { baseline: [[]], passesOwnChecks });
+    return [finding?.level, finding?.doubt !== undefined];
+  };
+  assert.equal(weightOf('incr n', 'get n'), ['risk', true]);
+  assert.equal(weightOf('hincrby n version 1', 'hgetall n'), ['risk', true]);
+  assert.equal(weightOf('incr n', 'get n', false), ['wrong', false]);
+  assert.equal(weightOf('incr n', 'get other'), ['wrong', false]);
+  assert.equal(weightOf('incrby n 5', 'get n'), ['wrong', false]);
+  assert.equal(weightOf('decr n', 'get n'), ['wrong', false]);
 });
 
 test('a SET that overwrites a later write is not explained as a counter that is too high', () => {
@@ -50,7 +87,6 @@ test('a signal may be lost if the program ends as usual', () => {
 });
 
 test('a lock may expire if both holders store the same and the program ends as usual', () => {
-  const other = { connection: 2 };
   const overtime = (write: string): Recording =>
     new Recording()
       .call(0, 'set lock a nx px 100')

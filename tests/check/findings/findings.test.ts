@@ -79,7 +79,7 @@ test('what has expired may be stored again, unless somebody deleted it meanwhile
   const storing = () => new Recording().lost(10, 'set page text PX 40');
   assert.equal(kinds(storing().call(90, 'set page text PX 40')), []);
   const deleted = storing().call(20, 'del page', { connection: 5, told: '(integer) 1' });
-  assert.equal(kinds(deleted.call(30, 'set page text PX 40')), ['sent-twice wrong']);
+  assert.equal(kinds(deleted.call(30, 'set page text PX 40')), ['sent-twice risk']);
 });
 
 test('what only time changed was not done twice: a window that slides, a mark that expired', () => {
@@ -256,10 +256,10 @@ test('a cache may be emptied twice: who finds nothing stores it anew', () => {
   assert.equal(kinds(emptying('(nil)'), new Recording()), []);
   assert.equal(
     kinds(emptying('"old"'), new Recording()),
-    ['sent-twice wrong'],
+    ['sent-twice risk'],
     'who changes what he found keeps data there',
   );
-  assert.equal(kinds(emptying('(nil)', 'rpush page new'), new Recording()), ['sent-twice wrong']);
+  assert.equal(kinds(emptying('(nil)', 'rpush page new'), new Recording()), ['sent-twice risk']);
   const stale = emptying('(nil)').lost(70, 'set page a EX 30').call(80, 'del page', { connection: 2 });
   stale.call(85, 'get page', { connection: 2, told: '(nil)' }).call(90, 'set page a EX 30');
   assert.not.ok(kinds(stale, new Recording()).includes('sent-twice wrong'));

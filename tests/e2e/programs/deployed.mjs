@@ -57,6 +57,12 @@ const PROGRAMS = {
     await strict.set('title', 'x');
     await strict.get('title');
   },
+  /** Reloads a setting when its version has changed, by any amount. */
+  async version() {
+    const known = await two.get('version');
+    await one.incr('version');
+    assert.notEqual(await two.get('version'), known);
+  },
   /** Takes a signal that it does not need, or a job that it does. */
   async pop() {
     await one.rpush('list', 'element');

@@ -116,6 +116,17 @@ test('a failure that does not happen again is undecided', async () => {
   assert.match(message, 'failed once, but not again');
 });
 
+test('a counter that may be a version number is undecided until it is accepted', async () => {
+  const body = async (): Promise<void> => {
+    await one.incr('version');
+    assert.is.not(await one.get('version'), null);
+  };
+  const { code, message } = await failureOf(body, { faults: ['reply'] });
+  assert.is(code, 'explore-undecided');
+  assert.match(message, 'accept: ["sent-twice:incr:version"]');
+  await server.explore(body, { faults: ['reply'], accept: ['sent-twice:incr:version'] });
+});
+
 test('silence-others keeps a message from an idle subscriber, whose connection stays open', async () => {
   const subscriber = new Redis(server.url, { retryStrategy: null }).on('error', () => {});
   const messages: string[] = [];

@@ -10,16 +10,18 @@
 
 import { hasTrait, type Trait } from '../../../store/kv/execution/usage.js';
 import { leavesOf } from '../../calls/recorded-reply.js';
-import { isMove } from '../change.js';
+import { isMove, type KeyChange } from '../change.js';
 import { sendsAgain } from '../client-library.js';
 import { isAddition, isConsumed, keysWorkedOff } from '../consumed.js';
 import { changesText, commandText } from '../describe.js';
 import { isDrawnForNames } from '../drawn-numbers.js';
 import type { Finding } from '../finding.js';
+import { isLikeLateCommand } from '../late-retry.js';
 import { isLease } from '../leases.js';
 import { type DataCommand, isLost, isSingle, type Operation, onlyCommand } from '../operation.js';
 import type { ProgramRecord } from '../record.js';
 import { type Replayed, replayAtOnce } from '../replay.js';
+import { mayStepVersion } from '../version-counters.js';
 import { LOCK } from './locks.js';
 
 interface Repetition {
@@ -53,8 +55,7 @@ export function sentTwice(
     if (once === undefined || twice === undefined || once.changes.length * twice.changes.length === 0)
       return [];
     if (isDelivery(first) && isLookedFor(record, first)) return [];
-    const isOfCaches = first.keys.every(key => isCache(record, key));
-    if (isOfCaches && isDeletion(first)) return [];
+    if (isDeletion(first) && first.keys.every(key => isCache(record, key))) return [];
     const known = replied.get(first.identity) ?? 0;
     const origin = originOf(record, first, known);
     if (origin === 'another event' || looks++ >= MAX_LOOKS) return [];
@@ -64,20 +65,61 @@ export function sentTwice(
     const text =
       `${commandText(first)} was executed ${record.momentOf(first.call)}, but the client got no reply${record.faultOf(first.call)}. ` +
       `The program sent it again ${gapMs} ms later${origin === 'unclear' ? ', perhaps for another event' : ''}: ${changesText(twice)}`;
-    const excuse = isDrawnForNames(record, first, once.reply)
-      ? 'The number in the lost reply stays unused, which is harmless unless the numbers must have no gaps'
-      : isOfCaches
-        ? 'A cache entry can be outdated until it expires, so use a short TTL'
-        : isAddition(first, twice) && isConsumed(twice, workedOff)
-          ? 'Let the consumer recognise duplicates by their id'
-          : (invalidatedAgain(record, twice) ??
-            signalAgain(record, first, twice) ??
-            (isOverwrite(first) ? null : briefCount(record, twice)) ??
-            excuseOf({ first, second }, once, twice));
+    const excuse = excuseOf(record, { first, second }, once, twice, workedOff);
+    const isProven = origin === 'same event' && excuse === null;
+    const mayBeVersion = isProven && record.passesOwnChecks && mayStepVersion(record, first, twice.changes);
     const remedy = `${excuse ?? cureOf(first)}; ${sendsAgain(record.libraryOf(second.call), second)}`;
-    const level = origin === 'same event' && excuse === null ? 'wrong' : 'risk';
-    return [record.finding({ kind: 'sent-twice', level, text, remedy }, [first, second])];
+    const about = {
+      kind: 'sent-twice',
+      level: isProven && !mayBeVersion ? 'wrong' : 'risk',
+      text,
+      remedy,
+    } as const;
+    return [record.finding(mayBeVersion ? { ...about, doubt: VERSION_DOUBT } : about, [first, second])];
   });
+}
+
+const VERSION_DOUBT =
+  'a retry has increased a counter twice, but the program reads this counter and ended as usual. That is harmless for a version number, and wrong for a count';
+
+/** Advice for a repetition that a correct design also has, although the data changed twice. Null if the repetition is a mistake. */
+function excuseOf(
+  record: ProgramRecord,
+  { first, second }: Repetition,
+  once: Replayed,
+  twice: Replayed,
+  workedOff: ReadonlySet<string>,
+): string | null {
+  if (isDrawnForNames(record, first, once.reply)) {
+    return 'The number in the lost reply stays unused, which is harmless unless the numbers must have no gaps';
+  }
+  if (isAddition(first, twice) && isConsumed(twice, workedOff)) {
+    return 'Let the consumer recognise duplicates by their id';
+  }
+  const isOfLock = isDeletion(first) && first.keys.some(key => LOCK.test(key));
+  if (!isOfLock && isLikeLateCommand(record, first, second)) {
+    return 'The retry overwrote a later write, as a slow command does too. Unless the last writer may win, write only if the value is still the one that you read, with WATCH or a script';
+  }
+  const advice =
+    signalAgain(record, first, twice) ??
+    (isOverwrite(first) ? null : briefCount(record, twice)) ??
+    recoveryOf(first, twice.changes);
+  if (advice !== null) return advice;
+  if (isLease(first, once.changes) && isLease(second, twice.changes)) {
+    return 'Offer work again when the time of its claim is over, and let each job change nothing if it is done twice';
+  }
+  if (!noticesRepetition(first, once, twice)) return null;
+  return `The script changed ${once.changes.length} keys the first time and fewer the second time, so it probably detects retries: make sure that it does`;
+}
+
+/** Advice for work that a lost reply has left in the store, where a worker can find it again. Null for any other operation. */
+export function recoveryOf(operation: Operation, changes: readonly KeyChange[]): string | null {
+  if (isDelivery(operation)) {
+    return 'Read the pending entries, with XREADGROUP and the id 0 or with XAUTOCLAIM: the entries of the lost reply are among them';
+  }
+  return isMove(changes)
+    ? 'Look for moved elements that no worker handles, as job queues do with stalled jobs'
+    : null;
 }
 
 /**
@@ -95,37 +137,9 @@ function signalAgain(record: ProgramRecord, operation: Operation, twice: Replaye
   return 'Make sure that an additional signal does no harm';
 }
 
-/** True if the command leaves nothing in a key that its readers could not store again. */
-const replaces = ({ command }: DataCommand): boolean =>
-  command.family === 'scripting' ||
-  (['replaces-string', 'deletes-key', 'sets-expiry'] as const).some(trait => hasTrait(command, trait));
-
 /** True if the command stores a whole string in one key. */
 const fills = ({ command }: DataCommand): boolean =>
   hasTrait(command, 'replaces-string') && command.stores !== undefined;
-
-/**
- * Advice for a repetition that only removed cache entries: texts that the program stores after a read has found nothing, also with MGET
- * or a script. Null for any other change.
- */
-function invalidatedAgain(record: ProgramRecord, { changes }: Replayed): string | null {
-  const isEntry = changes.every(({ database, key, before, after }) => {
-    if (after !== null || typeof before !== 'string' || LOCK.test(key)) return false;
-    const uses = record.operations.filter(({ keys }) => keys.includes(`${database}:${key}`));
-    const isReplaced = (each: DataCommand): boolean =>
-      each.command.access !== 'write' || (replaces(each) && !each.args.some(arg => /^nx$/i.test(arg)));
-    const isMiss = (read: Operation | undefined): boolean =>
-      leavesOf(read?.call.reply ?? null).some(({ type }) => type === 'nil');
-    // A program that stores a value after it has found one keeps data in the key.
-    const isFill = ({ commands }: Operation, at: number): boolean =>
-      !commands.some(fills) || isMiss(uses.findLast(({ isWrite }, place) => place < at && !isWrite));
-    return (
-      uses.some(use => !use.isWrite && isMiss(use)) &&
-      uses.every((use, at) => use.commands.every(isReplaced) && isFill(use, at))
-    );
-  });
-  return isEntry ? 'That costs only one more miss if the key is a cache entry' : null;
-}
 
 const DAY_MS = 86_400_000;
 
@@ -146,21 +160,6 @@ function briefCount(record: ProgramRecord, { changes }: Replayed): string | null
 export function noticesRepetition({ commands }: Operation, once: Replayed, twice: Replayed): boolean {
   const isScript = commands.length === 1 && commands[0]?.command.family === 'scripting';
   return isScript && once.changes.length > 2 && twice.changes.length <= once.changes.length / 2;
-}
-
-/** Advice for repetitions that may be correct although the data changed twice. Null if the repetition is a mistake. */
-function excuseOf({ first, second }: Repetition, once: Replayed, twice: Replayed): string | null {
-  if (isDelivery(first)) {
-    return 'Read the pending entries, with XREADGROUP and the id 0 or with XAUTOCLAIM: the entries of the lost reply are among them';
-  }
-  if (isMove(twice.changes)) {
-    return 'Look for moved elements that no worker handles, as job queues do with stalled jobs';
-  }
-  if (isLease(first, once.changes) && isLease(second, twice.changes)) {
-    return 'Offer work again when the time of its claim is over, and let each job change nothing if it is done twice';
-  }
-  if (!noticesRepetition(first, once, twice)) return null;
-  return `The script changed ${once.changes.length} keys the first time and fewer the second time, so it probably detects retries: make sure that it does`;
 }
 
 const isDeletion = ({ commands }: Operation): boolean =>

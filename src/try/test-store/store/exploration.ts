@@ -6,8 +6,9 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { RecordedEvent } from '../../../check/calls/recorded-call.js';
 import { findingsIn } from '../../../check/findings/find.js';
+import type { Finding } from '../../../check/findings/finding.js';
 import { ControlError } from '../../../cluster/rpc/control-error.js';
-import { type Acceptance, acceptanceOf, isAccepted } from '../../acceptance.js';
+import { type Acceptance, acceptanceFor, acceptanceOf, isAccepted } from '../../acceptance.js';
 import { type Coverage, coverageText } from '../../search/coverage.js';
 import { DATA_FAULTS, FAULT_KINDS, type FaultKind } from '../../search/fault-kinds.js';
 import { raceIn } from '../../search/race.js';
@@ -69,8 +70,8 @@ export class Exploration {
   #hasInjected = false;
   /** The first run in which the error of the fault reached the function. The search goes on, because it may find worse. */
   #raised: ExploreFailure | null = null;
-  /** The first failure that did not happen again. */
-  #unsteady: ExploreFailure | null = null;
+  /** The first failure that did not happen again, or the first finding that a correct design also has. */
+  #undecided: ExploreFailure | null = null;
 
   /** @throws ControlError `bad-value` */
   constructor(store: ExploredStore, spec: ExploreSpec) {
@@ -158,13 +159,13 @@ export class Exploration {
     // A finding proves the bug, even if the schedule does not repeat it.
     if (failure.isRepeatable) return failure;
     const explanation = `the function failed once, but not again with the same faults:\n${failure.explanation}`;
-    this.#unsteady ??= { ...failure, explanation };
+    this.#undecided ??= { ...failure, explanation };
     return null;
   }
 
   #verdict(): ExploreState {
     const coverage = this.#coverage;
-    const failure = this.#unsteady ?? this.#raised;
+    const failure = this.#undecided ?? this.#raised;
     if (failure !== null) return { kind: 'failed', failure, coverage };
     return this.#hasInjected ? { kind: 'passed', coverage } : { kind: 'empty', coverage };
   }
@@ -177,6 +178,13 @@ export class Exploration {
     };
   }
 
+  #noteDoubt({ lines: schedule }: Attempt, findings: readonly Finding[]): void {
+    const finding = findings.find(({ doubt }) => doubt !== undefined);
+    if (finding === undefined) return;
+    const explanation = `${finding.doubt}\n! ${finding.text}.\nIf your design allows this: accept: ${JSON.stringify([acceptanceFor(finding)])}`;
+    this.#undecided ??= { run: this.#started, symptom: 'wrong', explanation, schedule, isRepeatable: false };
+  }
+
   /** Returns null if the run did not fail. `isProven`: a finding proves the bug. */
   #check(
     attempt: Attempt,
@@ -185,11 +193,19 @@ export class Exploration {
   ): { readonly failure: ExploreFailure; readonly isProven: boolean } | null {
     const lines = new Map([...faults].map(([{ id }, line]) => [id, line]));
     const findings = isRecordComplete
-      ? findingsIn(events, { beganAtMs, faults: lines, baseline: this.#baseline })
+      ? findingsIn(events, {
+          beganAtMs,
+          faults: lines,
+          baseline: this.#baseline,
+          passesOwnChecks: end.kind === 'returned',
+        })
       : [];
     const shown = findings.filter(finding => !isAccepted(finding, this.#accepted));
     const isProven = shown.some(({ level }) => level === 'wrong');
-    if (!isProven && end.kind === 'returned') return null;
+    if (!isProven && end.kind === 'returned') {
+      this.#noteDoubt(attempt, shown);
+      return null;
+    }
     const symptom: Symptom =
       end.kind === 'hung'
         ? 'hang'
