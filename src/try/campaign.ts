@@ -28,13 +28,17 @@ import type { ProgramOptions } from './program.js';
 import { linesOf, type Schedule } from './schedule.js';
 import { isConnectionError } from './search/symptom.js';
 import { StoreReset } from './store-reset.js';
-import { longestDelayMs, runTrial, type Trial, type TrialOptions } from './trial.js';
+import type { TimeLimits } from './time-limits.js';
+import { longestDelayMs, runTrial, type SlowRun, type Trial, type TrialOptions } from './trial.js';
 
 interface CampaignOptions {
   readonly cluster: Cluster;
   /** Empties a store that is not this project's own. */
   readonly empty?: () => Promise<void>;
-  readonly program: Omit<ProgramOptions, 'output'>;
+  readonly program: Omit<ProgramOptions, 'output' | 'limitMs'>;
+  readonly limits: TimeLimits;
+  /** Called if a run under faults takes unusually long. */
+  readonly onSlow: (run: SlowRun) => void;
   readonly verdict: VerdictOptions;
   /** Options of every run that do not concern the program. */
   readonly how: Pick<TrialOptions, 'execute' | 'watch' | 'login' | 'sources'>;
@@ -135,12 +139,21 @@ export class Campaign {
   async runBaseline(): Promise<CheckedTrial> {
     const trial = await this.#try(NOTHING, 0, 'kept');
     this.#noteCheck(trial, []);
+    this.#options.limits.noteBaseline(trial);
     this.#baseline = [...this.#baseline, trial];
     return this.#check(trial);
   }
 
-  async run(script: Script, seed: number, output: ProgramOptions['output'] = 'kept'): Promise<CheckedTrial> {
-    const checked = await this.#runOnce(script, seed, output);
+  /** @param hung a run with the same faults that has reached the full time limit */
+  async run(
+    script: Script,
+    seed: number,
+    output: ProgramOptions['output'] = 'kept',
+    hung?: Trial,
+  ): Promise<CheckedTrial> {
+    const checked = await this.#runOnce(script, seed, output, hung);
+    // The first run has had its checks.
+    if (hung !== undefined && checked.failure?.kind === 'limit') return withLateRisk(checked);
     const { failure } = checked;
     // An exit status or a time limit does not say why the program failed.
     const isClear = failure !== null && failure.kind !== 'exit' && failure.kind !== 'limit';
@@ -195,8 +208,8 @@ export class Campaign {
     };
   }
 
-  async #runCheck(schedule: Schedule): Promise<Trial> {
-    const trial = await this.#try(scriptFor(schedule), 1, 'kept');
+  async #runCheck(schedule: Schedule, hung?: Trial): Promise<Trial> {
+    const trial = await this.#try(scriptFor(schedule), 1, 'kept', hung);
     this.#noteCheck(trial, schedule);
     return trial;
   }
@@ -212,8 +225,9 @@ export class Campaign {
     script: Script,
     seed: number,
     output: ProgramOptions['output'] = 'kept',
+    hung?: Trial,
   ): Promise<CheckedTrial> {
-    const trial = await this.#try(script, seed, output);
+    const trial = await this.#try(script, seed, output, hung);
     const checked = this.#check(trial);
     const isByCount = checked.failure?.kind === 'finding' && checked.failure.finding.kind === 'sent-twice';
     const isByResult =
@@ -240,10 +254,16 @@ export class Campaign {
     const { signal } = this.#options.program;
     const isOver = (): boolean =>
       signal?.aborted === true || this.#checkedMs + performance.now() - startedAt > MAX_CHECKED_MS;
-    const run = (schedule: Schedule): Promise<Trial> => this.#runCheck(schedule);
+    const isByLostReply = trial.injections.length === 1 && trial.injections[0]?.effect.kind === 'break';
     let proof: Proof | null = null;
     for (const suspect of suspects.slice(0, MAX_SUSPECTS)) {
       if (isOver()) break;
+      let hung = isByLostReply && trial.end.how === 'limit' ? trial : undefined;
+      const run = async (schedule: Schedule): Promise<Trial> => {
+        const next = await this.#runCheck(schedule, hung);
+        if (next.end.how === 'limit') hung ??= next;
+        return next;
+      };
       const baselineEvents = this.#baseline.map(({ events }) => events);
       proof = await crossCheck(suspect, { run, baseline: this.#baselineOutcomes, baselineEvents, isOver });
       if (proof !== null) break;
@@ -253,8 +273,13 @@ export class Campaign {
     return proof === null ? null : this.#check(proof.trial, proof);
   }
 
-  runUnder(schedule: Schedule, seed: number, output?: ProgramOptions['output']): Promise<CheckedTrial> {
-    return this.run(scriptFor(schedule), seed, output);
+  runUnder(
+    schedule: Schedule,
+    seed: number,
+    output?: ProgramOptions['output'],
+    hung?: Trial,
+  ): Promise<CheckedTrial> {
+    return this.run(scriptFor(schedule), seed, output, hung);
   }
 
   /** @param isOver returns true to stop the search; the shortest schedule found so far is the result */
@@ -286,10 +311,13 @@ export class Campaign {
     return { checked: last, schedule: shortest, again };
   }
 
-  async #try(script: Script, seed: number, output: ProgramOptions['output']): Promise<Trial> {
-    const { cluster, program, how } = this.#options;
+  async #try(script: Script, seed: number, output: ProgramOptions['output'], hung?: Trial): Promise<Trial> {
+    const { cluster, how, limits, onSlow } = this.#options;
+    const program = { ...this.#options.program, output, limitMs: limits.limitMs(script, hung) };
+    const isWatched = script !== NOTHING && hung === undefined && program.endAfterMs === undefined;
+    const slow = isWatched ? { slow: { afterMs: limits.slowMs, tell: onSlow } } : {};
     await this.#reset.beforeRun(script, seed);
-    const trial = await runTrial({ ...how, cluster, script, program: { ...program, output } });
+    const trial = await runTrial({ ...how, ...slow, cluster, script, program });
     await this.#reset.afterRun();
     return trial;
   }

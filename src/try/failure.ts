@@ -6,6 +6,7 @@
 import type { Finding } from '../check/findings/finding.js';
 import { type Acceptance, isAccepted } from './acceptance.js';
 import { exitText } from './exit-text.js';
+import type { TimeLimits } from './time-limits.js';
 import type { Trial } from './trial.js';
 
 /** `text` describes the failure, without a full stop. */
@@ -19,7 +20,7 @@ export interface VerdictOptions {
   readonly accepted: readonly Acceptance[];
   /** Treats every finding as a failure, including risks. */
   readonly isStrict: boolean;
-  readonly limitMs: number;
+  readonly limits: Pick<TimeLimits, 'fullMs'>;
 }
 
 /** Returns null if the program succeeded. Findings take precedence over the exit status, because they explain it. */
@@ -39,7 +40,7 @@ export function failureOf(
   if (end.how === 'limit') {
     return {
       kind: 'limit',
-      text: `the program did not finish within ${options.limitMs / 1000} s, and was stopped`,
+      text: `the program did not finish within ${options.limits.fullMs / 1000} s, and was stopped`,
     };
   }
   if (end.how === 'exited' && end.exitCode !== 0) {

@@ -34,6 +34,19 @@ export interface TrialOptions {
   /** Access to the store for faults that change keys. Absent if the server is shared. */
   readonly login?: StoreLogin;
   readonly sources?: SourceLines;
+  /** `tell` is called once if the program still runs after this time. */
+  readonly slow?: { readonly afterMs: number; readonly tell: (run: SlowRun) => void };
+}
+
+/** A run that still goes on. */
+export interface SlowRun {
+  readonly elapsedMs: number;
+  readonly limitMs: number;
+  /** The script lines that have set client faults. */
+  readonly faults: readonly string[];
+  readonly events: readonly RecordedEvent[];
+  /** Milliseconds since the epoch, as in the events. */
+  readonly nowMs: number;
 }
 
 export interface Trial {
@@ -123,7 +136,11 @@ export async function runTrial(options: TrialOptions): Promise<Trial> {
   const watcher = options.watch?.();
   const running = run(during, 0, over.signal);
   const ended = new Promise<null>(resolve => over.signal.addEventListener('abort', () => resolve(null)));
-  const end = await runs.run().finally(() => over.abort());
+  const unwatch = watchForSlowRun(options, faults);
+  const end = await runs.run().finally(() => {
+    unwatch();
+    over.abort();
+  });
   const report = await Promise.race([running.catch(unlessAborted), ended]);
   const timeline = (await watcher?.stop()) ?? null;
   const refusal = (await Promise.all(served)).find(error => error !== null);
@@ -148,6 +165,22 @@ export async function runTrial(options: TrialOptions): Promise<Trial> {
     beganAtMs,
     timeline,
   };
+}
+
+/** Returns a function that ends the watch. */
+function watchForSlowRun({ cluster, program, slow }: TrialOptions, faults: Trial['faults']): () => void {
+  if (slow === undefined || slow.afterMs >= program.limitMs) return () => {};
+  const tell = (events: readonly RecordedEvent[]): void =>
+    slow.tell({
+      elapsedMs: slow.afterMs,
+      limitMs: program.limitMs,
+      faults: [...faults.values()],
+      events,
+      nowMs: Date.now(),
+    });
+  // If the cluster cannot answer, the end of the run reports that.
+  const timer = setTimeout(() => void cluster.clients.calls().then(tell, () => {}), slow.afterMs);
+  return () => clearTimeout(timer);
 }
 
 /** Returns the longest time by which a fault of the run has delayed replies; 0 if there was no such fault. */

@@ -18,6 +18,7 @@ import {
   USUAL_FAULTS,
 } from '../../try/search/fault-kinds.js';
 import { type TryFlags, USUAL_MINUTES, USUAL_RUNS } from '../../try/session/flags.js';
+import { USUAL_LIMIT_S } from '../../try/time-limits.js';
 import { configOf, namesIn, wholeNumber } from '../arguments.js';
 import { runTry } from '../run-try.js';
 import { checkSpawnFlags, checkTargetFlags, withSpawnFlags, withTargetFlags } from '../target-flags.js';
@@ -81,7 +82,11 @@ const plainCommand = (): Command =>
         .argParser(variableIn)
         .default({}, 'REDIS_URL and the like'),
     )
-    .option('--time-limit <seconds>', 'time limit for each run', wholeNumber(1, 86_400), 120)
+    .option(
+      '--time-limit <seconds>',
+      `time limit for each run (default: ${USUAL_LIMIT_S}, or more for a slow program)`,
+      wholeNumber(1, 86_400),
+    )
     .option(
       '--stop-after <seconds>',
       'stop the program after this time; for servers and workers that do not exit',

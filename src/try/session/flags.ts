@@ -27,7 +27,8 @@ export interface TryFlags extends TargetFlags, SpawnFlags {
   readonly accept: readonly Acceptance[];
   readonly strict?: true;
   readonly env: Readonly<Record<string, string>>;
-  readonly timeLimit: number;
+  /** In seconds, for every run. Default: see `TimeLimits`. */
+  readonly timeLimit?: number;
   readonly stopAfter?: number;
   readonly nodes?: number;
   readonly port?: number;

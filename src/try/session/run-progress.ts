@@ -1,30 +1,71 @@
 /**
- * A progress line that also shows how long the current run has lasted, so that a slow or hanging program does not look like a stuck tool.
+ * Tells the user what `try` is waiting for, so that a slow or hanging program does not look like a stuck tool.
  *
  * @module
  */
-import type { ProgressLine } from '../../base/console/progress-line.js';
+import { type ProgressLine, progressLine, SILENT } from '../../base/console/progress-line.js';
+import { printableLine } from '../../base/text/printable.js';
+import { wordText } from '../../check/findings/describe.js';
+import { callsIn } from '../search/calls.js';
+import type { SlowRun } from '../trial.js';
 
 const TICK_MS = 1000;
 /** Shorter runs need no clock. */
 const LONG_RUN_S = 5;
+/** A program that always recovers slowly would get a notice in each run. Later runs get none. */
+const MAX_NOTICES = 3;
+const SHOWN_WORDS = 3;
 
-/** Repeats the last update every second, until the next update or the end. */
-export function withClock(line: ProgressLine, limitS: number): ProgressLine {
-  let timer: NodeJS.Timeout | undefined;
-  return {
-    update: (share, text) => {
-      clearInterval(timer);
-      line.update(share, text);
-      const startedAt = performance.now();
-      timer = setInterval(() => {
-        const seconds = Math.round((performance.now() - startedAt) / 1000);
-        line.update(share, seconds < LONG_RUN_S ? text : `${text} (${seconds} s, --time-limit ${limitS})`);
-      }, TICK_MS).unref();
-    },
-    end: () => {
-      clearInterval(timer);
-      line.end();
-    },
-  };
+const seconds = (ms: number): string => `${(ms / 1000).toFixed(ms < 5_000 ? 1 : 0)} s`;
+
+export class RunProgress implements ProgressLine {
+  readonly #stream: NodeJS.WriteStream | null;
+  readonly #line: ProgressLine;
+  #timer: NodeJS.Timeout | undefined;
+  #notices = 0;
+
+  /** @param stream null: nothing is printed */
+  constructor(stream: NodeJS.WriteStream | null) {
+    this.#stream = stream;
+    this.#line = stream === null ? SILENT : progressLine(stream);
+  }
+
+  /** Repeats the text every second, until the next update or the end. The time comes first, because a terminal cuts off the end. */
+  update(share: number | null, text: string): void {
+    clearInterval(this.#timer);
+    this.#line.update(share, text);
+    const startedAt = performance.now();
+    this.#timer = setInterval(() => {
+      const elapsedS = Math.round((performance.now() - startedAt) / 1000);
+      this.#line.update(share, elapsedS < LONG_RUN_S ? text : `${elapsedS} s in ${text}`);
+    }, TICK_MS).unref();
+  }
+
+  end(): void {
+    clearInterval(this.#timer);
+    this.#line.end();
+  }
+
+  tellSlowRun(run: SlowRun, baselineMs: number): void {
+    if (this.#notices++ >= MAX_NOTICES) return;
+    this.#line.end();
+    this.#stream?.write(`${slowRunText(run, baselineMs)}\n`);
+  }
+}
+
+/** @param baselineMs time of the program without faults */
+function slowRunText({ elapsedMs, limitMs, faults, events, nowMs }: SlowRun, baselineMs: number): string {
+  const last = callsIn(events).at(-1)?.event;
+  const call =
+    last === undefined
+      ? 'the program has sent no command'
+      : `last call, ${seconds(nowMs - last.atMs)} ago: ${last.args.slice(0, SHOWN_WORDS).map(wordText).join(' ')}${last.reply === null ? ', without a reply' : ''}`;
+  return [
+    `the program has run for ${seconds(elapsedMs)}; without faults it takes ${seconds(baselineMs)}`,
+    ...faults.map(line => `  fault: ${line}`),
+    `  ${call}`,
+    `  it may still recover, so try waits up to ${seconds(limitMs)}; --time-limit sets another limit`,
+  ]
+    .map(printableLine)
+    .join('\n');
 }

@@ -152,7 +152,8 @@ export class SearchRuns {
     const { failure, proof } = first.checked;
     const isByEnd = failure?.kind === 'exit' || failure?.kind === 'limit';
     if (!isByEnd || proof !== null || flags.runs === 1 || signal.aborted) return first;
-    const checked = await campaign.runUnder(first.schedule, first.seed, output);
+    const hung = failure.kind === 'limit' ? first.checked.trial : undefined;
+    const checked = await campaign.runUnder(first.schedule, first.seed, output, hung);
     if (signal.aborted) return first;
     if (checked.failure === null && lines !== undefined && lines.join() !== linesOf(first.schedule).join()) {
       return this.#seenAgain({ ...first, schedule: scheduleOf(lines) }, campaign);

@@ -5,7 +5,7 @@
  */
 import { writeFileSync } from 'node:fs';
 import { OperationFailed } from '../../base/console/cli-error.js';
-import { type ProgressLine, progressLine, SILENT } from '../../base/console/progress-line.js';
+import { progressLine, SILENT } from '../../base/console/progress-line.js';
 import { print } from '../../base/console/terminal.js';
 import { shellCommand } from '../../base/text/shell.js';
 import type { Script } from '../../cluster/chaos/script/script.js';
@@ -20,11 +20,12 @@ import { raceIn } from '../search/race.js';
 import { Search } from '../search/search.js';
 import { isConnectionError, isLeftOpen } from '../search/symptom.js';
 import { SourceLines } from '../source-lines.js';
+import { TimeLimits } from '../time-limits.js';
 import type { TryFlags } from './flags.js';
 import { runBaselines } from './job-baselines.js';
 import type { TestEnvironment } from './open-environment.js';
 import { repeatCommand } from './repeat-command.js';
-import { withClock } from './run-progress.js';
+import { RunProgress } from './run-progress.js';
 import { type SearchedRun, SearchRuns } from './search-runs.js';
 import { baselineText, findingText, foundText, type TryResult } from './try-result.js';
 import { watch, writeReport } from './write-report.js';
@@ -67,7 +68,8 @@ export class TrySession {
   readonly #environment: TestEnvironment;
   readonly #signal: AbortSignal;
   readonly #campaign: Campaign;
-  readonly #progress: ProgressLine;
+  readonly #progress: RunProgress;
+  readonly #limits: TimeLimits;
   /** Findings in runs that did not fail, once for each command. */
   readonly #risks = new Map<string, TracedFinding>();
   readonly #sources: SourceLines[] = [];
@@ -90,15 +92,14 @@ export class TrySession {
     this.#flags = flags;
     this.#environment = environment;
     this.#signal = signal;
-    this.#progress =
-      flags.json || flags.quiet ? SILENT : withClock(progressLine(process.stderr), flags.timeLimit);
+    this.#limits = new TimeLimits(flags.timeLimit);
+    this.#progress = new RunProgress(flags.json || flags.quiet ? null : process.stderr);
     this.#campaign = this.#campaignOn(environment);
     this.#otherCampaigns = others.map(other => this.#campaignOn(other));
   }
 
   #campaignOn(environment: TestEnvironment): Campaign {
     const [words, flags, signal] = [this.#words, this.#flags, this.#signal];
-    const limitMs = 1000 * flags.timeLimit;
     const sources = flags.sourceLines ? new SourceLines() : null;
     if (sources !== null) this.#sources.push(sources);
     const variables = environmentOf(environment.nodes, flags.env, environment.access);
@@ -109,11 +110,12 @@ export class TrySession {
       program: {
         words,
         environment: sources?.preloadedIn(variables) ?? variables,
-        limitMs,
         signal,
         ...(flags.stopAfter === undefined ? {} : { endAfterMs: 1000 * flags.stopAfter }),
       },
-      verdict: { accepted: flags.accept, isStrict: flags.strict === true, limitMs },
+      limits: this.#limits,
+      onSlow: run => this.#progress.tellSlowRun(run, this.#limits.baselineMs ?? 0),
+      verdict: { accepted: flags.accept, isStrict: flags.strict === true, limits: this.#limits },
       how: {
         execute: environment.execute,
         ...(sources === null ? {} : { sources }),
@@ -312,6 +314,8 @@ export class TrySession {
     const { schedule, checked, seed } = last;
     const limitMs = 1000 * this.#flags.shorten;
     if (schedule === null || checked.proof !== null || limitMs === 0) return last;
+    // Not even one run of a program that hangs would end in time.
+    if (checked.failure?.kind === 'limit' && this.#limits.fullMs >= limitMs) return last;
     const startedAt = performance.now();
     const say = this.#flags.json ? SILENT : progressLine(process.stderr);
     const isOver = (): boolean => {

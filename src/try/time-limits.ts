@@ -1,0 +1,68 @@
+/**
+ * Chooses the time limit of each run.
+ *
+ * A program that recovers late looks like one that hangs, so the first run with a fault always gets the full limit. Only the runs that
+ * repeat a hang get less: they merely show that the same fault stalls the program again.
+ *
+ * @module
+ */
+import type { Script } from '../cluster/chaos/script/script.js';
+import type { Trial } from './trial.js';
+
+export const USUAL_LIMIT_S = 120;
+/** A program that needs most of the usual limit without faults gets this multiple of its time. */
+const LIMIT_FACTOR = 3;
+/** A run is slow after this multiple of the longest run without faults, and after this time at least. */
+const SLOW_FACTOR = 10;
+const MIN_SLOW_MS = 10_000;
+/** A program that still talks to the store may recover with a periodic check. Job queues need two checks, 30 s apart. */
+const RECOVERY_MS = 60_000;
+
+const wholeSecondsMs = (ms: number): number => 1000 * Math.ceil(ms / 1000);
+
+export class TimeLimits {
+  readonly #givenMs: number | null;
+  /** Time of the longest run without faults that has ended by itself. Null before the first. */
+  baselineMs: number | null = null;
+
+  /** @param givenS the user's limit, which holds for every run */
+  constructor(givenS: number | undefined) {
+    this.#givenMs = givenS === undefined ? null : 1000 * givenS;
+  }
+
+  noteBaseline({ end }: Pick<Trial, 'end'>): void {
+    if (end.how === 'exited') this.baselineMs = Math.max(this.baselineMs ?? 0, end.elapsedMs);
+  }
+
+  get fullMs(): number {
+    return (
+      this.#givenMs ?? Math.max(1000 * USUAL_LIMIT_S, wholeSecondsMs(LIMIT_FACTOR * (this.baselineMs ?? 0)))
+    );
+  }
+
+  /** Time after which a run is unusually long. */
+  get slowMs(): number {
+    return Math.max(MIN_SLOW_MS, wholeSecondsMs(SLOW_FACTOR * (this.baselineMs ?? 0)));
+  }
+
+  /**
+   * Returns the limit for a run of this script.
+   *
+   * @param hung a run with the same faults that has reached the full limit
+   */
+  limitMs({ statements }: Pick<Script, 'statements'>, hung?: Pick<Trial, 'events' | 'beganAtMs'>): number {
+    if (hung === undefined || this.#givenMs !== null) return this.fullMs;
+    const lastAtMs = hung.events.findLast(({ kind }) => kind !== 'closed')?.atMs ?? 0;
+    const wasSilent = lastAtMs - hung.beganAtMs < this.slowMs;
+    const faultsMs = statements.reduce((sumMs, statement) => sumMs + waitMsOf(statement), 0);
+    return Math.min(this.fullMs, this.slowMs + faultsMs + (wasSilent ? 0 : RECOVERY_MS));
+  }
+}
+
+/** Returns the time for which a fault itself may keep the program waiting. */
+function waitMsOf(statement: Script['statements'][number]): number {
+  if (statement.kind !== 'command' || statement.action.kind !== 'clients-fault') return 0;
+  const { effect } = statement.action;
+  if (effect.kind === 'hold') return effect.withinMs ?? Number.POSITIVE_INFINITY;
+  return effect.kind === 'delay' ? effect.delayMs : 0;
+}

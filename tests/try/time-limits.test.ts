@@ -1,0 +1,89 @@
+/**
+ * Tests the time limits of the runs of `raftkv try`, and what it prints about a slow run.
+ *
+ * @module
+ */
+import { suite } from 'uvu';
+import * as assert from 'uvu/assert';
+import type { RecordedEvent } from '../../src/check/calls/recorded-call.js';
+import { parseScript } from '../../src/cluster/chaos/script/script.js';
+import { startCluster } from '../../src/cluster/start-cluster.js';
+import { Campaign } from '../../src/try/campaign.js';
+import type { ProgramEnd } from '../../src/try/program.js';
+import { RunProgress } from '../../src/try/session/run-progress.js';
+import { TimeLimits } from '../../src/try/time-limits.js';
+
+const test = suite('time limits of try');
+const LOST_REPLY = parseScript('clients break before reply of next lpop');
+
+function limitsAfter(elapsedMs: number, givenS?: number, how: ProgramEnd['how'] = 'exited'): TimeLimits {
+  const limits = new TimeLimits(givenS);
+  limits.noteBaseline({ end: { how, elapsedMs, exitCode: 0, output: '', leftProcesses: false } });
+  return limits;
+}
+
+/** A run that began at 0, made its last call at this time, and was stopped after two minutes. */
+const hungAfter = (atMs: number) => ({
+  beganAtMs: 0,
+  events: [
+    { kind: 'call', atMs },
+    { kind: 'closed', atMs: 120_000 },
+  ] as unknown as RecordedEvent[],
+});
+
+test('a fast program gets two minutes to recover, and a slow one three times its own time', () => {
+  assert.is(limitsAfter(300).limitMs(LOST_REPLY), 120_000);
+  assert.is(limitsAfter(99_900).limitMs(LOST_REPLY), 300_000);
+  assert.is(limitsAfter(120_000, undefined, 'limit').limitMs(LOST_REPLY), 120_000);
+});
+
+test('the repeat of a hang is short, unless the program still sent calls or the faults make it wait', () => {
+  assert.is(limitsAfter(300).limitMs(LOST_REPLY, hungAfter(400)), 10_000);
+  assert.is(limitsAfter(4_000).limitMs(LOST_REPLY, hungAfter(20_000)), 40_000);
+  assert.is(limitsAfter(30_000).limitMs(LOST_REPLY, hungAfter(400)), 120_000);
+  assert.is(limitsAfter(300).limitMs(LOST_REPLY, hungAfter(90_000)), 70_000);
+  const held = parseScript('clients hold next set until get within 10s\nclients delay 500ms of next get');
+  assert.is(limitsAfter(300).limitMs(held, hungAfter(400)), 20_500);
+});
+
+test('a limit that the user has set holds for every run', () => {
+  assert.is(limitsAfter(20_000, 30).limitMs(LOST_REPLY), 30_000);
+  assert.is(limitsAfter(300, 300).limitMs(LOST_REPLY, hungAfter(400)), 300_000);
+});
+
+/** Every run is slow at once. */
+class Impatient extends TimeLimits {
+  override get slowMs(): number {
+    return 1;
+  }
+}
+
+test('a slow run goes on, and the user learns its fault and its limit', async () => {
+  const cluster = await startCluster({ nodes: 1, threads: 'one' });
+  const stop = new AbortController();
+  let printed = '';
+  const progress = new RunProgress({ write: (text: string) => (printed += text) } as never);
+  const limits = new Impatient(undefined);
+  try {
+    const { trial } = await new Campaign({
+      cluster,
+      program: { words: ['sleep', '100'], environment: {}, signal: stop.signal },
+      limits,
+      onSlow: run => {
+        progress.tellSlowRun(run, 300);
+        stop.abort('SIGTERM');
+      },
+      verdict: { accepted: [], isStrict: false, limits },
+      how: {},
+    }).run(LOST_REPLY, 1);
+    assert.is(trial.end.how, 'called-off');
+    assert.match(
+      printed,
+      /takes 0\.3 s\n {2}fault: clients break before reply of next lpop\n.*no command\n.* up to 120 s/,
+    );
+  } finally {
+    await cluster.stop();
+  }
+});
+
+test.run();
