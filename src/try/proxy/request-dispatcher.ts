@@ -162,8 +162,10 @@ export class RequestDispatcher implements Turn {
       } else if (this.#next !== null) {
         const { args, frame, clearance } = this.#next;
         this.#next = null;
-        watch?.takeNext();
-        this.#start(args, frame, clearance);
+        // While a fault held the request, another client may have written its keys.
+        const wasHeld = watch?.takeNext() != null;
+        if (wasHeld) this.#receivedAtMs = performance.now();
+        this.#start(args, frame, wasHeld ? null : clearance);
       } else if (!this.#requests.next(this.#readsAll())) break;
     }
   }

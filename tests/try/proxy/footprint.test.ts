@@ -4,106 +4,18 @@
  * @module
  */
 import { existsSync } from 'node:fs';
-import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { COMMAND_TABLE } from '../../../src/cluster/gateway/commands/lookup.js';
-import { greetTarget } from '../../../src/try/proxy/greet-target.js';
-import type { Relay } from '../../../src/try/proxy/relay.js';
+import { FaultList } from '../../../src/cluster/clients/fault-list.js';
 import { finishRestore } from '../../../src/try/proxy/shared/finish-restore.js';
-import { Footprint } from '../../../src/try/proxy/shared/footprint.js';
 import { ServerData } from '../../../src/try/proxy/shared/server-data.js';
 import { encode, RawClient, until } from '../../cluster/gateway/helpers.js';
 import { hasProgram } from '../../helpers/serve.js';
-import { isRedisInstalled, RedisProcess } from '../../store/kv/redis-process.js';
-import { keepCopiesApart } from './copies-folder.js';
+import { RedisProcess } from '../../store/kv/redis-process.js';
 import { buildModule } from './index-module.js';
-import { freePort, openRelay } from './redis-setup.js';
+import { freePort } from './redis-setup.js';
+import { BEFORE, dataIn, library, send, withSharedRedis } from './shared-redis.js';
 
-interface Context {
-  redis: RedisProcess;
-  port: number;
-}
-
-/** Data of the server before any client came. */
-const BEFORE = [
-  ['select', '0'],
-  ['set', 'text', 'a\r\nb'],
-  ['rpush', 'list', 'a', 'b'],
-  ['zadd', 'scores', '1.5', 'a'],
-  ['set', 'brief', 'v', 'px', '3600000'],
-  ['select', '3'],
-  ['set', 'text', 'in 3'],
-];
-
-for (const version of [7, 8]) {
-  const test = suite<Context>(`what clients write to Redis ${version} is taken back`);
-  if (!isRedisInstalled(version)) {
-    test.skip('it is not installed', () => undefined);
-    test.run();
-    continue;
-  }
-  test.before(async context => {
-    context.port = await freePort();
-    context.redis = await RedisProcess.start(context.port, version);
-  });
-  keepCopiesApart(test);
-  /** What the gateway has told the user in this test. */
-  const told: string[] = [];
-  test.after(({ redis }) => redis.stop());
-  test.after.each(async ({ redis }) => {
-    told.length = 0;
-    for (const command of [
-      ['flushall'],
-      ['function', 'flush'],
-      ['select', '0'],
-      ['acl', 'setuser', 'default', '+@all'],
-    ])
-      await redis.call(command);
-  });
-
-  /** Opens a gateway in front of the server as it is, and closes it after `use`. */
-  async function inFront(
-    port: number,
-    use: (relay: Relay, footprint: Footprint) => Promise<void>,
-  ): Promise<void> {
-    const target = { host: '127.0.0.1', port };
-    const footprint = new Footprint(await greetTarget(target), COMMAND_TABLE, target, text =>
-      told.push(text),
-    );
-    const relay = await openRelay(port, { footprint });
-    try {
-      await use(relay, footprint);
-    } finally {
-      footprint.close();
-      await relay.close();
-    }
-  }
-
-  /** Sends the commands in one pipeline and waits for all replies. */
-  async function send(port: number, ...commands: readonly (readonly string[])[]): Promise<string> {
-    const client = await RawClient.open(port);
-    client.send([...commands, ['echo', 'the end']].map(encode).join(''));
-    await until('the replies', () => client.received.includes('the end'));
-    client.close();
-    return client.received;
-  }
-
-  async function dataIn(redis: RedisProcess): Promise<readonly unknown[]> {
-    const all: unknown[] = [];
-    for (const database of ['0', '3', '5']) {
-      await redis.call(['select', database]);
-      for (const key of ((await redis.call(['keys', '*'])) as string[]).sort()) {
-        all.push([
-          database,
-          key,
-          await redis.call(['dump', key]),
-          Number(await redis.call(['ttl', key])) > 0,
-        ]);
-      }
-    }
-    return all;
-  }
-
+withSharedRedis('what clients write is taken back', ({ test, version, told, inFront }) => {
   test('changed, deleted, renamed and new keys, in several databases', async ({ redis, port }) => {
     for (const command of BEFORE) await redis.call(command);
     const before = await dataIn(redis);
@@ -172,9 +84,6 @@ for (const version of [7, 8]) {
     });
     await redis.call(['acl', 'setuser', 'default', '+monitor']);
   });
-
-  const library = (reply: string): string =>
-    `#!lua name=lib\nredis.register_function('f', function() redis.call('del', 'list') return '${reply}' end)`;
 
   const SWEEPING: Readonly<Record<string, readonly (readonly string[])[]>> = {
     FLUSHDB: [['flushdb'], ['set', 'text', 'new']],
@@ -293,32 +202,35 @@ for (const version of [7, 8]) {
       }).finally(() => worker.close());
     });
 
-  /** Lets the server evict while `use` runs. */
-  async function evicting(redis: RedisProcess, limit: string, use: () => Promise<void>): Promise<void> {
-    await redis.call(['config', 'set', 'maxmemory-policy', 'allkeys-lru', 'maxmemory', limit]);
-    try {
-      await use();
-    } finally {
-      await redis.call(['config', 'set', 'maxmemory-policy', 'noeviction', 'maxmemory', '0']);
-    }
-  }
+  test('a key that another client creates while a fault holds the write is copied', async ({
+    redis,
+    port,
+  }) => {
+    await inFront(port, async (relay, footprint) => {
+      const faults = new FaultList({ seed: 1, onExpired: () => undefined });
+      const about = { clients: {}, next: 1, probability: 1, forMs: null };
+      faults.add({ ...about, commands: { name: 'set', key: null }, effect: { kind: 'silence' } });
+      relay.clients.setClientFaults(faults.shared);
+      const replies = send(relay.port, ['set', 'lock', 'program']);
+      await until('the fault', () => relay.clients.clients()[0]?.state === 'held');
+      await redis.call(['set', 'lock', 'theirs']);
+      relay.clients.setClientFaults([]);
+      await replies;
+      await footprint.reset();
+      assert.equal([await redis.call(['get', 'lock']), told], ['theirs', []]);
+    });
+  });
 
-  test('evicted keys of all databases are restored', async ({ redis, port }) => {
-    for (const command of BEFORE) await redis.call(command);
-    const before = await dataIn(redis);
-    await evicting(redis, '30mb', () =>
-      inFront(port, async (relay, footprint) => {
-        await footprint.survey();
-        assert.match(told.join(), /^warning: .*allkeys-lru/);
-        await redis.call(['config', 'set', 'maxmemory-policy', 'allkeys-random']);
-        // The server evicts until the large key is gone, so each round takes other keys with it by chance.
-        do await send(relay.port, ['setrange', 'large', '40000000', 'x']);
-        while ((await dataIn(redis)).length >= before.length);
-        await footprint.reset();
-        assert.equal(await dataIn(redis), before);
-        assert.match(told.at(-1) ?? '', /^the server evicted \d+ keys .*\(evicted_keys\)$/);
-      }),
-    );
+  test('MIGRATE with the option KEYS has no empty key', async ({ redis, port }) => {
+    await inFront(port, async (relay, footprint) => {
+      await redis.call(['set', 'filled', '1']);
+      assert.match(
+        await send(relay.port, ['migrate', '127.0.0.1', String(port), '', '0', '1', 'keys', 'none']),
+        /^\+NOKEY/,
+      );
+      await footprint.reset();
+      assert.equal(told, []);
+    });
   });
 
   test('a client that waits in BLPOP does not take from a restored list', async ({ redis, port }) => {
@@ -356,64 +268,6 @@ for (const version of [7, 8]) {
         );
       });
     }
-  });
-
-  test('in a large database, only commands that name their keys pass', async ({ redis, port }) => {
-    await redis.call(['eval', 'for i = 1, 50002 do redis.call("set", i, i) end', '0']);
-    await inFront(port, async (relay, footprint) => {
-      const unlock = 'if redis.call("get", KEYS[1]) == ARGV[1] then return redis.call("del", KEYS[1]) end';
-      const replies = await send(
-        relay.port,
-        ['eval', unlock, '1', '7', '7'],
-        ['flushdb'],
-        ['eval', 'redis.call("del", ARGV[1])', '0', '8'],
-      );
-      assert.match(replies, /^:1\r\n-ERR .* FLUSHDB.* 50,00[12] keys.*\r\n-ERR .* EVAL/);
-      await footprint.reset().catch(() => {});
-      assert.is(await redis.call(['dbsize']), 50_002);
-    });
-  });
-
-  test('beside a large database, nothing passes that could change it', async ({ redis, port }) => {
-    await redis.call(['eval', 'for i = 1, 50002 do redis.call("set", i, i) end', '0']);
-    const wipe = String(await redis.call(['script', 'load', 'redis.call("flushall")']));
-    const source = 'return redis.call("incr", KEYS[1])';
-    const count = ['evalsha', String(await redis.call(['script', 'load', source])), '1', 'n'];
-    await redis.call(['function', 'load', library('x').replace("'del', 'list'", "'flushall'")]);
-    await inFront(port, async (relay, footprint) => {
-      const asked = await send(
-        relay.port,
-        ['select', '5'],
-        ['evalsha', wipe, '0'],
-        count,
-        ['script', 'load', source],
-        count,
-      );
-      assert.match(asked, /^\+OK\r\n(-NOSCRIPT .*\r\n){2}\$40\r\n\w+\r\n:1\r\n/);
-      await footprint.reset();
-      const refused = await send(
-        relay.port,
-        ['select', '5'],
-        ['fcall', 'f', '0'],
-        ['multi'],
-        ['evalsha', wipe, '0'],
-        ['exec'],
-      );
-      assert.match(refused, /refused FCALL[\s\S]*refused EVALSHA/);
-      await footprint.reset().catch(() => {});
-      const used = Number(/used_memory:(\d+)/.exec(await send(port, ['info', 'memory']))?.[1]);
-      for (const [times, reply] of [
-        [10, /^\+OK/],
-        [1.5, /^-ERR .* evicts keys \(allkeys-lru\)/],
-      ] as const) {
-        await evicting(redis, String(Math.round(times * used)), async () => {
-          await footprint.survey();
-          assert.match(await send(relay.port, ['set', 'new', '1']), reply);
-          await footprint.reset().catch(() => {});
-        });
-      }
-      assert.is(await redis.call(['dbsize']), 50_002);
-    });
   });
 
   /** Like `inFront`, for a server that only this test uses. */
@@ -484,5 +338,4 @@ for (const version of [7, 8]) {
       assert.equal(await redis.call(['keys', '*']), ['old']);
     });
   });
-  test.run();
-}
+});

@@ -10,7 +10,7 @@ import type { Target } from '../open-server.js';
 import { BlockedMoves } from './blocked-moves.js';
 import type { CopyFile } from './copy-file.js';
 import { type Fingerprint, fingerprintOf, isUnchanged, type KeyState, MISSING } from './key-state.js';
-import { type Entry, isUsed, Ledger, needsCopy } from './ledger.js';
+import { type Entry, isLasting, isUsed, Ledger, needsCopy } from './ledger.js';
 import { Monitor } from './monitor.js';
 import { batchesOf, type ServerData } from './server-data.js';
 import { FUNCTIONS, type Place, placesOf, type WriteEffect, type WriteEffects } from './write-effect.js';
@@ -21,8 +21,11 @@ const MAX_BYTES = 128 * 1024 * 1024;
 
 /** Thrown if a copy of whole databases would be too large. */
 export class TooLarge extends ControlError {
+  readonly what: string;
+
   constructor(what: string) {
     super('refused', `it could change any key, and ${what}`);
+    this.what = what;
   }
 }
 
@@ -33,6 +36,7 @@ export interface CopierParts {
   readonly effects: WriteEffects;
   /** Whether the server's MONITOR shows all its clients. */
   readonly mayMonitor: boolean;
+  readonly mayEvict: () => boolean;
   /** Called when keys need a new fingerprint. */
   readonly onDue: () => void;
 }
@@ -60,6 +64,8 @@ export class Copier {
   /** Whether MONITOR has shown all commands of this round, and no write of another client among them. */
   #isAlone = true;
   #hasCheckedRestore = false;
+  /** An existing key that has a copy, as long as nobody has checked that the server accepts RESTORE. */
+  #unchecked: Place | null = null;
   #isMonitorRefused: boolean;
 
   constructor(parts: CopierParts) {
@@ -74,6 +80,18 @@ export class Copier {
   /** Whether `prepare` has nothing to do. */
   get isPrepared(): boolean {
     return this.monitor !== null && (this.isMonitored || this.#isMonitorRefused);
+  }
+
+  get isRestoreInDoubt(): boolean {
+    return this.#unchecked !== null;
+  }
+
+  /** Must be called before the program changes an existing key. @throws ControlError `refused` if the server would refuse RESTORE */
+  async checkRestore(): Promise<void> {
+    if (this.#unchecked === null) return;
+    await this.#parts.data.checkRestore(this.#unchecked);
+    this.#unchecked = null;
+    this.#hasCheckedRestore = true;
   }
 
   /** Whether every key of the database has a valid copy. */
@@ -188,6 +206,7 @@ export class Copier {
     this.ledger.keepOnly(entries);
     for (const all of [this.due, this.#followed, this.#stale]) all.clear();
     this.#hasCheckedRestore = false;
+    this.#unchecked = null;
     this.#isAlone = entries.length === 0;
   }
 
@@ -213,10 +232,9 @@ export class Copier {
     const present = new Map<number, ReadonlySet<string>>();
     for (const database of this.ledger.whole) present.set(database, await this.#parts.data.keys(database));
     await this.settle();
-    return this.ledger.entries([...present.keys()]).filter(({ database, key, copy, otherWrites }) => {
-      if (copy?.value == null || otherWrites > 0 || present.get(database)?.has(key) === true) return false;
-      return copy.expiresAtMs === 0 || copy.expiresAtMs > Date.now();
-    });
+    return this.ledger
+      .entries([...present.keys()])
+      .filter(entry => isLasting(entry) && present.get(entry.database)?.has(entry.key) !== true);
   }
 
   #mayRenew(entry: Entry): boolean {
@@ -231,9 +249,11 @@ export class Copier {
       if (bytes > maxBytes)
         throw new TooLarge(`the data is too large to copy (at most ${MAX_BYTES / 2 ** 20} MB)`);
       const existing = readings.find(({ entry, state }) => state.value !== null && entry.database >= 0);
-      if (existing !== undefined && !this.#hasCheckedRestore) {
-        await this.#parts.data.checkRestore(existing.entry);
-        this.#hasCheckedRestore = true;
+      if (!this.#hasCheckedRestore) this.#unchecked ??= existing?.entry ?? null;
+      // If the server has evicted the key, its older copy is the only one. Another client may also have deleted it.
+      for (const { entry, state } of readings) {
+        if (state.value === null && !this.isMonitored && this.#parts.mayEvict() && isLasting(entry))
+          Object.assign(entry, { isNamed: true, otherWrites: 1 });
       }
       // A script that was already on its way may have written a key meanwhile. That key keeps its older copy.
       const copies = readings

@@ -3,14 +3,16 @@
  *
  * @module
  */
+import { messageOf } from '../../../base/text/errors.js';
 import type { CommandArguments } from '../../../store/engine/engine.js';
 import { type Copier, TooLarge } from './copier.js';
 import type { CopyFile } from './copy-file.js';
 import type { Evictions } from './evictions.js';
 import { isUsed, needsCopy } from './ledger.js';
+import { evictableText } from './restore-texts.js';
 import { type ScriptReach, ScriptReaches } from './script-reach.js';
 import { listOf, type ServerData } from './server-data.js';
-import { type Place, placesOf, type WriteEffect, type WriteEffects } from './write-effect.js';
+import { limitsMemory, type Place, placesOf, type WriteEffect, type WriteEffects } from './write-effect.js';
 
 /** A command that can change data. */
 export interface Write {
@@ -21,6 +23,9 @@ export interface Write {
   /** How far the command can write beyond the keys that it names. */
   reach: ScriptReach;
 }
+
+/** Thrown if a write could make the server evict keys that have no copy. The message names the ways out. */
+export class MayEvict extends Error {}
 
 interface CoverageParts {
   readonly copier: Copier;
@@ -40,10 +45,11 @@ export class Coverage {
   /** Databases that are known to contain keys in this round. */
   readonly #filled = new Set<number>();
   #databases: readonly number[] | null = null;
-  /** Whether all databases together were too large to copy in this round. */
-  #isServerLarge = false;
+  /** Why all databases together could not be copied in this round. */
+  #serverFailure: unknown = null;
   /** All commands that the server executed before this time are known. */
   #settledAtMs = 0;
+  #hasBegun = false;
 
   constructor({ copier, data, effects, evictions, file }: CoverageParts) {
     this.#copier = copier;
@@ -57,40 +63,53 @@ export class Coverage {
   /** Must be called after each restore. */
   nextRound(): void {
     this.#filled.clear();
-    this.#isServerLarge = false;
+    this.#serverFailure = null;
+    this.#hasBegun = false;
+  }
+
+  /** Whether `beginRound` has nothing to do. */
+  get hasBegun(): boolean {
+    return this.#hasBegun;
+  }
+
+  /** Must be called before each write that is not covered, and before MULTI, because queued commands already take memory. */
+  async beginRound(): Promise<void> {
+    if (this.#hasBegun) return;
+    await this.#evictions.look();
+    if (this.#evictions.policy !== null) await this.#tryWholeServer();
+    this.#hasBegun = true;
   }
 
   /** Returns null if the command changes no data. */
   writeOf(args: CommandArguments, database: number): Write | null {
+    if (/^(?:script|function)$/i.test(args[0] ?? '')) this.#scripts.learn(args);
     const effect = this.#effects.of(args, database);
-    if (effect !== null) {
-      return {
-        args,
-        database,
-        effect,
-        reach: effect.kind === 'script' ? this.#scripts.of(args) : 'named-keys',
-      };
-    }
-    if (args.length === 3 && /^script load$/i.test(`${args[0]} ${args[1]}`))
-      this.#scripts.learn(args[2] ?? '');
-    return null;
+    if (effect === null) return null;
+    return {
+      args,
+      database,
+      effect,
+      reach: effect.kind === 'script' ? this.#scripts.of(args) : 'named-keys',
+    };
   }
 
   /** Whether all that the command can change has a valid copy. @param sinceMs when the gateway received it, by `performance.now` */
-  isCovered({ effect, reach, database }: Write, sinceMs: number): boolean {
+  isCovered({ args, effect, reach, database }: Write, sinceMs: number): boolean {
     const copier = this.#copier;
     if (!copier.isMonitored || (effect.kind !== 'keys' && effect.kind !== 'script')) return false;
+    if (effect.places.length === 0 && limitsMemory(args)) return false;
     // The gateway must know what other clients wrote before the program sent this command.
     const isSettled = this.#settledAtMs >= sinceMs;
     if (this.#evictions.policy !== null && !(isSettled && this.hasWholeServer)) return false;
     if (reach !== 'named-keys') {
-      const isLocal = reach === 'database' || (reach === 'unknown' && this.#isServerLarge);
-      const databases = isLocal ? [database] : this.#databases;
+      const databases = reach === 'database' ? [database] : this.#databases;
+      if (copier.isRestoreInDoubt) return false;
       if (!isSettled || databases?.every(each => copier.hasWhole(each)) !== true) return false;
     }
     return effect.places.every(place => {
       const entry = copier.ledger.find(place);
       if (entry === undefined) return isSettled && copier.ledger.whole.has(place.database);
+      if (copier.isRestoreInDoubt && entry.copy?.value != null) return false;
       return entry.isMonitored && (isUsed(entry) || (isSettled && !needsCopy(entry)));
     });
   }
@@ -99,18 +118,20 @@ export class Coverage {
     return this.#databases?.every(each => this.#copier.hasWhole(each)) === true;
   }
 
-  /** @throws TooLarge, ControlError `refused` */
+  /** @throws TooLarge, MayEvict, ControlError `refused` */
   async copyFor(write: Write): Promise<void> {
     const copier = this.#copier;
     const startedAtMs = performance.now();
     if (write.effect.kind === 'unknown') await this.#askServer(write);
-    if (write.reach === 'unseen') write.reach = await this.#reachOfUnseen(write.args);
+    else if (write.effect.kind === 'script') write.reach = await this.#reachOfScript(write);
     const { effect, reach, database } = write;
     if (effect.kind === 'replace') throw new TooLarge('no copy can take that back');
     const isIdle = effect.kind === 'keys' && effect.places.length === 0;
-    if (this.#evictions.policy !== null && !isIdle) await this.#copyEvictable(write.args);
+    if (limitsMemory(write.args)) await this.#copyBeforeLimit();
+    else if (this.#evictions.policy !== null && !isIdle) await this.#copyEvictable(write.args);
     if ('places' in effect) {
-      if (reach !== 'named-keys') await this.#copyReach(reach, database);
+      if (reach !== 'named-keys')
+        await copier.copyDatabases(reach === 'database' ? [database] : await this.#allDatabases(), false);
       const places = await this.#existing(effect.places, database);
       write.effect = { ...effect, places };
       await this.#findEmpty(places);
@@ -123,6 +144,11 @@ export class Coverage {
       if (databases.every(each => all.includes(each))) await copier.copyDatabases(databases, true);
       else write.effect = { kind: 'keys', places: [] };
     }
+    const isHarmless =
+      reach === 'named-keys' &&
+      'places' in effect &&
+      effect.places.every(place => copier.ledger.find(place)?.copy?.value == null);
+    if (!isHarmless) await copier.checkRestore();
     this.#settledAtMs = startedAtMs;
   }
 
@@ -148,46 +174,49 @@ export class Coverage {
   }
 
   /** The server tells the source of its functions, but not that of its cached scripts. */
-  async #reachOfUnseen(args: CommandArguments): Promise<ScriptReach> {
-    if (args[0]?.toLowerCase() !== 'fcall') return this.#scripts.of(args);
+  async #reachOfScript({ args, reach }: Write): Promise<ScriptReach> {
+    const name = args[0]?.toLowerCase();
+    // Meanwhile, the gateway may have seen the source or the server's list of commands.
+    if (name === 'eval' || name === 'evalsha') return this.#scripts.of(args);
+    // Another client may replace the function before it runs.
+    if (name !== 'fcall' || (await this.#tryWholeServer())) return 'server';
     const libraries = await this.#data.libraries().catch(() => null);
-    if (libraries === null) return 'unseen';
-    const reach = this.#scripts.of(args, libraries.map(([, code]) => code).join('\n'));
-    // FUNCTION LOAD may come first, in the same transaction or from another connection.
-    return reach === 'server' ? reach : 'unknown';
+    return libraries === null ? reach : this.#scripts.ofFunctions(libraries.map(([, code]) => code));
   }
 
-  /** A server that evicts needs a copy of all keys. If that is too large, it must be far from its memory limit. */
+  /** A server that may evict needs a copy of all keys. Without one, it must be known to stay far from its memory limit. */
   async #copyEvictable(args: CommandArguments): Promise<void> {
-    if (await this.#tryWholeServer()) return;
-    if (await this.#evictions.hasRoomFor(args.reduce((bytes, { length }) => bytes + length, 0))) return;
-    throw new TooLarge(
-      `the server evicts keys (${this.#evictions.policy}), uses more than half of its maxmemory, and cannot be copied as a whole`,
+    const { policy } = this.#evictions;
+    if (policy === null || (await this.#tryWholeServer()) || (await this.#evictions.hasRoomFor(args))) return;
+    const failure = this.#serverFailure;
+    throw new MayEvict(
+      evictableText(policy, failure instanceof TooLarge ? failure.what : messageOf(failure)),
     );
+  }
+
+  async #copyBeforeLimit(): Promise<void> {
+    if (!(await this.#tryWholeServer())) throw this.#serverFailure;
+    this.#evictions.policy ??= 'unknown';
+    this.#noteEvictable();
   }
 
   /** Returns whether all databases have a copy. */
   async #tryWholeServer(): Promise<boolean> {
-    if (this.#isServerLarge) return false;
+    if (this.#serverFailure !== null) return false;
     try {
       const all = await this.#allDatabases();
       const isNew = !all.every(each => this.#copier.ledger.whole.has(each));
       await this.#copier.copyDatabases(all, false);
-      // After a crash, the next process must compare all keys to find the evicted ones.
-      if (isNew && this.#evictions.policy !== null) for (const each of all) this.#file.noteScripted(each);
-    } catch {
-      this.#isServerLarge = true;
+      if (isNew && this.#evictions.policy !== null) this.#noteEvictable();
+    } catch (error) {
+      this.#serverFailure = error;
     }
-    return !this.#isServerLarge;
+    return this.#serverFailure === null;
   }
 
-  async #copyReach(reach: ScriptReach, database: number): Promise<void> {
-    const copier = this.#copier;
-    if (reach === 'server' || reach === 'unseen')
-      return copier.copyDatabases(await this.#allDatabases(), false);
-    await copier.copyDatabases([database], false);
-    // Few scripts leave their database. If one does so here without a copy, MONITOR shows it, and the keys are named.
-    if (reach === 'unknown') await this.#tryWholeServer();
+  /** After a crash, the next process must compare all keys to find the evicted ones. */
+  #noteEvictable(): void {
+    for (const database of this.#databases ?? []) this.#file.noteScripted(database);
   }
 
   async #allDatabases(): Promise<readonly number[]> {

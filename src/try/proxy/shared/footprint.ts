@@ -18,11 +18,11 @@ import type { TargetFacts } from '../greet-target.js';
 import type { Target } from '../open-server.js';
 import { Copier, TooLarge } from './copier.js';
 import { CopyFile, newCopyPath } from './copy-file.js';
-import { Coverage, type Write } from './coverage.js';
+import { Coverage, MayEvict, type Write } from './coverage.js';
 import { Evictions } from './evictions.js';
 import { finishEarlier, worthKeeping } from './finish-restore.js';
 import { type Entry, isUsed } from './ledger.js';
-import { type RestoreResult, restoreKeys } from './restore-keys.js';
+import { restoreWithEvicted } from './restore-evicted.js';
 import {
   evictedText,
   failedText,
@@ -97,6 +97,7 @@ export class Footprint {
       file: this.#file,
       effects,
       mayMonitor: !facts.isRaftkv,
+      mayEvict: () => this.#evictions.policy !== null,
       onDue: () => this.#planFingerprints(),
     });
     this.#coverage = new Coverage({
@@ -144,17 +145,21 @@ export class Footprint {
    * @returns the round in which the copies are valid; rejects with the reason if the commands must not go to the server
    */
   cover(writes: readonly Write[], sinceMs: number, isSingle: boolean): Promise<number> | null {
-    const isReady = this.#resets === 0 && !this.#isClosed && this.#copier.isPrepared;
+    const isReady =
+      this.#resets === 0 && !this.#isClosed && this.#copier.isPrepared && this.#coverage.hasBegun;
     if (isReady && writes.every(write => this.#coverage.isCovered(write, sinceMs))) return null;
     return this.#inTurn(async () => {
       if (this.#isClosed) throw new ControlError('refused', 'the gateway is stopped');
       for (const write of writes.length === 0 ? [null] : writes) {
         try {
           await this.#copier.prepare();
+          await this.#coverage.beginRound();
           if (write !== null && !this.#coverage.isCovered(write, sinceMs))
             await this.#coverage.copyFor(write);
         } catch (error) {
           const name = printableLine(write?.args[0] ?? 'MULTI').toUpperCase();
+          const refused = `the gateway refused ${name}, because`;
+          if (error instanceof MayEvict) throw new ControlError('refused', `${refused} ${error.message}`);
           if (isSingle && name === 'EVALSHA' && write?.reach === 'unseen') {
             if (!this.#hasAskedForSource) this.#report(NO_SCRIPT_TEXT);
             this.#hasAskedForSource = true;
@@ -162,7 +167,7 @@ export class Footprint {
           }
           const why =
             error instanceof TooLarge ? error.message : `its data could not be copied: ${messageOf(error)}`;
-          throw new ControlError('refused', `the gateway refused ${name}, because ${why}. ${WAYS_OUT}`);
+          throw new ControlError('refused', `${refused} ${why}. ${WAYS_OUT}`);
         }
       }
       return this.round;
@@ -290,7 +295,8 @@ export class Footprint {
       await copier.takeFingerprints(entry => !entry.isMonitored).catch(() => {});
       await copier.claimUnobserved().catch(() => {});
     }
-    const { kept, failed } = await this.#restoreWithEvicted();
+    const { kept, failed, evicted } = await restoreWithEvicted(this.#data, copier, this.#evictions);
+    if (evicted > 0) this.#report(evictedText(evicted, this.#coverage.hasWholeServer));
     const saved = worthKeeping(kept);
     for (const entry of saved) {
       const name = `${entry.database}:${entry.key}`;
@@ -309,21 +315,6 @@ export class Footprint {
     this.#coverage.nextRound();
     this.#file.replace([...this.#kept.values(), ...open]);
     return failed.length === 0 ? null : failedText(failed, this.path);
-  }
-
-  /** Also restores evicted keys. That can evict others, which keep their copies on disk. */
-  async #restoreWithEvicted(): Promise<RestoreResult> {
-    const copier = this.#copier;
-    const vanished = (): Promise<readonly Entry[]> => copier.vanished().catch(() => []);
-    const before = await this.#evictions.look();
-    if (before > 0) for (const entry of await vanished()) entry.isNamed = true;
-    const result = await restoreKeys(this.#data, copier.ledger, { settle: () => copier.settle() });
-    const during = await this.#evictions.look();
-    const named = new Set([...result.kept, ...result.failed].map(({ entry }) => entry));
-    for (const entry of during > 0 ? await vanished() : [])
-      if (!named.has(entry)) result.kept.push({ entry, reason: 'evicted' });
-    if (before + during > 0) this.#report(evictedText(before + during, this.#coverage.hasWholeServer));
-    return result;
   }
 
   /** A command that still waits for data would take it from a restored key. */

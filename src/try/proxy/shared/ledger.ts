@@ -30,6 +30,10 @@ export const isUsed = (entry: Entry): boolean => entry.isNamed || entry.ownWrite
 export const needsCopy = (entry: Entry): boolean =>
   !isUsed(entry) && (entry.copy === null || entry.otherWrites > 0);
 
+/** Whether the key existed, has not expired, and no other client is known to have written it. */
+export const isLasting = ({ copy, otherWrites }: Entry): boolean =>
+  copy?.value != null && otherWrites === 0 && (copy.expiresAtMs === 0 || copy.expiresAtMs > Date.now());
+
 export class Ledger {
   readonly #databases = new Map<number, Map<string, Entry>>();
   /** Databases in which every key has an entry. A key without an entry did not exist. */

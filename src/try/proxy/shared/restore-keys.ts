@@ -28,6 +28,8 @@ export interface RestoreOptions {
   readonly settle?: () => Promise<void>;
   /** Whether a key gets its copy back whoever has written it. */
   readonly force?: boolean;
+  /** Null or missing: all keys. */
+  readonly only?: ReadonlySet<Entry> | null;
 }
 
 /** Number of attempts for a key that changes while it is restored. */
@@ -48,7 +50,9 @@ export async function restoreKeys(
   }
   const databases = new Set(ledger.entries().map(({ database }) => database));
   for (const database of databases) {
-    const entries = ledger.entries([database]).filter(entry => mayBeWritten(entry, ledger));
+    const entries = ledger
+      .entries([database])
+      .filter(entry => options.only?.has(entry) ?? mayBeWritten(entry, ledger));
     // New keys come first, because deleting them makes room on a server that is short of memory.
     const isNew = (entry: Entry): boolean => entry.copy?.value === null;
     for (const part of [entries.filter(isNew), entries.filter(entry => !isNew(entry))]) {

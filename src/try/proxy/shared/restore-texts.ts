@@ -6,6 +6,7 @@
 import { count, grouped } from '../../../base/text/count.js';
 import { printableLine } from '../../../base/text/printable.js';
 import { shellCommand } from '../../../base/text/shell.js';
+import type { EvictionPolicy } from './evictions.js';
 import type { KeptReason, RestoreResult } from './restore-keys.js';
 import { FUNCTIONS, type Place } from './write-effect.js';
 
@@ -41,8 +42,17 @@ export function planText(database: number, keys: number | null): string {
   return `database ${database} ${has}; keys that the program writes are copied and restored`;
 }
 
-export const mayEvictText = (policy: string): string =>
-  `warning: the server has maxmemory and the policy ${policy}, so the program's writes can evict keys of any database. The gateway copies all databases if they fit its limit, and restores evicted keys`;
+const evictsText = (policy: EvictionPolicy): string =>
+  policy === 'unknown'
+    ? 'the server does not tell whether it evicts keys (INFO, CONFIG GET)'
+    : `the server evicts keys (${policy})`;
+
+export const mayEvictText = (policy: EvictionPolicy): string =>
+  `warning: ${evictsText(policy)}, so the program's writes may delete keys of any database. The gateway copies all databases if they fit its limit`;
+
+/** @param why the reason why not all databases have a copy */
+export const evictableText = (policy: EvictionPolicy, why: string): string =>
+  `${evictsText(policy)}, this write could fill its memory, and not all databases have a copy: ${why}. Use a private server (--spawn redis-server), ${policy === 'unknown' ? 'a user who may call INFO' : 'maxmemory-policy noeviction'}, or --flush if the data may be deleted. An empty --database does not help here`;
 
 export const evictedText = (keys: number, isCopied: boolean): string =>
   `the server evicted ${count(keys, 'key')} to stay below maxmemory (evicted_keys)${isCopied ? '' : '; existing keys may be among them, and are not restored'}`;

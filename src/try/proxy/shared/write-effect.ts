@@ -43,6 +43,7 @@ export interface ServerCommand {
 }
 
 const CHANGES_FUNCTIONS = /^(?:load|delete|flush|restore)$/i;
+const LEAVES_DATABASE = /^(?:select|move|copy|swapdb|flushall)$/;
 const DEBUG_WRITES = /^(?:reload|loadaof|flushall|populate)$/i;
 /** Commands that are missing from the table of this project, or that have another meaning there. */
 const ASK_SERVER = /^(?:migrate|restore-asking)$/;
@@ -83,6 +84,8 @@ export class WriteEffects {
         return CHANGES_FUNCTIONS.test(first) ? { kind: 'keys', places: [FUNCTIONS] } : null;
       case 'script':
         return null;
+      case 'config':
+        return limitsMemory(args) ? { kind: 'keys', places: [] } : null;
       case 'eval':
       case 'evalsha':
       case 'fcall':
@@ -107,6 +110,12 @@ export class WriteEffects {
     return isOneKey && !/^(?:sort|georadius|x(?:group|readgroup))/.test(name);
   }
 
+  /** Whether a command with this name, in lower case, writes only in the database of its caller. An unknown name may be a renamed FLUSHALL. */
+  staysInDatabase(name: string): boolean {
+    if (LEAVES_DATABASE.test(name)) return false;
+    return this.#table.find(name) !== undefined || name.includes('.') || this.known?.get(name)?.name === name;
+  }
+
   #ofRow(name: string, args: CommandArguments, database: number): WriteEffect | null {
     const entry = ASK_SERVER.test(name) ? undefined : this.#table.find(name);
     if (entry === undefined) return this.#ofServer(name, args, database);
@@ -129,7 +138,8 @@ export class WriteEffects {
     const isKey = (at: number): boolean =>
       row.firstKey > 0 && at >= row.firstKey && at <= last && (at - row.firstKey) % row.step === 0;
     const places = placesOf(
-      args.filter((_, at) => isKey(at)),
+      // With the option KEYS, MIGRATE has an empty word in the place of its key.
+      args.filter((word, at) => isKey(at) && (word !== '' || name !== 'migrate')),
       database,
     );
     if (row.isOfModule && !NAMES_ALL_KEYS.test(name)) return { kind: 'unknown', places, isOpaque: true };
@@ -139,6 +149,16 @@ export class WriteEffects {
 
 export const placesOf = (keys: readonly string[], database: number): readonly Place[] =>
   keys.map(key => ({ database, key }));
+
+/** Whether the command can make the server evict keys. */
+export const limitsMemory = ([name, action, ...settings]: CommandArguments): boolean =>
+  `${name} ${action}`.toLowerCase() === 'config set' &&
+  settings.some(
+    (word, at) =>
+      at % 2 === 0 &&
+      /^maxmemory(?:-policy)?$/i.test(word) &&
+      !/^(?:0|noeviction)$/i.test(settings[at + 1] ?? ''),
+  );
 
 const isNumber = (word: string): boolean => /^\d{1,9}$/.test(word);
 

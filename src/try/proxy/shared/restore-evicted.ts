@@ -1,0 +1,47 @@
+/**
+ * Restores the keys that the program wrote, and those that the server has evicted to make room for them.
+ *
+ * @module
+ */
+import type { Copier } from './copier.js';
+import type { Evictions } from './evictions.js';
+import type { Entry } from './ledger.js';
+import { type RestoreResult, restoreKeys } from './restore-keys.js';
+import type { ServerData } from './server-data.js';
+
+/** A server at its limit also evicts while the gateway restores. Keys that are gone after this many passes keep their copies on disk. */
+const PASSES = 3;
+
+/** `evicted` counts the keys that the server says it has evicted. */
+export async function restoreWithEvicted(
+  data: ServerData,
+  copier: Copier,
+  evictions: Evictions,
+): Promise<RestoreResult & { readonly evicted: number }> {
+  const result: RestoreResult & { evicted: number } = { restored: 0, kept: [], failed: [], evicted: 0 };
+  const mayEvict = evictions.policy !== null;
+  const newlyGone = async (): Promise<readonly Entry[]> => {
+    const evicted = await evictions.look();
+    result.evicted += evicted ?? 0;
+    if (evicted === null ? !mayEvict : evicted === 0) return [];
+    const named = new Set([...result.kept, ...result.failed].map(({ entry }) => entry));
+    return (await copier.vanished().catch(() => [])).filter(entry => !named.has(entry));
+  };
+  let gone = await newlyGone();
+  for (let pass = 0; pass === 0 || (pass < PASSES && gone.length > 0); pass++) {
+    for (const entry of gone) entry.isNamed = true;
+    const only = pass === 0 ? null : new Set(gone);
+    const { restored, kept, failed } = await restoreKeys(data, copier.ledger, {
+      settle: () => copier.settle(),
+      only,
+    });
+    Object.assign(result, {
+      restored: result.restored + restored,
+      kept: [...result.kept, ...kept],
+      failed: [...result.failed, ...failed],
+    });
+    gone = await newlyGone();
+  }
+  for (const entry of gone) result.kept.push({ entry, reason: 'evicted' });
+  return result;
+}

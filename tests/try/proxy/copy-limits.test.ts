@@ -1,0 +1,170 @@
+/**
+ * Tests that nothing is lost on a server that evicts keys, or whose data is too large to copy.
+ *
+ * @module
+ */
+import * as assert from 'uvu/assert';
+import type { RedisProcess } from '../../store/kv/redis-process.js';
+import { BEFORE, dataIn, library, send, withSharedRedis } from './shared-redis.js';
+
+const FILL = ['eval', 'for i = 1, 50002 do redis.call("set", i, i) end', '0'];
+
+const evicting = (limit: number): readonly string[] => [
+  'config',
+  'set',
+  'maxmemory-policy',
+  'allkeys-random',
+  'maxmemory',
+  String(limit),
+];
+
+const usedBy = async (port: number): Promise<number> =>
+  Number(/used_memory:(\d+)/.exec(await send(port, ['info', 'memory']))?.[1]);
+
+/** The server evicts until the large key is gone, so each attempt takes other keys with it by chance. */
+async function evictSome(redis: RedisProcess, gateway: number): Promise<void> {
+  const { length } = await dataIn(redis);
+  do assert.match(await send(gateway, ['setrange', 'large', '40000000', 'x']), /^:/);
+  while ((await dataIn(redis)).length >= length);
+}
+
+withSharedRedis('evictions and large databases', ({ test, told, inFront }) => {
+  for (const rights of [['+@all'], ['-info'], ['-info', '-config']]) {
+    test(`evicted keys of all databases are restored (${rights.join(' ')})`, async ({ redis, port }) => {
+      for (const command of [...BEFORE, evicting(30e6), ['acl', 'setuser', 'default', ...rights]])
+        await redis.call(command);
+      const before = await dataIn(redis);
+      await inFront(port, async (relay, footprint) => {
+        await footprint.survey();
+        assert.match(
+          told.join(),
+          rights.includes('-config') ? /^warning: .*does not tell/ : /^warning: .*allkeys-random/,
+        );
+        await evictSome(redis, relay.port);
+        await footprint.reset();
+        assert.equal(await dataIn(redis), before);
+        if (rights.includes('+@all'))
+          assert.match(told.at(-1) ?? '', /^the server evicted \d+ keys? .*\(evicted_keys\)$/);
+      });
+    });
+  }
+
+  for (const who of ['the program', 'another client']) {
+    test(`evicted keys are restored if ${who} sets maxmemory after the start`, async ({ redis, port }) => {
+      for (const command of BEFORE) await redis.call(command);
+      const before = await dataIn(redis);
+      await inFront(port, async (relay, footprint) => {
+        await footprint.survey();
+        if (who === 'the program') await send(relay.port, ['set', 'first', '1'], evicting(30e6));
+        else await redis.call(evicting(30e6));
+        await evictSome(redis, relay.port);
+        await footprint.reset();
+        assert.equal(await dataIn(redis), before);
+      });
+    });
+  }
+
+  test('without dangerous rights, the program creates keys, and evicted keys are named', async ({
+    redis,
+    port,
+  }) => {
+    for (const command of [...BEFORE, evicting(30e6)]) await redis.call(command);
+    await redis.call(['acl', 'setuser', 'default', '-@dangerous', '+acl', '+keys']);
+    await inFront(port, async (relay, footprint) => {
+      assert.match(
+        await send(relay.port, ['set', 'new', '1'], ['del', 'text']),
+        /^\+OK\r\n-ERR .*refuses RESTORE/,
+      );
+      await evictSome(redis, relay.port);
+      await footprint.reset().catch(() => {});
+      assert.match(told.join(), /not restored, .*"(text|list|scores|brief)".*restore-keys --force/);
+    });
+  });
+
+  test('in a large database, only commands that name their keys pass', async ({ redis, port }) => {
+    await redis.call(FILL);
+    await inFront(port, async (relay, footprint) => {
+      const unlock = 'if redis.call("get", KEYS[1]) == ARGV[1] then return redis.call("del", KEYS[1]) end';
+      const replies = await send(
+        relay.port,
+        ['eval', unlock, '1', '7', '7'],
+        ['flushdb'],
+        ['eval', 'redis.call("del", ARGV[1])', '0', '8'],
+      );
+      assert.match(replies, /^:1\r\n-ERR .* FLUSHDB.* 50,00[12] keys.*\r\n-ERR .* EVAL/);
+      await footprint.reset().catch(() => {});
+      assert.is(await redis.call(['dbsize']), 50_002);
+    });
+  });
+
+  test('beside a large database, nothing passes that could change it', async ({ redis, port }) => {
+    await redis.call(FILL);
+    const wipe = String(await redis.call(['script', 'load', 'redis.call("flushall")']));
+    const source = 'return redis.call("incr", KEYS[1])';
+    const count = ['evalsha', String(await redis.call(['script', 'load', source])), '1', 'n'];
+    await redis.call(['function', 'load', library('x').replace("'del', 'list'", "'flushall'")]);
+    await inFront(port, async (relay, footprint) => {
+      const asked = await send(
+        relay.port,
+        ['select', '5'],
+        ['evalsha', wipe, '0'],
+        count,
+        ['script', 'load', source],
+        count,
+      );
+      assert.match(asked, /^\+OK\r\n(-NOSCRIPT .*\r\n){2}\$40\r\n\w+\r\n:1\r\n/);
+      await footprint.reset();
+      const refused = await send(
+        relay.port,
+        ['select', '5'],
+        ['fcall', 'f', '0'],
+        ['multi'],
+        ['evalsha', wipe, '0'],
+        ['exec'],
+      );
+      assert.match(refused, /refused FCALL[\s\S]*refused EVALSHA/);
+      await footprint.reset().catch(() => {});
+      const through = (name: string): readonly string[] => [
+        'eval',
+        'local rcall = redis.call rcall(ARGV[1], "x", 1)',
+        '0',
+        name,
+      ];
+      const computed = ['eval', 'local rcall = redis.call rcall(("llahsulf"):reverse())', '0'];
+      assert.match(
+        await send(relay.port, ['select', '5'], through('lpush'), through('swapdb'), computed),
+        /^\+OK\r\n\$-1\r\n(-ERR .* EVAL.*--spawn.*--database.*--flush.*\r\n){2}/,
+      );
+      await footprint.reset().catch(() => {});
+      assert.is(await redis.call(['dbsize']), 50_002);
+    });
+  });
+
+  test('beside a large database, nothing passes that could make the server evict', async ({
+    redis,
+    port,
+  }) => {
+    await redis.call(FILL);
+    const used = await usedBy(port);
+    await inFront(port, async (relay, footprint) => {
+      const replyTo = async (...commands: readonly (readonly string[])[]): Promise<string> => {
+        const replies = await send(relay.port, ...commands);
+        await footprint.reset().catch(() => {});
+        return replies;
+      };
+      const set = ['set', 'new', '1'];
+      assert.match(await replyTo(evicting(1)), /^-ERR .* CONFIG.*too many to copy/);
+      await redis.call(evicting(10 * used));
+      assert.match(
+        await replyTo(set, ['setrange', 'new', String(10 * used), 'x']),
+        /^\+OK\r\n-ERR .* SETRANGE.*evicts keys.*--spawn/,
+      );
+      await redis.call(evicting(2 * used));
+      assert.match(await replyTo(set), /^-ERR .* evicts keys \(allkeys-random\)/);
+      await redis.call(evicting(10 * used));
+      await redis.call(['acl', 'setuser', 'default', '-info', '-config']);
+      assert.match(await replyTo(set), /^-ERR .*does not tell.*a user who may call INFO/);
+      assert.is(await redis.call(['dbsize']), 50_002);
+    });
+  });
+});
