@@ -44,7 +44,11 @@ export const LAYERS = [
     purpose: '`raftkv challenge` and `grade`: test nodes that others wrote',
     imports: `${BELOW_PRODUCTS} node:`,
   },
-  { folder: 'src/ops', purpose: 'deploy, migrate, metrics', imports: `${BELOW_PRODUCTS} prom-client node:` },
+  {
+    folder: 'src/ops',
+    purpose: 'deploy, backup, migrate, metrics',
+    imports: `${BELOW_PRODUCTS} prom-client node:`,
+  },
   {
     folder: 'src/sim',
     purpose: 'the deterministic simulator around the real driver',

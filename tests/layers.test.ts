@@ -52,8 +52,8 @@ function importsBelow(folder: string): ReadonlyMap<string, readonly string[]> {
   return new Map(
     files.map(file => {
       const text = readFileSync(join(folder, file), 'utf8');
-      const found = [...text.matchAll(/^(?:import|export)\s[^;]*?from\s+'(\.[^']+)'/gm)];
-      const targets = found.map(([, target = '']) => normalize(join(dirname(file), target)));
+      const found = importsIn(text).filter(target => target.startsWith('.'));
+      const targets = found.map(target => normalize(join(dirname(file), target)));
       return [withoutEnding(file), targets.filter(target => !target.startsWith('..')).map(withoutEnding)];
     }),
   );
@@ -114,6 +114,14 @@ for (const rule of [...LAYERS, ...PARTS]) {
     assert.equal(wrong, []);
   });
 }
+
+test('the files directly in src import nothing from outside src', () => {
+  const rule = { folder: 'src', imports: '' };
+  const wrong = readdirSync(join(ROOT, 'src'))
+    .filter(isSource)
+    .flatMap(file => forbiddenImports(rule, `src/${file}`, readFileSync(join(ROOT, 'src', file), 'utf8')));
+  assert.equal(wrong, []);
+});
 
 test('every folder of src is a layer', () => {
   const folders = readdirSync(join(ROOT, 'src'), { withFileTypes: true }).filter(entry =>

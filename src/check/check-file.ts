@@ -163,8 +163,8 @@ async function runShard(
 function merge(shards: readonly ShardResult[]): CheckResult {
   const unusable = shards.filter(shard => shard.kind === 'unusable').sort((a, b) => a.line - b.line)[0];
   if (unusable !== undefined) {
-    const words = unusable.message.replace(/^line \d+: /, '');
-    throw unusable.line > 0 ? new HistoryError(unusable.line, words) : new ModelError(words);
+    const { line, reason } = unusable;
+    throw line > 0 ? new HistoryError(line, reason) : new ModelError(reason);
   }
   const results = shards.flatMap(shard => (shard.kind === 'checked' ? [shard.result] : []));
   const sum = (of: (result: CheckResult) => number): number =>

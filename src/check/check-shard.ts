@@ -41,7 +41,7 @@ export interface CheckLimits extends SearchLimits {
 /** Errors are returned as data, because thrown errors lose their `code` between threads. `line` is 0 if the error does not belong to a line. */
 export type ShardResult =
   | { readonly kind: 'checked'; readonly result: CheckResult }
-  | { readonly kind: 'unusable'; readonly line: number; readonly message: string };
+  | { readonly kind: 'unusable'; readonly line: number; readonly reason: string };
 
 function readShard({ path, shard, shards }: ShardTask, progress: SharedProgress): Operation[] {
   const isOwn = (keyHash: number): boolean => keyHash % shards === shard;
@@ -79,7 +79,7 @@ export const undecidedShare = (shard: number): CheckResult => ({
 
 /** Finds the first line that no model accepts. Operations do not store their line number, so the file is read again after an error. */
 function firstUnusable(path: string, error: ModelError): ShardResult {
-  let found: ShardResult = { kind: 'unusable', line: 0, message: error.message };
+  let found: ShardResult = { kind: 'unusable', line: 0, reason: error.message };
   const clock = new HistoryClock();
   readLines(path, {
     onLine: (text, line) => {
@@ -89,7 +89,11 @@ function firstUnusable(path: string, error: ModelError): ShardResult {
         effectOf(withAnswerRead(parseOperation(text, line, clock)), new Interner());
       } catch (cause) {
         if (!(cause instanceof ModelError) && !(cause instanceof HistoryError)) throw cause;
-        found = { kind: 'unusable', line, message: cause.message };
+        found = {
+          kind: 'unusable',
+          line,
+          reason: cause instanceof HistoryError ? cause.reason : cause.message,
+        };
       }
     },
   });
@@ -116,7 +120,7 @@ export function checkShard(task: ShardTask, onViolation?: () => void): ShardResu
     });
     return { kind: 'checked', result: { ...result, operations: operations.length } };
   } catch (error) {
-    if (error instanceof HistoryError) return { kind: 'unusable', line: error.line, message: error.message };
+    if (error instanceof HistoryError) return { kind: 'unusable', line: error.line, reason: error.reason };
     if (error instanceof ModelError) return firstUnusable(task.path, error);
     throw error;
   }

@@ -1,7 +1,7 @@
 /**
  * Reads the texts of versions that reported no data: their traces, events, recorded calls and replies to `CHAOS`.
  *
- * This is the only code that matches texts of this program. The patterns describe released versions, so they stay as they are when a text is
+ * This is the only code that matches the texts of events, notices and command results. The patterns describe released versions, so they stay as they are when a text is
  * reworded.
  *
  * @module
@@ -123,7 +123,8 @@ export const matrixOf = ({ data, text }: DoneResult): readonly (readonly number[
   (data as number[][] | undefined) ?? text.split('\n').map(row => row.split(' ').map(Number));
 
 /** Returns the value in the result of `debug`. An older version sends only the text. @throws SyntaxError */
-export const debugValueOf = ({ data, text }: DoneResult): unknown => data ?? JSON.parse(text);
+export const debugValueOf = ({ data, text }: DoneResult): unknown =>
+  data === undefined ? JSON.parse(text) : data;
 
 /** Returns the reply to a command on keys. From an older version, only nil, integers and strings are known. */
 export function replyOf({ reply, text, value }: Partial<KvResult>): RecordedReply | null {

@@ -7,6 +7,7 @@
 import type { Finding, FindingCall } from '../check/findings/finding.js';
 import { lifeLines, shortLife } from '../cluster/chaos/call-life.js';
 import type { Cluster } from '../cluster/cluster.js';
+import { debugValueOf } from '../cluster/old-texts.js';
 import type { EntryTimes } from '../cluster/status/log-times.js';
 import type { Trial } from './trial.js';
 
@@ -77,7 +78,7 @@ async function reportedEntry(
 ): Promise<EntryTimes | null> {
   for (;;) {
     const result = await cluster.execute(`debug times:${index}`);
-    const entry = result.kind === 'done' ? (JSON.parse(result.text) as EntryTimes | null) : null;
+    const entry = result.kind === 'done' ? (debugValueOf(result) as EntryTimes | null) : null;
     if (entry === null || entry.committedAtMs !== null || performance.now() > limitMs) return entry;
     await new Promise(resolve => setTimeout(resolve, PAUSE_MS));
   }

@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { undoLines } from '../cluster/actions/undo.js';
 import type { Script, Statement } from '../cluster/chaos/script/script.js';
 import type { Cluster } from '../cluster/cluster.js';
 
@@ -17,7 +18,6 @@ export const mayAffectNodes = (statement: Statement): boolean =>
   statement.action.kind !== 'clients-fault' ||
   statement.action.effect.kind === 'run';
 
-const HEALING = ['heal', 'try resume all', 'try revive all'];
 const EMPTYING = [['FLUSHALL'], ['SCRIPT', 'FLUSH'], ['FUNCTION', 'FLUSH']];
 
 export class StoreReset {
@@ -77,11 +77,8 @@ export class StoreReset {
 
   async #repair(): Promise<void> {
     const { nodes } = await this.#cluster.status();
-    const mended = nodes.flatMap(({ node, diskFault, clockOffsetMs, clockRate = 1 }) => [
-      ...(diskFault === null ? [] : [`disk ${node} ok`]),
-      ...(clockOffsetMs === 0 && clockRate === 1 ? [] : [`clock ${node} 0`]),
-    ]);
-    for (const line of [...HEALING, ...mended, 'wait until converged within 20s']) await this.#execute(line);
+    for (const line of ['heal', ...nodes.flatMap(undoLines), 'wait until converged within 20s'])
+      await this.#execute(line);
   }
 
   async #execute(line: string): Promise<void> {

@@ -95,7 +95,7 @@ test('a broadcast is mended step by step, and passes on the bench unchanged', as
   );
   await change('  read() {', '  spread({ message }) {\n    learn(message);\n  },\n  read() {');
   assert.match(await verdict(), /still lacks/, 'the task begins with a partition');
-  await page.click('text=Mend all');
+  await page.click('text=Heal all');
   assert.match(await verdict(), /^Not tested yet/);
 
   // A message that was sent while a link was cut never arrives.
@@ -114,7 +114,7 @@ test('a broadcast is mended step by step, and passes on the bench unchanged', as
     '  all({ list }) {\n    for (const one of list) messages.add(one);\n  },\n  read() {',
   );
   assert.match(await verdict(), /^PASS/);
-  await page.click('text=Mend all');
+  await page.click('text=Heal all');
 
   const path = await saved();
   assert.is(readFileSync(path, 'utf8'), await page.inputValue(FIELD));

@@ -99,7 +99,7 @@ test('the lab leads to the essay; a figure shows the harm, its switch removes it
   await page.close();
 });
 
-test('a link whose run has changed says so, and "Mend everything" mends disks and clocks', async () => {
+test('a link whose run has changed says so, and "Heal everything" heals disks and clocks', async () => {
   const acts = ['disk 0 full', 'clock 1 60s'].map(line => ({ atMs: 900, line }));
   const origin = { version: '0.0.9', fingerprint: 'another run' };
   const page = await browser.page(
@@ -113,7 +113,7 @@ test('a link whose run has changed says so, and "Mend everything" mends disks an
   await atRest(page);
   const ring = `document.getElementById('ring').textContent`;
   await until(page, `/disk full/.test(${ring}) && /clock/.test(${ring})`);
-  await page.click('text=Mend everything');
+  await page.click('text=Heal everything');
   await until(page, `!/disk|clock/.test(${ring}) && ${LEADS}`);
   assert.equal(browser.noises, []);
   await page.close();

@@ -3,9 +3,11 @@
  *
  * @module
  */
+
 import { committedBy, lifeLines, timesLines } from '../../src/cluster/chaos/call-life.js';
 import type { CallLife, RecentCall, RecentList } from '../../src/cluster/clients/recent-calls.js';
 import type { ClusterHandle } from '../../src/cluster/handle.js';
+import { debugValueOf } from '../../src/cluster/old-texts.js';
 import type { EntryTimes } from '../../src/cluster/status/log-times.js';
 import { readEntry } from '../explain/read-entry.js';
 import type { SessionEvent } from '../state/session-event.js';
@@ -47,7 +49,7 @@ async function callsOf(handle: Handle): Promise<readonly RecentCall[] | string> 
   if (handle === null) return NO_CLUSTER;
   const result = await handle.execute('debug calls', 'tui');
   if (result.kind !== 'done') return result.text;
-  const { notable, last } = JSON.parse(result.text) as RecentList;
+  const { notable, last } = debugValueOf(result) as RecentList;
   return [...notable, ...last.filter(({ id }) => notable.every(call => call.id !== id))];
 }
 
@@ -58,7 +60,7 @@ async function lifeOf(
   if (handle === null) return [NO_CLUSTER];
   const result = await handle.execute(`debug ${life}`, 'tui');
   if (result.kind !== 'done') return [result.text];
-  const known = JSON.parse(result.text) as CallLife | EntryTimes | null;
+  const known = debugValueOf(result) as CallLife | EntryTimes | null;
   if (known === null) return ['The nodes that store it are unknown here.'];
   return 'call' in known ? lifeLines(known) : timesLines(committedBy(known, repliedAtMs ?? null), sinceMs);
 }

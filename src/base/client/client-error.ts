@@ -42,8 +42,9 @@ export class ClientError extends Error {
   /** True if the command certainly had no effect. False if it may have had an effect, or may still have one. */
   readonly certain: boolean;
 
-  constructor(code: ClientErrorCode, message: string) {
-    super(message);
+  /** @param cause why a connection could not be opened */
+  constructor(code: ClientErrorCode, message: string, cause?: Error) {
+    super(message, cause === undefined ? undefined : { cause });
     this.code = code;
     this.replyCode = code === 'reply' ? (message.split(' ', 1)[0] ?? '') : null;
     this.certain = this.replyCode === null ? NEVER_SENT.has(code) : !UNKNOWN_OUTCOMES.has(this.replyCode);

@@ -195,7 +195,7 @@ async function introduce(connection: ClientConnection, options: ConnectOptions):
 function neverSent(error: unknown, { host, port }: ConnectOptions): unknown {
   if (!(error instanceof ClientError) || error.certain) return error;
   const code = isCertificateTrouble(error.message) ? 'untrusted' : 'unreachable';
-  return new ClientError(code, `cannot connect to ${host}:${port}: ${error.message}`);
+  return new ClientError(code, `cannot connect to ${host}:${port}: ${error.message}`, error);
 }
 
 const isCertificateTrouble = (text: string): boolean =>
@@ -216,17 +216,17 @@ function openSocket(options: ConnectOptions): Promise<Socket> {
     const end = (): void => void socket.destroy(new Error('nobody waits for it any more'));
     signal?.addEventListener('abort', end);
     socket.once('close', () => signal?.removeEventListener('abort', end));
-    const giveUp = (code: 'refused' | 'unreachable' | 'untrusted', why: string) => {
+    const giveUp = (code: 'refused' | 'unreachable' | 'untrusted', why: string, cause = new Error(why)) => {
       clearTimeout(timer);
       socket.destroy();
-      reject(new ClientError(code, `cannot connect to ${host}:${port}: ${why}`));
+      reject(new ClientError(code, `cannot connect to ${host}:${port}: ${why}`, cause));
     };
     const timer = setTimeout(() => giveUp('unreachable', `no answer within ${timeoutMs} ms`), timeoutMs);
     socket.once('error', (error: NodeJS.ErrnoException) => {
       const refused = error.code === 'ECONNREFUSED';
       const untrusted = tls !== undefined && isCertificateTrouble(`${error.code} ${error.message}`);
       const code = refused ? 'refused' : untrusted ? 'untrusted' : 'unreachable';
-      giveUp(code, refused ? 'connection refused' : error.message);
+      giveUp(code, refused ? 'connection refused' : error.message, error);
     });
     socket.once(tls === undefined ? 'connect' : 'secureConnect', () => {
       clearTimeout(timer);

@@ -47,9 +47,12 @@ export class HistoryError extends Error {
   override readonly name = 'HistoryError';
   readonly code = 'bad-history';
   readonly line: number;
-  constructor(line: number, message: string) {
-    super(`line ${line}: ${message}`);
+  /** The message without the line number. */
+  readonly reason: string;
+  constructor(line: number, reason: string) {
+    super(`line ${line}: ${reason}`);
     this.line = line;
+    this.reason = reason;
   }
 }
 

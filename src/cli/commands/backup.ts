@@ -3,6 +3,7 @@
  *
  * @module
  */
+
 import { Command } from 'commander';
 import { type ClientConnection, ClientError, connect, findNode, plain } from '../../base/client/index.js';
 import { type ClientAccess, clientAccess } from '../../base/config/client-access.js';
@@ -10,14 +11,12 @@ import type { ClusterConfig } from '../../base/config/cluster-config.js';
 import { InvalidOperation, OperationFailed } from '../../base/console/cli-error.js';
 import { print, printError } from '../../base/console/terminal.js';
 import { plainCount } from '../../base/text/count.js';
-import { BackupFileWriter, isStandardOutput } from '../../cluster/data/backup-file.js';
+import { isStandardOutput } from '../../cluster/data/backup-file.js';
 import { DirectoryLocked } from '../../cluster/data/directory-lock.js';
 import { exportData } from '../../cluster/data/export-data.js';
 import { EntryCrashes } from '../../cluster/data/replayed-state.js';
 import { entryLines } from '../../cluster/data/stored-entry.js';
-import type { BackupOffer } from '../../cluster/node-thread/backups.js';
-import { FIRST_LEVEL } from '../../store/kv/level.js';
-import { checksum } from '../../store/storage/checksum.js';
+import { fetchBackup } from '../../ops/backup/fetch-backup.js';
 import { addressOf, configOf, wholeNumber } from '../arguments.js';
 import { findServing } from '../connection.js';
 
@@ -154,43 +153,6 @@ const fromFiles = async (directory: string, file: string, flags: BackupFlags): P
     );
   }
 };
-
-const fetchBackup = async (connection: ClientConnection, file: string): Promise<BackupOffer> => {
-  const offer = JSON.parse(await textOf(connection, 'BEGIN')) as BackupOffer;
-  try {
-    await store(connection, offer, file);
-    return offer;
-  } finally {
-    // A node keeps only a few backups open at the same time.
-    await connection.execute(['RAFT', 'BACKUP', 'END', offer.id]);
-  }
-};
-
-const store = async (connection: ClientConnection, offer: BackupOffer, file: string): Promise<void> => {
-  // Nodes of the first level do not report their level.
-  const { id, level = FIRST_LEVEL, clusterId, index, term, nodes, bytes } = offer;
-  const description = { level, clusterId, index, term, nodes, stateBytes: bytes, takenAtMs: Date.now() };
-  const writer = new BackupFileWriter(file, description);
-  try {
-    let sum = 0;
-    for (let offset = 0; offset < bytes; ) {
-      const chunk = Buffer.from(await textOf(connection, 'READ', id, String(offset)), 'latin1');
-      if (chunk.length === 0) throw new OperationFailed(`the backup ended after ${offset} of ${bytes} bytes`);
-      sum = checksum(chunk, sum);
-      writer.write(chunk);
-      offset += chunk.length;
-    }
-    if (sum !== offer.checksum)
-      throw new OperationFailed('the backup was damaged during the transfer: the checksums differ');
-    writer.finish();
-  } catch (error) {
-    writer.abort();
-    throw error;
-  }
-};
-
-const textOf = async (connection: ClientConnection, ...words: readonly string[]): Promise<string> =>
-  String(plain(await connection.command(['RAFT', 'BACKUP', ...words])));
 
 /** Options with which a command identifies itself to a cluster. Passwords are never accepted on the command line. */
 export interface AccessFlags {

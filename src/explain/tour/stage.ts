@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { undoLines } from '../../cluster/actions/undo.js';
 import type { ClusterHandle, CommandResult } from '../../cluster/handle.js';
 import type { ClusterStatus, NodeStatus, RaftStatus } from '../../cluster/status/status.js';
 import type { TourPanel } from '../view/activity-views.js';
@@ -182,11 +183,7 @@ export class Stage {
   /** Repairs the cluster: all nodes run, disks and clocks are correct, all links are perfect, and all logs are equal. */
   async restore(): Promise<void> {
     const { nodes } = await this.status();
-    await this.run('heal', 'resume all', 'revive all');
-    for (const { node, diskFault, clockOffsetMs, clockRate = 1 } of nodes) {
-      if (diskFault !== null) await this.run(`disk ${node} ok`);
-      if (clockOffsetMs !== 0 || clockRate !== 1) await this.run(`clock ${node} 0`);
-    }
+    await this.run('heal', ...nodes.flatMap(undoLines));
     await this.settle();
   }
 

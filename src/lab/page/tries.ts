@@ -14,14 +14,10 @@ const TRIES: readonly (readonly [name: string, tone: string, ...lines: string[]]
 ];
 
 /** Returns the commands that remove all faults. */
-const mendingOf = (nodes: readonly LiveNode[]): readonly string[] => [
+const healingOf = (nodes: readonly LiveNode[]): readonly string[] => [
   'heal',
   'try clients heal',
-  'try revive all',
-  'try resume all',
-  ...nodes
-    .filter(({ trouble }) => trouble !== '')
-    .flatMap(({ node }) => [`try disk ${node} ok`, `try clock ${node} 0`]),
+  ...nodes.flatMap(({ undo }) => undo),
 ];
 
 export class Tries {
@@ -38,8 +34,8 @@ export class Tries {
       button.addEventListener('click', () => act(...lines));
       element.append(button);
     }
-    const heal = html('button', { type: 'button', class: 'good' }, 'Mend everything');
-    heal.addEventListener('click', () => act(...mendingOf(nodes())));
+    const heal = html('button', { type: 'button', class: 'good' }, 'Heal everything');
+    heal.addEventListener('click', () => act(...healingOf(nodes())));
     element.append(heal);
     const sizes = Array.from({ length: MAX_NODES }, (_, at) =>
       html('option', { value: at + 1 }, at === 0 ? '1 node' : `${at + 1} nodes`),

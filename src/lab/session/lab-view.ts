@@ -5,6 +5,7 @@
  */
 
 import type { Violation } from '../../check/check.js';
+import { undoLines } from '../../cluster/actions/undo.js';
 import type { LoggedEvent } from '../../cluster/events/event-detail.js';
 import { commandText } from '../../cluster/events/event-text.js';
 import type { RaftStatus } from '../../cluster/status/status.js';
@@ -21,6 +22,7 @@ import type { LoadCall } from './logs/load-log.js';
 import { type EntryText, entriesOf, valueAt } from './node-data.js';
 import type { SceneCard } from './scene-play.js';
 import type { LabSession, SessionViolation } from './session.js';
+import { STATES } from './simulated-board.js';
 
 export interface LiveNode extends NodeView {
   /** Remaining share (0–1) of the time until the node starts an election. Null if the node is the leader or is down. */
@@ -28,6 +30,8 @@ export interface LiveNode extends NodeView {
   readonly votes: readonly number[];
   /** Describes faults of the node's clock or disk. Empty if there are none. */
   readonly trouble: string;
+  /** The commands that remove the faults of the node. */
+  readonly undo: readonly string[];
   /** The commands of the newest entries. */
   readonly entries: readonly EntryText[];
   /** The node's own copy of the followed key. Null if the node is not running, or if no key is followed. */
@@ -242,6 +246,7 @@ export class Projector {
           ? [...new Set([index, ...raft.votesGranted])]
           : [],
       trouble: this.#troubleOf(index),
+      undo: undoLines({ ...this.#session.board.trouble(index), node: index, state: STATES[life] }),
       entries: this.#entries.get(index) ?? [],
       value: key === null ? null : valueAt(node, key),
       progress: followed === undefined ? null : { match: followed.match, next: followed.next },

@@ -11,7 +11,7 @@ import { trueUnixMs } from '../../sim/simulated-clock.js';
 import type { Lifecycle, SimulatedNode } from '../../sim/simulated-node.js';
 import type { Simulation } from '../../sim/simulation.js';
 
-const STATES: Readonly<Record<Lifecycle, NodeState>> = {
+export const STATES: Readonly<Record<Lifecycle, NodeState>> = {
   idle: 'removed',
   up: 'up',
   paused: 'paused',

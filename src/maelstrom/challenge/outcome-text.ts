@@ -46,8 +46,8 @@ export const summaryOf = (outcome: Outcome): object => {
 
 const NAME_COLUMNS = 26;
 
-const figureLine = ({ name, value, unit }: Figure): string => {
-  const number = unit.startsWith('of ')
+const figureLine = ({ name, value, unit, isCount }: Figure): string => {
+  const number = isCount
     ? String(value)
     : value >= 100
       ? Math.round(value).toLocaleString('en').replaceAll(',', ' ')

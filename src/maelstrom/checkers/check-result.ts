@@ -30,6 +30,8 @@ export interface Figure {
   readonly name: string;
   readonly value: number;
   readonly unit: string;
+  /** Set if the value is printed as it is, without rounding or decimals. */
+  readonly isCount?: true;
 }
 
 /** Data that the nodes already had when the load began. The judges ignore it. */

@@ -74,7 +74,7 @@ function staleReads(adds: readonly NodeCall[], reads: readonly NodeCall[], start
     const reported = (read.output as number) - start;
     return reported < might.shrinking + had.growing || reported > might.growing + had.shrinking;
   });
-  return [{ name: 'stale reads', value: stale.length, unit: `of ${reads.length}` }];
+  return [{ name: 'stale reads', value: stale.length, unit: `of ${reads.length}`, isCount: true }];
 }
 
 interface Sums {

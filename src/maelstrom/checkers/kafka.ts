@@ -97,7 +97,7 @@ export function checkKafka(calls: readonly NodeCall[]): CheckResult {
       ),
       ...commitFaults(calls, highestOf([...placed, ...polled])),
     ],
-    [{ name: 'messages polled', value: seen.size, unit: `of ${brief(placed.length)}` }],
+    [{ name: 'messages polled', value: seen.size, unit: `of ${brief(placed.length)}`, isCount: true }],
   );
 }
 

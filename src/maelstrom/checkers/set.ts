@@ -152,7 +152,12 @@ function figuresOf(elements: readonly Element[], repeated: number): readonly Fig
     ['longest', 1],
   ];
   return [
-    { name: 'elements seen late', value: waits.filter(ms => ms > 0).length, unit: `of ${waits.length}` },
+    {
+      name: 'elements seen late',
+      value: waits.filter(ms => ms > 0).length,
+      unit: `of ${waits.length}`,
+      isCount: true,
+    },
     ...points.map(([name, share]) => ({
       name: `until all have it, ${name}`,
       value: quantile(waits, share),

@@ -34,6 +34,9 @@ const LONGEST_STRING = 2 ** 29 - 24;
 /** Length from which the time to read a string counts. */
 const LONG_STRING = 128;
 
+/** Beginning of the message for the step limit. The gateway recognises long scripts by it, because a reply has no other field. */
+export const OUT_OF_STEPS = 'script took more than';
+
 /** Thrown when a program exceeds a limit. `pcall` does not catch it. */
 export class LimitReached {
   readonly limit: 'steps' | 'bytes';
@@ -104,7 +107,7 @@ export class Machine {
 
   outOfSteps(): LimitReached {
     this.steps = 0;
-    return new LimitReached('steps', `script took more than ${this.#limits.steps} steps`);
+    return new LimitReached('steps', `${OUT_OF_STEPS} ${this.#limits.steps} steps`);
   }
 
   takeSteps(count: number): void {

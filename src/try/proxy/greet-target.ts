@@ -3,8 +3,10 @@
  *
  * @module
  */
+
 import { printHostPort } from '../../base/addresses/host-port.js';
 import { type ClientConnection, ClientError, connect, plain } from '../../base/client/index.js';
+import { codeOf, messageOf } from '../../base/text/errors.js';
 import { ControlError } from '../../cluster/rpc/control-error.js';
 import type { Target } from './open-server.js';
 
@@ -76,12 +78,14 @@ function refusal(target: Target, error: unknown): unknown {
   return new ControlError('refused', `${printHostPort(target)} ${reasonOf(target, error)}`);
 }
 
-function reasonOf({ password, tls }: Target, { code, message, replyCode }: ClientError): string {
-  const why = message.replace(/^cannot connect to \S+: /, '');
+function reasonOf({ password, tls }: Target, { code, message, replyCode, cause }: ClientError): string {
+  const why = cause === undefined ? message : messageOf(cause);
+  const causeCode = cause === undefined ? code : codeOf(cause);
   if (/certificate|altnames/i.test(why)) {
     return `has a certificate that is not trusted here (${why}): RAFTKV_TLS_CA=FILE names its authority`;
   }
-  if (/ENOTFOUND|EAI_AGAIN/.test(why)) return 'is not there: the name of the host is not known';
+  if (causeCode === 'ENOTFOUND' || causeCode === 'EAI_AGAIN')
+    return 'is not there: the name of the host is not known';
   if (replyCode === 'NOAUTH') {
     return 'asks for a password: RAFTKV_TARGET_PASSWORD gives it, or redis://:PASSWORD@HOST:PORT';
   }
@@ -89,8 +93,8 @@ function reasonOf({ password, tls }: Target, { code, message, replyCode }: Clien
     return `refuses the password: ${message}`;
   }
   if (code === 'reply') return `answers with an error: ${message}`;
-  if (code === 'protocol' || /reply type/.test(why)) return `does not speak the Redis protocol: ${why}`;
-  if (code === 'closed' || /was closed|ECONNRESET/.test(why)) {
+  if (causeCode === 'protocol') return `does not speak the Redis protocol: ${why}`;
+  if (causeCode === 'closed' || causeCode === 'ECONNRESET') {
     return 'closes connections at once: is this the right port, and does the server need rediss://?';
   }
   if (code === 'refused') return 'is not there: connection refused';

@@ -3,9 +3,11 @@
  *
  * @module
  */
+
 import { setTimeout as sleep } from 'node:timers/promises';
 import { quoteBytes } from '../../../src/cluster/chaos/language/quote.js';
 import type { ClusterHandle } from '../../../src/cluster/handle.js';
+import { debugValueOf } from '../../../src/cluster/old-texts.js';
 import type { ForeignChange } from './live-load.js';
 
 type Words = readonly string[];
@@ -43,7 +45,7 @@ export async function isChangedSince(
 /** Returns null if the log no longer reaches back this far, and undefined if the node does not reply. */
 async function ask(handle: Handle, line: string): Promise<readonly Words[] | null | undefined> {
   const result = await handle.execute(line, 'tui');
-  return result.kind === 'done' ? (JSON.parse(result.text) as readonly Words[] | null) : undefined;
+  return result.kind === 'done' ? (debugValueOf(result) as readonly Words[] | null) : undefined;
 }
 
 /** Compares two commands. Long words are cut off in the reply. */

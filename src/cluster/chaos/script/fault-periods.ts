@@ -19,6 +19,40 @@ const start = (domain: Domain, kind: string): Effect => ({ does: 'start', domain
 const end = (domain: Domain): Effect => ({ does: 'end', domain });
 const last = (forMs: number, kind: string): Effect => ({ does: 'last', forMs, kind });
 
+/** The actions that start or end no period. The compiler rejects a new action until it stands here or in `effectOf`. */
+type WithoutPeriod =
+  | 'add'
+  | 'cas'
+  | 'debug'
+  | 'del'
+  | 'expect'
+  | 'get'
+  | 'help'
+  | 'incr'
+  | 'let'
+  | 'put'
+  | 'record'
+  | 'record-stop'
+  | 'redis'
+  | 'remove'
+  | 'say'
+  | 'scan'
+  | 'seed'
+  | 'show-clients'
+  | 'show-matrix'
+  | 'show-speed'
+  | 'snapshot'
+  | 'speed'
+  | 'status'
+  | 'step'
+  | 'timeout'
+  | 'transfer'
+  | 'via'
+  | 'wait'
+  | 'wait-until'
+  | 'workload'
+  | 'workload-stop';
+
 function effectOf({ action, elapsedMs, result }: ScriptStep): Effect | null {
   if (result.kind !== 'done' || result.hasFailed === true) return null;
   switch (action.kind) {
@@ -67,6 +101,7 @@ function effectOf({ action, elapsedMs, result }: ScriptStep): Effect | null {
     case 'random':
       return last(elapsedMs, 'other');
     default:
+      action.kind satisfies WithoutPeriod;
       return null;
   }
 }

@@ -4,18 +4,18 @@
  *
  * @module
  */
+
 import type { CommandArguments, Engine } from '../../../store/engine/engine.js';
 import { type Command, keysOf } from '../../../store/kv/execution/command.js';
 import { ONE_KEY } from '../../../store/kv/execution/key-places.js';
 import { wordsReach } from '../../../store/kv/execution/reach.js';
 import { LONG_BYTES, LONG_DUMP, LONG_ELEMENTS } from '../../../store/kv/pausing.js';
 import { isErrorReply, type Reply } from '../../../store/kv/replies/reply.js';
+import { OUT_OF_STEPS } from '../../../store/lua/machine.js';
 import type { Segment } from './segment.js';
 
 /** Maximum number of remembered scripts that exceeded their step limit. The oldest ones are forgotten first. */
 const REMEMBERED_SCRIPTS = 64;
-/** The error of a script that exceeded its step limit. */
-const TOO_MANY_STEPS = /^ERR script took more than \d+ steps/;
 
 export class LongCommands {
   readonly #engine: Engine;
@@ -40,7 +40,7 @@ export class LongCommands {
     for (let at = 0; at < commands.length; at++) {
       if (commands[at]?.family !== 'scripting') continue;
       const reply = replies[first + at] ?? null;
-      if (!isErrorReply(reply) || !TOO_MANY_STEPS.test(reply.text)) continue;
+      if (!isErrorReply(reply) || !reply.text.startsWith(`ERR ${OUT_OF_STEPS}`)) continue;
       this.#scripts.add(args[at]?.[1] ?? '');
       const [oldest] = this.#scripts;
       if (this.#scripts.size > REMEMBERED_SCRIPTS && oldest !== undefined) this.#scripts.delete(oldest);

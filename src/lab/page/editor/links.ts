@@ -1,5 +1,5 @@
 /**
- * Draws the five nodes of a run. A click on a link cuts or mends it.
+ * Draws the five nodes of a run. A click on a link cuts or heals it.
  *
  * @module
  */
@@ -51,7 +51,7 @@ export class Links {
     );
     const split = html('button', { type: 'button' }, 'Cut the cluster in two');
     split.addEventListener('click', () => this.split(true));
-    const heal = html('button', { type: 'button' }, 'Mend all');
+    const heal = html('button', { type: 'button' }, 'Heal all');
     heal.addEventListener('click', () => this.split(false));
     this.element = html(
       'div',
@@ -71,7 +71,7 @@ export class Links {
     return this.#lines.map(({ pair }) => pair).filter(pair => this.#cut.has(String(pair)));
   }
 
-  /** Cuts the cluster in two, or mends all links. */
+  /** Cuts the cluster in two, or heals all links. */
   split(isCut: boolean): void {
     this.#cut.clear();
     this.set(

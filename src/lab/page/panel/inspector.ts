@@ -63,7 +63,7 @@ export class Inspector {
             : this.#button('Pause', '', `pause ${index}`),
           ...(role === 'leader' ? [] : [this.#button('Make it lead', '', `try transfer ${index}`)]),
           disk
-            ? this.#button('Mend the disk', 'good', `disk ${index} ok`)
+            ? this.#button('Repair the disk', 'good', `disk ${index} ok`)
             : this.#button('Fill the disk', '', `disk ${index} full`),
         ];
     this.#fill(`n${index} · ${role}, term ${term}`, [
@@ -102,7 +102,7 @@ export class Inspector {
         ? []
         : [
             this.#button(
-              'Mend',
+              'Heal',
               'good',
               ...both((from, to) => `edit ${from} ${to} 0`),
               ...both((from, to) => `delay ${from} ${to} 0`),

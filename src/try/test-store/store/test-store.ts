@@ -3,13 +3,14 @@
  *
  * @module
  */
+
+import { undoActions } from '../../../cluster/actions/undo.js';
 import type { ClientBoard } from '../../../cluster/clients/client-board.js';
 import { LOCAL_CONFIG, resolveOptions } from '../../../cluster/cluster-options.js';
 import type { CommandResult } from '../../../cluster/handle.js';
 import { ControlError } from '../../../cluster/rpc/control-error.js';
 import { ClusterRuntime } from '../../../cluster/runtime/cluster-runtime.js';
 import { openPlacement } from '../../../cluster/runtime/placement.js';
-import type { Roster } from '../../../cluster/runtime/roster.js';
 import { RuntimeControl } from '../../../cluster/runtime/runtime-control.js';
 import { StatusWatch } from '../../../cluster/runtime/status-watch.js';
 import type { LaunchNode } from '../../../cluster/supervisor/running-node.js';
@@ -62,7 +63,7 @@ export class TestStore extends ClientCalls implements StoreApi {
 
   async reset(): Promise<void> {
     const { clients } = this;
-    await resetNodes(this.#control, this.#runtime.roster, this.#nodes);
+    await resetNodes(this.#control, this.#nodes);
     await this.#allUp();
     await clients.heal();
     await clients.reset();
@@ -145,28 +146,18 @@ export class TestStore extends ClientCalls implements StoreApi {
  *
  * @param founders number of nodes with which the store was started
  */
-async function resetNodes(control: RuntimeControl, roster: Roster, founders: number): Promise<void> {
+async function resetNodes(control: RuntimeControl, founders: number): Promise<void> {
   await control.perform({ kind: 'heal' });
   await control.perform({ kind: 'speed', speed: 1 });
   const { nodes } = control.status();
-  await Promise.all(nodes.map(({ node, state }) => resetNode(control, roster, node, state)));
+  await Promise.all(
+    nodes.map(async node => {
+      for (const action of undoActions(node)) await control.perform(action);
+    }),
+  );
   // Membership changes run one after the other.
   for (const { node, state } of nodes) {
     if (state === 'removed' && node < founders) await control.perform({ kind: 'add', node, host: null });
     if (state !== 'removed' && node >= founders) await control.perform({ kind: 'remove', node });
   }
-}
-
-async function resetNode(
-  control: RuntimeControl,
-  roster: Roster,
-  node: number,
-  state: string,
-): Promise<void> {
-  const { clock, diskFault } = roster.get(node);
-  if (state === 'paused') await control.perform({ kind: 'resume', node });
-  if (diskFault.kind !== 'ok') await control.perform({ kind: 'disk', node, fault: { kind: 'ok' } });
-  if (clock.offsetMs !== 0 || clock.rate !== 1)
-    await control.perform({ kind: 'clock', node, offsetMs: 0, rate: 1 });
-  if (state === 'down' || state === 'faulty') await control.perform({ kind: 'revive', node });
 }

@@ -1,0 +1,49 @@
+/**
+ * Copies a backup from a running node to a file, and verifies its checksum.
+ *
+ * @module
+ */
+import { type ClientConnection, plain } from '../../base/client/index.js';
+import { OperationFailed } from '../../base/console/cli-error.js';
+import { BackupFileWriter } from '../../cluster/data/backup-file.js';
+import type { BackupOffer } from '../../cluster/node-thread/backups.js';
+import { FIRST_LEVEL } from '../../store/kv/level.js';
+import { checksum } from '../../store/storage/checksum.js';
+
+/** @throws OperationFailed if the transfer is incomplete or damaged, ClientError */
+export const fetchBackup = async (connection: ClientConnection, file: string): Promise<BackupOffer> => {
+  const offer = JSON.parse(await textOf(connection, 'BEGIN')) as BackupOffer;
+  try {
+    await store(connection, offer, file);
+    return offer;
+  } finally {
+    // A node keeps only a few backups open at the same time.
+    await connection.execute(['RAFT', 'BACKUP', 'END', offer.id]);
+  }
+};
+
+const store = async (connection: ClientConnection, offer: BackupOffer, file: string): Promise<void> => {
+  // Nodes of the first level do not report their level.
+  const { id, level = FIRST_LEVEL, clusterId, index, term, nodes, bytes } = offer;
+  const description = { level, clusterId, index, term, nodes, stateBytes: bytes, takenAtMs: Date.now() };
+  const writer = new BackupFileWriter(file, description);
+  try {
+    let sum = 0;
+    for (let offset = 0; offset < bytes; ) {
+      const chunk = Buffer.from(await textOf(connection, 'READ', id, String(offset)), 'latin1');
+      if (chunk.length === 0) throw new OperationFailed(`the backup ended after ${offset} of ${bytes} bytes`);
+      sum = checksum(chunk, sum);
+      writer.write(chunk);
+      offset += chunk.length;
+    }
+    if (sum !== offer.checksum)
+      throw new OperationFailed('the backup was damaged during the transfer: the checksums differ');
+    writer.finish();
+  } catch (error) {
+    writer.abort();
+    throw error;
+  }
+};
+
+const textOf = async (connection: ClientConnection, ...words: readonly string[]): Promise<string> =>
+  String(plain(await connection.command(['RAFT', 'BACKUP', ...words])));
