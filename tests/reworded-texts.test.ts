@@ -13,7 +13,7 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { findingsIn } from '../src/check/findings/find.js';
 import { Nemesis } from '../src/check/nemesis.js';
-import { AttachedControls } from '../src/cli/attached-controls.js';
+import { AttachedControls } from '../src/cluster/attached-controls.js';
 import { faultPeriods } from '../src/cluster/chaos/script/fault-periods.js';
 import { runScript, type ScriptStep } from '../src/cluster/chaos/script/run-script.js';
 import { parseScript } from '../src/cluster/chaos/script/script.js';

@@ -18,14 +18,14 @@ import { selectedKey } from './state/lists/key-list.js';
 import { openMessages, watchedLink } from './state/lists/message-list.js';
 import type { SessionEvent } from './state/session-event.js';
 import type { Activities as ActivityViews } from './state/state.js';
-import type { Store } from './state/store.js';
+import type { StateStore } from './state/store.js';
 
 /** Interval of the status snapshots: ten a second. */
 const STATUS_INTERVAL_MS = 100;
 
 export interface LiveClusterHost {
   readonly options: Pick<SessionOptions, 'access' | 'traceFile' | 'isProven'>;
-  readonly store: Store;
+  readonly store: StateStore;
   readonly happen: (sessionEvent: SessionEvent, cause: 'input' | 'status') => void;
   /** Runs a command so that it appears in the events. */
   readonly execute: (line: string) => Promise<CommandResult>;

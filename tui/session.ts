@@ -29,8 +29,8 @@ import type { LocalCommand } from './state/local-command.js';
 import { send } from './state/send.js';
 import type { SessionEvent } from './state/session-event.js';
 import { initialState, type Mode, type Phase, type State, type Toast } from './state/state.js';
-import type { Effect, Step } from './state/step.js';
-import { Store } from './state/store.js';
+import type { Effect, Transition } from './state/step.js';
+import { StateStore } from './state/store.js';
 import { copyOut, pageOut, screenOut } from './take-out.js';
 import { ASK_BACKGROUND } from './terminal/answers.js';
 import type { InputEvent } from './terminal/input.js';
@@ -48,7 +48,7 @@ export class UiSession {
   readonly #options: SessionOptions;
   readonly #screen: Screen;
   readonly #terminal: Terminal;
-  readonly #store: Store;
+  readonly #store: StateStore;
   readonly #quiet = new QuietInput();
   readonly #surface: Surface;
   readonly #startedAtMs = Date.now();
@@ -86,7 +86,7 @@ export class UiSession {
     const { mouse, keys: ownKeys } = options.settings;
     const isOwn = options.source.kind === 'cluster' && !options.facts.isAttached;
     const welcome = options.settings.welcome && isOwn && options.script === null;
-    this.#store = new Store(
+    this.#store = new StateStore(
       initialState({
         facts: options.facts,
         columns,
@@ -269,7 +269,7 @@ export class UiSession {
     this.#apply(update(this.#store.state, sessionEvent, this.#options.language), cause);
   }
 
-  #apply({ state, effects }: Step, cause: 'input' | 'status'): void {
+  #apply({ state, effects }: Transition, cause: 'input' | 'status'): void {
     this.#store.set(state, cause);
     if (this.#cluster?.player == null) this.#past.add(state);
     for (const effect of effects) this.#perform(effect);

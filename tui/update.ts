@@ -40,7 +40,7 @@ import { nextPicture } from './state/picture.js';
 import type { CommandLanguage } from './state/prompt/command-language.js';
 import type { SessionEvent } from './state/session-event.js';
 import type { Activities, Phase, State, Toast } from './state/state.js';
-import { only, type Step, type Surroundings } from './state/step.js';
+import { only, type Surroundings, type Transition } from './state/step.js';
 import { forgetFailed } from './state/undo.js';
 import type { TerminalAnswer } from './terminal/answers.js';
 import type { KeyPress } from './terminal/input.js';
@@ -61,7 +61,7 @@ const READING_KEYS: readonly string[] = [
   'ctrl-z',
 ];
 
-function keyPressed(before: State, key: KeyPress, around: Surroundings): Step {
+function keyPressed(before: State, key: KeyPress, around: Surroundings): Transition {
   const state = withKeyAlone(before, around);
   const isOver = state.mode.kind === 'panels' || state.mode.kind === 'text';
   if (isOver && isTypedAhead(state, key))
@@ -92,7 +92,7 @@ function keyPressed(before: State, key: KeyPress, around: Surroundings): Step {
 }
 
 /** On a small screen the last reply has no row of its own. It is then removed, because other messages need the same row. So is an error that covers the panels. */
-function withoutOldAnswer(state: State, act: (state: State) => Step): Step {
+function withoutOldAnswer(state: State, act: (state: State) => Transition): Transition {
   const isInTheWay = (state.rows < RESULT_LINE_ROWS && state.running === 0) || longError(state) !== null;
   return act(isInTheWay ? { ...state, toast: null } : state);
 }
@@ -100,7 +100,7 @@ function withoutOldAnswer(state: State, act: (state: State) => Step): Step {
 const keyNamed = (name: string): KeyPress => ({ kind: 'key', name, text: name.length === 1 ? name : '' });
 
 /** Performs the action that the user's settings assign to a key in the panels. Returns null if they assign none. */
-function ownKey(state: State, key: KeyPress, around: Surroundings): Step | null {
+function ownKey(state: State, key: KeyPress, around: Surroundings): Transition | null {
   const does = Object.hasOwn(state.ownKeys, key.name) ? state.ownKeys[key.name] : undefined;
   if (does === undefined) return null;
   if (does === 'none') return only(state);
@@ -108,7 +108,7 @@ function ownKey(state: State, key: KeyPress, around: Surroundings): Step | null 
   return isLine ? runLine(state, does.slice(1), around) : boundKey(state, keyNamed(does), around);
 }
 
-function boundKey(state: State, key: KeyPress, around: Surroundings): Step {
+function boundKey(state: State, key: KeyPress, around: Surroundings): Transition {
   const binding = bindingOf(key.name, state);
   return binding === null
     ? only(ignoreKey(state, key.name))
@@ -267,7 +267,7 @@ function takeActivity(state: State, changed: Partial<Activities>): State {
 /** Events that come from the cluster, and not from the user. */
 const OF_THE_CLUSTER: ReadonlySet<SessionEvent['kind']> = new Set(['status', 'answer', 'phase', 'activity']);
 
-export function update(state: State, sessionEvent: SessionEvent, language: CommandLanguage): Step {
+export function update(state: State, sessionEvent: SessionEvent, language: CommandLanguage): Transition {
   if (state.present !== null && OF_THE_CLUSTER.has(sessionEvent.kind)) {
     return takeMeanwhile(state, present => update(present, sessionEvent, language));
   }

@@ -17,9 +17,9 @@ const data = workerData as OwnNodesData;
 const openWorkload =
   (control: ClusterControl, clients: ClientPort): OpenWorkload =>
   async (nodes, seed) => {
-    const { WorkloadsBesideCommands } = await import('../src/maelstrom/workloads/beside-commands.js');
+    const { ScriptWorkloads } = await import('../src/maelstrom/workloads/script-workloads.js');
     const openStoreLoad = async () => workloadOpener(data.spec.config)(nodes, seed);
-    return new WorkloadsBesideCommands({
+    return new ScriptWorkloads({
       clients,
       status: () => control.status(),
       seed,

@@ -14,11 +14,11 @@ import type { CheckResult } from './check.js';
 import { checkHistoryFile } from './check-file.js';
 import type { Access } from './cluster-under-test.js';
 import {
-  type Finding,
+  type HistoryVerdict,
   linearizableFinding,
   lostWritesFinding,
   unreadFinding,
-} from './load/history-finding.js';
+} from './load/history-verdict.js';
 import { Load } from './load/load.js';
 import type { LoadCounts } from './load/load-counters.js';
 import type { LostWrite } from './lost-writes.js';
@@ -129,11 +129,11 @@ export class ScriptWorkload {
     return this.#load.counts();
   }
 
-  checkLinearizable(): Promise<Finding> {
+  checkLinearizable(): Promise<HistoryVerdict> {
     return this.#paused(async checker => linearizableFinding(await checker.check(), this.#load.counts().ok));
   }
 
-  checkNothingLost(): Promise<Finding> {
+  checkNothingLost(): Promise<HistoryVerdict> {
     return this.#paused(async checker => {
       const [unread] = await this.#load.readAll([...this.#used], { maxUnread: 1 });
       if (unread !== undefined) return unreadFinding(unread);
@@ -150,7 +150,7 @@ export class ScriptWorkload {
   }
 
   /** Runs `work` while no call is in progress. Clients that were running are restarted afterwards. */
-  #paused(work: (checker: HistoryChecker) => Promise<Finding>): Promise<Finding> {
+  #paused(work: (checker: HistoryChecker) => Promise<HistoryVerdict>): Promise<HistoryVerdict> {
     const result = this.#checks.then(async () => {
       const settings = this.#settings;
       await this.#settle();

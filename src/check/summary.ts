@@ -6,9 +6,9 @@
 
 import { plainCount } from '../base/text/count.js';
 import type { CheckResult } from './check.js';
-import type { Circumstances } from './circumstances.js';
 import { READS } from './history/history.js';
 import { lengthOf, type Measurements, type OperationCounts, type PhaseCounts } from './load/measure.js';
+import type { RunMetadata } from './run-metadata.js';
 import type { ExperimentTable, TestResult } from './test-run.js';
 
 /** The data of a report besides the result itself. */
@@ -21,7 +21,7 @@ export interface TestDescription {
   readonly clients: number;
   readonly seed: number;
   readonly history: string;
-  readonly circumstances: Circumstances;
+  readonly circumstances: RunMetadata;
 }
 
 /** Counters of one phase: requests and replies. */

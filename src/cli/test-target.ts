@@ -18,12 +18,12 @@ import { InvalidOperation, OperationFailed } from '../base/console/cli-error.js'
 import { plainCount } from '../base/text/count.js';
 import { messageOf } from '../base/text/errors.js';
 import type { Access, ClusterUnderTest } from '../check/cluster-under-test.js';
+import { AttachedControls } from '../cluster/attached-controls.js';
 import type { ClusterOptions } from '../cluster/cluster-options.js';
 import { controlsOf } from '../cluster/harness-controls.js';
 import type { ClusterStatus } from '../cluster/status/status.js';
 import { targetAddressOf } from '../try/proxy/target-address.js';
 import { addressOf, configOf } from './arguments.js';
-import { AttachedControls } from './attached-controls.js';
 import { isClusterStatus, parseStatus } from './gateway-status.js';
 
 export interface TargetFlags {

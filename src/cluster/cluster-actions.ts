@@ -4,8 +4,8 @@
  * @module
  */
 import type {
-  Action,
   ActionKind,
+  ClusterAction,
   DiskFault,
   NodeSelector,
   ResultOf,
@@ -24,7 +24,7 @@ const STEP_CALL_LIMIT_MS = LONGEST_TIMER_MS;
 export abstract class ClusterActions {
   /** @throws ControlError */
   protected abstract perform<Kind extends ActionKind>(
-    action: Action<Kind>,
+    action: ClusterAction<Kind>,
     timeoutMs?: number,
   ): Promise<ResultOf<Kind>>;
 

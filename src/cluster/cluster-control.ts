@@ -4,7 +4,7 @@
  * @module
  */
 
-import type { Action, ActionKind, Performed } from './actions/action.js';
+import type { ActionKind, ClusterAction, Performed } from './actions/action.js';
 import type { ClientsControl } from './clients/clients-control.js';
 import type { EventDetail } from './events/event-detail.js';
 import type { Matrix } from './router/matrix.js';
@@ -18,7 +18,7 @@ export interface ClusterControl {
   /** Returns the drop probabilities of all links. */
   matrix(): Matrix;
   /** Either succeeds completely, or throws a `ControlError` and changes nothing. */
-  perform<Kind extends ActionKind>(action: Action<Kind>): Performed<Kind>;
+  perform<Kind extends ActionKind>(action: ClusterAction<Kind>): Performed<Kind>;
   /** Adds a line to the event log. */
   note(detail: EventDetail, node?: number): void;
 }

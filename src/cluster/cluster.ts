@@ -7,7 +7,7 @@
 import type { RecordedEvent } from '../check/calls/recorded-call.js';
 import { faultNames } from '../check/findings/fault-names.js';
 import type { Finding } from '../check/findings/finding.js';
-import type { Action, ActionKind, AnyAction, KvResult, ResultOf } from './actions/action.js';
+import type { ActionKind, AnyAction, ClusterAction, KvResult, ResultOf } from './actions/action.js';
 import type { ClientsControl } from './clients/clients-control.js';
 import { ClusterClients } from './clients/cluster-clients.js';
 import { ClusterActions } from './cluster-actions.js';
@@ -57,7 +57,7 @@ export class Cluster extends ClusterActions implements ClusterHandle {
   }
 
   protected perform<Kind extends ActionKind>(
-    action: Action<Kind>,
+    action: ClusterAction<Kind>,
     timeoutMs?: number,
   ): Promise<ResultOf<Kind>> {
     const result = this.#runtime.rpc.call('perform', [action as AnyAction], timeoutMs);

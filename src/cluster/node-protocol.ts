@@ -9,7 +9,7 @@ import type { UserAccount } from '../base/config/users.js';
 import type { ControlRequest, ControlResult } from '../store/node/control.js';
 import type { RaftId } from '../store/raft/types/ids.js';
 import type { SharedFileChange, SharedFiles } from '../store/storage/disk/shared-memory-disk.js';
-import type { Action, DiskFault } from './actions/action.js';
+import type { ClusterAction, DiskFault } from './actions/action.js';
 import type { CallReport, NodeClients, SharedClientFault } from './clients/node-clients.js';
 import type { EventDetail } from './events/event-detail.js';
 import type { CommandResult } from './handle.js';
@@ -81,7 +81,11 @@ export type NodeSignal =
   | { readonly kind: 'file'; readonly change: SharedFileChange };
 
 /** Actions that run in the node's thread. */
-export type ActionInNode = Action<'clock'> | Action<'disk'> | Action<'debug'> | Action<'kv'>;
+export type ActionInNode =
+  | ClusterAction<'clock'>
+  | ClusterAction<'disk'>
+  | ClusterAction<'debug'>
+  | ClusterAction<'kv'>;
 
 /** Methods of a node that the runtime may call. */
 export interface NodeApi extends NodeLifecycle, NodeClients {

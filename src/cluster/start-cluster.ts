@@ -14,8 +14,8 @@ import { type ClusterOptions, notify, resolveOptions } from './cluster-options.j
 import { demandNoCopy } from './data/copied-directory.js';
 import { DataDirectory, DataDirectoryError, START_EMPTY } from './data/data-directory.js';
 import { DirectoryLock, DirectoryUnusable } from './data/directory-lock.js';
+import { restrictPermissions } from './data/restrict-permissions.js';
 import { storedBytes } from './data/stored-size.js';
-import { tighten } from './data/tighten.js';
 import { noticeOf } from './events/event-text.js';
 import { ControlError } from './rpc/control-error.js';
 import { RuntimeProcess } from './runtime-process.js';
@@ -104,7 +104,7 @@ export async function openCluster(
 ): Promise<Cluster> {
   const lock = spec.dataDirectory === null ? null : await DirectoryLock.acquire(spec.dataDirectory);
   for (const path of [spec.dataDirectory, spec.traceFile]) {
-    const message = path === null ? null : tighten(path);
+    const message = path === null ? null : restrictPermissions(path);
     if (message !== null) notify(options, noticeOf(null, { code: 'file-permissions', message }));
   }
   const subscriptions = new Subscriptions();

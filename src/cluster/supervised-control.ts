@@ -5,7 +5,7 @@
  * @module
  */
 
-import type { Action, ActionKind, Performed } from './actions/action.js';
+import type { ActionKind, ClusterAction, Performed } from './actions/action.js';
 import type { ClientsControl } from './clients/clients-control.js';
 import type { ClusterControl } from './cluster-control.js';
 import type { EventDetail } from './events/event-detail.js';
@@ -52,7 +52,7 @@ export abstract class SupervisedControl implements ClusterControl {
     };
   }
 
-  perform<Kind extends ActionKind>(action: Action<Kind>): Performed<Kind> {
+  perform<Kind extends ActionKind>(action: ClusterAction<Kind>): Performed<Kind> {
     return performWith(action, this.actions, this.#shared);
   }
 

@@ -7,8 +7,8 @@
 import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process';
 import type { NodeExit } from '../cluster/supervisor/node-process.js';
 import type { SupervisedProcess } from '../cluster/supervisor/supervisor.js';
-import { FloodGate } from './flood-gate.js';
 import { InitFailure } from './introduce-node.js';
+import { OutputThrottle } from './output-throttle.js';
 import { OwnNodeError, TIMED_OUT } from './own-node-error.js';
 import { type Program, runnerOf } from './program.js';
 import { fileLeftBehind } from './program-files.js';
@@ -134,8 +134,8 @@ export class NodeProcess implements SupervisedProcess {
 
   #readOutput(): void {
     const { onOutput, onLog, onTooLong, onFlood } = this.#options;
-    const outputGate = new FloodGate(this.#child.stdout, onFlood);
-    const logGate = new FloodGate(this.#child.stderr, onFlood);
+    const outputGate = new OutputThrottle(this.#child.stdout, onFlood);
+    const logGate = new OutputThrottle(this.#child.stderr, onFlood);
     const output = new LineReader(MAX_LINE_BYTES, {
       onLine(line) {
         outputGate.count();

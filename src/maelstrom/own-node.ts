@@ -1,5 +1,5 @@
 /**
- * Data about one own node that outlives a single process: its log lines, its reported consensus state, and its mistakes.
+ * Data about one own node that outlives a single process: its log lines, its reported consensus state, and its errors.
  *
  * @module
  */

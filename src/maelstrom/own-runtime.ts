@@ -35,7 +35,7 @@ const SHOWN_LINES = 20;
 const SHOWN_TYPES = 50;
 
 const MAX_BROKEN_RULES = 100;
-/** Later mistakes are kept only if they have a new code. */
+/** Later errors are kept only if they have a new code. */
 const MAX_PROTOCOL_ERRORS = 50;
 
 export class OwnRuntime extends ProcessCluster<NodeProcess> {

@@ -1,5 +1,5 @@
 /**
- * Reports protocol violations of a program. Each kind is reported at once and then only from time to time. Otherwise a mistake that occurs a
+ * Reports protocol violations of a program. Each kind is reported at once and then only from time to time. Otherwise an error that occurs a
  * thousand times a second would hide everything else.
  *
  * @module
@@ -15,7 +15,7 @@ export type ProtocolErrorCode =
   | 'invalid-message'
   /** A valid message that breaks another rule of the protocol, such as a second reply. */
   | 'protocol'
-  /** More lines than are read, or thousands of mistakes. */
+  /** More lines than are read, or thousands of errors. */
   | 'flood';
 
 export interface ProtocolError {
@@ -23,7 +23,7 @@ export interface ProtocolError {
   readonly text: string;
 }
 
-/** Number of mistakes of one kind between two reports that counts as a flood. */
+/** Number of errors of one kind between two reports that counts as a flood. */
 const MANY_ERRORS = 1_000;
 
 interface Reported {
@@ -40,7 +40,7 @@ export class ProtocolErrorLog {
   #hasReportedIds = false;
   /** Number of lines on standard output so far. */
   lines = 0;
-  /** The first mistake as it was reported. Null if there was none. */
+  /** The first error as it was reported. Null if there was none. */
   firstProtocolError: string | null = null;
   /** The last message that had a type, for example `init_ok for n0`. */
   lastSent: string | null = null;
@@ -49,7 +49,7 @@ export class ProtocolErrorLog {
     this.#report = report;
   }
 
-  /** Reports a mistake. `text` begins with `expected`, or describes the behaviour. Mistakes that begin with the same words are of one kind. */
+  /** Reports an error. `text` begins with `expected`, or describes the behaviour. Errors that begin with the same words are of one kind. */
   mistake(text: string, code: ProtocolErrorCode = 'protocol'): void {
     const kind = text.slice(0, 24);
     const nowMs = performance.now();
@@ -66,7 +66,7 @@ export class ProtocolErrorLog {
     this.#report({ code: (reported?.since ?? 0) >= MANY_ERRORS ? 'flood' : code, text: line });
   }
 
-  /** Checks the id of a message. Sending the same message again is not a mistake, because messages get lost. */
+  /** Checks the id of a message. Sending the same message again is not an error, because messages get lost. */
   see({ dest, body }: Message): void {
     if (!isRpcBody(body)) return;
     const what = `${body.type} for ${dest}`;

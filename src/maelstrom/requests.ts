@@ -1,5 +1,5 @@
 /**
- * Requests of clients that wait for a reply, and requests that already have one. A second reply is reported as a mistake.
+ * Requests of clients that wait for a reply, and requests that already have one. A second reply is reported as an error.
  *
  * @module
  */

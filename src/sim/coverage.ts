@@ -49,7 +49,7 @@ export const COVERED = [
 
 export type Covered = (typeof COVERED)[number];
 
-export class Coverage {
+export class SimulationCoverage {
   readonly #counts = new Map<Covered, number>();
 
   add(what: Covered, count = 1): void {

@@ -8,7 +8,7 @@
  */
 import type { ControlRequest } from '../store/node/control.js';
 import { nodeIndex } from '../store/node/peer-id.js';
-import type { Coverage, Covered } from './coverage.js';
+import type { Covered, SimulationCoverage } from './coverage.js';
 import type { EventQueue } from './event-queue.js';
 import type { Group } from './group.js';
 import type { Network } from './network.js';
@@ -20,7 +20,7 @@ export interface FaultTargets {
   readonly plan: Plan;
   readonly queue: EventQueue;
   readonly network: Network;
-  readonly coverage: Coverage;
+  readonly coverage: SimulationCoverage;
   readonly group: Group;
   crash(node: SimulatedNode): void;
   /** Called when the node starts again as a new member. */

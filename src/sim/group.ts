@@ -8,7 +8,7 @@ import type { NodeDriver } from '../store/node/driver.js';
 import { nodeIndex, nodeOf, raftIdOf } from '../store/node/peer-id.js';
 import type { RaftId } from '../store/raft/types/ids.js';
 import type { ConfState } from '../store/raft/types/snapshot.js';
-import type { Coverage } from './coverage.js';
+import type { SimulationCoverage } from './coverage.js';
 import type { Plan } from './plan/plan.js';
 import { randomFor } from './random.js';
 import type { SimulatedNode } from './simulated-node.js';
@@ -67,7 +67,7 @@ interface AppliedMembership {
 export class Group {
   readonly nodes: readonly SimulatedNode[];
   readonly #plan: Plan;
-  readonly #coverage: Coverage;
+  readonly #coverage: SimulationCoverage;
   readonly #changes = new OpenChanges();
   readonly #founders: AppliedMembership;
   /** All memberships that were ever in effect, by index. */
@@ -75,7 +75,7 @@ export class Group {
   /** Cache of the voting nodes by membership, because they are needed at every commit. */
   readonly #votersOf = new WeakMap<ConfState, readonly number[]>();
 
-  constructor(plan: Plan, coverage: Coverage, nodes: readonly SimulatedNode[]) {
+  constructor(plan: Plan, coverage: SimulationCoverage, nodes: readonly SimulatedNode[]) {
     this.#plan = plan;
     this.#coverage = coverage;
     this.nodes = nodes;

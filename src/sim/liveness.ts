@@ -4,13 +4,14 @@
  *
  * @module
  */
+
+import type { BlockingConsumers } from './blocking-consumers.js';
 import type { Clients } from './clients/clients.js';
-import type { Coverage } from './coverage.js';
+import type { SimulationCoverage } from './coverage.js';
 import type { Group } from './group.js';
 import type { LogTimes } from './log-times.js';
 import type { Network } from './network.js';
 import type { Plan } from './plan/plan.js';
-import type { Takers } from './takers.js';
 import { Violation, type ViolationKind } from './violation.js';
 
 /** Time limit for each condition after the faults have been removed. */
@@ -30,8 +31,8 @@ export interface LivenessParts {
   readonly group: Group;
   readonly network: Network;
   readonly clients: Clients;
-  readonly takers: Takers;
-  readonly coverage: Coverage;
+  readonly takers: BlockingConsumers;
+  readonly coverage: SimulationCoverage;
   /** Nodes that stay dead until the end. Filled by this class. */
   readonly dead: Set<number>;
   readonly logTimes: LogTimes;

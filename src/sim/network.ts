@@ -15,7 +15,7 @@ import { nodeOf } from '../store/node/peer-id.js';
 import { ByteWriter } from '../store/node/wire/byte-writer.js';
 import { decodeMessage, encodeMessage, kindNumber } from '../store/node/wire/codec.js';
 import type { NodeMessage } from '../store/node/wire/messages.js';
-import type { Coverage } from './coverage.js';
+import type { SimulationCoverage } from './coverage.js';
 import type { EventQueue } from './event-queue.js';
 import type { NetworkPlan } from './plan/plan.js';
 import { exponential, type Random } from './random.js';
@@ -72,7 +72,7 @@ export class Network {
   readonly #plan: NetworkPlan;
   readonly #queue: EventQueue;
   readonly #random: Random;
-  readonly #coverage: Coverage;
+  readonly #coverage: SimulationCoverage;
   readonly #deliver: (to: number, messages: readonly NodeMessage[]) => void;
   readonly #cut = new LinkBlocks();
   readonly #clogged = new LinkBlocks();
@@ -94,7 +94,7 @@ export class Network {
     plan: NetworkPlan,
     queue: EventQueue,
     random: Random,
-    coverage: Coverage,
+    coverage: SimulationCoverage,
     deliver: (to: number, messages: readonly NodeMessage[]) => void,
   ) {
     this.#plan = plan;

@@ -8,7 +8,7 @@ import { FaultyDisk } from '../store/storage/disk/faulty-disk.js';
 import { type CrashPolicy, MemoryDisk } from '../store/storage/disk/memory-disk.js';
 import { NodeStorage, type StorageOptions } from '../store/storage/node-storage.js';
 import { StorageError } from '../store/storage/storage-error.js';
-import type { Coverage } from './coverage.js';
+import type { SimulationCoverage } from './coverage.js';
 import type { EventQueue } from './event-queue.js';
 import { exponential, type Random } from './random.js';
 
@@ -18,7 +18,7 @@ const FLIP_TRIES = 8;
 export class SimulatedDisk {
   readonly #queue: EventQueue;
   readonly #random: Random;
-  readonly #coverage: Coverage;
+  readonly #coverage: SimulationCoverage;
   readonly #usualSyncMs: number;
   readonly #isPredictable: boolean;
   #memory = new MemoryDisk();
@@ -28,7 +28,13 @@ export class SimulatedDisk {
   /** Changes with every start and crash. Syncs from an earlier generation are ignored. */
   #generation = 0;
 
-  constructor(queue: EventQueue, random: Random, coverage: Coverage, syncMs: number, isPredictable = false) {
+  constructor(
+    queue: EventQueue,
+    random: Random,
+    coverage: SimulationCoverage,
+    syncMs: number,
+    isPredictable = false,
+  ) {
     this.#isPredictable = isPredictable;
     this.#queue = queue;
     this.#random = random;

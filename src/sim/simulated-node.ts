@@ -17,7 +17,7 @@ import type { NodeMessage } from '../store/node/wire/messages.js';
 import type { RaftId } from '../store/raft/types/ids.js';
 import { DiskError } from '../store/storage/disk/disk.js';
 import { StorageError } from '../store/storage/storage-error.js';
-import type { Coverage } from './coverage.js';
+import type { SimulationCoverage } from './coverage.js';
 import type { EventQueue } from './event-queue.js';
 import type { RecoveredLog } from './invariants.js';
 import type { Plan } from './plan/plan.js';
@@ -62,7 +62,7 @@ export class SimulatedNode {
   readonly #plan: Plan;
   readonly #queue: EventQueue;
   readonly #listener: NodeListener;
-  readonly #coverage: Coverage;
+  readonly #coverage: SimulationCoverage;
   readonly #turnRandom: Random;
   readonly #disk: SimulatedDisk;
   readonly #files: SimulatedFiles;
@@ -83,7 +83,13 @@ export class SimulatedNode {
   /** Set after a bit flip in the node's files. The next start shows whether the node can still use them. */
   isDamaged = false;
 
-  constructor(index: number, plan: Plan, queue: EventQueue, coverage: Coverage, listener: NodeListener) {
+  constructor(
+    index: number,
+    plan: Plan,
+    queue: EventQueue,
+    coverage: SimulationCoverage,
+    listener: NodeListener,
+  ) {
     this.index = nodeIndex(index);
     this.#plan = plan;
     this.#queue = queue;

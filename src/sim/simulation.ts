@@ -16,8 +16,9 @@ import type { Outcome } from '../store/node/requests/outcome.js';
 import type { TraceEvent } from '../store/node/trace/trace.js';
 import { DiskError } from '../store/storage/disk/disk.js';
 import { StorageError } from '../store/storage/storage-error.js';
+import { BlockingConsumers } from './blocking-consumers.js';
 import { Clients, checkTokens } from './clients/clients.js';
-import { Coverage } from './coverage.js';
+import { SimulationCoverage } from './coverage.js';
 import { EventQueue } from './event-queue.js';
 import { FaultRunner } from './fault-runner.js';
 import { Group } from './group.js';
@@ -28,7 +29,6 @@ import { Network } from './network.js';
 import type { Plan } from './plan/plan.js';
 import { randomFor } from './random.js';
 import { type NodeListener, SimulatedNode } from './simulated-node.js';
-import { Takers } from './takers.js';
 import { TraceRecorder } from './trace-recorder.js';
 import { type EntryId, Violation, type ViolationKind } from './violation.js';
 
@@ -83,9 +83,9 @@ export class Simulation {
   readonly network: Network;
   readonly group: Group;
   readonly clients: Clients;
-  readonly coverage = new Coverage();
+  readonly coverage = new SimulationCoverage();
   readonly #plan: Plan;
-  readonly #takers: Takers;
+  readonly #takers: BlockingConsumers;
   readonly #invariants: Invariants;
   readonly #logTimes: LogTimes;
   readonly #faults: FaultRunner;
@@ -124,7 +124,7 @@ export class Simulation {
         return driver === null ? [] : [{ node: node.index, driver, wake: () => node.wake() }];
       }),
     );
-    this.#takers = new Takers(plan, this.queue, this.clients, this.coverage, () => nodes);
+    this.#takers = new BlockingConsumers(plan, this.queue, this.clients, this.coverage, () => nodes);
     this.#faults = new FaultRunner({
       plan,
       queue: this.queue,

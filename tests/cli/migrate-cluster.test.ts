@@ -11,7 +11,7 @@ import { join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { SILENT } from '../../src/base/console/progress-line.js';
-import { Checkpoint } from '../../src/ops/migrate/checkpoint.js';
+import { MigrationCheckpoint } from '../../src/ops/migrate/checkpoint.js';
 import { ClusterEnd, slotRangesOf } from '../../src/ops/migrate/cluster-end.js';
 import { mustKeepFieldDeadlines } from '../../src/ops/migrate/field-deadlines.js';
 import { migrate } from '../../src/ops/migrate/migration.js';
@@ -71,7 +71,7 @@ const KEYS = 300;
       migrate({
         from: a,
         to: b,
-        checkpoint: new Checkpoint(join(folder, 'checkpoint.json'), a.name, b.name),
+        checkpoint: new MigrationCheckpoint(join(folder, 'checkpoint.json'), a.name, b.name),
         progress: SILENT,
         overwrite: false,
       });

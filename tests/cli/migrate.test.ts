@@ -14,7 +14,7 @@ import { InvalidOperation, OperationFailed } from '../../src/base/console/cli-er
 import { SILENT } from '../../src/base/console/progress-line.js';
 import { migrateCommand } from '../../src/cli/commands/migrate.js';
 import { startCluster } from '../../src/index.js';
-import { Checkpoint } from '../../src/ops/migrate/checkpoint.js';
+import { MigrationCheckpoint } from '../../src/ops/migrate/checkpoint.js';
 import { openEtcd } from '../../src/ops/migrate/etcd-end.js';
 import { type MigrationResult, migrate } from '../../src/ops/migrate/migration.js';
 import { openRedis, redisAddressOf } from '../../src/ops/migrate/redis-end.js';
@@ -39,7 +39,7 @@ test.after(() => rmSync(folder, { recursive: true, force: true }));
 const fileFor = (name: string): string => join(folder, `${name}.json`);
 
 function move(from: StoreEnd, to: StoreEnd, file: string, overwrite = false): Promise<MigrationResult> {
-  const checkpoint = new Checkpoint(fileFor(file), from.name, to.name);
+  const checkpoint = new MigrationCheckpoint(fileFor(file), from.name, to.name);
   return migrate({ from, to, checkpoint, progress: SILENT, overwrite });
 }
 

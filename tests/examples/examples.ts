@@ -10,7 +10,7 @@ import { join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { shippedFile } from '../../src/base/config/load-config.js';
-import { runOnCluster } from '../../src/cli/run/run-on-cluster.js';
+import { runOnCluster } from '../../src/cluster/chaos/script/run-on-cluster.js';
 import type { ScriptReport } from '../../src/cluster/chaos/script/run-script.js';
 import { readScripts, type ScriptFile } from '../../src/cluster/chaos/script/script-files.js';
 import { LOCAL_CONFIG } from '../../src/cluster/cluster-options.js';

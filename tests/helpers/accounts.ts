@@ -4,9 +4,9 @@
  * @module
  */
 import { createHash } from 'node:crypto';
-import type { Role, UserAccount } from '../../src/cluster/gateway/config/users.js';
+import type { UserAccount, UserRole } from '../../src/cluster/gateway/config/users.js';
 
-export const accountOf = (name: string, role: Role, password: string): UserAccount => ({
+export const accountOf = (name: string, role: UserRole, password: string): UserAccount => ({
   name,
   role,
   passwordSha256: createHash('sha256').update(password, 'utf8').digest('hex'),

@@ -5,12 +5,12 @@ import { CHAPTERS, experimentOfChapter } from '../../src/lab/essay/chapters.js';
 import { codeOf, momentOf } from '../../src/lab/experiment/link.js';
 import { KNOWN_SEEDS } from '../../src/lab/rules/known-seeds.js';
 import { experimentWithout, RULES } from '../../src/lab/rules/rules.js';
-import { type Answer, type Request, Stage } from '../../src/lab/session/stage.js';
+import { type Request, Stage, type StageReply } from '../../src/lab/session/stage.js';
 import { experimentOf, nextRound } from './sessions.js';
 
 const test = suite('lab stage');
 
-type Shown = Answer & { readonly kind: 'frame' };
+type Shown = StageReply & { readonly kind: 'frame' };
 
 /** A stage with the frames that it has sent. */
 class Tab {

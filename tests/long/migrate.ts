@@ -11,7 +11,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { progressLine } from '../../src/base/console/progress-line.js';
 import { startCluster } from '../../src/index.js';
-import { Checkpoint } from '../../src/ops/migrate/checkpoint.js';
+import { MigrationCheckpoint } from '../../src/ops/migrate/checkpoint.js';
 import { openEtcd } from '../../src/ops/migrate/etcd-end.js';
 import { migrate } from '../../src/ops/migrate/migration.js';
 import { openRedis } from '../../src/ops/migrate/redis-end.js';
@@ -24,7 +24,7 @@ const say = (line: string): void => void process.stdout.write(`${line}\n`);
 
 async function move(from: StoreEnd, to: StoreEnd, folder: string): Promise<string> {
   const startedAt = performance.now();
-  const checkpoint = new Checkpoint(join(folder, 'checkpoint.json'), from.name, to.name);
+  const checkpoint = new MigrationCheckpoint(join(folder, 'checkpoint.json'), from.name, to.name);
   const progress = progressLine(process.stderr);
   const moved = await migrate({ from, to, checkpoint, progress, overwrite: false });
   progress.end();

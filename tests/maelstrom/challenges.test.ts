@@ -12,7 +12,7 @@ import { maelstromTest } from '../../src/cli/challenge/maelstrom-options.js';
 import { challengeOf, publishedFlags } from '../../src/cli/challenge/published.js';
 import { CHALLENGES } from '../../src/maelstrom/challenge/challenges.js';
 import { checkProgram } from '../../src/maelstrom/challenge/check-program.js';
-import { type Outcome, verdictOf } from '../../src/maelstrom/challenge/node-test.js';
+import { type NodeTestResult, verdictOf } from '../../src/maelstrom/challenge/node-test.js';
 import { faultText } from '../../src/maelstrom/checkers/check-result.js';
 import { casesOf } from '../helpers/long-form.js';
 
@@ -209,14 +209,19 @@ const IMPATIENT = { timeout: 1_000, converge: 3 };
 const ATTEMPTS = 3;
 
 /** Messages are late on a busy machine. The judge reports that, and the test accepts it. */
-const isExcused = ({ undecided }: Outcome): boolean => /machine was too busy/.test(undecided ?? '');
+const isExcused = ({ undecided }: NodeTestResult): boolean => /machine was too busy/.test(undecided ?? '');
 
 /**
  * Repeats a run that had too few replies for a verdict.
  *
  * @param isWrong only a wrong program gets short timeouts, because a correct one misses them on a busy machine
  */
-async function judged(id: string, program: string, isWrong: boolean, attempts = ATTEMPTS): Promise<Outcome> {
+async function judged(
+  id: string,
+  program: string,
+  isWrong: boolean,
+  attempts = ATTEMPTS,
+): Promise<NodeTestResult> {
   const challenge = challengeOf(id);
   const published = maelstromTest(program, publishedFlags(challenge), 7);
   const outcome = await checkProgram(

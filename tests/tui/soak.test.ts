@@ -7,7 +7,7 @@ import type { ClusterEvent } from '../../src/cluster/status/status.js';
 import { Surface } from '../../tui/frame/surface.js';
 import { createTheme } from '../../tui/frame/theme.js';
 import { initialState } from '../../tui/state/state.js';
-import { Store } from '../../tui/state/store.js';
+import { StateStore } from '../../tui/state/store.js';
 import { Screen, type TerminalOutput } from '../../tui/terminal/screen.js';
 import { update } from '../../tui/update.js';
 import { NOW_MS, SMALL_LANGUAGE, statusOf } from './fixtures.js';
@@ -68,7 +68,7 @@ test('an hour of frames through Ink leaves heap and handles flat', async () => {
   const screen = new Screen({ output, writeNow: () => {} });
   let nowMs = 0;
   const facts = { store: 'in memory', nodes: 5, version: '0', isAttached: false, isReadOnly: false };
-  const store = new Store(initialState({ facts, columns: 80, rows: 24 }), () => nowMs);
+  const store = new StateStore(initialState({ facts, columns: 80, rows: 24 }), () => nowMs);
   const theme = createTheme('dark', 3, false);
   const surface = new Surface({ store, themes: () => theme, language: SMALL_LANGUAGE, screen });
   store.subscribe(() => surface.update());

@@ -8,7 +8,7 @@ import { explainEvent } from '../explain/explain-event.js';
 import { inCommandLanguage } from '../prompt/redis-lines.js';
 import type { EventLine } from '../state/event-lines.js';
 import type { State } from '../state/state.js';
-import { type ActionHandler, only, type Step } from '../state/step.js';
+import { type ActionHandler, only, type Transition } from '../state/step.js';
 import type { KeyPress } from '../terminal/input.js';
 import { movedBy } from './list-keys.js';
 import { openExplanation } from './open-explanation.js';
@@ -32,7 +32,7 @@ export const openCalls: ActionHandler = state => ({
   effects: [{ kind: 'read-calls' }],
 });
 
-export function callsKey(state: State, key: KeyPress): Step {
+export function callsKey(state: State, key: KeyPress): Transition {
   const { mode } = state;
   if (mode.kind !== 'calls') return only(state);
   const calls = mode.calls ?? [];

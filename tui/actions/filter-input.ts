@@ -9,7 +9,7 @@ import { withListedNode } from '../state/lists/node-list.js';
 import { moveSelection, selectedEvent } from '../state/lists/selection.js';
 import { EMPTY_LINE, edit, type Line, setLine } from '../state/prompt/line-editor.js';
 import { type FilteredList, filteredList, filterText, type State } from '../state/state.js';
-import { only, type Step } from '../state/step.js';
+import { only, type Transition } from '../state/step.js';
 import type { KeyPress } from '../terminal/input.js';
 
 /** Changes the filter of the events. The selected event stays selected if it is still listed. */
@@ -34,7 +34,7 @@ function withFilter(state: State, list: FilteredList, text: string): State {
 }
 
 /** Applies a filter. The keys of the store are filtered by the cluster, all other lists by this program. */
-function filtered(state: State, list: FilteredList, text: string): Step {
+function filtered(state: State, list: FilteredList, text: string): Transition {
   const next = withFilter(state, list, text);
   return list === 'store'
     ? { state: next, effects: [{ kind: 'local', command: { kind: 'find', text } }] }
@@ -48,7 +48,7 @@ export function openFilter(state: State): State {
   return { ...state, focus, mode: { kind: 'filter', line: setLine(EMPTY_LINE, filterText(state, list)) } };
 }
 
-export function filterKey(state: State, line: Line, key: KeyPress): Step {
+export function filterKey(state: State, line: Line, key: KeyPress): Transition {
   const list = filteredList(state.focus);
   const panels: State = { ...state, mode: { kind: 'panels' } };
   switch (key.name) {
@@ -67,14 +67,14 @@ export function filterKey(state: State, line: Line, key: KeyPress): Step {
 }
 
 /** Changes the text of the filter. */
-export function setFilter(state: State, line: Line): Step {
+export function setFilter(state: State, line: Line): Transition {
   const list = filteredList(state.focus);
   const typed: State = { ...state, mode: { kind: 'filter', line } };
   return line.text === filterText(state, list) ? only(typed) : filtered(typed, list, line.text);
 }
 
 /** Removes the filter of the focused panel. */
-export const dropFilter = (state: State): Step => {
+export const dropFilter = (state: State): Transition => {
   const list = filteredList(state.focus);
   return filterText(state, list) === '' ? only(state) : filtered(state, list, '');
 };

@@ -5,7 +5,7 @@
  */
 import { EMPTY_LINE, edit } from '../state/prompt/line-editor.js';
 import type { Mode, State } from '../state/state.js';
-import { only, type Step } from '../state/step.js';
+import { only, type Transition } from '../state/step.js';
 import type { KeyPress } from '../terminal/input.js';
 
 /** Keys that edit the filter after its first character. */
@@ -14,7 +14,11 @@ const EDITING: readonly string[] = ['backspace', 'ctrl-w', 'ctrl-u'];
 const NOT_FIRST: readonly string[] = ['q', '?', 'space', '/'];
 
 /** Returns null if the key has another meaning. */
-export function helpKey(state: State, mode: Extract<Mode, { kind: 'help' }>, key: KeyPress): Step | null {
+export function helpKey(
+  state: State,
+  mode: Extract<Mode, { kind: 'help' }>,
+  key: KeyPress,
+): Transition | null {
   const { filter } = mode;
   if (key.name === 'tab')
     return only({ ...state, mode: { ...mode, isFull: mode.isFull !== true, filter: EMPTY_LINE, scroll: 0 } });

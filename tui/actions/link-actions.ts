@@ -9,7 +9,7 @@ import type { LinkAt } from '../../src/explain/view/selected.js';
 import { EMPTY_LINE, setLine } from '../state/prompt/line-editor.js';
 import { sendUndoable } from '../state/send.js';
 import type { State } from '../state/state.js';
-import { type ActionHandler, note, only, type Step, type Surroundings } from '../state/step.js';
+import { type ActionHandler, note, only, type Surroundings, type Transition } from '../state/step.js';
 import { sendGuarded } from './node-actions.js';
 
 function dropOf(state: State, { from, to }: LinkAt): number {
@@ -30,7 +30,7 @@ function selectedLinks({ link, symmetric }: State): readonly LinkAt[] {
   return symmetric ? [link, { from: link.to, to: link.from }] : [link];
 }
 
-function setLoss(state: State, drop: number, around: Surroundings): Step {
+function setLoss(state: State, drop: number, around: Surroundings): Transition {
   const { status, link } = state;
   if (status === null) return only(state);
   if (link.from === link.to) {

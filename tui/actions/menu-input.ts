@@ -6,14 +6,14 @@
 import { commandOf } from '../state/play.js';
 import { READ_ONLY } from '../state/send.js';
 import type { State } from '../state/state.js';
-import { type ActionHandler, only, type Step } from '../state/step.js';
+import { type ActionHandler, only, type Transition } from '../state/step.js';
 import type { KeyPress } from '../terminal/input.js';
 import { movedBy } from './list-keys.js';
 
 export const openMenu: ActionHandler = state => only({ ...state, mode: { kind: 'menu', at: 0 } });
 
 /** Plays the scene or script in line `at`. */
-function playAt(state: State, at: number): Step {
+function playAt(state: State, at: number): Transition {
   const play = state.plays[at];
   if (play === undefined) return only(state);
   const { isReadOnly, isTraced, isAttached, store } = state.facts;
@@ -32,7 +32,7 @@ function playAt(state: State, at: number): Step {
   return { state: panels, effects: [{ kind: 'local', command }] };
 }
 
-export function menuKey(state: State, at: number, key: KeyPress): Step {
+export function menuKey(state: State, at: number, key: KeyPress): Transition {
   const next = movedBy(key, at, state.plays.length);
   if (next !== null) return only({ ...state, mode: { kind: 'menu', at: next } });
   if (key.name === 'enter') return playAt(state, at);

@@ -10,7 +10,7 @@ import { drawFrame, type ScreenFrame } from '../frame/frame.js';
 import { targetAt } from '../frame/rows.js';
 import { createTheme } from '../frame/theme.js';
 import { PANELS, type PanelId, type State } from '../state/state.js';
-import { only, type Step, type Surroundings } from '../state/step.js';
+import { only, type Surroundings, type Transition } from '../state/step.js';
 import type { MouseEvent } from '../terminal/input.js';
 import { ACTIONS } from './actions.js';
 
@@ -44,7 +44,7 @@ const isSame = (state: State, selected: Partial<State>): boolean =>
   );
 
 /** The key that a click presses, or the resulting step. */
-export type Clicked = { readonly press: string } | Step;
+export type Clicked = { readonly press: string } | Transition;
 
 function click(state: State, event: MouseEvent, around: Surroundings): Clicked {
   const frame = drawFrame(state, PLAIN, around.language, true);

@@ -8,7 +8,7 @@ import type { ClusterStatus, NodeStatus } from '../../src/cluster/status/status.
 import { effectOfLosing, type QuorumEffect } from '../../src/explain/texts/quorum-effect.js';
 import { sendUndoable } from '../state/send.js';
 import type { State } from '../state/state.js';
-import { type ActionHandler, note, only, type Step, type Surroundings } from '../state/step.js';
+import { type ActionHandler, note, only, type Surroundings, type Transition } from '../state/step.js';
 
 interface Target {
   readonly node: NodeStatus;
@@ -30,7 +30,7 @@ export function sendGuarded(
   lines: readonly string[],
   effect: QuorumEffect,
   around: Surroundings,
-): Step {
+): Transition {
   if (!effect.losesQuorum) return sendUndoable(state, lines, around.nowMs);
   const question = `${lines[0] ?? ''}: ${describeEffect(effect)}. Do it?`;
   return only({ ...state, mode: { kind: 'confirm', question, lines } });

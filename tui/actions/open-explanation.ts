@@ -6,9 +6,9 @@
 import type { Explanation } from '../../src/explain/texts/explanation.js';
 import { entryHolders } from '../explain/explain-entry.js';
 import type { State } from '../state/state.js';
-import { only, type Step, withEffect } from '../state/step.js';
+import { only, type Transition, withEffect } from '../state/step.js';
 
-export function openExplanation(state: State, text: Explanation): Step {
+export function openExplanation(state: State, text: Explanation): Transition {
   const explained: State = { ...state, mode: { kind: 'text', ...text, scroll: 0, fromPrompt: false } };
   const { key, life, sinceMs = 0, repliedAtMs, entry } = text;
   if (key !== undefined) return withEffect(explained, { kind: 'read-key', key });

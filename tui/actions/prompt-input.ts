@@ -10,7 +10,7 @@ import { remember, searchBack, walk } from '../state/prompt/command-history.js';
 import { EMPTY_LINE, edit, insert, type Line, setLine } from '../state/prompt/line-editor.js';
 import { READ_ONLY, sendUndoable } from '../state/send.js';
 import type { State } from '../state/state.js';
-import { type Effect, only, type Step, type Surroundings } from '../state/step.js';
+import { type Effect, only, type Surroundings, type Transition } from '../state/step.js';
 import { suggestionFor } from '../state/suggestion.js';
 import type { KeyPress } from '../terminal/input.js';
 import { setFilter } from './filter-input.js';
@@ -40,7 +40,7 @@ export const withKeyAlone = (state: State, { nowMs, isAlone = false }: Surroundi
     : state;
 
 /** Runs the line and leaves the command line. */
-function submit(state: State, around: Surroundings): Step {
+function submit(state: State, around: Surroundings): Transition {
   const text = state.line.text.trim().replace(/^:+\s*/, '');
   const cleared = withLine(state, { ...EMPTY_LINE, killed: state.line.killed });
   if (text === '') return only({ ...cleared, mode: { kind: 'panels' } });
@@ -53,7 +53,7 @@ function submit(state: State, around: Surroundings): Step {
 }
 
 /** Runs a line that the user has not typed, such as a line of the settings. The text in the command line is kept. */
-export function runLine(state: State, line: string, around: Surroundings): Step {
+export function runLine(state: State, line: string, around: Surroundings): Transition {
   const ran = submit(withLine(state, setLine(EMPTY_LINE, line)), around);
   const mode = ran.state.mode.kind === 'panels' ? state.mode : ran.state.mode;
   const { line: edited, history, ranLineMs } = state;
@@ -63,7 +63,7 @@ export function runLine(state: State, line: string, around: Surroundings): Step 
   };
 }
 
-function submitLocal(state: State, line: string, parsed: LocalParse): Step {
+function submitLocal(state: State, line: string, parsed: LocalParse): Transition {
   const remember: Effect = { kind: 'remember', line };
   if (parsed.kind === 'invalid') {
     return {
@@ -133,7 +133,7 @@ function walkHistory(state: State, step: -1 | 1): State {
   return { ...state, history, line: setLine(state.line, line) };
 }
 
-export function promptKey(state: State, key: KeyPress, around: Surroundings): Step {
+export function promptKey(state: State, key: KeyPress, around: Surroundings): Transition {
   const suggestion = suggestionFor(state);
   switch (key.name) {
     case 'enter':
@@ -183,10 +183,10 @@ export function promptKey(state: State, key: KeyPress, around: Surroundings): St
  * Handles keys of the backward search. Each character narrows the search, Ctrl-R finds the next older line, Enter runs
  * the line, and other keys start editing it.
  */
-export function reverseSearchKey(state: State, key: KeyPress, around: Surroundings): Step {
+export function reverseSearchKey(state: State, key: KeyPress, around: Surroundings): Transition {
   if (state.mode.kind !== 'reverse-search') return only(state);
   const { query, position } = state.mode;
-  const search = (text: string, from: number): Step => {
+  const search = (text: string, from: number): Transition => {
     const found = text === '' ? null : searchBack(state.history, text, from);
     const at = found?.position ?? position;
     const line = found === null ? state.line : setLine(state.line, found.line);
@@ -204,7 +204,7 @@ export function reverseSearchKey(state: State, key: KeyPress, around: Surroundin
  * Inserts pasted text into the command line, whatever has the focus. Each complete line runs. An incomplete last line
  * stays for editing.
  */
-export function pasteText(state: State, text: string, around: Surroundings): Step {
+export function pasteText(state: State, text: string, around: Surroundings): Transition {
   if (state.mode.kind === 'filter') {
     const first = text.split(/[\r\n]/, 1)[0] ?? '';
     return setFilter(state, insert(state.mode.line, first));

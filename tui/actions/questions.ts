@@ -10,9 +10,9 @@ import { DATA } from '../../src/cluster/chaos/language/commands/command-row.js';
 import { userKeys } from '../../src/explain/view/status-facts.js';
 import { sendUndoable } from '../state/send.js';
 import type { State } from '../state/state.js';
-import { type ActionHandler, only, type Step, withEffect } from '../state/step.js';
+import { type ActionHandler, only, type Transition, withEffect } from '../state/step.js';
 
-function ask(state: State, question: string, effect: 'quit'): Step {
+function ask(state: State, question: string, effect: 'quit'): Transition {
   return only({ ...state, mode: { kind: 'confirm', question, lines: [], effect } });
 }
 
@@ -39,7 +39,7 @@ export const quit: ActionHandler = state => {
   return ask(state, `Quit? This stops the cluster and deletes ${count(keys, 'key')} in its memory.`, 'quit');
 };
 
-const playTour = (state: State, scene = ''): Step =>
+const playTour = (state: State, scene = ''): Transition =>
   withEffect(
     { ...state, welcome: false, toast: null },
     { kind: 'local', command: { kind: 'tour', scene: scene === '' ? null : scene } },

@@ -8,7 +8,7 @@
  * @module
  */
 import type { CommandLanguage } from '../state/prompt/command-language.js';
-import type { Store } from '../state/store.js';
+import type { StateStore } from '../state/store.js';
 import type { Screen } from '../terminal/screen.js';
 import { layRows, type Places, stackedPlaces } from './compose.js';
 import { drawFrame, type ScreenFrame } from './frame.js';
@@ -29,7 +29,7 @@ interface Shape {
 }
 
 interface SurfaceOptions {
-  readonly store: Store;
+  readonly store: StateStore;
   readonly themes: Themes;
   readonly language: CommandLanguage;
   readonly screen: Screen;

@@ -6,7 +6,7 @@
  */
 import type { SessionEvent } from './session-event.js';
 import type { Present, State } from './state.js';
-import type { Step } from './step.js';
+import type { Transition } from './step.js';
 
 type Replayed = Extract<SessionEvent, { readonly kind: 'replayed' }>;
 
@@ -41,14 +41,14 @@ export function showPresent(state: State): State {
 }
 
 /** Applies events of the cluster to the stored present while the past is shown. */
-export function takeMeanwhile(state: State, take: (present: State) => Step): Step {
+export function takeMeanwhile(state: State, take: (present: State) => Transition): Transition {
   const { state: next, effects } = take(showPresent(state));
   const { focus, zoomed } = state;
   return { state: { ...next, ...presentOf(state), focus, zoomed, present: presentOf(next) }, effects };
 }
 
 /** Executes a key or command. If it acts on the cluster, the present is shown first, because the action applies to the current state. */
-export function actNow(state: State, act: (state: State) => Step): Step {
+export function actNow(state: State, act: (state: State) => Transition): Transition {
   const step = act(state);
   const acts =
     step.state.mode.kind === 'confirm' ||

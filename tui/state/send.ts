@@ -6,7 +6,7 @@
 import { changeOf } from './command-changes.js';
 import { addCommand } from './event-lines.js';
 import type { State } from './state.js';
-import type { Effect, Step } from './step.js';
+import type { Effect, Transition } from './step.js';
 import { rememberBefore } from './undo.js';
 
 /** Maximum number of commands without a reply. Further commands are rejected with a message. */
@@ -21,7 +21,7 @@ function refusal({ running, facts }: State, line: string): string | null {
 }
 
 /** Sends commands in their order. Each one appears in the events at once, and its reply is added later. */
-export function send(state: State, lines: readonly string[], nowMs: number): Step {
+export function send(state: State, lines: readonly string[], nowMs: number): Transition {
   const effects: Effect[] = [];
   let next = state;
   for (const line of lines) {
@@ -44,7 +44,7 @@ export function send(state: State, lines: readonly string[], nowMs: number): Ste
 }
 
 /** Sends commands that the user has requested directly. They can be undone. */
-export function sendUndoable(state: State, lines: readonly string[], nowMs: number): Step {
+export function sendUndoable(state: State, lines: readonly string[], nowMs: number): Transition {
   const sent = send(rememberBefore(state, lines), lines, nowMs);
   return sent.effects.length > 0 ? sent : { ...sent, state: { ...sent.state, undo: state.undo } };
 }

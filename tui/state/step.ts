@@ -61,7 +61,7 @@ export type ScriptMove = 'pause' | 'step' | 'stop';
 
 export type TourMove = 'next' | 'back' | 'auto' | 'stop' | 'yes' | 'no';
 
-export interface Step {
+export interface Transition {
   readonly state: State;
   readonly effects: readonly Effect[];
 }
@@ -75,16 +75,16 @@ export interface Surroundings {
 }
 
 /** Handles a key. */
-export type ActionHandler = (state: State, key: string, around: Surroundings) => Step;
+export type ActionHandler = (state: State, key: string, around: Surroundings) => Transition;
 
-export function only(state: State): Step {
+export function only(state: State): Transition {
   return { state, effects: [] };
 }
 
-export function withEffect(state: State, effect: Effect): Step {
+export function withEffect(state: State, effect: Effect): Transition {
   return { state, effects: [effect] };
 }
 
 /** Shows a short message and changes nothing else. */
-export const note = (state: State, text: string): Step =>
+export const note = (state: State, text: string): Transition =>
   only({ ...state, toast: { kind: 'note', line: '', text } });

@@ -16,7 +16,7 @@ const MAX_STATUS_GAP_MS = 500;
 /** Weight of the newest frame in the average, so that a single slow frame changes little. */
 const NEWEST_WEIGHT = 0.2;
 
-export class Store {
+export class StateStore {
   #state: State;
   #shown: State;
   readonly #now: () => number;

@@ -57,11 +57,11 @@ const digestIn = (text: string): string | null =>
   /^sha256:([0-9a-f]{64})$/i.exec(text)?.[1]?.toLowerCase() ?? null;
 
 export const ROLES = ['read-only', 'read-write', 'admin'] as const;
-export type Role = (typeof ROLES)[number];
+export type UserRole = (typeof ROLES)[number];
 
 export interface UserAccount {
   readonly name: string;
-  readonly role: Role;
+  readonly role: UserRole;
   /** SHA-256 of the password in hexadecimal. */
   readonly passwordSha256: string;
   /**

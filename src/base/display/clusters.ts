@@ -139,7 +139,7 @@ function kindOf(code: number): number {
 const isSkin = (code: number): boolean => code >= 0x1f3fb && code <= 0x1f3ff;
 const isFlagLetter = (code: number): boolean => code >= 0x1f1e6 && code <= 0x1f1ff;
 
-export interface Cluster {
+export interface Grapheme {
   readonly text: string;
   readonly width: number;
   /** Whether terminals disagree about the width. The cursor must then be positioned explicitly after this cluster. */
@@ -158,7 +158,7 @@ export function isSimple(text: string): boolean {
 }
 
 /** Returns the cluster that begins at an offset. */
-function clusterAt(text: string, start: number): Cluster {
+function clusterAt(text: string, start: number): Grapheme {
   const first = text.codePointAt(start) ?? 0;
   const isWide = kindOf(first) === TWO_CELLS;
   let at = start + (first > 0xffff ? 2 : 1);
@@ -183,7 +183,7 @@ function clusterAt(text: string, start: number): Cluster {
   return { text: text.slice(start, at), width, isUnsure };
 }
 
-export function* clustersOf(text: string): Generator<Cluster> {
+export function* clustersOf(text: string): Generator<Grapheme> {
   for (let at = 0; at < text.length; ) {
     const cluster = clusterAt(text, at);
     yield cluster;

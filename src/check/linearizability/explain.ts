@@ -9,7 +9,7 @@ import { compileKey } from './compile.js';
 import { shrinkingOf } from './growth/growth-of.js';
 import { search } from './search.js';
 import { LIMITS, smallestProof } from './smallest-proof.js';
-import { brokenPromiseIn } from './stream/broken-promise.js';
+import { brokenInvariantIn } from './stream/invariants.js';
 
 export interface Explanation {
   readonly key: string;
@@ -177,5 +177,5 @@ const GROWS = 'The data of this key can only grow, but a later call returned les
  */
 export function evidenceIn(history: readonly Operation[]): Evidence | null {
   const operations = shrinkingOf(history);
-  return operations === null ? brokenPromiseIn(history) : { operations, rule: GROWS };
+  return operations === null ? brokenInvariantIn(history) : { operations, rule: GROWS };
 }

@@ -40,7 +40,7 @@ export interface LoadClientOptions<Call> {
   readonly record: (operation: PerformedOperation, node: number, call: Call) => void;
 }
 
-export interface Schedule<Call> {
+export interface CallPlan<Call> {
   readonly isOver: () => boolean;
   /** Returns the pause before the next call, or null for no pause. */
   readonly pauseMs: () => number | null;
@@ -100,7 +100,7 @@ export class LoadClient<Call extends WorkloadCall = WorkloadCall> {
   }
 
   /** Makes calls until the schedule is over, then closes the connection. */
-  async run({ isOver, pauseMs, next }: Schedule<Call>): Promise<void> {
+  async run({ isOver, pauseMs, next }: CallPlan<Call>): Promise<void> {
     try {
       while (!isOver()) {
         const ms = pauseMs();

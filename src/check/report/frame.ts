@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { Circumstances } from '../circumstances.js';
+import type { RunMetadata } from '../run-metadata.js';
 import { escapeHtml, grouped, type Section, sectionHtml, table } from './html.js';
 import { pageAsset } from './page-asset.js';
 import { PALETTE_CSS } from './palette.js';
@@ -12,7 +12,7 @@ export interface Tile {
   readonly name: string;
   readonly value: string | number;
   /** Absent if the value is neither good nor bad. */
-  readonly mood?: 'good' | 'bad';
+  readonly tone?: 'good' | 'bad';
 }
 
 export interface PageFrame {
@@ -24,7 +24,7 @@ export interface PageFrame {
   readonly lead: string;
   /** Describes what was tested, and how. */
   readonly facts: string;
-  readonly circumstances?: Circumstances;
+  readonly circumstances?: RunMetadata;
   readonly tiles: readonly Tile[];
   readonly sections: readonly Section[];
   /** Data for the page's script: `embeddedJson('timeline-data', …)`. */
@@ -38,17 +38,17 @@ const verdictHtml = (ok: boolean, word?: string): string => {
   return `<span class="verdict ${kind}"><svg viewBox="0 0 24 24" aria-hidden="true"><path d="${MARKS[kind]}"/></svg>${escapeHtml(word ?? kind.toUpperCase())}</span>`;
 };
 
-const tileHtml = ({ name, value, mood }: Tile): string =>
-  `<li class="tile${mood === undefined ? '' : ` ${mood}`}"><b>${escapeHtml(typeof value === 'number' ? grouped(value) : value)}</b>${escapeHtml(name)}</li>`;
+const tileHtml = ({ name, value, tone }: Tile): string =>
+  `<li class="tile${tone === undefined ? '' : ` ${tone}`}"><b>${escapeHtml(typeof value === 'number' ? grouped(value) : value)}</b>${escapeHtml(name)}</li>`;
 
-const settingsSection = ({ machine, settings }: Circumstances): Section => ({
+const settingsSection = ({ machine, settings }: RunMetadata): Section => ({
   id: 'settings',
   title: 'Settings',
   body: table(['what', 'value'], [...Object.entries(settings), ['machine', machine]], 'How it was run'),
 });
 
 /** Formats the time in UTC, such as `2026-12-18 16:53 UTC`, so it is the same for all readers. */
-const madeText = ({ startedAt, version }: Circumstances): string =>
+const madeText = ({ startedAt, version }: RunMetadata): string =>
   `${startedAt.slice(0, 16).replace('T', ' ')} UTC, raftkv ${version}`;
 
 export function framed(frame: PageFrame): string {

@@ -88,8 +88,8 @@ function tilesOf({ check, measurements, lost, faults }: TestResult): readonly Ti
   const reads = readCounts(check, measurements);
   const isLinearizable = check.verdict === 'linearizable';
   return [
-    { name: 'linearizable', value: VERDICTS[check.verdict], mood: isLinearizable ? 'good' : 'bad' },
-    { name: 'acknowledged writes lost', value: lost.length, mood: lost.length === 0 ? 'good' : 'bad' },
+    { name: 'linearizable', value: VERDICTS[check.verdict], tone: isLinearizable ? 'good' : 'bad' },
+    { name: 'acknowledged writes lost', value: lost.length, tone: lost.length === 0 ? 'good' : 'bad' },
     readsTile(reads),
     { name: 'operations', value: measurements.operations },
     { name: 'acknowledged per second', value: Math.round(measurements.ok / seconds) },
@@ -103,7 +103,7 @@ function tilesOf({ check, measurements, lost, faults }: TestResult): readonly Ti
 const readsTile = ({ compared, wrong, doubtful }: ReadCounts): Tile =>
   wrong + doubtful === 0
     ? { name: 'reads, all correct', value: compared }
-    : { name: `reads proven wrong of ${grouped(compared)}`, value: wrong, mood: 'bad' };
+    : { name: `reads proven wrong of ${grouped(compared)}`, value: wrong, tone: 'bad' };
 
 /** Shown only if the test failed. The result itself is at the top of the page. */
 function verdictSection({ ok, reasons, check, lost }: TestResult): readonly Section[] {

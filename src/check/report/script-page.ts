@@ -5,10 +5,10 @@
  */
 
 import { plainCount } from '../../base/text/count.js';
-import type { Circumstances } from '../circumstances.js';
 import { lengthOf, type Measurements } from '../load/measure.js';
 import type { FaultPeriod } from '../nemesis.js';
 import type { Timeline } from '../observer.js';
+import type { RunMetadata } from '../run-metadata.js';
 import { timeScale } from './chart.js';
 import { framed, type Tile } from './frame.js';
 import { escapeHtml, grouped, type Section, table } from './html.js';
@@ -41,7 +41,7 @@ export interface ScriptResult {
   readonly measurements: Measurements | null;
   /** Command that repeats the run. */
   readonly command: string;
-  readonly circumstances: Circumstances;
+  readonly circumstances: RunMetadata;
 }
 
 const MAX_STEPS = 2_000;
@@ -98,7 +98,7 @@ function tilesOf({ ok, steps, expectations, elapsedMs, faults, timeline, measure
     timeline.roles.flat().flatMap(({ role, term }) => (role === 'leader' ? [term] : [])),
   );
   const tiles: Tile[] = [
-    { name: 'expectations held', value: expectations, mood: ok ? 'good' : 'bad' },
+    { name: 'expectations held', value: expectations, tone: ok ? 'good' : 'bad' },
     { name: 'steps', value: steps.length },
     { name: 'seconds', value: (elapsedMs / 1000).toFixed(1) },
     { name: 'faults', value: faults.length },
@@ -168,7 +168,7 @@ export function scriptsPage(links: readonly ScriptLink[]): string {
     facts: 'each against a fresh cluster in memory',
     ...(links[0] === undefined ? {} : { circumstances: links[0].result.circumstances }),
     tiles: [
-      { name: 'passed', value: passed, mood: passed === links.length ? 'good' : 'bad' },
+      { name: 'passed', value: passed, tone: passed === links.length ? 'good' : 'bad' },
       { name: 'expectations held', value: sum(({ expectations }) => expectations) },
       { name: 'faults', value: sum(({ faults }) => faults.length) },
       { name: 'seconds', value: (sum(({ elapsedMs }) => elapsedMs) / 1000).toFixed(1) },

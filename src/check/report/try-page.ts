@@ -5,9 +5,9 @@
  */
 
 import { plainCount } from '../../base/text/count.js';
-import type { Circumstances } from '../circumstances.js';
 import type { FaultPeriod } from '../nemesis.js';
 import type { Timeline } from '../observer.js';
+import type { RunMetadata } from '../run-metadata.js';
 import { timeScale } from './chart.js';
 import { framed } from './frame.js';
 import { escapeHtml, type Section, table } from './html.js';
@@ -63,7 +63,7 @@ export interface TriedProgram {
   /** A script in the command language that repeats the run. */
   readonly script: string;
   readonly repeat: string;
-  readonly circumstances: Circumstances;
+  readonly circumstances: RunMetadata;
 }
 
 export function tryPage(tried: TriedProgram): string {
@@ -109,9 +109,9 @@ const leadOf = ({ ok, failure, doubt }: TriedProgram): string =>
 const tilesOf = ({ findings, exitCode, calls, faults, lastedMs }: TriedProgram) => {
   const wrong = findings.filter(({ level }) => level === 'wrong').length;
   return [
-    { name: 'went wrong', value: wrong, mood: wrong === 0 ? 'good' : 'bad' },
+    { name: 'went wrong', value: wrong, tone: wrong === 0 ? 'good' : 'bad' },
     { name: 'risks', value: findings.length - wrong },
-    { name: 'exit status', value: exitCode, mood: exitCode === 0 ? 'good' : 'bad' },
+    { name: 'exit status', value: exitCode, tone: exitCode === 0 ? 'good' : 'bad' },
     { name: 'faults', value: faults.length },
     { name: 'calls', value: calls },
     { name: 'seconds', value: (lastedMs / 1000).toFixed(1) },

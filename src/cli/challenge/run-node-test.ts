@@ -15,7 +15,7 @@ import { formatOperation } from '../../check/history/history.js';
 import { checkProgram } from '../../maelstrom/challenge/check-program.js';
 import { type LoggedKinds, TraceFollower } from '../../maelstrom/challenge/follow-trace.js';
 import { keepLogs, LOG_FOLDER, storeLogs } from '../../maelstrom/challenge/node-logs.js';
-import { isGood, type NodeTest, type Outcome } from '../../maelstrom/challenge/node-test.js';
+import { isGood, type NodeTest, type NodeTestResult } from '../../maelstrom/challenge/node-test.js';
 import { commandAgain, outcomeText, summaryOf } from '../../maelstrom/challenge/outcome-text.js';
 import type { NodeCall } from '../../maelstrom/checkers/call.js';
 import { linearHistory } from '../../maelstrom/checkers/lin-kv.js';
@@ -66,7 +66,7 @@ export const runNodeTest = async (
   test: NodeTest,
   files: TestFiles,
   signal: AbortSignal,
-): Promise<Outcome> => {
+): Promise<NodeTestResult> => {
   const progress = files.json ? SILENT : progressLine(process.stderr);
   let calls = 0;
   const onCall = (_: NodeCall, share: number): void => {
@@ -84,7 +84,7 @@ export const runNodeTest = async (
   // A data directory contains the logs already.
   const keepsLogs = test.data === undefined && (report !== undefined || files.usesStore === true);
   const logDirectory = keepsLogs ? join(scratch, LOG_FOLDER) : undefined;
-  let outcome: Outcome;
+  let outcome: NodeTestResult;
   try {
     if (logDirectory !== undefined) makeDirectory(logDirectory);
     outcome = await checkProgram({ ...test, trace, logDirectory }, { onNotice: printError, onCall }, signal);
@@ -125,7 +125,7 @@ const tailOf = async (trace: string, startsAt: number, folder: string): Promise<
 
 const SHRINK_MS = 180_000;
 
-const writeSmaller = async (outcome: Outcome, path: string, signal: AbortSignal): Promise<void> => {
+const writeSmaller = async (outcome: NodeTestResult, path: string, signal: AbortSignal): Promise<void> => {
   const { scriptOf, shrink, unscriptable } = await import('../../maelstrom/challenge/shrink.js');
   printError('searching for a smaller failing run, for at most three minutes');
   const onSmaller = (text: string): void => printError(`fails with ${text}, too`);
@@ -140,7 +140,7 @@ const writeSmaller = async (outcome: Outcome, path: string, signal: AbortSignal)
 /** Writes the results page, and a page that plays the run. */
 const writeRunPages = async (
   report: string,
-  outcome: Outcome,
+  outcome: NodeTestResult,
   trace: string,
   startedAt: Date,
   title = outcome.test.workload as string,
@@ -157,7 +157,7 @@ const writeRunPages = async (
   writeFileSync(join(report, 'report.html'), page);
 };
 
-const keep = (outcome: Outcome, { report, history }: TestFiles): void => {
+const keep = (outcome: NodeTestResult, { report, history }: TestFiles): void => {
   if (report !== undefined) makeDirectory(report);
   const path = history ?? (report === undefined ? undefined : join(report, 'history.jsonl'));
   const { test, result } = outcome;

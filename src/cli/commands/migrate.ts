@@ -12,7 +12,7 @@ import { credentialsFor } from '../../base/console/store-credentials.js';
 import { print, printJson } from '../../base/console/terminal.js';
 import { withoutPassword } from '../../base/console/without-password.js';
 import { plainCount } from '../../base/text/count.js';
-import { Checkpoint } from '../../ops/migrate/checkpoint.js';
+import { MigrationCheckpoint } from '../../ops/migrate/checkpoint.js';
 import { type MigrationResult, migrate } from '../../ops/migrate/migration.js';
 import { openRedis, redisAddressOf, wantsWhenAsked } from '../../ops/migrate/redis-end.js';
 import type { StoreEnd } from '../../ops/migrate/store-end.js';
@@ -62,7 +62,7 @@ const run = async (from: string, to: string, flags: MigrateFlags): Promise<void>
   let target: StoreEnd | null = null;
   try {
     target = await stores[1].open();
-    const checkpoint = new Checkpoint(
+    const checkpoint = new MigrationCheckpoint(
       flags.checkpoint ?? defaultFile(source, target),
       source.name,
       target.name,

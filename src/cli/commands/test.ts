@@ -21,9 +21,9 @@ import {
   type ExperimentOptions,
   runExperiment,
 } from '../../check/experiments.js';
+import { runMetadataOf } from '../../check/report/collect-metadata.js';
 import { grouped } from '../../check/report/html.js';
 import { reportPage } from '../../check/report/page.js';
-import { circumstancesOf } from '../../check/report/run-circumstances.js';
 import { summaryJson, summaryText, type TestDescription } from '../../check/summary.js';
 import { type TestOptions, type TestProgress, type TestResult, TestRun } from '../../check/test-run.js';
 import type { KeyDistribution } from '../../check/workloads/key-space.js';
@@ -241,7 +241,7 @@ const testStore = async (
     } satisfies TestOptions);
     const result = await experimentOf(experiment, testRun, flags, workloads, durationMs);
     progress.end();
-    const circumstances = circumstancesOf(startedAt, settingsOf(experiment, flags, workloads, durationMs));
+    const circumstances = runMetadataOf(startedAt, settingsOf(experiment, flags, workloads, durationMs));
     const described = describe(experiment, flags, kind, target.cluster, seed, files.history);
     show({ ...described, circumstances }, result, flags);
   } finally {

@@ -12,7 +12,7 @@ import type { SeedReport } from '../../sim/campaign/seed-report.js';
 import { drawPlan } from '../../sim/plan/draw-plan.js';
 import { planOptionsOf, type SimFlags, seedsOf } from './flags.js';
 import { savePlan } from './plan-io.js';
-import { Progress } from './progress.js';
+import { ProgressLine } from './progress.js';
 import { shrinkAndSave } from './shrink-run.js';
 
 /** Number of failures shown in full. For the others only the seeds are printed. */
@@ -22,7 +22,7 @@ export async function runSeeds(flags: SimFlags): Promise<void> {
   const plan = planOptionsOf(flags);
   const mutant = flags.mutant ?? null;
   const seeds = seedsOf(flags);
-  const progress = new Progress(seeds);
+  const progress = new ProgressLine(seeds);
   let failed = 0;
   const stop = cancelOnInterrupt();
   const campaign = await runCampaign({

@@ -10,10 +10,10 @@ import { plainCount } from '../../base/text/count.js';
 import { type Hunt, huntMutant } from '../../sim/campaign/hunt.js';
 import { MUTANTS } from '../../sim/mutants/mutants.js';
 import { planOptionsOf, type SimFlags, seedsOf } from './flags.js';
-import { Progress } from './progress.js';
+import { ProgressLine } from './progress.js';
 
 export async function runMutants(flags: SimFlags): Promise<void> {
-  const progress = new Progress(MUTANTS.length);
+  const progress = new ProgressLine(MUTANTS.length);
   const hunts: Hunt[] = [];
   for (const mutant of MUTANTS) {
     const hunt = await huntMutant(mutant, {

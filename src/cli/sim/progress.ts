@@ -8,7 +8,7 @@ import { printError } from '../../base/console/terminal.js';
 const TERMINAL_EVERY_MS = 200;
 const PLAIN_EVERY_MS = 5000;
 
-export class Progress {
+export class ProgressLine {
   readonly #total: number;
   readonly #startedMs = performance.now();
   readonly #isTerminal = process.stderr.isTTY === true;

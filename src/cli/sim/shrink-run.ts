@@ -13,7 +13,7 @@ import { type ShrinkResult, shrinkPlan } from '../../sim/shrink.js';
 import { simulateWith } from '../../sim/simulate-with.js';
 import type { SimFlags } from './flags.js';
 import { savePlan } from './plan-io.js';
-import { Progress } from './progress.js';
+import { ProgressLine } from './progress.js';
 
 const MAX_RUNS = 400;
 const MAX_MS = 120_000;
@@ -21,7 +21,7 @@ const MAX_MS = 120_000;
 export function shrinkAndSave(file: PlanFile, flags: SimFlags): void {
   const mutant = file.mutant === null ? null : (mutantNamed(file.mutant) ?? null);
   const deadlineMs = performance.now() + MAX_MS;
-  const progress = new Progress(MAX_RUNS);
+  const progress = new ProgressLine(MAX_RUNS);
   const shrunk = shrinkPlan(file.plan, {
     run: plan => simulateWith(mutant, plan),
     maxRuns: MAX_RUNS,

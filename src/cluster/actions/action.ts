@@ -122,9 +122,9 @@ export interface Actions {
 
 export type ActionKind = keyof Actions;
 
-export type Action<Kind extends ActionKind> = { readonly kind: Kind } & Actions[Kind][0];
+export type ClusterAction<Kind extends ActionKind> = { readonly kind: Kind } & Actions[Kind][0];
 
-export type AnyAction = { readonly [Kind in ActionKind]: Action<Kind> }[ActionKind];
+export type AnyAction = { readonly [Kind in ActionKind]: ClusterAction<Kind> }[ActionKind];
 
 export type ResultOf<Kind extends ActionKind> = Actions[Kind][1];
 

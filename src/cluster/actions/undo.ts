@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { Action, ActionKind, AnyAction } from './action.js';
+import type { ActionKind, AnyAction, ClusterAction } from './action.js';
 
 /** The part of a node's status that shows its faults. */
 export interface NodeFaults {
@@ -21,7 +21,7 @@ interface Undo {
 }
 
 type NodeActionKind = {
-  readonly [Kind in ActionKind]: Action<Kind> extends { readonly node: number } ? Kind : never;
+  readonly [Kind in ActionKind]: ClusterAction<Kind> extends { readonly node: number } ? Kind : never;
 }[ActionKind];
 
 /** Null: the action leaves no fault behind. The rows are undone in this order, so that a node starts with a sound disk and clock. */

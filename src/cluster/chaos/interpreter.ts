@@ -16,7 +16,7 @@ import type { LogKind } from './language/commands/command-row.js';
 import { KvFailure } from './language/commands/kv.js';
 import { ExpectationFailure } from './language/commands/session.js';
 import {
-  type Answer,
+  type CommandAnswer,
   ExecutionContext,
   type InterpreterOptions,
   type Recording,
@@ -94,7 +94,7 @@ class LineInterpreter implements Interpreter {
     }
   }
 
-  async #run(action: Action): Promise<Answer> {
+  async #run(action: Action): Promise<CommandAnswer> {
     if (action.kind !== 'try') return rowOf(action).run(action, this.#context);
     const result = await this.#attempt(action.action);
     return result.kind === 'done' ? result : { text: `tried: ${result.text}`, hasFailed: true };

@@ -15,7 +15,7 @@ import type { Subscriber } from './channels/subscriptions.js';
 import type { ClientPause } from './client-pause.js';
 import type { ClientState } from './client-state.js';
 import type { Settings } from './config/settings.js';
-import type { Role, UserAccount } from './config/users.js';
+import type { UserAccount, UserRole } from './config/users.js';
 import type { WrongPasswords } from './config/wrong-passwords.js';
 import type { ClientFaults } from './faults/client-faults.js';
 import type { IdleClients } from './idle-clients.js';
@@ -109,7 +109,7 @@ export interface CommandDescription {
 
 export interface GatewayCommand extends CommandDescription {
   /** Role that the user needs. Default: `read-only`. */
-  readonly role?: Role;
+  readonly role?: UserRole;
   /** Whether CLIENT PAUSE treats the command as a write. If undefined, CLIENT PAUSE never holds the command. */
   readonly isWrite?: true;
   /** Whether clients can send the command before they authenticate. */

@@ -12,7 +12,7 @@ import { newNamesIn, renameHosts } from '../data/host-names.js';
 import type { Residence } from '../data/residence.js';
 import { newestLevelOf } from '../runtime/placement.js';
 import { Roster } from '../runtime/roster.js';
-import { clustersHeard, type Founding, type FoundingState, found, missingHosts } from './founding.js';
+import { clustersHeard, type Founding, type FoundingState, found, missingHosts } from './bootstrap.js';
 import { type HostIdentity, newestLevelOfHost } from './identity.js';
 import type { LinkVersions } from './wire.js';
 

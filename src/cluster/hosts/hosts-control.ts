@@ -5,7 +5,7 @@
  * @module
  */
 
-import type { Action, ActionKind, AnyAction, KvResult, Performed } from '../actions/action.js';
+import type { ActionKind, AnyAction, ClusterAction, KvResult, Performed } from '../actions/action.js';
 import type { ClientsControl } from '../clients/clients-control.js';
 import type { ClusterControl } from '../cluster-control.js';
 import type { EventDetail } from '../events/event-detail.js';
@@ -55,7 +55,7 @@ export class HostsControl implements ClusterControl {
     };
   }
 
-  perform<Kind extends ActionKind>(action: Action<Kind>): Performed<Kind> {
+  perform<Kind extends ActionKind>(action: ClusterAction<Kind>): Performed<Kind> {
     if (Object.hasOwn(this.#actions, action.kind)) return performWith(action, this.#actions);
     const { node } = action as Partial<NodeAction>;
     if (node === undefined || this.#isLocal(node)) return this.#local.perform(action);
@@ -84,7 +84,7 @@ export class HostsControl implements ClusterControl {
   }
 
   /** @throws ControlError `unsupported` if a host runs a version that cannot be slowed down; the speed stays normal then */
-  async #setSpeed(action: Action<'speed'>): Promise<void> {
+  async #setSpeed(action: ClusterAction<'speed'>): Promise<void> {
     await this.#everywhere(action);
     const { tooOld } = this.#group;
     if (tooOld.length === 0 || this.#runtime.status().speed === 1) return;
@@ -104,7 +104,7 @@ export class HostsControl implements ClusterControl {
     else await this.#group.callHost(host, 'add', [node], ADD_TIME_LIMIT_MS);
   }
 
-  async #kv(action: Action<'kv'>): Promise<KvResult> {
+  async #kv(action: ClusterAction<'kv'>): Promise<KvResult> {
     const { node, args } = action;
     if (node === null || this.#isLocal(node)) return this.#local.perform(action);
     const startedAtMs = performance.now();

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { Action, ActionKind, AnyAction } from '../actions/action.js';
+import type { ActionKind, AnyAction, ClusterAction } from '../actions/action.js';
 
 export type NodeAction = AnyAction & { readonly node: number };
 
@@ -17,7 +17,7 @@ export interface NodeCall {
  * Calls as older versions send and expect them: the operation has the name of the action, and these fields follow the
  * node. All other actions travel whole, with the operation `perform`, which older versions reject as unknown.
  */
-const RELEASED: { readonly [Kind in ActionKind]?: readonly (keyof Action<Kind>)[] } = {
+const RELEASED: { readonly [Kind in ActionKind]?: readonly (keyof ClusterAction<Kind>)[] } = {
   kill: [],
   revive: [],
   pause: [],

@@ -51,7 +51,7 @@ export function openNodeDisk(
 ): NodeDisk {
   const bare =
     spec.kind === 'real' ? new WatchedDisk(spec.directory) : new SharedMemoryDisk(spec.files, onFileChange);
-  const mortal = new MortalDisk(bare);
+  const mortal = new KillableDisk(bare);
   const faulty = new FaultyDisk(mortal, {
     random: () => random.unit(),
     schedule: (delayMs, action) => void time.later(action, delayMs),
@@ -161,7 +161,7 @@ class MeasuredFile extends ForwardingFile {
  * A disk wrapper for a node that can end before its thread does. After `end`, nothing is written, no sync completes and no file stays open,
  * as if the operating system had killed a process.
  */
-class MortalDisk implements Disk {
+class KillableDisk implements Disk {
   readonly #disk: Disk;
   readonly #open = new Set<MortalFile>();
   #hasEnded = false;
@@ -221,10 +221,10 @@ class MortalDisk implements Disk {
 }
 
 class MortalFile extends ForwardingFile {
-  readonly #disk: MortalDisk;
+  readonly #disk: KillableDisk;
   readonly #onClose: () => void;
 
-  constructor(file: DiskFile, disk: MortalDisk, onClose: () => void) {
+  constructor(file: DiskFile, disk: KillableDisk, onClose: () => void) {
     super(file);
     this.#disk = disk;
     this.#onClose = onClose;

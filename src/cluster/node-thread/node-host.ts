@@ -21,7 +21,7 @@ import { NONE, type RaftId } from '../../store/raft/types/ids.js';
 import type { Role } from '../../store/raft/types/ready.js';
 import type { NodeStorage } from '../../store/storage/node-storage.js';
 import type { NodeAddress, NodeSpec } from '../node-protocol.js';
-import { type DiskTrouble, healthOf, type Trouble } from '../status/node-health.js';
+import { type DiskProblem, type HealthProblem, healthOf } from '../status/node-health.js';
 import { clientLimits } from '../threads/client-limits.js';
 import { Pace } from '../time/pace.js';
 import { PassedTime } from '../time/passed-time.js';
@@ -73,7 +73,7 @@ export class NodeHost {
   readonly #forwarded: ForwardedReads;
   readonly #loop: NodeLoop;
   readonly #reporter: NodeReporter;
-  /** Shared with the front and updated in place. */
+  /** Shared with the gateway and updated in place. */
   readonly #addresses: NodeAddress[];
   #isOtherFull = false;
   #gateway: NodeGateway | null = null;
@@ -84,7 +84,7 @@ export class NodeHost {
   /** Role and leader in the last report. A change is reported immediately, everything else at an interval. */
   #reportedRole: Role = 'follower';
   #reportedLeader: RaftId = NONE;
-  #reportedDisk: DiskTrouble | undefined;
+  #reportedDisk: DiskProblem | undefined;
   /** Leader and term that were last written to the node's shared flags. */
   #followed: RaftId = NONE;
   #followedTerm = 0;
@@ -456,12 +456,12 @@ export class NodeHost {
     });
   }
 
-  get #diskTrouble(): DiskTrouble | undefined {
+  get #diskTrouble(): DiskProblem | undefined {
     if (this.#disk.lacksFiles) return 'data-missing';
     return this.#driver.isReadOnly ? 'disk-full' : undefined;
   }
 
-  get #trouble(): Trouble | undefined {
+  get #trouble(): HealthProblem | undefined {
     return this.#diskTrouble ?? (this.#dataLimit.isReached ? 'memory-full' : undefined);
   }
 

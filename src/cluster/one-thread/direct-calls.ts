@@ -4,13 +4,13 @@
  *
  * @module
  */
-import type { Schedule } from '../router/message-tap.js';
+import type { SetTimer } from '../router/message-tap.js';
 import { type Callable, describeError, RemoteError, type RpcClient, RpcTimeout } from '../rpc/rpc.js';
 
 export class DirectCalls<Api extends Callable<Api>> implements Pick<RpcClient<Api>, 'call'> {
   readonly #peer: string;
   readonly #timeoutMs: number;
-  readonly #later: Schedule;
+  readonly #later: SetTimer;
   readonly #pending = new Set<(error: Error) => void>();
   #api: Api | null = null;
   /** Calls that wait because the node is not ready yet or is paused. */
@@ -18,7 +18,7 @@ export class DirectCalls<Api extends Callable<Api>> implements Pick<RpcClient<Ap
   #isHeld = false;
   #ended: Error | null = null;
 
-  constructor(peer: string, timeoutMs: number, later: Schedule) {
+  constructor(peer: string, timeoutMs: number, later: SetTimer) {
     this.#peer = peer;
     this.#later = later;
     this.#timeoutMs = timeoutMs;

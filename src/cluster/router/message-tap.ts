@@ -42,7 +42,7 @@ type Settled = { -readonly [Field in keyof SeenMessage]: SeenMessage[Field] };
 
 export class MessageTap {
   readonly #now: () => number;
-  readonly #schedule: Schedule;
+  readonly #schedule: SetTimer;
   readonly #onSwitch: () => void;
   readonly #language: MessageLanguage;
   readonly #links = new Map<string, Settled[]>();
@@ -51,7 +51,7 @@ export class MessageTap {
   #sequence = 0;
 
   /** @param onSwitch called when recording starts or stops */
-  constructor(now: () => number, schedule: Schedule, language: MessageLanguage, onSwitch: () => void) {
+  constructor(now: () => number, schedule: SetTimer, language: MessageLanguage, onSwitch: () => void) {
     this.#now = now;
     this.#schedule = schedule;
     this.#language = language;
@@ -165,4 +165,4 @@ export function copiesOf(frame: Frame): readonly PackedMessage[] {
 }
 
 /** Runs `action` once after a delay. Returns a function that cancels it. */
-export type Schedule = (action: () => void, delayMs: number) => () => void;
+export type SetTimer = (action: () => void, delayMs: number) => () => void;

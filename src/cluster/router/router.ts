@@ -65,7 +65,7 @@ export class Router {
   readonly #limits: QueueLimits;
   readonly #tap: MessageTap;
   readonly #mailboxes = new Map<number, Deliver>();
-  /** Current lives of the nodes in this process that have direct connections to each other. */
+  /** Current generations of the nodes in this process that have direct connections to each other. */
   readonly #generations = new Map<number, Generation>();
   /** `#links[from][to]`. */
   readonly #links: RouterLink[][] = [];

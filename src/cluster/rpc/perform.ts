@@ -3,12 +3,12 @@
  *
  * @module
  */
-import type { Action, ActionKind, Performed } from '../actions/action.js';
+import type { ActionKind, ClusterAction, Performed } from '../actions/action.js';
 import { ControlError } from './control-error.js';
 
 /** The actions that a cluster, or a part of it, can perform. */
 export type Performers = {
-  readonly [Kind in ActionKind]?: (action: Action<Kind>) => Performed<Kind>;
+  readonly [Kind in ActionKind]?: (action: ClusterAction<Kind>) => Performed<Kind>;
 };
 
 /**
@@ -23,12 +23,12 @@ export type AllPerformers<Inherited extends ActionKind = never> = Performers &
  * @throws ControlError `unsupported` if no table does; any error of the action
  */
 export function performWith<Kind extends ActionKind>(
-  action: Action<Kind>,
+  action: ClusterAction<Kind>,
   ...tables: readonly Performers[]
 ): Performed<Kind> {
   const { kind } = action;
   const table = tables.find(each => Object.hasOwn(each, kind));
-  const perform = table?.[kind] as ((action: Action<Kind>) => Performed<Kind>) | undefined;
+  const perform = table?.[kind] as ((action: ClusterAction<Kind>) => Performed<Kind>) | undefined;
   if (perform === undefined) throw new ControlError('unsupported', `this cluster does not support ${kind}`);
   return perform(action);
 }

@@ -5,7 +5,7 @@
  */
 
 import { nodeIndex } from '../../store/node/peer-id.js';
-import type { Action, KvResult, ResultOf } from '../actions/action.js';
+import type { ClusterAction, KvResult, ResultOf } from '../actions/action.js';
 import type { ActionInNode } from '../node-protocol.js';
 import { ControlError } from '../rpc/control-error.js';
 import { asControlError } from '../rpc/control-failure.js';
@@ -64,7 +64,7 @@ export class RuntimeControl extends SupervisedControl {
     kv: action => this.#kv(action),
   };
 
-  async #sendToNode(action: Action<'clock' | 'disk'>): Promise<void> {
+  async #sendToNode(action: ClusterAction<'clock' | 'disk'>): Promise<void> {
     const process = this.#runtime.supervisor.process(action.node);
     if (process !== null) await asControlError(performIn(process, action));
   }
@@ -80,7 +80,7 @@ export class RuntimeControl extends SupervisedControl {
     await waitUntil(`node ${to} to be seen as the leader`, hasMoved, NEW_LEADER_SEEN_LIMIT_MS);
   }
 
-  async #debug(action: Action<'debug'>): Promise<unknown> {
+  async #debug(action: ClusterAction<'debug'>): Promise<unknown> {
     const { node, variable } = action;
     if (variable === 'conn_mat') return this.matrix();
     if (variable === 'flights') return this.#runtime.router.latestMessages(MAX_FLIGHTS);
@@ -90,7 +90,7 @@ export class RuntimeControl extends SupervisedControl {
   }
 
   /** Runs a client command. @throws ControlError if the command was certainly not executed, because no node is available */
-  async #kv(action: Action<'kv'>): Promise<KvResult> {
+  async #kv(action: ClusterAction<'kv'>): Promise<KvResult> {
     const process = this.#runtime.supervisor.running(action.node ?? this.#anyNode());
     const startedAtMs = performance.now();
     try {
@@ -140,7 +140,7 @@ export class RuntimeControl extends SupervisedControl {
 /** Performs an action in the thread of a node. */
 const performIn = <Kind extends ActionInNode['kind']>(
   { rpc }: RunningNode,
-  action: Action<Kind>,
+  action: ClusterAction<Kind>,
   timeoutMs?: number,
 ): Promise<ResultOf<Kind>> =>
   rpc.call('perform', [action as ActionInNode], timeoutMs) as Promise<ResultOf<Kind>>;

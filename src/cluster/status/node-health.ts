@@ -5,24 +5,24 @@
  */
 
 /** Reasons why a running node rejects writes. */
-export type Trouble = DiskTrouble | 'memory-full';
-export type DiskTrouble = 'disk-full' | 'data-missing';
+export type HealthProblem = DiskProblem | 'memory-full';
+export type DiskProblem = 'disk-full' | 'data-missing';
 
 export interface NodeHealth {
-  readonly state: 'ok' | Trouble | 'down';
+  readonly state: 'ok' | HealthProblem | 'down';
   /** Empty if the state is `ok`. */
   readonly cause: string;
 }
 
-const CAUSES: Readonly<Record<Trouble, string>> = {
+const CAUSES: Readonly<Record<HealthProblem, string>> = {
   'disk-full': 'the disk of this node is full',
   'data-missing':
     'the data files of this node were deleted, moved, replaced or truncated; take a backup before you stop it',
   'memory-full': 'the data has reached its memory limit',
 };
 
-export const healthOf = (trouble: Trouble | undefined): NodeHealth =>
+export const healthOf = (trouble: HealthProblem | undefined): NodeHealth =>
   trouble === undefined ? { state: 'ok', cause: '' } : { state: trouble, cause: CAUSES[trouble] ?? trouble };
 
-export const isDiskTrouble = (state: unknown): state is DiskTrouble =>
+export const isDiskProblem = (state: unknown): state is DiskProblem =>
   state === 'disk-full' || state === 'data-missing';

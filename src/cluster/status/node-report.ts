@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { Trouble } from './node-health.js';
+import type { HealthProblem } from './node-health.js';
 import type { NodeFigures, RaftStatus } from './status.js';
 
 /** A node sends this report several times per second. */
@@ -13,7 +13,7 @@ export interface NodeReport extends NodeFigures {
   /** True if the node cannot store more data. Absent if there is room. */
   readonly isFull?: true;
   /** Reason why the node rejects writes. Absent if it is healthy. */
-  readonly trouble?: Trouble;
+  readonly trouble?: HealthProblem;
   /** Latencies of writes since the last report. Null if there were no writes. */
   readonly writeLatency: Uint32Array | null;
 }

@@ -8,7 +8,7 @@ import type { Endpoint } from '../../base/config/cluster-config.js';
 import { FIRST_LEVEL } from '../../store/kv/level.js';
 import type { EventDetail, LoggedEvent, Notice } from '../events/event-detail.js';
 import { eventOf, noticeOf } from '../events/event-text.js';
-import { healthOf, isDiskTrouble } from './node-health.js';
+import { healthOf, isDiskProblem } from './node-health.js';
 import type { NodeReport } from './node-report.js';
 import { RateWindow } from './rate-window.js';
 import type { ClusterEvent, ClusterStatus, LinkStatus, NodeState, NodeStatus } from './status.js';
@@ -81,7 +81,7 @@ export class StatusBoard {
   report(node: number, report: NodeReport): void {
     const last = this.#reports.get(node);
     // The node announces its memory limit itself, with the size.
-    if (report.trouble !== last?.trouble && (isDiskTrouble(report.trouble) || isDiskTrouble(last?.trouble))) {
+    if (report.trouble !== last?.trouble && (isDiskProblem(report.trouble) || isDiskProblem(last?.trouble))) {
       this.onTrouble(noticeOf(node, { code: 'health', ...healthOf(report.trouble) }));
     }
     // Smaller totals mean that the node has restarted, even if this process did not notice its end.

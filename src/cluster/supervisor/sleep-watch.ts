@@ -9,7 +9,7 @@
  *
  * @module
  */
-import type { Schedule } from '../router/message-tap.js';
+import type { SetTimer } from '../router/message-tap.js';
 import type { NodeFlags } from '../router/node-flags.js';
 
 export interface Sleeper {
@@ -19,11 +19,11 @@ export interface Sleeper {
 
 export class SleepWatch {
   readonly #intervalMs: number;
-  readonly #schedule: Schedule;
+  readonly #schedule: SetTimer;
   readonly #sleepers = new Set<Sleeper>();
   #cancel: (() => void) | null = null;
 
-  constructor(intervalMs: number, schedule: Schedule) {
+  constructor(intervalMs: number, schedule: SetTimer) {
     this.#intervalMs = intervalMs;
     this.#schedule = schedule;
   }

@@ -4,7 +4,7 @@
  * @module
  */
 
-import type { Schedule } from '../router/message-tap.js';
+import type { SetTimer } from '../router/message-tap.js';
 import { ControlError } from '../rpc/control-error.js';
 import type { NodeState } from '../status/status.js';
 import type { Supervised } from '../status/status-board.js';
@@ -32,7 +32,7 @@ export interface SupervisorOptions<Process extends SupervisedProcess> {
   /** Current time in milliseconds since 1970. If the clock is set back, the period for counting restarts only gets longer. */
   readonly now: () => number;
   /** Default: the timers of the machine. */
-  readonly schedule?: Schedule;
+  readonly schedule?: SetTimer;
   /** Called after the node's state has changed. */
   readonly onEvent: (node: number, event: LifecycleEvent) => void;
 }

@@ -5,7 +5,7 @@
  */
 
 import { Router } from '../../cluster/router/router.js';
-import { type Fault, FIGURES, faultText } from '../../maelstrom/checkers/check-result.js';
+import { FIGURES, faultText, type RuleViolation } from '../../maelstrom/checkers/check-result.js';
 import { InitFailure, introduceNode } from '../../maelstrom/introduce-node.js';
 import { NodeNetwork } from '../../maelstrom/node-network.js';
 import { OwnLanguage } from '../../maelstrom/own-language.js';
@@ -259,9 +259,9 @@ export class Trial {
   }
 }
 
-const sentenceOf = ({ name, count, text }: Fault): string =>
+const sentenceOf = ({ name, count, text }: RuleViolation): string =>
   `${text.charAt(0).toUpperCase()}${text.slice(1)} (${name}${count > 1 ? `, ${count} times` : ''}).`;
-const evidenceOf = (fault: Fault): readonly string[] =>
+const evidenceOf = (fault: RuleViolation): readonly string[] =>
   faultText(fault)
     .split('\n')
     .slice(1)

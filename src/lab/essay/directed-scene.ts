@@ -9,25 +9,25 @@ import { type Act, DEFAULT_EXPERIMENT, type Experiment } from '../experiment/exp
 /** A line of the command language, a Redis command such as `n1> GET price`, or a number of milliseconds to wait. */
 export type Direction = string | number;
 
-export interface Step {
+export interface SceneStep {
   /** The caption. If the nodes behave differently without the rule, each case has its own. */
   readonly say: string | { readonly on: string; readonly off: string };
   readonly run: readonly Direction[];
 }
 
-export const captionOf = ({ say }: Step, isRuleOn: boolean): string =>
+export const captionOf = ({ say }: SceneStep, isRuleOn: boolean): string =>
   typeof say === 'string' ? say : isRuleOn ? say.on : say.off;
 
 export interface DirectedScene {
   readonly nodes: number;
   /** Happens before the figure begins. */
   readonly setup: readonly Direction[];
-  readonly steps: readonly Step[];
+  readonly steps: readonly SceneStep[];
   /** Whether each AppendEntries carries only one entry. */
   readonly sendsSingleEntries?: true;
 }
 
-export interface Schedule {
+export interface SceneSchedule {
   readonly acts: readonly Act[];
   /** The time at which each step begins. */
   readonly stepsMs: readonly number[];
@@ -52,7 +52,7 @@ export const cutBetween = (one: number, other: number): readonly Direction[] => 
   `cut ${other} ${one}`,
 ];
 
-export function scheduleOf({ setup, steps }: DirectedScene): Schedule {
+export function scheduleOf({ setup, steps }: DirectedScene): SceneSchedule {
   const acts: Act[] = [];
   let atMs = BEGIN_MS;
   const add = (directions: readonly Direction[]): number => {

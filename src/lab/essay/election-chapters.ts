@@ -4,10 +4,10 @@
  * @module
  */
 import { type Chapter, PRICE_IS_5 } from './chapter.js';
-import { campaign, cutBetween, type Step } from './directed-scene.js';
+import { campaign, cutBetween, type SceneStep } from './directed-scene.js';
 
 /** n0 and n2 cannot reach each other. If both lead in the same term, each commits its own write with the help of n1. */
-const TWO_WRITES: readonly Step[] = [
+const TWO_WRITES: readonly SceneStep[] = [
   {
     say: 'Client A sets the price to 5 at n0. n1 stores the entry, so it is committed.',
     run: ['n0> SET price 5', 200],

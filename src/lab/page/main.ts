@@ -5,7 +5,7 @@
  */
 import { byId, html } from '../../explain/page/viewer/elements.js';
 import { toggleTheme } from '../../explain/page/viewer/theme.js';
-import type { Answer, SceneTitle } from '../session/stage.js';
+import type { SceneTitle, StageReply } from '../session/stage.js';
 import { Console } from './console.js';
 import { Window } from './dialogs/dialog.js';
 import { GUIDE } from './dialogs/guide.js';
@@ -13,11 +13,11 @@ import { openHistoryCheck } from './dialogs/history-check.js';
 import { openRuleMenu, showOtherRules } from './dialogs/rule-menu.js';
 import { openSceneMenu, showScenes } from './dialogs/scene-menu.js';
 import { share } from './dialogs/share.js';
+import { FaultButtons } from './fault-buttons.js';
 import { listenToKeys } from './keys.js';
 import { Opener, VERSION } from './opener.js';
 import { RunControl } from './run-control.js';
 import { store, stored } from './stored.js';
-import { Tries } from './tries.js';
 
 const SEEDS = 100_000;
 
@@ -30,7 +30,7 @@ const commands = new Console({
   run: line => control.type(line),
   complete: line => control.ask({ kind: 'complete', line }),
 });
-const tries = new Tries(
+const faultButtons = new FaultButtons(
   byId('tries'),
   (...lines) => {
     control.act(...lines);
@@ -40,10 +40,10 @@ const tries = new Tries(
   () => control.frame?.view.nodes ?? [],
 );
 
-function onAnswer(answer: Answer): void {
+function onAnswer(answer: StageReply): void {
   if (answer.kind === 'frame') {
     opener.lesson.showTime(answer.experiment, answer.frame.view.atMs);
-    if (answer.isNew) tries.showSize(answer.experiment.nodes);
+    if (answer.isNew) faultButtons.showSize(answer.experiment.nodes);
   } else if (answer.kind === 'completed') commands.offer(answer.line, answer.completion);
   else if (answer.kind === 'mutants') {
     opener.lesson.others = answer.rules;

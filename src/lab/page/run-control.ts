@@ -5,7 +5,7 @@
  */
 import { DEFAULT_EXPERIMENT, type Experiment, isDirected } from '../experiment/experiment.js';
 import type { LabView } from '../session/lab-view.js';
-import type { Answer, Request } from '../session/stage.js';
+import type { Request, StageReply } from '../session/stage.js';
 import { say } from './announcer.js';
 import { hideNotice, showNotice } from './panel/notice.js';
 import { Screen } from './screen.js';
@@ -20,7 +20,7 @@ const READABLE_SPEED = 0.1;
 
 export interface RunEvents {
   /** Gets every answer of the simulation, after the screen. */
-  readonly onAnswer: (answer: Answer) => void;
+  readonly onAnswer: (answer: StageReply) => void;
   readonly chooseScene: () => void;
   readonly nextScene: () => void;
 }
@@ -177,7 +177,7 @@ export class RunControl {
     this.selection.show(this.#frame.view, nowMs);
   }
 
-  #receive(answer: Answer): void {
+  #receive(answer: StageReply): void {
     if (answer.kind === 'frame') this.#receiveFrame(answer);
     else if (answer.kind === 'said') this.#receiveReply(answer);
     else if (answer.kind === 'explained') this.selection.explain(answer.title, answer.lines);
@@ -191,7 +191,7 @@ export class RunControl {
     }
   }
 
-  #receiveFrame({ frame, stop, isNew, experiment, progress }: Answer & { readonly kind: 'frame' }): void {
+  #receiveFrame({ frame, stop, isNew, experiment, progress }: StageReply & { readonly kind: 'frame' }): void {
     if (isNew) {
       // Late frames of the previous experiment may have been drawn since the request.
       if (this.#opening > 0) this.screen.lanes.clear();
@@ -214,7 +214,7 @@ export class RunControl {
     awaited.onReached(frame);
   }
 
-  #receiveReply({ line, result, isListed }: Answer & { readonly kind: 'said' }): void {
+  #receiveReply({ line, result, isListed }: StageReply & { readonly kind: 'said' }): void {
     const kind = result.kind === 'done' ? 'answer' : 'refusal';
     const text = `${line} → ${result.text === '' ? 'done' : result.text}`;
     if (!isListed) this.screen.addLine({ atMs: this.#frame?.view.atMs ?? 0, kind, node: null, text });

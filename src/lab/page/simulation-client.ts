@@ -4,7 +4,7 @@
  *
  * @module
  */
-import type { Answer, Request } from '../session/stage.js';
+import type { Request, StageReply } from '../session/stage.js';
 import { startThread } from './thread.js';
 
 /** Maximum time step per frame. Time lost in a background tab or a slow moment is not made up for. */
@@ -21,7 +21,7 @@ const ASIDE: ReadonlySet<Request['kind']> = new Set([
 
 export class SimulationClient {
   readonly #worker: Promise<Worker>;
-  readonly #onAnswer: (answer: Answer) => void;
+  readonly #onAnswer: (answer: StageReply) => void;
   /** Number of requests whose final frame has not arrived. Time passes only when it is 0, so no request runs past a stop that the page does not know yet. */
   #open = 0;
   readonly #waiting: (() => void)[] = [];
@@ -30,7 +30,7 @@ export class SimulationClient {
   /** Virtual milliseconds per real millisecond. */
   speed = 0.1;
 
-  constructor(onAnswer: (answer: Answer) => void) {
+  constructor(onAnswer: (answer: StageReply) => void) {
     this.#onAnswer = onAnswer;
     this.#worker = this.#start();
     this.#worker.catch(error => onAnswer({ kind: 'failed', message: String(error) }));
@@ -38,7 +38,7 @@ export class SimulationClient {
 
   async #start(): Promise<Worker> {
     const worker = await startThread();
-    worker.onmessage = ({ data }: MessageEvent<Answer>) => {
+    worker.onmessage = ({ data }: MessageEvent<StageReply>) => {
       if (data.kind === 'frame' && data.progress === 1) this.#open = Math.max(0, this.#open - 1);
       if (data.kind === 'failed') this.#open = 0;
       this.#onAnswer(data);

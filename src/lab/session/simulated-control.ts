@@ -4,7 +4,13 @@
  * @module
  */
 
-import type { Action, ActionKind, Performed, StepEnd, StepUntil } from '../../cluster/actions/action.js';
+import type {
+  ActionKind,
+  ClusterAction,
+  Performed,
+  StepEnd,
+  StepUntil,
+} from '../../cluster/actions/action.js';
 import type { ClientsControl } from '../../cluster/clients/clients-control.js';
 import type { ClusterControl } from '../../cluster/cluster-control.js';
 import type { EventDetail } from '../../cluster/events/event-detail.js';
@@ -77,7 +83,7 @@ export class SimulatedControl implements ClusterControl {
     return this.#links.matrix();
   }
 
-  perform<Kind extends ActionKind>(action: Action<Kind>): Performed<Kind> {
+  perform<Kind extends ActionKind>(action: ClusterAction<Kind>): Performed<Kind> {
     return performWith(action, this.#actions);
   }
 

@@ -6,7 +6,7 @@
 
 import { LoadRandom } from '../../base/load-random.js';
 import { checkLinearizable, type Operation } from '../../check/check.js';
-import { linearizableFinding, lostWritesFinding, unreadFinding } from '../../check/load/history-finding.js';
+import { linearizableFinding, lostWritesFinding, unreadFinding } from '../../check/load/history-verdict.js';
 import { BACKOFF_MS, LoadClient, performCall, staysWithNode } from '../../check/load/load-client.js';
 import { KeySpace } from '../../check/workloads/key-space.js';
 import type { Workload, WorkloadCall } from '../../check/workloads/workload.js';

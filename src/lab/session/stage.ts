@@ -61,7 +61,7 @@ export interface SceneTitle {
   readonly title: string;
 }
 
-export type Answer =
+export type StageReply =
   | {
       readonly kind: 'frame';
       readonly frame: LabView;
@@ -115,7 +115,7 @@ const placed = (line: string, node: number | undefined): string =>
   node !== undefined && redisLineOf(line)?.node === null ? `n${node}> ${line}` : line;
 
 export class Stage {
-  readonly #post: (answer: Answer) => void;
+  readonly #post: (answer: StageReply) => void;
   readonly #nextRound: NextRound;
   #session: LabSession | null = null;
   #projector: Projector | null = null;
@@ -129,7 +129,7 @@ export class Stage {
   #turns = 0;
   #last: Promise<void> = Promise.resolve();
 
-  constructor(post: (answer: Answer) => void, nextRound: NextRound) {
+  constructor(post: (answer: StageReply) => void, nextRound: NextRound) {
     this.#post = post;
     this.#nextRound = nextRound;
   }

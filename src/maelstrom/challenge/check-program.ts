@@ -13,7 +13,7 @@ import type { NodeCall } from '../checkers/call.js';
 import { type OwnNodes, startOwnNodes } from '../start-own-nodes.js';
 import { BusyMeter } from './busy-meter.js';
 import { MAXIMUM_LATENCY, type Measured, measure } from './limits.js';
-import { type NodeTest, type Outcome, withoutFaults } from './node-test.js';
+import { type NodeTest, type NodeTestResult, withoutFaults } from './node-test.js';
 
 export interface TestEvents {
   readonly onNotice: (text: string) => void;
@@ -36,7 +36,7 @@ export const checkProgram = async (
   test: NodeTest,
   events: TestEvents,
   signal: AbortSignal,
-): Promise<Outcome> => {
+): Promise<NodeTestResult> => {
   if (test.faults.length > 0 && possibleKinds(test.faults, test.nodes).length === 0) {
     const text = `${test.faults.join(' and ')} needs at least 2 nodes: a single one has no link to others`;
     throw new InvalidOperation(text);
@@ -73,7 +73,7 @@ const underFaults = async (
   { onCall }: TestEvents,
   signal: AbortSignal,
   loadBefore: number,
-): Promise<Omit<Outcome, 'notices' | 'mistakes'>> => {
+): Promise<Omit<NodeTestResult, 'notices' | 'mistakes'>> => {
   const startedAt = performance.now();
   // Calls, faults and the report page share this clock.
   const zeroNs = process.hrtime.bigint();
@@ -152,7 +152,7 @@ type Defined<T> = { [Name in keyof T]?: Exclude<T[Name], undefined> };
 const defined = <T extends object>(fields: T): Defined<T> =>
   Object.fromEntries(Object.entries(fields).filter(([, value]) => value !== undefined)) as Defined<T>;
 
-function endedIn({ nodes }: ClusterStatus): Pick<Outcome, 'ended' | 'endedCodes'> {
+function endedIn({ nodes }: ClusterStatus): Pick<NodeTestResult, 'ended' | 'endedCodes'> {
   const ended = nodes.filter(({ lastError }) => lastError !== null);
   return {
     ended: ended.map(({ node, lastError }) => `n${node}: ${lastError}`),

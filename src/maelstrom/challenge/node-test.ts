@@ -55,7 +55,7 @@ export interface NodeTest {
   readonly logDirectory?: string | undefined;
 }
 
-export interface Outcome {
+export interface NodeTestResult {
   readonly test: NodeTest;
   readonly result: WorkloadResult;
   readonly periods: readonly FaultPeriod[];
@@ -76,11 +76,11 @@ export interface Outcome {
   readonly undecided: string | null;
 }
 
-export const isGood = ({ result, ended, measured, undecided }: Outcome): boolean =>
+export const isGood = ({ result, ended, measured, undecided }: NodeTestResult): boolean =>
   result.ok && ended.length === 0 && undecided === null && measured.every(({ isKept }) => isKept);
 
 /** Returns `PASS`, or the reasons against it. */
-export function verdictOf(outcome: Outcome): string {
+export function verdictOf(outcome: NodeTestResult): string {
   if (isGood(outcome)) return 'PASS';
   const { result, ended, measured, undecided } = outcome;
   const broken = [

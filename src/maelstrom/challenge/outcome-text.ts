@@ -9,7 +9,7 @@ import { shellCommand } from '../../base/text/shell.js';
 import { inForceMs } from '../../check/nemesis.js';
 import { type Figure, faultText } from '../checkers/check-result.js';
 import { measuredText } from './limits.js';
-import { isGood, type Outcome, verdictOf } from './node-test.js';
+import { isGood, type NodeTestResult, verdictOf } from './node-test.js';
 
 /** Returns the command line that repeats the run. */
 export const commandAgain = (seed: number): string => {
@@ -17,7 +17,7 @@ export const commandAgain = (seed: number): string => {
   return shellCommand(['raftkv', ...words, ...(words.includes('--seed') ? [] : ['--seed', String(seed)])]);
 };
 
-export const summaryOf = (outcome: Outcome): object => {
+export const summaryOf = (outcome: NodeTestResult): object => {
   const { test, result, periods, ended, undecided, measured, notices, mistakes, longWaitMs } = outcome;
   const { faults, figures, calls } = result;
   const { program, nodes, workload, seed } = test;
@@ -59,7 +59,7 @@ const figureLine = ({ name, value, unit, isCount }: Figure): string => {
 const STRICTER =
   'It would fail in Maelstrom, which stops reading a node at the first line that is no valid message (see above)';
 
-export const outcomeText = (outcome: Outcome): string => {
+export const outcomeText = (outcome: NodeTestResult): string => {
   const { test, result, periods, ended, measured, mistakes } = outcome;
   const { program, nodes, workload, seconds, seed } = test;
   const { calls, faults } = result;

@@ -11,7 +11,7 @@ import type { FaultPeriod } from '../../check/nemesis.js';
 import { parseQuietly } from '../../cluster/chaos/local-files.js';
 import { DEFAULT_LEVEL } from '../checkers/transactions/levels.js';
 import { checkProgram } from './check-program.js';
-import type { NodeTest, Outcome } from './node-test.js';
+import type { NodeTest, NodeTestResult } from './node-test.js';
 
 export interface ShrinkOptions {
   readonly withinMs: number;
@@ -25,10 +25,10 @@ const SHORTEST_S = 2;
 const CONVERGE_S = 5;
 const SILENT = { onNotice: () => undefined, onCall: () => undefined };
 
-const namesOf = ({ result }: Outcome): readonly string[] => result.faults.map(({ name }) => name);
+const namesOf = ({ result }: NodeTestResult): readonly string[] => result.faults.map(({ name }) => name);
 
 /** Returns a test that repeats the run with the same faults. */
-const again = ({ test, periods }: Outcome): NodeTest => ({
+const again = ({ test, periods }: NodeTestResult): NodeTest => ({
   ...test,
   faults: [],
   plan: periods,
@@ -85,16 +85,16 @@ const sizeText = ({ nodes, clients = 1, seconds, plan = [] }: NodeTest): string 
   `${plainCount(nodes, 'node')}, ${plainCount(clients, 'client')}, ${seconds} s, ${plainCount(plan.length, 'fault')}`;
 
 /** Returns null if the failure did not occur again, even with the original parameters. */
-export async function shrink(failed: Outcome, options: ShrinkOptions): Promise<Outcome | null> {
+export async function shrink(failed: NodeTestResult, options: ShrinkOptions): Promise<NodeTestResult | null> {
   const { withinMs, signal, onSmaller } = options;
   const endsAt = performance.now() + withinMs;
   const wanted = new Set(namesOf(failed));
-  const failsSo = async (test: NodeTest): Promise<Outcome | null> => {
+  const failsSo = async (test: NodeTest): Promise<NodeTestResult | null> => {
     if (signal.aborted || performance.now() >= endsAt) return null;
     const outcome = await checkProgram(test, SILENT, signal).catch(() => null);
     return outcome !== null && namesOf(outcome).some(name => wanted.has(name)) ? outcome : null;
   };
-  let smallest: Outcome | null = null;
+  let smallest: NodeTestResult | null = null;
   let test = again(failed);
   for (let isSmaller = true; isSmaller; ) {
     isSmaller = false;
@@ -117,7 +117,7 @@ export function unscriptable({ level = DEFAULT_LEVEL, availability, limits = [] 
 }
 
 /** @param name name of the script file */
-export function scriptOf({ test, result }: Outcome, name: string): string {
+export function scriptOf({ test, result }: NodeTestResult, name: string): string {
   const { program, nodes, seed, workload, clients = 1, rate, seconds, plan = [], latency } = test;
   const lines: string[] = [];
   let atMs = 0;

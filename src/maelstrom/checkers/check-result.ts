@@ -6,7 +6,7 @@
 import { isOk, type NodeCall, sentence } from './call.js';
 
 /** A broken rule, with one example. */
-export interface Fault {
+export interface RuleViolation {
   /** Short, fixed name: `lost`, `not-linearizable`, `G-single` … */
   readonly name: string;
   readonly count: number;
@@ -44,14 +44,14 @@ export interface Before {
 
 export interface CheckResult {
   /** Broken rules, worst first. Empty if every rule was kept. */
-  readonly faults: readonly Fault[];
+  readonly faults: readonly RuleViolation[];
   /** Reason why there is no verdict although no rule was broken. Null if there is a verdict. */
   readonly undecided: string | null;
   readonly figures: readonly Figure[];
 }
 
 export const result = (
-  faults: readonly (Fault | null)[],
+  faults: readonly (RuleViolation | null)[],
   figures: readonly Figure[] = [],
   undecided: string | null = null,
 ): CheckResult => ({ faults: faults.filter(fault => fault !== null), figures, undecided });
@@ -61,12 +61,12 @@ export function faultOf<Case>(
   name: string,
   cases: readonly Case[],
   describe: (shown: Case) => { readonly text: string; readonly calls: readonly NodeCall[] },
-): Fault | null {
+): RuleViolation | null {
   const [shown] = cases;
   return shown === undefined ? null : { name, count: cases.length, ...describe(shown) };
 }
 
-export const faultText = ({ name, count, text, calls }: Fault): string =>
+export const faultText = ({ name, count, text, calls }: RuleViolation): string =>
   [
     `${name}${count > 1 ? ` (${count} times)` : ''}: ${text}`,
     ...calls.map(call => `  ${sentence(call)}`),
@@ -94,7 +94,7 @@ function unprovenKinds(
 }
 
 /** Reports kinds of operations that no node ever acknowledged, so that nothing about them is proven. */
-export function neverAcknowledged(calls: readonly NodeCall[]): Fault | null {
+export function neverAcknowledged(calls: readonly NodeCall[]): RuleViolation | null {
   const certain = unprovenKinds(calls).filter(({ refused }) => refused === 0 || refused >= MANY_REFUSALS);
   return faultOf('never-acknowledged', certain, ({ last: call }) => ({
     text: `no ${call.f} was ever acknowledged, so nothing is proven`,
@@ -133,7 +133,7 @@ export function thinEvidence(calls: readonly NodeCall[]): string | null {
 }
 
 /** Reports replies that do not have the published format. */
-export const malformedAnswers = (calls: readonly NodeCall[]): Fault | null =>
+export const malformedAnswers = (calls: readonly NodeCall[]): RuleViolation | null =>
   faultOf(
     'malformed',
     calls.filter(({ isMalformed }) => isMalformed),
@@ -141,7 +141,7 @@ export const malformedAnswers = (calls: readonly NodeCall[]): Fault | null =>
   );
 
 /** Reports nodes that did not reply to the last read, after all faults were removed. */
-export function silentNodes(calls: readonly NodeCall[]): Fault | null {
+export function silentNodes(calls: readonly NodeCall[]): RuleViolation | null {
   const last = new Map<string, NodeCall>();
   for (const call of calls.filter(({ isFinal }) => isFinal)) {
     if (!last.has(call.node) || isOk(call)) last.set(call.node, call);
@@ -154,7 +154,7 @@ export function silentNodes(calls: readonly NodeCall[]): Fault | null {
 }
 
 /** Reports that no request at the end got a reply. The nodes did not recover, even if their earlier replies are correct. */
-export function unavailable(calls: readonly NodeCall[]): Fault | null {
+export function unavailable(calls: readonly NodeCall[]): RuleViolation | null {
   const final = calls.filter(({ isFinal }) => isFinal);
   const isDown = calls.some(isAnswered) && !final.some(isAnswered);
   return faultOf('unavailable', isDown ? final.slice(-1) : [], call => ({

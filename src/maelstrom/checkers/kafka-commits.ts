@@ -4,7 +4,7 @@
  * @module
  */
 import { isOk, type NodeCall } from './call.js';
-import { type Fault, faultOf } from './check-result.js';
+import { faultOf, type RuleViolation } from './check-result.js';
 
 /** Number of lookups that must all miss a commit. */
 const MIN_LOOKUPS = 3;
@@ -19,7 +19,7 @@ interface Lookup {
 export function commitFaults(
   calls: readonly NodeCall[],
   highest: ReadonlyMap<string, number>,
-): readonly (Fault | null)[] {
+): readonly (RuleViolation | null)[] {
   const lookups = calls
     .filter(call => call.f === 'assign' && isOk(call) && typeof call.output === 'object')
     .flatMap(call =>
@@ -30,7 +30,7 @@ export function commitFaults(
   return [lostCommits(calls, lookups), inventedCommits(calls, lookups, highest)];
 }
 
-function lostCommits(calls: readonly NodeCall[], lookups: readonly Lookup[]): Fault | null {
+function lostCommits(calls: readonly NodeCall[], lookups: readonly Lookup[]): RuleViolation | null {
   if (lookups.some(({ offset = 0 }) => offset > 0)) return null;
   // A poll is acknowledged only after the commit of its offsets.
   const commits = new Map<string, NodeCall>();
@@ -55,7 +55,7 @@ function inventedCommits(
   calls: readonly NodeCall[],
   lookups: readonly Lookup[],
   highest: ReadonlyMap<string, number>,
-): Fault | null {
+): RuleViolation | null {
   const unsure = calls.filter(({ f, outcome }) => f === 'send' && outcome === 'unknown');
   const unsureKeys = new Set(unsure.map(({ value }) => (value as readonly string[])[0]));
   // As in Kafka, a program may return the offset after the committed one.

@@ -7,7 +7,7 @@ import { checkLinearizable } from '../../check/check.js';
 import type { Operation, OperationOutcome } from '../../check/history/history.js';
 import type { Json } from '../protocol/message.js';
 import { brief, canonical, isOk, type NodeCall } from './call.js';
-import { type CheckResult, type Fault, faultOf, result, unavailable } from './check-result.js';
+import { type CheckResult, faultOf, type RuleViolation, result, unavailable } from './check-result.js';
 
 const KEY_DOES_NOT_EXIST = 20;
 /** Time limit for keys that are hard to decide. */
@@ -53,7 +53,7 @@ function writtenBy({ f, value }: NodeCall): string | null {
  * Finds values that were read although only refused requests wrote them. A typical cause is a leader that refuses its waiting requests when it
  * steps down, although they are in the log.
  */
-function refusedButThere(calls: readonly NodeCall[]): Fault | null {
+function refusedButThere(calls: readonly NodeCall[]): RuleViolation | null {
   const refused = new Map<string, NodeCall>();
   const possible = new Set<string>();
   for (const call of calls) {

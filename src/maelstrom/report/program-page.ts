@@ -10,14 +10,14 @@ import { plainCount } from '../../base/text/count.js';
 import { type Measurements, measureHistory } from '../../check/load/measure.js';
 import { inForceMs } from '../../check/nemesis.js';
 import { timeScale } from '../../check/report/chart.js';
+import { runMetadataOf } from '../../check/report/collect-metadata.js';
 import { framed, type Tile } from '../../check/report/frame.js';
 import { escapeHtml, grouped, type Section, table } from '../../check/report/html.js';
-import { circumstancesOf } from '../../check/report/run-circumstances.js';
 import { timelineData, timelineSections } from '../../check/report/timeline.js';
 import { measuredText } from '../challenge/limits.js';
-import { isGood, type Outcome, verdictOf } from '../challenge/node-test.js';
+import { isGood, type NodeTestResult, verdictOf } from '../challenge/node-test.js';
 import { isOk } from '../checkers/call.js';
-import { type Fault, faultText } from '../checkers/check-result.js';
+import { faultText, type RuleViolation } from '../checkers/check-result.js';
 import { clientLanes } from './client-lanes.js';
 import { lamportData, lamportSection } from './lamport.js';
 import type { Run } from './read-run.js';
@@ -25,7 +25,7 @@ import type { Run } from './read-run.js';
 const MAX_LOG_LINES = 500;
 
 export interface PageOptions {
-  readonly outcome: Outcome;
+  readonly outcome: NodeTestResult;
   readonly run: Run;
   readonly startedAt: Date;
   readonly title: string;
@@ -57,7 +57,7 @@ export function programPage({ outcome, run, startedAt, title, command, replay }:
     ok: isGood(outcome),
     lead: `${verdictOf(outcome)}${isGood(outcome) ? `: every rule of ${workload} was kept.` : ''}`,
     facts: `${plainCount(nodes, 'node')} of ${program}, seed ${seed}`,
-    circumstances: circumstancesOf(startedAt, settingsOf(outcome)),
+    circumstances: runMetadataOf(startedAt, settingsOf(outcome)),
     tiles: tilesOf(outcome),
     sections: [
       ...verdictSection(outcome),
@@ -73,14 +73,14 @@ export function programPage({ outcome, run, startedAt, title, command, replay }:
 }
 
 /** Returns the moment at which the page opens: the start of the last call of the first proof. Null if there is none. */
-function proofMsOf({ result, zeroMs }: Outcome): number | null {
+function proofMsOf({ result, zeroMs }: NodeTestResult): number | null {
   const [fault] = result.faults;
   const atNs = fault?.atNs ?? fault?.calls.at(-1)?.callNs;
   return atNs === undefined ? null : Math.floor(atNs / 1e6 + zeroMs);
 }
 
 /** Calculates the measurements with the code of all other reports, which reads a file. */
-function measured({ result, zeroMs, test }: Outcome): Measurements {
+function measured({ result, zeroMs, test }: NodeTestResult): Measurements {
   const folder = mkdtempSync(join(tmpdir(), 'raftkv-page-'));
   const path = join(folder, 'calls.jsonl');
   const names = { ok: true, failed: false, unknown: 'unknown' } as const;
@@ -103,23 +103,23 @@ function measured({ result, zeroMs, test }: Outcome): Measurements {
   }
 }
 
-const settingsOf = ({ test }: Outcome): Readonly<Record<string, string>> => ({
+const settingsOf = ({ test }: NodeTestResult): Readonly<Record<string, string>> => ({
   workload: test.workload,
   load: `${test.seconds} s, ${test.rate === undefined ? 'as fast as the program replies' : `${test.rate} calls a second`}`,
   latency: `${test.latency.meanMs} ms, ${test.latency.distribution}`,
   faults: test.faults.length === 0 ? 'none' : test.faults.join(', '),
 });
 
-function tilesOf({ result, periods, measured, ended }: Outcome): readonly Tile[] {
+function tilesOf({ result, periods, measured, ended }: NodeTestResult): readonly Tile[] {
   const ok = result.calls.filter(isOk).length;
   const broken = result.faults.length + ended.length;
   return [
-    { name: 'broken rules', value: broken, mood: broken === 0 ? 'good' : 'bad' },
+    { name: 'broken rules', value: broken, tone: broken === 0 ? 'good' : 'bad' },
     ...measured.map(
       ({ name, value, unit, isKept }): Tile => ({
         name,
         value: `${value < 100 ? value.toFixed(1) : Math.round(value)}${unit === '' ? '' : ` ${unit}`}`,
-        mood: isKept ? 'good' : 'bad',
+        tone: isKept ? 'good' : 'bad',
       }),
     ),
     { name: 'calls', value: result.calls.length },
@@ -128,13 +128,13 @@ function tilesOf({ result, periods, measured, ended }: Outcome): readonly Tile[]
   ];
 }
 
-const faultHtml = (fault: Fault): string => {
+const faultHtml = (fault: RuleViolation): string => {
   const [first = '', ...rest] = faultText(fault).split('\n');
   const more = rest.length === 0 ? '' : `<pre>${escapeHtml(rest.join('\n'))}</pre>`;
   return `<article class="violation"><h3>${escapeHtml(first)}</h3>${more}</article>`;
 };
 
-function verdictSection(outcome: Outcome): readonly Section[] {
+function verdictSection(outcome: NodeTestResult): readonly Section[] {
   const { result, ended, undecided, notices, measured: limits } = outcome;
   const parts = [
     ...result.faults.map(faultHtml),
@@ -152,7 +152,7 @@ function verdictSection(outcome: Outcome): readonly Section[] {
   return parts.length === 0 ? [] : [{ id: 'verdict', title: 'Verdict', body: parts.join('') }];
 }
 
-function figuresHtml({ result }: Outcome): string {
+function figuresHtml({ result }: NodeTestResult): string {
   const rows = result.figures.map(({ name, value, unit }) => [name, grouped(Number(value.toFixed(2))), unit]);
   return table(['figure', 'value', 'unit'], rows, 'Latencies of acknowledged calls');
 }

@@ -4,7 +4,7 @@
  * @module
  */
 import { brief, type NodeCall } from '../checkers/call.js';
-import { type Fault, malformedAnswers } from '../checkers/check-result.js';
+import { malformedAnswers, type RuleViolation } from '../checkers/check-result.js';
 import { registerFaults } from '../checkers/lin-kv.js';
 import { isDefinite, type RpcBody } from '../protocol/message.js';
 
@@ -43,7 +43,7 @@ export class SceneClients {
   }
 
   /** Records the first reply to a call. @returns the rule that the calls of its key now break, or null */
-  receive(client: string, body: RpcBody): Fault | null {
+  receive(client: string, body: RpcBody): RuleViolation | null {
     const call = this.#calls.get(client);
     if (call === undefined || call.hasReply || body.in_reply_to !== call.record.client) return null;
     call.hasReply = true;

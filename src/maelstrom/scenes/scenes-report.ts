@@ -101,7 +101,7 @@ export function scenesPage(run: ScenesRun): string {
     facts: program,
     tiles: [
       { name: 'passed', value: count('passed') },
-      { name: 'failed', value: count('failed'), mood: count('failed') === 0 ? 'good' : 'bad' },
+      { name: 'failed', value: count('failed'), tone: count('failed') === 0 ? 'good' : 'bad' },
       { name: 'not reached', value: count('not reached') },
     ],
     sections: [

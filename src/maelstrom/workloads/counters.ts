@@ -9,16 +9,16 @@ import {
   DEFAULT_TIMEOUT_MS,
   field,
   isWhole,
-  type Operation,
   single,
   type Workload,
+  type WorkloadRequest,
 } from './workload.js';
 
 const RATE = 100;
 const READ_SHARE = 0.5;
 const LARGEST = 4;
 
-const read = (): Operation =>
+const read = (): WorkloadRequest =>
   single('read', null, { type: 'read' }, reply => field(reply, 'value', 'a whole number', isWhole));
 
 function createCounter(smallest: number): Workload {

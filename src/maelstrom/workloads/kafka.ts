@@ -16,10 +16,10 @@ import {
   DEFAULT_TIMEOUT_MS,
   field,
   isWhole,
-  type Operation,
   single,
   type Workload,
   type WorkloadClient,
+  type WorkloadRequest,
   type WorkloadShape,
 } from './workload.js';
 
@@ -80,7 +80,7 @@ class KafkaSession implements WorkloadClient {
     this.#random = random;
   }
 
-  next(): Operation {
+  next(): WorkloadRequest {
     if (this.#offsets === null || this.#random.next() < ASSIGN_SHARE) return this.#assign();
     if (this.#random.next() < POLL_SHARE) return this.#poll();
     const key = this.#keys.pick(this.#random);
@@ -91,7 +91,7 @@ class KafkaSession implements WorkloadClient {
   }
 
   /** Lists all committed offsets, and reads everything again from the beginning. */
-  *final(): Iterable<Operation> {
+  *final(): Iterable<WorkloadRequest> {
     if (!this.#isRewound) yield* [this.#assign(this.#allKeys()), this.#rewind()];
     // A server that invents messages must not keep the client polling for ever.
     for (let idle = 0, left = this.#keys.writes + FINAL_POLLS; idle < FINAL_POLLS && left > 0; left--) {
@@ -105,7 +105,7 @@ class KafkaSession implements WorkloadClient {
     return this.#keys.latest(Number.POSITIVE_INFINITY).map(String);
   }
 
-  #rewind(): Operation {
+  #rewind(): WorkloadRequest {
     this.#isRewound = true;
     const keys = this.#allKeys();
     return {
@@ -120,7 +120,7 @@ class KafkaSession implements WorkloadClient {
 
   #assign(
     keys: readonly string[] = this.#keys.active.filter(() => this.#random.next() < 0.7).map(String),
-  ): Operation {
+  ): WorkloadRequest {
     return {
       f: 'assign',
       value: keys,
@@ -134,7 +134,7 @@ class KafkaSession implements WorkloadClient {
     };
   }
 
-  #poll(): Operation {
+  #poll(): WorkloadRequest {
     return {
       f: 'poll',
       value: null,

@@ -11,9 +11,9 @@ import {
   field,
   HIGHEST_RATE,
   isAny,
-  type Operation,
   single,
   type Workload,
+  type WorkloadRequest,
   type WorkloadShape,
 } from './workload.js';
 
@@ -34,13 +34,13 @@ export function createLinKv(shape: WorkloadShape): Workload {
   /** Last acknowledged value of each key. Every second comparison uses it. */
   const written = new Map<number, number>();
   let hasSwapped = false;
-  const read = (key: number): Operation =>
+  const read = (key: number): WorkloadRequest =>
     single('read', { key }, { type: 'read', key }, reply => {
       const value = field(reply, 'value', 'of any kind', isAny);
       seen.set(key, value);
       return value;
     });
-  const change = (key: number, compares: boolean): Operation => {
+  const change = (key: number, compares: boolean): WorkloadRequest => {
     const value = keys.write(key);
     const onReply = (): true => {
       written.set(key, value);
@@ -54,7 +54,7 @@ export function createLinKv(shape: WorkloadShape): Workload {
     });
   };
   /** In a short run, every `cas` or read may miss by chance. These calls on an unused key succeed with any correct program. */
-  const certain = (): readonly Operation[] => {
+  const certain = (): readonly WorkloadRequest[] => {
     if (hasSwapped && seen.size > 0) return [];
     const key = (keys.latest(1)[0] ?? first) + 1;
     const swap = { key, from: 1, to: 1 };

@@ -10,9 +10,9 @@ import type { ClientPort } from '../client-port.js';
 import {
   MalformedAnswer,
   NotAnswered,
-  type Operation,
   type Workload,
   type WorkloadClient,
+  type WorkloadRequest,
 } from './workload.js';
 
 export interface NodeClientOptions {
@@ -61,7 +61,7 @@ export class NodeClient {
     for (const operation of this.#session.final()) await this.#run(operation, true);
   }
 
-  async #run(operation: Operation, isFinal: boolean): Promise<NodeCall['outcome']> {
+  async #run(operation: WorkloadRequest, isFinal: boolean): Promise<NodeCall['outcome']> {
     const { node, nowNs, record } = this.#options;
     const client = this.#number;
     const callNs = nowNs();
@@ -76,7 +76,7 @@ export class NodeClient {
     return became.outcome;
   }
 
-  async #perform(operation: Operation): Promise<Became> {
+  async #perform(operation: WorkloadRequest): Promise<Became> {
     const { port, node, timeoutMs } = this.#options;
     const clientId = `c${this.#number}`;
     try {

@@ -9,7 +9,6 @@ import { canonical, isOk, type NodeCall } from '../checkers/call.js';
 import {
   type Before,
   type CheckResult,
-  type Fault,
   FIGURES,
   type Figure,
   faultOf,
@@ -17,6 +16,7 @@ import {
   malformedAnswers,
   neverAcknowledged,
   quantile,
+  type RuleViolation,
   result,
   thinEvidence,
 } from '../checkers/check-result.js';
@@ -118,7 +118,7 @@ export async function runWorkload(port: ClientPort, options: WorkloadOptions): P
 }
 
 /** Counts like Maelstrom's `availability-checker`: every call that was refused, for any reason, counts as not available. */
-function notAvailable(calls: readonly NodeCall[], min: number): Fault | null {
+function notAvailable(calls: readonly NodeCall[], min: number): RuleViolation | null {
   const missing = calls.filter(call => !isOk(call));
   const share = calls.length === 0 ? 1 : 1 - missing.length / calls.length;
   if (share >= min) return null;

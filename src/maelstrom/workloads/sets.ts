@@ -9,9 +9,9 @@ import {
   acknowledged,
   DEFAULT_TIMEOUT_MS,
   listField,
-  type Operation,
   single,
   type Workload,
+  type WorkloadRequest,
   type WorkloadShape,
 } from './workload.js';
 
@@ -20,8 +20,8 @@ const RATE = 50;
 const READ_SHARE = 0.5;
 
 interface SetMessages {
-  readonly add: (element: number) => Operation;
-  readonly read: () => Operation;
+  readonly add: (element: number) => WorkloadRequest;
+  readonly read: () => WorkloadRequest;
   readonly greeting: Workload['greeting'];
 }
 

@@ -4,7 +4,7 @@
  * @module
  */
 import { isOk, type NodeCall } from '../checkers/call.js';
-import { type Fault, isAnswered } from '../checkers/check-result.js';
+import { isAnswered, type RuleViolation } from '../checkers/check-result.js';
 
 export interface Stall {
   readonly fromNs: number;
@@ -58,7 +58,7 @@ function isStalled(stalls: readonly Stall[], fromNs: number, toNs: number, minNs
 
 /** Returns whether stalls explain the fault. No stall explains a wrong reply. */
 export function isDueToStalls(
-  { name }: Fault,
+  { name }: RuleViolation,
   calls: readonly NodeCall[],
   stalls: readonly Stall[],
 ): boolean {
@@ -93,7 +93,7 @@ function isEndStalled(calls: readonly NodeCall[], stalls: readonly Stall[]): boo
   return isStalled(stalls, fromNs, toNs, MIN_FOR_CONVERGENCE_NS);
 }
 
-export function stallText(excused: readonly Fault[], stalls: readonly Stall[]): string {
+export function stallText(excused: readonly RuleViolation[], stalls: readonly Stall[]): string {
   const seconds = stalls.reduce((sum, { fromNs, toNs }) => sum + toNs - fromNs, 0) / 1e9;
   const names = excused.map(({ name }) => name).join(', ');
   return `this machine was too busy: the test did not run for ${seconds.toFixed(1)} s, which can explain ${names}`;

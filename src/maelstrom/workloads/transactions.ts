@@ -12,9 +12,9 @@ import {
   DEFAULT_TIMEOUT_MS,
   listField,
   MalformedAnswer,
-  type Operation,
   single,
   type Workload,
+  type WorkloadRequest,
   type WorkloadShape,
 } from './workload.js';
 
@@ -57,7 +57,7 @@ export function createTransactions(kind: TransactionKind, shape: WorkloadShape):
   };
 }
 
-const transaction = (txn: Steps, kind: TransactionKind): Operation =>
+const transaction = (txn: Steps, kind: TransactionKind): WorkloadRequest =>
   single('txn', txn, { type: 'txn', txn }, reply => completed(txn, reply, kind));
 
 /** Checks that the reply contains the same steps, completed with the values that were read. */

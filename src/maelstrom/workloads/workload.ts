@@ -35,7 +35,7 @@ export class NotAnswered extends Error {
   }
 }
 
-export interface Operation {
+export interface WorkloadRequest {
   readonly f: string;
   readonly value: Json;
   /** Executes the operation and returns its result. @throws NotAnswered, MalformedAnswer */
@@ -44,9 +44,9 @@ export interface Operation {
 
 /** The operations of one client, one after the other. */
 export interface WorkloadClient {
-  next(): Operation;
+  next(): WorkloadRequest;
   /** Returns the operations for the end, when all faults are removed. They are repeated until the judge finds no fault or the time is over. */
-  final(): Iterable<Operation>;
+  final(): Iterable<WorkloadRequest>;
 }
 
 export interface NodeTestOptions {
@@ -120,7 +120,12 @@ export const isWhole = (value: Json | undefined): value is number =>
   typeof value === 'number' && Number.isInteger(value);
 
 /** Creates an operation with a single request. */
-export const single = (f: string, value: Json, body: RpcBody, read: (reply: RpcBody) => Json): Operation => ({
+export const single = (
+  f: string,
+  value: Json,
+  body: RpcBody,
+  read: (reply: RpcBody) => Json,
+): WorkloadRequest => ({
   f,
   value,
   perform: async ask => read(await answerTo(ask, body)),

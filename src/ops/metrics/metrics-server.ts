@@ -8,7 +8,7 @@
  * @module
  */
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
-import { isDiskTrouble } from '../../cluster/status/node-health.js';
+import { isDiskProblem } from '../../cluster/status/node-health.js';
 import type { ClusterStatus } from '../../cluster/status/status.js';
 import { clusterMetrics, METRICS_CONTENT_TYPE, metricsOfStart } from './cluster-metrics.js';
 
@@ -139,10 +139,10 @@ function healthOf({ leader, term, quorum, nodes, program }: ClusterStatus, host:
   // An external program may have no leader.
   const needsLeader = program === undefined || nodes.some(({ raft }) => raft !== null);
   const isServing = needsLeader ? leader !== null : up >= quorum;
-  const writable = nodes.filter(({ state, health }) => state === 'up' && !isDiskTrouble(health?.state));
+  const writable = nodes.filter(({ state, health }) => state === 'up' && !isDiskProblem(health?.state));
   const sick = nodes.filter(({ state, health }) => state !== 'removed' && (health?.state ?? 'ok') !== 'ok');
   const isOwn = (node: { readonly host: string }): boolean => host === undefined || node.host === host;
-  const hasOwnDiskTrouble = sick.some(node => isOwn(node) && isDiskTrouble(node.health?.state));
+  const hasOwnDiskTrouble = sick.some(node => isOwn(node) && isDiskProblem(node.health?.state));
   const isReadOnly = writable.length < quorum || (hasOwnDiskTrouble && !writable.some(isOwn));
   const isDegraded = sick.some(({ state }) => state === 'up');
   const serving = isReadOnly ? 'read-only' : isDegraded ? 'degraded' : 'ok';

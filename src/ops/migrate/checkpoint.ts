@@ -27,7 +27,7 @@ interface Saved {
   readonly gone?: readonly string[];
 }
 
-export interface Progress {
+export interface MigrationProgress {
   /** Last key copied, with one character per byte. */
   readonly lastKey: string;
   readonly copied: number;
@@ -35,7 +35,7 @@ export interface Progress {
   readonly gone?: readonly string[];
 }
 
-export class Checkpoint {
+export class MigrationCheckpoint {
   readonly #file: string;
   readonly #from: string;
   readonly #to: string;
@@ -51,7 +51,7 @@ export class Checkpoint {
   }
 
   /** Returns null if there was no earlier run. @throws InvalidOperation if the file belongs to another migration or has another format */
-  read(): Progress | null {
+  read(): MigrationProgress | null {
     if (!existsSync(this.#file)) return null;
     const saved = jsonIn(this.#file);
     if (!isSaved(saved)) throw new InvalidOperation(`${this.#file}: expected a checkpoint of raftkv migrate`);
@@ -65,7 +65,7 @@ export class Checkpoint {
   }
 
   /** Writes the file durably. */
-  write({ lastKey, copied, gone }: Progress): void {
+  write({ lastKey, copied, gone }: MigrationProgress): void {
     const data = {
       raftkvMigration: 1,
       from: this.#from,

@@ -8,7 +8,7 @@ import { OperationFailed } from '../../base/console/cli-error.js';
 import type { ProgressLine } from '../../base/console/progress-line.js';
 import { plainCount } from '../../base/text/count.js';
 import { VALUE_TYPES, type ValueType } from '../../store/kv/values/value-types.js';
-import type { Checkpoint } from './checkpoint.js';
+import type { MigrationCheckpoint } from './checkpoint.js';
 import { endingFields, mustKeepFieldDeadlines, withoutEndingFields } from './field-deadlines.js';
 import { type CopiedLibraries, copyLibraries } from './libraries.js';
 import { type StoredRecord, shown } from './moving-key.js';
@@ -18,7 +18,7 @@ import { byBytes, canonicalOf, commandsFor, readRecords } from './stored-record.
 export interface MigrationOptions {
   readonly from: StoreEnd;
   readonly to: StoreEnd;
-  readonly checkpoint: Checkpoint;
+  readonly checkpoint: MigrationCheckpoint;
   readonly progress: ProgressLine;
   /** Allows a target that already has keys. Keys with the same name are replaced, and the others stay. */
   readonly overwrite: boolean;

@@ -9,7 +9,7 @@ import { BatchBuilder } from '../../store/kv/batch/batch-builder.js';
 import { commandNamed } from '../../store/kv/commands/all-commands.js';
 import type { NodeDriver } from '../../store/node/driver.js';
 import type { Outcome } from '../../store/node/requests/outcome.js';
-import type { Coverage } from '../coverage.js';
+import type { SimulationCoverage } from '../coverage.js';
 import type { EventQueue } from '../event-queue.js';
 import type { Plan } from '../plan/plan.js';
 import { exponential, pick, type Random, randomFor } from '../random.js';
@@ -84,7 +84,7 @@ export class Clients implements ClientServices {
   observer: CallObserver | null = null;
   readonly #plan: Plan;
   readonly #queue: EventQueue;
-  readonly #coverage: Coverage;
+  readonly #coverage: SimulationCoverage;
   readonly #reachable: () => readonly Reachable[];
   readonly #attempts = new Map<number, Attempt>();
   readonly #all: readonly SimulatedClient[];
@@ -95,7 +95,12 @@ export class Clients implements ClientServices {
   #isTimed = false;
   #stopped = false;
 
-  constructor(plan: Plan, queue: EventQueue, coverage: Coverage, reachable: () => readonly Reachable[]) {
+  constructor(
+    plan: Plan,
+    queue: EventQueue,
+    coverage: SimulationCoverage,
+    reachable: () => readonly Reachable[],
+  ) {
     this.#plan = plan;
     this.#queue = queue;
     this.#coverage = coverage;

@@ -9,13 +9,13 @@
  */
 
 import { exponential, logUniform, pick, type Random, randomFor, sample } from '../random.js';
-import { drawDrills } from './drills.js';
+import { drawFaultSequences } from './fault-sequences.js';
 import {
   FAULT_NAMES,
   type Fault,
-  type FaultKind,
   type FaultName,
   type Plan,
+  type SimulatedFaultKind,
   type WorkloadPlan,
 } from './plan.js';
 
@@ -66,9 +66,9 @@ export function drawPlan(seed: number, options: PlanOptions = {}): Plan {
   const safetyMs = options.safetyMs ?? SAFETY_MS;
   const lossy = random.chance(0.5);
   const extra = randomFor(seed, 'plan', 1);
-  const drills =
+  const sequences =
     extra.chance(options.allFaults === true ? 0.8 : 0.5) && nodes >= 3
-      ? drawDrills(extra, { nodes, safetyMs })
+      ? drawFaultSequences(extra, { nodes, safetyMs })
       : [];
   const isAllowed = ({ kind }: Fault): boolean => (options.faults ?? FAULT_NAMES).some(name => name === kind);
   return {
@@ -93,7 +93,7 @@ export function drawPlan(seed: number, options: PlanOptions = {}): Plan {
     tailEntries: random.below(30),
     messageBytes: extra.chance(0.3) ? Math.round(logUniform(extra, 100, 2000)) : 1024 * 1024,
     workload: drawWorkload(random, seed, options),
-    faults: drawFaults(random, { nodes, spares, safetyMs, kinds, drills: drills.filter(isAllowed) }),
+    faults: drawFaults(random, { nodes, spares, safetyMs, kinds, sequences: sequences.filter(isAllowed) }),
     healOnlyQuorum: random.chance(0.7),
   };
 }
@@ -118,7 +118,7 @@ interface PlanOutline {
   readonly spares: number;
   readonly safetyMs: number;
   readonly kinds: readonly FaultName[];
-  readonly drills: readonly Fault[];
+  readonly sequences: readonly Fault[];
 }
 
 /** Chooses from the allowed kinds that are possible with this number of nodes. */
@@ -144,7 +144,7 @@ function drawFaults(random: Random, frame: PlanOutline): Fault[] {
       faults.push({ atMs: Math.round(atMs), forMs: Math.round(forMs), ...drawFault(random, kind, frame) });
     }
   }
-  return withinAtlas([...faults, ...frame.drills], frame.nodes).sort((a, b) => a.atMs - b.atMs);
+  return withinAtlas([...faults, ...frame.sequences], frame.nodes).sort((a, b) => a.atMs - b.atMs);
 }
 
 /** Limits the bit flips to a minority of the nodes, because a damaged node may never come back. */
@@ -161,7 +161,7 @@ function withinAtlas(faults: readonly Fault[], nodes: number): Fault[] {
 
 const range = (count: number): number[] => Array.from({ length: count }, (_, node) => node);
 
-function drawFault(random: Random, kind: FaultName, { nodes, spares }: PlanOutline): FaultKind {
+function drawFault(random: Random, kind: FaultName, { nodes, spares }: PlanOutline): SimulatedFaultKind {
   const all = range(nodes + spares);
   const node = random.below(nodes);
   const some = (): number[] => sample(random, all, 1 + random.below(all.length));

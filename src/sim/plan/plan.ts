@@ -5,9 +5,9 @@
  */
 
 /** A fault is active from `atMs` for `forMs` milliseconds. Node numbers start at 0. */
-export type Fault = { readonly atMs: number; readonly forMs: number } & FaultKind;
+export type Fault = { readonly atMs: number; readonly forMs: number } & SimulatedFaultKind;
 
-export type FaultKind =
+export type SimulatedFaultKind =
   /** The processes of these nodes die and restart after `forMs`. Unsynced data is lost, torn or kept at random. */
   | { readonly kind: 'crash'; readonly nodes: readonly number[] }
   /** The processes of these nodes are paused. */
@@ -34,7 +34,7 @@ export type FaultKind =
   | { readonly kind: 'add'; readonly node: number }
   | { readonly kind: 'remove'; readonly node: number };
 
-export type FaultName = FaultKind['kind'];
+export type FaultName = SimulatedFaultKind['kind'];
 
 /** The kinds of fault that a seed can draw. */
 export const FAULT_NAMES = [

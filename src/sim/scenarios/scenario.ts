@@ -7,7 +7,7 @@
  * @module
  */
 import type { Covered } from '../coverage.js';
-import type { Fault, FaultKind, Plan } from '../plan/plan.js';
+import type { Fault, Plan, SimulatedFaultKind } from '../plan/plan.js';
 import type { SimulationResult } from '../simulation.js';
 
 export interface Scenario {
@@ -69,7 +69,11 @@ export function faultlessPlan({ workload, network, ...changes }: PlanChanges = {
   };
 }
 
-export const fault = (atMs: number, forMs: number, kind: FaultKind): Fault => ({ atMs, forMs, ...kind });
+export const fault = (atMs: number, forMs: number, kind: SimulatedFaultKind): Fault => ({
+  atMs,
+  forMs,
+  ...kind,
+});
 
 /** Returns the same fault several times at a regular interval. */
 export const repeated = (

@@ -1,7 +1,7 @@
 /**
- * The interface between a front (gateway, harness, KV panel) and the store.
+ * The interface between a caller (gateway, harness, KV panel) and the store.
  *
- * A front submits batches and gets exactly one outcome for each. An outcome is certain (`done`, `refused`) or `unknown`. A `refused` batch
+ * A caller submits batches and gets exactly one outcome for each. An outcome is certain (`done`, `refused`) or `unknown`. A `refused` batch
  * was not executed and never will be.
  *
  * @module
@@ -52,7 +52,7 @@ export interface Engine {
   observe(observer: ChangeObserver | null): boolean;
   /** Returns the record that this replica is executing, for use by an observer. Absent or null if there is none or the engine does not know it. */
   readonly place?: () => RecordPlace | null;
-  /** Level that the store has reached. The front rejects commands of higher levels (`kv/level.ts`). */
+  /** Level that the store has reached. The gateway rejects commands of higher levels (`kv/level.ts`). */
   level(): number;
   /** Unix time in ms that this store uses to expire keys. */
   unixMs(): number;

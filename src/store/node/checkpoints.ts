@@ -73,7 +73,7 @@ export interface CheckpointParts {
   readonly tracer: Tracer;
 }
 
-export interface Checkpoint {
+export interface HashCheckpoint {
   readonly index: number;
   readonly hash: string;
 }
@@ -86,7 +86,7 @@ const RECENT_MAX = 16;
 
 export class Checkpoints {
   /** The last checkpoints of this node, oldest first. */
-  recent: readonly Checkpoint[] = [];
+  recent: readonly HashCheckpoint[] = [];
   readonly #parts: CheckpointParts;
   readonly #hashes = new StateHashes<NodeIndex>();
 

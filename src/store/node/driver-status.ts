@@ -8,7 +8,7 @@ import type { ProgressStatus } from '../raft/status.js';
 import { NONE, type RaftId } from '../raft/types/ids.js';
 import type { Role } from '../raft/types/ready.js';
 import type { NodeStorage } from '../storage/node-storage.js';
-import type { Checkpoint } from './checkpoints.js';
+import type { HashCheckpoint } from './checkpoints.js';
 import type { NodeParts } from './node-parts.js';
 import { nodeOf } from './peer-id.js';
 
@@ -50,7 +50,7 @@ export interface RaftStatus {
   /** Nodes that voted for this candidate. */
   readonly votesGranted: readonly number[];
   /** Hashes of the applied state at the last checkpoints, oldest first. All nodes hash their state at the same indexes. */
-  readonly checkpoints?: readonly Checkpoint[];
+  readonly checkpoints?: readonly HashCheckpoint[];
 }
 
 export interface DriverCounters {

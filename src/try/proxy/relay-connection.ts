@@ -172,7 +172,7 @@ export class RelayConnection implements RegisteredConnection {
       if (!this.#client.writableEnded) this.#client.end(() => lingering(this.#client));
       return;
     }
-    const isDone = this.#requests.isEmpty && this.#watch?.isStriking() !== true;
+    const isDone = this.#requests.isEmpty && this.#watch?.isInjecting() !== true;
     // The server answers all commands before it closes the connection, too.
     if (this.#hasLeft && isDone && this.#watch?.isLost !== true) this.#server.end();
   }

@@ -157,7 +157,7 @@ export class RequestDispatcher implements Turn {
   advance(): void {
     while (!this.#mustWait) {
       const watch = this.#watch;
-      if (watch?.isStriking() === true) {
+      if (watch?.isInjecting() === true) {
         if (!watch.finish()) this.#connection.cutOff();
       } else if (this.#next !== null) {
         const { args, frame, clearance } = this.#next;
@@ -201,12 +201,12 @@ export class RequestDispatcher implements Turn {
   }
 
   get #mayStart(): boolean {
-    return this.#next === null && !this.#mustWait && this.#watch?.isStriking() !== true;
+    return this.#next === null && !this.#mustWait && this.#watch?.isInjecting() !== true;
   }
 
   get #mustWait(): boolean {
     if (this.#isBusy || !this.#connection.isOpen()) return true;
-    if (this.#watch?.isStriking() === true) return !this.#awaited.isEmpty;
+    if (this.#watch?.isInjecting() === true) return !this.#awaited.isEmpty;
     if (this.#next === null) return false;
     return this.#next.until !== 'answers' || !this.isClear || this.#output.isSilent;
   }
@@ -273,7 +273,7 @@ export class RequestDispatcher implements Turn {
     const watch = this.#watch;
     if (watch !== null && !watch.admits(args)) {
       if (watch.hasNext) this.#next = { args, frame, until: 'answers', clearance };
-      else if (!watch.isStriking()) this.#connection.cutOff();
+      else if (!watch.isInjecting()) this.#connection.cutOff();
       // A fault has refused EXEC. The server still waits for the end of the transaction.
       else if (transaction !== null && this.#session.transaction === null)
         this.#commands.sendOwn(['DISCARD']);
@@ -351,7 +351,7 @@ export class RequestDispatcher implements Turn {
   }
 
   get #isWatched(): boolean {
-    return this.#watch !== null && (this.#services.calls.isOn || this.#watch.isStriking());
+    return this.#watch !== null && (this.#services.calls.isOn || this.#watch.isInjecting());
   }
 
   #runChaos(args: readonly string[]): void {

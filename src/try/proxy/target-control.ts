@@ -4,7 +4,7 @@
  * @module
  */
 
-import type { Action, ActionKind, Performed } from '../../cluster/actions/action.js';
+import type { ActionKind, ClusterAction, Performed } from '../../cluster/actions/action.js';
 import type { ClientsControl } from '../../cluster/clients/clients-control.js';
 import type { ClusterControl } from '../../cluster/cluster-control.js';
 import type { EventDetail } from '../../cluster/events/event-detail.js';
@@ -69,7 +69,7 @@ export class TargetControl implements ClusterControl {
     return [[0]];
   }
 
-  perform<Kind extends ActionKind>(action: Action<Kind>): Performed<Kind> {
+  perform<Kind extends ActionKind>(action: ClusterAction<Kind>): Performed<Kind> {
     return performWith(action, this.#actions, REFUSED);
   }
 

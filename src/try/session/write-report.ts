@@ -9,8 +9,8 @@ import { join } from 'node:path';
 import type { ClientFault } from '../../check/calls/client-fault.js';
 import type { FaultPeriod } from '../../check/nemesis.js';
 import { Observer } from '../../check/observer.js';
+import { runMetadataOf } from '../../check/report/collect-metadata.js';
 import { escapeHtml } from '../../check/report/html.js';
-import { circumstancesOf } from '../../check/report/run-circumstances.js';
 import { type CoverageGrid, tryPage } from '../../check/report/try-page.js';
 import { rowOf } from '../../cluster/chaos/language/command-table.js';
 import { faultPeriods } from '../../cluster/chaos/script/fault-periods.js';
@@ -47,7 +47,7 @@ export function writeReport(directory: string, result: TryResult, trial: Trial):
     faults: [...faultPeriods(others, lastedMs), ...clientFaults(trial)].sort((a, b) => a.fromMs - b.fromMs),
     timeline: trial.timeline,
     script: result.faults.join('\n'),
-    circumstances: circumstancesOf(new Date(trial.beganAtMs), {
+    circumstances: runMetadataOf(new Date(trial.beganAtMs), {
       nodes: String(result.nodes),
       program: result.command,
     }),

@@ -9,7 +9,7 @@ import type {
   ClientFaultRequest,
   ClientPattern,
 } from '../../../src/check/calls/client-fault.js';
-import type { Action, ActionKind, KvResult, Performed } from '../../../src/cluster/actions/action.js';
+import type { ActionKind, ClusterAction, KvResult, Performed } from '../../../src/cluster/actions/action.js';
 import type { LinkFaults } from '../../../src/cluster/actions/link-faults.js';
 import type { ClientsStatus } from '../../../src/cluster/clients/client-api.js';
 import type { ClientsControl } from '../../../src/cluster/clients/clients-control.js';
@@ -211,7 +211,7 @@ export class FakeControl implements ClusterControl {
     return this.#faults.map(row => row.map(faults => faults.drop));
   }
 
-  perform<Kind extends ActionKind>(action: Action<Kind>): Performed<Kind> {
+  perform<Kind extends ActionKind>(action: ClusterAction<Kind>): Performed<Kind> {
     const { kind, ...rest } = action;
     const words = Object.values(rest).map(value => JSON.stringify(value));
     if (kind !== 'debug') this.calls.push([kind, ...words].join(' '));

@@ -8,7 +8,7 @@ import { mkdirSync, mkdtempSync, readdirSync, rmSync, statSync, symlinkSync, wri
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { suite } from 'uvu';
-import { tighten } from '../../../src/cluster/data/tighten.js';
+import { restrictPermissions } from '../../../src/cluster/data/restrict-permissions.js';
 import { startCluster } from '../../../src/index.js';
 
 const test = suite('modes of files');
@@ -52,10 +52,13 @@ test('a data directory behind a link is closed like any other', () => {
   const [real, link] = [join(folder, 'real'), join(folder, 'link')];
   mkdirSync(real, { mode: 0o755 });
   symlinkSync(real, link);
-  assert.match(tighten(link) ?? '', /link was open to other users \(755\): now it is its owner's only$/);
+  assert.match(
+    restrictPermissions(link) ?? '',
+    /link was open to other users \(755\): now it is its owner's only$/,
+  );
   assert.equal(modeOf(real), '700');
-  assert.equal(tighten(link), null);
-  assert.equal(tighten(join(folder, 'none')), null);
+  assert.equal(restrictPermissions(link), null);
+  assert.equal(restrictPermissions(join(folder, 'none')), null);
 });
 
 test.run();

@@ -7,7 +7,7 @@
 
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { NOT_OFFERED, refusalOfCommand } from '../../../src/store/engine/etcd/offer.js';
+import { NOT_SUPPORTED, refusalOfCommand } from '../../../src/store/engine/etcd/supported-commands.js';
 import { commandNamed } from '../../../src/store/kv/commands/all-commands.js';
 import { isErrorReply } from '../../../src/store/kv/replies/reply.js';
 import { AGREED_COMMANDS } from '../kv/agreed-commands.js';
@@ -25,7 +25,7 @@ const MAX_IN_BATCH = 40;
 const SEED = Number(process.env.AGREEMENT_SEED ?? Date.now() % 1_000_000);
 
 /** Commands whose replies depend on the engine, such as the cursors of SCAN and the order of KEYS. */
-const OWN: ReadonlySet<string> = new Set([...NOT_OFFERED.keys(), 'scan', 'keys']);
+const OWN: ReadonlySet<string> = new Set([...NOT_SUPPORTED.keys(), 'scan', 'keys']);
 /** Commands whose replies depend on the time. Time passes on etcd but stands still on the replica. */
 const LEFT_TO_LIVE: ReadonlySet<string> = new Set(['ttl', 'pttl', 'expiretime', 'pexpiretime']);
 

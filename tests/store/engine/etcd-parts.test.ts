@@ -18,10 +18,10 @@ import { ETCD_ERRORS, type FailureKind } from '../../../src/store/engine/etcd/et
 import { failureOf } from '../../../src/store/engine/etcd/etcd-failure.js';
 import { KeyRange } from '../../../src/store/engine/etcd/key-range.js';
 import { ScanCursors } from '../../../src/store/engine/etcd/keyspace.js';
-import { KEYSPACE_COMMANDS, NOT_OFFERED } from '../../../src/store/engine/etcd/offer.js';
 import { type PlannedStep, stepsOf } from '../../../src/store/engine/etcd/plan.js';
+import { KEYSPACE_COMMANDS, NOT_SUPPORTED } from '../../../src/store/engine/etcd/supported-commands.js';
 import { decodeValue, encodeValue } from '../../../src/store/engine/etcd/value-format.js';
-import { KeyTurns } from '../../../src/store/engine/key-turns.js';
+import { KeyLocks } from '../../../src/store/engine/key-locks.js';
 import { appendCommand } from '../../../src/store/kv/admission.js';
 import { BatchBuilder } from '../../../src/store/kv/batch/batch-builder.js';
 import { batchOf, recordsOf } from '../../../src/store/kv/batch-records.js';
@@ -227,7 +227,7 @@ test('records of a batch make a batch of their own', () => {
 });
 
 test('those that share a key take turns, others do not wait', async () => {
-  const turns = new KeyTurns();
+  const turns = new KeyLocks();
   const log: string[] = [];
   const gates = new Map<string, () => void>();
   const take = (name: string, keys: readonly string[]) =>
@@ -320,7 +320,7 @@ test('only what etcd itself refused, or what never left, is certain: every row o
 
 test('docs/etcd.md names every command that is not offered, or that etcd serves in another way', () => {
   const page = readFileSync(new URL('../../../../docs/etcd.md', import.meta.url), 'utf8');
-  for (const [name, why] of NOT_OFFERED) {
+  for (const [name, why] of NOT_SUPPORTED) {
     assert.ok(commandNamed(name) !== undefined, `${name} is no command`);
     const row = page.split('\n').find(line => line.endsWith(`| ${why} |`)) ?? '';
     assert.ok(row.includes(`\`${name.toUpperCase()}\``), `${name} is not in docs/etcd.md`);
@@ -334,7 +334,7 @@ const WITHOUT_DATA: ReadonlySet<string> = new Set(['select', 'swapdb', 'script']
 test('every command of the table is offered by its keys, as one about all keys, or refused', () => {
   for (const { name, keys } of COMMANDS) {
     const isKnown =
-      keys !== null || WITHOUT_DATA.has(name) || KEYSPACE_COMMANDS.has(name) || NOT_OFFERED.has(name);
+      keys !== null || WITHOUT_DATA.has(name) || KEYSPACE_COMMANDS.has(name) || NOT_SUPPORTED.has(name);
     assert.ok(isKnown, `${name} has no keys, and nothing says how etcd serves it`);
   }
 });

@@ -6,7 +6,7 @@ import { composeRows } from '../../../tui/frame/compose.js';
 import { drawFrame } from '../../../tui/frame/frame.js';
 import { paintRows, Surface } from '../../../tui/frame/surface.js';
 import { createTheme } from '../../../tui/frame/theme.js';
-import { Store } from '../../../tui/state/store.js';
+import { StateStore } from '../../../tui/state/store.js';
 import { Screen, type TerminalOutput } from '../../../tui/terminal/screen.js';
 import { update } from '../../../tui/update.js';
 import { eventually } from '../../helpers/serve.js';
@@ -116,7 +116,7 @@ test('Ink lays out what is stacked without it, at every size, overlay or not', a
     // biome-ignore lint/suspicious/noControlCharactersInRegex: escape codes are taken out
     lines.map(line => line.replace(/\x1b\[[0-9;]*m/g, ''));
   const status = statusOf({ nodes: 10, down: [9], drops: [[1, 2, 0.5]] });
-  const store = new Store(stateWith([status]));
+  const store = new StateStore(stateWith([status]));
   const surface = new Surface({ store, themes: () => theme, language: SMALL_LANGUAGE, screen });
   store.subscribe(() => surface.update());
   const unmount = mount({ surface, screen });
@@ -144,7 +144,7 @@ test('Ink lays out what is stacked without it, at every size, overlay or not', a
 
 test('snapshots are shown at most ten times a second, a key within a thirtieth', () => {
   let nowMs = 0;
-  const store = new Store(stateWith([statusOf()]), () => nowMs);
+  const store = new StateStore(stateWith([statusOf()]), () => nowMs);
   let frames = 0;
   store.subscribe(() => frames++);
   const next = (cause: 'input' | 'status'): void => store.set({ ...store.state }, cause);
@@ -166,7 +166,7 @@ test('frames that take long become fewer, and as many as before when they are qu
   let nowMs = 0;
   let costMs = 30;
   let frames = 0;
-  const store = new Store(stateWith([statusOf()]), () => nowMs);
+  const store = new StateStore(stateWith([statusOf()]), () => nowMs);
   store.subscribe(() => {
     frames++;
     nowMs += costMs;

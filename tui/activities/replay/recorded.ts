@@ -27,7 +27,7 @@ export interface Recorded {
   step(steps: number): void;
   /** Moves to the next or previous line of the events. */
   stepToEvent(direction: Direction): void;
-  /** Moves to the end of the next or previous step of the tour. If there was no tour, it works like `stepTold`. */
+  /** Moves to the end of the next or previous step of the tour. If there was no tour, it works like `stepToEvent`. */
   stepCaption(direction: Direction): void;
 }
 

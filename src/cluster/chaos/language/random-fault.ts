@@ -17,4 +17,4 @@ export const FAULT_KINDS = [
   'clog',
 ] as const;
 
-export type FaultKind = (typeof FAULT_KINDS)[number];
+export type RandomFaultKind = (typeof FAULT_KINDS)[number];

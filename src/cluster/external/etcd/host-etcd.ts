@@ -4,7 +4,7 @@
  * @module
  */
 
-import type { Action, KvResult } from '../../actions/action.js';
+import type { ClusterAction, KvResult } from '../../actions/action.js';
 import type { OpenControlPort } from '../../control-port.js';
 import { ControlError } from '../../rpc/control-error.js';
 import type { AllPerformers } from '../../rpc/perform.js';
@@ -95,7 +95,7 @@ class EtcdControl extends ProcessControl {
   }
 
   /** @throws ControlError if the command was certainly not executed, because no member is running */
-  async #kv({ node, args }: Action<'kv'>): Promise<KvResult> {
+  async #kv({ node, args }: ClusterAction<'kv'>): Promise<KvResult> {
     return this.#runtime.kv(node ?? this.anyNode(), args);
   }
 }

@@ -6,11 +6,11 @@
  */
 import { Glob } from '../../../store/kv/glob.js';
 import type { Reply } from '../../../store/kv/replies/reply.js';
-import type { Role } from '../config/users.js';
+import type { UserRole } from '../config/users.js';
 
 export interface Subscriber {
   readonly state: {
-    readonly user: { readonly role: Role } | null;
+    readonly user: { readonly role: UserRole } | null;
     readonly isListening: boolean;
     readonly subscriptions: Readonly<Record<SubscriptionKind, Set<string>>>;
   };

@@ -5,7 +5,7 @@
  */
 import { randomBytes } from 'node:crypto';
 import { error, type Reply } from '../../../store/kv/replies/reply.js';
-import type { Role, UserAccount } from '../config/users.js';
+import type { UserAccount, UserRole } from '../config/users.js';
 import type { Client, GatewayCommand, GatewayServices } from '../gateway-command.js';
 import { categoriesOf } from './categories.js';
 import { dispatch } from './subcommands.js';
@@ -15,7 +15,7 @@ const FROM_A_FILE = error(
 );
 
 /** The ACL rules with which Redis would give a user the rights of each role. */
-const COMMANDS_OF_ROLE: Readonly<Record<Role, string>> = {
+const COMMANDS_OF_ROLE: Readonly<Record<UserRole, string>> = {
   'read-only': '+@all -@write -@admin -@dangerous',
   'read-write': '+@all -@admin -@dangerous',
   admin: '+@all',

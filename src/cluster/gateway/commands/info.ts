@@ -6,7 +6,7 @@
 
 import { machine, release, totalmem, type } from 'node:os';
 import { type Reply, verbatim } from '../../../store/kv/replies/reply.js';
-import { isDiskTrouble } from '../../status/node-health.js';
+import { isDiskProblem } from '../../status/node-health.js';
 import type { Asker } from '../announced-nodes.js';
 import { memoryLimitOf } from '../config/settings.js';
 import type { Client, GatewayCommand, GatewayServices } from '../gateway-command.js';
@@ -169,7 +169,7 @@ const persistence: Section = ({ engine }) => ({
 });
 
 const diskStatus = (engine: GatewayServices['engine']): string =>
-  isDiskTrouble(engine.describe().healthState) ? 'err' : 'ok';
+  isDiskProblem(engine.describe().healthState) ? 'err' : 'ok';
 
 function stats({ engine, metrics, pubsub, tracking }: GatewayServices): Fields {
   const { commands, traffic, rates } = metrics;

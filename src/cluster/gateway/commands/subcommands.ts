@@ -6,7 +6,7 @@
 import { hasRightArity } from '../../../store/kv/execution/command.js';
 import { unknownSubcommand } from '../../../store/kv/replies/error-replies.js';
 import { error, simple } from '../../../store/kv/replies/reply.js';
-import type { Role } from '../config/users.js';
+import type { UserRole } from '../config/users.js';
 import type { Client, CommandEntry, CommandResultReply, GatewayServices } from '../gateway-command.js';
 import { permissionRefusal } from '../permission.js';
 
@@ -15,7 +15,7 @@ export interface Subcommand {
   readonly arity: number;
   readonly summary: string;
   /** Role that the subcommand needs in addition to the role of the command. */
-  readonly role?: Role;
+  readonly role?: UserRole;
   /** `args` excludes the command and the subcommand. */
   readonly run: (
     client: Client,

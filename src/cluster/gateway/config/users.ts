@@ -6,11 +6,11 @@
 import { createHash, timingSafeEqual } from 'node:crypto';
 
 /** Each role includes the rights of the roles before it. CHAOS, RAFT and commands that affect other clients require `admin`. */
-export type Role = 'read-only' | 'read-write' | 'admin';
+export type UserRole = 'read-only' | 'read-write' | 'admin';
 
 export interface UserAccount {
   readonly name: string;
-  readonly role: Role;
+  readonly role: UserRole;
   /** SHA-256 digest of the password, in hexadecimal. */
   readonly passwordSha256: string;
   /**
@@ -25,9 +25,9 @@ export const DEFAULT_USER = 'default';
 /** The account of every client if no passwords are configured. */
 const OPEN_ACCOUNT: UserAccount = { name: DEFAULT_USER, role: 'admin', passwordSha256: '' };
 
-const RANKS: Readonly<Record<Role, number>> = { 'read-only': 0, 'read-write': 1, admin: 2 };
+const RANKS: Readonly<Record<UserRole, number>> = { 'read-only': 0, 'read-write': 1, admin: 2 };
 
-export const roleSuffices = (role: Role, needed: Role): boolean => RANKS[role] >= RANKS[needed];
+export const roleSuffices = (role: UserRole, needed: UserRole): boolean => RANKS[role] >= RANKS[needed];
 
 export class Users {
   readonly #accounts: ReadonlyMap<string, UserAccount>;

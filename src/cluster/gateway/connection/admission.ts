@@ -23,7 +23,7 @@ import type { RecordEncoder, Segment } from '../batching/segment.js';
 import { EXEC } from '../commands/exec.js';
 import { hasSubcommands, subcommandsOf } from '../commands/subcommands.js';
 import type { Settings } from '../config/settings.js';
-import type { Role } from '../config/users.js';
+import type { UserRole } from '../config/users.js';
 import type { Client, CommandEntry, GatewayCommand, GatewayServices } from '../gateway-command.js';
 import { keySlot } from '../key-slot.js';
 import { permissionRefusal } from '../permission.js';
@@ -151,7 +151,7 @@ function refusalOf(
  * Returns the role that a command needs at this point. EXEC needs only the lowest role, because the queued commands were checked when they
  * were queued.
  */
-function roleFor(entry: CommandEntry): Role {
+function roleFor(entry: CommandEntry): UserRole {
   if (entry.kind === 'gateway') return entry.command.role ?? 'read-only';
   return entry.kind === 'once' ? 'read-write' : 'read-only';
 }

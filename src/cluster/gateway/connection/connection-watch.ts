@@ -90,7 +90,7 @@ export class ConnectionWatch {
   }
 
   /** Whether a fault affects the current command. No other command may join its segment. */
-  isStriking(): boolean {
+  isInjecting(): boolean {
     return this.#injection !== null;
   }
 
@@ -107,7 +107,7 @@ export class ConnectionWatch {
   /** Called while there are no faults and no recording. Returns true if this object has nothing left to do. */
   rest(): boolean {
     const { output } = this.#parts;
-    const isBusy = this.hasNext || this.isStriking() || this.hasEnded || this.#silencedBy !== null;
+    const isBusy = this.hasNext || this.isInjecting() || this.hasEnded || this.#silencedBy !== null;
     if (isBusy || this.#packetLostTo !== null || output.isLate || !this.#calls.isEmpty) return false;
     output.setLine(null, () => false);
     return true;

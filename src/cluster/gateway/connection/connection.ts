@@ -183,7 +183,7 @@ export class Connection implements Client, Submitter {
     if (tracking?.hasChanges !== true || this.#phase !== 'open' || this.#output.blocked) return;
     // A blocked client has already received the replies to all its earlier commands.
     const isAnswerDue =
-      (this.#activity === 'executing' && place === null) || this.#watch?.isStriking() === true;
+      (this.#activity === 'executing' && place === null) || this.#watch?.isInjecting() === true;
     if (!isAnswerDue) this.#services.tracking.notify(tracking);
   }
 
@@ -397,13 +397,13 @@ export class Connection implements Client, Submitter {
 
   /** Collects the next commands to execute. Returns false if there are none. */
   #nextSegment(): boolean {
-    if (this.#watch?.isStriking() === true) {
+    if (this.#watch?.isInjecting() === true) {
       if (!this.#watch.finish()) this.endAfterReply();
       return true;
     }
     this.#collect();
     const isThere = !this.segment.isEmpty || this.#held !== null || this.#failure !== null;
-    return isThere || this.#watch?.isStriking() === true;
+    return isThere || this.#watch?.isInjecting() === true;
   }
 
   #startSegment(): void {
@@ -462,7 +462,7 @@ export class Connection implements Client, Submitter {
       }
       if (exclusive !== null) this.#runInline(exclusive);
       for (const key of reads) segment.reads.push(key);
-      if (watch?.isStriking() === true) return;
+      if (watch?.isInjecting() === true) return;
     }
   }
 

@@ -8,11 +8,11 @@ import { createHash } from 'node:crypto';
 import { type CallEvent, type ClientFault, OPERATOR_NAME } from '../../../check/calls/client-fault.js';
 import { error, type Reply } from '../../../store/kv/replies/reply.js';
 import type { HeldCall } from '../../clients/client-api.js';
-import type { Target, TargetCommand } from './target.js';
+import type { ClientFacts, TargetCommand } from './target.js';
 
 /** A client connection, as far as these faults act on it. */
 export interface Peer {
-  readonly state: Target & { readonly isWaiting: boolean };
+  readonly state: ClientFacts & { readonly isWaiting: boolean };
   readonly isServed: boolean;
   readonly trouble: 'held' | 'silent' | null;
   breakOff(): void;
@@ -54,9 +54,9 @@ export class CallEvents {
   /** Returns the open connections of the gateway. */
   peers: () => Iterable<Peer> = () => [];
   #awaited: readonly AwaitedCall[] = [];
-  readonly #held = new Map<Target, { readonly call: HeldCall; release(): void }>();
-  #silenced: { readonly fault: ClientFault; readonly clients: ReadonlySet<Target> } | null = null;
-  #demoted: { readonly fault: ClientFault; readonly clients: ReadonlySet<Target> } | null = null;
+  readonly #held = new Map<ClientFacts, { readonly call: HeldCall; release(): void }>();
+  #silenced: { readonly fault: ClientFault; readonly clients: ReadonlySet<ClientFacts> } | null = null;
+  #demoted: { readonly fault: ClientFault; readonly clients: ReadonlySet<ClientFacts> } | null = null;
   /** `loaded`: hashes of the scripts that clients have sent since the cache was emptied. */
   #emptied: { readonly fault: ClientFault; readonly loaded: Set<string> } | null = null;
   #outage: { readonly fault: ClientFault; readonly untilMs: number } | null = null;
@@ -82,11 +82,11 @@ export class CallEvents {
     for (const { call, release } of this.#held.values()) if (!isSet(call.fault)) release();
   }
 
-  isSilenced(client: Target): boolean {
+  isSilenced(client: ClientFacts): boolean {
     return this.#silenced?.clients.has(client) === true;
   }
 
-  heldCallOf(client: Target): HeldCall | undefined {
+  heldCallOf(client: ClientFacts): HeldCall | undefined {
     return this.#held.get(client)?.call;
   }
 
@@ -95,7 +95,7 @@ export class CallEvents {
    *
    * @returns what becomes of the call: it `runs`, it `breaks` with its connection, or it `waits` for `raftkv try`
    */
-  cause(event: CallEvent, fault: ClientFault, client: Target): 'runs' | 'breaks' | 'waits' {
+  cause(event: CallEvent, fault: ClientFault, client: ClientFacts): 'runs' | 'breaks' | 'waits' {
     const others = this.#othersThan(client);
     const states = others.map(({ state }) => state);
     switch (event) {
@@ -124,7 +124,7 @@ export class CallEvents {
 
   /** Returns the error that an earlier event has in store for this command, or null. */
   refusalOf(
-    client: Target,
+    client: ClientFacts,
     [name = '', hash = '']: readonly string[],
     { isWrite, isQueued }: { readonly isWrite: boolean; readonly isQueued: boolean },
   ): { readonly fault: ClientFault; readonly reply: Reply } | null {
@@ -160,7 +160,7 @@ export class CallEvents {
    */
   hold(
     fault: ClientFault,
-    client: Target,
+    client: ClientFacts,
     commands: readonly TargetCommand[],
     release: (overtakers: number) => void,
   ): void {
@@ -195,7 +195,12 @@ export class CallEvents {
   }
 
   /** Returns a function that tells, at each look, whether the held call of this client may go on. */
-  #dueTest(client: Target, counter: Int32Array, withinMs: number | null, quietMs: number): () => boolean {
+  #dueTest(
+    client: ClientFacts,
+    counter: Int32Array,
+    withinMs: number | null,
+    quietMs: number,
+  ): () => boolean {
     let limitMs = performance.now() + (withinMs ?? Number.POSITIVE_INFINITY);
     let [seen, activeAtMs] = [0, 0];
     return () => {
@@ -211,7 +216,7 @@ export class CallEvents {
   }
 
   /** Closes the connection when the commands that the client has sent are executed. */
-  breakAfterPacket(client: Target, isExecuted: () => boolean): void {
+  breakAfterPacket(client: ClientFacts, isExecuted: () => boolean): void {
     const [minMs, maxMs] = PACKET_MS;
     const limitMs = performance.now() + maxMs;
     const timer = setInterval(() => {
@@ -222,11 +227,11 @@ export class CallEvents {
     }, minMs).unref();
   }
 
-  #peerOf(client: Target): Peer | undefined {
+  #peerOf(client: ClientFacts): Peer | undefined {
     return [...this.peers()].find(({ state }) => state === client);
   }
 
-  #othersThan(client: Target): readonly Peer[] {
+  #othersThan(client: ClientFacts): readonly Peer[] {
     return [...this.peers()].filter(({ state }) => state !== client && state.name !== OPERATOR_NAME);
   }
 }

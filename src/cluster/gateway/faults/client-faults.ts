@@ -1,7 +1,7 @@
 /**
  * The client faults of this gateway, and the choice of the fault that affects a command.
  *
- * The number of strikes is counted in memory that all gateways of the process share. A fault for "the next three" commands therefore
+ * The number of hits is counted in memory that all gateways of the process share. A fault for "the next three" commands therefore
  * affects three commands, whichever nodes receive them.
  *
  * @module
@@ -11,7 +11,7 @@ import type { ClientFault, ClientPattern, CommandPattern } from '../../../check/
 import { globMatcher } from '../../../store/kv/glob.js';
 import type { SharedClientFault } from '../../clients/node-clients.js';
 import { type AwaitedCall, CallEvents } from './call-events.js';
-import type { Target, TargetCommand } from './target.js';
+import type { ClientFacts, TargetCommand } from './target.js';
 
 /** The effects of all faults on a whole connection. */
 export interface LineFaults {
@@ -28,7 +28,7 @@ export const SOUND_LINE: LineFaults = {
 
 interface SetFault {
   readonly fault: ClientFault;
-  readonly selects: (target: Target) => boolean;
+  readonly selects: (target: ClientFacts) => boolean;
   readonly takes: (command: TargetCommand) => boolean;
   readonly left: Int32Array;
   readonly hits: Int32Array;
@@ -74,18 +74,18 @@ export class ClientFaults {
   }
 
   /** IDs of the faults that can affect this client. */
-  of(target: Target): readonly number[] {
+  of(target: ClientFacts): readonly number[] {
     const open = [...this.#set.values()].filter(each => !isSpent(each) && each.selects(target));
     return open.map(({ fault }) => fault.id);
   }
 
-  /** Whether `strike` could find a fault for these commands. */
-  mayInject(target: Target, commands: readonly TargetCommand[]): boolean {
+  /** Whether `inject` could find a fault for these commands. */
+  mayInject(target: ClientFacts, commands: readonly TargetCommand[]): boolean {
     return this.#onCommands.some(each => !isSpent(each) && each.selects(target) && commands.some(each.takes));
   }
 
-  /** Returns the fault that affects this command, and uses up one of its strikes. Returns null if no fault affects the command. */
-  inject(target: Target, commands: readonly TargetCommand[]): ClientFault | null {
+  /** Returns the fault that affects this command, and uses up one of its hits. Returns null if no fault affects the command. */
+  inject(target: ClientFacts, commands: readonly TargetCommand[]): ClientFault | null {
     const injected = this.#onCommands.find(
       each => each.selects(target) && commands.some(each.takes) && appliesTo(each),
     );
@@ -114,14 +114,14 @@ export class ClientFaults {
     this.#forgetSpent();
   }
 
-  refusesConnection(target: Target): boolean {
+  refusesConnection(target: ClientFacts): boolean {
     return (
       this.events.refusesConnections || this.#onArrivals.some(each => each.selects(target) && appliesTo(each))
     );
   }
 
   /** Returns the combined faults of this client's connection, or null if there are none. */
-  lineOf(target: Target): LineFaults | null {
+  lineOf(target: ClientFacts): LineFaults | null {
     if (this.events.isSilenced(target)) return { ...SOUND_LINE, isSilent: true };
     const own = this.#onLines.filter(({ selects }) => selects(target));
     return own.length === 0 ? null : own.reduce(worsen, SOUND_LINE);
@@ -153,7 +153,7 @@ function awaitedBy({ fault: { id, effect }, counts }: SharedClientFault): readon
   return [{ id, matches: takerOf(effect.until), place, hits, passed, matched }];
 }
 
-export function selectorOf({ name, address, user }: ClientPattern): (target: Target) => boolean {
+export function selectorOf({ name, address, user }: ClientPattern): (target: ClientFacts) => boolean {
   const isName = name === undefined ? null : globMatcher(name);
   const isAddress = address === undefined ? null : globMatcher(address);
   const isUser = user === undefined ? null : globMatcher(user);
@@ -174,11 +174,11 @@ function takerOf({ name, key }: CommandPattern): (command: TargetCommand) => boo
     (isKey === null || command.keys.some(isKey));
 }
 
-/** Whether the fault is used up for good: no strikes are left, and no pending strike can be returned. */
+/** Whether the fault is used up for good: no hits are left, and no pending hit can be returned. */
 const isSpent = ({ fault, left, pending }: SetFault): boolean =>
   fault.next !== null && Atomics.load(left, 0) <= 0 && Atomics.load(pending, 0) <= 0;
 
-/** Returns whether the fault applies now. If so, one strike is used up. */
+/** Returns whether the fault applies now. If so, one hit is used up. */
 function appliesTo(set: SetFault): boolean {
   const { fault, left, hits, pending, draws, seed } = set;
   if (isSpent(set)) return false;
@@ -186,7 +186,7 @@ function appliesTo(set: SetFault): boolean {
     const draw = Atomics.add(draws, 0, 1);
     if (unitOf(seed, draw) >= fault.probability) return false;
   }
-  // The strike counts as pending before it is taken. Otherwise another gateway could see the fault as used up in between.
+  // The hit counts as pending before it is taken. Otherwise another gateway could see the fault as used up in between.
   const isPending = affectsReply(fault);
   if (isPending) Atomics.add(pending, 0, 1);
   const count = fault.next === null ? 0 : takeOne(left);
@@ -205,8 +205,8 @@ export const affectsReply = ({ effect }: ClientFault): boolean =>
   (effect.kind === 'error' && effect.code === 'TIMEOUT');
 
 /**
- * Takes one strike, and returns how many were left including this one. Returns 0 if none were left. Only one gateway can take the last
- * strike.
+ * Takes one hit, and returns how many were left including this one. Returns 0 if none were left. Only one gateway can take the last
+ * hit.
  */
 function takeOne(left: Int32Array): number {
   for (;;) {

@@ -4,7 +4,7 @@
  * @module
  */
 import type { ClientEffect } from '../../../check/calls/client-fault.js';
-import type { Target } from './target.js';
+import type { ClientFacts } from './target.js';
 
 const MAX_CHARACTERS = 40;
 
@@ -19,7 +19,7 @@ const shown = (word: string): string =>
  */
 export function injectionText(
   effect: ClientEffect,
-  { name, address }: Target,
+  { name, address }: ClientFacts,
   args: readonly string[],
 ): string | null {
   const client = `client ${name === '' ? address : shown(name)}`;

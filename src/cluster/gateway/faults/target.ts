@@ -5,7 +5,7 @@
  */
 
 /** The properties of a client that patterns match. */
-export interface Target {
+export interface ClientFacts {
   readonly name: string;
   /** Address of the client as `host:port`. */
   readonly address: string;

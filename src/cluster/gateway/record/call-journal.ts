@@ -94,7 +94,7 @@ export class CallJournal {
     this.#add({ kind: 'told', call, ending });
   }
 
-  /** Reports only the first strikes of each second. */
+  /** Reports only the first hits of each second. */
   injected(text: string): void {
     const nowMs = performance.now();
     if (nowMs - this.#reportedSinceMs >= 1000) {

@@ -21,7 +21,7 @@ const MAX_FLIGHTS = 10_000;
 /** Maximum number of events per moment. */
 const MAX_NOTES = 20;
 
-/** Moments within the same interval are merged: `quietMs` applies to moments without events, `toldMs` to those with events. */
+/** Moments within the same interval are merged: `quietMs` applies to moments without events, `reportedMs` to those with events. */
 interface Grain {
   readonly quietMs: number;
   readonly reportedMs: number;

@@ -10,7 +10,7 @@ import type { Operation } from '../../../check/check.js';
 import { intervalsOf, operationText } from '../../../check/history/picture.js';
 import { foreignText, html } from '../../../explain/page/viewer/elements.js';
 import type { Checked, CheckedKey } from '../../session/check-text.js';
-import type { Answer } from '../../session/stage.js';
+import type { StageReply } from '../../session/stage.js';
 import { historyFigure, idOf } from '../panel/history-figure.js';
 import { startThread } from '../thread.js';
 import { Window } from './dialog.js';
@@ -76,7 +76,7 @@ async function check(initial: string | null = null): Promise<void> {
   const started = await startThread();
   worker?.terminate();
   worker = started;
-  started.onmessage = ({ data }: MessageEvent<Answer>) => {
+  started.onmessage = ({ data }: MessageEvent<StageReply>) => {
     if (data.kind === 'checked') show(data.checked);
     if (data.kind === 'failed')
       result.replaceChildren(html('p', { class: 'fail' }, foreignText(data.message)));

@@ -8,7 +8,7 @@ import { byId, html } from '../../../explain/page/viewer/elements.js';
 import type { Chapter } from '../../essay/chapter.js';
 import { CHAPTERS } from '../../essay/chapters.js';
 import { ruleLink } from '../../experiment/named-link.js';
-import type { Answer, Request } from '../../session/stage.js';
+import type { Request, StageReply } from '../../session/stage.js';
 import { shareChapter } from '../dialogs/share.js';
 import { startThread } from '../thread.js';
 import { Figure } from './figure.js';
@@ -140,7 +140,7 @@ export class Essay {
 
   async #start(): Promise<Worker> {
     const worker = await startThread();
-    worker.onmessage = ({ data }: MessageEvent<Answer>) => {
+    worker.onmessage = ({ data }: MessageEvent<StageReply>) => {
       const figure = this.#figures.get(this.#waiting.shift() ?? '');
       if (data.kind === 'film') figure?.load(data);
       else if (data.kind === 'failed') figure?.fail(data.message);

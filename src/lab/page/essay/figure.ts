@@ -5,7 +5,7 @@
  */
 import { foreignText, html } from '../../../explain/page/viewer/elements.js';
 import type { Chapter } from '../../essay/chapter.js';
-import { captionOf, type Schedule, scheduleOf } from '../../essay/directed-scene.js';
+import { captionOf, type SceneSchedule, scheduleOf } from '../../essay/directed-scene.js';
 import { ruleLink } from '../../experiment/named-link.js';
 import type { LiveView } from '../../session/lab-view.js';
 import type { LoggedFlight } from '../../session/logs/flight-log.js';
@@ -37,7 +37,7 @@ const simplified = (view: LiveView): LiveView => ({
 export class Figure {
   readonly element: HTMLElement;
   readonly #chapter: Chapter;
-  readonly #schedule: Schedule;
+  readonly #schedule: SceneSchedule;
   readonly #ring = new LiveRing(null);
   readonly #messageLayer = new MessageLayer(this.#ring.messageLayer, () => undefined);
   readonly #logs = new LiveLogs();

@@ -5,7 +5,7 @@
  */
 import { byId, html } from '../../../explain/page/viewer/elements.js';
 import { chapterNamed } from '../../essay/chapters.js';
-import { captionOf, type DirectedScene, type Schedule, scheduleOf } from '../../essay/directed-scene.js';
+import { captionOf, type DirectedScene, type SceneSchedule, scheduleOf } from '../../essay/directed-scene.js';
 import type { Experiment } from '../../experiment/experiment.js';
 import { ruleLink } from '../../experiment/named-link.js';
 import { type Rule, ruleNamed } from '../../rules/rules.js';
@@ -27,7 +27,7 @@ export class Lesson {
   readonly #underLoad: (rule: Rule) => void;
   #scene: {
     readonly steps: DirectedScene['steps'];
-    readonly schedule: Schedule;
+    readonly schedule: SceneSchedule;
     readonly isRuleOn: boolean;
   } | null = null;
 

@@ -4,7 +4,7 @@
  * @module
  */
 import { isOk, type NodeCall, sentence } from '../call.js';
-import { type CheckResult, type Fault, faultOf, result, unavailable } from '../check-result.js';
+import { type CheckResult, faultOf, type RuleViolation, result, unavailable } from '../check-result.js';
 import { type Cycle, findCycles } from './cycles.js';
 import type { DependencyGraph } from './graph.js';
 import { withInitialState } from './initial-state.js';
@@ -67,7 +67,7 @@ function cycleFault(
   transactions: readonly Transaction[],
   { order }: Level,
   levelName: LevelName,
-): Fault | null {
+): RuleViolation | null {
   const shortestFirst = [...cycles].sort(
     (a, b) => Number(a.needsOrder) - Number(b.needsOrder) || a.edges.length - b.edges.length,
   );

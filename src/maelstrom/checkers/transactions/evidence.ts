@@ -4,24 +4,24 @@
  * @module
  */
 import { isOk } from '../call.js';
-import { type Fault, faultOf } from '../check-result.js';
+import { faultOf, type RuleViolation } from '../check-result.js';
 import type { DependencyGraph } from './graph.js';
-import { externalOf, type Step, type Transaction } from './transaction.js';
+import { externalOf, type MicroOperation, type Transaction } from './transaction.js';
 
 /** Facts derived from a history. */
 export interface Evidence {
   readonly graph: DependencyGraph;
   /** Faults at every consistency level. */
-  readonly always: readonly (Fault | null)[];
+  readonly always: readonly (RuleViolation | null)[];
   /** Faults such as reads of aborted or intermediate writes. They are forbidden from `read-committed` on. */
-  readonly g1: readonly (Fault | null)[];
-  readonly internal: Fault | null;
-  readonly lostUpdate: Fault | null;
+  readonly g1: readonly (RuleViolation | null)[];
+  readonly internal: RuleViolation | null;
+  readonly lostUpdate: RuleViolation | null;
 }
 
 export interface Write {
   readonly writer: Transaction;
-  readonly step: Step;
+  readonly step: MicroOperation;
   /** Whether the same transaction wrote the key again later. */
   readonly isIntermediate: boolean;
 }
@@ -66,7 +66,11 @@ export interface Observation {
 export function readFaults(
   observations: readonly Observation[],
   writes: Writes,
-): { readonly invented: Fault | null; readonly aborted: Fault | null; readonly intermediate: Fault | null } {
+): {
+  readonly invented: RuleViolation | null;
+  readonly aborted: RuleViolation | null;
+  readonly intermediate: RuleViolation | null;
+} {
   const seen = observations.map(observation => ({
     ...observation,
     write: writes.of(observation.key).get(observation.value),
@@ -95,7 +99,7 @@ export function readFaults(
 }
 
 /** Finds acknowledged transactions that read the same version of a key and both wrote the next one. */
-export function lostUpdateIn(transactions: readonly Transaction[]): Fault | null {
+export function lostUpdateIn(transactions: readonly Transaction[]): RuleViolation | null {
   const updates = new Map<string, Transaction>();
   const lost: (readonly [string, Transaction, Transaction])[] = [];
   for (const transaction of transactions.filter(({ call }) => isOk(call))) {

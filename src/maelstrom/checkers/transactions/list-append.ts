@@ -6,7 +6,7 @@
  * @module
  */
 import { isOk, type NodeCall } from '../call.js';
-import { type Fault, faultOf } from '../check-result.js';
+import { faultOf, type RuleViolation } from '../check-result.js';
 import { type Evidence, lostUpdateIn, type Observation, readFaults, Writes } from './evidence.js';
 import { DependencyGraph } from './graph.js';
 import { externalOf, type Transaction } from './transaction.js';
@@ -102,7 +102,7 @@ function addRead(
   }
 }
 
-function repeated(committed: readonly Transaction[]): Fault | null {
+function repeated(committed: readonly Transaction[]): RuleViolation | null {
   const cases = listReads(committed).filter(({ list }) => new Set(list).size < list.length);
   return faultOf('duplicate-elements', cases, ({ reader, key }) => ({
     text: `an element appears twice in the list of key ${key}, although it was appended once`,
@@ -114,7 +114,7 @@ function repeated(committed: readonly Transaction[]): Fault | null {
 function incompatible(
   committed: readonly Transaction[],
   longest: ReadonlyMap<string, ListRead>,
-): Fault | null {
+): RuleViolation | null {
   const cases = listReads(committed).filter(({ key, list }) => {
     const order = longest.get(key)?.list ?? [];
     return list.some((value, index) => order[index] !== value);
@@ -129,7 +129,7 @@ function incompatible(
 }
 
 /** Checks that a transaction sees its own earlier reads and writes of a key. */
-function internalFault(committed: readonly Transaction[]): Fault | null {
+function internalFault(committed: readonly Transaction[]): RuleViolation | null {
   const cases = committed.flatMap(transaction => {
     /** The known end of each list. `isWhole` means that the whole list is known. */
     const expected = new Map<string, { readonly list: readonly string[]; readonly isWhole: boolean }>();

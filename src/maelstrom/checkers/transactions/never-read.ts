@@ -4,13 +4,13 @@
  * @module
  */
 import { isOk, type NodeCall } from '../call.js';
-import { type Fault, faultOf } from '../check-result.js';
+import { faultOf, type RuleViolation } from '../check-result.js';
 import { externalOf, type Transaction } from './transaction.js';
 
 /** Number of reads that must all miss an earlier write at the same node. */
 const MIN_READS = 20;
 
-export function neverRead(transactions: readonly Transaction[]): Fault | null {
+export function neverRead(transactions: readonly Transaction[]): RuleViolation | null {
   const written = new Set<string>();
   const firstWrites = new Map<string, NodeCall>();
   for (const { call, steps } of transactions) {

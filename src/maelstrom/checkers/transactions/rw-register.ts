@@ -8,7 +8,7 @@
  * @module
  */
 import { isOk } from '../call.js';
-import { type Fault, faultOf } from '../check-result.js';
+import { faultOf, type RuleViolation } from '../check-result.js';
 import { type Evidence, lostUpdateIn, readFaults, type Write, Writes } from './evidence.js';
 import { DependencyGraph } from './graph.js';
 import { externalOf, type Transaction } from './transaction.js';
@@ -114,7 +114,7 @@ function addFollower(graph: DependencyGraph, key: string, version: Version, next
 }
 
 /** Checks that a transaction sees its own earlier reads and writes of a key. */
-function internalFault(committed: readonly Transaction[]): Fault | null {
+function internalFault(committed: readonly Transaction[]): RuleViolation | null {
   const cases = committed.flatMap(transaction => {
     const expected = new Map<string, string | null>();
     for (const { f, key, value } of transaction.steps) {

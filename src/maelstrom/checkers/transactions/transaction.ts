@@ -6,7 +6,7 @@
 import type { Json } from '../../protocol/message.js';
 import { canonical, isOk, type NodeCall } from '../call.js';
 
-export interface Step {
+export interface MicroOperation {
   readonly f: 'r' | 'w' | 'append';
   /** Keys and values are canonical texts, so that they can be compared. */
   readonly key: string;
@@ -20,10 +20,10 @@ export interface Transaction {
   /** Position in the list of all transactions. */
   readonly id: number;
   readonly call: NodeCall;
-  readonly steps: readonly Step[];
+  readonly steps: readonly MicroOperation[];
 }
 
-function stepOf(json: Json): Step {
+function stepOf(json: Json): MicroOperation {
   const [f, key, value] = json as readonly [string, Json, Json];
   const list = f === 'r' && Array.isArray(value) ? value.map(item => canonical(item as Json)) : [];
   const kind = f === 'r' || f === 'append' ? f : 'w';
@@ -43,15 +43,15 @@ export function transactionsOf(calls: readonly NodeCall[]): readonly Transaction
 
 export interface ExternalAccess {
   /** First read of each key that the transaction had not written before. */
-  readonly reads: ReadonlyMap<string, Step>;
+  readonly reads: ReadonlyMap<string, MicroOperation>;
   /** Last write of each key. */
-  readonly writes: ReadonlyMap<string, Step>;
+  readonly writes: ReadonlyMap<string, MicroOperation>;
 }
 
 /** Returns the accesses that other transactions can observe. */
 export function externalOf({ steps }: Transaction): ExternalAccess {
-  const reads = new Map<string, Step>();
-  const writes = new Map<string, Step>();
+  const reads = new Map<string, MicroOperation>();
+  const writes = new Map<string, MicroOperation>();
   for (const step of steps) {
     if (step.f !== 'r') writes.set(step.key, step);
     else if (!writes.has(step.key) && !reads.has(step.key)) reads.set(step.key, step);

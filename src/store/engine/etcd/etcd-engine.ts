@@ -13,7 +13,7 @@ import { NEWEST_LEVEL } from '../../kv/level.js';
 import type { Reply } from '../../kv/replies/reply.js';
 import { ScriptHome } from '../../kv/scripts/script-home.js';
 import type { BatchId, CommandArguments, Engine, LeaderHint, Outcome, ReadConsistency } from '../engine.js';
-import { KeyTurns } from '../key-turns.js';
+import { KeyLocks } from '../key-locks.js';
 import { type Failure, failureReply, refusal } from '../outcome-replies.js';
 import { EtcdClient } from './etcd-client.js';
 import { EtcdFailure, failureOf } from './etcd-failure.js';
@@ -21,10 +21,10 @@ import { KeyRange } from './key-range.js';
 import { Keyspace, type ReadPoint } from './keyspace.js';
 import { LoadRunCompare } from './load-run-compare.js';
 import { type MemberState, MemberWatch } from './member-watch.js';
-import { isAboutAllKeys, refusalOfCommand } from './offer.js';
 import { DEFAULT_PREFIX, ETCD_DEFAULTS, type EtcdOptions } from './options.js';
 import { halvesOf, type PlannedStep, stepsOf } from './plan.js';
 import { KeyFetcher } from './stored-key.js';
+import { isAboutAllKeys, refusalOfCommand } from './supported-commands.js';
 
 export class EtcdEngine implements Engine {
   readonly #client: EtcdClient;
@@ -36,7 +36,7 @@ export class EtcdEngine implements Engine {
   readonly #scripts = new ScriptHome();
   readonly #transactions: LoadRunCompare;
   readonly #keyspace: Keyspace;
-  readonly #turns = new KeyTurns();
+  readonly #turns = new KeyLocks();
   readonly #members: MemberWatch;
   #listener: (outcome: Outcome) => void = () => undefined;
   #gateway: LeaderHint | null = null;

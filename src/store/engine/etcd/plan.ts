@@ -4,7 +4,7 @@
  * @module
  */
 import type { BatchRecord } from '../../kv/batch-records.js';
-import { isAboutAllKeys, type OfferLimits, refusalOfRecord } from './offer.js';
+import { type CommandLimits, isAboutAllKeys, refusalOfRecord } from './supported-commands.js';
 
 interface Step {
   readonly records: readonly BatchRecord[];
@@ -19,7 +19,7 @@ export type PlannedStep =
 const TRANSACTION_BYTES = 512 * 1024;
 
 /** Returns the steps in the order of the records. Each record is in one step. */
-export function stepsOf(records: readonly BatchRecord[], limits: OfferLimits): PlannedStep[] {
+export function stepsOf(records: readonly BatchRecord[], limits: CommandLimits): PlannedStep[] {
   const steps: PlannedStep[] = [];
   for (let at = 0; at < records.length; ) {
     const step = nextStep(records, at, limits);
@@ -39,7 +39,7 @@ export function halvesOf({ records }: PlannedStep): PlannedStep[] {
   }));
 }
 
-function nextStep(records: readonly BatchRecord[], at: number, limits: OfferLimits): PlannedStep {
+function nextStep(records: readonly BatchRecord[], at: number, limits: CommandLimits): PlannedStep {
   const record = records[at];
   if (record === undefined) throw new RangeError(`no record ${at}`);
   const why = refusalOfRecord(record, limits);

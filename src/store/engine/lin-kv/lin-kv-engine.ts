@@ -16,7 +16,7 @@ import { NEWEST_LEVEL } from '../../kv/level.js';
 import type { Reply } from '../../kv/replies/reply.js';
 import { NO_DEADLINE } from '../../kv/store/entry.js';
 import type { BatchId, CommandArguments, Engine, LeaderHint, Outcome } from '../engine.js';
-import { KeyTurns } from '../key-turns.js';
+import { KeyLocks } from '../key-locks.js';
 import { type Failure, failureReply } from '../outcome-replies.js';
 import { bytesOfJson, jsonOfBytes, type LinKv, type Scalar } from './lin-kv.js';
 
@@ -45,7 +45,7 @@ const notOffered = (message: string): Refused =>
 
 export class LinKvEngine implements Engine {
   readonly #store: LinKv;
-  readonly #turns = new KeyTurns();
+  readonly #turns = new KeyLocks();
   #listener: (outcome: Outcome) => void = () => undefined;
   #gateway: LeaderHint | null = null;
   #isClosed = false;

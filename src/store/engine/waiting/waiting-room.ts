@@ -24,7 +24,7 @@ const GRACE_MS = 1000;
 const UNBLOCKED = error('UNBLOCKED client unblocked via CLIENT UNBLOCK');
 const OUTCOME_UNKNOWN = error('TIMEOUT outcome unknown: the command may have taken an element');
 
-export interface Wish {
+export interface BlockedRequest {
   readonly command: Command;
   readonly waiting: Waiting;
   /** Arguments without the command name. */
@@ -42,7 +42,7 @@ export interface Place {
 }
 
 interface Waiter {
-  wish: Wish;
+  request: BlockedRequest;
   readonly keys: readonly string[];
   readonly answer: (reply: Reply) => void;
   /** `asking` means that a command of this client is on its way through the log. */
@@ -52,7 +52,7 @@ interface Waiter {
   /** Whether the timeout has expired. The client gets its reply as soon as it is certain that it received no element. */
   isLate: boolean;
   /** Reply if the client gets no element. CLIENT UNBLOCK changes it while a command is in flight. */
-  farewell: Reply;
+  lastReply: Reply;
   cancelTimer: () => void;
   /** Withdraws the client's command. Returns false if the command may have taken an element. */
   withdraw: () => boolean;
@@ -97,35 +97,36 @@ export class WaitingRoom implements ChangeObserver {
   }
 
   /** Adds a client. `answer` is called once, later, unless the client leaves before. */
-  enter(wish: Wish, answer: (reply: Reply) => void): Place {
-    const keys = [...new Set(wish.waiting.keys(wish.args))];
+  enter(request: BlockedRequest, answer: (reply: Reply) => void): Place {
+    const keys = [...new Set(request.waiting.keys(request.args))];
     const waiter: Waiter = {
-      wish,
+      request,
       keys,
       answer,
       state: 'parked',
       isLearning: false,
       isLate: false,
-      farewell: NULL_ARRAY,
+      lastReply: NULL_ARRAY,
       cancelTimer: nothing,
       withdraw: () => true,
     };
-    const isNew = keys.some(key => this.#isForNewcomer(key, wish));
+    const isNew = keys.some(key => this.#isForNewcomer(key, request));
     this.#size += 1;
     for (const key of keys) {
       const present = this.#byKey.get(key);
       if (present === undefined) this.#byKey.set(key, new Set([waiter]));
       else present.add(waiter);
     }
-    if (wish.timeoutMs > 0) {
-      waiter.cancelTimer = this.#store.later(wish.timeoutMs, () => this.#timeIsUp(waiter));
+    if (request.timeoutMs > 0) {
+      waiter.cancelTimer = this.#store.later(request.timeoutMs, () => this.#timeIsUp(waiter));
     }
-    if (wish.waiting.isRead === true) this.#beginReading(waiter);
+    if (request.waiting.isRead === true) this.#beginReading(waiter);
     // The first command covers all keys, so that the client gets an error if one of them has the wrong type.
-    else if (isNew) this.#ask(waiter, wish.args, 'new');
+    else if (isNew) this.#ask(waiter, request.args, 'new');
     else {
-      for (const { command, args } of wish.waiting.atOnce?.(wish.args, words => this.#store.look(words)) ??
-        [])
+      for (const { command, args } of request.waiting.atOnce?.(request.args, words =>
+        this.#store.look(words),
+      ) ?? [])
         if (command !== undefined) this.#once.call(command, args, nothing);
       for (const key of keys) this.#touch(key);
     }
@@ -147,14 +148,14 @@ export class WaitingRoom implements ChangeObserver {
    * Returns whether a new client must send its command at once. Clients that already wait are served first, but errors of a key are reported
    * immediately.
    */
-  #isForNewcomer(key: string, wish: Wish): boolean {
-    const supply = this.#supplyFor(wish, key);
+  #isForNewcomer(key: string, request: BlockedRequest): boolean {
+    const supply = this.#supplyFor(request, key);
     if (supply === null) return false;
     return typeof supply !== 'number' || (supply > 0 && !this.#byKey.has(key));
   }
 
   /** Returns the number of elements for this client. Null if the key is missing; an error if it has the wrong type. */
-  #supplyFor({ waiting, args }: Wish, key: string): number | null | ErrorReply {
+  #supplyFor({ waiting, args }: BlockedRequest, key: string): number | null | ErrorReply {
     if (waiting.look !== undefined) {
       const found = this.#store.look(waiting.look(args, key));
       return typeof found === 'number' || isErrorReply(found) ? found : null;
@@ -173,11 +174,11 @@ export class WaitingRoom implements ChangeObserver {
       if (waiter.state === 'over') return;
       this.#learned(waiter);
       waiter.state = 'parked';
-      const { wish } = waiter;
-      const args = wish.waiting.fixed?.(wish.args, words => this.#store.look(words)) ?? wish.args;
-      waiter.wish = { ...wish, args };
+      const { request } = waiter;
+      const args = request.waiting.fixed?.(request.args, words => this.#store.look(words)) ?? request.args;
+      waiter.request = { ...request, args };
       this.#read(waiter, true);
-      if (waiter.state === 'parked' && waiter.isLate) this.#finish(waiter, waiter.farewell);
+      if (waiter.state === 'parked' && waiter.isLate) this.#finish(waiter, waiter.lastReply);
     });
   }
 
@@ -192,7 +193,7 @@ export class WaitingRoom implements ChangeObserver {
    * already waits continues to wait.
    */
   #read(waiter: Waiter, isNew = false): void {
-    const { command, waiting, args } = waiter.wish;
+    const { command, waiting, args } = waiter.request;
     const reply = this.#store.look([command.name, ...args]);
     if (!waiting.isNothing(reply) && (isNew || !isSame(reply, WRONG_TYPE))) this.#finish(waiter, reply);
   }
@@ -213,19 +214,19 @@ export class WaitingRoom implements ChangeObserver {
     const isBusy = this.#rounds.has(key);
     let sent = 0;
     for (const waiter of this.#byKey.get(key) ?? []) {
-      const { wish, state } = waiter;
+      const { request, state } = waiter;
       if (state !== 'parked') continue;
-      if (wish.waiting.isRead === true) {
+      if (request.waiting.isRead === true) {
         this.#read(waiter);
         continue;
       }
       if (isBusy) continue;
-      const supply = this.#supplyFor(wish, key);
+      const supply = this.#supplyFor(request, key);
       if (typeof supply === 'number' && supply > sent) {
         sent += 1;
         this.#rounds.set(key, sent);
-        this.#ask(waiter, wish.waiting.forKey(wish.args, key), 'changed', () => this.#endRound(key));
-      } else if (wish.waiting.look === undefined) {
+        this.#ask(waiter, request.waiting.forKey(request.args, key), 'changed', () => this.#endRound(key));
+      } else if (request.waiting.look === undefined) {
         // No element is left for the later clients either. Only clients that wait for another type are skipped.
         if (typeof supply === 'number') return;
       } else if (isErrorReply(supply)) {
@@ -237,14 +238,14 @@ export class WaitingRoom implements ChangeObserver {
   #ask(waiter: Waiter, args: readonly string[], why: 'new' | 'changed', done = nothing): void {
     waiter.state = 'asking';
     if (waiter.isLate) this.#endSoon(waiter);
-    waiter.withdraw = this.#once.call(waiter.wish.command, args, reply => {
+    waiter.withdraw = this.#once.call(waiter.request.command, args, reply => {
       this.#answered(waiter, reply, why === 'new');
       done();
     });
   }
 
   #answered(waiter: Waiter, reply: Reply, isNew: boolean): void {
-    const { command, waiting, args } = waiter.wish;
+    const { command, waiting, args } = waiter.request;
     // For a client that already waits, a key that now has another type counts as missing.
     const isNothing = waiting.isNothing(reply) || (!isNew && isSame(reply, WRONG_TYPE) && !waiting.isMove);
     if (waiter.state === 'over') {
@@ -254,7 +255,7 @@ export class WaitingRoom implements ChangeObserver {
     if (!isNothing) {
       this.#finish(waiter, reply);
     } else if (waiter.isLate) {
-      this.#finish(waiter, waiter.farewell);
+      this.#finish(waiter, waiter.lastReply);
     } else {
       waiter.state = 'parked';
       // Elements that arrived while the command was in flight count too.
@@ -287,17 +288,17 @@ export class WaitingRoom implements ChangeObserver {
     }
     this.#store.catchUp(() => {
       if (waiter.state !== 'parked') return;
-      const { wish, keys, farewell } = waiter;
-      const key = keys.find(each => Number(this.#supplyFor(wish, each)) > 0);
-      if (key === undefined) this.#finish(waiter, farewell);
-      else this.#ask(waiter, wish.waiting.forKey(wish.args, key), 'changed');
+      const { request, keys, lastReply } = waiter;
+      const key = keys.find(each => Number(this.#supplyFor(request, each)) > 0);
+      if (key === undefined) this.#finish(waiter, lastReply);
+      else this.#ask(waiter, request.waiting.forKey(request.args, key), 'changed');
     });
   }
 
   #unblock(waiter: Waiter, withError: boolean): boolean {
     if (waiter.state === 'over') return false;
-    if (withError) waiter.farewell = UNBLOCKED;
-    if (waiter.state === 'parked') this.#finish(waiter, waiter.farewell);
+    if (withError) waiter.lastReply = UNBLOCKED;
+    if (waiter.state === 'parked') this.#finish(waiter, waiter.lastReply);
     else if (!waiter.isLate) {
       waiter.isLate = true;
       this.#endSoon(waiter);
@@ -312,7 +313,7 @@ export class WaitingRoom implements ChangeObserver {
   #endSoon(waiter: Waiter): void {
     waiter.cancelTimer();
     waiter.cancelTimer = this.#store.later(GRACE_MS, () =>
-      this.#finish(waiter, waiter.withdraw() ? waiter.farewell : OUTCOME_UNKNOWN),
+      this.#finish(waiter, waiter.withdraw() ? waiter.lastReply : OUTCOME_UNKNOWN),
     );
   }
 

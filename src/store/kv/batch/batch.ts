@@ -3,7 +3,7 @@
  * message, the log record and the input of every replica. All numbers are little-endian.
  *
  * ```
- *  0  u8   level (level.ts)               16  f64  epoch: rises with every life of the origin
+ *  0  u8   level (level.ts)               16  f64  epoch: rises with every start of the origin
  *  1  u8   database                       24  f64  sequence within origin and epoch, from 1; 0: not de-duplicated
  *  2  u8   part (batch-parts.ts), FULL    32  f64  log time in ms since 1970, stamped by the leader
  *  3  u8   data limit, from level 5 on    40  u32  limit of a string value in bytes

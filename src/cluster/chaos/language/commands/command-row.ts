@@ -4,7 +4,7 @@
  * @module
  */
 import type { ArgumentReader } from '../argument-reader.js';
-import type { Answer, ExecutionContext } from '../execution/execution-context.js';
+import type { CommandAnswer, ExecutionContext } from '../execution/execution-context.js';
 
 export const COMMAND_GROUPS = [
   'KV',
@@ -61,7 +61,7 @@ export interface CommandRow<Own extends Parsed, Read extends Parsed = Own> exten
   /** Prints an action as the line that parses to it. */
   readonly print: (action: Own) => string;
   /** @throws ControlError */
-  readonly run: (action: Own, context: ExecutionContext) => Answer | Promise<Answer>;
+  readonly run: (action: Own, context: ExecutionContext) => CommandAnswer | Promise<CommandAnswer>;
   /** The event that each kind of action writes to the event log. Null: the action only reads or waits, and is not logged. */
   readonly logs: { readonly [Kind in Own['kind']]: LogKind | null };
   /** Whether `record` adds the command to the script. Default: if it is logged. */

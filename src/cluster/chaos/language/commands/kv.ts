@@ -8,7 +8,7 @@ import type { KvResult } from '../../../actions/action.js';
 import { replyOf } from '../../../old-texts.js';
 import { ControlError } from '../../../rpc/control-error.js';
 import type { ArgumentReader } from '../argument-reader.js';
-import type { Answer, ExecutionContext } from '../execution/execution-context.js';
+import type { CommandAnswer, ExecutionContext } from '../execution/execution-context.js';
 import { resolvePick } from '../execution/resolve-nodes.js';
 import { quoteBytes, words } from '../quote.js';
 import { type NodePick, printPick, readPick } from '../selector.js';
@@ -61,7 +61,7 @@ const runKvAt = async (
   node: number | null,
   action: KvAction,
   { control }: ExecutionContext,
-): Promise<Answer> => {
+): Promise<CommandAnswer> => {
   const result = await control.perform({ kind: 'kv', node, args: kvArguments(action) });
   if (!result.ok) throw new KvFailure(result);
   if (action.kind === 'cas' && replyOf(result)?.type === 'nil') {
@@ -70,7 +70,7 @@ const runKvAt = async (
   return { text: result.text, data: result };
 };
 
-const runKv = (action: KvAction, context: ExecutionContext): Promise<Answer> =>
+const runKv = (action: KvAction, context: ExecutionContext): Promise<CommandAnswer> =>
   runKvAt(null, action, context);
 
 /** Commands without modifiers. `get` without a key shows the connection matrix instead of reading the store. */

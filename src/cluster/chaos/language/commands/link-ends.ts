@@ -6,7 +6,7 @@
 import type { LinkFaults } from '../../../actions/link-faults.js';
 import { ControlError } from '../../../rpc/control-error.js';
 import type { ArgumentReader } from '../argument-reader.js';
-import type { Answer, ExecutionContext } from '../execution/execution-context.js';
+import type { CommandAnswer, ExecutionContext } from '../execution/execution-context.js';
 import { resolveEnd } from '../execution/resolve-nodes.js';
 import { type NodePick, printLinkEnd, readLinkEnd } from '../selector.js';
 
@@ -47,7 +47,7 @@ export const onLink = async (
   faults: Partial<LinkFaults>,
   reported: string,
   context: ExecutionContext,
-): Promise<Answer> => {
+): Promise<CommandAnswer> => {
   const { from, to, name } = resolveLink(ends, context);
   await context.control.perform({ kind: 'link', from, to, faults });
   return { text: `${name}: ${reported}` };

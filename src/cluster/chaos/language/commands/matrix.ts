@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { Action } from '../../../actions/action.js';
+import type { ClusterAction } from '../../../actions/action.js';
 import { ControlError } from '../../../rpc/control-error.js';
 import { readMatrixRows } from '../matrix-argument.js';
 import { quoteText, words } from '../quote.js';
@@ -41,7 +41,7 @@ export const MATRIX_COMMANDS = {
     },
     logs: { upload: 'command' },
   }),
-  matrix: command<ShownMatrix | Action<'matrix'>>({
+  matrix: command<ShownMatrix | ClusterAction<'matrix'>>({
     group: 'matrix',
     forms: ['ROWS', ''],
     summary: 'Replaces the whole matrix, rows separated by «;». Without rows: shows it.',

@@ -8,7 +8,7 @@ import type { DiskFault } from '../../../actions/action.js';
 import { ControlError, type ControlErrorCode } from '../../../rpc/control-error.js';
 import type { NodeState } from '../../../status/status.js';
 import { type ArgumentReader, printDuration } from '../argument-reader.js';
-import type { Answer, ExecutionContext } from '../execution/execution-context.js';
+import type { CommandAnswer, ExecutionContext } from '../execution/execution-context.js';
 import { faultTargets } from '../execution/fault-targets.js';
 import { isMember, isUp, type Picked, resolvePick, resolveSet } from '../execution/resolve-nodes.js';
 import { words } from '../quote.js';
@@ -48,7 +48,7 @@ const VERBS: Readonly<Record<Verb, VerbRule>> = {
   resume: { from: ['paused'], otherwise: 'node-up', done: 'resumed' },
 };
 
-const onNodes = async (verb: Verb, set: NodeSet, context: ExecutionContext): Promise<Answer> => {
+const onNodes = async (verb: Verb, set: NodeSet, context: ExecutionContext): Promise<CommandAnswer> => {
   const { from, done } = VERBS[verb];
   const nodes = resolveSet(set, context, node => from.includes(node.state));
   if (nodes.length === 0) return { text: `no node to ${verb}` };
@@ -57,7 +57,7 @@ const onNodes = async (verb: Verb, set: NodeSet, context: ExecutionContext): Pro
 };
 
 /** `resume all` also resumes stopped time. */
-const resume = async ({ nodes }: OnNodes<'resume'>, context: ExecutionContext): Promise<Answer> => {
+const resume = async ({ nodes }: OnNodes<'resume'>, context: ExecutionContext): Promise<CommandAnswer> => {
   const time = nodes.kind === 'all' ? await letTimeGoOn(context) : null;
   const isPaused = context.control.status().nodes.some(({ state }) => state === 'paused');
   return time === null || isPaused ? onNodes('resume', nodes, context) : { text: time };

@@ -10,12 +10,12 @@ import type { ClientPattern } from '../../../../check/calls/client-fault.js';
 import type { ClientsStatus, ConnectedClient } from '../../../clients/client-api.js';
 import { ControlError } from '../../../rpc/control-error.js';
 import { type ClientPick, printClientPick } from '../client-pick.js';
-import type { Answer, ExecutionContext } from '../execution/execution-context.js';
+import type { CommandAnswer, ExecutionContext } from '../execution/execution-context.js';
 import { isMember, resolvePick } from '../execution/resolve-nodes.js';
 import { type ClientAction, faultText, printClients } from './print-clients.js';
 
 /** @throws ControlError */
-export const runClients = async (action: ClientAction, context: ExecutionContext): Promise<Answer> => {
+export const runClients = async (action: ClientAction, context: ExecutionContext): Promise<CommandAnswer> => {
   const { clients } = context.control;
   switch (action.kind) {
     case 'show-clients': {

@@ -8,12 +8,12 @@ import type { LinkFaults } from '../../../actions/link-faults.js';
 import { ControlError } from '../../../rpc/control-error.js';
 import type { ExecutionContext } from '../execution/execution-context.js';
 import { isUp } from '../execution/resolve-nodes.js';
-import type { FaultKind } from '../random-fault.js';
+import type { RandomFaultKind } from '../random-fault.js';
 import { isolate, partition } from './shape-links.js';
 
 export interface RandomFaults {
   readonly kind: 'random';
-  readonly faults: readonly FaultKind[];
+  readonly faults: readonly RandomFaultKind[];
   readonly everyMs: number;
   readonly forMs: number;
 }
@@ -35,7 +35,7 @@ export const runRandomFaults = async (action: RandomFaults, context: ExecutionCo
   return `${applied} random faults, all lifted`;
 };
 
-const tryApply = async (kind: FaultKind, context: ExecutionContext): Promise<Lift | null> => {
+const tryApply = async (kind: RandomFaultKind, context: ExecutionContext): Promise<Lift | null> => {
   try {
     return await applyFault(kind, context);
   } catch (error) {
@@ -44,7 +44,7 @@ const tryApply = async (kind: FaultKind, context: ExecutionContext): Promise<Lif
   }
 };
 
-const applyFault = async (kind: FaultKind, context: ExecutionContext): Promise<Lift> => {
+const applyFault = async (kind: RandomFaultKind, context: ExecutionContext): Promise<Lift> => {
   const { control } = context;
   switch (kind) {
     case 'kill': {

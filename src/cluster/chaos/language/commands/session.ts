@@ -12,7 +12,7 @@ import { checkCondition } from '../execution/check-condition.js';
 import { pollFor } from '../execution/poll.js';
 import { resolvePick } from '../execution/resolve-nodes.js';
 import { quoteText, words } from '../quote.js';
-import { FAULT_KINDS, type FaultKind } from '../random-fault.js';
+import { FAULT_KINDS, type RandomFaultKind } from '../random-fault.js';
 import { type NodePick, printPick, readPick } from '../selector.js';
 import { type CommandSpec, command, OTHER } from './command-row.js';
 import { type RandomFaults, runRandomFaults } from './run-random-faults.js';
@@ -47,10 +47,10 @@ const printLimit = (limit: Limit): string =>
 const DEFAULT_WITHIN_MS = 30_000;
 const LARGEST_SEED = 4_294_967_295;
 
-const readFaultKinds = (reader: ArgumentReader): readonly FaultKind[] => {
+const readFaultKinds = (reader: ArgumentReader): readonly RandomFaultKind[] => {
   const expected = `faults, separated by commas: ${FAULT_KINDS.join(', ')}`;
   const token = reader.next(expected);
-  const kinds: FaultKind[] = [];
+  const kinds: RandomFaultKind[] = [];
   let at = token.start;
   for (const part of token.text.split(',')) {
     const kind = FAULT_KINDS.find(candidate => candidate === part);

@@ -8,7 +8,7 @@ import type { LinkFaults } from '../../../actions/link-faults.js';
 import type { Matrix } from '../../../router/matrix.js';
 import { partitionMatrix } from '../../../router/shapes.js';
 import { ControlError } from '../../../rpc/control-error.js';
-import type { Answer, ExecutionContext } from '../execution/execution-context.js';
+import type { CommandAnswer, ExecutionContext } from '../execution/execution-context.js';
 import { faultTargets } from '../execution/fault-targets.js';
 import { isMember, leaderOf, resolvePick, resolveSet } from '../execution/resolve-nodes.js';
 import type { NodePick, NodeSet } from '../selector.js';
@@ -35,7 +35,7 @@ export const setMatrix = async (
 };
 
 /** @throws ControlError `bad-value` if nothing would be cut */
-export const partition = async (shape: PartitionShape, context: ExecutionContext): Promise<Answer> => {
+export const partition = async (shape: PartitionShape, context: ExecutionContext): Promise<CommandAnswer> => {
   const members = membersOf(context);
   const groups = groupsOf(shape, context, members);
   if (groups.length === 1 && groups[0]?.length === members.length) {
@@ -46,7 +46,7 @@ export const partition = async (shape: PartitionShape, context: ExecutionContext
   return { text, data: faultTargets('partition', ...groups) };
 };
 
-export const isolate = async (set: NodeSet, context: ExecutionContext): Promise<Answer> => {
+export const isolate = async (set: NodeSet, context: ExecutionContext): Promise<CommandAnswer> => {
   const nodes = resolveSet(set, context, isMember);
   await onEveryLink(nodes, { drop: 1 }, context);
   return { text: `isolated: ${nodes.join(',')}`, data: faultTargets('isolate', nodes) };

@@ -5,7 +5,7 @@
  */
 
 import { MESSAGE_KINDS } from '../../../../store/node/wire/frame.js';
-import type { Action, StepEnd } from '../../../actions/action.js';
+import type { ClusterAction, StepEnd } from '../../../actions/action.js';
 import type { ExecutionContext } from '../execution/execution-context.js';
 import { words } from '../quote.js';
 import { command } from './command-row.js';
@@ -43,7 +43,7 @@ export const TIME_COMMANDS = {
     },
     logs: { 'show-speed': null, speed: 'fault' },
   }),
-  step: command<Action<'step'>>({
+  step: command<ClusterAction<'step'>>({
     group: 'time',
     forms: ['', 'TYPE', 'term'],
     summary:

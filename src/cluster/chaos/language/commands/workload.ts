@@ -7,7 +7,7 @@
 import { plainCount } from '../../../../base/text/count.js';
 import { ControlError } from '../../../rpc/control-error.js';
 import type { ArgumentReader } from '../argument-reader.js';
-import type { Answer, ExecutionContext } from '../execution/execution-context.js';
+import type { CommandAnswer, ExecutionContext } from '../execution/execution-context.js';
 import { words } from '../quote.js';
 import { DEFAULT_CLIENTS, DEFAULT_READ_SHARE, WORKLOAD_WORDS, type WorkloadSettings } from '../workload.js';
 import { command } from './command-row.js';
@@ -82,7 +82,10 @@ const printWorkload = ({ workloads, clients, rate, readShare, stale }: WorkloadS
   );
 
 /** @throws ControlError `refused` if a workload is running already */
-const startWorkload = async (settings: WorkloadSettings, context: ExecutionContext): Promise<Answer> => {
+const startWorkload = async (
+  settings: WorkloadSettings,
+  context: ExecutionContext,
+): Promise<CommandAnswer> => {
   const runner = await context.workload();
   if (runner.isRunning) throw new ControlError('refused', 'a workload is running: workload stop ends it');
   await runner.start(settings);
@@ -93,7 +96,7 @@ const startWorkload = async (settings: WorkloadSettings, context: ExecutionConte
 };
 
 /** @throws ControlError `refused` if no workload is running, or if the verdict is negative */
-const stopWorkload = async (context: ExecutionContext): Promise<Answer> => {
+const stopWorkload = async (context: ExecutionContext): Promise<CommandAnswer> => {
   const runner = await context.existingWorkload();
   if (!runner.isRunning) throw new ControlError('refused', 'no workload is running');
   const counts = await runner.stop();

@@ -10,7 +10,7 @@ import { ControlError } from '../../../rpc/control-error.js';
 import type { OpenWorkload, WorkloadRunner } from '../workload.js';
 
 /** The answer of a command that succeeded. */
-export interface Answer {
+export interface CommandAnswer {
   readonly text: string;
   /** The answer as JSON-compatible data, for programs. Absent if the text contains everything. */
   readonly data?: unknown;

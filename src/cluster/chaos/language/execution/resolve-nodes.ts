@@ -3,14 +3,14 @@
  *
  * @module
  */
-import type { Action, ActionKind } from '../../../actions/action.js';
+import type { ActionKind, ClusterAction } from '../../../actions/action.js';
 import { ControlError } from '../../../rpc/control-error.js';
 import type { NodeStatus } from '../../../status/status.js';
 import type { NodePick, NodeSet } from '../selector.js';
 import type { ExecutionContext } from './execution-context.js';
 
 /** An action as it is typed: its node may be given as `leader`, `random` or a name. */
-export type Picked<Kind extends ActionKind> = Omit<Action<Kind>, 'node'> & { readonly node: NodePick };
+export type Picked<Kind extends ActionKind> = Omit<ClusterAction<Kind>, 'node'> & { readonly node: NodePick };
 
 export type Applies = (node: NodeStatus) => boolean;
 
