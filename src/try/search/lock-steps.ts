@@ -51,7 +51,7 @@ export function lockSteps({ calls }: SeenRun, sites: ReadonlyMap<ProgramCall, Si
     steps.set(site, {
       kind: 'order',
       site,
-      rank: RANK.usual,
+      rank: RANK.promising,
       before: [],
       line: faultLine({ kind: 'hold', until: null, withinMs }, address),
       otherwise: null,
