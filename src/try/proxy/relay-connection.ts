@@ -174,7 +174,12 @@ export class RelayConnection implements RegisteredConnection {
     }
     const isDone = this.#requests.isEmpty && this.#watch?.isInjecting() !== true;
     // The server answers all commands before it closes the connection, too.
-    if (this.#hasLeft && isDone && this.#watch?.isLost !== true) this.#server.end();
+    if (this.#hasLeft && isDone && this.#watch?.isLost !== true) this.#endServer();
+  }
+
+  #endServer(): void {
+    this.#requests.flush();
+    this.#server.end();
   }
 
   #balance(): void {
@@ -269,7 +274,7 @@ export class RelayConnection implements RegisteredConnection {
     order.release(this.#requests);
     if (this.state.isWaiting) this.#watch?.drop('unknown');
     // The server ends blocking commands, and its replies to all others complete the record.
-    this.#server.end();
+    this.#endServer();
     this.#server.resume();
     lingering(this.#server, this.#requests.isWriting ? WRITE_LINGER_MS : LINGER_MS);
     onClose();

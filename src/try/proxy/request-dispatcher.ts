@@ -99,6 +99,7 @@ export class RequestDispatcher implements Turn {
   #isDatabaseOpen = false;
   #next: HeldRequest | null = null;
   #isBusy = false;
+  #isCorked = false;
 
   constructor({ server, session, services, awaited, replies, output, connection }: DispatcherParts) {
     const { order, greeting, footprint, login } = services;
@@ -112,14 +113,17 @@ export class RequestDispatcher implements Turn {
     this.#guard = footprint === null ? null : new WriteGuard(footprint, session);
     this.#login = login === null ? null : new ClientLogin(login, session);
     this.#commands = new ServerCommands({ server, session, awaited, order, greeting });
-    this.#requests = new RequestStream({
-      send: bytes => this.#pass(bytes),
-      passed: requests => this.#commands.countPassed(requests),
-      start: frame => {
-        this.#start(wordsOf(frame), frame);
-        return this.#mayStart;
+    this.#requests = new RequestStream(
+      {
+        send: bytes => this.#pass(bytes),
+        passed: requests => this.#commands.countPassed(requests),
+        start: frame => {
+          this.#start(wordsOf(frame), frame);
+          return this.#mayStart;
+        },
       },
-    });
+      footprint?.reads ?? null,
+    );
     this.#commands.greet();
   }
 
@@ -189,6 +193,22 @@ export class RequestDispatcher implements Turn {
     this.#guard?.close();
   }
 
+  /** Sends all that is corked. Must be called before the connection to the server is ended. */
+  flush(): void {
+    if (!this.#isCorked) return;
+    this.#isCorked = false;
+    this.#guard?.flush();
+    this.#server.uncork();
+  }
+
+  /** Keeps requests back until the end of this tick, so that the notes of many writes go into the file of copies at once, and before them. */
+  #cork(): void {
+    if (this.#isCorked) return;
+    this.#isCorked = true;
+    this.#server.cork();
+    process.nextTick(() => this.flush());
+  }
+
   /** Starts the held request, which has got what it waited for. */
   #goOn(from: 'turn' | 'copy'): void {
     if (this.#next?.until !== from) return;
@@ -214,7 +234,7 @@ export class RequestDispatcher implements Turn {
   /** Returns whether the arguments of every request matter. */
   #readsAll(): boolean {
     this.#connection.updateWatch();
-    return this.#watch !== null || this.#guard !== null || this.#login?.isLocked === true;
+    return this.#watch !== null || this.#login?.isLocked === true;
   }
 
   /** Sends one request to the server, unless it has to wait, or a fault or the gateway itself answers it. */
@@ -285,6 +305,7 @@ export class RequestDispatcher implements Turn {
       this.#commands.sendOwn(['DISCARD'], DISCARDED, this.#isWatched);
       return;
     }
+    if (clearance !== null) this.#cork();
     this.#guard?.sending(args, clearance, () => {
       if (blocks) this.#connection.destroy();
     });

@@ -16,7 +16,7 @@ export interface RequestEvents {
 
 export class RequestStream {
   readonly #events: RequestEvents;
-  readonly #frames = new RequestFrames();
+  readonly #frames: RequestFrames;
   /** Received bytes whose requests were not looked at yet. */
   readonly #waiting: Buffer[] = [];
   #waitingBytes = 0;
@@ -27,7 +27,9 @@ export class RequestStream {
   /** Whether the requests can no longer be told apart. */
   #isRaw = false;
 
-  constructor(events: RequestEvents) {
+  /** @param plainNames if not null, the arguments of all other commands matter */
+  constructor(events: RequestEvents, plainNames: ReadonlySet<string> | null = null) {
+    this.#frames = new RequestFrames(plainNames);
     this.#events = events;
   }
 

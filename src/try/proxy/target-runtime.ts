@@ -268,6 +268,7 @@ export class TargetRuntime {
       const introduction = guard.introduction();
       if (introduction !== null) void connection.execute(introduction);
       guard.sending(args, clearance, () => {});
+      guard.flush();
       return await this.#execute(args, connection);
     } finally {
       connection.close();

@@ -159,7 +159,7 @@ withSharedRedis('evictions and large databases', ({ test, told, inFront }) => {
         await replyTo(set, ['setrange', 'new', String(10 * used), 'x']),
         /^\+OK\r\n-ERR .* SETRANGE.*evicts keys.*--spawn/,
       );
-      await redis.call(evicting(2 * used));
+      await redis.call(evicting(Math.round(1.5 * used)));
       assert.match(await replyTo(set), /^-ERR .* evicts keys \(allkeys-random\)/);
       await redis.call(evicting(10 * used));
       await redis.call(['acl', 'setuser', 'default', '-info', '-config']);

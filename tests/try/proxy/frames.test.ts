@@ -69,6 +69,19 @@ test('only names that matter are noted, in any case and in any pieces', () => {
   }
 });
 
+test('with a list of plain names, all others are noted before a byte can pass', () => {
+  for (const name of ['GET', 'set', 'json.arrappend.long']) {
+    const request = requestOf([name, 'a']);
+    for (let cut = 1; cut < request.length; cut++) {
+      const frames = new RequestFrames(new Set(['get']));
+      for (const piece of [request.subarray(0, cut), request.subarray(cut)]) {
+        frames.next(piece, 0);
+        if (frames.hasName) assert.is(frames.isNoted, name !== 'GET', `${name}, cut at ${cut}`);
+      }
+    }
+  }
+});
+
 test('what is no request is told at once', () => {
   for (const text of ['*1\r\nping\r\n', '*1\r\n$-1\r\n', '*1\r\n$a\r\n', '*x\r\n']) {
     assert.is(new RequestFrames().next(bytesOf(text), 0), BROKEN, JSON.stringify(text));

@@ -34,6 +34,12 @@ export class RequestFrames {
   #isNegative = false;
   /** The part of a name that arrived in an earlier chunk. */
   #name = '';
+  readonly #plainNames: ReadonlySet<string> | null;
+
+  /** @param plainNames in lower case. If not null, every command with another name is noted */
+  constructor(plainNames: ReadonlySet<string> | null = null) {
+    this.#plainNames = plainNames;
+  }
 
   /** Whether the last chunk ended between two requests. */
   get isBetween(): boolean {
@@ -102,13 +108,18 @@ export class RequestFrames {
     const length = this.#value;
     if (isComplete && this.#name === '') {
       this.isNoted =
-        mayBeNoted(bytes[at] ?? 0, length) &&
-        isNotedName(bytes.toString('latin1', at, at + length).toLowerCase());
+        (this.#plainNames !== null || mayBeNoted(bytes[at] ?? 0, length)) &&
+        this.#isNotedName(bytes.toString('latin1', at, at + length).toLowerCase());
     } else if (length <= MAX_NOTED_LENGTH) {
       this.#name += bytes.toString('latin1', at, at + taken);
-      if (isComplete) this.isNoted = isNotedName(this.#name.slice(0, length).toLowerCase());
-    }
+      if (isComplete) this.isNoted = this.#isNotedName(this.#name.slice(0, length).toLowerCase());
+    } else this.isNoted = this.#plainNames !== null;
     this.hasName = isComplete || length > MAX_NOTED_LENGTH;
+  }
+
+  /** @param name in lower case */
+  #isNotedName(name: string): boolean {
+    return NOTED.has(name) || this.#plainNames?.has(name) === false;
   }
 }
 
@@ -152,6 +163,3 @@ for (const name of NOTED) table[name.charCodeAt(0) * (MAX_NOTED_LENGTH + 1) + na
 /** A quick look at the first byte, which excludes nearly all other commands. */
 const mayBeNoted = (first: number, length: number): boolean =>
   length <= MAX_NOTED_LENGTH && table[(first | LOWER_CASE) * (MAX_NOTED_LENGTH + 1) + length] === 1;
-
-/** @param name in lower case */
-const isNotedName = (name: string): boolean => NOTED.has(name);

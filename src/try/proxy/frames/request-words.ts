@@ -8,6 +8,8 @@ import { ProtocolError } from '../../../cluster/gateway/resp/protocol-error.js';
 
 const ASTERISK = 42;
 const LF = 10;
+const CR = 13;
+const DIGIT_0 = 48;
 
 /** Returns the command name and its arguments with one character per byte. Empty if the server will not answer the request. */
 export function wordsOf(frame: Buffer): string[] {
@@ -15,9 +17,10 @@ export function wordsOf(frame: Buffer): string[] {
   const words: string[] = [];
   let position = frame.indexOf(LF) + 1;
   while (position < frame.length) {
-    const lineEnd = frame.indexOf(LF, position);
-    const length = Number(frame.toString('latin1', position + 1, lineEnd - 1));
-    const start = lineEnd + 1;
+    let length = 0;
+    for (position++; frame[position] !== LF; position++)
+      if (frame[position] !== CR) length = length * 10 + (frame[position] ?? 0) - DIGIT_0;
+    const start = position + 1;
     words.push(frame.toString('latin1', start, start + length));
     position = start + length + 2;
   }

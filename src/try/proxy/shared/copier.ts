@@ -169,11 +169,16 @@ export class Copier {
   }
 
   /** Notes how the keys look after the writes of the program. A later process needs this to tell these writes from those of others. */
-  async takeFingerprints(isWanted: (entry: Entry) => boolean = () => true): Promise<void> {
-    const entries = [...this.due].filter(
-      entry => entry.unanswered + entry.otherWrites === 0 && isWanted(entry),
-    );
-    this.due.clear();
+  async takeFingerprints(
+    isWanted: (entry: Entry) => boolean = () => true,
+    max = Number.POSITIVE_INFINITY,
+  ): Promise<void> {
+    const entries: Entry[] = [];
+    for (const entry of this.due) {
+      if (entries.length === max) break;
+      this.due.delete(entry);
+      if (entry.unanswered + entry.otherWrites === 0 && isWanted(entry)) entries.push(entry);
+    }
     for (const batch of batchesOf(entries)) {
       const valid = (await this.#read(batch)).filter(
         ({ entry, ownWrites }) =>

@@ -66,6 +66,8 @@ export class CopyFile {
   readonly path: string;
   readonly #header: CopyHeader;
   #descriptor: number | null = null;
+  /** Lines that `flush` or the next other line takes into the file. */
+  readonly #waiting: CopyLine[] = [];
   /** After a failed write, the file may end in half a line, and takes no more lines. */
   #failure: string | null = null;
 
@@ -85,10 +87,18 @@ export class CopyFile {
 
   /** Notes who has written the keys. Without the note, a later restore names such a key and leaves it as it is. */
   note(entries: readonly Entry[]): void {
-    this.#append(
-      entries.map(entry => (entry.copy?.value === null ? copyLineOf(entry) : noteOf(entry))),
-      false,
-    );
+    this.noteLater(entries);
+    this.flush();
+  }
+
+  /** Like `note`, but `flush` must follow. */
+  noteLater(entries: readonly Entry[]): void {
+    for (const entry of entries)
+      this.#waiting.push(entry.copy?.value === null ? copyLineOf(entry) : noteOf(entry));
+  }
+
+  flush(): void {
+    this.#append([], false);
   }
 
   noteScripted(database: number): void {
@@ -120,17 +130,20 @@ export class CopyFile {
 
   /** Closes the file, and lets other processes use it although this one still runs. */
   giveUp(): void {
+    this.flush();
     if (this.#descriptor !== null) this.#append([{ isGivenUp: true }], false);
     this.close();
     this.#failure = 'the file is closed';
   }
 
   close(): void {
+    this.flush();
     if (this.#descriptor !== null) closeSync(this.#descriptor);
     this.#descriptor = null;
   }
 
-  #append(lines: readonly CopyLine[], syncs: boolean): void {
+  #append(added: readonly CopyLine[], syncs: boolean): void {
+    const lines = this.#waiting.length === 0 ? added : [...this.#waiting.splice(0), ...added];
     if (lines.length === 0 || this.#failure !== null) return;
     try {
       this.#descriptor ??= this.#create();

@@ -149,7 +149,12 @@ export class Coverage {
       'places' in effect &&
       effect.places.every(place => copier.ledger.find(place)?.copy?.value == null);
     if (!isHarmless) await copier.checkRestore();
-    this.#settledAtMs = startedAtMs;
+    this.#settledAtMs = Math.max(this.#settledAtMs, startedAtMs);
+  }
+
+  /** Learns what other clients have written so far. It may run beside `copyFor`. */
+  async catchUp(): Promise<void> {
+    this.#settledAtMs = Math.max((await this.#copier.monitor?.catchUp()) ?? 0, this.#settledAtMs);
   }
 
   /** Asks for the keys of a command of a module or of a later version. A write without keys can change any key of its database. */

@@ -20,6 +20,7 @@ import { Copier, TooLarge } from './copier.js';
 import { CopyFile, newCopyPath } from './copy-file.js';
 import { Coverage, MayEvict, type Write } from './coverage.js';
 import { Evictions } from './evictions.js';
+import { FingerprintSchedule } from './fingerprint-schedule.js';
 import { finishEarlier, worthKeeping } from './finish-restore.js';
 import { type Entry, isUsed } from './ledger.js';
 import { restoreWithEvicted } from './restore-evicted.js';
@@ -48,14 +49,14 @@ export class SourceNeeded extends Error {}
 
 /** Time for which `reset` waits for the replies to the last writes. */
 const ANSWER_LIMIT_MS = 30_000;
-/** With MONITOR, fingerprints matter only after a crash. They then take at most one part in this many of the time. */
-const FINGERPRINT_SHARE = 10;
 
 export class Footprint {
   /** Resolves with the reason when the gateway first refuses a command. */
   readonly refusal: Promise<string>;
   /** A copy is valid only as long as this number stays the same. */
   round = 0;
+  /** The commands that never write and never block, in lower case. They may go to the server unread. */
+  readonly reads: ReadonlySet<string>;
   readonly #target: Target;
   readonly #runId: string;
   readonly #report: (text: string) => void;
@@ -64,13 +65,12 @@ export class Footprint {
   readonly #file: CopyFile;
   readonly #coverage: Coverage;
   readonly #copier: Copier;
+  readonly #fingerprints: FingerprintSchedule;
   readonly #unanswered = new Set<Unanswered>();
   /** Keys of earlier rounds that were not restored, with their oldest copies. */
   readonly #kept = new Map<string, Entry>();
   #queue: Promise<unknown> = Promise.resolve();
   #resets = 0;
-  #isFingerprintPlanned = false;
-  #fingerprintPauseMs = 0;
   #refused: string | null = null;
   #onRefusal: (reason: string) => void = () => {};
   #hasAskedForSource = false;
@@ -85,6 +85,7 @@ export class Footprint {
     this.#data = new ServerData(target);
     this.#evictions = new Evictions(this.#data);
     const effects = new WriteEffects(table);
+    this.reads = effects.reads();
     this.#file = new CopyFile(newCopyPath(target), {
       raftkvCopies: 1,
       url: `${target.tls === undefined ? 'redis' : 'rediss'}://${user}${printHostPort(target)}`,
@@ -98,8 +99,9 @@ export class Footprint {
       effects,
       mayMonitor: !facts.isRaftkv,
       mayEvict: () => this.#evictions.policy !== null,
-      onDue: () => this.#planFingerprints(),
+      onDue: () => this.#fingerprints.written(),
     });
+    this.#fingerprints = new FingerprintSchedule(this.#copier, work => this.#inTurn(work));
     this.#coverage = new Coverage({
       copier: this.#copier,
       data: this.#data,
@@ -142,12 +144,15 @@ export class Footprint {
    *
    * @param sinceMs when the gateway received the commands, by `performance.now`
    * @param isSingle whether the command is not part of a transaction
-   * @returns the round in which the copies are valid; rejects with the reason if the commands must not go to the server
+   * @returns the round in which the copies are valid, or null if the caller must ask again; rejects with the reason if the commands must not go to the server
    */
-  cover(writes: readonly Write[], sinceMs: number, isSingle: boolean): Promise<number> | null {
+  cover(writes: readonly Write[], sinceMs: number, isSingle: boolean): Promise<number | null> | null {
     const isReady =
       this.#resets === 0 && !this.#isClosed && this.#copier.isPrepared && this.#coverage.hasBegun;
     if (isReady && writes.every(write => this.#coverage.isCovered(write, sinceMs))) return null;
+    // Another client may just have written one of the keys. Only MONITOR can tell, and a command that is sent cannot be called back.
+    if (isReady && writes.every(write => this.#coverage.isCovered(write, Number.NEGATIVE_INFINITY)))
+      return this.#coverage.catchUp().then(() => null);
     return this.#inTurn(async () => {
       if (this.#isClosed) throw new ControlError('refused', 'the gateway is stopped');
       for (const write of writes.length === 0 ? [null] : writes) {
@@ -185,7 +190,7 @@ export class Footprint {
     this.#copier.monitor?.forget(connection);
   }
 
-  /** Must be called just before covered commands go to the server. Pass the result to `answered`. */
+  /** Must be called just before covered commands go to the server, and then `flush`. Pass the result to `answered`. */
   sending(writes: readonly Write[], cancel: () => void): Unanswered {
     const { ledger, isMonitored } = this.#copier;
     const entries = writes.flatMap(({ effect }) => this.#copier.entriesOf(effect));
@@ -195,7 +200,7 @@ export class Footprint {
       entry.left = null;
       entry.unanswered++;
     }
-    this.#file.note(changed);
+    this.#file.noteLater(changed);
     for (const { reach, database, effect } of writes) {
       // These two commands also reach keys that are created while they are on their way.
       if ('databases' in effect)
@@ -212,6 +217,11 @@ export class Footprint {
     return unanswered;
   }
 
+  /** Writes to the file which keys the commands of `sending` name. */
+  flush(): void {
+    this.#file.flush();
+  }
+
   /** Must be called when the reply has arrived, or when none can arrive any more. */
   answered(command: Unanswered): void {
     if (!this.#unanswered.delete(command)) return;
@@ -219,7 +229,7 @@ export class Footprint {
       entry.unanswered--;
       this.#copier.due.add(entry);
     }
-    this.#planFingerprints();
+    this.#fingerprints.written();
   }
 
   /** Must be called when a client was told that its command is refused. The next `reset` fails with this reason. */
@@ -250,6 +260,7 @@ export class Footprint {
   close(): void {
     if (this.#isClosed) return;
     this.#isClosed = true;
+    this.#fingerprints.stop();
     this.#copier.monitor?.close();
     this.#data.close();
     this.#file.giveUp();
@@ -265,22 +276,6 @@ export class Footprint {
     const { scripted } = this.#copier.ledger;
     if (!scripted.has(database)) this.#file.noteScripted(database);
     scripted.add(database);
-  }
-
-  #planFingerprints(): void {
-    if (this.#isFingerprintPlanned || this.#isClosed || this.#copier.due.size === 0) return;
-    this.#isFingerprintPlanned = true;
-    const take = (): void =>
-      void this.#inTurn(async () => {
-        const startedAtMs = performance.now();
-        this.#isFingerprintPlanned = false;
-        await this.#copier.takeFingerprints();
-        this.#fingerprintPauseMs = FINGERPRINT_SHARE * (performance.now() - startedAtMs);
-      }).catch(() => {
-        // A key without a fingerprint is named instead of restored.
-      });
-    if (this.#copier.isMonitored) setTimeout(take, Math.min(this.#fingerprintPauseMs, 1000)).unref();
-    else take();
   }
 
   /** Returns why keys could not be restored, or null. */

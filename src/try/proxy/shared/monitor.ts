@@ -21,6 +21,12 @@ const SILENCE_LIMIT_MS = 30_000;
 const MODULE_CLIENT = /^(?:\?:0)?$/;
 /** Above this number, waiting calls of modules count as those of another client. */
 const MAX_MODULE_CALLS = 100_000;
+/** While nobody waits for the output, the gateway reads it at this interval, which saves a system call for each command. */
+const READ_EVERY_MS = 5;
+/** The gateway begins to pause after this many reads in a row that nobody waited for, unless the output is as large as `BUSY_BYTES`. */
+const IDLE_READS = 4;
+const BUSY_BYTES = 32 * 1024;
+const PING = requestOf(['PING']);
 const ESCAPES: Readonly<Record<string, string>> = { n: '\n', r: '\r', t: '\t', a: '\x07', b: '\b' };
 
 export interface MonitorEvents {
@@ -40,6 +46,11 @@ export class Monitor {
   readonly #marks = new Map<number, () => void>();
   /** Commands that a module has called. The next other line shows for whom. */
   readonly #moduleCalls: { readonly args: CommandArguments; readonly database: number }[] = [];
+  /** One function for each PING that the server has not answered. */
+  readonly #pings: (() => void)[] = [];
+  #nextPing: Promise<number> | null = null;
+  #pingTimer: NodeJS.Timeout | null = null;
+  #idleReads = 0;
   #socket: Socket | null = null;
   #operator = '';
   #lastMark = 0;
@@ -81,6 +92,7 @@ export class Monitor {
           else if (!line.startsWith('+')) this.close();
           else if (++answers === requests.length) begun();
         }
+        this.#pauseIfIdle(bytes.length);
       });
       this.#socket = socket;
       socket.on('error', () => socket.destroy());
@@ -100,7 +112,8 @@ export class Monitor {
     this.#socket?.destroy();
     this.#reportModuleCalls('other');
     this.#events.ended();
-    for (const seen of [...this.#marks.values()]) seen();
+    if (this.#pingTimer !== null) clearTimeout(this.#pingTimer);
+    for (const seen of [...this.#marks.values(), ...this.#pings.splice(0)]) seen();
   }
 
   /** The command that a connection of the program must send before its first write. */
@@ -126,6 +139,7 @@ export class Monitor {
       return Promise.resolve();
     }
     const mark = ++this.#lastMark;
+    this.#resume();
     return new Promise(resolve => {
       const timer = setTimeout(() => this.close(), SILENCE_LIMIT_MS);
       this.#marks.set(mark, () => {
@@ -138,15 +152,61 @@ export class Monitor {
     });
   }
 
+  /**
+   * Resolves with a time, by `performance.now`, before which all executed commands are reported, unless the output has ended. The reply to a
+   * PING on the connection of MONITOR follows all earlier output. All calls of one turn of the event loop share a PING.
+   */
+  catchUp(): Promise<number> {
+    this.#nextPing ??= new Promise(resolve => setImmediate(() => this.#ping(resolve)));
+    return this.#nextPing;
+  }
+
+  #ping(answered: (sentAtMs: number) => void): void {
+    const sentAtMs = performance.now();
+    this.#nextPing = null;
+    if (!this.#isOn) {
+      answered(sentAtMs);
+      return;
+    }
+    this.#socket?.write(PING);
+    this.#resume();
+    this.#pingTimer ??= setTimeout(() => this.#pings.length > 0 && this.close(), SILENCE_LIMIT_MS).unref();
+    if (this.#pings.length === 0) this.#pingTimer.refresh();
+    this.#pings.push(() => answered(sentAtMs));
+  }
+
+  #resume(): void {
+    this.#idleReads = -1;
+    if (this.#socket?.isPaused() === true) this.#socket.resume();
+  }
+
+  #pauseIfIdle(bytes: number): void {
+    if (this.#marks.size + this.#pings.length > 0 || bytes >= BUSY_BYTES) return;
+    if (++this.#idleReads < IDLE_READS) return;
+    this.#socket?.pause();
+    setTimeout(() => this.#socket?.resume(), READ_EVERY_MS).unref();
+  }
+
   #reportModuleCalls(by: 'program' | 'other'): void {
     for (const { args, database } of this.#moduleCalls.splice(0)) this.#events.executed(args, database, by);
+  }
+
+  /** An error, such as NOPERM, has the same place in the output as PONG. */
+  #readReply(line: string): void {
+    if (this.#pings.length === 0 || !/^(?:\+PONG|-)/.test(line)) {
+      this.close();
+      return;
+    }
+    this.#reportModuleCalls('other');
+    this.#pingTimer?.refresh();
+    this.#pings.shift()?.();
   }
 
   #read(line: string): void {
     if (!this.#isOn) return;
     const [head, database = '', client = ''] = LINE.exec(line) ?? [];
     if (head === undefined) {
-      this.close();
+      this.#readReply(line);
       return;
     }
     if (MODULE_CLIENT.test(client)) {

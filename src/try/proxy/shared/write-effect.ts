@@ -6,6 +6,7 @@
 import type { CommandTable } from '../../../cluster/gateway/gateway-command.js';
 import type { CommandArguments } from '../../../store/engine/engine.js';
 import { type Command, keysOf } from '../../../store/kv/execution/command.js';
+import { isBlocking } from '../relayed-outcome.js';
 
 export interface Place {
   readonly database: number;
@@ -98,6 +99,14 @@ export class WriteEffects {
       default:
         return this.#ofRow(name, args, database);
     }
+  }
+
+  /** Returns the names of the commands that only read keys, and answer at once. */
+  reads(): ReadonlySet<string> {
+    const names = this.#table.all
+      .filter(entry => entry.kind === 'store' && entry.command.access === 'read')
+      .map(({ command }) => command.name);
+    return new Set(names.filter(name => !/^(?:script|function)$/.test(name) && !isBlocking(name, ['block'])));
   }
 
   /** Whether a command with this name can write no other key than its first argument. */

@@ -91,7 +91,7 @@ export class WriteGuard {
   }
 
   /**
-   * Must be called just before any request goes to the server.
+   * Must be called just before any request goes to the server. Its bytes may leave only after `flush`.
    *
    * @param cancel ends the request if it waits for data
    */
@@ -103,6 +103,10 @@ export class WriteGuard {
       const write = this.#footprint.writeOf(args, database);
       if (write !== null) this.#queued.push(write);
     } else if (this.#queued.length > 0) this.#queued = [];
+  }
+
+  flush(): void {
+    this.#footprint.flush();
   }
 
   /** @param args the array that `sending` got */
