@@ -63,7 +63,8 @@ export class Leadership {
     watch.roleChanged();
     if (before === 'leader') {
       membership.abandon();
-      host.event({ code: 'step-down', term });
+      // The node may already be in a newer term than the one that it led.
+      host.event({ code: 'step-down', term: this.#term });
     }
     if (role === 'leader') host.event({ code: 'leader', term });
     if (role === 'candidate') host.event({ code: 'campaign', term, isTransfer });

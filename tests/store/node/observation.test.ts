@@ -6,6 +6,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { StateHashes } from '../../../src/store/node/checkpoints.js';
+import { nodeIndex } from '../../../src/store/node/peer-id.js';
 import { Cluster } from './cluster.js';
 
 test('state hashes: who differs from the most is named, once, when the next checkpoint begins', () => {
@@ -117,6 +118,19 @@ test('a conflicting suffix shows as truncate', () => {
   const { trace } = cluster.member(old);
   assert.ok(trace.some(({ ev }) => ev === 'truncate'));
   assert.ok(trace.some(({ ev }) => ev === 'step-down'));
+});
+
+test('a leader that steps down names the term that it led, not the newer one', () => {
+  const cluster = new Cluster({ seed: 86 });
+  const old = cluster.awaitLeader();
+  cluster.execute(old, ['set', 'it', 'leads']);
+  const led = cluster.driver(old).status().raft.term;
+  cluster.control(old, { kind: 'transfer', to: nodeIndex((old + 1) % 3) });
+  cluster.until(() => ![null, old].includes(cluster.leader()), 'another leader');
+  assert.equal(
+    cluster.member(old).events.filter(text => text.startsWith('step-down')),
+    [`step-down: no longer leads (term ${led})`],
+  );
 });
 
 test('elections and leaders appear in the event log', () => {
