@@ -249,8 +249,8 @@ export interface Part {
   readonly scenes: readonly string[];
 }
 
-/** Plays the parts at the same time, each on its own cluster, because a scene mostly consists of waiting. */
-export async function playParts(parts: readonly Part[]): Promise<void> {
+/** Plays the parts at the same time, each on its own cluster, because a scene mostly consists of waiting. Returns all captions. */
+export async function playParts(parts: readonly Part[]): Promise<readonly string[]> {
   const played = parts.map(async ({ nodes, removed = [], scenes: names }) => {
     const cluster = await startCluster({ nodes, config: SLOW_ELECTIONS });
     try {
@@ -277,4 +277,5 @@ export async function playParts(parts: readonly Part[]): Promise<void> {
     [...sources].flatMap(source => unsaidPieces(source, said)),
     [],
   );
+  return said;
 }

@@ -64,7 +64,7 @@ export const LONGEST_LOG: Scene = {
       },
       {
         caption: () =>
-          `n${long} restarts, and only n${long} can ask for votes. Its log has ${length} entries, the logs of the others have ${others}.`,
+          `n${long} restarts, and only its requests for votes will arrive. Its log has ${length} entries, the logs of the others have ${others}.`,
         claims: () => [
           { node: long, is: 'down', lastIndex: length },
           { node: next, is: 'down' },

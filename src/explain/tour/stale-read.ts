@@ -9,7 +9,6 @@
 
 import { checkLinearizable, type Operation } from '../../check/check.js';
 import { contradictionIn, contradictionText } from '../../check/linearizability/explain.js';
-import type { KvResult } from '../../cluster/actions/action.js';
 import { leaderOf, membersOf, type Scene, SceneFailure, type Stage } from './stage.js';
 
 const KEY = 'tour:price';
@@ -22,7 +21,7 @@ function laterNs(): number {
   return lastNs;
 }
 
-/** Runs a command and records it as the operation of a client. */
+/** Runs a command and records it as the operation of a client. The data of a read is the value, as `debug value:KEY` returns it. */
 async function call(
   stage: Stage,
   line: string,
@@ -31,7 +30,7 @@ async function call(
   const callNs = laterNs();
   const result = await stage.ask(line);
   if (result.kind !== 'done') throw new SceneFailure(`${line}: ${result.text}`);
-  const output = operation.op === 'get' ? { output: (result.data as KvResult).value } : {};
+  const output = operation.op === 'get' ? { output: result.data as string | null } : {};
   return { key: KEY, ok: true, ...operation, ...output, callNs, returnNs: laterNs() };
 }
 
@@ -77,7 +76,9 @@ export const STALE_READ: Scene = {
         act: async () => {
           await stage.run(`isolate ${behind}`);
           history.push(await call(stage, `put ${KEY} 2`, { client: 1, op: 'put', value: '2' }));
-          history.push(await call(stage, `debug value:${KEY} ${behind}`, { client: 2, op: 'get' }));
+          const read = await call(stage, `debug value:${KEY} ${behind}`, { client: 2, op: 'get' });
+          if (read.output !== '1') throw new SceneFailure(`n${behind} replied ${read.output} instead of 1`);
+          history.push(read);
           proof = proofOf(history);
         },
       },
@@ -90,7 +91,7 @@ export const STALE_READ: Scene = {
           belief: 'any value once written is a correct read',
         },
         caption: () =>
-          `The client got 1, the old price. The checker finds that the three calls are not linearizable. ${proof}`,
+          `The checker finds that the calls are not linearizable. ${proof}`,
         act: () => stage.run(`expect value of ${KEY} is 2`),
       },
       {

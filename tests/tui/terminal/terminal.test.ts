@@ -207,7 +207,7 @@ step('the mouse is reported only while it is on, and a click selects', async ter
 
 step('a scene of the tour is stepped with its keys, and ended with the cluster in order', async terminal => {
   await terminal.runInPrompt('scene election');
-  await terminal.waitFor('the first step', screen => screen.includes('done; n for the next step'));
+  await terminal.waitFor('the first step', screen => screen.includes('result; n for the next step'));
   terminal.type('n');
   await terminal.waitFor(
     'the second step',

@@ -72,7 +72,8 @@ function stateText({ state, auto, outcome }: TourView): string {
     case 'acting':
       return 'happening now';
     case 'seen':
-      return auto ? 'done; continues automatically' : 'done; n for the next step';
+      // The caption stays, although it describes the moment before the action.
+      return `the panels now show the result; ${auto ? 'continues automatically' : 'n for the next step'}`;
     case 'reached':
     case 'failed':
       return outcome;
