@@ -97,6 +97,14 @@ test('a recording is written here; a path that nobody here has chosen is not', a
   assert.match(readFileSync(file, 'utf8'), /delay/);
 });
 
+test('client runs the other Redis commands on keys', () => {
+  assert.is(good('client', 'set', 'greeting', 'hello there'), 'OK');
+  assert.is(good('client', 'get', 'greeting'), 'hello there');
+  assert.is(good('client', 'RPUSH', 'jobs', 'a', 'b'), '(integer) 2');
+  assert.is(good('client', 'lrange', 'jobs', '0', '-1'), '1) "a"\n2) "b"');
+  assert.match(bad('client', 'hgetall', 'jobs'), /WRONGTYPE/);
+});
+
 test('cas stores only over the old value', () => {
   good('client', 'put', 'c', 'one');
   assert.is(good('client', 'cas', 'c', 'one', 'two'), 'OK');

@@ -26,7 +26,7 @@ export const chaosCommand = (): Command =>
     .usage('[options] [config] <command...>')
     .argument(
       '<command...>',
-      'one of the commands below, after an optional config file (default: ./config.txt)',
+      'a command that --help lists, after an optional config file (default: ./config.txt)',
     )
     .option('--json', 'print JSON')
     .allowUnknownOption()

@@ -5,6 +5,7 @@
  */
 import { Command } from 'commander';
 import { plain } from '../../base/client/index.js';
+import { READ_COMMANDS, WRITE_COMMANDS } from '../../base/command-names.js';
 import { InvalidOperation, OperationFailed } from '../../base/console/cli-error.js';
 import { print, printJson, printValue } from '../../base/console/terminal.js';
 import { bytesOfText } from '../../base/stored-text.js';
@@ -23,8 +24,8 @@ interface OutputFlags extends LocationFlags {
 interface Operation {
   readonly usage: string;
   readonly summary: string;
-  /** Allowed numbers of arguments. */
-  readonly takes: readonly number[];
+  /** Allowed numbers of arguments. Default: the cluster checks them. */
+  readonly takes?: readonly number[];
   readonly run: (config: LocatedCluster, args: readonly string[], flags: OutputFlags) => Promise<void>;
 }
 
@@ -92,8 +93,20 @@ const OPERATIONS: Readonly<Record<string, Operation>> = {
   },
 };
 
+const redisOperation = (name: string): Operation => ({
+  usage: 'COMMAND ARGUMENTS',
+  summary: 'run another Redis command that reads or writes keys, such as set or lpush',
+  run: (config, args, flags) => viaLine('redis')(config, [name, ...args], flags),
+});
+
+function operationNamed(word: string): Operation | undefined {
+  const name = word.toLowerCase();
+  if (Object.hasOwn(OPERATIONS, name)) return OPERATIONS[name];
+  return READ_COMMANDS.includes(name) || WRITE_COMMANDS.includes(name) ? redisOperation(name) : undefined;
+}
+
 const operationsHelp = (): string => {
-  const entries = Object.values(OPERATIONS);
+  const entries = [...Object.values(OPERATIONS), redisOperation('')];
   const width = Math.max(...entries.map(({ usage }) => usage.length));
   const lines = entries.map(({ usage, summary }) => `  ${usage.padEnd(width)}  ${summary}`);
   return `\nOperations:\n${lines.join('\n')}`;
@@ -113,7 +126,7 @@ export const clientCommand = (): Command =>
     .usage('[options] [config] <operation> [arguments...]')
     .argument(
       '<operation...>',
-      'one of the operations below, after an optional config file (default: ./config.txt)',
+      'an operation that --help lists, after an optional config file (default: ./config.txt)',
     )
     .option('--json', 'print JSON')
     .option('--raw', 'with get: print the raw bytes, even to a terminal')
@@ -126,13 +139,16 @@ export const clientCommand = (): Command =>
 
 const run = async (typed: readonly string[], given: OutputFlags): Promise<void> => {
   const flags = { ...given, db: given.database ?? given.db };
-  const { path, words } = splitConfig(typed, word => Object.hasOwn(OPERATIONS, word.toLowerCase()));
+  const { path, words } = splitConfig(typed, word => operationNamed(word) !== undefined);
   const [word, ...args] = words;
   if (word === undefined) throw new InvalidOperation(`expected an operation after ${path}`);
   const name = word.toLowerCase();
-  const operation = Object.hasOwn(OPERATIONS, name) ? OPERATIONS[name] : undefined;
-  if (operation === undefined) throw new InvalidOperation(`${word} is not an operation`);
-  if (!operation.takes.includes(args.length)) {
+  const operation = operationNamed(name);
+  if (operation === undefined) {
+    const known = Object.keys(OPERATIONS).join(', ');
+    throw new InvalidOperation(`${word} is not an operation: expected ${known} or a Redis command on keys`);
+  }
+  if (operation.takes?.includes(args.length) === false) {
     throw new InvalidOperation(`expected ${operation.usage}, found ${plainCount(args.length, 'argument')}`);
   }
   if (flags.db !== 0 && !OF_ANY_DATABASE.has(name)) {
