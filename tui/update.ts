@@ -5,10 +5,11 @@
  */
 
 import { textWidth } from '../src/base/display/clusters.js';
-import { count, latency, nodeNames } from '../src/base/display/format.js';
+import { count, latency } from '../src/base/display/format.js';
 import { printable } from '../src/base/display/text.js';
-import type { CommandResult, FaultTargets } from '../src/cluster/handle.js';
+import type { CommandResult } from '../src/cluster/handle.js';
 import type { ClusterStatus } from '../src/cluster/status/status.js';
+import { replyOnScreen } from '../src/explain/texts/reply-on-screen.js';
 import type { TourView } from '../src/explain/view/activity-views.js';
 import type { EntryAt } from '../src/explain/view/selected.js';
 import { leaderKills } from '../src/explain/view/status-facts.js';
@@ -162,12 +163,6 @@ function entryIndex(result: CommandResult): number | null {
   return typeof index === 'number' ? index : null;
 }
 
-/** Names the nodes of a reply as the panels do, because `killed: 1` reads like a count. Returns null for other replies. */
-function changedNodes(result: CommandResult): string | null {
-  const { done, groups } = (result.kind === 'done' ? (result.data ?? {}) : {}) as Partial<FaultTargets>;
-  return done === undefined || groups === undefined ? null : `${done} ${nodeNames(groups.flat())}`;
-}
-
 /** Cells of the result line that the command and the latency need. */
 const REPLY_MARGIN = 20;
 
@@ -175,12 +170,14 @@ const REPLY_MARGIN = 20;
 function takeAnswer(state: State, sessionEvent: Extract<SessionEvent, { kind: 'answer' }>): State {
   const { result, line, id, elapsedMs } = sessionEvent;
   const isDone = result.kind === 'done';
-  const text = changedNodes(result) ?? (result.text || (isDone ? 'ok' : 'failed'));
+  const text = replyOnScreen(result) || (isDone ? 'ok' : 'failed');
   const lines = text.split('\n').map(printable);
   const more = lines.length > 1 ? ` (+${count(lines.length - 1, 'line')})` : '';
-  const answer = `${lines[0] ?? ''}${more}${logPosition(result)}, ${latency(elapsedMs)}`;
+  // An invalid line has not run, and a time after `found kil` would read as a part of the error.
+  const took = result.kind === 'invalid' ? '' : `, ${latency(elapsedMs)}`;
+  const answer = `${lines[0] ?? ''}${more}${logPosition(result)}${took}`;
   const reason = result.kind === 'invalid' ? result.reason : undefined;
-  const short = reason === undefined ? {} : { shortText: `${printable(reason)}, ${latency(elapsedMs)}` };
+  const short = reason === undefined ? {} : { shortText: printable(reason) };
   const toast: Toast = { kind: isDone ? 'good' : 'bad', line: shownLine(line), text: answer, ...short };
   const answered: State = {
     ...state,

@@ -23,7 +23,7 @@ export interface FaultTargets {
   readonly line: string;
   /** The nodes that were chosen; for a partition, one list for each side. */
   readonly groups: readonly (readonly number[])[];
-  /** What has happened to the nodes, such as `killed`; absent for faults of links. */
+  /** What has happened to the nodes, such as `killed`. */
   readonly done?: string;
 }
 

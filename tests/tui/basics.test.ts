@@ -2,7 +2,9 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { committedBy, timesLines } from '../../src/cluster/chaos/call-life.js';
+import { helpText } from '../../src/cluster/chaos/language/help.js';
 import type { ClusterStatus } from '../../src/cluster/status/status.js';
+import { replyOnScreen } from '../../src/explain/texts/reply-on-screen.js';
 import { SCENES } from '../../src/explain/tour/scenes.js';
 import { Stage } from '../../src/explain/tour/stage.js';
 import type { TourView } from '../../src/explain/view/activity-views.js';
@@ -131,6 +133,33 @@ test('a check without operations gets no tick, and killed nodes have the names o
   assert.match(user.screen(), '✓ killed n0, n3');
 });
 
+test('the replies of other faults name their nodes in the same way', async () => {
+  const cluster = await startCluster({ nodes: 3, threads: 'one' });
+  try {
+    const shown = async (line: string): Promise<string> => replyOnScreen(await cluster.execute(line));
+    assert.is(await shown('isolate n2'), 'isolated n2');
+    assert.is(await shown('partition 0,1 | 2'), 'partitioned n0, n1 | n2');
+    assert.is(await shown('restart 1'), 'restarted n1');
+  } finally {
+    await cluster.stop();
+  }
+});
+
+test('at 80 columns, the hint, the list of commands and a syntax error are complete', () => {
+  const check = { ...NOTHING_CHECKED, rate: 20, isApart: true, problem: '', checked: 123_456, windows: 9 };
+  const user = new User({ nodes: 3, leader: null, down: [0, 1], columns: 80 }).during({ check });
+  user.state = { ...user.state, leadersKilled: 12 };
+  assert.match(user.screen(), '0 lost   :revive all brings the nodes back');
+  assert.not.match(run(user, 'help').answered({ kind: 'done', text: helpText() }).screen(), '… ┃');
+  const reason = 'expected a command, found fly';
+  run(user.press('escape'), 'fly').answered({
+    kind: 'invalid',
+    text: `Invalid operation: ${reason}`,
+    reason,
+  });
+  assert.match(user.screen(), /found fly *\n/);
+});
+
 test('the header denies a quorum only if no majority is connected, and counts the connected nodes', () => {
   const header = (down: readonly number[]): string => {
     const user = new User({ nodes: 5, leader: null, down });
@@ -148,6 +177,8 @@ test('the header denies a quorum only if no majority is connected, and counts th
 
 test('a loss is typed as it is written', () => {
   assert.equal(new User().press('2', '.').type('0.6').press('enter').sent(), ['edit 0 1 0.6']);
+  for (const loss of ['0.6', '0.1', '0.05'])
+    assert.equal(new User().press('2').type(loss).press('enter').sent(), [`edit 0 1 ${loss}`]);
 });
 
 test('L lists the calls of the user first, and their commit is never later than their reply', () => {

@@ -23,7 +23,7 @@ import { linesBack } from '../state/undo.js';
 import { openCalls } from './calls-input.js';
 import { copy } from './copy-action.js';
 import { dropFilter, openFilter, withQuery } from './filter-input.js';
-import { changeLoss, cutLink, toggleSymmetric, typeLoss } from './link-actions.js';
+import { changeLoss, clearLoss, cutLink, toggleSymmetric, typeLoss } from './link-actions.js';
 import { openMenu } from './menu-input.js';
 import { heal, isolateNode, killLeader, killNode, onNode, pauseNode, reviveNode } from './node-actions.js';
 import { openExplanation } from './open-explanation.js';
@@ -173,7 +173,7 @@ export const ACTIONS: Readonly<Record<ActionName, ActionHandler>> = {
   'loss-more': changeLoss(drop => drop + 0.1),
   'loss-less': changeLoss(drop => drop - 0.1),
   'loss-type': typeLoss,
-  'loss-none': changeLoss(() => 0),
+  'loss-none': clearLoss,
   'loss-cut': cutLink,
   symmetric: toggleSymmetric,
   metric: state => only({ ...state, metric: cycle(LINK_METRICS, state.metric, 1) }),

@@ -62,11 +62,20 @@ export function changeLoss(change: (drop: number) => number): ActionHandler {
   return (state, _key, around) => setLoss(state, rounded(change(dropOf(state, state.link))), around);
 }
 
-/** Opens the command line with the beginning of the command. The user types the probability. */
-export const typeLoss: ActionHandler = state => {
-  const { from, to } = state.link;
-  const text = `edit ${from} ${to} `;
-  return only({ ...state, mode: { kind: 'prompt' }, line: setLine(EMPTY_LINE, text) });
+export const clearLoss: ActionHandler = (state, key, around) => {
+  const step = setLoss(state, 0, around);
+  return { ...step, state: { ...step.state, zeroKeyMs: key === '0' ? around.nowMs : null } };
+};
+
+/** A dot that follows the key `0` within this time is a decimal point. */
+const DECIMAL_POINT_MS = 1_500;
+
+/** Opens the command line with the beginning of the command. The user types the probability, or the rest of it after `0.`. */
+export const typeLoss: ActionHandler = (state, _key, { nowMs }) => {
+  const { link, zeroKeyMs } = state;
+  const isDecimalPoint = zeroKeyMs !== null && nowMs - zeroKeyMs < DECIMAL_POINT_MS;
+  const text = `edit ${link.from} ${link.to} ${isDecimalPoint ? '0.' : ''}`;
+  return only({ ...state, mode: { kind: 'prompt' }, line: setLine(EMPTY_LINE, text), zeroKeyMs: null });
 };
 
 export const cutLink: ActionHandler = (state, _key, around) => setLoss(state, 1, around);

@@ -262,6 +262,8 @@ export interface State extends Picture, Activities {
   readonly history: CommandHistory;
   /** Time at which a line was run, if more typed or pasted input may follow; null: no more input is expected. */
   readonly ranLineMs: number | null;
+  /** When the user pressed `0` in the links panel, which may be the beginning of `0.6`. */
+  readonly zeroKeyMs: number | null;
   /** Speed that a key has requested. The next key continues from this speed, before the status contains it. */
   readonly askedSpeed: { readonly speed: number; readonly atMs: number } | null;
   readonly toast: Toast | null;
@@ -335,6 +337,7 @@ export function initialState({
     completion: null,
     history: historyOf(history),
     ranLineMs: null,
+    zeroKeyMs: null,
     askedSpeed: null,
     toast: null,
     running: 0,

@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { replyOnScreen } from '../../explain/texts/reply-on-screen.js';
 import { DEFAULT_EXPERIMENT, type Experiment, isDirected } from '../experiment/experiment.js';
 import type { LabView } from '../session/lab-view.js';
 import type { Request, StageReply } from '../session/stage.js';
@@ -216,7 +217,7 @@ export class RunControl {
 
   #receiveReply({ line, result, isListed }: StageReply & { readonly kind: 'said' }): void {
     const kind = result.kind === 'done' ? 'answer' : 'refusal';
-    const text = `${line} → ${result.text === '' ? 'done' : result.text}`;
+    const text = `${line} → ${replyOnScreen(result) || 'done'}`;
     if (!isListed) this.screen.addLine({ atMs: this.#frame?.view.atMs ?? 0, kind, node: null, text });
     say(text);
   }

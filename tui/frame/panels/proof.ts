@@ -9,7 +9,7 @@ import type { ClusterStatus } from '../../../src/cluster/status/status.js';
 import { effectOfLosing, reachableVoters } from '../../../src/explain/texts/quorum-effect.js';
 import { standsStill } from '../../../src/explain/view/status-facts.js';
 import type { State } from '../../state/state.js';
-import { inverse, type Row, type Span, span } from '../rows.js';
+import { inverse, type Row, rowWidth, type Span, span } from '../rows.js';
 import type { View } from '../view.js';
 
 /**
@@ -17,6 +17,8 @@ import type { View } from '../view.js';
  * result in short form.
  */
 const MIN_SCREEN_ROWS = 20;
+/** Cells before the line, within the welcome text. */
+const MARGIN = 3;
 
 /** Returns the number of rows for this line; 0 if it is not shown. */
 export function proofHeight({ check, tour, replay, script, rows }: State): number {
@@ -71,11 +73,14 @@ export function proofRow({ state, glyphs }: View): Row {
     ];
   }
   const killed = leadersKilled === 0 ? '' : `${count(leadersKilled, 'leader')} killed, `;
-  const counter = `${killed}${grouped(check.checked)} operations, 0 lost`;
-  const reported =
-    check.checked === 0
-      ? span(`${killed}nothing checked yet`, 'dim')
-      : span(`${glyphs.ok} ${counter}`, 'good');
   const next = invitation(state);
-  return leadersKilled === 0 ? [...next, span('   '), reported] : [reported, span('   '), ...next];
+  const rowWith = (kills: string): Row => {
+    const reported =
+      check.checked === 0
+        ? span(`${kills}nothing checked yet`, 'dim')
+        : span(`${glyphs.ok} ${kills}${grouped(check.checked)} operations, 0 lost`, 'good');
+    return leadersKilled === 0 ? [...next, span('   '), reported] : [reported, span('   '), ...next];
+  };
+  // The hint matters more than the number of kills.
+  return rowWidth(rowWith(killed)) + MARGIN <= state.columns ? rowWith(killed) : rowWith('');
 }

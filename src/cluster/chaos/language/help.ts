@@ -4,23 +4,37 @@
  * @module
  */
 
+import { wrap } from '../../../base/display/text.js';
 import { COMMAND_NAMES, COMMANDS, type CommandName, isCommandName, usageOf } from './command-table.js';
 import { COMMAND_GROUPS } from './commands/command-row.js';
 
+const LINE_WIDTH = 76;
+const USAGE_WIDTH = 24;
+const INDENT = ' '.repeat(USAGE_WIDTH + 4);
+
+/** Returns the lines of one command. A long usage gets a line of its own, and the summary is wrapped to fit a narrow terminal. */
+const entryLines = (usage: string, summary: string): readonly string[] => {
+  const [first = '', ...rest] = wrap(summary, LINE_WIDTH - INDENT.length);
+  const head =
+    usage.length > USAGE_WIDTH
+      ? [`  ${usage}`, INDENT + first]
+      : [`  ${usage.padEnd(USAGE_WIDTH)}  ${first}`];
+  return [...head, ...rest.map(line => INDENT + line)];
+};
+
 /**
- * Returns a list of all commands by group, one line per command.
+ * Returns a list of all commands by group.
  *
  * @param own lines for commands to which the calling program gives another meaning
  */
 export const helpText = (
   own: Partial<Record<CommandName, { readonly usage: string; readonly summary: string }>> = {},
 ): string => {
-  const width = Math.max(...COMMAND_NAMES.map(name => firstUsage(name).length));
   return COMMAND_GROUPS.map(group => {
     const names = COMMAND_NAMES.filter(name => COMMANDS[name].group === group);
-    const lines = names.map(name => {
+    const lines = names.flatMap(name => {
       const { usage, summary } = own[name] ?? { usage: firstUsage(name), summary: COMMANDS[name].summary };
-      return `  ${usage.padEnd(width)}  ${summary}`;
+      return entryLines(usage, summary);
     });
     return [group, ...lines].join('\n');
   }).join('\n');

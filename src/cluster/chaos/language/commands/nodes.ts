@@ -121,7 +121,10 @@ export const NODE_COMMANDS = {
         await applyTo('kill', [node], context);
         await context.control.perform({ kind: 'revive', node });
       }
-      return { text: `restarted: ${nodes.join(',')}` };
+      return {
+        text: `restarted: ${nodes.join(',')}`,
+        data: { ...faultTargets('restart', nodes), done: 'restarted' },
+      };
     },
     logs: { restart: 'fault' },
     isOnceOnly: true,

@@ -43,13 +43,16 @@ export const partition = async (shape: PartitionShape, context: ExecutionContext
   }
   await setMatrix(size => partitionMatrix(size, groups), context);
   const text = `partitioned: ${groups.map(group => group.join(',')).join(' | ')}`;
-  return { text, data: faultTargets('partition', ...groups) };
+  return { text, data: { ...faultTargets('partition', ...groups), done: 'partitioned' } };
 };
 
 export const isolate = async (set: NodeSet, context: ExecutionContext): Promise<CommandAnswer> => {
   const nodes = resolveSet(set, context, isMember);
   await onEveryLink(nodes, { drop: 1 }, context);
-  return { text: `isolated: ${nodes.join(',')}`, data: faultTargets('isolate', nodes) };
+  return {
+    text: `isolated: ${nodes.join(',')}`,
+    data: { ...faultTargets('isolate', nodes), done: 'isolated' },
+  };
 };
 
 /** Applies faults to all links from and to the given nodes. */
