@@ -24,6 +24,7 @@ import { benchGrowth } from './modes/growth.js';
 import { benchHosts } from './modes/hosts.js';
 import { benchIdle } from './modes/idle.js';
 import { benchLab } from './modes/lab.js';
+import { benchMemory } from './modes/memory.js';
 import { benchOwnNodes } from './modes/own-nodes.js';
 import { benchPeers } from './modes/peers.js';
 import { benchRelay } from './modes/relay.js';
@@ -69,6 +70,7 @@ const MODES: Readonly<Record<string, (flags: BenchFlags) => Promise<void>>> = {
   giants: benchGiants,
   growth: benchGrowth,
   hosts: benchHosts,
+  memory: benchMemory,
   nodes: benchNodes,
   lab: benchLab,
   'own-nodes': benchOwnNodes,
@@ -152,7 +154,7 @@ function reportTargets(): void {
   if (!targets.allFloorsReached) process.exitCode = 1;
 }
 
-const plain = values.readme ? ['table', 'peers', 'storage'] : ['targets', 'storage'];
+const plain = values.readme ? ['table', 'peers', 'try', 'memory'] : ['targets', 'storage'];
 const modes = positionals.length === 0 ? plain : positionals.slice(0, 1);
 const seconds = values.seconds === '' ? (values.quick ? 1.5 : 5) : Number(values.seconds);
 const flags: BenchFlags = {

@@ -10,6 +10,7 @@ const PAGES = {
   bench: 'docs/performance.md',
   peers: 'docs/performance.md',
   try: 'docs/performance.md',
+  memory: 'docs/sizing.md',
   build: 'CONTRIBUTING.md',
 } as const;
 

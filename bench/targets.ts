@@ -34,6 +34,12 @@ export class Targets {
     return this.#rows.every(({ value, better, floor }) => floor === null || reaches(value, better, floor));
   }
 
+  /** Returns the table without the targets, which do not concern users. */
+  figures(): string {
+    const rows = this.#rows.map(({ measure, shown }) => `| ${measure} | ${shown} |`);
+    return ['| measure | value |', '|---|---|', ...rows].join('\n');
+  }
+
   table(): string {
     const head = ['| measure | value | floor | goal |', '|---|---|---|---|'];
     return [...head, ...this.#rows.map(show)].join('\n');

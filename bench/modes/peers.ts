@@ -6,7 +6,7 @@
  *
  * Every store first receives the load until it no longer becomes faster. Each ratio compares results of the same round, in which all stores
  * were measured one after the other, and the order changes from round to round. The processes of the other stores stay up and idle during a
- * measurement.
+ * measurement. `--quick` leaves out the measurements of idle cores.
  *
  * @module
  */
@@ -98,6 +98,7 @@ export async function benchPeers(flags: BenchFlags): Promise<void> {
     for (const measure of [...MEASURES, ALONE]) {
       add(measure, await interleave(measure, measure.lease ? withLease : ours, peers, flags));
     }
+    if (flags.quick) return report(results, versions, flags);
     for (const measure of ASLEEP) add(measure, await interleave(measure, asleep, peers, flags));
     if (canKeepAwake()) {
       await whileAwake(async () => {
@@ -189,17 +190,26 @@ function describe({ measure, stores, verdicts }: MeasureResult): string[] {
   return [...lines, ...verdicts.map(show)];
 }
 
-/** Returns the summary in the README, which compares this store with the replicated Redis. */
-function headline(verdicts: readonly Verdict[]): string {
-  const ratioOf = (measure: Measure | undefined): string => {
-    const verdict = verdicts.find(one => one.measure === measure?.name && one.peer === 'replicated');
-    return verdict === undefined ? '–' : verdict.ratio.median.toFixed(2);
-  };
-  const [many, pipelined] = MEASURES;
-  return (
-    `**SET is ${ratioOf(many)} × as fast** with 64 connections and ${ratioOf(pipelined)} × with pipeline 16; ` +
-    `the latency of a single client is ${ratioOf(ALONE)} × that of the baseline.`
+const PEER_TITLES: Readonly<Record<PeerName, string>> = {
+  replicated: 'replicated Redis',
+  redis: 'one Redis',
+  etcd: 'etcd, three members',
+};
+
+/** Returns the table of the manual: the median ratios to each store that was measured. */
+export function ratioTable(verdicts: readonly Verdict[]): string {
+  const peers = (['replicated', 'redis', 'etcd'] as const).filter(peer =>
+    verdicts.some(one => one.peer === peer),
   );
+  const rows = [...MEASURES, ALONE].flatMap(({ name }) => {
+    const own = verdicts.filter(({ measure }) => measure === name);
+    const cells = peers.map(peer => own.find(one => one.peer === peer)?.ratio.median.toFixed(2) ?? '–');
+    const figure = own[0]?.figure === 'p50' ? 'median latency' : 'throughput';
+    return own.length === 0 ? [] : [[`${name}: ${figure}`, ...cells]];
+  });
+  const head = ['ratio to', ...peers.map(peer => PEER_TITLES[peer])];
+  const line = (cells: readonly string[]): string => `| ${cells.join(' | ')} |`;
+  return [line(head), `|${'---|'.repeat(head.length)}`, ...rows.map(line)].join('\n');
 }
 
 const reaches = (figure: Target['figure'], value: number, bound: number): boolean =>
@@ -246,7 +256,7 @@ function report(results: readonly MeasureResult[], versions: Versions, flags: Be
     };
     flags.targets.add({ ...row, better, floor, goal });
   }
-  if (flags.readme) writeIntoReadme('peers', `${describeMachine()}\n\n${headline(verdicts)}`);
+  if (flags.readme) writeIntoReadme('peers', `${describeMachine()}\n\n${ratioTable(verdicts)}`);
   const plots = results.map(({ measure, stores }) => ({
     title: measure,
     unit: 'operations/s',

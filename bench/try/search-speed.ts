@@ -177,6 +177,6 @@ export async function benchTry(flags: BenchFlags): Promise<void> {
   for (const row of targets.rows) flags.targets.add(row);
   const result = { seconds, rounds };
   process.stdout.write(flags.json ? `${JSON.stringify(result)}\n` : `${targets.table()}\n`);
-  if (flags.readme) writeIntoReadme('try', [describeMachine(), '', targets.table()].join('\n'));
+  if (flags.readme) writeIntoReadme('try', [describeMachine(), '', targets.figures()].join('\n'));
   say(`kept in ${keepResult('try', result)}`);
 }
