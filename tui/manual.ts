@@ -8,7 +8,7 @@ import { SCENE_NAMES } from '../src/explain/tour/scenes.js';
 import { MIN_COLUMNS, MIN_ROWS } from './frame/layout.js';
 import { bindingsOf, KEY_SECTIONS } from './frame/panels/help.js';
 import { PANEL_TITLES } from './frame/view.js';
-import { PROMPT_KEYS, shownKeys } from './keys/keys.js';
+import { shownKeys } from './keys/keys.js';
 import { LOCAL_HELP } from './prompt/local-commands.js';
 import { MAX_EVENT_LINES } from './state/event-lines.js';
 import { THEME_CHOICES } from './state/look.js';
@@ -50,20 +50,33 @@ function table(rows: readonly (readonly [string, string])[]): string {
   ].join('\n');
 }
 
-/** Questions and windows show their keys on the screen. */
-const SHOWN_BY_THE_PROGRAM: ReadonlySet<string> = new Set(['asked', 'overlay', 'confirm']);
+/** The manual lists the keys that nobody would guess. The bottom line and the help show those of the other scopes. */
+const LISTED_SCOPES: ReadonlySet<string> = new Set([
+  'panels',
+  'stopped',
+  'nodes',
+  'links',
+  'clients',
+  'replay',
+]);
+
+/** Keys that do what they do in most programs. */
+const USUAL_KEYS: ReadonlySet<string> = new Set(
+  'up down page-up page-down home end tab shift-tab alt-1 ctrl-l ctrl-z ctrl-c'.split(' '),
+);
 
 function keyChapter(): string {
   const everywhere = new Set(bindingsOf('panels'));
-  const listed = KEY_SECTIONS.filter(({ scope }) => !SHOWN_BY_THE_PROGRAM.has(scope));
-  const sections = listed.map(({ title, scope, note }) => {
-    const own = bindingsOf(scope).filter(binding => scope === 'panels' || !everywhere.has(binding));
-    const rows = own.map(binding => [shownKeys(binding), binding.summary] as const);
-    const intro = note === '' ? '' : `${note[0]?.toUpperCase() ?? ''}${note.slice(1)}.\n\n`;
-    return `### ${title}\n\n${intro}${table(rows)}`;
-  });
-  const prompt = table(PROMPT_KEYS.map(({ keys, summary }) => [keys, summary] as const));
-  return [...sections, `### Command line\n\n${prompt}`].join('\n\n');
+  return KEY_SECTIONS.filter(({ scope }) => LISTED_SCOPES.has(scope))
+    .map(({ title, scope, note }) => {
+      const own = bindingsOf(scope).filter(binding => scope === 'panels' || !everywhere.has(binding));
+      const rows = own
+        .filter(({ keys }) => !USUAL_KEYS.has(keys[0] ?? ''))
+        .map(binding => [shownKeys(binding), binding.summary] as const);
+      const intro = note === '' ? '' : `${note[0]?.toUpperCase() ?? ''}${note.slice(1)}.\n\n`;
+      return `### ${title}\n\n${intro}${table(rows)}`;
+    })
+    .join('\n\n');
 }
 
 function panelChapter(): string {
@@ -98,7 +111,7 @@ ${frame.trimEnd()}
 
 ## Guided tour
 
-\`T\` opens a menu of scenes and scripts. The tour takes about 15 minutes. Each scene runs on five new nodes with slow elections; your own cluster keeps running. Time stops while you read. When the tour asks what you expect, \`1\` is yes and \`2\` no. [The glossary](glossary.md) explains pre-vote and the other terms.
+\`T\` opens a menu of scenes and scripts. The tour takes about 15 minutes. Each scene runs on five new nodes with slow elections; your own cluster keeps running. Time stops while you read. \`n\` goes to the next step, and Esc ends the tour. [The glossary](glossary.md) explains pre-vote and the other terms.
 
 \`:scene NAME\` plays one scene: ${SCENE_NAMES.map(name => `\`${name}\``).join(', ')}.
 
@@ -122,7 +135,7 @@ ${localChapter()}
 | \`--plain\` | prints and reads lines of text, for screen readers |
 | \`--no-color\`, \`--ascii\` | for simple terminals. No information depends on colour |
 
-\`raftkv-tui --help\` lists all options. Without a terminal, the program prints status lines. [Exit codes](cli.md) are those of \`raftkv\`, or 128 + n after signal n.
+Without a terminal, the program prints status lines. [Exit codes](cli.md) are those of \`raftkv\`, or 128 + n after signal n.
 
 ## Check for lost writes
 
@@ -142,7 +155,7 @@ The nodes record calls from the first time that you ask, until nobody has asked 
 
 \`[\` goes back in time, for up to ten minutes, while the cluster keeps running. Commands that you type always affect the present.
 
-\`raftkv-tui --replay TRACE\` replays a file that \`--trace FILE\` of \`raftkv-tui\`, \`raftkv serve\` or \`raftkv sim\` has written. A replay shows no load and no election timeouts, and for a simulation no links.
+\`raftkv-tui --replay TRACE\` replays a [trace](../src/explain/README.md#trace-format) that \`--trace FILE\` of \`raftkv-tui\`, \`raftkv serve\` or \`raftkv sim\` has written. A replay shows no load and no election timeouts, and for a simulation no links.
 
 ## Share a recording
 
@@ -161,7 +174,7 @@ ${panelChapter()}
 
 ## Keys
 
-Each key that changes the cluster sends a command, which the events show. The program asks before a key costs the quorum or deletes data in memory.
+\`:keys\` lists all keys. Tab selects the next panel, the arrows and \`hjkl\` move in it, and the command line has the keys of readline. Each key that changes the cluster sends a command, which the events show. The program asks before a key costs the quorum or deletes data in memory.
 
 ${keyChapter()}
 
@@ -178,18 +191,5 @@ key D: x                # D does the same as x
 key K: none             # K does nothing
 start: load 200         # command to run when there is a leader; may be repeated
 \`\`\`
-
-## Trace format
-
-A trace contains one JSON object per line: \`t\` in nanoseconds, \`node\` (-1 for the cluster), \`ev\`, and the fields of the event.
-
-| \`ev\` | event |
-|---|---|
-| \`start\` \`crash\` \`pause\` \`resume\` | state of a node |
-| \`term\` \`vote\` \`leader\` \`step-down\` | elections; \`for\` is a raft id, whose low eight bits are the node number + 1 |
-| \`append\` \`truncate\` \`ack\` \`commit\` \`apply\` \`snapshot\` \`install\` \`state\` | log and state of a node |
-| \`message\` \`deliver\` | a message was sent, or arrived; \`id\` connects the two. Heartbeats appear only in slow motion |
-| \`links\` | all links with faults, after each change |
-| \`speed\` \`told\` \`caption\` \`verdict\` | speed of the cluster, a line of the events panel with its \`text\` and \`detail\`, a caption of the tour, the result of a run |
 `;
 }

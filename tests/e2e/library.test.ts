@@ -51,14 +51,10 @@ test('the example with a program of somebody else judges it', () => {
   assert.is(runExample('own-nodes'), 'hello\nright\n');
 });
 
-test('the example with a lost reply finds the element in the list', () => {
-  assert.is(runExample('clients'), 'Command timed out; length (integer) 1; lpush jobs a: done, told null\n');
-});
-
 test('the example of findings names the job that exists twice', () => {
   assert.match(
     runExample('findings'),
-    /^LPUSH jobs "order 1" was executed .*: jobs contains "order 1" twice\n$/,
+    /^lpush jobs order 1: done, told null\nLPUSH jobs "order 1" was executed .*: jobs contains "order 1" twice\n$/,
   );
 });
 

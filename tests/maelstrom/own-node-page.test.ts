@@ -68,11 +68,17 @@ test('every command works when it is pasted: the programs that it names exist', 
     program => !OF_READER.test(program) && !existsSync(resolve(import.meta.dirname, '../../..', program)),
   );
   assert.equal(missing, []);
-  const tried = commands.flatMap(command => / challenge (\d\w?) /.exec(command)?.[1] ?? []);
+});
+
+test('the page names a solution for every challenge', () => {
+  const rows = new Map(
+    [...page.matchAll(/^\| (\d\w?) .*?\| `(\S+)` \|/gm)].map(([, id, file]) => [id, file]),
+  );
+  const isThere = (id: string): boolean =>
+    existsSync(resolve(import.meta.dirname, '../../../examples', rows.get(id) ?? 'missing'));
   assert.equal(
-    CHALLENGES.filter(({ id }) => !tried.includes(id)),
+    CHALLENGES.filter(({ id }) => !isThere(id)),
     [],
-    'the page has a command for every challenge',
   );
 });
 

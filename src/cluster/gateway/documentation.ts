@@ -21,9 +21,9 @@ Every node answers these commands, in RESP2 or RESP3 (\`HELLO 3\`). Arguments, r
 | node | The node of the client replies by itself. |
 | node, admins | The same, for users with the [role](security.md#passwords-and-users) \`admin\`. |
 
-A pipeline that contains a write goes through the log as a whole. [What a reply promises](../README.md#what-a-reply-promises) says after which errors a command was certainly not executed.
+A pipeline that contains a write goes through the log as a whole.
 
-**Not supported:** \`ASKING\`, \`FAILOVER\`, \`MIGRATE\`, \`PSYNC\`, \`REPLCONF\`, \`REPLICAOF\`, \`RESTORE-ASKING\`, \`SHUTDOWN\`, \`SLAVEOF\`, \`SYNC\`. [\`raftkv migrate\`](migrate.md) copies data between stores. Redis modules (search, JSON, time series) are not supported either: their commands get the error \`unknown command\`.
+**Not supported:** \`ASKING\`, \`FAILOVER\`, \`MIGRATE\`, \`PSYNC\`, \`REPLCONF\`, \`REPLICAOF\`, \`RESTORE-ASKING\`, \`SHUTDOWN\`, \`SLAVEOF\`, \`SYNC\`. Redis modules (search, JSON, time series) are not supported either.
 
 **From versions after 7.0:** \`WAITAOF\`, \`CLIENT SETINFO\`, \`CLIENT NO-TOUCH\`, \`SET … IFEQ\` and similar options, \`DELEX\`, \`DIGEST\`, \`INCREX\`, \`MSETEX\`, \`XDELEX\`, \`XACKDEL\`, \`DELREF\` and \`ACKED\` of \`XADD\` and
 \`XTRIM\`, \`ZRANK … WITHSCORE\`, \`HSCAN … NOVALUES\`, \`+\` in \`XREAD\`, and TTLs for the fields of a hash. INFO and HELLO report version 7.4.
@@ -97,8 +97,7 @@ function section({ title, groups }: Section, all: readonly CommandEntry[]): stri
   const lines = lists.flatMap(([kind, some]) => (some.length === 0 ? [] : [`- ${kind}: ${codes(some)}`]));
   const texts = [...new Set(entries.map(notes))].filter(text => text !== '');
   const remarks = texts.map(text => `- ${codes(entries.filter(entry => notes(entry) === text))}: ${text}`);
-  const below = remarks.length === 0 ? [] : ['', 'Subcommands and differences:', '', ...remarks];
-  return `## ${title}\n\n${[...lines, ...below].join('\n')}\n`;
+  return `## ${title}\n\n${[...lines, ...remarks].join('\n')}\n`;
 }
 
 /** Returns the complete text of `docs/commands.md`. */
