@@ -90,8 +90,7 @@ export const STALE_READ: Scene = {
           answer: false,
           belief: 'any value once written is a correct read',
         },
-        caption: () =>
-          `The checker finds that the calls are not linearizable. ${proof}`,
+        caption: () => `The checker finds that the calls are not linearizable. ${proof}`,
         act: () => stage.run(`expect value of ${KEY} is 2`),
       },
       {

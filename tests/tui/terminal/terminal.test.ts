@@ -211,12 +211,12 @@ step('a scene of the tour is stepped with its keys, and ended with the cluster i
   terminal.type('n');
   await terminal.waitFor(
     'the second step',
-    screen => screen.includes('step 2 of 4') && screen.includes('✓ done'),
+    screen => screen.includes('step 2 of 4') && screen.includes('✓ the panels'),
   );
   terminal.type('p');
   await terminal.waitFor(
     'how it was at the beginning',
-    screen => screen.includes('step 1 of 4') && screen.includes('✓ done'),
+    screen => screen.includes('step 1 of 4') && screen.includes('✓ the panels'),
   );
   terminal.press('Escape');
   await terminal.waitFor(
