@@ -62,7 +62,7 @@ test('stale reads of a counter are counted and not forbidden', () => {
   const calls = [call('add', 5), call('read', null, 0), call('read', null, 5, final('n0'))];
   const { faults, figures } = checkCounter(calls);
   assert.equal(faults, []);
-  assert.equal(figures[0], { name: 'stale reads', value: 1, unit: 'of 2' });
+  assert.equal(figures[0], { name: 'stale reads', value: 1, unit: 'of 2', isCount: true });
 });
 
 const send = (message: number, offset: number) => call('send', ['k', message], offset);
