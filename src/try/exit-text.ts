@@ -11,12 +11,12 @@ const UNHANDLED_ERROR = /Unhandled 'error' event/;
 const ERROR = /^(?:E )?\s*(?:\[?(?:Uncaught )?)((?:[\w$.]+\.)?(?:[A-Z][\w$]*)?(?:Error|Exception)\b[^\n]*)/gm;
 const LONGEST = 160;
 
-export const lastErrorIn = (output: string): string | undefined =>
-  [...output.matchAll(ERROR)]
-    .at(-1)?.[1]
-    ?.trim()
-    .replace(/[\].]+$/, '')
-    .slice(0, LONGEST);
+export function lastErrorIn(output: string): string | undefined {
+  const [line, error] = [...output.matchAll(ERROR)].at(-1) ?? [];
+  // Node.js prints an error without a stack in brackets. A colon announces details in further lines.
+  const text = line?.trimStart().startsWith('[') ? error?.trim().replace(/\]$/, '') : error?.trim();
+  return text?.replace(/[.:]+$/, '').slice(0, LONGEST);
+}
 
 export function exitText({ exitCode, output }: Pick<ProgramEnd, 'exitCode' | 'output'>): string {
   const ended = `the program ended with exit status ${exitCode}`;

@@ -9,6 +9,8 @@ import type { RecordedEvent } from '../../src/check/calls/recorded-call.js';
 import { findingsIn } from '../../src/check/findings/find.js';
 import { parse } from '../../src/cluster/chaos/language/parse.js';
 import { print } from '../../src/cluster/chaos/language/print.js';
+import { lastErrorIn } from '../../src/try/exit-text.js';
+import { causesIn } from '../../src/try/search/causes.js';
 import { coverageText } from '../../src/try/search/coverage.js';
 import { FAULT_KINDS, type FaultKind } from '../../src/try/search/fault-kinds.js';
 import { replayFaults } from '../../src/try/search/replay.js';
@@ -78,6 +80,23 @@ test('KEYS, SCAN and PSUBSCRIBE conflict with the writes that match their patter
   assert.equal(linesOf('set job:1 1', 'scan 0 match user:*'), []);
 });
 
+test('WATCH waits for a write of another client, because a read before WATCH may be stale', () => {
+  const recording = new Recording().call(0, 'get stock').call(1, 'watch stock');
+  assert.ok(
+    linesFor(['order'], recording.call(50, 'set stock 0', { connection: 2 })).includes(
+      'clients hold next watch until set stock within 400ms',
+    ),
+  );
+  const overtaken = new Recording().call(0, 'set stock 0').call(50, 'watch stock', { connection: 2 });
+  assert.equal(linesFor(['order'], overtaken), ['clients hold next set until watch within 400ms']);
+});
+
+test('a delay comes after the orders', () => {
+  const recording = new Recording().call(0, 'set a 1').call(2, 'get a', { connection: 2 });
+  const lines = linesFor(['delay', 'order'], recording.call(4, 'set b 1').call(6, 'get b', { connection: 2 }));
+  assert.equal(lines.slice(0, 3).map(line => line.split(' ')[1]), ['hold', 'hold', 'delay']);
+});
+
 test('the DEL of a short lock is held until the lock has expired, and the next holder waits for it', () => {
   const linesOf = (time: string, release: string): readonly string[] => {
     const recording = new Recording();
@@ -120,6 +139,34 @@ test('a held call also runs between two calls of the client that has overtaken i
       ],
     ],
   );
+});
+
+test('a second hold does not wait for a write that its own connection would have to send first', () => {
+  const other = { connection: 2 };
+  const baseline = new Recording().call(0, 'set stock 0').call(50, 'get stock', other);
+  const search = new Search(['order'], baseline.events);
+  const first = search.next();
+  assert.ok(first);
+  const overtaken = new Recording().call(50, 'get stock', other).call(51, 'watch stock', other);
+  overtaken.call(52, 'set stock 5', other).call(80, 'set stock 0');
+  search.report(first, { events: withHeld(overtaken, 3), wasInjected: true, hasFailed: false });
+  assert.is(search.next()?.lines[1], 'clients hold next watch until 1st set stock within 400ms');
+});
+
+test('a failed run says what a fault of the deployment did, and at which call', () => {
+  const causesOf = (line: string, { events }: Recording): readonly string[] => {
+    const action = parse(`clients cause ${line}`);
+    assert.ok(action?.kind === 'clients-fault');
+    return causesIn([{ ...action, clients: {}, id: 7, setAtMs: 0 }], events);
+  };
+  const refused = { outcome: 'refused', told: '(error) READONLY no' } as const;
+  const recording = new Recording().call(0, 'set a 1').call(1, 'set a 2', { ...refused, fault: 7 });
+  assert.equal(causesOf('readonly at 2nd set', recording.call(2, 'set a 3', refused)), [
+    'From this call on, the open connections led to a replica (2 calls got READONLY):',
+    '  SET a 2 → (error) READONLY no',
+  ]);
+  assert.match(causesOf('break-others at 3rd set', recording)[1] ?? '', 'SET a 3');
+  assert.equal(causesOf('break-others at 4th set', recording), []);
 });
 
 test('a replay names the calls that went first, and keeps the other client from starting too early', () => {
@@ -180,6 +227,20 @@ test('after an ignored error, a missing result is the error, and a failed check 
   const findings = findingsIn(new Recording().lost(0, 'set a 1').events);
   assert.is(symptomOf('TypeError: Cannot read properties of undefined', findings), 'error');
   assert.is(symptomOf('3 of 4 orders are stored', findings), 'wrong');
+});
+
+test('a call without a retry counts as an ignored error, also if the next test uses its key', () => {
+  const output = 'Error: Timeout of 2000ms exceeded';
+  const lost = (): Recording => new Recording().lost(0, 'del lock', { outcome: 'not-executed' });
+  assert.is(symptomOf(output, [], lost().call(10, 'get lock').events), 'error');
+  assert.is(symptomOf(output, [], lost().call(10, 'del lock').events), 'wrong');
+});
+
+test('the last error keeps its own brackets', () => {
+  assert.equal(
+    ["AssertionError: ['tea']", '[Error: no stack]', 'Error: values differ:\n1 !== 2'].map(lastErrorIn),
+    ["AssertionError: ['tea']", 'Error: no stack', 'Error: values differ'],
+  );
 });
 
 test('the command that repeats a failure keeps the options that matter, without a password', () => {

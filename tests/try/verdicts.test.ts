@@ -26,6 +26,7 @@ for (const kind of ['crash', 'rollback', 'replica', 'evict']) {
     ]);
     assert.equal([careless.verdict, careful.verdict], ['fail', 'pass']);
     assert.match(careless.faults.join(), `clients cause ${kind} at next `);
+    assert.match(careless.causes[1] ?? '', /^ {2}[GS]ET\w* \w+ .*deployed\.mjs:\d+\)$/);
   });
 }
 

@@ -68,6 +68,8 @@ function commandOf(event: RecordedCall): readonly CallCommand[] {
   if (PUBLISHES.test(name) || SUBSCRIBES.test(name)) {
     return [{ name, keys: args.slice(0, 1), isWrite: PUBLISHES.test(name) }];
   }
+  // A write that comes before WATCH does not abort the transaction, so the order of the two matters.
+  if (name === 'watch') return [{ name, keys: args, isWrite: false }];
   const command = commandNamed(name);
   // A command that this project does not have may write. The gateway does not know its keys.
   if (command === undefined) return isUnknown(event) ? [{ name, keys: [], isWrite: true }] : [];
@@ -103,6 +105,9 @@ export function callsIn(events: readonly RecordedEvent[]): readonly ProgramCall[
 export const sharesKey = (one: ProgramCall, other: ProgramCall): boolean =>
   one.event.database === other.event.database && one.keys.some(key => other.keys.includes(key));
 
+/** The gateway does not match the keys of WATCH, so a fault finds it by its name alone. */
+export const isWatch = ({ main }: ProgramCall): boolean => main.name === 'watch';
+
 /** A call by its position among all calls that match a pattern. */
 export interface CallAddress {
   readonly pattern: CommandPattern;
@@ -111,13 +116,17 @@ export interface CallAddress {
 }
 
 /** Counts as the gateway does: a transaction matches once if any of its commands matches. */
+export function callsMatching({ name, key }: CommandPattern, calls: readonly ProgramCall[]): readonly ProgramCall[] {
+  const isKey = key === null ? null : globMatcher(key);
+  return calls.filter(({ commands }) =>
+    commands.some(each => each.name === name && (isKey === null || each.keys.some(isKey))),
+  );
+}
+
 export function addressOf(call: ProgramCall, calls: readonly ProgramCall[], key: string | null): CallAddress {
   const { name } = call.main;
-  const isKey = key === null ? null : globMatcher(key);
-  const named = calls.filter(({ commands }) => commands.some(command => command.name === name));
-  const matching = named.filter(
-    ({ commands }) => isKey === null || commands.some(each => each.name === name && each.keys.some(isKey)),
-  );
+  const named = callsMatching({ name, key: null }, calls);
+  const matching = isWatch(call) ? named : callsMatching({ name, key }, named);
   return {
     pattern: { name, key: matching.length === named.length ? null : key },
     place: matching.indexOf(call) + 1,

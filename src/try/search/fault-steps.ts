@@ -8,7 +8,7 @@ import type { CallEvent, ClientEffect } from '../../check/calls/client-fault.js'
 import type { RecordedEvent } from '../../check/calls/recorded-call.js';
 import { isEmptyReply } from '../../check/calls/recorded-reply.js';
 import { commandNamed } from '../../store/kv/commands/all-commands.js';
-import { addressOf, isPubSub, type ProgramCall } from './calls.js';
+import { addressOf, isPubSub, isWatch, type ProgramCall } from './calls.js';
 import type { FaultKind } from './fault-kinds.js';
 import type { Site } from './sites.js';
 import { faultLine, RANK, type Step } from './step.js';
@@ -74,7 +74,7 @@ export function faultSteps(
     inCompany,
   );
   add('connect', RANK.usual, cause('outage'), first);
-  add('delay', RANK.usual, { kind: 'delay', delayMs: delayMsOf(first, run) }, executed[0]);
+  add('delay', RANK.further, { kind: 'delay', delayMs: delayMsOf(first, run) }, executed[0]);
   add('refuse', RANK.usual, { kind: 'error', code: 'CLUSTERDOWN' }, first);
   add('silence', RANK.usual, { kind: 'lose-reply' }, executed[0]);
   add('silence', RANK.usual, cause('silence-others'), inCompany);
@@ -179,6 +179,7 @@ function someEarlier(
 
 const followsWrite = (call: ProgramCall, calls: readonly ProgramCall[]): boolean =>
   !isPubSub(call) &&
+  !isWatch(call) &&
   call.main.keys.length > 0 &&
   someEarlier(call, calls, other => other.isWrite && other.keys.some(key => call.keys.includes(key)));
 

@@ -4,7 +4,7 @@
  * @module
  */
 
-import { addressOf, type CallAddress, type ProgramCall } from './calls.js';
+import { addressOf, type CallAddress, isWatch, type ProgramCall } from './calls.js';
 import type { SeenRun } from './fault-steps.js';
 import { narrowPattern, type Site } from './sites.js';
 import { faultLine, RANK, type Step } from './step.js';
@@ -41,8 +41,8 @@ export function narrowAddress(call: ProgramCall, calls: readonly ProgramCall[]):
   return addressOf(call, calls, keyPatternOf(call));
 }
 
-export const keyPatternOf = ({ main: { keys } }: ProgramCall): string | null =>
-  keys[0] === undefined ? null : narrowPattern(keys[0]);
+export const keyPatternOf = (call: ProgramCall): string | null =>
+  call.main.keys[0] === undefined || isWatch(call) ? null : narrowPattern(call.main.keys[0]);
 
 /** Returns the calls that ran while this call was held, from the awaited one on. */
 export function overtakersOf(
@@ -181,6 +181,12 @@ function* pairsIn({ calls, events }: SeenRun): Iterable<Pair> {
   }
 }
 
+/** Returns the calls that can run while this call is held: its own connection waits behind it. */
+function runningWithout(held: ProgramCall, calls: readonly ProgramCall[]): readonly ProgramCall[] {
+  const from = calls.indexOf(held);
+  return calls.filter(({ event }, at) => at < from || event.connection !== held.event.connection);
+}
+
 function stepOf(
   pair: Pair,
   rank: number,
@@ -196,7 +202,7 @@ function stepOf(
   const address = narrowAddress(earlier, arrivals);
   const until = { name: later.main.name, key: keyPatternOf(later) };
   // A call that another fault holds may be let go before this one comes.
-  const place = later.event.held === undefined ? {} : { untilPlace: narrowAddress(later, calls).place };
+  const place = later.event.held === undefined ? {} : { untilPlace: narrowAddress(later, runningWithout(earlier, calls)).place };
   const line = faultLine({ kind: 'hold', until, ...place, withinMs }, address);
   const id = JSON.stringify([before, address, until]);
   return [

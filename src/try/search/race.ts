@@ -13,7 +13,8 @@ const CALLS_AFTER = 1;
 const MAX_WORDS = 4;
 const LONGEST_REPLY = 24;
 
-function callText({ event, main, commands, transaction }: ProgramCall): string {
+/** Example: `GET spent → (nil)  (shop.js:9)`. */
+export function callText({ event, main, commands, transaction }: ProgramCall): string {
   const { args, told, source } = event;
   const words = /^eval/.test(main.name) ? main.keys : args.slice(1);
   const command =
@@ -48,7 +49,7 @@ export function raceIn(events: readonly RecordedEvent[]): readonly string[] {
       .filter(call => !hasOvertaken(call))
       .slice(-CALLS_BEFORE)
       .map(row),
-    [`… ${held.main.name.toUpperCase()} is on its way`, ''],
+    [`… ${held.transaction === null ? held.main.name.toUpperCase() : 'EXEC'} is on its way`, ''],
     ...between.map(row),
     ...near.slice(earlier.length, earlier.length + 1 + CALLS_AFTER).map(row),
   ];

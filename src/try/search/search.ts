@@ -71,9 +71,12 @@ export class Search {
   /** Returns the most promising step that is left. Within a rank, the kinds of fault take turns. Null: no step is left. */
   next(): Attempt | null {
     const runsOf = ({ kind }: Step): number => this.#runs.get(kind) ?? 0;
+    const left = [...this.#results].flatMap(([step, result]) => (result === 'left' && !this.#running.has(step) ? [step] : []));
+    // A delay can also cause a race, but an order explains it, and repeats it on a busy machine.
+    const hasOrders = left.some(({ kind }) => kind === 'order');
     let best: Step | null = null;
-    for (const [step, result] of this.#results) {
-      if (result !== 'left' || this.#running.has(step)) continue;
+    for (const step of left) {
+      if (step.kind === 'delay' && hasOrders) continue;
       if (best === null || (step.rank - best.rank || runsOf(step) - runsOf(best)) < 0) best = step;
     }
     if (best === null) return null;

@@ -6,6 +6,7 @@
  */
 import type { RecordedEvent } from '../../check/calls/recorded-call.js';
 import type { Finding } from '../../check/findings/finding.js';
+import { operationsIn } from '../../check/findings/operation.js';
 
 /** `error`: the error of the fault reached the caller. `hang`: the program did not finish. `wrong`: the data or a result is wrong. */
 export type Symptom = 'error' | 'hang' | 'wrong';
@@ -57,7 +58,8 @@ export function symptomOf(
 ): Symptom {
   if (UNHANDLED_EVENT.test(output) || LASTING_ERROR.test(output)) return 'wrong';
   if (!isConnectionError(output.replace(LOGGED_EVENT, ''))) {
-    return findings.some(isLeftOpen) && MISSING_RESULT.test(output) ? 'error' : 'wrong';
+    const isIgnored = findings.some(isLeftOpen) || hasCallWithoutRetry(events ?? []);
+    return isIgnored && MISSING_RESULT.test(output) ? 'error' : 'wrong';
   }
   const hasFailedCall = events?.some(isFailedCall) ?? true;
   return hasFailedCall || !FAILED_ASSERTION.test(output) ? 'error' : 'wrong';
@@ -65,3 +67,12 @@ export function symptomOf(
 
 const isFailedCall = (event: RecordedEvent): boolean =>
   event.kind === 'call' && (event.told === null || (event.fault !== null && event.outcome !== 'done'));
+
+/** A later test that uses the same key hides such a call from the findings. */
+function hasCallWithoutRetry(events: readonly RecordedEvent[]): boolean {
+  const operations = operationsIn(events);
+  const lastPlaces = new Map(operations.map(({ identity }, at) => [identity, at]));
+  return operations.some(
+    ({ call, identity }, at) => call.reply === null && call.fault !== null && lastPlaces.get(identity) === at,
+  );
+}

@@ -34,6 +34,8 @@ export interface TryResult {
   readonly missed: readonly string[];
   /** The calls of a race in two columns; empty if the failure needs no held call. */
   readonly race: readonly string[];
+  /** Lines that say what the faults of a failed run did, for faults that no finding explains. */
+  readonly causes: readonly string[];
   /** Null if the program did not fail. */
   readonly failure: string | null;
   /** The program and its arguments. */
@@ -108,9 +110,11 @@ export function foundText({
   findings,
   output,
   race,
-}: Pick<TryResult, 'findings' | 'output' | 'race'>): string {
+  causes,
+}: Pick<TryResult, 'findings' | 'output' | 'race' | 'causes'>): string {
   const lines: string[] = [];
   if (output !== '') lines.push('The program printed at the end:', indented(output.trimEnd()), '');
+  if (causes.length > 0) lines.push(...causes, '');
   if (race.length > 0) lines.push('Two clients raced:', indented(race.join('\n')), '');
   const groups = [...alike(findings).values()];
   for (const [first, ...others] of groups.slice(0, MAX_FINDINGS)) {

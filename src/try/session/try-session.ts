@@ -16,6 +16,7 @@ import type { ProgramEnd, ProgramOptions } from '../program.js';
 import { environmentOf } from '../program-environment.js';
 import { type Refusal, refusalIn } from '../refusal.js';
 import { linesOf, type Schedule, scriptOf } from '../schedule.js';
+import { causesIn } from '../search/causes.js';
 import { raceIn } from '../search/race.js';
 import { Search } from '../search/search.js';
 import { isConnectionError, isLeftOpen } from '../search/symptom.js';
@@ -381,6 +382,7 @@ export class TrySession {
       coverage: search?.coverage ?? null,
       failedSites: searched?.failedSites ?? [],
       missed: searched === undefined ? trial.missed : [],
+      causes: isReporting ? causesIn(trial.injections, trial.events) : [],
       race: failure === null ? [] : raceIn(trial.events),
       failure:
         failure === null || doubt !== null

@@ -9,6 +9,7 @@ import { findingsIn } from '../../../check/findings/find.js';
 import type { Finding } from '../../../check/findings/finding.js';
 import { ControlError } from '../../../cluster/rpc/control-error.js';
 import { type Acceptance, acceptanceFor, acceptanceOf, isAccepted } from '../../acceptance.js';
+import { causesIn } from '../../search/causes.js';
 import { type Coverage, coverageText } from '../../search/coverage.js';
 import { DATA_FAULTS, FAULT_KINDS, type FaultKind } from '../../search/fault-kinds.js';
 import { raceIn } from '../../search/race.js';
@@ -216,6 +217,7 @@ export class Exploration {
     const explanation = [
       `${SYMPTOM_TEXTS[symptom]}${attempt.step === null ? '' : ` after a fault at ${attempt.step.site.label}`}`,
       ...(end.kind === 'threw' ? [end.text] : []),
+      ...causesIn([...faults.keys()], events),
       ...(race.length === 0 ? [] : ['Two clients raced:', ...race.map(line => `  ${line}`)]),
       ...shown
         .slice(0, MAX_FINDINGS)

@@ -1,0 +1,50 @@
+/**
+ * Says what a fault such as `clients cause rollback at next set` did in a run. No finding explains these faults, and their names say little.
+ *
+ * @module
+ */
+import { plainCount } from '../../base/text/count.js';
+import type { CallEvent, ClientFault } from '../../check/calls/client-fault.js';
+import type { RecordedEvent } from '../../check/calls/recorded-call.js';
+import { errorCodeOf } from '../../check/calls/recorded-reply.js';
+import { callsIn, callsMatching, type ProgramCall } from './calls.js';
+import { callText } from './race.js';
+
+const TEXTS: Readonly<Record<CallEvent, string>> = {
+  'break-others': 'The other connections broke before this call',
+  'silence-others': 'The other connections stayed open, but received nothing from this call on',
+  outage: 'All connections broke before this call, and new ones were refused for a moment',
+  noscript: 'All connections broke before this call, and the script cache was empty afterwards',
+  readonly: 'From this call on, the open connections led to a replica',
+  crash: 'The process was killed before this call was executed',
+  evict: 'The first key of this call was evicted before the call was executed',
+  rollback: 'A failover lost this write after it was acknowledged',
+  'rollback-batch': 'A failover lost this write, and the next ones of its connection, after they were acknowledged',
+  replica: 'Reads on connections that had sent READONLY did not see this write',
+};
+
+/** Errors that later calls get until the client reacts. */
+const ERRORS: Readonly<Partial<Record<CallEvent, string>>> = { noscript: 'NOSCRIPT', readonly: 'READONLY' };
+
+/** The record does not mark the call of a fault that strikes only other connections. */
+function callOf({ id, effect, commands, after = 0 }: ClientFault, calls: readonly ProgramCall[]): ProgramCall | undefined {
+  const strikesOthers = effect.kind === 'cause' && (effect.event === 'break-others' || effect.event === 'silence-others');
+  if (strikesOthers && commands !== null) return callsMatching(commands, calls)[after];
+  return calls.find(({ event }) => event.fault === id || event.held?.fault === id);
+}
+
+/** Returns two lines for each such fault that has struck: what it did, and its call. */
+export function causesIn(faults: readonly ClientFault[], events: readonly RecordedEvent[]): readonly string[] {
+  const calls = callsIn(events);
+  return faults.flatMap(fault => {
+    const { effect } = fault;
+    const call = callOf(fault, calls);
+    if (effect.kind !== 'cause' || call === undefined) return [];
+    const code = ERRORS[effect.event];
+    const { length } = events.filter(
+      event => event.kind === 'call' && code !== undefined && event.atMs >= call.event.atMs && errorCodeOf(event.reply) === code,
+    );
+    const errors = length === 0 ? '' : ` (${plainCount(length, 'call')} got ${code})`;
+    return [`${TEXTS[effect.event]}${errors}:`, `  ${callText(call)}`];
+  });
+}
