@@ -1,5 +1,5 @@
 /**
- * Lists the commands that a program sends in a run without faults. Faults can be aimed at these commands.
+ * Counts the commands that a program sends in a run without faults, for the first line of the output and for `--json`.
  *
  * @module
  */

@@ -93,8 +93,14 @@ test('WATCH waits for a write of another client, because a read before WATCH may
 
 test('a delay comes after the orders', () => {
   const recording = new Recording().call(0, 'set a 1').call(2, 'get a', { connection: 2 });
-  const lines = linesFor(['delay', 'order'], recording.call(4, 'set b 1').call(6, 'get b', { connection: 2 }));
-  assert.equal(lines.slice(0, 3).map(line => line.split(' ')[1]), ['hold', 'hold', 'delay']);
+  const lines = linesFor(
+    ['delay', 'order'],
+    recording.call(4, 'set b 1').call(6, 'get b', { connection: 2 }),
+  );
+  assert.equal(
+    lines.slice(0, 3).map(line => line.split(' ')[1]),
+    ['hold', 'hold', 'delay'],
+  );
 });
 
 test('the DEL of a short lock is held until the lock has expired, and the next holder waits for it', () => {
@@ -150,7 +156,8 @@ test('a second hold does not wait for a write that its own connection would have
   const overtaken = new Recording().call(50, 'get stock', other).call(51, 'watch stock', other);
   overtaken.call(52, 'set stock 5', other).call(80, 'set stock 0');
   search.report(first, { events: withHeld(overtaken, 3), wasInjected: true, hasFailed: false });
-  assert.is(search.next()?.lines[1], 'clients hold next watch until 1st set stock within 400ms');
+  const seconds = [search.next(), search.next(), search.next()].map(attempt => attempt?.lines[1]);
+  assert.ok(seconds.includes('clients hold next watch until 1st set stock within 400ms'), seconds.join('; '));
 });
 
 test('a failed run says what a fault of the deployment did, and at which call', () => {

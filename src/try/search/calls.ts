@@ -116,7 +116,10 @@ export interface CallAddress {
 }
 
 /** Counts as the gateway does: a transaction matches once if any of its commands matches. */
-export function callsMatching({ name, key }: CommandPattern, calls: readonly ProgramCall[]): readonly ProgramCall[] {
+export function callsMatching(
+  { name, key }: CommandPattern,
+  calls: readonly ProgramCall[],
+): readonly ProgramCall[] {
   const isKey = key === null ? null : globMatcher(key);
   return calls.filter(({ commands }) =>
     commands.some(each => each.name === name && (isKey === null || each.keys.some(isKey))),

@@ -19,7 +19,8 @@ const TEXTS: Readonly<Record<CallEvent, string>> = {
   crash: 'The process was killed before this call was executed',
   evict: 'The first key of this call was evicted before the call was executed',
   rollback: 'A failover lost this write after it was acknowledged',
-  'rollback-batch': 'A failover lost this write, and the next ones of its connection, after they were acknowledged',
+  'rollback-batch':
+    'A failover lost this write, and the next ones of its connection, after they were acknowledged',
   replica: 'Reads on connections that had sent READONLY did not see this write',
 };
 
@@ -27,14 +28,21 @@ const TEXTS: Readonly<Record<CallEvent, string>> = {
 const ERRORS: Readonly<Partial<Record<CallEvent, string>>> = { noscript: 'NOSCRIPT', readonly: 'READONLY' };
 
 /** The record does not mark the call of a fault that strikes only other connections. */
-function callOf({ id, effect, commands, after = 0 }: ClientFault, calls: readonly ProgramCall[]): ProgramCall | undefined {
-  const strikesOthers = effect.kind === 'cause' && (effect.event === 'break-others' || effect.event === 'silence-others');
+function callOf(
+  { id, effect, commands, after = 0 }: ClientFault,
+  calls: readonly ProgramCall[],
+): ProgramCall | undefined {
+  const strikesOthers =
+    effect.kind === 'cause' && (effect.event === 'break-others' || effect.event === 'silence-others');
   if (strikesOthers && commands !== null) return callsMatching(commands, calls)[after];
   return calls.find(({ event }) => event.fault === id || event.held?.fault === id);
 }
 
 /** Returns two lines for each such fault that has struck: what it did, and its call. */
-export function causesIn(faults: readonly ClientFault[], events: readonly RecordedEvent[]): readonly string[] {
+export function causesIn(
+  faults: readonly ClientFault[],
+  events: readonly RecordedEvent[],
+): readonly string[] {
   const calls = callsIn(events);
   return faults.flatMap(fault => {
     const { effect } = fault;
@@ -42,7 +50,11 @@ export function causesIn(faults: readonly ClientFault[], events: readonly Record
     if (effect.kind !== 'cause' || call === undefined) return [];
     const code = ERRORS[effect.event];
     const { length } = events.filter(
-      event => event.kind === 'call' && code !== undefined && event.atMs >= call.event.atMs && errorCodeOf(event.reply) === code,
+      event =>
+        event.kind === 'call' &&
+        code !== undefined &&
+        event.atMs >= call.event.atMs &&
+        errorCodeOf(event.reply) === code,
     );
     const errors = length === 0 ? '' : ` (${plainCount(length, 'call')} got ${code})`;
     return [`${TEXTS[effect.event]}${errors}:`, `  ${callText(call)}`];

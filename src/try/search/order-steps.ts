@@ -202,7 +202,10 @@ function stepOf(
   const address = narrowAddress(earlier, arrivals);
   const until = { name: later.main.name, key: keyPatternOf(later) };
   // A call that another fault holds may be let go before this one comes.
-  const place = later.event.held === undefined ? {} : { untilPlace: narrowAddress(later, runningWithout(earlier, calls)).place };
+  const place =
+    later.event.held === undefined
+      ? {}
+      : { untilPlace: narrowAddress(later, runningWithout(earlier, calls)).place };
   const line = faultLine({ kind: 'hold', until, ...place, withinMs }, address);
   const id = JSON.stringify([before, address, until]);
   return [

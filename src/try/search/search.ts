@@ -71,7 +71,9 @@ export class Search {
   /** Returns the most promising step that is left. Within a rank, the kinds of fault take turns. Null: no step is left. */
   next(): Attempt | null {
     const runsOf = ({ kind }: Step): number => this.#runs.get(kind) ?? 0;
-    const left = [...this.#results].flatMap(([step, result]) => (result === 'left' && !this.#running.has(step) ? [step] : []));
+    const left = [...this.#results].flatMap(([step, result]) =>
+      result === 'left' && !this.#running.has(step) ? [step] : [],
+    );
     // A delay can also cause a race, but an order explains it, and repeats it on a busy machine.
     const hasOrders = left.some(({ kind }) => kind === 'order');
     let best: Step | null = null;
