@@ -1,6 +1,6 @@
 /** Tests that `raftkv lab` writes the page, also with a recorded run in it. */
 import { spawnSync } from 'node:child_process';
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { suite } from 'uvu';
@@ -11,10 +11,9 @@ const test = suite('raftkv lab');
 const folder = mkdtempSync(join(tmpdir(), 'raftkv-lab-test-'));
 test.after(() => rmSync(folder, { recursive: true, force: true }));
 
-const lab = (...args: readonly string[]) => {
-  const main = resolve(import.meta.dirname, '../../src/cli/main.js');
-  return spawnSync(process.execPath, [main, 'lab', ...args], { encoding: 'utf8' });
-};
+const MAIN = resolve(import.meta.dirname, '../../src/cli/main.js');
+const lab = (...args: readonly string[]) =>
+  spawnSync(process.execPath, [MAIN, 'lab', ...args], { encoding: 'utf8' });
 
 test('the page is one file below 1.5 MB that names nothing in a network', () => {
   const file = join(folder, 'lab.html');
@@ -40,6 +39,15 @@ test('a place that cannot be written is named', () => {
   const { status, stderr } = lab('--out', join(folder, 'missing', 'lab.html'));
   assert.is(status, 1);
   assert.match(stderr, /cannot be written.*missing/s);
+});
+
+(process.platform === 'linux' ? test : test.skip)('--open says when there is no display', () => {
+  writeFileSync(join(folder, 'xdg-open'), '#!/bin/sh\n', { mode: 0o755 });
+  const open = (env: NodeJS.ProcessEnv): string =>
+    spawnSync(process.execPath, [MAIN, 'lab', '--open'], { encoding: 'utf8', env: { PATH: folder, ...env } })
+      .stderr;
+  assert.match(open({}), 'there is no display');
+  assert.is(open({ DISPLAY: ':0' }), '');
 });
 
 test.run();

@@ -10,7 +10,7 @@ import { join, resolve } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { Command } from 'commander';
 import { OperationFailed } from '../../base/console/cli-error.js';
-import { print } from '../../base/console/terminal.js';
+import { print, printError } from '../../base/console/terminal.js';
 import { messageOf } from '../../base/text/errors.js';
 import { addRunFlags, planOptionsOf, type SimFlags } from '../sim/flags.js';
 import { readPlan } from '../sim/plan-io.js';
@@ -75,6 +75,9 @@ function written({ out }: LabFlags, code: string): string {
 
 const OPENERS: Readonly<Partial<Record<NodeJS.Platform, string>>> = { darwin: 'open', win32: 'explorer' };
 
+/** Without any of these, xdg-open fails without a message that the user would see. */
+const BROWSER_VARIABLES = ['DISPLAY', 'WAYLAND_DISPLAY', 'BROWSER', 'WSL_DISTRO_NAME'];
+
 /** @throws OperationFailed if this machine cannot open a browser */
 async function openInBrowser(url: string): Promise<void> {
   const program = OPENERS[process.platform] ?? 'xdg-open';
@@ -84,4 +87,7 @@ async function openInBrowser(url: string): Promise<void> {
     opener.once('error', () => fail(new OperationFailed(`cannot open a browser: ${program} is missing`)));
   });
   opener.unref();
+  const hasBrowser = program !== 'xdg-open' || BROWSER_VARIABLES.some(name => process.env[name]);
+  if (!hasBrowser)
+    printError('there is no display: copy this file to a machine with a browser, and open it there');
 }
