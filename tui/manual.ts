@@ -51,14 +51,7 @@ function table(rows: readonly (readonly [string, string])[]): string {
 }
 
 /** The manual lists the keys that nobody would guess. The bottom line and the help show those of the other scopes. */
-const LISTED_SCOPES: ReadonlySet<string> = new Set([
-  'panels',
-  'stopped',
-  'nodes',
-  'links',
-  'clients',
-  'replay',
-]);
+const LISTED_SCOPES: ReadonlySet<string> = new Set(['panels', 'stopped', 'nodes', 'links', 'replay']);
 
 /** Keys that do what they do in most programs. */
 const USUAL_KEYS: ReadonlySet<string> = new Set(

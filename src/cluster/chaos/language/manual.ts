@@ -18,13 +18,17 @@ const OWN_SECTIONS: Partial<Record<CommandName, string>> = {
   partition: 'partitions',
 };
 
-/** Returns the forms and the summary of a command, and an example unless it only repeats a form. */
+/** A usage that needs no example: at most one argument, which is a key, a number or nodes. */
+const PLAIN_USAGE = /^\w+(?: \[?(?:KEY|N|NODES?)\]?)?$/;
+
+/** Returns the forms and the summary of a command, and an example unless the forms say enough. */
 function manualRow(name: CommandName): string {
   const { summary, examples } = COMMANDS[name];
   const section = OWN_SECTIONS[name];
   const usages = usageOf(name);
   const forms = section === undefined ? usages.map(code).join('<br>') : `[${code(`${name} …`)}](#${section})`;
-  const example = examples.find(one => !usages.includes(one));
+  const isPlain = usages.every(usage => PLAIN_USAGE.test(usage));
+  const example = isPlain ? undefined : examples.find(one => !usages.includes(one));
   return `| ${forms} | ${summary} |${example === undefined ? '' : ` ${code(example)}`} |`;
 }
 
