@@ -16,7 +16,8 @@ interface Link {
   monitor: Socket | null;
   /** What has been sent on that connection since. */
   afterMonitor: string;
-  onRequest: (text: string) => void;
+  /** The request waits while `server` is corked. */
+  onRequest: (text: string, server: Socket) => void;
 }
 
 /** Runs `use` with a port that leads to the server. */
@@ -26,7 +27,7 @@ async function overLink(port: number, use: (link: Link) => Promise<void>): Promi
     client.on('data', bytes => {
       if (link.monitor === server) link.afterMonitor += bytes;
       if (bytes.includes('MONITOR')) link.monitor = server;
-      link.onRequest(String(bytes));
+      link.onRequest(String(bytes), server);
       server.write(bytes);
     });
     server.on('data', bytes => client.write(bytes));
@@ -66,6 +67,32 @@ withSharedRedis('the first write of a key', ({ test, told, inFront }) => {
         }),
       ));
   }
+
+  test('by a script waits for a copy that another connection has begun', ({ redis, port }) =>
+    overLink(port, link =>
+      inFront(link.port, async (relay, footprint) => {
+        const remove = ['eval', 'redis.call("del", ARGV[1])', '0', 'seeded'];
+        await send(relay.port, remove.with(3, 'first'));
+        await redis.call(['set', 'seeded', 'theirs']);
+        let copying: Socket | undefined;
+        link.onRequest = (text, server) => {
+          if (copying !== undefined || !text.includes(encode(['DUMP', 'seeded']))) return;
+          copying = server;
+          server.cork();
+        };
+        const first = send(relay.port, remove);
+        await until('the copy', () => copying !== undefined);
+        link.afterMonitor = '';
+        const second = send(relay.port, remove);
+        await until('the question', () => link.afterMonitor !== '');
+        // This write asks later, so the gateway has decided about the second script when it is answered.
+        await send(relay.port, ['set', 'later', '1']);
+        copying?.uncork();
+        await Promise.all([first, second]);
+        await footprint.reset();
+        assert.equal([await redis.call(['get', 'seeded']), told], ['theirs', []]);
+      }),
+    ));
 
   test('shares one round trip with its pipeline, and is in the file before it is sent', ({ redis, port }) =>
     overLink(port, link =>

@@ -156,9 +156,10 @@ export class Copier {
         for (const key of await data.keys(database)) this.ledger.entry({ database, key });
       }
       const entries = new Set([...this.ledger.entries(missing), ...this.#stale]);
-      this.#stale.clear();
       const wanted = [...entries].filter(entry => needsCopy(entry) || (renews && this.#mayRenew(entry)));
       await this.#copy(wanted, MAX_BYTES);
+      // Only now, because other connections ask `hasWhole` during the copy.
+      for (const entry of this.#stale) if (!needsCopy(entry)) this.#stale.delete(entry);
       if (renews) await this.#findOtherWrites([...entries]);
     } catch (error) {
       for (const database of missing) this.#followed.delete(database);
