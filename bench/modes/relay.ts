@@ -1,14 +1,17 @@
 /**
  * Measures what the gateway in front of an existing Redis costs, beside a relay in a Node thread that parses nothing. Both take turns in each
- * round, so that the ratios are valid on a busy machine too. `restoring` is the gateway of `--target` without `--flush`, on an empty database.
+ * round, so that the ratios are valid on a busy machine too. A second table shows what it costs to restore keys; `relay COMMIT` and
+ * `--build FOLDER` add an earlier build to it.
  *
  * @module
  */
 import { once } from 'node:events';
 import type { AddressInfo } from 'node:net';
+import { resolve } from 'node:path';
 import { Worker } from 'node:worker_threads';
 import { LOCAL_CONFIG } from '../../src/cluster/cluster-options.js';
 import { startTarget } from '../../src/try/proxy/start-target.js';
+import { buildEarlier } from '../earlier-build.js';
 import type { BenchFlags } from '../flags.js';
 import { versionOf } from '../peers/peer.js';
 import { startRedis } from '../peers/redis-server.js';
@@ -16,13 +19,12 @@ import { keepResult, say } from '../results.js';
 import { DEFAULT_LOAD, measureLoad } from '../run-load.js';
 import { spreadOf } from '../statistics/spread.js';
 import { Targets } from '../targets.js';
+import { measureRestoring, restoringTable } from '../try/relay-restoring.js';
 
 const MANY_CLIENTS = 64;
-/** Without other options, the benchmark ends after about a minute. */
+/** Without other options, the benchmark ends after about three minutes. */
 const ROUNDS = 5;
 const PIECE_MS = 800;
-/** So many that almost every SET creates a key. */
-const NEW_KEYS = 1_000_000;
 const MAX_ADDED_US = 25;
 const MIN_SHARE = 0.7;
 
@@ -46,25 +48,8 @@ export async function benchRelay(flags: BenchFlags): Promise<void> {
     target: { host: '127.0.0.1', port: redis.port },
     config: { ...LOCAL_CONFIG, controlPort: null },
   });
-  // MONITOR slows a server down, so the gateway that can restore keys has a server of its own.
-  const shared = await startRedis(flags.port + 1);
-  const restoring = await startTarget({
-    target: { host: '127.0.0.1', port: shared.port },
-    config: { ...LOCAL_CONFIG, controlPort: null },
-    takesBack: true,
-  });
-  const portOf = async (of: typeof cluster): Promise<number> => (await of.status()).nodes[0]?.port ?? 0;
-  const ports = {
-    direct: redis.port,
-    bare: barePort,
-    gateway: await portOf(cluster),
-    restoring: await portOf(restoring.cluster),
-  };
-  const setsPerSecond = async (port: number): Promise<number> => {
-    const load = { ...DEFAULT_LOAD, command: 'set', pipeline: 1, keys: NEW_KEYS, connections: 1 } as const;
-    return (await measureLoad([], { ...load, ports: [port], durationMs })).perSecond;
-  };
-  const setShares: number[] = [];
+  const { nodes } = await cluster.status();
+  const ports = { direct: redis.port, bare: barePort, gateway: nodes[0]?.port ?? 0 };
   const measure = async (port: number): Promise<Way> => {
     const load = {
       ...DEFAULT_LOAD,
@@ -85,25 +70,26 @@ export async function benchRelay(flags: BenchFlags): Promise<void> {
         direct: await measure(ports.direct),
         bare: await measure(ports.bare),
         gateway: await measure(ports.gateway),
-        restoring: await measure(ports.restoring),
       };
       if (round > 0) rounds.push(ways);
     }
-    for (let round = 0; round < wantedRounds; round++) {
-      setShares.push((await setsPerSecond(ports.restoring)) / (await setsPerSecond(ports.gateway)));
-      await restoring.reset(false);
-    }
   } finally {
-    await restoring.cluster.stop();
-    await shared.stop();
     await cluster.stop();
     await bare.terminate();
     await redis.stop();
   }
+  const [commit] = flags.names;
+  const built = commit === undefined ? null : buildEarlier(commit);
+  const earlier = flags.build === null ? (built?.folder ?? null) : resolve(flags.build);
+  const restoring = await measureRestoring({
+    port: flags.port,
+    rounds: wantedRounds,
+    durationMs,
+    earlier,
+  }).finally(() => built?.remove());
   const median = (of: (ways: (typeof rounds)[number]) => number): number => spreadOf(rounds.map(of)).median;
   const added = median(({ gateway, bare }) => gateway.callUs - bare.callUs);
   const share = median(({ gateway, bare }) => gateway.perSecond / bare.perSecond);
-  const firstSetShare = spreadOf(setShares).median;
   const targets = new Targets();
   targets.add({
     measure: 'in front of Redis: a GET beyond a relay that parses nothing, µs',
@@ -126,16 +112,16 @@ export async function benchRelay(flags: BenchFlags): Promise<void> {
     `medians of ${wantedRounds} rounds`,
     `| way to Redis | a GET, µs | ${MANY_CLIENTS} clients, GET/s |`,
     '|---|---|---|',
-    ...(['direct', 'bare', 'gateway', 'restoring'] as const).map(
+    ...(['direct', 'bare', 'gateway'] as const).map(
       way =>
         `| ${way} | ${median(ways => ways[way].callUs).toFixed(0)} | ${median(ways => ways[way].perSecond).toFixed(0)} |`,
     ),
     '',
-    `first SET of a key in an empty database, restoring / gateway: ${firstSetShare.toFixed(2)} of the rate`,
+    ...restoringTable(restoring),
     '',
     targets.table(),
   ];
-  const result = { rounds, added, share, firstSetShare };
+  const result = { rounds, added, share, restoring };
   process.stdout.write(flags.json ? `${JSON.stringify(result)}\n` : `${lines.join('\n')}\n`);
   say(`kept in ${keepResult('relay', result)}`);
 }

@@ -182,14 +182,21 @@ const noteOf = (entry: Entry): CopyLine => ({
   left: entry.left,
 });
 
-const copyLineOf = (entry: Entry): CopyLine =>
-  entry.copy === null
-    ? noteOf(entry)
-    : {
-        ...noteOf(entry),
-        value: entry.copy.value?.toString('base64') ?? null,
-        expiresAtMs: entry.copy.expiresAtMs,
-      };
+function copyLineOf(entry: Entry): CopyLine {
+  const { database, key, copy, left } = entry;
+  if (copy === null) return noteOf(entry);
+  const value = copy.value?.toString('base64') ?? null;
+  // Each first write of a key makes such a line, and a spread of `noteOf` is slow.
+  return {
+    database,
+    key,
+    isUsed: isUsed(entry),
+    isChanged: entry.otherWrites > 0,
+    left,
+    value,
+    expiresAtMs: copy.expiresAtMs,
+  };
+}
 
 /** Ignores half a line at the end: its command never went to the server. @throws ControlError `refused` */
 export function readCopyFile(path: string): { readonly header: CopyHeader; readonly ledger: Ledger } {
