@@ -82,10 +82,9 @@ withSharedRedis('the first write of a key', ({ test, told, inFront }) => {
         };
         const first = send(relay.port, remove);
         await until('the copy', () => copying !== undefined);
-        link.afterMonitor = '';
-        const second = send(relay.port, remove);
-        await until('the question', () => link.afterMonitor !== '');
-        // This write asks later, so the gateway has decided about the second script when it is answered.
+        const second = send(relay.port, ['client', 'setname', 'second'], remove);
+        await until('the second script', () => relay.clients.clients().some(({ name }) => name === 'second'));
+        // This write arrives later, so the gateway has decided about the second script when it is answered.
         await send(relay.port, ['set', 'later', '1']);
         copying?.uncork();
         await Promise.all([first, second]);
