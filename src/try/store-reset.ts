@@ -39,10 +39,10 @@ export class StoreReset {
 
   /** Resolves when the store is ready for a run of this script. @throws ResetError, and errors of `empty` */
   async beforeRun({ statements }: Script, seed: number): Promise<void> {
-    const reset = this.#begun ?? this.#reset(this.#needsRepair);
+    const begun = this.#begun;
     this.#begun = null;
-    await reset;
-    await this.#execute(`seed ${seed}`);
+    if (begun === null) await this.#reset(this.#needsRepair);
+    await Promise.all([begun, this.#execute(`seed ${seed}`)]);
     this.#needsRepair = statements.some(mayAffectNodes);
   }
 
