@@ -5,7 +5,7 @@
  *
  * @module
  */
-import { setImmediate as nextTurn, setTimeout as sleep } from 'node:timers/promises';
+import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { RecordedEvent } from '../../../check/calls/recorded-call.js';
 import type { ClientBoard } from '../../../cluster/clients/client-board.js';
 
@@ -42,6 +42,14 @@ export async function releaseEarly({
   signal,
 }: ReleaseOptions): Promise<ReadonlySet<number>> {
   const overtaken = new Set<number>();
+  let wake = (): void => {};
+  signal.addEventListener('abort', () => wake(), { once: true });
+  const pause = (): Promise<void> =>
+    new Promise(resolve => {
+      wake = resolve;
+      if (signal.aborted) resolve();
+      else setTimeout(resolve, 1);
+    });
   let [last, turns, sinceMs] = ['', 0, 0];
   while (pauseMs <= LONGEST_PAUSE_MS && !signal.aborted) {
     const status = await clients.status();
@@ -49,13 +57,17 @@ export async function releaseEarly({
       status.clients.some(({ heldCall }) => heldCall?.fault === id),
     );
     const activity = status.clients.map(({ id, calls, state }) => `${id} ${calls} ${state}`).join();
-    if (activity !== last || status.clients.some(({ state }) => state === 'busy')) {
+    const isBusy = status.clients.some(({ state }) => state === 'busy');
+    if (activity !== last || isBusy) {
       [last, turns, sinceMs] = [activity, 0, performance.now()];
     }
     // The call that another held call waits for goes first.
     const due = held.find(({ isOvertaken }) => isOvertaken) ?? held[0];
     if (due === undefined || performance.now() - sinceMs < 2 * (pauseMs - CLOCK_STEP_MS)) {
-      await sleep(1, undefined, { signal }).catch(() => {});
+      await pause();
+    } else if (isBusy) {
+      // A ping would only delay the reply that the test's thread waits for.
+      await nextTurn();
     } else if (turns++ < IDLE_TURNS) {
       await pingTest();
       await nextTurn();

@@ -26,6 +26,7 @@ const LONGEST_ADVANCE_MS = 100 * 365 * 24 * 3_600_000;
 /** Maximum difference between the store's Unix time and the real time. EXPIRETIME returns whole seconds. */
 const TIME_TOLERANCE_S = 1.5;
 const PROBE_TTL_S = 1000;
+const EMPTYING = [['FLUSHALL'], ['FUNCTION', 'FLUSH'], ['SCRIPT', 'FLUSH']];
 
 export class TestStore extends ClientCalls implements StoreApi {
   readonly #nodes: number;
@@ -63,12 +64,11 @@ export class TestStore extends ClientCalls implements StoreApi {
 
   async reset(): Promise<void> {
     const { clients } = this;
-    await resetNodes(this.#control, this.#nodes);
-    await this.#allUp();
+    const node = (await resetNodes(this.#control, this.#nodes)) ?? (await this.#allUp());
     await clients.heal();
     await clients.reset();
     if (await this.#runtime.returnToToday()) await this.#seeToday();
-    await Promise.all([this.#ask('FLUSHALL'), this.#ask('FUNCTION', 'FLUSH'), this.#ask('SCRIPT', 'FLUSH')]);
+    await Promise.all(EMPTYING.map(words => this.#askNode(node, words)));
   }
 
   async advance(ms: number): Promise<void> {
@@ -134,8 +134,13 @@ export class TestStore extends ClientCalls implements StoreApi {
     await this.#runtime.sendClocks();
   }
 
-  async #ask(...words: readonly string[]): Promise<string> {
-    const { ok, text } = await this.#control.perform({ kind: 'kv', node: null, args: words });
+  #ask(...words: readonly string[]): Promise<string> {
+    return this.#askNode(null, words);
+  }
+
+  /** @param node null: the leader, which costs a look at the status */
+  async #askNode(node: number | null, words: readonly string[]): Promise<string> {
+    const { ok, text } = await this.#control.perform({ kind: 'kv', node, args: words });
     if (!ok) throw new ControlError('refused', `${words.join(' ')}: ${text}`);
     return text;
   }
@@ -145,11 +150,14 @@ export class TestStore extends ClientCalls implements StoreApi {
  * Resets all nodes and links to their state at the start of the store.
  *
  * @param founders number of nodes with which the store was started
+ * @returns the leader if there is one and no node needed a change, otherwise null
  */
-async function resetNodes(control: RuntimeControl, founders: number): Promise<void> {
+async function resetNodes(control: RuntimeControl, founders: number): Promise<number | null> {
   await control.perform({ kind: 'heal' });
   await control.perform({ kind: 'speed', speed: 1 });
-  const { nodes } = control.status();
+  const { nodes, leader } = control.status();
+  const isUntouched = nodes.every(node => node.state === 'up' && undoActions(node).length === 0);
+  if (isUntouched && nodes.length === founders) return leader;
   await Promise.all(
     nodes.map(async node => {
       for (const action of undoActions(node)) await control.perform(action);
@@ -160,4 +168,5 @@ async function resetNodes(control: RuntimeControl, founders: number): Promise<vo
     if (state === 'removed' && node < founders) await control.perform({ kind: 'add', node, host: null });
     if (state !== 'removed' && node >= founders) await control.perform({ kind: 'remove', node });
   }
+  return null;
 }
