@@ -85,6 +85,21 @@ withSharedRedis('what clients write is taken back', ({ test, version, told, inFr
     await redis.call(['acl', 'setuser', 'default', '+monitor']);
   });
 
+  test('without MONITOR, each script is preceded by a copy of the new keys', async ({ redis, port }) => {
+    await redis.call(['acl', 'setuser', 'default', '-monitor']);
+    await inFront(port, async (relay, footprint) => {
+      await send(relay.port, ['eval', 'redis.call("set", "unnamed", 1)', '0']);
+      await redis.call(['set', 'late', 'theirs']);
+      await send(relay.port, ['eval', 'redis.call("del", "late")', '0']);
+      await footprint.reset();
+      assert.match(told.join(), /unknown whether .*: ("unnamed", "late"|"late", "unnamed")/);
+      footprint.close();
+      const data = new ServerData({ host: '127.0.0.1', port });
+      await finishRestore(footprint.path, data, true).finally(() => data.close());
+      assert.is(await redis.call(['get', 'late']), 'theirs');
+    });
+  });
+
   const SWEEPING: Readonly<Record<string, readonly (readonly string[])[]>> = {
     FLUSHDB: [['flushdb'], ['set', 'text', 'new']],
     FLUSHALL: [['multi'], ['flushall'], ['exec']],

@@ -139,11 +139,12 @@ export class Copier {
   }
 
   /** Copies all keys of the databases that have no valid copy. @throws TooLarge, ControlError `refused` */
-  async copyDatabases(databases: readonly number[], isFlush: boolean): Promise<void> {
+  async copyDatabases(databases: readonly number[], need: 'flush' | 'script' | 'once'): Promise<void> {
     const { data } = this.#parts;
     const { whole } = this.ledger;
     await this.settle();
-    const renews = isFlush && !this.isMonitored;
+    // Without MONITOR, only a new look shows the keys that other clients have created since the last copy.
+    const renews = need !== 'once' && !this.isMonitored;
     const missing = databases.filter(database => renews || !whole.has(database));
     if (this.isMonitored) for (const database of missing) this.#followed.add(database);
     const sizes = await Promise.all(missing.map(database => data.size(database)));
@@ -157,10 +158,12 @@ export class Copier {
       }
       const entries = new Set([...this.ledger.entries(missing), ...this.#stale]);
       const wanted = [...entries].filter(entry => needsCopy(entry) || (renews && this.#mayRenew(entry)));
+      for (const entry of renews ? wanted : [])
+        if (this.ledger.unobserved.has(entry.database)) this.ledger.copiedLate.add(entry);
       await this.#copy(wanted, MAX_BYTES);
       // Only now, because other connections ask `hasWhole` during the copy.
       for (const entry of this.#stale) if (!needsCopy(entry)) this.#stale.delete(entry);
-      if (renews) await this.#findOtherWrites([...entries]);
+      if (renews && need === 'flush') await this.#findOtherWrites([...entries]);
     } catch (error) {
       for (const database of missing) this.#followed.delete(database);
       throw error;

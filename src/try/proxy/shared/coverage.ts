@@ -131,7 +131,7 @@ export class Coverage {
     else if (this.#evictions.policy !== null && !isIdle) await this.#copyEvictable(write.args);
     if ('places' in effect) {
       if (reach !== 'named-keys')
-        await copier.copyDatabases(reach === 'database' ? [database] : await this.#allDatabases(), false);
+        await copier.copyDatabases(reach === 'database' ? [database] : await this.#allDatabases(), 'script');
       const places = await this.#existing(effect.places, database);
       write.effect = { ...effect, places };
       await this.#findEmpty(places);
@@ -141,7 +141,7 @@ export class Coverage {
       const all = isLocal ? [database] : await this.#allDatabases();
       const databases = effect.databases ?? all;
       // The server refuses a number that it has no database for.
-      if (databases.every(each => all.includes(each))) await copier.copyDatabases(databases, true);
+      if (databases.every(each => all.includes(each))) await copier.copyDatabases(databases, 'flush');
       else write.effect = { kind: 'keys', places: [] };
     }
     const isHarmless =
@@ -211,7 +211,7 @@ export class Coverage {
     try {
       const all = await this.#allDatabases();
       const isNew = !all.every(each => this.#copier.ledger.whole.has(each));
-      await this.#copier.copyDatabases(all, false);
+      await this.#copier.copyDatabases(all, 'once');
       if (isNew && this.#evictions.policy !== null) this.#noteEvictable();
     } catch (error) {
       this.#serverFailure = error;
@@ -243,7 +243,7 @@ export class Coverage {
       if (!copier.isMonitored || database < 0 || this.#filled.has(database)) continue;
       if (copier.ledger.whole.has(database)) continue;
       const size = await this.#data.size(database).catch(() => null);
-      if (size === 0) await copier.copyDatabases([database], false);
+      if (size === 0) await copier.copyDatabases([database], 'once');
       else this.#filled.add(database);
     }
   }

@@ -44,6 +44,8 @@ export class Ledger {
   readonly unobserved = new Set<number>();
   /** Databases in which a blocked client may have moved an element into a list, unseen by MONITOR. */
   readonly movedUnseen = new Set<number>();
+  /** Keys that were first seen after a script had run without MONITOR. That script may have created them. */
+  readonly copiedLate = new Set<Entry>();
 
   find({ database, key }: Place): Entry | undefined {
     return this.#databases.get(database)?.get(key);
@@ -95,6 +97,7 @@ export class Ledger {
   keepOnly(entries: readonly Entry[]): void {
     for (const all of [this.#databases, this.whole, this.scripted, this.unobserved, this.movedUnseen])
       all.clear();
+    this.copiedLate.clear();
     for (const entry of entries) Object.assign(this.entry(entry), entry);
   }
 }

@@ -111,7 +111,8 @@ class Restorer {
       const state = states[at] ?? MISSING;
       const found = verdictOf(entry, state, this.#options.force === true);
       const mayHoldMoved = isList(state) && this.#ledger.movedUnseen.has(database);
-      const verdict = found === 'restore' && mayHoldMoved ? 'unsure' : found;
+      const mayBeNew = found === 'nothing' && state.value !== null && this.#ledger.copiedLate.has(entry);
+      const verdict = (found === 'restore' && mayHoldMoved) || mayBeNew ? 'unsure' : found;
       if (verdict !== 'restore' && verdict !== 'nothing') this.result.kept.push({ entry, reason: verdict });
       return verdict === 'restore';
     });
