@@ -21,6 +21,7 @@ export class ArgumentReader {
   text(args: Args, at: number): string {
     const value = args[at];
     if (typeof value === 'string') return value;
+    this.operations.machine.chargeDigits(value);
     if (typeof value === 'number') return numberText(value);
     throw this.wrongType(args, at, 'string');
   }

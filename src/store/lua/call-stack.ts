@@ -12,7 +12,7 @@ export class CallStack {
 
   constructor(machine: Machine, running: Running) {
     this.#machine = machine;
-    this.#open = [{ running, nativeBytes: 0 }];
+    this.#open = [{ running, nativeBytes: 0, resumeSteps: 0 }];
   }
 
   /** Runs until the program yields, or until the first call returns. An error ends all calls. */
@@ -22,6 +22,7 @@ export class CallStack {
     let values = args;
     for (let top = this.#open.at(-1); top !== undefined; top = this.#open.at(-1)) {
       machine.takeNative(top.nativeBytes);
+      machine.chargeSteps(top.resumeSteps);
       const { done, value } = top.running.next(values);
       machine.nativeBytes = below;
       if (done === true) {

@@ -263,6 +263,7 @@ export class ExpressionCompiler {
     const { name, site } = call;
     const variable = describe(call.object);
     return self => {
+      machine.chargeRead(name);
       if (self instanceof LuaTable) {
         const value = self.get(name);
         if (value !== undefined) return value;
@@ -512,6 +513,7 @@ export class ExpressionCompiler {
     const site = this.site(line);
     return () => {
       const { table } = globals;
+      machine.chargeRead(name);
       const value = table.get(name);
       if (value !== undefined || table.metatable === null) return value;
       machine.sites[machine.depth] = site;

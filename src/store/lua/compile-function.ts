@@ -11,18 +11,26 @@ import { YieldingCompiler } from './compile-yielding.js';
 import type { Machine } from './machine.js';
 import { type Operations, SLOT_BYTES, TABLE_BYTES } from './operations.js';
 import type { FunctionBody } from './syntax.js';
-import { LuaFunction, LuaTable, NOTHING, type Running, type Value } from './value.js';
+import { type Callee, LuaFunction, LuaTable, NOTHING, type Running, type Value } from './value.js';
 
 const FUNCTION_BYTES = 40;
 /** Memory of the JavaScript closures behind a function. */
 const CLOSURE_BYTES = 280;
 /** Stack memory that counts for one JavaScript frame of an expression. */
 const FRAME_BYTES = 64;
-/** Real size of such a frame before the engine has optimized it, and of its generators (measured, with a margin). */
+/** Real size of such a frame before the engine has optimized it, and of a running generator (measured, with a margin). */
 const NATIVE_FRAME_BYTES = 112;
-const NATIVE_YIELDING_FACTOR = 2;
+const NATIVE_GENERATOR_BYTES = 256;
+/** After each call, a function resumes through all its generators. The steps of a call pay for this many. */
+const PAID_GENERATORS = 16;
+const GENERATOR_STEPS = 2;
 /** Inside a coroutine, each syntax level needs more memory, for a generator and its delegation. */
 const YIELDING_STACK_FACTOR = 3;
+
+/** The variant of a function that can yield. */
+interface YieldingBody extends Omit<Callee, 'running'> {
+  readonly run: RunYielding;
+}
 
 /** Compiles the function of a whole chunk. */
 export function compileChunk(operations: Operations, globals: Globals, body: FunctionBody): LuaFunction {
@@ -35,27 +43,43 @@ export function compileChunk(operations: Operations, globals: Globals, body: Fun
     const expressions = new ExpressionCompiler(operations, globals, inner.chunk, compile, outerFrames);
     const statements = new StatementCompiler(expressions);
     const run = statements.compileBlock(inner.block);
-    // Compile this variant at first use, because most functions never run in a coroutine.
-    let yielding: RunYielding | null = null;
-    const runYielding: RunYielding = frame => {
-      yielding ??= new YieldingCompiler(statements).compileBlock(inner.block);
-      return yielding(frame);
-    };
     // The estimate of the parser counts only syntax levels, but each level can hold several operations.
     const stackBytes = Math.max(inner.stackBytes, FRAME_BYTES * expressions.maxFrames);
     const nativeBytes = NATIVE_FRAME_BYTES * (expressions.maxFramesWithBlocks + 1);
-    const maker = functionMaker(operations.machine, { ...inner, stackBytes, nativeBytes }, run, runYielding);
+    // Compile this variant at first use, because most functions never run in a coroutine.
+    let yielding: YieldingBody | null = null;
+    const yieldingBody = (): YieldingBody => {
+      yielding ??= compileYielding(statements, inner, nativeBytes);
+      return yielding;
+    };
+    const maker = functionMaker(operations.machine, { ...inner, stackBytes, nativeBytes }, run, yieldingBody);
     makers.set(inner, maker);
     return maker;
   };
   return compile(body, 0)([]);
 }
 
+/** @param plainBytes stack of the first variant. Parts without a call still run that way, on top of the generators. */
+function compileYielding(
+  statements: StatementCompiler,
+  body: FunctionBody,
+  plainBytes: number,
+): YieldingBody {
+  const compiler = new YieldingCompiler(statements);
+  const run = compiler.compileBlock(body.block);
+  const generators = compiler.maxGenerators + 1;
+  return {
+    run,
+    nativeBytes: plainBytes + NATIVE_GENERATOR_BYTES * generators,
+    resumeSteps: GENERATOR_STEPS * Math.max(generators - PAID_GENERATORS, 0),
+  };
+}
+
 function functionMaker(
   machine: Machine,
   body: FunctionBody & { readonly nativeBytes: number },
   run: Execute,
-  runYielding: RunYielding,
+  yieldingBody: () => YieldingBody,
 ): (frame: StackFrame) => LuaFunction {
   const { stackBytes, nativeBytes } = body;
   const varargsFrom = body.varargs === null ? -1 : body.parameters.length;
@@ -79,8 +103,13 @@ function functionMaker(
       const bytes =
         (machine.isInCoroutine ? YIELDING_STACK_FACTOR : 1) * stackBytes + SLOT_BYTES * args.length;
       machine.enter(bytes);
-      const running = runYielding(enter(args));
-      const results = yield { running, nativeBytes: NATIVE_YIELDING_FACTOR * nativeBytes };
+      const frame = enter(args);
+      const yielding = yieldingBody();
+      const results = yield {
+        running: yielding.run(frame),
+        nativeBytes: yielding.nativeBytes,
+        resumeSteps: yielding.resumeSteps,
+      };
       machine.leave(bytes);
       return results;
     };

@@ -24,16 +24,28 @@ const TURN_STEPS = 10;
 export class YieldingCompiler {
   readonly #statements: StatementCompiler;
   readonly #expressions: ExpressionCompiler;
+  #generators = 0;
+  /** Highest number of generators that delegate to each other at once while the compiled code runs. */
+  maxGenerators = 0;
 
   constructor(statements: StatementCompiler) {
     this.#statements = statements;
     this.#expressions = statements.expressions;
   }
 
+  /** Compiles code that runs below `count` more generators. */
+  #below<Compiled>(count: number, compile: () => Compiled): Compiled {
+    this.#generators += count;
+    this.maxGenerators = Math.max(this.maxGenerators, this.#generators);
+    const compiled = compile();
+    this.#generators -= count;
+    return compiled;
+  }
+
   compileBlock(block: Block): RunYielding {
     const steps = block.map(statement => {
       const plain = mayYield(statement) ? null : this.#statements.compile(statement);
-      return { plain, yielding: plain === null ? this.#statement(statement) : null };
+      return { plain, yielding: plain === null ? this.#below(2, () => this.#statement(statement)) : null };
     });
     return function* (frame) {
       for (const { plain, yielding } of steps) {
@@ -82,6 +94,10 @@ export class YieldingCompiler {
 
   /** Compiles an expression that returns one value. */
   #compile(expression: Expression): EvaluateYielding {
+    return this.#below(expression.kind === 'single' ? 0 : 1, () => this.#expression(expression));
+  }
+
+  #expression(expression: Expression): EvaluateYielding {
     const expressions = this.#expressions;
     if (!hasCall(expression)) {
       const plain = expressions.compile(expression);
@@ -182,6 +198,10 @@ export class YieldingCompiler {
   }
 
   #list(expressions: readonly Expression[]): (frame: StackFrame) => Running<Value[]> {
+    return this.#below(1, () => this.#values(expressions));
+  }
+
+  #values(expressions: readonly Expression[]): (frame: StackFrame) => Running<Value[]> {
     const last = expressions.at(-1);
     if (last === undefined || !expressions.some(hasCall)) {
       const plain = this.#expressions.compileList(expressions);
@@ -214,8 +234,8 @@ export class YieldingCompiler {
   #call(call: CallExpression | MethodCall): RunYielding {
     const { machine, operations } = this.#expressions;
     const { site } = call;
-    const args = this.#list(call.args);
-    const target = this.#compile(call.kind === 'call' ? call.callee : call.object);
+    const args = this.#below(1, () => this.#list(call.args));
+    const target = this.#below(1, () => this.#compile(call.kind === 'call' ? call.callee : call.object));
     const method = call.kind === 'call' ? null : this.#expressions.method(call);
     return function* (frame): Running {
       const object = yield* target(frame);

@@ -33,6 +33,8 @@ const CALLBACK_STEPS = 10;
 const LONGEST_STRING = 2 ** 29 - 24;
 /** Length from which the time to read a string counts. */
 const LONG_STRING = 128;
+/** Steps to find the decimal digits of a number that is not a short integer. */
+const DIGITS_STEPS = 16;
 
 /** Beginning of the message for the step limit. The gateway recognises long scripts by it, because a reply has no other field. */
 export const OUT_OF_STEPS = 'script took more than';
@@ -142,6 +144,12 @@ export class Machine {
   /** Charges the time to read `value` once, if it is a long string: to compare it, to look it up or to parse it. */
   chargeRead(value: Value): void {
     if (typeof value === 'string' && value.length >= LONG_STRING) this.chargeSteps(value.length >>> 7);
+  }
+
+  /** Charges the time to convert `value` to a text, if it is a number with a fraction or an exponent. */
+  chargeDigits(value: Value): void {
+    if (typeof value === 'number' && !(Number.isInteger(value) && Math.abs(value) < 1e14))
+      this.chargeSteps(DIGITS_STEPS);
   }
 
   enter(stackBytes: number): void {

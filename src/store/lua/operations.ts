@@ -81,6 +81,12 @@ export class Operations {
     return toNumber(value);
   }
 
+  /** Converts like `toText`, and charges for the digits of a number. */
+  toText(value: Value): string | undefined {
+    this.machine.chargeDigits(value);
+    return toText(value);
+  }
+
   /** Strings of different lengths differ at once. */
   chargeComparison(left: string, right: Value): void {
     if (typeof right === 'string' && left.length === right.length) this.machine.chargeRead(left);
@@ -232,8 +238,8 @@ export class Operations {
     let right = values.pop();
     while (values.length > 0) {
       const left = values.pop();
-      const a = toText(left);
-      const b = toText(right);
+      const a = this.toText(left);
+      const b = this.toText(right);
       if (a !== undefined && b !== undefined) {
         this.machine.takeBytes(a.length + b.length + 24);
         right = a + b;
@@ -252,7 +258,7 @@ export class Operations {
   }
 
   toString(value: Value): string {
-    const text = toText(value);
+    const text = this.toText(value);
     if (text !== undefined) return text;
     const handler = this.metamethod(value, '__tostring');
     if (handler !== undefined) {

@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { KeyPlaces } from './key-places.js';
 
 export type Value = undefined | boolean | number | string | LuaTable | LuaFunction | Coroutine | Userdata;
 
@@ -20,6 +21,8 @@ export interface Callee {
   readonly running: Running;
   /** JavaScript stack that the body needs while it is the innermost call. */
   readonly nativeBytes: number;
+  /** Steps that it costs to start the body, or to continue it after a call. */
+  readonly resumeSteps: number;
 }
 
 export const NOTHING: readonly Value[] = Object.freeze([]);
@@ -130,7 +133,7 @@ export class LuaTable {
   /** The other keys and their values. The value of a removed key is nil. */
   #keys: Value[] = NONE;
   #values: Value[] = NONE;
-  #places: Map<Value, number> | null = null;
+  #places: KeyPlaces<Value> | null = null;
   #live = 0;
 
   constructor(array: Value[] = []) {
@@ -255,7 +258,7 @@ export class LuaTable {
   }
 
   #index(): void {
-    this.#places = new Map();
+    this.#places = new KeyPlaces();
     for (const [place, key] of this.#keys.entries()) this.#places.set(key, place);
   }
 

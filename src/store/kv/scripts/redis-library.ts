@@ -47,6 +47,7 @@ export function redisLibrary(interpreter: Interpreter, running: () => RunningScr
     if (typeof words === 'string') return error(`ERR ${words}`);
     machine.takeSteps(CALL_STEPS);
     for (const word of words) machine.chargeRead(word);
+    for (const value of args) machine.chargeDigits(value);
     const reply = running().commands.run(words);
     const bytes = replySize(reply);
     machine.takeBytes(bytes);

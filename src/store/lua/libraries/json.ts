@@ -212,6 +212,7 @@ class JsonWriter {
       if (encodeInvalidNumbers === 'null') return 'null';
       if (Number.isNaN(value)) return 'nan';
     }
+    this.#reader.operations.machine.chargeDigits(value);
     return formatGeneral(value, precision);
   }
 

@@ -70,9 +70,9 @@ export function stringLibrary(reader: ArgumentReader): LuaTable {
     let found: Value;
     if (by instanceof LuaTable) found = operations.index(by, matcher.capture(0, start, end), null);
     else if (by instanceof LuaFunction) found = first(operations.callBack(by, matcher.captures(start, end)));
-    else return expand(matcher, toText(by) ?? '', start, end, whole);
+    else return expand(matcher, operations.toText(by) ?? '', start, end, whole);
     if (!isTrue(found)) return whole;
-    const shown = toText(found);
+    const shown = operations.toText(found);
     if (shown === undefined) throw machine.error(`invalid replacement value (a ${typeName(found)})`);
     return shown;
   };

@@ -4,7 +4,7 @@
  * @module
  */
 import type { ArgumentReader } from '../arguments.js';
-import { isTrue, toText, typeName } from '../operations.js';
+import { isTrue, typeName } from '../operations.js';
 import type { LuaTable } from '../value.js';
 import { first, NOTHING, type Value } from '../value.js';
 import { libraryOf } from './library.js';
@@ -22,7 +22,7 @@ export function tableLibrary(reader: ArgumentReader): LuaTable {
       const pieces: string[] = [];
       for (let at = from; at <= to; at++) {
         const value = table.get(at);
-        const piece = toText(value);
+        const piece = reader.operations.toText(value);
         if (piece === undefined) {
           throw machine.error(`invalid value (${typeName(value)}) at index ${at} in table for 'concat'`);
         }

@@ -8,6 +8,7 @@ import { once } from 'node:events';
 import { Worker } from 'node:worker_threads';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
+import { CALLBACKS, PRELUDE, WRAPPERS } from './extreme-programs.js';
 
 const nested = (wrapper: string, times: number, inner: string): string => {
   const [before = '', after = ''] = wrapper.split('@');
@@ -42,6 +43,16 @@ const CASES: readonly (readonly [level: number, program: string, reply: string])
     [5, `${recursion(call)} return g()`, 'stack overflow'] as const,
     [5, `${recursion(call)} return coroutine.wrap(g)()`, 'stack overflow'] as const,
   ]),
+  ...WRAPPERS.filter(wrapper => !wrapper.startsWith('function')).flatMap(wrapper =>
+    CALLBACKS.slice(0, 2).map(
+      callback =>
+        [
+          5,
+          `${PRELUDE}local function g() local r = ${nested(wrapper, 40, callback)} end return select(2, pcall(coroutine.wrap(g)))`,
+          'stack overflow',
+        ] as const,
+    ),
+  ),
   [5, 'local function g() return coroutine.wrap(g)() end return g()', 'stack overflow'],
   [5, 'local function g() table.sort({1, 2}, g) end return g()', 'stack overflow'],
   [5, `${SUM} return sum(4000)`, '8002000'],

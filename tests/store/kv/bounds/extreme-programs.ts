@@ -27,14 +27,14 @@ const PIECES = [
 ];
 
 /** Each construct wraps an expression, at the mark. Chains and nestings of any length come from repeating one. */
-const WRAPPERS = [
+export const WRAPPERS = [
   '@+1',
   '@*f()',
   '1+@',
   '@ or 1',
   '@ and t',
   '@==1',
-  '@..1',
+  '@ ..1',
   '1 ..@',
   '2^@',
   '- @',
@@ -54,7 +54,7 @@ const WRAPPERS = [
   '(function() return @ end)()',
 ];
 /** Ways in which a built-in function or an operator calls `g`. */
-const CALLBACKS = [
+export const CALLBACKS = [
   'assert(pcall(g))',
   'coroutine.wrap(g)()',
   'string.gsub("a", "a", g)',
@@ -83,7 +83,7 @@ const FUNCTIONS = (
 ).split(' ');
 
 /** `t` can be indexed and called without end. */
-const PRELUDE = `local t = {} t.a = t t[1] = t
+export const PRELUDE = `local t = {} t.a = t t[1] = t
 local function f() return t end
 t.m = f
 setmetatable(t, {__call = f, __add = f, __mul = f, __concat = f, __pow = f, __unm = f})

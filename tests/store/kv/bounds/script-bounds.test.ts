@@ -52,6 +52,9 @@ const WORK: Readonly<Record<string, string>> = {
   'a long function name': `function ARGV.t${'.t'.repeat(2000)}.f() end`,
   'a sum of wide decimals': "if i < 20 then redis.call('incrbyfloat', 'f', '1e-4900') end",
   'a comparison of long strings': 'local x = s == s',
+  'a call below many operations in a coroutine': `coroutine.wrap(function() local function f() return 1 end return ${'1+('.repeat(80)}f()${')'.repeat(80)} end)()`,
+  'the digits of fractions': `local t = table.concat({${'0.1,'.repeat(40)}})`,
+  'a long method name': `if i == 1 then setmetatable(ARGV, {__index = function() return type end}) end ARGV:${'m'.repeat(70_000)}()`,
   'a long key': 'local x = KEYS[s]',
   'a long number': 'tonumber(s)',
   'a long argument': "redis.call('exists', 'k', s:sub(1, 1000)) redis.call('sismember', 'k', s)",
@@ -83,6 +86,17 @@ for (const [what, body] of Object.entries(WORK)) {
     assert.match(replyAt(5), 'took more than 100000 steps');
   });
 }
+
+test('a table tells long keys apart that have the same length or the same beginning', () => {
+  const program = `local t, s = {}, ('x'):rep(2 * 16383)
+    local keys = {s, s .. 'a', s .. 'b', 'a' .. s, s:sub(2), s:sub(1, 16383), s:sub(1, 16384), s .. s, 'x', 'y'}
+    for i, key in ipairs(keys) do t[key] = i end
+    t[s .. 'a'] = nil
+    local found = {}
+    for i, key in ipairs(keys) do found[i] = t[key] or 0 end
+    return {found, t[s .. 'c'] or 0, t[s .. s:sub(1, 16383)] or 0}`;
+  assert.equal(new Replica().run('eval', program, '0'), [[1, 0, 3, 4, 5, 6, 7, 8, 9, 10], 0, 0]);
+});
 
 test('SETBIT in a long string costs the same as in a short one', () => {
   const replica = new Replica(SMALL);
