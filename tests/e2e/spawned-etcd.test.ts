@@ -28,6 +28,7 @@ const CONFIG = {
   electionTimeoutMinMs: 300,
   electionTimeoutMaxMs: 600,
   rpcTimeoutMs: 1_000,
+  maxScriptSteps: 50_000,
 };
 let cluster: Cluster;
 
@@ -74,6 +75,12 @@ test.before(async () => {
 });
 test.after(async () => {
   await cluster?.stop();
+});
+
+check('scripts have the configured limits', async () => {
+  const status = await healthy();
+  for (const name of ['EVAL', 'EVAL_RO'])
+    assert.match(await ask(status, 0, name, 'while true do end', '0'), 'more than 50000 steps');
 });
 
 check(

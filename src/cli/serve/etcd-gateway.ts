@@ -3,11 +3,13 @@
  *
  * @module
  */
+
 import type { ClusterConfig } from '../../base/config/cluster-config.js';
 import type { UserAccount } from '../../base/config/users.js';
 import { OperationFailed } from '../../base/console/cli-error.js';
 import { tlsOptionsOf } from '../../cluster/gateway/config/tls.js';
 import { Gateway } from '../../cluster/gateway/gateway.js';
+import { clientLimits } from '../../cluster/threads/client-limits.js';
 import { EtcdEngine } from '../../store/engine/etcd/etcd-engine.js';
 import { EtcdFailure } from '../../store/engine/etcd/etcd-failure.js';
 import { ETCD_DEFAULTS, type EtcdOptions } from '../../store/engine/etcd/options.js';
@@ -42,7 +44,7 @@ const REQUEST_MARGIN_BYTES = 4 * 1024;
 
 /** @throws OperationFailed if etcd has no leader in time, GatewayError if the gateway cannot listen */
 export async function openEtcdGateway(options: EtcdGatewayOptions): Promise<EtcdGateway> {
-  const engine = new EtcdEngine(options.etcd);
+  const engine = new EtcdEngine({ ...options.etcd, readLimits: clientLimits(options.config).script });
   const gateway = new Gateway(gatewayOptions(options), engine);
   try {
     await engine.start();
@@ -65,7 +67,7 @@ export async function openEtcdGateway(options: EtcdGatewayOptions): Promise<Etcd
 }
 
 function gatewayOptions({ etcd, host, port, config, users, report }: EtcdGatewayOptions) {
-  const { maxClients, maxKeyBytes, maxValueBytes } = config;
+  const { maxClients, maxValueBytes } = config;
   const maxBytes = (etcd.maxRequestBytes ?? ETCD_DEFAULTS.maxRequestBytes) - REQUEST_MARGIN_BYTES;
   const tls = tlsOptionsOf(config);
   return {
@@ -78,7 +80,7 @@ function gatewayOptions({ etcd, host, port, config, users, report }: EtcdGateway
     ...(report === undefined ? {} : { notify: report }),
     limits: {
       clients: maxClients,
-      sizes: { keyBytes: maxKeyBytes, valueBytes: Math.min(maxValueBytes, maxBytes) },
+      sizes: { ...clientLimits(config), valueBytes: Math.min(maxValueBytes, maxBytes) },
     },
   };
 }

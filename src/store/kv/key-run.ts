@@ -6,6 +6,7 @@
  */
 import { AppliedState } from './applied-state.js';
 import { KvError } from './kv-error.js';
+import type { ScriptLimits } from './limits.js';
 import type { Reply } from './replies/reply.js';
 import type { ScriptHome } from './scripts/script-home.js';
 import { StateMachine } from './state-machine.js';
@@ -43,6 +44,8 @@ export interface KeyRunOptions {
   readonly seed: number;
   /** Cache that keeps compiled scripts from run to run. */
   readonly scripts?: ScriptHome;
+  /** Limits of read-only scripts. A script that may write has the limits of its batch. */
+  readonly readLimits?: ScriptLimits | undefined;
 }
 
 export class KeyRun {
@@ -63,6 +66,7 @@ export class KeyRun {
     context.isPartial = true;
     if (options.scripts !== undefined) context.scriptHome = options.scripts;
     this.#machine = new StateMachine(this.#state);
+    if (options.readLimits !== undefined) this.#machine.readLimits = options.readLimits;
   }
 
   /**

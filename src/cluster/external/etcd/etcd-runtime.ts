@@ -14,6 +14,7 @@ import { makeDirectory, OWNER_ENTERS } from '../../../store/storage/disk/make-di
 import type { CommandResult } from '../../handle.js';
 import { ControlError } from '../../rpc/control-error.js';
 import type { LifecycleEvent } from '../../supervisor/supervisor.js';
+import { clientLimits } from '../../threads/client-limits.js';
 import { ProcessCluster } from '../process-nodes/process-cluster.js';
 import { EtcdClusterError } from './etcd-cluster-error.js';
 import type { EtcdClusterSpec } from './etcd-cluster-spec.js';
@@ -80,6 +81,7 @@ export class EtcdRuntime extends ProcessCluster<MemberProcess> {
         new EtcdEngine({
           endpoints: [`${plans[node]?.clientHost}:${plans[node]?.clientPort}`],
           timeoutMs: spec.config.rpcTimeoutMs,
+          readLimits: clientLimits(spec.config).script,
         }),
       maxValueBytes: ETCD_DEFAULTS.maxRequestBytes - REQUEST_MARGIN_BYTES,
       temporaryDirectory: isKept ? null : directory,

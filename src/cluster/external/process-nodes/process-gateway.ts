@@ -10,6 +10,7 @@
 import type { ClusterConfig } from '../../../base/config/cluster-config.js';
 import type { UserAccount } from '../../../base/config/users.js';
 import type { Engine, LeaderHint } from '../../../store/engine/engine.js';
+import type { Limits } from '../../../store/kv/limits.js';
 import type { GatewayMessage } from '../../../store/node/host.js';
 import { nodeIndex } from '../../../store/node/peer-id.js';
 import type { KvResult } from '../../actions/action.js';
@@ -22,6 +23,7 @@ import type { NodeAddress } from '../../node-protocol.js';
 import { KvCalls } from '../../node-thread/kv-calls.js';
 import type { OtherGateways } from '../../node-thread/node-gateway.js';
 import type { NodeReport } from '../../status/node-report.js';
+import { clientLimits } from '../../threads/client-limits.js';
 import { CountingEngine } from './counting-engine.js';
 
 type Listener = (message: GatewayMessage) => void;
@@ -185,9 +187,9 @@ export class ProcessGateway {
     return addresses[node] ?? { node, host: 'localhost', port: 0 };
   }
 
-  #sizes(): { readonly keyBytes: number; readonly valueBytes: number } {
+  #sizes(): Limits {
     const { config, maxValueBytes } = this.#options;
-    return { keyBytes: config.maxKeyBytes, valueBytes: Math.min(config.maxValueBytes, maxValueBytes) };
+    return { ...clientLimits(config), valueBytes: Math.min(config.maxValueBytes, maxValueBytes) };
   }
 
   #gatewayOptions(generation: number): ConstructorParameters<typeof Gateway>[0] {

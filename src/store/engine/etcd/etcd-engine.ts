@@ -31,6 +31,7 @@ export class EtcdEngine implements Engine {
   readonly #range: KeyRange;
   readonly #timeoutMs: number;
   readonly #maxOperations: number;
+  readonly #readLimits: EtcdOptions['readLimits'];
   readonly #fetcher: KeyFetcher;
   /** Scripts are not stored in etcd. Another gateway, or this one after a restart, replies NOSCRIPT, and the client sends the script again. */
   readonly #scripts = new ScriptHome();
@@ -45,6 +46,7 @@ export class EtcdEngine implements Engine {
     const limits = { ...ETCD_DEFAULTS, ...options };
     this.#timeoutMs = limits.timeoutMs;
     this.#maxOperations = limits.maxOperations;
+    this.#readLimits = options.readLimits;
     this.#client = new EtcdClient(options);
     this.#range = new KeyRange(options.prefix ?? DEFAULT_PREFIX, options.username !== undefined);
     this.#fetcher = new KeyFetcher(this.#client, this.#range, limits.maxOperations);
@@ -199,6 +201,7 @@ export class EtcdEngine implements Engine {
       lastVersion: fetched.revision,
       seed: Math.floor(Math.random() * 2 ** 31),
       scripts: this.#scripts,
+      readLimits: this.#readLimits,
     });
     // A serializable read uses the state of one member. A later request may not find the same revision, so it does not ask for that revision.
     const same = moment.serializable ? moment : { ...moment, revision: fetched.revision };

@@ -3,6 +3,7 @@
  *
  * @module
  */
+import type { ScriptLimits } from '../../kv/limits.js';
 
 export interface EtcdTls {
   /** PEM texts. Without `ca`, the certificate authorities of Node are trusted. */
@@ -26,6 +27,8 @@ export interface EtcdOptions {
   readonly maxOperations?: number;
   /** Value of `--max-request-bytes` on the members. Default 1.5 MiB, as in etcd. */
   readonly maxRequestBytes?: number;
+  /** Limits of read-only scripts. Default: `DEFAULT_SCRIPT_LIMITS`. */
+  readonly readLimits?: ScriptLimits;
 }
 
 export const DEFAULT_PREFIX = 'raftkv/';
