@@ -21,7 +21,7 @@ const data = workerData as RuntimeWorkerData;
 let launchNode: LaunchNode | undefined;
 if (data.spec.threads === 'one') {
   drawHashKey();
-  launchNode = launchInThread(openGateway, MACHINE_TIME, data.spec.hosts === null);
+  launchNode = launchInThread(openGateway, MACHINE_TIME, data.spec.hosts === null, data.progress);
 }
 
 hostRuntime(

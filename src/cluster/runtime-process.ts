@@ -5,6 +5,7 @@
  */
 
 import { MessageChannel, type MessagePort, Worker } from 'node:worker_threads';
+import { Progress, sharedProgress } from '../store/kv/progress.js';
 import type { Notice } from './events/event-detail.js';
 import { NodeGone, RpcClient } from './rpc/rpc.js';
 import type { RuntimeApi, RuntimeNotice, RuntimeSpec, RuntimeWorkerData } from './runtime-protocol.js';
@@ -23,6 +24,7 @@ export class RuntimeProcess {
   readonly ended: Promise<NodeGone>;
   readonly #worker: Worker;
   readonly #statusPort: MessagePort;
+  readonly #progress = sharedProgress();
 
   constructor(
     spec: RuntimeSpec,
@@ -47,6 +49,7 @@ export class RuntimeProcess {
       spec,
       controlPort: control.port2,
       statusPort: status.port2,
+      progress: this.#progress,
     };
     this.#worker = new Worker(entry, {
       name: 'runtime',
@@ -73,7 +76,7 @@ export class RuntimeProcess {
   #watch(): Promise<NodeGone> {
     let cause: Error | null = null;
     this.#worker.on('error', error => {
-      cause = error;
+      cause = new Progress(this.#progress).explain(error);
     });
     return new Promise(resolve => {
       this.#worker.once('exit', exitCode => {

@@ -52,6 +52,8 @@ export interface RuntimeWorkerData {
    * the next one.
    */
   readonly statusPort: MessagePort;
+  /** Memory for the `Progress` of the nodes that run in the runtime's thread. */
+  readonly progress: Float64Array;
 }
 
 /** Methods of `ClientsControl` that work from another thread. */

@@ -56,16 +56,17 @@ test.before(() =>
 test.after(() => rmSync(folder, { recursive: true, force: true }));
 
 /** Starts a cluster with the bug, and returns what it says about its crash. */
-function crashOf(directory: string): string {
+function crashOf(directory: string, threads = 'many'): string {
   const program = `import(${JSON.stringify(new URL('../../src/index.js', import.meta.url).href)})
-    .then(({ startCluster }) => startCluster({ nodes: 1, dataDirectory: ${JSON.stringify(directory)} }))
+    .then(({ startCluster }) => startCluster({ nodes: 1, threads: '${threads}', dataDirectory: ${JSON.stringify(directory)} }))
     .then(async cluster => {
       for (;;) {
         const [node] = (await cluster.status()).nodes;
         if (node.lastError) return console.log(node.lastError), cluster.stop();
         await new Promise(done => setTimeout(done, 20));
       }
-    }, error => console.log(error.message));`;
+    })
+    .catch(error => console.log(error.message));`;
   const { stdout, stderr } = withBug('-e', program);
   return stdout + stderr;
 }
@@ -82,8 +83,10 @@ test('a node that runs out of heap names the entry and its command', async () =>
     await putSurely(cluster, 'before', '1');
     index = (await cluster.command(['EVAL', FILLS_HEAP, '0'])).index ?? 0;
   });
-  const output = crashOf(directory);
-  assert.match(output, new RegExp(`entry ${index} \\(EVAL\\) cannot be applied: .*memory`), output);
+  for (const threads of ['many', 'one']) {
+    const output = crashOf(directory, threads);
+    assert.match(output, new RegExp(`entry ${index} \\(EVAL\\) cannot be applied: .*memory`), output);
+  }
 });
 
 test('repair names the entry, its command and the way out, and does not rebuild the node', () => {

@@ -108,7 +108,7 @@ export class NodeHost {
         place.emit({ kind: 'event', detail: { code: 'recovery', message: text } }),
       );
       this.#machine = loadMachine(this.#storage, spec.level);
-      this.#machine.progress = new Progress(flags.progress);
+      this.#machine.progress = new Progress(place.progress ?? flags.progress);
       this.#machine.readLimits = clientLimits(spec.config).script;
     } catch (error) {
       this.#disk.end();

@@ -19,6 +19,8 @@ export interface NodePlace {
   readonly time: ClusterTime;
   /** True if other nodes run in the same thread, so the node must not block it. */
   readonly isShared: boolean;
+  /** Memory for the `Progress` of the state machine. Default: that of `flags`. */
+  readonly progress?: Float64Array;
   /** Access to the whole cluster, for operator commands. */
   readonly cluster: Pick<ClusterHandle, 'execute' | 'status'>;
   /** Sends a signal to the runtime. */

@@ -53,6 +53,7 @@ export class InThreadNode implements RunningNode {
     hooks: NodeProcessHooks<NodeSignal>,
     openNodeGateway: OpenNodeGateway,
     time: ClusterTime,
+    progress: Float64Array,
   ) {
     this.#name = launch.name;
     this.#identity = launch.identity;
@@ -72,7 +73,7 @@ export class InThreadNode implements RunningNode {
     });
     // Start later, so that the caller has this object before the node sends its first signal.
     time.soon(() => {
-      this.#begun = this.#begin(this.#placeOf(launch, time), openNodeGateway);
+      this.#begun = this.#begin(this.#placeOf(launch, time, progress), openNodeGateway);
     });
   }
 
@@ -131,13 +132,14 @@ export class InThreadNode implements RunningNode {
     }
   }
 
-  #placeOf({ spec, cluster }: NodeLaunch, time: ClusterTime): NodePlace {
+  #placeOf({ spec, cluster }: NodeLaunch, time: ClusterTime, progress: Float64Array): NodePlace {
     return {
       spec,
       flags: this.#flags,
       links: this.#links,
       time,
       isShared: true,
+      progress,
       cluster: {
         execute: line => cluster.execute(line),
         status: async () => cluster.status(),

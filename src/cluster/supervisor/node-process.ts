@@ -221,7 +221,7 @@ export class NodeProcess<Api extends NodeLifecycle & Callable<Api>, Signal> {
   #watch(): Promise<NodeExit> {
     const worker = this.#worker;
     worker.on('message', (signal: LifecycleSignal | Signal) => this.#onSignal(signal));
-    worker.on('error', error => this.#fail(this.#withEntry(error), codeOf(error)));
+    worker.on('error', error => this.#fail(new Progress(this.#flags.progress).explain(error), codeOf(error)));
     forwardLines(worker.stdout, this.#hooks.onOutput);
     forwardLines(worker.stderr, this.#hooks.onOutput);
     return new Promise(resolve => {
@@ -257,13 +257,6 @@ export class NodeProcess<Api extends NodeLifecycle & Callable<Api>, Signal> {
       default:
         assertNever(signal);
     }
-  }
-
-  /** A thread that runs out of memory cannot report which entry it was applying. */
-  #withEntry(error: Error): Error {
-    const entry = new Progress(this.#flags.progress).describe();
-    if (entry === null) return error;
-    return new Error(`${entry} cannot be applied: ${error.message}`, { cause: error });
   }
 
   /** Records the first error, which is the cause. Later errors are only its consequences. */

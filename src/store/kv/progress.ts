@@ -10,6 +10,10 @@ const INDEX = 0;
 const OPCODE = 1;
 const NO_COMMAND = -1;
 
+/** Returns memory for a `Progress` that several threads can use. */
+export const sharedProgress = (): Float64Array =>
+  new Float64Array(new SharedArrayBuffer(2 * Float64Array.BYTES_PER_ELEMENT));
+
 export class Progress {
   readonly #numbers: Float64Array;
 
@@ -28,10 +32,12 @@ export class Progress {
     this.#numbers[OPCODE] = opcode;
   }
 
-  /** Returns a text such as `entry 41 (EVAL)`, or null if no entry is being executed. */
-  describe(): string | null {
+  /** Adds the entry and its command to the error that has ended the thread, if an entry was being executed. */
+  explain(error: Error): Error {
     const [index = 0, opcode = NO_COMMAND] = this.#numbers;
     const name = commandOfOpcode(opcode)?.name.toUpperCase();
-    return index === 0 ? null : `entry ${index}${name === undefined ? '' : ` (${name})`}`;
+    if (index === 0) return error;
+    const entry = `entry ${index}${name === undefined ? '' : ` (${name})`}`;
+    return new Error(`${entry} cannot be applied: ${error.message}`, { cause: error });
   }
 }

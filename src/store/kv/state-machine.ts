@@ -314,8 +314,12 @@ export class StateMachine {
     context.seedRandom(this.#seed);
     context.scriptSteps = 0;
     this.progress.atEntry(this.#state.lastApplied);
-    this.#execute(open, scriptSteps);
-    this.progress.atEntry(0);
+    try {
+      this.#execute(open, scriptSteps);
+    } finally {
+      // An exception names its entry itself, and other nodes of this thread go on.
+      this.progress.atEntry(0);
+    }
     this.#seed = context.seed;
     if (replies.length < header.count) return { outcome: 'paused', header, replies: EMPTY_ARRAY };
     this.#open = null;
