@@ -36,6 +36,13 @@ export const DEFAULT_SCRIPT_LIMITS: ScriptLimits = { steps: 3_000_000, bytes: 64
 
 export const DEFAULT_LIMITS: Limits = { keyBytes: 64 * 1024, valueBytes: 8 * 1024 * 1024 };
 
+/**
+ * Maximum length of the name of a consumer group, a consumer, a library or a function. A stream hashes these names for each entry that it delivers,
+ * and the engine's `Map` needs linear time to find a much longer name.
+ */
+export const MAX_NAME_BYTES = 4096;
+export const NAME_TOO_LONG = `name exceeds the limit of ${MAX_NAME_BYTES} bytes`;
+
 export function keyTooLong(bytes: number, limits: Limits): ErrorReply {
   return error(`ERR key of ${bytes} bytes exceeds the limit of ${limits.keyBytes} bytes`);
 }

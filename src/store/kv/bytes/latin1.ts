@@ -26,6 +26,17 @@ export function textOf(bytes: Uint8Array, start: number, end: number): string {
     : shortText(bytes, start, end - start);
 }
 
+/** Length from which the engine keeps a part of a string as a reference to the whole string. */
+const SHORTEST_SLICE = 13;
+const scratch = Buffer.alloc(4096);
+
+/** Returns an equal text in memory of its own. A short part of a long string otherwise keeps the whole string alive, which no limit counts. */
+export function ownText(part: string): string {
+  if (part.length < SHORTEST_SLICE) return part;
+  if (part.length > scratch.length) return Buffer.from(part, 'latin1').toString('latin1');
+  return latin1Slice.call(scratch, 0, scratch.write(part, 'latin1'));
+}
+
 // With a fixed number of characters, the engine creates the text without an intermediate array.
 function shortText(b: Uint8Array, s: number, length: number): string {
   // biome-ignore format: a row for each length

@@ -8,6 +8,8 @@ import type { Command, Context, Steps } from '../execution/command.js';
 import { ONE_KEY } from '../execution/key-places.js';
 import { inSteps } from '../execution/steps.js';
 import { keeping, type Made, type StoredResult } from '../execution/stored-result.js';
+import { BOUNDED_LEVEL } from '../level.js';
+import { MAX_NAME_BYTES } from '../limits.js';
 import { parsePosition } from '../numbers/integer.js';
 import { LONG_BYTES, LONG_DUMP, LONG_ELEMENTS, type Pausing } from '../pausing.js';
 import { dump, dumpInSteps } from '../rdb/dump.js';
@@ -64,21 +66,33 @@ function makeRestored(context: Context, args: readonly string[]): StoredResult |
   const options = parseOptions(rest);
   if ('kind' in options) return options;
   const { aheadMs, valueLimit } = context;
-  const steps = (): Pausing<Made> => restoredValue(context, data);
+  const longestName = longestNameAt(context);
+  const steps = (): Pausing<Made> => restoredValue(context, data, longestName);
   return {
     target,
     steps: steps(),
     isLong: data.length > LONG_DUMP,
     keep: (present, made) => {
-      const isAsThen = present.aheadMs === aheadMs && present.valueLimit === valueLimit;
-      return keepRestored(present, args, options, isAsThen ? made : restoredValue(present, data));
+      const isAsThen =
+        present.aheadMs === aheadMs &&
+        present.valueLimit === valueLimit &&
+        longestNameAt(present) === longestName;
+      return keepRestored(
+        present,
+        args,
+        options,
+        isAsThen ? made : restoredValue(present, data, longestNameAt(present)),
+      );
     },
   };
 }
 
-function* restoredValue(context: Context, data: string): Pausing<Made> {
+const longestNameAt = ({ level }: Context): number =>
+  level < BOUNDED_LEVEL ? Number.POSITIVE_INFINITY : MAX_NAME_BYTES;
+
+function* restoredValue(context: Context, data: string, longestName: number): Pausing<Made> {
   const deadlineAt = context.level < FIELDS_LEVEL ? null : (at: number) => context.deadlineAtUnix(at);
-  return (yield* restoreInSteps(data, deadlineAt, context.valueLimit)) ?? WRONG_CHECKSUM;
+  return (yield* restoreInSteps(data, deadlineAt, context.valueLimit, longestName)) ?? WRONG_CHECKSUM;
 }
 
 function* keepRestored(

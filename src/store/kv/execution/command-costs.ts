@@ -16,6 +16,8 @@ export const BYTES_A_STEP = 256;
 const REGISTERS_STEPS = 500;
 /** Maximum number of cells in the table of LCS. They need 64 MiB and a tenth of a second. */
 export const MAX_LCS_CELLS = 2 ** 24;
+/** A command of at most these steps takes little longer than it takes to receive it. */
+const SHORT_STEPS = 256;
 /** Level from which `size-below-level-4` ignores the size. */
 const LEVEL_OF_CORRECTED_COSTS = 4;
 
@@ -28,19 +30,25 @@ function ownSteps(context: Context, command: Command, args: readonly string[]): 
   const { scriptCost } = command;
   const own = context.isBounded ? OWN_COSTS.get(command.name) : undefined;
   if (own !== undefined) return args.length + Math.ceil(own(context, args, command));
+  if (context.isBounded && SELF_COUNTING.has(command.name)) return args.length;
   if (scriptCost === undefined || (scriptCost !== 'size' && context.level >= LEVEL_OF_CORRECTED_COSTS))
     return args.length;
   if (command.keys === null) return Math.ceil(context.store.size / KEYS_A_STEP);
   return args.length + stepsOfKeys(context, args, command);
 }
 
-/**
- * Returns the steps of a command that takes long whenever its cost is high. Returns null for all others, including those that may end early, such as
- * LREM.
- */
+/** Returns the steps that are known before a command runs, or null if the command is short and runs in any case. */
 export function measuredSteps(context: Context, command: Command, args: readonly string[]): number | null {
-  const cost = MEASURED_COSTS.get(command.name);
-  return cost === undefined ? null : Math.ceil(cost(context, args, command));
+  const { name, family } = command;
+  if (family === 'scripting') return name !== 'script' || hasWord(args, 'load') ? 0 : null;
+  const cost = OWN_COSTS.get(name);
+  // A gateway uses `raft.unread` to put entries back.
+  const isOfStreams = family === 'stream' && name !== 'raft.unread';
+  const steps = Math.ceil(
+    (cost?.(context, args, command) ?? 0) + (isOfStreams ? stepsOfGroups(context, args, command) : 0),
+  );
+  if (steps > SHORT_STEPS || SELF_COUNTING.has(name) || ALWAYS_MEASURED.has(name)) return steps;
+  return isOfStreams && (hasWord(args, 'acked') || hasWord(args, 'delref')) ? steps : null;
 }
 
 type Cost = (context: Context, args: readonly string[], command: Command) => number;
@@ -82,13 +90,6 @@ const searchingMembers: Cost = (context, args, command) => {
 const hasWord = (args: readonly string[], option: string): boolean =>
   args.some(word => word.length === option.length && word.toLowerCase() === option);
 
-/** With ACKED, a trim passes all entries that it must keep. */
-const trimmingAcknowledged: Cost = (context, args) => {
-  if (!hasWord(args, 'acked')) return 0;
-  const size = sizeOf(valueAt(context, args[0]));
-  return size < Number(optionOf(args, 'maxlen')) ? 0 : size;
-};
-
 /** Returns the word after the last `option`. */
 function optionOf(args: readonly string[], option: string): string | undefined {
   const at = args.findLastIndex(
@@ -100,6 +101,18 @@ function optionOf(args: readonly string[], option: string): string | undefined {
 
 /** The string at the first key is hashed or compared. */
 const wholeString: Cost = (context, [key]) => lengthOf(valueAt(context, key)) / BYTES_A_STEP;
+
+const digesting: Cost = (context, [key]) => lengthOf(valueAt(context, key)) / 64;
+
+/** IFDEQ and IFDNE compute the digest. IFEQ and IFNE read no more than their operand. */
+const comparing: Cost = (context, args, command) =>
+  args.length > 2 && (hasWord(args, 'ifdeq') || hasWord(args, 'ifdne'))
+    ? digesting(context, args, command)
+    : 0;
+
+/** A copy shares the elements of its source. It pays for the commands that later remove them, which have no cost of their own. */
+const copying = (value: Value | undefined): number =>
+  sizeOf(value) / KEYS_A_STEP + (bytesOf(value) + lengthOf(value)) / BYTES_A_STEP;
 
 /** A scan visits COUNT of `size` names, also if none of them matches. `Glob` counts the time of the pattern. */
 function scanning(args: readonly string[], size: number): number {
@@ -141,7 +154,10 @@ const combiningBits: Cost = (context, args, command) => {
 };
 
 const merging: Cost = (context, keys) =>
-  REGISTERS_STEPS * (1 + keys.filter(key => valueAt(context, key) !== undefined).length);
+  keys.reduce((sum, key) => {
+    const value = valueAt(context, key);
+    return value === undefined ? sum : sum + REGISTERS_STEPS + lengthOf(value) / BYTES_A_STEP;
+  }, REGISTERS_STEPS);
 
 /** Each element is sorted and looked up for BY. Each element within LIMIT is looked up once per GET. */
 const sorting: Cost = (context, args) => {
@@ -154,7 +170,7 @@ const sorting: Cost = (context, args) => {
   return stepsOfElements(value) + size * weight + lookUps * (count >= 0 ? Math.min(count, size) : size);
 };
 
-/** Commands that need about a microsecond for each element, because they encode or measure it. */
+/** DUMP needs about a microsecond to encode an element. */
 const slowPerElement: Cost = (context, args, command) => KEYS_A_STEP * stepsOfKeys(context, args, command);
 
 /** An exact sum of decimals computes with all digits between the exponents of its operands. */
@@ -166,7 +182,8 @@ function addingDecimals(stored: Value | undefined, operand = ''): number {
 
 const costing = (names: string, cost: Cost) => names.split(' ').map(name => [name, cost] as const);
 
-const MEASURED_COSTS = new Map<string, Cost>([
+/** Costs of the commands that combine, sort or scan whole values. */
+const ALWAYS_MEASURED = new Map<string, Cost>([
   ...costing('sunion sunionstore zunion zunionstore', uniting),
   ...costing('sinter sintercard sinterstore zinter zintercard zinterstore', intersecting),
   ...costing('sdiff sdiffstore zdiff zdiffstore', subtracting),
@@ -189,17 +206,11 @@ const MEASURED_COSTS = new Map<string, Cost>([
 
 /** Costs from the bounded level on, for commands whose time follows neither their arguments nor the size of their keys. */
 const OWN_COSTS = new Map<string, Cost>([
-  ...MEASURED_COSTS,
-  ...costing(
-    'geosearch geosearchstore georadius georadius_ro georadiusbymember georadiusbymember_ro',
-    slowPerElement,
-  ),
+  ...ALWAYS_MEASURED,
   ...costing('zlexcount zrangebylex zrevrangebylex zremrangebylex', searchingMembers),
-  [
-    'zrange',
-    (context, args, command) => (hasWord(args, 'bylex') ? searchingMembers(context, args, command) : 0),
-  ],
-  ...costing('xtrim xadd', trimmingAcknowledged),
+  ...costing('zrange zrangestore', (context, args, command) =>
+    hasWord(args, 'bylex') ? searchingMembers(context, args, command) : 0,
+  ),
   ...costing('rename renamenx move', wholeString),
   ['incrbyfloat', (context, [key, operand]) => addingDecimals(valueAt(context, key), operand)],
   ['increx', (context, args) => addingDecimals(valueAt(context, args[0]), optionOf(args, 'byfloat'))],
@@ -213,20 +224,30 @@ const OWN_COSTS = new Map<string, Cost>([
       );
     },
   ],
-  ['set', (context, args, command) => (args.some(isComparison) ? wholeString(context, args, command) : 0)],
+  ...costing('set delex', comparing),
+  ['digest', digesting],
+  ['copy', (context, args) => copying(valueAt(context, args[0]))],
   [
-    'xpending',
-    (context, args) =>
-      optionOf(args, 'idle') === undefined ? 0 : sizeOf(valueAt(context, args[0])) / KEYS_A_STEP,
+    'pfadd',
+    (context, args, command) =>
+      Math.min(lengthOf(valueAt(context, args[0])) / 64, REGISTERS_STEPS) +
+      wholeString(context, args, command),
   ],
-  // It looks at ten pending entries for each one that it may claim.
   [
-    'xautoclaim',
-    (context, args) =>
-      Math.min(10 * scanning(args, Number.POSITIVE_INFINITY), sizeOf(valueAt(context, args[0]))),
+    'xinfo',
+    (context, [subcommand, key]) =>
+      /^stream$/i.test(subcommand ?? '') ? sizeOf(valueAt(context, key)) / 32 : 0,
   ],
+  ...costing(
+    'xdelex xackdel',
+    (context, args, command) => args.length * stepsOfGroups(context, args, command),
+  ),
 ]);
 
-function isComparison(word: string, place: number): boolean {
-  return place >= 2 && word.length <= 5 && /^if/i.test(word);
-}
+/** Commands that may end early. They add their steps to the meter while they run. */
+const SELF_COUNTING = new Set(
+  (
+    'lrem linsert lpos bitcount bitpos zrangestore xpending xautoclaim geosearch geosearchstore georadius georadius_ro ' +
+    'georadiusbymember georadiusbymember_ro'
+  ).split(' '),
+);

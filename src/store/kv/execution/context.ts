@@ -6,7 +6,7 @@
 
 import { Glob } from '../glob.js';
 import { BOUNDED_LEVEL, levelOfOpcode, NEWEST_LEVEL } from '../level.js';
-import { DEFAULT_SCRIPT_LIMITS, type ScriptLimits } from '../limits.js';
+import { DEFAULT_SCRIPT_LIMITS, MAX_NAME_BYTES, type ScriptLimits } from '../limits.js';
 import type { Pausing } from '../pausing.js';
 import type { LoadedScripts } from '../scripts/loaded-scripts.js';
 import { ScriptHome } from '../scripts/script-home.js';
@@ -81,6 +81,11 @@ export class CommandContext<Row extends { readonly opcode: number }> {
     return this.isBounded ? maxResultBytes(this.dataBytes) : Number.POSITIVE_INFINITY;
   }
 
+  /** Whether a new consumer group, consumer, library or function may not have this name. */
+  isNameTooLong(name: string): boolean {
+    return name.length > MAX_NAME_BYTES && this.isBounded;
+  }
+
   /** Meter of the command that is beginning. */
   get meter(): StepMeter {
     return this.databases.shared.tally.isReading ? this.readMeter : this.entryMeter;
@@ -89,7 +94,7 @@ export class CommandContext<Row extends { readonly opcode: number }> {
   /** Counts the steps of the last run of Lua code. */
   countScript(): void {
     this.scriptSteps += this.runner.stepsTaken;
-    this.meter.steps += this.runner.stepsTaken;
+    this.meter.scriptSteps += this.runner.stepsTaken;
   }
 
   readonly glob = (pattern: string): Glob => new Glob(pattern, this.isBounded, this.meter);

@@ -9,7 +9,7 @@
  */
 import { type DataLimit, NO_DATA_LIMIT } from '../limits.js';
 import { DATA_FULL } from '../replies/error-replies.js';
-import { type ErrorReply, error, type Reply, replySize } from '../replies/reply.js';
+import { type ErrorReply, error, type Reply, replyOverhead, replySize } from '../replies/reply.js';
 
 const MIB = 1024 * 1024;
 /** Data that one entry may add if the store has no data limit. */
@@ -34,7 +34,7 @@ const REPLY_DROPPED = error(
 );
 
 /** Commands that can add much more than their arguments, besides those whose cost depends on the size of their keys. */
-const AMPLIFYING = new Set(['setbit', 'setrange', 'bitfield', 'xgroup']);
+const AMPLIFYING = new Set(['setbit', 'setrange', 'bitfield', 'xgroup', 'function']);
 
 /** Whether the command may add much more data than its arguments contain, if it adds data at all. */
 export const amplifies = ({
@@ -94,7 +94,7 @@ export class EntryBudget {
     // An earlier command of the entry may have added the data.
     if (bytes > this.#maxReplyBytes && bytes > this.#maxReplyBytes + this.#dataBytes())
       return hasWritten ? REPLY_DROPPED : RESULT_TOO_LARGE;
-    this.#replyBytesLeft -= bytes;
+    this.#replyBytesLeft -= bytes + replyOverhead(reply);
     return reply;
   }
 

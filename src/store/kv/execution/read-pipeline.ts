@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { isArrayReply, type Reply, replySize } from '../replies/reply.js';
+import { isArrayReply, type Reply, replyOverhead, replySize } from '../replies/reply.js';
 import type { Command, Context, Steps } from './command.js';
 import { REPLIES_TOO_LARGE, RESULT_TOO_LARGE } from './entry-budget.js';
 import { StepMeter } from './step-meter.js';
@@ -46,7 +46,7 @@ export class ReadPipeline {
 
   #checked(reply: Reply, maxBytes: number): Reply {
     if (replySize(reply) > maxBytes) return RESULT_TOO_LARGE;
-    this.#heldBytes += ELEMENT_BYTES * elementsOf(reply);
+    this.#heldBytes += ELEMENT_BYTES * elementsOf(reply) + replyOverhead(reply);
     return reply;
   }
 }

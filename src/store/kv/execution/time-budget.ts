@@ -17,8 +17,6 @@ const TOO_LONG_AT_ONCE = error(
 );
 const TOO_MUCH_WORK = error('ERR the command would read the same data too many times, name fewer keys');
 
-const runsLua = ({ family, name }: Command): boolean => family === 'scripting' && name !== 'script';
-
 /**
  * Returns the error of a command for which there is no time. Otherwise returns null, and counts the time that is known in advance.
  *
@@ -31,11 +29,11 @@ export function timeRefusal(
   isInTransaction = false,
 ): ErrorReply | null {
   if (!context.isBounded) return null;
-  const steps = runsLua(command) ? 0 : measuredSteps(context, command, args);
+  const steps = measuredSteps(context, command, args);
   if (steps === null) return null;
   if (steps > SPARE_COMMAND_STEPS + context.dataBytes / DATA_BYTES_A_STEP) return TOO_MUCH_WORK;
   const { meter } = context;
-  if (meter.steps >= (isInTransaction ? 2 : 1) * meter.maxSteps) return TOO_LONG_AT_ONCE;
+  if (meter.isSpent(isInTransaction ? 2 : 1)) return TOO_LONG_AT_ONCE;
   meter.steps += steps;
   return null;
 }

@@ -20,11 +20,13 @@ export class TooLargeDump extends RangeError {}
 export class RdbReader {
   readonly #data: string;
   readonly #longestText: number;
+  readonly #longestName: number;
   #at = 0;
   #expandedBytes = 0;
 
   /** @param longestText maximum number of bytes that a compressed text may expand to */
-  constructor(data: string, longestText = LONGEST_STRING) {
+  constructor(data: string, longestText = LONGEST_STRING, longestName = LONGEST_STRING) {
+    this.#longestName = longestName;
     this.#data = data;
     this.#longestText = Math.min(longestText, LONGEST_STRING);
   }
@@ -87,6 +89,13 @@ export class RdbReader {
       default:
         throw new RangeError('no text');
     }
+  }
+
+  /** Reads the name of a consumer group or of a consumer. */
+  name(): string {
+    const name = this.text();
+    if (name.length > this.#longestName) throw new TooLargeDump('a name is too long');
+    return name;
   }
 
   int64(): Integer {

@@ -69,17 +69,19 @@ export function* restoreInSteps(
   data: string,
   deadlineAt: DeadlineAt | null,
   longestText?: number,
+  longestName?: number,
 ): Pausing<Value | ErrorReply | null> {
-  return (yield* isDumpInSteps(data)) ? yield* readDump(data, deadlineAt, longestText) : null;
+  return (yield* isDumpInSteps(data)) ? yield* readDump(data, deadlineAt, longestText, longestName) : null;
 }
 
 function* readDump(
   data: string,
   deadlineAt: DeadlineAt | null,
   longestText?: number,
+  longestName?: number,
 ): Pausing<Value | ErrorReply> {
   try {
-    return yield* readValue(new RdbReader(withoutFoot(data), longestText), deadlineAt);
+    return yield* readValue(new RdbReader(withoutFoot(data), longestText, longestName), deadlineAt);
   } catch (cause) {
     if (cause instanceof TooLargeDump) return STRING_TOO_LONG;
     if (cause instanceof RangeError) return BAD_FORMAT;

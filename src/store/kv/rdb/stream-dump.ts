@@ -92,7 +92,7 @@ const readId = (reader: RdbReader): StreamId => {
 
 function readGroup(reader: RdbReader, stream: StreamValue, kind: number, hasGivenTimes: boolean): void {
   const isOld = kind === KIND.stream5;
-  const name = reader.text();
+  const name = reader.name();
   const lastId = readId(reader);
   const read = isOld ? countUpTo(stream, lastId) : reader.length();
   const group = new Group(lastId, read === null || read === UNKNOWN_COUNT ? null : Number(read));
@@ -104,7 +104,7 @@ function readGroup(reader: RdbReader, stream: StreamValue, kind: number, hasGive
     pending.set(id, { deliveredMs, deliveries: Number(reader.length()) });
   }
   for (let left = reader.count(); left > 0; left--) {
-    const consumerName = reader.text();
+    const consumerName = reader.name();
     if (group.consumer(consumerName) !== undefined) throw new RangeError('a consumer comes twice');
     const consumer = group.see(consumerName, Number(reader.int64()));
     // −1 means never.

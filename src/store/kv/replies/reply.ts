@@ -148,6 +148,19 @@ export function replySize(reply: Reply): number {
   }
 }
 
+/** Memory of a list in a reply, and of any other object, beyond what `replySize` counts. */
+export const LIST_BYTES = 128;
+const OBJECT_BYTES = 32;
+
+/** Estimates the memory of the objects of a reply. A reply of many short lists needs several times its `replySize`. */
+export function replyOverhead(reply: Reply): number {
+  if (typeof reply !== 'object' || reply === null) return 0;
+  if (!isArrayReply(reply) && !('items' in reply)) return OBJECT_BYTES;
+  let total = LIST_BYTES;
+  for (const item of isArrayReply(reply) ? reply : reply.items) total += replyOverhead(item);
+  return total;
+}
+
 function itemsSize(items: readonly Reply[]): number {
   let total = 16;
   for (const item of items) total += replySize(item);

@@ -4,6 +4,9 @@
  * @module
  */
 
+/** Estimated memory of a compiled token. */
+export const TOKEN_BYTES = 256;
+
 const MAX_ENTRIES = 1000;
 const MAX_BYTES = 32 * 1024 * 1024;
 

@@ -8,8 +8,17 @@ import { replaceCharged } from '../../lua/long-texts.js';
 import type { Machine } from '../../lua/machine.js';
 import type { Value } from '../../lua/value.js';
 import { LuaTable } from '../../lua/value.js';
+import { ownText } from '../bytes/latin1.js';
 import { formatDouble } from '../numbers/double.js';
-import { error, isArrayReply, pairsOf, type Reply, simple, type TaggedReply } from '../replies/reply.js';
+import {
+  error,
+  isArrayReply,
+  LIST_BYTES,
+  pairsOf,
+  type Reply,
+  simple,
+  type TaggedReply,
+} from '../replies/reply.js';
 
 export type Protocol = 2 | 3;
 
@@ -98,6 +107,8 @@ function converted(value: Value, script: Script, depth: number): Reply {
   }
   if (!(value instanceof LuaTable)) return null;
   if (depth > MAX_DEPTH) throw TOO_DEEP;
+  // A table can hold the same table many times, and the reply has a copy for each time.
+  script.machine.chargeBytes(LIST_BYTES);
   return taggedReply(value, script, depth) ?? arrayReply(value, script, depth);
 }
 
@@ -157,9 +168,11 @@ function textsAtStart({ array }: LuaTable): Reply[] {
 function arrayReply(table: LuaTable, script: Script, depth: number): Reply {
   const items = textsAtStart(table);
   script.machine.takeSteps(items.length);
-  for (let at = items.length + 1; ; at++) {
+  const texts = items.length;
+  for (let at = texts + 1; ; at++) {
     const value = table.get(at);
-    if (value === undefined) return items;
+    // An array that has grown reserves memory for more items. Its copy does not.
+    if (value === undefined) return items.length === texts ? items : items.slice();
     items.push(converted(value, script, depth + 1));
   }
 }
@@ -170,4 +183,13 @@ function integerOf(value: number): number | bigint {
   if (!(Math.abs(value) < 2 ** 63)) return SMALLEST_INTEGER;
   const whole = Math.trunc(value) + 0;
   return Number.isSafeInteger(whole) ? whole : BigInt(whole);
+}
+
+/** Returns an equal reply whose texts keep no longer strings alive. */
+export function ownReply(reply: Reply): Reply {
+  if (typeof reply === 'string') return ownText(reply);
+  if (typeof reply !== 'object' || reply === null) return reply;
+  if (isArrayReply(reply)) return reply.map(ownReply);
+  if ('items' in reply) return { ...reply, items: reply.items.map(ownReply) };
+  return 'text' in reply ? { ...reply, text: ownText(reply.text) } : reply;
 }

@@ -22,6 +22,10 @@ export interface LoadedLibrary {
   readonly functions: readonly string[];
 }
 
+/** A short text can compute many long names of functions. Each is kept twice. */
+const bytesOf = ({ name, text, functions }: LoadedLibrary): number =>
+  functions.reduce((sum, each) => sum + 2 * each.length, text.length + name.length);
+
 export interface ScriptsCopy {
   readonly scripts: readonly LoadedScript[];
   readonly libraries: readonly LoadedLibrary[];
@@ -95,14 +99,14 @@ export class LoadedScripts {
     this.deleteLibrary(library.name);
     this.#libraries.set(library.name, library);
     for (const name of library.functions) this.#owners.set(name.toLowerCase(), library);
-    this.#byteSize += library.text.length + library.name.length;
+    this.#byteSize += bytesOf(library);
   }
 
   deleteLibrary(name: string): boolean {
     const library = this.#libraries.get(name);
     if (library === undefined) return false;
     for (const each of library.functions) this.#owners.delete(each.toLowerCase());
-    this.#byteSize -= library.text.length + name.length;
+    this.#byteSize -= bytesOf(library);
     return this.#libraries.delete(name);
   }
 

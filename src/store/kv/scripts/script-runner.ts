@@ -4,13 +4,13 @@
  * @module
  */
 import type { Globals } from '../../lua/closures.js';
-import { Interpreter, protect } from '../../lua/interpreter.js';
+import { type Compiled, Interpreter, protect } from '../../lua/interpreter.js';
 import { LimitReached, type Limits, type Machine } from '../../lua/machine.js';
 import { toText } from '../../lua/operations.js';
 import { first, LuaError, LuaFunction, LuaTable, type Value } from '../../lua/value.js';
 import { error, type Reply, replySize } from '../replies/reply.js';
-import { BoundedCache } from './bounded-cache.js';
-import { toReply } from './convert-replies.js';
+import { BoundedCache, TOKEN_BYTES } from './bounded-cache.js';
+import { ownReply, toReply } from './convert-replies.js';
 import { addLog, type RunningScript, redisLibrary, type ScriptCommands } from './redis-library.js';
 import { type RegisteredFunction, registration } from './register-function.js';
 import { sha1 } from './sha1.js';
@@ -39,8 +39,6 @@ function globalsWithout(globals: LuaTable, names: readonly string[]): void {
 
 const SCRIPT_CHUNK = 'user_script';
 const FUNCTION_CHUNK = 'user_function';
-/** Estimated memory of a compiled token. */
-const TOKEN_BYTES = 256;
 /** Limits for compiling, which does not count towards the limits of a run. */
 const AMPLE: Limits = { steps: 2 ** 30 - 1, bytes: 2 ** 30 - 1 };
 /** Limits of FUNCTION LOAD. They do not depend on the configured limits of scripts. */
@@ -62,19 +60,26 @@ export interface Run {
 /** `server` is the name that Valkey uses. */
 const LIBRARY_NAMES = ['redis', 'server'] as const;
 
+/** The texts of a reply may be parts of any strings of its script. They are copied if they could keep much more memory alive than their own size. */
+const MAX_KEPT_FACTOR = 3;
+const MAX_KEPT_BYTES = 4096;
+
 const RUN_NAMES = ['KEYS', 'ARGV'];
 
 export class ScriptRunner {
   readonly #interpreter = new Interpreter({ caught: messageOf });
   #running: RunningScript | null = null;
-  readonly #compiled = new BoundedCache<LuaFunction>();
-  readonly #compiledLibraries = new BoundedCache<LuaFunction>();
+  readonly #compiled = new BoundedCache<Compiled>();
+  readonly #compiledLibraries = new BoundedCache<Compiled>();
   readonly #names = new BoundedCache<string>();
   /** Globals of functions. While their library is loaded, functions see other globals than when they run. */
   readonly #functionGlobals: Globals;
   readonly #loadGlobals: LuaTable;
   readonly #runGlobals: LuaTable;
   readonly #registration = registration(this.#interpreter, () => this.#script().level < 3);
+
+  /** Tokens of the last text that was checked, run or loaded. Null if it did not compile. */
+  tokensCompiled: number | null = null;
 
   /** @param isLegacy see `Machine.isLegacy` */
   constructor(isLegacy = false) {
@@ -154,12 +159,15 @@ export class ScriptRunner {
       const result = first(start());
       const { machine } = interpreter;
       const reply = toReply(result, { machine, protocol: script.protocol });
+      if (machine.isLegacy) return reply;
       // A table can hold the same long string many times, and the reply contains it each time.
-      if (!machine.isLegacy && replySize(reply) > run.limits.bytes)
+      const bytes = replySize(reply);
+      if (bytes > run.limits.bytes)
         throw new LimitReached('bytes', `reply is larger than ${run.limits.bytes} bytes`);
-      return reply;
+      const seenBytes = run.args.reduce((sum, arg) => sum + arg.length, run.limits.bytes - machine.bytes);
+      return seenBytes > MAX_KEPT_FACTOR * bytes + MAX_KEPT_BYTES ? ownReply(reply) : reply;
     } catch (problem) {
-      return failure(problem, run.name);
+      return ownReply(failure(problem, run.name));
     } finally {
       this.#running = null;
       interpreter.machine.carried = undefined;
@@ -197,13 +205,15 @@ export class ScriptRunner {
   #compile(text: string, chunk: string): LuaFunction | string {
     const cache = chunk === SCRIPT_CHUNK ? this.#compiled : this.#compiledLibraries;
     const present = cache.get(text);
-    if (present !== undefined) return present;
+    this.tokensCompiled = present?.tokens ?? null;
+    if (present !== undefined) return present.main;
     const globals = chunk === FUNCTION_CHUNK ? this.#functionGlobals : undefined;
     this.#interpreter.begin(AMPLE);
     try {
-      const { main, tokens } = this.#interpreter.compileCounted(text, chunk, globals);
-      cache.set(text, main, TOKEN_BYTES * tokens);
-      return main;
+      const compiled = this.#interpreter.compileCounted(text, chunk, globals);
+      cache.set(text, compiled, TOKEN_BYTES * compiled.tokens);
+      this.tokensCompiled = compiled.tokens;
+      return compiled.main;
     } catch (problem) {
       if (problem instanceof LuaError) return String(problem.value);
       throw problem;

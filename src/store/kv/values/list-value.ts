@@ -10,6 +10,10 @@ import { ItemDeque } from './item-deque.js';
 
 export type ListEnd = 'head' | 'tail';
 
+/** A move hashes each item twice. Number of bytes that it hashes in the time of one step, and in the time that it needs for an empty item. */
+const MOVED_BYTES_A_STEP = 256;
+const MOVED_ITEM_BYTES = 64;
+
 /** Pushes, pops and access by position take constant time. */
 export class ListValue implements Collection {
   readonly type = 'list';
@@ -94,12 +98,12 @@ export class ListValue implements Collection {
   }
 
   /** Inserts `item` before the item at `position`, which may be the length of the list. Moves the shorter part of the list, in steps. */
-  *insertAt(position: number, item: string): Pausing<void> {
+  *insertAt(position: number, item: string, meter = { steps: 0 }): Pausing<void> {
     const { length } = this.#items;
     const end = position <= length / 2 ? 'head' : 'tail';
     const moved = yield* this.take(end, end === 'head' ? position : length - position);
     this.#push(end, item);
-    yield* this.#putBack(end, moved);
+    yield* this.#putBack(end, moved, meter);
   }
 
   /**
@@ -107,13 +111,13 @@ export class ListValue implements Collection {
    *
    * @param positions at least one position inside the list, in ascending order
    */
-  *removeAt(positions: readonly number[]): Pausing<void> {
+  *removeAt(positions: readonly number[], meter = { steps: 0 }): Pausing<void> {
     const { length } = this.#items;
     const first = positions[0] ?? 0;
     const last = positions.at(-1) ?? 0;
     const end = last < length - first ? 'head' : 'tail';
     const moved = yield* this.take(end, end === 'head' ? last + 1 : length - first, positions);
-    yield* this.#putBack(end, moved);
+    yield* this.#putBack(end, moved, meter);
   }
 
   /**
@@ -163,12 +167,16 @@ export class ListValue implements Collection {
     else this.pushTail(item);
   }
 
-  /** Adds items that `take` returned back to the same end. */
-  *#putBack(end: ListEnd, items: readonly string[]): Pausing<void> {
+  /** Adds items that `take` returned back to the same end, and counts the time of the move. */
+  *#putBack(end: ListEnd, items: readonly string[], meter: { steps: number }): Pausing<void> {
+    const bytesBefore = this.#byteSize;
     for (let at = items.length - 1; at >= 0; at--) {
       this.#push(end, items[at] ?? '');
       if (at % SEEN_IN_A_STEP === 0) yield;
     }
+    meter.steps += Math.floor(
+      (items.length * MOVED_ITEM_BYTES + this.#byteSize - bytesBefore) / MOVED_BYTES_A_STEP,
+    );
   }
 
   #added(item: string): void {

@@ -115,4 +115,11 @@ test('combining a small and a large set takes no steps, so nothing is copied', (
   assert.not(isReply(replica.machine.beginRead(['sdiff', 'large', 'small'])));
 });
 
+test('the names that a library computes count as data', () => {
+  const library = (at: number): string =>
+    `#!lua name=l${at}\nfor i = 1, 150 do redis.register_function(('x'):rep(4000) .. ${at} .. '_' .. i, function() end) end`;
+  const replies = limited(2).runAll(times(3, at => ['function', 'load', library(at)]));
+  assert.equal(replies.map(isOom), [false, false, true]);
+});
+
 test.run();

@@ -5,9 +5,10 @@
  */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
+import { sampleData } from '../../../../bench/loads/command-samples.js';
 import { finish } from '../../../../src/store/kv/execution/steps.js';
 import { isErrorReply, OK, type Reply } from '../../../../src/store/kv/replies/reply.js';
-import { appendWords, Replica, type Words } from '../replica.js';
+import { appendWords, Replica, takeChunks, type Words } from '../replica.js';
 
 const errorOf = (reply: Reply | undefined): string =>
   reply !== undefined && isErrorReply(reply) ? reply.text : 'no error';
@@ -59,6 +60,114 @@ test('a read-only script has the configured limits', () => {
   replica.machine.readLimits = { steps: 1000, bytes: 1000 };
   assert.match(errorOf(replica.read('eval_ro', 'while true do end', '0')), 'more than 1000 steps');
   assert.match(errorOf(replica.read('eval_ro', "return ('x'):rep(2000)", '0')), 'more than 1000 bytes');
+});
+
+/** Values that take long to walk. */
+const WALKED: readonly Words[] = [
+  ...sampleData(5000),
+  ['setbit', 'bits', '8000000', '1'],
+  ['xreadgroup', 'group', 'g', 'c', 'streams', 'stream', '>'],
+  ...members(300).map(name => ['xgroup', 'create', 'groups', name, '0', 'mkstream']),
+];
+const WALKS = [
+  'lrem list 0 none',
+  'lpos list none',
+  'linsert list before m2500 x',
+  'bitcount bits',
+  'bitpos bits 1',
+  'digest bits',
+  'delex bits ifdeq 0000000000000000',
+  'set bits x ifdeq 0000000000000000',
+  'copy zset other replace',
+  'zrangestore other zset 0 2000',
+  'zlexcount zset [a [z',
+  'geosearch geo fromlonlat 0 0 byradius 20000 km count 1',
+  'xpending stream g idle 99999999 - + 1',
+  'xautoclaim stream g d 99999999 0 count 1000',
+  'xtrim stream maxlen 1 acked',
+  'xadd groups * f v',
+  'sunionstore other set set3',
+].map(line => line.split(' '));
+
+/** Scripts that leave `steps` of the time of their entry. */
+function leaving(steps: number): Words[] {
+  // The insertion pays a step for four places, and then fails, because the table is read-only.
+  const almost = `table.insert(string, -${4 * (3_000_000 - steps)}, 1)`;
+  return [...copies<Words>(31, ['eval', LONGEST, '0']), ['eval', almost, '0']];
+}
+
+test('a command that walks a large value uses the time of its entry, alike on every replica', () => {
+  const [quiet, busy, old] = [new Replica(), new Replica(), new Replica(undefined, 4)];
+  for (const replica of [quiet, old]) replica.runAll(WALKED);
+  busy.apply(quiet.lastBatch);
+  for (const words of WALKS) {
+    const commands = [...leaving(20_000), ...copies(40, words)];
+    const replies = quiet.runAll(commands);
+    const executed = replies.slice(32).findIndex(isBusy);
+    assert.ok(executed > 0, `${words.join(' ')}: ${executed}`);
+    assert.equal(busy.apply(quiet.lastBatch, () => void busy.read('bitcount', 'bits')).replies, replies);
+  }
+  assert.not(old.runAll([...leaving(0), ...WALKS, ...WALKS]).some(isBusy));
+  assert.is(busy.machine.hash(), quiet.machine.hash());
+});
+
+test('a command that ends early pays only for what it has read', () => {
+  const replica = new Replica();
+  replica.runAll(WALKED);
+  const early = [
+    'lpos list m1',
+    'lrem list -1 m4999',
+    'rpush list m4999',
+    'bitcount bits 0 9',
+    'bitpos bits 0',
+    'zrangestore other zset 0 1',
+    'geosearch geo frommember m1 byradius 1 km',
+    'xautoclaim stream g d 0 0 count 1',
+  ];
+  const commands = copies(40, early)
+    .flat()
+    .map(line => line.split(' '));
+  assert.not(replica.runAll([...leaving(20_000), ...commands]).some(isBusy));
+});
+
+test('compiling counts once for each script of an entry, whatever a replica has compiled before', () => {
+  const script = (at: number): string => `return {${'1,'.repeat(200)}${at}}`;
+  const [cold, warm] = [new Replica(), new Replica()];
+  const distinct = Array.from({ length: 20 }, (_, at) => script(at));
+  for (const text of distinct) warm.read('eval_ro', text, '0');
+  for (const wordsOf of [(text: string) => ['eval', text, '0'], (text: string) => ['script', 'load', text]]) {
+    const replies = cold.runAll([...leaving(100_000), ...distinct.map(wordsOf)]);
+    assert.ok(replies.findIndex(isBusy) > 33);
+    assert.equal(warm.apply(cold.lastBatch).replies, replies);
+    assert.not(cold.runAll([...leaving(100_000), ...copies(20, wordsOf(script(0)))]).some(isBusy));
+    warm.apply(cold.lastBatch);
+  }
+});
+
+test('a new group, consumer, library or function cannot have a very long name, and an old one keeps working', () => {
+  const name = 'n'.repeat(4097);
+  const stream: Words[] = [
+    ['xadd', 'x', '1-0', 'f', 'v'],
+    ['xgroup', 'create', 'x', 'g', '0'],
+  ];
+  const naming: Words[] = [
+    ['xgroup', 'create', 'x', name, '0'],
+    ['xgroup', 'createconsumer', 'x', 'g', name],
+    ['xreadgroup', 'group', 'g', name, 'streams', 'x', '>'],
+    ['xclaim', 'x', 'g', name, '0', '1-0'],
+    ['xautoclaim', 'x', 'g', name, '0', '0'],
+    ['function', 'load', `#!lua name=${name}\nredis.register_function('f', function() end)`],
+    ['function', 'load', `#!lua name=l\nredis.register_function('${name}', function() return 1 end)`],
+  ];
+  const [old, replica] = [new Replica(undefined, 4), new Replica()];
+  assert.not(old.runAll([...stream, ...naming]).some(isErrorReply));
+  replica.runAll(stream);
+  for (const reply of replica.runAll(naming)) assert.match(errorOf(reply), 'exceeds the limit of 4096 bytes');
+  assert.match(errorOf(replica.run('restore', 'y', '0', String(old.run('dump', 'x')))), 'exceeds');
+  replica.restore(takeChunks(old.machine, 65_536));
+  assert.equal(replica.read('xpending', 'x', 'g'), [1, '1-0', '1-0', [[name, '1']]]);
+  const replies = replica.runAll([...naming.slice(1, 5), ['fcall', name, '0']]);
+  assert.equal(replies.map(isErrorReply), copies(5, false));
 });
 
 test('a command that names a large key thousands of times is rejected', () => {

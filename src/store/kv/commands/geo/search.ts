@@ -5,13 +5,14 @@
  */
 
 import type { Begin, Context, Steps } from '../../execution/command.js';
+import { BYTES_A_STEP } from '../../execution/command-costs.js';
 import { WRONG } from '../../execution/context.js';
+import type { StepMeter } from '../../execution/step-meter.js';
 import { firstStep } from '../../execution/steps.js';
 import { CHANGED_IN_A_STEP, type Pausing, STEP_ELEMENTS } from '../../pausing.js';
 import { WRONG_TYPE } from '../../replies/error-replies.js';
 import { EMPTY_ARRAY, type ErrorReply, error, type Reply } from '../../replies/reply.js';
 import { orderNumbers } from '../../sorting.js';
-import type { Store } from '../../store/store.js';
 import { SortedSetValue } from '../../values/sorted-set-value.js';
 import { storeResult } from '../sorted-sets/result.js';
 import { cellsAround, distanceInside } from './geo-area.js';
@@ -52,6 +53,7 @@ function* findAround(
   centre: Position,
   { shape }: MeasuredShape,
   limit: number,
+  meter: StepMeter,
 ): Pausing<Found> {
   const found: Found = { members: [], scores: [], distances: [] };
   const { members, scores, distances } = found;
@@ -75,6 +77,7 @@ function* findAround(
     for (let from = start; from < end && members.length < limit; from += STEP_ELEMENTS) {
       const to = Math.min(end, from + STEP_ELEMENTS);
       source.visit(from, to, look);
+      meter.steps += to - from;
       seen += to - from;
       if (seen < STEP_ELEMENTS) continue;
       seen = 0;
@@ -100,18 +103,18 @@ function answer(
   if (set === undefined || centre === null || area === null) {
     return storeAt === null ? EMPTY_ARRAY : storeResult(context.store, storeAt, new SortedSetValue());
   }
-  return firstStep(answerAround(context.store, set, centre, area, options));
+  return firstStep(answerAround(context, set, centre, area, options));
 }
 
 function* answerAround(
-  store: Store,
+  { store, meter }: Context,
   set: SortedSetValue,
   centre: Position,
   area: MeasuredShape,
   options: SearchOptions,
 ): Steps {
   const { count, isAny, storeAt } = options;
-  const found = yield* findAround(set, centre, area, isAny ? count : Number.POSITIVE_INFINITY);
+  const found = yield* findAround(set, centre, area, isAny ? count : Number.POSITIVE_INFINITY, meter);
   const { members, scores, distances } = found;
   const order = yield* inOrder(distances, options.order ?? (Number.isFinite(count) && !isAny ? 'ASC' : null));
   const result = new SortedSetValue();
@@ -123,6 +126,7 @@ function* answerAround(
     if (storeAt === null) replies.push(describe(member, score, distance / area.unit, options));
     else result.set(member, options.storesDistance ? distance / area.unit : score);
   }
+  meter.steps += result.size + Math.floor(result.byteSize / BYTES_A_STEP);
   return storeAt === null ? replies : storeResult(store, storeAt, result);
 }
 

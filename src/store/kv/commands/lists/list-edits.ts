@@ -5,9 +5,11 @@
  */
 
 import type { Command, Context, Steps } from '../../execution/command.js';
+import { BYTES_A_STEP } from '../../execution/command-costs.js';
 import { WRONG } from '../../execution/context.js';
 import { ONE_KEY } from '../../execution/key-places.js';
 import { restReach } from '../../execution/reach.js';
+import type { StepMeter } from '../../execution/step-meter.js';
 import { finish, firstStep, inSteps } from '../../execution/steps.js';
 import { MIN_INT64, parseInteger, parsePosition } from '../../numbers/integer.js';
 import { LONG_ELEMENTS, type Pausing, SEEN_IN_A_STEP } from '../../pausing.js';
@@ -27,30 +29,49 @@ const RANK_IS_ZERO = error(
     'or use negative to start from the end of the list',
 );
 
-/** Yields the positions of `item` among the first `reach` items, from the head, or from the tail if `fromTail`. `undefined` is a pause. */
-function* placesOf(
-  list: ListValue,
-  item: string,
-  fromTail: boolean,
-  reach = Number.POSITIVE_INFINITY,
-): Generator<number | undefined, void> {
-  const { size } = list;
-  const end = Math.min(size, reach);
-  for (let seen = 0; seen < end; seen++) {
-    const place = fromTail ? size - 1 - seen : seen;
-    if (list.at(place) === item) yield place;
-    if ((seen + 1) % SEEN_IN_A_STEP === 0) yield;
-  }
+/** Number of items that a search compares in the time of one step. */
+const COMPARED_A_STEP = 16;
+
+interface Wanted {
+  readonly item: string;
+  readonly fromTail: boolean;
+  /** Number of positions after which the search ends. */
+  readonly max: number;
+  /** Number of items after which the search ends. */
+  readonly reach?: number;
 }
 
-/** Returns the first `max` positions. */
-function* firstPlaces(places: Iterable<number | undefined>, max: number): Pausing<number[]> {
+/** Returns the positions of an item, in the order of the search. */
+function* placesOf(list: ListValue, wanted: Wanted, meter: StepMeter): Pausing<number[]> {
+  const end = Math.min(list.size, wanted.reach ?? Number.POSITIVE_INFINITY);
   const found: number[] = [];
-  for (const place of places) {
-    if (place === undefined) yield;
-    else if (found.push(place) === max) break;
+  for (let seen = 0; seen < end && found.length < wanted.max; seen += SEEN_IN_A_STEP) {
+    if (seen > 0) yield;
+    meter.steps += searchPart(list, wanted, seen, Math.min(end, seen + SEEN_IN_A_STEP), found);
   }
   return found;
+}
+
+/** Adds the positions in one part of the search to `found`. Returns the steps that it took. */
+function searchPart(
+  list: ListValue,
+  { item, fromTail, max }: Wanted,
+  start: number,
+  end: number,
+  found: number[],
+): number {
+  const last = list.size - 1;
+  // Only items of the same length are compared byte by byte.
+  let sameLengths = 0;
+  let seen = start;
+  for (; seen < end && found.length < max; seen++) {
+    const place = fromTail ? last - seen : seen;
+    const other = list.at(place);
+    if (other?.length !== item.length) continue;
+    sameLengths++;
+    if (other === item) found.push(place);
+  }
+  return Math.floor((seen - start) / COMPARED_A_STEP + (sameLengths * item.length) / (4 * BYTES_A_STEP));
 }
 
 /** Whether a change that moves this many items runs in steps. */
@@ -63,17 +84,17 @@ function lrem(context: Context, args: readonly string[]): Reply | Steps {
   const list = held(context, key, 'list');
   if (list === undefined) return 0;
   if (list === WRONG) return WRONG_TYPE;
-  return firstStep(removeItems(context.store, list, item, count));
+  return firstStep(removeItems(context, list, item, count));
 }
 
-function* removeItems(store: Store, list: Held<'list'>, item: string, count: number): Steps {
+function* removeItems({ store, meter }: Context, list: Held<'list'>, item: string, count: number): Steps {
   const max = count === 0 ? Number.POSITIVE_INFINITY : Math.abs(count);
-  const places = yield* firstPlaces(placesOf(list.value, item, count < 0), max);
+  const places = yield* placesOf(list.value, { item, fromTail: count < 0, max }, meter);
   const [one, other] = [places[0] ?? 0, places.at(-1) ?? 0];
   if (places.length === 0) return 0;
   if (count < 0) places.reverse();
   const moved = Math.min(Math.max(one, other), list.value.size - Math.min(one, other));
-  yield* changeInSteps(store, list, isLongMove(moved), value => value.removeAt(places));
+  yield* changeInSteps(store, list, isLongMove(moved), value => value.removeAt(places, meter));
   return places.length;
 }
 
@@ -124,16 +145,24 @@ function linsert(context: Context, args: readonly string[]): Reply | Steps {
   const list = held(context, key, 'list');
   if (list === undefined) return 0;
   if (list === WRONG) return WRONG_TYPE;
-  return firstStep(insertItem(context.store, list, pivot, side === 'AFTER' ? 1 : 0, item));
+  return firstStep(insertItem(context, list, pivot, side === 'AFTER' ? 1 : 0, item));
 }
 
 /** @param distance 0 to insert before the pivot, 1 to insert after it */
-function* insertItem(store: Store, list: Held<'list'>, pivot: string, distance: number, item: string): Steps {
-  const [place] = yield* firstPlaces(placesOf(list.value, pivot, false), 1);
+function* insertItem(
+  { store, meter }: Context,
+  list: Held<'list'>,
+  pivot: string,
+  distance: number,
+  item: string,
+): Steps {
+  const [place] = yield* placesOf(list.value, { item: pivot, fromTail: false, max: 1 }, meter);
   if (place === undefined) return -1;
   const { size } = list.value;
   const moved = Math.min(place, size - place);
-  yield* changeInSteps(store, list, isLongMove(moved), value => value.insertAt(place + distance, item));
+  yield* changeInSteps(store, list, isLongMove(moved), value =>
+    value.insertAt(place + distance, item, meter),
+  );
   return size + 1;
 }
 
@@ -171,13 +200,14 @@ function lpos(context: Context, args: readonly string[]): Reply | Steps {
   if (list === WRONG) return WRONG_TYPE;
   if (list === undefined) return search.count === null ? NIL : EMPTY_ARRAY;
   const isLong = Math.min(list.size, search.reach) > LONG_ELEMENTS;
-  return isLong ? findItem(list.copy(), item, search) : finish(findItem(list, item, search));
+  const steps = findItem(isLong ? list.copy() : list, item, search, context.meter);
+  return isLong ? steps : finish(steps);
 }
 
-function* findItem(list: ListValue, item: string, { rank, count, reach }: Search): Steps {
+function* findItem(list: ListValue, item: string, { rank, count, reach }: Search, meter: StepMeter): Steps {
   const passed = Math.abs(rank) - 1;
   const max = count === 0 ? Number.POSITIVE_INFINITY : passed + (count ?? 1);
-  const places = yield* firstPlaces(placesOf(list, item, rank < 0, reach), max);
+  const places = yield* placesOf(list, { item, fromTail: rank < 0, max, reach }, meter);
   const found = places.slice(passed);
   return count === null ? (found[0] ?? NIL) : found;
 }

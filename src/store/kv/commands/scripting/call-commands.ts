@@ -4,6 +4,7 @@
  * @module
  */
 
+import { ownText } from '../../bytes/latin1.js';
 import type { Context } from '../../execution/command.js';
 import { type Command, hasRightArity, isGrowing, keysOf } from '../../execution/command.js';
 import { BYTES_A_STEP, stepsOf } from '../../execution/command-costs.js';
@@ -66,6 +67,7 @@ export class ScriptCalls implements ScriptCommands {
   /** Keys that the call of the script names. */
   readonly #keys: readonly string[];
   #hasWritten = false;
+  #copiedBytes = 0;
 
   constructor(context: Context, isReadOnly: boolean, keys: readonly string[]) {
     this.#context = context;
@@ -91,23 +93,38 @@ export class ScriptCalls implements ScriptCommands {
     const fullness = mayAdd ? this.#fullness() : null;
     if (fullness !== null) return fullness;
     const { machine } = context.runner;
-    machine.takeSteps(stepsOf(context, command, args));
+    const steps = stepsOf(context, command, args);
+    machine.takeSteps(steps);
     const { shared } = context.databases;
     shared.cause = command.name;
     shared.args = args;
     const { changeCount } = shared;
     const bytesBefore = mayAdd ? context.store.byteSize : 0;
     const { meter } = context;
+    meter.steps += steps;
     const measured = meter.steps;
-    const reply = command.execute(context, args);
+    const reply = command.execute(context, command.access === 'write' ? this.#toStore(args) : args);
     // Removing an expired key counts too. It happens on every replica alike.
     this.#hasWritten ||= shared.changeCount !== changeCount;
     this.#report(words);
-    // The time to match a pattern or to create a value is known only afterwards.
+    // The time to search a value, to match a pattern or to create a value is known only afterwards.
     machine.chargeSteps(meter.steps - measured);
     if (mayAdd)
       machine.takeSteps(Math.floor(Math.max(context.store.byteSize - bytesBefore, 0) / BYTES_A_STEP));
     return isErrorReply(reply) ? asCalled(reply) : reply;
+  }
+
+  /**
+   * Copies arguments that a command may store, because they may be parts of much longer strings. A script can name one string thousands of times,
+   * so the copies have a limit. It applies to each call if the data limit stops further calls, and otherwise to the run.
+   */
+  #toStore(args: readonly string[]): string[] {
+    const { isBounded, scriptLimits } = this.#context;
+    if (isBounded) this.#copiedBytes = 0;
+    return args.map(arg => {
+      this.#copiedBytes += arg.length;
+      return this.#copiedBytes > scriptLimits.bytes ? arg : ownText(arg);
+    });
   }
 
   /** As in Redis, a script that has written goes on in a full store, so that it does not end half done. Here it stops at the end of the reserve. */

@@ -3,25 +3,35 @@
  *
  * @module
  */
+import { ownText } from '../../bytes/latin1.js';
 import type { Context } from '../../execution/command.js';
+import { RESULT_TOO_LARGE } from '../../execution/entry-budget.js';
+import { NAME_TOO_LONG } from '../../limits.js';
 import { type ErrorReply, error } from '../../replies/reply.js';
 import { wordsOfFirstLine } from '../../scripts/first-line.js';
 import { BAD_NAME, NAME, type RegisteredFunction } from '../../scripts/register-function.js';
 import { LOAD_LIMITS } from '../../scripts/script-runner.js';
 
+/** Has no callback, which would keep all variables of the library in memory. */
+type ListedFunction = Omit<RegisteredFunction, 'callback'>;
+
 export interface Library {
   readonly name: string;
   readonly text: string;
-  readonly functions: readonly RegisteredFunction[];
+  readonly functions: readonly ListedFunction[];
 }
 
 /** Returns all libraries in the order in which they were added. */
 export function librariesOf(context: Context): Library[] | ErrorReply {
   const libraries: Library[] = [];
+  let bytesLeft = context.maxResultBytes;
   for (const { name, text } of context.scripts.libraries()) {
     if (isOutOfTime(context)) return error(`ERR ${TOO_LONG}`);
-    const functions = load(context, text);
-    libraries.push({ name, text, functions: typeof functions === 'string' ? [] : functions });
+    const loaded = load(context, text);
+    const functions = typeof loaded === 'string' ? [] : loaded;
+    for (const each of functions) bytesLeft -= each.name.length + (each.description?.length ?? 0);
+    if (bytesLeft < 0) return RESULT_TOO_LARGE;
+    libraries.push({ name, text, functions });
   }
   return libraries;
 }
@@ -29,13 +39,25 @@ export function librariesOf(context: Context): Library[] | ErrorReply {
 const TOO_LONG = 'the code of the libraries has run too long';
 
 /** One command can run the code of thousands of libraries. It has at least the time of one entry. */
-const isOutOfTime = ({ isBounded, meter }: Context): boolean => isBounded && meter.steps > 3 * meter.maxSteps;
+const isOutOfTime = ({ isBounded, meter }: Context): boolean => isBounded && meter.isSpent(3);
 
-function load({ runner, meter }: Context, text: string): readonly RegisteredFunction[] | string {
+function load({ runner, meter }: Context, text: string): readonly ListedFunction[] | string {
   const functions = runner.load(text);
   // After a syntax error, the steps are those of an earlier run or of the compiler.
-  meter.steps += text.length + (typeof functions === 'string' ? LOAD_LIMITS.steps : runner.stepsTaken);
-  return functions;
+  meter.scriptSteps += typeof functions === 'string' ? LOAD_LIMITS.steps : runner.stepsTaken;
+  meter.countCompiling(text, runner.tokensCompiled);
+  if (typeof functions === 'string') return ownText(functions);
+  // Many functions can have the same long description, so the copies have a limit.
+  let copiedBytes = 0;
+  const copy = (part: string): string => {
+    copiedBytes += part.length;
+    return copiedBytes > LOAD_LIMITS.bytes ? part : ownText(part);
+  };
+  return functions.map(({ name, description, flags }) => ({
+    name: copy(name),
+    description: description === null ? null : copy(description),
+    flags,
+  }));
 }
 
 /** Adds a library. Returns an error text if that fails. */
@@ -48,12 +70,14 @@ export function addLibrary(
   const name = readName(text);
   if (typeof name !== 'string') return name.problem;
   if (!NAME.test(name)) return BAD_NAME;
+  if (context.isNameTooLong(name)) return NAME_TOO_LONG;
   if (!mayReplace && scripts.library(name) !== undefined) return `Library '${name}' already exists`;
   if (isOutOfTime(context)) return TOO_LONG;
   const functions = load(context, text);
   if (typeof functions === 'string') return functions;
   if (functions.length === 0) return 'No functions registered';
   for (const { name: added } of functions) {
+    if (context.isNameTooLong(added)) return NAME_TOO_LONG;
     const owner = scripts.ownerOf(added);
     if (owner !== undefined && owner.name !== name) return `Function ${added} already exists`;
   }

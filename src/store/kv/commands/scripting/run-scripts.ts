@@ -32,9 +32,8 @@ export function runScript(context: Context, call: ScriptCall): Reply {
   // Without flags in its first line, a script may write if the calling command may.
   const isReader = flags?.includes('no-writes') ?? call.isReadOnly;
   const { runner, scripts } = context;
-  // The text counts whether or not this node must compile it again.
-  context.meter.steps += call.text.length >>> 1;
   const problem = runner.check(call.text);
+  context.meter.countCompiling(call.text, runner.tokensCompiled);
   if (problem !== null) return problem;
   // A full store does not keep the text. EVALSHA then replies NOSCRIPT, and the client sends the text again.
   if (call.isNew && context.budget.growthRefusal(true) === null) scripts.add(call.name, call.text, false);
@@ -57,7 +56,7 @@ export function runFunction(
   const found = words();
   if ('kind' in found) return found;
   const functions = context.runner.load(library.text);
-  context.meter.steps += library.text.length >>> 1;
+  context.meter.countCompiling(library.text, context.runner.tokensCompiled);
   if (context.isBounded) context.countScript();
   const called = typeof functions === 'string' ? undefined : functionNamed(functions, name);
   if (called === undefined) return NO_FUNCTION;

@@ -5,13 +5,13 @@
  */
 
 import type { Begin, Context, Steps } from '../../execution/command.js';
+import { BYTES_A_STEP } from '../../execution/command-costs.js';
 import { WRONG } from '../../execution/context.js';
 import { finish } from '../../execution/steps.js';
 import { parsePosition } from '../../numbers/integer.js';
 import { LONG_ELEMENTS, STEP_ELEMENTS } from '../../pausing.js';
 import { NOT_AN_INTEGER, SYNTAX_ERROR, WRONG_TYPE } from '../../replies/error-replies.js';
 import { EMPTY_ARRAY, type ErrorReply, error, type Reply } from '../../replies/reply.js';
-import type { Store } from '../../store/store.js';
 import { SortedSetValue } from '../../values/sorted-set-value.js';
 import { keepRanks } from './keep-ranks.js';
 import { storeResult } from './result.js';
@@ -166,12 +166,16 @@ function zrangestore(context: Context, args: readonly string[]): Reply | Steps {
   const source = context.collection(from, 'zset');
   if (source === WRONG) return WRONG_TYPE;
   if (source === undefined) return storeResult(context.store, to, new SortedSetValue());
-  const steps = storePart(context.store, to, source, ranksOf(source, range));
+  const steps = storePart(context, to, source, ranksOf(source, range));
   return source.size > LONG_ELEMENTS ? steps : finish(steps);
 }
 
-function* storePart(store: Store, to: string, source: SortedSetValue, ranks: Ranks): Steps {
-  return storeResult(store, to, yield* keepRanks(source, [ranks]));
+function* storePart({ store, meter }: Context, to: string, source: SortedSetValue, ranks: Ranks): Steps {
+  const part = yield* keepRanks(source, [ranks]);
+  // A large part is a copy from which the other members were removed.
+  const touched = 2 * part.size < source.size ? part : source;
+  meter.steps += touched.size + Math.floor(touched.byteSize / BYTES_A_STEP);
+  return storeResult(store, to, part);
 }
 
 export const RANGES = {

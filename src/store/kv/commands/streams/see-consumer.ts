@@ -3,8 +3,17 @@
  *
  * @module
  */
+
 import type { Context } from '../../execution/command.js';
+import { NAME_TOO_LONG } from '../../limits.js';
+import { error } from '../../replies/reply.js';
 import type { Consumer, ConsumerGroup } from '../../values/stream/consumer-group.js';
+
+export const LONG_NAME = error(`ERR ${NAME_TOO_LONG}`);
+
+/** Whether the command would create a consumer whose name is too long. */
+export const isLongNewName = (context: Context, group: ConsumerGroup | undefined, name: string): boolean =>
+  context.isNameTooLong(name) && group?.consumer(name) === undefined;
 
 /** Returns the consumer with this name and records that it is active now. Creates the consumer if necessary. */
 export function seeConsumer(context: Context, key: string, group: ConsumerGroup, name: string): Consumer {

@@ -154,7 +154,7 @@ function xadd(context: Context, args: readonly string[]): Reply {
   const value = stream?.value ?? new StreamValue();
   if (stream !== undefined) context.store.beforeChange(stream.entry);
   value.append(id, fields);
-  const trimmed = trim === null ? 0 : trimBy(value, trim, policy);
+  const trimmed = trim === null ? 0 : trimBy(value, trim, policy, context.meter);
   if (stream === undefined) context.store.put(key, value);
   else context.store.afterChange(stream.entry);
   if (trimmed > 0) context.store.notify(key, 'xtrim');
@@ -168,7 +168,7 @@ function xtrim(context: Context, args: readonly string[]): Reply {
   if (stream === WRONG) return WRONG_TYPE;
   if (stream === undefined || options.trim === null) return 0;
   context.store.beforeChange(stream.entry);
-  const removed = trimBy(stream.value, options.trim, options.policy);
+  const removed = trimBy(stream.value, options.trim, options.policy, context.meter);
   context.store.afterChange(stream.entry);
   if (removed > 0) context.store.notify(stream.entry.key, 'xtrim');
   return removed;

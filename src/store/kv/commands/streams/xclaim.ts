@@ -8,6 +8,7 @@ import type { Command, Context, Steps } from '../../execution/command.js';
 import { WRONG } from '../../execution/context.js';
 import { ONE_KEY } from '../../execution/key-places.js';
 import { unknownReach } from '../../execution/reach.js';
+import type { StepMeter } from '../../execution/step-meter.js';
 import { firstStep, inSteps } from '../../execution/steps.js';
 import { parsePosition } from '../../numbers/integer.js';
 import { CHANGED_IN_A_STEP, type Pausing, STEP_ELEMENTS } from '../../pausing.js';
@@ -17,7 +18,7 @@ import type { Consumer, ConsumerGroup } from '../../values/stream/consumer-group
 import { FIRST_ID, formatId, type StreamId } from '../../values/stream/stream-id.js';
 import type { StreamValue } from '../../values/stream/stream-value.js';
 import { type Held, held } from '../collection-access.js';
-import { noteGiven, seeConsumer } from './see-consumer.js';
+import { isLongNewName, LONG_NAME, noteGiven, seeConsumer } from './see-consumer.js';
 import { entryReply, INVALID_ID, isStreamId, parseId, parseRangeStart } from './stream-arguments.js';
 import { noKeyOrGroup } from './xpending.js';
 
@@ -100,6 +101,7 @@ function xclaim(context: Context, args: readonly string[]): Reply | Steps {
   if (idleMs === null) return invalid('min-idle-time');
   const claim = parseClaim(rest, context.nowMs);
   if ('kind' in claim) return claim;
+  if (isLongNewName(context, group, name)) return LONG_NAME;
   return firstStep(claimEach(context, stream, group, name, idleMs, claim));
 }
 
@@ -174,6 +176,7 @@ function xautoclaim(context: Context, args: readonly string[]): Reply | Steps {
   if (stream === WRONG) return WRONG_TYPE;
   const group = stream?.value.group(groupName);
   if (stream === undefined || group === undefined) return noKeyOrGroup(key, groupName);
+  if (isLongNewName(context, group, name)) return LONG_NAME;
   const sinceMs = context.nowMs - Math.max(0, idleMs);
   return firstStep(claimIdle(context, stream, group, { ...options, name, start, sinceMs }));
 }
@@ -192,7 +195,7 @@ function* claimIdle(
   group: ConsumerGroup,
   claim: IdleClaim,
 ): Steps {
-  const { found, gone, next } = yield* lookForIdle(value, group, claim);
+  const { found, gone, next } = yield* lookForIdle(value, group, claim, context.meter);
   const replies: Reply[] = [];
   if (found.length + gone.length > 0) {
     context.store.beforeChange(entry);
@@ -224,6 +227,7 @@ function* lookForIdle(
   stream: StreamValue,
   group: ConsumerGroup,
   { start, count, sinceMs }: IdleClaim,
+  meter: StepMeter,
 ): Pausing<Idle> {
   const found: StreamId[] = [];
   const gone: StreamId[] = [];
@@ -231,6 +235,7 @@ function* lookForIdle(
   for (const [id, { deliveredMs }] of group.pending.from(start)) {
     if (attempts++ === ATTEMPTS * count || found.length + gone.length === count)
       return { found, gone, next: id };
+    meter.steps++;
     if (stream.entry(id) === undefined) gone.push(id);
     else if (deliveredMs <= sinceMs) found.push(id);
     if (attempts % STEP_ELEMENTS === 0) yield;

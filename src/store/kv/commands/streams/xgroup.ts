@@ -17,6 +17,7 @@ import { type Consumer, ConsumerGroup } from '../../values/stream/consumer-group
 import { FIRST_ID, LAST_ID, type StreamId } from '../../values/stream/stream-id.js';
 import { StreamValue } from '../../values/stream/stream-value.js';
 import { type Held, held } from '../collection-access.js';
+import { isLongNewName, LONG_NAME } from './see-consumer.js';
 import { INVALID_ID, parseId } from './stream-arguments.js';
 
 const KEY_IS_MISSING = error(
@@ -96,6 +97,8 @@ function xgroup(context: Context, args: readonly string[]): Reply | Steps {
   if ('kind' in options) return options;
   const stream = held(context, key, 'stream');
   if (stream === WRONG) return WRONG_TYPE;
+  if (verb === 'create' && context.isNameTooLong(name) && stream?.value.group(name) === undefined)
+    return LONG_NAME;
   if (stream === undefined) {
     return options.createsStream ? createInNewStream(context, key, name, last, options) : KEY_IS_MISSING;
   }
@@ -129,6 +132,7 @@ function xgroup(context: Context, args: readonly string[]): Reply | Steps {
   }
   const consumer = group.consumer(last);
   if (verb === 'createconsumer') {
+    if (isLongNewName(context, group, last)) return LONG_NAME;
     return consumer === undefined ? change(() => (group.see(last, context.nowMs) === undefined ? 0 : 1)) : 0;
   }
   return consumer === undefined ? 0 : firstStep(removeConsumer(context, stream, group, consumer));

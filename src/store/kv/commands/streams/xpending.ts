@@ -8,6 +8,7 @@ import type { Command, Context, Steps } from '../../execution/command.js';
 import { WRONG } from '../../execution/context.js';
 import { ONE_KEY } from '../../execution/key-places.js';
 import { unknownReach, wordsReach } from '../../execution/reach.js';
+import type { StepMeter } from '../../execution/step-meter.js';
 import { firstStep, gather, inSteps } from '../../execution/steps.js';
 import { parsePosition } from '../../numbers/integer.js';
 import { SEEN_IN_A_STEP, STEP_ELEMENTS } from '../../pausing.js';
@@ -75,7 +76,9 @@ function xpending(context: Context, args: readonly string[]): Reply | Steps {
   if (stream === WRONG) return WRONG_TYPE;
   const group = stream?.group(name);
   if (group === undefined) return noKeyOrGroup(key, name);
-  return range === null ? summary(group) : details(group, range, context.clockMs);
+  if (range !== null) return details(group, range, context);
+  context.meter.steps += group.consumerCount;
+  return summary(group);
 }
 
 function summary(group: ConsumerGroup): Reply {
@@ -91,19 +94,23 @@ function summary(group: ConsumerGroup): Reply {
   ];
 }
 
-function details(group: ConsumerGroup, range: Range, nowMs: number): Reply | Steps {
+function details(group: ConsumerGroup, range: Range, { clockMs, meter }: Context): Reply | Steps {
   const { count, consumer } = range;
   const pending = consumer === undefined ? group.pending : group.consumer(consumer)?.pending;
   if (pending === undefined || count === 0) return EMPTY_ARRAY;
   // Other commands may change the group in the pauses.
   const source = pending.size > STEP_ELEMENTS ? pending.copy() : pending;
-  return firstStep(gather(rowsOf(source, range, nowMs), rows => rows));
+  return firstStep(gather(rowsOf(source, range, clockMs, meter), rows => rows));
 }
+
+/** Number of entries that IDLE passes in the time of one step. */
+const PASSED_A_STEP = 4;
 
 function* rowsOf(
   pending: IdMap<Pending>,
   { start, end, count, idleMs }: Range,
   nowMs: number,
+  meter: StepMeter,
 ): Generator<Reply | undefined> {
   let left = count;
   let passed = 0;
@@ -111,7 +118,8 @@ function* rowsOf(
     if (id > end) return;
     const idle = nowMs - deliveredMs;
     if (idleMs !== 0 && idle < idleMs) {
-      if (++passed % SEEN_IN_A_STEP === 0) yield;
+      if (++passed % PASSED_A_STEP === 0) meter.steps++;
+      if (passed % SEEN_IN_A_STEP === 0) yield;
       continue;
     }
     yield [formatId(id), owner, Math.max(0, idle), deliveries];

@@ -24,7 +24,7 @@ import {
   type StreamId,
 } from '../../values/stream/stream-id.js';
 import type { StreamValue } from '../../values/stream/stream-value.js';
-import { noteGiven, seeConsumer } from './see-consumer.js';
+import { isLongNewName, LONG_NAME, noteGiven, seeConsumer } from './see-consumer.js';
 import { entryReply, INVALID_ID, parseId } from './stream-arguments.js';
 import { repliesOf } from './xrange.js';
 import { KEYS_BEHIND_STREAMS, parseReadArguments, type ReadArguments } from './xread-arguments.js';
@@ -58,6 +58,7 @@ function resolve(context: Context, { streams, group, count }: ReadArguments): re
         `NOGROUP No such key '${key}' or consumer group '${group.name}' in XREADGROUP with GROUP option`,
       );
     }
+    if (group !== null && isLongNewName(context, value?.group(group.name), group.consumer)) return LONG_NAME;
     const id = parseAfter(after, value, group !== null);
     if (typeof id !== 'string') return id;
     if (value !== undefined && value.size > 0)

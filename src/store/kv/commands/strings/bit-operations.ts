@@ -13,7 +13,8 @@ import { NOT_AN_INTEGER, SYNTAX_ERROR, WRONG_TYPE } from '../../replies/error-re
 import { type ErrorReply, error, type Reply } from '../../replies/reply.js';
 import type { Store } from '../../store/store.js';
 import type { ReadableText } from '../../values/paged-text.js';
-import { WORDS_FIRST_LEVEL } from './bits.js';
+import { TextMap } from '../../values/text-map.js';
+import { BITS_A_STEP, WORDS_FIRST_LEVEL } from './bits.js';
 import { TextPiece } from './text-pieces.js';
 
 const NOT_TAKES_ONE = error('ERR BITOP NOT must be called with a single source key.');
@@ -61,12 +62,12 @@ function bitop(context: Context, args: readonly string[]): Reply | Steps {
   if (operation === 'NOT' && keys.length !== 1) return NOT_TAKES_ONE;
   const sources: string[] = [];
   // Reading a short string copies it, so read each key once.
-  const known = new Map<string, string | undefined>();
+  const known = new TextMap<string>();
   let length = 0;
   for (const key of keys) {
     const value = known.get(key) ?? context.string(key);
     if (value === WRONG) return WRONG_TYPE;
-    known.set(key, value);
+    if (value !== undefined) known.set(key, value);
     sources.push(value ?? '');
     length = Math.max(length, value?.length ?? 0);
   }
@@ -138,6 +139,7 @@ function bitpos(context: Context, args: readonly string[]): Reply {
   if (start > end) return -1;
   const [first, last] = range.inBits ? [start, end] : [8 * start, 8 * end + 7];
   const found = positionOf(value, bit, first, last);
+  context.meter.steps += Math.floor(((found === -1 ? last : found) - first) / BITS_A_STEP);
   return found === -1 && bit === 0 && !range.hasEnd ? last + 1 : found;
 }
 

@@ -22,6 +22,8 @@ import { TextPiece } from './text-pieces.js';
 
 /** Level from which invalid arguments are reported even if the key is missing, as in Redis 8. */
 export const WORDS_FIRST_LEVEL = 3;
+/** Number of bits that a command counts or searches in the time of one step. */
+export const BITS_A_STEP = 8 * 256;
 /** Maximum length of a string in Redis. */
 const LARGEST_STRING = 512 * 1024 * 1024;
 
@@ -107,7 +109,9 @@ function bitcount(context: Context, args: readonly string[]): Reply {
   const from = start < 0 ? Math.max(0, length + start) : start;
   const to = end < 0 ? Math.max(0, length + end) : Math.min(end, length - 1);
   if (from > to) return 0;
-  return unit === 'BIT' ? countBits(value, from, to) : countBits(value, 8 * from, 8 * to + 7);
+  const [first, last] = unit === 'BIT' ? [from, to] : [8 * from, 8 * to + 7];
+  context.meter.steps += Math.floor((last - first) / BITS_A_STEP);
+  return countBits(value, first, last);
 }
 
 export const BIT_COMMANDS: readonly Command[] = [

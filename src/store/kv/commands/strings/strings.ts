@@ -4,6 +4,7 @@
  * @module
  */
 
+import { ownText } from '../../bytes/latin1.js';
 import type { Begin, Command, Context, Steps } from '../../execution/command.js';
 import { WRONG } from '../../execution/context.js';
 import { RESULT_TOO_LARGE } from '../../execution/entry-budget.js';
@@ -160,7 +161,10 @@ function getrange(context: Context, args: readonly string[]): Reply {
   if (value === undefined || (start < 0 && end < 0 && start > end)) return '';
   const from = start < 0 ? Math.max(0, value.length + start) : start;
   const to = end < 0 ? Math.max(0, value.length + end) : Math.min(end, value.length - 1);
-  return from > to ? '' : value.slice(from, to + 1);
+  if (from > to) return '';
+  const part = value.slice(from, to + 1);
+  // The reply may outlive the value.
+  return 2 * part.length < value.length ? ownText(part) : part;
 }
 
 function setrange(context: Context, args: readonly string[]): Reply {

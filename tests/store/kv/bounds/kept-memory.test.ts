@@ -1,0 +1,68 @@
+/**
+ * Tests that data and replies keep no more memory alive than the limits count. The commands run in a thread whose heap is smaller than the strings
+ * and tables that they create on the way.
+ *
+ * @module
+ */
+import { once } from 'node:events';
+import { Worker } from 'node:worker_threads';
+import { test } from 'uvu';
+import * as assert from 'uvu/assert';
+import type { Words } from '../replica.js';
+
+/** Returns the beginning of the last reply. All commands are one entry. */
+async function lastReply(commands: readonly Words[], heapMb = 40): Promise<string> {
+  const source = `
+    const { Replica } = await import(${JSON.stringify(new URL('../replica.js', import.meta.url).href)});
+    const { parentPort, workerData } = await import('node:worker_threads');
+    parentPort.postMessage(JSON.stringify(new Replica().runAll(workerData).at(-1)).slice(0, 200));`;
+  const worker = new Worker(new URL(`data:text/javascript,${encodeURIComponent(source)}`), {
+    workerData: commands,
+    resourceLimits: { maxOldGenerationSizeMb: heapMb },
+  });
+  const [reply] = (await once(worker, 'message')) as [string];
+  return reply;
+}
+
+const each = (make: (at: number) => readonly Words[], count = 14): Words[] =>
+  Array.from({ length: count }, (_, at) => make(at)).flat();
+/** `part` is a short part of a string of 4 MiB. */
+const PART = "local s = 'x' for i = 1, 22 do s = s .. s end local part = s:sub(1, 20) ";
+const TEXT = 'x'.repeat(20);
+
+test('a stored part of a long string, and a part in a reply or an error, need only their own memory', async () => {
+  const uses = ["redis.call('rpush', 'l', part)", 'return {{part}}', 'error(part)', 'return {ok = part}'];
+  const commands = uses.flatMap(use => each(() => [['eval', PART + use, '0']]));
+  assert.is(await lastReply([...commands, ['lindex', 'l', '-1']]), `"${TEXT}"`);
+});
+
+test('the reply of GETRANGE does not keep a replaced value', async () => {
+  const commands = each(
+    () => [
+      ['eval', `${PART}redis.call('set', 'k', s:sub(1, 9e5))`, '0'],
+      ['getrange', 'k', '0', '19'],
+    ],
+    50,
+  );
+  assert.is(await lastReply(commands), `"${TEXT}"`);
+});
+
+test('libraries keep none of their variables, also while FUNCTION LIST runs their code', async () => {
+  const library = (at: number): string =>
+    `#!lua name=l${at}\n${PART}redis.register_function(s:sub(1, 20 + ${at}), function() return s end)`;
+  const commands = each(at => [['function', 'load', library(at)]]);
+  assert.match(await lastReply([...commands, ['function', 'list']]), TEXT);
+});
+
+test('replies of many short lists end at the limit of their entry', async () => {
+  const script = 'local t = {} for i = 1, 17 do t = {t, t} end return t';
+  assert.match(
+    await lastReply(
+      each(() => [['eval', script, '0']], 8),
+      128,
+    ),
+    'send fewer commands',
+  );
+});
+
+test.run();
