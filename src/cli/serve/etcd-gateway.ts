@@ -22,7 +22,15 @@ export interface EtcdGatewayOptions {
   /** Limits and certificates of the gateway. */
   readonly config: Pick<
     ClusterConfig,
-    'maxClients' | 'maxKeyBytes' | 'maxValueBytes' | 'tlsCertFile' | 'tlsKeyFile' | 'tlsCaFile' | 'tlsClients'
+    | 'maxClients'
+    | 'maxKeyBytes'
+    | 'maxValueBytes'
+    | 'maxScriptSteps'
+    | 'maxScriptMb'
+    | 'tlsCertFile'
+    | 'tlsKeyFile'
+    | 'tlsCaFile'
+    | 'tlsClients'
   >;
   readonly users: readonly UserAccount[];
   /** Reports messages to the operator of the server. */

@@ -6,7 +6,9 @@
 import type { ClusterConfig } from '../../base/config/cluster-config.js';
 import type { Limits } from '../../store/kv/limits.js';
 
-export function clientLimits(config: ClusterConfig): Required<Limits> {
+export function clientLimits(
+  config: Pick<ClusterConfig, 'maxKeyBytes' | 'maxValueBytes' | 'maxScriptSteps' | 'maxScriptMb'>,
+): Required<Limits> {
   const { maxKeyBytes, maxValueBytes, maxScriptSteps, maxScriptMb } = config;
   return {
     keyBytes: maxKeyBytes,
