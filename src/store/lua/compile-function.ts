@@ -21,9 +21,11 @@ const FRAME_BYTES = 64;
 /** Real size of such a frame before the engine has optimized it, and of a running generator (measured, with a margin). */
 const NATIVE_FRAME_BYTES = 112;
 const NATIVE_GENERATOR_BYTES = 256;
+/** Stack that must be free to compile the variant that can yield, as a multiple of the stack of the first variant. */
+const COMPILING_FACTOR = 3;
 /** After each call, a function resumes through all its generators. The steps of a call pay for this many. */
-const PAID_GENERATORS = 16;
-const GENERATOR_STEPS = 2;
+const PAID_GENERATORS = 24;
+const GENERATOR_STEPS = 8;
 /** Inside a coroutine, each syntax level needs more memory, for a generator and its delegation. */
 const YIELDING_STACK_FACTOR = 3;
 
@@ -104,6 +106,8 @@ function functionMaker(
         (machine.isInCoroutine ? YIELDING_STACK_FACTOR : 1) * stackBytes + SLOT_BYTES * args.length;
       machine.enter(bytes);
       const frame = enter(args);
+      // Check on every call, because another replica may have compiled the variant earlier.
+      machine.checkNative(COMPILING_FACTOR * nativeBytes);
       const yielding = yieldingBody();
       const results = yield {
         running: yielding.run(frame),

@@ -33,20 +33,24 @@ export class YieldingCompiler {
     this.#expressions = statements.expressions;
   }
 
-  /** Compiles code that runs below `count` more generators. */
-  #below<Compiled>(count: number, compile: () => Compiled): Compiled {
+  /** Counts the generators above the code that is compiled next. A wrapper function would double the stack of this compiler. */
+  #enter(count: number): void {
     this.#generators += count;
     this.maxGenerators = Math.max(this.maxGenerators, this.#generators);
-    const compiled = compile();
+  }
+
+  #leave<Compiled>(count: number, compiled: Compiled): Compiled {
     this.#generators -= count;
     return compiled;
   }
 
   compileBlock(block: Block): RunYielding {
+    this.#enter(2);
     const steps = block.map(statement => {
       const plain = mayYield(statement) ? null : this.#statements.compile(statement);
-      return { plain, yielding: plain === null ? this.#below(2, () => this.#statement(statement)) : null };
+      return { plain, yielding: plain === null ? this.#statement(statement) : null };
     });
+    this.#generators -= 2;
     return function* (frame) {
       for (const { plain, yielding } of steps) {
         const signal = yielding === null ? plain?.(frame) : yield* yielding(frame);
@@ -94,7 +98,9 @@ export class YieldingCompiler {
 
   /** Compiles an expression that returns one value. */
   #compile(expression: Expression): EvaluateYielding {
-    return this.#below(expression.kind === 'single' ? 0 : 1, () => this.#expression(expression));
+    const count = expression.kind === 'single' ? 0 : 1;
+    this.#enter(count);
+    return this.#leave(count, this.#expression(expression));
   }
 
   #expression(expression: Expression): EvaluateYielding {
@@ -198,7 +204,8 @@ export class YieldingCompiler {
   }
 
   #list(expressions: readonly Expression[]): (frame: StackFrame) => Running<Value[]> {
-    return this.#below(1, () => this.#values(expressions));
+    this.#enter(1);
+    return this.#leave(1, this.#values(expressions));
   }
 
   #values(expressions: readonly Expression[]): (frame: StackFrame) => Running<Value[]> {
@@ -234,8 +241,9 @@ export class YieldingCompiler {
   #call(call: CallExpression | MethodCall): RunYielding {
     const { machine, operations } = this.#expressions;
     const { site } = call;
-    const args = this.#below(1, () => this.#list(call.args));
-    const target = this.#below(1, () => this.#compile(call.kind === 'call' ? call.callee : call.object));
+    this.#enter(1);
+    const args = this.#list(call.args);
+    const target = this.#leave(1, this.#compile(call.kind === 'call' ? call.callee : call.object));
     const method = call.kind === 'call' ? null : this.#expressions.method(call);
     return function* (frame): Running {
       const object = yield* target(frame);

@@ -163,8 +163,13 @@ export class Machine {
     this.depth++;
   }
 
-  takeNative(bytes: number): void {
+  /** Throws unless this much JavaScript stack is free. */
+  checkNative(bytes: number): void {
     if (this.nativeBytes + bytes > NATIVE_BYTES && !this.isLegacy) throw this.error('stack overflow');
+  }
+
+  takeNative(bytes: number): void {
+    this.checkNative(bytes);
     this.nativeBytes += bytes;
   }
 

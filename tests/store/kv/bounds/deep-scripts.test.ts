@@ -30,6 +30,18 @@ const CASES: readonly (readonly [level: number, program: string, reply: string])
   [5, atEveryDepth(`loadstring('local f return ${nested('f(@)', 190, '')}')`), 'stack overflow'],
   [5, atEveryDepth(`loadstring('local f return ${nested('(@+1+1+1+1)', 190, 'f()')}')`), 'stack overflow'],
   [5, atEveryDepth("pcall(cmsgpack.unpack, string.rep('\\145', 2000))"), 'stack overflow'],
+  [5, `${recursion(nested('(@+1+1+1+1)', 190, 'g()'))} return g()`, 'stack overflow'],
+  // The first call in a coroutine compiles a function again.
+  ...['(@+1+1+1+1)', '{a=@}', 'f(@)'].flatMap(wrapper =>
+    [90, 185].map(levels => {
+      const fresh = `loadstring('local f return ${nested(wrapper, levels, 'f()')}')`;
+      return [
+        5,
+        atEveryDepth(`if n % 16 == 0 then pcall(coroutine.wrap(${fresh})) end`),
+        'stack overflow',
+      ] as const;
+    }),
+  ),
   [5, CYCLE, 'excessive nesting (10001)'],
   [4, CYCLE, 'excessive nesting (100001)'],
   [5, BRACKETS, 'too many nested data structures (10001)'],
