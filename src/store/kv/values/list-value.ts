@@ -10,9 +10,8 @@ import { ItemDeque } from './item-deque.js';
 
 export type ListEnd = 'head' | 'tail';
 
-/** A move hashes each item twice. Number of bytes that it hashes in the time of one step, and in the time that it needs for an empty item. */
+/** A move takes a step for each item, and one for this many bytes, because it hashes the items again. */
 const MOVED_BYTES_A_STEP = 256;
-const MOVED_ITEM_BYTES = 64;
 
 /** Pushes, pops and access by position take constant time. */
 export class ListValue implements Collection {
@@ -174,9 +173,7 @@ export class ListValue implements Collection {
       this.#push(end, items[at] ?? '');
       if (at % SEEN_IN_A_STEP === 0) yield;
     }
-    meter.steps += Math.floor(
-      (items.length * MOVED_ITEM_BYTES + this.#byteSize - bytesBefore) / MOVED_BYTES_A_STEP,
-    );
+    meter.steps += items.length + Math.floor((this.#byteSize - bytesBefore) / MOVED_BYTES_A_STEP);
   }
 
   #added(item: string): void {

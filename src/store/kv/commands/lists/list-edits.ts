@@ -30,7 +30,7 @@ const RANK_IS_ZERO = error(
 );
 
 /** Number of items that a search compares in the time of one step. */
-const COMPARED_A_STEP = 16;
+const COMPARED_A_STEP = 8;
 
 interface Wanted {
   readonly item: string;
