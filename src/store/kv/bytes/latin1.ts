@@ -27,7 +27,7 @@ export function textOf(bytes: Uint8Array, start: number, end: number): string {
 }
 
 /** Length from which the engine keeps a part of a string as a reference to the whole string. */
-const SHORTEST_SLICE = 13;
+export const SHORTEST_SLICE = 13;
 const scratch = Buffer.alloc(4096);
 
 /** Returns an equal text in memory of its own. A short part of a long string otherwise keeps the whole string alive, which no limit counts. */

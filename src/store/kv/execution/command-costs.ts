@@ -44,6 +44,7 @@ export function measuredSteps(context: Context, command: Command, args: readonly
   const cost = OWN_COSTS.get(name);
   // A gateway uses `raft.unread` to put entries back.
   const isOfStreams = family === 'stream' && name !== 'raft.unread';
+  if (cost === undefined && !isOfStreams) return SELF_COUNTING.has(name) ? 0 : null;
   const steps = Math.ceil(
     (cost?.(context, args, command) ?? 0) + (isOfStreams ? stepsOfGroups(context, args, command) : 0),
   );
@@ -106,9 +107,10 @@ const digesting: Cost = (context, [key]) => lengthOf(valueAt(context, key)) / 64
 
 /** IFDEQ and IFDNE compute the digest. IFEQ and IFNE read no more than their operand. */
 const comparing: Cost = (context, args, command) =>
-  args.length > 2 && (hasWord(args, 'ifdeq') || hasWord(args, 'ifdne'))
-    ? digesting(context, args, command)
-    : 0;
+  args.some(isDigestComparison) ? digesting(context, args, command) : 0;
+
+const isDigestComparison = (word: string, place: number): boolean =>
+  place > 0 && word.length === 5 && /^ifd/i.test(word);
 
 /** A copy shares the elements of its source. It pays for the commands that later remove them, which have no cost of their own. */
 const copying = (value: Value | undefined): number =>

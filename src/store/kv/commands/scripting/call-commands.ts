@@ -4,7 +4,7 @@
  * @module
  */
 
-import { ownText } from '../../bytes/latin1.js';
+import { ownText, SHORTEST_SLICE } from '../../bytes/latin1.js';
 import type { Context } from '../../execution/command.js';
 import { type Command, hasRightArity, isGrowing, keysOf } from '../../execution/command.js';
 import { BYTES_A_STEP, stepsOf } from '../../execution/command-costs.js';
@@ -60,16 +60,24 @@ function publish({ databases, isPartial }: Context, args: readonly string[], isS
   return 0;
 }
 
+/** Number of words that take less time to search than one takes to copy. */
+const FEW_WORDS = 16;
+
+const equalWord = (words: readonly string[], word: string): string | undefined =>
+  words.length > FEW_WORDS ? undefined : words.find(each => each === word);
+
 /** Runs the commands that one run of a script calls. */
 export class ScriptCalls implements ScriptCommands {
   readonly #context: Context;
   readonly #isReadOnly: boolean;
   /** Keys that the call of the script names. */
   readonly #keys: readonly string[];
+  readonly #args: readonly string[];
   #hasWritten = false;
   #copiedBytes = 0;
 
-  constructor(context: Context, isReadOnly: boolean, keys: readonly string[]) {
+  constructor(context: Context, isReadOnly: boolean, keys: readonly string[], args: readonly string[]) {
+    this.#args = args;
     this.#context = context;
     this.#isReadOnly = isReadOnly;
     this.#keys = keys;
@@ -122,6 +130,10 @@ export class ScriptCalls implements ScriptCommands {
     const { isBounded, scriptLimits } = this.#context;
     if (isBounded) this.#copiedBytes = 0;
     return args.map(arg => {
+      if (arg.length < SHORTEST_SLICE) return arg;
+      // Most scripts pass on their keys and arguments, which have memory of their own.
+      const given = equalWord(this.#keys, arg) ?? equalWord(this.#args, arg);
+      if (given !== undefined) return given;
       this.#copiedBytes += arg.length;
       return this.#copiedBytes > scriptLimits.bytes ? arg : ownText(arg);
     });

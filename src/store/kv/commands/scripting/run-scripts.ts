@@ -87,7 +87,7 @@ function runOf(context: Context, { name, keys, args }: ScriptInvocation, isReadO
     limits: context.scriptLimits,
     seed: context.random(2 ** 31),
     level: context.level,
-    commands: new ScriptCalls(context, isReadOnly, keys),
+    commands: new ScriptCalls(context, isReadOnly, keys, args),
   };
 }
 
