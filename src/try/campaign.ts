@@ -246,7 +246,8 @@ export class Campaign {
     const suspects = suspectsIn(trial).filter(({ command }) => (this.#cleared.get(command) ?? 0) < MAX_LOOKS);
     if (suspects.length === 0) return null;
     const outcome = outcomeOf(trial);
-    const isOther = (): boolean => differenceOf(outcome, this.#baselineOutcomes, meantFor(trial)) !== null;
+    const isMeant = meantFor(trial);
+    const isOther = (): boolean => differenceOf(outcome, this.#baselineOutcomes, isMeant) !== null;
     if (!isOther()) return null;
     while (this.#baselineOutcomes.length < BASELINE_RUNS) await this.runBaseline();
     if (!isOther()) return null;
@@ -265,7 +266,13 @@ export class Campaign {
         return next;
       };
       const baselineEvents = this.#baseline.map(({ events }) => events);
-      proof = await crossCheck(suspect, { run, baseline: this.#baselineOutcomes, baselineEvents, isOver });
+      proof = await crossCheck(suspect, {
+        run,
+        baseline: this.#baselineOutcomes,
+        baselineEvents,
+        isOver,
+        isMeant,
+      });
       if (proof !== null) break;
       this.#cleared.set(suspect.command, (this.#cleared.get(suspect.command) ?? 0) + 1);
     }

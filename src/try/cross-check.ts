@@ -46,6 +46,8 @@ export interface CrossCheckOptions {
   readonly baseline: readonly Outcome[];
   readonly baselineEvents: readonly (readonly RecordedEvent[])[];
   readonly isOver: () => boolean;
+  /** Selects the facts that count in the run that raised the suspicion. */
+  readonly isMeant: (fact: Fact) => boolean;
 }
 
 /** Number of runs with a lost reply, and of control runs, that must agree. */
@@ -83,7 +85,7 @@ export const faultAt = (effect: string, { command, place }: Suspect): Schedule =
 /** Returns null if the lost reply does not change the result, or if the runs allow no conclusion. */
 export async function crossCheck(
   suspect: Suspect,
-  { run, baseline, baselineEvents, isOver }: CrossCheckOptions,
+  { run, baseline, baselineEvents, isOver, isMeant }: CrossCheckOptions,
 ): Promise<Proof | null> {
   const withIt = faultAt('break before reply', suspect);
   const withoutIt = faultAt('break before command', suspect);
@@ -92,18 +94,19 @@ export async function crossCheck(
   let last: Trial | null = null;
   let misses = 0;
   for (let round = 0; round < RUNS_WITH; round++) {
+    // The control comes first, because it ends most checks: a test suite fails after any broken connection.
+    if (controls.length < RUNS_WITHOUT && !isOver()) {
+      const control = outcomeOf(await run(withoutIt));
+      if (differenceOf(control, baseline, last === null ? isMeant : meantFor(last)) !== null) return null;
+      controls.push(control);
+    }
     if (isOver()) return null;
     last = await run(withIt);
     // If several clients race, the command at this position may come from a client that changed nothing this time. Then
     // run again.
     while (!hasLostChange(last.events) && misses++ < MAX_MISSES && !isOver()) last = await run(withIt);
-    const isMeant = meantFor(last);
-    harm = differenceOf(outcomeOf(last), [...baseline, ...controls], isMeant);
+    harm = differenceOf(outcomeOf(last), [...baseline, ...controls], meantFor(last));
     if (harm === null) return null;
-    if (controls.length >= RUNS_WITHOUT) continue;
-    const control = outcomeOf(await run(withoutIt));
-    if (differenceOf(control, baseline, isMeant) !== null) return null;
-    controls.push(control);
   }
   if (last === null || harm === null) return null;
   const { events, beganAtMs, faults } = last;

@@ -5,7 +5,7 @@
  */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { crossCheck, type Proof, suspectsIn } from '../../src/try/cross-check.js';
+import { crossCheck, meantFor, type Proof, suspectsIn } from '../../src/try/cross-check.js';
 import { outcomeOf } from '../../src/try/outcome.js';
 import { linesOf } from '../../src/try/schedule.js';
 import type { Trial } from '../../src/try/trial.js';
@@ -55,6 +55,7 @@ async function check({ line, told, toldAgain, before = [], prints }: Program): P
       baseline: calm.map(outcomeOf),
       baselineEvents: calm.map(({ events }) => events),
       isOver: () => false,
+      isMeant: meantFor(begin().lost(50, line).call(90, line, { told: toldAgain })),
     },
   );
 }
@@ -106,6 +107,9 @@ test('who removes what is done, and asks for no answer, is not accused', async (
 test('what a broken connection brings about by itself, or chance, proves nothing', async () => {
   const broken = await check({ ...CLAIM, prints: run => (run === 'calm' ? '1 jobs done' : '0 jobs done') });
   assert.is(broken, null);
+  const kinds: string[] = [];
+  await check({ ...CLAIM, prints: run => (kinds.push(run) > 2 ? 'failed' : 'passed') });
+  assert.equal(kinds, ['calm', 'calm', 'command'], 'one control run ends the check');
   let runs = 0;
   assert.is(await check({ ...CLAIM, prints: () => `${runs++} ms` }), null);
 });

@@ -172,8 +172,9 @@ test('a failed run says what a fault of the deployment did, and at which call', 
     'From this call on, the open connections led to a replica (2 calls got READONLY):',
     '  SET a 2 → (error) READONLY no',
   ]);
+  assert.match(causesOf('noscript at next set', recording)[1] ?? '', 'SET a 1');
   assert.match(causesOf('break-others at 3rd set', recording)[1] ?? '', 'SET a 3');
-  assert.equal(causesOf('break-others at 4th set', recording), []);
+  assert.equal(causesOf('break-others at 2nd set', new Recording().call(0, 'set a 1')), []);
 });
 
 test('a replay names the calls that went first, and keeps the other client from starting too early', () => {
@@ -238,9 +239,13 @@ test('after an ignored error, a missing result is the error, and a failed check 
 
 test('a call without a retry counts as an ignored error, also if the next test uses its key', () => {
   const output = 'Error: Timeout of 2000ms exceeded';
-  const lost = (): Recording => new Recording().lost(0, 'del lock', { outcome: 'not-executed' });
+  const lost = (): Recording => new Recording().call(0, 'del lock', { outcome: 'not-executed', told: null });
   assert.is(symptomOf(output, [], lost().call(10, 'get lock').events), 'error');
   assert.is(symptomOf(output, [], lost().call(10, 'del lock').events), 'wrong');
+  const refused = { outcome: 'refused', told: '(error) NOSCRIPT', fault: 7 } as const;
+  const unloaded = lost().call(10, 'evalsha abc 1 k', refused);
+  assert.is(symptomOf(output, [], unloaded.events), 'wrong', 'the program never loads its script again');
+  assert.is(symptomOf(output, [], unloaded.call(20, 'evalsha abc 1 k').events), 'error');
 });
 
 test('the last error keeps its own brackets', () => {

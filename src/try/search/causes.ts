@@ -27,15 +27,13 @@ const TEXTS: Readonly<Record<CallEvent, string>> = {
 /** Errors that later calls get until the client reacts. */
 const ERRORS: Readonly<Partial<Record<CallEvent, string>>> = { noscript: 'NOSCRIPT', readonly: 'READONLY' };
 
-/** The record does not mark the call of a fault that strikes only other connections. */
+/** Returns the call that the fault waited for. The record marks only calls that got an error or were held, and these may be later ones. */
 function callOf(
-  { id, effect, commands, after = 0 }: ClientFault,
+  { id, commands, after = 0, probability }: ClientFault,
   calls: readonly ProgramCall[],
 ): ProgramCall | undefined {
-  const strikesOthers =
-    effect.kind === 'cause' && (effect.event === 'break-others' || effect.event === 'silence-others');
-  if (strikesOthers && commands !== null) return callsMatching(commands, calls)[after];
-  return calls.find(({ event }) => event.fault === id || event.held?.fault === id);
+  const awaited = commands === null || probability < 1 ? undefined : callsMatching(commands, calls)[after];
+  return awaited ?? calls.find(({ event }) => event.fault === id || event.held?.fault === id);
 }
 
 /** Returns two lines for each such fault that has struck: what it did, and its call. */

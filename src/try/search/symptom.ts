@@ -4,7 +4,8 @@
  *
  * @module
  */
-import type { RecordedEvent } from '../../check/calls/recorded-call.js';
+import type { RecordedCall, RecordedEvent } from '../../check/calls/recorded-call.js';
+import { errorCodeOf } from '../../check/calls/recorded-reply.js';
 import type { Finding } from '../../check/findings/finding.js';
 import { operationsIn } from '../../check/findings/operation.js';
 
@@ -56,9 +57,14 @@ export function symptomOf(
   findings: readonly Finding[],
   events?: readonly RecordedEvent[],
 ): Symptom {
-  if (UNHANDLED_EVENT.test(output) || LASTING_ERROR.test(output)) return 'wrong';
+  const lastTries = lastTriesIn(events ?? []);
+  const lacksScript = lastTries.some(
+    ({ reply, fault }) => fault !== null && errorCodeOf(reply) === 'NOSCRIPT',
+  );
+  if (lacksScript || UNHANDLED_EVENT.test(output) || LASTING_ERROR.test(output)) return 'wrong';
   if (!isConnectionError(output.replace(LOGGED_EVENT, ''))) {
-    const isIgnored = findings.some(isLeftOpen) || hasCallWithoutRetry(events ?? []);
+    // A later test that uses the same key hides such a call from the findings.
+    const isIgnored = findings.some(isLeftOpen) || lastTries.some(isCutOff);
     return isIgnored && MISSING_RESULT.test(output) ? 'error' : 'wrong';
   }
   const hasFailedCall = events?.some(isFailedCall) ?? true;
@@ -68,11 +74,10 @@ export function symptomOf(
 const isFailedCall = (event: RecordedEvent): boolean =>
   event.kind === 'call' && (event.told === null || (event.fault !== null && event.outcome !== 'done'));
 
-/** A later test that uses the same key hides such a call from the findings. */
-function hasCallWithoutRetry(events: readonly RecordedEvent[]): boolean {
-  const operations = operationsIn(events);
-  const lastPlaces = new Map(operations.map(({ identity }, at) => [identity, at]));
-  return operations.some(
-    ({ call, identity }, at) => call.reply === null && call.fault !== null && lastPlaces.get(identity) === at,
-  );
-}
+const isCutOff = ({ reply, fault, outcome }: RecordedCall): boolean =>
+  reply === null && (fault !== null || outcome === 'not-executed');
+
+/** Returns the calls that the program did not send again. */
+const lastTriesIn = (events: readonly RecordedEvent[]): readonly RecordedCall[] => [
+  ...new Map(operationsIn(events).map(({ identity, call }) => [identity, call])).values(),
+];
