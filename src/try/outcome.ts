@@ -260,12 +260,16 @@ export function endsAsUsual(outcome: Outcome, usual: readonly Outcome[]): boolea
   );
 }
 
-/** Describes a line that was replaced by another line with the same form or the same beginning. Returns null if there is no such line. */
+/** Describes a line that was replaced by another line with the same form, beginning or position. Returns null if there is no such line. */
 function insteadText(line: string, outcome: Outcome, usualLines: readonly string[]): string | null {
   const known = new Set(usualLines);
   const unknown = outcome.lines.filter(each => !known.has(each));
   const start = line.slice(0, Math.max(MIN_START, Math.ceil(line.length / 3)));
+  const inPlace =
+    outcome.lines.length === usualLines.length ? outcome.lines[usualLines.indexOf(line)] : undefined;
   const instead =
-    unknown.find(each => formOf(each) === formOf(line)) ?? unknown.find(each => each.startsWith(start));
+    unknown.find(each => formOf(each) === formOf(line)) ??
+    unknown.find(each => each.startsWith(start)) ??
+    unknown.find(each => each === inPlace);
   return instead === undefined ? null : `the program printed ${quoted(instead)} instead of ${quoted(line)}`;
 }

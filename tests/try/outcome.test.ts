@@ -31,6 +31,12 @@ test('a program that prints and stores nothing shows no result', () => {
   assert.ok(endsAsUsual(ended('', 'set done 1'), [ended('', 'set done 1')]));
 });
 
+test('a line in the place of another is named, and an additional line is not', () => {
+  const usual = [ended('start\nadded')];
+  assert.is(differenceOf(ended('start\nknown'), usual), 'the program printed “known” instead of “added”');
+  assert.is(differenceOf(ended('start\nreconnecting\nbye'), usual), 'the program did not print “added”');
+});
+
 test('a field of one key is not mistaken for another key', () => {
   const usual = ended('', 'hset a text 1', 'set b 1');
   const { events } = new Recording().call(0, 'set b 1').call(1, 'set KEY 1');

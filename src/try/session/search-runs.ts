@@ -42,8 +42,8 @@ export class SearchRuns {
   readonly unsteady: SearchedRun[] = [];
   /** The first run in which the error of the fault reached the caller. The search goes on, because that proves no bug. */
   raised: SearchedRun | null = null;
-  /** The first run with a finding that leaves the verdict undecided. The search goes on, because it may find a bug. */
-  undecided: SearchedRun | null = null;
+  /** Runs with a finding that leaves the verdict undecided. The search goes on, because it may find a bug. */
+  readonly undecided: SearchedRun[] = [];
   readonly #failedSites = new Map<string, FailedSite>();
   readonly #options: SearchRunsOptions;
   #started = 0;
@@ -89,7 +89,8 @@ export class SearchRuns {
     while (this.#started !== flags.runs && !isOver()) {
       const seed = flags.seed + this.#started;
       const hasRunsLeft =
-        (this.raised ?? this.#ignored ?? this.undecided) === null &&
+        (this.raised ?? this.#ignored) === null &&
+        this.undecided.length === 0 &&
         this.#started < (flags.runs ?? USUAL_RUNS);
       const attempt = search.next() ?? (hasRunsLeft ? search.combination(seed) : null);
       if (attempt === null) return;
@@ -98,7 +99,7 @@ export class SearchRuns {
       // A run that was interrupted from outside proves nothing.
       if (run === null) return;
       await onRun(run.checked);
-      if (run.checked.undecided !== undefined) this.undecided ??= run;
+      if (run.checked.undecided !== undefined) this.undecided.push(run);
       if (run.symptom === null) this.#last = run;
       else if (run.symptom === 'error') this.raised ??= run;
       else if (run.mayFindBetter) this.#ignored ??= run;

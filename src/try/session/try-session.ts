@@ -12,22 +12,24 @@ import type { Script } from '../../cluster/chaos/script/script.js';
 import { acceptanceFor } from '../acceptance.js';
 import { type TracedFinding, withLives } from '../call-lives.js';
 import { Campaign, type CheckedTrial } from '../campaign.js';
-import type { ProgramEnd, ProgramOptions } from '../program.js';
+import type { ProgramOptions } from '../program.js';
 import { environmentOf } from '../program-environment.js';
-import { type Refusal, refusalIn } from '../refusal.js';
+import { refusalIn } from '../refusal.js';
 import { linesOf, type Schedule, scriptOf } from '../schedule.js';
 import { causesIn } from '../search/causes.js';
 import { raceIn } from '../search/race.js';
 import { Search } from '../search/search.js';
-import { isConnectionError, isLeftOpen } from '../search/symptom.js';
+import { isLeftOpen } from '../search/symptom.js';
 import { SourceLines } from '../source-lines.js';
 import { TimeLimits } from '../time-limits.js';
+import { acceptancesFor, doubtfulRun } from './doubts.js';
 import type { TryFlags } from './flags.js';
 import { runBaselines } from './job-baselines.js';
 import type { TestEnvironment } from './open-environment.js';
 import { repeatCommand } from './repeat-command.js';
 import { RunProgress } from './run-progress.js';
 import { type SearchedRun, SearchRuns } from './search-runs.js';
+import { hintOn, refusedText, unusedStoreText } from './start-problems.js';
 import { baselineText, findingText, foundText, type TryResult } from './try-result.js';
 import { watch, writeReport } from './write-report.js';
 
@@ -49,19 +51,6 @@ interface LastRun {
 
 const NO_FAULT = 'no fault struck, so the runs show nothing about the program';
 const INTERRUPTED = 'the runs were interrupted before the program failed';
-const UNSTEADY = 'the program failed once, but not again with the same faults';
-
-/** A run in which the program failed, although that proves no bug. */
-interface DoubtfulRun {
-  readonly run: SearchedRun;
-  readonly doubt: string;
-}
-
-/** Returns null if no finding decides the verdict, or if the program's own check has failed too. */
-function acceptanceOfRun({ failure, undecided, trial: { end } }: CheckedTrial): string | null {
-  const finding = failure?.kind === 'finding' ? failure.finding : undecided;
-  return finding !== undefined && (end.how === 'ended' || end.exitCode === 0) ? acceptanceFor(finding) : null;
-}
 
 export class TrySession {
   readonly #words: readonly string[];
@@ -154,14 +143,19 @@ export class TrySession {
     const calls = profiles.reduce((sum, profile) => sum + profile.calls, 0);
     const about: Baseline = { elapsedMs: baseline.trial.end.elapsedMs, calls, commands: profiles };
     const refusal = refusalIn(baseline.trial.events);
-    if (refusal !== null) throw new OperationFailed(this.#refusedText(refusal));
+    if (refusal !== null) throw new OperationFailed(refusedText(refusal, this.#command));
     if (baseline.failure !== null) return this.#finish(about, baseline, null, startedAt);
-    if (calls === 0) throw new OperationFailed(this.#strangerText(baseline));
+    if (calls === 0)
+      throw new OperationFailed(unusedStoreText(baseline.trial, this.#command, this.#environment));
     if (!this.#flags.json) print(baselineText({ calm: about }));
     const { script } = this.#environment;
     const last = await (script === null ? this.#search(baseline) : this.#runScripts(script));
     this.#progress.end();
-    const open = this.#doubtfulRun(last);
+    const campaigns = [this.#campaign, ...this.#otherCampaigns];
+    const open =
+      this.#searching === null
+        ? null
+        : doubtfulRun(this.#searching.runs, last?.checked, campaigns, this.#flags);
     if (open !== null) {
       const doubtful = { ...this.#lastOf(open.run), doubt: open.doubt };
       return this.#finish(about, doubtful.checked, { ...doubtful, script: this.#save(doubtful) }, startedAt);
@@ -177,35 +171,6 @@ export class TrySession {
     this.#hasReported = true;
     const shortest = await this.#shorten(kept);
     return this.#finish(about, shortest.checked, shortest, startedAt);
-  }
-
-  /** Returns null if the search has found a bug, or if the program failed in no run. */
-  #doubtfulRun(last: LastRun | null): DoubtfulRun | null {
-    if (this.#searching === null) return null;
-    const {
-      unsteady: [unsteady],
-      raised,
-      undecided,
-    } = this.#searching.runs;
-    const isRaised = this.#flags.strict !== true && raised?.checked === last?.checked;
-    if (last?.checked.failure != null && !isRaised) return null;
-    if (unsteady !== undefined) return { run: unsteady, doubt: UNSTEADY };
-    if (undecided?.checked.undecided?.doubt !== undefined)
-      return { run: undecided, doubt: undecided.checked.undecided.doubt };
-    if (raised !== null) {
-      const doubt = `an error that reaches the caller proves no bug; --strict makes it a failure. The first time, ${raised.checked.failure?.text}`;
-      return { run: raised, doubt };
-    }
-    const [check] = [this.#campaign, ...this.#otherCampaigns].flatMap(each => each.failedCheck ?? []);
-    if (check === undefined) return null;
-    const which =
-      check.schedule.length === 0
-        ? 'a further run without faults'
-        : 'a run that checked a lost or late reply';
-    return {
-      run: { ...check, seed: this.#flags.seed },
-      doubt: `in ${which}, ${check.checked.failure?.text}`,
-    };
   }
 
   /** Returns null if no run under faults has ended. */
@@ -387,7 +352,7 @@ export class TrySession {
       failure:
         failure === null || doubt !== null
           ? null
-          : `${failure.text}${last === null ? this.#hintOn(trial.end, baseline) : ''}`,
+          : `${failure.text}${last === null ? hintOn(trial.end, baseline.calls, this.#environment) : ''}`,
       command: this.#command,
       nodes: this.#environment.nodes.length,
       runs,
@@ -402,7 +367,7 @@ export class TrySession {
       script,
       again,
       repeat: this.#repeat(script),
-      accept: acceptanceOfRun(checked),
+      accept: acceptancesFor(checked, searched?.undecided ?? []),
       output: isReporting && trial.end.exitCode !== 0 ? trial.end.output : '',
     };
   }
@@ -410,13 +375,6 @@ export class TrySession {
   get #doubtWithoutFailure(): string | null {
     if (this.#signal.aborted) return INTERRUPTED;
     return (this.#searching?.runs.hasInjected ?? this.#hasScriptInjected) ? null : NO_FAULT;
-  }
-
-  /** Returns a hint why a program may fail only here. */
-  #hintOn({ how, output }: ProgramEnd, { calls }: Baseline): string {
-    if (calls === 0 && isConnectionError(output)) return `; it sent no command to ${this.#addressText}`;
-    if (how === 'limit') return '; for a server or worker, use --stop-after';
-    return /\b(tty|terminal)\b/i.test(output) ? '; raftkv try gives the program no terminal' : '';
   }
 
   #repeat(script: string | null): string {
@@ -433,28 +391,5 @@ export class TrySession {
       this.#flags.runs === 1 || (this.#flags.runs === undefined && this.#environment.script !== null);
     if (!isOne || this.#flags.quiet) return 'kept';
     return this.#flags.json ? 'errors' : 'shown';
-  }
-
-  #refusedText({ cause, error }: Refusal): string {
-    const hint =
-      cause === 'connections'
-        ? 'the gateway needs one connection for itself, and one for each of the program'
-        : 'REDIS_URL and REDIS_PASSWORD contain the password of this cluster';
-    return `the store refused every command of ${this.#command}: ${error}; ${hint}`;
-  }
-
-  #strangerText({ trial: { end, events } }: CheckedTrial): string {
-    const after = end.how === 'exited' ? `ended after ${(end.elapsedMs / 1000).toFixed(1)} s` : 'was ended';
-    return events.some(({ kind }) => kind === 'call')
-      ? `${this.#command} ${after}; it connected to the store, but no command of it read or wrote data, so there is nothing to test`
-      : `${this.#command} ${after} without sending a command to ${this.#addressText}`;
-  }
-
-  get #addressText(): string {
-    const [first] = this.#environment.nodes;
-    return (
-      `the store at ${first?.host}:${first?.port}; the address is in REDIS_URL, REDIS_HOST and REDIS_PORT, ` +
-      '--env NAME={url} sets other variables, and --port chooses another port'
-    );
   }
 }

@@ -1,0 +1,40 @@
+/**
+ * Explains why a program fails without faults, or does not use the store.
+ *
+ * @module
+ */
+import type { ProgramEnd } from '../program.js';
+import type { Refusal } from '../refusal.js';
+import { isConnectionError } from '../search/symptom.js';
+import type { Trial } from '../trial.js';
+import type { TestEnvironment } from './open-environment.js';
+
+/** Returns a hint why a program may fail only here. */
+export function hintOn({ how, output }: ProgramEnd, calls: number, environment: TestEnvironment): string {
+  if (calls === 0 && isConnectionError(output)) return `; it sent no command to ${addressText(environment)}`;
+  if (how === 'limit') return '; for a server or worker, use --stop-after';
+  return /\b(tty|terminal)\b/i.test(output) ? '; raftkv try gives the program no terminal' : '';
+}
+
+export function refusedText({ cause, error }: Refusal, command: string): string {
+  const hint =
+    cause === 'connections'
+      ? 'the gateway needs one connection for itself, and one for each of the program'
+      : 'REDIS_URL and REDIS_PASSWORD contain the password of this cluster';
+  return `the store refused every command of ${command}: ${error}; ${hint}`;
+}
+
+export function unusedStoreText(
+  { end, events }: Trial,
+  command: string,
+  environment: TestEnvironment,
+): string {
+  const after = end.how === 'exited' ? `ended after ${(end.elapsedMs / 1000).toFixed(1)} s` : 'was ended';
+  return events.some(({ kind }) => kind === 'call')
+    ? `${command} ${after}; it connected to the store, but no command of it read or wrote data, so there is nothing to test`
+    : `${command} ${after} without sending a command to ${addressText(environment)}`;
+}
+
+const addressText = ({ nodes: [first] }: TestEnvironment): string =>
+  `the store at ${first?.host}:${first?.port}; the address is in REDIS_URL, REDIS_HOST and REDIS_PORT, ` +
+  '--env NAME={url} sets other variables, and --port chooses another port';
