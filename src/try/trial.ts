@@ -183,6 +183,10 @@ function watchForSlowRun({ cluster, program, slow }: TrialOptions, faults: Trial
   return () => clearTimeout(timer);
 }
 
+/** Returns the client faults that have struck. */
+export const struckIn = ({ injections, faults, missed }: Trial): readonly ClientFault[] =>
+  injections.filter(({ id }) => !missed.includes(faults.get(id) ?? ''));
+
 /** Returns the longest time by which a fault of the run has delayed replies; 0 if there was no such fault. */
 export const longestDelayMs = ({ steps }: Trial): number =>
   steps.reduce((longestMs, { result }) => {

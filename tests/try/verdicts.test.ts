@@ -26,7 +26,10 @@ for (const kind of ['crash', 'rollback', 'replica', 'evict']) {
     ]);
     assert.equal([careless.verdict, careful.verdict], ['fail', 'pass']);
     assert.match(careless.faults.join(), `clients cause ${kind} at next `);
-    assert.match(careless.causes[1] ?? '', /^ {2}[GS]ET\w* \w+ .*deployed\.mjs:\d+\)$/);
+    assert.match(
+      careless.causes[1] ?? '',
+      kind === 'crash' ? /^ {2}SET …$/ : /^ {2}[GS]ET .*deployed\.mjs:\d+\)$/,
+    );
   });
 }
 

@@ -36,7 +36,11 @@ function callOf(
   return awaited ?? calls.find(({ event }) => event.fault === id || event.held?.fault === id);
 }
 
-/** Returns two lines for each such fault that has struck: what it did, and its call. */
+/**
+ * Returns two lines for each such fault: what it did, and its call.
+ *
+ * @param faults the faults that have struck
+ */
 export function causesIn(
   faults: readonly ClientFault[],
   events: readonly RecordedEvent[],
@@ -44,6 +48,11 @@ export function causesIn(
   const calls = callsIn(events);
   return faults.flatMap(fault => {
     const { effect } = fault;
+    // The record lacks a call whose process was killed, and a later one may come from the restarted program.
+    if (effect.kind === 'cause' && effect.event === 'crash') {
+      const { name = null, key = null } = fault.commands ?? {};
+      return [`${TEXTS.crash}:`, `  ${name?.toUpperCase() ?? '*'} ${key ?? '…'}`];
+    }
     const call = callOf(fault, calls);
     if (effect.kind !== 'cause' || call === undefined) return [];
     const code = ERRORS[effect.event];

@@ -22,6 +22,7 @@ import { Search } from '../search/search.js';
 import { isLeftOpen } from '../search/symptom.js';
 import { SourceLines } from '../source-lines.js';
 import { TimeLimits } from '../time-limits.js';
+import { struckIn } from '../trial.js';
 import { acceptancesFor, doubtfulRun } from './doubts.js';
 import type { TryFlags } from './flags.js';
 import { runBaselines } from './job-baselines.js';
@@ -347,7 +348,7 @@ export class TrySession {
       coverage: search?.coverage ?? null,
       failedSites: searched?.failedSites ?? [],
       missed: searched === undefined ? trial.missed : [],
-      causes: isReporting ? causesIn(trial.injections, trial.events) : [],
+      causes: isReporting ? causesIn(struckIn(trial), trial.events) : [],
       race: failure === null ? [] : raceIn(trial.events),
       failure:
         failure === null || doubt !== null
