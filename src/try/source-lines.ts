@@ -71,7 +71,7 @@ export class SourceLines {
   #takeNotes(): ReadonlyMap<string, { readonly lines: string[]; used: number }> {
     const path = join(this.#folder, 'calls');
     const text = readFileSync(path, { encoding: 'utf8', flag: 'a+' });
-    writeFileSync(path, '');
+    if (text !== '') writeFileSync(path, '');
     const noted = new Map<string, { readonly lines: string[]; used: number }>();
     for (const entry of text.split('\n')) {
       const note = noteIn(entry);

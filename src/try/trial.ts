@@ -14,6 +14,7 @@ import type { RecordedEvent } from '../check/calls/recorded-call.js';
 import type { Timeline } from '../check/observer.js';
 import { runScript, type ScriptReport, type ScriptStep } from '../cluster/chaos/script/run-script.js';
 import type { Script, Statement } from '../cluster/chaos/script/script.js';
+import type { ClientFaultStatus } from '../cluster/clients/client-api.js';
 import type { Cluster } from '../cluster/cluster.js';
 import type { CommandResult } from '../cluster/handle.js';
 import type { StoreLogin } from './operator/key-copies.js';
@@ -126,8 +127,7 @@ export async function runTrial(options: TrialOptions): Promise<Trial> {
         },
       },
     );
-  await cluster.clients.record();
-  const prepared = await run(before, 0);
+  const [, prepared] = await Promise.all([cluster.clients.record(), run(before, 0)]);
   if (prepared.failure !== null) {
     over.abort();
     throw new ScriptFailed(prepared.failure);
@@ -145,8 +145,7 @@ export async function runTrial(options: TrialOptions): Promise<Trial> {
   const timeline = (await watcher?.stop()) ?? null;
   const refusal = (await Promise.all(served)).find(error => error !== null);
   if (refusal !== undefined) throw refusal;
-  const left = set.length === 0 ? [] : await faultsAtEnd(() => cluster.clients.list());
-  const recorded = await cluster.clients.calls();
+  const [left, recorded] = await stateAtEnd(cluster, set);
   const events = options.sources?.annotate(recorded) ?? recorded;
   const missed = set
     .filter(fault => !(needsOperator(fault) ? operator.done.has(fault.id) : hasInjected(fault, events, left)))
@@ -165,6 +164,17 @@ export async function runTrial(options: TrialOptions): Promise<Trial> {
     beganAtMs,
     timeline,
   };
+}
+
+/** Returns the faults that are still set, and the record. */
+async function stateAtEnd(
+  { clients }: Cluster,
+  set: readonly ClientFault[],
+): Promise<readonly [readonly ClientFaultStatus[], readonly RecordedEvent[]]> {
+  const left = set.length === 0 ? [] : faultsAtEnd(() => clients.list());
+  // The record lacks a held call until the gateway has let it go.
+  if (set.some(({ effect }) => effect.kind === 'hold')) await left;
+  return Promise.all([left, clients.calls()]);
 }
 
 /** Returns a function that ends the watch. */
