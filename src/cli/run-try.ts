@@ -60,11 +60,14 @@ async function tryOn(
   ]);
   try {
     const session = new TrySession(words, flags, environment, environment.halt ?? signal, others);
-    const result = await session.run().finally(async () => {
-      await session.close();
+    let result: TryResult;
+    try {
+      result = await session.run();
+    } finally {
+      session.close();
       // A run in which the gateway refused a command has no verdict.
       if (environment.halt?.aborted === true && !signal.aborted) await environment.empty?.();
-    });
+    }
     // Prints the result before the cluster stops, because the user who interrupted the run may not wait for that.
     if (flags.json) printJson(result);
     else print(session.hasReported ? verdictText(result) : `${foundText(result)}${verdictText(result)}`);
