@@ -6,7 +6,9 @@
  *
  * @module
  */
+
 import { type Integer, parseInteger } from '../numbers/integer.js';
+import { ownText } from './latin1.js';
 
 const HEAD_BYTES = 6;
 const END = 0xff;
@@ -164,7 +166,7 @@ function readElement(data: string, at: number): ReadElement | undefined {
 
 function readText(data: string, start: number, length: number): ReadElement | undefined {
   const end = start + length;
-  return end > data.length ? undefined : { text: data.slice(start, end), end };
+  return end > data.length ? undefined : { text: ownText(data.slice(start, end)), end };
 }
 
 const signed = (value: number, bits: number): number =>

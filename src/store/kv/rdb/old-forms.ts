@@ -6,6 +6,7 @@
  * @module
  */
 
+import { ownText } from '../bytes/latin1.js';
 import { int64, littleEndian, readInt64, readLittleEndian } from '../bytes/listpack.js';
 import { type Integer, parseInteger } from '../numbers/integer.js';
 
@@ -56,7 +57,7 @@ function integerAt(data: string, at: number, bytes: number): Integer {
 
 function textAt(data: string, start: number, length: number): Element | undefined {
   const end = start + length;
-  return end > data.length || Number.isNaN(end) ? undefined : { text: data.slice(start, end), end };
+  return end > data.length || Number.isNaN(end) ? undefined : { text: ownText(data.slice(start, end)), end };
 }
 
 /** Returns alternating fields and values. */

@@ -4,6 +4,7 @@
  * @module
  */
 
+import { ownText } from '../bytes/latin1.js';
 import { readInt64, readLittleEndian } from '../bytes/listpack.js';
 import type { Integer } from '../numbers/integer.js';
 import { expandLzf } from './lzf.js';
@@ -75,7 +76,7 @@ export class RdbReader {
     const first = this.byte();
     if (first < ENCODED) {
       this.#at = start;
-      return this.raw(Number(this.length()));
+      return ownText(this.raw(Number(this.length())));
     }
     switch (first & 0x3f) {
       case INT8:

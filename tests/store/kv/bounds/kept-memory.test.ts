@@ -4,6 +4,7 @@
  *
  * @module
  */
+import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
 import { Worker } from 'node:worker_threads';
 import { test } from 'uvu';
@@ -44,6 +45,16 @@ test('the reply of GETRANGE does not keep a replaced value', async () => {
     ],
     50,
   );
+  assert.is(await lastReply(commands), `"${TEXT}"`);
+});
+
+test('a field that stays of a restored hash does not keep the whole dump', async () => {
+  // A dump would compress a repeated text.
+  const large = randomBytes(900_000).toString('latin1');
+  const restore =
+    "redis.call('restore', KEYS[1], 0, redis.call('dump', 'h')) redis.call('hdel', KEYS[1], 'large')";
+  const copies = each(at => [['eval', restore, '1', `copy${at}`]], 60);
+  const commands = [['hset', 'h', 'small', TEXT, 'large', large], ...copies, ['hget', 'copy59', 'small']];
   assert.is(await lastReply(commands), `"${TEXT}"`);
 });
 
