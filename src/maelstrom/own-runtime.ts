@@ -3,6 +3,7 @@
  *
  * @module
  */
+
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -12,6 +13,7 @@ import { ControlError } from '../cluster/rpc/control-error.js';
 import type { NodeReport } from '../cluster/status/node-report.js';
 import type { ClusterStatus, RaftStatus } from '../cluster/status/status.js';
 import type { LifecycleEvent } from '../cluster/supervisor/supervisor.js';
+import { clientLimits } from '../cluster/threads/client-limits.js';
 import { TraceFile } from '../cluster/trace-file.js';
 import { LinKvEngine } from '../store/engine/lin-kv/lin-kv-engine.js';
 import { RaftRules } from './checkers/raft-rules.js';
@@ -60,7 +62,11 @@ export class OwnRuntime extends ProcessCluster<NodeProcess> {
     super({
       spec,
       execute,
-      createEngine: node => new LinKvEngine(new NodeLinKv(this.network, node, spec.config.rpcTimeoutMs)),
+      createEngine: node =>
+        new LinKvEngine(
+          new NodeLinKv(this.network, node, spec.config.rpcTimeoutMs),
+          clientLimits(spec.config).script,
+        ),
       maxValueBytes: spec.config.maxValueBytes,
       temporaryDirectory: spec.dataDirectory === null ? directory : null,
       program: spec.program.text,

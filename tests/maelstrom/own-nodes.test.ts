@@ -14,10 +14,16 @@ import { eventually } from '../helpers/serve.js';
 const test = suite('own nodes');
 const PROGRAM = join(import.meta.dirname, '../helpers/own-node.js');
 const LIMIT_MS = 20_000;
+const SCRIPT_STEPS = 50_000;
 let nodes: OwnNodes;
 
 const start = (beginning = ''): Promise<OwnNodes> =>
-  startOwnNodes({ program: `node ${PROGRAM} ${beginning}`, nodes: 3, startTimeoutMs: 60_000 });
+  startOwnNodes({
+    config: { maxScriptSteps: SCRIPT_STEPS },
+    program: `node ${PROGRAM} ${beginning}`,
+    nodes: 3,
+    startTimeoutMs: 60_000,
+  });
 
 async function ask(
   node: number,
@@ -148,6 +154,8 @@ test('Redis clients read, write, and compare and set at the port of every node',
   await run(2, 'MULTI');
   await run(2, 'SET', 'a', 'lost');
   assert.is(await run(2, 'EXEC'), null);
+  const endless = String(await run(0, 'EVAL_RO', 'while true do end', '1', 'a'));
+  assert.match(endless, `more than ${SCRIPT_STEPS} steps`);
   assert.match(String(await run(0, 'DEL', 'a')), /lin-kv cannot remove a key/);
   for (const client of clients) client.close();
 });

@@ -7,12 +7,14 @@
  *
  * @module
  */
+
 import type { BatchBuilder } from '../../kv/batch/batch-builder.js';
 import { type BatchRecord, batchOf, recordsOf } from '../../kv/batch-records.js';
 import { commandNamed } from '../../kv/commands/all-commands.js';
 import { keysOf } from '../../kv/execution/command.js';
 import { type FetchedKey, type KeyChange, KeyRun } from '../../kv/key-run.js';
 import { NEWEST_LEVEL } from '../../kv/level.js';
+import type { ScriptLimits } from '../../kv/limits.js';
 import type { Reply } from '../../kv/replies/reply.js';
 import { NO_DEADLINE } from '../../kv/store/entry.js';
 import type { BatchId, CommandArguments, Engine, LeaderHint, Outcome } from '../engine.js';
@@ -45,13 +47,16 @@ const notOffered = (message: string): Refused =>
 
 export class LinKvEngine implements Engine {
   readonly #store: LinKv;
+  readonly #readLimits: ScriptLimits | undefined;
   readonly #turns = new KeyLocks();
   #listener: (outcome: Outcome) => void = () => undefined;
   #gateway: LeaderHint | null = null;
   #isClosed = false;
 
-  constructor(store: LinKv) {
+  /** @param readLimits limits of read-only scripts */
+  constructor(store: LinKv, readLimits?: ScriptLimits) {
     this.#store = store;
+    this.#readLimits = readLimits;
   }
 
   async start(): Promise<void> {}
@@ -132,7 +137,7 @@ export class LinKvEngine implements Engine {
     const [key] = keys;
     if (key === undefined || new Set(keys).size > 1) throw aboutOneKey(name);
     const stored = await this.#fetch(key);
-    return [runOver(stored).read([name, ...args])];
+    return [runOver(stored, this.#readLimits).read([name, ...args])];
   }
 
   async #write(data: Uint8Array, record: BatchRecord): Promise<readonly Reply[]> {
@@ -190,11 +195,12 @@ export class LinKvEngine implements Engine {
   }
 }
 
-const runOver = ({ keys }: Stored): KeyRun =>
+const runOver = ({ keys }: Stored, readLimits?: ScriptLimits): KeyRun =>
   new KeyRun(keys, {
     nowMs: Date.now(),
     lastVersion: Math.max(0, ...keys.map(({ version }) => version)),
     seed: Math.floor(Math.random() * 2 ** 31),
+    readLimits,
   });
 
 /** Version of a value. The store has no versions, so WATCH compares 48 bits of a hash of the value. The result is above 0. */
