@@ -65,7 +65,7 @@ async function tryOn(
       result = await session.run();
     } finally {
       session.close();
-      // A run in which the gateway refused a command has no verdict.
+      // A run in which the proxy refused a command has no verdict.
       if (environment.halt?.aborted === true && !signal.aborted) await environment.empty?.();
     }
     // Prints the result before the cluster stops, because the user who interrupted the run may not wait for that.

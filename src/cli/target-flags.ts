@@ -1,5 +1,5 @@
 /**
- * Options with which a command puts the gateway in front of a Redis server that already exists.
+ * Options with which a command puts the proxy in front of a Redis server that already exists.
  *
  * @module
  */

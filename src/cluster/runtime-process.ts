@@ -5,7 +5,7 @@
  */
 
 import { MessageChannel, type MessagePort, Worker } from 'node:worker_threads';
-import { Progress, sharedProgress } from '../store/kv/progress.js';
+import { ExecutionProgress, sharedProgress } from '../store/kv/progress.js';
 import type { Notice } from './events/event-detail.js';
 import { NodeGone, RpcClient } from './rpc/rpc.js';
 import type { RuntimeApi, RuntimeNotice, RuntimeSpec, RuntimeWorkerData } from './runtime-protocol.js';
@@ -76,7 +76,7 @@ export class RuntimeProcess {
   #watch(): Promise<NodeGone> {
     let cause: Error | null = null;
     this.#worker.on('error', error => {
-      cause = new Progress(this.#progress).explain(error);
+      cause = new ExecutionProgress(this.#progress).explain(error);
     });
     return new Promise(resolve => {
       this.#worker.once('exit', exitCode => {

@@ -23,9 +23,9 @@ import {
   type VerdictOptions,
 } from './failure.js';
 import { checkLateReply, type LateOptions, lateRiskIn, lateSuspectIn, probesFor } from './late-replies.js';
-import { differenceOf, endsAsUsual, type Outcome, outcomeOf, passesOwnChecks } from './outcome.js';
+import { differenceOf, endsAsUsual, outcomeOf, passesOwnChecks, type RunResult } from './outcome.js';
 import type { ProgramOptions } from './program.js';
-import { linesOf, type Schedule } from './schedule.js';
+import { type FaultSchedule, linesOf } from './schedule.js';
 import { isConnectionError } from './search/symptom.js';
 import { StoreReset } from './store-reset.js';
 import type { TimeLimits } from './time-limits.js';
@@ -59,13 +59,13 @@ export interface CheckedTrial {
 /** An extra run in which the program failed: a further run without faults, or one that checks a lost or late reply. */
 interface FailedCheck {
   readonly checked: CheckedTrial;
-  readonly schedule: Schedule;
+  readonly schedule: FaultSchedule;
 }
 
 interface ReducedFailure {
   /** The last run that failed. */
   readonly checked: CheckedTrial;
-  readonly schedule: Schedule;
+  readonly schedule: FaultSchedule;
   /** Result of repeated runs with this schedule: how many of them failed. */
   readonly again: { readonly failed: number; readonly runs: number };
 }
@@ -88,12 +88,12 @@ const EXCUSABLE: readonly FindingKind[] = ['sent-twice', 'taken-and-lost', 'lock
 
 const isExcusable = ({ kind, level }: Finding): boolean => level === 'wrong' && EXCUSABLE.includes(kind);
 
-const endingOf = (outcome: Outcome, usual: readonly Outcome[]) => ({
+const endingOf = (outcome: RunResult, usual: readonly RunResult[]) => ({
   passesOwnChecks: passesOwnChecks(outcome, usual),
   endsAsUsual: endsAsUsual(outcome, usual),
 });
 
-const scriptFor = (schedule: Schedule): Script => parseScript(linesOf(schedule).join('\n'));
+const scriptFor = (schedule: FaultSchedule): Script => parseScript(linesOf(schedule).join('\n'));
 
 /** Adds a possible reason to a run in which the program has failed after a late reply. */
 function withLateRisk(checked: CheckedTrial): CheckedTrial {
@@ -105,7 +105,7 @@ function withLateRisk(checked: CheckedTrial): CheckedTrial {
 export class Campaign {
   readonly #options: CampaignOptions;
   #baseline: readonly Trial[] = [];
-  readonly #outcomes: Outcome[] = [];
+  readonly #outcomes: RunResult[] = [];
   /** Number of checks of each command that found no failure. */
   readonly #cleared = new Map<string, number>();
   /** Number of checks of a delayed reply. */
@@ -130,7 +130,7 @@ export class Campaign {
   }
 
   /** Outcomes of the runs without faults. An outcome replays all calls, and many searches need none. */
-  get #baselineOutcomes(): readonly Outcome[] {
+  get #baselineOutcomes(): readonly RunResult[] {
     this.#outcomes.push(...this.#baseline.slice(this.#outcomes.length).map(outcomeOf));
     return this.#outcomes;
   }
@@ -208,13 +208,13 @@ export class Campaign {
     };
   }
 
-  async #runCheck(schedule: Schedule, hung?: Trial): Promise<Trial> {
+  async #runCheck(schedule: FaultSchedule, hung?: Trial): Promise<Trial> {
     const trial = await this.#try(scriptFor(schedule), 1, 'kept', hung);
     this.#noteCheck(trial, schedule);
     return trial;
   }
 
-  #noteCheck(trial: Trial, schedule: Schedule): void {
+  #noteCheck(trial: Trial, schedule: FaultSchedule): void {
     const { cluster, verdict } = this.#options;
     const failure = failureOf(trial, [], verdict);
     if (failure === null) return;
@@ -260,7 +260,7 @@ export class Campaign {
     for (const suspect of suspects.slice(0, MAX_SUSPECTS)) {
       if (isOver()) break;
       let hung = isByLostReply && trial.end.how === 'limit' ? trial : undefined;
-      const run = async (schedule: Schedule): Promise<Trial> => {
+      const run = async (schedule: FaultSchedule): Promise<Trial> => {
         const next = await this.#runCheck(schedule, hung);
         if (next.end.how === 'limit') hung ??= next;
         return next;
@@ -281,7 +281,7 @@ export class Campaign {
   }
 
   runUnder(
-    schedule: Schedule,
+    schedule: FaultSchedule,
     seed: number,
     output?: ProgramOptions['output'],
     hung?: Trial,
@@ -291,19 +291,19 @@ export class Campaign {
 
   /** @param isOver returns true to stop the search; the shortest schedule found so far is the result */
   async reduce(
-    schedule: Schedule,
+    schedule: FaultSchedule,
     seed: number,
     failed: CheckedTrial,
     isOver: () => boolean,
   ): Promise<ReducedFailure> {
     let last = failed;
-    const failsOnce = async (candidate: Schedule): Promise<boolean> => {
+    const failsOnce = async (candidate: FaultSchedule): Promise<boolean> => {
       const checked = await this.#runOnce(scriptFor(candidate), seed);
       if (isOver() || !isSameFailure(checked.failure, failed.failure)) return false;
       last = checked;
       return true;
     };
-    const fails = async (candidate: Schedule): Promise<boolean> => {
+    const fails = async (candidate: FaultSchedule): Promise<boolean> => {
       for (let run = 0; run < RUNS_TO_BELIEVE; run++) if (!(await failsOnce(candidate))) return false;
       return true;
     };
@@ -357,18 +357,18 @@ export class Campaign {
 /** Reduces a schedule with which a program fails to the shortest schedule with which it still fails. */
 interface ReduceOptions {
   /** Runs the program and returns whether it fails in the same way as before. */
-  readonly fails: (schedule: Schedule) => Promise<boolean>;
+  readonly fails: (schedule: FaultSchedule) => Promise<boolean>;
   /** Returns true to stop the search; the shortest schedule found so far is the result. */
   readonly isOver: () => boolean;
 }
 
 /** Removes the faults that the failure does not need. */
 export async function reduceSchedule(
-  schedule: Schedule,
+  schedule: FaultSchedule,
   { fails, isOver }: ReduceOptions,
-): Promise<Schedule> {
+): Promise<FaultSchedule> {
   let shortest = schedule;
-  const isEnough = async (candidate: Schedule): Promise<boolean> => {
+  const isEnough = async (candidate: FaultSchedule): Promise<boolean> => {
     const isFailing = await fails(candidate);
     if (isFailing) shortest = candidate;
     return isFailing;

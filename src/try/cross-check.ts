@@ -13,7 +13,7 @@ import type { RecordedEvent } from '../check/calls/recorded-call.js';
 import { keysWorkedOff } from '../check/findings/consumed.js';
 import type { Finding } from '../check/findings/finding.js';
 import { isLimiterCount } from '../check/findings/limiters.js';
-import { isLost, type Operation, operationsIn } from '../check/findings/operation.js';
+import { isLost, operationsIn, type ProgramOperation } from '../check/findings/operation.js';
 import { noticesRepetition } from '../check/findings/patterns/sent-twice.js';
 import { isReadOnce } from '../check/findings/patterns/taken.js';
 import { hasLostChange, provenFinding } from '../check/findings/proven.js';
@@ -21,15 +21,15 @@ import { ProgramRecord } from '../check/findings/record.js';
 import { replay } from '../check/findings/replay.js';
 import { settleUnknown } from '../check/findings/unknown-outcomes.js';
 import { ordinal } from '../cluster/chaos/language/ordinal.js';
-import { differenceOf, type Fact, harmKindOf, keyOf, type Outcome, outcomeOf } from './outcome.js';
-import type { Schedule } from './schedule.js';
+import { differenceOf, type Fact, harmKindOf, keyOf, outcomeOf, type RunResult } from './outcome.js';
+import type { FaultSchedule } from './schedule.js';
 import type { Trial } from './trial.js';
 
 export interface Proof {
   readonly finding: Finding;
   /** The last run that showed the failure. */
   readonly trial: Trial;
-  readonly schedule: Schedule;
+  readonly schedule: FaultSchedule;
   readonly again: { readonly failed: number; readonly runs: number };
 }
 
@@ -41,9 +41,9 @@ export interface Suspect {
 
 export interface CrossCheckOptions {
   /** Runs the program with the faults of the schedule. */
-  readonly run: (schedule: Schedule) => Promise<Trial>;
+  readonly run: (schedule: FaultSchedule) => Promise<Trial>;
   /** Outcomes of the runs without faults; at least two. */
-  readonly baseline: readonly Outcome[];
+  readonly baseline: readonly RunResult[];
   readonly baselineEvents: readonly (readonly RecordedEvent[])[];
   readonly isOver: () => boolean;
   /** Selects the facts that count in the run that raised the suspicion. */
@@ -63,9 +63,9 @@ export const suspectsIn = ({ events }: Trial): readonly Suspect[] =>
   );
 
 /** Returns the position by which a fault finds each operation. */
-export function placesOf(operations: readonly Operation[]): ReadonlyMap<Operation, Suspect> {
+export function placesOf(operations: readonly ProgramOperation[]): ReadonlyMap<ProgramOperation, Suspect> {
   const counts = new Map<string, number>();
-  const places = new Map<Operation, Suspect>();
+  const places = new Map<ProgramOperation, Suspect>();
   for (const operation of operations) {
     const command = (operation.call.args[0] ?? '').toLowerCase();
     // The fault counts a transaction once for each command name in it.
@@ -77,7 +77,7 @@ export function placesOf(operations: readonly Operation[]): ReadonlyMap<Operatio
 }
 
 /** Returns a schedule with one fault, such as `lose reply`, at one command. */
-export const faultAt = (effect: string, { command, place }: Suspect): Schedule => {
+export const faultAt = (effect: string, { command, place }: Suspect): FaultSchedule => {
   const which = place === 1 ? 'next' : ordinal(place);
   return [{ lines: [{ atMs: null, line: `clients ${effect} of ${which} ${command}` }] }];
 };
@@ -89,7 +89,7 @@ export async function crossCheck(
 ): Promise<Proof | null> {
   const withIt = faultAt('break before reply', suspect);
   const withoutIt = faultAt('break before command', suspect);
-  const controls: Outcome[] = [];
+  const controls: RunResult[] = [];
   let harm: string | null = null;
   let last: Trial | null = null;
   let misses = 0;

@@ -13,18 +13,18 @@ import { isSameReply } from '../check/calls/recorded-reply.js';
 import { retryProfileOf } from '../check/findings/client-library.js';
 import { commandText } from '../check/findings/describe.js';
 import type { Finding } from '../check/findings/finding.js';
-import type { Operation } from '../check/findings/operation.js';
+import type { ProgramOperation } from '../check/findings/operation.js';
 import { formOf } from '../check/findings/text-form.js';
 import { printDuration } from '../cluster/chaos/language/argument-reader.js';
 import { faultAt, type Proof, placesOf, type Suspect } from './cross-check.js';
 import { exitText } from './exit-text.js';
-import type { Schedule } from './schedule.js';
+import type { FaultSchedule } from './schedule.js';
 import type { Trial } from './trial.js';
 import { type Crossing, crossingIn, harmText, ownTexts, type Reading, UsedReplies } from './used-replies.js';
 
 export interface LateOptions {
   /** Runs the program with the faults of the schedule. */
-  readonly run: (schedule: Schedule) => Promise<Trial>;
+  readonly run: (schedule: FaultSchedule) => Promise<Trial>;
   /** Returns at least this many runs without faults. */
   readonly baseline: (count: number) => Promise<readonly Trial[]>;
   readonly isOver: () => boolean;
@@ -59,7 +59,7 @@ function repliesOf(trial: Trial): UsedReplies {
 /** Returns calls whose replies are worth a delay: the program uses the reply, and that of a later call on the connection. */
 export function probesFor(baseline: Trial): readonly Suspect[] {
   const replies = repliesOf(baseline);
-  const shapes = new Map<string, Operation>();
+  const shapes = new Map<string, ProgramOperation>();
   for (const reading of replies.readings.slice(0, MAX_CANDIDATES)) {
     const { operation } = reading;
     const shape = JSON.stringify([operation.call.args[0], operation.keys.map(familyOf)]);
@@ -94,9 +94,9 @@ export function lateRiskIn(trial: Trial, delayMs: number): Finding | null {
 interface LateRun {
   readonly trial: Trial;
   readonly delayMs: number;
-  readonly late: Operation;
+  readonly late: ProgramOperation;
   /** The next call on the same connection. */
-  readonly next: Operation;
+  readonly next: ProgramOperation;
   readonly waitedMs: number;
 }
 
@@ -125,7 +125,7 @@ function waitIn(trial: Trial, delayMs: number): LateRun | null {
     : { trial, delayMs, late, next, waitedMs: next.call.atMs - late.call.atMs };
 }
 
-const delayAt = (suspect: Suspect, delayMs: number): Schedule =>
+const delayAt = (suspect: Suspect, delayMs: number): FaultSchedule =>
   faultAt(`delay ${printDuration(delayMs)}`, suspect);
 
 const runLate = async (suspect: Suspect, delayMs: number, { run }: LateOptions): Promise<LateRun | null> =>

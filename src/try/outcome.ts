@@ -33,7 +33,7 @@ export interface Fact {
   readonly text: (is: string | null, was: string | null) => string;
 }
 
-export interface Outcome {
+export interface RunResult {
   /** By `idOf`. */
   readonly facts: ReadonlyMap<string, Fact>;
   /** Lines that the program printed. */
@@ -56,13 +56,13 @@ const TIME = /\d ?(?:ms|s|seconds)\b|\d:\d\d:\d\d|duration/i;
 /** Equal for the facts of different runs that describe the same property. */
 const idOf = ({ subject }: Pick<Fact, 'subject'>): string => JSON.stringify(subject);
 
-const valueIn = ({ facts }: Outcome, fact: Pick<Fact, 'subject'>): string | null =>
+const valueIn = ({ facts }: RunResult, fact: Pick<Fact, 'subject'>): string | null =>
   facts.get(idOf(fact))?.value ?? null;
 
 /** Returns null if the fact concerns no key, or many keys. */
 export const keyOf = ({ subject }: Fact): string | null => ('key' in subject ? subject.key : null);
 
-export function outcomeOf({ end, events }: Pick<Trial, 'end' | 'events'>): Outcome {
+export function outcomeOf({ end, events }: Pick<Trial, 'end' | 'events'>): RunResult {
   const isLong = end.output.length > LONG_OUTPUT;
   const all = end.output.split(/\r?\n/).filter(line => line.trim() !== '');
   const lines = isLong ? all.slice(-LAST_LINES) : all;
@@ -178,7 +178,7 @@ function countsOf(texts: readonly string[]): ReadonlyMap<string, number> {
 }
 
 /** Returns the facts that are the same in all other runs, and different in this run. */
-function differencesOf(outcome: Outcome, [first, ...rest]: readonly Outcome[]): readonly Fact[] {
+function differencesOf(outcome: RunResult, [first, ...rest]: readonly RunResult[]): readonly Fact[] {
   return [...(first?.facts.values() ?? [])].filter(
     fact => valueIn(outcome, fact) !== fact.value && rest.every(other => valueIn(other, fact) === fact.value),
   );
@@ -191,8 +191,8 @@ function differencesOf(outcome: Outcome, [first, ...rest]: readonly Outcome[]): 
  * @param isMeant - selects the facts that count
  */
 export function differenceOf(
-  outcome: Outcome,
-  others: readonly Outcome[],
+  outcome: RunResult,
+  others: readonly RunResult[],
   isMeant: (fact: Fact) => boolean = () => true,
 ): string | null {
   const reported = differencesOf(outcome, others).filter(isMeant);
@@ -214,11 +214,11 @@ export function differenceOf(
 
 /** Sorts the difference that `differenceOf` has found. */
 export function harmKindOf(
-  outcome: Outcome,
-  usual: readonly Outcome[],
+  outcome: RunResult,
+  usual: readonly RunResult[],
   isMeant: (fact: Fact) => boolean,
 ): Harm['kind'] {
-  const keyFormsIn = ({ facts }: Outcome): readonly string[] =>
+  const keyFormsIn = ({ facts }: RunResult): readonly string[] =>
     [...facts.values()]
       .filter(isMeant)
       .flatMap(fact => keyOf(fact) ?? [])
@@ -233,9 +233,9 @@ export function harmKindOf(
 const isOutput = ({ subject: { kind } }: Fact): boolean => kind === 'line' || kind === 'line-count';
 
 /** Whether a run has the exit status and the output of the runs without faults. */
-export function passesOwnChecks(outcome: Outcome, usual: readonly Outcome[]): boolean {
+export function passesOwnChecks(outcome: RunResult, usual: readonly RunResult[]): boolean {
   // A total that varies without faults may still show a loss, so only lines with times may differ.
-  const printsAs = ({ lines }: Outcome): boolean =>
+  const printsAs = ({ lines }: RunResult): boolean =>
     lines.every(line => valueIn(outcome, { subject: { kind: 'line', line } }) !== null || TIME.test(line));
   return (
     usual.some(printsAs) &&
@@ -247,7 +247,7 @@ export function passesOwnChecks(outcome: Outcome, usual: readonly Outcome[]): bo
  * Whether a run has the result of the runs without faults. False if these show no result: a program that prints and stores nothing may
  * have done anything.
  */
-export function endsAsUsual(outcome: Outcome, usual: readonly Outcome[]): boolean {
+export function endsAsUsual(outcome: RunResult, usual: readonly RunResult[]): boolean {
   const isUsual = (fact: Fact): boolean => usual.every(other => valueIn(other, fact) === fact.value);
   const facts = [...outcome.facts.values()];
   const isLeftOver = (fact: Fact): boolean =>
@@ -261,7 +261,7 @@ export function endsAsUsual(outcome: Outcome, usual: readonly Outcome[]): boolea
 }
 
 /** Describes a line that was replaced by another line with the same form, beginning or position. Returns null if there is no such line. */
-function insteadText(line: string, outcome: Outcome, usualLines: readonly string[]): string | null {
+function insteadText(line: string, outcome: RunResult, usualLines: readonly string[]): string | null {
   const known = new Set(usualLines);
   const unknown = outcome.lines.filter(each => !known.has(each));
   const start = line.slice(0, Math.max(MIN_START, Math.ceil(line.length / 3)));

@@ -16,16 +16,16 @@ interface PlannedFault {
   readonly lines: readonly TimedLine[];
 }
 
-export type Schedule = readonly PlannedFault[];
+export type FaultSchedule = readonly PlannedFault[];
 
 /** Returns the schedule of faults that are set before the program starts, and wait for their calls. A fault may have several lines. */
-export const scheduleOf = (faults: readonly (string | readonly string[])[]): Schedule =>
+export const scheduleOf = (faults: readonly (string | readonly string[])[]): FaultSchedule =>
   faults.map(lines => ({ lines: [lines].flat().map(line => ({ atMs: null, line })) }));
 
 const startOf = ({ atMs }: TimedLine): number => atMs ?? -1;
 
 /** Returns the lines in the order in which they run. */
-export const linesOf = (schedule: Schedule): readonly string[] =>
+export const linesOf = (schedule: FaultSchedule): readonly string[] =>
   schedule
     .flatMap(({ lines }) => lines)
     .sort((a, b) => startOf(a) - startOf(b))
@@ -39,7 +39,7 @@ export interface ScriptHeader {
 }
 
 /** Returns a script that repeats the schedule. */
-export function scriptOf(schedule: Schedule, { nodes, seed, comment }: ScriptHeader): string {
+export function scriptOf(schedule: FaultSchedule, { nodes, seed, comment }: ScriptHeader): string {
   const top = comment.split('\n').map(text => `# ${text}`.trimEnd());
   return [...top, `nodes ${nodes}`, `seed ${seed}`, ...linesOf(schedule), ''].join('\n');
 }

@@ -11,13 +11,13 @@ import { textOfStart } from '../base/stored-text.js';
 import { isSameReply, leavesOf, type RecordedReply } from '../check/calls/recorded-reply.js';
 import { retryProfileOf } from '../check/findings/client-library.js';
 import { commandText } from '../check/findings/describe.js';
-import type { Operation } from '../check/findings/operation.js';
+import type { ProgramOperation } from '../check/findings/operation.js';
 import { ProgramRecord } from '../check/findings/record.js';
 import type { Trial } from './trial.js';
 
 /** A call whose reply contains text. */
 export interface Reading {
-  readonly operation: Operation;
+  readonly operation: ProgramOperation;
   /** Position among the operations of the run. */
   readonly at: number;
   /** The texts of the reply. Replies of the same shape have corresponding texts at the same positions. */
@@ -30,7 +30,7 @@ export interface Use {
   /** Position of the write among the operations. A line may have been printed after any of them. */
   readonly at: number;
   /** The write; null for a line. */
-  readonly operation: Operation | null;
+  readonly operation: ProgramOperation | null;
 }
 
 /** A place that contains the reply of `source`, and in the runs without faults that of the later call `victim`. */
@@ -93,7 +93,7 @@ export class UsedReplies {
   }
 }
 
-function usesIn(operations: readonly Operation[], output: string): readonly Use[] {
+function usesIn(operations: readonly ProgramOperation[], output: string): readonly Use[] {
   const lines = output.split(/\r?\n/).map(text => ({ text, at: Number.POSITIVE_INFINITY, operation: null }));
   const writes = operations.flatMap((operation, at) => {
     if (!operation.isWrite) return [];

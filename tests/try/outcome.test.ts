@@ -5,10 +5,10 @@
  */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { differenceOf, endsAsUsual, type Fact, type Outcome, outcomeOf } from '../../src/try/outcome.js';
+import { differenceOf, endsAsUsual, type Fact, outcomeOf, type RunResult } from '../../src/try/outcome.js';
 import { Recording } from '../check/findings/recording.js';
 
-function ended(output: string, ...commands: readonly string[]): Outcome {
+function ended(output: string, ...commands: readonly string[]): RunResult {
   const { events } = commands.reduce(
     (recording, command, at) => recording.call(at, command),
     new Recording(),

@@ -8,7 +8,7 @@ import * as assert from 'uvu/assert';
 import { parseScript } from '../../src/cluster/chaos/script/script.js';
 import { reduceSchedule } from '../../src/try/campaign.js';
 import { profilesIn } from '../../src/try/command-profile.js';
-import { linesOf, type Schedule, scheduleOf, scriptOf } from '../../src/try/schedule.js';
+import { type FaultSchedule, linesOf, scheduleOf, scriptOf } from '../../src/try/schedule.js';
 import { Recording } from '../check/findings/recording.js';
 
 const recording = new Recording().call(0, 'client setinfo LIB-NAME ioredis').call(1, 'get k');
@@ -42,7 +42,7 @@ test('a schedule becomes a script that can be run', () => {
 
 test('faults that the failure does not need are removed', async () => {
   const schedule = scheduleOf(['a', 'b', 'c', 'd']);
-  const fails = async (candidate: Schedule): Promise<boolean> =>
+  const fails = async (candidate: FaultSchedule): Promise<boolean> =>
     ['b', 'd'].every(line => linesOf(candidate).includes(line));
   const least = await reduceSchedule(schedule, { fails, isOver: () => false });
   assert.equal(linesOf(least), ['b', 'd']);

@@ -5,7 +5,7 @@
  * @module
  */
 
-import type { Operation } from './operation.js';
+import type { ProgramOperation } from './operation.js';
 
 /** Client library, as a connection identifies it with CLIENT SETINFO. */
 export interface ClientLibrary {
@@ -70,7 +70,7 @@ const OTHERS: CommandProfiles = {
 };
 
 /** Describes who retries this operation if it gets no reply. */
-export function sendsAgain(library: ClientLibrary | null, { call }: Operation): string {
+export function sendsAgain(library: ClientLibrary | null, { call }: ProgramOperation): string {
   const profiles = retryProfileOf(library);
   const isTransaction = call.args[0]?.toLowerCase() === 'exec';
   return (isTransaction ? profiles.sendsTransactionsAgain : undefined) ?? profiles.sendsAgain;

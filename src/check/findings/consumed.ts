@@ -9,11 +9,11 @@
 import { keysOf } from '../../store/kv/execution/command.js';
 import { hasTrait } from '../../store/kv/execution/usage.js';
 import { type KeyChange, removesElement, sizeOf } from './change.js';
-import type { DataCommand, Operation } from './operation.js';
+import type { DataCommand, ProgramOperation } from './operation.js';
 import { type Replayed, replay } from './replay.js';
 
 /** Returns the keys, with their database, from which a client has received elements. */
-export const keysWorkedOff = (operations: readonly Operation[]): ReadonlySet<string> =>
+export const keysWorkedOff = (operations: readonly ProgramOperation[]): ReadonlySet<string> =>
   new Set([
     ...operations.flatMap(({ commands, keys, isAnswered }) =>
       isAnswered && commands.some(({ command }) => hasTrait(command, 'returns-elements')) ? keys : [],
@@ -25,7 +25,7 @@ export const keysWorkedOff = (operations: readonly Operation[]): ReadonlySet<str
 const MAX_SCRIPTS = 100;
 
 /** Returns the keys in which a script, such as that of a job queue, left fewer elements than before. */
-function keysTakenFromByScripts(operations: readonly Operation[]): readonly string[] {
+function keysTakenFromByScripts(operations: readonly ProgramOperation[]): readonly string[] {
   const scripts = operations.filter(
     ({ commands, call, isAnswered }) =>
       isAnswered && call.outcome === 'done' && commands.some(({ command }) => command.family === 'scripting'),
@@ -41,7 +41,7 @@ function keysTakenFromByScripts(operations: readonly Operation[]): readonly stri
  * True if the operation only added elements. Setting a score again does not count, because the new score may be an old value. Commands of a
  * transaction that changed nothing do not count either, such as the order that was written together with its event.
  */
-export function isAddition({ commands }: Operation, { changes }: Replayed): boolean {
+export function isAddition({ commands }: ProgramOperation, { changes }: Replayed): boolean {
   const changed = new Set(changes.map(nameOf));
   const isAdder = ({ command, args, database }: DataCommand): boolean =>
     hasTrait(command, 'adds-elements') ||

@@ -7,7 +7,7 @@
 import { printBytes } from '../../base/stored-text.js';
 import type { Value } from '../../store/kv/values/value-types.js';
 import type { KeyChange } from './change.js';
-import type { DataCommand, Operation } from './operation.js';
+import type { DataCommand, ProgramOperation } from './operation.js';
 import type { Replayed } from './replay.js';
 
 /** Maximum number of characters per argument and of arguments per command. This is enough to recognise a command. */
@@ -23,7 +23,7 @@ export function wordText(bytes: string): string {
 }
 
 /** Formats an operation as a user would type it. A transaction is shown as `MULTI … EXEC` around its commands. */
-export function commandText({ call, commands }: Operation): string {
+export function commandText({ call, commands }: ProgramOperation): string {
   const texts = commands.map(dataCommandText);
   return call.args[0]?.toLowerCase() === 'exec' ? `MULTI; ${texts.join('; ')}; EXEC` : texts.join('');
 }

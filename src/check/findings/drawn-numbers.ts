@@ -5,7 +5,7 @@
  * @module
  */
 import type { Reply } from '../../store/kv/replies/reply.js';
-import type { Operation } from './operation.js';
+import type { ProgramOperation } from './operation.js';
 import type { ProgramRecord } from './record.js';
 
 /** Last time at which each number was used at one position of a command, as in `HSET user:# …`. */
@@ -20,7 +20,7 @@ type Mentions = ReadonlyMap<string, number>;
  */
 export function isDrawnForNames(
   record: ProgramRecord,
-  { identity, call }: Operation,
+  { identity, call }: ProgramOperation,
   lostReply: Reply,
 ): boolean {
   if (typeof lostReply !== 'number' && typeof lostReply !== 'bigint') return false;
@@ -45,7 +45,7 @@ interface Draw {
   readonly isLast: boolean;
 }
 
-function drawnIn(operations: readonly Operation[], identity: string): readonly Draw[] {
+function drawnIn(operations: readonly ProgramOperation[], identity: string): readonly Draw[] {
   const last = new Map(operations.map(operation => [operation.call.connection, operation]));
   return operations.flatMap(operation => {
     const { atMs, connection, reply, toldAtMs } = operation.call;
@@ -66,7 +66,7 @@ function areAllIn(drawn: readonly Draw[], mentions: Mentions | undefined): boole
 }
 
 /** Numbers in all other operations, by their position in the command. */
-function placesOf(operations: readonly Operation[], identity: string): ReadonlyMap<string, Mentions> {
+function placesOf(operations: readonly ProgramOperation[], identity: string): ReadonlyMap<string, Mentions> {
   const places = new Map<string, Map<string, number>>();
   for (const operation of operations) {
     if (operation.identity === identity) continue;

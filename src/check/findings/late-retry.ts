@@ -6,12 +6,16 @@
  */
 import { isSameReply, recordedReply } from '../calls/recorded-reply.js';
 import { isEqual } from './change.js';
-import type { Operation } from './operation.js';
+import type { ProgramOperation } from './operation.js';
 import type { ProgramRecord } from './record.js';
 import { dataAfter, replay } from './replay.js';
 
 /** True if the first execution left no trace: no other write depended on it, and the retry alone leads to the same data. */
-export function isLikeLateCommand(record: ProgramRecord, first: Operation, second: Operation): boolean {
+export function isLikeLateCommand(
+  record: ProgramRecord,
+  first: ProgramOperation,
+  second: ProgramOperation,
+): boolean {
   const [from, to] = [record.placeOf(first), record.placeOf(second)];
   const twice = record.operations.slice(0, to + 1);
   const between = twice
@@ -27,7 +31,7 @@ export function isLikeLateCommand(record: ProgramRecord, first: Operation, secon
 }
 
 /** True if the data decides what the write does or returns, as when a client takes a lock or an element. */
-const isConditional = ({ commands }: Operation): boolean =>
+const isConditional = ({ commands }: ProgramOperation): boolean =>
   commands.some(({ command, args }) => {
     const stored = command.stores?.(args);
     return (
@@ -39,9 +43,9 @@ const isConditional = ({ commands }: Operation): boolean =>
   });
 
 function haveSameReplies(
-  wanted: readonly Operation[],
-  one: readonly Operation[],
-  other: readonly Operation[],
+  wanted: readonly ProgramOperation[],
+  one: readonly ProgramOperation[],
+  other: readonly ProgramOperation[],
 ): boolean {
   const asked = { effects: new Set(wanted), reads: new Map() };
   const others = replay(other, asked);
@@ -50,7 +54,7 @@ function haveSameReplies(
   );
 }
 
-function haveSameData(one: readonly Operation[], other: readonly Operation[]): boolean {
+function haveSameData(one: readonly ProgramOperation[], other: readonly ProgramOperation[]): boolean {
   const values = new Map(dataAfter(other).map(({ database, key, value }) => [`${database}:${key}`, value]));
   const data = dataAfter(one);
   return (

@@ -5,12 +5,12 @@
  * @module
  */
 import type { KeyChange } from './change.js';
-import type { Operation } from './operation.js';
+import type { ProgramOperation } from './operation.js';
 
 const DAY_MS = 86_400_000;
 
 /** True if the operation gave a time that is still to come to members of sorted sets, which were there before, or to hashes. */
-export const isLease = ({ call }: Operation, changes: readonly KeyChange[]): boolean =>
+export const isLease = ({ call }: ProgramOperation, changes: readonly KeyChange[]): boolean =>
   changes.every(({ before, after }) => {
     const [was, is] = [pairsOf(before), pairsOf(after)];
     const times = [...is].filter(([part, value]) => was.get(part) !== value);

@@ -5,7 +5,7 @@
  * @module
  */
 import type { KeyChange } from './change.js';
-import type { Operation } from './operation.js';
+import type { ProgramOperation } from './operation.js';
 import type { ProgramRecord } from './record.js';
 import { replay } from './replay.js';
 
@@ -17,7 +17,7 @@ const MIN_OTHERS = 2;
 const MAX_LOOKS = 50;
 
 /** True if the operation counts in keys that expire soon. */
-export function isLimiterCount(record: ProgramRecord, operation: Operation): boolean {
+export function isLimiterCount(record: ProgramRecord, operation: ProgramOperation): boolean {
   const sameKeys = operation.keys.join('\n');
   const others = record.operations.filter(
     other => other !== operation && other.call.outcome === 'done' && other.keys.join('\n') === sameKeys,
@@ -45,5 +45,5 @@ export function isLimiterCount(record: ProgramRecord, operation: Operation): boo
 }
 
 /** A client sends the same script with EVAL on a new connection, and with EVALSHA afterwards. */
-const nameOf = ({ commands }: Operation): string =>
+const nameOf = ({ commands }: ProgramOperation): string =>
   commands.map(({ command }) => (command.family === 'scripting' ? command.family : command.name)).join(' ');

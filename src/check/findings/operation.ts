@@ -21,7 +21,7 @@ export interface DataCommand {
   readonly script: string | null;
 }
 
-export interface Operation {
+export interface ProgramOperation {
   /** The recorded call. For a transaction, this is the call of EXEC, which has the outcome. */
   readonly call: RecordedCall;
   readonly commands: readonly DataCommand[];
@@ -43,13 +43,13 @@ const UNKNOWN_ERROR = 'TIMEOUT';
  * Returns the operations in the order in which they began. Commands that do not concern data (PING, CLIENT, SUBSCRIBE
  * …) are omitted.
  */
-export function operationsIn(events: readonly RecordedEvent[]): readonly Operation[] {
+export function operationsIn(events: readonly RecordedEvent[]): readonly ProgramOperation[] {
   const queued = new Map<number, RecordedCall[]>();
   const left = new Set(
     events.flatMap(event => (event.kind === 'closed' && event.by === 'client' ? [event.connection] : [])),
   );
   const scripts = scriptsIn(events);
-  const operationOf = (call: RecordedCall, calls: readonly RecordedCall[]): readonly Operation[] =>
+  const operationOf = (call: RecordedCall, calls: readonly RecordedCall[]): readonly ProgramOperation[] =>
     operationIn(call, calls, left.has(call.connection), scripts);
   return events.flatMap(event => {
     if (event.kind !== 'call') return [];
@@ -70,7 +70,7 @@ function operationIn(
   calls: readonly RecordedCall[],
   isLeft: boolean,
   scripts: ReadonlyMap<string, string>,
-): readonly Operation[] {
+): readonly ProgramOperation[] {
   const commands = calls.flatMap(each => dataCommandOf(each, scripts));
   if (commands.length === 0) return [];
   return [
@@ -131,21 +131,21 @@ const keysIn = ({ command, args, database }: DataCommand): readonly string[] =>
   keysOf(command, args).map(key => `${database}:${key}`);
 
 /** Returns the command of an operation that has only one. */
-export const onlyCommand = ({ commands: [first, other] }: Operation): DataCommand | undefined =>
+export const onlyCommand = ({ commands: [first, other] }: ProgramOperation): DataCommand | undefined =>
   other === undefined ? first : undefined;
 
 /** True if the operation is a single command on one key that has this trait. */
-export function isSingle(operation: Operation, trait: Trait): boolean {
+export function isSingle(operation: ProgramOperation, trait: Trait): boolean {
   const only = onlyCommand(operation);
   return only !== undefined && operation.keys.length === 1 && hasTrait(only.command, trait);
 }
 
 /** Returns what a single command stores. Null for any other operation. */
-export function storedBy(operation: Operation): Stored | null {
+export function storedBy(operation: ProgramOperation): Stored | null {
   const only = onlyCommand(operation);
   return only?.command.stores?.(only.args) ?? null;
 }
 
 /** True if a write was executed but its client does not know this. */
-export const isLost = ({ call, isAnswered, isAbandoned, isWrite }: Operation): boolean =>
+export const isLost = ({ call, isAnswered, isAbandoned, isWrite }: ProgramOperation): boolean =>
   isWrite && call.outcome === 'done' && !isAnswered && !isAbandoned;

@@ -11,7 +11,7 @@ import { sendsAgain } from './client-library.js';
 import { commandText } from './describe.js';
 import { isDrawnForNames } from './drawn-numbers.js';
 import type { Finding } from './finding.js';
-import { isLost, type Operation, operationsIn } from './operation.js';
+import { isLost, operationsIn, type ProgramOperation } from './operation.js';
 import { recoveryOf } from './patterns/sent-twice.js';
 import { ProgramRecord, type RecordOptions } from './record.js';
 import { replay } from './replay.js';
@@ -100,7 +100,7 @@ export function hasLostChange(events: readonly RecordedEvent[]): boolean {
 }
 
 /** Later executed writes of the same client. */
-const laterOf = (record: ProgramRecord, first: Operation): readonly Operation[] =>
+const laterOf = (record: ProgramRecord, first: ProgramOperation): readonly ProgramOperation[] =>
   record.operations
     .slice(record.operations.indexOf(first) + 1)
     .filter(
@@ -108,5 +108,5 @@ const laterOf = (record: ProgramRecord, first: Operation): readonly Operation[] 
     );
 
 /** Equal for the same commands on the same keys, even if the ids in the keys or the other arguments differ. */
-const shapeOf = ({ commands, keys }: Operation): string =>
+const shapeOf = ({ commands, keys }: ProgramOperation): string =>
   JSON.stringify([commands.map(({ command }) => command.name), keys.map(formOf)]);

@@ -10,7 +10,7 @@ import type { RecordedCall, RecordedConnection, RecordedEvent } from '../calls/r
 import type { ClientLibrary } from './client-library.js';
 import { commandText } from './describe.js';
 import type { Finding, FindingCall } from './finding.js';
-import { type Operation, operationsIn } from './operation.js';
+import { operationsIn, type ProgramOperation } from './operation.js';
 
 export interface RecordOptions {
   /** Start time for all times in findings, in milliseconds since the epoch. Default: the time of the first event. */
@@ -26,7 +26,7 @@ export interface RecordOptions {
 }
 
 export class ProgramRecord {
-  readonly operations: readonly Operation[];
+  readonly operations: readonly ProgramOperation[];
   readonly connections: readonly RecordedConnection[];
   /** True if there is at least one record without faults. */
   readonly hasBaseline: boolean;
@@ -37,16 +37,16 @@ export class ProgramRecord {
   #lines: ReadonlyMap<RecordedEvent, number> = new Map();
   readonly #beganAtMs: number;
   readonly #faults: ReadonlyMap<number, string>;
-  readonly #byIdentity: ReadonlyMap<string, readonly Operation[]>;
+  readonly #byIdentity: ReadonlyMap<string, readonly ProgramOperation[]>;
   /** Positions in the list of operations. */
-  readonly #places: ReadonlyMap<Operation, number>;
+  readonly #places: ReadonlyMap<ProgramOperation, number>;
   /** Position of the last operation on each key that was executed and got a reply. */
   readonly #lastAnswered: ReadonlyMap<string, number>;
   readonly #openedAtMs: ReadonlyMap<number, number>;
   readonly #libraries: ReadonlyMap<number, ClientLibrary>;
   /** Calls of READONLY and READWRITE. */
   readonly #readModes: readonly RecordedCall[];
-  readonly #baseline: readonly ReadonlyMap<string, readonly Operation[]>[];
+  readonly #baseline: readonly ReadonlyMap<string, readonly ProgramOperation[]>[];
 
   constructor(events: readonly RecordedEvent[], options: RecordOptions = {}) {
     this.#events = events;
@@ -74,18 +74,21 @@ export class ProgramRecord {
   }
 
   /** Returns all later operations that request the same, in order. */
-  repetitionsOf(operation: Operation): readonly Operation[] {
+  repetitionsOf(operation: ProgramOperation): readonly ProgramOperation[] {
     const same = this.#byIdentity.get(operation.identity) ?? [];
     return same.slice(same.indexOf(operation) + 1);
   }
 
   /** Position in the list of operations. */
-  placeOf(operation: Operation): number {
+  placeOf(operation: ProgramOperation): number {
     return this.#places.get(operation) ?? 0;
   }
 
   /** Returns the first later operation that meets the condition. */
-  nextAfter(operation: Operation, condition: (other: Operation) => boolean): Operation | undefined {
+  nextAfter(
+    operation: ProgramOperation,
+    condition: (other: ProgramOperation) => boolean,
+  ): ProgramOperation | undefined {
     for (let place = (this.#places.get(operation) ?? 0) + 1; place < this.operations.length; place++) {
       const other = this.operations[place];
       if (other !== undefined && condition(other)) return other;
@@ -94,7 +97,7 @@ export class ProgramRecord {
   }
 
   /** True if the same operation was executed later, or if a later operation on one of its keys got a reply. */
-  isFollowedUp(operation: Operation): boolean {
+  isFollowedUp(operation: ProgramOperation): boolean {
     const place = this.#places.get(operation) ?? 0;
     return (
       operation.keys.some(key => (this.#lastAnswered.get(key) ?? -1) > place) ||
@@ -106,15 +109,15 @@ export class ProgramRecord {
    * Number of times the operation was executed. `calm` is the number in the records without faults, or null if it
    * differs between them.
    */
-  timesExecuted({ identity }: Operation): { readonly here: number; readonly baseline: number | null } {
-    const count = (operations: ReadonlyMap<string, readonly Operation[]>): number =>
+  timesExecuted({ identity }: ProgramOperation): { readonly here: number; readonly baseline: number | null } {
+    const count = (operations: ReadonlyMap<string, readonly ProgramOperation[]>): number =>
       (operations.get(identity) ?? []).filter(({ call }) => call.outcome === 'done').length;
     const [first = 0, ...others] = this.#baseline.map(count);
     return { here: count(this.#byIdentity), baseline: others.every(other => other === first) ? first : null };
   }
 
   /** Operations of each record without faults. */
-  get baselineOperations(): readonly (readonly Operation[])[] {
+  get baselineOperations(): readonly (readonly ProgramOperation[])[] {
     return this.#baseline.map(run => [...run.values()].flat());
   }
 
@@ -130,7 +133,7 @@ export class ProgramRecord {
     return null;
   }
 
-  timesAnswered({ identity }: Operation): number {
+  timesAnswered({ identity }: ProgramOperation): number {
     return (this.#byIdentity.get(identity) ?? []).filter(({ isAnswered }) => isAnswered).length;
   }
 
@@ -176,7 +179,7 @@ export class ProgramRecord {
     return reply === null && isNodeGone ? ' (its node closed the connection)' : '';
   }
 
-  finding(about: Omit<Finding, 'atMs' | 'calls'>, operations: readonly Operation[]): Finding {
+  finding(about: Omit<Finding, 'atMs' | 'calls'>, operations: readonly ProgramOperation[]): Finding {
     if (this.#lines.size === 0) this.#lines = new Map(this.#events.map((event, at) => [event, at + 1]));
     const calls = operations.map((operation): FindingCall => {
       const { node, connection, clientName, outcome, reply, told, source } = operation.call;
@@ -206,16 +209,21 @@ export class ProgramRecord {
 const printedKey = (bytes: string): string => textOfBytes(bytes) ?? bytes;
 
 /** Cached results for the records without faults, because many runs are compared with the same ones. */
-const baselineRecords = new WeakMap<readonly RecordedEvent[], ReadonlyMap<string, readonly Operation[]>>();
+const baselineRecords = new WeakMap<
+  readonly RecordedEvent[],
+  ReadonlyMap<string, readonly ProgramOperation[]>
+>();
 
-function baselineOf(events: readonly RecordedEvent[]): ReadonlyMap<string, readonly Operation[]> {
+function baselineOf(events: readonly RecordedEvent[]): ReadonlyMap<string, readonly ProgramOperation[]> {
   const known = baselineRecords.get(events) ?? byIdentity(operationsIn(events));
   baselineRecords.set(events, known);
   return known;
 }
 
-function byIdentity(operations: readonly Operation[]): ReadonlyMap<string, readonly Operation[]> {
-  const groups = new Map<string, Operation[]>();
+function byIdentity(
+  operations: readonly ProgramOperation[],
+): ReadonlyMap<string, readonly ProgramOperation[]> {
+  const groups = new Map<string, ProgramOperation[]>();
   for (const operation of operations) {
     const group = groups.get(operation.identity);
     if (group === undefined) groups.set(operation.identity, [operation]);

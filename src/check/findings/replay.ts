@@ -21,7 +21,7 @@ import type { Store } from '../../store/kv/store/store.js';
 import { copyOf, type Value } from '../../store/kv/values/value-types.js';
 import { isSameReply, recordedOver } from '../calls/recorded-reply.js';
 import { isEqual, type KeyChange } from './change.js';
-import type { Operation } from './operation.js';
+import type { ProgramOperation } from './operation.js';
 
 export interface Replayed {
   /** Reply in the replay. For a transaction, this is a list with one reply per command. */
@@ -40,18 +40,18 @@ interface Before {
 
 export interface Wanted {
   /** Writes whose changes are needed. */
-  readonly effects: ReadonlySet<Operation>;
+  readonly effects: ReadonlySet<ProgramOperation>;
   /** Reads whose replies are needed, each with the write after which it is replayed. */
-  readonly reads: ReadonlyMap<Operation, Operation>;
+  readonly reads: ReadonlyMap<ProgramOperation, ProgramOperation>;
 }
 
 /** @returns the result of each requested operation; operations that were not executed are missing */
 export function replay(
-  operations: readonly Operation[],
+  operations: readonly ProgramOperation[],
   { effects, reads }: Wanted,
-): ReadonlyMap<Operation, Replayed> {
+): ReadonlyMap<ProgramOperation, Replayed> {
   const store = new ReplayedStore();
-  const results = new Map<Operation, Replayed>();
+  const results = new Map<ProgramOperation, Replayed>();
   for (const operation of inLogOrder(operations)) {
     const replayed = store.execute(operation, effects.has(operation));
     if (replayed !== null) results.set(operation, replayed);
@@ -66,9 +66,9 @@ export function replay(
  * elapsed time was the reason: a key had expired, or a script cleaned up old data.
  */
 export function replayAtOnce(
-  operations: readonly Operation[],
-  first: Operation,
-  second: Operation,
+  operations: readonly ProgramOperation[],
+  first: ProgramOperation,
+  second: ProgramOperation,
 ): Replayed | null {
   const store = new ReplayedStore();
   const ordered = inLogOrder(operations);
@@ -81,7 +81,7 @@ export function replayAtOnce(
 
 /** Returns those of the keys that exist after the last operation and have no expiry time. */
 export function lastingKeys(
-  operations: readonly Operation[],
+  operations: readonly ProgramOperation[],
   keys: ReadonlySet<string>,
 ): ReadonlySet<string> {
   const store = new ReplayedStore();
@@ -98,7 +98,7 @@ export interface KeptKey {
 }
 
 /** Returns all data at the end of the record. */
-export function dataAfter(operations: readonly Operation[]): readonly KeptKey[] {
+export function dataAfter(operations: readonly ProgramOperation[]): readonly KeptKey[] {
   const store = new ReplayedStore();
   for (const operation of inLogOrder(operations)) store.execute(operation, false);
   return store.keys();
@@ -108,10 +108,10 @@ export function dataAfter(operations: readonly Operation[]): readonly KeptKey[] 
  * Sorts the executed writes by log index. Commands of several clients can share one log entry, which contains them in the
  * order of their arrival. A blocking command that had to wait has no log index. It was executed when it got its reply.
  */
-function inLogOrder(operations: readonly Operation[]): readonly Operation[] {
+function inLogOrder(operations: readonly ProgramOperation[]): readonly ProgramOperation[] {
   const executed = operations.filter(({ call, isWrite }) => isWrite && call.outcome === 'done');
   const ends = new Map(executed.map((operation, at) => [operation, endMsOf(operation, executed, at)]));
-  const endOf = (operation: Operation): number => ends.get(operation) ?? 0;
+  const endOf = (operation: ProgramOperation): number => ends.get(operation) ?? 0;
   let last = 0;
   const placed = executed
     .map((operation, arrival) => ({ operation, arrival }))
@@ -125,7 +125,11 @@ function inLogOrder(operations: readonly Operation[]): readonly Operation[] {
 }
 
 /** A blocking command whose reply was lost has no time of a reply. It ended right after the next write to one of its keys. */
-function endMsOf({ call, keys, commands }: Operation, executed: readonly Operation[], at: number): number {
+function endMsOf(
+  { call, keys, commands }: ProgramOperation,
+  executed: readonly ProgramOperation[],
+  at: number,
+): number {
   if (call.toldAtMs !== null || call.index !== undefined) return call.toldAtMs ?? call.atMs;
   const waker = executed.find(
     (other, place) =>
@@ -143,7 +147,7 @@ class ReplayedStore {
   #captures = 0;
 
   /** Executes an operation. Returns null unless its result is wanted. */
-  execute(operation: Operation, isWanted: boolean, atMs = operation.call.atMs): Replayed | null {
+  execute(operation: ProgramOperation, isWanted: boolean, atMs = operation.call.atMs): Replayed | null {
     const { call, keys } = operation;
     this.#letTimePass(atMs);
     const before = new Map<string, Before>();
@@ -179,7 +183,7 @@ class ReplayedStore {
     databases.removeDue(Number.POSITIVE_INFINITY);
   }
 
-  read({ commands: [first], call, keys }: Operation): Replayed {
+  read({ commands: [first], call, keys }: ProgramOperation): Replayed {
     if (first === undefined) return { reply: null, changes: [], isDoubtful: true };
     const { command, args, database } = first;
     const reply = this.#machine.readWordsAt([command.name, ...args], call.atMs, database);
@@ -228,7 +232,7 @@ class ReplayedStore {
     });
   }
 
-  #apply({ commands, call }: Operation, atMs: number): Reply {
+  #apply({ commands, call }: ProgramOperation, atMs: number): Reply {
     // Random commands derive their random numbers from the log index, so the index must be the same as in the record.
     this.#state.lastApplied = Math.max(this.#state.lastApplied, (call.index ?? 0) - 1);
     const replies = commands.map(({ command, args, database }) => {

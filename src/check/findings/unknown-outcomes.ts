@@ -8,7 +8,7 @@
 
 import type { RecordedEvent } from '../calls/recorded-call.js';
 import { isSameReply, recordedOver } from '../calls/recorded-reply.js';
-import { type Operation, operationsIn } from './operation.js';
+import { operationsIn, type ProgramOperation } from './operation.js';
 import { replay } from './replay.js';
 
 /** Maximum number of commands to examine. Each one needs two replays. */
@@ -32,12 +32,16 @@ export function settleUnknown(events: readonly RecordedEvent[]): readonly Record
 }
 
 /** True if the next reply only matches a replay in which the operation was executed. */
-function isExecuted(operations: readonly Operation[], operation: Operation, next: Operation): boolean {
-  const fitsAfter = (before: readonly Operation[]): boolean => {
+function isExecuted(
+  operations: readonly ProgramOperation[],
+  operation: ProgramOperation,
+  next: ProgramOperation,
+): boolean {
+  const fitsAfter = (before: readonly ProgramOperation[]): boolean => {
     const reply = replay(before, { effects: new Set([next]), reads: new Map() }).get(next)?.reply;
     return reply !== undefined && isSameReply(next.call.reply, recordedOver(next.call.protocol, reply));
   };
-  const done: Operation = { ...operation, call: { ...operation.call, outcome: 'done' } };
+  const done: ProgramOperation = { ...operation, call: { ...operation.call, outcome: 'done' } };
   const withIt = operations.map(other => (other === operation ? done : other));
   return fitsAfter(withIt) && !fitsAfter(operations);
 }

@@ -5,17 +5,17 @@
  * @module
  */
 import type { KeyChange } from './change.js';
-import type { Operation } from './operation.js';
+import type { ProgramOperation } from './operation.js';
 import type { ProgramRecord } from './record.js';
 
 /** True if the operation only added 1 to numbers that the program also reads. */
 export const mayStepVersion = (
   record: ProgramRecord,
-  operation: Operation,
+  operation: ProgramOperation,
   changes: readonly KeyChange[],
 ): boolean => changes.every(change => isStep(operation, change) && isRead(record, change));
 
-function isStep({ commands }: Operation, { key, before, after }: KeyChange): boolean {
+function isStep({ commands }: ProgramOperation, { key, before, after }: KeyChange): boolean {
   if (typeof after === 'string') return Number(after) - Number(before ?? 0) === 1;
   const steps = commands.flatMap(({ command, args }) =>
     args[0] === key ? (command.increment?.(args) ?? []) : [],

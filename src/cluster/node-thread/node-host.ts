@@ -8,7 +8,7 @@ import { randomBytes } from 'node:crypto';
 import { deriveSeed, Random } from '../../base/random.js';
 import { EmbeddedEngines } from '../../store/engine/embedded.js';
 import type { LeaderHint } from '../../store/engine/engine.js';
-import { Progress } from '../../store/kv/progress.js';
+import { ExecutionProgress } from '../../store/kv/progress.js';
 import type { StateMachine } from '../../store/kv/state-machine.js';
 import { setHashKey } from '../../store/kv/store/key-hash.js';
 import type { ControlRequest, ControlResult } from '../../store/node/control.js';
@@ -108,7 +108,7 @@ export class NodeHost {
         place.emit({ kind: 'event', detail: { code: 'recovery', message: text } }),
       );
       this.#machine = loadMachine(this.#storage, spec.level);
-      this.#machine.progress = new Progress(place.progress ?? flags.progress);
+      this.#machine.progress = new ExecutionProgress(place.progress ?? flags.progress);
       this.#machine.readLimits = clientLimits(spec.config).script;
     } catch (error) {
       this.#disk.end();

@@ -6,7 +6,7 @@
 
 import type { Readable } from 'node:stream';
 import { MessageChannel, type MessagePort, type ResourceLimits, Worker } from 'node:worker_threads';
-import { Progress } from '../../store/kv/progress.js';
+import { ExecutionProgress } from '../../store/kv/progress.js';
 import type { Frame } from '../../store/node/wire/frame.js';
 import type { NodeLifecycle } from '../node-protocol.js';
 import type { Generation } from '../router/forwarding-table.js';
@@ -221,7 +221,9 @@ export class NodeProcess<Api extends NodeLifecycle & Callable<Api>, Signal> {
   #watch(): Promise<NodeExit> {
     const worker = this.#worker;
     worker.on('message', (signal: LifecycleSignal | Signal) => this.#onSignal(signal));
-    worker.on('error', error => this.#fail(new Progress(this.#flags.progress).explain(error), codeOf(error)));
+    worker.on('error', error =>
+      this.#fail(new ExecutionProgress(this.#flags.progress).explain(error), codeOf(error)),
+    );
     forwardLines(worker.stdout, this.#hooks.onOutput);
     forwardLines(worker.stderr, this.#hooks.onOutput);
     return new Promise(resolve => {

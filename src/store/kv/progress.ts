@@ -10,11 +10,11 @@ const INDEX = 0;
 const OPCODE = 1;
 const NO_COMMAND = -1;
 
-/** Returns memory for a `Progress` that several threads can use. */
+/** Returns memory for a `ExecutionProgress` that several threads can use. */
 export const sharedProgress = (): Float64Array =>
   new Float64Array(new SharedArrayBuffer(2 * Float64Array.BYTES_PER_ELEMENT));
 
-export class Progress {
+export class ExecutionProgress {
   readonly #numbers: Float64Array;
 
   /** @param numbers two numbers, at first 0 */

@@ -25,7 +25,7 @@ import { NOT_LOOKED_AT } from './lookahead.js';
 import { addIntegers, parseInteger } from './numbers/integer.js';
 import { LONG_ELEMENTS } from './pausing.js';
 import { putPairs, removeKeys } from './plain-keys.js';
-import type { Progress } from './progress.js';
+import type { ExecutionProgress } from './progress.js';
 import { WRONG_TYPE, wrongArity } from './replies/error-replies.js';
 import { type ErrorReply, NIL, NULL_ARRAY, OK, type Reply } from './replies/reply.js';
 import { INLINE_BYTES_MAX } from './store/key-table.js';
@@ -43,11 +43,11 @@ interface AtWork {
 
 export class Records {
   readonly #state: AppliedState;
-  readonly #machine: { readonly progress: Progress };
+  readonly #machine: { readonly progress: ExecutionProgress };
   #isHalfDone = false;
   #isInTransaction = false;
 
-  constructor(state: AppliedState, machine: { readonly progress: Progress }) {
+  constructor(state: AppliedState, machine: { readonly progress: ExecutionProgress }) {
     this.#machine = machine;
     this.#state = state;
   }

@@ -26,7 +26,7 @@ import { KvError } from './kv-error.js';
 import { BOUNDED_LEVEL, NEWEST_LEVEL } from './level.js';
 import { DEFAULT_LIMITS, DEFAULT_SCRIPT_LIMITS } from './limits.js';
 import { LOOKAHEAD } from './lookahead.js';
-import { Progress } from './progress.js';
+import { ExecutionProgress } from './progress.js';
 import { newerEntry, Records } from './records.js';
 import { unknownCommand, wrongArity } from './replies/error-replies.js';
 import { EMPTY_ARRAY, type Reply } from './replies/reply.js';
@@ -114,7 +114,7 @@ export class StateMachine {
   readLimits = DEFAULT_SCRIPT_LIMITS;
   #pipeline: ReadPipeline | null = null;
 
-  progress = new Progress();
+  progress = new ExecutionProgress();
 
   /** @param state initial state; nothing else may change it */
   constructor(state = new AppliedState()) {

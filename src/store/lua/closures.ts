@@ -21,7 +21,7 @@ export type EvaluateAll = (frame: StackFrame) => Result;
 /**
  * Runs a statement. Returns undefined if the program continues with the next statement, `BREAK` to leave a loop, or else the result of the function.
  */
-export type Execute = (frame: StackFrame) => Result;
+export type ExecuteBlock = (frame: StackFrame) => Result;
 
 /** Variants of these types for coroutines, where a call may yield. */
 export type EvaluateYielding = (frame: StackFrame) => Running<Value>;

@@ -4,7 +4,7 @@
  * @module
  */
 import { runOnHeap } from './call-stack.js';
-import type { Box, Execute, Globals, RunYielding, StackFrame } from './closures.js';
+import type { Box, ExecuteBlock, Globals, RunYielding, StackFrame } from './closures.js';
 import { ExpressionCompiler } from './compile-expressions.js';
 import { StatementCompiler } from './compile-statements.js';
 import { YieldingCompiler } from './compile-yielding.js';
@@ -80,7 +80,7 @@ function compileYielding(
 function functionMaker(
   machine: Machine,
   body: FunctionBody & { readonly nativeBytes: number },
-  run: Execute,
+  run: ExecuteBlock,
   yieldingBody: () => YieldingBody,
 ): (frame: StackFrame) => LuaFunction {
   const { stackBytes, nativeBytes } = body;

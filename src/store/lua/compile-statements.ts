@@ -3,16 +3,16 @@
  *
  * @module
  */
-import { BREAK, boxAt, type Evaluate, type Execute, type StackFrame } from './closures.js';
+import { BREAK, boxAt, type Evaluate, type ExecuteBlock, type StackFrame } from './closures.js';
 import type { ExpressionCompiler } from './compile-expressions.js';
 import { isTrue } from './operations.js';
 import { isMultiple } from './parser.js';
 import {
+  type Assignable,
   type Block,
   describe,
   type Expression,
   type Statement,
-  type Target,
   type Variable,
 } from './syntax.js';
 import {
@@ -27,7 +27,7 @@ import {
 } from './value.js';
 
 /** Stores a value in the frame slot of a variable. */
-export type Store = (frame: StackFrame, value: Value) => void;
+export type StoreVariable = (frame: StackFrame, value: Value) => void;
 
 export class StatementCompiler {
   readonly expressions: ExpressionCompiler;
@@ -36,9 +36,9 @@ export class StatementCompiler {
     this.expressions = expressions;
   }
 
-  compileBlock(block: Block): Execute {
+  compileBlock(block: Block): ExecuteBlock {
     const statements = this.expressions.inBlock(() => block.map(statement => this.compile(statement)));
-    const [a, b, c] = statements as [Execute, Execute, Execute];
+    const [a, b, c] = statements as [ExecuteBlock, ExecuteBlock, ExecuteBlock];
     switch (statements.length) {
       case 0:
         return () => undefined;
@@ -66,7 +66,7 @@ export class StatementCompiler {
     }
   }
 
-  compile(statement: Statement): Execute {
+  compile(statement: Statement): ExecuteBlock {
     switch (statement.kind) {
       case 'local':
         return this.#local(statement.variables, statement.values);
@@ -111,7 +111,7 @@ export class StatementCompiler {
   }
 
   /** Declares a new variable. It gets a new box if inner functions use it. */
-  declare(variable: Variable): Store {
+  declare(variable: Variable): StoreVariable {
     const { slot, isCaptured } = variable;
     if (isCaptured) {
       return (frame, value) => {
@@ -124,7 +124,7 @@ export class StatementCompiler {
   }
 
   /** Assigns to a variable or field whose table and key are already evaluated. */
-  store(target: Target): (frame: StackFrame, object: Value, key: Value, value: Value) => void {
+  store(target: Assignable): (frame: StackFrame, object: Value, key: Value, value: Value) => void {
     const { machine, operations, globals } = this.expressions;
     if (target.kind === 'local') {
       const { slot, isCaptured } = target.variable;
@@ -160,7 +160,7 @@ export class StatementCompiler {
     throw machine.error(`'for' ${what === 'initial' ? 'initial value' : what} must be a number`);
   }
 
-  #local(variables: readonly Variable[], values: readonly Expression[]): Execute {
+  #local(variables: readonly Variable[], values: readonly Expression[]): ExecuteBlock {
     const stores = variables.map(variable => this.declare(variable));
     const [variable] = variables;
     const [value] = values;
@@ -187,7 +187,7 @@ export class StatementCompiler {
   }
 
   /** The variable gets its box before the function is created, so that the function can call itself. */
-  #localFunction(variable: Variable, value: Expression): Execute {
+  #localFunction(variable: Variable, value: Expression): ExecuteBlock {
     const { slot, isCaptured } = variable;
     const evaluate = this.expressions.compile(value);
     if (!isCaptured) {
@@ -204,7 +204,7 @@ export class StatementCompiler {
     };
   }
 
-  #assign(targets: readonly Target[], values: readonly Expression[]): Execute {
+  #assign(targets: readonly Assignable[], values: readonly Expression[]): ExecuteBlock {
     const stores = targets.map(target => this.store(target));
     const objects = targets.map(target => this.#part(target, 'object'));
     const keys = targets.map(target => this.#part(target, 'key'));
@@ -238,11 +238,11 @@ export class StatementCompiler {
     };
   }
 
-  #part(target: Target, part: 'object' | 'key'): Evaluate {
+  #part(target: Assignable, part: 'object' | 'key'): Evaluate {
     return target.kind === 'index' ? this.expressions.compile(target[part]) : () => undefined;
   }
 
-  #while(condition: Evaluate, block: Execute): Execute {
+  #while(condition: Evaluate, block: ExecuteBlock): ExecuteBlock {
     const { machine } = this.expressions;
     return frame => {
       while (isTrue(condition(frame))) {
@@ -254,7 +254,7 @@ export class StatementCompiler {
     };
   }
 
-  #repeat(block: Execute, condition: Evaluate): Execute {
+  #repeat(block: ExecuteBlock, condition: Evaluate): ExecuteBlock {
     const { machine } = this.expressions;
     return frame => {
       do {
@@ -266,7 +266,7 @@ export class StatementCompiler {
     };
   }
 
-  #if(statement: Extract<Statement, { readonly kind: 'if' }>): Execute {
+  #if(statement: Extract<Statement, { readonly kind: 'if' }>): ExecuteBlock {
     const otherwise = statement.otherwise === null ? null : this.compileBlock(statement.otherwise);
     const branches = statement.branches.map(({ condition, block }) => ({
       condition: this.expressions.compile(condition),
@@ -283,7 +283,7 @@ export class StatementCompiler {
     };
   }
 
-  #numericFor(statement: Extract<Statement, { readonly kind: 'numeric-for' }>): Execute {
+  #numericFor(statement: Extract<Statement, { readonly kind: 'numeric-for' }>): ExecuteBlock {
     const { machine } = this.expressions;
     const site = this.expressions.site(statement.line);
     const from = this.expressions.compile(statement.from);
@@ -306,13 +306,13 @@ export class StatementCompiler {
     };
   }
 
-  #genericFor(statement: Extract<Statement, { readonly kind: 'generic-for' }>): Execute {
+  #genericFor(statement: Extract<Statement, { readonly kind: 'generic-for' }>): ExecuteBlock {
     const { machine, operations } = this.expressions;
     const { site } = statement;
     const list = this.expressions.compileList(statement.values);
     const block = this.compileBlock(statement.block);
     const stores = statement.variables.map(variable => this.declare(variable));
-    const [storeFirst, storeSecond] = stores as [Store, Store | undefined];
+    const [storeFirst, storeSecond] = stores as [StoreVariable, StoreVariable | undefined];
     return frame => {
       const [iterator, state, initial] = list(frame);
       let control = initial;
@@ -335,7 +335,7 @@ export class StatementCompiler {
     };
   }
 
-  #return(values: readonly Expression[]): Execute {
+  #return(values: readonly Expression[]): ExecuteBlock {
     const [value] = values;
     if (value === undefined || values.length > 1) return this.expressions.compileList(values);
     const evaluate = isMultiple(value) ? this.expressions.compileAll(value) : this.expressions.compile(value);

@@ -12,9 +12,9 @@ import {
   type StackFrame,
 } from './closures.js';
 import type { ExpressionCompiler } from './compile-expressions.js';
-import { returned, type StatementCompiler, type Store } from './compile-statements.js';
+import { returned, type StatementCompiler, type StoreVariable } from './compile-statements.js';
 import { isTrue } from './operations.js';
-import type { Block, CallExpression, Expression, MethodCall, Statement, Target } from './syntax.js';
+import type { Assignable, Block, CallExpression, Expression, MethodCall, Statement } from './syntax.js';
 import { first, isList, LuaFunction, NOTHING, type Running, type Value } from './value.js';
 
 /** Number of steps charged for calls and loop iterations, because generators are slower than plain calls. */
@@ -270,7 +270,7 @@ export class YieldingCompiler {
     };
   }
 
-  #assign(targets: readonly Target[], values: readonly Expression[]): RunYielding {
+  #assign(targets: readonly Assignable[], values: readonly Expression[]): RunYielding {
     const stores = targets.map(target => this.#statements.store(target));
     const nil: Expression = { kind: 'constant', value: undefined };
     const places = targets.map(target =>
@@ -358,7 +358,7 @@ export class YieldingCompiler {
     const { machine, operations } = this.#expressions;
     const { site } = statement;
     const list = this.#list(statement.values);
-    const stores: Store[] = statement.variables.map(variable => this.#statements.declare(variable));
+    const stores: StoreVariable[] = statement.variables.map(variable => this.#statements.declare(variable));
     const block = this.compileBlock(statement.block);
     return function* (frame) {
       const [iterator, state, initial] = yield* list(frame);

@@ -7,6 +7,7 @@ import { Chain } from './chain.js';
 import { END, Lexer, type Token } from './lexer.js';
 import { FunctionScope } from './scope.js';
 import {
+  type Assignable,
   type BinaryOperator,
   type Block,
   type Branch,
@@ -17,7 +18,6 @@ import {
   type MethodCall,
   type Statement,
   type TableField,
-  type Target,
   type Variable,
 } from './syntax.js';
 import type { LuaError, VariableName } from './value.js';
@@ -289,7 +289,7 @@ class Parser {
   #functionStatement(line: number): Statement {
     this.#advance();
     let name = this.#name();
-    let target: Target = this.#variable(name);
+    let target: Assignable = this.#variable(name);
     let isMethod = false;
     const chain = new Chain();
     while (this.#token.kind === '.' || this.#token.kind === ':') {
@@ -342,7 +342,7 @@ class Parser {
     };
   }
 
-  #target(expression: Expression): Target {
+  #target(expression: Expression): Assignable {
     if (expression.kind === 'local' || expression.kind === 'global' || expression.kind === 'index')
       return expression;
     throw this.#error('syntax error');
@@ -531,7 +531,7 @@ class Parser {
     return isMultiple(operand) ? { kind: 'single', operand } : bracketed(operand);
   }
 
-  #variable(name: string): Target {
+  #variable(name: string): Assignable {
     const found = this.#scope.resolve(name);
     if (found === 'too-many') throw this.#limit(60, 'upvalues');
     if (found !== null) return { kind: 'local', ...found };

@@ -100,7 +100,7 @@ export interface TableField {
   readonly value: Expression;
 }
 
-export type Target = Extract<Expression, { readonly kind: 'local' | 'global' | 'index' }>;
+export type Assignable = Extract<Expression, { readonly kind: 'local' | 'global' | 'index' }>;
 
 export type Statement =
   | {
@@ -108,7 +108,11 @@ export type Statement =
       readonly variables: readonly Variable[];
       readonly values: readonly Expression[];
     }
-  | { readonly kind: 'assign'; readonly targets: readonly Target[]; readonly values: readonly Expression[] }
+  | {
+      readonly kind: 'assign';
+      readonly targets: readonly Assignable[];
+      readonly values: readonly Expression[];
+    }
   | { readonly kind: 'call'; readonly call: CallExpression | MethodCall }
   | { readonly kind: 'local-function'; readonly variable: Variable; readonly body: FunctionBody }
   | { readonly kind: 'do'; readonly block: Block }

@@ -8,16 +8,16 @@ import type { KeyCopies, KeyCopy } from './key-copies.js';
 /** A script can write keys that it does not name, so a database up to this size is copied whole. In a larger one, only named keys are. */
 const MAX_WHOLE_KEYS = 5000;
 
-export class Checkpoint {
+export class DataCheckpoint {
   readonly #copies: KeyCopies;
   readonly #database: number;
   readonly #isWhole: boolean;
   readonly #known = new Map<string, KeyCopy>();
 
   /** @param keys the keys that the write names */
-  static async take(copies: KeyCopies, database: number, keys: readonly string[]): Promise<Checkpoint> {
+  static async take(copies: KeyCopies, database: number, keys: readonly string[]): Promise<DataCheckpoint> {
     const all = await copies.names(database, MAX_WHOLE_KEYS);
-    const checkpoint = new Checkpoint(copies, database, all !== null);
+    const checkpoint = new DataCheckpoint(copies, database, all !== null);
     await checkpoint.#copy(all ?? keys);
     return checkpoint;
   }

@@ -13,7 +13,7 @@ import { commandNamed } from '../../store/kv/commands/all-commands.js';
 import { DATA_FAULTS } from '../search/fault-kinds.js';
 import { replicaReaders } from '../search/fault-steps.js';
 import { isFault } from '../search/injected.js';
-import { Checkpoint } from './checkpoint.js';
+import { DataCheckpoint } from './checkpoint.js';
 import { KeyCopies, type StoreLogin } from './key-copies.js';
 
 interface OperatorOptions {
@@ -109,7 +109,7 @@ export class Operator {
       await cluster.clients.heal(id);
       return copy?.payload != null;
     }
-    const before = await Checkpoint.take(copies, held.database, keysOf(held));
+    const before = await DataCheckpoint.take(copies, held.database, keysOf(held));
     if (effect.event === 'replica') return this.#lag(id, held, before, copies);
     return this.#rollBack(id, held, before, effect.event === 'rollback-batch');
   }
@@ -120,7 +120,7 @@ export class Operator {
    *
    * @param isBatch the writer's next writes are acknowledged and lost too, and the failover comes before its next read
    */
-  #rollBack(id: number, writer: Held, before: Checkpoint, isBatch: boolean): Promise<boolean> {
+  #rollBack(id: number, writer: Held, before: DataCheckpoint, isBatch: boolean): Promise<boolean> {
     const isWriter = ({ address }: Held): boolean => address === writer.address;
     const isDue = (call: Held): boolean => {
       if (!isWriter(call)) return writes(call) || keysOf(call).length > 0;
@@ -141,7 +141,7 @@ export class Operator {
   }
 
   /** Connections that have sent READONLY see neither the write nor later ones, until they have missed enough or WAIT has confirmed them. */
-  async #lag(id: number, writer: Held, before: Checkpoint, copies: KeyCopies): Promise<boolean> {
+  async #lag(id: number, writer: Held, before: DataCheckpoint, copies: KeyCopies): Promise<boolean> {
     let staleReads = 0;
     const hasEnded = await this.#inspectCalls(id, writer, async (calls, pass) => {
       if (calls.some(confirms)) return true;

@@ -13,7 +13,7 @@ export interface SentCommand {
   readonly args: CommandArguments;
   /** Undoes what the command would have changed on the connection, if the server rejects it. */
   readonly undo: () => void;
-  /** Whether the gateway sent the command itself. The client does not receive the reply. */
+  /** Whether the proxy sent the command itself. The client does not receive the reply. */
   readonly isOwn: boolean;
   /** Reply that the client receives in place of the real one; null if there is none. */
   readonly instead: ErrorReply | null;

@@ -1,9 +1,9 @@
 /**
- * Decides what a client may do at a gateway that asks for a password.
+ * Decides what a client may do at a proxy that asks for a password.
  *
- * - An admin of the config may do everything. The gateway logs in at the server for such a client.
+ * - An admin of the config may do everything. The proxy logs in at the server for such a client.
  * - On loopback, all other clients are refused, because their connection to the server is already logged in.
- * - Outside loopback, they log in at the server themselves. CHAOS then needs the login that the gateway itself has there, and a config
+ * - Outside loopback, they log in at the server themselves. CHAOS then needs the login that the proxy itself has there, and a config
  *   without users.
  *
  * @module
@@ -12,31 +12,29 @@ import { createHash } from 'node:crypto';
 import { DEFAULT_USER, Users } from '../../cluster/gateway/config/users.js';
 import type { CommandArguments } from '../../store/engine/engine.js';
 import { error, OK, type Reply } from '../../store/kv/replies/reply.js';
-import { greetingOf, type Target } from './open-server.js';
+import { greetingOf, type TargetServer } from './open-server.js';
 import type { ConnectionState } from './session.js';
 
 export interface LoginRules {
   /** The users of the config. */
   readonly users: Users;
-  readonly target: Target;
-  /** Whether the gateway leaves it to clients to log in at the server. */
+  readonly target: TargetServer;
+  /** Whether the proxy leaves it to clients to log in at the server. */
   readonly asksClients: boolean;
 }
 
-/** What the gateway does with a request, in this order. */
+/** What the proxy does with a request, in this order. */
 export interface LoginSteps {
-  /** Commands of the gateway, whose replies the client does not receive. */
+  /** Commands of the proxy, whose replies the client does not receive. */
   readonly before?: readonly CommandArguments[];
-  /** The gateway's own answer, or the request that goes to the server. */
+  /** The proxy's own answer, or the request that goes to the server. */
   readonly answer: { readonly reply: Reply } | { readonly request: CommandArguments };
   readonly after?: readonly CommandArguments[];
 }
 
 const NOT_LOGGED_IN = error('NOAUTH Authentication required.');
 const WRONG_PASSWORD = error('WRONGPASS invalid username-password pair or user is disabled.');
-const NO_ROLES = error(
-  'NOPERM only an admin of the config can log in at a gateway in front of another server',
-);
+const NO_ROLES = error('NOPERM only an admin of the config can log in at a proxy in front of another server');
 const NO_CHAOS = error("NOPERM this user has no permissions to run the 'chaos' command");
 
 export class ClientLogin {
@@ -75,7 +73,7 @@ export class ClientLogin {
       if (name === 'reset') this.#isAdmin = false;
       return unchanged;
     }
-    // The server has refused the gateway's SELECT as long as nobody was logged in.
+    // The server has refused the proxy's SELECT as long as nobody was logged in.
     const select = session.authenticated || !asksClients ? [] : greetingOf(target, false);
     const account = users.isOpen ? null : users.logIn(given.user, given.password);
     if (account?.role === 'admin') {
@@ -108,7 +106,7 @@ function credentialsIn(name: string, args: CommandArguments): Credentials | null
   return { user: args[at + 1] ?? '', password: args[at + 2] ?? '', rest: args.toSpliced(at, 3) };
 }
 
-function isLoginOf({ username = DEFAULT_USER, password }: Target, given: Credentials): boolean {
+function isLoginOf({ username = DEFAULT_USER, password }: TargetServer, given: Credentials): boolean {
   if (password === undefined) return false;
   const name = Buffer.from(username).toString('latin1');
   const passwordSha256 = createHash('sha256').update(password).digest('hex');

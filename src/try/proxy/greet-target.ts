@@ -1,5 +1,5 @@
 /**
- * Asks a server what it is, and refuses servers in front of which the gateway cannot stand.
+ * Asks a server what it is, and refuses servers in front of which the proxy cannot stand.
  *
  * @module
  */
@@ -8,7 +8,7 @@ import { printHostPort } from '../../base/addresses/host-port.js';
 import { type ClientConnection, ClientError, connect, plain } from '../../base/client/index.js';
 import { codeOf, messageOf } from '../../base/text/errors.js';
 import { ControlError } from '../../cluster/rpc/control-error.js';
-import type { Target } from './open-server.js';
+import type { TargetServer } from './open-server.js';
 
 /** What a server says about itself. */
 export interface TargetFacts {
@@ -22,9 +22,9 @@ export interface TargetFacts {
 
 const CONNECT_TIMEOUT_MS = 5_000;
 
-/** Opens a connection of the gateway itself. @throws ControlError `refused` with the reason in one line */
+/** Opens a connection of the proxy itself. @throws ControlError `refused` with the reason in one line */
 export async function openOperator(
-  target: Target,
+  target: TargetServer,
   timeoutMs = CONNECT_TIMEOUT_MS,
 ): Promise<ClientConnection> {
   try {
@@ -35,7 +35,7 @@ export async function openOperator(
 }
 
 /** @throws ControlError `refused` with the reason in one line */
-export async function greetTarget(target: Target): Promise<TargetFacts> {
+export async function greetTarget(target: TargetServer): Promise<TargetFacts> {
   const operator = await openOperator(target);
   try {
     const facts = factsIn(await infoOf(operator));
@@ -73,12 +73,12 @@ async function infoOf(operator: ClientConnection): Promise<string> {
   }
 }
 
-function refusal(target: Target, error: unknown): unknown {
+function refusal(target: TargetServer, error: unknown): unknown {
   if (!(error instanceof ClientError)) return error;
   return new ControlError('refused', `${printHostPort(target)} ${reasonOf(target, error)}`);
 }
 
-function reasonOf({ password, tls }: Target, { code, message, replyCode, cause }: ClientError): string {
+function reasonOf({ password, tls }: TargetServer, { code, message, replyCode, cause }: ClientError): string {
   const why = cause === undefined ? message : messageOf(cause);
   const causeCode = cause === undefined ? code : codeOf(cause);
   if (/certificate|altnames/i.test(why)) {

@@ -1,5 +1,5 @@
 /**
- * The thread of a gateway in front of an existing server: runs it with the command interpreter, and handles calls from the main thread.
+ * The thread of a proxy in front of an existing server: runs it with the command interpreter, and handles calls from the main thread.
  *
  * @module
  */

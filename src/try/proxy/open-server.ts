@@ -8,8 +8,8 @@ import { connect as connectTls } from 'node:tls';
 import type { ConnectOptions } from '../../base/client/connection.js';
 import type { CommandArguments } from '../../store/engine/engine.js';
 
-/** Address of the server, and what the gateway tells the server about itself. */
-export type Target = Omit<ConnectOptions, 'timeoutMs' | 'encoding' | 'signal'>;
+/** Address of the server, and what the proxy tells the server about itself. */
+export type TargetServer = Omit<ConnectOptions, 'timeoutMs' | 'encoding' | 'signal'>;
 
 const READ_BYTES = 64 * 1024;
 /**
@@ -19,7 +19,7 @@ const READ_BYTES = 64 * 1024;
 const memory = Buffer.allocUnsafeSlow(READ_BYTES);
 
 /** The socket may still be connecting. `receive` is called with all bytes that arrive. */
-export function openServer({ host, port, tls }: Target, receive: (bytes: Buffer) => void): Socket {
+export function openServer({ host, port, tls }: TargetServer, receive: (bytes: Buffer) => void): Socket {
   if (tls === undefined) {
     const callback = (length: number): boolean => {
       receive(Buffer.from(memory.subarray(0, length)));
@@ -33,9 +33,9 @@ export function openServer({ host, port, tls }: Target, receive: (bytes: Buffer)
   return socket;
 }
 
-/** Commands that the gateway sends first on a connection. */
+/** Commands that the proxy sends first on a connection. */
 export function greetingOf(
-  { username, password, database = 0 }: Target,
+  { username, password, database = 0 }: TargetServer,
   logsIn: boolean,
 ): readonly CommandArguments[] {
   const toBytes = (text: string): string => Buffer.from(text).toString('latin1');

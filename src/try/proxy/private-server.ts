@@ -14,7 +14,7 @@ import { type ClientConnection, connect, type PlainReply, plain } from '../../ba
 import { messageOf, systemErrorText } from '../../base/text/errors.js';
 import { printableLine } from '../../base/text/printable.js';
 import { ControlError } from '../../cluster/rpc/control-error.js';
-import type { Target } from './open-server.js';
+import type { TargetServer } from './open-server.js';
 
 export interface SpawnOptions {
   /** Line of the shell that runs the server in the foreground, such as `redis-server --loadmodule /opt/json.so`. */
@@ -71,7 +71,7 @@ export class PrivateServer {
     }
   }
 
-  get target(): Target {
+  get target(): TargetServer {
     return { host: HOST, port: this.#port };
   }
 

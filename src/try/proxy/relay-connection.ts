@@ -1,7 +1,7 @@
 /**
- * One client and its own connection to the server behind the gateway: both sockets, their flow control and their end.
+ * One client and its own connection to the server behind the proxy: both sockets, their flow control and their end.
  *
- * All bytes pass unchanged in both directions. The gateway only follows where requests and replies end. While client faults are set or
+ * All bytes pass unchanged in both directions. The proxy only follows where requests and replies end. While client faults are set or
  * calls are recorded, it also reads each request before it sends it on, and each reply before the client receives it.
  *
  * @module
@@ -26,7 +26,7 @@ export interface RelayParts {
   readonly onClose: () => void;
 }
 
-/** Size of the waiting requests above which the gateway stops reading the client. */
+/** Size of the waiting requests above which the proxy stops reading the client. */
 const HELD_BYTES = 256 * 1024;
 /** Time that both sides have to close their connection after the other one has ended. */
 const LINGER_MS = 1000;
@@ -43,7 +43,7 @@ export class RelayConnection implements RegisteredConnection {
   readonly #requests: RequestDispatcher;
   /** Whether the client has closed its side. */
   #hasLeft = false;
-  /** Whether the gateway closes the connection after the replies that are already written. */
+  /** Whether the proxy closes the connection after the replies that are already written. */
   #isEnding = false;
   #isClosed = false;
   #endedBy: 'client' | 'node' | 'fault' = 'client';
@@ -183,7 +183,7 @@ export class RelayConnection implements RegisteredConnection {
   }
 
   #balance(): void {
-    // A client that a fault has cut off can disconnect. The gateway notices that only by reading the socket.
+    // A client that a fault has cut off can disconnect. The proxy notices that only by reading the socket.
     const isFull = this.#requests.waitingBytes > HELD_BYTES || this.#server.writableNeedDrain;
     if (isFull && this.#watch?.isLost !== true) this.#client.pause();
     else if (this.#client.isPaused()) this.#client.resume();

@@ -1,5 +1,5 @@
 /**
- * The gateway in front of a Redis server that already exists. Each client gets its own connection to the server.
+ * The proxy in front of a Redis server that already exists. Each client gets its own connection to the server.
  *
  * @module
  */
@@ -17,7 +17,7 @@ import { GatewayMetrics } from '../../cluster/gateway/metrics/metrics.js';
 import { CallJournal, type ReportCalls } from '../../cluster/gateway/record/call-journal.js';
 import type { GatewayCounters } from '../../cluster/status/status.js';
 import { CallOrder } from './call-order.js';
-import type { Target } from './open-server.js';
+import type { TargetServer } from './open-server.js';
 import { greetingOf, openServer } from './open-server.js';
 import { RelayConnection } from './relay-connection.js';
 import type { RelayServices } from './request-dispatcher.js';
@@ -25,7 +25,7 @@ import { ConnectionState } from './session.js';
 import type { Footprint } from './shared/footprint.js';
 
 export interface RelayOptions {
-  readonly target: Target;
+  readonly target: TargetServer;
   /** Whether clients have to send the password of the server themselves. */
   readonly asksClients: boolean;
   /** The users of the config. Default: none. */
@@ -41,9 +41,9 @@ export interface RelayOptions {
   readonly report: (text: string) => void;
   /** Null if nothing that clients write is taken back later. */
   readonly footprint: Footprint | null;
-  /** Whether the gateway started the server itself. Default: false. */
+  /** Whether the proxy started the server itself. Default: false. */
   readonly isPrivate?: boolean;
-  /** Control of the gateway for CHAOS. */
+  /** Control of the proxy for CHAOS. */
   readonly admin: GatewayAdmin | null;
 }
 
@@ -186,4 +186,4 @@ export class Relay {
   }
 }
 
-const userOf = ({ username = 'default' }: Target): { readonly name: string } => ({ name: username });
+const userOf = ({ username = 'default' }: TargetServer): { readonly name: string } => ({ name: username });

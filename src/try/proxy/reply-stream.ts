@@ -91,7 +91,7 @@ export class ReplyStream {
     return !(type === ARRAY && this.#session.isListening) && !this.#session.isMonitor;
   }
 
-  /** Whether the current reply answers a command of the gateway itself. */
+  /** Whether the current reply answers a command of the proxy itself. */
   get #isHidden(): boolean {
     return this.#frames.type !== PUSH && this.#awaited.first?.isOwn === true;
   }

@@ -1,6 +1,6 @@
 /**
  * Decides what happens to each request of one client. It goes to the server, or waits for its turn or for a copy of its keys, or a fault or
- * the gateway itself answers it.
+ * the proxy itself answers it.
  *
  * @module
  */
@@ -27,14 +27,14 @@ import { type Clearance, WriteGuard } from './shared/write-guard.js';
 export interface RelayServices extends WatchServices, Pick<GatewayServices, 'admin'> {
   readonly order: CallOrder;
   readonly limits: GatewayLimits;
-  /** Commands that the gateway sends first on every connection to the server, such as AUTH and SELECT. */
+  /** Commands that the proxy sends first on every connection to the server, such as AUTH and SELECT. */
   readonly greeting: readonly CommandArguments[];
   readonly countError: (text: string) => void;
   /** Null if nothing is taken back later. */
   readonly footprint: Footprint | null;
   /** Null if clients need no password. */
   readonly login: LoginRules | null;
-  /** Whether the gateway started the server itself. */
+  /** Whether the proxy started the server itself. */
   readonly isPrivate: boolean;
 }
 
@@ -45,7 +45,7 @@ interface DispatchingConnection {
   readonly updateWatch: () => void;
   /** Whether further requests may start. */
   readonly isOpen: () => boolean;
-  /** Writes a reply of the gateway itself. */
+  /** Writes a reply of the proxy itself. */
   readonly write: (reply: Reply) => void;
   /** Called when requests that waited may go on. */
   readonly advance: () => void;
@@ -146,7 +146,7 @@ export class RequestDispatcher implements Turn {
     return this.#guard?.isWriting === true;
   }
 
-  /** Whether everything is answered, so that the gateway may answer something itself. */
+  /** Whether everything is answered, so that the proxy may answer something itself. */
   get isClear(): boolean {
     return this.#awaited.isEmpty && this.#replies.isBetween;
   }
@@ -237,7 +237,7 @@ export class RequestDispatcher implements Turn {
     return this.#watch !== null || this.#login?.isLocked === true;
   }
 
-  /** Sends one request to the server, unless it has to wait, or a fault or the gateway itself answers it. */
+  /** Sends one request to the server, unless it has to wait, or a fault or the proxy itself answers it. */
   #start(args: string[], frame: Buffer, held: Clearance | null = null): void {
     const name = (args[0] ?? '').toLowerCase();
     if (name === '') {
@@ -258,7 +258,7 @@ export class RequestDispatcher implements Turn {
     this.#forward(name, args, frame, held);
   }
 
-  /** Sends bytes on that the gateway has not read as a command. */
+  /** Sends bytes on that the proxy has not read as a command. */
   #pass(bytes: Buffer): void {
     if (this.#login?.isLocked === true) this.#connection.destroy();
     else this.#server.write(bytes);

@@ -1,5 +1,5 @@
 /**
- * Sends the commands of one connection to the server, and notes whose replies are awaited. Some of them are commands of the gateway itself.
+ * Sends the commands of one connection to the server, and notes whose replies are awaited. Some of them are commands of the proxy itself.
  *
  * @module
  */
@@ -16,7 +16,7 @@ export interface ServerCommandsParts {
   readonly session: ConnectionState;
   readonly awaited: AwaitedReplies;
   readonly order: CallOrder;
-  /** Commands that the gateway sends first, such as AUTH and SELECT. */
+  /** Commands that the proxy sends first, such as AUTH and SELECT. */
   readonly greeting: readonly CommandArguments[];
 }
 
@@ -77,13 +77,13 @@ export class ServerCommands {
       index: isBlocking ? 0 : order.next(),
       confirmations: null,
     });
-    // After RESET, the server has forgotten what the gateway has told it.
+    // After RESET, the server has forgotten what the proxy has told it.
     if (name === 'reset') this.greet();
     return 'reply';
   }
 
   /**
-   * Sends a command of the gateway itself. The client does not receive the server's reply.
+   * Sends a command of the proxy itself. The client does not receive the server's reply.
    *
    * @param instead reply that the client receives; null: none
    * @param isWatched whether the record contains `instead`, or a fault affects it

@@ -1,5 +1,5 @@
 /**
- * Starts a gateway in front of a real Redis server: one that already runs, or a private one.
+ * Starts a proxy in front of a real Redis server: one that already runs, or a private one.
  *
  * @module
  */
@@ -29,9 +29,9 @@ export interface RunningTarget {
   readonly cluster: Cluster;
   /** Removes what clients have written since the start. `flush` empties the whole server instead. */
   reset(flush: boolean): Promise<void>;
-  /** Null if the gateway copies nothing. */
+  /** Null if the proxy copies nothing. */
   readonly sharedData: SharedData | null;
-  /** Calls the listener when the gateway refuses a command, because it could not be taken back. */
+  /** Calls the listener when the proxy refuses a command, because it could not be taken back. */
   onRefusal(listener: (reason: string) => void): void;
 }
 
@@ -50,8 +50,8 @@ export async function startTarget(options: TargetOptions): Promise<RunningTarget
   };
   const cluster = await openCluster(spec, { ...options, waitForLeader: false }, ENTRY, [port2]);
   // Each command to the server has a time limit. A limit for the whole call would end a long restore halfway.
-  const calls = new RpcClient<StoreCalls>(port1, 'the gateway', LONGEST_TIMER_MS);
-  void cluster.ended.then(gone => calls.end(gone ?? new ControlError('node-down', 'the gateway is stopped')));
+  const calls = new RpcClient<StoreCalls>(port1, 'the proxy', LONGEST_TIMER_MS);
+  void cluster.ended.then(gone => calls.end(gone ?? new ControlError('node-down', 'the proxy is stopped')));
   return {
     cluster,
     reset: flush => asControlError(calls.call('reset', [flush])),

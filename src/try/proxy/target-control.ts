@@ -1,5 +1,5 @@
 /**
- * Control of a gateway in front of an existing server. Faults of clients work as on any cluster. Faults of the server itself are refused.
+ * Control of a proxy in front of an existing server. Faults of clients work as on any cluster. Faults of the server itself are refused.
  *
  * @module
  */

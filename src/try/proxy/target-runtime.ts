@@ -1,5 +1,5 @@
 /**
- * A running gateway in front of an existing server: its clients, the faults between them, and its status.
+ * A running proxy in front of an existing server: its clients, the faults between them, and its status.
  *
  * @module
  */
@@ -24,7 +24,7 @@ import type { ClusterStatus, NodeState, RaftStatus } from '../../cluster/status/
 import { StatusBoard } from '../../cluster/status/status-board.js';
 import { simple } from '../../store/kv/replies/reply.js';
 import { greetTarget, openOperator, type TargetFacts } from './greet-target.js';
-import type { Target } from './open-server.js';
+import type { TargetServer } from './open-server.js';
 import { PrivateServer } from './private-server.js';
 import { Relay } from './relay.js';
 import { Footprint } from './shared/footprint.js';
@@ -48,7 +48,7 @@ interface Surroundings {
 }
 
 interface Server {
-  readonly target: Target;
+  readonly target: TargetServer;
   readonly facts: TargetFacts;
   /** Null for a server that runs on its own. */
   readonly own: PrivateServer | null;
@@ -59,7 +59,7 @@ export class TargetRuntime {
   readonly clients: ClientBoard;
   readonly relay: Relay;
   readonly #spec: Spec;
-  readonly #target: Target;
+  readonly #target: TargetServer;
   readonly #own: PrivateServer | null;
   readonly #footprint: Footprint | null;
   readonly #host: string;
@@ -151,7 +151,7 @@ export class TargetRuntime {
     this.#become('up');
   }
 
-  /** Null if the gateway copies nothing. */
+  /** Null if the proxy copies nothing. */
   sharedData(): SharedData | null {
     if (this.#footprint === null) return null;
     const { path } = this.#footprint;
@@ -162,7 +162,7 @@ export class TargetRuntime {
     };
   }
 
-  /** Resolves with the reason when the gateway refuses a command, because it could not be taken back. */
+  /** Resolves with the reason when the proxy refuses a command, because it could not be taken back. */
   refusal(): Promise<string> {
     return this.#footprint?.refusal ?? new Promise(() => {});
   }
@@ -308,11 +308,11 @@ export class TargetRuntime {
 
 export const checkNode = (node: number): void => {
   if (node !== 0)
-    throw new ControlError('bad-node', `there is no node ${node}: the server behind this gateway is node 0`);
+    throw new ControlError('bad-node', `there is no node ${node}: the server behind this proxy is node 0`);
 };
 
 export const refusalText = (what: string): string =>
-  `the server behind this gateway runs on its own: it ${what}`;
+  `the server behind this proxy runs on its own: it ${what}`;
 
 /** @throws ControlError `unsupported` always: the operation needs a server of this program */
 export const refuse = (what: string): never => {
@@ -322,7 +322,7 @@ export const refuse = (what: string): never => {
 const MAX_CHARACTERS = 300;
 
 /**
- * Restarts the server behind the gateway with the user's line of the shell.
+ * Restarts the server behind the proxy with the user's line of the shell.
  * @throws ControlError `refused` with the last output of a command that fails
  */
 export function runRestart(command: string): Promise<void> {
@@ -368,7 +368,7 @@ const ALONE: RaftStatus = {
   votesGranted: [],
 };
 
-/** Describes the server behind the gateway as a node of the status. It leads, because there is no other. */
+/** Describes the server behind the proxy as a node of the status. It leads, because there is no other. */
 const reportOf = (relay: Relay): NodeReport => ({
   raft: ALONE,
   heapBytes: 0,
@@ -381,7 +381,7 @@ const reportOf = (relay: Relay): NodeReport => ({
   hashedIndex: 0,
   syncMsP50: 0,
   syncMsP99: 0,
-  // The gateway does not tell writes from reads, because it does not look at most commands.
+  // The proxy does not tell writes from reads, because it does not look at most commands.
   writes: 0,
   reads: relay.calls,
   writeLatency: null,

@@ -1,19 +1,19 @@
 /**
- * Options for the thread of the gateway in front of an existing server, in addition to those of every cluster.
+ * Options for the thread of the proxy in front of an existing server, in addition to those of every cluster.
  *
  * @module
  */
 import type { MessagePort } from 'node:worker_threads';
 import type { RuntimeSpec, RuntimeWorkerData } from '../../cluster/runtime-protocol.js';
-import type { Target } from './open-server.js';
+import type { TargetServer } from './open-server.js';
 import type { SpawnOptions } from './private-server.js';
 
-/** A server that runs on its own, or one that the gateway starts. */
+/** A server that runs on its own, or one that the proxy starts. */
 export type ServerChoice =
-  | { readonly target: Target }
+  | { readonly target: TargetServer }
   | { readonly spawn: SpawnOptions; readonly database?: number };
 
-/** How the gateway protects the data of a server that has other users. */
+/** How the proxy protects the data of a server that has other users. */
 export interface SharedData {
   /** One line that says what is there and what will happen. */
   readonly plan: string;
@@ -38,7 +38,7 @@ export interface StoreCalls {
   /** Removes what clients have written since the start. `flush` empties the whole server instead. */
   reset(flush: boolean): Promise<void>;
   sharedData(): SharedData | null;
-  /** Resolves with the reason when the gateway refuses a command, because it could not be taken back. */
+  /** Resolves with the reason when the proxy refuses a command, because it could not be taken back. */
   refusal(): Promise<string>;
 }
 

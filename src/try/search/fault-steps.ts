@@ -11,7 +11,7 @@ import { commandNamed } from '../../store/kv/commands/all-commands.js';
 import { addressOf, isPubSub, isWatch, type ProgramCall } from './calls.js';
 import type { FaultKind } from './fault-kinds.js';
 import type { Site } from './sites.js';
-import { faultLine, RANK, type Step } from './step.js';
+import { faultLine, RANK, type SearchStep } from './step.js';
 
 /** A run, and the faults that it had. */
 export interface SeenRun {
@@ -38,9 +38,9 @@ export function faultSteps(
   own: readonly ProgramCall[],
   run: SeenRun,
   place: number,
-): readonly Step[] {
+): readonly SearchStep[] {
   const { calls, before } = run;
-  const steps: Step[] = [];
+  const steps: SearchStep[] = [];
   const add = (kind: FaultKind, rank: number, effect: ClientEffect, call: ProgramCall | undefined): void => {
     if (call === undefined) return;
     const isMulti = effect.kind === 'lose-packet' && call.transaction !== null;

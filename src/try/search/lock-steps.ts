@@ -4,11 +4,13 @@
  *
  * @module
  */
+import { commandNamed } from '../../store/kv/commands/all-commands.js';
+import { hasTrait } from '../../store/kv/execution/usage.js';
 import { type ProgramCall, sharesKey } from './calls.js';
 import type { SeenRun } from './fault-steps.js';
 import { keyPatternOf, narrowAddress } from './order-steps.js';
 import type { Site } from './sites.js';
-import { faultLine, RANK, type Step } from './step.js';
+import { faultLine, RANK, type SearchStep } from './step.js';
 
 /** The run waits until the lock has expired, so longer locks are left out. */
 const LONGEST_LOCK_MS = 5_000;
@@ -17,19 +19,18 @@ const TAKEOVER_MS = 500;
 
 /** Returns the time for which `SET … NX` with an expiry has taken a lock. Null for other calls. */
 function lockMsOf({ event: { args, reply }, main, transaction }: ProgramCall): number | null {
-  if (main.name !== 'set' || transaction !== null || reply?.type !== 'status') return null;
-  const options = args.slice(3).map(option => option.toUpperCase());
-  const unit = options.findIndex(word => word === 'PX' || word === 'EX');
-  if (!options.includes('NX') || unit === -1) return null;
-  return Number(options[unit + 1]) * (options[unit] === 'EX' ? 1_000 : 1);
+  if (transaction !== null || reply?.type !== 'status') return null;
+  const { stores, ttlMs } = commandNamed(main.name) ?? {};
+  const words = args.slice(1);
+  return stores?.(words)?.condition === 'if-missing' ? (ttlMs?.(words) ?? null) : null;
 }
 
-export function lockSteps({ calls }: SeenRun, sites: ReadonlyMap<ProgramCall, Site>): readonly Step[] {
+export function lockSteps({ calls }: SeenRun, sites: ReadonlyMap<ProgramCall, Site>): readonly SearchStep[] {
   const isDelete = ({ main, transaction }: ProgramCall): boolean =>
-    transaction === null && /^(del|unlink)$/.test(main.name);
+    transaction === null && hasTrait(commandNamed(main.name) ?? {}, 'deletes-key');
   const deletes = calls.filter(isDelete);
   const takes = calls.filter(call => (lockMsOf(call) ?? Number.POSITIVE_INFINITY) <= LONGEST_LOCK_MS);
-  const steps = new Map<Site, Step>();
+  const steps = new Map<Site, SearchStep>();
   for (const take of takes) {
     const { connection, atMs } = take.event;
     const [release, next] = deletes.filter(call => call.event.atMs >= atMs && sharesKey(call, take));

@@ -7,7 +7,7 @@
 import { addressOf, type CallAddress, isWatch, type ProgramCall } from './calls.js';
 import type { SeenRun } from './fault-steps.js';
 import { narrowPattern, type Site } from './sites.js';
-import { faultLine, RANK, type Step } from './step.js';
+import { faultLine, RANK, type SearchStep } from './step.js';
 
 /** Number of earlier calls on a key with which a call is paired. */
 const LOOK_BACK = 8;
@@ -65,7 +65,7 @@ function inArrivalOrder(
 }
 
 /** Plans the orders of a run without faults. */
-export function orderSteps(run: SeenRun, sites: SiteMap): readonly Step[] {
+export function orderSteps(run: SeenRun, sites: SiteMap): readonly SearchStep[] {
   return groupsOf(pairsIn(run), sites).flatMap(pairs => {
     const best = closest(pairs);
     // A limit, such as the last free seat, shows only at the last calls of a site.
@@ -94,7 +94,7 @@ export function laterOrderSteps(
   run: SeenRun,
   sites: SiteMap,
   isNew: (site: Site) => boolean,
-): readonly Step[] {
+): readonly SearchStep[] {
   const { calls } = run;
   const held = calls.find(({ event }) => event.held?.isOvertaken === true);
   const isAtNewSite = (call: ProgramCall): boolean => {
@@ -193,7 +193,7 @@ function stepOf(
   { calls, before }: SeenRun,
   sites: SiteMap,
   arrivals = calls,
-): readonly Step[] {
+): readonly SearchStep[] {
   const { earlier, later } = pair;
   const site = sites.get(earlier);
   if (site === undefined) return [];

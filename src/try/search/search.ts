@@ -13,13 +13,13 @@ import { faultSteps, type SeenRun } from './fault-steps.js';
 import { lockSteps } from './lock-steps.js';
 import { laterOrderSteps, orderSteps } from './order-steps.js';
 import { type Site, Sites } from './sites.js';
-import { RANK, type Step } from './step.js';
+import { RANK, type SearchStep } from './step.js';
 
 /** The faults of one run. */
 export interface Attempt {
   readonly lines: readonly string[];
   /** Null for a random combination. */
-  readonly step: Step | null;
+  readonly step: SearchStep | null;
 }
 
 export interface AttemptResult {
@@ -40,11 +40,11 @@ const SOLITARY: readonly FaultKind[] = [...DATA_FAULTS, 'crash'];
 export class Search {
   readonly #kinds: readonly FaultKind[];
   readonly #sites = new Sites();
-  readonly #results = new Map<Step, StepResult>();
+  readonly #results = new Map<SearchStep, StepResult>();
   /** Steps whose first line did not strike. */
-  readonly #retried = new Set<Step>();
+  readonly #retried = new Set<SearchStep>();
   /** Steps that `next` has returned, and whose result is not reported yet. */
-  readonly #running = new Set<Step>();
+  readonly #running = new Set<SearchStep>();
   readonly #runs = new Map<FaultKind, number>();
   readonly #planned = new Set<Site>();
   readonly #lines = new Set<string>();
@@ -70,13 +70,13 @@ export class Search {
 
   /** Returns the most promising step that is left. Within a rank, the kinds of fault take turns. Null: no step is left. */
   next(): Attempt | null {
-    const runsOf = ({ kind }: Step): number => this.#runs.get(kind) ?? 0;
+    const runsOf = ({ kind }: SearchStep): number => this.#runs.get(kind) ?? 0;
     const left = [...this.#results].flatMap(([step, result]) =>
       result === 'left' && !this.#running.has(step) ? [step] : [],
     );
     // A delay can also cause a race, but an order explains it, and repeats it on a busy machine.
     const hasOrders = left.some(({ kind }) => kind === 'order');
-    let best: Step | null = null;
+    let best: SearchStep | null = null;
     for (const step of left) {
       if (step.kind === 'delay' && hasOrders) continue;
       if (best === null || (step.rank - best.rank || runsOf(step) - runsOf(best)) < 0) best = step;
@@ -170,7 +170,7 @@ export class Search {
   }
 
   /** Returns the number of steps that are new. */
-  #add(steps: readonly Step[]): number {
+  #add(steps: readonly SearchStep[]): number {
     const { size } = this.#results;
     for (const step of steps) {
       const id = step.id ?? [...step.before, step.line].join('\n');

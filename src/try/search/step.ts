@@ -12,7 +12,7 @@ import type { Site } from './sites.js';
 /** Steps of a lower rank run first. */
 export const RANK = { promising: 0, usual: 1, further: 2 } as const;
 
-export interface Step {
+export interface SearchStep {
   /** Steps with the same id are planned once. Default: their lines. */
   readonly id?: string;
   readonly kind: FaultKind;

@@ -34,7 +34,7 @@ export interface TestEnvironment {
   readonly execute: (line: string) => Promise<CommandResult>;
   /** Empties a store that is not this project's own. */
   readonly empty?: () => Promise<void>;
-  /** Only for a server with data of its own. Aborted by the user's signal, or when the gateway refuses a command. `empty` then throws the reason. */
+  /** Only for a server with data of its own. Aborted by the user's signal, or when the proxy refuses a command. `empty` then throws the reason. */
   readonly halt?: AbortSignal;
 }
 
@@ -108,7 +108,7 @@ async function executorOf(cluster: Cluster, file: ScriptFile | null): Promise<Te
   return scriptExecutor(cluster, file?.path);
 }
 
-/** Opens a gateway in front of a real server: one that already runs, or a private one. */
+/** Opens a proxy in front of a real server: one that already runs, or a private one. */
 async function openTargetEnvironment(
   flags: EnvironmentFlags,
   config: ClusterConfig,
@@ -155,7 +155,7 @@ function protect(
   onRefusal(reason => halting.abort(reason));
   signal.addEventListener('abort', () => halting.abort(signal.reason), { once: true });
   let lastFailure = '';
-  // The last restore comes before the gateway stops, and says itself what it has left in the file.
+  // The last restore comes before the proxy stops, and says itself what it has left in the file.
   const warn = (): void => {
     if (existsSync(path)) printError(hint);
   };

@@ -7,7 +7,7 @@ import type { ProgressLine } from '../../base/console/progress-line.js';
 import { plainCount } from '../../base/text/count.js';
 import type { Campaign, CheckedTrial } from '../campaign.js';
 import type { ProgramOptions } from '../program.js';
-import { linesOf, type Schedule, scheduleOf } from '../schedule.js';
+import { type FaultSchedule, linesOf, scheduleOf } from '../schedule.js';
 import { stepsLeft } from '../search/coverage.js';
 import { replayFaults } from '../search/replay.js';
 import type { Attempt, Search } from '../search/search.js';
@@ -30,7 +30,7 @@ interface SearchRunsOptions {
 export interface SearchedRun {
   readonly checked: CheckedTrial;
   readonly seed: number;
-  readonly schedule: Schedule;
+  readonly schedule: FaultSchedule;
 }
 
 export class SearchRuns {

@@ -19,7 +19,7 @@ export function hintOn({ how, output }: ProgramEnd, calls: number, environment: 
 export function refusedText({ cause, error }: Refusal, command: string): string {
   const hint =
     cause === 'connections'
-      ? 'the gateway needs one connection for itself, and one for each of the program'
+      ? 'the proxy needs one connection for itself, and one for each of the program'
       : 'REDIS_URL and REDIS_PASSWORD contain the password of this cluster';
   return `the store refused every command of ${command}: ${error}; ${hint}`;
 }

@@ -15,7 +15,7 @@ import { Campaign, type CheckedTrial } from '../campaign.js';
 import type { ProgramOptions } from '../program.js';
 import { environmentOf } from '../program-environment.js';
 import { refusalIn } from '../refusal.js';
-import { linesOf, type Schedule, scriptOf } from '../schedule.js';
+import { type FaultSchedule, linesOf, scriptOf } from '../schedule.js';
 import { causesIn } from '../search/causes.js';
 import { raceIn } from '../search/race.js';
 import { Search } from '../search/search.js';
@@ -43,7 +43,7 @@ interface LastRun {
   readonly runs: number;
   readonly faults: readonly string[];
   /** Null if the faults come from a script. */
-  readonly schedule: Schedule | null;
+  readonly schedule: FaultSchedule | null;
   readonly again: TryResult['again'];
   readonly script: string | null;
   /** Why the failure of this run proves no bug. */

@@ -4,7 +4,7 @@
  * @module
  */
 
-import type { Operation } from '../../../src/check/findings/operation.js';
+import type { ProgramOperation } from '../../../src/check/findings/operation.js';
 import { isTakeWithLostReply } from '../../../src/check/findings/patterns/taken.js';
 import { hasSubcommands, isRedisCommand } from '../../../src/cluster/clients/redis-commands.js';
 import { COMMAND_COMMANDS } from '../../../src/cluster/gateway/commands/command.js';
@@ -118,14 +118,14 @@ function events(command: Command, words: readonly string[]): string {
 }
 
 /** A call that was executed, and whose reply was lost. */
-const unheard = (command: Command): Operation =>
+const unheard = (command: Command): ProgramOperation =>
   ({
     commands: [{ command }],
     call: { outcome: 'done' },
     isAnswered: false,
     isAbandoned: false,
     isWrite: true,
-  }) as unknown as Operation;
+  }) as unknown as ProgramOperation;
 
 /**
  * Returns the facts of one call: whether a full store accepts it, what a script pays for it, the keyspace events of its first key if the key

@@ -273,10 +273,7 @@ withSharedRedis('what clients write is taken back', ({ test, version, told, inFr
           ['exec'],
           ['get', 'kept'],
         );
-        assert.match(
-          replies,
-          /^-ERR the gateway refused DEL.*\r\n\+OK\r\n\+QUEUED\r\n-ERR .*\r\n\$1\r\n1\r\n/,
-        );
+        assert.match(replies, /^-ERR the proxy refused DEL.*\r\n\+OK\r\n\+QUEUED\r\n-ERR .*\r\n\$1\r\n1\r\n/);
         assert.match(
           await footprint.reset().then(String, String),
           new RegExp(`NOPERM .*'${right}'.*--spawn.*--database.*--flush`),

@@ -1,5 +1,5 @@
 /**
- * Tests how much the gateway copies for a script. An answer that is too small would lose data.
+ * Tests how much the proxy copies for a script. An answer that is too small would lose data.
  *
  * @module
  */
@@ -65,7 +65,7 @@ for (const [reach, sources] of Object.entries(SOURCES)) {
   });
 }
 
-test('EVALSHA has the reach of its source, once the gateway has seen that', () => {
+test('EVALSHA has the reach of its source, once the proxy has seen that', () => {
   const call = ['EVALSHA', createHash('sha1').update('return 1').digest('hex'), '0'];
   assert.is(reaches.of(call), 'unseen');
   reaches.learn(['SCRIPT', 'LOAD', 'return 1']);

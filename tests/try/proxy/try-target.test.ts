@@ -75,14 +75,11 @@ for (const [program, fault, expected] of MISTAKES) {
     const port = await freePort();
     const redis = await RedisProcess.start(port, 7);
     try {
-      // One connection belongs to this test, and one to the gateway.
+      // One connection belongs to this test, and one to the proxy.
       await redis.call(['config', 'set', 'maxclients', '2']);
       const program = ['sh', '-c', 'redis-cli -p $REDIS_PORT get a'];
       const { stderr } = tryOut('--target', `redis://127.0.0.1:${port}`, '--', ...program);
-      assert.match(
-        stderr,
-        /refused every command of .*: ERR max number of clients reached; the gateway needs/,
-      );
+      assert.match(stderr, /refused every command of .*: ERR max number of clients reached; the proxy needs/);
     } finally {
       await redis.stop();
     }

@@ -12,41 +12,41 @@ import { hasTrait } from '../../../store/kv/execution/usage.js';
 import { isEmptyReply } from '../../calls/recorded-reply.js';
 import { commandText } from '../describe.js';
 import type { Finding } from '../finding.js';
-import { type Operation, onlyCommand, storedBy } from '../operation.js';
+import { onlyCommand, type ProgramOperation, storedBy } from '../operation.js';
 import type { ProgramRecord } from '../record.js';
 import { replay } from '../replay.js';
 
 /** A client that found nothing in a key, and wrote the key afterwards. */
 interface Claim {
-  readonly read: Operation;
-  readonly write: Operation;
+  readonly read: ProgramOperation;
+  readonly write: ProgramOperation;
 }
 
 /** A mark says only that something was done. Any other text may be the content of a cache. */
 const MARK = /^(?:1|[a-z][a-z _-]{1,20})$/i;
 
 /** Name of what an operation claims: a key, or a field or member in it. */
-function placeOf(operation: Operation): string {
+function placeOf(operation: ProgramOperation): string {
   const { command, args } = onlyCommand(operation) ?? { args: [] };
   const isPart = command?.family === 'hash' || command?.family === 'set';
   return JSON.stringify([operation.keys, isPart ? args[1] : null]);
 }
 
-function findsNothing(operation: Operation): boolean {
+function findsNothing(operation: ProgramOperation): boolean {
   const only = onlyCommand(operation);
   return only !== undefined && hasTrait(only.command, 'looks-up') && isEmptyReply(operation.call.reply);
 }
 
 /** With a condition such as NX, the store decides which client is the first. */
-function claims(operation: Operation): boolean {
+function claims(operation: ProgramOperation): boolean {
   const stored = storedBy(operation);
   if (stored === null || stored.condition !== undefined || stored.returnsOld) return false;
   return operation.call.outcome === 'done' && (stored.value === null || MARK.test(stored.value));
 }
 
-function claimsIn(operations: readonly Operation[]): ReadonlyMap<string, readonly Claim[]> {
+function claimsIn(operations: readonly ProgramOperation[]): ReadonlyMap<string, readonly Claim[]> {
   const claimed = new Map<string, Claim[]>();
-  const reads = new Map<string, Operation>();
+  const reads = new Map<string, ProgramOperation>();
   for (const operation of operations) {
     const place = placeOf(operation);
     const asked = `${operation.call.connection} ${place}`;
@@ -67,13 +67,13 @@ const isAtOnce = (one: Claim, other: Claim): boolean =>
   one.read.call.atMs < (other.write.call.toldAtMs ?? Number.POSITIVE_INFINITY);
 
 /** Counting misses or visits once more does no harm. */
-function countsOne(operation: Operation): boolean {
+function countsOne(operation: ProgramOperation): boolean {
   const only = onlyCommand(operation);
   return Math.abs(only?.command.increment?.(only.args) ?? 0) === 1;
 }
 
 /** Returns the other writes of a client from its look at the key on, until it looks for something else. */
-function workFor(record: ProgramRecord, { read, write }: Claim): readonly Operation[] {
+function workFor(record: ProgramRecord, { read, write }: Claim): readonly ProgramOperation[] {
   const own = record.operations.filter(({ call }) => call.connection === read.call.connection);
   const next = own.findIndex((operation, place) => place > own.indexOf(write) && !operation.isWrite);
   return own
@@ -85,7 +85,7 @@ function workFor(record: ProgramRecord, { read, write }: Claim): readonly Operat
 }
 
 /** Returns a write that both clients sent after they had found nothing. */
-function doneTwice(record: ProgramRecord, one: Claim, other: Claim): readonly Operation[] | null {
+function doneTwice(record: ProgramRecord, one: Claim, other: Claim): readonly ProgramOperation[] | null {
   const others = new Map(workFor(record, other).map(operation => [operation.identity, operation]));
   for (const first of workFor(record, one)) {
     const second = others.get(first.identity);

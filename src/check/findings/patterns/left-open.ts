@@ -8,12 +8,15 @@ import { errorCodeOf, type RecordedReply } from '../../calls/recorded-reply.js';
 import { retryProfileOf, sendsAgain } from '../client-library.js';
 import { commandText } from '../describe.js';
 import type { Finding } from '../finding.js';
-import { isLost, type Operation } from '../operation.js';
+import { isLost, type ProgramOperation } from '../operation.js';
 import type { ProgramRecord } from '../record.js';
 import { isTaken } from './taken.js';
 
 /** Returns the matching operations without a follow-up. Operations without a key are ignored. */
-const leftOpen = (record: ProgramRecord, isMeant: (operation: Operation) => boolean): readonly Operation[] =>
+const leftOpen = (
+  record: ProgramRecord,
+  isMeant: (operation: ProgramOperation) => boolean,
+): readonly ProgramOperation[] =>
   record.operations.filter(
     operation => operation.keys.length > 0 && isMeant(operation) && !record.isFollowedUp(operation),
   );
@@ -65,13 +68,13 @@ export const givenUp = (record: ProgramRecord): readonly Finding[] => [
  * True for a write that was rejected. Blocking commands do not count: a client that waits for data and gets an error
  * has lost nothing.
  */
-const isRefused = ({ isWrite, isAbandoned, commands, call: { outcome, reply } }: Operation): boolean =>
+const isRefused = ({ isWrite, isAbandoned, commands, call: { outcome, reply } }: ProgramOperation): boolean =>
   isWrite &&
   !isAbandoned &&
   !commands.some(({ command }) => command.waiting !== undefined) &&
   (outcome === 'not-executed' || (outcome === 'refused' && passingCodeOf(reply) !== undefined));
 
-const isUnansweredRead = ({ isWrite, commands, call: { reply, fault } }: Operation): boolean =>
+const isUnansweredRead = ({ isWrite, commands, call: { reply, fault } }: ProgramOperation): boolean =>
   !isWrite &&
   reply === null &&
   fault !== null &&

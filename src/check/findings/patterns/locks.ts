@@ -11,18 +11,18 @@ import { hasTrait } from '../../../store/kv/execution/usage.js';
 import { isInteger } from '../../calls/recorded-reply.js';
 import { wordText } from '../describe.js';
 import type { Finding } from '../finding.js';
-import { type Operation, onlyCommand, storedBy } from '../operation.js';
+import { onlyCommand, type ProgramOperation, storedBy } from '../operation.js';
 import type { ProgramRecord } from '../record.js';
 
 interface Hold {
-  readonly operation: Operation;
+  readonly operation: ProgramOperation;
   readonly key: string;
   readonly token: string;
   readonly limitMs: number;
 }
 
 /** Returns null if the operation does not request a lock or did not get it. */
-function holdOf(operation: Operation): Hold | null {
+function holdOf(operation: ProgramOperation): Hold | null {
   const [only, stored] = [onlyCommand(operation), storedBy(operation)];
   if (only === undefined || stored?.condition !== 'if-missing' || operation.call.reply?.type !== 'status')
     return null;
@@ -30,7 +30,7 @@ function holdOf(operation: Operation): Hold | null {
   return limitMs === null ? null : { operation, key: only.args[0] ?? '', token: stored.value ?? '', limitMs };
 }
 
-const repliedAtMs = ({ call }: Operation): number => call.toldAtMs ?? call.atMs;
+const repliedAtMs = ({ call }: ProgramOperation): number => call.toldAtMs ?? call.atMs;
 
 /** Key names that clearly belong to locks. */
 export const LOCK = /lock|mutex|lease|leader|owner|semaphore/i;
@@ -89,14 +89,14 @@ export function lockOvertime(record: ProgramRecord): readonly Finding[] {
 }
 
 /** True if the write replaces a value, and another connection stores the same. */
-const isStoredByOther = (record: ProgramRecord, write: Operation): boolean =>
+const isStoredByOther = (record: ProgramRecord, write: ProgramOperation): boolean =>
   storedBy(write) !== null &&
   record.operations.some(
     ({ identity, call }) => identity === write.identity && call.connection !== write.call.connection,
   );
 
 /** Names the fault that affected the holder while it held the lock. */
-function delayOf(record: ProgramRecord, { operation: { call } }: Hold, release: Operation): string {
+function delayOf(record: ProgramRecord, { operation: { call } }: Hold, release: ProgramOperation): string {
   const injected = record.operations.find(
     other =>
       other.call.connection === call.connection &&
@@ -108,7 +108,7 @@ function delayOf(record: ProgramRecord, { operation: { call } }: Hold, release: 
 }
 
 /** Finds the release of a lock: by the same client, or by a script that receives the token. */
-function releaseOf(record: ProgramRecord, { operation, key, token }: Hold): Operation | null {
+function releaseOf(record: ProgramRecord, { operation, key, token }: Hold): ProgramOperation | null {
   const release = record.nextAfter(operation, ({ call, commands }) =>
     commands.some(({ command, args }) => {
       if (!args.includes(key)) return false;
@@ -127,7 +127,7 @@ function isOthersLock(
   holds: readonly Hold[],
   hold: Hold,
   next: Hold,
-  { call, commands }: Operation,
+  { call, commands }: ProgramOperation,
 ): boolean {
   const { connection } = hold.operation.call;
   const isOwnAgain = holds.some(
@@ -151,8 +151,8 @@ function writesBetween(
   record: ProgramRecord,
   hold: Hold,
   next: Hold,
-  release: Operation,
-): readonly Operation[] {
+  release: ProgramOperation,
+): readonly ProgramOperation[] {
   const { connection } = hold.operation.call;
   if (connection === next.operation.call.connection) return [];
   return record.operations.filter(

@@ -10,13 +10,13 @@
 import { isSameReply, recordedReply } from '../../calls/recorded-reply.js';
 import { commandText } from '../describe.js';
 import type { Finding } from '../finding.js';
-import { isSingle, type Operation, storedBy } from '../operation.js';
+import { isSingle, type ProgramOperation, storedBy } from '../operation.js';
 import type { ProgramRecord } from '../record.js';
 
 /** A read, and the write that the same client based on it. */
 interface Step {
-  readonly read: Operation;
-  readonly write: Operation;
+  readonly read: ProgramOperation;
+  readonly write: ProgramOperation;
   /** Value at the time of the read. Null: the key did not exist. Undefined: the value is unknown. */
   readonly before: string | null | undefined;
   readonly after: string;
@@ -24,20 +24,20 @@ interface Step {
 
 /** A step, and the write of another client between the step's read and write. */
 interface Loss extends Step {
-  readonly other: Operation;
+  readonly other: ProgramOperation;
 }
 
 const MIN_STEPS = 3;
 
 /** Returns the text that the operation writes. Null if it does not write a text, or only under a condition. */
-function textWritten(operation: Operation): string | null {
+function textWritten(operation: ProgramOperation): string | null {
   const stored = isSingle(operation, 'replaces-string') ? storedBy(operation) : null;
   return operation.call.outcome === 'done' && stored?.condition === undefined
     ? (stored?.value ?? null)
     : null;
 }
 
-const isRead = (operation: Operation): boolean =>
+const isRead = (operation: ProgramOperation): boolean =>
   isSingle(operation, 'reads-string') && operation.call.reply !== null;
 
 /**
@@ -45,8 +45,8 @@ const isRead = (operation: Operation): boolean =>
  * latest write to the key before the read. It is used to complete a truncated reply.
  */
 function textRead(
-  { call: { reply, atMs } }: Operation,
-  last: Operation | undefined,
+  { call: { reply, atMs } }: ProgramOperation,
+  last: ProgramOperation | undefined,
 ): string | null | undefined {
   if (reply === null || reply.type === 'nil') return null;
   if (reply.type !== 'string') return undefined;
@@ -57,10 +57,10 @@ function textRead(
 }
 
 /** Collects the steps of each key. */
-function stepsIn(operations: readonly Operation[]): ReadonlyMap<string, readonly Step[]> {
+function stepsIn(operations: readonly ProgramOperation[]): ReadonlyMap<string, readonly Step[]> {
   const steps = new Map<string, Step[]>();
   const reads = new Map<string, Pick<Step, 'read' | 'before'>>();
-  const lastWrites = new Map<string, Operation>();
+  const lastWrites = new Map<string, ProgramOperation>();
   for (const operation of operations) {
     const after = textWritten(operation);
     for (const key of operation.keys) {
@@ -112,7 +112,7 @@ function isCollected(steps: readonly Step[]): boolean {
  * True if one operation was executed before the other, according to their log indexes. If an index is unknown, the
  * first reply must have arrived before the second command was sent.
  */
-const isBefore = ({ call: one }: Operation, { call: other }: Operation): boolean =>
+const isBefore = ({ call: one }: ProgramOperation, { call: other }: ProgramOperation): boolean =>
   one.index !== undefined && other.index !== undefined
     ? one.index < other.index
     : (one.toldAtMs ?? Number.POSITIVE_INFINITY) <= other.atMs;

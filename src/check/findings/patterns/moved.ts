@@ -8,7 +8,7 @@ import { hasTrait } from '../../../store/kv/execution/usage.js';
 import { replyText } from '../../calls/reply-text.js';
 import { commandText, wordText } from '../describe.js';
 import type { Finding } from '../finding.js';
-import { type DataCommand, isLost, type Operation } from '../operation.js';
+import { type DataCommand, isLost, type ProgramOperation } from '../operation.js';
 import type { ProgramRecord } from '../record.js';
 import type { Replayed } from '../replay.js';
 
@@ -19,7 +19,7 @@ function looksAt({ command, args }: DataCommand, list: string): boolean {
   return (shows && command.family === 'list') || hasTrait(command, 'deletes-key');
 }
 
-export const isMoveWithLostReply = (operation: Operation): boolean =>
+export const isMoveWithLostReply = (operation: ProgramOperation): boolean =>
   isLost(operation) &&
   operation.commands.length === 1 &&
   operation.commands.every(({ command }) => hasTrait(command, 'moves-element'));
@@ -31,7 +31,7 @@ export const isMoveWithLostReply = (operation: Operation): boolean =>
  */
 export const movedAndForgotten = (
   record: ProgramRecord,
-  effects: ReadonlyMap<Operation, Replayed>,
+  effects: ReadonlyMap<ProgramOperation, Replayed>,
 ): readonly Finding[] =>
   record.operations.filter(isMoveWithLostReply).flatMap(operation => {
     const reply = effects.get(operation)?.reply;
@@ -46,7 +46,12 @@ export const movedAndForgotten = (
     return [record.finding({ kind: 'taken-and-lost', level: 'risk', text, remedy }, [operation])];
   });
 
-const isLookedFor = (record: ProgramRecord, operation: Operation, place: string, element: string): boolean =>
+const isLookedFor = (
+  record: ProgramRecord,
+  operation: ProgramOperation,
+  place: string,
+  element: string,
+): boolean =>
   record.nextAfter(operation, ({ commands, isAnswered }) =>
     commands.some(each => {
       const { command, args } = each;

@@ -7,12 +7,12 @@
 import { hasTrait } from '../../../store/kv/execution/usage.js';
 import { commandText, wordText } from '../describe.js';
 import type { Finding } from '../finding.js';
-import type { Operation } from '../operation.js';
+import type { ProgramOperation } from '../operation.js';
 import type { ProgramRecord } from '../record.js';
 import { lastingKeys } from '../replay.js';
 import { formOf } from '../text-form.js';
 
-const limitedIn = (operations: readonly Operation[]): ReadonlySet<string> =>
+const limitedIn = (operations: readonly ProgramOperation[]): ReadonlySet<string> =>
   new Set(
     operations.flatMap(({ commands, keys }) =>
       commands.some(({ command }) => hasTrait(command, 'sets-expiry')) ? keys : [],

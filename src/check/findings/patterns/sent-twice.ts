@@ -18,15 +18,15 @@ import { isDrawnForNames } from '../drawn-numbers.js';
 import type { Finding } from '../finding.js';
 import { isLikeLateCommand } from '../late-retry.js';
 import { isLease } from '../leases.js';
-import { type DataCommand, isLost, isSingle, type Operation, onlyCommand } from '../operation.js';
+import { type DataCommand, isLost, isSingle, onlyCommand, type ProgramOperation } from '../operation.js';
 import type { ProgramRecord } from '../record.js';
 import { type Replayed, replayAtOnce } from '../replay.js';
 import { mayStepVersion } from '../version-counters.js';
 import { LOCK } from './locks.js';
 
 interface Repetition {
-  readonly first: Operation;
-  readonly second: Operation;
+  readonly first: ProgramOperation;
+  readonly second: ProgramOperation;
 }
 
 /** Maximum number of repetitions to examine. Each one needs a replay, and more findings would not help the user. */
@@ -45,7 +45,7 @@ export const repetitionsIn = (record: ProgramRecord): readonly Repetition[] =>
 export function sentTwice(
   record: ProgramRecord,
   repetitions: readonly Repetition[],
-  effects: ReadonlyMap<Operation, Replayed>,
+  effects: ReadonlyMap<ProgramOperation, Replayed>,
 ): readonly Finding[] {
   const replied = new Map<string, number>();
   let looks = 0;
@@ -113,7 +113,7 @@ function excuseOf(
 }
 
 /** Advice for work that a lost reply has left in the store, where a worker can find it again. Null for any other operation. */
-export function recoveryOf(operation: Operation, changes: readonly KeyChange[]): string | null {
+export function recoveryOf(operation: ProgramOperation, changes: readonly KeyChange[]): string | null {
   if (isDelivery(operation)) {
     return 'Read the pending entries, with XREADGROUP and the id 0 or with XAUTOCLAIM: the entries of the lost reply are among them';
   }
@@ -126,7 +126,7 @@ export function recoveryOf(operation: Operation, changes: readonly KeyChange[]):
  * Advice for lists that only wake up waiting workers: the list contains only copies of a single word, and the program
  * adds this word regularly. Null if this is not such a list.
  */
-function signalAgain(record: ProgramRecord, operation: Operation, twice: Replayed): string | null {
+function signalAgain(record: ProgramRecord, operation: ProgramOperation, twice: Replayed): string | null {
   const isSignal = twice.changes.every(
     ({ after }) => typeof after !== 'string' && after?.type === 'list' && new Set(after.texts()).size === 1,
   );
@@ -157,18 +157,18 @@ function briefCount(record: ProgramRecord, { changes }: Replayed): string | null
 }
 
 /** True if a script changed much less the second time: it probably recognised the event by its id. */
-export function noticesRepetition({ commands }: Operation, once: Replayed, twice: Replayed): boolean {
+export function noticesRepetition({ commands }: ProgramOperation, once: Replayed, twice: Replayed): boolean {
   const isScript = commands.length === 1 && commands[0]?.command.family === 'scripting';
   return isScript && once.changes.length > 2 && twice.changes.length <= once.changes.length / 2;
 }
 
-const isDeletion = ({ commands }: Operation): boolean =>
+const isDeletion = ({ commands }: ProgramOperation): boolean =>
   commands.every(({ command }) => hasTrait(command, 'deletes-key'));
 
 /** Such a command changes the data again only if another client has written in between, so it never counts too much. */
-const isOverwrite = ({ commands }: Operation): boolean => commands.every(fills);
+const isOverwrite = ({ commands }: ProgramOperation): boolean => commands.every(fills);
 
-const cureOf = (operation: Operation): string =>
+const cureOf = (operation: ProgramOperation): string =>
   isOverwrite(operation)
     ? 'The retry overwrote a later write: write only if the value is still the one that you read, with WATCH or a script'
     : isDeletion(operation)
@@ -178,7 +178,7 @@ const cureOf = (operation: Operation): string =>
 type Origin = 'same event' | 'another event' | 'unclear';
 
 /** @param known number of repetitions of the same operation that have already been reported */
-function originOf(record: ProgramRecord, operation: Operation, known: number): Origin {
+function originOf(record: ProgramRecord, operation: ProgramOperation, known: number): Origin {
   const { here, baseline } = record.timesExecuted(operation);
   if (baseline === null) return 'unclear';
   if (baseline > 0) return here - known > baseline ? 'same event' : 'another event';
@@ -191,7 +191,7 @@ function originOf(record: ProgramRecord, operation: Operation, known: number): O
  * True if the operation contains more than the names of keys. Two jobs with the same content are probably the same job,
  * but two steps of a counter may be two separate steps.
  */
-const hasContent = ({ commands }: Operation): boolean =>
+const hasContent = ({ commands }: ProgramOperation): boolean =>
   commands.some(({ args, command }) => args.length > 1 && command.family !== 'generic');
 
 /**
@@ -227,11 +227,11 @@ function isCache(record: ProgramRecord, key: string): boolean {
  * pending for this consumer until a client reads the pending entries. A second XREADGROUP returns other entries, so it
  * does not repeat any work.
  */
-const isDelivery = ({ commands }: Operation): boolean =>
+const isDelivery = ({ commands }: ProgramOperation): boolean =>
   commands.every(({ command }) => hasTrait(command, 'delivers-entries'));
 
 /** True if a client has later read the pending entries of the same stream. */
-const isLookedFor = (record: ProgramRecord, delivery: Operation): boolean =>
+const isLookedFor = (record: ProgramRecord, delivery: ProgramOperation): boolean =>
   record.nextAfter(
     delivery,
     ({ commands, keys }) => commands.some(looksAtPending) && keys.some(key => delivery.keys.includes(key)),

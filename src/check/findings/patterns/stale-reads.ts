@@ -6,14 +6,14 @@
 import { isSameReply, recordedOver } from '../../calls/recorded-reply.js';
 import { commandText } from '../describe.js';
 import type { Finding } from '../finding.js';
-import type { Operation } from '../operation.js';
+import type { ProgramOperation } from '../operation.js';
 import type { ProgramRecord } from '../record.js';
 import type { Replayed } from '../replay.js';
 
 /** Returns reads that may be stale, each with the last write to the same key that another node had acknowledged before. */
-export function readsElsewhere(record: ProgramRecord): ReadonlyMap<Operation, Operation> {
-  const pairs = new Map<Operation, Operation>();
-  const lastWrites = new Map<string, Operation>();
+export function readsElsewhere(record: ProgramRecord): ReadonlyMap<ProgramOperation, ProgramOperation> {
+  const pairs = new Map<ProgramOperation, ProgramOperation>();
+  const lastWrites = new Map<string, ProgramOperation>();
   for (const operation of record.operations) {
     const { call, keys, isWrite, isAnswered } = operation;
     if (isWrite) for (const key of keys) lastWrites.set(key, operation);
@@ -29,8 +29,8 @@ export function readsElsewhere(record: ProgramRecord): ReadonlyMap<Operation, Op
 /** @param answers reply that each read would have received if it had seen the write */
 export const staleReads = (
   record: ProgramRecord,
-  pairs: ReadonlyMap<Operation, Operation>,
-  answers: ReadonlyMap<Operation, Replayed>,
+  pairs: ReadonlyMap<ProgramOperation, ProgramOperation>,
+  answers: ReadonlyMap<ProgramOperation, Replayed>,
 ): readonly Finding[] =>
   [...pairs].flatMap(([read, write]) => {
     const answer = answers.get(read);
@@ -41,7 +41,7 @@ export const staleReads = (
     )
       return [];
     // A program that notices the miss and asks again, for example at the primary, is correct.
-    const isAskedAgain = (other: Operation): boolean =>
+    const isAskedAgain = (other: ProgramOperation): boolean =>
       other.isAnswered && !other.isWrite && other.keys.some(key => read.keys.includes(key));
     const level =
       !record.endsAsUsual && record.nextAfter(read, isAskedAgain) === undefined ? 'wrong' : 'risk';

@@ -7,7 +7,7 @@ import { isArrayReply, type Reply } from '../../../store/kv/replies/reply.js';
 import { replyText } from '../../calls/reply-text.js';
 import { commandText } from '../describe.js';
 import type { Finding } from '../finding.js';
-import { isLost, type Operation } from '../operation.js';
+import { isLost, type ProgramOperation } from '../operation.js';
 import type { ProgramRecord } from '../record.js';
 import type { Replayed } from '../replay.js';
 
@@ -18,21 +18,21 @@ const SIGNAL = /:marker$/;
  * True if the operation removed data but the client received no reply. If the client sends the command again, it gets
  * the next element, so this is no repetition.
  */
-export const isTakeWithLostReply = (operation: Operation): boolean =>
+export const isTakeWithLostReply = (operation: ProgramOperation): boolean =>
   isLost(operation) && operation.commands.length === 1 && operation.commands[0]?.command.takes === true;
 
 /** True if the lost reply contained the only copy of the removed data. */
-export const isTaken = (operation: Operation): boolean =>
+export const isTaken = (operation: ProgramOperation): boolean =>
   isTakeWithLostReply(operation) && !operation.keys.every(key => SIGNAL.test(key));
 
 /** GETDEL is the usual way to read a one-time secret, which must rather be lost than be read twice. */
-export const isReadOnce = ({ commands }: Operation): boolean =>
+export const isReadOnce = ({ commands }: ProgramOperation): boolean =>
   commands.every(({ command }) => command.takes === true && command.family === 'string');
 
 /** @param effects effects of each operation that matches `isTaken` */
 export const takenAndLost = (
   record: ProgramRecord,
-  effects: ReadonlyMap<Operation, Replayed>,
+  effects: ReadonlyMap<ProgramOperation, Replayed>,
 ): readonly Finding[] =>
   record.operations.filter(isTaken).flatMap(operation => {
     const effect = effects.get(operation);
@@ -59,9 +59,9 @@ export const takenAndLost = (
   });
 
 /** True if a client has later written the removed data again. */
-function isPutBack(record: ProgramRecord, operation: Operation, reply: Reply): boolean {
+function isPutBack(record: ProgramRecord, operation: ProgramOperation, reply: Reply): boolean {
   const taken = new Set(textsIn(reply));
-  const writesTaken = ({ isWrite, commands }: Operation): boolean =>
+  const writesTaken = ({ isWrite, commands }: ProgramOperation): boolean =>
     isWrite && commands.some(({ args }) => args.some((arg, place) => place > 0 && taken.has(arg)));
   // A pop that had to wait has no log index. The push that woke it comes later in the record, but puts nothing back.
   const hasWaited =

@@ -129,7 +129,7 @@ function findLineEnd(bytes: Buffer, at: number): number {
 }
 
 /**
- * The commands that change the state of a connection or that the gateway answers itself. All other requests pass without a look at their
+ * The commands that change the state of a connection or that the proxy answers itself. All other requests pass without a look at their
  * arguments.
  */
 const NOTED: ReadonlySet<string> = new Set([

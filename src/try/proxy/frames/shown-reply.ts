@@ -35,7 +35,7 @@ class Decoder {
     this.#position = lineEnd + 1;
     switch (type) {
       case '+':
-        // The rest of the gateway knows these two replies by their identity.
+        // The gateway's code knows these two replies by their identity.
         return line === 'OK' ? OK : line === 'QUEUED' ? QUEUED : simple(line);
       case '-':
         return error(line);

@@ -6,11 +6,11 @@
 import { count } from '../../../base/text/count.js';
 import { ControlError } from '../../../cluster/rpc/control-error.js';
 import type { CommandArguments } from '../../../store/engine/engine.js';
-import type { Target } from '../open-server.js';
+import type { TargetServer } from '../open-server.js';
 import { BlockedMoves } from './blocked-moves.js';
 import type { CopyFile } from './copy-file.js';
 import { type Fingerprint, fingerprintOf, isUnchanged, type KeyState, MISSING } from './key-state.js';
-import { type Entry, isLasting, isUsed, Ledger, needsCopy } from './ledger.js';
+import { isLasting, isUsed, Ledger, type LedgerEntry, needsCopy } from './ledger.js';
 import { Monitor } from './monitor.js';
 import { batchesOf, type ServerData } from './server-data.js';
 import { FUNCTIONS, type Place, placesOf, type WriteEffect, type WriteEffects } from './write-effect.js';
@@ -30,7 +30,7 @@ export class TooLarge extends ControlError {
 }
 
 export interface CopierParts {
-  readonly target: Target;
+  readonly target: TargetServer;
   readonly data: ServerData;
   readonly file: CopyFile;
   readonly effects: WriteEffects;
@@ -42,7 +42,7 @@ export interface CopierParts {
 }
 
 interface Reading {
-  readonly entry: Entry;
+  readonly entry: LedgerEntry;
   readonly state: KeyState;
   /** The counters of the entry just before the key was read. */
   readonly ownWrites: number;
@@ -52,14 +52,14 @@ interface Reading {
 export class Copier {
   readonly ledger = new Ledger();
   /** Keys that the program has written since their last fingerprint. */
-  readonly due = new Set<Entry>();
+  readonly due = new Set<LedgerEntry>();
   /** Null before the first write. */
   monitor: Monitor | null = null;
   readonly #parts: CopierParts;
   /** Databases in which every write of another client is noted. */
   readonly #followed = new Set<number>();
   /** Keys in those databases that another client has written since their copy. */
-  readonly #stale = new Set<Entry>();
+  readonly #stale = new Set<LedgerEntry>();
   #blockedMoves = new BlockedMoves();
   /** Whether MONITOR has shown all commands of this round, and no write of another client among them. */
   #isAlone = true;
@@ -127,7 +127,7 @@ export class Copier {
   async copyKeys(places: readonly Place[]): Promise<void> {
     const { ledger } = this;
     await this.settle();
-    const wanted = new Set<Entry>();
+    const wanted = new Set<LedgerEntry>();
     for (const place of places) {
       const isKnown = this.isMonitored && ledger.whole.has(place.database);
       const entry = isKnown ? ledger.written(place, this.isMonitored) : ledger.entry(place);
@@ -174,10 +174,10 @@ export class Copier {
 
   /** Notes how the keys look after the writes of the program. A later process needs this to tell these writes from those of others. */
   async takeFingerprints(
-    isWanted: (entry: Entry) => boolean = () => true,
+    isWanted: (entry: LedgerEntry) => boolean = () => true,
     max = Number.POSITIVE_INFINITY,
   ): Promise<void> {
-    const entries: Entry[] = [];
+    const entries: LedgerEntry[] = [];
     for (const entry of this.due) {
       if (entries.length === max) break;
       this.due.delete(entry);
@@ -196,7 +196,7 @@ export class Copier {
   }
 
   /** Returns the entries of all keys that a command with this effect writes, as far as they are known. */
-  entriesOf(effect: WriteEffect): readonly Entry[] {
+  entriesOf(effect: WriteEffect): readonly LedgerEntry[] {
     const { ledger } = this;
     if (effect.kind === 'replace') return [];
     if ('places' in effect) return effect.places.map(place => ledger.written(place, this.isMonitored));
@@ -211,7 +211,7 @@ export class Copier {
   }
 
   /** Forgets all keys but these. */
-  keepOnly(entries: readonly Entry[]): void {
+  keepOnly(entries: readonly LedgerEntry[]): void {
     this.ledger.keepOnly(entries);
     for (const all of [this.due, this.#followed, this.#stale]) all.clear();
     this.#hasCheckedRestore = false;
@@ -237,7 +237,7 @@ export class Copier {
   }
 
   /** Returns the keys that are gone, although they have a copy, have not expired, and no other client is known to have deleted them. */
-  async vanished(): Promise<readonly Entry[]> {
+  async vanished(): Promise<readonly LedgerEntry[]> {
     const present = new Map<number, ReadonlySet<string>>();
     for (const database of this.ledger.whole) present.set(database, await this.#parts.data.keys(database));
     await this.settle();
@@ -246,11 +246,11 @@ export class Copier {
       .filter(entry => isLasting(entry) && present.get(entry.database)?.has(entry.key) !== true);
   }
 
-  #mayRenew(entry: Entry): boolean {
+  #mayRenew(entry: LedgerEntry): boolean {
     return !isUsed(entry) && !this.ledger.unobserved.has(entry.database);
   }
 
-  async #copy(entries: readonly Entry[], maxBytes: number): Promise<void> {
+  async #copy(entries: readonly LedgerEntry[], maxBytes: number): Promise<void> {
     let bytes = 0;
     for (const batch of batchesOf(entries)) {
       const readings = await this.#read(batch);
@@ -280,8 +280,8 @@ export class Copier {
   }
 
   /** Compares keys that MONITOR has not followed with their last known state, before the program writes them. */
-  async #findOtherWrites(entries: readonly Entry[]): Promise<void> {
-    const knownOf = (entry: Entry): Fingerprint | null => {
+  async #findOtherWrites(entries: readonly LedgerEntry[]): Promise<void> {
+    const knownOf = (entry: LedgerEntry): Fingerprint | null => {
       if (entry.isMonitored || entry.unanswered > 0) return null;
       const isOldCopy = !isUsed(entry) && !this.#mayRenew(entry);
       return isOldCopy && entry.copy !== null ? fingerprintOf(entry.copy) : entry.left;
@@ -295,7 +295,7 @@ export class Copier {
   }
 
   /** When this resolves, the entries know of all commands that were executed before the last key was read. */
-  async #read(entries: readonly Entry[]): Promise<readonly Reading[]> {
+  async #read(entries: readonly LedgerEntry[]): Promise<readonly Reading[]> {
     let before: readonly Omit<Reading, 'state'>[] = [];
     const noteCounters = (): void => {
       before = entries.map(entry => ({ entry, ownWrites: entry.ownWrites, otherWrites: entry.otherWrites }));
@@ -343,7 +343,7 @@ export class Copier {
     });
   }
 
-  #programWrote(entries: readonly Entry[]): void {
+  #programWrote(entries: readonly LedgerEntry[]): void {
     const changed = entries.filter(entry => !isUsed(entry) || entry.left !== null);
     for (const entry of entries) {
       entry.ownWrites++;
@@ -357,7 +357,7 @@ export class Copier {
   /** @param named words of the command that may be keys */
   #otherWrote(effect: WriteEffect, named: readonly Place[]): void {
     const { ledger } = this;
-    let entries: readonly Entry[];
+    let entries: readonly LedgerEntry[];
     if ('places' in effect) {
       entries = [...effect.places, ...named].flatMap(place =>
         this.#followed.has(place.database) ? ledger.entry(place) : (ledger.find(place) ?? []),

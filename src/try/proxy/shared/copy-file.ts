@@ -21,7 +21,7 @@ import type { HostPort } from '../../../base/addresses/host-port.js';
 import { messageOf } from '../../../base/text/errors.js';
 import { ControlError } from '../../../cluster/rpc/control-error.js';
 import type { Fingerprint } from './key-state.js';
-import { type Entry, isUsed, Ledger } from './ledger.js';
+import { isUsed, Ledger, type LedgerEntry } from './ledger.js';
 
 /** The first line. It contains no password. */
 export interface CopyHeader {
@@ -77,7 +77,7 @@ export class CopyFile {
   }
 
   /** Returns when the copies are on disk. @throws ControlError `refused` if a copy of an existing key cannot be written */
-  addCopies(entries: readonly Entry[]): void {
+  addCopies(entries: readonly LedgerEntry[]): void {
     const hasData = entries.some(({ copy }) => copy?.value != null);
     this.#append(entries.map(copyLineOf), hasData);
     if (!hasData || this.#failure === null) return;
@@ -86,13 +86,13 @@ export class CopyFile {
   }
 
   /** Notes who has written the keys. Without the note, a later restore names such a key and leaves it as it is. */
-  note(entries: readonly Entry[]): void {
+  note(entries: readonly LedgerEntry[]): void {
     this.noteLater(entries);
     this.flush();
   }
 
   /** Like `note`, but `flush` must follow. */
-  noteLater(entries: readonly Entry[]): void {
+  noteLater(entries: readonly LedgerEntry[]): void {
     for (const entry of entries)
       this.#waiting.push(entry.copy?.value === null ? copyLineOf(entry) : noteOf(entry));
   }
@@ -110,7 +110,7 @@ export class CopyFile {
   }
 
   /** Replaces the file with one that has only these entries. Removes it if there are none. */
-  replace(entries: readonly Entry[]): void {
+  replace(entries: readonly LedgerEntry[]): void {
     this.close();
     if (entries.length === 0) {
       this.#failure = null;
@@ -174,7 +174,7 @@ function syncFolder(folder: string): void {
   }
 }
 
-const noteOf = (entry: Entry): CopyLine => ({
+const noteOf = (entry: LedgerEntry): CopyLine => ({
   database: entry.database,
   key: entry.key,
   isUsed: isUsed(entry),
@@ -182,7 +182,7 @@ const noteOf = (entry: Entry): CopyLine => ({
   left: entry.left,
 });
 
-function copyLineOf(entry: Entry): CopyLine {
+function copyLineOf(entry: LedgerEntry): CopyLine {
   const { database, key, copy, left } = entry;
   if (copy === null) return noteOf(entry);
   const value = copy.value?.toString('base64') ?? null;

@@ -35,7 +35,7 @@ interface CoverageParts {
   readonly file: CopyFile;
 }
 
-export class Coverage {
+export class CopyCoverage {
   readonly #copier: Copier;
   readonly #data: ServerData;
   readonly #effects: WriteEffects;
@@ -93,12 +93,12 @@ export class Coverage {
     };
   }
 
-  /** Whether all that the command can change has a valid copy. @param sinceMs when the gateway received it, by `performance.now` */
+  /** Whether all that the command can change has a valid copy. @param sinceMs when the proxy received it, by `performance.now` */
   isCovered({ args, effect, reach, database }: Write, sinceMs: number): boolean {
     const copier = this.#copier;
     if (!copier.isMonitored || (effect.kind !== 'keys' && effect.kind !== 'script')) return false;
     if (effect.places.length === 0 && limitsMemory(args)) return false;
-    // The gateway must know what other clients wrote before the program sent this command.
+    // The proxy must know what other clients wrote before the program sent this command.
     const isSettled = this.#settledAtMs >= sinceMs;
     if (this.#evictions.policy !== null && !(isSettled && this.hasWholeServer)) return false;
     if (reach !== 'named-keys') {
@@ -181,7 +181,7 @@ export class Coverage {
   /** The server tells the source of its functions, but not that of its cached scripts. */
   async #reachOfScript({ args, reach }: Write): Promise<ScriptReach> {
     const name = args[0]?.toLowerCase();
-    // Meanwhile, the gateway may have seen the source or the server's list of commands.
+    // Meanwhile, the proxy may have seen the source or the server's list of commands.
     if (name === 'eval' || name === 'evalsha') return this.#scripts.of(args);
     // Another client may replace the function before it runs.
     if (name !== 'fcall' || (await this.#tryWholeServer())) return 'server';

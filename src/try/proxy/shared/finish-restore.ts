@@ -11,7 +11,7 @@ import { count } from '../../../base/text/count.js';
 import { codeOf, messageOf } from '../../../base/text/errors.js';
 import { ControlError } from '../../../cluster/rpc/control-error.js';
 import { CopyFile, type CopyHeader, copiesFolder, namePrefixOf, readCopyFile } from './copy-file.js';
-import type { Entry } from './ledger.js';
+import type { LedgerEntry } from './ledger.js';
 import { type RestoreResult, restoreKeys } from './restore-keys.js';
 import { failedText, finishText, forceText, keptTexts } from './restore-texts.js';
 import type { ServerData } from './server-data.js';
@@ -23,7 +23,7 @@ export interface Finished {
 }
 
 /** Returns the keys that were not restored and had a value. Their copies must stay on disk. */
-export const worthKeeping = (kept: RestoreResult['kept']): readonly Entry[] =>
+export const worthKeeping = (kept: RestoreResult['kept']): readonly LedgerEntry[] =>
   kept.map(({ entry }) => entry).filter(({ copy }) => copy?.value != null);
 
 /** Removes the file, or leaves in it what was not restored. @throws ControlError `refused` */

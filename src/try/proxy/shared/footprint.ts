@@ -1,5 +1,5 @@
 /**
- * What the clients of the gateway have written to a server that has other users, so that it can be taken back.
+ * What the clients of the proxy have written to a server that has other users, so that it can be taken back.
  *
  * - A command goes to the server only when everything that it can change has a copy on disk. Otherwise it is refused.
  * - A key is restored or deleted only if the program wrote it and nobody else did. All other keys stay as they are, and are named.
@@ -15,14 +15,14 @@ import type { CommandTable } from '../../../cluster/gateway/gateway-command.js';
 import { ControlError } from '../../../cluster/rpc/control-error.js';
 import type { CommandArguments } from '../../../store/engine/engine.js';
 import type { TargetFacts } from '../greet-target.js';
-import type { Target } from '../open-server.js';
+import type { TargetServer } from '../open-server.js';
 import { Copier, TooLarge } from './copier.js';
 import { CopyFile, newCopyPath } from './copy-file.js';
-import { Coverage, MayEvict, type Write } from './coverage.js';
+import { CopyCoverage, MayEvict, type Write } from './coverage.js';
 import { Evictions } from './evictions.js';
 import { FingerprintSchedule } from './fingerprint-schedule.js';
 import { finishEarlier, worthKeeping } from './finish-restore.js';
-import { type Entry, isUsed } from './ledger.js';
+import { isUsed, type LedgerEntry } from './ledger.js';
 import { restoreWithEvicted } from './restore-evicted.js';
 import {
   evictedText,
@@ -41,7 +41,7 @@ import { WriteEffects } from './write-effect.js';
 export interface Unanswered {
   /** Ends the command if it waits for data. */
   readonly cancel: () => void;
-  readonly entries: readonly Entry[];
+  readonly entries: readonly LedgerEntry[];
 }
 
 /** Thrown instead of a refusal of EVALSHA. The client is told NOSCRIPT, and sends the source, which may need a smaller copy. */
@@ -51,24 +51,24 @@ export class SourceNeeded extends Error {}
 const ANSWER_LIMIT_MS = 30_000;
 
 export class Footprint {
-  /** Resolves with the reason when the gateway first refuses a command. */
+  /** Resolves with the reason when the proxy first refuses a command. */
   readonly refusal: Promise<string>;
   /** A copy is valid only as long as this number stays the same. */
   round = 0;
   /** The commands that never write and never block, in lower case. They may go to the server unread. */
   readonly reads: ReadonlySet<string>;
-  readonly #target: Target;
+  readonly #target: TargetServer;
   readonly #runId: string;
   readonly #report: (text: string) => void;
   readonly #data: ServerData;
   readonly #evictions: Evictions;
   readonly #file: CopyFile;
-  readonly #coverage: Coverage;
+  readonly #coverage: CopyCoverage;
   readonly #copier: Copier;
   readonly #fingerprints: FingerprintSchedule;
   readonly #unanswered = new Set<Unanswered>();
   /** Keys of earlier rounds that were not restored, with their oldest copies. */
-  readonly #kept = new Map<string, Entry>();
+  readonly #kept = new Map<string, LedgerEntry>();
   #queue: Promise<unknown> = Promise.resolve();
   #resets = 0;
   #refused: string | null = null;
@@ -77,7 +77,7 @@ export class Footprint {
   #isClosed = false;
 
   /** @param report is called with what the user must know about the data */
-  constructor(facts: TargetFacts, table: CommandTable, target: Target, report: (text: string) => void) {
+  constructor(facts: TargetFacts, table: CommandTable, target: TargetServer, report: (text: string) => void) {
     const user = target.username === undefined ? '' : `${encodeURIComponent(target.username)}@`;
     this.#target = target;
     this.#runId = facts.runId;
@@ -102,7 +102,7 @@ export class Footprint {
       onDue: () => this.#fingerprints.written(),
     });
     this.#fingerprints = new FingerprintSchedule(this.#copier, work => this.#inTurn(work));
-    this.#coverage = new Coverage({
+    this.#coverage = new CopyCoverage({
       copier: this.#copier,
       data: this.#data,
       effects,
@@ -142,7 +142,7 @@ export class Footprint {
   /**
    * Copies all that the commands can change. Returns null if they need not wait.
    *
-   * @param sinceMs when the gateway received the commands, by `performance.now`
+   * @param sinceMs when the proxy received the commands, by `performance.now`
    * @param isSingle whether the command is not part of a transaction
    * @returns the round in which the copies are valid, or null if the caller must ask again; rejects with the reason if the commands must not go to the server
    */
@@ -154,7 +154,7 @@ export class Footprint {
     if (isReady && writes.every(write => this.#coverage.isCovered(write, Number.NEGATIVE_INFINITY)))
       return this.#coverage.catchUp().then(() => null);
     return this.#inTurn(async () => {
-      if (this.#isClosed) throw new ControlError('refused', 'the gateway is stopped');
+      if (this.#isClosed) throw new ControlError('refused', 'the proxy is stopped');
       for (const write of writes.length === 0 ? [null] : writes) {
         try {
           await this.#copier.prepare();
@@ -163,7 +163,7 @@ export class Footprint {
             await this.#coverage.copyFor(write);
         } catch (error) {
           const name = printableLine(write?.args[0] ?? 'MULTI').toUpperCase();
-          const refused = `the gateway refused ${name}, because`;
+          const refused = `the proxy refused ${name}, because`;
           if (error instanceof MayEvict) throw new ControlError('refused', `${refused} ${error.message}`);
           if (isSingle && name === 'EVALSHA' && write?.reach === 'unseen') {
             if (!this.#hasAskedForSource) this.#report(NO_SCRIPT_TEXT);
@@ -246,7 +246,7 @@ export class Footprint {
   /**
    * Takes back what the program has written. New writes wait meanwhile.
    *
-   * @throws ControlError `refused` if a key could not be restored, or if the gateway has refused a command since the last call
+   * @throws ControlError `refused` if a key could not be restored, or if the proxy has refused a command since the last call
    */
   async reset(): Promise<void> {
     this.#resets++;

@@ -1,12 +1,12 @@
 /**
- * What the gateway knows about the keys of a shared server: their copies, and who has written them since.
+ * What the proxy knows about the keys of a shared server: their copies, and who has written them since.
  *
  * @module
  */
 import { type Fingerprint, type KeyState, MISSING } from './key-state.js';
 import type { Place } from './write-effect.js';
 
-export interface Entry extends Place {
+export interface LedgerEntry extends Place {
   /** The key before the program wrote it. Null if there is no copy. */
   copy: KeyState | null;
   /** Whether a command of the program that may write the key has gone to the server. */
@@ -24,18 +24,18 @@ export interface Entry extends Place {
 }
 
 /** Whether the program has written the key, or may have. */
-export const isUsed = (entry: Entry): boolean => entry.isNamed || entry.ownWrites > 0;
+export const isUsed = (entry: LedgerEntry): boolean => entry.isNamed || entry.ownWrites > 0;
 
 /** Whether the key must be copied before the program writes it. */
-export const needsCopy = (entry: Entry): boolean =>
+export const needsCopy = (entry: LedgerEntry): boolean =>
   !isUsed(entry) && (entry.copy === null || entry.otherWrites > 0);
 
 /** Whether the key existed, has not expired, and no other client is known to have written it. */
-export const isLasting = ({ copy, otherWrites }: Entry): boolean =>
+export const isLasting = ({ copy, otherWrites }: LedgerEntry): boolean =>
   copy?.value != null && otherWrites === 0 && (copy.expiresAtMs === 0 || copy.expiresAtMs > Date.now());
 
 export class Ledger {
-  readonly #databases = new Map<number, Map<string, Entry>>();
+  readonly #databases = new Map<number, Map<string, LedgerEntry>>();
   /** Databases in which every key has an entry. A key without an entry did not exist. */
   readonly whole = new Set<number>();
   /** Databases in which the program may have written keys that it did not name. */
@@ -45,16 +45,16 @@ export class Ledger {
   /** Databases in which a blocked client may have moved an element into a list, unseen by MONITOR. */
   readonly movedUnseen = new Set<number>();
   /** Keys that were first seen after a script had run without MONITOR. That script may have created them. */
-  readonly copiedLate = new Set<Entry>();
+  readonly copiedLate = new Set<LedgerEntry>();
 
-  find({ database, key }: Place): Entry | undefined {
+  find({ database, key }: Place): LedgerEntry | undefined {
     return this.#databases.get(database)?.get(key);
   }
 
   /** Returns the entry of the key. A new one has no copy. */
-  entry(place: Place): Entry {
+  entry(place: Place): LedgerEntry {
     const { database, key } = place;
-    const entries = this.#databases.get(database) ?? new Map<string, Entry>();
+    const entries = this.#databases.get(database) ?? new Map<string, LedgerEntry>();
     this.#databases.set(database, entries);
     const entry = entries.get(key) ?? {
       database,
@@ -72,7 +72,7 @@ export class Ledger {
   }
 
   /** Like `entry`, but a key that a whole database has no entry for is known to be new. */
-  written(place: Place, isMonitored: boolean): Entry {
+  written(place: Place, isMonitored: boolean): LedgerEntry {
     const found = this.find(place);
     if (found !== undefined) return found;
     const entry = this.entry(place);
@@ -81,7 +81,7 @@ export class Ledger {
   }
 
   /** @param databases null for all of them */
-  entries(databases: readonly number[] | null = null): readonly Entry[] {
+  entries(databases: readonly number[] | null = null): readonly LedgerEntry[] {
     const numbers = databases ?? [...this.#databases.keys()];
     return numbers.flatMap(database => [...(this.#databases.get(database)?.values() ?? [])]);
   }
@@ -94,7 +94,7 @@ export class Ledger {
   }
 
   /** Forgets everything but these entries. */
-  keepOnly(entries: readonly Entry[]): void {
+  keepOnly(entries: readonly LedgerEntry[]): void {
     for (const all of [this.#databases, this.whole, this.scripted, this.unobserved, this.movedUnseen])
       all.clear();
     this.copiedLate.clear();

@@ -1,7 +1,7 @@
 /**
  * Reads the output of MONITOR: every command that the server executes, in order, and who sent it.
  *
- * A port mapping or a tunnel changes the address of a connection. Each connection of the gateway therefore introduces itself with an ECHO,
+ * A port mapping or a tunnel changes the address of a connection. Each connection of the proxy therefore introduces itself with an ECHO,
  * which shows the address that the server sees. MONITOR prints the commands of a script right after the command that runs the script.
  * It prints the commands that a module calls right before the module's own command, and without an address (Redis 6.2 to 8.8, Valkey 9).
  *
@@ -11,7 +11,7 @@ import { randomUUID } from 'node:crypto';
 import type { Socket } from 'node:net';
 import type { CommandArguments } from '../../../store/engine/engine.js';
 import { requestOf } from '../frames/request-words.js';
-import { greetingOf, openServer, type Target } from '../open-server.js';
+import { greetingOf, openServer, type TargetServer } from '../open-server.js';
 import type { ServerData } from './server-data.js';
 
 /** `+1798139968.355591 [0 lua] "set" "key" "value"`, with the database and the client or `lua`. */
@@ -21,16 +21,16 @@ const SILENCE_LIMIT_MS = 30_000;
 const MODULE_CLIENT = /^(?:\?:0)?$/;
 /** Above this number, waiting calls of modules count as those of another client. */
 const MAX_MODULE_CALLS = 100_000;
-/** While nobody waits for the output, the gateway reads it at this interval, which saves a system call for each command. */
+/** While nobody waits for the output, the proxy reads it at this interval, which saves a system call for each command. */
 const READ_EVERY_MS = 5;
-/** The gateway begins to pause after this many reads in a row that nobody waited for, unless the output is as large as `BUSY_BYTES`. */
+/** The proxy begins to pause after this many reads in a row that nobody waited for, unless the output is as large as `BUSY_BYTES`. */
 const IDLE_READS = 4;
 const BUSY_BYTES = 32 * 1024;
 const PING = requestOf(['PING']);
 const ESCAPES: Readonly<Record<string, string>> = { n: '\n', r: '\r', t: '\t', a: '\x07', b: '\b' };
 
 export interface MonitorEvents {
-  /** Called with each command, except those with which the gateway copies and restores. */
+  /** Called with each command, except those with which the proxy copies and restores. */
   readonly executed: (args: CommandArguments, database: number, by: 'program' | 'other') => void;
   readonly isOfModule: (name: string) => boolean;
   /** Called once when the output ends. Later commands stay unknown. */
@@ -74,7 +74,7 @@ export class Monitor {
   }
 
   /** Also resolves if the server refuses MONITOR. `isOn` is then false. */
-  async start(target: Target): Promise<void> {
+  async start(target: TargetServer): Promise<void> {
     const requests = [...greetingOf(target, true), ['MONITOR']];
     await new Promise<void>(resolve => {
       let answers = 0;

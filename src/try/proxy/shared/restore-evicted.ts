@@ -5,11 +5,11 @@
  */
 import type { Copier } from './copier.js';
 import type { Evictions } from './evictions.js';
-import type { Entry } from './ledger.js';
+import type { LedgerEntry } from './ledger.js';
 import { type RestoreResult, restoreKeys } from './restore-keys.js';
 import type { ServerData } from './server-data.js';
 
-/** A server at its limit also evicts while the gateway restores. Keys that are gone after this many passes keep their copies on disk. */
+/** A server at its limit also evicts while the proxy restores. Keys that are gone after this many passes keep their copies on disk. */
 const PASSES = 3;
 
 /** `evicted` counts the keys that the server says it has evicted. */
@@ -20,7 +20,7 @@ export async function restoreWithEvicted(
 ): Promise<RestoreResult & { readonly evicted: number }> {
   const result: RestoreResult & { evicted: number } = { restored: 0, kept: [], failed: [], evicted: 0 };
   const mayEvict = evictions.policy !== null;
-  const newlyGone = async (): Promise<readonly Entry[]> => {
+  const newlyGone = async (): Promise<readonly LedgerEntry[]> => {
     const evicted = await evictions.look();
     result.evicted += evicted ?? 0;
     if (evicted === null ? !mayEvict : evicted === 0) return [];

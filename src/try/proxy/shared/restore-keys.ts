@@ -6,21 +6,21 @@
 import { type ClientArgument, plain } from '../../../base/client/index.js';
 import { messageOf } from '../../../base/text/errors.js';
 import { fingerprintOf, isUnchanged, type KeyState, MISSING } from './key-state.js';
-import { type Entry, isUsed, type Ledger } from './ledger.js';
+import { isUsed, type Ledger, type LedgerEntry } from './ledger.js';
 import { batchesOf, type Library, type ServerData } from './server-data.js';
 import { FUNCTIONS } from './write-effect.js';
 
 /**
  * Why a key keeps its present value. `changed`: another client wrote it, too. `unsure`: nobody knows who wrote it. `no-copy`: the program
- * wrote it in a way that the gateway did not foresee. `evicted`: the server has no memory for it.
+ * wrote it in a way that the proxy did not foresee. `evicted`: the server has no memory for it.
  */
 export type KeptReason = 'changed' | 'unsure' | 'no-copy' | 'evicted';
 
 export interface RestoreResult {
   restored: number;
-  readonly kept: { readonly entry: Entry; readonly reason: KeptReason }[];
+  readonly kept: { readonly entry: LedgerEntry; readonly reason: KeptReason }[];
   /** Keys that should be restored, but the server did not do it. */
-  readonly failed: { readonly entry: Entry; readonly error: string }[];
+  readonly failed: { readonly entry: LedgerEntry; readonly error: string }[];
 }
 
 export interface RestoreOptions {
@@ -29,7 +29,7 @@ export interface RestoreOptions {
   /** Whether a key gets its copy back whoever has written it. */
   readonly force?: boolean;
   /** Null or missing: all keys. */
-  readonly only?: ReadonlySet<Entry> | null;
+  readonly only?: ReadonlySet<LedgerEntry> | null;
 }
 
 /** Number of attempts for a key that changes while it is restored. */
@@ -54,7 +54,7 @@ export async function restoreKeys(
       .entries([database])
       .filter(entry => options.only?.has(entry) ?? mayBeWritten(entry, ledger));
     // New keys come first, because deleting them makes room on a server that is short of memory.
-    const isNew = (entry: Entry): boolean => entry.copy?.value === null;
+    const isNew = (entry: LedgerEntry): boolean => entry.copy?.value === null;
     for (const part of [entries.filter(isNew), entries.filter(entry => !isNew(entry))]) {
       for (const batch of batchesOf(part)) await restorer.restore(database, batch);
     }
@@ -62,7 +62,7 @@ export async function restoreKeys(
   return restorer.result;
 }
 
-const mayBeWritten = (entry: Entry, ledger: Ledger): boolean =>
+const mayBeWritten = (entry: LedgerEntry, ledger: Ledger): boolean =>
   isUsed(entry) || (!entry.isMonitored && ledger.unobserved.has(entry.database));
 
 class Restorer {
@@ -78,7 +78,7 @@ class Restorer {
   }
 
   /** @param entries of one database */
-  async restore(database: number, entries: readonly Entry[], attempt = 1): Promise<void> {
+  async restore(database: number, entries: readonly LedgerEntry[], attempt = 1): Promise<void> {
     let open = entries;
     try {
       open = await this.#choose(database, entries);
@@ -100,7 +100,7 @@ class Restorer {
   }
 
   /** Watches the keys, and returns those that have to be restored. */
-  async #choose(database: number, entries: readonly Entry[]): Promise<readonly Entry[]> {
+  async #choose(database: number, entries: readonly LedgerEntry[]): Promise<readonly LedgerEntry[]> {
     const data = this.#data;
     const watching =
       database === FUNCTIONS.database
@@ -119,7 +119,7 @@ class Restorer {
   }
 
   /** Returns the keys that need another attempt, because the transaction was not executed. */
-  async #put(entries: readonly Entry[]): Promise<readonly Entry[]> {
+  async #put(entries: readonly LedgerEntry[]): Promise<readonly LedgerEntry[]> {
     const data = this.#data;
     // WATCH has selected the database. The commands are sent at once, so that no other command joins the transaction.
     const multi = data.execute('MULTI');
@@ -141,7 +141,7 @@ class Restorer {
     });
   }
 
-  async #putFunctions([entry]: readonly Entry[]): Promise<readonly Entry[]> {
+  async #putFunctions([entry]: readonly LedgerEntry[]): Promise<readonly LedgerEntry[]> {
     const wanted = new Map(JSON.parse(entry?.copy?.value?.toString() ?? '[]') as readonly Library[]);
     const present = new Map(await this.#data.libraries());
     for (const name of present.keys())
@@ -158,7 +158,7 @@ class Restorer {
 const LIST_TYPES = new Set([1, 10, 14, 18]);
 const isList = ({ value }: KeyState): boolean => LIST_TYPES.has(value?.[0] ?? 0);
 
-function verdictOf(entry: Entry, state: KeyState, force: boolean): KeptReason | 'restore' | 'nothing' {
+function verdictOf(entry: LedgerEntry, state: KeyState, force: boolean): KeptReason | 'restore' | 'nothing' {
   if (entry.copy === null) return isUsed(entry) ? 'no-copy' : 'unsure';
   const copy = fingerprintOf(entry.copy);
   const now = fingerprintOf(state);
@@ -174,7 +174,7 @@ function verdictOf(entry: Entry, state: KeyState, force: boolean): KeptReason | 
   return isUnchanged(copy, left) ? 'nothing' : 'changed';
 }
 
-function commandFor({ key, copy }: Entry): readonly ClientArgument[] {
+function commandFor({ key, copy }: LedgerEntry): readonly ClientArgument[] {
   const { value, expiresAtMs } = copy ?? MISSING;
   return value === null ? ['DEL', key] : ['RESTORE', key, String(expiresAtMs), value, 'REPLACE', 'ABSTTL'];
 }

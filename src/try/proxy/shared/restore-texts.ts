@@ -19,7 +19,7 @@ export const WAYS_OUT =
 const REASONS: Readonly<Record<KeptReason, string>> = {
   changed: 'not restored, because another client also wrote there',
   unsure: 'not restored, because it is unknown whether the program or another client wrote there',
-  'no-copy': 'not restored, because the program wrote there before the gateway had a copy',
+  'no-copy': 'not restored, because the program wrote there before the proxy had a copy',
   evicted: 'not restored, because the server evicts keys to stay below maxmemory',
 };
 
@@ -48,7 +48,7 @@ const evictsText = (policy: EvictionPolicy): string =>
     : `the server evicts keys (${policy})`;
 
 export const mayEvictText = (policy: EvictionPolicy): string =>
-  `warning: ${evictsText(policy)}, so the program's writes may delete keys of any database. The gateway copies all databases if they fit its limit`;
+  `warning: ${evictsText(policy)}, so the program's writes may delete keys of any database. The proxy copies all databases if they fit its limit`;
 
 /** @param why the reason why not all databases have a copy */
 export const evictableText = (policy: EvictionPolicy, why: string): string =>
@@ -58,7 +58,7 @@ export const evictedText = (keys: number, isCopied: boolean): string =>
   `the server evicted ${count(keys, 'key')} to stay below maxmemory (evicted_keys)${isCopied ? '' : '; existing keys may be among them, and are not restored'}`;
 
 export const NO_SCRIPT_TEXT =
-  'the gateway answered EVALSHA with NOSCRIPT, because it must read a script to know which keys to copy. Client libraries then send the script';
+  'the proxy answered EVALSHA with NOSCRIPT, because it must read a script to know which keys to copy. Client libraries then send the script';
 
 export const finishText = (path: string): string =>
   `the earlier values are in ${printableLine(path)}; to restore them, run: ${shellCommand(['raftkv', 'restore-keys', path])}`;

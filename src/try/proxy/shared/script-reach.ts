@@ -8,13 +8,13 @@ import type { CommandArguments } from '../../../store/engine/engine.js';
 import { type CommandSource, commandsIn } from './script-commands.js';
 import type { WriteEffects } from './write-effect.js';
 
-/** `unseen`: the gateway has not seen the source. */
+/** `unseen`: the proxy has not seen the source. */
 export type ScriptReach = 'named-keys' | 'database' | 'server' | 'unseen';
 
 /** The commands that a script can call, or its reach if that does not depend on them. */
 type Reading = 'named-keys' | 'server' | readonly CommandSource[];
 
-/** Above this number of scripts, the gateway forgets the oldest one. */
+/** Above this number of scripts, the proxy forgets the oldest one. */
 const MAX_SCRIPTS = 10_000;
 /** `redis.call('set', KEYS[1]` up to the end of the key. */
 const PLAIN_CALL = /\b(?:redis|server)\.p?call\(\s*(['"])(\w+)\1\s*(?:,\s*KEYS\[\d+\]\s*)?(?=[,)])/g;

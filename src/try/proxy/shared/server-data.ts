@@ -1,5 +1,5 @@
 /**
- * Reads the data of a shared server over a connection of the gateway itself. Every error is thrown: it never counts as "no data".
+ * Reads the data of a shared server over a connection of the proxy itself. Every error is thrown: it never counts as "no data".
  *
  * @module
  */
@@ -13,7 +13,7 @@ import {
 } from '../../../base/client/index.js';
 import { ControlError } from '../../../cluster/rpc/control-error.js';
 import { openOperator } from '../greet-target.js';
-import type { Target } from '../open-server.js';
+import type { TargetServer } from '../open-server.js';
 import { type KeyState, MISSING } from './key-state.js';
 import { FUNCTIONS, type Place, type ServerCommand } from './write-effect.js';
 
@@ -30,12 +30,12 @@ export const listOf = (reply: PlainReply | undefined): readonly PlainReply[] =>
   Array.isArray(reply) ? reply : [];
 
 export class ServerData {
-  readonly #target: Target;
+  readonly #target: TargetServer;
   #connection: ClientConnection | null = null;
   #hasExpireTime = true;
   #isClosed = false;
 
-  constructor(target: Target) {
+  constructor(target: TargetServer) {
     this.#target = target;
   }
 
@@ -55,7 +55,7 @@ export class ServerData {
 
   /** Calls in a row form a pipeline. */
   execute(...words: readonly ClientArgument[]): Promise<CommandOutcome> {
-    if (this.#connection === null) throw new ControlError('refused', 'the gateway is not connected');
+    if (this.#connection === null) throw new ControlError('refused', 'the proxy is not connected');
     this.#connection.cork();
     return this.#connection.execute(words);
   }

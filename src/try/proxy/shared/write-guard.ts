@@ -47,7 +47,7 @@ export class WriteGuard {
    * Returns null for a request that may always go to the server.
    *
    * @param name in lower case
-   * @param sinceMs when the gateway received the request, by `performance.now`
+   * @param sinceMs when the proxy received the request, by `performance.now`
    */
   clearanceOf(name: string, args: CommandArguments, sinceMs: number): Clearance | null {
     const { transaction, database } = this.#state;
