@@ -47,6 +47,20 @@ test('ioredis with automatic pipelines and node-redis, in an ES module', async (
   assert.equal(sites, ['SET a :3', 'MULTI INCR b … :5']);
 });
 
+(hasRunners() ? test : test.skip)(
+  'node-redis 6.4, which queues a transaction or a pipeline at once',
+  async () => {
+    const sites = await sitesOf([process.execPath], 'batches.mjs', [
+      `import library from ${JSON.stringify(programFile('redis-6.4/dist/index.js'))};`,
+      'const redis = await library.createClient({ url: process.env.REDIS_URL }).connect();',
+      "await redis.multi().incr('a').exec();",
+      "await redis.multi().incr('b').execAsPipeline();",
+      'process.exit(0);',
+    ]);
+    assert.equal(sites, ['MULTI INCR a … :3', 'INCR b :4']);
+  },
+);
+
 (hasRunners() ? test : test.skip)('a test in Jest, which loads modules itself', async () => {
   const jest = [
     process.execPath,

@@ -31,6 +31,7 @@ const LOG = join(__dirname, 'calls');
  * @property {string} exported name of the class
  * @property {string} method
  * @property {(call: never) => readonly unknown[]} wordsOf gets the first argument of the method
+ * @property {string} [batchMethod] sends several calls, each an object whose `args` are its words
  */
 
 /** @type {readonly Client[]} */
@@ -45,6 +46,8 @@ const CLIENTS = [
     file: /\/@redis\/client\/dist\/lib\/client\/commands-queue\.js$/,
     exported: 'default',
     method: 'addCommand',
+    // Transactions and pipelines, from node-redis 6.4 on
+    batchMethod: 'addBatch',
     wordsOf: (/** @type {unknown[]} */ words) => words,
   },
   {
@@ -87,15 +90,29 @@ const clientAt = path => CLIENTS.find(({ file }) => file.test(String(path)));
  * @param {Client} client
  * @param {Pick<NodeJS.Module, 'exports'>} module the file of this client, after it has run
  */
-function wrap({ exported, method, wordsOf }, module) {
+function wrap({ exported, method, wordsOf, batchMethod }, module) {
   const { prototype = {} } = Object(Object(module.exports)[exported]);
+  observe(prototype, method, call => {
+    if (!noted.has(call)) note(wordsOf(call));
+    noted.add(call);
+  });
+  if (batchMethod)
+    observe(prototype, batchMethod, (/** @type {{ args: unknown[] }[]} */ calls) => {
+      for (const { args } of calls) note(args);
+    });
+}
+
+/**
+ * @param {Record<string, unknown>} prototype
+ * @param {string} method
+ * @param {(first: never) => void} listener gets the first argument of each call of the method
+ */
+function observe(prototype, method, listener) {
   const original = prototype[method];
   if (typeof original !== 'function') return;
   prototype[method] = function (/** @type {never[]} */ ...args) {
     try {
-      const call = /** @type {never} */ (args[0]);
-      if (!noted.has(call)) note(wordsOf(call));
-      noted.add(call);
+      listener(/** @type {never} */ (args[0]));
     } catch {
       // The call must work without its source line.
     }
