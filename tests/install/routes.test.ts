@@ -70,7 +70,8 @@ const run = (where: string, ...command: readonly string[]): Promise<string> =>
 test.before(() => {
   folder = mkdtempSync(join(tmpdir(), 'raftkv-install-'));
 });
-test.after(() => rmSync(folder, { recursive: true, force: true }));
+// Deleting all these projects can take minutes on a busy machine. A command prints signs of life meanwhile.
+test.after(async () => void (await run(tmpdir(), 'rm', '-rf', folder)));
 
 /** Commits the files of this working tree, including uncommitted changes, to a new repository. */
 async function createClone(): Promise<void> {
