@@ -89,7 +89,7 @@ test('a scene stops at each caption, asks what will happen, and says whether tha
   }
   await until(page, `${isWaiting} && /Will they vote for n\\d/.test(${text})`);
   await page.keyboard.press('y');
-  await until(page, `${isWaiting} && /can ask for votes/.test(${text})`);
+  await until(page, `${isWaiting} && /requests for votes will arrive/.test(${text})`);
   await page.keyboard.press(' ');
   await until(page, `/The answer is no.*the longest log wins.*They did not vote for it/.test(${text})`);
   const askedAt = await secondsOf(page);
