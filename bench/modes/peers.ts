@@ -197,7 +197,7 @@ const PEER_TITLES: Readonly<Record<PeerName, string>> = {
 };
 
 /** Returns the table of the manual: the median ratios to each store that was measured. */
-export function ratioTable(verdicts: readonly Verdict[]): string {
+function ratioTable(verdicts: readonly Verdict[]): string {
   const peers = (['replicated', 'redis', 'etcd'] as const).filter(peer =>
     verdicts.some(one => one.peer === peer),
   );
