@@ -1,13 +1,13 @@
 /**
- * What the hooks in `hooks/` get and what they note, and how their notes are matched with the recorded calls.
+ * What the hooks in `hooks/` get and what they note, and what their notes add to the recorded calls.
  *
  * @module
  */
-import { createHash } from 'node:crypto';
 import { isAbsolute, relative } from 'node:path';
 import { printableLine } from '../base/text/printable.js';
 import type { ClientFault, CommandPattern } from '../check/calls/client-fault.js';
 import type { CallHold, RecordedCall, RecordedEvent } from '../check/calls/recorded-call.js';
+import { matchNotes, notedWords } from './match-notes.js';
 
 /** Matches a call by its name, and by any of its first arguments, because a hook does not know which of them are keys. */
 export interface HookPattern {
@@ -64,9 +64,6 @@ export interface CallNote {
   readonly held?: CallHold;
 }
 
-/** The hooks note this many words of a call, and this many bytes of each. */
-const WORDS = 8;
-const WORD_BYTES = 80;
 /** A hold without a time ends after this time. */
 const LONGEST_HOLD_MS = 60_000;
 
@@ -84,8 +81,6 @@ const hookPattern = ({ name, key }: CommandPattern): HookPattern => ({
 });
 
 const plainName = (name: string): string => name.toLowerCase().replace(/^evalsha/, 'eval');
-const notedWords = (words: readonly string[]): readonly string[] =>
-  words.slice(0, WORDS).map(word => word.slice(0, WORD_BYTES));
 
 /** Returns the test that `matches` in `hooks/holds.cjs` applies. */
 export function hookMatcher(pattern: CommandPattern): (call: RecordedCall) => boolean {
@@ -113,49 +108,6 @@ export const holdsIn = (faults: readonly ClientFault[]): readonly HookHold[] =>
         }
       : [],
   );
-
-/** Identifies a call by its first words. A library may send a script as its text or as its hash. */
-function idOf(words: readonly string[], script: string | null | undefined): string {
-  const [name = '', ...args] = notedWords(words);
-  return JSON.stringify(
-    /^eval/i.test(name) ? ['eval', script?.toLowerCase(), ...args.slice(1)] : [name.toLowerCase(), ...args],
-  );
-}
-
-/** Returns null for other calls, and if the record has only the beginning of the script. */
-function scriptOf({ args: [name = '', script = ''], lengths }: RecordedCall): string | null {
-  if (/^evalsha/i.test(name)) return script;
-  const isWhole = /^eval/i.test(name) && script.length === lengths[1];
-  return isWhole ? createHash('sha1').update(script, 'latin1').digest('hex') : null;
-}
-
-/** Returns the note of each call that has one. Calls with the same words get their notes in order. */
-function matchNotes(
-  calls: readonly RecordedCall[],
-  notes: readonly CallNote[],
-): ReadonlyMap<RecordedCall, CallNote> {
-  const ids = new Map(calls.map(call => [call, idOf(call.args, scriptOf(call))]));
-  /** `resent`: number of the calls without a note of their own. */
-  const groups = new Map<string, { readonly notes: CallNote[]; used: number; resent: number }>();
-  for (const id of ids.values())
-    groups.set(id, { notes: [], used: 0, resent: (groups.get(id)?.resent ?? 0) + 1 });
-  for (const note of notes) {
-    const group = groups.get(idOf(note.words, note.script)) ?? groups.get(idOf(note.words, null));
-    if (group === undefined) continue;
-    group.notes.push(note);
-    group.resent--;
-  }
-  const matched = new Map<RecordedCall, CallNote>();
-  for (const [call, id] of ids) {
-    const group = groups.get(id);
-    const note = group?.notes[Math.min(group.used, group.notes.length - 1)];
-    if (group === undefined || note === undefined) continue;
-    matched.set(call, note);
-    // The library may send a call without a reply again, so its note stays for the next call with these words.
-    if (call.reply !== null || group.resent-- <= 0) group.used++;
-  }
-  return matched;
-}
 
 /**
  * Returns the request of each note, by its id. A call outside an HTTP request, thread or task belongs to the call whose reply it has

@@ -2,7 +2,8 @@
  * Chooses the time limit of each run.
  *
  * A program that recovers late looks like one that hangs, so every run gets the full limit until the program has hung once. The runs
- * that repeat a hang get less, and so does the rest of the search, which would otherwise spend all its time waiting.
+ * that repeat a hang get less, and so does the rest of the search, which would otherwise spend all its time waiting. For the same reason,
+ * the search stops a slow run at first, and repeats it with its whole limit after the fast ones.
  *
  * @module
  */
@@ -19,6 +20,11 @@ const SLOW_FACTOR = 10;
 const MIN_SLOW_MS = 10_000;
 /** A program that still talks to the store may recover with a periodic check. Job queues need two checks, 30 s apart. */
 const RECOVERY_MS = 60_000;
+
+/** A run is postponed after this multiple of the longest run without faults, and after the same minimum. */
+const POSTPONE_FACTOR = 4;
+/** Postponing a run only saves time if its limit is at least this multiple of the time that it has had. */
+const MIN_SAVING_FACTOR = 3;
 
 const wholeSecondsMs = (ms: number): number => 1000 * Math.ceil(ms / 1000);
 
@@ -64,10 +70,19 @@ export class TimeLimits {
     if (hung === undefined || this.#givenMs !== null) return this.fullMs;
     const lastAtMs = hung.events.findLast(({ kind }) => kind !== 'closed')?.atMs ?? 0;
     const wasSilent = lastAtMs - hung.beganAtMs < Math.min(this.slowMs, hung.end.elapsedMs / 2);
-    const faultsMs = statements.reduce((sumMs, statement) => sumMs + waitMsOf(statement), 0);
-    return Math.min(this.fullMs, this.slowMs + faultsMs + (wasSilent ? 0 : RECOVERY_MS));
+    return Math.min(this.fullMs, this.slowMs + waitsMsOf(statements) + (wasSilent ? 0 : RECOVERY_MS));
+  }
+
+  /** Returns the time after which a run with this limit is postponed. Null: the run gets its whole limit at once. */
+  postponeMs({ statements }: Pick<Script, 'statements'>, limitMs: number): number | null {
+    const usualMs = Math.max(MIN_SLOW_MS, wholeSecondsMs(POSTPONE_FACTOR * (this.baselineMs ?? 0)));
+    const shortMs = usualMs + waitsMsOf(statements);
+    return MIN_SAVING_FACTOR * shortMs <= limitMs ? shortMs : null;
   }
 }
+
+const waitsMsOf = (statements: Script['statements']): number =>
+  statements.reduce((sumMs, statement) => sumMs + waitMsOf(statement), 0);
 
 /** Returns the time for which a fault itself may keep the program waiting. */
 function waitMsOf(statement: Script['statements'][number]): number {

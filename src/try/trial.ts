@@ -41,7 +41,7 @@ export interface TrialOptions {
   readonly slow?: { readonly afterMs: number; readonly tell: (run: SlowRun) => void };
 }
 
-/** A run that still goes on. */
+/** A run that still goes on, or that was postponed. */
 export interface SlowRun {
   readonly elapsedMs: number;
   readonly limitMs: number;
@@ -50,6 +50,7 @@ export interface SlowRun {
   readonly events: readonly RecordedEvent[];
   /** Milliseconds since the epoch, as in the events. */
   readonly nowMs: number;
+  readonly isPostponed?: true;
 }
 
 export interface Trial extends Observation {

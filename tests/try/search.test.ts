@@ -394,6 +394,32 @@ test('a replay names the calls that went first, and keeps the other client from 
   ]);
 });
 
+test('a call that got NOSCRIPT gets its faults after the call that brings the script', () => {
+  const missing = { told: '(error) NOSCRIPT No matching script' };
+  const recording = new Recording().call(0, 'evalsha abc 1 k', missing).call(5, 'eval return 1 k');
+  assert.equal(linesFor(['delay'], recording), [
+    'clients delay 500ms of next eval',
+    'clients delay 500ms of next evalsha',
+  ]);
+  const orders = linesFor(['order'], recording.call(6, 'evalsha def 1 k', { ...missing, connection: 2 }).call(50, 'del k', { connection: 3 }));
+  assert.is(orders[0], 'clients hold next eval until del k within 400ms');
+});
+
+test('a kind of fault with many or slow runs lets the other kinds go first', () => {
+  const recording = new Recording();
+  for (let at = 0; at < 30; at++) recording.call(10 * at, `incr ${'k'.repeat(1 + (at % 15))}${at < 15 ? 'a' : 'b'}`);
+  const repliesBeforeNode = (replyMs: number): number => {
+    const search = new Search(['reply', 'node'], recording.events, { usualMs: 500 });
+    for (let count = 0; ; count++) {
+      const attempt = search.next();
+      if (attempt?.step?.kind !== 'reply') return count;
+      search.noteTime(attempt, replyMs);
+      search.report(attempt, { events: recording.events, wasInjected: true, hasFailed: false });
+    }
+  };
+  assert.equal([500, 3_000, 10_000, 120_000].map(repliesBeforeNode), [30, 30, 4, 1]);
+});
+
 test('every planned line is attached to a call, and reads back as itself', () => {
   const recording = new Recording().call(0, 'set until 1').call(5, 'set within 1');
   recording.call(10, 'get until', { connection: 2 }).call(20, 'evalsha abc 1 k').call(30, 'publish news x');

@@ -60,6 +60,51 @@ test('a limit that the user has set holds for every run', () => {
   assert.is(limitsAfter(300, 300).limitMs(LOST_REPLY, hungAfter(400)), 300_000);
 });
 
+test('a run is postponed after ten seconds and the waits of its faults, if that saves most of its limit', () => {
+  const held = parseScript('clients hold next set until get within 2s');
+  assert.is(limitsAfter(300).postponeMs(LOST_REPLY, 120_000), 10_000);
+  assert.is(limitsAfter(300).postponeMs(held, 70_000), 12_000);
+  assert.is(limitsAfter(5_000).postponeMs(LOST_REPLY, 120_000), 20_000);
+  assert.is(limitsAfter(300).postponeMs(LOST_REPLY, 29_000), null);
+  assert.is(limitsAfter(20_000).postponeMs(LOST_REPLY, 120_000), null);
+});
+
+test('a postponed run runs again, unless it has had its whole limit', async () => {
+  const cluster = await startCluster({ nodes: 1, threads: 'one' });
+  let [printed, limitMs] = ['', 120_000];
+  const progress = new RunProgress({ write: (text: string) => (printed += text) } as never);
+  const limits = Object.assign(new TimeLimits(undefined), { postponeMs: () => 50, limitMs: () => limitMs });
+  const runner = new ProgramRunner({
+    words: ['sleep', '100'],
+    flags: { env: {}, sourceLines: false },
+    environment: {
+      cluster,
+      nodes: (await cluster.status()).nodes,
+      access: {},
+      script: null,
+      execute: line => cluster.execute(line),
+    },
+    limits,
+    signal: new AbortController().signal,
+    onSlow: run => progress.tellSlowRun(run, 300),
+  });
+  try {
+    const schedule = scheduleOf(['clients break before reply of next lpop']);
+    const request = { purpose: 'search', schedule, seed: 1 } as const;
+    const postponed = await runner.run({ ...request, mayPostpone: true });
+    assert.is(postponed.isPostponed, true);
+    assert.match(printed, /fault: clients break .*\n.*\n.* repeats this run later and waits up to 120 s/);
+    limitMs = 1;
+    const same = await runner.run({ ...request, postponed });
+    assert.equal([same.end === postponed.end, same.isPostponed], [true, undefined]);
+    limitMs = Math.ceil(postponed.end.elapsedMs) + 1;
+    const again = await runner.run({ ...request, postponed });
+    assert.equal([again.end === postponed.end, again.end.how, again.isPostponed], [false, 'limit', undefined]);
+  } finally {
+    await cluster.stop();
+  }
+});
+
 /** Every run is slow at once. */
 class Impatient extends TimeLimits {
   override get slowMs(): number {

@@ -22,7 +22,7 @@ const holds = require('./holds.cjs');
  * @property {Pick<CallNote, 'file' | 'line' | 'script' | 'sibling' | 'isFixture'>} about
  */
 
-/** `../hook-notes.ts` has the same limits. */
+/** `../match-notes.ts` has the same limits. */
 const WORDS = 8;
 const WORD_BYTES = 80;
 /** In each run, a process takes at most this many stack traces, because they take time. */

@@ -7,7 +7,7 @@ import contextvars, functools, inspect, itertools, json, os, re, sys, threading,
 from hashlib import sha1
 from os import getpid, write
 
-# ../hook-notes.ts has the same limits.
+# ../match-notes.ts has the same limits.
 WORDS, WORD_BYTES = 8, 80
 # In each run, a process walks the stack at most this often, because that takes time.
 MAX_TRACES = 20000

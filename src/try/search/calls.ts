@@ -5,6 +5,7 @@
  */
 import type { CommandPattern } from '../../check/calls/client-fault.js';
 import type { RecordedCall, RecordedEvent } from '../../check/calls/recorded-call.js';
+import { errorCodeOf } from '../../check/calls/recorded-reply.js';
 import { commandNamed } from '../../store/kv/commands/all-commands.js';
 import { keysOf } from '../../store/kv/execution/command.js';
 import { globMatcher } from '../../store/kv/glob.js';
@@ -101,6 +102,9 @@ export function callsIn(events: readonly RecordedEvent[]): readonly ProgramCall[
   });
   return withMatchedKeys(calls);
 }
+
+/** Whether the store lacked the script of the call. The call that follows with the script is the one that matters. */
+export const lacksScript = ({ event }: ProgramCall): boolean => errorCodeOf(event.reply) === 'NOSCRIPT';
 
 export const sharesKey = (one: ProgramCall, other: ProgramCall): boolean =>
   one.event.database === other.event.database && one.keys.some(key => other.keys.includes(key));

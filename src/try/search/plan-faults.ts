@@ -8,7 +8,7 @@ import type { CallEvent, ClientEffect } from '../../check/calls/client-fault.js'
 import type { RecordedCall, RecordedEvent } from '../../check/calls/recorded-call.js';
 import { isEmptyReply, leavesOf } from '../../check/calls/recorded-reply.js';
 import { commandNamed } from '../../store/kv/commands/all-commands.js';
-import { addressOf, isPubSub, isWatch, type ProgramCall } from './calls.js';
+import { addressOf, isPubSub, isWatch, lacksScript, type ProgramCall } from './calls.js';
 import type { FaultKind } from './fault-kinds.js';
 import { faultLine, type PlannedFault, RANK } from './planned-fault.js';
 import type { Site } from './sites.js';
@@ -190,7 +190,8 @@ export function planStrike(
   const aim = JSON.stringify([site.id, kind, effect.kind === 'cause' ? effect.event : '', name]);
   const losesMessage = kind === 'connect' && name === 'others' && isPubSub(call) && call.isWrite;
   const tests = losesMessage ? { tests: MESSAGE_TESTS } : {};
-  return [{ aim, ...tests, kind, site, rank, before, line: faultLine(effect, address), otherwise }];
+  const line = faultLine(effect, address);
+  return [{ aim, ...tests, kind, site, rank: lacksScript(call) ? RANK.further : rank, before, line, otherwise }];
 }
 
 /**

@@ -7,7 +7,7 @@
 import type { CommandPattern } from '../../check/calls/client-fault.js';
 import { actorOf } from '../../check/calls/recorded-call.js';
 import { hookMatcher } from '../hook-notes.js';
-import { addressOf, type CallAddress, callsMatching, isWatch, type ProgramCall } from './calls.js';
+import { addressOf, type CallAddress, callsMatching, isWatch, lacksScript, type ProgramCall } from './calls.js';
 import { Causality } from './causality.js';
 import type { SeenRun } from './plan-faults.js';
 import { faultLine, type PlannedFault, RANK } from './planned-fault.js';
@@ -74,7 +74,7 @@ export function narrowAddress(call: ProgramCall, calls: readonly ProgramCall[]):
  * Returns the words by which a hold finds this call again. Its position is unreliable if other connections make matching calls, so a
  * transaction is named by a command that only its own connection sends, if it has one.
  */
-function heldAddress(call: ProgramCall, calls: readonly ProgramCall[]): CallAddress {
+export function heldAddress(call: ProgramCall, calls: readonly ProgramCall[]): CallAddress {
   const usual = narrowAddress(call, calls);
   const others = call.commands.flatMap(({ name, keys: [key] }) =>
     key === undefined || call.transaction === null ? [] : { name, key: narrowPattern(key) },
@@ -266,7 +266,7 @@ function planPair(
       aim: JSON.stringify([site.id, sites.get(later)?.id ?? later.main.name]),
       kind: 'order',
       site,
-      rank,
+      rank: lacksScript(earlier) || lacksScript(later) ? RANK.further : rank,
       before,
       line: faultLine({ kind: 'hold', until, ...place, withinMs, ...where }, address),
       otherwise: null,

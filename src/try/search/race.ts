@@ -3,9 +3,11 @@
  *
  * @module
  */
+import type { ClientFault } from '../../check/calls/client-fault.js';
+import type { FindingKind } from '../../check/calls/finding.js';
 import { actorOf, type RecordedEvent } from '../../check/calls/recorded-call.js';
 import { wordText } from '../../check/calls/word-text.js';
-import { callsIn, type ProgramCall, sharesKey } from './calls.js';
+import { callsIn, lacksScript, type ProgramCall, sharesKey } from './calls.js';
 
 const CALLS_BEFORE = 2;
 const MAX_BETWEEN = 6;
@@ -27,15 +29,82 @@ export function callText({ event, main, commands, transaction }: ProgramCall): s
   return `${command} → ${reply}${source === undefined ? '' : `  (${source})`}`;
 }
 
-/** Returns the lines of the table; none if no held call was overtaken. */
-export function raceIn(events: readonly RecordedEvent[]): readonly string[] {
+const previousOf = (call: ProgramCall, calls: readonly ProgramCall[]): ProgramCall | undefined =>
+  calls.slice(0, calls.indexOf(call)).findLast(({ event }) => actorOf(event) === actorOf(call.event));
+
+/** Returns the calls of others that ran while this call was held, and that conflict with it or with the previous call of its request. */
+export function conflictsOf(held: ProgramCall, calls: readonly ProgramCall[]): readonly ProgramCall[] {
+  const sentAtMs = held.event.atMs - (held.event.held?.forMs ?? 0);
+  const own = [held, previousOf(held, calls) ?? held];
+  return calls
+    .slice(0, calls.indexOf(held))
+    .filter(
+      other =>
+        other.event.atMs >= sentAtMs &&
+        actorOf(other.event) !== actorOf(held.event) &&
+        own.some(call => (call.isWrite || other.isWrite) && sharesKey(call, other)),
+    );
+}
+
+/**
+ * Returns the held call that others have overtaken. That need not be the planned one: a hook holds a call in every process, and another
+ * call than the awaited one may go first.
+ */
+export function racedCallIn(calls: readonly ProgramCall[], faults: readonly ClientFault[]): ProgramCall | undefined {
+  // Other faults hold a call too, while they prepare their effect.
+  const orders = new Set(faults.flatMap(({ id, effect }) => (effect.kind === 'hold' ? id : [])));
+  const held = calls.filter(({ event: { held } }) => held !== undefined && (held.isOvertaken || orders.has(held.fault)));
+  const raced = held.filter(call => conflictsOf(call, calls).length > 0);
+  const isOvertaken = ({ event }: ProgramCall): boolean => event.held?.isOvertaken === true;
+  return raced.findLast(isOvertaken) ?? raced.at(-1) ?? held.findLast(isOvertaken);
+}
+
+/** Returns the lines of the table; none if no call of another client came while a call or a reply was on its way. */
+export function raceIn({ events, injections: faults }: { readonly events: readonly RecordedEvent[]; readonly injections: readonly ClientFault[] }, kind: FindingKind): readonly string[] {
   const calls = callsIn(events);
-  const held = calls.findLast(({ event }) => event.held?.isOvertaken === true);
-  if (held === undefined) return [];
+  const held = racedCallIn(calls, faults);
+  if (held !== undefined) return heldCallTable(held, calls);
+  // Any other kind names a cause of its own, such as a reply that has reached the wrong call.
+  return kind === 'check-failed' || kind === 'hang' ? lateReplyTable(calls, faults) : [];
+}
+
+type Row = readonly [call: ProgramCall, text?: string];
+
+const commandOf = ({ transaction, main }: ProgramCall): string =>
+  transaction === null ? main.name.toUpperCase() : 'EXEC';
+
+/** Shows the writes of others that have outdated a reply before it arrived. */
+function lateReplyTable(calls: readonly ProgramCall[], faults: readonly ClientFault[]): readonly string[] {
+  for (const { id, effect } of faults) {
+    const late = calls.find(({ event }) => event.fault === id);
+    if (effect.kind !== 'delay' || late === undefined) continue;
+    const writes = calls
+      .slice(calls.indexOf(late))
+      .filter(
+        call =>
+          call.event.atMs < late.event.atMs + effect.delayMs &&
+          actorOf(call.event) !== actorOf(late.event) &&
+          call.isWrite &&
+          !lacksScript(call) &&
+          sharesKey(call, late),
+      )
+      .slice(0, MAX_BETWEEN);
+    if (writes.length === 0) continue;
+    return tableOf([late, ...writes], [
+      [late],
+      [late, '… its reply is on its way'],
+      ...writes.map((call): Row => [call]),
+      [late, '… its reply arrives'],
+    ]);
+  }
+  return [];
+}
+
+function heldCallTable(held: ProgramCall, calls: readonly ProgramCall[]): readonly string[] {
   const sentAtMs = held.event.atMs - (held.event.held?.forMs ?? 0);
   const isOwn = ({ event }: ProgramCall): boolean => actorOf(event) === actorOf(held.event);
   // The held call often acts on what the previous call of its client has read from another key.
-  const previous = calls.slice(0, calls.indexOf(held)).findLast(isOwn) ?? held;
+  const previous = previousOf(held, calls) ?? held;
   const near = calls.filter(
     call =>
       call.event.isFixture !== true && (call === held || sharesKey(call, held) || sharesKey(call, previous)),
@@ -45,7 +114,16 @@ export function raceIn(events: readonly RecordedEvent[]): readonly string[] {
   const before = earlier.filter(call => !hasOvertaken(call)).slice(-CALLS_BEFORE);
   const between = earlier.filter(hasOvertaken).slice(-MAX_BETWEEN);
   const after = near.slice(earlier.length, earlier.length + 1 + CALLS_AFTER);
-  const actors = [...new Map([held, ...between].map(({ event }) => [actorOf(event), event]))].slice(
+  return tableOf([held, ...between], [
+    ...before.map((call): Row => [call]),
+    [held, `… ${commandOf(held)} is on its way`],
+    ...[...between, ...after].map((call): Row => [call]),
+  ]);
+}
+
+/** @param columns the request of each of these calls gets a column */
+function tableOf(columns: readonly ProgramCall[], content: readonly Row[]): readonly string[] {
+  const actors = [...new Map(columns.map(({ event }) => [actorOf(event), event]))].slice(
     0,
     MAX_COLUMNS,
   );
@@ -58,12 +136,7 @@ export function raceIn(events: readonly RecordedEvent[]): readonly string[] {
     const cells = actors.map(([actor]) => (actor === actorOf(call.event) ? text : ''));
     return cells.includes(text) ? [cells] : [];
   };
-  const rows = [
-    titles,
-    ...before.flatMap(call => row(call)),
-    ...row(held, `… ${held.transaction === null ? held.main.name.toUpperCase() : 'EXEC'} is on its way`),
-    ...[...between, ...after].flatMap(call => row(call)),
-  ];
+  const rows = [titles, ...content.flatMap(([call, text]) => row(call, text))];
   const widths = titles.map((_, column) => Math.max(...rows.map(cells => cells[column]?.length ?? 0)));
   return rows.map(cells =>
     cells

@@ -10,8 +10,9 @@ import { printClients } from '../../cluster/chaos/language/commands/print-client
 import { globMatcher } from '../../store/kv/glob.js';
 import { callsIn, type ProgramCall, sharesKey } from './calls.js';
 import { DELAY_MS } from './plan-faults.js';
-import { keyPatternOf, narrowAddress, overtakersOf } from './plan-orders.js';
+import { heldAddress, keyPatternOf, narrowAddress, overtakersOf } from './plan-orders.js';
 import { faultLine } from './planned-fault.js';
+import { conflictsOf, racedCallIn } from './race.js';
 
 const LONG_WAIT_MS = 10_000;
 /** A call that came this soon after the held one may have been late only because the machine was busy. */
@@ -27,6 +28,7 @@ export function replayFaults(
   events: readonly RecordedEvent[],
 ): readonly (readonly string[])[] {
   const calls = callsIn(events);
+  const raced = racedCallIn(calls, faults);
   return faults.map(fault => {
     const { id, effect } = fault;
     const lineWith = (changed: ClientFault['effect']): string =>
@@ -35,6 +37,12 @@ export function replayFaults(
       return [lineWith({ ...effect, delayMs: Math.max(effect.delayMs, DELAY_MS) })];
     const held = calls.find(({ event }) => event.held?.fault === id && event.held.isOvertaken);
     if (effect.kind !== 'hold') return [lineWith(effect)];
+    const rival = raced?.event.held?.fault === id && !raced.event.held.isOvertaken && conflictsOf(raced, calls).at(-1);
+    // Another call than the awaited one went first.
+    if (rival && effect.until !== null && rival.event.connection !== raced.event.connection) {
+      const { pattern: until, place: untilPlace } = heldAddress(rival, calls);
+      return [faultLine({ kind: 'hold', until, untilPlace, withinMs: LONG_WAIT_MS }, heldAddress(raced, calls))];
+    }
     // A hook lets the other requests finish, whatever the load is.
     if (effect.inClient === true || effect.until === null)
       return [

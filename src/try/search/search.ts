@@ -48,6 +48,8 @@ export interface SearchOptions {
   readonly hasShortDelays?: boolean;
   /** End of the run without faults, in milliseconds since the epoch. */
   readonly endedAtMs?: number;
+  /** Time of the run without faults. */
+  readonly usualMs?: number;
   readonly suite?: SuiteScope;
   /** Whether a call gets faults. Default: the calls of test files get none. */
   readonly isOwn?: (call: ProgramCall) => boolean;
@@ -61,6 +63,12 @@ export interface SearchOptions {
 const FIRST_RUNS = 2;
 /** After this many orders, the remaining ones share the runs with the faults of the next rank. */
 const FIRST_ORDERS = 8;
+/** A kind of fault loses a rank whenever it has had this many runs, so that it cannot use up the time of the other kinds. */
+const RUNS_PER_RANK = 20;
+/** A run that takes longer than this multiple of the run without faults, and this time, counts as several. */
+const [SLOW_FACTOR, MIN_SLOW_MS] = [2, 2_000];
+/** It counts as one run for each multiple of the run without faults, or of this time. */
+const MIN_RUN_MS = 1_000;
 /** Sites that appear only after a fault are added up to this number, because random keys can make new ones in every run. */
 const MAX_LATER_SITES = 50;
 /** Orders that only runs under a fault show are added up to this number. */
@@ -131,11 +139,13 @@ export class Search {
     // A delay can also cause a race, but an order explains it, and repeats it on a busy machine.
     const isDelayDue =
       (this.#runs.get('order') ?? 0) >= FIRST_ORDERS || !left.some(({ kind }) => kind === 'order');
-    const rankOf = (step: PlannedFault): number => {
+    const plannedRankOf = (step: PlannedFault): number => {
       if (step.kind === 'order')
         return step.rank + Number(runsOf(step) >= FIRST_ORDERS && step.rank === RANK.promising);
       return runsOf(step) < FIRST_RUNS && step.rank === RANK.usual ? RANK.promising : step.rank;
     };
+    const rankOf = (step: PlannedFault): number =>
+      plannedRankOf(step) + Math.floor(runsOf(step) / RUNS_PER_RANK);
     let best: PlannedFault | null = null;
     for (const step of left) {
       if (step.kind === 'delay' && !isDelayDue) continue;
@@ -167,6 +177,13 @@ export class Search {
     const count = Math.min(pool.length, 2 + random.below(MAX_COMBINED - 1));
     const steps = Array.from({ length: count }, () => pool.splice(random.below(pool.length), 1)).flat();
     return { lines: [...new Set(steps.flatMap(({ before, line }) => [...before, line]))], step: null };
+  }
+
+  noteTime({ step }: Attempt, elapsedMs: number): void {
+    const { usualMs = elapsedMs } = this.#options;
+    if (step === null || elapsedMs <= SLOW_FACTOR * usualMs + MIN_SLOW_MS) return;
+    const further = Math.floor(elapsedMs / Math.max(usualMs, MIN_RUN_MS)) - 1;
+    this.#runs.set(step.kind, (this.#runs.get(step.kind) ?? 0) + further);
   }
 
   report({ step, lines }: Attempt, { events, wasInjected, hasFailed }: AttemptResult): void {

@@ -79,7 +79,7 @@ export class FindingOutput {
       faults: schedule === 'script' ? [...run.faults.values()] : linesOf(schedule),
       script: isOpen(entry) ? this.#save(entry) : null,
       again,
-      race: isOpen(entry) ? raceIn(run.events) : [],
+      race: isOpen(entry) ? raceIn(run, finding.kind) : [],
       accept: acceptanceText(acceptance),
     };
   }

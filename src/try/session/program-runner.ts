@@ -14,7 +14,7 @@ import type { SuiteStore } from '../suite/suite-store.js';
 import { type SurveyedTest, survey } from '../suite/survey.js';
 import type { TimeLimits } from '../time-limits.js';
 import { runTrial, type SlowRun, type Trial, type TrialOptions } from '../trial.js';
-import type { RunRequest } from '../verdict/run.js';
+import { hasHung, type Observation, type RunRequest } from '../verdict/run.js';
 import type { TryFlags } from './flags.js';
 import type { TestEnvironment } from './open-environment.js';
 
@@ -32,6 +32,9 @@ const NOTHING: Script = { nodes: null, seed: null, settings: [], statements: [] 
 
 /** The longest time that a timer can have. */
 const NO_LIMIT_MS = 2 ** 31 - 1;
+
+/** The trial behind each postponed run. Another job may take the run up again. */
+const postponed = new WeakMap<Observation, Trial>();
 
 export class ProgramRunner {
   readonly environment: TestEnvironment;
@@ -58,8 +61,12 @@ export class ProgramRunner {
     const script = this.#scriptFor(request);
     const limitMs =
       request.purpose === 'baseline' ? limits.baselineLimitMs : limits.limitMs(script, request.hung);
-    const options = this.#trialOptions(script, output, limitMs);
-    const isWatched = script !== NOTHING && request.hung === undefined && flags.stopAfter === undefined;
+    const earlier = request.postponed && postponed.get(request.postponed);
+    if (earlier !== undefined && earlier.end.elapsedMs >= limitMs) return earlier;
+    const hasEnd = flags.stopAfter === undefined;
+    const shortMs = request.mayPostpone === true && hasEnd ? limits.postponeMs(script, limitMs) : null;
+    const options = this.#trialOptions(script, output, shortMs ?? limitMs);
+    const isWatched = script !== NOTHING && request.hung === undefined && hasEnd && shortMs === null;
     const run = (): Promise<Trial> =>
       runTrial({ ...options, ...(isWatched ? { slow: { afterMs: limits.slowMs, tell: onSlow } } : {}) });
     await this.#reset.beforeRun(script, request.seed);
@@ -71,7 +78,13 @@ export class ProgramRunner {
     this.tests = tests;
     await this.#reset.afterRun();
     if (script === NOTHING) limits.noteBaseline(whole);
-    return whole;
+    if (shortMs === null || !hasHung(whole)) return whole;
+    const stopped = { ...whole, isPostponed: true };
+    postponed.set(stopped, whole);
+    const { events, faults } = whole;
+    const nowMs = whole.beganAtMs + shortMs;
+    onSlow({ elapsedMs: shortMs, limitMs, faults: [...faults.values()], events, nowMs, isPostponed: true });
+    return stopped;
   }
 
   /** Returns this store for the runs of single tests; none without the hooks. */

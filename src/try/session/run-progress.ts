@@ -63,7 +63,8 @@ export class RunProgress implements ProgressLine {
 }
 
 /** @param baselineMs time of the program without faults */
-function slowRunText({ elapsedMs, limitMs, faults, events, nowMs }: SlowRun, baselineMs: number): string {
+function slowRunText(run: SlowRun, baselineMs: number): string {
+  const { elapsedMs, limitMs, faults, events, nowMs, isPostponed } = run;
   const last = callsIn(events).at(-1)?.event;
   const call =
     last === undefined
@@ -73,7 +74,7 @@ function slowRunText({ elapsedMs, limitMs, faults, events, nowMs }: SlowRun, bas
     `the program has run for ${seconds(elapsedMs)}; without faults it takes ${seconds(baselineMs)}`,
     ...faults.map(line => `  fault: ${line}`),
     `  ${call}`,
-    `  it may still recover, so try waits up to ${seconds(limitMs)}; --time-limit sets another limit`,
+    `  it may still recover, so try ${isPostponed === true ? 'repeats this run later and ' : ''}waits up to ${seconds(limitMs)}; --time-limit sets another limit`,
   ]
     .map(printableLine)
     .join('\n');

@@ -109,6 +109,7 @@ export class TrySession {
       runs: flags.runs,
       minRuns: flags.runs ?? USUAL_RUNS,
       isOver: () => performance.now() > this.#endMs,
+      mayPostpone: () => Number.isFinite(this.#endMs) && performance.now() + limits.fullMs < this.#endMs,
       onFinding: entry => this.#output.add(entry),
     });
   }
@@ -214,6 +215,7 @@ export class TrySession {
     if (script !== null) return this.#drive(judge.replay('script', script.seed ?? flags.seed));
     const search = new Search(flags.faults, baseline.events, {
       endedAtMs: baseline.beganAtMs + baseline.end.elapsedMs,
+      usualMs: baseline.end.elapsedMs,
       expiringKeysIn,
       isShared: flags.target !== undefined,
     });
@@ -264,7 +266,7 @@ export class TrySession {
     if (what === undefined) this.#showProgress(request);
     else this.#progress.update(null, what);
     const trial = await runner.run(request, isSearch ? this.#programOutput : 'kept');
-    this.#runnerOf.set(trial.end, runner);
+    if (!this.#runnerOf.has(trial.end)) this.#runnerOf.set(trial.end, runner);
     if (this.#signal.aborted) return null;
     if (isSearch) this.#last = { trial, seed: request.seed };
     if (trial.failedStep === null) return trial;

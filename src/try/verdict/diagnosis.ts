@@ -8,6 +8,7 @@ import { textOfBytes } from '../../base/stored-text.js';
 import type { Finding, FindingKind } from '../../check/calls/finding.js';
 import { actorOf } from '../../check/calls/recorded-call.js';
 import { callsIn } from '../search/calls.js';
+import { racedCallIn } from '../search/race.js';
 import { awaitedText, causeOf, struckCallOf } from './causes.js';
 import { exitText } from './exit-text.js';
 import { FailedRun } from './failed-calls.js';
@@ -107,7 +108,8 @@ function overtime(failed: FailedRun): Finding {
 function unexplained({ record, run, requests }: FailedRun): Finding {
   const calls = callsIn(run.events);
   const struck = struckIn(run);
-  const held = requests.findLast(({ call }) => call.held?.isOvertaken === true);
+  const raced = racedCallIn(calls, run.injections)?.event;
+  const held = requests.find(({ call }) => call === raced);
   const fault =
     struck.find(({ id }) => id === held?.call.held?.fault) ?? struck.at(-1) ?? run.injections.at(-1);
   const event = fault && struckCallOf(fault, calls)?.event;

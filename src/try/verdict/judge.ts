@@ -17,6 +17,8 @@ import { hasHung, type Observation, type RunRequest, type Runs, struckIn } from 
 export interface Plan {
   next(): (Attempt & { readonly unit?: string }) | null;
   report(attempt: Attempt, result: AttemptResult): void;
+  /** Receives the time of each run of an attempt. */
+  noteTime?(attempt: Attempt, elapsedMs: number): void;
   /** Draws several faults that the program has survived. */
   combination?(seed: number): Attempt | null;
 }
@@ -34,6 +36,8 @@ export interface JudgeOptions extends Rules {
   readonly minRuns?: number;
   /** Returns true if no further search may start. A failure that was seen is still checked. */
   readonly isOver?: () => boolean;
+  /** Returns true while there is time to postpone a slow run, so that a hang does not keep the other faults waiting. */
+  readonly mayPostpone?: () => boolean;
   /** Called for each new finding, as soon as its status is known. */
   readonly onFinding?: (finding: JudgedFinding) => void;
 }
@@ -65,6 +69,7 @@ export class Judge {
   #hasStruck = false;
   /** A run of a confirmed or accepted hang. Later runs need not wait as long. */
   #hung: Observation | undefined;
+  readonly #postponed: (RunRequest & { readonly attempt: Attempt })[] = [];
 
   constructor(options: JudgeOptions) {
     this.#options = options;
@@ -87,28 +92,35 @@ export class Judge {
 
   /** Runs the attempts of the plan. Several searches may share a plan, one for each job. */
   *search(plan: Plan): Runs<void> {
-    while (this.#started !== this.#options.runs && !this.isOver) {
-      const seed = (this.#options.seed ?? 1) + this.#started;
-      const mayCombine =
-        this.#started < (this.#options.minRuns ?? 0) &&
-        this.#list.all.every(({ status }) => status === 'risk');
-      const attempt: ReturnType<Plan['next']> =
-        plan.next() ?? (mayCombine ? (plan.combination?.(seed) ?? null) : null);
-      if (attempt === null) return;
-      this.#started++;
-      const schedule = scheduleOf(attempt.lines);
-      const request = {
-        purpose: 'search',
-        schedule,
-        seed,
-        unit: attempt.unit,
-        attempt,
-        hung: this.#hung,
-      } as const;
+    for (let next = this.#next(plan); next !== undefined; next = this.#next(plan)) {
+      const { attempt } = next;
+      const request = { ...next, hung: this.#hung };
       const run = yield request;
+      plan.noteTime?.(attempt, run.end.elapsedMs);
+      if (run.isPostponed === true) {
+        this.#postponed.push({ ...next, mayPostpone: false, postponed: run });
+        continue;
+      }
       const hasFailed = yield* this.examine(request, run);
       plan.report(attempt, { events: run.events, wasInjected: run.missed.length === 0, hasFailed });
     }
+  }
+
+  /** The postponed runs follow the plan, or interrupt it when the time gets short. */
+  #next(plan: Plan): (RunRequest & { readonly attempt: Attempt }) | undefined {
+    if (this.#started === this.#options.runs || this.isOver) return undefined;
+    const mayPostpone = this.#options.mayPostpone?.() === true;
+    const attempt = mayPostpone || this.#postponed.length === 0 ? plan.next() : null;
+    if (attempt === null && this.#postponed.length > 0) return this.#postponed.shift();
+    const seed = (this.#options.seed ?? 1) + this.#started;
+    const mayCombine =
+      this.#started < (this.#options.minRuns ?? 0) && this.#list.all.every(({ status }) => status === 'risk');
+    const chosen: ReturnType<Plan['next']> =
+      attempt ?? (mayCombine ? (plan.combination?.(seed) ?? null) : null);
+    if (chosen === null) return undefined;
+    this.#started++;
+    const schedule = scheduleOf(chosen.lines);
+    return { purpose: 'search', schedule, seed, unit: chosen.unit, attempt: chosen, mayPostpone };
   }
 
   /** Runs faults that the user has chosen, once or until they show a finding. */

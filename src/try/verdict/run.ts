@@ -23,6 +23,10 @@ export interface RunRequest {
   readonly attempt?: Attempt;
   /** An earlier run that has reached its time limit. The executor may then use a shorter limit. */
   readonly hung?: Observation | undefined;
+  /** The executor may stop this run as soon as it is slow. The judge then asks for it again later. */
+  readonly mayPostpone?: boolean;
+  /** The same run, which was postponed. The executor may return it if it has had its whole time limit. */
+  readonly postponed?: Observation;
 }
 
 export interface RunEnd {
@@ -51,6 +55,8 @@ export interface Observation {
   readonly beganAtMs: number;
   /** Number of faults that were no client faults, such as the restart of a node by a script. */
   readonly otherFaults?: number;
+  /** Set if the executor has stopped the run before its time limit. Such a run proves nothing. */
+  readonly isPostponed?: boolean;
 }
 
 export type Runs<Result> = Generator<RunRequest, Result, Observation>;

@@ -95,6 +95,32 @@ test('a failed check is a failure if it repeats and a run without faults passes'
   assert.equal([verdict, kinds, findings[0]?.again], ['fail', ['fail check-failed'], { failed: 2, runs: 2 }]);
 });
 
+/** Runs three faults, of which the first is slow. Returns the commands in the order of their runs, and the verdict. */
+function withSlowRun(end: Partial<RunEnd>, mayPostpone: (runs: number) => boolean) {
+  const order: string[] = [];
+  const judge = new Judge({ accepted: [], isStrict: false, mayPostpone: () => mayPostpone(order.length) });
+  const program: Program = faults => [get(faults), faults.endsWith('get') ? end : {}];
+  judge.addBaseline(observe(program, []));
+  const runs = judge.search(planOf(['get', 'set', 'del'].map(name => `break before reply of next ${name}`)));
+  for (let next = runs.next(); !next.done; ) {
+    const { schedule, purpose, seed, mayPostpone } = next.value;
+    const lines = schedule === 'script' ? [] : linesOf(schedule);
+    if (purpose === 'search') order.push(`${lines[0]?.split(' ').at(-1)} ${seed}`);
+    const run = observe(program, lines);
+    const isStopped = mayPostpone === true && lines.join().endsWith('get');
+    next = runs.next(isStopped ? { ...run, end: { ...run.end, ...HUNG }, isPostponed: true } : run);
+  }
+  const { verdict, runs: count } = judge.verdict();
+  return [order.join(', '), verdict, count];
+}
+
+test('a postponed run proves nothing, and gets its verdict after the other runs or when the time gets short', () => {
+  assert.equal(withSlowRun({}, () => true), ['get 1, set 2, del 3, get 1', 'pass', 3]);
+  assert.equal(withSlowRun(HUNG, () => true), ['get 1, set 2, del 3, get 1', 'fail', 3]);
+  assert.equal(withSlowRun(HUNG, runs => runs < 2), ['get 1, set 2, get 1, del 3', 'fail', 3]);
+  assert.equal(withSlowRun(HUNG, () => false), ['get 1, set 2, del 3', 'fail', 3]);
+});
+
 test('a failure that does not repeat is undecided', () => {
   let runs = 0;
   const { verdict, doubt } = judged(faults => [get(faults), ++runs === 2 ? FAILED : {}], [LOST_GET]);
