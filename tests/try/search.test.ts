@@ -417,7 +417,7 @@ test('a kind of fault with many or slow runs lets the other kinds go first', () 
       search.report(attempt, { events: recording.events, wasInjected: true, hasFailed: false });
     }
   };
-  assert.equal([500, 3_000, 10_000, 120_000].map(repliesBeforeNode), [30, 30, 4, 1]);
+  assert.equal([500, 3_000, 10_000, 120_000].map(repliesBeforeNode), [30, 30, 6, 1]);
 });
 
 test('every planned line is attached to a call, and reads back as itself', () => {

@@ -9,8 +9,8 @@ import type { CallAddress, ProgramCall } from './calls.js';
 import type { FaultKind } from './fault-kinds.js';
 import type { Site } from './sites.js';
 
-/** Steps of a lower rank run first. */
-export const RANK = { next: -1, promising: 0, usual: 1, further: 2 } as const;
+/** Steps of a lower rank run first. A kind of fault loses ranks as it uses runs, so the gaps matter too. */
+export const RANK = { next: -1, promising: 0, usual: 1, further: 3 } as const;
 
 export interface PlannedFault {
   /** Steps with the same id are planned once. Default: their lines. */

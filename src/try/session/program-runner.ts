@@ -82,7 +82,7 @@ export class ProgramRunner {
     const stopped = { ...whole, isPostponed: true };
     postponed.set(stopped, whole);
     const { events, faults } = whole;
-    const nowMs = whole.beganAtMs + shortMs;
+    const nowMs = whole.beganAtMs + whole.end.elapsedMs;
     onSlow({ elapsedMs: shortMs, limitMs, faults: [...faults.values()], events, nowMs, isPostponed: true });
     return stopped;
   }
