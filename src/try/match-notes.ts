@@ -52,7 +52,9 @@ function scriptOf({ args: [name = '', script = ''], lengths }: RecordedCall): st
 }
 
 /** Returns the neighbours of the notes within their transactions and pipelines. */
-function batchesIn<Own extends Note>(notes: readonly Own[]): Record<'following' | 'preceding', ReadonlyMap<Own | undefined, Own>> {
+function batchesIn<Own extends Note>(
+  notes: readonly Own[],
+): Record<'following' | 'preceding', ReadonlyMap<Own | undefined, Own>> {
   const last = new Map<string, Own>();
   const pairs = notes.flatMap(note => {
     const sender = `${note.process} ${note.request}`;
@@ -123,14 +125,19 @@ export function matchNotes<Own extends Note>(
     const note =
       ofNote.get(inBatch) === group && !taken.has(inBatch)
         ? inBatch
-        : (group.notes.slice(group.next, group.next + MAX_OVERTAKEN).find(each => !taken.has(each) && isOwn(each)) ??
-          group.notes.slice(Math.max(0, group.next - MAX_OVERTAKEN), group.next + MAX_OVERTAKEN).findLast(isOwn) ??
+        : (group.notes
+            .slice(group.next, group.next + MAX_OVERTAKEN)
+            .find(each => !taken.has(each) && isOwn(each)) ??
+          group.notes
+            .slice(Math.max(0, group.next - MAX_OVERTAKEN), group.next + MAX_OVERTAKEN)
+            .findLast(isOwn) ??
           group.notes[group.next] ??
           group.notes.at(-1));
     if (note === undefined) continue;
     matched.set(call, note);
     const multi = preceding.get(note);
-    if (isAfterMulti && multi !== undefined && ofNote.get(multi) === ofCall.get(previous)) matched.set(previous, multi);
+    if (isAfterMulti && multi !== undefined && ofNote.get(multi) === ofCall.get(previous))
+      matched.set(previous, multi);
     // The library may send a call without a reply again, so its note stays for the next call with these words.
     if (call.reply !== null || group.resent-- <= 0) taken.add(note);
   }

@@ -13,7 +13,8 @@ import { Recording } from './verdict/findings/recording.js';
 function merged<Item>(random: Random, lists: readonly (readonly Item[])[]): readonly Item[] {
   const left = lists.map(list => [...list]);
   const items: Item[] = [];
-  while (left.some(({ length }) => length > 0)) items.push(...(left[random.below(left.length)]?.splice(0, 1) ?? []));
+  while (left.some(({ length }) => length > 0))
+    items.push(...(left[random.below(left.length)]?.splice(0, 1) ?? []));
   return items;
 }
 
@@ -40,7 +41,8 @@ test('equal calls of several processes, and the MULTI and EXEC of several thread
     const senders = [0, 1, 2, 3, 4].map(connection => notesOf(random, connection));
     const arrived = merged(random, senders);
     const recording = new Recording();
-    for (const [at, { words, connection }] of arrived.entries()) recording.call(at, words.join(' '), { connection });
+    for (const [at, { words, connection }] of arrived.entries())
+      recording.call(at, words.join(' '), { connection });
     const calls = recording.events.filter(event => event.kind === 'call');
     const matched = matchNotes(calls, merged(random, senders));
     assert.is(

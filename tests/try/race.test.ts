@@ -17,7 +17,8 @@ function faultsOf(line: string): readonly ClientFault[] {
   return action?.kind === 'clients-fault' ? [{ ...action, clients: {}, id: 1, setAtMs: 0 }] : [];
 }
 
-const cellsOf = (table: readonly string[]): readonly string[] => table.map(row => row.replace(/ +/g, ' ').trim());
+const cellsOf = (table: readonly string[]): readonly string[] =>
+  table.map(row => row.replace(/ +/g, ' ').trim());
 
 /** Two processes have had a SET held for 400 ms. The awaited call has overtaken neither. */
 const HELD_TWICE: readonly RecordedEvent[] = new Recording()

@@ -401,13 +401,17 @@ test('a call that got NOSCRIPT gets its faults after the call that brings the sc
     'clients delay 500ms of next eval',
     'clients delay 500ms of next evalsha',
   ]);
-  const orders = linesFor(['order'], recording.call(6, 'evalsha def 1 k', { ...missing, connection: 2 }).call(50, 'del k', { connection: 3 }));
+  const orders = linesFor(
+    ['order'],
+    recording.call(6, 'evalsha def 1 k', { ...missing, connection: 2 }).call(50, 'del k', { connection: 3 }),
+  );
   assert.is(orders[0], 'clients hold next eval until del k within 400ms');
 });
 
 test('a kind of fault with many or slow runs lets the other kinds go first', () => {
   const recording = new Recording();
-  for (let at = 0; at < 30; at++) recording.call(10 * at, `incr ${'k'.repeat(1 + (at % 15))}${at < 15 ? 'a' : 'b'}`);
+  for (let at = 0; at < 30; at++)
+    recording.call(10 * at, `incr ${'k'.repeat(1 + (at % 15))}${at < 15 ? 'a' : 'b'}`);
   const repliesBeforeNode = (replyMs: number): number => {
     const search = new Search(['reply', 'node'], recording.events, { usualMs: 500 });
     for (let count = 0; ; count++) {

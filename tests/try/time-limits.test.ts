@@ -99,7 +99,10 @@ test('a postponed run runs again, unless it has had its whole limit', async () =
     assert.equal([same.end === postponed.end, same.isPostponed], [true, undefined]);
     limitMs = Math.ceil(postponed.end.elapsedMs) + 1;
     const again = await runner.run({ ...request, postponed });
-    assert.equal([again.end === postponed.end, again.end.how, again.isPostponed], [false, 'limit', undefined]);
+    assert.equal(
+      [again.end === postponed.end, again.end.how, again.isPostponed],
+      [false, 'limit', undefined],
+    );
   } finally {
     await cluster.stop();
   }

@@ -191,7 +191,9 @@ export function planStrike(
   const losesMessage = kind === 'connect' && name === 'others' && isPubSub(call) && call.isWrite;
   const tests = losesMessage ? { tests: MESSAGE_TESTS } : {};
   const line = faultLine(effect, address);
-  return [{ aim, ...tests, kind, site, rank: lacksScript(call) ? RANK.further : rank, before, line, otherwise }];
+  return [
+    { aim, ...tests, kind, site, rank: lacksScript(call) ? RANK.further : rank, before, line, otherwise },
+  ];
 }
 
 /**

@@ -7,7 +7,14 @@
 import type { CommandPattern } from '../../check/calls/client-fault.js';
 import { actorOf } from '../../check/calls/recorded-call.js';
 import { hookMatcher } from '../hook-notes.js';
-import { addressOf, type CallAddress, callsMatching, isWatch, lacksScript, type ProgramCall } from './calls.js';
+import {
+  addressOf,
+  type CallAddress,
+  callsMatching,
+  isWatch,
+  lacksScript,
+  type ProgramCall,
+} from './calls.js';
 import { Causality } from './causality.js';
 import type { SeenRun } from './plan-faults.js';
 import { faultLine, type PlannedFault, RANK } from './planned-fault.js';

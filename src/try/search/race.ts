@@ -50,17 +50,28 @@ export function conflictsOf(held: ProgramCall, calls: readonly ProgramCall[]): r
  * Returns the held call that others have overtaken. That need not be the planned one: a hook holds a call in every process, and another
  * call than the awaited one may go first.
  */
-export function racedCallIn(calls: readonly ProgramCall[], faults: readonly ClientFault[]): ProgramCall | undefined {
+export function racedCallIn(
+  calls: readonly ProgramCall[],
+  faults: readonly ClientFault[],
+): ProgramCall | undefined {
   // Other faults hold a call too, while they prepare their effect.
   const orders = new Set(faults.flatMap(({ id, effect }) => (effect.kind === 'hold' ? id : [])));
-  const held = calls.filter(({ event: { held } }) => held !== undefined && (held.isOvertaken || orders.has(held.fault)));
+  const held = calls.filter(
+    ({ event: { held } }) => held !== undefined && (held.isOvertaken || orders.has(held.fault)),
+  );
   const raced = held.filter(call => conflictsOf(call, calls).length > 0);
   const isOvertaken = ({ event }: ProgramCall): boolean => event.held?.isOvertaken === true;
   return raced.findLast(isOvertaken) ?? raced.at(-1) ?? held.findLast(isOvertaken);
 }
 
 /** Returns the lines of the table; none if no call of another client came while a call or a reply was on its way. */
-export function raceIn({ events, injections: faults }: { readonly events: readonly RecordedEvent[]; readonly injections: readonly ClientFault[] }, kind: FindingKind): readonly string[] {
+export function raceIn(
+  {
+    events,
+    injections: faults,
+  }: { readonly events: readonly RecordedEvent[]; readonly injections: readonly ClientFault[] },
+  kind: FindingKind,
+): readonly string[] {
   const calls = callsIn(events);
   const held = racedCallIn(calls, faults);
   if (held !== undefined) return heldCallTable(held, calls);
@@ -90,12 +101,15 @@ function lateReplyTable(calls: readonly ProgramCall[], faults: readonly ClientFa
       )
       .slice(0, MAX_BETWEEN);
     if (writes.length === 0) continue;
-    return tableOf([late, ...writes], [
-      [late],
-      [late, '… its reply is on its way'],
-      ...writes.map((call): Row => [call]),
-      [late, '… its reply arrives'],
-    ]);
+    return tableOf(
+      [late, ...writes],
+      [
+        [late],
+        [late, '… its reply is on its way'],
+        ...writes.map((call): Row => [call]),
+        [late, '… its reply arrives'],
+      ],
+    );
   }
   return [];
 }
@@ -114,19 +128,19 @@ function heldCallTable(held: ProgramCall, calls: readonly ProgramCall[]): readon
   const before = earlier.filter(call => !hasOvertaken(call)).slice(-CALLS_BEFORE);
   const between = earlier.filter(hasOvertaken).slice(-MAX_BETWEEN);
   const after = near.slice(earlier.length, earlier.length + 1 + CALLS_AFTER);
-  return tableOf([held, ...between], [
-    ...before.map((call): Row => [call]),
-    [held, `… ${commandOf(held)} is on its way`],
-    ...[...between, ...after].map((call): Row => [call]),
-  ]);
+  return tableOf(
+    [held, ...between],
+    [
+      ...before.map((call): Row => [call]),
+      [held, `… ${commandOf(held)} is on its way`],
+      ...[...between, ...after].map((call): Row => [call]),
+    ],
+  );
 }
 
 /** @param columns the request of each of these calls gets a column */
 function tableOf(columns: readonly ProgramCall[], content: readonly Row[]): readonly string[] {
-  const actors = [...new Map(columns.map(({ event }) => [actorOf(event), event]))].slice(
-    0,
-    MAX_COLUMNS,
-  );
+  const actors = [...new Map(columns.map(({ event }) => [actorOf(event), event]))].slice(0, MAX_COLUMNS);
   const isShared = (request?: string): boolean =>
     actors.filter(([, event]) => event.request === request).length > 1;
   const titles = actors.map(([, { request, connection }]) =>

@@ -37,11 +37,14 @@ export function replayFaults(
       return [lineWith({ ...effect, delayMs: Math.max(effect.delayMs, DELAY_MS) })];
     const held = calls.find(({ event }) => event.held?.fault === id && event.held.isOvertaken);
     if (effect.kind !== 'hold') return [lineWith(effect)];
-    const rival = raced?.event.held?.fault === id && !raced.event.held.isOvertaken && conflictsOf(raced, calls).at(-1);
+    const rival =
+      raced?.event.held?.fault === id && !raced.event.held.isOvertaken && conflictsOf(raced, calls).at(-1);
     // Another call than the awaited one went first.
     if (rival && effect.until !== null && rival.event.connection !== raced.event.connection) {
       const { pattern: until, place: untilPlace } = heldAddress(rival, calls);
-      return [faultLine({ kind: 'hold', until, untilPlace, withinMs: LONG_WAIT_MS }, heldAddress(raced, calls))];
+      return [
+        faultLine({ kind: 'hold', until, untilPlace, withinMs: LONG_WAIT_MS }, heldAddress(raced, calls)),
+      ];
     }
     // A hook lets the other requests finish, whatever the load is.
     if (effect.inClient === true || effect.until === null)

@@ -55,8 +55,20 @@ export function neverReloaded(failed: FailedRun): Finding | null {
       return (isLoad || isRun) && (wanted === null || sent === null || wanted === sent);
     });
   const refused = withError(failed, 'NOSCRIPT');
+  const countIn = (events: Observation['events'], { call: missing }: Request): number =>
+    events.filter(
+      call =>
+        call.kind === 'call' && errorCodeOf(call.reply) === 'NOSCRIPT' && hashOf(call) === hashOf(missing),
+    ).length;
+  // The program copes with as many NOSCRIPT errors without faults, so something else has ended it before it sent the script.
+  const isUsual = (request: Request): boolean =>
+    failed.baselines.some(
+      ({ events }) => countIn(events, request) >= Math.max(1, countIn(failed.run.events, request)),
+    );
   // The text of the script may have been lost with the connection.
-  const last = refused.findLast(request => !failed.broken.has(request.call.connection) && !isLoaded(request));
+  const last = refused.findLast(
+    request => !failed.broken.has(request.call.connection) && !isLoaded(request) && !isUsual(request),
+  );
   if (last === undefined) return null;
   const same = refused.filter(({ call }) => hashOf(call) === hashOf(last.call));
   const times = same.length === 1 ? '' : ` ${same.length} times`;
@@ -83,17 +95,40 @@ const takesWork = (request: Request): boolean =>
       command.takes === true || hasTrait(command, 'moves-element') || hasTrait(command, 'delivers-entries'),
   ) === true;
 
-/** A worker asks for work in a loop. It has stopped if its client sent nothing more, while the rest of the program went on waiting. */
+/** Returns the last call with which the client has asked for work in a loop, if the client has sent nothing after this failed call. */
+function lastAskOfClient(failed: FailedRun, last: Request): Request | undefined {
+  const ask = failed.requests.findLast(
+    each => each.call.connection === last.call.connection && takesWork(each),
+  );
+  const isLoop = failed.usual.every(usual => usual.filter(({ shape }) => shape === ask?.shape).length > 1);
+  return isLoop && failed.after(last).length === 0 ? ask : undefined;
+}
+
+/**
+ * Returns the last blocking call of a request that has ended with this failed call, while its process lived on. Job queues block on a
+ * connection of their own, and share the others with their timers.
+ */
+function lastAskOfRequest({ requests, served }: FailedRun, { call: last }: Request): Request | undefined {
+  const { origin, request, atMs } = last;
+  if (origin === undefined || request === undefined || last.precedesHttpError === true) return undefined;
+  const livesOn = requests.some(
+    ({ call }) => call.origin?.process === origin.process && call.atMs >= atMs + LINGER_MS,
+  );
+  const goesOn = served.some(({ call }) => call.request === request && call.atMs > atMs);
+  return livesOn && !goesOn
+    ? requests.findLast(each => each.call.request === request && waits(each))
+    : undefined;
+}
+
+/** A worker asks for work in a loop. It has stopped if it sent nothing more, while the rest of the program went on waiting. */
 export function workerStopped(failed: FailedRun): Finding | null {
   for (const last of failed.requests.filter(({ call }) => failed.isFailed(call)).toReversed()) {
-    const own = failed.requests.filter(({ call }) => call.connection === last.call.connection);
-    const ask = own.findLast(takesWork);
-    if (ask === undefined || failed.after(last).length > 0) continue;
-    const isLoop = failed.usual.every(usual => usual.filter(({ shape }) => shape === ask.shape).length > 1);
+    const ask = lastAskOfClient(failed, last) ?? lastAskOfRequest(failed, last);
+    if (ask === undefined) continue;
     const isReplaced = failed.served.some(
       ({ shape, call }) => shape === ask.shape && call.atMs > last.call.atMs,
     );
-    if (!isLoop || isReplaced || !hasLingered(failed, last.call.atMs)) continue;
+    if (isReplaced || !hasLingered(failed, last.call.atMs)) continue;
     const text = `${requestText(last)} of a worker failed ${failed.record.momentOf(last.call)}${failed.record.faultOf(last.call)}, and the worker never asked for work again`;
     const unsettled =
       last.call.reply === null ? '. If the call never returned, the client must reject or resend it' : '';

@@ -6,6 +6,7 @@
 import { createHash } from 'node:crypto';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
+import type { RecordedCall } from '../../../src/check/calls/recorded-call.js';
 import { parse } from '../../../src/cluster/chaos/language/parse.js';
 import { linesOf, scheduleOf } from '../../../src/try/schedule.js';
 import { type Acceptance, acceptanceOf } from '../../../src/try/verdict/acceptance.js';
@@ -115,10 +116,22 @@ function withSlowRun(end: Partial<RunEnd>, mayPostpone: (runs: number) => boolea
 }
 
 test('a postponed run proves nothing, and gets its verdict after the other runs or when the time gets short', () => {
-  assert.equal(withSlowRun({}, () => true), ['get 1, set 2, del 3, get 1', 'pass', 3]);
-  assert.equal(withSlowRun(HUNG, () => true), ['get 1, set 2, del 3, get 1', 'fail', 3]);
-  assert.equal(withSlowRun(HUNG, runs => runs < 2), ['get 1, set 2, get 1, del 3', 'fail', 3]);
-  assert.equal(withSlowRun(HUNG, () => false), ['get 1, set 2, del 3', 'fail', 3]);
+  assert.equal(
+    withSlowRun({}, () => true),
+    ['get 1, set 2, del 3, get 1', 'pass', 3],
+  );
+  assert.equal(
+    withSlowRun(HUNG, () => true),
+    ['get 1, set 2, del 3, get 1', 'fail', 3],
+  );
+  assert.equal(
+    withSlowRun(HUNG, runs => runs < 2),
+    ['get 1, set 2, get 1, del 3', 'fail', 3],
+  );
+  assert.equal(
+    withSlowRun(HUNG, () => false),
+    ['get 1, set 2, del 3', 'fail', 3],
+  );
 });
 
 test('a failure that does not repeat is undecided', () => {
@@ -420,6 +433,52 @@ test('a worker that stops while the program waits is a failure, and one whose er
       ['error CLUSTERDOWN of next brpop'],
     ).kinds;
   assert.equal([kindsOf(3000), kindsOf(200)], [['fail worker-stopped'], ['passed-on error-passed-on']]);
+});
+
+test('a worker that shares its client has stopped if its request ends while its process lives on', () => {
+  const refused = { outcome: 'refused', told: '(error) CLUSTERDOWN no leader', fault: 7 } as const;
+  /** The worker is request 1. A timer on the same connection makes the last call. */
+  const kindsOf = (timer: Partial<RecordedCall>, hasHttpError = false): readonly string[] => {
+    const program: Program = faults => {
+      const recording = new Recording().call(0, 'brpop jobs 1', { connection: 2, told: '["jobs", "7"]' });
+      if (faults === '') return [recording.call(10, 'hget job:7 data')];
+      const { events } = recording.call(10, 'hget job:7 data', refused).call(2000, 'get stalled');
+      for (const [at, event] of events.entries()) {
+        const origin = { process: '1', id: String(at), after: [], joinsBatch: false };
+        Object.assign(
+          event,
+          { origin, request: 'request 1', precedesHttpError: hasHttpError },
+          at === 2 && timer,
+        );
+      }
+      return [recording, { ...FAILED, elapsedMs: 3000 }];
+    };
+    return judged(program, ['error CLUSTERDOWN of next hget']).kinds;
+  };
+  const other = { process: '2', id: '2', after: [], joinsBatch: false };
+  assert.equal(kindsOf({ request: 'request 2' }), ['fail worker-stopped']);
+  for (const kinds of [
+    kindsOf({}),
+    kindsOf({ request: 'request 2', origin: other }),
+    kindsOf({ request: 'request 2' }, true),
+  ])
+    assert.equal(kinds, ['passed-on error-passed-on']);
+});
+
+test('a program that ends between a usual NOSCRIPT and its EVAL has not failed to reload the script', () => {
+  const missing = { told: '(error) NOSCRIPT No matching script' };
+  const evalsha = `evalsha ${createHash('sha1').update('return').digest('hex')} 1 k`;
+  const start = (): Recording => new Recording().call(0, evalsha, missing);
+  const kindsOf = (failure: Recording): readonly string[] =>
+    judged(
+      faults => (faults === '' ? [start().call(5, 'eval return 1 k').call(6, 'set a 1')] : [failure, FAILED]),
+      ['error CLUSTERDOWN of next set'],
+    ).kinds;
+  const refused = { outcome: 'refused', told: '(error) CLUSTERDOWN no leader', fault: 7 } as const;
+  assert.equal(kindsOf(start().call(1, 'set a 1', refused)), ['passed-on error-passed-on']);
+  assert.equal(kindsOf(start().call(5, 'eval return 1 k').call(20, evalsha, missing)), [
+    'fail never-reloaded',
+  ]);
 });
 
 test('a slow start of the run without faults does not hide a worker that has stopped', () => {
