@@ -13,9 +13,6 @@ import { runTry } from './run-try.js';
 
 const FOLDER = fileURLToPath(new URL('../../../bench/try/published', import.meta.url));
 
-/** Each program needs a few seconds. With the default limit, the first hang would take two of the search's five minutes. */
-const HANG_SECONDS = 15;
-
 interface Pair {
   /** The packages of the folder are `NAME-before` and `NAME-after`. */
   readonly name: string;
@@ -24,6 +21,8 @@ interface Pair {
   readonly fault: RegExp;
   /** The kinds of finding that name its cause. */
   readonly causes: readonly FindingKind[];
+  /** Matches the call that the finding must name, if its kind alone names no cause. */
+  readonly command?: RegExp;
   /** Other bugs that both releases have. Each was checked in the source. */
   readonly others?: readonly FindingKind[];
   /** Only if the default faults cannot show the bug. */
@@ -56,7 +55,23 @@ const PAIRS: readonly Pair[] = [
     name: 'bullmq-result',
     program: 'job-result.cjs',
     fault: /delay|hold/,
-    causes: ['race', 'missed-message'],
+    causes: ['race', 'check-failed'],
+    command: /Checks if a job is finished/,
+    others: ['hang', 'worker-stopped'],
+  },
+  {
+    name: 'resubscribe',
+    program: 'subscriber.cjs',
+    fault: /outage|break-others/,
+    causes: ['never-resubscribed'],
+  },
+  { name: 'bull-reconnect', program: 'job-events.cjs', fault: /outage/, causes: ['worker-stopped', 'hang'] },
+  {
+    name: 'bullmq-worker',
+    program: 'job-worker.cjs',
+    fault: /CLUSTERDOWN/,
+    causes: ['worker-stopped'],
+    faults: 'refuse',
   },
   {
     name: 'resque-lock',
@@ -78,11 +93,7 @@ export interface PairScore {
 }
 
 async function failuresOf({ name, program, faults }: Pair, release: string): Promise<readonly TryFinding[]> {
-  const options = [
-    '--time-limit',
-    String(HANG_SECONDS),
-    ...(faults === undefined ? [] : ['--faults', faults]),
-  ];
+  const options = faults === undefined ? [] : ['--faults', faults];
   const { result, ms } = await runTry([join(FOLDER, program), `${name}-${release}`], options);
   const failures = result.findings.filter(({ status }) => status === 'fail');
   say(`${name}-${release}: ${result.verdict}, ${result.runs} runs, ${(ms / 1000).toFixed(0)} s`);
@@ -104,7 +115,9 @@ export async function scorePairs(wanted: readonly string[]): Promise<readonly Pa
       name: pair.name,
       needsOption: pair.faults !== undefined,
       isFound: hits.length > 0,
-      isExplained: hits.some(({ kind }) => pair.causes.includes(kind)),
+      isExplained: hits.some(
+        ({ kind, text }) => pair.causes.includes(kind) && pair.command?.test(text) !== false,
+      ),
       accusations: after.flatMap(({ kind, text }) => (pair.others?.includes(kind) === true ? [] : text)),
     });
   }
