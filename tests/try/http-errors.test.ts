@@ -47,6 +47,26 @@ test('the hook notes a response without a socket, as fastify.inject makes it, un
   assert.is(spawnSync(process.execPath, ['-e', script], { cwd, encoding: 'utf8' }).stdout, '503,200\n');
 });
 
+test('an error that a middleware of Express hands on after the status counts as an HTTP error', () => {
+  const script = `
+    const { ServerResponse } = require('node:http');
+    const app = require('express')()
+      .use((request, response, next) => {
+        if (request.url !== '/early') response.writeHead(200);
+        next({ '/route': 'route', '/plain': undefined, '/early': 'failed', '/late': 'failed' }[request.url]);
+      })
+      .use((_error, _request, response, _next) => response.end())
+      .use((_request, response) => response.end());
+    const hooks = require('./src/try/hooks/clients.cjs').watchLoaded(require.cache);
+    for (const url of ['/plain', '/route', '/early', '/late']) {
+      app({ url, method: 'GET' }, new ServerResponse({ method: 'GET' }));
+      console.log(hooks.takeNotes().map(note => note.httpStatus).join());
+    }`;
+  const cwd = resolve(PROGRAMS, '../../..');
+  const { stdout } = spawnSync(process.execPath, ['-e', script], { cwd, encoding: 'utf8' });
+  assert.is(stdout, '200\n200\n200\n200,500\n');
+});
+
 test('a call precedes only the later responses of its own process', () => {
   const { events } = new Recording().call(0, 'get a').call(1, 'get b').call(2, 'get c');
   const about = { process: '1', after: [], joinsBatch: false, isFixture: false };

@@ -80,6 +80,22 @@ function queueInNodeRedis(queue, batch, chain, add) {
   return promises;
 }
 
+/**
+ * Notes an error that a middleware of Express hands to the error handlers when the status has been sent. express-session does so if it
+ * cannot save a session.
+ *
+ * @param {unknown} _layer
+ * @param {any[]} args
+ * @param {(...args: any[]) => unknown} original
+ */
+function watchLateErrors(_layer, [request, response, next], original) {
+  return original(request, response, (/** @type {unknown[]} */ ...args) => {
+    const [error] = args;
+    if (error && error !== 'route' && error !== 'router' && response.headersSent) calls.noteResponse(500);
+    return next(...args);
+  });
+}
+
 /** @type {readonly { file: RegExp, wrap: (exported: any) => void }[]} */
 const CLIENT_FILES = [
   {
@@ -148,6 +164,13 @@ const CLIENT_FILES = [
         const send = () => original(...args);
         return calls.isHeld(own, client, false, send) || send();
       }),
+  },
+  {
+    // Express 4, and the router of Express 5
+    file: /\/(express[^/]*\/lib\/router|node_modules\/router\/lib)\/layer\.js$/,
+    wrap: ({ prototype }) => {
+      for (const name of ['handle_request', 'handleRequest']) wrap(prototype, name, watchLateErrors);
+    },
   },
 ];
 
