@@ -7,9 +7,11 @@
 import { textOfBytes } from '../../base/stored-text.js';
 import type { Finding, FindingKind } from '../../check/calls/finding.js';
 import { actorOf } from '../../check/calls/recorded-call.js';
+import { wordText } from '../../check/calls/word-text.js';
 import { callsIn } from '../search/calls.js';
 import { racedCallIn } from '../search/race.js';
 import { awaitedText, causeOf, struckCallOf } from './causes.js';
+import { lockedJobIn } from './claimed-jobs.js';
 import { exitText } from './exit-text.js';
 import { FailedRun } from './failed-calls.js';
 import { ALSO_WITHOUT } from './finding-list.js';
@@ -43,7 +45,10 @@ export function diagnose(run: Observation, baselines: readonly Observation[]): F
   const dead = neverReloaded(failed) ?? neverReconnected(failed) ?? workerStopped(failed);
   if (dead !== null) return dead;
   const { givenUp } = failed;
-  if (hasHung(run)) return neverResubscribed(failed) ?? neverReturned(failed, givenUp) ?? overtime(failed);
+  if (hasHung(run))
+    return (
+      neverResubscribed(failed) ?? withLockedJob(failed, neverReturned(failed, givenUp) ?? overtime(failed))
+    );
   if (givenUp !== undefined) return passedOn(failed, givenUp, 'failed');
   const lost = neverResubscribed(failed) ?? missedMessage(failed);
   if (lost !== null) return lost;
@@ -94,6 +99,15 @@ function neverReturned(failed: FailedRun, request: Request | undefined): Finding
       };
   const text = `${about.text}: ${exitText(run.end)}`;
   return record.finding({ kind: 'hang', level: 'wrong', text, remedy: about.remedy }, [subjectOf(request)]);
+}
+
+/** A hang proves nothing if the run was stopped before its queue could recover a job. */
+function withLockedJob({ run, endMs }: FailedRun, hang: Finding): Finding {
+  const job = lockedJobIn(run.events);
+  if (job === undefined || job.dueAtMs <= endMs) return hang;
+  const doubt = `a lost reply left a job under the lock ${wordText(job.lock)} for ${job.lockMs / 1000} s, and the run was stopped before a queue would put the job back`;
+  const remedy = `Raise the time limit to over ${Math.ceil((job.dueAtMs - run.beganAtMs) / 1000)} s, or shorten the lock and the interval of the check for stalled jobs`;
+  return { ...hang, doubt, remedy };
 }
 
 /** Describes a run that was stopped, although every call got a result. */

@@ -99,7 +99,7 @@ export class Examiner {
       const lines = [steady, schedule].map(each => (each === 'script' ? each : linesOf(each).join()));
       return lines[0] === lines[1] || steady.length === 0 ? [schedule] : [steady, schedule];
     };
-    const patterns = yield* this.#patterns(about);
+    const patterns = yield* this.#withoutSignals(about, yield* this.#patterns(about));
     for (const finding of patterns) {
       if (hasFailed(run) && LEFT_OPEN.includes(finding.kind)) continue;
       const evidence = { ...about, finding, again: null };
@@ -196,6 +196,19 @@ export class Examiner {
     const baselines = yield* this.#usual(about, BASELINE_RUNS);
     const isUsual = !hasFailed(run) && endsAsUsual(outcomeOf(run), baselines.map(outcomeOf));
     return this.#patternsIn(run, baselines, isUsual);
+  }
+
+  /** A program that also hangs if the element stays in the store does not miss it. Its hang has another cause. */
+  *#withoutSignals(about: Case, patterns: readonly Finding[]): Runs<readonly Finding[]> {
+    const { run, seed, unit } = about;
+    const taken = patterns.find(({ kind, level }) => kind === 'taken-and-lost' && level === 'wrong');
+    if (taken === undefined || !hasHung(run) || !this.#isNew({ ...about, finding: taken, again: null }))
+      return patterns;
+    const write = LostWrite.in(run, yield* this.#usual(about, 1));
+    if (write?.hasTakenNumber !== true) return patterns;
+    const schedule = write.schedules.control;
+    const control = yield* this.#run({ purpose: 'check', schedule, seed, unit, hung: run });
+    return hasHung(control) ? patterns.filter(each => each !== taken) : patterns;
   }
 
   /** The record proves the finding. This only chooses the schedule that repeats it. */
@@ -363,7 +376,8 @@ export class Examiner {
   *#blameLostReply(about: Case, seen: Finding, baselines: readonly Observation[]): Runs<Finding> {
     const { run, seed, unit } = about;
     const write = LostWrite.in(run, baselines);
-    if (write === null || (isPassedOn(seen) && !write.isVisible)) return seen;
+    // A run that was stopped too early has not shown that the program fails.
+    if (write === null || seen.doubt !== undefined || (isPassedOn(seen) && !write.isVisible)) return seen;
     const finding = write.finding(exitText(run.end));
     if (this.#list.covers(this.#list.judge({ ...about, finding, again: null }))) return finding;
     const { withIt, control: schedule } = write.schedules;

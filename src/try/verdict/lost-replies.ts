@@ -14,10 +14,12 @@ import { errorCodeOf, recordedOver } from '../../check/calls/recorded-reply.js';
 import { replyText } from '../../check/calls/reply-text.js';
 import { ordinal } from '../../cluster/chaos/language/ordinal.js';
 import { type FaultSchedule, scheduleOf } from '../schedule.js';
+import { withoutAttempts } from './claimed-jobs.js';
 import { isMove, nameOf, removesElement } from './findings/change.js';
 import { sendsAgain } from './findings/client-library.js';
 import { commandText } from './findings/describe.js';
 import { type Design, designOf } from './findings/designs/designs.js';
+import { isAwaitedMessage } from './findings/designs/queues.js';
 import type { Suspect } from './findings/designs/suspect.js';
 import { isDelivery, isLost, isTaken, type ProgramOperation, shapeOf } from './findings/operation.js';
 import { cureOf, PENDING_ADVICE } from './findings/patterns/sent-twice.js';
@@ -144,6 +146,13 @@ export class LostWrite {
     return record.nextAfter(operation, uses) !== undefined;
   }
 
+  /** Whether it has waited for an element that is only a number, which may be the id of a job or a mere signal. */
+  get hasTakenNumber(): boolean {
+    const { operation } = this;
+    const isWaiting = operation.commands[0]?.command.waiting !== undefined;
+    return isWaiting && isTaken(operation) && !isAwaitedMessage(this.#suspect);
+  }
+
   /** The fault that was aimed at this write, if only client faults have struck. */
   get ownFault(): ClientFault | undefined {
     const { injections, otherFaults = 0 } = this.#run;
@@ -176,7 +185,8 @@ export class LostWrite {
 
   /** Returns the facts that differ from the other runs, without those that a design allows. */
   differencesFrom(others: readonly Observation[]): readonly Fact[] {
-    return this.withoutAllowed(differencesOf(outcomeOf(this.#run), others.map(outcomeOf)));
+    const facts = differencesOf(outcomeOf(this.#run), others.map(outcomeOf));
+    return withoutAttempts(this.withoutAllowed(facts), this.#run.events);
   }
 
   withoutAllowed(facts: readonly Fact[]): readonly Fact[] {

@@ -9,6 +9,7 @@
  */
 import type { Finding } from '../../check/calls/finding.js';
 import { errorCodeOf } from '../../check/calls/recorded-reply.js';
+import { withoutAttempts } from './claimed-jobs.js';
 import { FailedRun } from './failed-calls.js';
 import { nameOf } from './findings/change.js';
 import { commandText } from './findings/describe.js';
@@ -112,7 +113,8 @@ function dataFacts(run: Observation, baselines: readonly Observation[]): readonl
   const facts = [...differencesOf(outcome, usual), ...additionsOf(outcome, usual)].filter(
     fact => keyFormIn(fact) !== null,
   );
-  return facts.length === 0 ? facts : (LostWrite.in(run, baselines)?.withoutAllowed(facts) ?? facts);
+  if (facts.length === 0) return facts;
+  return withoutAttempts(LostWrite.in(run, baselines)?.withoutAllowed(facts) ?? facts, run.events);
 }
 
 /** Returns the writes after the failed call that no run without faults has as often. */

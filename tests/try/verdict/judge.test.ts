@@ -623,6 +623,82 @@ test('a retry may repeat a harmless write or the count of a limiter, and may cha
   }
 });
 
+/** Calls a script of a job queue. `Recording` splits at spaces. */
+const queueScript = (...calls: readonly string[]): string =>
+  `eval ${calls.map(call => `redis.call('${call.replaceAll(' ', "','")}')`).join(';')} 0`;
+const takeJob = (lockMs: number): string =>
+  queueScript('rpoplpush wait active', 'hincrby job:ann starts 1', `set job:ann:lock 1 px ${lockMs}`);
+const putBack = (...more: readonly string[]): string =>
+  queueScript('lmove active wait right right', 'hincrby job:ann stalls 1', 'xadd events * job ann', ...more);
+const NIL = { told: '(nil)' };
+const LOST_EVAL = 'break before reply of next eval';
+
+test('the attempts that a queue notes for a job that it has put back are no finding, but other data is', () => {
+  const verdictOf = (...recovery: readonly string[]): string =>
+    judged(
+      faults => {
+        const recording = new Recording().call(0, 'lpush wait ann', ONE);
+        recording.call(0, 'hset owes bob 5', ONE).call(0, 'lpush wait eve', { told: '(integer) 2' });
+        recording
+          .call(0, 'hset job:ann name mail', ONE)
+          .call(0, 'xadd events 1-1 job ann', { told: '"1-1"' });
+        if (faults !== '') {
+          const outcome = faults === `clients ${LOST_EVAL}` ? 'done' : 'not-executed';
+          recording.lost(10, takeJob(50), { outcome }).closed(10, 1).opened(20, 2);
+          for (const line of outcome === 'done' ? recovery : [])
+            recording.call(100, line, { connection: 2, ...NIL });
+        }
+        return [recording.call(110, takeJob(50), { connection: faults === '' ? 1 : 2, ...NIL })];
+      },
+      [LOST_EVAL],
+    ).verdict;
+  assert.is(verdictOf(putBack()), 'pass');
+  assert.is.not(verdictOf(putBack('hincrby owes bob 5')), 'pass');
+  assert.is.not(verdictOf(putBack('lpush wait bob')), 'pass');
+});
+
+test('a hang is undecided if the run was stopped before a queue would recover its locked job', () => {
+  const hanging = (lockMs: number) =>
+    judged(
+      faults => {
+        const recording = new Recording().call(0, 'lpush wait ann', ONE);
+        if (faults === '') return [recording.call(10, takeJob(lockMs), NIL)];
+        const isExecuted = faults.includes('before reply');
+        recording.lost(10, takeJob(lockMs), { outcome: isExecuted ? 'done' : 'not-executed' });
+        recording
+          .closed(10, 1)
+          .opened(20, 2)
+          .call(30, 'llen wait', { connection: 2, ...ONE });
+        return [recording, isExecuted ? HUNG : {}];
+      },
+      [LOST_EVAL],
+    );
+  const { verdict, doubt, first } = hanging(90_000);
+  assert.is(verdict, 'undecided');
+  assert.match(doubt ?? '', 'under the lock job:ann:lock for 90 s');
+  assert.match(first?.remedy ?? '', 'Raise the time limit to over 181 s');
+  assert.is(hanging(30_000).verdict, 'fail');
+});
+
+test('a lost number is not blamed for a hang that also occurs if it stays in the store', () => {
+  const kindsOf = (element: string, alwaysHangs: boolean) =>
+    judged(
+      faults => {
+        const recording = new Recording().call(0, `lpush jobs ${element}`, ONE);
+        if (faults === '') return [recording.call(10, 'brpop jobs 1', { told: `["jobs", "${element}"]` })];
+        const isExecuted = faults.includes('before reply');
+        recording.lost(10, 'brpop jobs 1', { outcome: isExecuted ? 'done' : 'not-executed' }).closed(10, 1);
+        recording.opened(20, 2).call(30, 'brpop jobs 1', { connection: 2, ...NIL });
+        return [recording, isExecuted || alwaysHangs ? HUNG : {}];
+      },
+      ['break before reply of next brpop'],
+    ).kinds;
+  assert.equal(
+    [kindsOf('0', true), kindsOf('7', false), kindsOf('mail', true)],
+    [['fail hang'], ['fail taken-and-lost'], ['fail taken-and-lost']],
+  );
+});
+
 test('data under another id is no finding if a lost reply has skipped an id', () => {
   const draw = retrying('incr ids', '(integer) 1', '(integer) 2');
   const program: Program = faults => [

@@ -24,7 +24,7 @@ export interface ExploreOptions {
   readonly strict?: boolean;
   /** Ends the search at the first failure. Default: the search goes on, and the error lists all findings. */
   readonly bail?: boolean;
-  /** Real time after which a run counts as hung, beyond the time for which a fault holds a call; default 10 s. */
+  /** Real time after which a run counts as hung, beyond the time for which a fault holds a call. Default: 10 s, and longer while a job queue recovers a locked job. */
   readonly timeoutMs?: number;
 }
 
@@ -104,7 +104,16 @@ export async function explore(
     `timeoutMs: expected up to a day; found ${timeoutMs}`,
   );
   const errors = new Map<number, unknown>();
-  let state = await thread.call('beginExploring', { faults, runs, schedule, accept, strict, bail });
+  const hasTimeout = options.timeoutMs !== undefined;
+  let state = await thread.call('beginExploring', {
+    faults,
+    runs,
+    schedule,
+    accept,
+    strict,
+    bail,
+    hasTimeout,
+  });
   let run = 0;
   const hooks = watchClients?.();
   try {

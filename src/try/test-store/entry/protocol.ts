@@ -72,6 +72,8 @@ export interface ExploreSpec {
   readonly accept: readonly string[];
   readonly strict: boolean;
   readonly bail: boolean;
+  /** Whether the test has chosen the time limit of a run. */
+  readonly hasTimeout: boolean;
 }
 
 export interface ExploreFinding extends Finding {

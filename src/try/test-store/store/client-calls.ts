@@ -49,7 +49,7 @@ export abstract class ClientCalls {
   }
 
   waitForRun(limitMs: number): Promise<RunNews> {
-    return this.#wait.next(limitMs);
+    return this.#wait.next(limitMs, async () => (await this.#exploration?.extraMs()) ?? 0);
   }
 
   async endRun(end: BodyEnd, notes: readonly HookNote[]): Promise<ExploreState> {

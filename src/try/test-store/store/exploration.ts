@@ -5,24 +5,31 @@
  */
 
 import { setTimeout as sleep } from 'node:timers/promises';
+import { wordText } from '../../../check/calls/word-text.js';
 import { ControlError } from '../../../cluster/rpc/control-error.js';
 import { type HookNote, holdsIn } from '../../hook-notes.js';
 import { scheduleOf } from '../../schedule.js';
 import { DATA_FAULTS, FAULT_KINDS, type FaultKind, USUAL_FAULTS } from '../../search/fault-kinds.js';
 import { Search } from '../../search/search.js';
 import { acceptanceOf } from '../../verdict/acceptance.js';
+import { lockedJobIn } from '../../verdict/claimed-jobs.js';
 import { expiringKeysIn } from '../../verdict/findings/expiry.js';
-import { Judge } from '../../verdict/judge.js';
+import { Judge, type Plan } from '../../verdict/judge.js';
 import { hasFailed, type Observation, type RunEnd, type RunRequest, type Runs } from '../../verdict/run.js';
 import type { BodyEnd, ExploreSpec, ExploreState } from '../entry/protocol.js';
 import { longestPauseMs } from './early-release.js';
 import { stateOf } from './explore-result.js';
 import { ExploredRun, type ExploredStore, NO_CRASH } from './explored-run.js';
 import { Reconnects } from './reconnects.js';
+import { report } from './report.js';
 
 /** The first run may differ from all later ones, for example because a client sends each script once as text. */
 const BASELINE_RUNS = 2;
 const LONGEST_REST_MS = 1_000;
+/** A job under a longer lock is not waited for. The verdict is undecided then. */
+const LONGEST_LOCK_MS = 60_000;
+/** Time for the queue to run a job that it has put back. */
+const RECOVERY_MARGIN_MS = 5_000;
 
 function refuse(text: string): never {
   throw new ControlError('bad-value', text);
@@ -62,6 +69,8 @@ export class Exploration {
   /** The number of each run, from 1 on. */
   readonly #numbers = new WeakMap<RunEnd, number>();
   #started = 0;
+  /** Whether the current attempt has needed `extraMs`. */
+  #hasWaited = false;
   #baseline: Observation | null = null;
   #run: ExploredRun;
   /** The connections at the start of the run. */
@@ -106,6 +115,19 @@ export class Exploration {
     return this.#proceed(this.#runs.next(run));
   }
 
+  /** Returns the time that a run needs beyond the default limit, because a queue has yet to recover a job. */
+  async extraMs(): Promise<number> {
+    const job = this.#spec.hasTimeout ? undefined : lockedJobIn([...(await this.#store.clients.calls())]);
+    if (job === undefined || job.lockMs > LONGEST_LOCK_MS) return 0;
+    const ms = job.dueAtMs + RECOVERY_MARGIN_MS - Date.now();
+    if (ms <= 0) return 0;
+    this.#hasWaited = true;
+    report(
+      `explore waits up to ${Math.ceil(ms / 1000)} s more for the job under the lock ${wordText(job.lock)}. To save this time, shorten the lock and the interval of the check for stalled jobs`,
+    );
+    return ms;
+  }
+
   *#explore(): Runs<ExploreState> {
     const [judge, { schedule, faults }] = [this.#judge, this.#spec];
     for (let count = 1; this.#baseline === null; count++) {
@@ -123,7 +145,7 @@ export class Exploration {
       isShared: this.#store.login === null,
       isOwn: () => true,
     });
-    yield* schedule === null ? judge.search(search) : judge.replay(scheduleOf(schedule));
+    yield* schedule === null ? judge.search(this.#planOf(search)) : judge.replay(scheduleOf(schedule));
     // These runs take seconds, so only a function that asks for `delay` gets them.
     if (schedule === null && faults?.includes('delay') === true) yield* judge.probeLateReplies();
     return stateOf(
@@ -132,6 +154,18 @@ export class Exploration {
       schedule !== null,
       ({ end }) => this.#numbers.get(end) ?? 0,
     );
+  }
+
+  /** Plans no further faults on top of an attempt that has needed extra time, because each of them would need it again. */
+  #planOf(search: Search): Plan {
+    return {
+      next: () => search.next(),
+      noteTime: (attempt, ms) => search.noteTime(attempt, ms),
+      report: (attempt, result) => {
+        search.report(attempt, this.#hasWaited ? { ...result, events: [] } : result);
+        this.#hasWaited = false;
+      },
+    };
   }
 
   /** Resets the store and sets the faults of the next run. */

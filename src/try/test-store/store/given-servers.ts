@@ -3,7 +3,6 @@
  *
  * @module
  */
-import { writeSync } from 'node:fs';
 import { parseRedisUrl } from '../../../base/addresses/redis-url.js';
 import { credentialsFor } from '../../../base/console/store-credentials.js';
 import { ControlError } from '../../../cluster/rpc/control-error.js';
@@ -12,12 +11,9 @@ import { readSource } from '../../proxy/source/read-source.js';
 import type { SourceData } from '../../proxy/source/source-data.js';
 import { databaseIn } from '../../proxy/target-options.js';
 import type { StoreSpec } from '../entry/protocol.js';
+import { report } from './report.js';
 
-const STANDARD_ERROR = 2;
 const PROGRESS_EVERY_MS = 2_000;
-
-/** A test runner may hide the streams of this thread, but not the descriptor. */
-export const report = (text: string): void => void writeSync(STANDARD_ERROR, `raftkv: ${text}\n`);
 
 /** @throws ControlError `bad-value` */
 export function serverAt(option: 'target' | 'from', url: string): TargetServer {

@@ -13,10 +13,15 @@ export class RunWait {
   #answer: ((news: RunNews) => void) | null = null;
   #onCall = (): void => {};
 
-  next(limitMs: number): Promise<RunNews> {
+  /** @param extraMs asked once, when the time is up; returns how much longer the run may take */
+  next(limitMs: number, extraMs: () => Promise<number>): Promise<RunNews> {
     if (this.#timer === null) {
       this.#isOver = false;
-      this.#timer = setTimeout(() => this.#finish(), limitMs);
+      const extend = (ms: number): void => {
+        if (this.#timer === timer) this.#timer = setTimeout(() => this.#finish(), ms);
+      };
+      const timer = setTimeout(() => void extraMs().then(extend, () => extend(0)), limitMs);
+      this.#timer = timer;
     }
     this.#onCall();
     return this.#isOver ? Promise.resolve('over') : new Promise(resolve => (this.#answer = resolve));

@@ -14,7 +14,8 @@ import type { ServerChoice } from '../../proxy/target-spec.js';
 import type { Started, StoreApi, StoreSpec } from '../entry/protocol.js';
 import { ClientCalls, type Execute } from './client-calls.js';
 import type { StoreReach } from './explored-run.js';
-import { report, serverAt, sourceOf } from './given-servers.js';
+import { serverAt, sourceOf } from './given-servers.js';
+import { report } from './report.js';
 
 interface Running {
   readonly runtime: TargetRuntime;

@@ -20,6 +20,7 @@ import type { PrivateCopy } from '../../proxy/source/private-copy.js';
 import type { Started, StoreApi, StoreSpec } from '../entry/protocol.js';
 import { ClientCalls, type Execute } from './client-calls.js';
 import type { StoreReach } from './explored-run.js';
+import { report } from './report.js';
 
 const FAILOVER_NODES = 3;
 /** Timeout for a leader or for all nodes. It is long because the machine may be busy. */
@@ -63,7 +64,7 @@ export class TestStore extends ClientCalls implements StoreApi {
     for (let node = 0; port !== 0 && node < this.#nodes; node++)
       await checkNobodyAccepts('127.0.0.1', port + node);
     if (from !== null) {
-      const [{ report, sourceOf }, { PrivateCopy }] = await Promise.all([
+      const [{ sourceOf }, { PrivateCopy }] = await Promise.all([
         import('./given-servers.js'),
         import('../../proxy/source/private-copy.js'),
       ]);

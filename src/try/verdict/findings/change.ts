@@ -30,22 +30,31 @@ export const removesElement = ({ before, after }: KeyChange): boolean => sizeOf(
 /** Collections with more elements are not compared element by element. */
 const MAX_COMPARED = 10_000;
 
-/**
- * True if an element has moved from one collection to another. Such an operation has taken up existing work instead of
- * adding more.
- */
-export function isMove(changes: readonly KeyChange[]): boolean {
-  const differences = changes.map(({ before, after }) => {
-    const [was, is] = [elementsOf(before), elementsOf(after)];
+interface Move {
+  readonly element: string;
+  readonly from: KeyChange;
+  readonly to: KeyChange;
+}
+
+/** Returns the elements that have moved from one collection to another. */
+export function movesIn(changes: readonly KeyChange[]): readonly Move[] {
+  const differences = changes.map(change => {
+    const [was, is] = [elementsOf(change.before), elementsOf(change.after)];
     return {
+      change,
       left: [...was].filter(element => !is.has(element)),
       came: new Set([...is].filter(element => !was.has(element))),
     };
   });
-  return differences.some((one, at) =>
-    one.left.some(element => differences.some(({ came }, place) => place !== at && came.has(element))),
+  return differences.flatMap(({ change: from, left }) =>
+    left.flatMap(element =>
+      differences.flatMap(({ change: to, came }) => (came.has(element) ? [{ element, from, to }] : [])),
+    ),
   );
 }
+
+/** True if an element has moved. Such an operation has taken up existing work instead of adding more. */
+export const isMove = (changes: readonly KeyChange[]): boolean => movesIn(changes).length > 0;
 
 const elementsOf = (value: Value | null): ReadonlySet<string> =>
   new Set(value === null || typeof value === 'string' || value.size > MAX_COMPARED ? [] : value.texts());

@@ -1,0 +1,69 @@
+/**
+ * Recognises how a job queue recovers a job whose worker has lost it: the job stays in the store under a lock, and a periodic check
+ * puts it back.
+ *
+ * @module
+ */
+import type { RecordedEvent } from '../../check/calls/recorded-call.js';
+import { isMove, type KeyChange, movesIn, nameOf } from './findings/change.js';
+import { isLost, operationsIn, type ProgramOperation } from './findings/operation.js';
+import { replay } from './findings/replay.js';
+import { settleUnknown } from './findings/unknown-outcomes.js';
+import { type Fact, keyOf } from './outcome.js';
+
+/** Number of writes to examine. Each one needs a copy of the keys that it changes. */
+const MAX_WRITES = 500;
+/** One check marks the job, and the next one puts it back. Queues check about as often as a lock lasts. */
+const LOCKS_TO_RECOVER = 2;
+
+/** Returns the changes of the chosen writes, in the order of their execution. */
+function changesOf(events: readonly RecordedEvent[], isChosen: (write: ProgramOperation) => boolean) {
+  const operations = operationsIn(settleUnknown(events));
+  const effects = new Set(operations.filter(each => each.isWrite && isChosen(each)).slice(0, MAX_WRITES));
+  return effects.size === 0 ? [] : [...replay(operations, { effects, reads: new Map() })];
+}
+
+function isNoteOn(job: string, { key, after }: KeyChange): boolean {
+  const type = typeof after === 'string' ? 'string' : after?.type;
+  return type === 'stream' || (key.includes(job) && (type === 'hash' || type === 'string'));
+}
+
+/**
+ * Drops the facts about what a queue notes when it puts a job back, such as the number of attempts in the job's own key, or an event.
+ * The lists of the queue still count, and so does all that the job itself has written.
+ */
+export function withoutAttempts(facts: readonly Fact[], events: readonly RecordedEvent[]): readonly Fact[] {
+  if (facts.every(fact => keyOf(fact) === null)) return facts;
+  const left = new Set<string>();
+  const notes = new Set<string | null>();
+  for (const [, { changes }] of changesOf(events, () => true)) {
+    const moves = movesIn(changes);
+    for (const { element, to } of moves) {
+      if (!left.has(JSON.stringify([element, nameOf(to)]))) continue;
+      for (const change of changes) if (isNoteOn(element, change)) notes.add(nameOf(change));
+    }
+    for (const { element, from } of moves) left.add(JSON.stringify([element, nameOf(from)]));
+  }
+  return facts.filter(fact => !notes.has(keyOf(fact)));
+}
+
+export interface LockedJob {
+  readonly lock: string;
+  readonly lockMs: number;
+  /** Time since the epoch by which a queue has usually put the job back. */
+  readonly dueAtMs: number;
+}
+
+/** Returns the last job that a write has claimed and locked, without a reply to its worker. */
+export function lockedJobIn(events: readonly RecordedEvent[]): LockedJob | undefined {
+  return changesOf(events, isLost)
+    .filter(([, { changes }]) => isMove(changes))
+    .flatMap(([{ call }, { changes }]) =>
+      changes.flatMap(({ key: lock, before, expiresInMs: lockMs }) =>
+        before === null && lockMs !== null
+          ? [{ lock, lockMs, dueAtMs: call.atMs + LOCKS_TO_RECOVER * lockMs }]
+          : [],
+      ),
+    )
+    .at(-1);
+}
