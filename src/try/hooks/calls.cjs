@@ -46,6 +46,9 @@ let entered = null;
 /** @type {{ call: import('./contexts.cjs').Call, client: any }[]} the last calls of this run that the library has taken */
 let recent = [];
 
+/** The line that has handed the running task to a pool. */
+let waitingLine = {};
+
 /** Returns the innermost line of the program's own code. */
 function sourceLine() {
   if (state.tracesLeft-- <= 0) return {};
@@ -85,6 +88,7 @@ function make(words) {
   contexts.enter(entered);
   if (context.request !== null) context.request.seen = { ...entered, awaited: call };
   const about = {
+    ...waitingLine,
     ...sourceLine(),
     ...scriptOf(words),
     ...(sibling === undefined ? {} : { sibling: idOf(sibling) }),
@@ -92,6 +96,26 @@ function make(words) {
   };
   const texts = words.slice(0, WORDS).map(word => bytesOf(word).toString('latin1', 0, WORD_BYTES));
   return { call, context, words: texts, about };
+}
+
+/**
+ * Returns a task whose calls belong to the request and the line that are current now. A pool runs it later, for whoever frees a client.
+ *
+ * @param {(client: unknown) => unknown} task
+ */
+function bindTask(task) {
+  const [context, line] = [contexts.current(), sourceLine()];
+  return (/** @type {unknown} */ client) => {
+    const outer = contexts.current();
+    contexts.enter(context);
+    waitingLine = line;
+    try {
+      return task(client);
+    } finally {
+      waitingLine = {};
+      contexts.enter(outer);
+    }
+  };
 }
 
 /** @param {{ id: number }} callOrRequest */
@@ -162,4 +186,4 @@ const awaitedCall = () =>
   recent.find(({ call, client }) => !call.isAnswered && (client.status === 'ready' || client.ready === true))
     ?.call;
 
-module.exports = { arm, awaitedCall, isHeld, make, noteResponse, state };
+module.exports = { arm, awaitedCall, bindTask, isHeld, make, noteResponse, state };

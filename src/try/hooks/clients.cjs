@@ -150,6 +150,13 @@ const CLIENT_FILES = [
     },
   },
   {
+    file: /\/@redis\/client\/dist\/lib\/client\/pool\.js$/,
+    wrap: exported =>
+      wrap(exported.RedisClientPool?.prototype, 'execute', (pool, [task, ...rest], original) =>
+        original(pool.idleClients === 0 ? calls.bindTask(task) : task, ...rest),
+      ),
+  },
+  {
     // node-redis 3
     file: /\/node_modules\/redis\/index\.js$/,
     wrap: exported =>

@@ -7,6 +7,7 @@ import { spawnSync } from 'node:child_process';
 import { mock } from 'node:test';
 import { Redis } from 'ioredis';
 import { startRedis } from 'raftkv-tui/test';
+import { createClientPool } from 'redis';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { shippedFile } from '../../../src/base/config/load-config.js';
@@ -23,6 +24,22 @@ test('races are found on one connection of ioredis, of node-redis and of its poo
     ['fail', 'fail', 'fail', 'pass'],
     `${stdout}${stderr}`,
   );
+});
+
+test('a call that waits for a client of a pool keeps its source line', async () => {
+  const server = await startRedis({ keepAlive: true });
+  const pool = createClientPool({ url: server.url }, { maximum: 1 }).on('error', () => {});
+  await pool.connect();
+  try {
+    const body = async (): Promise<void> => {
+      await Promise.all([pool.get('a'), pool.get('b')]);
+    };
+    const { findings } = await server.explore(body, { schedule: ['clients error LOADING of 2nd get'] });
+    assert.match(findings[0]?.calls[0]?.source ?? '', /shared-client\.test\.[jt]s:\d+$/);
+  } finally {
+    pool.destroy();
+    await server.stop();
+  }
 });
 
 test('fake timers that keep the client from reconnecting are named, and are no hang', async () => {
