@@ -46,6 +46,35 @@ test('of the calls that a hook holds in several processes, the one with a confli
   ]);
 });
 
+test('requests that overlap without a held call get a column each, for the key of the finding', () => {
+  const [other, none] = [{ connection: 2 }, { told: '(nil)' }];
+  const recording = new Recording();
+  for (const key of ['page', 'sum']) {
+    recording.call(0, `get ${key}`, none).call(0, `get ${key}`, { ...other, ...none });
+    recording.call(5, `set ${key} 1`).call(5, `set ${key} 2`, other);
+  }
+  const run = { events: recording.events, injections: [] };
+  assert.equal(cellsOf(raceIn(run, 'lost-update', 'sum')), [
+    'connection 1 │ connection 2',
+    'GET sum → (nil) │',
+    '│ GET sum → (nil)',
+    'SET sum 1 → OK │',
+    '│ SET sum 2 → OK',
+  ]);
+  assert.equal(raceIn(run, 'sent-twice', 'sum'), []);
+});
+
+test('requests do not overlap if they take turns, read again, or write with a script', () => {
+  const other = { connection: 2 };
+  const interrupted = (): Recording => new Recording().call(0, 'get sum').call(1, 'set sum 1', other);
+  for (const { events } of [
+    new Recording().call(0, 'get sum').call(1, 'set sum 1').call(2, 'get sum', other).call(3, 'set sum 2', other),
+    interrupted().call(2, 'get sum').call(3, 'set sum 2'),
+    interrupted().call(2, 'eval script 1 sum'),
+  ])
+    assert.equal(raceIn({ events, injections: [] }, 'race'), []);
+});
+
 test('a call that waits while another fault takes effect has not raced', () => {
   const injections = faultsOf('cause outage at next set');
   assert.equal(raceIn({ events: HELD_TWICE, injections }, 'check-failed'), []);

@@ -8,6 +8,7 @@ import type { FindingKind } from '../../check/calls/finding.js';
 import { actorOf, type RecordedEvent } from '../../check/calls/recorded-call.js';
 import { wordText } from '../../check/calls/word-text.js';
 import { callsIn, lacksScript, type ProgramCall, sharesKey } from './calls.js';
+import { overlapsIn } from './overlap.js';
 
 const CALLS_BEFORE = 2;
 const MAX_BETWEEN = 6;
@@ -64,17 +65,19 @@ export function racedCallIn(
   return raced.findLast(isOvertaken) ?? raced.at(-1) ?? held.findLast(isOvertaken);
 }
 
-/** Returns the lines of the table; none if no call of another client came while a call or a reply was on its way. */
+/** Returns the lines of the table; none if no call of another client came between the calls of one, or while a reply was on its way. */
 export function raceIn(
   {
     events,
     injections: faults,
   }: { readonly events: readonly RecordedEvent[]; readonly injections: readonly ClientFault[] },
   kind: FindingKind,
+  key?: string,
 ): readonly string[] {
   const calls = callsIn(events);
   const held = racedCallIn(calls, faults);
   if (held !== undefined) return heldCallTable(held, calls);
+  if (kind === 'lost-update' || kind === 'race') return overlapTable(calls, key);
   // Any other kind names a cause of its own, such as a reply that has reached the wrong call.
   return kind === 'check-failed' || kind === 'hang' ? lateReplyTable(calls, faults) : [];
 }
@@ -83,6 +86,19 @@ type Row = readonly [call: ProgramCall, text?: string];
 
 const commandOf = ({ transaction, main }: ProgramCall): string =>
   transaction === null ? main.name.toUpperCase() : 'EXEC';
+
+function overlapTable(calls: readonly ProgramCall[], key?: string): readonly string[] {
+  const overlap = overlapsIn(calls).find(({ write }) => key === undefined || write.keys.includes(key));
+  if (overlap === undefined) return [];
+  const { read, other, write } = overlap;
+  const before = previousOf(other, calls);
+  const shown = [read, other, write, ...(before !== undefined && sharesKey(before, write) ? [before] : [])];
+  const inOrder = calls.filter(call => shown.includes(call));
+  return tableOf(
+    inOrder,
+    inOrder.map(call => [call]),
+  );
+}
 
 /** Shows the writes of others that have outdated a reply before it arrived. */
 function lateReplyTable(calls: readonly ProgramCall[], faults: readonly ClientFault[]): readonly string[] {

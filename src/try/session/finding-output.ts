@@ -79,7 +79,7 @@ export class FindingOutput {
       faults: schedule === 'script' ? [...run.faults.values()] : linesOf(schedule),
       script: isOpen(entry) ? this.#save(entry) : null,
       again,
-      race: isOpen(entry) ? raceIn(run, finding.kind) : [],
+      race: isOpen(entry) ? raceIn(run, finding.kind, finding.calls[0]?.keys[0]) : [],
       accept: acceptanceText(acceptance),
     };
   }

@@ -7,6 +7,7 @@
 import type { Finding } from '../../check/calls/finding.js';
 import { linesOf } from '../schedule.js';
 import type { Coverage } from '../search/coverage.js';
+import { raceIn } from '../search/race.js';
 import type { SuiteSummary } from '../suite/suite-search.js';
 import type { Trial } from '../trial.js';
 import { causesIn } from '../verdict/causes.js';
@@ -153,7 +154,7 @@ export function resultOf({
     failedSites: sitesOf(judged.findings),
     missed: about.coverage === null ? (last?.trial.missed ?? []) : [],
     causes: shown === undefined ? [] : causesIn(struckIn(shown), shown.events),
-    race: first?.race ?? [],
+    race: first?.race ?? (broken !== null && last === null ? raceIn(broken.trial, 'race') : []),
     runs: judged.runs,
     seed: last?.seed ?? null,
     unsteady: judged.findings.filter(isUnsteady).map(({ finding, seed }) => `seed ${seed}: ${finding.text}`),

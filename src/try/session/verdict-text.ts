@@ -53,8 +53,8 @@ export function fullText(finding: TryFinding, output = ''): string {
 /** For a finding whose cause and advice were printed before. */
 export const shortText = (finding: TryFinding): string => `${markOf(finding)} ${finding.text}.\n`;
 
-/** Returns what was not printed during the search: the risks, and the output of a program that fails without faults. */
-export function restText({ findings, output, seed }: TryResult): string {
+/** Returns what was not printed during the search: the risks, and the output and the race of a program that fails without faults. */
+export function restText({ findings, output, seed, race }: TryResult): string {
   const groups = new Map<string, TryFinding[]>();
   for (const finding of findings.filter(({ status }) => status === 'risk')) {
     const id = [finding.kind, finding.calls[0]?.names[0], finding.remedy].join(' ');
@@ -65,7 +65,8 @@ export function restText({ findings, output, seed }: TryResult): string {
     return first === undefined ? [] : [`${fullText(first)}${more}\n`];
   });
   const rest = groups.size > MAX_RISKS ? `… and ${groups.size - MAX_RISKS} more kinds of risks\n\n` : '';
-  return `${seed === null ? outputText(output) : ''}${risks.join('')}${rest}`;
+  const raced = race.length === 0 ? '' : `Two clients raced, which may be the cause:\n${indented(race.join('\n'))}\n\n`;
+  return `${seed === null ? `${outputText(output)}${raced}` : ''}${risks.join('')}${rest}`;
 }
 
 /** Returns all that `try` prints. */

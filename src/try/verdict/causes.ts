@@ -24,6 +24,7 @@ const CONFIRM =
   'Confirm a write that must not be lost with WAIT 1, and check the reply: a store without a replica replies 0';
 const EXPIRY = 'A key with a TTL can end between any two calls';
 const TIME_OUT = 'Give each call a timeout, and reconnect after it';
+export const MAKE_ATOMIC = 'Make the calls that belong together atomic, with a script or with WATCH and MULTI';
 const RETRY = 'Retry the command after a pause: it was not executed';
 const CHECK_OUTCOME = 'After a lost reply, check whether the command was executed';
 
@@ -79,7 +80,7 @@ export function causeOf(effect: ClientEffect): Cause {
     case 'hold':
       return {
         text: call => `${call} was slow to reach the store`,
-        advice: 'Make the calls that belong together atomic, with a script or with WATCH and MULTI',
+        advice: MAKE_ATOMIC,
       };
     case 'delay':
     case 'slow':

@@ -9,8 +9,9 @@ import type { Finding, FindingKind } from '../../check/calls/finding.js';
 import { actorOf } from '../../check/calls/recorded-call.js';
 import { wordText } from '../../check/calls/word-text.js';
 import { callsIn } from '../search/calls.js';
+import { overlapsIn } from '../search/overlap.js';
 import { racedCallIn } from '../search/race.js';
-import { awaitedText, causeOf, struckCallOf } from './causes.js';
+import { awaitedText, causeOf, MAKE_ATOMIC, struckCallOf } from './causes.js';
 import { lockedJobIn } from './claimed-jobs.js';
 import { exitText } from './exit-text.js';
 import { FailedRun } from './failed-calls.js';
@@ -55,7 +56,7 @@ export function diagnose(run: Observation, baselines: readonly Observation[]): F
   const { timedOut } = failed;
   if (timedOut !== undefined) return passedOn(failed, timedOut, 'took too long');
   const finding = unexplained(failed);
-  if (!failed.hasUnsentCall) return finding;
+  if (!failed.hasUnsentCall) return finding.kind === 'check-failed' ? (overlapped(failed) ?? finding) : finding;
   return { ...finding, kind: 'error-passed-on', level: 'risk', remedy: PASSED_ON };
 }
 
@@ -116,6 +117,20 @@ function overtime(failed: FailedRun): Finding {
     ({ end }) => failed.run.end.elapsedMs < MIN_HANG_FACTOR * end.elapsedMs,
   );
   return { ...unexplained(failed), ...(isTight ? { doubt: TIGHT_LIMIT } : {}) };
+}
+
+/** A fault that breaks connections makes requests wait, and they go on together. A late reply has an explanation of its own. */
+function overlapped({ record, run, requests, baselines, broken }: FailedRun): Finding | null {
+  const isUsual = baselines.some(({ events }) => overlapsIn(callsIn(events)).length > 0);
+  if (isUsual || broken.size === 0 || !run.isRecordComplete) return null;
+  const [overlap] = overlapsIn(callsIn(run.events));
+  const [read, other, write] = [overlap?.read, overlap?.other, overlap?.write].map(each =>
+    requests.find(({ call }) => call === each?.event),
+  );
+  if (read === undefined || other === undefined || write === undefined) return null;
+  const text = `Requests overlapped after a connection broke. ${requestText(write)} followed ${requestText(read)}, but another client had sent ${requestText(other)} in between: ${exitText(run.end)}`;
+  const about = { kind: 'race', level: 'wrong', text, remedy: MAKE_ATOMIC } as const;
+  return record.finding(about, [write, read, other].map(subjectOf));
 }
 
 /** Every call got a result, so only the fault itself explains the failure. */

@@ -623,6 +623,24 @@ test('a retry may repeat a harmless write or the count of a limiter, and may cha
   }
 });
 
+test('requests that overlap only after a reconnect have raced', () => {
+  const kindsOf = (overlapsAnyway: boolean) =>
+    judged(
+      faults => {
+        const recording = new Recording().call(0, 'get price');
+        if (faults !== '') recording.closed(1, 1).opened(2, 2).opened(2, 3);
+        const turns = faults !== '' || overlapsAnyway ? ['get 2', 'get 3', 'set 2', 'set 3'] : ['get 2', 'set 2', 'get 3', 'set 3'];
+        for (const turn of turns) {
+          const line = turn.startsWith('get') ? 'hget account sum' : 'hset account sum 10';
+          recording.call(10, line, { connection: Number(turn.at(-1)), ...ONE });
+        }
+        return [recording, faults === '' ? {} : FAILED];
+      },
+      ['cause break-others at next hget'],
+    ).kinds;
+  assert.equal([kindsOf(false), kindsOf(true)], [['fail race'], ['fail check-failed']]);
+});
+
 /** Calls a script of a job queue. `Recording` splits at spaces. */
 const queueScript = (...calls: readonly string[]): string =>
   `eval ${calls.map(call => `redis.call('${call.replaceAll(' ', "','")}')`).join(';')} 0`;

@@ -22,7 +22,7 @@ function findingOf({ finding, status, schedule, acceptance }: JudgedFinding): Ex
 
 function explanationOf(entry: JudgedFinding, isFirst: boolean): string {
   const { kind, text, remedy, doubt, status, schedule, accept } = findingOf(entry);
-  const race = isFirst ? raceIn(entry.run, entry.finding.kind) : [];
+  const race = isFirst ? raceIn(entry.run, kind, entry.finding.calls[0]?.keys[0]) : [];
   const { text: end } = entry.run.end;
   return [
     `${KIND_TITLES[kind]}${entry.site === null ? '' : ` after a fault at ${entry.site.label}`}`,

@@ -562,6 +562,19 @@ test('two clients that both find nothing do the same work twice, unless the stor
   assert.equal(kinds(paying(true, 'set paid:7 1', 'rpush payments order-7')), [], 'no run without faults');
 });
 
+test('an update is also lost if both writes share a log entry, or a connection to another server', () => {
+  const depositing = (change: (at: number) => object): Recording => {
+    const recording = new Recording();
+    for (const line of ['get sum', 'set sum 10'])
+      for (let count = 0; count < 3; count++)
+        recording.call(line === 'get sum' ? 0 : 10, line, line === 'get sum' ? { told: '(nil)' } : {});
+    for (const [at, event] of recording.events.entries()) Object.assign(event, change(at % 3));
+    return recording;
+  };
+  assert.equal(kinds(depositing(at => ({ connection: at, index: 5 }))), ['lost-update wrong']);
+  assert.equal(kinds(depositing(at => ({ request: `request ${at}`, index: undefined }))), ['lost-update wrong']);
+});
+
 test('a number inside a text is counted like one alone, and a time is no count', () => {
   const counting = (textOf: (turn: number) => string) => {
     const recording = new Recording();

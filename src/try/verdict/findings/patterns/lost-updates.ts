@@ -112,30 +112,34 @@ function isCollected(steps: readonly Step[]): boolean {
 
 /**
  * True if one operation was executed before the other, according to their log indexes. If an index is unknown, the
- * first reply must have arrived before the second command was sent.
+ * first reply must have arrived before the second command was sent. The commands of one connection, or of one log entry,
+ * run in the order of their arrival.
  */
-const isBefore = ({ call: one }: ProgramOperation, { call: other }: ProgramOperation): boolean =>
-  one.index !== undefined && other.index !== undefined
-    ? one.index < other.index
-    : (one.toldAtMs ?? Number.POSITIVE_INFINITY) <= other.atMs;
+function isBefore(first: ProgramOperation, second: ProgramOperation, record: ProgramRecord): boolean {
+  const [one, other] = [first.call, second.call];
+  const isKnown = one.index !== undefined && other.index !== undefined;
+  if (one.connection === other.connection || (isKnown && one.index === other.index))
+    return record.placeOf(first) < record.placeOf(second);
+  return isKnown ? (one.index ?? 0) < (other.index ?? 0) : (one.toldAtMs ?? Number.POSITIVE_INFINITY) <= other.atMs;
+}
 
-function lossesIn(steps: readonly Step[]): readonly Loss[] {
+function lossesIn(steps: readonly Step[], record: ProgramRecord): readonly Loss[] {
   return steps.flatMap(step => {
     const other = steps.find(
       ({ write }) =>
         actorOf(write.call) !== actorOf(step.write.call) &&
         write.call.atMs >= (step.read.call.toldAtMs ?? Number.POSITIVE_INFINITY) &&
-        isBefore(write, step.write),
+        isBefore(write, step.write, record),
     )?.write;
     return other === undefined ? [] : [{ ...step, other }];
   });
 }
 
 /** True if no later write contains what the other client had added. */
-function isGone({ before, write, other }: Loss, steps: readonly Step[]): boolean {
+function isGone({ before, write, other }: Loss, steps: readonly Step[], record: ProgramRecord): boolean {
   const known = wordsOf(before ?? '');
   const added = [...wordsOf(textWritten(other) ?? '')].filter(word => !known.has(word));
-  const later = steps.filter(step => step.write === write || isBefore(write, step.write));
+  const later = steps.filter(step => step.write === write || isBefore(write, step.write, record));
   const kept = later.map(({ after }) => wordsOf(after));
   return added.some(word => kept.every(words => !words.has(word)));
 }
@@ -144,9 +148,9 @@ function isGone({ before, write, other }: Loss, steps: readonly Step[]): boolean
 export const lostUpdates = (record: ProgramRecord): readonly Finding[] =>
   [...stepsIn(record.operations).values()].flatMap(steps => {
     const lost = isCounted(steps)
-      ? lossesIn(steps)
+      ? lossesIn(steps, record)
       : isCollected(steps)
-        ? lossesIn(steps).filter(loss => isGone(loss, steps))
+        ? lossesIn(steps, record).filter(loss => isGone(loss, steps, record))
         : [];
     const [first] = lost;
     if (first === undefined) return [];
