@@ -54,6 +54,10 @@ export class HostsControl implements ClusterControl {
     };
   }
 
+  appliedIndex(): Promise<number> {
+    return this.#local.appliedIndex();
+  }
+
   perform<Kind extends ActionKind>(action: ClusterAction<Kind>): Performed<Kind> {
     if (Object.hasOwn(this.#actions, action.kind)) return performWith(action, this.#actions);
     const { node } = action as Partial<NodeAction>;

@@ -17,7 +17,7 @@ import { asControlError } from '../rpc/control-failure.js';
 import type { RpcClient } from '../rpc/rpc.js';
 import type { ClientMethod, CommandSource, RuntimeApi } from '../runtime-protocol.js';
 import { CaughtUp } from '../status/caught-up.js';
-import { hasReachableLeader, isConverged } from '../status/conditions.js';
+import { hasReachableLeader, isConverged, reportsReach } from '../status/conditions.js';
 import type { ClusterStatus } from '../status/status.js';
 import { MIN_STATUS_INTERVAL_MS } from '../status/status-feed.js';
 import { StatusWaits, type WaitOptions } from '../status/status-waits.js';
@@ -240,18 +240,9 @@ export class Cluster extends ClusterActions implements ClusterHandle {
    */
   waitForConverged(options: WaitOptions = {}): Promise<ClusterStatus> {
     const underLoad = new CaughtUp();
-    // A status consists of the nodes' last reports, which can all be older than the caller's last write.
-    let applied = Number.POSITIVE_INFINITY;
-    this.#runtime.rpc.call('appliedIndex', []).then(
-      index => {
-        applied = index;
-      },
-      // The wait itself reports that the cluster has stopped.
-      () => {},
-    );
+    const isFresh = reportsReach(this.#runtime.rpc.call('appliedIndex', []));
     const condition = (status: ClusterStatus): boolean =>
-      status.nodes.some(({ raft }) => (raft?.applied ?? 0) >= applied) &&
-      (isConverged(status) || underLoad.look(status) !== null);
+      isFresh(status) && (isConverged(status) || underLoad.look(status) !== null);
     return this.waitFor(condition, { what: 'equal replicas', ...options });
   }
 }

@@ -49,8 +49,6 @@ export interface HostedCluster {
   start(): Promise<void>;
   /** Sets whether a client watches the status stream. */
   setWatched(isWatched: boolean): void;
-  /** Absent if the nodes are other programs. */
-  appliedIndex?(): Promise<number>;
   stop(): Promise<void>;
 }
 
@@ -93,7 +91,7 @@ export function exposeCluster(
       },
       execute: (line, source) => cluster().interpreter.execute(line, source),
       status: () => control().status(),
-      appliedIndex: async () => (await cluster().appliedIndex?.()) ?? 0,
+      appliedIndex: async () => (await control().appliedIndex?.()) ?? 0,
       watch(intervalMs) {
         cluster().setWatched(intervalMs !== null);
         cluster().feed.watch(intervalMs);
@@ -131,7 +129,6 @@ async function openCluster(
       void repairMembership(runtime);
     },
     setWatched: isWatched => runtime.setWatched(isWatched),
-    appliedIndex: () => runtime.appliedIndex(),
     async stop() {
       await leaveLeadership(runtime);
       await runtime.stop();

@@ -33,6 +33,10 @@ export class RuntimeControl extends SupervisedControl {
     this.#runtime = runtime;
   }
 
+  appliedIndex(): Promise<number> {
+    return this.#runtime.appliedIndex();
+  }
+
   protected readonly actions: AllPerformers<SupervisedAction> = {
     // If the node is dead, faults of its clock and disk apply at its next start.
     clock: async action => {

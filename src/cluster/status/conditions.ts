@@ -18,6 +18,22 @@ export function isConverged(status: ClusterStatus): boolean {
 }
 
 /**
+ * A status consists of the nodes' last reports, which can all be older than the caller's last write. Returns a condition that holds once
+ * a report shows the index that the nodes have named when asked.
+ */
+export function reportsReach(appliedIndex: Promise<number>): (status: ClusterStatus) => boolean {
+  let applied = Number.POSITIVE_INFINITY;
+  appliedIndex.then(
+    index => {
+      applied = index;
+    },
+    // The wait itself reports that the cluster has stopped.
+    () => {},
+  );
+  return ({ nodes }) => nodes.some(({ raft }) => (raft?.applied ?? 0) >= applied);
+}
+
+/**
  * True if the leader has working links to and from a majority. After a leader is cut off, its followers still follow it
  * for one election timeout, so their reports alone are not enough.
  */

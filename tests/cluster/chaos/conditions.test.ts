@@ -200,4 +200,15 @@ test('wait until times out with its own code', async () => {
   });
 });
 
+test('a wait for converged ignores reports from before the last write', async () => {
+  const { control, execute, expect, at, elapsed } = start(3);
+  Object.assign(control, { appliedIndex: async () => 2 });
+  const { kind, text } = await expect('converged within 100ms');
+  assert.is.not(kind, 'done');
+  assert.match(text, 'no node has reported its last applied entry yet');
+  at(300, () => control.applied.fill(2));
+  assert.is((await execute('wait until converged within 1s')).kind, 'done');
+  assert.ok(elapsed() >= 300);
+});
+
 test.run();

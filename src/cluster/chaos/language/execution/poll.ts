@@ -8,6 +8,7 @@
  */
 
 import { CaughtUp } from '../../../status/caught-up.js';
+import { reportsReach } from '../../../status/conditions.js';
 import type { Condition } from '../condition.js';
 import { checkCondition, type Observation } from './check-condition.js';
 import type { ExecutionContext } from './execution-context.js';
@@ -20,6 +21,8 @@ export interface PollClock {
 const INTERVAL_MS = 25;
 /** Maximum number of checks that run at the same time. At this limit, the next check starts when another has ended. */
 const MAX_UNDER_WAY = 40;
+
+const STALE: Observation = { holds: false, seen: 'no node has reported its last applied entry yet' };
 
 export interface PollResult {
   readonly holds: boolean;
@@ -79,7 +82,11 @@ export const pollFor = (
   context: ExecutionContext,
 ) => {
   const underLoad = condition.kind === 'converged' ? new CaughtUp() : null;
+  const applied = underLoad !== null && until === 'holds' ? context.control.appliedIndex?.() : undefined;
+  const isFresh = applied === undefined ? () => true : reportsReach(applied);
   const check = async (): Promise<Observation> => {
+    if (applied !== undefined) await applied;
+    if (!isFresh(context.control.status())) return STALE;
     const observation = await checkCondition(condition, context);
     const index = observation.holds ? null : (underLoad?.look(context.control.status()) ?? null);
     if (index === null) return observation;
