@@ -68,7 +68,11 @@ test('requests do not overlap if they take turns, read again, or write with a sc
   const other = { connection: 2 };
   const interrupted = (): Recording => new Recording().call(0, 'get sum').call(1, 'set sum 1', other);
   for (const { events } of [
-    new Recording().call(0, 'get sum').call(1, 'set sum 1').call(2, 'get sum', other).call(3, 'set sum 2', other),
+    new Recording()
+      .call(0, 'get sum')
+      .call(1, 'set sum 1')
+      .call(2, 'get sum', other)
+      .call(3, 'set sum 2', other),
     interrupted().call(2, 'get sum').call(3, 'set sum 2'),
     interrupted().call(2, 'eval script 1 sum'),
   ])

@@ -65,7 +65,8 @@ export function restText({ findings, output, seed, race }: TryResult): string {
     return first === undefined ? [] : [`${fullText(first)}${more}\n`];
   });
   const rest = groups.size > MAX_RISKS ? `… and ${groups.size - MAX_RISKS} more kinds of risks\n\n` : '';
-  const raced = race.length === 0 ? '' : `Two clients raced, which may be the cause:\n${indented(race.join('\n'))}\n\n`;
+  const raced =
+    race.length === 0 ? '' : `Two clients raced, which may be the cause:\n${indented(race.join('\n'))}\n\n`;
   return `${seed === null ? `${outputText(output)}${raced}` : ''}${risks.join('')}${rest}`;
 }
 

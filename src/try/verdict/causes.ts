@@ -24,7 +24,8 @@ const CONFIRM =
   'Confirm a write that must not be lost with WAIT 1, and check the reply: a store without a replica replies 0';
 const EXPIRY = 'A key with a TTL can end between any two calls';
 const TIME_OUT = 'Give each call a timeout, and reconnect after it';
-export const MAKE_ATOMIC = 'Make the calls that belong together atomic, with a script or with WATCH and MULTI';
+export const MAKE_ATOMIC =
+  'Make the calls that belong together atomic, with a script or with WATCH and MULTI';
 const RETRY = 'Retry the command after a pause: it was not executed';
 const CHECK_OUTCOME = 'After a lost reply, check whether the command was executed';
 

@@ -629,7 +629,10 @@ test('requests that overlap only after a reconnect have raced', () => {
       faults => {
         const recording = new Recording().call(0, 'get price');
         if (faults !== '') recording.closed(1, 1).opened(2, 2).opened(2, 3);
-        const turns = faults !== '' || overlapsAnyway ? ['get 2', 'get 3', 'set 2', 'set 3'] : ['get 2', 'set 2', 'get 3', 'set 3'];
+        const turns =
+          faults !== '' || overlapsAnyway
+            ? ['get 2', 'get 3', 'set 2', 'set 3']
+            : ['get 2', 'set 2', 'get 3', 'set 3'];
         for (const turn of turns) {
           const line = turn.startsWith('get') ? 'hget account sum' : 'hset account sum 10';
           recording.call(10, line, { connection: Number(turn.at(-1)), ...ONE });

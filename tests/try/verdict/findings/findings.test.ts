@@ -572,7 +572,9 @@ test('an update is also lost if both writes share a log entry, or a connection t
     return recording;
   };
   assert.equal(kinds(depositing(at => ({ connection: at, index: 5 }))), ['lost-update wrong']);
-  assert.equal(kinds(depositing(at => ({ request: `request ${at}`, index: undefined }))), ['lost-update wrong']);
+  assert.equal(kinds(depositing(at => ({ request: `request ${at}`, index: undefined }))), [
+    'lost-update wrong',
+  ]);
 });
 
 test('a number inside a text is counted like one alone, and a time is no count', () => {

@@ -120,7 +120,9 @@ function isBefore(first: ProgramOperation, second: ProgramOperation, record: Pro
   const isKnown = one.index !== undefined && other.index !== undefined;
   if (one.connection === other.connection || (isKnown && one.index === other.index))
     return record.placeOf(first) < record.placeOf(second);
-  return isKnown ? (one.index ?? 0) < (other.index ?? 0) : (one.toldAtMs ?? Number.POSITIVE_INFINITY) <= other.atMs;
+  return isKnown
+    ? (one.index ?? 0) < (other.index ?? 0)
+    : (one.toldAtMs ?? Number.POSITIVE_INFINITY) <= other.atMs;
 }
 
 function lossesIn(steps: readonly Step[], record: ProgramRecord): readonly Loss[] {
