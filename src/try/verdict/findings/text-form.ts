@@ -3,6 +3,8 @@
  *
  * @module
  */
+import { isJumbled } from '../../search/random-words.js';
+
 const NUMBERS = /[0-9a-f]{8}(-?[0-9a-f]{4,})+|\d+(\.\d+)*/gi;
 const KEY_PART = /[^:/.{}|#=\s]+/g;
 /** A part of this length without a digit is still more likely an id than a word. */
@@ -12,4 +14,6 @@ export const formOf = (text: string): string => text.replace(NUMBERS, '#');
 
 /** Ids in keys come in any alphabet, so each part with a digit counts as one. */
 export const keyFormOf = (key: string): string =>
-  key.replace(KEY_PART, part => (/\d/.test(part) || part.length >= LONG_PART ? '#' : part));
+  key.replace(KEY_PART, part =>
+    /\d/.test(part) || part.length >= LONG_PART || isJumbled(part) ? '#' : part,
+  );
