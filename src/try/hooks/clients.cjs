@@ -1,5 +1,5 @@
 /**
- * Wraps the method through which each client library sends its calls: ioredis, iovalkey, and node-redis from version 3 on.
+ * Wraps the method through which each client library sends its calls: ioredis, iovalkey, and node-redis.
  *
  * @module
  */
@@ -96,6 +96,22 @@ function watchLateErrors(_layer, [request, response, next], original) {
   });
 }
 
+/**
+ * @param {object} client of node-redis up to version 3
+ * @param {object} id equal when the library sends the call again
+ * @param {{ command: string, args: unknown[], callback: unknown }} command
+ * @param {() => unknown} send
+ */
+function sendWithCallback(client, id, command, send) {
+  if (sent.has(id)) return send();
+  sent.add(id);
+  const own = calls.make([command.command, ...command.args]);
+  if (typeof command.callback === 'function')
+    command.callback = contexts.bindReply(command.callback, own.call);
+  else own.call.isAnswered = true;
+  return calls.isHeld(own, client, false, send) || send();
+}
+
 /** @type {readonly { file: RegExp, wrap: (exported: any) => void }[]} */
 const CLIENT_FILES = [
   {
@@ -157,20 +173,21 @@ const CLIENT_FILES = [
       ),
   },
   {
-    // node-redis 3
+    // node-redis up to version 3
     file: /\/node_modules\/redis\/index\.js$/,
-    wrap: exported =>
-      wrap(exported.RedisClient?.prototype, 'internal_send_command', (client, args, original) => {
-        const [command] = args;
-        if (sent.has(command)) return original(...args);
-        sent.add(command);
-        const own = calls.make([command.command, ...command.args]);
-        if (typeof command.callback === 'function')
-          command.callback = contexts.bindReply(command.callback, own.call);
-        else own.call.isAnswered = true;
-        const send = () => original(...args);
-        return calls.isHeld(own, client, false, send) || send();
-      }),
+    wrap: ({ RedisClient: { prototype } }) => {
+      if (prototype.internal_send_command !== undefined)
+        return wrap(prototype, 'internal_send_command', (client, args, original) =>
+          sendWithCallback(client, args[0], args[0], () => original(...args)),
+        );
+      // Before version 2.6, the callback may be the last argument of the command.
+      wrap(prototype, 'send_command', (client, [name, args, given], original) => {
+        if (!Array.isArray(args)) return original(name, args, given);
+        const callback = given ?? (typeof args[args.length - 1] === 'function' ? args.pop() : undefined);
+        const command = { command: name, args, callback };
+        return sendWithCallback(client, args, command, () => original(name, args, command.callback));
+      });
+    },
   },
   {
     // Express 4, and the router of Express 5

@@ -1,0 +1,44 @@
+/**
+ * Tests the hook for node-redis before version 2.6, with a stand-in for its method `send_command`.
+ *
+ * @module
+ */
+import { createRequire } from 'node:module';
+import { test } from 'uvu';
+import * as assert from 'uvu/assert';
+import { shippedFile } from '../../../src/base/config/load-config.js';
+import type { CallNote } from '../../../src/try/hook-notes.js';
+
+type Sent = readonly [name: string, args: unknown[], callback?: (reply: string) => void];
+
+class RedisClient {
+  readonly queue: Sent[] = [];
+
+  send_command(...sent: Sent): void {
+    this.queue.push(sent);
+  }
+}
+
+const { watchLoaded } = createRequire(import.meta.url)(shippedFile('src/try/hooks/clients.cjs')) as {
+  watchLoaded(modules: object): { takeNotes(): readonly CallNote[]; stop(): void };
+};
+
+test('a call is noted once, also if the library sends it again, and its callback gets the reply', () => {
+  const watch = watchLoaded({ '/app/node_modules/redis/index.js': { exports: { RedisClient } } });
+  const [client, replies] = [new RedisClient(), [] as string[]];
+  try {
+    client.send_command('get', ['a', (reply: string) => replies.push(reply)]);
+    client.send_command('get', ['b'], reply => replies.push(reply));
+    for (const sent of client.queue.splice(0)) client.send_command(...sent);
+    for (const [, [key], callback] of client.queue) callback?.(`value of ${key}`);
+    assert.equal(
+      watch.takeNotes().map(({ words }) => words.join(' ')),
+      ['get a', 'get b'],
+    );
+    assert.equal(replies, ['value of a', 'value of b']);
+  } finally {
+    watch.stop();
+  }
+});
+
+test.run();
