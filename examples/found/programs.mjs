@@ -17,6 +17,7 @@ export const FOUND = [
   ['redis-lock 1.0.0', 'redis-lock.mjs', 'break before reply of next del'],
   ['redis-semaphore 5.8.0', 'redis-semaphore.mjs', 'break before reply of 3rd set'],
   ['@node-idempotency/core 1.0.11', 'node-idempotency.mjs', 'break before reply of 3rd set'],
+  ['async-cache-dedupe 3.4.0', 'async-cache-dedupe.mjs', 'break before command of next del price~cocoa'],
   [
     'Celery 5.2',
     'celery_queue.py',

@@ -57,6 +57,7 @@ const FOUND_BUGS: Readonly<Record<string, string>> = {
   'redis-lock.mjs': 'sent-twice DEL',
   'redis-semaphore.mjs': 'other-answer SET',
   'node-idempotency.mjs': 'other-answer SET',
+  'async-cache-dedupe.mjs': 'error-swallowed DEL',
   'celery_queue.py': 'taken-and-lost BRPOP',
   'huey_queue.py': 'taken-and-lost BRPOP',
   'rq_queue.py': 'taken-and-lost LPOP',
