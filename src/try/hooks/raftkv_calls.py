@@ -22,7 +22,7 @@ with open(os.path.join(HERE, 'plan.json')) as file:
 
 # freezegun replaces the clocks that it finds among the attributes of a module, but not those inside an object.
 real = types.SimpleNamespace(now=time.monotonic, sleep=time.sleep, encode=json.JSONEncoder().encode, absolute=os.path.abspath)
-state = types.SimpleNamespace(holds=[], is_fixture=False, sent=0, traces_left=MAX_TRACES)
+state = types.SimpleNamespace(holds=[], is_fixture=False, sent=0, traces_left=MAX_TRACES, files=set())
 log = os.open(os.path.join(HERE, 'calls'), os.O_WRONLY | os.O_APPEND)
 numbers = itertools.count(1)
 last_call = contextvars.ContextVar('raftkv_last_call', default=None)
@@ -80,6 +80,8 @@ class Hold:
 def arm(plans):
     """Ends the holds of the last run, and sets those of the next."""
     state.holds, state.traces_left = [Hold(plan) for plan in plans], MAX_TRACES
+    # The files that have made calls in this run, without its fixtures.
+    state.files = set()
 
 
 def source_line():
@@ -96,6 +98,8 @@ def make(args):
     words = [word if isinstance(word, bytes) else str(word).encode(errors='replace') for word in args[:WORDS]]
     words = (words[0].split() + words[1:])[:WORDS]
     note = dict(source_line(), words=[word[:WORD_BYTES].decode('latin1') for word in words], isFixture=state.is_fixture)
+    if not state.is_fixture:
+        state.files.add(note.get('file'))
     name = words[0].lower()
     if name.startswith(b'eval') and len(words) > 1:
         note['script'] = words[1].decode('latin1') if name.startswith(b'evalsha') else sha1(words[1]).hexdigest()

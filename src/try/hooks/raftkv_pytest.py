@@ -2,7 +2,7 @@
 
 ../suite/protocol.ts describes the messages, and test-link.cjs is the same for Node.js.
 """
-import _socket, _thread, contextlib, json, os, signal, threading, traceback, unittest
+import _socket, _thread, contextlib, json, os, signal, sys, threading, time, traceback, unittest
 from os import getpid, kill, readlink, symlink, unlink
 import raftkv_calls as calls
 
@@ -71,6 +71,28 @@ class OwnThreads:
     def fail(self, _signal, frame):
         if self.error is not None and self.has_test_code(traceback.walk_stack(frame)):
             raise self.error
+
+
+class Pauses:
+    """Replaces `time.sleep`, to measure or skip the pauses of a test's own code in which no other thread can work.
+
+    Only pauses before the first call of the program count, because a later one may give the program time to recover from its fault.
+    """
+
+    def __init__(self, sleep):
+        self.sleep = sleep
+        self.begin(None, False)
+
+    def begin(self, file, skips):
+        self.file, self.skips, self.seconds = file, skips, 0
+
+    def __call__(self, seconds):
+        is_own = sys._getframe(1).f_code.co_filename == self.file and threading.active_count() == 1
+        if is_own and not calls.state.is_fixture and calls.state.files <= {self.file} and isinstance(seconds, (int, float)) and seconds > 0:
+            self.seconds += seconds
+            if self.skips:
+                return
+        self.sleep(seconds)
 
 
 class Link:
@@ -146,6 +168,7 @@ def wrap(runner):
     if calls.PLAN['suite'] is None or INSIDE in os.environ or not os.access(calls.HERE, os.W_OK):
         return
     link, run_protocol, call_and_report = Link(), runner.runtestprotocol, runner.call_and_report
+    time.sleep = pauses = Pauses(time.sleep)
     call_method = getattr(unittest.TestCase, '_callTestMethod', None)
 
     def is_unittest(item):
@@ -164,6 +187,7 @@ def wrap(runner):
 
     def run_once(item, order, log, nextitem):
         calls.arm(order['holds'])
+        pauses.begin(file_of(item), order.get('skipsPauses', False))
         calls.state.is_fixture = True
         style = item.config.option.tbstyle
         if order['kind'] == 'extra':
@@ -176,7 +200,8 @@ def wrap(runner):
             item.config.option.tbstyle, calls.state.is_fixture = style, False
         error = error_in(reports)
         # The message of pytest-timeout.
-        link.ask(kind='end', error=error, hasTimedOut=(error or '').startswith('Failed: Timeout'))
+        link.ask(kind='end', error=error, hasTimedOut=(error or '').startswith('Failed: Timeout'), pausedMs=1000 * pauses.seconds)
+        pauses.begin(None, False)
         return reports
 
     def repeat(item, log=True, nextitem=None):

@@ -62,7 +62,7 @@ async function observe(test, run, runOriginal) {
   await run.end(errorsOf(test), Number.isFinite(test.timeout) ? test.timeout : 0);
 }
 
-/** @param {any} Test @param {string} file */
+/** @param {any} Test @param {string | null} file */
 function wrap(Test, file) {
   const { run: runOriginal } = Test.prototype;
   const repeat = async (/** @type {any} */ test) => {
@@ -70,7 +70,7 @@ function wrap(Test, file) {
     // These hooks run once, with the first test. They must not be repeated with it.
     await parent.runHook('before', parent.getRunArgs()).catch(() => {});
     for (;;) {
-      const run = await link.begin(test, file, titlesOf(test), Number.isFinite(timeout) ? timeout : 0);
+      const run = await link.begin(test, file ?? '', titlesOf(test), Number.isFinite(timeout) ? timeout : 0);
       if (run.kind === 'skip') Object.assign(test, { skipped: true, fn: () => {} });
       const copy =
         run.kind === 'extra' ? new Test({ name, fn, parent, timeout, plan, only: test.only }) : test;
@@ -88,8 +88,10 @@ function wrap(Test, file) {
     }
   };
   Test.prototype.run = function () {
+    // A file waits for its turn and repeats its tests, so its timeout would end it in the middle of any run.
+    if (this.constructor.name === 'FileTest') this.timeout = null;
     // Hooks, and the files of `node --test`, are subclasses.
-    if (!this.parent || this.constructor !== Test || this.skipped || !isInSuitesOnly(this))
+    if (file === null || !this.parent || this.constructor !== Test || this.skipped || !isInSuitesOnly(this))
       return runOriginal.call(this);
     this.parent.activeSubtests++;
     process.env[link.INSIDE] = '1';
@@ -97,7 +99,7 @@ function wrap(Test, file) {
   };
 }
 
-/** @param {string} file the main file of the process */
+/** @param {string | null} file the main file of the process; null if that is a tool, which can only start test files */
 function watchNodeTest(file) {
   const hook = createHook({
     init(_id, type, _trigger, resource) {

@@ -39,7 +39,7 @@ function watchRunners({ files }) {
     if (!isWanted(main)) process.exit(0);
     link.takeTurnSync();
     watchNodeTest(main);
-  } else if (isMainThread && !main.includes('/node_modules/')) watchNodeTest(main);
+  } else if (isMainThread) watchNodeTest(main.includes('/node_modules/') ? null : main);
   return (path, module) => {
     if (/\/mocha\/lib\/runner\.c?js$/.test(path))
       wrapMocha(module.exports.Runner ?? module.exports, isWanted);

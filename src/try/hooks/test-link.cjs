@@ -202,6 +202,7 @@ class TestRun {
       error: isFrozen ? FROZEN : error,
       hasTimedOut: hasTimedOut && !isFrozen,
       hasStuckCall: this.hasStuckCall,
+      hasFakeTimers: this.hasFakeTimers,
     });
   }
 }

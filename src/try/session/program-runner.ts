@@ -4,6 +4,7 @@
  * @module
  */
 
+import { printError } from '../../base/console/terminal.js';
 import { parseScript, type Script } from '../../cluster/chaos/script/script.js';
 import { type ProgramOptions, runProgram } from '../program.js';
 import { environmentOf } from '../program-environment.js';
@@ -11,7 +12,7 @@ import { linesOf } from '../schedule.js';
 import { SourceLines } from '../source-lines.js';
 import { StoreReset } from '../store-reset.js';
 import type { SuiteStore } from '../suite/suite-store.js';
-import { type SurveyedTest, survey } from '../suite/survey.js';
+import { STALLED_MS, type SurveyedTest, survey } from '../suite/survey.js';
 import type { TimeLimits } from '../time-limits.js';
 import { runTrial, type SlowRun, type Trial, type TrialOptions } from '../trial.js';
 import { hasHung, type Observation, type RunRequest } from '../verdict/run.js';
@@ -35,6 +36,19 @@ const NO_LIMIT_MS = 2 ** 31 - 1;
 
 /** The trial behind each postponed run. Another job may take the run up again. */
 const postponed = new WeakMap<Observation, Trial>();
+
+async function runUntilStalled(options: TrialOptions, stalled: AbortSignal): Promise<Trial> {
+  const signal = AbortSignal.any([
+    stalled,
+    ...(options.program.signal === undefined ? [] : [options.program.signal]),
+  ]);
+  const trial = await runTrial({ ...options, program: { ...options.program, signal } });
+  if (!stalled.aborted) return trial;
+  printError(
+    `a test has failed, and its runner has neither gone on nor exited for ${STALLED_MS / 1000} s, so try has ended it`,
+  );
+  return { ...trial, end: { ...trial.end, how: 'exited', exitCode: 1 } };
+}
 
 export class ProgramRunner {
   readonly environment: TestEnvironment;
@@ -73,7 +87,7 @@ export class ProgramRunner {
     const { sources } = options;
     const { whole, tests } =
       this.surveysTests && sources !== undefined
-        ? await survey(sources, run)
+        ? await survey(sources, stalled => runUntilStalled(options, stalled))
         : { whole: await run(), tests: [] };
     this.tests = tests;
     await this.#reset.afterRun();

@@ -32,6 +32,10 @@ export interface TestEnd {
   readonly hasTimedOut: boolean;
   /** Whether a call was stuck at the end of the body. */
   readonly hasStuckCall?: boolean;
+  /** Whether the test had replaced the timers, with which clients reconnect. */
+  readonly hasFakeTimers?: boolean;
+  /** Time for which the test's own code has slept before the first call of the program, while its process had no other thread. */
+  readonly pausedMs?: number;
 }
 
 export type RunnerMessage = TestBegin | { readonly kind: 'body-end' } | TestEnd;
@@ -43,4 +47,6 @@ export interface TestOrder {
    */
   readonly kind: 'own' | 'extra' | 'skip';
   readonly holds: readonly HookHold[];
+  /** Whether the pauses that count in `pausedMs` end at once. */
+  readonly skipsPauses?: boolean;
 }

@@ -22,6 +22,10 @@ export class Worker {
     this.#lines = lines.on('error', () => {})[Symbol.asyncIterator]();
   }
 
+  get isConnected(): boolean {
+    return !this.#socket.destroyed;
+  }
+
   /** Resolves with null if the worker has ended. */
   async next(): Promise<RunnerMessage | null> {
     try {

@@ -1,6 +1,6 @@
 /**
  * One run of the whole command, in which each test that the search waits for gets its runs. The other tests run as usual if a later one
- * may depend on them, and are skipped otherwise.
+ * may depend on them, and are skipped otherwise. Slow ones are skipped until a test has shown that it needs them.
  *
  * A fault can leave a process in a state that no restored data repairs, such as a client that has given up. So a run without faults
  * follows a failure. If that fails too, the rest waits for the next pass, which has new processes. A failed test also skips the rest of its
@@ -15,7 +15,7 @@ import type { Trial } from '../trial.js';
 import { hasFailed, hasHung, type RunRequest, struckIn } from '../verdict/run.js';
 import type { TestBegin } from './protocol.js';
 import { RunnerLink, type Worker } from './runner-link.js';
-import { giveUp, nameOf, type SuiteTest, type WantedRun } from './suite-test.js';
+import { giveUp, isSlow, nameOf, type SuiteTest, type WantedRun } from './suite-test.js';
 import { TestVisit, type VisitOptions } from './test-visit.js';
 
 export interface PassOptions extends VisitOptions {
@@ -45,6 +45,10 @@ function hasLostCall(trial: Trial): boolean {
   return !hasHung(trial) && trial.events.some(isLost);
 }
 
+/** The record lacks a call at which its node was restarted. */
+const isExplained = (trial: Trial): boolean =>
+  hasLostCall(trial) || struckIn(trial).some(({ effect }) => effect.kind === 'run');
+
 export class SuitePass {
   /** Whether the pass has given a run to the search, or has learnt something about a test. */
   hasProgress = false;
@@ -54,6 +58,8 @@ export class SuitePass {
   readonly #reached = new Set<SuiteTest>();
   /** The files that a worker can no longer run. */
   readonly #spoiled = new Map<Worker, string>();
+  /** The files in which this pass has skipped a slow test. */
+  readonly #shortened = new Set<string>();
   #visit: TestVisit | null = null;
   /** Whether all runs so far were like those of the first run of the command. */
   #isClean = true;
@@ -126,9 +132,12 @@ export class SuitePass {
       return;
     }
     const ahead = this.#ahead;
-    const isNeeded =
-      isUsable && ahead.some(({ file, needsAllFiles }) => needsAllFiles || file === begin.file);
-    if (isNeeded) await visit?.prepare();
+    const isQuick = test === undefined || !isSlow(test);
+    const needsIt = ({ file, needsAllFiles, needsSlowTests }: SuiteTest): boolean =>
+      needsAllFiles || (file === begin.file && (needsSlowTests || isQuick));
+    const isNeeded = isUsable && ahead.some(needsIt);
+    if (!isQuick && !isNeeded) this.#shortened.add(begin.file);
+    if (isNeeded || (isUsable && ahead.some(({ file }) => file === begin.file))) await visit?.prepare();
     const isRun = isNeeded && (visit === null || visit.test.isRepeatable);
     this.#stopIn(ahead.length === 0 ? CLEAN_UP_MS : this.#options.silenceMs);
     worker.reply({ kind: isRun ? 'own' : 'skip', holds: [] });
@@ -138,6 +147,7 @@ export class SuitePass {
 
   #mayRun(test: SuiteTest, wanted: WantedRun, visit: TestVisit | null): boolean {
     if (!test.isRepeatable && visit !== null) return false;
+    if (test.needsSlowTests && this.#shortened.has(test.file)) return false;
     if (wanted.isAlone) return this.#isClean;
     // The test that must run alone gets this pass, or a later one if it has to share it with another such test.
     return !this.#ahead.some(other => other.wanted?.isAlone === true);
@@ -145,9 +155,7 @@ export class SuitePass {
 
   /** Whether an earlier failed run may have caused this failure. A hang costs too much to repeat, and a failure after an expiry is no finding. */
   #mayBeLeftOver({ purpose }: RunRequest, trial: Trial): boolean {
-    // The record lacks a call at which its node was restarted.
-    const isExplained = hasLostCall(trial) || struckIn(trial).some(({ effect }) => effect.kind === 'run');
-    const isKnown = isExplained && this.#errors.has(trial.end.text);
+    const isKnown = isExplained(trial) && this.#errors.has(trial.end.text);
     if (isKnown || hasHung(trial) || trial.injections.some(expiryOf)) return false;
     return purpose === 'search' && this.#errors.size > 0;
   }
@@ -157,7 +165,8 @@ export class SuitePass {
     const isCheck = test.isRepeatable && hasFaults(wanted.request) && visit.needsCheck(wanted.request);
     const request = isCheck ? HEALTH_CHECK : wanted.request;
     const [wasClean, isFirst] = [this.#isClean, visit.runs === 0];
-    const trial = await visit.run(request, !wasClean && !hasFaults(request));
+    const skipsPauses = test.skipsPauses && (isCheck || !wanted.keepsPauses);
+    const trial = await visit.run(request, { isDoubted: !wasClean && !hasFaults(request), skipsPauses });
     this.#isClean &&= !hasFaults(request);
     // A run that was ended from outside proves nothing.
     if (this.#stop.signal.aborted) return;
@@ -166,6 +175,12 @@ export class SuitePass {
       wanted.resolve(trial);
     };
     if (!hasFailed(trial)) return isCheck ? undefined : deliver();
+    if (skipsPauses && !isExplained(trial)) {
+      if (hasFaults(request)) wanted.keepsPauses = true;
+      else test.skipsPauses = false;
+      this.hasProgress = true;
+      return;
+    }
     if (hasFaults(request)) {
       if (test.isRepeatable && !wanted.isRetried && this.#mayBeLeftOver(request, trial)) {
         wanted.isRetried = true;
@@ -186,6 +201,7 @@ export class SuitePass {
     if (!wasClean) return;
     this.hasProgress = true;
     if (test.needsAllFiles) giveUp(test);
-    test.needsAllFiles = true;
+    else if (this.#shortened.has(test.file)) test.needsSlowTests = true;
+    else test.needsAllFiles = true;
   }
 }

@@ -25,6 +25,7 @@ export class SuiteRunner {
         resolve,
         isOptional,
         isRetried: false,
+        keepsPauses: request.purpose === 'check',
         isAlone: !test.isRepeatable && request.purpose === 'check',
       };
       this.#passes ??= this.#runPasses();

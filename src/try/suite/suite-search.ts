@@ -13,14 +13,14 @@ import { Search } from '../search/search.js';
 import { Sites } from '../search/sites.js';
 import type { Trial } from '../trial.js';
 import { expiringKeysIn } from '../verdict/findings/expiry.js';
-import type { Judge } from '../verdict/judge.js';
+import type { Judge, Plan } from '../verdict/judge.js';
 import { drive, hasFailed, type RunRequest, type Runs } from '../verdict/run.js';
 import { scriptsIn } from './first-data.js';
 import { SuiteRunner } from './suite-runner.js';
 import type { SuiteStore } from './suite-store.js';
-import type { SuiteTest } from './suite-test.js';
+import { isSlow, type SuiteTest } from './suite-test.js';
 import type { SurveyedTest } from './survey.js';
-import { compareTexts, inOrderOfCost, placesOf } from './test-order.js';
+import { compareTexts, hasIdlePauses, inOrderOfCost, placesOf } from './test-order.js';
 
 export interface SuiteOptions {
   /** The first run of the command, and its tests. */
@@ -68,7 +68,7 @@ export class SuiteSearch {
   readonly #leftOut: LeftOutTest[];
   readonly #options: SuiteOptions;
   readonly #isOwn: (call: ProgramCall) => boolean;
-  readonly #sites = new Sites();
+  readonly #sites = new Sites(true);
   /** The test that gets the steps with each aim. */
   readonly #owners = new Map<string, string>();
   readonly #searches = new Map<string, Search>();
@@ -122,7 +122,8 @@ export class SuiteSearch {
       };
     });
     this.#runners = jobs.map(({ runner }) => runner);
-    for (const { name, file, elapsedMs } of passed) {
+    for (const surveyed of passed) {
+      const { name, file, elapsedMs } = surveyed;
       const job = jobs[files.indexOf(file) % jobs.length];
       if (job === undefined) continue;
       const test = {
@@ -130,7 +131,11 @@ export class SuiteSearch {
         file,
         elapsedMs,
         isRepeatable: job.store.login !== null,
+        needsSlowTests: !tests
+          .slice(0, tests.indexOf(surveyed))
+          .some(other => other.file === file && isSlow(other)),
         needsAllFiles: false,
+        skipsPauses: hasIdlePauses(surveyed),
         wanted: null,
       };
       job.own.set(name, test);
@@ -177,7 +182,7 @@ export class SuiteSearch {
       const baseline = await this.#baseline(name, judge);
       if (baseline === null) return;
       const search = this.#plan(name, baseline.events, baseline.beganAtMs + baseline.end.elapsedMs);
-      const isDone = (await this.#drive(judge.search(search), name)) !== null;
+      const isDone = (await this.#drive(judge.search(this.#withLateCombinations(search)), name)) !== null;
       if (!isDone && stepsLeft(search.coverage) > 0) this.#leaveOut(name, 'did not pass again after a fault');
       if (isDone && name === names.at(-1) && this.#options.kinds.includes('delay'))
         await this.#drive(judge.probeLateReplies(name), name);
@@ -192,6 +197,15 @@ export class SuiteSearch {
       if ((await this.#baseline(name, judge)) !== null)
         await this.#drive(judge.replay('script', seed, name), name);
     });
+  }
+
+  /** Random combinations only fill up a short search, so they wait until no test has a step left. */
+  #withLateCombinations(search: Search): Plan {
+    return {
+      next: () => search.next(),
+      report: (attempt, result) => search.report(attempt, result),
+      combination: seed => (stepsLeft(this.coverage) === 0 ? search.combination(seed) : null),
+    };
   }
 
   async #forEach(names: readonly string[], work: (name: string) => Promise<unknown>): Promise<void> {
@@ -237,6 +251,7 @@ export class SuiteSearch {
    */
   async #baseline(name: string, judge: Judge): Promise<Trial | null> {
     const { test } = this.#chosen.get(name) ?? {};
+    const surveyed = this.#options.tests.find(each => each.name === name);
     const runs: Trial[] = [];
     do {
       const trial = await this.#run(name, { ...BASELINE, unit: name }, true);
@@ -244,15 +259,27 @@ export class SuiteSearch {
         this.#leaveOut(name, 'passed at first, but not when it ran again');
         return null;
       }
+      const isHurried = test !== undefined && (test.skipsPauses || !test.needsSlowTests);
+      if (isHurried && runs.length === 0 && this.#lacksCalls(trial, surveyed)) {
+        [test.skipsPauses, test.needsSlowTests] = [false, true];
+        return this.#baseline(name, judge);
+      }
       if (!hasFailed(trial)) runs.push(trial);
     } while (runs.length === 1 && test?.isRepeatable === true);
-    const [first, second] = runs.map(({ events }) => placesOf(callsIn(events).filter(this.#isOwn)));
-    if (test !== undefined && second !== undefined && [...(first ?? [])].some(place => !second.has(place))) {
+    const [first, second] = runs;
+    if (test !== undefined && second !== undefined && this.#lacksCalls(second, first)) {
       test.isRepeatable = false;
       runs.pop();
     }
     for (const trial of runs) judge.addBaseline(trial, name);
     return runs.at(-1) ?? null;
+  }
+
+  #lacksCalls(run: Pick<Trial, 'events'>, earlier: Pick<Trial, 'events'> | undefined): boolean {
+    const [now, before = []] = [run, earlier].map(each =>
+      placesOf(callsIn(each?.events ?? []).filter(this.#isOwn)),
+    );
+    return [...before].some(place => now?.has(place) !== true);
   }
 
   #leaveOut(test: string, reason: string): void {

@@ -21,6 +21,8 @@ export interface WantedRun {
   isAlone: boolean;
   /** Whether the run has failed once already, possibly because of what an earlier run left behind. */
   isRetried: boolean;
+  /** Whether the run has failed without the pauses of the test, possibly for that reason. */
+  keepsPauses: boolean;
   /** Whether the run is left out when the search has ended. */
   readonly isOptional: boolean;
 }
@@ -33,11 +35,19 @@ export interface SuiteTest {
   readonly elapsedMs: number;
   /** False if the test gives another result when it runs a second time in one process. */
   isRepeatable: boolean;
+  /** False while the slow tests before it in its file are skipped. */
+  needsSlowTests: boolean;
   /** Whether the test needs the other files of the suite to run before it. */
   needsAllFiles: boolean;
+  /** Whether the test does the same without its pauses, as far as its runs have shown. */
+  skipsPauses: boolean;
   /** The next run, while the search waits for one. */
   wanted: WantedRun | null;
 }
+
+const SLOW_MS = 1_000;
+
+export const isSlow = ({ elapsedMs }: Pick<SuiteTest, 'elapsedMs'>): boolean => elapsedMs >= SLOW_MS;
 
 export function giveUp(test: SuiteTest): void {
   test.wanted?.resolve(null);

@@ -19,6 +19,8 @@ export interface SurveyedTest {
   /** Null: the test has passed. */
   readonly error: string | null;
   readonly elapsedMs: number;
+  /** The part of that time in which the test has only slept. */
+  readonly pausedMs: number;
   /** The events from the start of its set-up to the end of its body. */
   readonly events: readonly RecordedEvent[];
   readonly endedAtMs: number;
@@ -31,14 +33,21 @@ async function boundaryMs(): Promise<number> {
   return Date.now();
 }
 
-/** @param run runs the command without faults */
+/** A failed test often skips its clean-up, and the open client then keeps its runner alive. */
+export const STALLED_MS = 30_000;
+
+/** @param run runs the command without faults. Its signal aborts if a test has failed, and its runner neither goes on nor exits */
 export async function survey<Run extends { readonly events: readonly RecordedEvent[] }>(
-  sources: SourceLines,
-  run: () => Promise<Run>,
+  sources: Pick<SourceLines, 'folder' | 'planSuite'>,
+  run: (stalled: AbortSignal) => Promise<Run>,
+  stalledMs = STALLED_MS,
 ): Promise<{ readonly whole: Run; readonly tests: readonly SurveyedTest[] }> {
   /** A runner may retry a test. Its last run counts. */
   const seen = new Map<string, Omit<SurveyedTest, 'events'> & { readonly beganAtMs: number }>();
+  const stalled = new AbortController();
+  let timer: NodeJS.Timeout | undefined;
   const listener: TestListener = async (test, worker) => {
+    clearTimeout(timer);
     const beganAtMs = await boundaryMs();
     worker.reply({ kind: 'own', holds: [] });
     let [message, endedAtMs] = [await worker.next(), 0];
@@ -48,18 +57,30 @@ export async function survey<Run extends { readonly events: readonly RecordedEve
     }
     const error = message?.kind === 'end' ? message.error : 'its process ended';
     const name = nameOf(test);
-    seen.set(name, { name, file: test.file, error, elapsedMs: Date.now() - beganAtMs, beganAtMs, endedAtMs });
+    const pausedMs = (message?.kind === 'end' ? message.pausedMs : 0) ?? 0;
+    seen.set(name, {
+      name,
+      file: test.file,
+      error,
+      elapsedMs: Date.now() - beganAtMs,
+      pausedMs,
+      beganAtMs,
+      endedAtMs,
+    });
     worker.reply(null);
+    if ([...seen.values()].some(each => each.error !== null))
+      timer = setTimeout(() => worker.isConnected && stalled.abort('SIGTERM'), stalledMs);
   };
   // Without the socket, for example if the path of the temporary folder is too long for one, the command counts as a whole.
   const link = await RunnerLink.open(sources.folder, listener, () => {}).catch(() => null);
   sources.planSuite(link === null ? null : { files: null });
   let whole: Run;
   try {
-    whole = await run();
+    whole = await run(stalled.signal);
   } finally {
     sources.planSuite(null);
     await link?.close();
+    clearTimeout(timer);
   }
   const tests = [...seen.values()].map(({ beganAtMs, ...test }) => ({
     ...test,

@@ -7,6 +7,7 @@
 import type { RecordedEvent } from '../../check/calls/recorded-call.js';
 import { callsIn, hasSeveralActors, type ProgramCall } from '../search/calls.js';
 import { scriptOf } from '../search/sites.js';
+import { expiringKeysIn } from '../verdict/findings/expiry.js';
 import type { SurveyedTest } from './survey.js';
 
 /** Tests count as equally fast between two of these times. A busy machine only adds time, so a test with a round pause stays in its step. */
@@ -17,6 +18,16 @@ export const placesOf = (calls: readonly ProgramCall[]): ReadonlySet<string> =>
   new Set(calls.map(call => scriptOf(call) || `${call.event.source} ${call.main.name}`));
 
 export const compareTexts = (one: string, other: string): number => Number(one > other) - Number(one < other);
+
+/** Shorter pauses cost too little to skip them. */
+const MIN_PAUSE_MS = 500;
+
+/** Whether the test sleeps, although nothing can happen in the store meanwhile: no other process calls it, and no key has a TTL. */
+export function hasIdlePauses({ pausedMs, events }: Pick<SurveyedTest, 'pausedMs' | 'events'>): boolean {
+  if (pausedMs < MIN_PAUSE_MS) return false;
+  const processes = new Set(callsIn(events).map(({ event }) => event.origin?.process));
+  return processes.size === 1 && expiringKeysIn(events).size === 0;
+}
 
 /** Fixtures do not count, because the test that happens to run first also gets the shared ones. */
 function costOf(elapsedMs: number, events: readonly RecordedEvent[]) {

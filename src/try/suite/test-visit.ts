@@ -9,7 +9,7 @@ import type { ProgramEnd } from '../program.js';
 import type { Trial } from '../trial.js';
 import type { RunRequest } from '../verdict/run.js';
 import { withFirstData } from './first-data.js';
-import { ABANDON, PROBE, type RunnerMessage, type TestBegin } from './protocol.js';
+import { ABANDON, PROBE, type RunnerMessage, type TestBegin, type TestEnd } from './protocol.js';
 import type { Worker } from './runner-link.js';
 import { restoreSnapshot, type StoreSnapshot, takeSnapshot } from './store-snapshot.js';
 import type { SuiteStore } from './suite-store.js';
@@ -28,6 +28,12 @@ export interface VisitOptions {
   readonly seen: { hasStuckCall: boolean; readonly lastingFaults: Set<string> };
 }
 
+interface RunOptions {
+  /** A failure only leads to a new process, so the run need not wait long. */
+  readonly isDoubted: boolean;
+  readonly skipsPauses: boolean;
+}
+
 /** A silent test hangs after this time, or after this multiple of its first run. Once a test has hung, less time is enough. */
 const MIN_LIMIT_MS = 10_000;
 const LIMIT_FACTOR = 10;
@@ -40,6 +46,8 @@ const RECONNECT_MS = 1_500;
 /** Clients that poll never go quiet. */
 const LONGEST_REST_MS = 200;
 const LOOK_EVERY_MS = 5;
+/** A test that never closes its clients gets a new process after this many, because each fault makes all of them reconnect. */
+const MAX_LEAKED = 30;
 const DIED = 'the process of the test ended';
 
 export class TestVisit {
@@ -47,7 +55,7 @@ export class TestVisit {
   readonly worker: Worker;
   /** Number of runs so far. */
   runs = 0;
-  /** Whether the process has ended, has stopped answering, or has a client that stays stuck. */
+  /** Whether the process has ended, has stopped answering, has a client that stays stuck, or has too many clients. */
   isLost = false;
   hasHadFaults = false;
   readonly #begin: TestBegin;
@@ -55,6 +63,8 @@ export class TestVisit {
   #snapshot: StoreSnapshot = new Map();
   /** Number of connections that outlast a run without faults. */
   #connections = 0;
+  /** Number of connections after the first run. */
+  #firstConnections: number | null = null;
   #needsRest = false;
   /** The effects of the faults of the last run, if it has hung on a stuck call. */
   #stuckBy: string | null = null;
@@ -77,12 +87,8 @@ export class TestVisit {
     );
   }
 
-  /**
-   * The worker waits for its order. When this resolves, it waits for the reply to its last message.
-   *
-   * @param isDoubted a failure only leads to a new process, so the run need not wait long
-   */
-  async run(request: RunRequest, isDoubted: boolean): Promise<Trial> {
+  /** The worker waits for its order. When this resolves, it waits for the reply to its last message. */
+  async run(request: RunRequest, { isDoubted, skipsPauses }: RunOptions): Promise<Trial> {
     const { store, scripts, seen } = this.#options;
     if (this.runs === 0 && store.login !== null) this.#snapshot = await takeSnapshot(store.login);
     const before = await this.prepare();
@@ -97,7 +103,7 @@ export class TestVisit {
     try {
       const trial = await store.observe(request, async faults => {
         const startedAt = performance.now();
-        this.worker.reply({ kind: 'extra', holds: holdsIn(faults) });
+        this.worker.reply({ kind: 'extra', holds: holdsIn(faults), skipsPauses });
         await next();
         return { ...endAfter(null), elapsedMs: performance.now() - startedAt };
       });
@@ -105,7 +111,7 @@ export class TestVisit {
         this.worker.reply(null);
         await next();
       }
-      const end = { ...endAfter(last), elapsedMs: trial.end.elapsedMs };
+      const end = { ...endAfter(last), elapsedMs: trial.end.elapsedMs, hasStuckCall: hungOnCall(last) };
       const hasFaults = request.schedule.length > 0;
       if (this.#stuckBy !== null && !hasFaults && end.how === 'limit') seen.lastingFaults.add(this.#stuckBy);
       this.#stuckBy =
@@ -117,8 +123,13 @@ export class TestVisit {
       this.#last = end;
       this.#needsRest = hasFaults;
       this.hasHadFaults ||= this.#needsRest;
-      if (!this.#needsRest)
-        this.#connections = (await store.clients()).filter(({ address }) => before.has(address)).length;
+      const open = await store.clients();
+      if (!hasFaults) this.#connections = open.filter(({ address }) => before.has(address)).length;
+      this.#firstConnections ??= open.length;
+      if (hasFaults && open.length > this.#firstConnections + MAX_LEAKED) this.isLost = true;
+      // The timer of a client that is not back by now is a fake one, and never fires.
+      if (hasFaults && endOf(last)?.hasFakeTimers === true && !(await this.#rest(LONGEST_REST_MS)))
+        this.isLost = true;
       return {
         ...trial,
         end,
@@ -132,7 +143,7 @@ export class TestVisit {
   /** Puts the first data back. Returns the addresses of the open connections. */
   async prepare(): Promise<ReadonlySet<string>> {
     const { store } = this.#options;
-    if (this.#needsRest) await this.#rest();
+    if (this.#needsRest) await this.#rest(RECONNECT_MS);
     this.#needsRest = false;
     const open = new Set((await store.clients()).map(({ address }) => address));
     if (this.runs > 0 && store.login !== null && this.test.isRepeatable)
@@ -169,18 +180,19 @@ export class TestVisit {
     return sleep(slowMs(MIN_LATER_SILENCE_MS), 'late', { signal });
   }
 
-  /** Waits until the clients are back, and have sent the calls that they had kept. These must not reach into the next run. */
-  async #rest(): Promise<void> {
+  /** Waits until the clients are back, and have sent the calls that they had kept. These must not reach into the next run. Returns whether all are back. */
+  async #rest(limitMs: number): Promise<boolean> {
     const expected = this.#begin.language === 'node' ? this.#connections : 0;
-    let endMs = performance.now() + RECONNECT_MS;
+    let [endMs, isBack] = [performance.now() + limitMs, false];
     for (let last = -1; performance.now() < endMs; await sleep(LOOK_EVERY_MS)) {
       const clients = await this.#options.store.clients();
       const calls = clients.reduce((sum, client) => sum + client.calls, clients.length);
-      const isBack = clients.length >= expected;
-      if (isBack && calls === last && !clients.some(({ state }) => state === 'busy')) return;
+      isBack = clients.length >= expected;
+      if (isBack && calls === last && !clients.some(({ state }) => state === 'busy')) break;
       if (isBack) endMs = Math.min(endMs, performance.now() + LONGEST_REST_MS);
       last = calls;
     }
+    return isBack;
   }
 }
 
@@ -189,8 +201,11 @@ const firstLine = (text: string): string => text.trim().split('\n')[0] ?? '';
 const isBodyEnd = (message: RunnerMessage | 'late' | null): boolean =>
   message !== 'late' && message?.kind === 'body-end';
 
+const endOf = (message: RunnerMessage | 'late' | null): TestEnd | null =>
+  message !== 'late' && message?.kind === 'end' ? message : null;
+
 const hungOnCall = (message: RunnerMessage | 'late' | null): boolean =>
-  message !== 'late' && message?.kind === 'end' && message.hasTimedOut && message.hasStuckCall === true;
+  endOf(message)?.hasTimedOut === true && endOf(message)?.hasStuckCall === true;
 
 function endAfter(
   message: RunnerMessage | 'late' | null,

@@ -353,7 +353,9 @@ export class Examiner {
     const pending = this.#list.judge({ ...about, finding: { ...seen, doubt: UNCHECKED }, again: null });
     if (!isPassedOn(seen) && !this.#list.covers(pending)) this.#list.set(pending);
     const ignored = isPassedOn(seen) ? yield* this.#blameIgnoredError(about) : null;
-    const finding = isDead ? seen : (ignored ?? (yield* this.#blameLostReply(about, seen, baselines)));
+    const isProven = this.#isProvenHang(about.run, seen);
+    const finding =
+      isDead || isProven ? seen : (ignored ?? (yield* this.#blameLostReply(about, seen, baselines)));
     const evidence = {
       ...about,
       finding,
@@ -362,11 +364,23 @@ export class Examiner {
       needsControl: !isDead,
     };
     const checked =
-      !isWeighty(finding) || !this.#isNew(evidence) ? evidence : yield* this.#confirm(evidence, schedules);
+      isProven || !isWeighty(finding) || !this.#isNew(evidence)
+        ? evidence
+        : yield* this.#confirm(evidence, schedules);
     // A program that fails anyway also looks as if it passed each error on.
     if (!isWeighty(checked.finding) && !this.#controls.has(about.unit)) yield* this.#control(about);
     this.#list.delete(pending);
     if (!this.#list.isFlaky(about.unit) || isDead) this.#add(checked);
+  }
+
+  /** A stuck call is the doing of the client library. Once such a hang has repeated, the others need no repeat, which costs a process. */
+  #isProvenHang(run: Observation, seen: Finding): boolean {
+    const isStuck = ({ end }: Observation, { kind, doubt }: Finding): boolean =>
+      end.hasStuckCall === true && kind === 'hang' && doubt === undefined;
+    return (
+      isStuck(run, seen) &&
+      this.#list.all.some(each => each.again !== null && isStuck(each.run, each.finding))
+    );
   }
 
   /**

@@ -38,6 +38,8 @@ export interface RunEnd {
   readonly output: string;
   /** Describes a failure, for a program that is no process. */
   readonly text?: string;
+  /** Whether the program has hung on a call that its connected client neither answers nor sends again. Only a hook can see that. */
+  readonly hasStuckCall?: boolean;
 }
 
 export interface Observation {

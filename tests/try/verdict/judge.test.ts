@@ -351,6 +351,26 @@ test('a hang names the call that never returned', () => {
   assert.match(first?.text ?? '', /^GET price, .* this call never returned: .* within 120 s/);
 });
 
+test('only the first hang on a stuck call is repeated, and each other hang', () => {
+  const repeatsOf = (hasStuckCall: boolean) => {
+    const program: Program = faults => {
+      const name = faults.split(' ').at(-1);
+      if (faults === '') return [get('').call(60, 'llen price', ONE)];
+      return [new Recording().lost(50, `${name} price`).closed(50, 1), { ...HUNG, hasStuckCall }];
+    };
+    const { kinds, findings } = judged(program, [LOST_GET, 'break before reply of next llen']);
+    assert.equal(kinds, ['fail hang', 'fail hang']);
+    return findings.map(({ again }) => again?.runs ?? 0);
+  };
+  assert.equal(
+    [repeatsOf(true), repeatsOf(false)],
+    [
+      [1, 0],
+      [1, 1],
+    ],
+  );
+});
+
 test('a hang is undecided if the time limit leaves the program hardly more than its usual time', () => {
   const program: Program = faults => [get(faults), faults === '' ? { elapsedMs: 100_000 } : HUNG];
   assert.equal(judged(program, [LOST_GET]).kinds, ['undecided hang']);
