@@ -3,8 +3,8 @@ import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 
-/** The Python of the user's environment, that of the system with Debian's packages, and the one that CI installs with redis-py 4.4. */
-const PYTHONS = ['python3', '/usr/bin/python3', 'python-redis4'];
+/** The Python of the user's environment, that of the system with Debian's packages, and those that CI installs with redis-py 4.4 and with huey. */
+const PYTHONS = ['python3', '/usr/bin/python3', 'python-redis4', 'python-huey'];
 
 /** Library, program, the fault, and for Python the module that the program needs with the way to install it. */
 export const FOUND = [
