@@ -40,6 +40,7 @@ export type HookNote = CallNote | ResponseNote;
 interface ResponseNote {
   readonly process: string;
   readonly httpStatus: number;
+  readonly request?: string;
 }
 
 /** One call, noted when the client library sends it. */
@@ -133,9 +134,22 @@ function requestsIn(notes: readonly CallNote[]): ReadonlyMap<string, string> {
 
 /** Returns the calls after which their process has sent an HTTP response with this status or a higher one. */
 function beforeResponses(notes: readonly HookNote[], minStatus: number): ReadonlySet<HookNote> {
-  const isMeant = (note: HookNote): boolean => 'httpStatus' in note && note.httpStatus >= minStatus;
-  const last = new Map(notes.flatMap((note, at) => (isMeant(note) ? [[note.process, at]] : [])));
-  return new Set(notes.filter(({ process }, at) => at < (last.get(process) ?? 0)));
+  /** The requests with a later response, by process. Undefined stands for all requests. */
+  const later = new Map<string, Set<string | undefined>>();
+  const calls = new Set<HookNote>();
+  for (const note of notes.toReversed()) {
+    const { process, request } = note;
+    const requests = later.get(process);
+    if (!('httpStatus' in note)) {
+      if (requests && (request === undefined || requests.has(request) || requests.has(undefined)))
+        calls.add(note);
+    } else if (note.httpStatus >= minStatus) {
+      // The 401 or 404 of another request passes no error on. It may even be the harm of a swallowed one.
+      const isOwn = minStatus >= 400 && note.httpStatus < 500;
+      later.set(process, (requests ?? new Set()).add(isOwn ? request : undefined));
+    }
+  }
+  return calls;
 }
 
 /** Returns a path relative to the working directory, if the file lies inside it. */

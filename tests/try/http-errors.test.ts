@@ -81,4 +81,19 @@ test('a call precedes only the later responses of its own process', () => {
   );
 });
 
+test('a 4xx passes on only the errors of its own request, and a 5xx those of any', () => {
+  const isPassedOn = (httpStatus: number, request?: string, own: object = { request: '1.1' }): boolean => {
+    const about = { process: '1', after: [], joinsBatch: false, isFixture: false };
+    const call = { ...about, ...own, id: 'a', words: ['get', 'a'] };
+    const response = { process: '1', httpStatus, ...(request === undefined ? {} : { request }) };
+    const [event = {}] = withNotes(new Recording().call(0, 'get a').events, [call, response]);
+    return 'precedesHttpError' in event;
+  };
+  assert.not.ok(isPassedOn(404, '1.2'));
+  assert.equal(
+    [isPassedOn(404, '1.1'), isPassedOn(404), isPassedOn(503, '1.2'), isPassedOn(404, '1.2', {})],
+    [true, true, true, true],
+  );
+});
+
 test.run();

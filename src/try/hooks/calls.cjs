@@ -171,7 +171,12 @@ function isHeld({ call, context, words, about }, client, isInPipeline, send) {
 
 /** @param {number} status of an HTTP response that this process has sent */
 function noteResponse(status) {
-  state.write({ process: PROCESS, httpStatus: status });
+  const { request } = contexts.current();
+  state.write({
+    process: PROCESS,
+    httpStatus: status,
+    ...(request === null ? {} : { request: idOf(request) }),
+  });
 }
 
 /** Begins a run. @param {readonly import('../hook-notes.js').HookHold[]} plans */
