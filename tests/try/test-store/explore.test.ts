@@ -311,4 +311,19 @@ test('an error without faults is passed on unchanged, and invalid options are na
   assert.match(await server.explore(() => {}, { runs: 0 }).then(String, String), 'runs: expected 1 or more');
 });
 
+test('the search stops and says why if a run that hangs spoils the later ones', async () => {
+  let isBusy = false;
+  const body = async (): Promise<void> => {
+    if (isBusy) throw new Error('an earlier run still has the worker');
+    isBusy = true;
+    await one.get('a').catch(() => new Promise(() => {}));
+    await one.get('b');
+    isBusy = false;
+  };
+  const { code, message, coverage } = await failureOf(body, { faults: ['refuse'], timeoutMs: 5_000 });
+  assert.is(code, 'explore-undecided');
+  assert.match(message, 'a run that has hung may disturb the later ones');
+  assert.match(coverage.text, '1 of 2 faults tried');
+});
+
 test.run();

@@ -31,6 +31,9 @@ const LONGEST_LOCK_MS = 60_000;
 /** Time for the queue to run a job that it has put back. */
 const RECOVERY_MARGIN_MS = 5_000;
 
+const DISTURBED =
+  'The search has stopped, because a run that has hung may disturb the later ones, for example with a worker that takes their jobs. Give the function a timeout of its own, and close its workers in finally.';
+
 function refuse(text: string): never {
   throw new ControlError('bad-value', text);
 }
@@ -69,6 +72,7 @@ export class Exploration {
   /** The number of each run, from 1 on. */
   readonly #numbers = new WeakMap<RunEnd, number>();
   #started = 0;
+  #hasHung = false;
   /** Whether the current attempt has needed `extraMs`. */
   #hasWaited = false;
   #baseline: Observation | null = null;
@@ -93,6 +97,7 @@ export class Exploration {
       isStrict: spec.strict,
       bails: spec.bail,
       runs: spec.runs ?? undefined,
+      isOver: () => this.#isDisturbed,
     });
   }
 
@@ -107,6 +112,7 @@ export class Exploration {
     const record = await this.#run.end(notes);
     const run = { ...record, end: runEndOf(end, endedAtMs - record.beganAtMs) };
     this.#numbers.set(run.end, this.#started);
+    this.#hasHung ||= end.kind === 'hung';
     if (this.#baseline !== null) {
       // If one branch of the function throws, its other branches go on. They must not reach into the next run.
       if (end.kind === 'threw') await sleep(Math.min(this.#baseline.end.elapsedMs, LONGEST_REST_MS));
@@ -148,12 +154,22 @@ export class Exploration {
     yield* schedule === null ? judge.search(this.#planOf(search)) : judge.replay(scheduleOf(schedule));
     // These runs take seconds, so only a function that asks for `delay` gets them.
     if (schedule === null && faults?.includes('delay') === true) yield* judge.probeLateReplies();
-    return stateOf(
+    const state = stateOf(
       judge.verdict(),
       search.coverage,
       schedule !== null,
       ({ end }) => this.#numbers.get(end) ?? 0,
     );
+    if (state.kind !== 'failed' || !this.#isDisturbed) return state;
+    return {
+      ...state,
+      failure: { ...state.failure, explanation: `${state.failure.explanation}\n${DISTURBED}` },
+    };
+  }
+
+  /** Nobody can end a function that hangs. If runs without faults fail after that, further runs would show nothing. */
+  get #isDisturbed(): boolean {
+    return this.#hasHung && this.#judge.verdict().findings.some(({ finding }) => finding.kind === 'flaky');
   }
 
   /** Plans no further faults on top of an attempt that has needed extra time, because each of them would need it again. */
