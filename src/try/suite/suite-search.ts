@@ -20,7 +20,7 @@ import { SuiteRunner } from './suite-runner.js';
 import type { SuiteStore } from './suite-store.js';
 import { isSlow, type SuiteTest } from './suite-test.js';
 import type { SurveyedTest } from './survey.js';
-import { compareTexts, hasIdlePauses, inOrderOfCost, placesOf } from './test-order.js';
+import { compareTexts, hasIdlePauses, inOrderOfCost, lacksCalls } from './test-order.js';
 
 export interface SuiteOptions {
   /** The first run of the command, and its tests. */
@@ -276,10 +276,10 @@ export class SuiteSearch {
   }
 
   #lacksCalls(run: Pick<Trial, 'events'>, earlier: Pick<Trial, 'events'> | undefined): boolean {
-    const [now, before = []] = [run, earlier].map(each =>
-      placesOf(callsIn(each?.events ?? []).filter(this.#isOwn)),
+    const [now = [], before = []] = [run, earlier].map(each =>
+      callsIn(each?.events ?? []).filter(this.#isOwn),
     );
-    return [...before].some(place => now?.has(place) !== true);
+    return lacksCalls(now, before);
   }
 
   #leaveOut(test: string, reason: string): void {

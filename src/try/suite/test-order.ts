@@ -14,8 +14,15 @@ import type { SurveyedTest } from './survey.js';
 const STEPS_MS = [1_000, 4_000, 15_000, 60_000];
 
 /** Returns the scripts and lines of the calls. A client may send a script as its text at first, and then as its hash, from another line. */
-export const placesOf = (calls: readonly ProgramCall[]): ReadonlySet<string> =>
+const placesOf = (calls: readonly ProgramCall[]): ReadonlySet<string> =>
   new Set(calls.map(call => scriptOf(call) || `${call.event.source} ${call.main.name}`));
+
+/** Whether a run lacks calls of an earlier one. A call that the hook has not noted in that run is a late one of the test before. */
+export function lacksCalls(calls: readonly ProgramCall[], earlier: readonly ProgramCall[]): boolean {
+  const noted = earlier.filter(({ event }) => event.origin !== undefined);
+  const places = placesOf(calls);
+  return [...placesOf(noted.length > 0 ? noted : earlier)].some(place => !places.has(place));
+}
 
 export const compareTexts = (one: string, other: string): number => Number(one > other) - Number(one < other);
 

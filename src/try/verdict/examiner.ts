@@ -10,6 +10,7 @@ import { replayFaults } from '../search/replay.js';
 import { acceptanceFor, accepts } from './acceptance.js';
 import { diagnose, flakyFinding, STAYS_DEAD } from './diagnosis.js';
 import { exitText } from './exit-text.js';
+import { hasMissedExpiredKey } from './expired-reads.js';
 import { failedElsewhere } from './failed-calls.js';
 import {
   type Evidence,
@@ -110,6 +111,8 @@ export class Examiner {
     // A test that misses a key after its expiry shows no bug.
     if (run.injections.some(expiryOf)) return false;
     if (yield* this.#checkDelay(about)) return true;
+    const isTest = about.unit !== undefined && hasFailed(run);
+    if (isTest && hasMissedExpiredKey(run, (yield* this.#usual(about, 1)).at(-1))) return true;
     if (hasFailed(run)) yield* this.#explain(about, replay());
     if (hasFailed(run) || patterns.some(isWeighty)) return hasFailed(run);
     if ((yield* this.#loseIgnoredWrite(about)) || (yield* this.#compare(about))) return true;

@@ -6,8 +6,11 @@
  *
  * @module
  */
+import type { ClientFault } from '../../check/calls/client-fault.js';
 import type { RecordedCall, RecordedConnection } from '../../check/calls/recorded-call.js';
 import { errorCodeOf, isEmptyReply, isSameReply, leavesOf } from '../../check/calls/recorded-reply.js';
+import { callsIn } from '../search/calls.js';
+import { struckCallOf } from './causes.js';
 import { retryProfileOf } from './findings/client-library.js';
 import { isLost } from './findings/operation.js';
 import { ProgramRecord } from './findings/record.js';
@@ -144,7 +147,16 @@ export class FailedRun {
         effect.kind === 'silence' || (effect.kind === 'cause' && effect.event === 'silence-others'),
     );
     if (isSilenced) return this.#lacksRequests;
+    if (this.#hasLostHeldCall) return true;
     return this.#hasLostClient || [...this.broken.keys()].some(each => this.#lacksNextRequest(each));
+  }
+
+  /** The record lacks a call at which its node was restarted, unless the client has sent it again. */
+  get #hasLostHeldCall(): boolean {
+    const calls = callsIn(this.run.events);
+    const isLacking = (fault: ClientFault): boolean =>
+      fault.effect.kind === 'run' && struckCallOf(fault, calls) === undefined;
+    return this.broken.size > 0 && struckIn(this.run).some(isLacking);
   }
 
   #lacksNextRequest(connection: number): boolean {

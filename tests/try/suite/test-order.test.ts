@@ -6,7 +6,8 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { Random } from '../../../src/base/random.js';
-import { inOrderOfCost } from '../../../src/try/suite/test-order.js';
+import { callsIn } from '../../../src/try/search/calls.js';
+import { hasIdlePauses, inOrderOfCost, lacksCalls } from '../../../src/try/suite/test-order.js';
 import { Recording } from '../verdict/findings/recording.js';
 
 /** @param calls those that begin with `+` come over a second connection, and those with `!` from a fixture */
@@ -50,6 +51,31 @@ test('a test without concurrent calls comes first, and then the one that reaches
     surveyed('c', 3, 'get k'),
   ];
   assert.is(namesOf(...tests), 'cba');
+});
+
+/** Returns a call for each line. A number before it is the process whose hook has noted it. */
+function eventsOf(...lines: readonly string[]) {
+  return lines.flatMap(line => {
+    const [, process, words = ''] = /^(\d)?(.*)/.exec(line) ?? [];
+    const origin =
+      process === undefined ? {} : { origin: { process, id: line, after: [], joinsBatch: false } };
+    return new Recording().call(0, words).events.map(event => ({ ...event, ...origin }));
+  });
+}
+
+test('a late call of the test before is not missed in the next run', () => {
+  const lacks = (...earlier: readonly string[]): boolean =>
+    lacksCalls(callsIn(eventsOf('1get k')), callsIn(eventsOf(...earlier)));
+  assert.equal(
+    [lacks('del k', '1get k'), lacks('1del k', '1get k'), lacks('del k', 'get k')],
+    [false, true, true],
+  );
+});
+
+test('a test may be waiting for another process that calls the store', () => {
+  const isIdle = (...lines: readonly string[]): boolean =>
+    hasIdlePauses({ pausedMs: 2000, events: eventsOf(...lines) });
+  assert.equal([isIdle('1del k', '1get k'), isIdle('1del k', '2get k')], [true, false]);
 });
 
 test.run();

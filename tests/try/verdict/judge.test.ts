@@ -371,6 +371,43 @@ test('only the first hang on a stuck call is repeated, and each other hang', () 
   );
 });
 
+test('a call that the restart of its node has kept out of the record was passed on', () => {
+  const kindsOf = (isSentAgain: boolean) =>
+    judged(
+      faults => {
+        const recording = new Recording().call(10, 'get stock', ONE);
+        // The key differs in each run, so no run without faults shows which call should come next.
+        if (faults === '') return [new Recording().call(10, 'get order', ONE).call(20, 'set order 1')];
+        recording.closed(20, 1);
+        return [
+          isSentAgain
+            ? recording.opened(30, 2).call(40, 'set order 1', { connection: 2 })
+            : recording.opened(30, 2).call(40, 'get order', { connection: 2 }),
+          FAILED,
+        ];
+      },
+      ['run "try restart 0" at next set'],
+    ).kinds;
+  assert.equal([kindsOf(false), kindsOf(true)], [['passed-on error-passed-on'], ['fail check-failed']]);
+});
+
+test('a test that misses a key because its TTL ran out during the fault shows no bug', () => {
+  const kindsOf = (write: string, unit: string | undefined): readonly string[] => {
+    const program: Program = faults => {
+      const recording = retrying(write, 'OK', 'OK')(faults);
+      if (faults === '') return [recording.call(60, 'get code', { told: '"7"' })];
+      return [recording.call(300, 'get code', { connection: 2, told: '(nil)' }), FAILED];
+    };
+    const judge = new Judge({ accepted: [], isStrict: false });
+    const schedule = scheduleOf(['clients break before reply of next set']);
+    execute(judge.replay(schedule, 1, unit), program);
+    return judge.verdict().findings.map(({ status, finding }) => `${status} ${finding.kind}`);
+  };
+  assert.equal(kindsOf('set code 7 px 100', 'expires'), []);
+  assert.equal(kindsOf('set code 7', 'stays'), ['fail check-failed']);
+  assert.equal(kindsOf('set code 7 px 100', undefined), ['fail check-failed']);
+});
+
 test('a hang is undecided if the time limit leaves the program hardly more than its usual time', () => {
   const program: Program = faults => [get(faults), faults === '' ? { elapsedMs: 100_000 } : HUNG];
   assert.equal(judged(program, [LOST_GET]).kinds, ['undecided hang']);
