@@ -75,6 +75,7 @@ test('requests do not overlap if they take turns, read again, or write with a sc
       .call(3, 'set sum 2', other),
     interrupted().call(2, 'get sum').call(3, 'set sum 2'),
     interrupted().call(2, 'eval script 1 sum'),
+    new Recording().call(0, 'get sum').call(1, 'set sum 1').call(2, 'set sum 2', other).call(3, 'set sum 3'),
   ])
     assert.equal(raceIn({ events, injections: [] }, 'race'), []);
 });

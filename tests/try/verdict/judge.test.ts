@@ -735,6 +735,14 @@ test('the attempts that a queue notes for a job that it has put back are no find
   assert.is.not(verdictOf(putBack('lpush wait bob')), 'pass');
 });
 
+test('the attempts of a job that was put back are no finding after the retry of another call either', () => {
+  const take = takeJob(50);
+  const start = ['hset job:ann name mail', 'lpush wait ann', take];
+  const verdictOf = (...again: readonly string[]): string =>
+    judged(retryingWith(start, [], ['get price', ...again]), [LOST_GET]).verdict;
+  assert.equal([verdictOf(putBack(), take), verdictOf('hincrby job:ann starts 1')], ['pass', 'undecided']);
+});
+
 test('a hang is undecided if the run was stopped before a queue would recover its locked job', () => {
   const hanging = (lockMs: number) =>
     judged(
