@@ -12,7 +12,7 @@ import { linesOf } from '../schedule.js';
 import { SourceLines } from '../source-lines.js';
 import { StoreReset } from '../store-reset.js';
 import type { SuiteStore } from '../suite/suite-store.js';
-import { STALLED_MS, type SurveyedTest, survey } from '../suite/survey.js';
+import { hasUsableTests, STALLED_MS, type SurveyedTest, survey } from '../suite/survey.js';
 import type { TimeLimits } from '../time-limits.js';
 import { runTrial, type SlowRun, type Trial, type TrialOptions } from '../trial.js';
 import { hasHung, type Observation, type RunRequest } from '../verdict/run.js';
@@ -37,17 +37,22 @@ const NO_LIMIT_MS = 2 ** 31 - 1;
 /** The trial behind each postponed run. Another job may take the run up again. */
 const postponed = new WeakMap<Observation, Trial>();
 
-async function runUntilStalled(options: TrialOptions, stalled: AbortSignal): Promise<Trial> {
-  const signal = AbortSignal.any([
-    stalled,
-    ...(options.program.signal === undefined ? [] : [options.program.signal]),
-  ]);
-  const trial = await runTrial({ ...options, program: { ...options.program, signal } });
-  if (!stalled.aborted) return trial;
+/** Returns the first run with its tests. A runner that does not exit counts as failed only if its tests cannot get faults. */
+async function surveyed(
+  options: TrialOptions,
+  sources: SourceLines,
+): Promise<{ readonly whole: Trial; readonly tests: readonly SurveyedTest[] }> {
+  const { program } = options;
+  const { whole, tests } = await survey(sources, stalled => {
+    const signal = AbortSignal.any([stalled, program.signal ?? stalled]);
+    return runTrial({ ...options, program: { ...program, signal } });
+  });
+  if (whole.end.how !== 'called-off' || program.signal?.aborted === true) return { whole, tests };
   printError(
-    `a test has failed, and its runner has neither gone on nor exited for ${STALLED_MS / 1000} s, so try has ended it`,
+    `the test runner has neither gone on nor exited for ${STALLED_MS / 1000} s, so try has ended it`,
   );
-  return { ...trial, end: { ...trial.end, how: 'exited', exitCode: 1 } };
+  const exitCode = hasUsableTests(tests, whole) ? 0 : 1;
+  return { whole: { ...whole, end: { ...whole.end, how: 'exited', exitCode } }, tests };
 }
 
 export class ProgramRunner {
@@ -87,7 +92,7 @@ export class ProgramRunner {
     const { sources } = options;
     const { whole, tests } =
       this.surveysTests && sources !== undefined
-        ? await survey(sources, stalled => runUntilStalled(options, stalled))
+        ? await surveyed(options, sources)
         : { whole: await run(), tests: [] };
     this.tests = tests;
     await this.#reset.afterRun();

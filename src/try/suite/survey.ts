@@ -4,6 +4,8 @@
  * @module
  */
 
+import { lstatSync } from 'node:fs';
+import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { RecordedEvent } from '../../check/calls/recorded-call.js';
 import { callsIn } from '../search/calls.js';
@@ -33,10 +35,14 @@ async function boundaryMs(): Promise<number> {
   return Date.now();
 }
 
-/** A failed test often skips its clean-up, and the open client then keeps its runner alive. */
+/** The worker that runs a file holds the turn. See `hooks/test-link.cjs`. */
+const isFileRunning = (folder: string): boolean =>
+  lstatSync(join(folder, 'turn'), { throwIfNoEntry: false }) !== undefined;
+
+/** An open client keeps a runner alive after its last file. A failed test often leaves one, because it skips its clean-up. */
 export const STALLED_MS = 30_000;
 
-/** @param run runs the command without faults. Its signal aborts if a test has failed, and its runner neither goes on nor exits */
+/** @param run runs the command without faults. Its signal aborts if the runner neither goes on nor exits, after a file or a failed test */
 export async function survey<Run extends { readonly events: readonly RecordedEvent[] }>(
   sources: Pick<SourceLines, 'folder' | 'planSuite'>,
   run: (stalled: AbortSignal) => Promise<Run>,
@@ -68,8 +74,10 @@ export async function survey<Run extends { readonly events: readonly RecordedEve
       endedAtMs,
     });
     worker.reply(null);
-    if ([...seen.values()].some(each => each.error !== null))
-      timer = setTimeout(() => worker.isConnected && stalled.abort('SIGTERM'), stalledMs);
+    timer = setTimeout(() => {
+      const isOver = !isFileRunning(sources.folder) || [...seen.values()].some(each => each.error !== null);
+      if (isOver && worker.isConnected) stalled.abort('SIGTERM');
+    }, stalledMs);
   };
   // Without the socket, for example if the path of the temporary folder is too long for one, the command counts as a whole.
   const link = await RunnerLink.open(sources.folder, listener, () => {}).catch(() => null);

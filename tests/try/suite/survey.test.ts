@@ -1,10 +1,10 @@
 /**
- * Tests that the first run of a suite does not wait for a runner that a failed test keeps alive.
+ * Tests that the first run of a suite does not wait for a runner that an open client keeps alive.
  *
  * @module
  */
 import { once } from 'node:events';
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync, rmSync, symlinkSync } from 'node:fs';
 import { connect } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -17,8 +17,9 @@ import { survey } from '../../../src/try/suite/survey.js';
 const STALLED_MS = 20;
 
 /** Plays a runner with one test, which then stays connected. Returns whether it was asked to end. */
-async function isEndedAfter(error: string | null): Promise<boolean> {
+async function isEndedAfter(error: string | null, isInFile: boolean): Promise<boolean> {
   const folder = mkdtempSync(join(tmpdir(), 'raftkv-survey-'));
+  if (isInFile) symlinkSync(String(process.pid), join(folder, 'turn'));
   const messages: readonly RunnerMessage[] = [
     { kind: 'begin', file: '/shop.test.js', name: 'reads', timeoutMs: 0, language: 'node' },
     { kind: 'end', error, hasTimedOut: false },
@@ -41,12 +42,12 @@ async function isEndedAfter(error: string | null): Promise<boolean> {
   }
 }
 
-test('a runner that stays silent after a failed test is ended', async () => {
-  assert.is(await isEndedAfter('on purpose'), true);
+test('a runner that stays silent after a failed test, or after its file, is ended', async () => {
+  assert.equal([await isEndedAfter('on purpose', true), await isEndedAfter(null, false)], [true, true]);
 });
 
-test('a runner whose tests have passed may take its time', async () => {
-  assert.is(await isEndedAfter(null), false);
+test('a file whose tests have passed may take its time', async () => {
+  assert.is(await isEndedAfter(null, true), false);
 });
 
 test.run();
