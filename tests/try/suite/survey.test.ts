@@ -17,7 +17,7 @@ import { survey } from '../../../src/try/suite/survey.js';
 const STALLED_MS = 20;
 
 /** Plays a runner with one test, which then stays connected. Returns whether it was asked to end. */
-async function isEndedAfter(error: string | null, isInFile: boolean): Promise<boolean> {
+async function isEndedAfter(error: string | null, isInFile: boolean, exits = false): Promise<boolean> {
   const folder = mkdtempSync(join(tmpdir(), 'raftkv-survey-'));
   if (isInFile) symlinkSync(String(process.pid), join(folder, 'turn'));
   const messages: readonly RunnerMessage[] = [
@@ -26,10 +26,11 @@ async function isEndedAfter(error: string | null, isInFile: boolean): Promise<bo
   ];
   const run = async (stalled: AbortSignal) => {
     const socket = connect(join(folder, 'socket')).on('error', () => {});
-    for (const message of messages) {
+    for (const message of exits ? messages.slice(0, 1) : messages) {
       socket.write(`${JSON.stringify(message)}\n`);
       await once(socket, 'data');
     }
+    if (exits) await once(socket.end().resume(), 'close');
     // This timer is set later than that of the survey, in the same process.
     await sleep(2 * STALLED_MS);
     socket.destroy();
@@ -48,6 +49,10 @@ test('a runner that stays silent after a failed test, or after its file, is ende
 
 test('a file whose tests have passed may take its time', async () => {
   assert.is(await isEndedAfter(null, true), false);
+});
+
+test('the command may go on after its runner has exited', async () => {
+  assert.is(await isEndedAfter(null, false, true), false);
 });
 
 test.run();

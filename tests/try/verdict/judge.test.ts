@@ -352,14 +352,14 @@ test('a hang names the call that never returned', () => {
 });
 
 test('only the first hang on a stuck call is repeated, and each other hang', () => {
-  const repeatsOf = (hasStuckCall: boolean) => {
+  const repeatsOf = (hasStuckCall: boolean, options = {}) => {
     const program: Program = faults => {
       const name = faults.split(' ').at(-1);
       if (faults === '') return [get('').call(60, 'llen price', ONE)];
       return [new Recording().lost(50, `${name} price`).closed(50, 1), { ...HUNG, hasStuckCall }];
     };
-    const { kinds, findings } = judged(program, [LOST_GET, 'break before reply of next llen']);
-    assert.equal(kinds, ['fail hang', 'fail hang']);
+    const { kinds, findings } = judged(program, [LOST_GET, 'break before reply of next llen'], options);
+    assert.is(kinds[0], 'fail hang');
     return findings.map(({ again }) => again?.runs ?? 0);
   };
   assert.equal(
@@ -368,6 +368,11 @@ test('only the first hang on a stuck call is repeated, and each other hang', () 
       [1, 0],
       [1, 1],
     ],
+  );
+  assert.equal(
+    repeatsOf(true, accepted('hang:get')),
+    [1, 0],
+    'an accepted hang was not repeated, so it proves nothing',
   );
 });
 
@@ -392,11 +397,14 @@ test('a call that the restart of its node has kept out of the record was passed 
 });
 
 test('a test that misses a key because its TTL ran out during the fault shows no bug', () => {
-  const kindsOf = (write: string, unit: string | undefined): readonly string[] => {
+  const kindsOf = (write: string, unit: string | undefined, database = 0): readonly string[] => {
     const program: Program = faults => {
       const recording = retrying(write, 'OK', 'OK')(faults);
       if (faults === '') return [recording.call(60, 'get code', { told: '"7"' })];
-      return [recording.call(300, 'get code', { connection: 2, told: '(nil)' }), FAILED];
+      Object.assign(recording.call(300, 'get code', { connection: 2, told: '(nil)' }).events.at(-1) ?? {}, {
+        database,
+      });
+      return [recording, FAILED];
     };
     const judge = new Judge({ accepted: [], isStrict: false });
     const schedule = scheduleOf(['clients break before reply of next set']);
@@ -404,6 +412,7 @@ test('a test that misses a key because its TTL ran out during the fault shows no
     return judge.verdict().findings.map(({ status, finding }) => `${status} ${finding.kind}`);
   };
   assert.equal(kindsOf('set code 7 px 100', 'expires'), []);
+  assert.equal(kindsOf('set code 7 px 100', 'lost its SELECT', 1), ['fail check-failed']);
   assert.equal(kindsOf('set code 7', 'stays'), ['fail check-failed']);
   assert.equal(kindsOf('set code 7 px 100', undefined), ['fail check-failed']);
 });
