@@ -141,6 +141,10 @@ function textOf(error) {
   return stripVTControlCharacters(parts.filter(Boolean).join(': ')).slice(0, MAX_ERROR_LENGTH);
 }
 
+/** An `error` event without a listener has its error as `context`. @param {any} error */
+const isSocketError = error =>
+  ['ECONNREFUSED', 'ECONNRESET', 'EPIPE'].includes((error?.context ?? error)?.code);
+
 /** One run of a test, with its set-up and clean-up. */
 class TestRun {
   /** @param {TestOrder | null} order */
@@ -203,6 +207,7 @@ class TestRun {
       hasTimedOut: hasTimedOut && !isFrozen,
       hasStuckCall: this.hasStuckCall,
       hasFakeTimers: this.hasFakeTimers,
+      hasSocketError: isSocketError(errors[0]),
     });
   }
 }

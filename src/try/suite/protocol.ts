@@ -32,6 +32,8 @@ export interface TestEnd {
   readonly hasTimedOut: boolean;
   /** Whether a call was stuck at the end of the body. */
   readonly hasStuckCall?: boolean;
+  /** Whether the test has failed with the error of a socket. */
+  readonly hasSocketError?: boolean;
   /** Whether the test had replaced the timers, with which clients reconnect. */
   readonly hasFakeTimers?: boolean;
   /** Time for which the test's own code has slept before the first call of the program, while its process had no other thread. */

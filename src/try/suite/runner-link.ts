@@ -23,7 +23,7 @@ export class Worker {
   }
 
   get isConnected(): boolean {
-    return !this.#socket.destroyed;
+    return !this.#socket.destroyed && !this.#socket.readableEnded;
   }
 
   /** Resolves with null if the worker has ended. */

@@ -111,7 +111,12 @@ export class TestVisit {
         this.worker.reply(null);
         await next();
       }
-      const end = { ...endAfter(last), elapsedMs: trial.end.elapsedMs, hasStuckCall: hungOnCall(last) };
+      const end = {
+        ...endAfter(last),
+        elapsedMs: trial.end.elapsedMs,
+        hasStuckCall: hungOnCall(last),
+        hasSocketError: endOf(last)?.hasSocketError === true,
+      };
       const hasFaults = request.schedule.length > 0;
       if (this.#stuckBy !== null && !hasFaults && end.how === 'limit') seen.lastingFaults.add(this.#stuckBy);
       this.#stuckBy =

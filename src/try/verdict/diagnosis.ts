@@ -56,7 +56,8 @@ export function diagnose(run: Observation, baselines: readonly Observation[]): F
   const { timedOut } = failed;
   if (timedOut !== undefined) return passedOn(failed, timedOut, 'took too long');
   const finding = unexplained(failed);
-  if (!failed.hasUnsentCall)
+  const hasSocketError = run.end.hasSocketError === true && failed.broken.size > 0;
+  if (!failed.hasUnsentCall && !hasSocketError)
     return finding.kind === 'check-failed' ? (overlapped(failed) ?? finding) : finding;
   return { ...finding, kind: 'error-passed-on', level: 'risk', remedy: PASSED_ON };
 }

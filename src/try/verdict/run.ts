@@ -40,6 +40,8 @@ export interface RunEnd {
   readonly text?: string;
   /** Whether the program has hung on a call that its connected client neither answers nor sends again. Only a hook can see that. */
   readonly hasStuckCall?: boolean;
+  /** Whether a test has failed with the error of a socket, such as ECONNRESET. */
+  readonly hasSocketError?: boolean;
 }
 
 export interface Observation {

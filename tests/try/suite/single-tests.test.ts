@@ -127,6 +127,18 @@ test('an error that the process has survived once needs no further run without f
   });
 });
 
+test('the error of a socket that reaches a test was passed on, also if the client has sent the call again', () => {
+  const library = `exports.read = async redis => {
+  const { stream } = redis;
+  await redis.get('a');
+  if (stream !== redis.stream) throw Object.assign(new Error('write EPIPE'), { code: 'EPIPE' });
+};`;
+  return inProject(projectWith(library, READS), async project => {
+    const { verdict, failedSites } = await project.try(REPLIES, COMMAND);
+    assert.equal([verdict, failedSites.map(({ symptom }) => symptom)], ['pass', ['error']]);
+  });
+});
+
 test('what a failed run leaves behind does not count against the next fault', () => {
   // The failed run spoils the second run after it. The first is the one without faults.
   const library = `let runsLeft = -1;
