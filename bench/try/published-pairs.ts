@@ -78,7 +78,6 @@ const PAIRS: readonly Pair[] = [
     program: 'job-lock.cjs',
     fault: /crash at .*expire/,
     causes: ['never-expires'],
-    others: ['taken-and-lost'],
     faults: 'crash',
   },
 ];

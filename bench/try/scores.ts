@@ -39,13 +39,8 @@ function addCount<Item>(
 
 const published: Score = async (targets, wanted) => {
   const pairs = await scorePairs(wanted);
-  addCount(
-    targets,
-    'published bugs found with the default options',
-    pairs,
-    ({ isFound, needsOption }) => isFound && !needsOption,
-    'all',
-  );
+  const usual = pairs.filter(({ needsOption }) => !needsOption);
+  addCount(targets, 'published bugs found with the default options', usual, ({ isFound }) => isFound, 'all');
   addCount(targets, 'published bugs found, also with a named fault', pairs, ({ isFound }) => isFound, 'all');
   addCount(targets, 'published bugs rightly explained', pairs, ({ isExplained }) => isExplained, 'all');
   addCount(

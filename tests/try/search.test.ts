@@ -394,6 +394,25 @@ test('a replay names the calls that went first, and keeps the other client from 
   ]);
 });
 
+test('a lost reply that fails only sometimes gets the order around its retry', () => {
+  const { events } = new Recording()
+    .lost(0, 'del lock')
+    .call(5, 'setnx lock 1', { connection: 2 })
+    .call(9, 'del lock', { connection: 3 });
+  const nextAfter = (isUnsteady: boolean): readonly string[] | undefined => {
+    const search = new Search(['reply', 'order'], new Recording().call(0, 'del lock').events);
+    const first = search.next();
+    assert.ok(first);
+    search.report(first, { events, wasInjected: true, hasFailed: true, isUnsteady });
+    return search.next()?.lines;
+  };
+  assert.equal(nextAfter(true), [
+    'clients break before reply of next del',
+    'clients hold next del until setnx lock within 1s',
+  ]);
+  assert.is(nextAfter(false), undefined);
+});
+
 test('a call that got NOSCRIPT gets its faults after the call that brings the script', () => {
   const missing = { told: '(error) NOSCRIPT No matching script' };
   const recording = new Recording().call(0, 'evalsha abc 1 k', missing).call(5, 'eval return 1 k');

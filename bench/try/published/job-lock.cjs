@@ -1,4 +1,4 @@
-// node-resque 5 with the plugin JobLock: two workers build two reports.
+// node-resque 5 with the plugin JobLock: two workers build two reports. After the lock's timeout, the program asks again for a missing report.
 const assert = require('node:assert/strict');
 const { setTimeout: sleep } = require('node:timers/promises');
 const { Queue, Worker } = require(process.argv[2]);
@@ -21,7 +21,11 @@ void (async () => {
     await worker.on('error', () => {}).connect();
     worker.start();
   }
-  for (let look = 0; look < 100 && built.size < 2; look++) await sleep(50);
+  for (let look = 1; look <= 100 && built.size < 2; look++) {
+    await sleep(50);
+    const missing = look === 60 ? [1, 2].filter(week => !built.has(week)) : [];
+    for (const week of missing) await queue.enqueue('reports', 'report', [week]);
+  }
   assert.equal(built.size, 2);
   await sleep(100);
   process.exit(0);

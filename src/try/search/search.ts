@@ -32,6 +32,8 @@ export interface AttemptResult {
   /** Whether all faults of the attempt struck. */
   readonly wasInjected: boolean;
   readonly hasFailed: boolean;
+  /** Set if the program has also passed with the same faults, so that the order of its calls may decide. */
+  readonly isUnsteady?: boolean;
 }
 
 /** What the searches of the tests of one suite share. */
@@ -186,7 +188,7 @@ export class Search {
     this.#runs.set(step.kind, (this.#runs.get(step.kind) ?? 0) + further);
   }
 
-  report({ step, lines }: Attempt, { events, wasInjected, hasFailed }: AttemptResult): void {
+  report({ step, lines }: Attempt, { events, wasInjected, hasFailed, isUnsteady }: AttemptResult): void {
     if (step === null) {
       this.#combinations++;
       return;
@@ -204,6 +206,10 @@ export class Search {
       }
     }
     const leadsOn = wasInjected && !hasFailed && step.before.length === 0 && !isSolitary(step);
+    if (isUnsteady === true && step.kind === 'reply' && step.before.length === 0) {
+      const run = this.#seen(events, lines);
+      this.#add(planAroundRetry(run, this.#sitesIn(run)));
+    }
     if (!leadsOn || this.#laterSites >= MAX_LATER_SITES) return;
     const run = this.#seen(events, lines);
     const sites = this.#sitesIn(run);

@@ -10,7 +10,7 @@ import { type FaultSchedule, scheduleOf } from '../schedule.js';
 import type { Attempt, AttemptResult } from '../search/search.js';
 import type { Acceptance } from './acceptance.js';
 import { type Case, Examiner } from './examiner.js';
-import { FindingList, type JudgedFinding, type Rules } from './finding-list.js';
+import { FindingList, isUnsteady, type JudgedFinding, type Rules } from './finding-list.js';
 import { hasHung, type Observation, type RunRequest, type Runs, struckIn } from './run.js';
 
 /** Chooses the faults of the runs. `Search` is one. */
@@ -102,7 +102,12 @@ export class Judge {
         continue;
       }
       const hasFailed = yield* this.examine(request, run);
-      plan.report(attempt, { events: run.events, wasInjected: run.missed.length === 0, hasFailed });
+      plan.report(attempt, {
+        events: run.events,
+        wasInjected: run.missed.length === 0,
+        hasFailed,
+        isUnsteady: hasFailed && this.#list.all.some(entry => entry.seed === request.seed && isUnsteady(entry)),
+      });
     }
   }
 

@@ -143,6 +143,19 @@ test('a failure that does not repeat is undecided', () => {
   );
 });
 
+test('the plan learns whether a failure has repeated', () => {
+  const isUnsteadyWith = (failures: number): boolean | undefined => {
+    const results: (boolean | undefined)[] = [];
+    const program: Program = faults => [get(faults), faults !== '' && failures-- > 0 ? FAILED : {}];
+    const judge = new Judge({ accepted: [], isStrict: false });
+    judge.addBaseline(observe(program, []));
+    const report: Plan['report'] = (_attempt, { isUnsteady }) => void results.push(isUnsteady);
+    execute(judge.search({ ...planOf([LOST_GET]), report }), program);
+    return results[0];
+  };
+  assert.equal([0, 1, 9].map(isUnsteadyWith), [false, true, false]);
+});
+
 test('a failure that repeats only once is undecided, unless the record shows its cause both times', () => {
   const failingTwice = (failure: Recording) => {
     let left = 2;
