@@ -18,6 +18,7 @@ import { FailedRun } from './failed-calls.js';
 import { ALSO_WITHOUT } from './finding-list.js';
 import {
   missedMessage,
+  neverExpiresAfterCrash,
   neverReconnected,
   neverReloaded,
   neverResubscribed,
@@ -43,7 +44,11 @@ export const STAYS_DEAD: readonly FindingKind[] = [
 
 export function diagnose(run: Observation, baselines: readonly Observation[]): Finding {
   const failed = new FailedRun(run, baselines);
-  const dead = neverReloaded(failed) ?? neverReconnected(failed) ?? workerStopped(failed);
+  const dead =
+    neverReloaded(failed) ??
+    neverReconnected(failed) ??
+    workerStopped(failed) ??
+    neverExpiresAfterCrash(failed);
   if (dead !== null) return dead;
   const { givenUp } = failed;
   if (hasHung(run))

@@ -106,7 +106,8 @@ export class Judge {
         events: run.events,
         wasInjected: run.missed.length === 0,
         hasFailed,
-        isUnsteady: hasFailed && this.#list.all.some(entry => entry.seed === request.seed && isUnsteady(entry)),
+        isUnsteady:
+          hasFailed && this.#list.all.some(entry => entry.seed === request.seed && isUnsteady(entry)),
       });
     }
   }

@@ -12,8 +12,10 @@ import { globMatcher } from '../../store/kv/glob.js';
 import { exitText } from './exit-text.js';
 import type { FailedRun } from './failed-calls.js';
 import { hashOf } from './findings/operation.js';
+import { ONE_STEP } from './findings/patterns/never-expires.js';
+import { lastingKeys } from './findings/replay.js';
 import { isNamed, type Request, requestText, SUBSCRIBE, subjectOf, waits } from './requests.js';
-import { hasHung, type Observation } from './run.js';
+import { hasHung, type Observation, struckIn } from './run.js';
 
 /** A program that ends this much later than without faults has waited for something. */
 const LINGER_MS = 1_000;
@@ -209,4 +211,21 @@ export function missedMessage(failed: FailedRun): Finding | null {
     return found(failed, { kind: 'missed-message', text, remedy }, requests);
   }
   return null;
+}
+
+/** The process was killed between a write and its EXPIRE, and the restarted program has left the key without a TTL. */
+export function neverExpiresAfterCrash(failed: FailedRun): Finding | null {
+  const crash = struckIn(failed.run).find(
+    ({ effect }) => effect.kind === 'cause' && effect.event === 'crash',
+  );
+  const name = crash?.commands?.name ?? '';
+  if (!/^p?expire(at)?$/.test(name)) return null;
+  const limited = (failed.usual[0] ?? []).flatMap(request =>
+    request.call.args[0]?.toLowerCase() === name ? (request.operation?.keys ?? []) : [],
+  );
+  const [key = ''] = lastingKeys(failed.record.operations, new Set(limited));
+  const write = failed.served.find(({ operation }) => operation?.isWrite && operation.keys.includes(key));
+  if (write === undefined) return null;
+  const text = `The process was killed between ${requestText(write)} and its ${name.toUpperCase()}, so the key never expires`;
+  return found(failed, { kind: 'never-expires', text, remedy: ONE_STEP }, [write]);
 }

@@ -573,6 +573,22 @@ test('a slow start of the run without faults does not hide a worker that has sto
   assert.equal(judged(program, ['error CLUSTERDOWN of next brpop']).kinds, ['fail worker-stopped']);
 });
 
+test('a crash before EXPIRE names the key that never expires, unless the restarted program gives it a TTL', () => {
+  const locked = (): Recording => new Recording().call(0, 'setnx lock 1', ONE);
+  const judgedWith = (restarted: string) =>
+    judged(
+      faults =>
+        faults === ''
+          ? [locked().call(5, 'expire lock 2', ONE)]
+          : [locked().call(500, restarted, { connection: 2, told: '(integer) 0' }), FAILED],
+      ['cause crash at next expire'],
+    );
+  const { kinds, first } = judgedWith('setnx lock 2');
+  assert.equal(kinds, ['fail never-expires']);
+  assert.match(first?.text ?? '', 'killed between SETNX lock 1 and its EXPIRE, so the key never expires');
+  assert.equal(judgedWith('expire lock 9').kinds, ['fail check-failed']);
+});
+
 test('a finding whose call the record lacks is accepted only for the command and key of its fault', () => {
   const program: Program = faults => [new Recording().call(0, 'get a'), faults === '' ? {} : FAILED];
   const [index, mails] = ['cause crash at next set index', 'cause crash at next lpush mails'];

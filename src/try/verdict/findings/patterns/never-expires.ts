@@ -14,6 +14,9 @@ import type { ProgramRecord } from '../record.js';
 import { lastingKeys } from '../replay.js';
 import { keyFormOf } from '../text-form.js';
 
+export const ONE_STEP =
+  'Set the value and its TTL in one step: with a script, with MULTI and EXEC, or with SET … EX … NX before the first INCR';
+
 const limitedIn = (operations: readonly ProgramOperation[]): ReadonlySet<string> =>
   new Set(
     operations.flatMap(({ commands, keys }) =>
@@ -58,8 +61,6 @@ export function neverExpires(record: ProgramRecord): readonly Finding[] {
     const text =
       `${name} never expires: ${commandText(first)}, sent ${record.momentOf(first.call)}, got no reply${record.faultOf(first.call)}. ` +
       `The program continued with ${commandText(next)} and did not set a TTL, although it does so without faults`;
-    const remedy =
-      'Set the value and its TTL in one step: with a script, with MULTI and EXEC, or with SET … EX … NX before the first INCR';
-    return [record.finding({ kind: 'never-expires', level: 'wrong', text, remedy }, [first, next])];
+    return [record.finding({ kind: 'never-expires', level: 'wrong', text, remedy: ONE_STEP }, [first, next])];
   });
 }
