@@ -2,7 +2,7 @@
 
 ../suite/protocol.ts describes the messages, and test-link.cjs is the same for Node.js.
 """
-import _socket, _thread, contextlib, json, os, signal, sys, threading, time, traceback, unittest
+import _socket, _thread, contextlib, functools, json, os, signal, sys, threading, time, traceback, unittest
 from os import getpid, kill, readlink, symlink, unlink
 import raftkv_calls as calls
 
@@ -80,8 +80,13 @@ class Pauses:
     """
 
     def __init__(self, sleep):
+        functools.update_wrapper(self, sleep)
         self.sleep = sleep
         self.begin(None, False)
+
+    def __reduce__(self):
+        """A job queue or a process pool pickles `time.sleep` by its name."""
+        return 'sleep'
 
     def begin(self, file, skips):
         self.file, self.skips, self.seconds = file, skips, 0

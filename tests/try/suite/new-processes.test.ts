@@ -125,6 +125,12 @@ def test_reads():
 for (const [name, before, after, notes] of [
   ['skips the pauses of a test', 'pass', 'shop.read(store)', /^s.*-/],
   [
+    'can still name and pickle time.sleep, as a job queue does',
+    "import pickle; assert time.sleep.__name__ == 'sleep' and pickle.loads(pickle.dumps(time.sleep)) is time.sleep",
+    'shop.read(store)',
+    /^s.*-/,
+  ],
+  [
     'keeps the pauses of a test that fails without them',
     'pass',
     'assert has_slept; shop.read(store)',
