@@ -29,6 +29,7 @@ const RELEASES = [
   { commit: 'e29ea72', level: 3, later: ['INCREX', 'n'], refusal: /newer version .* run that\n$/ },
   { commit: '446a621', level: 4, later: null, refusal: /newer version .* run that\n$/ },
   { commit: 'c54a317', level: 5, later: null, refusal: /newer version .* run that\n$/ },
+  { commit: '409d913', level: 6, later: null, refusal: /newer version .* run that\n$/ },
 ];
 const PORT = 21_300;
 const HOSTS = ['127.0.0.1', '127.0.0.2', '127.0.0.3'];

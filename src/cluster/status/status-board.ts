@@ -120,6 +120,7 @@ export class StatusBoard {
     if (report?.raft == null || !this.#outdated.has(node)) return report;
     return {
       ...report,
+      ...(report.phase === undefined ? {} : { phase: 'loading' }),
       raft: { ...report.raft, role: 'follower', leader: null, progress: [], votesGranted: [] },
     };
   }
@@ -183,6 +184,7 @@ function nodeStatus(facts: NodeFacts, report: NodeReport | null): NodeStatus {
     host: facts.host,
     port: facts.port,
     state: facts.state,
+    ...(facts.state === 'up' && report?.phase !== undefined ? { phase: report.phase } : {}),
     health:
       facts.state === 'up'
         ? healthOf(report?.trouble)

@@ -8,12 +8,13 @@
 import type { Endpoint } from '../../base/config/cluster-config.js';
 import type { ClientFault } from '../../check/calls/client-fault.js';
 import type { FollowerProgress, RaftStatus } from '../../store/node/driver-status.js';
+import type { NodePhase } from '../../store/node/phase.js';
 import type { LinkFaults } from '../actions/link-faults.js';
 import type { ClusterEventKind, LoggedEvent } from '../events/event-detail.js';
 import type { LinkCounters } from '../router/link.js';
 import type { NodeHealth } from './node-health.js';
 
-export type { ClusterEventKind, FollowerProgress, RaftStatus };
+export type { ClusterEventKind, FollowerProgress, NodePhase, RaftStatus };
 
 /**
  * `faulty`: the restart policy keeps the node down, because it keeps crashing or its disk is unreliable. `lastError`
@@ -39,6 +40,8 @@ export interface GatewayCounters {
 
 /** Measurements that a node reports, apart from its Raft state. */
 export interface NodeFigures {
+  /** Absent unless the node is up, and for external programs and older versions. */
+  readonly phase?: NodePhase;
   readonly heapBytes: number;
   /** Fraction of the last interval in which the node's thread was busy, from 0 to 1. */
   readonly busy: number;

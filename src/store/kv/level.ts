@@ -13,11 +13,13 @@ import { type ErrorReply, error } from './replies/reply.js';
 
 export const FIRST_LEVEL = 1;
 /** Newest level that this build supports. */
-export const NEWEST_LEVEL = 6;
+export const NEWEST_LEVEL = 7;
 /** Level from which the time and the memory that a command may take are limited, and scripts leave no state behind. */
 export const BOUNDED_LEVEL = 5;
 /** Level from which a record that a limit stops is undone, and a full entry defers its remaining records. */
 export const ATOMIC_LEVEL = 6;
+/** Level from which scripts and streams use Unix time instead of log time. */
+export const UNIX_TIME_LEVEL = 7;
 
 /** First opcodes of the later levels. Lower opcodes, and the oldest `RAFT.…` commands, belong to the first level. */
 const FIRST_OPCODE_OF_SECOND_LEVEL = 200;

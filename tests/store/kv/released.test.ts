@@ -29,6 +29,7 @@ const RELEASES = [
   { commit: 'e29ea72', level: 3 },
   { commit: '446a621', level: 4 },
   { commit: 'c54a317', level: 5 },
+  { commit: '409d913', level: 6 },
 ];
 const SEED = 7;
 const COMMANDS = triesOf(40_000);

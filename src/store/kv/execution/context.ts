@@ -5,7 +5,7 @@
  */
 
 import { Glob } from '../glob.js';
-import { ATOMIC_LEVEL, BOUNDED_LEVEL, levelOfOpcode, NEWEST_LEVEL } from '../level.js';
+import { ATOMIC_LEVEL, BOUNDED_LEVEL, levelOfOpcode, NEWEST_LEVEL, UNIX_TIME_LEVEL } from '../level.js';
 import { DEFAULT_SCRIPT_LIMITS, MAX_NAME_BYTES, type ScriptLimits } from '../limits.js';
 import type { Pausing } from '../pausing.js';
 import type { LoadedScripts } from '../scripts/loaded-scripts.js';
@@ -140,6 +140,11 @@ export class CommandContext<Row extends { readonly opcode: number }> {
   /** Difference between log time and Unix time in ms (log time minus Unix time). */
   get aheadMs(): number {
     return this.store.aheadMs;
+  }
+
+  /** Converts log time to the time that scripts and stream ids show. Below `UNIX_TIME_LEVEL`, they show log time itself. */
+  shownTime(logTimeMs: number): number {
+    return this.level < UNIX_TIME_LEVEL ? logTimeMs : Math.max(0, logTimeMs - this.store.aheadMs);
   }
 
   /** Returns the deadline in log time for a key that expires at a Unix time, given in whole ms. */

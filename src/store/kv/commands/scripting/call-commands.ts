@@ -41,8 +41,11 @@ const OWN: Readonly<Record<string, (context: Context, args: readonly string[]) =
   echo: (_, args) => args[0] ?? WRONG_NUMBER,
   publish: (context, args) => publish(context, args, false),
   spublish: (context, args) => publish(context, args, true),
-  /** Returns log time, which is the same on every node. */
-  time: ({ clockMs }) => [String(Math.floor(clockMs / 1000)), String(Math.floor(clockMs % 1000) * 1000)],
+  /** Returns the time of the log entry, which is the same on every node. */
+  time: context => {
+    const timeMs = context.shownTime(context.clockMs);
+    return [String(Math.floor(timeMs / 1000)), String(Math.floor(timeMs % 1000) * 1000)];
+  },
 };
 
 /**

@@ -149,7 +149,7 @@ function xadd(context: Context, args: readonly string[]): Reply {
   if (stream === undefined && !createsStream) return NIL;
   const last = stream?.value.lastId ?? FIRST_ID;
   if (last === LAST_ID) return IDS_EXHAUSTED;
-  const id = newId(wanted, last, context.nowMs);
+  const id = newId(wanted, last, context.shownTime(context.nowMs));
   if (id === null || id <= last) return ID_TOO_LOW;
   const value = stream?.value ?? new StreamValue();
   if (stream !== undefined) context.store.beforeChange(stream.entry);

@@ -37,7 +37,8 @@ interface Claim {
 const invalid = (what: string): ErrorReply => error(`ERR Invalid ${what} argument for XCLAIM`);
 
 /** @param args arguments from the ids on */
-function parseClaim(args: readonly string[], nowMs: number): Claim | ErrorReply {
+function parseClaim(args: readonly string[], context: Context): Claim | ErrorReply {
+  const { nowMs } = context;
   const ids: StreamId[] = [];
   let at = 0;
   for (; at < args.length; at++) {
@@ -60,7 +61,7 @@ function parseClaim(args: readonly string[], nowMs: number): Claim | ErrorReply 
     else if (option === 'IDLE' || option === 'TIME') {
       const time = parsePosition(value);
       if (time === null) return invalid(`${option} option`);
-      deliveredMs = option === 'IDLE' ? nowMs - time : time;
+      deliveredMs = nowMs - (option === 'IDLE' ? time : context.shownTime(nowMs) - time);
       at++;
     } else if (option === 'RETRYCOUNT') {
       deliveries = parsePosition(value);
@@ -100,7 +101,7 @@ function xclaim(context: Context, args: readonly string[]): Reply | PausingReply
   if (stream === undefined || group === undefined) return noKeyOrGroup(key, groupName);
   const idleMs = parsePosition(idleText);
   if (idleMs === null) return invalid('min-idle-time');
-  const claim = parseClaim(rest, context.nowMs);
+  const claim = parseClaim(rest, context);
   if ('kind' in claim) return claim;
   if (isLongNewName(context, group, name)) return LONG_NAME;
   return firstStep(claimEach(context, stream, group, name, idleMs, claim));
