@@ -89,10 +89,7 @@ const requests = (chunks: readonly Buffer[]): string => {
 
 const replies = (chunks: readonly Buffer[]): string => {
   const parser = new ReplyParser('latin1');
-  return streamed(chunks, (chunk, yielded) => {
-    parser.feed(chunk);
-    for (let next = parser.next(); next !== null; next = parser.next()) yielded(next);
-  });
+  return streamed(chunks, (chunk, yielded) => parser.read(chunk, yielded));
 };
 
 const frames = (chunks: readonly Buffer[]): string => {

@@ -89,11 +89,11 @@ for (const [lines, unjudged] of EXCLUDED) {
   });
 }
 
-test('a reply in RESP3 closes the connection and says why, and the next command is judged again', async () => {
+test('the console reads RESP3, and names the keys that the changed connection leaves unjudged', async () => {
   const session = await play({ nodes: 3, acts: every(200, ['HELLO 3', 'SET x 4']) }, 2_000);
   const [hello, set] = session.calls.calls.map(({ end }) => end?.result.text ?? '');
-  assert.match(hello ?? '', /reads only RESP2/);
-  assert.equal([set, session.violation, session.verdict.unjudged], ['OK', null, []]);
+  assert.match(hello ?? '', /"proto"\n\s*\d+\) \(integer\) 3/);
+  assert.equal([set, session.violation, session.verdict.unjudged], ['OK', null, ['x']]);
 });
 
 test('no command of the gateway makes the verdict red', async () => {

@@ -7,8 +7,9 @@
 import { createConnection, isIP, type Socket } from 'node:net';
 import { connect as connectTls } from 'node:tls';
 import { ClientError } from './client-error.js';
+import type { TextEncoding } from './decode-reply.js';
 import type { ClientReply } from './reply.js';
-import { ReplyParser, type TextEncoding } from './reply-parser.js';
+import { ReplyParser } from './reply-parser.js';
 import { type ClientArgument, encodeRequest } from './request.js';
 
 export interface NodeAddress {
@@ -122,12 +123,11 @@ export class ClientConnection {
 
   #receive(chunk: Buffer): void {
     try {
-      this.#parser.feed(chunk);
-      for (let reply = this.#parser.next(); reply !== null; reply = this.#parser.next()) {
-        const command = this.#pending.shift();
+      this.#parser.read(chunk, (reply, isPush) => {
+        const command = isPush ? undefined : this.#pending.shift();
         if (command === undefined) throw new ClientError('protocol', 'a reply nobody waits for');
         command.settle(reply);
-      }
+      });
     } catch (error) {
       this.#fail(error instanceof ClientError ? error : new ClientError('protocol', String(error)));
     }

@@ -1,132 +1,63 @@
 /**
- * An incremental parser for RESP2 replies.
+ * Collects the replies that a client receives. A reply in RESP3 becomes what RESP2 would have sent.
  *
  * @module
  */
 import { ClientError } from './client-error.js';
+import { type DecodedReply, type DecodeOptions, decodeReply, type TextEncoding } from './decode-reply.js';
 import type { ClientReply } from './reply.js';
-
-const LF = 10;
-
-/** An array whose items have not all arrived yet. */
-interface OpenArray {
-  readonly items: ClientReply[];
-  missing: number;
-}
-
-export type TextEncoding = 'utf8' | 'latin1';
+import { ReplyFrames } from './reply-frames.js';
 
 export class ReplyParser {
-  readonly #encoding: TextEncoding;
-  #bytes: Buffer = Buffer.alloc(0);
-  #position = 0;
-  readonly #waiting: Buffer[] = [];
-  #waitingBytes = 0;
-  /** Minimum number of bytes for the next token. With fewer bytes, parsing is not attempted. */
-  #needed = 1;
-  readonly #open: OpenArray[] = [];
+  readonly #options: DecodeOptions;
+  readonly #frames = new ReplyFrames();
+  /** The part of the current reply that arrived in earlier chunks. */
+  readonly #begun: Buffer[] = [];
 
-  /** @param encoding encoding of bulk strings; `latin1` preserves every byte */
   constructor(encoding: TextEncoding = 'utf8') {
-    this.#encoding = encoding;
-  }
-
-  feed(chunk: Buffer): void {
-    this.#waiting.push(chunk);
-    this.#waitingBytes += chunk.length;
+    this.#options = { encoding, lineEncoding: 'utf8' };
   }
 
   /**
-   * Returns the next complete reply, or null if more bytes are needed.
+   * Calls `receive` with each reply that ends in the chunk. A push of RESP3 answers no command.
    *
    * @throws ClientError `protocol`
    */
-  next(): ClientReply | null {
-    if (this.#bytes.length - this.#position + this.#waitingBytes < this.#needed) return null;
-    if (this.#waitingBytes > 0) {
-      this.#bytes = Buffer.concat([this.#bytes.subarray(this.#position), ...this.#waiting]);
-      this.#position = 0;
-      this.#waiting.length = 0;
-      this.#waitingBytes = 0;
+  read(chunk: Buffer, receive: (reply: ClientReply, isPush: boolean) => void): void {
+    for (let start = 0; start < chunk.length; ) {
+      const end = this.#frames.next(chunk, start);
+      if (this.#frames.invalid !== null) throw new ClientError('protocol', this.#frames.invalid);
+      const part = chunk.subarray(start, end < 0 ? chunk.length : end);
+      start += part.length;
+      if (end < 0) this.#begun.push(part);
+      else {
+        const bytes = this.#begun.length === 0 ? part : Buffer.concat([...this.#begun.splice(0), part]);
+        receive(toClientReply(decodeReply(bytes, this.#options)), bytes[0] === PUSH);
+      }
     }
-    for (;;) {
-      const token = this.#token();
-      if (token === null) return null;
-      const reply = this.#place(token);
-      if (reply !== null) return reply;
-    }
-  }
-
-  /** Adds a complete value to its enclosing array. Returns the outermost value once it is complete, otherwise null. */
-  #place(value: ClientReply | OpenArray): ClientReply | null {
-    if ('missing' in value) {
-      this.#open.push(value);
-      return null;
-    }
-    let complete = value;
-    for (;;) {
-      const parent = this.#open.at(-1);
-      if (parent === undefined) return complete;
-      parent.items.push(complete);
-      if (--parent.missing > 0) return null;
-      this.#open.pop();
-      complete = { kind: 'array', items: parent.items };
-    }
-  }
-
-  #token(): ClientReply | OpenArray | null {
-    const lineEnd = this.#bytes.indexOf(LF, this.#position);
-    if (lineEnd === -1) {
-      this.#needed = this.#bytes.length - this.#position + 1;
-      return null;
-    }
-    const line = this.#bytes.toString('utf8', this.#position + 1, lineEnd - 1);
-    const marker = String.fromCharCode(this.#bytes[this.#position] ?? 0);
-    if (marker === '$') return this.#bulk(lengthOf(line), lineEnd + 1);
-    this.#position = lineEnd + 1;
-    this.#needed = 1;
-    switch (marker) {
-      case '+':
-        return { kind: 'simple', text: line };
-      case '-':
-        return { kind: 'error', text: line };
-      case ':':
-        return { kind: 'integer', value: integerOf(line) };
-      case '*':
-        return arrayOf(lengthOf(line));
-      default:
-        throw new ClientError('protocol', `unexpected reply type ${JSON.stringify(marker)}`);
-    }
-  }
-
-  #bulk(length: number, start: number): ClientReply | null {
-    if (length < 0) {
-      this.#position = start;
-      this.#needed = 1;
-      return { kind: 'nil' };
-    }
-    const end = start + length;
-    if (this.#bytes.length < end + 2) {
-      this.#needed = end + 2 - this.#position;
-      return null;
-    }
-    this.#position = end + 2;
-    this.#needed = 1;
-    return { kind: 'bulk', text: this.#bytes.toString(this.#encoding, start, end) };
   }
 }
 
-function arrayOf(length: number): ClientReply | OpenArray {
-  if (length < 0) return { kind: 'nil' };
-  return length === 0 ? { kind: 'array', items: [] } : { items: [], missing: length };
-}
+const PUSH = 62;
 
-function lengthOf(line: string): number {
-  if (!/^(-1|\d{1,15})$/.test(line)) throw new ClientError('protocol', `bad length ${JSON.stringify(line)}`);
-  return Number(line);
-}
-
-function integerOf(line: string): bigint {
-  if (!/^[-+]?\d{1,20}$/.test(line)) throw new ClientError('protocol', `bad integer ${JSON.stringify(line)}`);
-  return BigInt(line);
+function toClientReply(reply: DecodedReply): ClientReply {
+  if (reply === null) return { kind: 'nil' };
+  if (typeof reply === 'string') return { kind: 'bulk', text: reply };
+  if (typeof reply !== 'object') return { kind: 'integer', value: BigInt(reply) };
+  if (!('kind' in reply)) return { kind: 'array', items: reply.map(toClientReply) };
+  switch (reply.kind) {
+    case 'simple':
+    case 'error':
+      return reply;
+    case 'decimal':
+    case 'verbatim':
+      return toClientReply(reply.text);
+    case 'boolean':
+      return toClientReply(Number(reply.value));
+    case 'map':
+    case 'set':
+      return toClientReply(reply.items);
+    case 'null-array':
+      return toClientReply(null);
+  }
 }

@@ -4,7 +4,7 @@
  * @module
  */
 import { ClientError } from './client-error.js';
-import type { TextEncoding } from './reply-parser.js';
+import type { TextEncoding } from './decode-reply.js';
 
 /** Text is sent in the client's encoding, bytes are sent unchanged. */
 export type ClientArgument = string | number | bigint | Uint8Array;

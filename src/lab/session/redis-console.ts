@@ -4,7 +4,6 @@
  *
  * @module
  */
-import { ClientError } from '../../base/client/client-error.js';
 import { type ClientReply, show } from '../../base/client/reply.js';
 import { ReplyParser } from '../../base/client/reply-parser.js';
 import { encodeRequest } from '../../base/client/request.js';
@@ -25,13 +24,13 @@ interface Line {
 /** Kinds of messages that the server sends to subscribers without a request. */
 const PUSHES: ReadonlySet<string> = new Set(['message', 'pmessage']);
 
-const isPush = (reply: ClientReply): boolean => {
+const isMessage = (reply: ClientReply): boolean => {
   const [first] = reply.kind === 'array' ? reply.items : [];
   return first?.kind === 'bulk' && PUSHES.has(first.text);
 };
 
 /** Long multi-line replies, such as that of INFO, are shown unquoted. */
-const textOf = (reply: ClientReply): string =>
+const consoleText = (reply: ClientReply): string =>
   reply.kind === 'bulk' && reply.text.includes('\r\n') ? reply.text.trimEnd() : show(reply);
 
 export class RedisConsole {
@@ -86,32 +85,21 @@ export class RedisConsole {
     if (socket === null) return null;
     const parser = new ReplyParser();
     const waiting: Settle[] = [];
-    const close = (reason: string): void => {
-      if (this.#lines.get(node) === line) this.#lines.delete(node);
-      for (const settle of waiting.splice(0))
-        settle({ kind: 'failed', code: 'unknown', text: `${reason}: it may have been executed` }, null);
-    };
     const receive = (reply: ClientReply): void => {
-      const text = textOf(reply);
-      if (isPush(reply) || waiting.length === 0) this.#report(`n${node}> ${text}`);
+      const text = consoleText(reply);
+      if (isMessage(reply) || waiting.length === 0) this.#report(`n${node}> ${text}`);
       else
         waiting.shift()?.(
           reply.kind === 'error' ? { kind: 'failed', code: 'reply', text } : { kind: 'done', text },
           reply,
         );
     };
-    socket.on('data', (bytes: Buffer) => {
-      parser.feed(bytes);
-      try {
-        for (let reply = parser.next(); reply !== null; reply = parser.next()) receive(reply);
-      } catch (error) {
-        // An error that leaves an event would count as a fault of the nodes.
-        if (!(error instanceof ClientError)) throw error;
-        socket.destroy();
-        close('the lab reads only RESP2 replies, and has closed the connection');
-      }
+    socket.on('data', (bytes: Buffer) => parser.read(bytes, receive));
+    socket.on('close', () => {
+      if (this.#lines.get(node) === line) this.#lines.delete(node);
+      const text = 'the connection was closed: it may have been executed';
+      for (const settle of waiting.splice(0)) settle({ kind: 'failed', code: 'unknown', text }, null);
     });
-    socket.on('close', () => close('the connection was closed'));
     const line = { write: (bytes: Uint8Array) => void socket.write(bytes), waiting };
     this.#lines.set(node, line);
     this.#typed.connected(node);

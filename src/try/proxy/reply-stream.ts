@@ -3,9 +3,10 @@
  *
  * @module
  */
+
+import { ReplyFrames } from '../../base/client/reply-frames.js';
 import { isArrayReply, OK, type Reply } from '../../store/kv/replies/reply.js';
 import type { AwaitedReplies, SentCommand } from './awaited-replies.js';
-import { ReplyFrames } from './frames/reply-frames.js';
 import { SHOWN_BYTES, shownReply } from './frames/shown-reply.js';
 import { type ConnectionState, isSubscribing } from './session.js';
 

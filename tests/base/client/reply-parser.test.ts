@@ -13,10 +13,7 @@ const test = suite('reply parser');
 function parse(chunks: readonly Buffer[]): ClientReply[] {
   const parser = new ReplyParser();
   const replies: ClientReply[] = [];
-  for (const chunk of chunks) {
-    parser.feed(chunk);
-    for (let reply = parser.next(); reply !== null; reply = parser.next()) replies.push(reply);
-  }
+  for (const chunk of chunks) parser.read(chunk, reply => replies.push(reply));
   return replies;
 }
 
@@ -57,8 +54,21 @@ test('a large reply in many chunks', () => {
   assert.equal(parse(chunks).map(plain), [value.toString(), 1]);
 });
 
+test('a reply in RESP3 becomes what RESP2 would have sent', () => {
+  const stream = '%1\r\n+a\r\n~1\r\n,1.5\r\n#t\r\n_\r\n=5\r\ntxt:a\r\n|1\r\n+ttl\r\n:5\r\n$1\r\nv\r\n';
+  assert.equal(parse([Buffer.from(stream)]).map(plain), [['a', ['1.5']], 1, null, 'a', 'v']);
+});
+
 test('what is no reply is refused', () => {
-  for (const text of ['x\r\n', '$x\r\n', ':1.5\r\n', '*-2\r\n', '$99999999999999999\r\n']) {
+  for (const text of [
+    'x\r\n',
+    '$x\r\n',
+    ':1.5\r\n',
+    '*-2\r\n',
+    ':1-2\r\n',
+    ':\r\n',
+    '$99999999999999999\r\n',
+  ]) {
     assert.throws(() => parse([Buffer.from(text)]), /bad|unexpected/, text);
   }
 });

@@ -5,8 +5,8 @@
  */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
+import { ReplyFrames } from '../../../src/base/client/reply-frames.js';
 import { replyText } from '../../../src/check/calls/reply-text.js';
-import { ReplyFrames } from '../../../src/try/proxy/frames/reply-frames.js';
 import { BROKEN, RequestFrames } from '../../../src/try/proxy/frames/request-frames.js';
 import { requestOf, wordsOf } from '../../../src/try/proxy/frames/request-words.js';
 import { SHOWN_BYTES, shownReply } from '../../../src/try/proxy/frames/shown-reply.js';

@@ -5,6 +5,9 @@
  */
 
 const LF = 10;
+const CR = 13;
+const PLUS = 43;
+const INTEGER = 58;
 const MINUS = 45;
 const DIGIT_0 = 48;
 const ARRAY = 42;
@@ -16,12 +19,19 @@ const ATTRIBUTE = 124;
 const VERBATIM = 61;
 const BLOB_ERROR = 33;
 
+/** The types whose line is any text: simple string, error, double, big number, boolean and null. */
+const TEXT_LINES: ReadonlySet<number> = new Set(Buffer.from('+-,(#_'));
+/** Lengths up to this one are exact. */
+const MAX_LENGTH = 1e15;
+
 /** `next` returns this if the chunk ends before the reply does. */
 const INCOMPLETE = -1;
 
 export class ReplyFrames {
   /** First byte of the current reply: `+`, `-`, `*`, … */
   type = 0;
+  /** Says what was wrong with the first invalid line. The scanner goes on, because a proxy passes such bytes too. */
+  invalid: string | null = null;
   /** Number of values that are missing; 0 between replies. */
   #missing = 0;
   /** Number of bytes that are missing of the current text and its line end. */
@@ -30,6 +40,9 @@ export class ReplyFrames {
   #marker = 0;
   #value = 0;
   #isNegative = false;
+  #hasDigit = false;
+  /** Whether the line has a character that belongs to no integer. */
+  #hasText = false;
 
   /** Whether the last chunk ended between two replies. */
   get isBetween(): boolean {
@@ -54,6 +67,8 @@ export class ReplyFrames {
         position++;
         this.#value = 0;
         this.#isNegative = false;
+        this.#hasDigit = false;
+        this.#hasText = false;
         if (this.#missing === 0) {
           this.type = this.#marker;
           this.#missing = 1;
@@ -72,37 +87,50 @@ export class ReplyFrames {
     for (let position = at; position < bytes.length; position++) {
       const code = bytes[position] ?? 0;
       if (code === LF) return position + 1;
-      if (code >= DIGIT_0 && code < DIGIT_0 + 10) this.#value = this.#value * 10 + code - DIGIT_0;
+      if (code >= DIGIT_0 && code < DIGIT_0 + 10) {
+        this.#value = this.#value * 10 + code - DIGIT_0;
+        this.#hasDigit = true;
+      } else if (this.#hasDigit || this.#isNegative) this.#hasText ||= code !== CR;
       else if (code === MINUS) this.#isNegative = true;
+      else if (code !== PLUS) this.#hasText = true;
     }
     return INCOMPLETE;
   }
 
   #endLine(): void {
     const marker = this.#marker;
-    const count = this.#isNegative ? -1 : this.#value;
     this.#marker = 0;
+    if (TEXT_LINES.has(marker)) {
+      this.#missing--;
+      return;
+    }
+    const count = this.#isNegative ? -1 : this.#value;
+    const isLength = this.#isNegative ? this.#value === 1 : this.#value < MAX_LENGTH;
+    const isValid = this.#hasDigit && !this.#hasText && (isLength || marker === INTEGER);
     switch (marker) {
       case BULK:
       case VERBATIM:
       case BLOB_ERROR:
         if (count >= 0) this.#skip = count + 2;
         else this.#missing--;
-        return;
+        break;
       case ARRAY:
       case SET:
       case PUSH:
         this.#missing += Math.max(count, 0) - 1;
-        return;
+        break;
       case MAP:
         this.#missing += 2 * Math.max(count, 0) - 1;
-        return;
+        break;
       case ATTRIBUTE:
         // Attributes precede the value that they describe.
         this.#missing += 2 * Math.max(count, 0);
-        return;
+        break;
       default:
         this.#missing--;
+        if (marker !== INTEGER)
+          this.invalid ??= `unexpected reply type ${JSON.stringify(String.fromCharCode(marker))}`;
     }
+    if (!isValid) this.invalid ??= marker === INTEGER ? 'bad integer' : 'bad length';
   }
 }
