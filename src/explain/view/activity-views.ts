@@ -10,12 +10,17 @@ import type { EntryAt } from './selected.js';
 /** Panel that shows a step of the tour best. */
 export type TourPanel = 'nodes' | 'log' | 'roles';
 
+/** A part of the picture that a caption talks about. The screen must show it at every size. */
+export type VisiblePart = 'timers' | 'terms' | 'logs' | 'values' | 'messages';
+
 /** Current view of the tour. */
 export interface TourView {
   readonly scene: number;
   readonly scenes: number;
   readonly title: string;
   readonly panel: TourPanel;
+  /** Absent in the traces of older versions. */
+  readonly visible?: readonly VisiblePart[];
   readonly step: number;
   readonly steps: number;
   /** Before and during the action, what will happen. After it, what has happened. */
