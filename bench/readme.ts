@@ -11,7 +11,7 @@ const PAGES = {
   peers: 'docs/performance.md',
   work: 'docs/performance.md',
   try: 'docs/performance.md',
-  memory: 'docs/sizing.md',
+  memory: 'docs/operate/sizing.md',
   build: 'CONTRIBUTING.md',
 } as const;
 

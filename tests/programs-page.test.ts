@@ -1,5 +1,5 @@
 /**
- * Generates the table in docs/programs.md from the tests of the programs. The title of each test has the form `PROGRAM: what holds`. Run
+ * Generates the table in docs/develop/programs.md from the tests of the programs. The title of each test has the form `PROGRAM: what holds`. Run
  * this file with `write` to update the page.
  *
  * @module
@@ -9,9 +9,9 @@ import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 
-const test = suite('docs/programs.md');
+const test = suite('docs/develop/programs.md');
 const root = new URL('../../', import.meta.url);
-const page = new URL('docs/programs.md', root);
+const page = new URL('docs/develop/programs.md', root);
 
 /** Paths below `tests/`. */
 const FILES = [

@@ -82,7 +82,7 @@ function localChapter(): string {
   ].join('\n');
 }
 
-/** Returns the whole text of `docs/tui.md`. `frame` is a screen of the real program. */
+/** Returns the whole text of `docs/reference/tui.md`. `frame` is a screen of the real program. */
 export function manual(frame: string): string {
   return `# The terminal UI
 
@@ -124,7 +124,7 @@ ${localChapter()}
 | \`--data DIR\` | keeps the data on disk instead of in memory |
 | \`--connect HOST:PORT\` | shows a running cluster; add \`--readonly\` to change nothing |
 | \`--no-gateway\` | opens no TCP port. Commands work; \`:load\` and the Keys panel do not |
-| \`--node PROGRAM\` | runs [your own node](own-node.md) |
+| \`--node PROGRAM\` | runs [your own node](../learn/own-node.md) |
 | \`--exec 'A; B'\` | runs commands, also \`:tour\` and \`:scene\`, and exits with 1 at the first failure |
 | \`--plain\` | prints and reads lines of text, for screen readers |
 | \`--no-color\`, \`--ascii\` | for simple terminals. No information depends on colour |
@@ -149,7 +149,7 @@ The nodes record calls from the first time that you ask, until nobody has asked 
 
 \`[\` goes back in time, for up to ten minutes, while the cluster keeps running. Commands that you type always affect the present.
 
-\`raftkv-tui --replay TRACE\` replays a [trace](../src/explain/README.md#trace-format) that \`--trace FILE\` of \`raftkv-tui\`, \`raftkv serve\` or \`raftkv sim\` has written. A replay shows no load and no election timeouts, and for a simulation no links.
+\`raftkv-tui --replay TRACE\` replays a [trace](../../src/explain/README.md#trace-format) that \`--trace FILE\` of \`raftkv-tui\`, \`raftkv serve\` or \`raftkv sim\` has written. A replay shows no load and no election timeouts, and for a simulation no links.
 
 ## Share a recording
 

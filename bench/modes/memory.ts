@@ -1,5 +1,5 @@
 /**
- * Measures the memory that a node needs for keys and elements beyond their own bytes. `--readme` writes the table into docs/sizing.md.
+ * Measures the memory that a node needs for keys and elements beyond their own bytes. `--readme` writes the table into docs/operate/sizing.md.
  *
  * The commands run on a state machine in this process. The figure is the growth of the heap and of the buffers after a full collection, so it
  * does not depend on the load of the machine.

@@ -1,5 +1,5 @@
 /**
- * Runs the `raftkv try` command of the jobs in docs/ci.md with a program that fails, and looks for the files that the jobs keep.
+ * Runs the `raftkv try` command of the jobs in docs/develop/ci.md with a program that fails, and looks for the files that the jobs keep.
  *
  * @module
  */
@@ -16,7 +16,7 @@ import { RAFTKV } from '../helpers/serve.js';
 const test = suite('jobs for CI');
 const folder = mkdtempSync(join(tmpdir(), 'raftkv-ci-'));
 test.after(() => rmSync(folder, { recursive: true }));
-const page = readFileSync(shippedFile('docs/ci.md'), 'utf8');
+const page = readFileSync(shippedFile('docs/develop/ci.md'), 'utf8');
 
 function jobOf(name: string) {
   const [, text = ''] =

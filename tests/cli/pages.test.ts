@@ -15,8 +15,8 @@ import { hasProgram, RAFTKV, raftkv } from '../helpers/serve.js';
 const ROOT = resolve(import.meta.dirname, '../../..');
 const PAGES = [
   'README.md',
-  ...readdirSync(join(ROOT, 'docs'))
-    .filter(name => name.endsWith('.md'))
+  ...readdirSync(join(ROOT, 'docs'), { recursive: true, encoding: 'utf8' })
+    .filter(name => name.endsWith('.md') && !name.startsWith('decisions'))
     .map(name => `docs/${name}`),
 ];
 

@@ -1,5 +1,5 @@
 /**
- * Runs the examples of docs/clients.md unchanged with three nodes.
+ * Runs the examples of docs/develop/clients.md unchanged with three nodes.
  *
  * @module
  */
@@ -12,7 +12,7 @@ import { shippedFile } from '../../src/base/config/load-config.js';
 import { type Cluster, startCluster } from '../../src/index.js';
 
 const test = suite('examples for clients');
-const manual = readFileSync(shippedFile('docs/clients.md'), 'utf8');
+const manual = readFileSync(shippedFile('docs/develop/clients.md'), 'utf8');
 const PYTHON = '/usr/bin/python3';
 let cluster: Cluster;
 let ports: readonly number[];
@@ -26,7 +26,7 @@ test.after(() => cluster.stop());
 /** Returns an example with the ports of this cluster. */
 function exampleNamed(name: string): string {
   const code = new RegExp(`<!-- example: ${name} -->\\n\`\`\`\\w+\\n([\\s\\S]*?)\`\`\``).exec(manual)?.[1];
-  if (code === undefined) throw new Error(`docs/clients.md has no example ${name}`);
+  if (code === undefined) throw new Error(`docs/develop/clients.md has no example ${name}`);
   return code.replace(/\b500([123])\b/g, (_, node: string) => String(ports[Number(node) - 1]));
 }
 

@@ -1,4 +1,4 @@
-/** Runs the examples of docs/library.md unchanged, and tests that start and stop are fast and leave nothing behind. */
+/** Runs the examples of docs/develop/library.md unchanged, and tests that start and stop are fast and leave nothing behind. */
 import { spawnSync } from 'node:child_process';
 import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -10,12 +10,12 @@ import { eventually } from '../helpers/serve.js';
 
 const test = suite('library');
 
-const manual = readFileSync(shippedFile('docs/library.md'), 'utf8');
+const manual = readFileSync(shippedFile('docs/develop/library.md'), 'utf8');
 
 /** Writes the example to a file next to this one. The file imports this build instead of the installed package. */
 function exampleFile(name: string): string {
   const code = new RegExp(`<!-- example: ${name} -->\\n\`\`\`js\\n([\\s\\S]*?)\`\`\``).exec(manual)?.[1];
-  if (code === undefined) throw new Error(`docs/library.md has no example ${name}`);
+  if (code === undefined) throw new Error(`docs/develop/library.md has no example ${name}`);
   const path = join(import.meta.dirname, `library-example-${name}-${process.pid}.mjs`);
   const local = code
     .replace(`'raftkv-tui/check'`, `'../../src/check/check.js'`)

@@ -1,5 +1,5 @@
 /**
- * Tests that the commands in docs/operations.md do what the page describes.
+ * Tests that the commands in docs/operate/operations.md do what the page describes.
  *
  * The test runs the text of the page on three hosts with loopback addresses, and replaces only addresses, ports and paths. A small script
  * replaces systemd, and starts the units that `raftkv deploy` writes.
@@ -32,7 +32,7 @@ const PORT = 12_200;
 const METRICS_PORT = 12_210;
 const HOSTS = [1, 2, 3];
 const PATIENT_MS = 60_000;
-const PAGE = readFileSync(new URL('../../../docs/operations.md', import.meta.url), 'utf8');
+const PAGE = readFileSync(new URL('../../../docs/operate/operations.md', import.meta.url), 'utf8');
 
 const space = workspace(1, PORT);
 const programs = join(space.folder, 'bin');
@@ -352,7 +352,7 @@ test('every section with commands was followed', () => {
 });
 
 test('the queries ask for metrics that there are', () => {
-  const known = readFileSync(new URL('../../../docs/metrics.md', import.meta.url), 'utf8');
+  const known = readFileSync(new URL('../../../docs/reference/metrics.md', import.meta.url), 'utf8');
   const asked = [...sectionOf('Monitoring queries').matchAll(/raftkv_\w+/g)].map(([name]) => name);
   assert.ok(asked.length > 8);
   for (const name of asked) assert.ok(known.includes(`\`${name}\``), name);

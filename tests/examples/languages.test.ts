@@ -54,8 +54,8 @@ function passes(example: string, summary: string, program: string, ...args: read
   assert.match(stdout, summary);
 }
 
-test('docs/any-language.md shows the test as it runs', () => {
-  const page = readFileSync(shippedFile('docs/any-language.md'), 'utf8');
+test('docs/develop/any-language.md shows the test as it runs', () => {
+  const page = readFileSync(shippedFile('docs/develop/any-language.md'), 'utf8');
   const [, file = '', code = ''] = /<!-- file: (\S+) -->\n```python\n([\s\S]*?)```/.exec(page) ?? [];
   assert.match(code, 'def test_');
   assert.match(readFileSync(shippedFile(`examples/clients/${file}`), 'utf8'), code);

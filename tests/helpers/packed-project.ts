@@ -1,5 +1,5 @@
 /**
- * Creates a project that uses the published package, with the examples of docs/testing.md and the usual test runners.
+ * Creates a project that uses the published package, with the examples of docs/develop/testing.md and the usual test runners.
  *
  * @module
  */
@@ -25,9 +25,9 @@ export interface ProgramEnd {
   readonly text: string;
 }
 
-/** Returns the examples of docs/testing.md as texts by their path. */
+/** Returns the examples of docs/develop/testing.md as texts by their path. */
 export function manualFiles(): ReadonlyMap<string, string> {
-  const manual = ['docs/testing.md', 'examples/test-runners.md']
+  const manual = ['docs/develop/testing.md', 'examples/test-runners.md']
     .map(page => readFileSync(shippedFile(page), 'utf8'))
     .join('');
   const files = manual.matchAll(/<!-- file: (\S+) -->\n```\w+\n([\s\S]*?)```/g);

@@ -54,7 +54,7 @@ test('every chapter has its readable link, and the manual lists it', () => {
     CHAPTERS.map(({ name }) => name),
     Object.keys(EXPECTED),
   );
-  const manual = readFileSync(new URL('../../../docs/lab.md', import.meta.url), 'utf8');
+  const manual = readFileSync(new URL('../../../docs/learn/lab.md', import.meta.url), 'utf8');
   const moment = { atMs: 120.5, isRuleOn: true };
   for (const chapter of ALL_CHAPTERS.slice(1)) {
     const { name } = chapter;

@@ -179,7 +179,7 @@ test('a damaged link says so', () => {
 });
 
 test('every exercise has a chapter, a name of its own, and a place in the lesson plan', () => {
-  const plan = readFileSync(new URL('../../../docs/lesson.md', import.meta.url), 'utf8');
+  const plan = readFileSync(new URL('../../../docs/learn/lesson.md', import.meta.url), 'utf8');
   for (const { name, chapter } of EXERCISES) {
     assert.ok(chapterNamed(chapter), name);
     assert.not.ok(chapterNamed(name), name);

@@ -1,4 +1,4 @@
-/** Tests the program that `docs/own-node.md` builds step by step. It behaves as the page describes, including its mistakes. */
+/** Tests the program that `docs/learn/own-node.md` builds step by step. It behaves as the page describes, including its mistakes. */
 import { spawnSync } from 'node:child_process';
 import { chmodSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -16,7 +16,7 @@ const folder = mkdtempSync(join(tmpdir(), 'raftkv-page-'));
 test.after(() => rmSync(folder, { recursive: true, force: true }));
 
 const PROGRAM = join(folder, 'node.py');
-const page = readFileSync(resolve(import.meta.dirname, '../../../docs/own-node.md'), 'utf8');
+const page = readFileSync(resolve(import.meta.dirname, '../../../docs/learn/own-node.md'), 'utf8');
 const steps = [...page.matchAll(/```python\n(.*?)```/gs)].map(([, code = '']) => code);
 writeFileSync(PROGRAM, steps.join(''));
 chmodSync(PROGRAM, 0o755);

@@ -11,9 +11,9 @@ import { assertGolden, repositoryFile } from './golden.js';
 const test = suite('manual and key table');
 const PANELS_MODE = { mode: { kind: 'panels' }, tour: null, replay: null } as const;
 
-test('docs/tui.md is what the tables say', () => {
+test('docs/reference/tui.md is what the tables say', () => {
   const frame = readFileSync(repositoryFile('tests/tui/golden/80x24-5-nodes.txt'), 'utf8');
-  assertGolden('docs/tui.md', manual(frame));
+  assertGolden('docs/reference/tui.md', manual(frame));
 });
 
 test('every key is in the manual', () => {

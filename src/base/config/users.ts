@@ -142,7 +142,7 @@ const TYPOGRAPHIC = 'the typographic quotes are part of the password';
 const PLAIN_DIGEST = /^(sha-?256\s*[:=]?\s*)?[0-9a-f]{64}$/i;
 
 const warningOf = (place: string, { because }: MeantSecret): string =>
-  `${place}: ${because}; the line exactly as written works, too, as in earlier versions (docs/security.md explains how to prevent this)`;
+  `${place}: ${because}; the line exactly as written works, too, as in earlier versions (docs/operate/security.md explains how to prevent this)`;
 
 function parseUsers(text: string, file: string, warn: Warn): readonly UserAccount[] {
   const users: UserAccount[] = [];

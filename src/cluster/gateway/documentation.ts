@@ -19,7 +19,7 @@ Every node answers these commands, in RESP2 or RESP3 (\`HELLO 3\`). Arguments, r
 | write | The command goes through the replicated log. The node replies when a majority has the command on disk. |
 | read | The reply is linearizable. After \`READONLY\` the node replies from its own, possibly stale data. |
 | node | The node of the client replies by itself. |
-| node, admins | The same, for users with the [role](security.md#passwords-and-users) \`admin\`. |
+| node, admins | The same, for users with the [role](../operate/security.md#passwords-and-users) \`admin\`. |
 
 A pipeline that contains a write goes through the log as a whole.
 
@@ -77,9 +77,9 @@ function kindOf({ kind, command }: CommandEntry): (typeof KINDS)[number] {
   return kind === 'exec' ? 'write' : command.access;
 }
 
-/** Joins the lines of a text, and turns paths such as `docs/scripts.md` into links. */
+/** Joins the lines of a text, and turns paths such as `docs/reference/scripts.md` into links. */
 const linked = (text: string): string =>
-  text.replaceAll('\n', ' ').replace(/docs\/([a-z-]+)\.md/g, '[$1.md]($1.md)');
+  text.replaceAll('\n', ' ').replace(/docs\/([a-z]+\/)?([a-z-]+\.md)/g, '[$2](../$1$2)');
 
 const codes = (entries: readonly CommandEntry[]): string =>
   entries.map(({ command }) => `\`${command.name.toUpperCase()}\``).join(', ');
@@ -100,7 +100,7 @@ function section({ title, groups }: Section, all: readonly CommandEntry[]): stri
   return `## ${title}\n\n${[...lines, ...remarks].join('\n')}\n`;
 }
 
-/** Returns the complete text of `docs/commands.md`. */
+/** Returns the complete text of `docs/reference/commands.md`. */
 export function commandReference(): string {
   const sections = SECTIONS.map(each => section(each, COMMAND_TABLE.all));
   return `${HEAD}\n${sections.join('\n')}${TAIL}`;

@@ -1,7 +1,7 @@
 /**
  * The one judge of `raftkv try` and `explore`. It knows no process, socket or clock: it asks for runs, and returns the verdict.
  *
- * Its evidence is the record of calls, control runs, and the program's own result. `docs/own-program.md` has the table of verdicts.
+ * Its evidence is the record of calls, control runs, and the program's own result. `docs/develop/own-program.md` has the table of verdicts.
  *
  * @module
  */

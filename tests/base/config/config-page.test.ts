@@ -1,4 +1,4 @@
-/** Checks that `docs/config.md` lists every key of the config once, with its default. */
+/** Checks that `docs/reference/config.md` lists every key of the config once, with its default. */
 import { readFileSync } from 'node:fs';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
@@ -7,7 +7,7 @@ import { CONFIG_KEYS, parseConfig } from '../../../src/base/config/parse-config.
 
 const test = suite('the page about the config file');
 
-const page = readFileSync(shippedFile('docs/config.md'), 'utf8');
+const page = readFileSync(shippedFile('docs/reference/config.md'), 'utf8');
 const rows = [...page.matchAll(/^\| `(\w+)` \| (.+?) \|/gm)].map(([, key = '', text = '']) => ({
   key,
   text,

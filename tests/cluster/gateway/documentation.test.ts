@@ -9,8 +9,8 @@ import * as assert from 'uvu/assert';
 import { COMMAND_TABLE } from '../../../src/cluster/gateway/commands/lookup.js';
 import { commandNames, commandReference } from '../../../src/cluster/gateway/documentation.js';
 
-test('docs/commands.md is what the table says', () => {
-  const written = readFileSync(new URL('../../../../docs/commands.md', import.meta.url), 'utf8');
+test('docs/reference/commands.md is what the table says', () => {
+  const written = readFileSync(new URL('../../../../docs/reference/commands.md', import.meta.url), 'utf8');
   assert.is(written, commandReference(), 'run npm run docs');
 });
 

@@ -1,5 +1,5 @@
 /**
- * Runs the commands of docs/hosts.md that create the certificates of three hosts, and starts a cluster with them.
+ * Runs the commands of docs/operate/hosts.md that create the certificates of three hosts, and starts a cluster with them.
  *
  * @module
  */
@@ -18,7 +18,7 @@ const PORT = 9_470;
 (hasProgram('openssl') ? test : test.skip)(
   'three hosts elect a leader with the certificates of the manual',
   async () => {
-    const page = readFileSync(shippedFile('docs/hosts.md'), 'utf8');
+    const page = readFileSync(shippedFile('docs/operate/hosts.md'), 'utf8');
     const [, commands = ''] = /```sh\n(openssl .*?)```/s.exec(page) ?? [];
     const folder = mkdtempSync(join(tmpdir(), 'raftkv-certificates-'));
     execFileSync('sh', ['-ec', commands.replaceAll('10.0.0.', '127.0.0.')], { cwd: folder, stdio: 'pipe' });

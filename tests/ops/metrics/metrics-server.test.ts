@@ -75,7 +75,7 @@ test('every sample has a help and a type, and none is not a number', async () =>
 });
 
 test('the page about metrics lists each with its type, and no other', async () => {
-  const page = readFileSync(new URL('../../../../docs/metrics.md', import.meta.url), 'utf8');
+  const page = readFileSync(new URL('../../../../docs/reference/metrics.md', import.meta.url), 'utf8');
   const listed = [...page.matchAll(/^\| `(\w+)` \|/gm)].map(
     ([, name = '']) => `${name} ${name.endsWith('_total') ? 'counter' : 'gauge'}`,
   );

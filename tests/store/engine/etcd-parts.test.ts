@@ -318,12 +318,12 @@ test('only what etcd itself refused, or what never left, is certain: every row o
   }
 });
 
-test('docs/etcd.md names every command that is not offered, or that etcd serves in another way', () => {
-  const page = readFileSync(new URL('../../../../docs/etcd.md', import.meta.url), 'utf8');
+test('docs/operate/etcd.md names every command that is not offered, or that etcd serves in another way', () => {
+  const page = readFileSync(new URL('../../../../docs/operate/etcd.md', import.meta.url), 'utf8');
   for (const [name, why] of NOT_SUPPORTED) {
     assert.ok(commandNamed(name) !== undefined, `${name} is no command`);
     const row = page.split('\n').find(line => line.endsWith(`| ${why} |`)) ?? '';
-    assert.ok(row.includes(`\`${name.toUpperCase()}\``), `${name} is not in docs/etcd.md`);
+    assert.ok(row.includes(`\`${name.toUpperCase()}\``), `${name} is not in docs/operate/etcd.md`);
   }
   for (const name of KEYSPACE_COMMANDS) assert.ok(page.includes(`\`${name.toUpperCase()}\``), name);
 });

@@ -1,5 +1,5 @@
 /**
- * Tests the two workers of docs/testing.md. The careless one bills twice after each lost reply to EXEC, and the careful one never does.
+ * Tests the two workers of docs/develop/testing.md. The careless one bills twice after each lost reply to EXEC, and the careful one never does.
  *
  * @module
  */

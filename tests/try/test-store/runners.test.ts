@@ -1,5 +1,5 @@
 /**
- * Tests the examples of docs/testing.md, each in its own test runner. They fail with the careless worker and pass with the careful one.
+ * Tests the examples of docs/develop/testing.md, each in its own test runner. They fail with the careless worker and pass with the careful one.
  * They end by themselves although no test stops the store.
  *
  * @module

@@ -1,5 +1,5 @@
 /**
- * Generates the command tables of `docs/chaos.md` from the command table.
+ * Generates the command tables of `docs/reference/chaos.md` from the command table.
  *
  * @module
  */

@@ -7,7 +7,7 @@
  * @module
  */
 
-/** The kinds of workload. `docs/harness.md` describes each. */
+/** The kinds of workload. `docs/reference/harness.md` describes each. */
 export const WORKLOAD_WORDS = [
   'register',
   'counter',

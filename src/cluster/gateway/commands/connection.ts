@@ -198,7 +198,7 @@ export const CONNECTION_COMMANDS: readonly GatewayCommand[] = [
     group: 'connection',
     summary: 'Authenticates the connection',
     difference:
-      'After three wrong passwords from an address, the reply to further ones is delayed (docs/security.md).',
+      'After three wrong passwords from an address, the reply to further ones is delayed (docs/operate/security.md).',
     withoutAuth: true,
     order: 'exclusive',
     run: auth,

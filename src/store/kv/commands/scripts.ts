@@ -123,7 +123,7 @@ export const SCRIPT_COMMANDS: readonly Command[] = [
     cost: SCRIPT,
     access: 'write',
     summary: 'Runs a Lua script',
-    difference: 'See docs/scripts.md.',
+    difference: 'See docs/reference/scripts.md.',
     execute: (context, args) => evaluate(context, args, false),
   },
   {

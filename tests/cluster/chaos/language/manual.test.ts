@@ -12,8 +12,8 @@ import { helpText } from '../../../../src/cluster/chaos/language/help.js';
 import { withCurrentTables } from '../../../../src/cluster/chaos/language/manual.js';
 import { parseScript } from '../../../../src/cluster/chaos/script/script.js';
 
-const test = suite('docs/chaos.md');
-const path = shippedFile('docs/chaos.md');
+const test = suite('docs/reference/chaos.md');
+const path = shippedFile('docs/reference/chaos.md');
 
 if (process.argv[2] === 'write') writeFileSync(path, withCurrentTables(readFileSync(path, 'utf8')));
 const manual = readFileSync(path, 'utf8');
