@@ -8,6 +8,7 @@ import { printableLine } from '../base/text/printable.js';
 import type { ClientFault, CommandPattern } from '../check/calls/client-fault.js';
 import type { CallHold, RecordedCall, RecordedEvent } from '../check/calls/recorded-call.js';
 import { matchNotes, notedWords } from './match-notes.js';
+import type { ErrorNote } from './sightings.js';
 
 /** Matches a call by its name, and by any of its first arguments, because a hook does not know which of them are keys. */
 export interface HookPattern {
@@ -34,7 +35,7 @@ export interface HookPlan {
   readonly suite: { readonly files: readonly string[] | null } | null;
 }
 
-export type HookNote = CallNote | ResponseNote;
+export type HookNote = CallNote | ResponseNote | ErrorNote;
 
 /** The process has sent an HTTP response. */
 interface ResponseNote {
@@ -138,6 +139,7 @@ function beforeResponses(notes: readonly HookNote[], minStatus: number): Readonl
   const later = new Map<string, Set<string | undefined>>();
   const calls = new Set<HookNote>();
   for (const note of notes.toReversed()) {
+    if (!('process' in note)) continue;
     const { process, request } = note;
     const requests = later.get(process);
     if (!('httpStatus' in note)) {

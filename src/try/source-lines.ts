@@ -21,6 +21,8 @@ import { shippedFile } from '../base/config/load-config.js';
 import type { ClientFault } from '../check/calls/client-fault.js';
 import type { RecordedEvent } from '../check/calls/recorded-call.js';
 import { type HookNote, type HookPlan, holdsIn, withNotes } from './hook-notes.js';
+import { sightingsIn } from './sightings.js';
+import type { Observation } from './verdict/run.js';
 
 export class SourceLines {
   /** A hook writes to the folder in which it lies, so each store has its own copies. */
@@ -61,11 +63,12 @@ export class SourceLines {
   }
 
   /** Adds the notes since the last call of this method to the calls of the run that has just ended. */
-  annotate(events: readonly RecordedEvent[]): readonly RecordedEvent[] {
+  annotate(events: readonly RecordedEvent[]): Pick<Observation, 'events' | 'sightings'> {
     const path = join(this.folder, 'calls');
     const text = readFileSync(path, 'utf8');
     if (text !== '') writeFileSync(path, '');
-    return withNotes(events, text.split('\n').flatMap(noteIn));
+    const notes = text.split('\n').flatMap(noteIn);
+    return { events: withNotes(events, notes), ...sightingsIn(notes) };
   }
 
   close(): void {
@@ -91,7 +94,7 @@ export class SourceLines {
 function noteIn(line: string): readonly HookNote[] {
   try {
     const note = JSON.parse(line) as HookNote;
-    return 'httpStatus' in note || (Array.isArray(note.words) && Array.isArray(note.after)) ? [note] : [];
+    return !('words' in note) || (Array.isArray(note.words) && Array.isArray(note.after)) ? [note] : [];
   } catch {
     return [];
   }

@@ -136,7 +136,8 @@ export async function runTrial(options: TrialOptions): Promise<Trial> {
   const refusal = (await Promise.all(served)).find(error => error !== null);
   if (refusal !== undefined) throw refusal;
   const [left, recorded] = await stateAtEnd(cluster, set);
-  const events = options.sources?.annotate(recorded) ?? recorded;
+  const noted = options.sources?.annotate(recorded) ?? { events: recorded };
+  const { events } = noted;
   const missed = set
     .filter(fault => !(needsOperator(fault) ? operator.done.has(fault.id) : hasInjected(fault, events, left)))
     .flatMap(({ id }) => faults.get(id) ?? []);
@@ -144,7 +145,7 @@ export async function runTrial(options: TrialOptions): Promise<Trial> {
   const failedStep = report?.failure ?? null;
   return {
     end,
-    events,
+    ...noted,
     faults,
     injections: set,
     missed,

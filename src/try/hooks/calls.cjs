@@ -43,7 +43,7 @@ const state = {
 let count = 0;
 /** @type {import('./contexts.cjs').Context | null} the context that the last call has left behind */
 let entered = null;
-/** @type {{ call: import('./contexts.cjs').Call, client: any }[]} the last calls of this run that the library has taken */
+/** @type {{ made: MadeCall, client: any }[]} the last calls of this run that the library has taken */
 let recent = [];
 
 /** The line that has handed the running task to a pool. */
@@ -132,14 +132,15 @@ const inTransaction = new WeakSet();
  * @param {boolean} isInPipeline whether the library sends it together with the call before it
  * @param {() => void} send
  */
-function isHeld({ call, context, words, about }, client, isInPipeline, send) {
-  const { after, awaited, request } = context;
+function isHeld(made, client, isInPipeline, send) {
+  const { call, context, words, about } = made;
+  const { after, awaited, request, interval } = context;
   const joinsBatch = isInPipeline || inTransaction.has(client);
   if (/^multi$/i.test(words[0] ?? '')) inTransaction.add(client);
   if (/^(exec|discard)$/i.test(words[0] ?? '')) inTransaction.delete(client);
   /** @param {CallNote['held']} [held] */
   const note = held => {
-    if (recent.push({ call, client }) > MAX_RECENT) recent.shift();
+    if (recent.push({ made, client }) > MAX_RECENT) recent.shift();
     state.write({
       ...about,
       words,
@@ -157,6 +158,7 @@ function isHeld({ call, context, words, about }, client, isInPipeline, send) {
     // A pipeline may be sent in another context than that in which it was filled.
     after: [...after, ...contexts.current().after],
     request,
+    interval,
     words,
     joinsBatch,
     client,
@@ -188,7 +190,17 @@ function arm(plans) {
 
 /** Returns the first call of this run that has no reply, although its client of ioredis or node-redis 3 is connected. */
 const awaitedCall = () =>
-  recent.find(({ call, client }) => !call.isAnswered && (client.status === 'ready' || client.ready === true))
-    ?.call;
+  recent.find(({ made, client }) => !made.call.isAnswered && (client.status === 'ready' || client.ready === true))
+    ?.made.call;
 
-module.exports = { arm, awaitedCall, bindTask, isHeld, make, noteResponse, state };
+/** @param {MadeCall} made @returns {import('../sightings.js').NotedCall} */
+const notedCall = ({ call, words, about: { file, line } }) => ({
+  id: idOf(call),
+  words,
+  ...(file === undefined || line === undefined ? {} : { file, line }),
+});
+
+const unsettledCalls = () =>
+  contexts.isFollowing() ? recent.flatMap(({ made }) => (made.call.isAnswered ? [] : notedCall(made))) : [];
+
+module.exports = { arm, awaitedCall, bindTask, isHeld, make, notedCall, noteResponse, sourceLine, state, unsettledCalls };

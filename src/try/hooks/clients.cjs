@@ -6,6 +6,8 @@
 'use strict';
 const calls = require('./calls.cjs');
 const contexts = require('./contexts.cjs');
+const errors = require('./errors.cjs');
+const holds = require('./holds.cjs');
 
 /** @type {(() => void)[]} */
 const undos = [];
@@ -41,6 +43,13 @@ function isKnownPipeline(id) {
 /** @param {any} command of ioredis */
 function madeByIoredis(command) {
   const known = made.get(command) ?? calls.make([command.name, ...command.args]);
+  if (!made.has(command)) {
+    const { reject } = command;
+    command.reject = (/** @type {unknown} */ error) => {
+      if (!known.call.isAnswered) errors.noteRejection(known, error);
+      return reject.call(command, error);
+    };
+  }
   made.set(command, known);
   contexts.expectReply(command.promise, known.call);
   return known;
@@ -76,8 +85,34 @@ function queueInNodeRedis(queue, batch, chain, add) {
     calls.isHeld(each, queue, isInChain || at > 0, at === 0 ? sendLater : () => {}),
   );
   const promises = isWaiting ? all.map(() => new Promise(resolve => resolvers.push(resolve))) : add();
-  for (const [at, { call }] of all.entries()) contexts.expectReply(promises[at], call);
-  return promises;
+  return all.map((each, at) => {
+    const watched = promises[at]?.catch(error => {
+      errors.noteRejection(each, error);
+      throw error;
+    });
+    contexts.expectReply(watched, each.call);
+    return watched;
+  });
+}
+
+/** @param {any} prototype of a client @param {readonly string[]} names of the methods that close it without waiting */
+function wrapClosing(prototype, names) {
+  for (const name of names) wrap(prototype, name, (_client, args, original) => holds.closeAfterHolds(() => original(...args)));
+}
+
+/** @param {any} prototype of a client that throws if nobody listens to `error` */
+function wrapErrorEvent(prototype) {
+  wrap(prototype, 'emit', (client, args, original) => {
+    if (args[0] === 'error') errors.noteErrorEvent(client, args[1]);
+    return original(...args);
+  });
+}
+
+/** @type {Parameters<typeof wrap>[2]} */
+function makeClient(_owner, args, original) {
+  const client = original(...args);
+  errors.noteClient(client);
+  return client;
 }
 
 /**
@@ -106,9 +141,13 @@ function sendWithCallback(client, id, command, send) {
   if (sent.has(id)) return send();
   sent.add(id);
   const own = calls.make([command.command, ...command.args]);
-  if (typeof command.callback === 'function')
-    command.callback = contexts.bindReply(command.callback, own.call);
-  else own.call.isAnswered = true;
+  if (typeof command.callback === 'function') {
+    const callback = contexts.bindReply(command.callback, own.call);
+    command.callback = function (/** @type {unknown[]} */ ...args) {
+      if (args[0]) errors.noteRejection(own, args[0]);
+      return callback.apply(this, args);
+    };
+  } else own.call.isAnswered = true;
   return calls.isHeld(own, client, false, send) || send();
 }
 
@@ -116,7 +155,8 @@ function sendWithCallback(client, id, command, send) {
 const CLIENT_FILES = [
   {
     file: /\/(ioredis|iovalkey)[^/]*\/built\/(Redis|redis\/index)\.js$/,
-    wrap: exported =>
+    wrap: exported => {
+      wrapClosing(exported.default?.prototype, ['disconnect']);
       wrap(exported.default?.prototype, 'sendCommand', (client, args, original) => {
         const [command, stream] = args;
         if (sent.has(command)) return original(...args);
@@ -125,7 +165,17 @@ const CLIENT_FILES = [
         return calls.isHeld(madeByIoredis(command), client, isKnownPipeline(stream), send)
           ? command.promise
           : send();
-      }),
+      });
+    },
+  },
+  {
+    file: /\/@redis\/client\/dist\/lib\/client\/index\.js$/,
+    wrap: ({ default: Client }) => {
+      wrap(Client, 'create', makeClient);
+      wrap(Client.prototype, 'duplicate', makeClient);
+      wrapClosing(Client.prototype, ['disconnect', 'destroy', 'close']);
+      wrapErrorEvent(Client.prototype);
+    },
   },
   {
     file: /\/(ioredis|iovalkey)[^/]*\/built\/[Pp]ipeline\.js$/,
@@ -176,6 +226,12 @@ const CLIENT_FILES = [
     // node-redis up to version 3
     file: /\/node_modules\/redis\/index\.js$/,
     wrap: ({ RedisClient: { prototype } }) => {
+      wrapErrorEvent(prototype);
+      wrapClosing(prototype, ['end']);
+      wrap(prototype, 'create_stream', (client, args, original) => {
+        errors.noteClient(client);
+        return original(...args);
+      });
       if (prototype.internal_send_command !== undefined)
         return wrap(prototype, 'internal_send_command', (client, args, original) =>
           sendWithCallback(client, args[0], args[0], () => original(...args)),

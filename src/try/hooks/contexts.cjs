@@ -24,6 +24,7 @@ const { promiseHooks } = require('node:v8');
  * @property {readonly Call[]} after the latest calls that the program made on its way here
  * @property {Call | null} awaited the latest call whose reply it waited for
  * @property {HttpRequest | null} request
+ * @property {{ _destroyed?: boolean } | undefined} [interval] the timer of `setInterval` whose callback has led here
  */
 
 /** @type {Context} */
@@ -53,7 +54,7 @@ function join(own, other) {
   if (own === other || other.after.length === 0) return own;
   const after = [...new Set([...own.after, ...other.after])].sort((a, b) => b.id - a.id).slice(0, MAX_AFTER);
   const awaited = (other.awaited?.id ?? 0) > (own.awaited?.id ?? 0) ? other.awaited : own.awaited;
-  return { after, awaited, request: own.request };
+  return { ...own, after, awaited };
 }
 
 /** @param {Call} call @returns {Context} */
@@ -129,12 +130,15 @@ function httpListeners() {
   };
 }
 
+const isFollowing = () => promiseHooks !== undefined && channels.subscribe !== undefined;
+
 /** Begins to follow contexts. Returns a function that ends it. Does nothing before Node.js 18.7. */
 function follow() {
-  if (promiseHooks === undefined || channels.subscribe === undefined) return () => {};
+  if (!isFollowing()) return () => {};
   const resources = createHook({
-    init(_id, _type, _trigger, resource) {
-      const context = current();
+    init(_id, type, _trigger, resource) {
+      const isInterval = type === 'Timeout' && Object(resource)._repeat;
+      const context = isInterval ? { ...current(), interval: resource } : current();
       // Node.js reuses some resources.
       if (context === EMPTY) contexts.delete(resource);
       else contexts.set(resource, context);
@@ -164,4 +168,4 @@ function follow() {
   };
 }
 
-module.exports = { bindReply, current, enter, expectReply, follow };
+module.exports = { bindReply, current, enter, expectReply, follow, isFollowing };

@@ -2,7 +2,8 @@
  * Holds one call inside the client library while the calls of other requests go on.
  *
  * A connection keeps the order of its calls, and a program may rely on that. So every call that the program makes after the held one,
- * in the same async context, waits behind it. `raftkv_calls.py` does the same for Python.
+ * in the same async context, waits behind it. A program that stops the interval of the held call, or closes its client, takes that call
+ * for sent, so the hold ends then. `raftkv_calls.py` does the same for Python.
  *
  * @module
  */
@@ -21,6 +22,7 @@ const now = performance.now.bind(performance);
  * @property {import('./contexts.cjs').Call} call
  * @property {readonly import('./contexts.cjs').Call[]} after
  * @property {import('./contexts.cjs').HttpRequest | null} request
+ * @property {import('./contexts.cjs').Context['interval']} interval
  * @property {readonly string[]} words
  * @property {boolean} joinsBatch whether the call belongs to the transaction or pipeline of the call before it
  * @property {object} client
@@ -125,6 +127,7 @@ function isHeld(outgoing) {
   if (holds.length === 0) return false;
   // The held call would fail on a closed connection.
   if (/^quit$/i.test(outgoing.words[0] ?? '')) for (const hold of holds) hold.release();
+  for (const hold of holds) if (hold.waiting[0]?.interval?._destroyed === true) hold.release();
   const [meant] = holds.filter(hold => hold.isMeant(outgoing));
   const ahead = holds.find(hold => hold.isAhead(outgoing));
   if (ahead !== undefined) ahead.waiting.push(outgoing);
@@ -133,4 +136,19 @@ function isHeld(outgoing) {
   return (ahead ?? meant) !== undefined;
 }
 
-module.exports = { arm, isHeld };
+/** Closes a client when its held calls have been sent and answered, as they would have been without the hold. @param {() => unknown} close */
+function closeAfterHolds(close) {
+  const waiting = holds.flatMap(hold => hold.waiting);
+  if (waiting.length === 0) return close();
+  for (const hold of holds) hold.release();
+  const limitMs = now() + LONGEST_TURN_MS;
+  return new Promise(resolve => {
+    const timer = setInterval(() => {
+      if (now() < limitMs && waiting.some(({ call }) => !call.isAnswered)) return;
+      clearInterval(timer);
+      resolve(undefined);
+    }, LOOK_EVERY_MS);
+  }).then(close);
+}
+
+module.exports = { arm, closeAfterHolds, isHeld };

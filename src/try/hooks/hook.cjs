@@ -27,6 +27,7 @@ calls.state.write = note => {
   }
 };
 calls.arm(plan.holds);
+require('./errors.cjs').watchProcess();
 
 const wrapRunner = plan.suite === null ? null : require('./runners.cjs').watchRunners(plan.suite);
 

@@ -11,6 +11,7 @@ from os import getpid, write
 WORDS, WORD_BYTES = 8, 80
 # In each run, a process walks the stack at most this often, because that takes time.
 MAX_TRACES = 20000
+MAX_REJECTED, MAX_CAUSES, MAX_TEXT_LENGTH, MIN_QUOTE_LENGTH = 64, 16, 300, 10
 QUIET_S, LONGEST_TURN_S, LOOK_EVERY_S = 0.025, 0.3, 0.002
 HERE = os.path.dirname(os.path.abspath(__file__))
 SKIPPED = (HERE, os.path.dirname(os.__file__), '<')
@@ -22,7 +23,7 @@ with open(os.path.join(HERE, 'plan.json')) as file:
 
 # freezegun replaces the clocks that it finds among the attributes of a module, but not those inside an object.
 real = types.SimpleNamespace(now=time.monotonic, sleep=time.sleep, encode=json.JSONEncoder().encode, absolute=os.path.abspath)
-state = types.SimpleNamespace(holds=[], is_fixture=False, sent=0, traces_left=MAX_TRACES, files=set())
+state = types.SimpleNamespace(holds=[], is_fixture=False, sent=0, traces_left=MAX_TRACES, files=set(), rejected=[])
 log = os.open(os.path.join(HERE, 'calls'), os.O_WRONLY | os.O_APPEND)
 numbers = itertools.count(1)
 last_call = contextvars.ContextVar('raftkv_last_call', default=None)
@@ -128,10 +129,48 @@ def send(notes, hold, request):
         last_call.set(note['id'])
         for each in state.holds:
             each.sent(note)
-        try:
-            write(log, (real.encode(note) + '\n').encode())
-        except OSError:
-            pass
+        write_note(note)
+
+
+def write_note(note):
+    try:
+        write(log, (real.encode(note) + '\n').encode())
+    except OSError:
+        pass
+
+
+def note_rejection(notes, error):
+    for note in notes:
+        call = {name: note[name] for name in ('id', 'words', 'file', 'line') if name in note}
+        call['error'] = (str(error) or type(error).__name__)[:MAX_TEXT_LENGTH]
+        write_note({'rejected': call})
+    state.rejected = [(error, call)] + state.rejected[:MAX_REJECTED]
+
+
+def call_behind(error):
+    """Returns the call whose error this is, wraps or quotes. errors.cjs does the same for Node.js."""
+    chain = []
+    while error is not None and len(chain) < MAX_CAUSES:
+        chain.append(error)
+        error = error.__cause__ or error.__context__
+    same = [call for own, call in state.rejected if any(own is each for each in chain)]
+    quoted = [call for _, call in state.rejected if len(call['error']) >= MIN_QUOTE_LENGTH and any(call['error'] in str(each) for each in chain)]
+    return (same + quoted + [None])[0]
+
+
+def watch_uncaught(owner, error_of):
+    original = getattr(owner, 'excepthook', None)
+
+    def excepthook(*args):
+        error = error_of(args)
+        write_note({'uncaught': str(error)[:MAX_TEXT_LENGTH], 'isErrorEvent': False})
+        call = call_behind(error)
+        if call is not None:
+            write_note({'failedWith': call})
+        return original(*args)
+
+    if original is not None:
+        owner.excepthook = excepthook
 
 
 def answered(notes):
@@ -146,6 +185,9 @@ def run_now(notes, call):
     send(notes, hold, threading.current_thread())
     try:
         return call()
+    except Exception as error:
+        note_rejection(notes, error)
+        raise
     finally:
         answered(notes)
 
@@ -160,6 +202,9 @@ async def run_later(notes, call):
     send(notes, hold, asyncio.current_task())
     try:
         return await call()
+    except Exception as error:
+        note_rejection(notes, error)
+        raise
     finally:
         answered(notes)
 
@@ -249,7 +294,7 @@ def wrap_responses(module):
         result = original(*args, **options)
         try:
             status = int(status_of(args, result))
-            write(log, (real.encode({'process': str(getpid()), 'httpStatus': status}) + '\n').encode())
+            write_note({'process': str(getpid()), 'httpStatus': status})
         except Exception:
             pass
         return result
@@ -258,3 +303,5 @@ def wrap_responses(module):
 
 
 arm(PLAN['holds'])
+watch_uncaught(sys, lambda args: args[1])
+watch_uncaught(threading, lambda args: args[0].exc_value)

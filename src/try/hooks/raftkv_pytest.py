@@ -2,7 +2,7 @@
 
 ../suite/protocol.ts describes the messages, and test-link.cjs is the same for Node.js.
 """
-import _socket, _thread, contextlib, functools, json, os, signal, sys, threading, time, traceback, unittest
+import _socket, _thread, contextlib, functools, json, os, signal, sys, threading, time, traceback, types, unittest
 from os import getpid, kill, readlink, symlink, unlink
 import raftkv_calls as calls
 
@@ -13,6 +13,11 @@ LOOK_EVERY_S = 0.02
 MAX_ERROR_LENGTH = 4000
 # After an error has ended one of its threads, a test that makes no call for this time is taken to wait for that thread.
 SILENCE_S = 1
+NEWEST_PYTEST = 9
+# Plug-ins that take part in running a test, and whose timers and counters begin anew with each repeat. With any other, each repeat gets a new process.
+KNOWN_PLUGINS = {'_pytest', 'flaky', 'pytest_asyncio', 'pytest_cov', 'pytest_django', 'pytest_rerunfailures', 'pytest_timeout', 'xdist'}
+# The hooks through which a test reports. An extra run reports to nobody.
+REPORTS = {'pytest_runtest_logstart', 'pytest_runtest_logreport', 'pytest_runtest_logfinish', 'pytest_exception_interact'}
 decode, Socket = json.JSONDecoder().decode, _socket.socket
 
 
@@ -162,19 +167,31 @@ def file_of(item):
     return str(getattr(item, 'path', None) or item.fspath)
 
 
-def error_in(reports):
-    for report in reports:
-        if report.failed:
-            crash = getattr(report.longrepr, 'reprcrash', None)
-            return str(getattr(crash, 'message', report.longrepr))[:MAX_ERROR_LENGTH]
+def error_of(report):
+    crash = getattr(report.longrepr, 'reprcrash', None)
+    return str(getattr(crash, 'message', report.longrepr))[:MAX_ERROR_LENGTH]
 
 
-def wrap(runner):
+def is_known(methods):
+    """Whether pytest, and each plug-in that replaces or surrounds the run of a test, is known."""
+    modules = {(getattr(method.function, '__module__', None) or '').split('.')[0] for method in methods}
+    return int(sys.modules['pytest'].__version__.split('.')[0]) <= NEWEST_PYTEST and modules <= KNOWN_PLUGINS
+
+
+def has_timeout(item):
+    options = item.config.option
+    return hasattr(options, 'timeout') and bool(options.timeout or item.config.getini('timeout') or os.environ.get('PYTEST_TIMEOUT') or item.get_closest_marker('timeout'))
+
+
+def wrap(config):
+    """Repeats the outermost hook of a test, so that each repeat has its own timers, and no plug-in can replace the adapter."""
     if calls.PLAN['suite'] is None or INSIDE in os.environ or not os.access(calls.HERE, os.W_OK):
         return
-    link, run_protocol, call_and_report = Link(), runner.runtestprotocol, runner.call_and_report
+    link, execute = Link(), config.PytestPluginManager._hookexec
     time.sleep = pauses = Pauses(time.sleep)
     call_method = getattr(unittest.TestCase, '_callTestMethod', None)
+    # `kind` is None between two runs. `failures` has the text of each, and the call whose error it is.
+    run = types.SimpleNamespace(kind=None, manager=None, failures=[])
 
     def is_unittest(item):
         owner = getattr(item, 'cls', None)
@@ -186,47 +203,63 @@ def wrap(runner):
         with contextlib.nullcontext() if link.is_in_body else link.body():
             return call_method(self, method)
 
-    def call_phase(item, when, *args, **options):
-        with link.body() if when == 'call' and not is_unittest(item) else contextlib.nullcontext():
-            return call_and_report(item, when, *args, **options)
-
-    def run_once(item, order, log, nextitem):
+    def run_once(item, order, run_protocol):
         calls.arm(order['holds'])
         pauses.begin(file_of(item), order.get('skipsPauses', False))
-        calls.state.is_fixture = True
+        calls.state.is_fixture, calls.state.rejected = True, []
+        run.kind, run.failures = order['kind'], []
         style = item.config.option.tbstyle
         if order['kind'] == 'extra':
             # The long form of a traceback takes much longer than most tests.
             item.config.option.tbstyle = 'native'
         link.threads = OwnThreads(file_of(item)) if order['kind'] == 'extra' else contextlib.nullcontext()
         try:
-            reports = run_protocol(item, log=log, nextitem=nextitem)
+            result = run_protocol()
         finally:
-            item.config.option.tbstyle, calls.state.is_fixture = style, False
-        error = error_in(reports)
+            item.config.option.tbstyle, calls.state.is_fixture, run.kind = style, False, None
+        error, call = (run.failures + [(None, None)])[0]
         # The message of pytest-timeout.
-        link.ask(kind='end', error=error, hasTimedOut=(error or '').startswith('Failed: Timeout'), pausedMs=1000 * pauses.seconds)
+        link.ask(kind='end', error=error, hasTimedOut=(error or '').startswith('Failed: Timeout'), pausedMs=1000 * pauses.seconds, failedWith=call)
         pauses.begin(None, False)
-        return reports
+        return result
 
-    def repeat(item, log=True, nextitem=None):
+    def repeat(item, nextitem, methods, run_protocol):
+        file, name = file_of(item), item.nodeid.partition('::')[2].replace('::', ' > ')
+        about = dict(file=file, name=name, timeoutMs=0, language='python', isRepeatable=is_known(methods), hasFixedTimeout=has_timeout(item))
         with turn():
             while True:
-                file, name = file_of(item), item.nodeid.partition('::')[2].replace('::', ' > ')
-                order = link.ask(kind='begin', file=file, name=name, timeoutMs=0, language='python') or {'kind': 'own', 'holds': []}
+                order = link.ask(kind='begin', **about) or {'kind': 'own', 'holds': []}
                 if order['kind'] == 'own':
-                    return run_once(item, order, log, nextitem)
+                    return run_once(item, order, lambda: run_protocol(nextitem))
                 if order['kind'] == 'skip':
                     with contextlib.suppress(Exception):
                         item.session._setupstate.teardown_exact(nextitem)
-                    return []
+                    return True
                 # With its parent as the next item, the fixtures of the class and the module stay.
-                run_once(item, order, False, item.parent)
+                run_once(item, order, lambda: run_protocol(item.parent))
                 forget_failed_fixtures(item)
+
+    def execute_hook(manager, hook, methods, arguments, *rest):
+        __tracebackhide__ = True
+        name = getattr(hook, 'name', hook)
+        if name == 'pytest_runtest_protocol' and run.kind is None:
+            run.manager = manager
+            return repeat(arguments['item'], arguments['nextitem'], methods, lambda nextitem: execute(manager, hook, methods, dict(arguments, nextitem=nextitem), *rest))
+        # A test may run pytest itself.
+        if run.kind is None or manager is not run.manager:
+            return execute(manager, hook, methods, arguments, *rest)
+        if name in REPORTS and run.kind == 'extra':
+            return []
+        is_body = name == 'pytest_runtest_call' and not is_unittest(arguments['item'])
+        with link.body() if is_body else contextlib.nullcontext():
+            result = execute(manager, hook, methods, arguments, *rest)
+        if name == 'pytest_runtest_makereport' and result is not None and result.failed:
+            run.failures.append((error_of(result), calls.call_behind(getattr(arguments['call'].excinfo, 'value', None))))
+        return result
 
     if call_method is not None:
         unittest.TestCase._callTestMethod = call_test_method
-    runner.runtestprotocol, runner.call_and_report = repeat, call_phase
+    config.PytestPluginManager._hookexec = execute_hook
 
 
 def forget_failed_fixtures(item):

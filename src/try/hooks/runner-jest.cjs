@@ -48,6 +48,7 @@ function listenerFor(global, file, isWanted) {
       run = await link.begin(test, file, titlesOf(test), timeoutMs);
       run.global = global;
       if (run.kind === 'extra') protectSnapshots();
+      if (run.extraMs > 0) test.timeout = timeoutMs + run.extraMs;
       if (run.kind === 'skip') [test.mode, run] = ['skip', null];
     }
     if (name === 'test_fn_start') run?.beginBody();
@@ -59,6 +60,7 @@ function listenerFor(global, file, isWanted) {
       const { children } = test.parent;
       children.splice(children.lastIndexOf(test), 0, test);
       test.errors = [];
+      if (run.extraMs > 0) test.timeout = timeoutMs - run.extraMs;
       restoreSnapshots();
     }
     run = null;

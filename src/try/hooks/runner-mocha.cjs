@@ -49,6 +49,7 @@ const copyOf = runnable =>
 /** @param {any} original the test @param {InstanceType<typeof link.TestRun>} run */
 async function runExtra(original, run) {
   const test = copyOf(original);
+  if (test._timeout > 0) test._timeout += run.extraMs;
   const suites = pathTo(test.parent);
   /** @type {unknown[]} */
   const errors = [];

@@ -6,6 +6,7 @@
  */
 'use strict';
 const Module = require('node:module');
+const { fileURLToPath } = require('node:url');
 const link = require('./test-link.cjs');
 
 const NAME = 'raftkv-try-vitest';
@@ -21,13 +22,32 @@ function patched(url, loaded, name) {
   if (!/\/(@vitest\/runner|vitest)\/dist\//.test(url)) return loaded;
   const source = String(Buffer.from(loaded.source ?? ''));
   const isRunner = ['runTest(', 'startTests(', 'getFn('].every(each => source.includes(`function ${each}`));
-  const line = `[runTest, startTests] = globalThis[Symbol.for('${name}')]?.(runTest, startTests, getFn) ?? [runTest, startTests];`;
+  const line = `[runTest, startTests] = globalThis[Symbol.for('${name}')]?.(runTest, startTests, getFn, import.meta.url) ?? [runTest, startTests];`;
   return isRunner ? { ...loaded, source: `${source}\n;${line}\n` } : loaded;
 }
 
 /** @param {any} task @returns {string[]} */
 const titlesOf = task =>
   task === undefined || 'filepath' in task ? [] : [...titlesOf(task.suite), task.name];
+
+/**
+ * Keeps an extra run from writing snapshots. Returns a function that resets the numbers of the snapshots, which Vitest 1 and 2 never do.
+ *
+ * @param {any} runner
+ * @param {string} file
+ */
+function protectSnapshots({ snapshotClient: client }, file) {
+  const state = client?.snapshotState ?? client?.snapshotStateMap?.get(file);
+  if (state === undefined) return () => {};
+  const { _counters: counters, _updateSnapshot: mode } = state;
+  const numbers = [...(counters ?? [])];
+  state._updateSnapshot = 'none';
+  return () => {
+    state._updateSnapshot = mode;
+    state._counters?.clear();
+    for (const [name, count] of numbers) state._counters.set(name, count);
+  };
+}
 
 /**
  * @param {(test: any, runner: any) => Promise<void>} runTest
@@ -53,7 +73,9 @@ async function repeat(runTest, getFn, test, runner) {
       }
     };
     if (run.kind === 'extra') [test.retry, test.repeats, config.bail] = [0, 0, 0];
+    const restoreSnapshots = run.kind === 'extra' ? protectSnapshots(runner, test.file.filepath) : null;
     await runTest(test, runner);
+    restoreSnapshots?.();
     runner.runTask = runTask;
     await run.end(test.result?.state === 'fail' ? (test.result.errors ?? ['failed']) : [], timeoutMs);
     if (run.kind === 'own') return;
@@ -62,15 +84,18 @@ async function repeat(runTest, getFn, test, runner) {
   }
 }
 
-/** @param {(file: string) => boolean} isWanted */
-function watchVitest(isWanted) {
-  /** @type {(runTest: any, startTests: any, getFn: any) => Function[]} */
-  const wrap = (runTest, startTests, getFn) => [
+/** @param {(file: string) => boolean} isWanted @param {number} newest major version that is known */
+function watchVitest(isWanted, newest) {
+  // Vitest puts the timeout into the function of a test when it collects the test.
+  link.runner.hasFixedTimeouts = true;
+  /** @type {(runTest: any, startTests: any, getFn: any, url: string) => Function[]} */
+  const wrap = (runTest, startTests, getFn, url) => [
     (/** @type {any} */ test, /** @type {any} */ runner) =>
       ['run', 'queued'].includes(test.mode) && test.result?.state !== 'fail'
         ? link.alone(() => repeat(runTest, getFn, test, runner))
         : runTest(test, runner),
     (/** @type {unknown} */ specs, /** @type {any} */ runner) => {
+      link.checkVersion(fileURLToPath(url), newest);
       const { onBeforeRunFiles } = runner;
       runner.onBeforeRunFiles = (/** @type {any[]} */ files) => {
         runner.onBeforeRunFiles = onBeforeRunFiles;

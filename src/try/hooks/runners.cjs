@@ -14,6 +14,9 @@ const { watchNodeTest } = require('./runner-node.cjs');
 const { watchVitest } = require('./runner-vitest.cjs');
 const link = require('./test-link.cjs');
 
+/** The newest major versions that the adapters were tried with. */
+const NEWEST = { ava: 6, jest: 30, mocha: 12, node: 26, vitest: 5 };
+
 /** @param {string | undefined} path */
 function realPathOf(path) {
   try {
@@ -32,8 +35,9 @@ function realPathOf(path) {
 function watchRunners({ files }) {
   if (process.env[link.INSIDE] !== undefined) return null;
   const isWanted = (/** @type {string} */ file) => files === null || files.includes(file);
+  link.runner.isKnown = Number.parseInt(process.versions.node, 10) <= NEWEST.node;
   const main = realPathOf(process.argv[1]);
-  if (process.env.VITEST !== undefined) watchVitest(isWanted);
+  if (process.env.VITEST !== undefined) watchVitest(isWanted, NEWEST.vitest);
   else if (isMainThread && process.env.NODE_TEST_CONTEXT !== undefined) {
     // `node --test` has started this process for one file.
     if (!isWanted(main)) process.exit(0);
@@ -41,10 +45,16 @@ function watchRunners({ files }) {
     watchNodeTest(main);
   } else if (isMainThread) watchNodeTest(main.includes('/node_modules/') ? null : main);
   return (path, module) => {
-    if (/\/mocha\/lib\/runner\.c?js$/.test(path))
+    if (/\/mocha\/lib\/runner\.c?js$/.test(path)) {
+      link.checkVersion(path, NEWEST.mocha);
       wrapMocha(module.exports.Runner ?? module.exports, isWanted);
-    if (/\/jest-circus\/(build\/)?runner\.js$/.test(path)) wrapJest(module, isWanted);
-    if (path.endsWith('/ava/lib/worker/state.cjs')) wrapAva(path, module.exports, isWanted);
+    } else if (/\/jest-circus\/(build\/)?runner\.js$/.test(path)) {
+      link.checkVersion(path, NEWEST.jest);
+      wrapJest(module, isWanted);
+    } else if (path.endsWith('/ava/lib/worker/state.cjs')) {
+      link.checkVersion(path, NEWEST.ava);
+      wrapAva(path, module.exports, isWanted);
+    }
   };
 }
 

@@ -20,7 +20,7 @@ def _install():
         import raftkv_calls
         raftkv_calls.wrap_responses(module)
 
-    wrappers = {'redis.client': wrap_client, 'redis.asyncio.client': wrap_client, '_pytest.runner': wrap_runner}
+    wrappers = {'redis.client': wrap_client, 'redis.asyncio.client': wrap_client, '_pytest.config': wrap_runner}
     for name in ('http.server', 'wsgiref.handlers', 'werkzeug.wrappers.response', 'django.core.handlers.base', 'starlette.responses', 'aiohttp.web_response'):
         wrappers[name] = wrap_server
 

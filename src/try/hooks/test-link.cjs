@@ -4,13 +4,14 @@
  * @module
  */
 'use strict';
-const { readlinkSync, symlinkSync, unlinkSync } = require('node:fs');
+const { readFileSync, readlinkSync, symlinkSync, unlinkSync } = require('node:fs');
 const { Socket } = require('node:net');
-const { join } = require('node:path');
+const { dirname, join } = require('node:path');
 const { performance } = require('node:perf_hooks');
 const { setTimeout } = require('node:timers');
 const { stripVTControlCharacters = String } = require('node:util');
 const calls = require('./calls.cjs');
+const callErrors = require('./errors.cjs');
 
 /**
  * @typedef {import('../suite/protocol.js').RunnerMessage} RunnerMessage
@@ -166,7 +167,10 @@ class TestRun {
     this.global = globalThis;
     this.hasFakeTimers = false;
     this.hasStuckCall = false;
+    /** Time by which the adapter extends the timeout of the test, because the fault itself takes that long. */
+    this.extraMs = order?.extraMs ?? 0;
     if (this.kind === 'skip') return;
+    callErrors.forget();
     calls.arm(order?.holds ?? []);
     calls.state.isFixture = true;
   }
@@ -183,6 +187,7 @@ class TestRun {
     this.hasFakeTimers = this.global === globalThis ? own !== setTimeout : 'clock' in own || 'mock' in own;
     this.elapsedMs = this.beganAtMs === 0 ? 0 : now() - this.beganAtMs;
     this.hasStuckCall = calls.awaitedCall() !== undefined;
+    callErrors.noteUnsettled();
     calls.arm([]);
     calls.state.isFixture = true;
     await ask({ kind: 'body-end' });
@@ -208,7 +213,29 @@ class TestRun {
       hasStuckCall: this.hasStuckCall,
       hasFakeTimers: this.hasFakeTimers,
       hasSocketError: isSocketError(errors[0]),
+      failedWith: (errors.length > 0 && callErrors.callBehind(errors[0])) || null,
     });
+  }
+}
+
+/** What the adapter knows about its runner. */
+const runner = { isKnown: true, hasFixedTimeouts: false };
+
+/**
+ * Lets a newer runner have a new process for each repeat, because nobody has checked what its repeats would share.
+ *
+ * @param {string} path of a file in the package of the runner
+ * @param {number} newest major version that the adapter was tried with
+ */
+function checkVersion(path, newest) {
+  runner.isKnown = false;
+  for (let folder = dirname(path); folder !== dirname(folder); folder = dirname(folder)) {
+    try {
+      runner.isKnown = Number.parseInt(parse(readFileSync(join(folder, 'package.json'), 'utf8')).version, 10) <= newest;
+      return;
+    } catch {
+      // The package begins further up.
+    }
   }
 }
 
@@ -233,7 +260,7 @@ async function begin(test, file, titles, timeoutMs) {
     names.set(test, count === 1 ? title : `${title} (${count})`);
   }
   const name = names.get(test) ?? title;
-  return new TestRun(await ask({ kind: 'begin', file, name, timeoutMs, language: 'node' }));
+  return new TestRun(await ask({ kind: 'begin', file, name, timeoutMs, language: 'node', isRepeatable: runner.isKnown, hasFixedTimeout: runner.hasFixedTimeouts && timeoutMs > 0 }));
 }
 
 /** @type {Promise<unknown>} */
@@ -246,4 +273,4 @@ function alone(runTest) {
   return ended;
 }
 
-module.exports = { alone, begin, endTurn, INSIDE, inTurn, TestRun, takeTurn, takeTurnSync };
+module.exports = { alone, begin, checkVersion, endTurn, INSIDE, inTurn, runner, TestRun, takeTurn, takeTurnSync };

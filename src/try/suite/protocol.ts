@@ -9,6 +9,7 @@
  * @module
  */
 import type { HookHold } from '../hook-notes.js';
+import type { NotedCall } from '../sightings.js';
 
 export const ABANDON = 'abandon';
 export const PROBE = 'probe';
@@ -23,6 +24,10 @@ export interface TestBegin {
   readonly timeoutMs: number;
   /** The client libraries of Node.js reconnect without being asked. Those of Python do so at their next call. */
   readonly language: 'node' | 'python';
+  /** False if the version of the runner or one of its plug-ins is unknown. Each repeat then gets a new process. */
+  readonly isRepeatable: boolean;
+  /** Whether the test has a timeout that `extraMs` cannot extend. */
+  readonly hasFixedTimeout: boolean;
 }
 
 export interface TestEnd {
@@ -34,6 +39,8 @@ export interface TestEnd {
   readonly hasStuckCall?: boolean;
   /** Whether the test has failed with the error of a socket. */
   readonly hasSocketError?: boolean;
+  /** The call whose error has failed the test. */
+  readonly failedWith?: NotedCall | null;
   /** Whether the test had replaced the timers, with which clients reconnect. */
   readonly hasFakeTimers?: boolean;
   /** Time for which the test's own code has slept before the first call of the program, while its process had no other thread. */
@@ -51,4 +58,6 @@ export interface TestOrder {
   readonly holds: readonly HookHold[];
   /** Whether the pauses that count in `pausedMs` end at once. */
   readonly skipsPauses?: boolean;
+  /** Time by which the runner extends the timeout of the test, because the fault itself takes that long. */
+  readonly extraMs?: number;
 }

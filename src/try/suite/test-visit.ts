@@ -6,6 +6,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { holdsIn } from '../hook-notes.js';
 import type { ProgramEnd } from '../program.js';
+import { seenCall } from '../sightings.js';
 import type { Trial } from '../trial.js';
 import type { RunRequest } from '../verdict/run.js';
 import { withFirstData } from './first-data.js';
@@ -135,8 +136,11 @@ export class TestVisit {
       // The timer of a client that is not back by now is a fake one, and never fires.
       if (hasFaults && endOf(last)?.hasFakeTimers === true && !(await this.#rest(LONGEST_REST_MS)))
         this.isLost = true;
+      const { sightings } = trial;
+      const failedWith = endOf(last)?.failedWith;
       return {
         ...trial,
+        ...(sightings && { sightings: { ...sightings, failedWith: failedWith ? seenCall(failedWith) : null } }),
         end,
         events: withFirstData(trial.events, trial.beganAtMs - 1, this.#snapshot, scripts),
       };

@@ -9,6 +9,7 @@ import type { RecordedEvent } from '../../check/calls/recorded-call.js';
 import { printClients } from '../../cluster/chaos/language/commands/print-clients.js';
 import type { FaultSchedule } from '../schedule.js';
 import type { Attempt } from '../search/search.js';
+import type { Sightings } from '../sightings.js';
 
 /** `script`: the faults of the user's script, which only the executor knows. */
 export type RunFaults = FaultSchedule | 'script';
@@ -47,6 +48,8 @@ export interface RunEnd {
 export interface Observation {
   readonly end: RunEnd;
   readonly events: readonly RecordedEvent[];
+  /** Absent if no hook has seen a client. */
+  readonly sightings?: Sightings;
   /** The lines that set client faults, by the number of the fault. */
   readonly faults: ReadonlyMap<number, string>;
   /** The client faults that were set. */

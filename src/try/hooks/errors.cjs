@@ -1,0 +1,86 @@
+/**
+ * Notes what becomes of the errors of calls: which calls reject, which never settle, and which error ends a test or a process.
+ * `../sightings.ts` reads the notes.
+ *
+ * @module
+ */
+'use strict';
+const calls = require('./calls.cjs');
+
+/** @typedef {import('../sightings.js').NotedCall} NotedCall */
+
+const MAX_REJECTED = 64;
+const MAX_CAUSES = 16;
+const MAX_TEXT_LENGTH = 300;
+/** A shorter message may occur in another one by chance. */
+const MIN_QUOTE_LENGTH = 10;
+
+/** @type {{ error: any, call: NotedCall }[]} the latest first */
+let rejected = [];
+/** @type {WeakMap<object, { file?: string, line?: number }>} */
+const clientLines = new WeakMap();
+/** @type {unknown} */
+let lastErrorEvent;
+
+/** @param {any} error */
+const messageOf = error => String(error?.message || error?.code || error).slice(0, MAX_TEXT_LENGTH);
+
+/** @param {import('./calls.cjs').MadeCall} made @param {unknown} error */
+function noteRejection(made, error) {
+  const call = { ...calls.notedCall(made), error: messageOf(error) };
+  rejected = [{ error, call }, ...rejected.slice(0, MAX_REJECTED)];
+  calls.state.write({ rejected: call });
+}
+
+/** Returns the call whose error this is, wraps or quotes. @param {unknown} thrown @returns {NotedCall | undefined} */
+function callBehind(thrown) {
+  /** @type {Set<any>} */
+  const errors = new Set([thrown]);
+  for (const error of errors) {
+    const inner = [error?.cause, error?.originalError, error?.actual, error?.errors, error?.previousErrors];
+    if (errors.size < MAX_CAUSES) for (const each of inner.flat()) if (each instanceof Object || each?.message) errors.add(each);
+  }
+  const texts = [...errors].map(error => String(error?.message ?? (typeof error === 'string' ? error : '')));
+  const isQuoted = (/** @type {string} */ text) =>
+    text.length >= MIN_QUOTE_LENGTH && texts.some(each => each.includes(text));
+  const same = rejected.filter(({ error }) => errors.has(error));
+  const found = same.length > 0 ? same : rejected.filter(({ call }) => isQuoted(call.error ?? ''));
+  // A client gives one error to all calls that wait, including those of its own handshake.
+  return (found.find(({ call }) => call.file !== undefined) ?? found[0])?.call;
+}
+
+/** Call this where the program makes a client. node-redis 5 returns an object whose prototype is the client. @param {object} client */
+function noteClient(client) {
+  if (clientLines.has(client)) return;
+  const line = calls.sourceLine();
+  for (const each of [client, Object.getPrototypeOf(client)]) clientLines.set(each, line);
+}
+
+/** Call this before a client emits `error`. @param {import('node:events').EventEmitter} client @param {unknown} error */
+function noteErrorEvent(client, error) {
+  if (client.listenerCount('error') > 0) return;
+  lastErrorEvent = error;
+  calls.state.write({ uncaught: messageOf(error), isErrorEvent: true, client: clientLines.get(client) ?? {} });
+}
+
+function noteUnsettled() {
+  for (const unsettled of calls.unsettledCalls()) calls.state.write({ unsettled });
+}
+
+/** Watches the end of the process. Neither listener changes how the process ends. */
+function watchProcess() {
+  process.on('exit', noteUnsettled);
+  process.on('uncaughtExceptionMonitor', error => {
+    if (error === lastErrorEvent) return;
+    const failedWith = callBehind(error);
+    calls.state.write({ uncaught: messageOf(error), isErrorEvent: false });
+    if (failedWith !== undefined) calls.state.write({ failedWith });
+  });
+}
+
+/** Begins a run. */
+function forget() {
+  rejected = [];
+}
+
+module.exports = { callBehind, forget, noteClient, noteErrorEvent, noteRejection, noteUnsettled, watchProcess };

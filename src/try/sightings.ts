@@ -1,0 +1,77 @@
+/**
+ * What the hooks have seen of the errors in a run. The record cannot show this: it ends at the socket.
+ *
+ * @module
+ */
+import { printableLine } from '../base/text/printable.js';
+import { type HookNote, nearPath } from './hook-notes.js';
+
+/** A line of the program, as a hook notes it. */
+interface NotedLine {
+  readonly file?: string;
+  readonly line?: number;
+}
+
+export interface NotedCall extends NotedLine {
+  readonly id: string;
+  readonly words: readonly string[];
+  readonly error?: string;
+}
+
+export type ErrorNote =
+  | { readonly rejected: NotedCall }
+  | { readonly unsettled: NotedCall }
+  | { readonly failedWith: NotedCall }
+  | { readonly uncaught: string; readonly isErrorEvent: boolean; readonly client?: NotedLine };
+
+/** A call as the program made it. The record lacks it if the client never sent it. */
+export interface SeenCall {
+  /** Equal to `origin.id` of the recorded call. */
+  readonly id: string;
+  readonly words: readonly string[];
+  /** `file:line` */
+  readonly source: string | null;
+  readonly error?: string;
+}
+
+export interface Sightings {
+  /** The calls that gave their caller an error. */
+  readonly rejected: readonly SeenCall[];
+  /** The calls that still waited when their process exited by itself, or when the body of the test ended. */
+  readonly unsettled: readonly SeenCall[];
+  /** The call whose error has failed the test or ended a process, also as the cause of another error or quoted in it. */
+  readonly failedWith: SeenCall | null;
+  /** `isErrorEvent`: a client has emitted `error` without a listener. `client`: the line that made this client. */
+  readonly uncaught: readonly {
+    readonly text: string;
+    readonly isErrorEvent: boolean;
+    readonly client: string | null;
+  }[];
+}
+
+const sourceOf = ({ file, line }: NotedLine = {}): string | null =>
+  file === undefined ? null : printableLine(`${nearPath(file)}:${line}`);
+
+export const seenCall = ({ id, words, error, ...line }: NotedCall): SeenCall => ({
+  id,
+  words,
+  source: sourceOf(line),
+  ...(error === undefined ? {} : { error }),
+});
+
+/** Returns nothing if no hook has seen a client. */
+export function sightingsIn(notes: readonly HookNote[]): { readonly sightings?: Sightings } {
+  if (notes.every(note => 'httpStatus' in note)) return {};
+  return {
+    sightings: {
+      rejected: notes.flatMap(note => ('rejected' in note ? seenCall(note.rejected) : [])),
+      unsettled: notes.flatMap(note => ('unsettled' in note ? seenCall(note.unsettled) : [])),
+      failedWith: notes.flatMap(note => ('failedWith' in note ? seenCall(note.failedWith) : []))[0] ?? null,
+      uncaught: notes.flatMap(note =>
+        'uncaught' in note
+          ? { text: note.uncaught, isErrorEvent: note.isErrorEvent, client: sourceOf(note.client) }
+          : [],
+      ),
+    },
+  };
+}
