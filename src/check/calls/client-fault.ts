@@ -48,6 +48,8 @@ export type ExpiryEvent = (typeof EXPIRY_EVENTS)[number];
  * Events that begin at a call:
  * - `break-others`, `silence-others`: all other connections close or go silent, and the call is executed.
  * - `outage`: all connections close before the call, and new ones are refused for a moment.
+ * - `long-outage`: the same for some seconds, as during a restart or a failover.
+ * - `loading`: the connections stay open, and commands get `-LOADING` for a moment.
  * - `noscript`: all connections close before the call, and the script cache is empty, as after a restart.
  * - `readonly`: the open connections lead to a replica from now on.
  * - `crash`, `evict`, `rollback`, `rollback-batch`, `replica`: the call waits until `raftkv try` has acted.
@@ -56,6 +58,8 @@ export const CALL_EVENTS = [
   'break-others',
   'silence-others',
   'outage',
+  'long-outage',
+  'loading',
   'noscript',
   'readonly',
   'crash',
@@ -67,6 +71,13 @@ export const CALL_EVENTS = [
 ] as const;
 
 export type CallEvent = (typeof CALL_EVENTS)[number];
+
+/** The time for which an event keeps the store from its clients. The long outage outlasts the 5 s for which job queues block. */
+export const EVENT_MS: Readonly<Partial<Record<CallEvent, number>>> = {
+  outage: 200,
+  'long-outage': 8_000,
+  loading: 1_000,
+};
 
 /** Name of the connection over which `raftkv try` changes keys as a fault. Faults and the record leave its commands out. */
 export const OPERATOR_NAME = 'raftkv-try-operator';

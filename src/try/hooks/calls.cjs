@@ -190,8 +190,9 @@ function arm(plans) {
 
 /** Returns the first call of this run that has no reply, although its client of ioredis or node-redis 3 is connected. */
 const awaitedCall = () =>
-  recent.find(({ made, client }) => !made.call.isAnswered && (client.status === 'ready' || client.ready === true))
-    ?.made.call;
+  recent.find(
+    ({ made, client }) => !made.call.isAnswered && (client.status === 'ready' || client.ready === true),
+  )?.made.call;
 
 /** @param {MadeCall} made @returns {import('../sightings.js').NotedCall} */
 const notedCall = ({ call, words, about: { file, line } }) => ({
@@ -203,4 +204,15 @@ const notedCall = ({ call, words, about: { file, line } }) => ({
 const unsettledCalls = () =>
   contexts.isFollowing() ? recent.flatMap(({ made }) => (made.call.isAnswered ? [] : notedCall(made))) : [];
 
-module.exports = { arm, awaitedCall, bindTask, isHeld, make, notedCall, noteResponse, sourceLine, state, unsettledCalls };
+module.exports = {
+  arm,
+  awaitedCall,
+  bindTask,
+  isHeld,
+  make,
+  notedCall,
+  noteResponse,
+  sourceLine,
+  state,
+  unsettledCalls,
+};

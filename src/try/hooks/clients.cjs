@@ -97,7 +97,8 @@ function queueInNodeRedis(queue, batch, chain, add) {
 
 /** @param {any} prototype of a client @param {readonly string[]} names of the methods that close it without waiting */
 function wrapClosing(prototype, names) {
-  for (const name of names) wrap(prototype, name, (_client, args, original) => holds.closeAfterHolds(() => original(...args)));
+  for (const name of names)
+    wrap(prototype, name, (_client, args, original) => holds.closeAfterHolds(() => original(...args)));
 }
 
 /** @param {any} prototype of a client that throws if nobody listens to `error` */

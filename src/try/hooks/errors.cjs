@@ -38,7 +38,8 @@ function callBehind(thrown) {
   const errors = new Set([thrown]);
   for (const error of errors) {
     const inner = [error?.cause, error?.originalError, error?.actual, error?.errors, error?.previousErrors];
-    if (errors.size < MAX_CAUSES) for (const each of inner.flat()) if (each instanceof Object || each?.message) errors.add(each);
+    if (errors.size < MAX_CAUSES)
+      for (const each of inner.flat()) if (each instanceof Object || each?.message) errors.add(each);
   }
   const texts = [...errors].map(error => String(error?.message ?? (typeof error === 'string' ? error : '')));
   const isQuoted = (/** @type {string} */ text) =>
@@ -60,7 +61,11 @@ function noteClient(client) {
 function noteErrorEvent(client, error) {
   if (client.listenerCount('error') > 0) return;
   lastErrorEvent = error;
-  calls.state.write({ uncaught: messageOf(error), isErrorEvent: true, client: clientLines.get(client) ?? {} });
+  calls.state.write({
+    uncaught: messageOf(error),
+    isErrorEvent: true,
+    client: clientLines.get(client) ?? {},
+  });
 }
 
 function noteUnsettled() {
@@ -83,4 +88,12 @@ function forget() {
   rejected = [];
 }
 
-module.exports = { callBehind, forget, noteClient, noteErrorEvent, noteRejection, noteUnsettled, watchProcess };
+module.exports = {
+  callBehind,
+  forget,
+  noteClient,
+  noteErrorEvent,
+  noteRejection,
+  noteUnsettled,
+  watchProcess,
+};

@@ -73,7 +73,9 @@ function wrap(Test, file) {
       const run = await link.begin(test, file ?? '', titlesOf(test), Number.isFinite(timeout) ? timeout : 0);
       if (run.kind === 'skip') Object.assign(test, { skipped: true, fn: () => {} });
       const copy =
-        run.kind === 'extra' ? new Test({ name, fn, parent, timeout: timeout && timeout + run.extraMs, plan, only: test.only }) : test;
+        run.kind === 'extra'
+          ? new Test({ name, fn, parent, timeout: timeout && timeout + run.extraMs, plan, only: test.only })
+          : test;
       if (copy !== test) Object.assign(copy, { reporter: SILENT, fn, skipped: false });
       const start = () => {
         const ended = runOriginal.call(copy);

@@ -231,7 +231,8 @@ function checkVersion(path, newest) {
   runner.isKnown = false;
   for (let folder = dirname(path); folder !== dirname(folder); folder = dirname(folder)) {
     try {
-      runner.isKnown = Number.parseInt(parse(readFileSync(join(folder, 'package.json'), 'utf8')).version, 10) <= newest;
+      runner.isKnown =
+        Number.parseInt(parse(readFileSync(join(folder, 'package.json'), 'utf8')).version, 10) <= newest;
       return;
     } catch {
       // The package begins further up.
@@ -260,7 +261,17 @@ async function begin(test, file, titles, timeoutMs) {
     names.set(test, count === 1 ? title : `${title} (${count})`);
   }
   const name = names.get(test) ?? title;
-  return new TestRun(await ask({ kind: 'begin', file, name, timeoutMs, language: 'node', isRepeatable: runner.isKnown, hasFixedTimeout: runner.hasFixedTimeouts && timeoutMs > 0 }));
+  return new TestRun(
+    await ask({
+      kind: 'begin',
+      file,
+      name,
+      timeoutMs,
+      language: 'node',
+      isRepeatable: runner.isKnown,
+      hasFixedTimeout: runner.hasFixedTimeouts && timeoutMs > 0,
+    }),
+  );
 }
 
 /** @type {Promise<unknown>} */
@@ -273,4 +284,15 @@ function alone(runTest) {
   return ended;
 }
 
-module.exports = { alone, begin, checkVersion, endTurn, INSIDE, inTurn, runner, TestRun, takeTurn, takeTurnSync };
+module.exports = {
+  alone,
+  begin,
+  checkVersion,
+  endTurn,
+  INSIDE,
+  inTurn,
+  runner,
+  TestRun,
+  takeTurn,
+  takeTurnSync,
+};

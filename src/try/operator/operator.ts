@@ -53,6 +53,8 @@ const PERFORMERS = {
   'break-others': 'gateway',
   'silence-others': 'gateway',
   outage: 'gateway',
+  'long-outage': 'gateway',
+  loading: 'gateway',
   noscript: 'gateway',
   readonly: 'gateway',
   crash: 'process',

@@ -140,7 +140,9 @@ export class TestVisit {
       const failedWith = endOf(last)?.failedWith;
       return {
         ...trial,
-        ...(sightings && { sightings: { ...sightings, failedWith: failedWith ? seenCall(failedWith) : null } }),
+        ...(sightings && {
+          sightings: { ...sightings, failedWith: failedWith ? seenCall(failedWith) : null },
+        }),
         end,
         events: withFirstData(trial.events, trial.beganAtMs - 1, this.#snapshot, scripts),
       };

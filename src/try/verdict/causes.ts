@@ -40,6 +40,15 @@ const EVENTS: Readonly<Record<CallEvent, Cause>> = {
       `All connections broke before ${call}, and for a moment new ones were accepted and closed at once, as by a proxy`,
     advice: RESTORE_STATE,
   },
+  'long-outage': {
+    text: call => `The store was away for some seconds from ${call} on, as during a restart or a failover`,
+    advice: 'Keep reconnecting for as long as the program runs, or end the program when its client gives up',
+  },
+  loading: {
+    text: call => `From ${call} on, the store replied LOADING for a second, as after a restart`,
+    advice: RETRY,
+    error: 'LOADING',
+  },
   noscript: {
     text: call => `All connections broke before ${call}, and the script cache was empty afterwards`,
     advice: 'After NOSCRIPT, load the script again and repeat the call',

@@ -21,7 +21,15 @@ async function isEndedAfter(error: string | null, isInFile: boolean, exits = fal
   const folder = mkdtempSync(join(tmpdir(), 'raftkv-survey-'));
   if (isInFile) symlinkSync(String(process.pid), join(folder, 'turn'));
   const messages: readonly RunnerMessage[] = [
-    { kind: 'begin', file: '/shop.test.js', name: 'reads', timeoutMs: 0, language: 'node' },
+    {
+      kind: 'begin',
+      file: '/shop.test.js',
+      name: 'reads',
+      timeoutMs: 0,
+      language: 'node',
+      isRepeatable: true,
+      hasFixedTimeout: false,
+    },
     { kind: 'end', error, hasTimedOut: false },
   ];
   const run = async (stalled: AbortSignal) => {

@@ -7,9 +7,21 @@
  */
 
 import { createHash } from 'node:crypto';
-import { type CallEvent, type ClientFault, OPERATOR_NAME } from '../../../check/calls/client-fault.js';
+import {
+  type CallEvent,
+  type ClientFault,
+  EVENT_MS,
+  OPERATOR_NAME,
+} from '../../../check/calls/client-fault.js';
 import type { HeldCall } from '../../clients/client-api.js';
-import { atReplica, type Imitation, type ReplicaClient, UNBLOCKED, withoutScripts } from './imitations.js';
+import {
+  atReplica,
+  type Imitation,
+  type ReplicaClient,
+  UNBLOCKED,
+  whileLoading,
+  withoutScripts,
+} from './imitations.js';
 import type { ClientFacts, TargetCommand } from './target.js';
 
 /** A client connection, as far as these faults act on it. */
@@ -45,8 +57,6 @@ const LONGEST_TURN_MS = 150;
 /** If some client is busy at every look, the awaited call counts as answered after this time. */
 const LONGEST_CALL_MS = 500;
 const LOOK_EVERY_MS = 2;
-/** Time in which the gateway refuses connections after an `outage`. */
-const OUTAGE_MS = 200;
 /** Shortest and longest time in which the commands of a packet are executed before its connection closes. */
 const PACKET_MS = [10, 1000] as const;
 
@@ -60,10 +70,13 @@ export class CallEvents {
   /** `loaded`: hashes of the scripts that clients have sent since the cache was emptied. */
   #emptied: { readonly fault: ClientFault; readonly loaded: Set<string> } | null = null;
   #outage: { readonly fault: ClientFault; readonly untilMs: number } | null = null;
+  #loading: { readonly fault: ClientFault; readonly untilMs: number } | null = null;
 
   /** Whether the gateway must look at every command. */
   get isOn(): boolean {
-    return this.#awaited.length > 0 || (this.#silenced ?? this.#demoted ?? this.#emptied) !== null;
+    return (
+      this.#awaited.length > 0 || (this.#silenced ?? this.#demoted ?? this.#emptied ?? this.#loading) !== null
+    );
   }
 
   get refusesConnections(): boolean {
@@ -79,6 +92,7 @@ export class CallEvents {
     this.#demoted = kept(this.#demoted);
     this.#emptied = kept(this.#emptied);
     this.#outage = kept(this.#outage);
+    this.#loading = kept(this.#loading);
     for (const { call, release } of this.#held.values()) if (!isSet(call.fault)) release();
   }
 
@@ -98,7 +112,11 @@ export class CallEvents {
   cause(event: CallEvent, fault: ClientFault, client: ClientFacts): 'runs' | 'breaks' | 'waits' {
     const others = this.#othersThan(client);
     const states = others.map(({ state }) => state);
+    const period = { fault, untilMs: performance.now() + (EVENT_MS[event] ?? 0) };
     switch (event) {
+      case 'loading':
+        this.#loading = period;
+        return 'runs';
       case 'readonly':
         this.#demoted = { fault, clients: new Set([client, ...states]) };
         for (const other of others) if (other.state.isWaiting) other.breakOff(UNBLOCKED);
@@ -113,8 +131,9 @@ export class CallEvents {
         return event === 'silence-others' ? 'runs' : 'waits';
       case 'break-others':
       case 'outage':
+      case 'long-outage':
       case 'noscript':
-        if (event === 'outage') this.#outage = { fault, untilMs: performance.now() + OUTAGE_MS };
+        if (event === 'outage' || event === 'long-outage') this.#outage = period;
         if (event === 'noscript') this.#emptied = { fault, loaded: new Set() };
         for (const other of others) other.breakOff();
         return event === 'break-others' ? 'runs' : 'breaks';
@@ -137,6 +156,9 @@ export class CallEvents {
     args: readonly string[],
     state: ReplicaClient,
   ): (Imitation & { readonly fault: ClientFault }) | null {
+    const loading = performance.now() < (this.#loading?.untilMs ?? 0) ? this.#loading : null;
+    const refusal = loading && client.name !== OPERATOR_NAME ? whileLoading(args) : null;
+    if (loading !== null && refusal !== null) return { ...refusal, fault: loading.fault };
     const [emptied, demoted] = [this.#emptied, this.isDemoted(client) ? this.#demoted : null];
     const missing = emptied && withoutScripts(args, emptied.loaded, state.queued !== null);
     if (emptied !== null && missing !== null) return { ...missing, fault: emptied.fault };

@@ -39,6 +39,12 @@ export function withoutScripts(
     : { kind: 'answer', reply: NO_SCRIPT };
 }
 
+const LOADING = error('LOADING Redis is loading the dataset in memory');
+
+/** A Redis that loads its data refuses the commands that use keys. */
+export const whileLoading = ([name = '']: readonly string[]): Imitation | null =>
+  (commandNamed(name)?.keys ?? null) === null ? null : { kind: 'answer', reply: LOADING };
+
 const READ_ONLY = "READONLY You can't write against a read only replica.";
 const NO_WAIT =
   'ERR WAIT cannot be used with replica instances. Please also note that since Redis 4.0 if a replica is configured to be writable (which is not the default) writes to replicas are just local and are not propagated.';

@@ -15,6 +15,7 @@ import type { StoreLogin } from '../../operator/key-copies.js';
 import { changesKeys, needsOperator, Operator } from '../../operator/operator.js';
 import type { FaultSchedule } from '../../schedule.js';
 import { faultsAtEnd, hasInjected, isFault } from '../../search/injected.js';
+import { sightingsIn } from '../../sightings.js';
 import type { Observation } from '../../verdict/run.js';
 import { releaseEarly } from './early-release.js';
 
@@ -123,6 +124,7 @@ export class ExploredRun {
         : released.has(fault.id) || hasInjected(fault, events, left);
     return {
       events,
+      ...sightingsIn(notes),
       faults: new Map([...this.#faults].map(([{ id }, line]) => [id, line])),
       injections,
       missed: [...this.#faults].flatMap(([fault, line]) => (hasStruck(fault) ? [] : [line])),
