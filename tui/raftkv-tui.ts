@@ -171,7 +171,12 @@ async function main(): Promise<number> {
       process.stdout.write(`${versionText()}\n`);
       return 0;
     case 'error':
-      process.stderr.write(textFor(process.stderr, `Invalid operation: ${parsed.reason}\n\n${USAGE}`));
+      process.stderr.write(
+        textFor(
+          process.stderr,
+          `Invalid operation: ${parsed.reason}\nusage: raftkv-tui [CONFIG] [options]; see --help\n`,
+        ),
+      );
       return 2;
     case 'run':
       return run(parsed.args);

@@ -49,7 +49,7 @@ const report = (error: unknown, program: Command, argv: readonly string[]): numb
     printError(`Invalid operation: ${meant}`);
     return EXIT_USAGE;
   }
-  // Without arguments, commander has already printed the help.
+  // Commander has already printed the first help, because no command or an unknown one follows `help`.
   if (error instanceof CommanderError && error.code === 'commander.help') return EXIT_USAGE;
   if (isUsage) {
     printError(`Invalid operation: ${error.message.replace(/^error: /, '')}`);
@@ -62,7 +62,11 @@ const report = (error: unknown, program: Command, argv: readonly string[]): numb
   return isFile ? EXIT_USAGE : EXIT_FAILED;
 };
 
-const usageOf = (command: Command): string => command.helpInformation();
+/** One line, so that the cause above it stays on the screen. */
+const usageOf = (command: Command): string =>
+  command.parent === null
+    ? 'Usage: raftkv COMMAND [options]; see raftkv help all'
+    : `Usage: raftkv ${command.name()} ${command.usage()}; see --help`;
 
 /** Returns the command whose usage to show: the one that was typed, otherwise the program. */
 const commandMeant = (program: Command, argv: readonly string[]): Command => {
@@ -91,5 +95,5 @@ export function meantBy(words: readonly string[], commands: readonly string[]): 
   const at = words.findIndex(word => commands.includes(word));
   if (!first.startsWith('-') || OWN_FLAGS.has(first) || at === -1) return null;
   const sorted = [words[at] ?? '', ...words.slice(0, at), ...words.slice(at + 1)];
-  return `options stand behind the command: ${shellCommand(['raftkv', ...sorted])}`;
+  return `put the options after the command: ${shellCommand(['raftkv', ...sorted])}`;
 }

@@ -1,10 +1,11 @@
 /**
- * All commands of `raftkv`. A new command is a file of its own and a line here. Only the requested command is loaded, so that `raftkv
+ * All commands of `raftkv`. A new command is a file of its own, a line here, and its examples in `help.ts`. Only the requested command is loaded, so that `raftkv
  * client` does not have to load the simulator.
  *
  * @module
  */
 import type { Command } from 'commander';
+import { INTRODUCTIONS, introduced } from './help.js';
 
 /** Creates the command. Its action throws `OperationFailed` or `InvalidOperation`, or sets `process.exitCode`. */
 export type CommandFactory = () => Command;
@@ -24,14 +25,14 @@ const COMMANDS: ReadonlyMap<string, () => Promise<CommandFactory>> = new Map([
   ['chaos', async () => (await import('./commands/chaos.js')).chaosCommand],
   ['status', async () => (await import('./commands/status.js')).statusCommand],
   ['deploy', async () => (await import('./commands/deploy.js')).deployCommand],
+  ['test', loadTest],
+  ['concurrent-test', async () => (await import('./commands/test.js')).concurrentTestCommand],
   ['try', async () => (await import('./commands/try.js')).tryCommand],
   ['run', async () => (await import('./commands/run.js')).runCommand],
   ['replay', async () => (await import('./commands/replay.js')).replayCommand],
   ['lab', async () => (await import('./commands/lab.js')).labCommand],
   ['sim', async () => (await import('./commands/sim.js')).simCommand],
   ['check', async () => (await import('./commands/check.js')).checkCommand],
-  ['test', loadTest],
-  ['concurrent-test', async () => (await import('./commands/test.js')).concurrentTestCommand],
   ['challenge', async () => (await import('./commands/challenge.js')).challengeCommand],
   ['grade', async () => (await import('./commands/grade.js')).gradeCommand],
   ['bench', async () => (await import('./bench.js')).benchCommand],
@@ -47,24 +48,27 @@ const COMMANDS: ReadonlyMap<string, () => Promise<CommandFactory>> = new Map([
 /** Headings of the help text. */
 const GROUPS: ReadonlyMap<string, readonly string[]> = new Map([
   ['Run a cluster:', ['serve', 'deploy', 'status', 'client', 'chaos']],
-  ['Test your program:', ['try', 'restore-keys', 'run', 'replay', 'lab', 'challenge', 'grade']],
-  ['Test a store:', ['test', 'concurrent-test', 'check', 'sim', 'bench']],
+  ['Test your program:', ['try', 'restore-keys']],
+  ['Test a store:', ['test', 'concurrent-test', 'run', 'replay', 'check', 'sim', 'bench']],
+  ['Learn and teach:', ['lab', 'challenge', 'grade']],
   ['Manage data:', ['backup', 'restore', 'inspect', 'repair', 'readdress', 'migrate']],
 ]);
 
-function grouped(command: Command): Command {
+function withHelp(command: Command): Command {
+  const introduction = INTRODUCTIONS[command.name()];
+  if (introduction !== undefined) introduced(command, introduction);
   const group = [...GROUPS].find(([, names]) => names.includes(command.name()));
   return group === undefined ? command : command.helpGroup(group[0]);
 }
 
 /** Options that need no command. Loading all commands takes half a second. */
-const VERSION_FLAGS = new Set(['--version', '-V']);
+const OWN_FLAGS = new Set(['--version', '-V', '--help', '-h']);
 
 /** Returns only the named command. If it does not exist, returns all commands, for the help text or the error. */
 export async function loadCommands(name: string | undefined): Promise<readonly Command[]> {
-  if (VERSION_FLAGS.has(name ?? '')) return [];
+  if (OWN_FLAGS.has(name ?? '')) return [];
   const typed = COMMANDS.get(name ?? '');
   const loads = typed === undefined ? [...COMMANDS.values()] : [typed];
   const factories = await Promise.all(loads.map(load => load()));
-  return factories.map(create => grouped(create()));
+  return factories.map(create => withHelp(create()));
 }

@@ -61,6 +61,7 @@ for (const [why, ...args] of USAGE) {
     const { code, stdout, stderr } = raftkv(...args);
     assert.match(stderr, why);
     assert.match(stderr, /^Usage: raftkv/m);
+    if (args.length > 0) assert.ok(stderr.trimEnd().split('\n').length <= 3, stderr);
     assert.is(stdout, '');
     assert.is(code, 2);
   });

@@ -30,7 +30,7 @@ test('a typographic dash and an option before its command are named', () => {
   );
   assert.is(
     meantBy(['--memory', '--port=7000', 'serve', 'a b.txt'], commands),
-    "options stand behind the command: raftkv serve --memory --port=7000 'a b.txt'",
+    "put the options after the command: raftkv serve --memory --port=7000 'a b.txt'",
   );
   assert.is(meantBy(['check', 'x', '--threads', '2'], commands), null);
   assert.is(meantBy(['--help', 'serve'], commands), null);

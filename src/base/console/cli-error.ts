@@ -27,7 +27,7 @@ export class UnusableFile extends Error {
   readonly code = 'unusable-file';
 }
 
-/** Thrown for invalid user input. The program prints `Invalid operation` and the usage, and exits with 2. */
+/** Thrown for invalid user input. The program prints `Invalid operation`, the cause and one line of usage, and exits with 2. */
 export class InvalidOperation extends Error {
   override readonly name = 'InvalidOperation';
   readonly code = 'invalid-operation';

@@ -117,6 +117,11 @@ const operationsHelp = (): string => {
   return `\nOperations:\n${lines.join('\n')}`;
 };
 
+const EXIT_HELP = `
+Exit status: 0 done; 1 missing key, failed cas, error reply, no connection or
+unknown outcome; 2 invalid arguments or config. To tell a missing key from a
+failure, use \`exists KEY\`.`;
+
 /** Operations that support other databases than 0. The others use the command language, which supports only database 0. */
 const OF_ANY_DATABASE: ReadonlySet<string> = new Set(['get', 'put']);
 
@@ -139,7 +144,7 @@ export const clientCommand = (): Command =>
     .option('--database <number>', 'with get and put: number of the database', databaseNumber)
     .option('--db <number>', 'the same as --database', databaseNumber, 0)
     .allowUnknownOption()
-    .addHelpText('after', operationsHelp())
+    .addHelpText('after', `${operationsHelp()}\n${EXIT_HELP}`)
     .action(run);
 
 const run = async (typed: readonly string[], given: OutputFlags): Promise<void> => {

@@ -111,7 +111,7 @@ check('one command makes a cluster; the same command again changes nothing', asy
 
   // This command loads all others. It works only if the copied program is complete without the packages of this machine.
   const program = join(homeOf(HOSTS[1]), 'current', ENTRY);
-  const help = spawnSync(process.execPath, [program, '--help'], { encoding: 'utf8', timeout: 60_000 });
+  const help = spawnSync(process.execPath, [program, 'help', 'all'], { encoding: 'utf8', timeout: 60_000 });
   assert.is(help.status, 0, help.stderr);
 
   const before = HOSTS.map(host => contents(homeOf(host)));

@@ -1,0 +1,55 @@
+/** Tests that help is short first, and that its examples and common options exist. */
+import { Command } from 'commander';
+import { test } from 'uvu';
+import * as assert from 'uvu/assert';
+import { FIRST_HELP, INTRODUCTIONS } from '../../src/cli/help.js';
+import { loadCommands } from '../../src/cli/registry.js';
+import { raftkv } from '../helpers/serve.js';
+
+test('the first help fits 24 rows of 80 columns with a prompt, and help all lists every command', () => {
+  const lines = raftkv('--help').stdout.trimEnd().split('\n');
+  assert.ok(lines.length <= 23 && lines.every(line => line.length <= 80), lines.join('\n'));
+  const { code, stdout } = raftkv('help', 'all');
+  assert.is(code, 0);
+  for (const name of Object.keys(INTRODUCTIONS)) assert.match(stdout, new RegExp(`^  ${name}  `, 'm'));
+});
+
+test('the help of each command has its examples, then the common options, then all other options', async () => {
+  for (const command of await loadCommands(undefined)) {
+    const { examples = [], common } = INTRODUCTIONS[command.name()] ?? {};
+    const help = command.helpInformation();
+    const placeOf = (flag = ''): number => help.search(new RegExp(`^  (?:-\\w, )?${flag}\\s`, 'm'));
+    const example = help.indexOf(`raftkv ${command.name()} ${examples[0]}`);
+    const first = common?.split(' ') ?? [];
+    const others = command.options.filter(({ hidden, long = '' }) => !hidden && !first.includes(long));
+    const lastCommon = Math.max(example, ...first.map(placeOf));
+    assert.ok(example > 0, command.name());
+    for (const flag of first) assert.ok(placeOf(flag) > example, `${command.name()} ${flag}`);
+    for (const { long } of others) assert.ok(placeOf(long) > lastCommon, `${command.name()} ${long}`);
+  }
+});
+
+test('the parser accepts every example', async () => {
+  const lines = [
+    ...Object.entries(INTRODUCTIONS).flatMap(([name, { examples }]) =>
+      examples.map(rest => `${name} ${rest}`),
+    ),
+    ...Array.from(FIRST_HELP.matchAll(/ {2}raftkv (.*)/g), ([, line = '']) => line),
+  ];
+  for (const line of lines) {
+    const words = line.split(' ');
+    const program = new Command().exitOverride();
+    let isParsed = false;
+    for (const command of await loadCommands(words[0])) {
+      program.addCommand(
+        command.exitOverride().action(() => {
+          isParsed = true;
+        }),
+      );
+    }
+    await program.parseAsync(words, { from: 'user' });
+    assert.ok(isParsed, line);
+  }
+});
+
+test.run();
