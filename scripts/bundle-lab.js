@@ -15,6 +15,13 @@ import { licencesOf } from './licences.js';
 const SOURCE = join('src', 'lab');
 const PAGE = join(SOURCE, 'page');
 const OUTPUT = join('dist', 'page', 'lab.html');
+/** `raftkv lab --open` opens this file, because xdg-open, open and explorer drop the `#essay` of a file's address. */
+const TO_ESSAY = `<!doctype html>
+<meta charset="utf-8">
+<meta http-equiv="refresh" content="0; url=lab.html#essay">
+<title>raftkv lab</title>
+<a href="lab.html#essay">The essay</a>
+`;
 
 /** Modules of Node.js that the page replaces with its own versions. */
 const OWN = {
@@ -149,4 +156,5 @@ export async function bundleLab() {
     return text.replace(place, () => part);
   }, template);
   writeWhole(OUTPUT, Buffer.from(page + licenceComment(metafiles)));
+  writeWhole(join('dist', 'page', 'essay.html'), Buffer.from(TO_ESSAY));
 }

@@ -12,7 +12,7 @@ import {
   experimentOfExercise,
 } from '../../src/lab/exercises/exercises.js';
 import type { Act } from '../../src/lab/experiment/experiment.js';
-import { exerciseLink, namedLinkOf } from '../../src/lab/experiment/named-link.js';
+import { exerciseLink, namedLinkOf, repairedLink } from '../../src/lab/experiment/named-link.js';
 import type { ExerciseState } from '../../src/lab/session/story/referee.js';
 import { play, sessionOf } from './sessions.js';
 
@@ -81,8 +81,11 @@ async function attempt(
   }
 }
 
+const opened = (link: string) =>
+  namedLinkOf(repairedLink(new URL(`https://example.org/#${link}`).hash.slice(1)));
+
 async function judge(link: string): Promise<ExerciseState | undefined> {
-  const found = namedLinkOf(new URL(`https://example.org/#${link}`).hash.slice(1));
+  const found = opened(link);
   if (found?.kind !== 'exercise') throw new RangeError(link);
   const session = await play(
     experimentOfExercise(named(found.name), found.acts),
@@ -155,13 +158,14 @@ test('commands that are no moves are refused, also in a link', async () => {
     state: { moves: [], result: 'open' },
     acts: [],
   });
-  assert.equal(
-    await judge('exercise=split-vote&move=600+isolate+all&move=700+timeout+all'),
-    await judge('exercise=split-vote&move=700+timeout+all'),
-  );
+  assert.equal(await judge('exercise=split-vote&move=600+isolate+all&move=700+timeout+all'), {
+    ...(await judge('exercise=split-vote&move=700+timeout+all')),
+    ignored: ['isolate all'],
+  });
   assert.equal(await judge('exercise=two-leaders&move=200+isolate+0&move=600+timeout+1'), {
     moves: ['timeout 1'],
     result: 'open',
+    ignored: ['isolate 0'],
   });
 });
 
@@ -176,6 +180,58 @@ test('a run with another rule or with a script is no exercise, so it cannot be h
 test('a damaged link says so', () => {
   assert.throws(() => namedLinkOf('exercise=two-leaders&move=60'), /damaged/);
   assert.throws(() => namedLinkOf('exercise=two-leaders&move=900+heal&move=600+heal'), /in no order/);
+});
+
+test('get and incr are moves in any case, typed and in a link', async () => {
+  const { state } = await attempt(named('stale-read'), ['get price', 'Incr price', 'n1> gEt price']);
+  assert.equal(state?.moves, ['GET price', 'INCR price', 'n1> gEt price']);
+  assert.equal(await judge('exercise=stale-read&move=600+get+price'), {
+    moves: ['GET price'],
+    result: 'open',
+  });
+});
+
+const MOVES: readonly Act[] = [
+  { atMs: 620.5, line: 'partition 0,1 | 2' },
+  { atMs: 900, line: 'n0> SET price 19' },
+];
+
+test('a link that a mail has changed is repaired', () => {
+  const link = exerciseLink('lost-write', MOVES);
+  const mailed = [
+    ...['.', ',', ').', '>', '"', '".', '”', '!', ' ', '…', '%20'].map(mark => link + mark),
+    link.replaceAll('&', '&amp;'),
+    link.replaceAll('=', '=3D'),
+    encodeURIComponent(link),
+    `${link.slice(0, 40)}%0D%0A%3E%20${link.slice(40)}`,
+  ];
+  for (const text of mailed)
+    assert.equal(opened(text), { kind: 'exercise', name: 'lost-write', acts: MOVES }, text);
+  assert.equal(opened('essay).'), { kind: 'essay' });
+});
+
+test('the repair keeps a last move that ends with punctuation', () => {
+  for (const line of [
+    'SET price 9.',
+    'SET price "a b"',
+    "SET price 'a'",
+    'SET price 9>',
+    'SET price a&amp;b',
+  ]) {
+    const acts = [{ atMs: 600, line }];
+    assert.equal(opened(`${exerciseLink('lost-write', acts)}.`), {
+      kind: 'exercise',
+      name: 'lost-write',
+      acts,
+    });
+  }
+});
+
+test('a link says that it is damaged if it is cut anywhere after the name, or if a move was changed', () => {
+  const link = exerciseLink('lost-write', MOVES);
+  for (let end = link.indexOf('&') + 1; end < link.length; end++)
+    assert.throws(() => opened(link.slice(0, end)), /damaged/, link.slice(0, end));
+  assert.throws(() => opened(link.replace('19', '18')), /damaged/);
 });
 
 test('every exercise has a chapter, a name of its own, and a place in the lesson plan', () => {

@@ -175,6 +175,16 @@ test('a message’s label stays clear of the nodes, and an entry is dashed until
   await page.close();
 });
 
+test('the page that lab --open opens is the essay, and one click leads to the full lab', async () => {
+  const page = await browser.page();
+  await page.goto(new URL('essay.html', page.url()).href);
+  await page.waitForSelector('#essay h1');
+  await page.click('#essay nav a[href="#lab"]');
+  await page.waitForSelector('#ring [data-node="0"]');
+  assert.not.ok(await page.isVisible('#essay h1'));
+  await page.close();
+});
+
 test('a student solves an exercise with clicks, takes a move back, and hands in a link that is solved for its reader', async () => {
   const page = await browser.page('#exercises');
   await page.click('dialog a[href="#exercise=two-leaders"]');
@@ -189,10 +199,17 @@ test('a student solves an exercise with clicks, takes a move back, and hands in 
   await page.waitForSelector('#exercise :text("0 of 2 moves")');
   await move(0, 'Isolate');
   await move(1, 'Time out');
+  await page.waitForSelector('#exercise.solved');
+  await page.reload();
+  await page.waitForSelector('#exercise.solved');
+  await page.click('#exercises');
+  const marks = await page.locator('dialog li:has(.solved-mark:visible) a').all();
+  assert.equal(await Promise.all(marks.map(mark => mark.getAttribute('href'))), ['#exercise=two-leaders']);
+  await page.keyboard.press('Escape');
   await page.click('text=Link to hand in');
   const link = new URL(await page.inputValue('dialog.share textarea')).hash;
   await page.close();
-  const reader = await browser.page(link);
+  const reader = await browser.page(`${link}.`);
   assert.match(
     (await reader.textContent('#exercise.solved')) ?? '',
     /Solved in 2 moves.*isolate 0 · timeout 1/,

@@ -22,6 +22,8 @@ type LabFlags = Omit<SimFlags, 'from' | 'threads'> & {
 
 /** The build creates this file. */
 const PAGE = new URL('../../../page/lab.html', import.meta.url);
+/** Redirects to the essay in that page. */
+const ESSAY = new URL('essay.html', PAGE);
 /** Element from which the page reads its first run. */
 const PLACE = '<script type="text/plain" id="first">';
 
@@ -30,7 +32,7 @@ export const labCommand = (): Command =>
     new Command('lab')
       .description('Run a simulated cluster in a web page. Without options, print the path of the page.')
       .option('--out <file>', 'write a copy of the page')
-      .option('--open', 'open the page in your browser'),
+      .option('--open', 'open the essay in your browser; it links to the full lab'),
   )
     .addHelpText('after', '\nWith --seed or --plan, the page shows this run of `raftkv sim`.')
     .action(run);
@@ -38,9 +40,10 @@ export const labCommand = (): Command =>
 const run = async (flags: LabFlags): Promise<void> => {
   if (!existsSync(PAGE)) throw new OperationFailed('the page is not built: run npm ci && npm run build');
   const code = await codeIn(flags);
-  const file = code === null && flags.out === undefined ? fileURLToPath(PAGE) : written(flags, code ?? '');
+  const isBuilt = code === null && flags.out === undefined;
+  const file = isBuilt ? fileURLToPath(PAGE) : written(flags, code ?? (flags.open ? 'essay' : ''));
   print(file);
-  if (flags.open) await openInBrowser(pathToFileURL(file).href);
+  if (flags.open) await openInBrowser((isBuilt ? ESSAY : pathToFileURL(file)).href);
   else if (flags.out === undefined) print('open this file in a browser, or use --open');
 };
 

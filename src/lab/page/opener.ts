@@ -16,7 +16,7 @@ import {
 } from '../exercises/exercises.js';
 import { type Act, DEFAULT_EXPERIMENT, type Experiment } from '../experiment/experiment.js';
 import { type LinkTarget, momentOf } from '../experiment/link.js';
-import { type NamedLink, namedLinkOf } from '../experiment/named-link.js';
+import { type NamedLink, namedLinkOf, repairedLink } from '../experiment/named-link.js';
 import { experimentWithout, type Rule, ruleNamed } from '../rules/rules.js';
 import type { Request } from '../session/stage.js';
 import { openExerciseMenu } from './dialogs/exercise-menu.js';
@@ -72,7 +72,8 @@ export class Opener {
     this.#begin(experimentOfExercise(exercise, acts), atMs);
   }
 
-  async openLink(code: string): Promise<void> {
+  async openLink(received: string): Promise<void> {
+    const code = repairedLink(received);
     // The link "To the cluster" only moves the focus.
     if (code === 'ring' && this.#control.frame !== null) return;
     try {
@@ -165,7 +166,7 @@ export class Opener {
     const exercise = exerciseNamed(name);
     if (exercise === undefined)
       throw new RangeError(
-        `there is no exercise ${name}; the exercises are ${EXERCISES.map(known => known.name).join(', ')}`,
+        `there is no exercise ${name}, so the link may be damaged; the exercises are ${EXERCISES.map(known => known.name).join(', ')}`,
       );
     const last = acts.at(-1);
     this.openExercise(exercise, acts, last === undefined ? EXERCISE_BEGIN_MS : last.atMs + AFTER_MOVES_MS);

@@ -38,7 +38,7 @@ import { waitForStep } from './step-command.js';
 import { Director } from './story/director.js';
 import { factsOf } from './story/facts.js';
 import { mutantOf, storyOf } from './story/find-story.js';
-import { Referee } from './story/referee.js';
+import { asMove, Referee } from './story/referee.js';
 import type { Blame } from './verdict/blame.js';
 import { judgeLoad } from './verdict/judged-load.js';
 import type { Exclusion, LiveChecker, LiveVerdict } from './verdict/live-checker.js';
@@ -301,7 +301,8 @@ export class LabSession {
   }
 
   /** Executes a command now. The reply may need time to pass: for example, a write must first be acknowledged. */
-  act(line: string): Promise<{ readonly answer: Promise<CommandResult> }> {
+  act(typed: string): Promise<{ readonly answer: Promise<CommandResult> }> {
+    const line = this.referee === null ? typed : asMove(typed);
     return this.#runner.inVirtualTime(async () => {
       const atMs = Math.ceil(this.nowMs * TIME_PARTS) / TIME_PARTS;
       await this.runUntil(atMs);
@@ -316,10 +317,14 @@ export class LabSession {
     return text === null ? null : Promise.resolve({ kind: 'invalid', text });
   }
 
-  #execute(act: Act): Promise<CommandResult> {
+  #execute(given: Act): Promise<CommandResult> {
+    const act = this.referee === null ? given : { ...given, line: asMove(given.line) };
     this.#acts.push(act);
     const refused = this.#refused(act);
-    if (refused !== null) return refused;
+    if (refused !== null) {
+      this.referee?.ignore(act);
+      return refused;
+    }
     this.referee?.count(act);
     this.director?.stop();
     return this.#run(act.line);

@@ -21,6 +21,7 @@ import { isQuiet } from './logs/flight-log.js';
 import { type Playback, recordPlayback } from './playback.js';
 import { redisLineOf, redisNames } from './redis-line.js';
 import { LabSession } from './session.js';
+import { asMove } from './story/referee.js';
 import type { NextRound } from './virtual-time.js';
 
 export type Request =
@@ -184,7 +185,9 @@ export class Stage {
         await this.#go(this.#before(request.to), false);
         return;
       case 'act':
-        await this.#act(placed(request.line, request.node));
+        await this.#act(
+          placed(this.#open.referee === null ? request.line : asMove(request.line), request.node),
+        );
         return;
       case 'explain-message':
         this.#post({ kind: 'explained', ...explainFlight(this.#open, request.id) });

@@ -6,6 +6,7 @@
 import { html } from '../../../explain/page/viewer/elements.js';
 import { EXERCISES } from '../../exercises/exercises.js';
 import { exerciseLink } from '../../experiment/named-link.js';
+import { solvedMark } from '../solved-exercises.js';
 import { Window } from './dialog.js';
 
 const window = new Window('Exercises', 'exercises');
@@ -21,7 +22,7 @@ export const exerciseList = (): HTMLElement =>
         html(
           'a',
           { href: `#${exerciseLink(name)}` },
-          html('b', {}, `${at + 1}. ${title}`),
+          html('b', {}, `${at + 1}. ${title}`, solvedMark(name)),
           html('span', {}, `${task} ${rule === null ? 'All rules on' : 'One rule off'}, ${maxMoves} moves.`),
         ),
       ),

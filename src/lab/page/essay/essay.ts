@@ -72,7 +72,7 @@ export class Essay {
       html(
         'nav',
         {},
-        html('a', { href: '#lab', class: 'back' }, '★ raftkv lab'),
+        html('a', { href: '#lab', class: 'back' }, '★ Open the full lab'),
         html('a', { href: '#exercises' }, 'Exercises'),
         theme,
       ),

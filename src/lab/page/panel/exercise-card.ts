@@ -11,6 +11,7 @@ import { chapterLink, exerciseLink } from '../../experiment/named-link.js';
 import type { LabView } from '../../session/lab-view.js';
 import type { ExerciseState } from '../../session/story/referee.js';
 import { say } from '../announcer.js';
+import { rememberSolved } from '../solved-exercises.js';
 
 export interface ExerciseEvents {
   /** Opens the exercise with these moves, at this time. */
@@ -29,7 +30,7 @@ function button(text: string, onClick: () => void, name = ''): HTMLButtonElement
 function statusOf({ maxMoves }: Exercise, { moves, result }: ExerciseState): string {
   switch (result) {
     case 'open':
-      return `${moves.length} of ${maxMoves} moves`;
+      return `${moves.length} of ${maxMoves} moves${moves.length > maxMoves ? ': too many. Undo, or start again' : ''}`;
     case 'solved':
       return `Solved in ${moves.length} ${moves.length === 1 ? 'move' : 'moves'}`;
     case 'too-long':
@@ -37,7 +38,23 @@ function statusOf({ maxMoves }: Exercise, { moves, result }: ExerciseState): str
   }
 }
 
+function ignoredMoves({ ignored }: ExerciseState): readonly HTMLElement[] {
+  if (ignored === undefined) return [];
+  const text = `This link is damaged. The lab left out its invalid moves: ${ignored.join(' · ')}`;
+  return [html('p', { class: 'damaged', role: 'alert' }, foreignText(text))];
+}
+
+/** Writes the moves into the address, so that a reload keeps them. The reader may have left the exercise already. */
+function keepInAddress({ name }: Exercise, acts: readonly Act[]): void {
+  if (new URLSearchParams(location.hash.slice(1)).get('exercise') === name)
+    history.replaceState(null, '', `#${exerciseLink(name, acts)}`);
+}
+
+const MOVE_EXAMPLES = 'timeout 1 · isolate 0 · SET price 9 · GET price';
+
 export class ExerciseCard {
+  readonly #input = byId('line') as HTMLInputElement;
+  readonly #usualExamples = this.#input.placeholder;
   readonly #element = byId('exercise');
   readonly #events: ExerciseEvents;
   /** The exercise whose hint is open. */
@@ -55,7 +72,10 @@ export class ExerciseCard {
     this.#shown = shown;
     document.body.classList.toggle('exercising', exercise !== undefined);
     this.#element.hidden = exercise === undefined;
+    this.#input.placeholder = exercise === undefined ? this.#usualExamples : MOVE_EXAMPLES;
     if (exercise === undefined || state === null) return;
+    keepInAddress(exercise, experiment.acts);
+    if (state.result === 'solved') rememberSolved(exercise.name);
     const acts = experiment.acts.filter(({ atMs }) => atMs <= view.atMs);
     const status = statusOf(exercise, state);
     const hadFocus = this.#element.contains(document.activeElement);
@@ -75,6 +95,7 @@ export class ExerciseCard {
           ? 'Click a node or a link to make a move.'
           : foreignText(state.moves.join(' · ')),
       ),
+      ...ignoredMoves(state),
       html('div', { class: 'buttons' }, ...this.#buttonsOf(exercise, state, acts)),
     );
     if (hadFocus) this.#element.querySelector('button')?.focus({ preventScroll: true });
@@ -92,6 +113,12 @@ export class ExerciseCard {
         task,
         ' ',
         html('span', { class: 'soft' }, without === undefined ? 'All rules are on.' : `Rule off: ${without}`),
+        ' ',
+        html(
+          'span',
+          { class: 'soft' },
+          'Timers are off: an election starts only when you choose “Time out” on a node.',
+        ),
       ),
     ];
   }

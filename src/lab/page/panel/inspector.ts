@@ -132,7 +132,10 @@ export class Inspector {
     const isNew = this.#element.hidden || this.#element.querySelector('h2')?.textContent !== title;
     const close = html('button', { type: 'button', class: 'close', 'aria-label': 'Close' }, '×');
     close.addEventListener('click', () => this.#events.close());
-    const focused = this.#element.contains(document.activeElement);
+    const focused = [...this.#element.querySelectorAll('.buttons button')].indexOf(
+      document.activeElement as Element,
+    );
+    const hadFocus = this.#element.contains(document.activeElement);
     this.#element.replaceChildren(
       close,
       ...(title === '' ? [] : [html('h2', {}, title)]),
@@ -140,9 +143,8 @@ export class Inspector {
       this.#words,
     );
     this.#element.hidden = false;
-    // The buttons were replaced, so the focus moves to the new button.
-    if (focused && !isNew)
-      this.#element.querySelector<HTMLElement>('.buttons button')?.focus({ preventScroll: true });
+    // The buttons were replaced, so the focus moves to the new button at the same place.
+    if (hadFocus && !isNew) (buttons[focused] ?? buttons[0])?.focus({ preventScroll: true });
   }
 
   #button(name: string, tone: Tone, ...lines: readonly string[]): HTMLElement {

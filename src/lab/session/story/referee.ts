@@ -30,11 +30,18 @@ export interface ExerciseState {
   readonly moves: readonly string[];
   /** `too-long`: the goal was reached with more moves than allowed. */
   readonly result: 'open' | 'solved' | 'too-long';
+  /** Lines of the link that are no valid moves, and were left out. Absent if there are none. */
+  readonly ignored?: readonly string[];
 }
+
+/** In an exercise, `get` and `incr` mean the Redis commands in any case, because the key commands of the chaos language are no moves. */
+export const asMove = (line: string): string =>
+  line.replace(/^\s*(?:get|incr)(?=\s)/i, name => name.toUpperCase());
 
 export class Referee {
   readonly #exercise: Exercise;
   readonly #moves: string[] = [];
+  readonly #ignored: string[] = [];
   #result: ExerciseState['result'] = 'open';
   /** The line that completes the last move, because a link has two directions. */
   #mirror: Act | null = null;
@@ -49,7 +56,12 @@ export class Referee {
   }
 
   get state(): ExerciseState {
-    return { moves: [...this.#moves], result: this.#result };
+    const state = { moves: [...this.#moves], result: this.#result };
+    return this.#ignored.length === 0 ? state : { ...state, ignored: [...this.#ignored] };
+  }
+
+  ignore({ line }: Act): void {
+    this.#ignored.push(line);
   }
 
   /** Returns null if the move is allowed, and otherwise the reason. */
