@@ -3,9 +3,10 @@
  *
  * @module
  */
-import { writeFileSync } from 'node:fs';
+
 import { count } from '../src/base/display/format.js';
 import { messageOf } from '../src/base/text/errors.js';
+import { writeOutputFile } from '../src/base/text/output-file.js';
 import type { pageOfPast } from './activities/page/past-page.js';
 import { loadApp } from './app/load-app.js';
 import type { ScreenProps } from './app/screen.js';
@@ -35,7 +36,7 @@ export async function copyOut(text: string, screen: FullScreen): Promise<Toast> 
 async function fileOut(what: string, ending: string, make: () => string | Promise<string>): Promise<Toast> {
   const file = `raftkv-${new Date().toISOString().replace(/[:.]/g, '-')}.${ending}`;
   try {
-    writeFileSync(file, await make(), { mode: 0o600 });
+    writeOutputFile(file, await make(), { mode: 0o600 });
     return reported('good', `${what} written to ${file}`);
   } catch (error) {
     return failed(error);

@@ -3,11 +3,13 @@
  *
  * @module
  */
+
 import { constants } from 'node:os';
 import type { ClusterConfig } from '../base/config/cluster-config.js';
 import { EXIT_FAILED, EXIT_OK, UnusableFile } from '../base/console/cli-error.js';
-import { print, printError, printJson } from '../base/console/terminal.js';
+import { print, printData, printError, printJson } from '../base/console/terminal.js';
 import { messageOf } from '../base/text/errors.js';
+import { addSecretsOfVariables, hideSecrets } from '../base/text/secrets.js';
 import { ProgramMissing } from '../try/program.js';
 import { annotationsOf } from '../try/session/annotations.js';
 import type { TryFlags } from '../try/session/flags.js';
@@ -28,6 +30,8 @@ export async function runTry(
   flags: TryFlags,
   config: ClusterConfig,
 ): Promise<number> {
+  // The program inherits these variables, and its output goes into reports.
+  addSecretsOfVariables(Object.entries(process.env));
   const calling = new AbortController();
   let firstAtMs = 0;
   /** On a busy machine, npm's copy of a signal can be late. It must not cost the keys of a shared server their restore. */
@@ -80,7 +84,7 @@ async function tryOn(
     if (flags.json) printJson(result);
     else print(`${restText(result)}${verdictText(result)}`);
     if (process.env.GITHUB_ACTIONS === 'true' && !flags.json)
-      for (const line of annotationsOf(result, process.env.GITHUB_WORKSPACE)) print(line);
+      for (const line of annotationsOf(result, process.env.GITHUB_WORKSPACE)) printData(hideSecrets(line));
     // Keys that cannot be restored are a failure, whatever the verdict is.
     if (environment.halt !== undefined) await environment.empty?.();
     return result;

@@ -3,12 +3,14 @@
  *
  * @module
  */
-import { existsSync, writeFileSync } from 'node:fs';
+
+import { existsSync } from 'node:fs';
 import { basename } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { OperationFailed, UnusableFile } from '../base/console/cli-error.js';
 import { print } from '../base/console/terminal.js';
 import { messageOf } from '../base/text/errors.js';
+import { writeOutputFile } from '../base/text/output-file.js';
 import { nameOfFile } from '../base/text/read-text.js';
 
 export interface PageFile {
@@ -27,7 +29,7 @@ export const writePage = async ({ trace, html, source, title, isQuiet }: PageFil
   const name = basename(nameOfFile(source));
   const page = await unusableIfDamaged(pageOfTrace(trace, title ?? titleOf(name), name));
   try {
-    writeFileSync(html, page.html);
+    writeOutputFile(html, page.html);
   } catch (error) {
     throw new OperationFailed(`the page cannot be written: ${messageOf(error)}`);
   }

@@ -6,11 +6,13 @@
  *
  * @module
  */
+
 import { type ChildProcess, spawn } from 'node:child_process';
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { constants } from 'node:os';
 import { finished } from 'node:stream/promises';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { relayOutput } from '../base/text/output.js';
 
 export interface ProgramOptions {
   readonly words: readonly string[];
@@ -104,8 +106,8 @@ function start({ words, environment, output }: ProgramOptions, mark: string): Ch
     env: { ...(hasColours ? { FORCE_COLOR: '1' } : {}), ...process.env, ...environment, [MARK]: mark },
   });
   if (output === 'kept') return child;
-  child.stdout.pipe(output === 'shown' ? process.stdout : process.stderr, { end: false });
-  child.stderr.pipe(process.stderr, { end: false });
+  relayOutput(child.stdout, output === 'shown' ? process.stdout : process.stderr);
+  relayOutput(child.stderr, process.stderr);
   return child;
 }
 

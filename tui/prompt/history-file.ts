@@ -4,9 +4,11 @@
  *
  * @module
  */
+
 import { appendFileSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { dirname, join } from 'node:path';
+import { holdsSecret } from '../../src/base/text/secrets.js';
 import { MAX_HISTORY } from '../state/prompt/command-history.js';
 
 /** Returns `$XDG_STATE_HOME/raftkv/history`, by default under `~/.local/state`. */
@@ -37,8 +39,9 @@ export class HistoryFile {
     }
   }
 
+  /** Leaves out a line with a password, as redis-cli does. */
   append(line: string): void {
-    if (!this.#writable || line.trim() === '') return;
+    if (!this.#writable || line.trim() === '' || holdsSecret(line)) return;
     try {
       mkdirSync(dirname(this.#path), { recursive: true, mode: 0o700 });
       appendFileSync(this.#path, `${line}\n`, { mode: 0o600 });

@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { addSecret, percentDecoded } from '../text/secrets.js';
 
 export interface RedisUrl {
   readonly host: string;
@@ -25,8 +26,8 @@ export function parseRedisUrl(text: string): RedisUrl | null {
     host: url.hostname.replace(/^\[(.*)\]$/, '$1'),
     port: Number(url.port || DEFAULT_PORT),
     database: Number(url.pathname.slice(1)),
-    ...(url.username === '' ? {} : { username: decodeURIComponent(url.username) }),
-    ...(url.password === '' ? {} : { password: decodeURIComponent(url.password) }),
+    ...(url.username === '' ? {} : { username: percentDecoded(url.username) }),
+    ...(url.password === '' ? {} : { password: addSecret(percentDecoded(url.password)) }),
     isEncrypted: url.protocol === 'rediss:',
   };
 }

@@ -8,7 +8,7 @@
  */
 import { closest } from '../text/closest.js';
 import { describeFileKind, kindOfFile } from '../text/file-kind.js';
-import { found } from '../text/found.js';
+import { excerpt, found } from '../text/found.js';
 import { type ClusterConfig, DEFAULT_CONFIG, MAX_CONFIG_NODES } from './cluster-config.js';
 import { ConfigError } from './config-error.js';
 import {
@@ -140,7 +140,7 @@ const splitLine = (text: string, file: string, line: number): Line | null => {
   if (MAY_HOLD_SECRET.test(word) && keyOf(word) === undefined && !beginsWithKey(content)) {
     const near = closest(word, CONFIG_KEYS);
     if (near !== null)
-      throw new ConfigError('bad-config', file, line, `did you mean ${near}? found ${found(word)}`);
+      throw new ConfigError('bad-config', file, line, `did you mean ${near}? found ${excerpt(word)}`);
     const problem = `${found(word)} is no key of this config: passwords belong into the files that password_file, users_file and link_secret_file name`;
     throw new ConfigError('bad-config', file, line, problem);
   }
@@ -154,7 +154,12 @@ const splitLine = (text: string, file: string, line: number): Line | null => {
   if (key === undefined) {
     const near = closest(name, CONFIG_KEYS) ?? keysWith(name);
     const expected = near === null ? `expected one of ${CONFIG_KEYS.join(', ')};` : `did you mean ${near}?`;
-    throw new ConfigError('bad-config', file, line, `${expected} found ${found(name)}`);
+    throw new ConfigError(
+      'bad-config',
+      file,
+      line,
+      `${expected} found ${(near === null ? found : excerpt)(name)}`,
+    );
   }
   const written = value.trim().replace(/\s*[,;]$/, '');
   return { key, value: key === 'servers' ? written : unquoted(written) };

@@ -8,8 +8,11 @@
  *
  * @module
  */
+
 import { createHash } from 'node:crypto';
+import { noteFileText } from '../text/found.js';
 import { readText } from '../text/read-text.js';
+import { addSecret } from '../text/secrets.js';
 import { TextError } from '../text/text-error.js';
 import { TYPOGRAPHIC_QUOTE } from '../text/typographic-quotes.js';
 import type { ClusterConfig } from './cluster-config.js';
@@ -110,7 +113,7 @@ function givenPassword(environment: NodeJS.ProcessEnv, warn: Warn): MeantSecret 
  * @throws ConfigError
  */
 export function readPassword(file: string): string | null {
-  return file === '' ? null : (linesOf(file)[0] ?? '').trimEnd();
+  return file === '' ? null : addSecret((linesOf(file)[0] ?? '').trimEnd());
 }
 
 /** @throws ConfigError if the first line is empty */
@@ -128,6 +131,7 @@ function readMeant(file: string, warn: Warn = () => undefined): MeantSecret | nu
   if (file === '') return null;
   const lines = linesOf(file);
   const password = meantByLines(lines);
+  addSecret(password.text);
   if (password.former !== null) warn(warningOf(`${file}:1`, password));
   if (password.text.trimStart().startsWith('#') && lines[0]?.startsWith(password.text) === true)
     warn(`${file}:1: ${LIKE_COMMENT}`);
@@ -172,6 +176,7 @@ function parseUser(line: string, file: string, number: number, warn: Warn): User
     throw new ConfigError('bad-config', file, number, expected);
   }
   const password = meantBy(written);
+  addSecret(password.text);
   const digest = digestIn(password.text);
   if (digest === null && /^sha256:/i.test(password.text) && written.startsWith('sha256:'))
     throw new ConfigError('bad-config', file, number, 'expected sha256: and 64 hexadecimal digits');
@@ -200,7 +205,10 @@ const digestsOf = ({ text, former }: MeantSecret): Pick<UserAccount, 'passwordSh
 
 function readSecret(file: string): string {
   try {
-    return readText(file);
+    const text = readText(file);
+    // The filter gets the secrets of this file, so nothing in it is only a possible one.
+    noteFileText('');
+    return text;
   } catch (error) {
     if (!(error instanceof TextError)) throw error;
     const problem = error.code === 'no-text' ? 'expected UTF-8 text' : error.problem;

@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { printableLine } from '../text/printable.js';
+import { printableLine, textFor } from '../text/printable.js';
 
 export interface ProgressLine {
   /** @param share progress from 0 to 1, or null if the end is not known */
@@ -36,17 +36,16 @@ export const progressLine = (stream: NodeJS.WriteStream, now = () => performance
   let lastAt = isTerminal ? Number.NEGATIVE_INFINITY : startedAt;
   let drawn = false;
   return {
-    update: (share, text) => {
+    update: (share, given) => {
       if (now() - lastAt < intervalMs) return;
+      const text = printableLine(textFor({}, given));
       lastAt = now();
       if (!isTerminal) {
         stream.write(`${text}${share === null ? '' : `, ${Math.round(share * 100)} % done`}\n`);
         return;
       }
       const left = share === null ? '' : `${bar(share)} ${timeLeftText(share, now() - startedAt)} `;
-      stream.write(
-        `\r\x1b[2K${`${left} ${printableLine(text)}`.slice(0, Math.max(20, (stream.columns || 80) - 1))}`,
-      );
+      stream.write(`\r\x1b[2K${`${left} ${text}`.slice(0, Math.max(20, (stream.columns || 80) - 1))}`);
       drawn = true;
     },
     end: () => {

@@ -3,7 +3,9 @@
  *
  * @module
  */
+
 import { readPassword } from '../config/users.js';
+import { addSecret, percentDecoded } from '../text/secrets.js';
 import { InvalidOperation } from './cli-error.js';
 import { printError } from './terminal.js';
 import { withoutPassword } from './without-password.js';
@@ -24,7 +26,7 @@ export interface StoreCredentials {
 export function credentialsFor(store: NamedStore, environment: NodeJS.ProcessEnv): StoreCredentials {
   const variable = `RAFTKV_${store}_PASSWORD`;
   const username = environment[`RAFTKV_${store}_USER`] || null;
-  const password = environment[variable] || readPassword(environment[`${variable}_FILE`] ?? '');
+  const password = addSecret(environment[variable]) || readPassword(environment[`${variable}_FILE`] ?? '');
   if (password !== null) return { password, ...(username === null ? {} : { username }) };
   if (username === null) return {};
   throw new InvalidOperation(`RAFTKV_${store}_USER needs a password in ${variable} or ${variable}_FILE`);
@@ -39,7 +41,7 @@ export function credentialsIn(url: URL, store: NamedStore): StoreCredentials {
     );
   }
   return {
-    ...(url.username === '' ? {} : { username: decodeURIComponent(url.username) }),
-    ...(url.password === '' ? {} : { password: decodeURIComponent(url.password) }),
+    ...(url.username === '' ? {} : { username: percentDecoded(url.username) }),
+    ...(url.password === '' ? {} : { password: addSecret(percentDecoded(url.password)) }),
   };
 }

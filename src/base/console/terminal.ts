@@ -1,10 +1,11 @@
 /**
- * Output of commands. Results go to stdout, everything else to stderr. On a terminal, control characters in the text are escaped.
+ * Output of commands. Results go to stdout, everything else to stderr. All text passes the filter `textFor`, except the data
+ * that the user asked a store for.
  *
  * @module
  */
 import { printBytes, textOfBytes } from '../stored-text.js';
-import { printable, textFor } from '../text/printable.js';
+import { dataFor, printable, textFor } from '../text/printable.js';
 
 const line = (text: string): string => (text.endsWith('\n') ? text : `${text}\n`);
 
@@ -19,6 +20,10 @@ export const print = (text: string): void => {
   const stream = isOutputReserved ? process.stderr : process.stdout;
   stream.write(line(textFor(stream, text)));
 };
+
+/** Prints data of a store, or a command for the CI server, which the filter must not change. */
+export const printData = (text: string): void =>
+  void process.stdout.write(line(dataFor(process.stdout, text)));
 
 export const printError = (text: string): void => {
   process.stderr.write(line(textFor(process.stderr, text)));

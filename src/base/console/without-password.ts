@@ -5,4 +5,5 @@
  */
 
 /** Removes user and password. A password that was not escaped correctly may contain `/` or `@`. */
-export const withoutPassword = (text: string): string => text.replace(/(\b[a-z][\w+.-]*:\/+).*@/is, '$1…@');
+export const withoutPassword = (text: string): string =>
+  text.replace(/(\b[a-z][\w+.-]*:\/+).*@|^[^\s:=]*:.*@/is, '$1…@');

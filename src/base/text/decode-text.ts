@@ -3,8 +3,10 @@
  *
  * @module
  */
+
 import { constants, isUtf8 } from 'node:buffer';
 import { describeFileKind, KIND_BYTES, kindOfFile } from './file-kind.js';
+import { noteFileText } from './found.js';
 import { TextError } from './text-error.js';
 
 export type Encoding = 'utf-8' | 'utf-16le' | 'utf-16be';
@@ -35,7 +37,9 @@ export function encodingOf(start: Buffer): Marked {
  */
 export function decodeText(bytes: Buffer, file: string): string {
   const { encoding, markBytes } = encodingOf(bytes);
-  return withPlainLineEnds(textOf(bytes.subarray(markBytes), encoding, file));
+  const text = withPlainLineEnds(textOf(bytes.subarray(markBytes), encoding, file));
+  noteFileText(text);
+  return text;
 }
 
 /**

@@ -1,12 +1,24 @@
 /**
- * Checks the names of output files before the work begins. This protects a script or config from being overwritten after a mistyped option, and hours
+ * Writes output files, and checks their names before the work begins. This protects a script or config from being overwritten after a mistyped option, and hours
  * of work from being lost because a folder is not writable.
  *
  * @module
  */
-import { accessSync, closeSync, constants, openSync, readSync, type Stats, statSync } from 'node:fs';
+
+import {
+  accessSync,
+  closeSync,
+  constants,
+  openSync,
+  readSync,
+  type Stats,
+  statSync,
+  type WriteFileOptions,
+  writeFileSync,
+} from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { codeOf } from './errors.js';
+import { hideAllPasswords } from './secrets.js';
 import { TextError } from './text-error.js';
 
 /** The beginning of each kind of file that this program writes. */
@@ -55,6 +67,10 @@ export function outputFile(path: string, kind: OutputKind): string {
   if (beginning.test(startOf(path))) return path;
   throw refusal(path, `this file is there already and is not ${name}: it would be lost`);
 }
+
+/** Writes a report, a page or a script for the user, without secrets. */
+export const writeOutputFile = (path: string, text: string, options?: WriteFileOptions): void =>
+  writeFileSync(path, hideAllPasswords(text), options);
 
 /** Returns a parser for the options of commander. */
 export const outputFileOf =

@@ -1,9 +1,12 @@
 /**
- * Handles errors while a program writes its output.
+ * Prepares the standard streams of a program, and passes on those of its children.
  *
  * @module
  */
+
 import { writeSync } from 'node:fs';
+import type { Readable, Writable } from 'node:stream';
+import { addSecretsOfArguments, addSecretsOfVariables, hideSecrets } from './secrets.js';
 
 /** The exit code that a shell reports for a program that SIGPIPE has ended. */
 const EXIT_CLOSED = 141;
@@ -17,6 +20,8 @@ const REASONS: Readonly<Record<string, string>> = {
 };
 
 /**
+ * Tells the output filter the secrets of the command line and of the program's variables.
+ *
  * Ends the program if its output cannot be written. If the reader has closed the pipe (`| head`), the program ends silently. After other errors, such
  * as a full disk, it prints one line first. Errors of standard error are ignored, because there is no place to report them.
  *
@@ -24,6 +29,8 @@ const REASONS: Readonly<Record<string, string>> = {
  * @param goesOn set for servers, which must continue when the reader of their log ends
  */
 export function guardOutput(program: string, goesOn = false): void {
+  addSecretsOfArguments(process.argv.slice(2));
+  addSecretsOfVariables(Object.entries(process.env).filter(([name]) => name.startsWith('RAFTKV_')));
   process.stderr.on('error', () => undefined);
   process.stdout.on('error', (error: NodeJS.ErrnoException) => {
     if (goesOn) return;
@@ -32,6 +39,27 @@ export function guardOutput(program: string, goesOn = false): void {
     writeError(`${program}: standard output: ${REASONS[code] ?? `it cannot be written (${code})`}\n`);
     process.exit(EXIT_FAILED);
   });
+}
+
+/** The time for which the beginning of a line waits for its end, because a secret may arrive in two pieces. */
+const LINE_WAIT_MS = 50;
+const MAX_WAITING_BYTES = 64 * 1024;
+
+/** Shows the output of another program without the secrets of this process. All other bytes stay as they are. */
+export function relayOutput(from: Readable, to: Writable): void {
+  let waiting = '';
+  const write = (length = waiting.length): void => {
+    if (length > 0) to.write(Buffer.from(hideSecrets(waiting.slice(0, length)), 'latin1'));
+    waiting = waiting.slice(length);
+  };
+  let timer: NodeJS.Timeout | undefined;
+  from.on('data', (chunk: Buffer | string) => {
+    waiting += Buffer.from(chunk).toString('latin1');
+    write(waiting.length > MAX_WAITING_BYTES ? waiting.length : waiting.lastIndexOf('\n') + 1);
+    clearTimeout(timer);
+    if (waiting !== '') timer = setTimeout(write, LINE_WAIT_MS);
+  });
+  from.once('end', write);
 }
 
 /** Writes directly to the file descriptor, because the stream would write only after the process has ended. */

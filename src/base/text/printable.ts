@@ -4,6 +4,7 @@
  *
  * @module
  */
+import { hideSecrets } from './secrets.js';
 
 const UNPRINTABLE = /[\p{Cc}\p{Cf}\p{Zl}\p{Zp}\p{Cs}\p{Cn}\p{Co}]/gu;
 
@@ -28,6 +29,13 @@ export const printable = (text: string): string =>
     character === '\n' || character === '\t' ? character : escaped(character),
   );
 
-/** Escapes the text if the stream is a terminal. Pipes and files receive it unchanged. */
-export const textFor = (stream: { readonly isTTY?: boolean }, text: string): string =>
+/** GitHub Actions runs a line that begins with `::name::`. It, Azure Pipelines and TeamCity also run `##name[…]` anywhere in a line. */
+const CI_COMMAND = /(?<=^[^\S\n\r]{0,200}):(?=:[a-z][\w-]*(?: .*)?::)|#(?=#(?:vso|teamcity)?\[)/gim;
+
+/** Escapes control characters if the stream is a terminal. Pipes and files receive them unchanged. */
+export const dataFor = (stream: { readonly isTTY?: boolean }, text: string): string =>
   stream.isTTY === true ? printable(text) : text;
+
+/** The filter for all messages: like `dataFor`, but also hides secrets, and escapes what a CI server would run as a command. */
+export const textFor = (stream: { readonly isTTY?: boolean }, text: string): string =>
+  dataFor(stream, hideSecrets(text).replace(CI_COMMAND, escaped));

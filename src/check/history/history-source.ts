@@ -4,11 +4,13 @@
  *
  * @module
  */
+
 import { closeSync, fstatSync, mkdtempSync, openSync, readSync, rmSync, statSync, writeSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { encodingOf } from '../../base/text/decode-text.js';
 import { describeFileKind, kindOfFile } from '../../base/text/file-kind.js';
+import { noteFileText } from '../../base/text/found.js';
 import { readPieces } from '../../base/text/read-pieces.js';
 import { isStandardInput, readAvailable, unreadable } from '../../base/text/read-text.js';
 import { foreignFormOf, foreignOperations } from './foreign/foreign-history.js';
@@ -47,6 +49,7 @@ function rewritten(path: string): Iterable<string> | null {
   if (kind !== null && kind !== 'redis-config') throw new HistoryError(1, describeFileKind(kind));
   const isUtf8 = encodingOf(start).encoding === 'utf-8';
   const beginning = isUtf8 ? start.toString('utf8').replace(/^\uFEFF/, '') : firstPieceOf(path);
+  noteFileText(beginning);
   const form = foreignFormOf(beginning);
   if (form !== null) return mapped(foreignOperations(readPieces(path), form), formatOperation);
   if (kind !== null && !/^\s*[[{]/.test(beginning)) throw new HistoryError(1, describeFileKind(kind));

@@ -3,10 +3,12 @@
  *
  * @module
  */
-import { copyFileSync, existsSync, writeFileSync } from 'node:fs';
+
+import { copyFileSync, existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { EXIT_FAILED } from '../../base/console/cli-error.js';
 import { print, printError, printJson } from '../../base/console/terminal.js';
+import { writeOutputFile } from '../../base/text/output-file.js';
 import { shellCommand } from '../../base/text/shell.js';
 import { findLab } from '../../maelstrom/course/lab.js';
 import { findProgram } from '../../maelstrom/program/program.js';
@@ -93,6 +95,6 @@ function writeReport(folder: string, run: ScenesRun, summary: ScenesSummary): vo
   makeDirectory(folder);
   const linksLab = run.lab !== undefined && summary.findings.some(({ rule }) => rule?.chapter != null);
   if (linksLab) copyFileSync(LAB_PAGE, join(folder, 'lab.html'));
-  writeFileSync(join(folder, 'report.html'), scenesPage(linksLab ? { ...run, lab: 'lab.html' } : run));
-  writeFileSync(join(folder, 'summary.json'), `${JSON.stringify(summary, null, 2)}\n`);
+  writeOutputFile(join(folder, 'report.html'), scenesPage(linksLab ? { ...run, lab: 'lab.html' } : run));
+  writeOutputFile(join(folder, 'summary.json'), `${JSON.stringify(summary, null, 2)}\n`);
 }

@@ -3,13 +3,15 @@
  *
  * @module
  */
-import { createReadStream, createWriteStream, mkdtempSync, rmSync, statSync, writeFileSync } from 'node:fs';
+
+import { createReadStream, createWriteStream, mkdtempSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, parse } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import { EXIT_FAILED } from '../../base/console/cli-error.js';
 import { progressLine, SILENT } from '../../base/console/progress-line.js';
 import { print, printError, printJson } from '../../base/console/terminal.js';
+import { writeOutputFile } from '../../base/text/output-file.js';
 import { shellCommand } from '../../base/text/shell.js';
 import { formatOperation } from '../../check/history/history.js';
 import { checkProgram } from '../../maelstrom/challenge/check-program.js';
@@ -133,7 +135,7 @@ const writeSmaller = async (outcome: NodeTestResult, path: string, signal: Abort
   if (smallest === null) return printError('it did not fail again');
   const missing = unscriptable(smallest.test);
   if (missing !== null) return printError(`no script is written, because scripts cannot check ${missing}`);
-  writeFileSync(path, scriptOf(smallest, path));
+  writeOutputFile(path, scriptOf(smallest, path));
   printError(shellCommand(['raftkv', 'run', path, '--node', smallest.test.program]));
 };
 
@@ -154,16 +156,16 @@ const writeRunPages = async (
   const run = readRun(trace, outcome.result.zeroNs - outcome.zeroMs * 1e6);
   const command = commandAgain(outcome.test.seed);
   const page = programPage({ outcome, run, startedAt, title, command, replay: 'replay.html' });
-  writeFileSync(join(report, 'report.html'), page);
+  writeOutputFile(join(report, 'report.html'), page);
 };
 
 const keep = (outcome: NodeTestResult, { report, history }: TestFiles): void => {
   if (report !== undefined) makeDirectory(report);
   const path = history ?? (report === undefined ? undefined : join(report, 'history.jsonl'));
   const { test, result } = outcome;
-  if (path !== undefined) writeFileSync(path, historyText(test.workload, result.calls), { mode: 0o600 });
+  if (path !== undefined) writeOutputFile(path, historyText(test.workload, result.calls), { mode: 0o600 });
   if (report === undefined) return;
-  writeFileSync(join(report, 'summary.json'), `${JSON.stringify(summaryOf(outcome), null, 2)}\n`);
+  writeOutputFile(join(report, 'summary.json'), `${JSON.stringify(summaryOf(outcome), null, 2)}\n`);
 };
 
 /** Returns the history. For lin-kv, it has the format of `raftkv check`. */

@@ -8,7 +8,7 @@ import { EXIT_FAILED, EXIT_USAGE } from '../../base/console/cli-error.js';
 import { progressLine, SILENT } from '../../base/console/progress-line.js';
 import { print, printError, printJson } from '../../base/console/terminal.js';
 import { plainCount } from '../../base/text/count.js';
-import { found } from '../../base/text/found.js';
+import { excerpt } from '../../base/text/found.js';
 import { nameOfFile } from '../../base/text/read-text.js';
 import { TextError } from '../../base/text/text-error.js';
 import { type CheckResult, HistoryError, ModelError, type Violation } from '../../check/check.js';
@@ -118,7 +118,7 @@ const verdictText = (path: string, result: CheckResult, elapsedMs: number): stri
     case 'linearizable':
       return `${path}: linearizable (${counts})`;
     case 'undecided': {
-      const keys = result.undecidedKeys.slice(0, MAX_UNDECIDED).map(key => found(key));
+      const keys = result.undecidedKeys.slice(0, MAX_UNDECIDED).map(key => excerpt(key));
       const more = result.undecidedKeys.length - keys.length;
       const rest = more > 0 ? ` and ${more} more` : '';
       const hint = 'all others are linearizable; --seconds N allows more time';

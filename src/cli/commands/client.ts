@@ -7,7 +7,7 @@ import { Command } from 'commander';
 import { plain } from '../../base/client/index.js';
 import { READ_COMMANDS, WRITE_COMMANDS } from '../../base/command-names.js';
 import { InvalidOperation, OperationFailed } from '../../base/console/cli-error.js';
-import { print, printJson, printValue } from '../../base/console/terminal.js';
+import { print, printData, printJson, printValue } from '../../base/console/terminal.js';
 import { bytesOfText } from '../../base/stored-text.js';
 import { plainCount } from '../../base/text/count.js';
 import { lineOfWords, runLine } from '../remote/command-line.js';
@@ -41,7 +41,7 @@ const get: Operation['run'] = async (config, [key = ''], flags) => {
   });
   if (reply.kind === 'nil') throw new OperationFailed(`there is no key ${key}`);
   const bytes = String(plain(reply));
-  if (flags.json) printJson({ key, value: Buffer.from(bytes, 'latin1').toString() });
+  if (flags.json) printData(JSON.stringify({ key, value: Buffer.from(bytes, 'latin1').toString() }));
   else printValue(bytes, flags.raw);
 };
 
@@ -60,7 +60,7 @@ const debug: Operation['run'] = async (config, [variable = '', host, port], flag
   const node = { host, port: number };
   const reply = await askNode(config, node, ['RAFT', 'DEBUG', variable]);
   const data: unknown = JSON.parse(String(plain(reply)));
-  printJson(data, flags.json ? 0 : 2);
+  printData(JSON.stringify(data, null, flags.json ? 0 : 2));
 };
 
 /** Creates an operation that is executed as a line of the command language. */
@@ -68,8 +68,7 @@ const viaLine =
   (name: string): Operation['run'] =>
   async (config, args, flags) => {
     const text = await runLine(config, lineOfWords([name, ...args]));
-    if (flags.json) printJson({ ok: true, text });
-    else print(text);
+    printData(flags.json ? JSON.stringify({ ok: true, text }) : text);
   };
 
 const OPERATIONS: Readonly<Record<string, Operation>> = {

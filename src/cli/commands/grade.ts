@@ -3,13 +3,15 @@
  *
  * @module
  */
-import { mkdtempSync, writeFileSync } from 'node:fs';
+
+import { mkdtempSync } from 'node:fs';
 import { cpus, tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { Command } from 'commander';
 import { EXIT_FAILED, InvalidOperation, UnusableFile } from '../../base/console/cli-error.js';
 import { print, printError, printJson } from '../../base/console/terminal.js';
 import { messageOf } from '../../base/text/errors.js';
+import { writeOutputFile } from '../../base/text/output-file.js';
 import { printableLine } from '../../base/text/printable.js';
 import { Watchdog } from '../../cluster/external/process-nodes/watchdog.js';
 import { CHALLENGES, type Challenge } from '../../maelstrom/challenge/challenges.js';
@@ -217,9 +219,9 @@ const grade = async (directory: string, flags: GradeFlags, signal: AbortSignal):
   }
   const sorted = handIns.flatMap(handIn => grades.get(handIn) ?? []);
   const page = join(options.report, 'index.html');
-  writeFileSync(page, gradesPage(task.challenge, sorted, skipped));
-  writeFileSync(join(options.report, 'grades.csv'), gradesCsv(sorted));
-  writeFileSync(join(options.report, 'grades.json'), `${JSON.stringify(sorted, null, 2)}\n`);
+  writeOutputFile(page, gradesPage(task.challenge, sorted, skipped));
+  writeOutputFile(join(options.report, 'grades.csv'), gradesCsv(sorted));
+  writeOutputFile(join(options.report, 'grades.json'), `${JSON.stringify(sorted, null, 2)}\n`);
   if (flags.json) printJson({ challenge: task.challenge.id, grades: sorted, skipped });
   else print(`${gradesText(sorted, skipped)}; pages: ${page}`);
   if (signal.aborted) process.exitCode = EXIT_FAILED;

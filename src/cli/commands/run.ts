@@ -11,7 +11,7 @@ import { Command } from 'commander';
 import { EXIT_FAILED, InvalidOperation } from '../../base/console/cli-error.js';
 import { print, printJson } from '../../base/console/terminal.js';
 import { plainCount } from '../../base/text/count.js';
-import { found } from '../../base/text/found.js';
+import { excerpt } from '../../base/text/found.js';
 import { outputFileOf, reportFolder } from '../../base/text/output-file.js';
 import type { ScriptResult } from '../../check/report/script-page.js';
 import { runObserved, runOnCluster } from '../../cluster/chaos/script/run-on-cluster.js';
@@ -186,7 +186,7 @@ const stepText = ({ line, atMs, command, result }: ScriptStep): string => {
   const [answer = ''] = result.text.split('\n', 1);
   const time = (atMs / 1000).toFixed(3).padStart(8);
   const tail = answer === '' ? '' : ` — ${answer}`;
-  return `${mark} ${time} s  line ${String(line).padStart(3)}  ${found(command, MAX_SHOWN)}${tail}`;
+  return `${mark} ${time} s  line ${String(line).padStart(3)}  ${excerpt(command, MAX_SHOWN)}${tail}`;
 };
 
 const printVerdict = (
@@ -201,9 +201,9 @@ const printVerdict = (
   const counts = `${plainCount(steps, 'step')}, ${plainCount(expectations, 'expectation')} held, ${seconds} s, seed ${seed}`;
   print(`${verdict}: ${counts}`);
   if (failure !== null)
-    print(`  line ${failure.line}: ${found(failure.command, MAX_SHOWN)}\n  ${failure.result.text}`);
+    print(`  line ${failure.line}: ${excerpt(failure.command, MAX_SHOWN)}\n  ${failure.result.text}`);
   if (needs !== null)
     print(
-      `  The script needs ${found(needs, MAX_SHOWN)}, so a correct Raft program can fail it. \`raftkv challenge raft\` works with any.`,
+      `  The script needs ${excerpt(needs, MAX_SHOWN)}, so a correct Raft program can fail it. \`raftkv challenge raft\` works with any.`,
     );
 };

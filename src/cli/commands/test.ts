@@ -4,7 +4,7 @@
  * @module
  */
 
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Argument, Command, InvalidArgumentError, Option } from 'commander';
@@ -13,7 +13,7 @@ import { progressLine, SILENT } from '../../base/console/progress-line.js';
 import { print, printJson } from '../../base/console/terminal.js';
 import { withoutPassword } from '../../base/console/without-password.js';
 import { found } from '../../base/text/found.js';
-import { outputFileOf, reportFolder } from '../../base/text/output-file.js';
+import { outputFileOf, reportFolder, writeOutputFile } from '../../base/text/output-file.js';
 import { shellCommand } from '../../base/text/shell.js';
 import {
   EXPERIMENTS,
@@ -292,12 +292,12 @@ const filesOf = (flags: TestFlags): { readonly history: string; remove(): void }
   const named =
     flags.history ?? (flags.report === undefined ? undefined : join(flags.report, 'history.jsonl'));
   if (named !== undefined) {
-    writeFileSync(named, '', { mode: 0o600 });
+    writeOutputFile(named, '', { mode: 0o600 });
     return { history: named, remove: () => undefined };
   }
   const folder = mkdtempSync(join(tmpdir(), 'raftkv-test-'));
   const history = join(folder, 'history.jsonl');
-  writeFileSync(history, '');
+  writeOutputFile(history, '');
   return { history, remove: () => rmSync(folder, { recursive: true, force: true }) };
 };
 
@@ -344,11 +344,11 @@ const settingsOf = (
 
 const show = (description: TestDescription, result: TestResult, flags: TestFlags): void => {
   if (flags.report !== undefined) {
-    writeFileSync(
+    writeOutputFile(
       join(flags.report, 'summary.json'),
       `${JSON.stringify(summaryJson(description, result), null, 2)}\n`,
     );
-    writeFileSync(join(flags.report, 'report.html'), reportPage(description, result));
+    writeOutputFile(join(flags.report, 'report.html'), reportPage(description, result));
   }
   if (flags.json) printJson(summaryJson(description, result));
   else print(resultText(description, result, flags));

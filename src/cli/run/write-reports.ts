@@ -3,8 +3,9 @@
  *
  * @module
  */
-import { writeFileSync } from 'node:fs';
+
 import { join } from 'node:path';
+import { writeOutputFile } from '../../base/text/output-file.js';
 import { type ScriptResult, scriptPage, scriptSummary, scriptsPage } from '../../check/report/script-page.js';
 import { makeDirectory } from '../../store/storage/disk/make-directory.js';
 
@@ -12,8 +13,8 @@ const PAGE = 'report.html';
 
 const write = (directory: string, page: string, summary: unknown): void => {
   makeDirectory(directory);
-  writeFileSync(join(directory, PAGE), page);
-  writeFileSync(join(directory, 'summary.json'), `${JSON.stringify(summary, null, 2)}\n`);
+  writeOutputFile(join(directory, PAGE), page);
+  writeOutputFile(join(directory, 'summary.json'), `${JSON.stringify(summary, null, 2)}\n`);
 };
 
 /** Returns folder names based on the scripts' names. A number is added to repeated names. */

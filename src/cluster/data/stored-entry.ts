@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { found } from '../../base/text/found.js';
+import { excerpt } from '../../base/text/found.js';
 import { isWellFormed } from '../../store/kv/batch/batch-check.js';
 import { BatchParts, PART, partOf } from '../../store/kv/batch/batch-parts.js';
 import { commandOfOpcode } from '../../store/kv/commands/all-commands.js';
@@ -45,7 +45,7 @@ export function storedEntry(path: string, node: number, index: number): StoredEn
 /** Returns one line for each command of the entry. */
 export const entryLines = ({ commands }: StoredEntry): readonly string[] =>
   commands?.map(([name = '', ...args]) =>
-    [name.toUpperCase(), ...args.map(text => found(text, MAX_SHOWN))].join(' '),
+    [name.toUpperCase(), ...args.map(text => excerpt(text, MAX_SHOWN))].join(' '),
   ) ?? ['a part of a large batch, whose commands cannot be listed'];
 
 /** Returns the batch that the entry executes. A large batch is joined from its parts, between which other entries can stand. */

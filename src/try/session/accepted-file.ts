@@ -4,9 +4,11 @@
  *
  * @module
  */
-import { existsSync, writeFileSync } from 'node:fs';
+
+import { existsSync } from 'node:fs';
 import { UnusableFile } from '../../base/console/cli-error.js';
-import { printableLine } from '../../base/text/printable.js';
+import { found } from '../../base/text/found.js';
+import { writeOutputFile } from '../../base/text/output-file.js';
 import { readText } from '../../base/text/read-text.js';
 import { type Acceptance, acceptanceOf, acceptanceText } from '../verdict/acceptance.js';
 
@@ -35,7 +37,7 @@ export const readAccepted = (path: string): readonly Acceptance[] =>
     const entry = entryIn(line);
     if (entry !== null) return [entry];
     throw new UnusableFile(
-      `${path}:${at + 1}: expected a finding such as "sent-twice:lpush:mails in src/mail.js"; found ${printableLine(line).slice(0, 80)}`,
+      `${path}:${at + 1}: expected a finding such as "sent-twice:lpush:mails in src/mail.js"; found ${found(line, 80)}`,
     );
   });
 
@@ -50,5 +52,5 @@ export function updateAccepted(
   const kept = existsSync(path)
     ? linesIn(path).filter(line => isComment(line) || !isGone(entryIn(line)))
     : HEADER;
-  writeFileSync(path, `${[...kept, ...[...new Set(added.map(entryText))].sort()].join('\n')}\n`);
+  writeOutputFile(path, `${[...kept, ...[...new Set(added.map(entryText))].sort()].join('\n')}\n`);
 }

@@ -3,9 +3,10 @@
  *
  * @module
  */
-import { writeFileSync } from 'node:fs';
+
 import { extname } from 'node:path';
 import { print } from '../../base/console/terminal.js';
+import { writeOutputFile } from '../../base/text/output-file.js';
 import type { Finding } from '../../check/calls/finding.js';
 import type { Cluster } from '../../cluster/library/cluster.js';
 import { linesOf, scriptOf } from '../schedule.js';
@@ -91,7 +92,7 @@ export class FindingOutput {
     if (schedule.length === 0 || (known === undefined && this.#scripts.size >= MAX_SCRIPTS)) return null;
     const path = known ?? this.#freePath(flags.save ?? `try-${seed}.chaos`);
     this.#scripts.set(finding.calls, path);
-    writeFileSync(
+    writeOutputFile(
       path,
       scriptOf(schedule, { nodes, seed, comment: `${repeat(path, unit)}\n${findingText(finding)}` }),
     );

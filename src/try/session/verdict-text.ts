@@ -5,6 +5,7 @@
  */
 
 import { plainCount } from '../../base/text/count.js';
+import { printableLine } from '../../base/text/printable.js';
 import { shellCommand } from '../../base/text/shell.js';
 import type { Finding } from '../../check/calls/finding.js';
 import { coverageText, stepsLeft } from '../search/coverage.js';
@@ -122,7 +123,7 @@ function placeText({ calls: [call], site, script, test }: TryFinding, hasScript:
   const name =
     call === undefined ? (site ?? 'the program') : `${call.names[0]?.toUpperCase()} ${call.keys[0] ?? ''}`;
   return [
-    name.trimEnd(),
+    printableLine(name.trimEnd()),
     call?.source === undefined ? '' : ` at ${call.source}`,
     test === undefined ? '' : `, in the test ${test}`,
     hasScript && script !== null ? ` (${script})` : '',

@@ -4,8 +4,8 @@
  * @module
  */
 
-import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { writeOutputFile } from '../../base/text/output-file.js';
 import { runMetadataOf } from '../../check/report/collect-metadata.js';
 import { escapeHtml } from '../../check/report/html.js';
 import { type CoverageGrid, tryPage } from '../../check/report/try-page.js';
@@ -32,15 +32,15 @@ export function writeReport(directory: string, result: TryResult, runs: readonly
     }),
   });
   makeDirectory(directory);
-  writeFileSync(join(directory, 'report.html'), page);
+  writeOutputFile(join(directory, 'report.html'), page);
   for (const [at, { events }] of runs.slice(0, MAX_RECORDS).entries()) {
     const lines = events.map(event => `${JSON.stringify({ ...event, cachedScript: undefined })}\n`);
-    writeFileSync(join(directory, at === 0 ? 'calls.jsonl' : `calls-${at + 1}.jsonl`), lines.join(''), {
+    writeOutputFile(join(directory, at === 0 ? 'calls.jsonl' : `calls-${at + 1}.jsonl`), lines.join(''), {
       mode: 0o600,
     });
   }
-  writeFileSync(join(directory, 'summary.json'), `${JSON.stringify(result, null, 2)}\n`);
-  writeFileSync(join(directory, 'junit.xml'), junitOf(result));
+  writeOutputFile(join(directory, 'summary.json'), `${JSON.stringify(result, null, 2)}\n`);
+  writeOutputFile(join(directory, 'junit.xml'), junitOf(result));
 }
 
 const MAX_RECORDS = 10;

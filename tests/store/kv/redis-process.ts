@@ -24,7 +24,8 @@ function serverOf(version: Version): string | null {
     spawnSync(program, ['--version'], { encoding: 'utf8' }).stdout?.includes(
       version === 'valkey' ? 'Valkey server' : ` v=${version}.`,
     ) === true;
-  const names = version === 'valkey' ? ['valkey-server'] : ['redis-server', `redis-server-${version}`];
+  const names =
+    version === 'valkey' ? ['valkey-server', 'valkey-server-9'] : ['redis-server', `redis-server-${version}`];
   return names.find(isOfVersion) ?? null;
 }
 

@@ -4,7 +4,8 @@
  * @module
  */
 
-import { found as shortened } from '../../../base/text/found.js';
+import { found as shortened, withoutPossibleSecret } from '../../../base/text/found.js';
+import { hideSecrets } from '../../../base/text/secrets.js';
 
 /** Thrown if a line cannot be parsed. Line and column start at 1. `line` is 0 for a line that is not part of a file. */
 export class CommandSyntaxError extends Error {
@@ -19,7 +20,7 @@ export class CommandSyntaxError extends Error {
 
   constructor(column: number, expected: string, found: string, line = 0) {
     const place = line === 0 ? `column ${column}` : `line ${line}, column ${column}`;
-    const shown = shortened(found);
+    const shown = shortened(hideSecrets(withoutPossibleSecret(found)));
     super(`${place}: expected ${expected}, found ${shown}`);
     this.line = line;
     this.column = column;

@@ -1,0 +1,87 @@
+/**
+ * Tests the filter that all output passes.
+ *
+ * @module
+ */
+import { once } from 'node:events';
+import { PassThrough } from 'node:stream';
+import { suite } from 'uvu';
+import * as assert from 'uvu/assert';
+import { relayOutput } from '../../../src/base/text/output.js';
+import { textFor } from '../../../src/base/text/printable.js';
+import {
+  addSecret,
+  addSecretsOfArguments,
+  hideAllPasswords,
+  hideSecrets,
+  holdsSecret,
+} from '../../../src/base/text/secrets.js';
+import { shellCommand } from '../../../src/base/text/shell.js';
+import { escapeHtml } from '../../../src/check/report/html.js';
+
+const test = suite('the output filter');
+
+test('a secret is hidden however it is escaped', () => {
+  const secret = addSecret(`qz1'"<ü&\\ /qz2`);
+  for (const inner of [secret, encodeURIComponent(secret), shellCommand([secret])]) {
+    for (const text of [inner, JSON.stringify(inner), escapeHtml(inner)])
+      assert.not.match(hideSecrets(`a ${text} b`), /qz\d/);
+  }
+});
+
+test('an ordinary word is hidden only where it is the password', () => {
+  addSecret('walrus');
+  assert.is(
+    hideSecrets('a walrus at x://u:walrus@h, password=walrus'),
+    'a walrus at x://u:***@h, password=***',
+  );
+});
+
+test('a command line gives away its secrets and nothing else', () => {
+  addSecretsOfArguments([
+    ...['try', '--env', 'API_TOKEN=qy-1-one', '--env=DB_PASS=qy-2-two', '--env', 'QUEUE_KEY=jobs:high-1'],
+    ...['--from', 'ann:qy-3-three@cache', '--env', 'PASSWORD={password}', '--', 'sh', '-c'],
+    ...['redis-cli -a qy-4-four get user:ann-1@example.com', '--password', 'qy-5-five'],
+  ]);
+  assert.is(hideSecrets('qy-1-one qy-2-two qy-3-three qy-4-four qy-5-five'), '*** *** *** *** ***');
+  const others = 'jobs:high-1 {password} user:ann-1@example.com';
+  assert.is(hideSecrets(others), others);
+});
+
+test('a file loses the password of any URL, and keeps other URLs', () => {
+  const kept = '{"url":"http://host:80","mail":"a@b"} http://host:80/a@b';
+  assert.is(hideAllPasswords(`amqp://u:unknown-1@h ${kept}`), `amqp://u:***@h ${kept}`);
+});
+
+test('no text becomes a command of a CI server, and JSON keeps its meaning', () => {
+  const texts = ['a\n::notice::x', '  ::error file=a::x', 'a\r::add-mask::x', 'a ##[group]', '##vso[a]'];
+  for (const text of texts) {
+    assert.not.match(textFor({}, text), /^\s*::|##\w*\[/m);
+    assert.is(JSON.parse(textFor({}, JSON.stringify(text))), text);
+  }
+  assert.is(textFor({}, '::1 is loopback'), '::1 is loopback');
+});
+
+test('the history leaves out the commands that take a password', () => {
+  const secret = [
+    'AUTH a',
+    'hello 3 auth u p',
+    'config set a 1 requirepass p',
+    'acl setuser u >p',
+    'on 1 auth p',
+  ];
+  assert.equal(secret.filter(holdsSecret), secret);
+  assert.equal(['set a 1', 'get auth', 'hello 3', 'config get requirepass'].filter(holdsSecret), []);
+});
+
+test('the output of a child loses a secret that arrives in two pieces', async () => {
+  addSecret('qx-two-pieces');
+  const [from, to] = [new PassThrough(), new PassThrough()];
+  relayOutput(from, to);
+  from.write(Buffer.from('\xff\nqx-two', 'latin1'));
+  from.end('-pieces!');
+  await once(from, 'end');
+  assert.is(to.read().toString('latin1'), '\xff\n***!');
+});
+
+test.run();
