@@ -87,7 +87,10 @@ export interface ClusterConfig {
   readonly linkTlsCaFile: string;
 }
 
-/** Defaults for missing keys. Servers, ports and timings have the defaults of the original file format. The limits were added by this project. */
+/** Default timeout of a request. It outlasts an election, even if the first round of votes is split. */
+export const rpcTimeoutMsFor = (electionTimeoutMaxMs: number): number => 2 * electionTimeoutMaxMs + 2000;
+
+/** Defaults for missing keys. Servers, ports and the timings of elections have the defaults of the original file format. */
 export const DEFAULT_CONFIG: ClusterConfig = {
   servers: ['localhost'],
   nodesPerServer: 5,
@@ -95,7 +98,7 @@ export const DEFAULT_CONFIG: ClusterConfig = {
   heartbeatMs: 1000,
   electionTimeoutMinMs: 3000,
   electionTimeoutMaxMs: 5000,
-  rpcTimeoutMs: 1000,
+  rpcTimeoutMs: rpcTimeoutMsFor(5000),
   maxKeyBytes: 64 * 1024,
   maxValueBytes: 8 * 1024 * 1024,
   maxScriptSteps: 30_000_000,

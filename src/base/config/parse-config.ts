@@ -9,7 +9,7 @@
 import { closest } from '../text/closest.js';
 import { describeFileKind, kindOfFile } from '../text/file-kind.js';
 import { excerpt, found } from '../text/found.js';
-import { type ClusterConfig, DEFAULT_CONFIG, MAX_CONFIG_NODES } from './cluster-config.js';
+import { type ClusterConfig, DEFAULT_CONFIG, rpcTimeoutMsFor, MAX_CONFIG_NODES } from './cluster-config.js';
 import { ConfigError } from './config-error.js';
 import {
   choice,
@@ -212,6 +212,8 @@ export const parseConfig = (
     }
   }
   if (lines.size === 0) throw new ConfigError('bad-config', file, 0, 'expected at least one key');
+  if (lines.has('election_timeout_end'))
+    fields.rpcTimeoutMs ??= rpcTimeoutMsFor(Number(fields.electionTimeoutMaxMs));
   const config = { ...base, ...fields } as ClusterConfig;
   checkTogether(config, file, lines);
   return config;

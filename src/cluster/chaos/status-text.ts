@@ -50,5 +50,8 @@ export const statusText = (status: ClusterStatus): string => {
       ? []
       : [`node ${node}: health ${health.state}, writes are refused: ${health.cause}`],
   );
-  return [headline, ...lines, ...troubles].join('\n');
+  const phases = members.flatMap(({ node, phase = 'serving' }) =>
+    phase === 'serving' ? [] : [`node ${node}: phase ${phase}`],
+  );
+  return [headline, ...lines, ...troubles, ...phases].join('\n');
 };

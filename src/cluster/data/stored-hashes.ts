@@ -19,6 +19,8 @@ export interface StoredHashes {
   readonly hashes: readonly HashCheckpoint[];
   /** Index at which the state differed in the last comparison with the peers. Null if it was equal, or never compared. */
   readonly differsAt: number | null;
+  /** Present if several peers agreed on another hash. The node then starts in the phase `differs`. */
+  readonly isOutvoted?: true;
 }
 
 export const NO_HASHES: StoredHashes = { hashes: [], differsAt: null };

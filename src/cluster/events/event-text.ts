@@ -49,6 +49,11 @@ const ROWS: { readonly [Code in EventCode]: Row<DetailOf<Code>> } = {
     ({ voters, outgoing, learners }) =>
       `voters ${voters.join(' ')}${listed('before', outgoing)}${listed('learners', learners)}`,
   ],
+  'data-damaged': [
+    'alarm',
+    ({ index }) =>
+      `its data in memory does not match its hash at entry ${index}: restart the node, and check the machine's memory`,
+  ],
   'state-differs': [
     'alarm',
     ({ index, nodes }) => `the applied state near index ${index} differs on node ${nodes.join(', ')}`,

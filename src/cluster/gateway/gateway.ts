@@ -4,8 +4,10 @@
  * @module
  */
 import type { Socket } from 'node:net';
+import { setTimeout as delay } from 'node:timers/promises';
 import { isLoopback } from '../../base/addresses/listen-addresses.js';
 import type { Engine } from '../../store/engine/engine.js';
+import { isErrorReply } from '../../store/kv/replies/reply.js';
 import type { NodeClients } from '../clients/node-clients.js';
 import type { GatewayCounters } from '../status/status.js';
 import { Batches } from './batching/batches.js';
@@ -36,6 +38,7 @@ import { Tracking } from './tracking/tracking.js';
 import { WaitingClients } from './waiting-clients.js';
 
 const TOO_MANY_CLIENTS = '-ERR max number of clients reached\r\n';
+const DRAIN_POLL_MS = 5;
 
 export class Gateway {
   /** The connected clients and the faults that affect them. */
@@ -50,6 +53,7 @@ export class Gateway {
   readonly #metrics = new GatewayMetrics();
   #nextClientId = 1;
   #isHeld = false;
+  #isClosed = false;
 
   /** @param admin control of the cluster for RAFT and CHAOS; if null, these commands reply with an error */
   constructor(options: GatewayOptions, engine: Engine, admin: GatewayAdmin | null = null) {
@@ -91,7 +95,11 @@ export class Gateway {
         look: (words, database) => engine.look?.(words, database) ?? null,
         place: () => engine.place?.() ?? null,
         catchUp: done =>
-          void runRead(this.#batches, COMMAND_TABLE, [['exists', '']], 'linearizable', 0).then(() => done()),
+          void runRead(this.#batches, COMMAND_TABLE, [['exists', '']], 'linearizable', 0).then(
+            ([reply = null]) => done(!isErrorReply(reply)),
+          ),
+        level: () => engine.level(),
+        requestTimeoutMs: options.requestTimeoutMs ?? 0,
       }),
       tracking: new Tracking({
         settings: this.#settings,
@@ -145,8 +153,23 @@ export class Gateway {
     for (const connection of [...this.#connections.values()]) connection.hold(isHeld);
   }
 
+  /**
+   * Takes no new connections or commands, and closes each connection after its last reply. Resolves when these replies are sent and each element
+   * without a client is put back, or when the gateway is closed.
+   */
+  async drain(): Promise<void> {
+    const { waiting } = this.#services;
+    this.#listener.stopAccepting();
+    for (const connection of this.#connections.values()) connection.drain();
+    waiting.drain();
+    const isBusy = (): boolean =>
+      waiting.underWay > 0 || [...this.#connections.values()].some(({ owesReply }) => owesReply);
+    while (!this.#isClosed && isBusy()) await delay(DRAIN_POLL_MS);
+  }
+
   /** Stops listening and closes every connection immediately. Commands in flight receive no reply. */
   async close(): Promise<void> {
+    this.#isClosed = true;
     this.#services.calls.flush();
     this.#services.pause.close();
     this.#services.idle.setTimeout(0);

@@ -13,10 +13,18 @@ export class KeyWatch implements ChangeObserver {
   /** False if the engine does not report key changes. */
   readonly isOffered: boolean;
   needsOnlyKeys = false;
+  /** Undefined while no part listens, so that a transaction holds no such events back. */
+  published: ChangeObserver['published'];
+  called: ChangeObserver['called'];
 
   constructor(engine: Engine) {
     this.#engine = engine;
     this.isOffered = engine.observe(null);
+  }
+
+  /** Whether the changes that the replica reports now may be older than its start. Clients must not get them as news. */
+  get isReplaying(): boolean {
+    return this.#engine.isReplaying?.() === true;
   }
 
   /** Starts or stops reporting changes to `observer`. Does nothing if there is nothing to change. */
@@ -25,7 +33,7 @@ export class KeyWatch implements ChangeObserver {
     if (isListening) this.#observers.add(observer);
     else this.#observers.delete(observer);
     const { size } = this.#observers;
-    if (size !== before) this.needsOnlyKeys = [...this.#observers].every(each => each.needsOnlyKeys === true);
+    if (size !== before) this.#gatherNeeds();
     if ((before === 0) !== (size === 0)) this.#engine.observe(size === 0 ? null : this);
   }
 
@@ -37,12 +45,9 @@ export class KeyWatch implements ChangeObserver {
     for (const observer of this.#observers) observer.keyEvent?.(key, event, database);
   }
 
-  published(channel: string, message: string, isShard: boolean): void {
-    for (const observer of this.#observers) observer.published?.(channel, message, isShard);
-  }
-
-  called(words: readonly string[], database: number): void {
-    for (const observer of this.#observers) observer.called?.(words, database);
+  overflowed(hadMessages: boolean): void {
+    if (this.isReplaying) return;
+    for (const observer of [...this.#observers]) observer.overflowed?.(hadMessages);
   }
 
   undone(): void {
@@ -51,5 +56,19 @@ export class KeyWatch implements ChangeObserver {
 
   allChanged(): void {
     for (const observer of this.#observers) observer.allChanged();
+  }
+
+  #gatherNeeds(): void {
+    const all = [...this.#observers];
+    this.needsOnlyKeys = all.every(each => each.needsOnlyKeys === true);
+    this.published = this.#toAll(all.flatMap(({ published }) => published ?? []));
+    this.called = this.#toAll(all.flatMap(({ called }) => called ?? []));
+  }
+
+  #toAll<Given extends unknown[]>(listeners: readonly ((...given: Given) => void)[]) {
+    if (listeners.length === 0) return undefined;
+    return (...given: Given): void => {
+      if (!this.isReplaying) for (const listener of listeners) listener(...given);
+    };
   }
 }

@@ -34,6 +34,8 @@ export class Listener {
   /** Raw sockets of all TLS connections, including those that have not finished the handshake. */
   readonly #encrypted = new Set<Socket>();
   #certificates: CertificateWatch | null = null;
+  /** One promise for each server that no longer listens. */
+  readonly #closed: Promise<void>[] = [];
 
   constructor(options: ListenerOptions) {
     this.#options = options;
@@ -64,12 +66,17 @@ export class Listener {
     return chosen;
   }
 
+  stopAccepting(): void {
+    for (const server of this.#servers.splice(0))
+      this.#closed.push(new Promise(resolve => server.close(() => resolve())));
+  }
+
   /** Stops listening. Resolves when all accepted connections are closed, which is up to the caller. */
   async close(): Promise<void> {
     this.#certificates?.close();
-    const closed = this.#servers.map(server => new Promise<void>(resolve => server.close(() => resolve())));
+    this.stopAccepting();
     for (const raw of this.#encrypted) raw.destroy();
-    await Promise.all(closed);
+    await Promise.all(this.#closed);
   }
 
   /** Returns the port, or the error if the gateway cannot listen. */

@@ -24,6 +24,7 @@ export const openGateway: OpenNodeGateway = async context => {
       nodes: addresses,
       redirect: followerWrites === 'redirect',
       cluster: clusterEnabled === 'yes',
+      requestTimeoutMs: spec.config.rpcTimeoutMs,
       leaseReads: reads === 'lease',
       users: spec.users,
       firstDatabase: spec.firstDatabase ?? 0,
@@ -53,6 +54,7 @@ export const openGateway: OpenNodeGateway = async context => {
     counters: () => gateway.counters(),
     clients: gateway.clients,
     hold: isHeld => gateway.hold(isHeld),
+    drain: () => gateway.drain(),
     close: () => gateway.close(),
   };
 };

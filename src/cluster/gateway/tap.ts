@@ -27,6 +27,9 @@ export class Tap {
   #lost = 0;
   readonly #replica: KeyWatch;
   readonly #scripts: ChangeObserver = {
+    needsOnlyKeys: true,
+    overflowed: () =>
+      void this.#watcher?.offer(simple(`${timestamp()} ... (the commands of a long script left out)`)),
     keyChanged: () => {},
     allChanged: () => {},
     called: (words, database) => this.#print(`${database} lua`, words),

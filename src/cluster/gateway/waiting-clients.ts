@@ -4,7 +4,7 @@
  * @module
  */
 import type { RecordPlace } from '../../store/engine/engine.js';
-import { type Place, WaitingRoom } from '../../store/engine/waiting/waiting-room.js';
+import { DISMISSED, type Place, WaitingRoom } from '../../store/engine/waiting/waiting-room.js';
 import type { SubmitResult, WaitingStore } from '../../store/engine/waiting/waiting-store.js';
 import { AppliedState } from '../../store/kv/applied-state.js';
 import type { Command, Waiting } from '../../store/kv/execution/command.js';
@@ -17,7 +17,7 @@ import type { ClientState } from './client-state.js';
 import type { KeyWatch } from './key-watch.js';
 import { detached } from './wire-text.js';
 
-const NO_REPLY = error('ERR this engine does not tell which keys change, so nobody can wait for one');
+const NO_KEY_CHANGES = error('ERR this engine does not tell which keys change, so nobody can wait for one');
 
 export interface WaitingParts {
   readonly batches: Batches;
@@ -27,8 +27,9 @@ export interface WaitingParts {
   readonly look: (words: readonly string[], database: number) => Reply;
   /** Returns the record that the replica is executing; null if there is none. */
   readonly place: () => RecordPlace | null;
-  /** Calls `done` after a linearizable read. */
-  readonly catchUp: (done: () => void) => void;
+  readonly catchUp: WaitingStore['catchUp'];
+  readonly level: () => number;
+  readonly requestTimeoutMs: number;
 }
 
 export class WaitingClients implements ChangeObserver {
@@ -59,19 +60,31 @@ export class WaitingClients implements ChangeObserver {
     return this.#sum(({ keyCount }) => keyCount);
   }
 
-  /** Runs a blocking command. The promise never resolves if the client disconnects first (see `ClientState.place`). */
+  /** Number of pops and returns of elements whose outcome is unknown yet. */
+  get underWay(): number {
+    return this.#sum(({ underWay }) => underWay);
+  }
+
+  drain(): void {
+    for (const room of this.#rooms.values()) room.drain();
+  }
+
+  /**
+   * Runs a blocking command. The promise never resolves if the client disconnects first (see `ClientState.place`). It resolves with undefined if
+   * the node drains and the client gets no reply.
+   */
   wait(
     state: ClientState,
     command: Command,
     waiting: Waiting,
     words: readonly string[],
-  ): Promise<Reply> | Reply {
+  ): Promise<Reply | undefined> | Reply {
     const args = words.map(detached);
     const wrong = waiting.type === 'stream' ? null : command.execute(this.#nowhere, args);
     if (isErrorReply(wrong)) return wrong;
     const timeoutMs = waiting.timeoutMs(args);
     if (isErrorReply(timeoutMs)) return timeoutMs;
-    if (!this.#watch.isOffered) return NO_REPLY;
+    if (!this.#watch.isOffered) return NO_KEY_CHANGES;
     return new Promise(resolve => {
       // This must happen before the first look at the keys. Otherwise a change in between would be missed.
       this.#watch.set(this, true);
@@ -80,7 +93,7 @@ export class WaitingClients implements ChangeObserver {
         reply => {
           state.place = null;
           this.#rest();
-          resolve(reply);
+          resolve(reply === DISMISSED ? undefined : reply);
         },
       );
       state.place = {
@@ -122,8 +135,11 @@ export class WaitingClients implements ChangeObserver {
   }
 }
 
-function storeOf({ batches, supply, look, place, catchUp }: WaitingParts, database: number): WaitingStore {
+function storeOf(parts: WaitingParts, database: number): WaitingStore {
+  const { batches, supply, look, place, catchUp, level, requestTimeoutMs } = parts;
   return {
+    level,
+    requestTimeoutMs,
     supply: key => supply(key, database),
     look: words => look(words, database),
     catchUp,

@@ -131,6 +131,7 @@ async function openCluster(
     setWatched: isWatched => runtime.setWatched(isWatched),
     async stop() {
       await leaveLeadership(runtime);
+      await runtime.drain();
       await runtime.stop();
       await group?.close();
     },

@@ -140,13 +140,20 @@ export async function openCluster(
   }
 }
 
-/** @throws ControlError `timeout`, with the errors of the nodes that crashed meanwhile */
-async function awaitFirstLeader(cluster: Cluster, timeoutMs: number): Promise<void> {
+/**
+ * Waits as long as the nodes replay their logs, and then for `timeoutMs`.
+ * @param replayed number of entries that the nodes had applied together when the wait began
+ * @throws ControlError `timeout`, with the errors of the nodes that crashed meanwhile
+ */
+async function awaitFirstLeader(cluster: Cluster, timeoutMs: number, replayed = 0): Promise<void> {
   try {
     await cluster.waitForLeader({ timeoutMs });
   } catch (error) {
     if (!(error instanceof ControlError) || error.code !== 'timeout') throw error;
     const { nodes } = await cluster.status();
+    const applied = nodes.reduce((sum, { raft }) => sum + (raft?.applied ?? 0), 0);
+    const hasCrashed = nodes.every(({ lastError }) => lastError !== null);
+    if (applied > replayed && !hasCrashed) return awaitFirstLeader(cluster, timeoutMs, applied);
     const crashes = nodes.flatMap(({ node, lastError }) =>
       lastError === null ? [] : [`node ${node} crashed: ${lastError}`],
     );

@@ -9,6 +9,7 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 import { levelOfSnapshot, PREAMBLE_BYTES } from '../../store/kv/snapshot/snapshot-format.js';
 import type { StateMachine } from '../../store/kv/state-machine.js';
 import type { ControlRequest, ControlResult } from '../../store/node/control.js';
+import { DIFFERS } from '../../store/node/phase.js';
 import { checksum } from '../../store/storage/checksum.js';
 import { DiskError } from '../../store/storage/disk/disk.js';
 import type { NodeStorage } from '../../store/storage/node-storage.js';
@@ -65,7 +66,7 @@ const ATTEMPTS_MAX = 5;
 /** Thrown if a backup request is rejected. */
 class BackupError extends Error {
   override readonly name = 'BackupError';
-  readonly code: 'too-many' | 'behind' | 'no-snapshot' | 'unknown-backup';
+  readonly code: 'too-many' | 'behind' | 'differs' | 'no-snapshot' | 'unknown-backup';
   constructor(code: BackupError['code'], message: string) {
     super(message);
     this.code = code;
@@ -84,6 +85,7 @@ export interface BackupParts {
   readonly machine: StateMachine;
   readonly clusterId: string;
   readonly voters: () => number;
+  readonly differs: () => boolean;
   /** Index that this node must have applied, because the leader has answered its reads at that index. */
   readonly readIndex: () => number;
   /** Current time of a monotonic clock, in milliseconds. */
@@ -101,6 +103,7 @@ export class Backups implements BackupSource {
   }
 
   async begin(isConnected: () => boolean): Promise<BackupOffer> {
+    this.#demandSoundData();
     if (this.#isFull) this.closeIdle(PRESSED_IDLE_LIMITS);
     if (this.#isFull) {
       throw new BackupError('too-many', `${OPEN_MAX} backups are being taken from this node already`);
@@ -119,6 +122,7 @@ export class Backups implements BackupSource {
     } catch (error) {
       if (!(error instanceof BackupError || error instanceof DiskError || error instanceof StorageError))
         throw error;
+      this.#demandSoundData();
       return await this.#offerFromMemory(isConnected);
     } finally {
       this.#beginning--;
@@ -130,6 +134,7 @@ export class Backups implements BackupSource {
     if (backup === undefined) {
       throw new BackupError('unknown-backup', `there is no backup ${id} here (any more)`);
     }
+    this.#demandSoundData();
     backup.usedAtMs = this.#parts.now();
     return backup.reader.read(offset, BACKUP_CHUNK_BYTES);
   }
@@ -148,6 +153,10 @@ export class Backups implements BackupSource {
     for (const [id, { usedAtMs, isConnected }] of this.#open) {
       if (this.#parts.now() - usedAtMs > (isConnected() ? connectedMs : disconnectedMs)) this.end(id);
     }
+  }
+
+  #demandSoundData(): void {
+    if (this.#parts.differs()) throw new BackupError('differs', DIFFERS);
   }
 
   get #isFull(): boolean {

@@ -27,12 +27,18 @@ export class HashKeeper {
     return this.#stored.differsAt !== null;
   }
 
+  get isOutvoted(): boolean {
+    return this.#stored.isOutvoted === true;
+  }
+
   /** Called after each turn. Writes only if there is news. */
   note(audited: HashCheckpoint | null, comparison: Comparison | undefined): void {
     const hasNewHash =
       audited !== null && (audited.index !== this.#last?.index || audited.hash !== this.#last.hash);
     const hasNewResult = comparison !== undefined && comparison.isDifferent !== this.isDifferent;
-    if (!hasNewHash && !hasNewResult) return;
+    const isOutvoted =
+      comparison === undefined || comparison.isTie === true ? this.isOutvoted : comparison.isDifferent;
+    if (!hasNewHash && !hasNewResult && isOutvoted === this.isOutvoted) return;
     let { hashes, differsAt } = this.#stored;
     if (hasNewResult) differsAt = comparison.isDifferent ? comparison.index : null;
     // The node agrees with its peers again, so its earlier hashes describe a state that is gone.
@@ -41,7 +47,7 @@ export class HashKeeper {
     if (hasNewHash)
       hashes = [...hashes.filter(({ index }) => index < audited.index), audited].slice(-KEPT_HASHES);
     this.#last = audited;
-    this.#stored = { hashes, differsAt };
+    this.#stored = { hashes, differsAt, ...(isOutvoted && { isOutvoted }) };
     this.#writing = this.#writing.then(() => this.#write());
   }
 

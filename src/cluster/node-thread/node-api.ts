@@ -26,6 +26,7 @@ export interface NodeApiParts {
   readonly clients: NodeClients;
   readonly control: (request: ControlRequest) => Promise<ControlResult>;
   readonly setAddresses: (addresses: readonly NodeAddress[]) => void;
+  readonly drain: () => Promise<void>;
   readonly stop: () => Promise<void>;
 }
 
@@ -33,7 +34,7 @@ export interface NodeApiParts {
 const RUNTIME_VARIABLES = ['conn_mat', 'messages:NODE', 'flights', 'calls', 'call:ID', 'times:INDEX'];
 
 export function nodeApi(parts: NodeApiParts): NodeApi {
-  const { driver, loop, clock, disk, kv, clients, control, setAddresses, stop } = parts;
+  const { driver, loop, clock, disk, kv, clients, control, setAddresses, drain, stop } = parts;
   const actions: Performers = {
     clock: fault => {
       clock.set(fault);
@@ -47,6 +48,7 @@ export function nodeApi(parts: NodeApiParts): NodeApi {
     kv: ({ args }) => kv.run(args),
   };
   return {
+    drain,
     stop,
     perform: action => performWith<ActionKind>(action, actions),
     paceChanged: () => loop.clockChanged(),

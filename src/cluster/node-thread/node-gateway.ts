@@ -19,6 +19,8 @@ export interface NodeGateway {
   readonly clients: NodeClients;
   /** While true, clients can connect, but the node neither reads their commands nor replies. */
   hold(isHeld: boolean): void;
+  /** Takes no new work. Resolves when each reply in flight is sent, and each element without a client is put back. */
+  drain(): Promise<void>;
   /** Closes the port and all connections immediately. */
   close(): Promise<void>;
 }

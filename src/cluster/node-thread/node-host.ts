@@ -9,6 +9,7 @@ import { deriveSeed, Random } from '../../base/random.js';
 import { EmbeddedEngines } from '../../store/engine/embedded.js';
 import type { LeaderHint } from '../../store/engine/engine.js';
 import { ExecutionProgress } from '../../store/kv/progress.js';
+import { error as errorReply } from '../../store/kv/replies/reply.js';
 import type { StateMachine } from '../../store/kv/state-machine.js';
 import { setHashKey } from '../../store/kv/store/key-hash.js';
 import type { ControlRequest, ControlResult } from '../../store/node/control.js';
@@ -16,6 +17,7 @@ import { NodeDriver } from '../../store/node/driver.js';
 import type { GatewayMessage, Host } from '../../store/node/host.js';
 import { loadMachine } from '../../store/node/load-machine.js';
 import { nodeIndex, nodeOf, raftIdOf } from '../../store/node/peer-id.js';
+import { DIFFERS, type NodePhase } from '../../store/node/phase.js';
 import type { Frame } from '../../store/node/wire/frame.js';
 import { NONE, type RaftId } from '../../store/raft/types/ids.js';
 import type { Role } from '../../store/raft/types/ready.js';
@@ -85,6 +87,7 @@ export class NodeHost {
   #takeGatewayMessage: (message: GatewayMessage) => void = () => {};
   /** Role and leader in the last report. A change is reported immediately, everything else at an interval. */
   #reportedRole: Role = 'follower';
+  #reportedPhase: NodePhase = 'loading';
   #reportedLeader: RaftId = NONE;
   #reportedDisk: DiskProblem | undefined;
   /** Leader and term that were last written to the node's shared flags. */
@@ -131,11 +134,17 @@ export class NodeHost {
     };
     const { tickMs, heartbeatTicks } = timing;
     this.#loop = new NodeLoop(flags, this.#clock.paced, tickMs, heartbeatTicks, hooks, time);
-    this.#driver = new NodeDriver(driverSettings(spec, timing, starts), {
-      host: this.#host(),
-      storage: this.#storage,
-      machine: this.#machine,
-    });
+    const mayWrite = (): boolean => !this.#hasEnded && !this.#disk.lacksFiles;
+    this.#hashes = new HashKeeper(spec.disk.kind === 'real' ? spec.disk.directory : null, mayWrite);
+    const startPhase = this.#hashes.isOutvoted ? 'differs' : 'loading';
+    this.#driver = new NodeDriver(
+      { ...driverSettings(spec, timing, starts), startPhase },
+      {
+        host: this.#host(),
+        storage: this.#storage,
+        machine: this.#machine,
+      },
+    );
     this.#driver.allowLevel(spec.allowedLevel);
     this.#cores = IdleCores.open(spec.config.idleCores, why =>
       place.emit({ kind: 'event', detail: { code: 'cores-sleep', message: why } }),
@@ -151,14 +160,13 @@ export class NodeHost {
     });
     const { dataLimitMb } = spec.config;
     this.#dataLimit = dataLimitOf(dataLimitMb, spec.memory, () => this.#machine.byteSize);
-    const mayWrite = (): boolean => !this.#hasEnded && !this.#disk.lacksFiles;
-    this.#hashes = new HashKeeper(spec.disk.kind === 'real' ? spec.disk.directory : null, mayWrite);
     this.#backups = new Backups({
       storage: this.#storage,
       control: request => this.#control(request),
       machine: this.#machine,
       clusterId: spec.clusterId,
       voters: () => this.#driver.configuration.voters.length,
+      differs: () => this.#driver.phase === 'differs',
       readIndex: () => this.#forwarded.index,
       now,
     });
@@ -213,6 +221,11 @@ export class NodeHost {
         clients: gateway.clients,
         control: request => this.#control(request),
         setAddresses: addresses => this.#setAddresses(addresses),
+        drain: () => {
+          this.#driver.drain();
+          this.#report();
+          return gateway.drain();
+        },
         stop: () => this.#stop(),
       }),
     );
@@ -320,13 +333,18 @@ export class NodeHost {
         place: () => this.#machine.place,
         unixMs: () => this.#driver.unixMs,
         supply: (key, database) => this.#machine.supplyOf(key, database),
-        look: (words, database) => this.#machine.readWords(words, this.#driver.unixMs, database),
+        look: (words, database) =>
+          this.#driver.phase === 'differs'
+            ? errorReply(`CLUSTERDOWN ${DIFFERS}`)
+            : this.#machine.readWords(words, this.#driver.unixMs, database),
+        isReplaying: () => this.#driver.isReplaying,
         scriptText: name => this.#machine.scriptText(name),
         keyspace: () => this.#machine.keyspace,
         tally: () => this.#machine.tally,
         leader: () => this.#leaderHint(),
         level: () => this.#driver.level,
         describe: () => ({
+          phase: this.#driver.phase,
           healthState: healthOf(this.#trouble).state,
           healthCause: healthOf(this.#trouble).cause,
           ...this.#driver.status(),
@@ -403,6 +421,7 @@ export class NodeHost {
       isStopped ||
       wasDifferent !== this.#hashes.isDifferent ||
       this.#diskTrouble !== this.#reportedDisk ||
+      this.#driver.phase !== this.#reportedPhase ||
       role !== this.#reportedRole ||
       leader !== this.#reportedLeader
     )
@@ -451,6 +470,7 @@ export class NodeHost {
     const news = this.#dataLimit.news();
     if (news !== null) this.#place.emit({ kind: 'event', detail: { code: 'data-limit', message: news } });
     const clients = gateway?.clientCount() ?? 0;
+    this.#reportedPhase = this.#driver.phase;
     this.#reportedRole = this.#driver.role;
     this.#reportedLeader = this.#driver.leader;
     const report = this.#reporter.report(clients);
@@ -470,7 +490,8 @@ export class NodeHost {
   }
 
   get #trouble(): HealthProblem | undefined {
-    if (this.#diskTrouble === undefined && this.#hashes.isDifferent) return 'state-differs';
+    const differs = this.#hashes.isDifferent || this.#driver.phase === 'differs';
+    if (this.#diskTrouble === undefined && differs) return 'state-differs';
     return this.#diskTrouble ?? (this.#dataLimit.isReached ? 'memory-full' : undefined);
   }
 
@@ -496,9 +517,11 @@ export class NodeHost {
     const driver = this.#driver;
     if (driver.isRunning && !driver.isWithinEntry)
       this.#hashes.note({ index: driver.appliedIndex, hash: driver.stateHash }, driver.comparison);
+    // A client that still waits loses its connection. Clients retry after that, but many give up after an error.
+    const closed = this.#gateway?.close();
     driver.stop();
     this.#letGo();
-    await this.#gateway?.close();
+    await closed;
     await this.#hashes.written();
     this.#backups.close();
     this.#storage.close();

@@ -111,6 +111,7 @@ export class NodeReporter {
     this.#takeSyncs();
     return {
       raft,
+      phase: this.#driver.phase,
       heapBytes: getHeapStatistics().used_heap_size,
       busy,
       mailboxDepth,

@@ -32,7 +32,7 @@ import { ClusterTrace } from './cluster-trace.js';
 import { ClusterView } from './cluster-view.js';
 import { type ClusterSignal, NodeLauncher } from './node-launcher.js';
 import type { OtherHosts, Placement } from './placement.js';
-import { timeLimitOf } from './request-time-limit.js';
+import { DRAIN_LIMIT_MS, timeLimitOf } from './request-time-limit.js';
 import type { Roster } from './roster.js';
 import { TimeControl } from './time-control.js';
 
@@ -196,6 +196,13 @@ export class ClusterRuntime {
     if (isBearable && failed.every(isFaulty)) return;
     await this.stop();
     throw starts.find(start => start.status === 'rejected')?.reason;
+  }
+
+  /** Lets the nodes of this process finish their clients' work before a planned stop. Without a leader, that work cannot end. */
+  async drain(): Promise<void> {
+    const limitMs = this.view.leader() === null ? DRAIN_LIMIT_MS / 10 : DRAIN_LIMIT_MS;
+    const up = this.supervisor.nodes.filter(node => this.supervisor.describe(node).state === 'up');
+    await Promise.allSettled(up.map(node => this.supervisor.running(node).rpc.call('drain', [], limitMs)));
   }
 
   async stop(): Promise<void> {

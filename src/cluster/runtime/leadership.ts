@@ -56,7 +56,7 @@ async function untilClose(runtime: ClusterRuntime, node: number): Promise<void> 
 function successorsIn(status: ClusterStatus): readonly number[] {
   const raft = leadingRaft(status);
   const isUp = (node: number): boolean =>
-    status.nodes.some(other => other.node === node && other.state === 'up');
+    status.nodes.some(other => other.node === node && other.state === 'up' && other.phase !== 'differs');
   return (raft?.progress ?? [])
     .filter(({ node, learner, active }) => node !== status.leader && !learner && active && isUp(node))
     .toSorted((one, other) => other.match - one.match)

@@ -6,5 +6,8 @@ const TIME_LIMIT_MS = 60_000;
 /** A snapshot has no timeout of its own, and takes minutes in a store of many GiB on a slow disk. */
 export const SNAPSHOT_TIME_LIMIT_MS = 1_800_000;
 
+/** Time that a node gets before a planned stop to finish the work of its clients. */
+export const DRAIN_LIMIT_MS = 3_000;
+
 export const timeLimitOf = ({ kind }: ControlRequest): number =>
   kind === 'snapshot' ? SNAPSHOT_TIME_LIMIT_MS : TIME_LIMIT_MS;

@@ -4,7 +4,7 @@
  * @module
  */
 
-/** Problems of a running node. With all but `state-differs` it rejects writes. */
+/** Problems of a running node. With `state-differs`, it rejects all commands if it is known to be the wrong node. With the others, it rejects writes. */
 export type HealthProblem = DiskProblem | 'memory-full' | 'state-differs';
 export type DiskProblem = 'disk-full' | 'data-missing';
 

@@ -1,12 +1,14 @@
 /**
- * Copies a backup from a running node to a file, and verifies its checksum.
+ * Copies a backup from a running node to a file, and verifies its checksum and the hash of its state.
  *
  * @module
  */
 import { type ClientConnection, plain } from '../../base/client/index.js';
 import { OperationFailed } from '../../base/console/cli-error.js';
 import type { BackupOffer } from '../../cluster/node-thread/backups.js';
+import { KvError } from '../../store/kv/kv-error.js';
 import { FIRST_LEVEL } from '../../store/kv/level.js';
+import { SnapshotCheck } from '../../store/kv/snapshot/snapshot-restorer.js';
 import { checksum } from '../../store/storage/checksum.js';
 import { BackupFileWriter } from './backup-file.js';
 
@@ -29,19 +31,22 @@ const store = async (connection: ClientConnection, offer: BackupOffer, file: str
   const writer = new BackupFileWriter(file, description);
   try {
     let sum = 0;
+    const check = new SnapshotCheck();
     for (let offset = 0; offset < bytes; ) {
       const chunk = Buffer.from(await textOf(connection, 'READ', id, String(offset)), 'latin1');
       if (chunk.length === 0) throw new OperationFailed(`the backup ended after ${offset} of ${bytes} bytes`);
       sum = checksum(chunk, sum);
+      check.push(chunk);
       writer.write(chunk);
       offset += chunk.length;
     }
     if (sum !== offer.checksum)
       throw new OperationFailed('the backup was damaged during the transfer: the checksums differ');
+    check.finish();
     writer.finish();
   } catch (error) {
     writer.abort();
-    throw error;
+    throw error instanceof KvError ? new OperationFailed(`no backup was written: ${error.message}`) : error;
   }
 };
 

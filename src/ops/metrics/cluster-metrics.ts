@@ -200,6 +200,13 @@ export function clusterMetrics(status: ClusterStatus, host?: string): Promise<st
     labelNames: ['node', 'state'],
   });
   for (const { node, health: own } of nodes) health.set({ node: String(node), state: own?.state ?? 'ok' }, 1);
+  const phases = new Gauge({
+    name: 'raftkv_node_phase',
+    help: '1 for the phase of a running node: loading, serving, draining or differs',
+    registers,
+    labelNames: ['node', 'phase'],
+  });
+  for (const { node, phase } of nodes) if (phase !== undefined) phases.set({ node: String(node), phase }, 1);
   const links = status.links.filter(({ from, to }) => from !== to && own.has(from));
   for (const { name, help, read } of LINK_METRICS) {
     const record = intoCounter({ name, help, registers, labelNames: ['from', 'to'] });

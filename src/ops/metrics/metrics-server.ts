@@ -143,13 +143,16 @@ function healthOf({ leader, term, quorum, nodes, program }: ClusterStatus, host:
   const sick = nodes.filter(({ state, health }) => state !== 'removed' && (health?.state ?? 'ok') !== 'ok');
   const isOwn = (node: { readonly host: string }): boolean => host === undefined || node.host === host;
   const hasOwnDiskTrouble = sick.some(node => isOwn(node) && isDiskProblem(node.health?.state));
+  const ownUp = nodes.filter(node => node.state === 'up' && isOwn(node));
+  const takesNoClients =
+    ownUp.length > 0 && ownUp.every(({ phase }) => phase === 'differs' || phase === 'draining');
   const isReadOnly = writable.length < quorum || (hasOwnDiskTrouble && !writable.some(isOwn));
   const isDegraded = sick.some(({ state }) => state === 'up');
   const serving = isReadOnly ? 'read-only' : isDegraded ? 'degraded' : 'ok';
   const status = isServing ? serving : needsLeader ? 'no-leader' : 'no-quorum';
   const problems = sick.map(({ node, health }) => ({ node, ...health }));
   return {
-    isHealthy: isServing && !isReadOnly,
+    isHealthy: isServing && !isReadOnly && !takesNoClients,
     facts: { status, leader, term, quorum, nodesUp: up, problems },
   };
 }

@@ -23,6 +23,7 @@ export class SimulatedWaitingStore implements WaitingStore {
   readonly #node: LifeOfNode;
   readonly #queue: EventQueue;
   #isOver = false;
+  readonly requestTimeoutMs = 0;
 
   constructor(node: LifeOfNode, queue: EventQueue) {
     this.#node = node;
@@ -59,11 +60,15 @@ export class SimulatedWaitingStore implements WaitingStore {
     );
   }
 
-  catchUp(done: () => void): void {
+  level(): number {
+    return this.#node.driver.level;
+  }
+
+  catchUp(done: (isCaughtUp: boolean) => void): void {
     this.#node.request(
       id => this.#node.driver.read(id, [['EXISTS', 'x']], 'linearizable'),
-      () => {
-        if (!this.#isOver) done();
+      ({ kind }) => {
+        if (!this.#isOver) done(kind === 'reply');
       },
     );
   }

@@ -27,6 +27,7 @@ export interface EmbeddedNode {
   /** Sets the observer of the node. There is only one; a new one replaces it. */
   observe(observer: ChangeObserver | null): void;
   place(): RecordPlace | null;
+  isReplaying?(): boolean;
   unixMs(): number;
   supply(key: string, database: number): Supply | null;
   look(words: CommandArguments, database: number): Reply;
@@ -83,6 +84,7 @@ export class EmbeddedEngines {
         return true;
       },
       place: () => this.#node.place(),
+      isReplaying: () => this.#node.isReplaying?.() === true,
       unixMs: () => this.#node.unixMs(),
       supply: (key, database) => this.#node.supply(key, database),
       look: (words, database) => this.#node.look(words, database),

@@ -52,6 +52,8 @@ export interface Engine {
   observe(observer: ChangeObserver | null): boolean;
   /** Returns the record that this replica is executing, for use by an observer. Absent or null if there is none or the engine does not know it. */
   readonly place?: () => RecordPlace | null;
+  /** Whether the changes that this replica reports now may be older than its start. Absent if they never are. */
+  readonly isReplaying?: () => boolean;
   /** Level that the store has reached. The gateway rejects commands of higher levels (`kv/level.ts`). */
   level(): number;
   /** Unix time in ms that this store uses to expire keys. */

@@ -14,6 +14,7 @@ const REFUSAL_WORDS: Readonly<Record<RefusalCode, string>> = {
   'no-quorum': 'CLUSTERDOWN',
   'not-leader': 'CLUSTERDOWN',
   stopping: 'CLUSTERDOWN',
+  differs: 'CLUSTERDOWN',
   'read-only': 'READONLY',
   overloaded: 'OOM',
   'too-large': 'ERR',

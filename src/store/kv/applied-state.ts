@@ -4,6 +4,7 @@
  * @module
  */
 
+import { Backlog } from './backlog.js';
 import { BatchParts } from './batch/batch-parts.js';
 import { commandNamed } from './commands/all-commands.js';
 import { Duplicates } from './duplicates.js';
@@ -12,7 +13,7 @@ import { CommandContext } from './execution/context.js';
 import { NEWEST_LEVEL } from './level.js';
 import { Lookahead } from './lookahead.js';
 import { Sessions } from './sessions.js';
-import { Databases } from './store/databases.js';
+import { Databases, type KeysHash } from './store/databases.js';
 import { formatHash, mix, mixNumber } from './values/content-hash.js';
 
 export class AppliedState {
@@ -22,6 +23,8 @@ export class AppliedState {
   readonly context: Context;
   readonly lookahead = new Lookahead();
   readonly parts = new BatchParts();
+  /** Not part of the hash, because it says how the data came about. A difference would show in the data. */
+  readonly backlog = new Backlog();
   /** Level that the cluster has certainly reached. */
   level = NEWEST_LEVEL;
   /** Index and term of the last entry applied. */
@@ -34,7 +37,7 @@ export class AppliedState {
   }
 
   /** Hash of the state, as 16 hexadecimal digits. Replicas that applied the same entries have the same hash. */
-  hash(): string {
+  hash({ high, low, firstSize }: KeysHash = this.databases.hash()): string {
     const { shared } = this.databases;
     const rest = mix(this.duplicates.hash(), this.sessions.hash);
     const counts = mixNumber(mixNumber(rest, shared.changeCount), shared.nowMs);
@@ -42,7 +45,6 @@ export class AppliedState {
     // Without scripts, the hash must equal the hash of versions that did not support scripts.
     const { scripts } = this.context;
     const all = scripts.isEmpty ? times : mix(times, scripts.hash());
-    const { high, low } = this.databases.hash();
-    return formatHash(high ^ all, low ^ mix(all, this.databases.at(0).size));
+    return formatHash(high ^ all, low ^ mix(all, firstSize));
   }
 }

@@ -18,7 +18,7 @@ export const NEWEST_LEVEL = 7;
 export const BOUNDED_LEVEL = 5;
 /** Level from which a record that a limit stops is undone, and a full entry defers its remaining records. */
 export const ATOMIC_LEVEL = 6;
-/** Level from which scripts and streams use Unix time instead of log time. */
+/** Level from which scripts and streams use Unix time instead of log time, and a batch that waited behind long work is postponed. */
 export const UNIX_TIME_LEVEL = 7;
 
 /** First opcodes of the later levels. Lower opcodes, and the oldest `RAFT.…` commands, belong to the first level. */
@@ -27,6 +27,7 @@ const FIRST_OPCODE_OF_THIRD_LEVEL = 600;
 const FIRST_OPCODE_OF_FOURTH_LEVEL = 700;
 /** The fifth level added no command. */
 const FIRST_OPCODE_OF_SIXTH_LEVEL = 800;
+const FIRST_OPCODE_OF_SEVENTH_LEVEL = 900;
 const OLDEST_RAFT_OPCODES: ReadonlySet<number> = new Set([1000, 1001]);
 
 /** Returns the level from which a command may be in the log. */
@@ -34,7 +35,8 @@ export function levelOfOpcode(opcode: number): number {
   if (opcode < FIRST_OPCODE_OF_SECOND_LEVEL || OLDEST_RAFT_OPCODES.has(opcode)) return FIRST_LEVEL;
   if (opcode < FIRST_OPCODE_OF_THIRD_LEVEL) return 2;
   if (opcode < FIRST_OPCODE_OF_FOURTH_LEVEL) return 3;
-  return opcode < FIRST_OPCODE_OF_SIXTH_LEVEL ? 4 : 6;
+  if (opcode < FIRST_OPCODE_OF_SIXTH_LEVEL) return 4;
+  return opcode < FIRST_OPCODE_OF_SEVENTH_LEVEL ? 6 : 7;
 }
 
 /** Returns null if the store has reached the level that the command needs, otherwise the error reply. */

@@ -6,6 +6,9 @@
  * `SESSION_IDLE_MS` of log time is dropped. The least recently used session is dropped when there are more than `MAX_SESSIONS` or their results take
  * more than `MAX_RESULT_BYTES`.
  *
+ * A node opens a *held* session for the pops of its blocked clients. Their results are elements that exist nowhere else, so no limit on bytes
+ * drops them. The node releases them when it has seen them, and they count as data until then.
+ *
  * @module
  */
 import { isArrayReply, type Reply, replySize } from './replies/reply.js';
@@ -60,6 +63,10 @@ export const MAX_SESSIONS = 16_384;
 export const MAX_RESULTS_PER_SESSION = 128;
 export const MAX_RESULT_BYTES_PER_SESSION = 1024 * 1024;
 const MAX_RESULT_BYTES = 64 * 1024 * 1024;
+/** The ids of held sessions begin here. */
+const FIRST_HELD_ID = 2 ** 48;
+
+const isHeld = ({ id }: Session): boolean => id >= FIRST_HELD_ID;
 
 export interface SessionResult {
   readonly sequence: number;
@@ -97,6 +104,8 @@ export class Sessions {
   #nextId = 1;
   #useCount = 0;
   #bytes = 0;
+  /** The part of `#bytes` in held sessions. */
+  #heldBytes = 0;
   #hash = 0;
   #capture: SessionCapture | null = null;
 
@@ -121,9 +130,9 @@ export class Sessions {
   }
 
   /** Opens a session and returns its id. */
-  open(nowMs: number): number {
+  open(nowMs: number, holdsResults = false): number {
     if (this.#byId.size >= MAX_SESSIONS) this.#dropLeastRecent();
-    const id = this.#nextId++;
+    const id = this.#nextId++ + (holdsResults ? FIRST_HELD_ID : 0);
     const session = {
       id,
       usedAtMs: nowMs,
@@ -181,12 +190,21 @@ export class Sessions {
     session.bytes += result.bytes;
     while (
       session.results.length > MAX_RESULTS_PER_SESSION ||
-      (session.bytes > MAX_RESULT_BYTES_PER_SESSION && session.results.length > 1)
+      (!isHeld(session) && session.bytes > MAX_RESULT_BYTES_PER_SESSION && session.results.length > 1)
     ) {
       forgetOldest(session);
     }
     this.#account(session, 1);
-    while (this.#bytes > MAX_RESULT_BYTES && this.#byId.size > 1) this.#dropLeastRecent();
+    while (this.#bytes - this.#heldBytes > MAX_RESULT_BYTES && this.#byId.size > 1) this.#dropLeastRecent();
+  }
+
+  /** Drops the results of a session up to `sequence`. */
+  release(id: number, sequence: number): void {
+    const session = this.#byId.get(id);
+    if (session === undefined) return;
+    this.#beforeChange(session);
+    while ((session.results[0]?.sequence ?? Number.POSITIVE_INFINITY) <= sequence) forgetOldest(session);
+    this.#account(session, 1);
   }
 
   /** Drops sessions that were idle for too long, at most `limit`. */
@@ -223,6 +241,7 @@ export class Sessions {
   load(sessions: readonly Session[], nextId: number, useCount: number): void {
     this.#byId.clear();
     this.#bytes = 0;
+    this.#heldBytes = 0;
     this.#hash = 0;
     for (const session of sessions.toSorted((a, b) => a.usedOrdinal - b.usedOrdinal)) {
       this.#byId.set(session.id, session);
@@ -232,11 +251,14 @@ export class Sessions {
     this.#useCount = useCount;
   }
 
+  /** Drops a held session only if there is no other. */
   #dropLeastRecent(): void {
+    let oldest: Session | undefined;
     for (const session of this.#byId.values()) {
-      this.#drop(session);
-      return;
+      if (oldest === undefined || !isHeld(session)) oldest = session;
+      if (!isHeld(session)) break;
     }
+    if (oldest !== undefined) this.#drop(oldest);
   }
 
   #drop(session: Session): void {
@@ -255,6 +277,7 @@ export class Sessions {
 
   #account(session: Session, sign: 1 | -1): void {
     this.#bytes += sign * session.bytes;
+    if (isHeld(session)) this.#heldBytes += sign * session.bytes;
     this.#hash = (this.#hash + sign * hashSession(session)) | 0;
   }
 }

@@ -9,6 +9,7 @@ import { assert } from './assert.js';
 import {
   BATCH_HEADER_BYTES,
   type BatchHeader,
+  isPostponable,
   levelOf,
   readDataLimit,
   readHeader,
@@ -24,7 +25,7 @@ import { DEFERRED } from './execution/entry-budget.js';
 import { ReadPipeline } from './execution/read-pipeline.js';
 import { finish, isSteps } from './execution/steps.js';
 import { KvError } from './kv-error.js';
-import { ATOMIC_LEVEL, BOUNDED_LEVEL, NEWEST_LEVEL } from './level.js';
+import { ATOMIC_LEVEL, BOUNDED_LEVEL, NEWEST_LEVEL, UNIX_TIME_LEVEL } from './level.js';
 import { DEFAULT_LIMITS, DEFAULT_SCRIPT_LIMITS } from './limits.js';
 import { LOOKAHEAD } from './lookahead.js';
 import { ExecutionProgress } from './progress.js';
@@ -47,15 +48,24 @@ const MAX_EXPIRED_PER_ENTRY = 1000;
  * - `duplicate`: the batch was executed before, or is too old to tell. Nothing was executed and there are no replies.
  * - `empty`: the entry carries no batch.
  * - `malformed`: the bytes are not a valid batch. Nothing was executed.
+ * - `postponed`: the batch has waited behind long work (`backlog.ts`). Nothing was executed, and a later copy is no duplicate.
  * - `paused`: a part of the batch is still to be executed. `resume` continues it.
  */
-export type BatchOutcome = 'applied' | 'duplicate' | 'empty' | 'malformed' | 'paused';
+export type BatchOutcome = 'applied' | 'duplicate' | 'empty' | 'malformed' | 'postponed' | 'paused';
 
 export interface AppliedBatch {
   readonly outcome: BatchOutcome;
   /** Header of the batch; null unless the outcome is `applied` or `duplicate`. */
   readonly header: BatchHeader | null;
   readonly replies: readonly Reply[];
+  /** The records that have taken a lock. Absent if there are none. */
+  readonly locks?: readonly TakenLock[];
+}
+
+/** A record has set a missing key with a deadline, as `SET NX PX` does. */
+export interface TakenLock {
+  readonly record: number;
+  readonly ttlMs: number;
 }
 
 /** Type and size of the value at a key, for clients that block until the key has elements. */
@@ -90,6 +100,7 @@ interface OpenEntry {
   readonly view: DataView;
   readonly reader: ByteReader;
   readonly replies: Reply[];
+  readonly locks: TakenLock[];
   /** Remaining steps of the current record; null between two records. */
   steps: PausingReply | null;
 }
@@ -101,6 +112,7 @@ const STEPS_OF_A_RECORD = 200;
 
 const EMPTY: AppliedBatch = { outcome: 'empty', header: null, replies: EMPTY_ARRAY };
 const MALFORMED: AppliedBatch = { outcome: 'malformed', header: null, replies: EMPTY_ARRAY };
+const POSTPONED: AppliedBatch = { outcome: 'postponed', header: null, replies: EMPTY_ARRAY };
 
 export class StateMachine {
   #state: AppliedState;
@@ -116,6 +128,8 @@ export class StateMachine {
   #pipeline: ReadPipeline | null = null;
 
   progress = new ExecutionProgress();
+  /** Time of all entries that this machine has executed, in steps of Lua. */
+  executedSteps = 0;
 
   /** @param state initial state; nothing else may change it */
   constructor(state = new AppliedState()) {
@@ -297,12 +311,13 @@ export class StateMachine {
     const view = viewOf(data);
     if (!isWellFormed(data, view)) return MALFORMED;
     const header = this.#readHead(data, view);
+    if (isPostponable(data) && this.#state.backlog.postpones(header.timeMs)) return POSTPONED;
     const { origin, epoch, sequence } = header;
     if (sequence > 0 && this.#state.duplicates.admit(origin, epoch, sequence, index) === 'duplicate') {
       return { outcome: 'duplicate', header, replies: EMPTY_ARRAY };
     }
     const reader = new ByteReader(data, BATCH_HEADER_BYTES, view);
-    this.#open = { header, data, view, reader, replies: [], steps: null };
+    this.#open = { header, data, view, reader, replies: [], locks: [], steps: null };
     this.#seed = mixNumber(1, index);
     const { budget, scripts } = this.#state.context;
     budget.begin(header.level < BOUNDED_LEVEL ? null : readDataLimit(data));
@@ -315,7 +330,8 @@ export class StateMachine {
     const open = this.#open;
     if (open === null) throw new KvError('batch-misuse', 'no entry is open');
     const { context, databases } = this.#state;
-    const { header, replies } = open;
+    const { header, replies, locks } = open;
+    const wasUnfinished = replies.length < header.count;
     databases.shared.tally.isReading = false;
     context.clockMs = this.#state.databases.shared.nowMs;
     context.level = header.level;
@@ -335,7 +351,17 @@ export class StateMachine {
     if (replies.length < header.count) return { outcome: 'paused', header, replies: EMPTY_ARRAY };
     assert(databases.shared.undo === null && !this.isHalfDone, 'an entry ends between two records');
     this.#open = null;
-    return { outcome: 'applied', header, replies };
+    if (wasUnfinished) this.#countWork(header);
+    return locks.length === 0
+      ? { outcome: 'applied', header, replies }
+      : { outcome: 'applied', header, replies, locks };
+  }
+
+  #countWork({ level }: BatchHeader): void {
+    const { context, backlog, databases } = this.#state;
+    const { totalSteps } = context.budget.meter;
+    this.executedSteps += totalSteps;
+    if (level >= UNIX_TIME_LEVEL) backlog.add(totalSteps, databases.shared.nowMs);
   }
 
   /**
@@ -475,7 +501,7 @@ export class StateMachine {
           open.steps = begun;
           // Run the first step at once: `Records` saves and restores the command's context only around pauses after the first step.
           this.#goOn(open, begun);
-        } else replies.push(begun);
+        } else this.#endRecord(open, begun);
       }
       if (replies.length < count) tidy();
     }
@@ -488,7 +514,16 @@ export class StateMachine {
     this.#state.context.stepsSincePause += STEPS_OF_A_SLICE;
     this.#state.context.keepAlive();
     if (done !== true) return;
-    open.replies.push(value);
+    this.#endRecord(open, value);
     open.steps = null;
+  }
+
+  #endRecord({ replies, locks }: OpenEntry, reply: Reply): void {
+    const { context } = this.#state;
+    if (context.lockMs > 0) {
+      locks.push({ record: replies.length, ttlMs: context.lockMs });
+      context.lockMs = 0;
+    }
+    replies.push(reply);
   }
 }

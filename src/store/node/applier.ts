@@ -13,6 +13,7 @@ import { EMPTY_DATA, type Entry } from '../raft/types/entry.js';
 import type { RaftId } from '../raft/types/ids.js';
 import type { StorageApply, StorageApplyReply } from '../raft/types/message.js';
 import type { ConfState } from '../raft/types/snapshot.js';
+import { withoutLateLocks } from './late-locks.js';
 import { NodeError } from './node-error.js';
 import type { Proposals } from './requests/proposals.js';
 import type { Tracer } from './trace/tracer.js';
@@ -67,6 +68,9 @@ class ApplyQueue {
 /** Time of one turn in steps of Lua, about 10 ms. Then the node handles its messages, such as heartbeats, before it continues the entry. */
 const PAUSE_STEPS = 1_000_000;
 
+/** Steps that count as one command in the budget of a turn, so that a turn ends after a long script. */
+const STEPS_OF_A_COMMAND = 1000;
+
 /** Leaves out the arguments, because the message goes to the log and to the status, which more people read than the data. */
 function commandNamesOf(data: Uint8Array): string {
   const batch = describeBatch(data);
@@ -84,6 +88,8 @@ export interface ApplierParts {
   readonly epoch: number;
   readonly membershipChanged: (configuration: ConfState, index: number) => void;
   readonly applied: (index: number) => void;
+  readonly postponed: (entry: Entry) => void;
+  readonly logTimeMs: () => number;
 }
 
 export class Applier {
@@ -94,6 +100,10 @@ export class Applier {
   #membershipIndex = 0;
   /** Payload applied since the last snapshot, in bytes. */
   #bytes = 0;
+  /** Work since the last snapshot, in steps of Lua. */
+  stepsSinceSnapshot = 0;
+  /** Log time at which this node began the last entry while its own clients waited. */
+  #begunAtMs = 0;
   writes = 0;
 
   constructor(parts: ApplierParts, configuration: ConfState) {
@@ -129,13 +139,14 @@ export class Applier {
 
   snapshotTaken(): void {
     this.#bytes = 0;
+    this.stepsSinceSnapshot = 0;
   }
 
   /** Called when a snapshot with a later index has replaced the state machine's state. */
   installed(configuration: ConfState, index: number): void {
     this.#configuration = configuration;
     this.#membershipIndex = index;
-    this.#bytes = 0;
+    this.snapshotTaken();
   }
 
   #execute(entry: Entry): AppliedBatch {
@@ -143,6 +154,7 @@ export class Applier {
     const { index, term, type, data } = entry;
     try {
       if (machine.lastApplied === index) return machine.resume(PAUSE_STEPS);
+      if (this.#parts.proposals.count > 0) this.#begunAtMs = this.#parts.logTimeMs();
       return machine.apply(index, term, type === 'normal' ? data : EMPTY_DATA, PAUSE_STEPS);
     } catch (cause) {
       if (cause instanceof KvError) throw cause;
@@ -159,10 +171,14 @@ export class Applier {
   readonly #apply = (entry: Entry): number => {
     const { raft, proposals, tracer, self, epoch } = this.#parts;
     const isChange = entry.type !== 'normal';
+    const { executedSteps } = this.#parts.machine;
     const batch = this.#execute(entry);
     assert(this.#parts.machine.lastApplied === entry.index, 'the state machine has begun the entry');
     if (batch.outcome === 'paused') return UNFINISHED;
+    const steps = this.#parts.machine.executedSteps - executedSteps;
+    this.stepsSinceSnapshot += steps;
     this.#bytes += entry.data.length;
+    if (batch.outcome === 'postponed') this.#parts.postponed(entry);
     tracer.apply(entry, batch);
     if (isChange) {
       this.#configuration = raft.applyConfChange(decodeConfChange(entry), entry.index);
@@ -173,12 +189,13 @@ export class Applier {
     if (header !== null && header.sequence > 0) {
       this.writes += header.count;
       if (header.origin === self && header.epoch === epoch) {
-        const replies = batch.outcome === 'applied' ? batch.replies : null;
+        const replies =
+          batch.outcome === 'applied' ? withoutLateLocks(batch, this.#begunAtMs - header.timeMs) : null;
         assert(replies === null || replies.length === header.count, 'each record has one reply');
         proposals.applied(header.sequence, replies, entry.index, entry.term);
       }
     }
     this.#parts.applied(entry.index);
-    return 1 + (header?.count ?? 0);
+    return 1 + Math.max(header?.count ?? 0, Math.floor(steps / STEPS_OF_A_COMMAND));
   };
 }

@@ -17,6 +17,7 @@ import type { Host } from './host.js';
 import { membersOf } from './membership.js';
 import type { Outbox } from './outbox.js';
 import { type NodeIndex, nodeOf } from './peer-id.js';
+import type { Phases } from './phase.js';
 import type { Tracer } from './trace/tracer.js';
 import type { StateHash } from './wire/messages.js';
 
@@ -30,6 +31,8 @@ const IDLE_AUDITS = 6;
 export interface Comparison {
   readonly index: number;
   readonly isDifferent: boolean;
+  /** Present if no hash was more frequent than all others. All members then count as different. */
+  readonly isTie?: true;
 }
 
 /**
@@ -80,7 +83,10 @@ export class StateHashes<Member extends number> {
       if (last !== undefined && last.index > index) continue;
       const isDifferent = hash !== usual;
       if (isDifferent && last?.isDifferent !== true) news.push(member);
-      this.#results.set(member, { index, isDifferent });
+      this.#results.set(
+        member,
+        usual === null ? { index, isDifferent, isTie: true } : { index, isDifferent },
+      );
     }
     return news;
   }
@@ -95,6 +101,7 @@ export function usualHash(hashes: Iterable<string>): string | null {
 }
 
 export interface CheckpointParts {
+  readonly phases: Phases;
   readonly raft: Raft;
   readonly machine: StateMachine;
   readonly outbox: Outbox;
@@ -134,6 +141,12 @@ export class Checkpoints {
   /** Returns undefined if this node's state was not compared since its start. */
   get comparison(): Comparison | undefined {
     return this.#hashes.resultOf(this.#parts.options.node);
+  }
+
+  /** Whether several other members agreed on another hash than `member` at its last comparison. */
+  isOutvoted(member: RaftId): boolean {
+    const result = this.#hashes.resultOf(nodeOf(member));
+    return result?.isDifferent === true && result.isTie !== true;
   }
 
   /** Called when this node has applied the entry at `index`. */
@@ -195,7 +208,10 @@ export class Checkpoints {
 
   #compare(index: number, member: RaftId, hash: string): void {
     const { raft, host } = this.#parts;
+    const before = this.comparison;
     const nodes = this.#hashes.add(index, nodeOf(member), hash, membersOf(raft.configuration).size);
+    const { comparison } = this;
+    if (comparison !== undefined && comparison !== before) this.#parts.phases.compared(comparison);
     if (nodes.length > 0 && raft.role === 'leader') host.event({ code: 'state-differs', index, nodes });
   }
 }

@@ -7,6 +7,7 @@
 import type { StateMachine } from '../kv/state-machine.js';
 import type { Raft } from '../raft/raft.js';
 import type { RaftId } from '../raft/types/ids.js';
+import type { Checkpoints } from './checkpoints.js';
 import { type ControlDone, type ControlRequest, controlFailed } from './control.js';
 import type { ResolvedOptions } from './driver-options.js';
 import type { Membership } from './membership.js';
@@ -31,6 +32,7 @@ interface Parts {
   readonly snapshots: Snapshots;
   readonly membership: Membership;
   readonly transfer: Transfer;
+  readonly checkpoints: Checkpoints;
 }
 
 export class ControlQueue {
@@ -93,6 +95,8 @@ export class ControlQueue {
     const target = raft.configuration.voters.find(id => nodeOf(id) === to);
     if (target === undefined) {
       done(controlFailed('bad-node', `node ${to} is no voter`));
+    } else if (this.#parts.checkpoints.isOutvoted(target)) {
+      done(controlFailed('refused', `the data of node ${to} differs from that of its peers`));
     } else if (target === raft.id) {
       done({ ok: true, index: machine.lastApplied });
     } else {

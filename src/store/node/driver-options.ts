@@ -6,6 +6,7 @@
 import type { RaftId } from '../raft/types/ids.js';
 import { NodeError } from './node-error.js';
 import type { NodeIndex } from './peer-id.js';
+import type { NodePhase } from './phase.js';
 
 export interface DriverOptions {
   readonly node: NodeIndex;
@@ -30,6 +31,8 @@ export interface DriverOptions {
    * (`lazyCommitNotice` of the core). Default true.
    */
   readonly lazyCommitNotice?: boolean;
+  /** Default `serving`, for a node without subscribers. `differs` if the node was in that phase before its start. */
+  readonly startPhase?: NodePhase;
 }
 
 /** Limits on memory are in bytes or counts. All times are in ticks, so that a driver measures time only by `tick` calls. */
@@ -151,6 +154,7 @@ export function resolveOptions(options: DriverOptions): ResolvedOptions {
     leaseReads: false,
     mixedConfigs: false,
     lazyCommitNotice: true,
+    startPhase: 'serving',
     electionTicksMax: 2 * electionTicks - 1,
     ...options,
     limits: {

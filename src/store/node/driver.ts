@@ -30,6 +30,7 @@ import { Leadership } from './leadership.js';
 import { NodeError } from './node-error.js';
 import { assembleParts, type DriverParts, type NodeParts } from './node-parts.js';
 import type { NodeIndex } from './peer-id.js';
+import { DIFFERS, type NodePhase } from './phase.js';
 import {
   type BatchId,
   type CommandArguments,
@@ -182,6 +183,20 @@ export class NodeDriver {
     return this.#lifecycle === 'running';
   }
 
+  get phase(): NodePhase {
+    return this.#parts.phases.current;
+  }
+
+  /** Whether the entries that this node applies now may be older than its start. */
+  get isReplaying(): boolean {
+    return !this.#parts.phases.isLoaded;
+  }
+
+  /** Reports that the node's clients get no new work any more. The driver goes on, so that their work in flight can end. */
+  drain(): void {
+    this.#parts.phases.isDraining = true;
+  }
+
   /** `NONE` if the leader is unknown. */
   get leader(): RaftId {
     return this.#parts.raft.leader;
@@ -331,7 +346,8 @@ export class NodeDriver {
 
   #refusalOf(id: BatchId, bytes: number): Outcome | null {
     if (this.#lifecycle !== 'running') return refused(id, 'stopping', 'the node has stopped');
-    const { options, proposals, reads } = this.#parts;
+    const { options, proposals, reads, phases } = this.#parts;
+    if (phases.differs) return refused(id, 'differs', DIFFERS);
     const { clientBatches, clientBytes } = options.limits;
     const batches = proposals.count + reads.waiting;
     if (batches < clientBatches && proposals.bytes + bytes <= clientBytes) return null;

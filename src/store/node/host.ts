@@ -25,6 +25,8 @@ export type DriverEvent =
       readonly learners: readonly number[];
     }
   | { readonly code: 'state-differs'; readonly index: number; readonly nodes: readonly number[] }
+  /** The data in memory does not match its hash. */
+  | { readonly code: 'data-damaged'; readonly index: number }
   | { readonly code: 'snapshot-made' | 'snapshot-installed'; readonly index: number }
   | { readonly code: 'snapshot-sent'; readonly index: number; readonly to: number }
   | {

@@ -21,6 +21,7 @@ import type { Host } from './host.js';
 import { Mailbox } from './mailbox.js';
 import { Membership } from './membership.js';
 import { Outbox } from './outbox.js';
+import { Phases } from './phase.js';
 import { Placer } from './placer.js';
 import { ReadService } from './read-service.js';
 import type { Outcome } from './requests/outcome.js';
@@ -41,6 +42,7 @@ export interface NodeParts extends DriverParts {
   /** Number of ticks since the start. */
   readonly clock: { tick: number };
   readonly raft: Raft;
+  readonly phases: Phases;
   readonly mailbox: Mailbox;
   readonly outbox: Outbox;
   readonly tracer: Tracer;
@@ -70,7 +72,8 @@ export function assembleParts(
   const raft = createRaft(options, given, watch);
   const outbox = new Outbox(node, host);
   const tracer = createTracer(given);
-  const checkpoints = new Checkpoints({ raft, machine, outbox, host, tracer, options });
+  const phases = new Phases({ raft, host, options });
+  const checkpoints = new Checkpoints({ phases, raft, machine, outbox, host, tracer, options });
   const { confState } = storage.initialState();
   const membership = new Membership(raft, host, confState);
   const proposals = new Proposals(
@@ -91,10 +94,12 @@ export function assembleParts(
       epoch,
       membershipChanged: (configuration, index) => membership.changed(configuration, index),
       applied: index => checkpoints.applied(index),
+      postponed: entry => placer.postponed(entry),
+      logTimeMs: () => (logClock.isKnown ? logClock.nowMs : 0),
     },
     confState,
   );
-  const snapshots = new Snapshots({ raft, storage, machine, applier, outbox, tracer, host, options });
+  const snapshots = new Snapshots({ phases, raft, storage, machine, applier, outbox, tracer, host, options });
   const pipeline = createPipeline(options, given, { raft, proposals, snapshots });
   const logClock = new LogClock({ raft, machine, host, outbox, options });
   const placer = new Placer({
@@ -111,12 +116,13 @@ export function assembleParts(
     options,
     clock: { tick: 0 },
     raft,
+    phases,
     mailbox: new Mailbox(limits.mailboxFrames, heartbeatTicks),
     outbox,
     tracer,
     watch,
     proposals,
-    reads: new ReadService({ raft, machine, host, logClock, placer, options, finish }),
+    reads: new ReadService({ phases, raft, machine, host, logClock, placer, options, finish }),
     applier,
     snapshots,
     pipeline,

@@ -8,6 +8,67 @@
  *
  * @module
  */
+import type { Raft } from '../raft/raft.js';
+import type { Host } from './host.js';
 
 export const NODE_PHASES = ['loading', 'serving', 'draining', 'differs'] as const;
 export type NodePhase = (typeof NODE_PHASES)[number];
+
+export const DIFFERS = 'the data of this node is wrong: use another node until this one is rebuilt';
+
+interface PhaseParts {
+  readonly raft: Raft;
+  readonly host: Pick<Host, 'event'>;
+  readonly options: { readonly startPhase: NodePhase };
+}
+
+export class Phases {
+  readonly #parts: PhaseParts;
+  /** False until a linearizable read has shown that this node has caught up. */
+  isLoaded: boolean;
+  isDraining = false;
+  /** Whether several peers agreed on another hash at the last comparison that had a result. */
+  #isOutvoted: boolean;
+  /** Whether the data did not match its own hash. The peers cannot see this, because they compare only hashes. */
+  #isDamaged = false;
+
+  constructor(parts: PhaseParts) {
+    this.#parts = parts;
+    this.isLoaded = parts.options.startPhase === 'serving';
+    this.#isOutvoted = parts.options.startPhase === 'differs';
+    this.#changed();
+  }
+
+  get current(): NodePhase {
+    if (this.differs) return 'differs';
+    if (this.isDraining) return 'draining';
+    return this.isLoaded ? 'serving' : 'loading';
+  }
+
+  get differs(): boolean {
+    return this.#isOutvoted || this.#isDamaged;
+  }
+
+  /** A tie changes nothing, because it does not show which node is wrong. */
+  compared({ isDifferent, isTie }: { readonly isDifferent: boolean; readonly isTie?: true }): void {
+    if (isTie !== true) this.#isOutvoted = isDifferent;
+    this.#changed();
+  }
+
+  foundDamage(index: number): void {
+    this.#isDamaged = true;
+    this.#changed();
+    this.#parts.host.event({ code: 'data-damaged', index });
+  }
+
+  /** Called when a snapshot of the leader has replaced the state. */
+  rebuilt(): void {
+    this.#isOutvoted = false;
+    this.#isDamaged = false;
+    this.#changed();
+  }
+
+  #changed(): void {
+    this.#parts.raft.mayCampaign = !this.differs;
+  }
+}

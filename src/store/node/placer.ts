@@ -4,9 +4,18 @@
  * The leader stamps each batch with log time (`LogClock`) and appends all batches of a turn in one step. It copies received bytes before it
  * stamps them. A frame may have been duplicated on its way, and a copy that is already in a log must not change.
  *
+ * A TTL starts at the stamp. So the leader stamps nothing while it executes long work, and appends a batch again that the replicas have
+ * postponed (`backlog.ts`).
+ *
  * @module
  */
-import { BATCH_HEADER_BYTES, encodeTimeTick, readHeader, stampTime } from '../kv/batch/batch.js';
+import {
+  allowPostponing,
+  BATCH_HEADER_BYTES,
+  encodeTimeTick,
+  readHeader,
+  stampTime,
+} from '../kv/batch/batch.js';
 import { encodePart, PARTS_LEVEL } from '../kv/batch/batch-parts.js';
 import { encodeClockRecord } from '../kv/clock-record.js';
 import { OPCODE_CLOCK } from '../kv/commands/log-commands.js';
@@ -71,6 +80,11 @@ export class Placer {
   /** Large batches, or parts of one, that were in the log and not yet applied at the last check. */
   #largeInLog: Place[] = [];
   #ownLargeWaits = false;
+  /** Batches of this leader's term that the replicas have postponed, oldest first. */
+  #postponed: Entry[] = [];
+  #isPostponedNew = false;
+  /** Whether batches have waited for long work in the last turn. */
+  #awaitsWork = false;
   /** Last append of this node as leader, with its time stamp. */
   #stamped = { term: 0, index: 0, timeMs: 0 };
   /** Last log record of the difference between log time and Unix time. */
@@ -97,12 +111,31 @@ export class Placer {
     }
   }
 
+  /** Queues a postponed batch. After a change of the leader, the node of its clients sends it again. */
+  postponed(entry: Entry): void {
+    const { raft } = this.#parts;
+    if (raft.role !== 'leader' || entry.term !== raft.term) return;
+    this.#postponed.push(entry);
+    this.#isPostponedNew = true;
+  }
+
+  /** Whether this node leads, and a batch that it stamps now would wait for a long entry or for the log of earlier terms. */
+  get isWorking(): boolean {
+    const { raft, machine } = this.#parts;
+    const isReplaying = machine.lastTerm !== raft.term && raft.commitIndex > machine.lastApplied;
+    return raft.role === 'leader' && (machine.isWithinEntry || isReplaying);
+  }
+
   /** Called once per turn: appends all waiting batches to this node's log, sends them to the leader, or leaves them waiting. */
   place(nowTick: number): void {
     const { raft, proposals, logClock, machine } = this.#parts;
     const arrivals = this.#arrivals;
     const isIdle = arrivals.length === 0 && proposals.count === 0 && this.#large.count === 0;
-    if (isIdle && this.#entering === null) return;
+    this.#awaitsWork = false;
+    this.#isPostponedNew = false;
+    if (isIdle && this.#entering === null && this.#postponed.length === 0) return;
+    this.#awaitsWork = this.isWorking;
+    if (this.#awaitsWork) return;
     // This takes only a short time: the first replies to a new leader contain the time.
     if (raft.role === 'leader' && !logClock.isKnown) return;
     this.#arrivals = [];
@@ -110,6 +143,7 @@ export class Placer {
     const own = proposals.toPlace(nowTick);
     if (raft.role === 'leader' && !this.#isClosed) {
       this.#recordClock();
+      this.#appendPostponed();
       this.#appendOwn(own.filter(this.#isSmall), nowTick);
       this.#appendArrivals(arrivals.filter(this.#isSmall));
       for (const arrival of arrivals) if (!this.#isSmall(arrival)) this.#large.arrive(arrival, raft.term);
@@ -122,15 +156,17 @@ export class Placer {
     for (const arrival of arrivals) this.#refuse(arrival);
     if (raft.role !== 'leader') {
       this.#entering = null;
+      this.#postponed = [];
       for (const arrival of this.#large.takeAll()) this.#refuse(arrival);
     }
     const { leader } = raft;
     if (leader !== NONE && leader !== raft.id) this.#sendTo(leader, own, nowTick);
   }
 
-  /** Whether a large batch, or the rest of one, waits and the log has room for it. */
+  /** Whether batches wait that the next turn can append. */
   get hasWork(): boolean {
     const { raft, logClock } = this.#parts;
+    if (this.#awaitsWork || this.#isPostponedNew) return true;
     const waits =
       this.#ownLargeWaits || this.#large.count > 0 || (this.#entering !== null && !this.#isHeldBack);
     if (!waits || raft.role !== 'leader' || !logClock.isKnown) return false;
@@ -255,25 +291,42 @@ export class Placer {
     return true;
   }
 
+  /** Keeps the batches if the log does not accept them. The next tick retries. */
+  #appendPostponed(): void {
+    if (this.#postponed.length === 0) return;
+    const { raft } = this.#parts;
+    const batches = this.#postponed
+      .filter(({ term }) => term === raft.term)
+      .map(({ data }) => Uint8Array.from(data));
+    if (batches.length > 0 && !this.#append(batches)) return;
+    this.#postponed = [];
+    for (const data of batches) raft.awaitsCommit(readHeader(data).origin as RaftId);
+  }
+
   #appendOwn(own: readonly Placement[], nowTick: number): void {
     const { raft, proposals } = this.#parts;
     for (const group of groupsOf(own)) {
       // A batch that was sent earlier may be in a log with its first time stamp, so it is copied.
       const batches = group.map(placement => (placement.fresh ? placement.data : placement.data.slice()));
-      if (!this.#append(batches)) return;
+      if (!this.#appendOfClients(batches)) return;
       proposals.placed(group, raft.id, raft.term, nowTick);
     }
   }
 
   #appendArrivals(arrivals: readonly Arrival[]): void {
     for (const group of groupsOf(arrivals)) {
-      const isAppended = this.#append(group.map(arrival => arrival.data.slice()));
+      const isAppended = this.#appendOfClients(group.map(arrival => arrival.data.slice()));
       for (const arrival of group) {
         // That node replies to its clients when it has applied the batch.
         if (isAppended) this.#parts.raft.awaitsCommit(arrival.from);
         else this.#refuse(arrival);
       }
     }
+  }
+
+  #appendOfClients(batches: readonly Uint8Array[]): boolean {
+    for (const data of batches) allowPostponing(data);
+    return this.#append(batches);
   }
 
   /** Stamps the batches and appends either all of them or none. */

@@ -15,6 +15,7 @@ import { NONE } from '../raft/types/ids.js';
 import type { LogClock } from './clock/log-clock.js';
 import { COMMON_VOTE_DELAY_MS, type ResolvedOptions } from './driver-options.js';
 import type { Host } from './host.js';
+import { DIFFERS, type Phases } from './phase.js';
 import type { Placer } from './placer.js';
 import { LongReads } from './requests/long-reads.js';
 import {
@@ -27,6 +28,8 @@ import {
 import { type PendingRead, Reads } from './requests/reads.js';
 
 const CLOCK_DRIFT_FACTOR = 0.8;
+/** Id of the read with which a node learns that it has caught up after its start. It has no client and no deadline. */
+const LOADING_READ = -1;
 
 /**
  * Leader lease (dissertation 6.4.1): for some time after a quorum has replied, no other node can have been elected.
@@ -67,6 +70,7 @@ export class Lease {
 }
 
 export interface ReadParts {
+  readonly phases: Phases;
   readonly raft: Raft;
   readonly machine: StateMachine;
   readonly host: Host;
@@ -100,6 +104,13 @@ export class ReadService {
         return `${raftId}.${epoch}.${this.#contexts}`;
       },
     );
+    if (!parts.phases.isLoaded)
+      this.#reads.add({
+        id: LOADING_READ,
+        commands: [],
+        database: 0,
+        deadlineTick: Number.POSITIVE_INFINITY,
+      });
   }
 
   get waiting(): number {
@@ -178,7 +189,7 @@ export class ReadService {
 
   abandon(code: RefusalCode, message: string): void {
     for (const { id } of [...this.#reads.takeAll(), ...this.#immediate, ...this.#long.takeAll()]) {
-      this.#parts.finish(refused(id, code, message));
+      if (id !== LOADING_READ) this.#parts.finish(refused(id, code, message));
     }
     this.#immediate = [];
   }
@@ -190,7 +201,13 @@ export class ReadService {
   }
 
   #answer({ id, commands, database }: PendingRead, isStale = false): void {
-    const { machine, logClock } = this.#parts;
+    const { machine, logClock, phases } = this.#parts;
+    if (!isStale) phases.isLoaded = true;
+    if (id === LOADING_READ) return;
+    if (phases.differs) {
+      this.#parts.finish(refused(id, 'differs', DIFFERS));
+      return;
+    }
     const { nowMs } = logClock;
     const begun = machine.inPipeline(() =>
       commands.map(words => beginOne(machine, words, { nowMs, database, isStale })),

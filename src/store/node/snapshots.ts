@@ -20,6 +20,7 @@ import type { Host } from './host.js';
 import { membersOf } from './membership.js';
 import type { Outbox } from './outbox.js';
 import { nodeOf } from './peer-id.js';
+import { DIFFERS, type Phases } from './phase.js';
 import { SlowFollowers } from './snapshot-transfer/slow-followers.js';
 import { SnapshotInbox } from './snapshot-transfer/snapshot-inbox.js';
 import { type LogTail, SnapshotMaker } from './snapshot-transfer/snapshot-maker.js';
@@ -39,7 +40,15 @@ const LOG_SHARE_OF_STATE = 1;
 const COMMAND_BYTES = 256;
 const SHARE_OF_LARGE_COMMANDS = 1 / 4;
 
+/**
+ * A start also repeats the work of the log. A snapshot is due after about a second of work, plus many times the work of the snapshot itself,
+ * which is about one step for each byte of the state.
+ */
+const REPLAY_STEPS = 100_000_000;
+const REPLAY_STEPS_A_BYTE = 32;
+
 export interface SnapshotParts {
+  readonly phases: Phases;
   readonly raft: Raft;
   readonly storage: NodeStorage;
   readonly machine: StateMachine;
@@ -81,6 +90,7 @@ export class Snapshots {
         host.event({ code: 'snapshot-made', index });
       },
       failed: error => this.#creationFailed(error),
+      damaged: index => parts.phases.foundDamage(index),
     });
   }
 
@@ -106,6 +116,7 @@ export class Snapshots {
   request(done: ControlDone): void {
     if (this.#inbox.installing !== null)
       done({ ok: false, code: 'refused', message: 'a snapshot is being installed' });
+    else if (this.#parts.phases.differs) done({ ok: false, code: 'refused', message: DIFFERS });
     else this.#maker.request(done);
   }
 
@@ -129,6 +140,10 @@ export class Snapshots {
   send(message: InstallSnapshot, nowTick: number): void {
     const { raft, options, outbox } = this.#parts;
     this.#endSender(message.to);
+    if (this.#parts.phases.differs) {
+      raft.reportSnapshot(message.to, false);
+      return;
+    }
     const reader = this.#openNewest();
     if (reader === null || !membersOf(reader.snapshot.confState).has(message.to)) {
       // A member that joined after this snapshot would reject it. The node creates a newer snapshot, and the core requests it again later.
@@ -177,7 +192,7 @@ export class Snapshots {
     this.#inbox.tick(nowTick);
     for (const [to, sender] of this.#senders) {
       this.#slowFollowers.receives(to, sender.index, nowTick);
-      if (sender.tick(nowTick)) this.#pump(sender);
+      if (!this.#parts.phases.differs && sender.tick(nowTick)) this.#pump(sender);
       else this.#finishSender(to, false);
     }
     this.#slowFollowers.tick(nowTick, () => this.#parts.raft.status());
@@ -266,6 +281,7 @@ export class Snapshots {
     if (state === null) throw new StorageError('snapshot-missing', `no state for index ${snapshot.index}`);
     this.#maker.abandon();
     machine.restore(state);
+    this.#parts.phases.rebuilt();
     applier.installed(snapshot.confState, snapshot.index);
     tracer.install(snapshot.index, snapshot.term, machine.hash());
     host.event({ code: 'snapshot-installed', index: snapshot.index });
@@ -311,7 +327,10 @@ export class Snapshots {
   #isDue(): boolean {
     const { applier, storage, machine, options } = this.#parts;
     if (this.#maker.isBusy || this.#inbox.installing !== null || machine.isWithinEntry) return false;
-    if (this.#nowTick < this.#notBeforeTick) return false;
+    // A node that differs keeps its last snapshot and its log, from which a start may restore the right data.
+    if (this.#nowTick < this.#notBeforeTick || this.#parts.phases.differs) return false;
+    const steps = applier.stepsSinceSnapshot - REPLAY_STEPS;
+    if (steps > 0 && steps > REPLAY_STEPS_A_BYTE * machine.byteSize) return true;
     const { snapshotLogBytes, snapshotLogEntries, largeStateBytes } = options.limits;
     const entries = machine.lastApplied - (storage.snapshot()?.index ?? 0);
     const bytes = applier.bytesSinceSnapshot;

@@ -27,6 +27,7 @@ type Parts = Pick<
   | 'membership'
   | 'transfer'
   | 'checkpoints'
+  | 'phases'
 >;
 
 export class Ticker {
@@ -75,6 +76,22 @@ export class Ticker {
     placer.tickLogTime();
     this.#parts.checkpoints.beat(clock.tick);
     this.#handOverIfStuck(stalledTicks);
+    if (this.#parts.phases.differs) this.#handOverWrongData();
+  }
+
+  /** Transfers leadership away from this node, whose data is wrong. An attempt holds writes back, so attempts have pauses between them. */
+  #handOverWrongData(): void {
+    const { options, clock, raft, reads, checkpoints } = this.#parts;
+    if (clock.tick < this.#nextHandOverTick) return;
+    this.#nextHandOverTick = clock.tick + 2 * options.electionTicks;
+    const [target] = raft
+      .status()
+      .progress.filter(one => one.id !== raft.id && !one.isLearner && (one.recentActive || one.isSpared))
+      .filter(({ id }) => !checkpoints.isOutvoted(id))
+      .sort((a, b) => b.match - a.match);
+    if (target === undefined) return;
+    reads.forfeitLease();
+    raft.transferLeadership(target.id);
   }
 
   /**

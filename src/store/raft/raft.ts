@@ -177,6 +177,11 @@ export class Raft {
     stepMessage(this.#state, { type: 'Propose', from: id, to: id, term: 0, entries });
   }
 
+  /** While false, this node starts no election, not even after a transfer. It still votes. */
+  set mayCampaign(isAllowed: boolean) {
+    this.#state.mayCampaign = isAllowed;
+  }
+
   /** Starts an election as if the election timer had expired. */
   campaign(): void {
     endElectionTimeout(this.#state);

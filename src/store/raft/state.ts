@@ -14,6 +14,8 @@ import type { HardState, PeerMessage } from './types/message.js';
 import type { ReadState, Role } from './types/ready.js';
 
 export class RaftState {
+  /** False while the driver forbids this node to lead. It still votes. */
+  mayCampaign = true;
   readonly id: RaftId;
   readonly config: ResolvedConfig;
   readonly log: RaftLog;
@@ -103,7 +105,7 @@ export class RaftState {
   /** Returns whether this node may start an election. Learners and non-members may not, nor may a node that is storing a snapshot. */
   get isPromotable(): boolean {
     const { self } = this.tracker;
-    return self !== undefined && !self.isLearner && this.log.unstable.snapshot === null;
+    return this.mayCampaign && self !== undefined && !self.isLearner && this.log.unstable.snapshot === null;
   }
 
   /** Returns whether an entry of the current term is committed. Only then is the commit index known to be current (paper, section 8). */

@@ -25,6 +25,7 @@ function setUp(): { readonly backups: Backups; readonly clock: { nowMs: number }
     control: async () => ({ ok: true, index: 1 }),
     clusterId: 'test-cluster',
     voters: () => 1,
+    differs: () => false,
     readIndex: () => 0,
     now: () => clock.nowMs,
   });

@@ -39,6 +39,7 @@ const FRONT: NodeGateway = {
     recordCalls: () => {},
     markCalls: () => {},
   },
+  drain: async () => {},
   hold: () => {},
   close: async () => {},
 };

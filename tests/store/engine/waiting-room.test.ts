@@ -18,7 +18,9 @@ test('who reads from `$` on is counted when it is known from where on', () => {
     supply: () => null,
     look: () => NULL_ARRAY,
     submit: () => undefined,
-    catchUp: done => void catchingUp.push(done),
+    level: () => 1,
+    requestTimeoutMs: 0,
+    catchUp: done => void catchingUp.push(() => done(true)),
     soon: action => action(),
     later: () => () => undefined,
   });
@@ -45,7 +47,9 @@ for (const [name, type, ...args] of [
         supply: () => ({ type, count: 1 }),
         look: () => NULL_ARRAY,
         submit: (_encode, [word], done) => word === 'raft.session' && done({ kind: 'reply', reply: 1 }),
-        catchUp: done => done(),
+        level: () => 1,
+        requestTimeoutMs: 0,
+        catchUp: done => done(true),
         soon: action => action(),
         later: (_delayMs, action) => {
           timers.add(action);

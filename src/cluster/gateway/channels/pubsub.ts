@@ -18,7 +18,7 @@ import type { KeyWatch } from '../key-watch.js';
 import { toWire } from '../wire-text.js';
 import { ClusterEvents, type StatusSource } from './cluster-events.js';
 import { Neighbours } from './neighbours.js';
-import { type Subscriber, type SubscriptionKind, Subscriptions } from './subscriptions.js';
+import { isKeyEventName, type Subscriber, type SubscriptionKind, Subscriptions } from './subscriptions.js';
 
 const CLUSTER = '__cluster__:';
 /**
@@ -39,6 +39,8 @@ const PUBLISH_SHARD = 2;
 const NAMES: Readonly<Record<SubscriptionKind, number>> = { channel: 3, pattern: 4, shard: 5 };
 /** Message types that ask how many subscribers each of the given channels has. */
 const COUNTS: Readonly<Record<'channel' | 'shard', number>> = { channel: 6, shard: 7 };
+
+const TOO_MANY_EVENTS = 'which has missed messages: one transaction or script had more than 32 MiB of events';
 
 const INITIAL_BYTES = 1024;
 const RETAINED_BYTES = 64 * 1024;
@@ -62,6 +64,13 @@ export class PubSub {
     },
     keyEvent: (key: string, event: string, database: number) =>
       this.#publishEvent(key, namedEvent(event), database),
+    allChanged: () => undefined,
+    overflowed: () => this.#subscriptions.cutOff(TOO_MANY_EVENTS, isKeyEventName),
+  };
+  readonly #scriptMessages = {
+    needsOnlyKeys: true,
+    overflowed: (hadMessages: boolean) => this.#subscriptions.cutOff(TOO_MANY_EVENTS, () => hadMessages),
+    keyChanged: () => undefined,
     allChanged: () => undefined,
     published: (channel: string, message: string, isShard: boolean) => {
       if (isShard) this.#subscriptions.deliverShard(channel, message);
@@ -191,7 +200,8 @@ export class PubSub {
   /** Key changes and cluster events are observed only while there are subscribers, because observing them takes time. */
   #listen(): void {
     const isListening = !this.#subscriptions.isEmpty;
-    this.#watch.set(this.#keyEvents, isListening);
+    this.#watch.set(this.#scriptMessages, isListening);
+    this.#watch.set(this.#keyEvents, this.#subscriptions.hasKeyEventNames);
     this.#clusterEvents.listen(isListening);
   }
 
@@ -207,7 +217,7 @@ export class PubSub {
 
   #publishEvent(key: string, { name, class: letter }: KeyEvent, database: number): void {
     const { keyEvents } = this.#settings;
-    if (!keyEvents.has(letter)) return;
+    if (!keyEvents.has(letter) || this.#watch.isReplaying) return;
     if (keyEvents.has('K')) this.#subscriptions.deliver(`__keyspace@${database}__:${key}`, name);
     if (keyEvents.has('E')) this.#subscriptions.deliver(`__keyevent@${database}__:${name}`, key);
   }

@@ -31,7 +31,18 @@ interface Pattern {
   readonly subscribers: Set<Subscriber>;
 }
 
+const KEY_EVENTS = '__key';
+
+/** Whether a subscription can match a channel of key events. */
+export function isKeyEventName(kind: SubscriptionKind, name: string): boolean {
+  if (name.startsWith(KEY_EVENTS)) return kind !== 'shard';
+  const special = name.search(/[*?[\\]/);
+  return kind === 'pattern' && special >= 0 && KEY_EVENTS.startsWith(name.slice(0, special));
+}
+
 export class Subscriptions {
+  /** Number of channels and patterns for which `isKeyEventName` holds. */
+  #keyEventNames = 0;
   readonly #channels = new Map<string, Set<Subscriber>>();
   readonly #shards = new Map<string, Set<Subscriber>>();
   readonly #patterns = new Map<string, Pattern>();
@@ -40,9 +51,23 @@ export class Subscriptions {
     return this.#channels.size + this.#shards.size + this.#patterns.size === 0;
   }
 
+  get hasKeyEventNames(): boolean {
+    return this.#keyEventNames > 0;
+  }
+
+  /** Closes the connections that have a matching subscription. */
+  cutOff(why: string, matches: (kind: SubscriptionKind, name: string) => boolean): void {
+    for (const kind of ['channel', 'pattern', 'shard'] as const) {
+      for (const name of this.names(kind).filter(each => matches(kind, each))) {
+        for (const subscriber of this.#subscribers(kind, name) ?? []) subscriber.cutOff(why);
+      }
+    }
+  }
+
   add(subscriber: Subscriber, kind: SubscriptionKind, name: string): void {
     subscriber.state.subscriptions[kind].add(name);
     const present = this.#subscribers(kind, name);
+    if (present === undefined && isKeyEventName(kind, name)) this.#keyEventNames++;
     if (present !== undefined) {
       present.add(subscriber);
     } else if (kind === 'pattern') {
@@ -57,6 +82,7 @@ export class Subscriptions {
     const present = this.#subscribers(kind, name);
     present?.delete(subscriber);
     if (present?.size !== 0) return;
+    if (isKeyEventName(kind, name)) this.#keyEventNames--;
     if (kind === 'pattern') this.#patterns.delete(name);
     else this.#byChannel(kind).delete(name);
   }
@@ -69,6 +95,7 @@ export class Subscriptions {
   }
 
   clear(): void {
+    this.#keyEventNames = 0;
     this.#channels.clear();
     this.#shards.clear();
     this.#patterns.clear();

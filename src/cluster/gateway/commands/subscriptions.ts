@@ -4,7 +4,7 @@
  * @module
  */
 import { Glob } from '../../../store/kv/glob.js';
-import { type ErrorReply, error, type Reply } from '../../../store/kv/replies/reply.js';
+import { error, type Reply } from '../../../store/kv/replies/reply.js';
 import type { SubscriptionKind } from '../channels/subscriptions.js';
 import {
   type Client,
@@ -29,16 +29,24 @@ const MAX_SUBSCRIPTIONS: Readonly<Record<SubscriptionKind, number>> = {
 const NO_KEY_EVENTS = error('ERR this engine does not tell which keys change');
 
 function begin(word: string, kind: SubscriptionKind): GatewayCommand['run'] {
-  return (client, names, { pubsub }): CommandResultReply | ErrorReply => {
+  return (client, names, { pubsub, engine }) => {
     if (client.state.subscriptions[kind].size + names.length > MAX_SUBSCRIPTIONS[kind]) {
       return error(`ERR more than ${MAX_SUBSCRIPTIONS[kind]} subscriptions by ${word.toUpperCase()}`);
     }
     if (!names.every(name => pubsub.carries(name))) return NO_KEY_EVENTS;
-    for (const name of names) {
-      pubsub.subscribe(client, kind, detached(name));
-      confirm(client, word, kind, name);
-    }
-    return NO_REPLY;
+    const kept = names.map(detached);
+    const subscribe = (): CommandResultReply => {
+      for (const name of kept) {
+        pubsub.subscribe(client, kind, name);
+        confirm(client, word, kind, name);
+      }
+      return NO_REPLY;
+    };
+    if (engine.isReplaying?.() !== true) return subscribe();
+    // A loading node passes on no message of a script, so the confirmation waits until the node has caught up, or the read fails.
+    return client
+      .read([['exists', '']], 'linearizable')
+      .then(() => (client.hasEnded ? NO_REPLY : subscribe()));
   };
 }
 

@@ -100,6 +100,8 @@ export interface GatewayOptions {
   readonly cluster?: boolean;
   /** Whether reads use the leader's lease instead of ReadIndex. Default: false. */
   readonly leaseReads?: boolean;
+  /** Time for which the engine tries to execute a request. */
+  readonly requestTimeoutMs?: number;
   /** Default: no users. The gateway then requires no password and listens only on loopback addresses. */
   readonly users?: readonly UserAccount[];
   /** Default: connections are not encrypted. */

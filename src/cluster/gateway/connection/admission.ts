@@ -3,6 +3,7 @@
  *
  * @module
  */
+
 import type { CommandArguments } from '../../../store/engine/engine.js';
 import { appendCommand, checkCommand } from '../../../store/kv/admission.js';
 import type { WatchedKey } from '../../../store/kv/batch/batch-builder.js';
@@ -26,6 +27,7 @@ import { hasSubcommands, subcommandsOf } from '../commands/subcommands.js';
 import { memoryLimitOf, type Settings } from '../config/settings.js';
 import type { UserRole } from '../config/users.js';
 import type { Client, CommandEntry, GatewayCommand, GatewayServices } from '../gateway-command.js';
+import { NO_REPLY } from '../gateway-command.js';
 import { keySlot } from '../key-slot.js';
 import { permissionRefusal } from '../permission.js';
 import type { Transaction } from '../transaction.js';
@@ -215,7 +217,12 @@ const waitingCommand = (command: Command, waiting: Waiting): GatewayCommand => (
   summary: command.summary,
   order: 'exclusive',
   isWrite: true,
-  run: ({ state }, words, gateway) => gateway.waiting.wait(state, command, waiting, words),
+  run: ({ state }, words, gateway) => {
+    const result = gateway.waiting.wait(state, command, waiting, words);
+    return result instanceof Promise
+      ? result.then(reply => (reply === undefined ? NO_REPLY : reply))
+      : result;
+  },
 });
 
 function isFull(transaction: Transaction, bytes: number, { settings }: GatewayServices): boolean {

@@ -163,6 +163,20 @@ export class Connection implements Client, Submitter {
     if (this.#phase === 'open') this.#phase = 'ending';
   }
 
+  /** Closes the connection after the reply in flight. Later commands are not executed. */
+  drain(): void {
+    if (this.#phase === 'closed') return;
+    this.#endedBy = 'node';
+    this.endAfterReply();
+    if (this.#activity === 'held') this.#activity = 'idle';
+    this.#advance();
+  }
+
+  /** Whether a command is in flight, or the system has not taken all replies yet. */
+  get owesReply(): boolean {
+    return !this.#socket.destroyed && this.trouble === null && this.isServed;
+  }
+
   offer(reply: TaggedReply): boolean {
     if (this.#output.blocked || this.#phase !== 'open') return false;
     this.#output.write(reply);

@@ -6,13 +6,17 @@
  */
 
 import { commandNamed } from '../../kv/commands/all-commands.js';
+import { OPCODE_HOLD } from '../../kv/commands/log-commands.js';
 import type { Command } from '../../kv/execution/command.js';
-import { error, isErrorReply, type Reply } from '../../kv/replies/reply.js';
+import { levelOfOpcode } from '../../kv/level.js';
+import { error, isErrorReply, type Reply, replySize } from '../../kv/replies/reply.js';
 import { MAX_RESULTS_PER_SESSION } from '../../kv/sessions.js';
 import type { SubmitResult, WaitingStore } from './waiting-store.js';
 
 /** Maximum number of commands in flight. It is below the number of results that a session keeps, so that the reply to a retry still exists. */
 const MAX_UNDER_WAY = MAX_RESULTS_PER_SESSION / 2;
+/** Size of the results that this node has seen, from which it releases them. */
+const RELEASE_BYTES = 256 * 1024;
 const RETRY_MS = 100;
 const LONGEST_RETRY_MS = 2000;
 
@@ -37,6 +41,10 @@ export class OnceCaller {
   readonly #store: WaitingStore;
   #session: number | null = null;
   #isOpening = false;
+  /** Whether the session holds its results until this node releases them. */
+  #isHeld = false;
+  /** Size of the results since the last release. */
+  #seenBytes = 0;
   #sequence = 0;
   readonly #queued: PendingCall[] = [];
   /** Sequence numbers in flight, in ascending order. */
@@ -44,6 +52,11 @@ export class OnceCaller {
 
   constructor(store: WaitingStore) {
     this.#store = store;
+  }
+
+  /** Whether the cluster's level has sessions that hold their results. */
+  get canHold(): boolean {
+    return this.#store.level() >= levelOfOpcode(OPCODE_HOLD);
   }
 
   /** Number of calls without a known reply. */
@@ -86,6 +99,7 @@ export class OnceCaller {
 
   #advance(): void {
     if (this.#queued.length === 0) return;
+    if (!this.#isHeld && this.#underWay.size === 0 && this.canHold) this.#session = null;
     if (this.#session === null) {
       if (!this.#isOpening) this.#open(RETRY_MS);
       return;
@@ -106,8 +120,9 @@ export class OnceCaller {
     this.#isOpening = true;
     const command = commandNamed('raft.session');
     if (command === undefined) throw new TypeError('there are no sessions');
+    const { canHold } = this;
     this.#store.submit(
-      builder => builder.append(command.opcode, []),
+      builder => builder.append(canHold ? OPCODE_HOLD : command.opcode, []),
       [command.name],
       result => {
         if (result.kind === 'ended') {
@@ -115,6 +130,7 @@ export class OnceCaller {
         } else if (result.kind === 'reply' && typeof result.reply === 'number') {
           this.#isOpening = false;
           this.#session = result.reply;
+          this.#isHeld = canHold;
           this.#sequence = 0;
           this.#advance();
         } else {
@@ -166,7 +182,22 @@ export class OnceCaller {
 
   #finish(call: PendingCall, reply: Reply): void {
     this.#underWay.delete(call.sequence);
+    this.#seenBytes += replySize(reply);
+    if (this.#seenBytes >= RELEASE_BYTES) this.#release(call.sequence);
     call.done(reply);
     this.#advance();
+  }
+
+  /** Releases the results that this node has seen, unless an earlier call is in flight. If this fails, the next release covers them. */
+  #release(seen: number): void {
+    const [oldest = this.#sequence + 1] = this.#underWay;
+    if (!this.#isHeld || this.#session === null || oldest < seen) return;
+    this.#seenBytes = 0;
+    const args = [String(this.#session), String(oldest - 1)];
+    this.#store.submit(
+      builder => builder.append(OPCODE_HOLD, args),
+      ['raft.session'],
+      () => {},
+    );
   }
 }

@@ -16,10 +16,14 @@ import { OnceCaller } from './once-caller.js';
 import type { WaitingStore } from './waiting-store.js';
 
 /**
- * Time for which a client is kept after its timeout while an element may still arrive. Without a majority, the outcome of its command stays
- * unknown.
+ * Shortest time for which a client is kept after its timeout while an element may still arrive. The timeout of requests counts if it is longer,
+ * so that the pop outlasts an election. Without a majority, the outcome stays unknown.
  */
 const GRACE_MS = 1000;
+const RETRY_MS = 100;
+
+/** Given instead of a reply to a client that has taken nothing when its node drains. The node closes its connection. */
+export const DISMISSED = error('CLUSTERDOWN the node stops');
 
 const UNBLOCKED = error('UNBLOCKED client unblocked via CLIENT UNBLOCK');
 const OUTCOME_UNKNOWN = error('TIMEOUT outcome unknown: the command may have taken an element');
@@ -70,6 +74,7 @@ export class WaitingRoom implements ChangeObserver {
   #touched = new Set<string>();
   #size = 0;
   #learning = 0;
+  #isDraining = false;
 
   constructor(store: WaitingStore) {
     this.#store = store;
@@ -136,6 +141,14 @@ export class WaitingRoom implements ChangeObserver {
     };
   }
 
+  /** Dismisses the clients. A client whose pop may be in a log first gets the result of that pop. */
+  drain(): void {
+    this.#isDraining = true;
+    for (const waiter of new Set([...this.#byKey.values()].flatMap(waiters => [...waiters]))) {
+      if (waiter.state === 'parked' || waiter.withdraw()) this.#finish(waiter, DISMISSED);
+    }
+  }
+
   keyChanged(key: string): void {
     if (this.#byKey.has(key)) this.#touch(key);
   }
@@ -174,8 +187,16 @@ export class WaitingRoom implements ChangeObserver {
     waiter.state = 'asking';
     waiter.isLearning = true;
     this.#learning += 1;
-    this.#store.catchUp(() => {
+    this.#resolvePosition(waiter);
+  }
+
+  #resolvePosition(waiter: Waiter): void {
+    this.#store.catchUp(isCaughtUp => {
       if (waiter.state === 'over') return;
+      if (!isCaughtUp) {
+        this.#store.later(RETRY_MS, () => this.#resolvePosition(waiter));
+        return;
+      }
       this.#learned(waiter);
       waiter.state = 'parked';
       const { request } = waiter;
@@ -260,6 +281,8 @@ export class WaitingRoom implements ChangeObserver {
       this.#finish(waiter, reply);
     } else if (waiter.isLate) {
       this.#finish(waiter, waiter.lastReply);
+    } else if (this.#isDraining) {
+      this.#finish(waiter, DISMISSED);
     } else {
       waiter.state = 'parked';
       // Elements that arrived while the command was in flight count too.
@@ -316,7 +339,7 @@ export class WaitingRoom implements ChangeObserver {
    */
   #endSoon(waiter: Waiter): void {
     waiter.cancelTimer();
-    waiter.cancelTimer = this.#store.later(GRACE_MS, () =>
+    waiter.cancelTimer = this.#store.later(Math.max(GRACE_MS, this.#store.requestTimeoutMs), () =>
       this.#finish(waiter, waiter.withdraw() ? waiter.lastReply : OUTCOME_UNKNOWN),
     );
   }

@@ -25,8 +25,12 @@ export interface WaitingStore {
     words: CommandArguments,
     done: (result: SubmitResult) => void,
   ): void;
-  /** Calls `done` when this replica has applied everything that any node acknowledged before the call, or when no majority can be reached. */
-  catchUp(done: () => void): void;
+  /** Calls `done` with true when this replica has applied everything that any node acknowledged before the call, or with false if that fails. */
+  catchUp(done: (isCaughtUp: boolean) => void): void;
+  /** Level that the cluster has reached. */
+  level(): number;
+  /** Time for which the store tries to execute a request. */
+  readonly requestTimeoutMs: number;
   /** Runs the action after the changes that are being applied at present. */
   soon(action: () => void): void;
   /** @returns a function that cancels the timer */

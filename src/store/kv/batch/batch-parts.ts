@@ -8,7 +8,7 @@
  *
  * @module
  */
-import { BATCH_HEADER_BYTES, encodeTimeTick, FULL, levelOf, PART_AT } from './batch.js';
+import { BATCH_HEADER_BYTES, encodeTimeTick, flagBitsOf, levelOf, PART_AT } from './batch.js';
 
 /** Level from which a log may contain parts. */
 export const PARTS_LEVEL = 2;
@@ -16,7 +16,7 @@ export const PARTS_LEVEL = 2;
 export const PART = { none: 0, first: 1, next: 2, last: 3 } as const;
 
 export const partOf = (data: Uint8Array): number =>
-  levelOf(data) < PARTS_LEVEL ? PART.none : (data[PART_AT] ?? PART.none) & ~FULL;
+  levelOf(data) < PARTS_LEVEL ? PART.none : (data[PART_AT] ?? PART.none) & ~flagBitsOf(data);
 
 /** Returns the part of `whole` that begins at `start`, with at most `max` bytes of it. */
 export function encodePart(whole: Uint8Array, start: number, max: number): Uint8Array {

@@ -5,7 +5,7 @@
  * ```
  *  0  u8   level (level.ts)               16  f64  epoch: rises with every start of the origin
  *  1  u8   database                       24  f64  sequence within origin and epoch, from 1; 0: not de-duplicated
- *  2  u8   part (batch-parts.ts), FULL    32  f64  log time in ms since 1970, stamped by the leader
+ *  2  u8   part (batch-parts.ts), flags   32  f64  log time in ms since 1970, stamped by the leader
  *  3  u8   data limit, from level 5 on    40  u32  limit of a string value in bytes
  *  4  u32  number of records              44  u32  MiB of memory a script may use
  *  8  u32  origin                         48  records
@@ -24,7 +24,7 @@
  * @module
  */
 import { KvError } from '../kv-error.js';
-import { ATOMIC_LEVEL, BOUNDED_LEVEL, FIRST_LEVEL, NEWEST_LEVEL } from '../level.js';
+import { ATOMIC_LEVEL, BOUNDED_LEVEL, FIRST_LEVEL, NEWEST_LEVEL, UNIX_TIME_LEVEL } from '../level.js';
 import {
   type DataLimit,
   DEFAULT_SCRIPT_LIMITS,
@@ -39,6 +39,8 @@ export const DATABASE_AT = 1;
 export const PART_AT = 2;
 /** Bit in the byte of the part, from level 5 on: `DataLimit.isFull`. */
 export const FULL = 0x80;
+/** Bit in the same byte, from level 7 on: the leader appends the batch again if it is postponed (`backlog.ts`). */
+const POSTPONABLE = 0x40;
 const DATA_LIMIT_AT = 3;
 export const COUNT_AT = 4;
 export const ORIGIN_AT = 8;
@@ -141,6 +143,18 @@ export function readDataLimit(data: Uint8Array): DataLimit {
 export function stampTime(data: Uint8Array, timeMs: number): void {
   viewOf(data).setFloat64(TIME_AT, timeMs, true);
 }
+
+/** Returns the bits in the byte of the part that are flags at the level of the batch. */
+export const flagBitsOf = (data: Uint8Array): number =>
+  levelOf(data) < UNIX_TIME_LEVEL ? FULL : FULL | POSTPONABLE;
+
+/** Allows replicas to postpone a whole batch of clients. Only the leader does this, before the entry is in any log. */
+export function allowPostponing(data: Uint8Array): void {
+  data[PART_AT] = (data[PART_AT] ?? 0) | (flagBitsOf(data) & POSTPONABLE);
+}
+
+export const isPostponable = (data: Uint8Array): boolean =>
+  ((data[PART_AT] ?? 0) & flagBitsOf(data) & POSTPONABLE) !== 0;
 
 /** Returns a batch without commands. It advances log time, so that keys expire, and raises the cluster to its level. */
 export function encodeTimeTick(timeMs: number, level = NEWEST_LEVEL): Uint8Array {

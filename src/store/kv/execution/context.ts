@@ -44,6 +44,8 @@ export class CommandContext<Row extends { readonly opcode: number }> {
   entryScriptLimits: ScriptLimits = DEFAULT_SCRIPT_LIMITS;
   /** Time since the entry last paused, in steps of Lua. It decides only when to pause next. */
   stepsSincePause = 0;
+  /** TTL of the lock that the current record has taken, or 0. It is no part of the state. */
+  lockMs = 0;
   /** Called every few milliseconds during work that cannot pause, such as a script. It must not touch the state. */
   keepAlive: () => void = () => {};
   /** Cache of compiled scripts. Short-lived states share one `ScriptHome`, otherwise each would compile every script again. */

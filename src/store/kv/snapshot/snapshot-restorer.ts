@@ -11,8 +11,9 @@ import type { Session } from '../sessions.js';
 import { DATABASE_COUNT } from '../store/databases.js';
 import { INLINE_BYTES_MAX } from '../store/key-table.js';
 import { beginLoad, loadEntry, loadText, type StoredEntry } from '../store/loading.js';
-import { hashBytes } from '../values/content-hash.js';
+import { hashBytes, hashText } from '../values/content-hash.js';
 import { type CollectionValue, collectionTypeNumbered } from '../values/value-types.js';
+import { CollectionDigest, KeyDigest } from './key-digest.js';
 import {
   PREAMBLE_BYTES,
   RECORD,
@@ -24,10 +25,23 @@ import {
 } from './snapshot-format.js';
 
 interface OpenCollection {
-  readonly entry: StoredEntry;
-  readonly value: CollectionValue;
+  readonly head: EntryHead;
+  readonly value: CollectionValue | CollectionDigest;
   /** Number of texts that are still missing. */
   missing: number;
+}
+
+/** Checks that a snapshot can be restored, in little memory. Both methods throw as those of `Restorer` do. */
+export class SnapshotCheck {
+  readonly #restorer = new Restorer(new KeyDigest());
+
+  push(chunk: Uint8Array): void {
+    this.#restorer.push(chunk);
+  }
+
+  finish(): void {
+    this.#restorer.finish();
+  }
 }
 
 /** Restores a snapshot without touching the running state machine. After it threw an error, a Restorer must not be used again. */
@@ -48,6 +62,12 @@ export class Restorer {
   #checksum = 0;
   #keys = 0;
   #complete = false;
+  readonly #digest: KeyDigest | null;
+
+  /** @param digest receives the keys instead of the state */
+  constructor(digest: KeyDigest | null = null) {
+    this.#digest = digest;
+  }
 
   /** Adds the next chunk, which the caller may reuse afterwards. Throws `KvError` `snapshot-format` or `snapshot-corrupt`. */
   push(chunk: Uint8Array): void {
@@ -77,7 +97,7 @@ export class Restorer {
     state.duplicates.load(header.windows);
     state.lastApplied = header.lastApplied;
     state.lastTerm = header.lastTerm;
-    const hash = state.hash();
+    const hash = state.hash(this.#digest?.hash());
     if (hash !== header.stateHash) throw corrupt(`state hash ${hash}, not ${header.stateHash}`);
     return state;
   }
@@ -136,6 +156,9 @@ export class Restorer {
       case RECORD.clock:
         this.#state.databases.shared.aheadMs = input.f64();
         break;
+      case RECORD.backlog:
+        this.#state.backlog.untilMs = input.f64();
+        break;
       case RECORD.collection:
         this.#readCollection(input);
         break;
@@ -179,7 +202,7 @@ export class Restorer {
     const { shared } = this.#state.databases;
     shared.changeCount = header.changeCount;
     shared.nowMs = header.logTimeMs;
-    beginLoad(this.#store, header.keys);
+    if (this.#digest === null) beginLoad(this.#store, header.keys);
     this.#expectedKeys = header.keys;
   }
 
@@ -187,7 +210,7 @@ export class Restorer {
     for (let left = input.u32(); left > 0; left--) {
       const store = this.#state.databases.at(databaseIn(input));
       const keys = input.f64();
-      beginLoad(store, keys);
+      if (this.#digest === null) beginLoad(store, keys);
       this.#expectedKeys += keys;
     }
   }
@@ -207,6 +230,13 @@ export class Restorer {
     const valueBytes = input.u32();
     const valueStart = input.position;
     if (valueStart + valueBytes !== end) throw corrupt('a string has a wrong length');
+    if (this.#digest !== null) {
+      const [keyHash, content] = [hashBytes(data, keyStart, keyEnd), hashBytes(data, valueStart, end)];
+      this.#digest.add(this.#store.database, place, keyHash, content, valueBytes);
+      this.#keys++;
+      input.moveTo(end);
+      return;
+    }
     if (valueBytes > INLINE_BYTES_MAX) {
       input.moveTo(start);
       this.#load({ ...readEntryHead(input), value: input.text() });
@@ -220,8 +250,8 @@ export class Restorer {
     const head = readEntryHead(input);
     const type = collectionTypeNumbered(input.u8());
     if (type === undefined) throw newerSnapshot('holds a collection of a type');
-    const value = type.create();
-    const open = { entry: { ...head, value }, value, missing: input.u32() * type.textsPerElement };
+    const value = this.#digest === null ? type.create() : new CollectionDigest(type.create);
+    const open = { head, value, missing: input.u32() * type.textsPerElement };
     this.#open.set(this.#placeOf(head.slot), open);
     this.#closeIfComplete(open);
   }
@@ -238,8 +268,12 @@ export class Restorer {
   #closeIfComplete(open: OpenCollection): void {
     if (open.missing < 0) throw corrupt('too many elements');
     if (open.missing > 0) return;
-    this.#open.delete(this.#placeOf(open.entry.slot));
-    this.#load(open.entry);
+    const { head, value } = open;
+    this.#open.delete(this.#placeOf(head.slot));
+    if (value instanceof CollectionDigest) {
+      this.#digest?.add(this.#store.database, head, hashText(head.key), value.contentHash, -value.size);
+      this.#keys++;
+    } else this.#load({ ...head, value });
   }
 
   #load(entry: StoredEntry): void {

@@ -20,11 +20,13 @@ export interface ChangeObserver {
   /** Many keys were removed at once, restored from a snapshot, or moved to another database. */
   allChanged(): void;
   /** A script has published a message. Every replica sends the message to the clients of its own node. */
-  readonly published?: (channel: string, message: string, isShard: boolean) => void;
+  readonly published?: ((channel: string, message: string, isShard: boolean) => void) | undefined;
   /** A script has called a command. `words` begins with its name, `database` is the database it works on. Every replica reports the call. */
-  readonly called?: (words: readonly string[], database: number) => void;
+  readonly called?: ((words: readonly string[], database: number) => void) | undefined;
   /** A limit has stopped a record, and its changes were undone. An observer that has looked at the keys in a pause of the record must look again. */
   readonly undone?: () => void;
-  /** Whether the observer needs only to know which keys have changed. A long transaction then holds back one event per key, not one per change. */
+  /** A record had more events than the store holds back. They are lost, and `allChanged` follows. `hadMessages`: it has published. */
+  readonly overflowed?: (hadMessages: boolean) => void;
+  /** Whether the observer needs to know of keys only which ones have changed. A long transaction then holds back one event per key, not one per change. */
   readonly needsOnlyKeys?: boolean;
 }

@@ -18,6 +18,24 @@ const MOVED_AT_ONCE = 4096;
 
 type StoreMaker = (shared: Shared, number: number) => Store;
 
+/** Hash over the keys of all databases, and the number of keys in database 0. */
+export interface KeysHash extends HashWords {
+  readonly firstSize: number;
+}
+
+/** If only database 0 has keys, the result is the hash of database 0 alone. */
+export function hashOfDatabases(stores: Iterable<Pick<Store, 'database' | 'size' | 'hash'>>): KeysHash {
+  const sum = { high: 0, low: 0, firstSize: 0 };
+  for (const store of stores) {
+    const { database, size } = store;
+    const { high, low } = store.hash();
+    if (database === 0) sum.firstSize = size;
+    sum.high = (sum.high + (database === 0 ? high : mix(database, mix(high, size)))) | 0;
+    sum.low = (sum.low + (database === 0 ? low : mix(low, database))) | 0;
+  }
+  return sum;
+}
+
 export class Databases {
   /** Number of databases. The highest database number is one less. */
   readonly count: number;
@@ -146,16 +164,8 @@ export class Databases {
     for (const store of this.#stores) store?.tidy(MOVED_A_CHANGE + earned);
   }
 
-  /** Hash over the keys of all databases. If only database 0 has keys, this is the hash of database 0 alone. */
-  hash(): HashWords {
-    let { high, low } = this.at(0).hash();
-    for (const store of this.used) {
-      if (store.database === 0) continue;
-      const words = store.hash();
-      high = (high + mix(store.database, mix(words.high, store.size))) | 0;
-      low = (low + mix(words.low, store.database)) | 0;
-    }
-    return { high, low };
+  hash(): KeysHash {
+    return hashOfDatabases([this.at(0), ...this.used.filter(({ database }) => database !== 0)]);
   }
 
   /** Starts showing entries to a snapshot before they change. Null ends this. */

@@ -200,6 +200,10 @@ export class ListValue implements Collection {
   }
 }
 
+/** Returns the hash of a list from those of its first `headSize` items and of the others. */
+export const joinedListHash = (head: number, headSize: number, tail: number): number =>
+  (head + Math.imul(tail, power(RADIX, headSize))) | 0;
+
 /** Returns `base` to the power of `exponent` modulo 2^32. */
 function power(base: number, exponent: number): number {
   let result = 1;

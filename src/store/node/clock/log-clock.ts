@@ -61,6 +61,11 @@ const STEP_MS = 1000;
  * wrong rate.
  */
 const REPORTED_AGE_MS = 10_000;
+/**
+ * The leader sends log time with at most this many queries in a row that get no timely reply. So if more queries in a row show an earlier time
+ * than a follower expects, they were not all delayed.
+ */
+const UNANSWERED_MAX = 3;
 /** Below this level, some members may not know clock queries and never reply. */
 const QUERY_LEVEL = 2;
 /**
@@ -90,6 +95,11 @@ export class LogClock {
   #aheadMs = 0;
   /** Leader: clocks of the other nodes minus this node's monotonic time. */
   readonly #readings = new Map<RaftId, Reading>();
+  /** Leader: number of queries to each node since its last timely reply. */
+  readonly #unanswered = new Map<RaftId, number>();
+  /** Follower: log time in the last query, and the number of queries in a row that seemed delayed. */
+  #heardMs = 0;
+  #delayedQueries = 0;
   #askedAtMs = Number.NEGATIVE_INFINITY;
   #leadsSinceMs = 0;
   #reportedAtMs = Number.NEGATIVE_INFINITY;
@@ -130,6 +140,7 @@ export class LogClock {
   /** Called when this node becomes the leader. */
   lead(): void {
     this.#readings.clear();
+    this.#unanswered.clear();
     this.#leadsSinceMs = this.#parts.host.monotonicMs();
     if (this.#leadsSinceMs - this.#reportedAtMs > REPORTED_AGE_MS) this.#distanceMs = null;
     this.#agree();
@@ -163,9 +174,20 @@ export class LogClock {
     const { from, askedMs } = query;
     outbox.add({ type: 'ClockReading', from: raft.id, to: from, term: raft.term, askedMs, unixMs });
     if (query.logTimeMs === 0 || query.term < raft.term || raft.role === 'leader') return;
-    this.#reportedAtMs = host.monotonicMs();
-    this.#distanceMs = query.logTimeMs - this.#reportedAtMs;
+    const nowMs = host.monotonicMs();
+    if (this.isDelayed(query, nowMs)) return;
+    this.#reportedAtMs = nowMs;
+    this.#distanceMs = query.logTimeMs - nowMs;
     this.#aheadMs = query.logTimeMs - query.unixMs;
+  }
+
+  /** Returns whether the query shows a time so early that the rates of the two clocks cannot explain it. Call this once for each query. */
+  isDelayed({ logTimeMs }: ClockQuery, nowMs: number): boolean {
+    const rounds = Math.min(Math.max((logTimeMs - this.#heardMs) / ROUND_MS, 1), 2);
+    this.#heardMs = logTimeMs;
+    const isEarly = this.#distanceMs !== null && nowMs + this.#distanceMs - logTimeMs > rounds * TOLERANCE_MS;
+    this.#delayedQueries = isEarly && this.#delayedQueries < UNANSWERED_MAX ? this.#delayedQueries + 1 : 0;
+    return this.#delayedQueries > 0;
   }
 
   answered({ from, askedMs, unixMs }: ClockReading): void {
@@ -176,6 +198,7 @@ export class LogClock {
     const lowMs = unixMs - readAtMs - TOLERANCE_MS;
     const highMs = unixMs + 1 - askedMs + TOLERANCE_MS;
     this.#readings.set(from, { lowMs, highMs, readAtMs, roundTripMs });
+    this.#unanswered.delete(from);
     this.#agree();
   }
 
@@ -187,8 +210,11 @@ export class LogClock {
     for (const to of raft.configuration.voters) {
       if (to === raft.id) continue;
       const underWayMs = Math.floor((this.#readings.get(to)?.roundTripMs ?? 0) / 2);
-      const logTimeMs = this.isKnown ? this.nowMs + underWayMs : 0;
-      const unixMs = this.isKnown ? logTimeMs - this.#aheadMs : 0;
+      const unanswered = this.#unanswered.get(to) ?? 0;
+      const sendsTime = this.isKnown && unanswered < UNANSWERED_MAX;
+      if (sendsTime) this.#unanswered.set(to, unanswered + 1);
+      const logTimeMs = sendsTime ? this.nowMs + underWayMs : 0;
+      const unixMs = sendsTime ? logTimeMs - this.#aheadMs : 0;
       outbox.add({ type: 'ClockQuery', from: raft.id, to, term: raft.term, askedMs, logTimeMs, unixMs });
     }
   }

@@ -19,6 +19,7 @@ export type RefusalCode =
   | 'too-large'
   | 'not-offered'
   | 'stopping'
+  | 'differs'
   | 'loading';
 
 export type Outcome =

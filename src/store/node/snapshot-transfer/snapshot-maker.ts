@@ -1,9 +1,13 @@
 /**
  * Creates snapshots of this node's state, one slice per turn while the node continues to work. Afterwards it compacts the log.
  *
+ * A snapshot replaces the previous one only if its bytes match the hash of the state.
+ *
  * @module
  */
+import { KvError } from '../../kv/kv-error.js';
 import type { SnapshotCursor } from '../../kv/snapshot/snapshot-cursor.js';
+import { SnapshotCheck } from '../../kv/snapshot/snapshot-restorer.js';
 import type { StateMachine } from '../../kv/state-machine.js';
 import type { ConfState } from '../../raft/types/snapshot.js';
 import { DiskError } from '../../storage/disk/disk.js';
@@ -28,6 +32,8 @@ export interface MakerParts {
   /** Called when the snapshot at `index` is durable and the log is compacted. */
   readonly made: (index: number, hash: string) => void;
   readonly failed: (error: Error) => void;
+  /** Called if the bytes of the snapshot at `index` do not match the hash of the state. */
+  readonly damaged: (index: number) => void;
 }
 
 type Committed = { readonly error: DiskError | StorageError | null };
@@ -37,6 +43,7 @@ export class SnapshotMaker {
   #cursor: SnapshotCursor | null = null;
   #writer: SnapshotFileWriter | null = null;
   #committed: Committed | null = null;
+  #check: SnapshotCheck | null = null;
   #hash = '';
   #waiting: ControlDone[] = [];
 
@@ -81,6 +88,7 @@ export class SnapshotMaker {
       return;
     }
     this.#hash = machine.hash();
+    this.#check = new SnapshotCheck();
     this.#cursor = machine.beginSnapshot();
   }
 
@@ -94,16 +102,20 @@ export class SnapshotMaker {
     const chunk = cursor.next(this.#parts.sliceBytes);
     try {
       if (chunk !== null) {
+        this.#check?.push(chunk);
         writer.write(chunk);
         if (writer.isBehind) writer.whenCaughtUp(this.#parts.wake);
         return;
       }
+      this.#check?.finish();
     } catch (error) {
-      if (!(error instanceof DiskError)) throw error;
+      if (error instanceof KvError) this.#parts.damaged(writer.snapshot.index);
+      else if (!(error instanceof DiskError)) throw error;
       this.#fail(error);
       return;
     }
     this.#cursor = null;
+    this.#check = null;
     this.#parts.storage.commitSnapshot(writer, error => {
       if (this.#writer !== writer) return;
       this.#committed = { error };
@@ -116,6 +128,7 @@ export class SnapshotMaker {
   abandon(): void {
     this.#cursor?.close();
     this.#cursor = null;
+    this.#check = null;
     this.#committed = null;
     this.#writer?.abort();
     this.#writer = null;
@@ -143,7 +156,7 @@ export class SnapshotMaker {
     this.#answer(index);
   }
 
-  #fail(error: DiskError | StorageError): void {
+  #fail(error: Error): void {
     this.abandon();
     for (const done of this.#waiting.splice(0)) done(controlFailed('refused', error.message));
     this.#parts.failed(error);

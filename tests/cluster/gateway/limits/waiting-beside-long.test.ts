@@ -41,7 +41,9 @@ test('XREAD BLOCK is answered when the transaction is done, which goes on in ste
     supply: (key, database) => machine.supplyOf(key, database),
     look: (words, database) => machine.readWords(words, 0, database),
     place: () => machine.place,
-    catchUp: done => done(),
+    level: () => 1,
+    requestTimeoutMs: 0,
+    catchUp: done => done(true),
   });
   const command = commandNamed('xread');
   assert.ok(command?.waiting);

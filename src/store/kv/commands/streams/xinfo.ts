@@ -112,7 +112,7 @@ function xinfo(context: Context, args: readonly string[]): Reply {
   if (stream === undefined) return NO_SUCH_KEY;
   if (stream === WRONG) return WRONG_TYPE;
   if (verb === 'groups') return stream.groups().map(([name, group]) => groupInfo(stream, name, group, level));
-  if (verb === 'stream') return streamInfo(stream, rest, subcommand, level);
+  if (verb === 'stream') return streamInfo(stream, rest, subcommand, context);
   const group = stream.group(rest[0] ?? '');
   if (group === undefined) return noSuchGroup(rest[0] ?? '', key);
   return group.consumers().map(({ name, pending, seenMs, givenMs }) =>
@@ -142,7 +142,7 @@ function streamInfo(
   stream: StreamValue,
   options: readonly string[],
   subcommand: string,
-  level: number,
+  context: Context,
 ): Reply {
   const [full, countWord, countText] = options;
   const isValid =
@@ -175,7 +175,7 @@ function streamInfo(
   return map({
     ...common,
     entries: firstReplies(stream.range(FIRST_ID, LAST_ID), count),
-    groups: stream.groups().map(([name, group]) => fullGroupInfo(stream, { name, group, count, level })),
+    groups: stream.groups().map(([name, group]) => fullGroupInfo(stream, { name, group, count, context })),
   });
 }
 
@@ -184,35 +184,41 @@ interface Asked {
   readonly group: ConsumerGroup;
   /** Maximum number of pending entries to show; 0: all of them. */
   readonly count: number;
-  readonly level: number;
+  readonly context: Context;
 }
 
-function fullGroupInfo(stream: StreamValue, { name, group, count, level }: Asked): Reply {
+function fullGroupInfo(stream: StreamValue, { name, group, count, context }: Asked): Reply {
   return map({
     name,
     'last-delivered-id': formatId(group.lastId),
     'entries-read': group.entriesRead,
-    lag: lagOf(stream, group, level),
+    lag: lagOf(stream, group, context.level),
     'pel-count': group.pending.size,
     pending: firstPending(group.pending, count, ([id, { consumer, deliveredMs, deliveries }]) => [
       formatId(id),
       consumer,
-      deliveredMs,
+      context.shownTime(deliveredMs),
       deliveries,
     ]),
-    consumers: group.consumers().map(consumer => fullConsumerInfo(consumer, count, level)),
+    consumers: group.consumers().map(consumer => fullConsumerInfo(consumer, count, context)),
   });
 }
 
-function fullConsumerInfo({ name, seenMs, givenMs, pending }: Consumer, count: number, level: number): Reply {
+function fullConsumerInfo(
+  { name, seenMs, givenMs, pending }: Consumer,
+  count: number,
+  context: Context,
+): Reply {
   return map({
     name,
-    'seen-time': seenMs,
-    ...(level >= GIVEN_LEVEL && { 'active-time': givenMs ?? UNKNOWN_TIME }),
+    'seen-time': context.shownTime(seenMs),
+    ...(context.level >= GIVEN_LEVEL && {
+      'active-time': givenMs === null ? UNKNOWN_TIME : context.shownTime(givenMs),
+    }),
     'pel-count': pending.size,
     pending: firstPending(pending, count, ([id, { deliveredMs, deliveries }]) => [
       formatId(id),
-      deliveredMs,
+      context.shownTime(deliveredMs),
       deliveries,
     ]),
   });

@@ -60,6 +60,7 @@ function set(context: Context, args: readonly string[]): Reply {
   if (!holds) return options.get ? previous : NIL;
   const kept = options.keepDeadline ? (present?.deadlineMs ?? NO_DEADLINE) : NO_DEADLINE;
   store.put(key, value, deadlineMs ?? kept);
+  if (options.condition === 'NX' && deadlineMs !== null) context.lockMs = deadlineMs - context.nowMs;
   return options.get ? previous : OK;
 }
 
