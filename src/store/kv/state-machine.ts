@@ -190,6 +190,11 @@ export class StateMachine {
     return this.#state.databases.shared.aheadMs;
   }
 
+  /** Whether a batch with this time stamp would be postponed now. */
+  postpones(stampMs: number): boolean {
+    return this.#state.backlog.postpones(stampMs);
+  }
+
   /** Log time of the next expiry, or null if nothing expires. At this time the leader proposes `encodeTimeTick(now)`. */
   nextExpiryMs(): number | null {
     const key = this.#state.databases.nextDeadlineMs;
@@ -311,7 +316,7 @@ export class StateMachine {
     const view = viewOf(data);
     if (!isWellFormed(data, view)) return MALFORMED;
     const header = this.#readHead(data, view);
-    if (isPostponable(data) && this.#state.backlog.postpones(header.timeMs)) return POSTPONED;
+    if (isPostponable(data) && this.postpones(header.timeMs)) return POSTPONED;
     const { origin, epoch, sequence } = header;
     if (sequence > 0 && this.#state.duplicates.admit(origin, epoch, sequence, index) === 'duplicate') {
       return { outcome: 'duplicate', header, replies: EMPTY_ARRAY };

@@ -101,7 +101,7 @@ export class Applier {
   /** Payload applied since the last snapshot, in bytes. */
   #bytes = 0;
   /** Work since the last snapshot, in steps of Lua. */
-  stepsSinceSnapshot = 0;
+  #steps = 0;
   /** Log time at which this node began the last entry while its own clients waited. */
   #begunAtMs = 0;
   writes = 0;
@@ -124,6 +124,10 @@ export class Applier {
     return this.#bytes;
   }
 
+  get stepsSinceSnapshot(): number {
+    return this.#steps;
+  }
+
   get hasWork(): boolean {
     return !this.#queue.isEmpty;
   }
@@ -139,7 +143,7 @@ export class Applier {
 
   snapshotTaken(): void {
     this.#bytes = 0;
-    this.stepsSinceSnapshot = 0;
+    this.#steps = 0;
   }
 
   /** Called when a snapshot with a later index has replaced the state machine's state. */
@@ -176,7 +180,7 @@ export class Applier {
     assert(this.#parts.machine.lastApplied === entry.index, 'the state machine has begun the entry');
     if (batch.outcome === 'paused') return UNFINISHED;
     const steps = this.#parts.machine.executedSteps - executedSteps;
-    this.stepsSinceSnapshot += steps;
+    this.#steps += steps;
     this.#bytes += entry.data.length;
     if (batch.outcome === 'postponed') this.#parts.postponed(entry);
     tracer.apply(entry, batch);

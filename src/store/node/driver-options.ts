@@ -80,6 +80,8 @@ export interface DriverLimits {
   /** The node creates a snapshot after it has applied this much since the last one. */
   readonly snapshotLogBytes: number;
   readonly snapshotLogEntries: number;
+  /** The same for work, in steps of Lua. The default is about a second. */
+  readonly snapshotSteps: number;
   /**
    * Above this size, the next snapshot of the state waits until the log has grown by the excess. Otherwise a few changes would write the
    * whole state again.
@@ -120,6 +122,7 @@ export const DEFAULT_DRIVER_LIMITS: DriverLimits = {
   unstoredBytes: 64 * 1024 * 1024,
   snapshotLogBytes: 64 * 1024 * 1024,
   snapshotLogEntries: 100_000,
+  snapshotSteps: 100_000_000,
   largeStateBytes: 32 * 1024 * 1024,
   logTailEntries: 5_000,
   logTailBytes: 32 * 1024 * 1024,

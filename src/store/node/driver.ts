@@ -98,8 +98,9 @@ export class NodeDriver {
 
   /** Number of ticks that the host may report together, because nothing can happen before the last of them. */
   get quietTicks(): number {
-    const { raft, proposals, reads, snapshots, transfer, pipeline } = this.#parts;
+    const { raft, proposals, reads, snapshots, transfer, pipeline, placer } = this.#parts;
     const isBusy =
+      placer.isWaiting ||
       proposals.count > 0 ||
       reads.waiting > 0 ||
       snapshots.hasWork ||

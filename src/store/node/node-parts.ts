@@ -95,7 +95,7 @@ export function assembleParts(
       membershipChanged: (configuration, index) => membership.changed(configuration, index),
       applied: index => checkpoints.applied(index),
       postponed: entry => placer.postponed(entry),
-      logTimeMs: () => (logClock.isKnown ? logClock.nowMs : 0),
+      logTimeMs: () => logClock.nowMs,
     },
     confState,
   );

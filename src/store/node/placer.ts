@@ -82,7 +82,6 @@ export class Placer {
   #ownLargeWaits = false;
   /** Batches of this leader's term that the replicas have postponed, oldest first. */
   #postponed: Entry[] = [];
-  #isPostponedNew = false;
   /** Whether batches have waited for long work in the last turn. */
   #awaitsWork = false;
   /** Last append of this node as leader, with its time stamp. */
@@ -116,14 +115,20 @@ export class Placer {
     const { raft } = this.#parts;
     if (raft.role !== 'leader' || entry.term !== raft.term) return;
     this.#postponed.push(entry);
-    this.#isPostponedNew = true;
+    this.#awaitsWork = true;
   }
 
   /** Whether this node leads, and a batch that it stamps now would wait for a long entry or for the log of earlier terms. */
   get isWorking(): boolean {
-    const { raft, machine } = this.#parts;
+    const { raft, machine, logClock } = this.#parts;
+    if (raft.role !== 'leader') return false;
     const isReplaying = machine.lastTerm !== raft.term && raft.commitIndex > machine.lastApplied;
-    return raft.role === 'leader' && (machine.isWithinEntry || isReplaying);
+    return machine.isWithinEntry || isReplaying || machine.postpones(logClock.nowMs);
+  }
+
+  /** Whether batches wait that a later tick may release. */
+  get isWaiting(): boolean {
+    return this.#awaitsWork || this.#postponed.length > 0;
   }
 
   /** Called once per turn: appends all waiting batches to this node's log, sends them to the leader, or leaves them waiting. */
@@ -132,7 +137,6 @@ export class Placer {
     const arrivals = this.#arrivals;
     const isIdle = arrivals.length === 0 && proposals.count === 0 && this.#large.count === 0;
     this.#awaitsWork = false;
-    this.#isPostponedNew = false;
     if (isIdle && this.#entering === null && this.#postponed.length === 0) return;
     this.#awaitsWork = this.isWorking;
     if (this.#awaitsWork) return;
@@ -166,7 +170,7 @@ export class Placer {
   /** Whether batches wait that the next turn can append. */
   get hasWork(): boolean {
     const { raft, logClock } = this.#parts;
-    if (this.#awaitsWork || this.#isPostponedNew) return true;
+    if (this.#awaitsWork) return !this.isWorking;
     const waits =
       this.#ownLargeWaits || this.#large.count > 0 || (this.#entering !== null && !this.#isHeldBack);
     if (!waits || raft.role !== 'leader' || !logClock.isKnown) return false;

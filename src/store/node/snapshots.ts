@@ -41,10 +41,9 @@ const COMMAND_BYTES = 256;
 const SHARE_OF_LARGE_COMMANDS = 1 / 4;
 
 /**
- * A start also repeats the work of the log. A snapshot is due after about a second of work, plus many times the work of the snapshot itself,
+ * A start also repeats the work of the log. A snapshot is due after `snapshotSteps` of work, plus many times the work of the snapshot itself,
  * which is about one step for each byte of the state.
  */
-const REPLAY_STEPS = 100_000_000;
 const REPLAY_STEPS_A_BYTE = 32;
 
 export interface SnapshotParts {
@@ -329,7 +328,7 @@ export class Snapshots {
     if (this.#maker.isBusy || this.#inbox.installing !== null || machine.isWithinEntry) return false;
     // A node that differs keeps its last snapshot and its log, from which a start may restore the right data.
     if (this.#nowTick < this.#notBeforeTick || this.#parts.phases.differs) return false;
-    const steps = applier.stepsSinceSnapshot - REPLAY_STEPS;
+    const steps = applier.stepsSinceSnapshot - options.limits.snapshotSteps;
     if (steps > 0 && steps > REPLAY_STEPS_A_BYTE * machine.byteSize) return true;
     const { snapshotLogBytes, snapshotLogEntries, largeStateBytes } = options.limits;
     const entries = machine.lastApplied - (storage.snapshot()?.index ?? 0);

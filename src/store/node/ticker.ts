@@ -47,12 +47,14 @@ export class Ticker {
   }
 
   tick(): void {
-    const { clock, raft, watch, proposals, reads, transfer, snapshots, options, machine } = this.#parts;
+    const { clock, raft, watch, proposals, reads, transfer, snapshots, options, machine, logClock } =
+      this.#parts;
     clock.tick += 1;
     raft.tick();
     watch.tick();
     // Requests that wait behind a long transaction have not failed, so that time does not count.
-    if (machine.isWithinEntry || clock.tick <= this.#peersBusyTick) {
+    const isPostponing = logClock.isKnown && machine.postpones(logClock.nowMs);
+    if (machine.isWithinEntry || isPostponing || clock.tick <= this.#peersBusyTick) {
       proposals.extendDeadlines();
       reads.extendDeadlines();
     }

@@ -182,10 +182,12 @@ export class LogClock {
   }
 
   /** Returns whether the query shows a time so early that the rates of the two clocks cannot explain it. Call this once for each query. */
-  isDelayed({ logTimeMs }: ClockQuery, nowMs: number): boolean {
+  isDelayed({ logTimeMs, unixMs }: ClockQuery, nowMs: number): boolean {
     const rounds = Math.min(Math.max((logTimeMs - this.#heardMs) / ROUND_MS, 1), 2);
     this.#heardMs = logTimeMs;
-    const isEarly = this.#distanceMs !== null && nowMs + this.#distanceMs - logTimeMs > rounds * TOLERANCE_MS;
+    const earlyMs =
+      this.#distanceMs === null ? this.ownUnixMs - unixMs : nowMs + this.#distanceMs - logTimeMs;
+    const isEarly = earlyMs > rounds * TOLERANCE_MS;
     this.#delayedQueries = isEarly && this.#delayedQueries < UNANSWERED_MAX ? this.#delayedQueries + 1 : 0;
     return this.#delayedQueries > 0;
   }
