@@ -9,7 +9,7 @@
 import { closest } from '../text/closest.js';
 import { describeFileKind, kindOfFile } from '../text/file-kind.js';
 import { excerpt, found } from '../text/found.js';
-import { type ClusterConfig, DEFAULT_CONFIG, rpcTimeoutMsFor, MAX_CONFIG_NODES } from './cluster-config.js';
+import { type ClusterConfig, DEFAULT_CONFIG, MAX_CONFIG_NODES, rpcTimeoutMsFor } from './cluster-config.js';
 import { ConfigError } from './config-error.js';
 import {
   choice,
