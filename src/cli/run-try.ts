@@ -64,7 +64,7 @@ async function tryOn(
 ): Promise<TryResult> {
   // This thread loads the search while the threads of the stores start.
   const [[environment, ...others], { TrySession }] = await Promise.all([
-    openJobs(flags, config, signal),
+    openJobs(words, flags, config, signal),
     import('../try/session/try-session.js'),
   ]);
   try {

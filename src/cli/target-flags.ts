@@ -25,7 +25,11 @@ export const withSourceFlags = (command: Command): Command =>
       '--from <url>',
       'begin each run with a private copy of the data of this running Redis server, which is only read; password in RAFTKV_FROM_PASSWORD',
     )
-    .option('--match <pattern>', 'with --from: copy only the keys that match this pattern, such as user:*');
+    .option('--match <pattern>', 'with --from: copy only the keys that match this pattern, such as user:*')
+    .option(
+      '--program-uses-url',
+      'with --from: start the program although it could reach that server, because it connects only to the address that try gives it',
+    );
 
 /** @throws InvalidOperation for options that have no meaning with or without `--from` */
 export function checkSourceFlags(
@@ -33,6 +37,7 @@ export function checkSourceFlags(
 ): void {
   if (flags.from === undefined) {
     if (flags.match !== undefined) throw new InvalidOperation('--match needs --from');
+    if (flags.programUsesUrl) throw new InvalidOperation('--program-uses-url needs --from');
     return;
   }
   const others = {

@@ -28,6 +28,8 @@ export class SourceLines {
   /** A hook writes to the folder in which it lies, so each store has its own copies. */
   readonly folder = mkdtempSync(join(tmpdir(), 'raftkv-hook-'));
   readonly #remove = (): void => rmSync(this.folder, { recursive: true, force: true });
+  /** The number of calls in the notes that `annotate` read last. */
+  notedCalls = 0;
   #plan: HookPlan = { holds: [], suite: null };
 
   constructor() {
@@ -67,6 +69,10 @@ export class SourceLines {
     const path = join(this.folder, 'calls');
     const text = readFileSync(path, 'utf8');
     if (text !== '') writeFileSync(path, '');
+    this.notedCalls = text
+      .split('\n')
+      .flatMap(noteIn)
+      .filter(note => 'words' in note).length;
     const notes = text.split('\n').flatMap(noteIn);
     return { events: withNotes(events, notes), ...sightingsIn(notes) };
   }

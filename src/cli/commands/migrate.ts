@@ -9,7 +9,7 @@ import { PASSWORD_VARIABLE } from '../../base/config/users.js';
 import { InvalidOperation, OperationFailed } from '../../base/console/cli-error.js';
 import { progressLine } from '../../base/console/progress-line.js';
 import { credentialsFor } from '../../base/console/store-credentials.js';
-import { print, printJson } from '../../base/console/terminal.js';
+import { print, printError, printJson } from '../../base/console/terminal.js';
 import { withoutPassword } from '../../base/console/without-password.js';
 import { plainCount } from '../../base/text/count.js';
 import { MigrationCheckpoint } from '../../ops/migrate/checkpoint.js';
@@ -71,11 +71,12 @@ const run = async (from: string, to: string, flags: MigrateFlags): Promise<void>
     const result = await migrate({ from: source, to: target, checkpoint, progress, overwrite });
     progress.end();
     const seconds = (performance.now() - startedAt) / 1000;
-    const notMoved = (await source.otherDatabases?.()) ?? [];
+    for (const warning of result.warnings) printError(`warning: ${warning}`);
     if (flags.json) {
       const byType = Object.fromEntries(result.byType);
-      printJson({ from: source.name, to: target.name, ...result, byType, notMoved, seconds });
-    } else print(summary(source, target, result, seconds) + functionsText(result) + leftBehind(notMoved));
+      printJson({ from: source.name, to: target.name, ...result, byType, seconds });
+    } else
+      print(summary(source, target, result, seconds) + functionsText(result) + leftBehind(result.notMoved));
   } finally {
     progress.end();
     source.close();

@@ -6,7 +6,7 @@
 
 import { OperationFailed } from '../../base/console/cli-error.js';
 import { keySlot, SLOT_COUNT } from '../../cluster/gateway/key-slot.js';
-import type { CommandWords, Libraries, PlainReply, StoreEnd } from './store-end.js';
+import type { Census, CommandWords, Libraries, PlainReply, StoreEnd } from './store-end.js';
 
 export interface SlotRange {
   readonly first: number;
@@ -38,6 +38,7 @@ export class ClusterEnd implements StoreEnd {
   readonly name: string;
   readonly hasFieldDeadlines: boolean;
   readonly lacksExpireTime: boolean;
+  readonly gaps: readonly string[];
   readonly #masters: readonly Master[];
 
   /** @throws OperationFailed if no master serves some of the slots */
@@ -53,6 +54,7 @@ export class ClusterEnd implements StoreEnd {
     this.name = name;
     this.hasFieldDeadlines = masters.some(({ store }) => store.hasFieldDeadlines === true);
     this.lacksExpireTime = masters.some(({ store }) => store.lacksExpireTime === true);
+    this.gaps = [...new Set(masters.flatMap(({ store }) => store.gaps ?? []))];
     this.#masters = masters;
   }
 
@@ -76,9 +78,28 @@ export class ClusterEnd implements StoreEnd {
     return replies;
   }
 
-  /** Returns the libraries of the first master, because each master has all of them. */
-  async libraries(): Promise<Libraries> {
-    return (await this.#masters[0]?.store.libraries?.()) ?? new Map();
+  /** FUNCTION LOAD reaches only one master, so a library may be on `any` of them, and a client needs it on `all`. */
+  async libraries(on: 'any' | 'all' = 'any'): Promise<Libraries> {
+    const all = await Promise.all(
+      this.#masters.map(async ({ store }) => [...((await store.libraries?.()) ?? [])]),
+    );
+    const isOnAll = ([name, code]: readonly [string, string]): boolean =>
+      all.every(some => some.some(one => one[0] === name && one[1] === code));
+    return new Map(all.flat().filter(library => on === 'any' || isOnAll(library)));
+  }
+
+  async census(): Promise<Census> {
+    const all = (
+      await Promise.all(this.#masters.map(async ({ store }) => (await store.census?.()) ?? []))
+    ).flat();
+    return {
+      lastingKeys: all.some(one => one.lastingKeys === null)
+        ? null
+        : all.reduce((sum, one) => sum + (one.lastingKeys ?? 0), 0),
+      hasExpiringFields: all.some(one => one.hasExpiringFields),
+      otherDatabases: [...new Set(all.flatMap(one => one.otherDatabases))],
+      gaps: [...new Set(all.flatMap(one => one.gaps))],
+    };
   }
 
   async write(commands: readonly CommandWords[]): Promise<void> {

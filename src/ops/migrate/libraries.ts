@@ -4,24 +4,13 @@
  * @module
  */
 import { OperationFailed } from '../../base/console/cli-error.js';
-import type { Libraries, PlainReply, StoreEnd } from './store-end.js';
+import type { StoreEnd } from './store-end.js';
 
 export interface CopiedLibraries {
   /** Names of the libraries that both stores now have. */
   readonly libraries: readonly string[];
   /** Reason why other libraries were not copied, or null if all were copied. */
   readonly librariesLeft: string | null;
-}
-
-/** Reads the reply to FUNCTION LIST WITHCODE in RESP2 format, with names and values in turn. */
-export function librariesIn(reply: PlainReply): Libraries {
-  const texts = new Map<string, string>();
-  for (const library of Array.isArray(reply) ? (reply as readonly PlainReply[]) : []) {
-    const words = Array.isArray(library) ? (library as readonly PlainReply[]) : [];
-    const fieldNamed = (name: string): string => String(words[words.indexOf(name) + 1]);
-    texts.set(fieldNamed('library_name'), fieldNamed('library_code'));
-  }
-  return texts;
 }
 
 /**
@@ -38,7 +27,7 @@ export async function copyLibraries(
     const wanted = (await from.libraries?.()) ?? new Map<string, string>();
     if (wanted.size === 0) return { libraries, librariesLeft: null };
     if (to.libraries === undefined) throw new OperationFailed(`${to.name} does not support functions`);
-    const present = await to.libraries();
+    const present = await to.libraries('all');
     for (const [name, text] of wanted) {
       const options = overwrite ? ['REPLACE'] : [];
       if (present.get(name) !== text) await to.write([['FUNCTION', 'LOAD', ...options, text]]);

@@ -32,6 +32,10 @@ export interface MigrationResult extends CopiedLibraries {
   readonly resumedAfter: number;
   /** Hash of all keys, types, values and expiry times. It is the same for both stores. */
   readonly sha256: string;
+  /** Other databases of the source that contain keys. */
+  readonly notMoved: readonly number[];
+  /** What the source may have kept back. */
+  readonly warnings: readonly string[];
 }
 
 const SCAN_COUNT = '1000';
@@ -58,11 +62,26 @@ export async function migrate(options: MigrationOptions): Promise<MigrationResul
   if (earlier === null) checkpoint.write({ lastKey: '', copied: 0 });
   if (earlier?.gone?.length) await to.write(earlier.gone.map(key => ['DEL', key]));
   await copy(options, left, earlier?.copied ?? 0, keys.length);
-  const result = await verify(options, keys);
+  const { hasExpiringFields, ...result } = await verify(options, keys);
+  const census = await from.census?.();
+  if ((census?.lastingKeys ?? 0) > keys.length) {
+    throw new OperationFailed(
+      `${from.name} counts ${plainCount(census?.lastingKeys ?? 0, 'key')} without a TTL, but has listed only ${keys.length}: the others are missing in the target`,
+    );
+  }
+  const warnings = [...(from.gaps ?? []), ...(census?.gaps ?? [])];
+  if (census?.hasExpiringFields === true && !hasExpiringFields)
+    warnings.push('the source counts hash fields with a TTL, but has shown none: their TTLs may be missing');
   if (!overwrite) await mustHoldNoMore(to, keys);
   const copied = await copyLibraries(from, to, overwrite);
   checkpoint.remove();
-  return { ...result, ...copied, resumedAfter: earlier?.copied ?? 0 };
+  return {
+    ...result,
+    ...copied,
+    resumedAfter: earlier?.copied ?? 0,
+    notMoved: census?.otherDatabases ?? [],
+    warnings,
+  };
 }
 
 /** Thrown if the stores differ at a key. */
@@ -160,11 +179,12 @@ async function write(to: StoreEnd, records: readonly StoredRecord[]): Promise<vo
 async function compare(
   { from, to, progress }: MigrationOptions,
   keys: readonly string[],
-): Promise<Pick<MigrationResult, 'keys' | 'byType' | 'sha256'>> {
+): Promise<Pick<MigrationResult, 'keys' | 'byType' | 'sha256'> & { readonly hasExpiringFields: boolean }> {
   const digest = createHash('sha256');
   const byType = new Map<ValueType, number>(VALUE_TYPES.map(type => [type, 0]));
   let count = 0;
   let compared = 0;
+  let hasExpiringFields = false;
   const isExact = from.lacksExpireTime !== true && to.lacksExpireTime !== true;
   for await (const page of pagesOf(from, keys)) {
     const theirs = new Map((await readRecords(to, page.keys)).map(record => [record.key, record]));
@@ -177,13 +197,14 @@ async function compare(
       count++;
       digest.update(canonicalOf(record), 'latin1');
     }
+    hasExpiringFields ||= page.records.some(({ fieldDeadlines }) => fieldDeadlines.size > 0);
     compared += page.keys.length;
     progress.update(
       HALF + (HALF * compared) / Math.max(1, keys.length),
       `compared ${compared} of ${keys.length} keys`,
     );
   }
-  return { keys: count, byType, sha256: digest.digest('hex') };
+  return { keys: count, byType, sha256: digest.digest('hex'), hasExpiringFields };
 }
 
 /** Gives `read` the expiry of `written`, if both differ only as two readings of PTTL do. */

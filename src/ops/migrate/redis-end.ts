@@ -3,15 +3,16 @@
  *
  * @module
  */
+
 import type { ConnectOptions } from '../../base/client/connection.js';
 import { type ClientConnection, ClientError, connect, plain } from '../../base/client/index.js';
+import { lackOf, ServerSurvey } from '../../base/client/server-survey.js';
 import { clientAccess } from '../../base/config/client-access.js';
 import { InvalidOperation, OperationFailed } from '../../base/console/cli-error.js';
 import { credentialsFor, credentialsIn } from '../../base/console/store-credentials.js';
 import { withoutPassword } from '../../base/console/without-password.js';
 import { ClusterEnd, type SlotRange, slotRangesOf } from './cluster-end.js';
-import { librariesIn } from './libraries.js';
-import type { CommandWords, Libraries, PlainReply, StoreEnd } from './store-end.js';
+import type { Census, CommandWords, Libraries, PlainReply, StoreEnd } from './store-end.js';
 
 const CONNECT_TIMEOUT_MS = 5_000;
 /** Timeout of a reply, because a large store may be slow. */
@@ -69,13 +70,23 @@ export async function openRedis(given: RedisAddress): Promise<StoreEnd> {
   const { whenAsked, ...place } = given;
   const address = (await wantsWhenAsked(given)) ? { ...place, ...whenAsked } : place;
   const one = await openOne(address);
+  const slots = await one.slots().catch((error: unknown) => {
+    one.close();
+    throw failureOf(error, one.name);
+  });
   const masters = new Map<string, SlotRange[]>();
-  for (const range of slotRangesOf(await one.ask(['CLUSTER', 'SLOTS']), address.host)) {
+  for (const range of slotRangesOf(slots, address.host)) {
     const place = `${range.host} ${range.port}`;
     masters.set(place, [...(masters.get(place) ?? []), range]);
   }
-  // In a cluster of this project, every node serves all keys.
-  if (masters.size < 2) return one;
+  // The only master of a cluster may announce an address that cannot be reached from here.
+  const isWhole =
+    masters.size === 1 &&
+    (await one.read([['DBSIZE']]).then(
+      ([size]) => size !== 0,
+      () => false,
+    ));
+  if (slots === null || isWhole) return one;
   one.close();
   const opened: { readonly ranges: readonly SlotRange[]; readonly store: StoreEnd }[] = [];
   try {
@@ -109,56 +120,99 @@ async function openOne(address: StorePlace): Promise<RedisEnd> {
     probe.close();
     const connection = await connect({ ...address, timeoutMs: ANSWER_TIMEOUT_MS, encoding: 'latin1' });
     const path = database === 0 ? '' : `/${database}`;
-    const store = new RedisEnd(`${scheme}://${host}:${port}${path}`, database, connection);
-    store.hasFieldDeadlines = Array.isArray(await store.ask(['HPEXPIRETIME', NO_HASH, 'FIELDS', '1', 'f']));
-    const expiry = await connection.execute(['PEXPIRETIME', NO_HASH]);
-    store.lacksExpireTime = expiry.kind !== 'ok' && expiry.error.message.startsWith('ERR unknown command');
-    return store;
+    try {
+      const survey = await ServerSurvey.of(words => connection.execute(words));
+      const store = new RedisEnd(`${scheme}://${host}:${port}${path}`, database, connection, survey);
+      // A server refuses only commands that it has. If this user may not read the TTLs of a real key, the copy stops there.
+      store.hasFieldDeadlines =
+        (await survey.ask('HPEXPIRETIME', NO_HASH, 'FIELDS', '1', 'f').catch(ifMoved)).kind !== 'no';
+      store.lacksExpireTime = (await survey.ask('PEXPIRETIME', NO_HASH).catch(ifMoved)).kind === 'no';
+      store.gaps = [(await survey.mode()).gap, survey.staleness].filter(gap => gap !== null);
+      return store;
+    } catch (error) {
+      connection.close();
+      throw error;
+    }
   } catch (error) {
     throw failureOf(error);
   }
+}
+
+/** A node of a Redis Cluster redirects only commands that it has. */
+function ifMoved(error: unknown): { readonly kind: 'yes' } {
+  if (error instanceof ClientError && /^(?:MOVED|ASK|CLUSTERDOWN)$/.test(error.replyCode ?? ''))
+    return { kind: 'yes' };
+  throw error;
 }
 
 class RedisEnd implements StoreEnd {
   readonly name: string;
   hasFieldDeadlines = false;
   lacksExpireTime = false;
+  gaps: readonly string[] = [];
+  readonly #survey: ServerSurvey;
   readonly #database: number;
   readonly #connection: ClientConnection;
 
-  constructor(name: string, database: number, connection: ClientConnection) {
+  constructor(name: string, database: number, connection: ClientConnection, survey: ServerSurvey) {
     this.name = name;
+    this.#survey = survey;
     this.#database = database;
     this.#connection = connection;
   }
 
   async read(commands: readonly CommandWords[]): Promise<readonly PlainReply[]> {
     try {
-      return await Promise.all(commands.map(words => this.#reply(words)));
+      return await Promise.all(
+        commands.map(words =>
+          this.#reply(words).catch((error: unknown) => {
+            if (!(error instanceof ClientError) || error.replyCode !== 'NOPERM') throw error;
+            throw new OperationFailed(`${this.name}: ${error.message}; ${lackOf(words, error.message)}`);
+          }),
+        ),
+      );
     } catch (error) {
       throw failureOf(error, this.name);
     }
   }
 
-  /** Returns null if the store does not support the command. */
-  async ask(words: CommandWords): Promise<PlainReply> {
-    const outcome = await this.#connection.execute(words);
-    return outcome.kind === 'ok' ? plain(outcome.reply) : null;
+  /** Returns the reply to CLUSTER SLOTS, or null if this server has all keys. @throws OperationFailed */
+  async slots(): Promise<PlainReply> {
+    if ((await this.#survey.mode()).value !== 'cluster') return null;
+    const answer = await this.#survey.ask('CLUSTER', 'SLOTS');
+    if (answer.kind === 'yes') return answer.reply;
+    const why = answer.kind === 'no' ? 'it refuses CLUSTER SLOTS' : answer.why;
+    throw new OperationFailed(
+      `${this.name} belongs to a Redis Cluster, whose other masters would be missing: ${why}`,
+    );
   }
 
-  async otherDatabases(): Promise<readonly number[]> {
-    const [info] = await this.read([['INFO', 'keyspace']]);
-    const used = [...String(info).matchAll(/^db(\d+):/gm)].map(([, number]) => Number(number));
-    return used.filter(number => number !== this.#database);
+  async census(): Promise<Census> {
+    const { value, gap } = await this.#survey.databases(this.#database).catch(this.#fail);
+    const own = value.find(({ database }) => database === this.#database);
+    return {
+      lastingKeys: own?.expiring === null ? null : (own?.keys ?? 0) - (own?.expiring ?? 0),
+      hasExpiringFields: own?.hasExpiringFields === true,
+      otherDatabases: value.filter(each => each !== own && each.keys > 0).map(({ database }) => database),
+      gaps: [
+        ...(gap === null ? [] : [`other databases may have keys, too: ${gap}`]),
+        ...(own?.expiring === null
+          ? ['the number of keys was not checked, because the server refuses INFO (the right +info)']
+          : []),
+      ],
+    };
   }
 
   /** Returns no libraries for Redis versions before 7, which do not support them. */
   async libraries(): Promise<Libraries> {
-    const known = await this.ask(['COMMAND', 'INFO', 'FUNCTION']);
-    if (!Array.isArray(known) || !Array.isArray(known[0])) return new Map();
-    const [list = null] = await this.read([['FUNCTION', 'LIST', 'WITHCODE']]);
-    return librariesIn(list);
+    const { value, gap } = await this.#survey.libraries().catch(this.#fail);
+    if (gap !== null) throw new OperationFailed(`${this.name}: ${gap}`);
+    return new Map(value);
   }
+
+  readonly #fail = (error: unknown): never => {
+    throw failureOf(error, this.name);
+  };
 
   async write(commands: readonly CommandWords[]): Promise<void> {
     for (let at = 0; at < commands.length; at += WRITES_AT_ONCE)

@@ -21,11 +21,22 @@ export interface StoreEnd {
   read(commands: readonly CommandWords[]): Promise<readonly PlainReply[]>;
   /** Executes commands that may be repeated, in order. @throws OperationFailed if one of them may not have been executed */
   write(commands: readonly CommandWords[]): Promise<void>;
-  /** Returns other databases that contain keys. Absent if the store has only one database. */
-  otherDatabases?(): Promise<readonly number[]>;
+  /** What the store may keep back from this user, one warning each. */
+  readonly gaps?: readonly string[];
+  /** Returns the store's own counts, which do not depend on the commands of the copy. Absent if the store has none. */
+  census?(): Promise<Census>;
   /** Returns the function libraries. Absent if the store does not support them. @throws OperationFailed if they cannot be read */
-  libraries?(): Promise<Libraries>;
+  libraries?(on?: 'any' | 'all'): Promise<Libraries>;
   close(): void;
+}
+
+export interface Census {
+  /** Number of keys without a TTL. Null if the store does not tell. */
+  readonly lastingKeys: number | null;
+  readonly hasExpiringFields: boolean;
+  /** Other databases that contain keys. */
+  readonly otherDatabases: readonly number[];
+  readonly gaps: readonly string[];
 }
 
 /** Source code of the libraries by name. */

@@ -5,7 +5,8 @@
  */
 
 import { printHostPort } from '../../base/addresses/host-port.js';
-import { type ClientConnection, ClientError, connect, plain } from '../../base/client/index.js';
+import { type ClientConnection, ClientError, connect } from '../../base/client/index.js';
+import { ServerSurvey } from '../../base/client/server-survey.js';
 import { codeOf, messageOf } from '../../base/text/errors.js';
 import { ControlError } from '../../cluster/rpc/control-error.js';
 import type { TargetServer } from './open-server.js';
@@ -46,38 +47,28 @@ export async function greetTarget(target: TargetServer, role: Role = 'target'): 
   const { flag } = ROLES[role];
   const operator = await openOperator(target, CONNECT_TIMEOUT_MS, role);
   try {
-    const facts = factsIn(await infoOf(operator));
+    const survey = await ServerSurvey.of(words => operator.execute(words));
+    const [{ facts, program, isRaftkv }, mode] = [survey, await survey.mode()];
     const name = printHostPort(target);
     const refuse = (why: string): never => {
       throw new ControlError('refused', `${name} ${why}`);
     };
-    if ((facts.redis_mode ?? facts.server_mode) === 'sentinel') {
+    if (mode.value === 'sentinel') {
       refuse(`is a sentinel: ${flag} needs the server itself, which SENTINEL MASTERS names`);
     }
-    // A node of this project answers CLUSTER commands for clients that need them, but holds all keys.
-    const isRaftkv = facts.server_name === 'raftkv';
-    if (!isRaftkv && (facts.redis_mode === 'cluster' || facts.cluster_enabled === '1')) {
+    if (mode.value === 'cluster') {
       refuse(`belongs to a Redis Cluster, whose clients go to every node: ${flag} needs a single server`);
     }
     if (role === 'target' && (facts.role === 'slave' || facts.role === 'replica')) {
-      refuse(`is a replica and takes no writes: its master is ${facts.master_host}:${facts.master_port}`);
+      const master =
+        facts.master_host === undefined ? '' : `: its master is ${facts.master_host}:${facts.master_port}`;
+      refuse(`is a replica and takes no writes${master}`);
     }
-    return { program: programOf(facts), runId: facts.run_id ?? '', isRaftkv };
+    return { program, runId: facts.run_id ?? '', isRaftkv };
   } catch (error) {
     throw refusal(target, error, role);
   } finally {
     operator.close();
-  }
-}
-
-/** Returns an empty text if this user may not call INFO. Nothing about the data follows from that. */
-async function infoOf(operator: ClientConnection): Promise<string> {
-  try {
-    return String(plain(await operator.command(['INFO'])));
-  } catch (error) {
-    const isForbidden = error instanceof ClientError && /^(NOPERM|ERR)$/.test(error.replyCode ?? '');
-    if (isForbidden) return '';
-    throw error;
   }
 }
 
@@ -112,18 +103,4 @@ function reasonOf(
   if (code === 'refused') return 'is not there: connection refused';
   const hint = tls === undefined ? '' : '; without TLS, its address begins with redis://';
   return `does not answer: ${why}${hint}`;
-}
-
-type Facts = Readonly<Record<string, string>>;
-
-const factsIn = (info: string): Facts =>
-  Object.fromEntries(
-    [...info.matchAll(/^([\w-]+):(.*?)\r?$/gm)].map(([, name = '', value = '']) => [name, value]),
-  );
-
-function programOf(facts: Facts): string {
-  if (facts.server_name === 'raftkv') return 'raftkv';
-  if (facts.dragonfly_version !== undefined) return `Dragonfly ${facts.dragonfly_version}`;
-  if (facts.valkey_version !== undefined) return `Valkey ${facts.valkey_version}`;
-  return facts.redis_version === undefined ? 'a Redis server' : `Redis ${facts.redis_version}`;
 }

@@ -24,6 +24,8 @@ export interface SourceFlags {
   readonly from?: string;
   readonly database?: number;
   readonly match?: string;
+  /** The user's promise that the program does not connect to the source. */
+  readonly programUsesUrl?: true;
 }
 
 /** @throws InvalidOperation if there is no valid address */

@@ -13,6 +13,7 @@ import { exitText } from '../verdict/exit-text.js';
 import { hasFailed, hasHung } from '../verdict/run.js';
 import { profilesIn } from './command-profile.js';
 import type { ProgramRunner } from './program-runner.js';
+import { otherRedisText } from './start-problems.js';
 
 const WITHOUT_FAULTS = { purpose: 'baseline', schedule: [], seed: 0 } as const;
 
@@ -32,6 +33,13 @@ export async function firstRuns(
 ): Promise<{ readonly baseline: Trial; readonly failed?: Trial }> {
   const [first] = runners;
   const baseline = await runOnAll(runners);
+  const other = signal.aborted ? null : await otherRedisText(baseline, first.notedCalls, first.environment);
+  if (other !== null) {
+    // A second run would write to that server again.
+    if (!hasFailed(baseline) || hasUsableTests(first.tests, baseline)) throw new OperationFailed(other);
+    printError(other);
+    return { baseline };
+  }
   if (hasUsableTests(first.tests, baseline)) return { baseline };
   if (!hasFailed(baseline) || hasHung(baseline) || !first.usesHooks || signal.aborted) return { baseline };
   first.usesHooks = false;
@@ -53,14 +61,14 @@ async function runOnAll([first, ...others]: readonly [ProgramRunner, ...ProgramR
   await Promise.allSettled(runs);
   const [baseline, ...rest] = await Promise.all(runs);
   if (others.length === 0 || (hasFailed(baseline) && hasUsableTests(first.tests, baseline))) return baseline;
+  const isSilent = ({ events }: Trial): boolean => profilesIn(events).length === 0;
+  // The caller explains a program that uses no store at all.
+  if (isSilent(baseline)) return baseline;
   if (hasFailed(baseline)) {
     const alone = await first.run(WITHOUT_FAULTS);
     if (!hasFailed(alone)) throw unfit(exitText(baseline.end));
     return alone;
   }
-  const isSilent = ({ events }: Trial): boolean => profilesIn(events).length === 0;
-  // The caller explains a program that uses no store at all.
-  if (isSilent(baseline)) return baseline;
   const failed = rest.find(hasFailed);
   if (failed !== undefined) throw unfit(exitText(failed.end));
   if (rest.some(isSilent)) throw unfit('the program sent no command to it');

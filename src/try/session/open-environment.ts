@@ -20,6 +20,7 @@ import type { Cluster } from '../../cluster/library/cluster.js';
 import type { StoreAccess, StoreAddress } from '../program-environment.js';
 import type { TargetServer } from '../proxy/open-server.js';
 import type { SourceData } from '../proxy/source/source-data.js';
+import { REDIS_PORT } from '../proxy/source/source-guard.js';
 import type { RunningTarget } from '../proxy/start-target.js';
 import { type SpawnFlags, type TargetFlags, targetOptionsOf } from '../proxy/target-options.js';
 import type { SharedData } from '../proxy/target-spec.js';
@@ -53,8 +54,6 @@ export interface EnvironmentFlags extends TargetFlags, SpawnFlags {
 
 const DEFAULT_NODES = 3;
 const LEADER_LIMIT_MS = 5_000;
-/** Default port of Redis clients. */
-const REDIS_PORT = 6379;
 /** These ports lie below those that systems give to outgoing connections. */
 const SPARE_PORTS = [20_000, 30_000] as const;
 
@@ -230,6 +229,10 @@ async function scriptAt(
   if (file === undefined || another !== undefined) throw new OperationFailed(`${path}: expected one script`);
   return file;
 }
+
+/** Whether another server than this store listens where clients connect by default. */
+export const hasOtherRedis = async ({ nodes }: TestEnvironment): Promise<boolean> =>
+  nodes.every(({ port }) => port !== REDIS_PORT) && (await freePortFrom(REDIS_PORT, 1)) !== REDIS_PORT;
 
 const freePortFrom = (first: number, count: number): Promise<number> =>
   choosePorts({ first, count }, 'auto', { free: () => '', cluster: () => '' });

@@ -3,21 +3,26 @@
  *
  * @module
  */
+
 import type { ClusterConfig } from '../../base/config/cluster-config.js';
+import { OperationFailed } from '../../base/console/cli-error.js';
 import { progressLine } from '../../base/console/progress-line.js';
 import { printError } from '../../base/console/terminal.js';
+import { environmentOf } from '../program-environment.js';
 import type { SourceData } from '../proxy/source/source-data.js';
+import { dangerText, untilStopped, wayToSource } from '../proxy/source/source-guard.js';
 import { sourceOptionsOf } from '../proxy/target-options.js';
 import type { TryFlags } from './flags.js';
 import { openEnvironment, type TestEnvironment } from './open-environment.js';
 
 /** Opens all stores at the same time. If one fails, stops the others. @throws errors of `openEnvironment` */
 export async function openJobs(
+  words: readonly string[],
   flags: TryFlags,
   config: ClusterConfig,
   signal: AbortSignal,
 ): Promise<readonly [TestEnvironment, ...TestEnvironment[]]> {
-  const source = flags.from === undefined ? undefined : await sourceOf(flags, signal);
+  const source = flags.from === undefined ? undefined : await sourceOf(words, flags, signal);
   const first = openEnvironment({ ...flags, source }, config, signal);
   const others = Array.from({ length: flags.jobs - 1 }, () =>
     openEnvironment({ ...flags, source, port: 'spare' }, config, signal),
@@ -30,12 +35,32 @@ export async function openJobs(
   }
 }
 
-/** Reads the server of `--from`, once for all jobs. */
-async function sourceOf(flags: TryFlags, signal: AbortSignal): Promise<SourceData> {
+/** Reads the server of `--from`, once for all jobs. @throws OperationFailed if the program could reach that server */
+async function sourceOf(words: readonly string[], flags: TryFlags, signal: AbortSignal): Promise<SourceData> {
   const options = sourceOptionsOf(flags);
+  const { server } = options;
+  const way = flags.programUsesUrl
+    ? null
+    : await wayToSource(server, {
+        words: [...words, flags.serve ?? ''],
+        inherited: process.env,
+        own: environmentOf([], flags.env),
+        folder: process.cwd(),
+      });
+  const promise = 'If the program takes its address only from REDIS_URL or --env, add --program-uses-url';
+  if (way !== null && !(process.stdin.isTTY && process.stderr.isTTY)) {
+    throw new OperationFailed(
+      `${dangerText(server, way)}; nothing was started. ${promise}. Otherwise move that server to another port, or run try in a terminal: it then copies the data, and waits until you stop the server`,
+    );
+  }
   const { readSource } = await import('../proxy/source/read-source.js');
   const line = progressLine(process.stderr);
   const source = await readSource(options, { onProgress: line.update, signal }).finally(line.end);
   for (const note of source.notes) printError(note);
+  if (way === null) return source;
+  printError(
+    `${dangerText(server, way)}.\nThe copy is complete. Stop that server now, after SAVE if you need its data: try goes on when it is gone.\n${promise}.`,
+  );
+  await untilStopped(server, signal);
   return source;
 }

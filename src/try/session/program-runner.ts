@@ -154,6 +154,11 @@ export class ProgramRunner {
     };
   }
 
+  /** The number of calls that the hooks saw in the last run. */
+  get notedCalls(): number {
+    return this.#sources?.notedCalls ?? 0;
+  }
+
   close(): void {
     this.#sources?.close();
   }

@@ -3,9 +3,12 @@
  *
  * @module
  */
+import { plainCount } from '../../base/text/count.js';
 import type { ProgramEnd } from '../program.js';
 import type { Trial } from '../trial.js';
-import type { TestEnvironment } from './open-environment.js';
+import { hasFailed } from '../verdict/run.js';
+import { profilesIn } from './command-profile.js';
+import { hasOtherRedis, type TestEnvironment } from './open-environment.js';
 import type { Refusal } from './refusal.js';
 
 /** Only chooses a hint. No verdict depends on it. */
@@ -36,6 +39,27 @@ export function unusedStoreText(
   return events.some(({ kind }) => kind === 'call')
     ? `${command} ${after}; it connected to the store, but no command of it read or wrote data, so there is nothing to test`
     : `${command} ${after} without sending a command to ${addressText(environment)}`;
+}
+
+/**
+ * Returns the cause if the program has left the data of the store alone, and has used another Redis or may have. Null otherwise.
+ *
+ * @param notedCalls the number of calls that the hooks saw in the program's clients
+ */
+export async function otherRedisText(
+  trial: Trial,
+  notedCalls: number,
+  environment: TestEnvironment,
+): Promise<string | null> {
+  if (profilesIn(trial.events).length > 0) return null;
+  const elsewhere = notedCalls - trial.events.filter(({ kind }) => kind === 'call').length;
+  const isTaken = await hasOtherRedis(environment);
+  const stopped = `so try has stopped after one run. It ended without sending a command to ${addressText(environment)}`;
+  if (elsewhere > 0 && (isTaken || !hasFailed(trial)))
+    return `the program made ${plainCount(elsewhere, 'call')} to another Redis${isTaken ? ', probably the one at port 6379' : ''}, ${stopped}`;
+  return isTaken && trial.events.length === 0
+    ? `the program may have used another Redis, because port 6379 is in use, ${stopped}`
+    : null;
 }
 
 const addressText = ({ nodes: [first] }: TestEnvironment): string =>

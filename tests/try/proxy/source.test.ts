@@ -150,17 +150,46 @@ withSharedRedis('a private copy', ({ test, version }) => {
     );
   }
 
+  for (const rights of [[], ['-memory', '-strlen']]) {
+    test(`counts values that compress well with their real size (${rights.join(' ')})`, async ({
+      redis,
+      port,
+    }) => {
+      await redis.call(['eval', "for i = 1, 9 do redis.call('setrange', 'page:' .. i, 3e7, 'x') end", '0']);
+      await redis.call(['acl', 'setuser', 'default', ...rights]);
+      assert.match(await read(port).then(String, String), 'more than 256 MB');
+      if (rights.length === 0)
+        assert.not.match(String(await redis.call(['info', 'commandstats'])), 'cmdstat_dump');
+    });
+  }
+
+  (version === 7 ? test.skip : test)(
+    'gives a hash field in each run the time that it had left',
+    async ({ redis, port }) => {
+      await redis.call(['hset', 'hash', 'field', 'v']);
+      await redis.call(['hpexpire', 'hash', '600000', 'fields', '1', 'field']);
+      const source = await read(port);
+      const leftMs = Number(
+        String(
+          await redis.call(['eval', "return redis.call('hpttl', 'hash', 'fields', 1, 'field')[1]", '0']),
+        ),
+      );
+      const [command] = source.keys.flatMap(({ value }) => (typeof value === 'string' ? [] : value.slice(1)));
+      assert.equal([command?.[0], Number(command?.[2]) >= leftMs], ['HPEXPIRE', true]);
+    },
+  );
+
   for (const rights of [['+@read'], ['+@read', '-dump', '-memory']]) {
     test(`needs only the right to read (${rights.join(' ')})`, async ({ redis, port }) => {
       for (const words of BEFORE) await redis.call(words);
       await redis.call(['acl', 'setuser', 'reader', 'reset', 'on', '>secret', '~*', ...rights]);
       const source = await read(port, { server: { ...at(port), username: 'reader', password: 'secret' } });
-      assert.match(source.notes.join(), /copied 4 keys .*has no function libraries.*may not call SELECT/);
+      assert.match(source.notes.join(), /copied 4 keys .*\+function\|list.*\+select/);
       const other = read(port, {
         server: { ...at(port), username: 'reader', password: 'secret' },
         database: 3,
       });
-      assert.match(await other.then(String, String), 'need the right +select');
+      assert.match(await other.then(String, String), 'the right +select');
       await withStore({}, async store => {
         await new PrivateCopy(source, assert.unreachable).writeTo(at(store.port));
         assert.is(await valuesAt(store.port), await valuesAt(port));

@@ -3,6 +3,7 @@
  *
  * @module
  */
+
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { CommandOutcome } from '../../../base/client/connection.js';
 import {
@@ -12,6 +13,14 @@ import {
   type PlainReply,
   plain,
 } from '../../../base/client/index.js';
+import {
+  ask,
+  type Library,
+  lackOf,
+  librariesIn,
+  listOf,
+  ServerSurvey,
+} from '../../../base/client/server-survey.js';
 import { ControlError } from '../../../cluster/rpc/control-error.js';
 import { openOperator } from '../greet-target.js';
 import type { TargetServer } from '../open-server.js';
@@ -24,15 +33,9 @@ const LOOK_EVERY_MS = 100;
 /** Number of keys in one pipeline. */
 const BATCH = 500;
 
-/** Name and source of a function library. */
-export type Library = readonly [name: string, code: string];
-
-export const listOf = (reply: PlainReply | undefined): readonly PlainReply[] =>
-  Array.isArray(reply) ? reply : [];
+export { type Library, listOf };
 
 export class ServerData {
-  /** False once the server has rejected a command for the TTLs of hash fields. */
-  hasFieldTtls = true;
   readonly #target: TargetServer;
   #connection: ClientConnection | null = null;
   #hasExpireTime = true;
@@ -155,16 +158,14 @@ export class ServerData {
   }
 
   async libraries(): Promise<readonly Library[]> {
-    const outcome = await this.execute('FUNCTION', 'LIST', 'WITHCODE');
+    const answer = await ask(words => this.execute(...words), 'FUNCTION', 'LIST', 'WITHCODE');
+    if (answer.kind === 'forbidden') throw new ControlError('refused', answer.why);
     // Redis 6 has no functions.
-    if (outcome.kind !== 'ok' && /^ERR unknown command/.test(outcome.error.message)) return [];
-    if (outcome.kind !== 'ok') throw new ControlError('refused', `FUNCTION LIST: ${outcome.error.message}`);
-    const field = (fields: readonly PlainReply[], name: string): string =>
-      String(fields[fields.findIndex((word, at) => at % 2 === 0 && word === name) + 1]);
-    return listOf(plain(outcome.reply))
-      .map(listOf)
-      .map(fields => [field(fields, 'library_name'), field(fields, 'library_code')] as const)
-      .sort(([a], [b]) => (a < b ? -1 : 1));
+    return answer.kind === 'yes' ? librariesIn(answer.reply) : [];
+  }
+
+  survey(): Promise<ServerSurvey> {
+    return ServerSurvey.of(words => this.execute(...words));
   }
 
   /** Asks what the server can do. Returns its commands, or null if it does not list them. */
@@ -219,8 +220,14 @@ export class ServerData {
   }
 }
 
-const failureOf = ([name]: readonly ClientArgument[], { code, message }: ClientError): ControlError =>
-  new ControlError(code === 'timeout' ? 'timeout' : 'refused', `${String(name)}: ${message}`);
+const failureOf = (
+  words: readonly ClientArgument[],
+  { code, message, replyCode }: ClientError,
+): ControlError =>
+  new ControlError(
+    code === 'timeout' ? 'timeout' : 'refused',
+    `${String(words[0])}: ${message}${replyCode === 'NOPERM' ? `; ${lackOf(words, message)}` : ''}`,
+  );
 
 function commandIn(row: PlainReply): ServerCommand {
   const [name, , flags, firstKey, lastKey, step] = listOf(row);

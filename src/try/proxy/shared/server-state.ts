@@ -3,19 +3,11 @@
  *
  * @module
  */
+import { type DatabaseSize, sizesIn } from '../../../base/client/server-survey.js';
 import { listOf, type ServerData } from './server-data.js';
 
 /** The server's `maxmemory-policy`, or `unknown` if the server does not tell whether it evicts. */
 export type EvictionPolicy = 'unknown' | `${'allkeys' | 'volatile'}-${string}`;
-
-interface DatabaseSize {
-  readonly database: number;
-  readonly keys: number;
-  /** Number of keys with a TTL. Null if the server does not tell. */
-  readonly expiring: number | null;
-  /** Whether a hash may have fields with a TTL. */
-  readonly hasExpiringFields: boolean;
-}
 
 export interface ServerState {
   /** Changes when the server starts again. Empty if it is not known. */
@@ -120,21 +112,10 @@ function policyOf(name: string | null): EvictionPolicy | null {
   return /^(?:allkeys|volatile)-[a-z]+$/.test(name ?? '') ? (name as EvictionPolicy) : 'unknown';
 }
 
-const sizesIn = (info: string): readonly DatabaseSize[] =>
-  [...info.matchAll(/^db(\d+):keys=(\d+),expires=(\d+)(.*)/gm)]
-    .map(([, database, keys, expiring, rest = '']) => ({
-      database: Number(database),
-      keys: Number(keys),
-      expiring: Number(expiring),
-      hasExpiringFields: /(?:subexpiry|keys_with_volatile_items)=[1-9]/.test(rest),
-    }))
-    .filter(({ keys }) => keys > 0);
-
+/** Without INFO, any hash may have fields with a TTL. A user who may not call SELECT can change only the databases in this list. */
 async function countKeys(data: ServerData): Promise<readonly DatabaseSize[]> {
-  // A user who may not call SELECT has only database 0.
-  const databases = await data.databases().catch(() => [0]);
-  const sizes = await Promise.all(databases.map(database => data.size(database)));
-  return databases
-    .map((database, at) => ({ database, keys: sizes[at] ?? 0, expiring: null, hasExpiringFields: true }))
-    .filter(({ keys }) => keys > 0);
+  await data.select(0);
+  const { value } = await (await data.survey()).databases(0);
+  if (value.some(({ keys }) => Number.isNaN(keys))) await data.call('DBSIZE');
+  return value.map(size => ({ ...size, hasExpiringFields: true }));
 }

@@ -46,7 +46,13 @@ export class PrivateCopy {
       ]);
       const results: (SourceKey | null)[] = [];
       for (const step of stepsOf(this.#keys)) {
-        await data.select(step[0]?.database ?? 0);
+        const database = step[0]?.database ?? 0;
+        if (!(await data.has(database))) {
+          throw new ControlError(
+            'refused',
+            `the source has keys in database ${database}, which the private store lacks; copy another one with --database, or use --spawn 'redis-server --databases ${database + 1}'`,
+          );
+        }
         const errors = await Promise.all(step.map(key => write(data, key)));
         for (const [at, key] of step.entries()) {
           const error = errors[at] ?? null;
@@ -85,7 +91,10 @@ function* stepsOf(keys: readonly SourceKey[]): Generator<readonly SourceKey[]> {
       [step, bytes] = [[], 0];
     }
     step.push(key);
-    bytes += typeof key.value === 'string' ? key.value.length : STEP_BYTES;
+    bytes +=
+      typeof key.value === 'string'
+        ? key.value.length
+        : key.value.flat().reduce((sum, word) => sum + word.length, 0);
   }
   if (step.length > 0) yield step;
 }

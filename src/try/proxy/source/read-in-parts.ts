@@ -3,12 +3,14 @@
  *
  * @module
  */
+import type { ServerSurvey } from '../../../base/client/server-survey.js';
 import { listOf, type ServerData } from '../shared/server-data.js';
 
 type Commands = string[][];
 
 interface Reading {
   readonly data: ServerData;
+  readonly survey: ServerSurvey;
   readonly key: string;
   /** The size that a reply should have. */
   readonly stepBytes: number;
@@ -90,14 +92,16 @@ function nextCount({ stepBytes, onRead }: Reading, wanted: number, words: readon
   return Math.max(1, Math.min(2 * wanted, MAX_ELEMENTS, Math.floor((wanted * stepBytes) / bytes)));
 }
 
-/** Servers before Redis 7.4 reject HPTTL, and have no such fields. */
-async function fieldTtls({ data, key }: Reading, pairs: readonly string[]): Promise<Commands> {
+/** Servers before Redis 7.4 reject HPTTL, and have no such fields. @throws Error if the user may not ask */
+async function fieldTtls({ survey, key }: Reading, pairs: readonly string[]): Promise<Commands> {
   const fields = pairs.filter((_, at) => at % 2 === 0);
-  const times = data.hasFieldTtls
-    ? await data.optional('HPTTL', key, 'FIELDS', fields.length, ...fields)
-    : null;
-  data.hasFieldTtls = times !== null;
-  return listOf(times).flatMap((ms, at) =>
-    Number(ms) > 0 ? [['HPEXPIRE', key, String(ms), 'FIELDS', '1', fields[at] ?? '']] : [],
+  const answer = await survey.ask('HPTTL', key, 'FIELDS', String(fields.length), ...fields);
+  if (answer.kind === 'forbidden')
+    throw new Error(`${answer.why}, so the TTLs of hash fields would be missing`);
+  // A time of 0 deletes a field that has expired since HSCAN, for which HPTTL returns -2.
+  return listOf(answer.kind === 'yes' ? answer.reply : null).flatMap((ms, at) =>
+    Number(ms) === -1
+      ? []
+      : [['HPEXPIRE', key, String(Math.max(0, Number(ms))), 'FIELDS', '1', fields[at] ?? '']],
   );
 }

@@ -7,13 +7,17 @@
  *
  * @module
  */
+
 import { printHostPort } from '../../../base/addresses/host-port.js';
 import { plain } from '../../../base/client/index.js';
+import type { ServerSurvey } from '../../../base/client/server-survey.js';
 import { bytesOfText } from '../../../base/stored-text.js';
 import { count, grouped } from '../../../base/text/count.js';
 import { messageOf } from '../../../base/text/errors.js';
 import { printableLine } from '../../../base/text/printable.js';
 import { ControlError } from '../../../cluster/rpc/control-error.js';
+import { isDump, isRefused, restore } from '../../../store/kv/rdb/restore.js';
+import { KIND } from '../../../store/kv/rdb/value-kinds.js';
 import { greetTarget } from '../greet-target.js';
 import { placeText } from '../shared/restore-texts.js';
 import { listOf, ServerData } from '../shared/server-data.js';
@@ -32,6 +36,8 @@ const STEP_SHARE = 1 / 4;
 /** What the requests and short replies for one key take at the server. */
 const BYTES_PER_KEY = 512;
 const MAX_STEP_KEYS = 1000;
+
+const PLAIN_HASHES: readonly number[] = [KIND.hash, KIND.hashZipmap, KIND.hashZiplist, KIND.hashListpack];
 
 export interface ReadProgress {
   readonly onProgress: (share: number, text: string) => void;
@@ -55,7 +61,9 @@ export async function readSource(options: SourceOptions, progress: ReadProgress)
   try {
     await data.open();
     await data.loaded();
-    return await new SourceReader(data, options, progress).read(`${program} at ${printHostPort(server)}`);
+    return await new SourceReader(data, await data.survey(), options, progress).read(
+      `${program} at ${printHostPort(server)}`,
+    );
   } catch (error) {
     progress.signal?.throwIfAborted();
     throw new ControlError('refused', `cannot copy ${printHostPort(server)}: ${messageOf(error)}`);
@@ -67,9 +75,11 @@ export async function readSource(options: SourceOptions, progress: ReadProgress)
 
 class SourceReader {
   readonly #data: ServerData;
+  readonly #survey: ServerSurvey;
   readonly #options: SourceOptions;
   readonly #progress: ReadProgress;
   readonly #keys: SourceKey[] = [];
+  /** The size of all keys, as far as it is known. */
   #bytes = 0;
   #mayEvict = true;
   #stepBytes = MIN_STEP_BYTES;
@@ -77,8 +87,9 @@ class SourceReader {
   /** Managed services may disable DUMP. */
   #hasDump = true;
 
-  constructor(data: ServerData, options: SourceOptions, progress: ReadProgress) {
+  constructor(data: ServerData, survey: ServerSurvey, options: SourceOptions, progress: ReadProgress) {
     this.#data = data;
+    this.#survey = survey;
     this.#options = options;
     this.#progress = progress;
   }
@@ -91,70 +102,75 @@ class SourceReader {
     const before = await readServerState(data);
     this.#mayEvict = before.policy !== null;
     this.#sizeSteps(before);
-    if (database !== null) await this.#select(database);
-    const databases = before.databases.filter(each => database === null || each.database === database);
+    await data.select(database ?? 0);
+    const seen = await this.#survey.databases(database ?? 0);
+    const databases = seen.value.filter(each => database === null || each.database === database);
     const total = databases.reduce((sum, { keys }) => sum + keys, 0);
     if (match === null && total > MAX_KEYS) throw tooLarge(count(total, 'key'));
-    const notes: string[] = [];
-    let done = 0;
-    for (const { database: number, keys } of databases) {
-      await this.#select(number);
-      await this.#readDatabase(number, seen => (done + Math.min(seen, keys)) / total);
-      done += keys;
-    }
-    const libraries = await data.libraries().catch((error: Error) => {
-      if (!data.isOpen) throw error;
-      notes.push(
-        error.message.includes('NOPERM')
-          ? 'this user may not call FUNCTION LIST, so the copy has no function libraries; they need the right +function|list'
-          : `the copy has no function libraries: ${printableLine(error.message)}`,
-      );
-      return [];
-    });
+    // All keys are measured first, so that a source above the limit is refused before any value is read.
+    const listed = new Map<number, readonly SizedKey[]>();
+    const countListed = (): number => [...listed.values()].reduce((sum, { length }) => sum + length, 0);
+    for (const { database: number } of databases) listed.set(number, await this.#list(number, countListed()));
+    for (const [number, keys] of listed) await this.#readDatabase(number, keys, countListed());
+    const libraries = await this.#survey.libraries();
     const { evicted } = await readServerState(data);
-    if (evicted !== null && before.evicted !== null && evicted > before.evicted)
-      notes.push(`${name} evicted ${count(evicted - before.evicted, 'key')} meanwhile, because it is full`);
-    if (before.runId === '' && database === null && (await data.optional('SELECT', 0)) === null)
-      notes.push(
-        'this user may not call SELECT, so the copy has only database 0; other databases need the right +select',
-      );
+    const notes = [
+      libraries.gap && `the copy has no function libraries: ${libraries.gap}`,
+      database === null && seen.gap && `the copy may lack other databases: ${seen.gap}`,
+      (await this.#survey.mode()).gap,
+      this.#survey.staleness,
+      evicted !== null &&
+        evicted > (before.evicted ?? evicted) &&
+        `${name} evicted ${count(evicted - (before.evicted ?? 0), 'key')} meanwhile, because it is full`,
+    ].filter(note => typeof note === 'string');
     const matching = match === null ? '' : ` of ${grouped(total)}`;
     const summary = `copied ${count(this.#keys.length, 'key')}${matching} from ${name}; each run begins with this copy`;
     return {
       firstDatabase: database ?? 0,
       keys: this.#keys,
-      libraries: libraries.map(([, code]) => code),
+      libraries: libraries.value.map(([, code]) => code),
       notes: [summary, ...notes],
     };
   }
 
-  async #select(database: number): Promise<void> {
-    await this.#data.select(database).catch((error: Error) => {
-      const hint = error.message.includes('NOPERM') ? '; other databases than 0 need the right +select' : '';
-      throw new Error(`${error.message}${hint}`);
-    });
+  get #stepKeys(): number {
+    return Math.min(MAX_STEP_KEYS, Math.floor(this.#stepBytes / BYTES_PER_KEY));
   }
 
-  async #readDatabase(database: number, shareOf: (seen: number) => number): Promise<void> {
+  /** @param before the number of keys in earlier databases */
+  async #list(database: number, before: number): Promise<readonly SizedKey[]> {
     const { match } = this.#options;
     const pattern = match === null ? [] : ['MATCH', bytesOfText(match)];
+    await this.#data.select(database);
     // SCAN may return a key more than once.
-    const known = new Set<string>();
-    let [cursor, seen] = ['0', 0];
+    const known = new Map<string, SizedKey>();
+    let cursor = '0';
     do {
-      const wanted = Math.min(MAX_STEP_KEYS, Math.floor(this.#stepBytes / BYTES_PER_KEY));
-      const [next, found] = listOf(await this.#data.call('SCAN', cursor, ...pattern, 'COUNT', wanted));
-      const keys = listOf(found)
-        .map(String)
-        .filter(key => !known.has(key));
-      for (const key of keys) known.add(key);
-      if (this.#keys.length + keys.length > MAX_KEYS) throw tooLarge(`more than ${count(MAX_KEYS, 'key')}`);
-      const sized = await Promise.all(keys.map(key => this.#measure(key)));
-      if (this.#mayEvict && sized.length > 0) this.#sizeSteps(await readMemory(this.#data));
-      await this.#readKeys(database, sized);
-      [cursor, seen] = [String(next), seen + wanted];
-      this.#progress.onProgress(shareOf(seen), `reading the source: ${count(this.#keys.length, 'key')}`);
+      const [next, found] = listOf(
+        await this.#data.call('SCAN', cursor, ...pattern, 'COUNT', this.#stepKeys),
+      );
+      const keys = [...new Set(listOf(found).map(String))].filter(key => !known.has(key));
+      if (before + known.size + keys.length > MAX_KEYS) throw tooLarge(`more than ${count(MAX_KEYS, 'key')}`);
+      for (const sized of await Promise.all(keys.map(key => this.#measure(database, key)))) {
+        known.set(sized.key, sized);
+        this.#count(sized.bytes ?? 0);
+      }
+      cursor = String(next);
+      this.#progress.onProgress(0, `listing the source: ${count(before + known.size, 'key')}`);
     } while (cursor !== '0');
+    return [...known.values()];
+  }
+
+  async #readDatabase(database: number, keys: readonly SizedKey[], total: number): Promise<void> {
+    await this.#data.select(database);
+    for (let at = 0; at < keys.length; ) {
+      if (this.#mayEvict) this.#sizeSteps(await readMemory(this.#data));
+      const step = keys.slice(at, at + this.#stepKeys);
+      await this.#readKeys(database, step);
+      at += step.length;
+      const { length } = this.#keys;
+      this.#progress.onProgress(length / total, `reading the source: ${count(length, 'key')}`);
+    }
   }
 
   #sizeSteps(memory: Pick<ServerState, 'limitBytes' | 'usedBytes'>): void {
@@ -165,16 +181,20 @@ class SourceReader {
     this.#stepBytes = Math.max(MIN_STEP_BYTES, Math.min(MAX_STEP_BYTES, share));
   }
 
-  async #measure(key: string): Promise<SizedKey> {
+  async #measure(database: number, key: string): Promise<SizedKey> {
     // By default, the server estimates a collection from five elements. An exact count takes no longer than DUMP.
-    const samples = this.#mayEvict ? ['SAMPLES', 0] : [];
     const [type, bytes] = await Promise.all([
-      this.#data.optional('TYPE', key),
-      this.#data.optional('MEMORY', 'USAGE', key, ...samples),
+      this.#survey.ask('TYPE', key),
+      this.#data.optional('MEMORY', 'USAGE', key, 'SAMPLES', 0),
     ]);
-    if (type === null)
-      throw new Error(`this user may not read ${placeText({ database: 0, key })}; --match selects keys`);
-    return { key, type: String(type), bytes: bytes === null ? null : Number(bytes) };
+    if (type.kind !== 'yes') {
+      const why = type.kind === 'no' ? printableLine(type.message) : type.why;
+      throw new Error(`this user may not read ${placeText({ database, key })}; --match selects keys; ${why}`);
+    }
+    // The allocator of the server rounds a large string up.
+    const isMeasured = type.reply !== 'string' || (bytes !== null && Number(bytes) < MIN_STEP_BYTES);
+    const size = isMeasured ? bytes : ((await this.#data.optional('STRLEN', key)) ?? bytes);
+    return { key, type: String(type.reply), bytes: size === null ? null : Number(size) };
   }
 
   async #readKeys(database: number, keys: readonly SizedKey[]): Promise<void> {
@@ -199,14 +219,14 @@ class SourceReader {
 
   /** Whether a key that exceeds a step is still read with one DUMP. */
   #fitsWhole({ type, bytes }: SizedKey): boolean {
-    if ((bytes ?? 0) > 8 * MAX_BYTES) throw tooLarge(`more than ${MAX_BYTES / 2 ** 20} MB`);
     if (!this.#mayEvict || (bytes !== null && 2 * bytes < (this.#freeBytes ?? 0))) return true;
     // Without a limit in sight, one reply at a time is the least that a client can ask for.
     return !hasParts(type) && (bytes === null || this.#freeBytes === null);
   }
 
   /** Returns false if the server has no DUMP. */
-  async #dump(database: number, { key, type }: SizedKey): Promise<boolean> {
+  async #dump(database: number, sized: SizedKey): Promise<boolean> {
+    const { key, type, bytes } = sized;
     // If the key expires between the two commands, this order yields no value instead of a value that never expires.
     const [ttl, outcome] = await Promise.all([this.#data.call('PTTL', key), this.#data.execute('DUMP', key)]);
     if (outcome.kind !== 'ok') {
@@ -216,8 +236,13 @@ class SourceReader {
     }
     if (outcome.reply.kind !== 'bulk') return true;
     const value = String(plain(outcome.reply));
-    this.#count(key.length + value.length);
-    this.#add({ database, key, type, value }, Number(ttl));
+    // A dump has the times at which fields expire, but each run needs the times that were left.
+    if (type === 'hash' && !PLAIN_HASHES.includes(value.charCodeAt(0)))
+      await this.#readParts(database, sized);
+    else {
+      this.#count(bytes === null ? key.length + unpackedBytes(value) : Math.max(0, value.length - bytes));
+      this.#add({ database, key, type, value }, Number(ttl));
+    }
     return true;
   }
 
@@ -225,17 +250,22 @@ class SourceReader {
     if (!hasParts(type)) {
       const why = this.#hasDump
         ? `takes ${count(bytes ?? 0, 'byte')}, and the server would evict other keys to send it`
-        : 'needs DUMP, which the server refuses';
+        : 'needs DUMP, which the server refuses (the right +dump)';
       throw new Error(
         `the ${type} ${placeText({ database, key })} ${why}; select other keys with --match, or read from a replica`,
       );
     }
     const ttl = Number(await this.#data.call('PTTL', key));
+    let counted = bytes ?? 0;
     const reading = {
       data: this.#data,
+      survey: this.#survey,
       key,
       stepBytes: this.#stepBytes,
-      onRead: (read: number) => this.#count(read),
+      onRead: (read: number) => {
+        this.#count(Math.max(0, read - counted));
+        counted = Math.max(0, counted - read);
+      },
     };
     const value = await readInParts(type, reading);
     // A key that expired on the way would be cut off.
@@ -252,6 +282,13 @@ class SourceReader {
     this.#bytes += bytes;
     if (this.#bytes > MAX_BYTES) throw tooLarge(`more than ${MAX_BYTES / 2 ** 20} MB`);
   }
+}
+
+/** Returns the size of a value whose server does not tell it. A dump is compressed. */
+function unpackedBytes(dump: string): number {
+  const value = isDump(dump) ? restore(dump, ms => ms) : dump;
+  if (typeof value === 'string') return value.length;
+  return isRefused(value) ? dump.length : value.byteSize;
 }
 
 const tooLarge = (what: string): Error =>

@@ -1,0 +1,94 @@
+/**
+ * Keeps the program away from the server of `--from`. `try` cannot stop a connection, so it does not start a program that may make one.
+ *
+ * @module
+ */
+import { readdirSync, readFileSync } from 'node:fs';
+import { connect } from 'node:net';
+import { networkInterfaces } from 'node:os';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { type HostPort, printHostPort } from '../../../base/addresses/host-port.js';
+import { isLoopback, isWildcard, listenAddresses } from '../../../base/addresses/listen-addresses.js';
+
+/** Default port of Redis clients. */
+export const REDIS_PORT = 6379;
+const MAX_FILE_CHARACTERS = 2 ** 20;
+const LOOK_EVERY_MS = 300;
+
+export interface ProgramSettings {
+  readonly words: readonly string[];
+  /** The variables that the program inherits. */
+  readonly inherited: NodeJS.ProcessEnv;
+  /** The variables that `try` sets. They take precedence over inherited ones and over those in files. */
+  readonly own: Readonly<Record<string, string>>;
+  readonly folder: string;
+}
+
+async function isThisMachine(host: string): Promise<boolean> {
+  const own = Object.values(networkInterfaces()).flatMap(all => (all ?? []).map(({ address }) => address));
+  return (await listenAddresses(host))
+    .map(address => address.replace(/^::ffff:(?:7f[\da-f]{2}:.*)$/, '127.0.0.1'))
+    .some(address => isLoopback(address) || isWildcard(address) || own.includes(address));
+}
+
+/** Returns the place, name and value of each variable in the files that dotenv and the like load. */
+function variablesInFiles(folder: string): readonly (readonly [string, string, string])[] {
+  return readdirSync(folder, { withFileTypes: true })
+    .filter(file => /^\.env(?!.*(?:example|sample|template))/.test(file.name) && file.isFile())
+    .flatMap(({ name: file }) =>
+      [...readOrEmpty(`${folder}/${file}`).matchAll(/^\s*(?:export\s+)?(\w+)\s*=(.*)/gm)].map(
+        ([, name = '', value = '']) => [`${name} in ${file}`, name, value] as const,
+      ),
+    );
+}
+
+/** The program cannot read such a file either. */
+function readOrEmpty(path: string): string {
+  try {
+    return readFileSync(path, 'latin1').slice(0, MAX_FILE_CHARACTERS);
+  } catch {
+    return '';
+  }
+}
+
+/** Returns why the program may connect to the source instead of the private store, or null if nothing points there. */
+export async function wayToSource(source: HostPort, program: ProgramSettings): Promise<string | null> {
+  const isLocal = await isThisMachine(source.host);
+  if (isLocal && source.port === REDIS_PORT) return `Redis clients connect to port ${REDIS_PORT} by default`;
+  const host = source.host.replace(/[^\w-]/g, '\\$&');
+  const ofHost = isLocal ? `(?:${host}|localhost|127\\.0\\.0\\.1|::1)` : host;
+  const port =
+    source.port === REDIS_PORT ? `(?:\\]?:${REDIS_PORT}\\b|(?![\\w.:-]))` : `\\]?:${source.port}\\b`;
+  const address = new RegExp(`(?<![\\w.-])${ofHost}${port}`, 'i');
+  const portOption = new RegExp(`(?:-p|port)[ =]["']?${source.port}\\b`, 'i');
+  const names = (text: string): boolean =>
+    (address.test(text) && (source.port !== REDIS_PORT || /redis|valkey|cache|broker|:6379/i.test(text))) ||
+    (isLocal && portOption.test(text));
+  if (names(program.words.join(' '))) return 'its command line names that server';
+  const variables = [
+    ...Object.entries({ ...program.inherited, ...program.own }).map(
+      ([name, value = '']) => [name, name, value] as const,
+    ),
+    ...variablesInFiles(program.folder).filter(([, name]) => !(name in program.own)),
+  ];
+  const [place] =
+    variables.find(
+      ([each, , value]) =>
+        !/^(?:RAFTKV_|npm_|_$)/.test(each) && names(`${each.split(' ')[0]}=${value.trim()}`),
+    ) ?? [];
+  return place === undefined ? null : `the variable ${place} names that server`;
+}
+
+export const dangerText = (source: HostPort, way: string): string =>
+  `the program could write to ${printHostPort(source)}, the server of --from, because ${way}`;
+
+/** Resolves when the server refuses connections. @throws the signal's reason */
+export async function untilStopped({ host, port }: HostPort, signal: AbortSignal): Promise<void> {
+  const isGone = (): Promise<boolean> =>
+    new Promise(resolve => {
+      const socket = connect({ host, port, signal }, () => socket.destroy());
+      socket.once('error', (error: NodeJS.ErrnoException) => resolve(error.code === 'ECONNREFUSED'));
+      socket.once('close', () => resolve(false));
+    });
+  while (!(await isGone())) await sleep(LOOK_EVERY_MS, undefined, { signal });
+}
