@@ -2,6 +2,7 @@
  * Tests `raftkv grade` with a whole class. Correct programs are distinguished from wrong ones, programs that cannot be judged are named,
  * and no process or file is left behind.
  */
+
 import { spawn, spawnSync } from 'node:child_process';
 import { chmodSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -9,8 +10,12 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
+import { Watchdog } from '../../src/cluster/external/process-nodes/watchdog.js';
+import { chooseProgram } from '../../src/maelstrom/grade/choose-program.js';
 import type { Grade } from '../../src/maelstrom/grade/grade.js';
 import { RAFTKV } from '../helpers/serve.js';
+import { writeFiles } from '../maelstrom/course/lab-folder.js';
+import { tarOf } from '../maelstrom/grade/archives.js';
 
 const test = suite('grade');
 const run = process.platform === 'linux' ? test : test.skip;
@@ -72,7 +77,11 @@ const CLASS: Readonly<Record<string, readonly [files: Readonly<Record<string, st
   several: [{ 'one.mjs': '', 'two.mjs': '' }, /^several programs \(one\.mjs, two\.mjs\): --run/],
 };
 
-const UNTESTABLE = ['does not start', 'source', 'several'];
+const UNTESTABLE: Readonly<Record<string, string>> = {
+  'does not start': 'did not run',
+  source: 'no program',
+  several: 'no program',
+};
 
 const isRunning = (mark: string): boolean =>
   readdirSync('/proc').some(pid => {
@@ -111,11 +120,11 @@ run('each program gets its line and its page, and none leaves a process', () => 
     readonly grades: readonly Grade[];
   };
   assert.is(grades.length, Object.keys(CLASS).length, stderr);
-  for (const { name, result, isMet, outcome } of grades) {
+  for (const { name, result, isMet, outcome, why } of grades) {
     const [, wanted] = CLASS[name] ?? [];
     assert.match(result, wanted ?? /nobody of that name/, name);
     assert.is(isMet, result === 'PASS');
-    if (UNTESTABLE.includes(name)) assert.is(outcome, 'not tested', name);
+    if (name in UNTESTABLE) assert.equal([outcome, why], ['not tested', UNTESTABLE[name]], name);
   }
   assert.not.ok(isRunning(MARK));
   const page = readFileSync(join(report, 'index.html'), 'utf8');
@@ -124,6 +133,31 @@ run('each program gets its line and its page, and none leaves a process', () => 
     program: string;
   };
   assert.is(summary.program, './main.mjs');
+});
+
+run('of several programs, only a stated rule chooses one, and the row names the others', async () => {
+  const [right, other] = [program('', RIGHT), program('', '')];
+  const options = {
+    ...{ wrapper: '', startTimeoutMs: 60_000, names: ['echo'], takesLabs: false, scratch: folder },
+    ...{ memoryMib: 600, timeMs: 60_000, watchdog: new Watchdog(), signal: new AbortController().signal },
+  };
+  const handIns: readonly (readonly [Readonly<Record<string, string | Buffer>>, string | null])[] = [
+    [{ 'node.mjs': other, 'node (1).mjs': right }, null],
+    [{ 'starter/node.mjs': other, 'solution.mjs': right }, null],
+    [{ 'echo.mjs': other, 'echo-2.mjs': right }, null],
+    [{ 'node.mjs': other, 'later.tar': tarOf([{ name: 'node.mjs', text: right }]) }, null],
+    [{ 'node.mjs': right, 'same.tar': tarOf([{ name: 'node.mjs', text: right }]) }, 'node.mjs'],
+    [{ 'echo.mjs': right, 'counter.mjs': other }, 'echo.mjs'],
+    [{ 'run.mjs': "import './node.mjs';", 'node.mjs': right }, 'run.mjs'],
+  ];
+  for (const [files, wanted] of handIns) {
+    const chosen = await chooseProgram(writeFiles(mkdtempSync(join(folder, 'one-')), files), options).catch(
+      (error: Error) => ({ file: null, note: error.message }),
+    );
+    assert.is(chosen.file, wanted, chosen.note);
+    if (!('same.tar' in files)) for (const name of Object.keys(files)) assert.match(chosen.note ?? '', name);
+  }
+  await options.watchdog.end();
 });
 
 run('Ctrl-C ends a class within seconds, and leaves no process and no file', async () => {

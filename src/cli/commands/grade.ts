@@ -115,10 +115,10 @@ export const gradeCommand = (): Command =>
       return interruptible(signal => grade(directory, flags, signal));
     });
 
-const classIn = (directory: string, report: string): ClassFolder => {
+const classIn = async (directory: string, report: string, scratch: string): Promise<ClassFolder> => {
   let found: ClassFolder;
   try {
-    found = readClassFolder(directory, report);
+    found = await readClassFolder(directory, report, scratch);
   } catch (error) {
     throw new UnusableFile(`${directory}: ${messageOf(error)}`);
   }
@@ -195,12 +195,17 @@ const optionsOf = (flags: GradeFlags, task: Task): Omit<GradeOptions, 'watchdog'
 
 const grade = async (directory: string, flags: GradeFlags, signal: AbortSignal): Promise<void> => {
   const task = taskOf(flags);
-  const { handIns, skipped } = classIn(directory, flags.report);
-  const options = optionsOf(flags, task);
-  makeDirectory(options.report);
   const tell = (text: string): void => (flags.json ? undefined : printError(printableLine(text)));
   const scratch = mkdtempSync(join(tmpdir(), 'raftkv-class-'));
   const watchdog = new Watchdog(scratch);
+  const { handIns, skipped } = await classIn(directory, flags.report, scratch).catch(
+    async (error: unknown) => {
+      await watchdog.end();
+      throw error;
+    },
+  );
+  const options = optionsOf(flags, task);
+  makeDirectory(options.report);
   const grades = new Map<HandIn, Grade>();
   const check = async (handIn: HandIn): Promise<void> => {
     const result = await gradeOne(handIn, { ...options, scratch, watchdog, signal }, grades.get(handIn));

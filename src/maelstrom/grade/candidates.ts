@@ -33,14 +33,18 @@ const BUILDS: Readonly<Record<string, string>> = {
 };
 const RANKS_PER_NAME = 100;
 
-/** @param ownNames further names of the program: those of the hand-in and of the challenge */
+export const stemOf = (name: string): string => basename(name, extname(name)).toLowerCase();
+
+export const isUsualName = (stem: string): boolean => USUAL_NAMES.includes(stem);
+
+/** @param ownNames further names of the program: those of the challenge */
 export function candidatesIn(folder: string, ownNames: readonly string[] = []): readonly Candidate[] {
   const usual = [...USUAL_NAMES, ...ownNames.map(name => name.toLowerCase())];
   const programs = filesIn(folder).flatMap(({ name, path: bytes }) => {
     const path = bytes.toString();
     if (NO_PROGRAM.test(name)) return [];
     const isBinary = BINARY_STARTS.includes(firstText(path, 4));
-    const stem = basename(name, extname(name)).toLowerCase();
+    const stem = stemOf(name);
     const isShellText = basename(name) === 'run' && isExecutable(path);
     if (!isBinary && !isShellText && interpretersOf(path).length === 0) return [];
     const place = usual.includes(stem) ? usual.indexOf(stem) : usual.length;

@@ -1,9 +1,11 @@
 /**
- * Chooses the program of a hand-in. Of several files, it is the most likely one that replies to `init`.
+ * Chooses the program of a hand-in. Of several files, only a rule of the manual may choose one, and the row then names that rule.
  *
  * @module
  */
-import { chmodSync, copyFileSync, mkdtempSync } from 'node:fs';
+
+import { createHash } from 'node:crypto';
+import { chmodSync, copyFileSync, mkdtempSync, readFileSync } from 'node:fs';
 import { basename, dirname, join, relative } from 'node:path';
 import { quotedWord } from '../../base/text/shell.js';
 import { findLab } from '../course/lab.js';
@@ -11,9 +13,10 @@ import { OwnNodeError } from '../own-node-error.js';
 import { isExecutable } from '../program/interpreter.js';
 import { findProgram } from '../program/program.js';
 import { linkCode } from '../program/program-files.js';
-import { type Candidate, candidatesIn, lackOf, listed } from './candidates.js';
+import { type Candidate, candidatesIn, isUsualName, lackOf, listed, stemOf } from './candidates.js';
 import { limitedRun, type RunLimits } from './limited-run.js';
 import { NotTestable } from './not-testable.js';
+import { archivesIn, type FoundFile, filesIn } from './prepare-folder.js';
 
 export interface Chosen {
   /** What the table shows: the file or folder, relative to the hand-in, or the lecturer's command. */
@@ -23,12 +26,14 @@ export interface Chosen {
   readonly directory: string;
   /** Whether it is a Raft of MIT's course. */
   readonly isLab: boolean;
+  /** Says how the program was chosen, if there were others. */
+  readonly note?: string;
 }
 
 export interface ChoiceOptions extends RunLimits {
   readonly wrapper: string;
   readonly startTimeoutMs: number;
-  /** Further likely names of the program. */
+  /** Names that the program of this challenge may have. */
   readonly names: readonly string[];
   readonly takesLabs: boolean;
   readonly scratch: string;
@@ -45,25 +50,77 @@ const INIT_OK = /"init_ok"/;
 
 /** @throws NotTestable */
 export async function chooseProgram(folder: string, options: ChoiceOptions): Promise<Chosen> {
+  const chosen = await chooseFile(folder, options);
+  const notes = chosen.note === undefined ? [] : [chosen.note];
+  const digestOf = ({ path }: FoundFile): string =>
+    createHash('sha256').update(readFileSync(path)).digest('hex');
+  const sourcesIn = (place: string): readonly FoundFile[] => {
+    const programs = new Set(candidatesIn(place).map(({ name }) => name));
+    return filesIn(place).filter(({ name }) => programs.has(name) || name.endsWith('.go'));
+  };
+  // An archive beside the program may be a later attempt.
+  for (const [archive, place] of await archivesIn(folder, options.scratch)) {
+    const known = new Set(sourcesIn(folder).map(digestOf));
+    const other = place === null ? undefined : sourcesIn(place).find(file => !known.has(digestOf(file)));
+    if (other !== undefined) throw several([chosen.file, `${archive}/${other.name}`]);
+    if (place === null) notes.push(`${archive} could not be opened`);
+  }
+  return notes.length === 0 ? chosen : { ...chosen, note: notes.join('; ') };
+}
+
+const several = (names: readonly string[]): NotTestable =>
+  new NotTestable(`several programs (${listed(names)}): --run names the one`);
+
+async function chooseFile(folder: string, options: ChoiceOptions): Promise<Chosen> {
   const lab = options.takesLabs ? findLab(folder) : null;
   if (lab !== null) {
+    const rafts = filesIn(folder).filter(({ name }) => /^raft(?: ?\(\d+\)|-\d+)?\.go$/.test(basename(name)));
+    if (rafts.length > 1)
+      throw new NotTestable(`several programs (${listed(rafts.map(({ name }) => name))}): keep one`);
     const file =
       relative(folder, lab.folder) || (lab.files.length === 1 ? basename(lab.files[0]?.path ?? '') : '.');
     return { file, node: `./${relative(folder, lab.folder)}`, directory: folder, isLab: true };
   }
   const candidates = candidatesIn(folder, options.names);
   const chosenOf = (candidate: Candidate): Chosen => runnable(folder, candidate, options.scratch);
-  const replying: Candidate[] = [];
-  for (const candidate of candidates.length > 1 ? candidates.slice(0, MAX_TRIED) : []) {
-    if (candidate.rank > (replying[0]?.rank ?? candidate.rank)) break;
-    if (await repliesToInit(chosenOf(candidate), options)) replying.push(candidate);
-  }
-  // If none replies, the test of the most likely one shows why.
-  const best = replying.length > 0 ? replying : candidates.filter(({ rank }) => rank === candidates[0]?.rank);
-  const [first, other] = best;
+  const [first, second] = candidates;
   if (first === undefined) throw new NotTestable(lackOf(folder));
-  if (other === undefined) return chosenOf(first);
-  throw new NotTestable(`several programs (${listed(best.map(({ name }) => name))}): --run names the one`);
+  if (second === undefined) return chosenOf(first);
+  const chosenBy = (candidate: Candidate, rule: string, among: readonly Candidate[]): Chosen => ({
+    ...chosenOf(candidate),
+    note: `${candidate.name} was chosen over ${listed(among.filter(each => each !== candidate).map(({ name }) => name))}, because ${rule}`,
+  });
+  const replying: Candidate[] = [];
+  for (const candidate of candidates.slice(0, MAX_TRIED))
+    if (await repliesToInit(chosenOf(candidate), options)) replying.push(candidate);
+  // A file that was not tried may reply too.
+  const open = [...replying, ...candidates.slice(MAX_TRIED)];
+  const [only] = replying;
+  if (only !== undefined && open.length === 1) return chosenBy(only, 'only it replies to init', candidates);
+  if (only === undefined) {
+    if (second.rank === first.rank) throw several(candidates.map(({ name }) => name));
+    return chosenBy(first, 'none replies to init, and its name is the most usual one', candidates);
+  }
+  const starter = onlyNamed(open, ['run']);
+  if (starter !== null) return chosenBy(starter, 'it is named run', open);
+  const ofChallenge = open.some(({ name }) => isUsualName(stemOf(name)))
+    ? null
+    : onlyNamed(open, options.names);
+  if (ofChallenge !== null) return chosenBy(ofChallenge, 'it is named after the challenge', open);
+  throw several(open.map(({ name }) => name));
+}
+
+/** Returns the candidate with one of these names, unless another has a similar name, such as `run (1)`, or lies in a higher folder. */
+function onlyNamed(candidates: readonly Candidate[], names: readonly string[]): Candidate | null {
+  const wanted = names.map(name => name.toLowerCase());
+  const named = candidates.find(({ name }) => wanted.includes(stemOf(name)));
+  if (named === undefined) return null;
+  const depthOf = ({ name }: Candidate): number => name.split('/').length;
+  const isRival = (other: Candidate): boolean =>
+    wanted.includes(stemOf(other.name)) ||
+    stemOf(other.name).includes(stemOf(named.name)) ||
+    depthOf(other) < depthOf(named);
+  return candidates.some(other => other !== named && isRival(other)) ? null : named;
 }
 
 function runnable(folder: string, { name, isBinary }: Candidate, scratch: string): Chosen {

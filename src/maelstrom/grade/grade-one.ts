@@ -13,7 +13,7 @@ import { NO_NODE_SERVES } from '../own-node-error.js';
 import type { ScenesSummary } from '../scenes/scenes-report.js';
 import { buildFileIn, candidatesIn } from './candidates.js';
 import { type Chosen, chooseProgram } from './choose-program.js';
-import { type Grade, type Judgement, notTested } from './grade.js';
+import { type Grade, type Judgement, notTested, type WhyUntested } from './grade.js';
 import type { HandIn } from './hand-ins.js';
 import { judgeScenes } from './judge-scenes.js';
 import { judgeWorkload, LONG_WAIT_MS, type Summary } from './judge-workload.js';
@@ -53,8 +53,14 @@ const MAX_REASON = 400;
  */
 export async function gradeOne(handIn: HandIn, options: GradeOptions, earlier?: Grade): Promise<Grade> {
   const { name } = handIn;
-  const untested = (reason: string): Grade => ({ name, file: null, page: null, ...notTested(reason) });
-  if (options.signal.aborted) return earlier ?? untested('the grading was interrupted');
+  const untested = (reason: string, why: WhyUntested): Grade => ({
+    name,
+    file: null,
+    page: null,
+    ...notTested(reason),
+    why,
+  });
+  if (options.signal.aborted) return earlier ?? untested('the grading was interrupted', 'no verdict');
   const scratch = mkdtempSync(join(options.scratch, 'hand-in-'));
   try {
     const chosen = await programOf(handIn, { ...options, scratch });
@@ -67,9 +73,12 @@ export async function gradeOne(handIn: HandIn, options: GradeOptions, earlier?: 
     if (options.signal.aborted && earlier !== undefined) return earlier;
     const shown = judgement.outcome === 'failed' || first === undefined ? page : first.page;
     const hasPage = shown !== null && existsSync(join(options.report, shown));
-    return { name, file: chosen.file, page: hasPage ? shown : null, ...judgement };
+    const why = judgement.outcome === 'not tested' ? { why: judgement.why ?? 'no verdict' } : {};
+    const choice = chosen.note === undefined ? {} : { choice: chosen.note };
+    return { ...{ name, file: chosen.file, page: hasPage ? shown : null }, ...judgement, ...why, ...choice };
   } catch (error) {
-    return untested(error instanceof NotTestable ? error.message : `cannot be read: ${messageOf(error)}`);
+    if (error instanceof NotTestable) return untested(error.message, error.why);
+    return untested(`cannot be read: ${messageOf(error)}`, 'no program');
   } finally {
     rmSync(scratch, { recursive: true, force: true });
   }
@@ -85,11 +94,11 @@ async function programOf(handIn: HandIn, options: GradeOptions): Promise<Chosen>
   const directory = folder.startsWith(scratch) ? innerFolderOf(folder) : folder;
   if (build !== null) {
     const { limit, exitCode, errors, output } = await limitedRun(['sh', '-c', build], directory, options);
-    if (limit !== null) throw new NotTestable(`the build ${limitText(limit, options)}`);
-    if (exitCode !== 0) throw new NotTestable(`does not build: ${lastLine(errors || output)}`);
+    if (limit !== null) throw new NotTestable(`the build ${limitText(limit, options)}`, 'did not run');
+    if (exitCode !== 0) throw new NotTestable(`does not build: ${lastLine(errors || output)}`, 'did not run');
   }
   if (command !== null) return { file: command, node: command, directory, isLab: false };
-  return chooseProgram(folder, { ...options, takesLabs, names: [handIn.name, ...options.names] });
+  return chooseProgram(folder, { ...options, takesLabs });
 }
 
 function limitText(limit: Limit, { timeMs, memoryMib }: RunLimits): string {
@@ -138,7 +147,7 @@ async function judge(chosen: Chosen, options: GradeOptions, earlier: Grade | und
   if (ended.errors.trim() === '') return notTested('the test ended without a result', true);
   // On a busy machine, a slow start looks like none.
   const isDoubtful = isBusy && !chosen.isLab && performance.now() - startedAt >= options.startTimeoutMs;
-  return plain(notTested(refusalOf(ended, chosen), isDoubtful));
+  return plain({ ...notTested(refusalOf(ended, chosen), isDoubtful), why: 'did not run' });
 }
 
 /** Returns why `raftkv challenge` did not test the program. */

@@ -9,6 +9,9 @@ import type { SceneLevel } from '../scenes/levels.js';
 /** Only `failed` speaks against the program. `partly`: it passed, but lacks the feature of a level. */
 export type GradeOutcome = 'passed' | 'partly' | 'failed' | 'not tested';
 
+/** `no program`: none was found, or several. `did not run`: it did not build or start. `no verdict`: its test was cut or undecided. */
+export type WhyUntested = 'no program' | 'did not run' | 'no verdict';
+
 /** `same cause`: the level failed only from causes that an earlier level has counted. */
 export type LevelMark = 'passed' | 'failed' | 'same cause' | 'not implemented' | 'not tested';
 
@@ -22,7 +25,11 @@ export interface Grade {
   readonly name: string;
   /** The file or command that ran, or null. */
   readonly file: string | null;
+  /** Says how the file was chosen, if the hand-in has other programs. */
+  readonly choice?: string;
   readonly outcome: GradeOutcome;
+  /** Only if the outcome is `not tested`. */
+  readonly why?: WhyUntested;
   /** Whether `raftkv challenge` exits with 0. False also if the program was not tested. */
   readonly isMet: boolean;
   /** Result in one line. */

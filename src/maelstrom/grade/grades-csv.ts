@@ -5,7 +5,7 @@
  */
 import { printableLine } from '../../base/text/printable.js';
 import type { Grade } from './grade.js';
-import { type Column, causeColumns, levelColumns, MET } from './grades-table.js';
+import { type Column, causeColumns, levelColumns, MET, remarkColumns } from './grades-table.js';
 
 /**
  * A spreadsheet runs a cell that begins like a formula, and converts one that looks like a number, a date or a truth value, even in quotes.
@@ -31,8 +31,12 @@ export function gradesCsv(grades: readonly Grade[]): string {
     { head: 'file', cellOf: ({ file }) => file ?? '' },
     ...levelColumns(grades),
     ...causeColumns(grades),
+    ...remarkColumns(grades),
   ];
-  const rows = grades.map(grade => columns.map(column => printableLine(column.cellOf(grade))));
+  // Only control characters are escaped. Names in Persian and other scripts need invisible ones.
+  const rows = grades.map(grade =>
+    columns.map(column => column.cellOf(grade).replace(/\p{Cc}/gu, printableLine)),
+  );
   return (
     BYTE_ORDER_MARK +
     [columns.map(({ head }) => head), ...rows].map(row => `${row.map(cell).join(',')}\r\n`).join('')

@@ -35,6 +35,13 @@ export function causeColumns(grades: readonly Grade[]): readonly Column[] {
   }));
 }
 
+/** Returns those columns with remarks that some row needs. */
+export const remarkColumns = (grades: readonly Grade[]): readonly Column[] =>
+  [
+    { head: 'why not tested', cellOf: ({ why }: Grade) => why ?? '' },
+    { head: 'choice', cellOf: ({ choice }: Grade) => choice ?? '' },
+  ].filter(({ cellOf }) => grades.some(grade => cellOf(grade) !== ''));
+
 export function totalText(grades: readonly Grade[]): string {
   const countOf = (outcome: GradeOutcome): number => grades.filter(one => one.outcome === outcome).length;
   return [
@@ -44,8 +51,13 @@ export function totalText(grades: readonly Grade[]): string {
   ].join(', ');
 }
 
-export const resultText = ({ result, isDoubtful }: Grade): string =>
-  isDoubtful ? `${result} (perhaps only because this machine was busy: test it again)` : result;
+export const resultText = ({ result, isDoubtful, why, choice }: Grade): string =>
+  [
+    result,
+    isDoubtful ? ' (perhaps only because this machine was busy: test it again)' : '',
+    why === undefined ? '' : ` [${why}]`,
+    choice === undefined ? '' : `; ${choice}`,
+  ].join('');
 
 const MARKS: Readonly<Record<GradeOutcome, string>> = {
   passed: '✓',

@@ -1,11 +1,13 @@
 /**
- * Lists the entries of a class folder. Each is either a hand-in or named as skipped.
+ * Lists the hand-ins of a class, from a folder or from the download of a learning platform. Each entry is a hand-in or is named as skipped.
  *
  * @module
  */
 import { isUtf8 } from 'node:buffer';
-import { readdirSync } from 'node:fs';
-import { resolve, sep } from 'node:path';
+import { cpSync, lstatSync, mkdtempSync, readdirSync, statSync } from 'node:fs';
+import { join, resolve, sep } from 'node:path';
+import { isOfClass, studentFileOf } from './class-layout.js';
+import { Budget, isArchive, pathsInZip, UNPACKED_CLASS, unpack } from './unpack.js';
 
 export interface HandIn {
   /** Unique in the class. */
@@ -49,22 +51,114 @@ function uniqueNames(reserved: readonly string[], keyOf: (name: string) => strin
   };
 }
 
-/** @param reports the folder of the reports, which is no hand-in */
-export function readClassFolder(directory: string, reports: string): ClassFolder {
-  const entries = readdirSync(directory, { encoding: 'buffer' })
-    .map(bytes => ({ name: textOfName(bytes), path: pathIn(resolve(directory), bytes) }))
+type Entry = Pick<HandIn, 'name' | 'path'>;
+
+const entriesIn = (folder: Buffer | string): readonly Entry[] =>
+  readdirSync(folder, { encoding: 'buffer' })
+    .map(bytes => ({ name: textOfName(bytes), path: pathIn(folder, bytes) }))
     .sort((a, b) => a.name.localeCompare(b.name, 'en', { numeric: true }));
-  const isSkipped = ({ name }: { readonly name: string }): boolean =>
-    NOT_SUBMITTED.test(name) || resolve(directory, name) === resolve(reports);
+
+const isFolder = (path: Buffer | string): boolean =>
+  statSync(path, { throwIfNoEntry: false })?.isDirectory() === true;
+
+/** A download may lie in a folder or two of its own. */
+const CLASS_DEPTH = 4;
+
+/** Returns the paths in the first levels of a folder, and none for a folder that cannot be read. */
+function pathsIn({ name, path }: Entry, depth = CLASS_DEPTH): readonly (readonly string[])[] {
+  try {
+    const isOpened = depth > 0 && !NOT_SUBMITTED.test(name) && lstatSync(path).isDirectory();
+    const below = isOpened ? entriesIn(path).flatMap(entry => pathsIn(entry, depth - 1)) : [];
+    return below.length === 0 ? [[name]] : below.map(names => [name, ...names]);
+  } catch {
+    return [];
+  }
+}
+
+/** Returns the entries of a download, without the folders that only wrap them. */
+function unwrapped(folder: Buffer | string): readonly Entry[] {
+  const entries = entriesIn(folder);
+  const [only, other] = entries.filter(({ name }) => !NOT_SUBMITTED.test(name));
+  const isWrapper =
+    only !== undefined && other === undefined && isFolder(only.path) && studentFileOf(only.name) === null;
+  return isWrapper && entriesIn(only.path).every(({ name }) => name !== '.git')
+    ? unwrapped(only.path)
+    : entries;
+}
+
+/** @throws NotTestable */
+async function unpacked(
+  archive: string,
+  scratch: string,
+  budget = new Budget(UNPACKED_CLASS),
+): Promise<string> {
+  const folder = mkdtempSync(join(scratch, 'class-'));
+  await unpack(archive, folder, budget);
+  return folder;
+}
+
+/** Returns the students' entries if this entry is the download of a class, and otherwise the entry itself. */
+async function opened(entry: Entry, isAlone: boolean, scratch: string): Promise<readonly Entry[]> {
+  const { name, path } = entry;
+  const isFile = lstatSync(path).isFile();
+  if (NOT_SUBMITTED.test(name) || studentFileOf(name) !== null) return [entry];
+  if (!isFile || !isArchive(name)) return !isFile && isOfClass(pathsIn(entry)) ? unwrapped(path) : [entry];
+  const paths = (await pathsInZip(path.toString()))
+    ?.filter(each => !each.endsWith('/'))
+    .map(each => each.split('/').filter(Boolean));
+  if (paths !== undefined)
+    return isOfClass(paths) ? unwrapped(await unpacked(path.toString(), scratch)) : [entry];
+  // Only unpacking shows what a tar archive holds.
+  const folder = isAlone ? await unpacked(path.toString(), scratch, new Budget()).catch(() => null) : null;
+  return folder !== null && isOfClass(entriesIn(folder).flatMap(each => pathsIn(each)))
+    ? unwrapped(folder)
+    : [entry];
+}
+
+/** Puts the files that a platform has listed one by one for the same student into a folder, under the names that the student gave them. */
+function byStudent(entries: readonly Entry[], scratch: string): readonly Entry[] {
+  const groups = new Map<string | Entry, Entry[]>();
+  for (const entry of entries) {
+    const key = (isUtf8(entry.path) && !isFolder(entry.path) && studentFileOf(entry.name)?.student) || entry;
+    groups.set(key, [...(groups.get(key) ?? []), entry]);
+  }
+  return [...groups].flatMap(([student, files]) => {
+    if (typeof student !== 'string' || files.length === 1) return files;
+    const [folder, nameOf] = [
+      mkdtempSync(join(scratch, 'student-')),
+      uniqueNames(['', '.', '..'], name => name),
+    ];
+    for (const { name, path } of files)
+      cpSync(path.toString(), join(folder, nameOf(studentFileOf(name)?.file ?? name)));
+    return [{ name: student, path: Buffer.from(folder) }];
+  });
+}
+
+/**
+ * @param given a folder, or the archive of a class
+ * @param reports the folder of the reports, which is no hand-in
+ * @param scratch a folder for unpacked downloads
+ * @throws NotTestable if the archive of a class cannot be unpacked
+ */
+export async function readClassFolder(given: string, reports: string, scratch: string): Promise<ClassFolder> {
+  const isPacked = statSync(given).isFile() && isArchive(given);
+  const listed = isPacked ? unwrapped(await unpacked(given, scratch)) : entriesIn(resolve(given));
+  const isSkipped = ({ name, path }: Entry): boolean =>
+    NOT_SUBMITTED.test(name) || path.toString() === resolve(reports);
+  const isAlone = listed.filter(entry => !isSkipped(entry)).length === 1;
+  const entries: Entry[] = [];
+  for (const entry of listed)
+    entries.push(...(isSkipped(entry) ? [entry] : await opened(entry, isAlone, scratch)));
   const nameOf = uniqueNames([], name => name);
   const reportOf = uniqueNames(TABLE_FILES, name => name.toLowerCase());
   return {
     skipped: entries.filter(isSkipped).map(({ name }) => name),
-    handIns: entries
-      .filter(entry => !isSkipped(entry))
-      .map(({ name, path }) => ({
-        ...{ name: nameOf(name), path },
-        report: reportOf(Buffer.from(name).toString('utf8', 0, MAX_REPORT_BYTES)),
-      })),
+    handIns: byStudent(
+      entries.filter(entry => !isSkipped(entry)),
+      scratch,
+    ).map(({ name, path }) => ({
+      ...{ name: nameOf(name), path },
+      report: reportOf(Buffer.from(name).toString('utf8', 0, MAX_REPORT_BYTES)),
+    })),
   };
 }

@@ -4,7 +4,15 @@
  * @module
  */
 import { isUtf8 } from 'node:buffer';
-import { copyFileSync, lstatSync, mkdirSync, readdirSync, realpathSync, statSync } from 'node:fs';
+import {
+  copyFileSync,
+  lstatSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  realpathSync,
+  statSync,
+} from 'node:fs';
 import { join } from 'node:path';
 import { type HandIn, NOT_SUBMITTED, pathIn, textOfName } from './hand-ins.js';
 import { NotTestable } from './not-testable.js';
@@ -93,6 +101,26 @@ export async function prepareFolder(
     folder = target;
   }
   return folder;
+}
+
+/** Unpacks the archives that lie beside a program. Returns their names, each with its folder, or with null if it cannot be unpacked. */
+export async function archivesIn(
+  folder: string,
+  scratch: string,
+): Promise<readonly (readonly [string, string | null])[]> {
+  const budget = new Budget();
+  const archives: (readonly [string, string | null])[] = [];
+  for (const { name, path } of filesIn(folder).filter(file => isArchive(file.name))) {
+    const target = mkdtempSync(join(scratch, 'beside-'));
+    archives.push([
+      name,
+      await unpack(path.toString(), target, budget).then(
+        () => target,
+        () => null,
+      ),
+    ]);
+  }
+  return archives;
 }
 
 /** Returns the folder in which a lecturer's command runs. An archive often wraps everything in a folder or two. */

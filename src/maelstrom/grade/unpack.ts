@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { isUtf8 } from 'node:buffer';
 import { spawn } from 'node:child_process';
 import { createReadStream, mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
@@ -15,20 +16,27 @@ import { firstText } from '../program/program-files.js';
 import { NotTestable } from './not-testable.js';
 
 export const UNPACKED = { mib: 256, files: 20_000 } as const;
+export const UNPACKED_CLASS = { mib: 4096, files: 500_000 } as const;
 
-const tooLarge = (): NotTestable => new NotTestable(`it has more than ${UNPACKED.mib} MiB unpacked`);
+const tooLarge = (mib: number = UNPACKED.mib): NotTestable =>
+  new NotTestable(`it has more than ${mib} MiB unpacked`);
 
-/** Counts what is written for one hand-in, in all its archives together. */
+/** Counts what is written for one hand-in or one class, in all its archives together. */
 export class Budget {
+  readonly #limit: typeof UNPACKED | typeof UNPACKED_CLASS;
   #bytes = 0;
   #files = 0;
+
+  constructor(limit: typeof UNPACKED | typeof UNPACKED_CLASS = UNPACKED) {
+    this.#limit = limit;
+  }
 
   /** @throws NotTestable */
   spend(bytes: number, files: number): void {
     this.#bytes += bytes;
     this.#files += files;
-    if (this.#bytes > UNPACKED.mib * 2 ** 20) throw tooLarge();
-    if (this.#files > UNPACKED.files) throw new NotTestable(`it has more than ${UNPACKED.files} files`);
+    if (this.#bytes > this.#limit.mib * 2 ** 20) throw tooLarge(this.#limit.mib);
+    if (this.#files > this.#limit.files) throw new NotTestable(`it has more than ${this.#limit.files} files`);
   }
 }
 
@@ -38,6 +46,7 @@ export const isArchive = (name: string): boolean =>
 /** The programs that decompress what Node.js cannot, by the first bytes of a file. */
 const DECOMPRESSORS = { BZh: 'bzip2', '\xfd7zXZ': 'xz', '\x28\xb5\x2f\xfd': 'zstd' } as const;
 const OTHER_FORMATS = { '7z\xbc\xaf': '7z', 'Rar!': 'rar' } as const;
+const UTF8_FLAG = 0x800;
 const UNIX = { type: 0o170000, file: 0o100000, executable: 0o111 } as const;
 
 /**
@@ -72,19 +81,39 @@ function write(target: string, name: string, mode: number, data: Buffer): void {
   writeFileSync(path, data, { mode: mode & UNIX.executable ? 0o700 : 0o600 });
 }
 
+/** macOS writes UTF-8 without the flag for it. */
+const nameOf = ({ generalPurposeBitFlag, fileNameRaw, extraFields }: yauzl.Entry): string =>
+  yauzl.getFileNameLowLevel(
+    generalPurposeBitFlag | (isUtf8(fileNameRaw) ? UTF8_FLAG : 0),
+    fileNameRaw,
+    extraFields,
+    false,
+  );
+
+/** Returns the paths in a zip archive without unpacking it. Null for any other file. */
+export async function pathsInZip(archive: string): Promise<readonly string[] | null> {
+  const zip = await yauzl.openPromise(archive, { decodeStrings: false }).catch(() => null);
+  if (zip === null) return null;
+  const paths: string[] = [];
+  try {
+    for await (const entry of zip.eachEntry()) paths.push(nameOf(entry));
+  } catch {
+    // The hand-in's row tells the damage.
+  } finally {
+    zip.close();
+  }
+  return paths;
+}
+
 async function unzip(archive: string, target: string, budget: Budget): Promise<void> {
   // yauzl would refuse the whole archive for a name that begins with a slash.
   const zip = await yauzl.openPromise(archive, { decodeStrings: false });
   try {
+    budget.spend(0, zip.entryCount);
     for await (const entry of zip.eachEntry()) {
       // yauzl fails if the data are longer than this size.
-      budget.spend(entry.uncompressedSize, 1);
-      const name = yauzl.getFileNameLowLevel(
-        entry.generalPurposeBitFlag,
-        entry.fileNameRaw,
-        entry.extraFields,
-        false,
-      );
+      budget.spend(entry.uncompressedSize, 0);
+      const name = nameOf(entry);
       const mode = entry.externalFileAttributes >>> 16;
       if (name.endsWith('/') || ![0, UNIX.file].includes(mode & UNIX.type)) continue;
       if (entry.isEncrypted()) throw new NotTestable('the archive has a password');

@@ -44,7 +44,7 @@ async function unpacked(name: string, bytes: Buffer): Promise<readonly string[] 
   }
 }
 
-test('every entry is a hand-in or skipped, and no report overwrites the table or another report', () => {
+test('every entry is a hand-in or skipped, and no report overwrites the table or another report', async () => {
   const folder = writeFiles(newFolder(), {
     'index.html': '',
     'b10/x': '',
@@ -54,7 +54,7 @@ test('every entry is a hand-in or skipped, and no report overwrites the table or
     'grades/x': '',
   });
   symlinkSync('nowhere', join(folder, 'c'));
-  const { handIns, skipped } = readClassFolder(folder, join(folder, 'grades'));
+  const { handIns, skipped } = await readClassFolder(folder, join(folder, 'grades'), newFolder());
   assert.equal(
     handIns.map(({ report }) => report),
     ['b9.zip', 'b10', 'c', 'index.html (2)'],
@@ -247,6 +247,73 @@ test('names in the CSV file stay text', () => {
     [`"'=1+1"`, `"'007"`, '"Ada, ""A"""', '"Zoë"'],
   );
   assert.not.match(cells.join(), '\x1b');
+  assert.match(gradesCsv([gradeOf('a\u200cb')]), '"a\u200cb"');
+});
+
+/** The files of a download, and the rows that it must give. */
+const DOWNLOADS: Readonly<Record<string, readonly [files: readonly string[], rows: readonly string[]]>> = {
+  'Moodle with folders': [
+    ['Ada L_1_assignsubmission_file_/node.py', 'Bob_2_assignsubmission_file/a.zip'],
+    ['Ada L_1_assignsubmission_file_', 'Bob_2_assignsubmission_file'],
+  ],
+  'Moodle without folders': [
+    [
+      'Ada_1_assignsubmission_file_node.py',
+      'Ada_1_assignsubmission_file_lib.py',
+      'Bob_2_assignsubmission_file_a.py',
+    ],
+    ['Ada_1', 'Bob_2_assignsubmission_file_a.py'],
+  ],
+  Canvas: [
+    ['ada_4711_90210_node.py', 'ada_LATE_4711_90211_lib.py', 'bob_4712_90212_node.py'],
+    ['ada_4711', 'bob_4712_90212_node.py'],
+  ],
+  'GitHub Classroom': [
+    ['lab-submissions/lab-ada/node.py', 'lab-submissions/lab-bob/src/node.py'],
+    ['lab-ada', 'lab-bob'],
+  ],
+  repositories: [
+    ['lab/ada/.git/HEAD', 'lab/ada/node.py', 'lab/bob/.git/HEAD', 'lab/bob/node.py'],
+    ['ada', 'bob'],
+  ],
+};
+
+for (const [platform, [files, rows]] of Object.entries(DOWNLOADS)) {
+  test(`each student of a download gets a row, whether it is packed or not: ${platform}`, async () => {
+    const packed = files.map(name => ({ name, text: 'x' }));
+    const zipped = writeFiles(newFolder(), { 'class.zip': zipOf(packed) });
+    const places = [
+      zipped,
+      join(zipped, 'class.zip'),
+      writeFiles(newFolder(), { 'class.tar': tarOf(packed) }),
+      writeFiles(newFolder(), Object.fromEntries(files.map(name => [`class/${name}`, 'x']))),
+    ];
+    for (const place of places) {
+      const { handIns } = await readClassFolder(place, 'grades', newFolder());
+      assert.equal(
+        handIns.map(({ name }) => name),
+        rows,
+        place,
+      );
+    }
+  });
+}
+
+test('the folders and repositories of one student are no class', async () => {
+  const files = [
+    'ada/.git/HEAD',
+    'ada/a/.git/HEAD',
+    'ada/b/.git/HEAD',
+    'ada/log_2024_001_a.txt',
+    'ada/run_2025_001_a.txt',
+    'ada/node.py',
+  ];
+  const folder = writeFiles(newFolder(), Object.fromEntries(files.map(name => [name, 'x'])));
+  const { handIns } = await readClassFolder(folder, 'grades', newFolder());
+  assert.equal(
+    handIns.map(({ name }) => name),
+    ['ada'],
+  );
 });
 
 test.run();
