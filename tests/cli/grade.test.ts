@@ -139,7 +139,12 @@ run('of several programs, only a stated rule chooses one, and the row names the 
   const [right, other] = [program('', RIGHT), program('', '')];
   const options = {
     ...{ wrapper: '', startTimeoutMs: 60_000, names: ['echo'], takesLabs: false, scratch: folder },
-    ...{ memoryMib: 600, timeMs: 60_000, watchdog: new Watchdog(), signal: new AbortController().signal },
+    ...{
+      memoryMib: 600,
+      timeMs: 60_000,
+      watchdog: new Watchdog(mkdtempSync(join(folder, 'watched-'))),
+      signal: new AbortController().signal,
+    },
   };
   const handIns: readonly (readonly [Readonly<Record<string, string | Buffer>>, string | null])[] = [
     [{ 'node.mjs': other, 'node (1).mjs': right }, null],

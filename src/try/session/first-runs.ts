@@ -13,7 +13,7 @@ import { exitText } from '../verdict/exit-text.js';
 import { hasFailed, hasHung } from '../verdict/run.js';
 import { profilesIn } from './command-profile.js';
 import type { ProgramRunner } from './program-runner.js';
-import { otherRedisText } from './start-problems.js';
+import { addressText, otherRedisText } from './start-problems.js';
 
 const WITHOUT_FAULTS = { purpose: 'baseline', schedule: [], seed: 0 } as const;
 
@@ -36,7 +36,8 @@ export async function firstRuns(
   const other = signal.aborted ? null : await otherRedisText(baseline, first.notedCalls, first.environment);
   if (other !== null) {
     // A second run would write to that server again.
-    if (!hasFailed(baseline) || hasUsableTests(first.tests, baseline)) throw new OperationFailed(other);
+    if (hasUsableTests(first.tests, baseline))
+      throw new OperationFailed(`${other}. It sent no command to ${addressText(first.environment)}`);
     printError(other);
     return { baseline };
   }

@@ -54,7 +54,7 @@ export async function otherRedisText(
   if (profilesIn(trial.events).length > 0) return null;
   const elsewhere = notedCalls - trial.events.filter(({ kind }) => kind === 'call').length;
   const isTaken = await hasOtherRedis(environment);
-  const stopped = `so try has stopped after one run. It ended without sending a command to ${addressText(environment)}`;
+  const stopped = 'so try has stopped after one run';
   if (elsewhere > 0 && (isTaken || !hasFailed(trial)))
     return `the program made ${plainCount(elsewhere, 'call')} to another Redis${isTaken ? ', probably the one at port 6379' : ''}, ${stopped}`;
   return isTaken && trial.events.length === 0
@@ -62,6 +62,6 @@ export async function otherRedisText(
     : null;
 }
 
-const addressText = ({ nodes: [first] }: TestEnvironment): string =>
+export const addressText = ({ nodes: [first] }: TestEnvironment): string =>
   `the store at ${first?.host}:${first?.port}; the address is in REDIS_URL, REDIS_HOST and REDIS_PORT, ` +
   '--env NAME={url} sets other variables, and --port chooses another port';
