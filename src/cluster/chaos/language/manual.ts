@@ -1,5 +1,5 @@
 /**
- * Generates the command tables of `docs/reference/chaos.md` from the command table.
+ * Generates the command lists of `docs/reference/chaos.md` from the command table.
  *
  * @module
  */
@@ -10,33 +10,34 @@ import { COMMAND_GROUPS } from './commands/command-row.js';
 const MANUAL_BEGIN = '<!-- commands: begin (generated) -->';
 const MANUAL_END = '<!-- commands: end -->';
 
-const code = (text: string): string => `\`${text.replaceAll('|', '\\|')}\``;
+const code = (text: string): string => `\`${text}\``;
 
-/** Commands with too many forms for a table row. The manual describes each in the section with this anchor. */
+/** Commands with too many forms for one line. The manual describes each in the section with this anchor. */
 const OWN_SECTIONS: Partial<Record<CommandName, string>> = {
   clients: 'clients-and-their-faults',
   partition: 'partitions',
 };
 
-/** A usage that needs no example: at most one argument, which is a key, a number or nodes. */
-const PLAIN_USAGE = /^\w+(?: \[?(?:KEY|N|NODES?)\]?)?$/;
+/** A usage that needs no example, because its arguments are only keys, values, files, numbers or nodes. */
+const PLAIN_USAGE =
+  /^\w+(?: (?:stop|\[?(?:KEY|VALUE|OLD|NEW|PREFIX|FILE|TEXT|COMMAND|HOST|FROM|TO|P|N|NODES?|on\|off)\]?))*$/;
 
 /** Returns the forms and the summary of a command, and an example unless the forms say enough. */
 function manualRow(name: CommandName): string {
   const { summary, examples } = COMMANDS[name];
   const section = OWN_SECTIONS[name];
   const usages = usageOf(name);
-  const forms = section === undefined ? usages.map(code).join('<br>') : `[${code(`${name} …`)}](#${section})`;
+  const forms = section === undefined ? usages.map(code).join(', ') : `[${code(`${name} …`)}](#${section})`;
   const isPlain = usages.every(usage => PLAIN_USAGE.test(usage));
   const example = isPlain ? undefined : examples.find(one => !usages.includes(one));
-  return `| ${forms} | ${summary} |${example === undefined ? '' : ` ${code(example)}`} |`;
+  return `- ${forms}: ${summary}${example === undefined ? '' : ` Example: ${code(example)}`}`;
 }
 
-/** Returns one table per group. */
+/** Returns one list per group. */
 const manualTables = (): string =>
   COMMAND_GROUPS.map(group => {
     const rows = COMMAND_NAMES.filter(name => COMMANDS[name].group === group).map(manualRow);
-    return `### ${group}\n\n| command | does | example |\n|---|---|---|\n${rows.join('\n')}`;
+    return `### ${group}\n\n${rows.join('\n')}`;
   }).join('\n\n');
 
 /** Returns the manual with current tables between its two markers. @throws Error if a marker is missing */

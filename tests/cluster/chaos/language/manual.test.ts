@@ -22,8 +22,8 @@ test('its tables are those of the command table', () => {
   assert.is(manual, withCurrentTables(manual));
 });
 
-test('the script in it parses', () => {
-  const script = /```\n(nodes 5\n[^`]*)```/.exec(manual)?.[1] ?? '';
+test('the examples in its code blocks parse', () => {
+  const script = Array.from(manual.matchAll(/^```\n([^`]*)^```/gm), ([, lines]) => lines).join('');
   assert.ok(parseScript(script).statements.length > 5);
 });
 

@@ -1,0 +1,148 @@
+/**
+ * Runs the commands of the README and of the first steps as printed, with their ports and files.
+ *
+ * @module
+ */
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { existsSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join, resolve } from 'node:path';
+import { test } from 'uvu';
+import * as assert from 'uvu/assert';
+import { hasProgram, RAFTKV } from '../helpers/serve.js';
+import { hasTmux, TmuxTerminal } from '../tui/tmux-terminal.js';
+
+const ROOT = resolve(import.meta.dirname, '../../..');
+const FIRST_STEPS = 'docs/first-steps.md';
+const OPEN_UI = 'npx raftkv-tui';
+/** Lines of the installation, which `tests/install/routes.test.ts` runs, and the UI, which needs a terminal. */
+const RUN_ELSEWHERE = /^(?:git clone|npm ci|npx raftkv-tui$).*\n/gm;
+const PORTS_TAKEN = 9;
+
+interface Step {
+  readonly typed: string;
+  readonly shown: string;
+}
+
+const readPage = (page: string): string => readFileSync(join(ROOT, page), 'utf8');
+
+/** Returns the dialogues with their output, the shell blocks, and the `npx raftkv …` commands in sentences, in the page's order. */
+function stepsOf(page: string): readonly Step[] {
+  const parts = readPage(page).matchAll(/^```(console|sh)\n(.*?)^```|`(npx raftkv [^`]+)`/gms);
+  return [...parts].flatMap(([, kind, block = '', inline]): Step[] => {
+    if (inline !== undefined) return [{ typed: inline, shown: '' }];
+    if (kind === 'sh') {
+      const typed = block.replace(RUN_ELSEWHERE, '').trim();
+      return typed === '' ? [] : [{ typed, shown: '' }];
+    }
+    return block
+      .split(/^\$ /m)
+      .slice(1)
+      .map(part => {
+        const [typed = '', ...shown] = part.split('\n');
+        return { typed: typed.replace(/\s+#.*/, ''), shown: shown.join('\n').trim() };
+      });
+  });
+}
+
+/** `…` stands for any text. The quotes around a string appear only in terminals. */
+const patternOf = (shown: string): RegExp => {
+  const parts = shown.replace(/^"|"$/g, '').split('…');
+  return new RegExp(
+    `^${parts.map(part => part.trim().replace(/[\\^$.*+?()[\]{}|]/g, '\\$&')).join('.*')}$`,
+    'ms',
+  );
+};
+
+/** Creates a folder that looks like a clone, with its own `npx` and browser. */
+function newClone(): string {
+  const folder = mkdtempSync(join(tmpdir(), 'raftkv-readme-'));
+  for (const name of ['config.txt', 'matrix', 'examples']) symlinkSync(join(ROOT, name), join(folder, name));
+  const script = (name: string, body: string): void =>
+    writeFileSync(join(folder, name), `#!/bin/sh\n${body}\n`, { mode: 0o755 });
+  // With exec, the job is the server itself, so `wait` returns only after its last write.
+  script(
+    'npx',
+    `[ $1 = raftkv ] && main='${RAFTKV}' || main='${join(ROOT, 'dist/tui/main.js')}'\nshift\nexec '${process.execPath}' "$main" "$@"`,
+  );
+  for (const opener of ['xdg-open', 'open']) script(opener, '');
+  return folder;
+}
+
+async function runPage(page: string, folder: string): Promise<void> {
+  const steps = stepsOf(page);
+  assert.ok(steps.length >= 9, `${steps.length} commands`);
+  const serverLog = `${steps.findIndex(({ typed }) => typed.endsWith('&'))}.log`;
+  const waitForReady = `until grep -qs ^ready ${serverLog}; do kill -0 $! || exit ${PORTS_TAKEN}; sleep 0.1; done`;
+  const lines = steps.map(
+    ({ typed }, at) =>
+      `{ ${typed}\n} > ${at}.log 2>&1; echo $? > ${at}.code${typed.endsWith('&') ? `; ${waitForReady}` : ''}`,
+  );
+  writeFileSync(join(folder, 'typed.sh'), ['set -m', 'PATH="$PWD:$PATH"', ...lines, 'wait\n'].join('\n'));
+  const [code] = await once(spawn('bash', ['typed.sh'], { cwd: folder, stdio: 'ignore' }), 'close');
+  const read = (name: string): string => readFileSync(join(folder, name), 'utf8');
+  if (code === PORTS_TAKEN && /in use|EADDRINUSE|taken/.test(read(serverLog))) {
+    process.stdout.write('skipped: needs the ports 5001 to 5010\n');
+    return;
+  }
+  for (const [at, { typed, shown }] of steps.entries()) {
+    const output = read(`${at}.log`);
+    // A finding makes `try` fail.
+    assert.is(Number(read(`${at}.code`)), shown.startsWith('✗') ? 1 : 0, `${typed}\n${output}`);
+    if (shown !== '') assert.match(output, patternOf(shown), `${typed}\n${output}`);
+  }
+  assert.ok(existsSync(join(folder, 'raftkv-data', 'cluster.json')));
+}
+
+for (const page of ['README.md', FIRST_STEPS]) {
+  (hasProgram('redis-cli') ? test : test.skip)(
+    `the commands of ${page} run as printed, in order`,
+    async () => {
+      const folder = newClone();
+      try {
+        await runPage(page, folder);
+      } finally {
+        rmSync(folder, { recursive: true, force: true });
+      }
+    },
+  );
+}
+
+(hasTmux() ? test : test.skip)('the first steps in the terminal UI work as printed', async () => {
+  const page = readPage(FIRST_STEPS);
+  const [write = '', kill, read = '', quit = ''] = Array.from(
+    page.matchAll(/^\d\. (?:Type|Press) `:?(.+?)`/gm),
+    ([, keys]) => keys,
+  );
+  assert.ok(page.includes(`\n${OPEN_UI}\n`) && readPage('README.md').includes(`\n${OPEN_UI}\n`));
+  assert.is(kill, 'K');
+  const folder = newClone();
+  const terminal = new TmuxTerminal(120, 40, {
+    PATH: `${folder}:${process.env.PATH}`,
+    XDG_CONFIG_HOME: folder,
+    XDG_STATE_HOME: folder,
+    LC_ALL: 'C.UTF-8',
+    CI: undefined,
+  });
+  const until = (pattern: RegExp) => terminal.waitFor(pattern.source, screen => pattern.test(screen));
+  try {
+    terminal.run(`cd '${folder}'; ${OPEN_UI}; echo "ended with $?"`);
+    await until(/★ n\d/);
+    await terminal.runInPrompt(write);
+    await until(new RegExp(`${write}.*OK`));
+    await terminal.killLeader(screen => screen.includes('9/10 up'));
+    await until(/★ n\d/);
+    await terminal.runInPrompt(read);
+    await until(new RegExp(`${read}.*${write.split(' ').at(-1)}`));
+    terminal.type(quit);
+    await until(/y yes/);
+    terminal.type('y');
+    await until(/ended with 0/);
+  } finally {
+    terminal.close();
+    rmSync(folder, { recursive: true, force: true });
+  }
+});
+
+test.run();
