@@ -14,6 +14,8 @@ import { spreadOf } from '../statistics/spread.js';
 import type { Targets } from '../targets.js';
 import { scorePairs } from './published-pairs.js';
 import { runTry } from './run-try.js';
+import { twinsOf } from './twins/generate.js';
+import { brokenRules, type JudgedTwins, judgeTwins, pairText, processRunners } from './twins/judge-twins.js';
 
 /** @param wanted names of programs; all if it is empty */
 type Score = (targets: Targets, wanted: readonly string[]) => Promise<void>;
@@ -95,4 +97,26 @@ const writes: Score = async targets => {
   targets.add({ measure, value, shown: value.toFixed(2), better: 'lower', floor: null, goal: 1.5 });
 };
 
-export const SCORES: ReadonlyMap<string, Score> = new Map(Object.entries({ published, web, writes }));
+/** One of this many pairs runs in processes, which takes seconds. The others run in `explore`. */
+const PROCESS_SHARE = 25;
+
+/** Takes the number of pairs, and the first seed. */
+const twins: Score = async (targets, [count = '1000', first = '0']) => {
+  const all = Array.from({ length: Number(count) }, (_, at) =>
+    twinsOf(Number(first) + at, at % PROCESS_SHARE === PROCESS_SHARE - 1 ? processRunners() : ['explore']),
+  );
+  const pairs: JudgedTwins[] = [];
+  for await (const pair of judgeTwins(all))
+    if (pairs.push(pair) % 100 === 0) say(`twins: ${pairs.length} pairs`);
+  const { passed, accused, varying, undecided } = brokenRules(pairs);
+  for (const pair of new Set([...passed, ...accused, ...varying, ...undecided])) say(pairText(pair));
+  for (const [measure, broken] of [
+    ['wrong twins that pass', passed],
+    ['correct twins that fail', accused],
+    ['correct twins that are undecided', undecided],
+    ['twins whose verdict depends on a variation', varying],
+  ] as const)
+    addCount(targets, measure, pairs, pair => broken.includes(pair), 'none');
+};
+
+export const SCORES: ReadonlyMap<string, Score> = new Map(Object.entries({ published, twins, web, writes }));

@@ -50,6 +50,7 @@ export interface CallNote {
   /** The innermost line of the program's own code. */
   readonly file?: string;
   readonly line?: number;
+  readonly callers?: readonly { readonly file: string; readonly line: number }[];
   /** Hash of the script that the call runs. */
   readonly script?: string | null;
   readonly process: string;
@@ -174,6 +175,8 @@ export function withNotes(
   );
   const requests = requestsIn(notes);
   const numbers = new Map<string | undefined, number>();
+  const paths = new Map<string, string>();
+  const near = (file: string): string => paths.get(file) ?? paths.set(file, nearPath(file)).get(file) ?? file;
   /** The hook holds a transaction at its MULTI, and the gateway at its EXEC. By connection. */
   const heldTransactions = new Map<number, CallHold>();
   return events.map(event => {
@@ -195,6 +198,9 @@ export function withNotes(
         ? {}
         : { request: printableLine(`request ${number}${label === undefined ? '' : ` (${label})`}`) }),
       ...(file === undefined ? {} : { source: printableLine(`${nearPath(file)}:${line}`) }),
+      ...(note.callers?.length
+        ? { callers: note.callers.map(each => `${near(each.file)}:${each.line}`) }
+        : {}),
       ...(note.isFixture ? { isFixture: true } : {}),
       ...(beforeAny.has(note) ? { precedesHttpResponse: true } : {}),
       ...(beforeErrors.has(note) ? { precedesHttpError: true } : {}),

@@ -47,22 +47,35 @@ const [AUDIT, CHARGE] = ["await redis.rpush('audit', 'login');", "await redis.in
 
 test('a committed file makes the job green, survives moved lines, and lets a new finding fail', () => {
   assert.is(tryWith([AUDIT], ['--accept-all']).status, 0);
-  assert.match(readFileSync(FILE, 'utf8'), /^(#.*\n)+sent-twice:rpush:audit in shop\.cjs\n$/);
+  assert.match(
+    readFileSync(FILE, 'utf8'),
+    /^(#.*\n)+sent-twice:rpush in shop\.cjs at `await redis\.rpush\('audit', 'login'\)`\n$/,
+  );
   const moved = tryWith(['', '', AUDIT]);
   assert.is(moved.status, 0, moved.text);
   assert.match(moved.text, 'accepted: 1 finding');
   const { status, text } = tryWith([CHARGE]);
   assert.is(status, 1, text);
   assert.match(text, /✗ a retry took effect twice:\n {4}INCRBY owes at shop\.cjs:3\n/);
-  assert.match(text, /no longer occur.*:\n {4}sent-twice:rpush:audit in shop\.cjs\n/);
+  assert.match(text, /no longer occur.*:\n {4}sent-twice:rpush in shop\.cjs at /);
+});
+
+test('an entry hides no other line, also with the same code, and stays if its fault was not tried', () => {
+  assert.is(tryWith([AUDIT, AUDIT]).status, 1);
+  const before = readFileSync(FILE, 'utf8');
+  assert.is(tryWith([AUDIT], ['--accept-all', '--faults', 'delay', '--runs', '1']).status, 0);
+  assert.is(readFileSync(FILE, 'utf8'), before);
 });
 
 test('--accept-all removes the entries that no longer occur, and keeps the comments of a file from Windows', () => {
-  writeFileSync(FILE, '\uFEFF# ours\r\nsent-twice:rpush:audit in shop.cjs  # harmless\r\nhang:get:old\r\n');
+  writeFileSync(
+    FILE,
+    '\uFEFF# ours\r\nsent-twice:rpush:audit in ./shop.cjs:3  # harmless\r\nhang:get:old\r\nsent-twice:incr in shop.cjs\r\n',
+  );
   assert.is(tryWith([AUDIT, CHARGE], ['--accept-all']).status, 0);
   assert.is(
     readFileSync(FILE, 'utf8'),
-    '# ours\nsent-twice:rpush:audit in shop.cjs  # harmless\nsent-twice:incrby:owes in shop.cjs\n',
+    "# ours\nsent-twice:rpush:audit in ./shop.cjs:3  # harmless\nhang:get:old\nsent-twice:incrby in shop.cjs at `await redis.incrby('owes', 5)`\n",
   );
 });
 

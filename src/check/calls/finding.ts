@@ -18,6 +18,7 @@ import type { RecordedCall } from './recorded-call.js';
  * - `crossed-reply`: a client stopped waiting for a late reply, kept the connection, and took this reply for that of a
  *   later call. Only `raftkv try` finds this, because the record does not show what a program does with a reply.
  * - `never-expires`: a key that normally gets an expiry time has none, because a fault happened before it was set.
+ * - `half-done`: an operation failed between two writes that belong together, such as those that move an element.
  * - `window-renewed`: a script gave a key a new TTL in the last millisecond of its old one, and kept the old value.
  * - `stale-read`: a program did not see its own write, because it read from another node that may lag behind.
  * - `unconfirmed`: a write was executed, but the program never found out whether it was.
@@ -31,6 +32,7 @@ import type { RecordedCall } from './recorded-call.js';
  * - `worker-stopped`: a call of a worker failed, and the worker never asked for work again.
  * - `missed-message`: a message was published while its subscriber was disconnected.
  * - `race`: the program failed after a call had waited for a call of another client.
+ * - `process-died`: a client emitted `error` without a listener.
  * - `hang`: the program did not finish.
  * - `check-failed`: the program failed, although each of its calls got a result.
  * - `other-data`: the program retried a call and passed its checks, but left other data than without faults.
@@ -64,6 +66,8 @@ export const FINDING_KINDS = [
   'error-swallowed',
   'error-passed-on',
   'flaky',
+  'half-done',
+  'process-died',
 ] as const;
 
 export type FindingKind = (typeof FINDING_KINDS)[number];
@@ -84,6 +88,8 @@ export interface Finding {
   readonly excuse?: string;
   /** The calls, the time and the fault, in one sentence. */
   readonly text: string;
+  /** What happened to the data, in a few words. */
+  readonly harm?: string;
   /** Advice in one sentence. */
   readonly remedy: string;
   /** Milliseconds since the recording began. */

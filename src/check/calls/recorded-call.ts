@@ -64,6 +64,8 @@ export interface RecordedCall extends OnConnection {
   readonly held?: CallHold;
   /** `file:line` of the call in the program. Only `raftkv try` knows it, for some client libraries. */
   readonly source?: string;
+  /** The lines of the program that have led to `source`, the innermost first. */
+  readonly callers?: readonly string[];
   /** The request, task or thread that made the call, such as `request 2 (POST /pay)`. Only a hook knows it. */
   readonly request?: string;
   readonly origin?: CallOrigin;

@@ -28,6 +28,7 @@ const WORD_BYTES = 80;
 /** In each run, a process takes at most this many stack traces, because they take time. */
 const MAX_TRACES = 20000;
 const MAX_FRAMES = 50;
+const MAX_CALLERS = 8;
 /** Only this many of the last calls are examined for one that is stuck. */
 const MAX_RECENT = 64;
 const FRAME = /(?:\(|at (?:async )?)((?:file:\/\/)?\/.*):(\d+):\d+\)?$/;
@@ -49,19 +50,20 @@ let recent = [];
 /** The line that has handed the running task to a pool. */
 let waitingLine = {};
 
-/** Returns the innermost line of the program's own code. */
+/** Returns the innermost line of the program's own code, and the lines that have led to it. */
 function sourceLine() {
   if (state.tracesLeft-- <= 0) return {};
   const { stackTraceLimit } = Error;
   Error.stackTraceLimit = MAX_FRAMES;
   const { stack } = new Error();
   Error.stackTraceLimit = stackTraceLimit;
+  const lines = [];
   for (const frame of String(stack).split('\n').slice(1)) {
     const [, place, line] = FRAME.exec(frame) ?? [];
     if (place === undefined || place.startsWith(__dirname) || place.includes('/node_modules/')) continue;
-    return { file: place.startsWith('file:') ? fileURLToPath(place) : place, line: Number(line) };
+    lines.push({ file: place.startsWith('file:') ? fileURLToPath(place) : place, line: Number(line) });
   }
-  return {};
+  return lines.length < 2 ? { ...lines[0] } : { ...lines[0], callers: lines.slice(1, 1 + MAX_CALLERS) };
 }
 
 /** @param {unknown} word */

@@ -10,7 +10,7 @@ from os import getpid, write
 # ../match-notes.ts has the same limits.
 WORDS, WORD_BYTES = 8, 80
 # In each run, a process walks the stack at most this often, because that takes time.
-MAX_TRACES = 20000
+MAX_TRACES, MAX_CALLERS = 20000, 8
 MAX_REJECTED, MAX_CAUSES, MAX_TEXT_LENGTH, MIN_QUOTE_LENGTH = 64, 16, 300, 10
 QUIET_S, LONGEST_TURN_S, LOOK_EVERY_S = 0.025, 0.3, 0.002
 HERE = os.path.dirname(os.path.abspath(__file__))
@@ -88,10 +88,14 @@ def arm(plans):
 def source_line():
     state.traces_left -= 1
     frame = sys._getframe() if state.traces_left >= 0 else None
-    while frame and (frame.f_code.co_filename.startswith(SKIPPED) or PACKAGES in frame.f_code.co_filename):
-        # Below the event loop lies the line that started the loop, which did not make the call.
-        frame = None if frame.f_code.co_filename.endswith(EVENT_LOOP) else frame.f_back
-    return {'file': real.absolute(frame.f_code.co_filename), 'line': frame.f_lineno} if frame else {}
+    lines = []
+    # Below the event loop lies the line that started the loop, which did not make the call.
+    while frame and len(lines) <= MAX_CALLERS and not frame.f_code.co_filename.endswith(EVENT_LOOP):
+        name = frame.f_code.co_filename
+        if not name.startswith(SKIPPED) and PACKAGES not in name:
+            lines.append({'file': real.absolute(name), 'line': frame.f_lineno})
+        frame = frame.f_back
+    return dict(lines[0], callers=lines[1:]) if lines else {}
 
 
 def make(args):

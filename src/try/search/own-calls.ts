@@ -10,12 +10,17 @@ import type { ProgramCall } from './calls.js';
 const TEST_FILE =
   /(^|\/)(tests?|__tests__|specs?)\/|[._-](test|spec)\.\w+$|(^|\/)(test[_-][^/]*|tests?\.\w+|conftest\.py)$/;
 
+/** @param source `file:line` */
+export function isTestFile(source: string): boolean {
+  const file = source.replace(/:\d+$/, '');
+  // The folders above the project say nothing about a file.
+  return TEST_FILE.test(file.startsWith('/') ? file.slice(file.lastIndexOf('/')) : file);
+}
+
 /** @param testFiles the files that a runner has run, relative to the working directory like the source lines */
 function isOfTest({ isFixture, source }: RecordedCall, testFiles?: ReadonlySet<string>): boolean {
   const file = source?.replace(/:\d+$/, '') ?? '';
-  // The folders above the project say nothing about a file.
-  const name = file.startsWith('/') ? file.slice(file.lastIndexOf('/')) : file;
-  return isFixture === true || testFiles?.has(file) === true || TEST_FILE.test(name);
+  return isFixture === true || testFiles?.has(file) === true || isTestFile(file);
 }
 
 /** Returns the test for calls that get faults. If the tests make all calls themselves, their bodies are the program. */

@@ -19,7 +19,9 @@ export function placeIn(source: string): { readonly file: string; readonly line:
 export const sourceOf = ({ findings: [first], failedSites, ok }: TryResult): string | null =>
   ok
     ? null
-    : (first?.calls[0]?.source ?? failedSites.find(({ site }) => site === first?.site)?.source ?? null);
+    : ((first?.calls[0] ?? first?.aim)?.source ??
+      failedSites.find(({ site }) => site === first?.site)?.source ??
+      null);
 
 /** GitHub wants paths from the root of the repository, also if the step runs in another folder. */
 function pathFrom(root: string | undefined, file: string): string {
@@ -43,8 +45,8 @@ export function annotationsOf(result: TryResult, root?: string): readonly string
   return [
     ...result.findings
       .filter(({ status }) => status !== 'accepted')
-      .flatMap(({ status, calls, text }) =>
-        annotation(status === 'risk' ? 'warning' : 'error', calls[0]?.source, text),
+      .flatMap(({ status, calls, aim, text }) =>
+        annotation(status === 'risk' ? 'warning' : 'error', (calls[0] ?? aim)?.source, text),
       ),
     ...result.failedSites
       .filter(({ symptom }) => symptom === 'error')

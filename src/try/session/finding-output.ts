@@ -12,6 +12,7 @@ import type { Cluster } from '../../cluster/library/cluster.js';
 import { linesOf, scriptOf } from '../schedule.js';
 import { raceIn } from '../search/race.js';
 import { acceptanceText } from '../verdict/acceptance.js';
+import { exitText } from '../verdict/exit-text.js';
 import type { JudgedFinding } from '../verdict/finding-list.js';
 import { hasFailed, type Observation } from '../verdict/run.js';
 import { type TracedCall, withLives } from './call-lives.js';
@@ -73,6 +74,7 @@ export class FindingOutput {
     this.#traced.set(finding.calls, calls);
     return {
       ...finding,
+      harm: finding.harm ?? (hasFailed(run) ? exitText(run.end) : finding.text),
       calls,
       status,
       site: site?.label ?? null,

@@ -102,8 +102,10 @@ export interface TryResult {
   readonly acceptedFile: {
     readonly path: string;
     readonly unused: readonly string[];
+    /** The unused entries that this search has refuted. `--accept-all` removes only these. */
+    readonly gone: readonly string[];
     readonly added: number | null;
-    /** Whether the search has covered the whole program, so that the unused entries no longer occur. */
+    /** Whether the search has covered the whole program. */
     readonly isComplete: boolean;
   } | null;
 }

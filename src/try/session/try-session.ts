@@ -21,7 +21,7 @@ import { exitText } from '../verdict/exit-text.js';
 import { expiringKeysIn } from '../verdict/findings/expiry.js';
 import { Judge } from '../verdict/judge.js';
 import { drive, hasFailed, type Observation, type RunRequest, type Runs } from '../verdict/run.js';
-import { entryText, readAccepted, updateAccepted } from './accepted-file.js';
+import { codeReader, entryText, isRefuted, readAccepted, updateAccepted } from './accepted-file.js';
 import { profilesIn } from './command-profile.js';
 import { FindingOutput, isOpen } from './finding-output.js';
 import { firstRuns } from './first-runs.js';
@@ -56,6 +56,7 @@ export class TrySession {
   readonly #output: FindingOutput;
   /** The entries of the file of accepted findings. */
   readonly #entries: readonly Acceptance[];
+  readonly #codeAt = codeReader();
   #search: Search | SuiteSearch | null = null;
   /** Null if the faults go to the whole command. */
   #suite: SuiteSearch | null = null;
@@ -102,6 +103,7 @@ export class TrySession {
     });
     this.#judge = new Judge({
       accepted: [...flags.accept, ...this.#entries],
+      codeAt: this.#codeAt,
       isStrict: flags.strict === true,
       bails: flags.bail === true,
       hasServer: flags.serve !== undefined,
@@ -303,11 +305,13 @@ export class TrySession {
       this.#flags.acceptAll === true && this.#broken === null && verdict.hasStruck && !calledOff;
     const isComplete =
       coverage !== null && stepsLeft(coverage) === 0 && !calledOff && this.#flags.test === undefined;
+    const gone =
+      isComplete && coverage !== null ? unused.filter(entry => isRefuted(entry, coverage, this.#codeAt)) : [];
     if (acceptsAll) {
       updateAccepted(
         this.#acceptedPath,
         open.map(({ acceptance }) => acceptance),
-        isComplete ? unused : [],
+        gone,
       );
     }
     const judged = acceptsAll
@@ -345,6 +349,7 @@ export class TrySession {
             ? {
                 path: this.#acceptedPath,
                 unused: unused.map(entryText),
+                gone: gone.map(entryText),
                 added: acceptsAll ? open.length : null,
                 isComplete,
               }

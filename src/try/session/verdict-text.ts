@@ -5,17 +5,15 @@
  */
 
 import { plainCount } from '../../base/text/count.js';
-import { printableLine } from '../../base/text/printable.js';
 import { shellCommand } from '../../base/text/shell.js';
 import type { Finding } from '../../check/calls/finding.js';
 import { coverageText, stepsLeft } from '../search/coverage.js';
-import { KIND_TITLES, PASSED_ON_TITLE } from '../verdict/titles.js';
 import { leftOutText } from './suite-text.js';
+import { acceptedText, COLUMNS, findingsSummary } from './summary-text.js';
 import type { TryFinding, TryResult } from './try-result.js';
 
 const MAX_RISKS = 10;
 const MAX_CALLS = 3;
-const MAX_PLACES = 20;
 const MAX_COMMANDS = 5;
 const MAX_OUTPUT_LINES = 40;
 
@@ -34,18 +32,15 @@ export function findingText(finding: Finding): string {
 const outputText = (output: string): string =>
   output.trim() === '' ? '' : `The program printed at the end:\n${indented(output.trimEnd())}\n\n`;
 
-/** Returns the finding with its calls, followed by an empty line. The numbers of the calls are lines of `calls.jsonl`. */
+/** Returns the finding with its calls, followed by an empty line. */
 export function fullText(finding: TryFinding, output = ''): string {
   const { race, calls, test } = finding;
   const lines = [
     findingText(finding),
     ...(test === undefined ? [] : [`  in the test ${test}`]),
-    ...calls
-      .slice(0, MAX_CALLS)
-      .map(
-        ({ line, summary, source }) =>
-          `  call ${line}${source === undefined ? '' : ` at ${source}`}: ${summary}`,
-      ),
+    ...new Set(
+      calls.slice(0, MAX_CALLS).flatMap(({ source }) => (source === undefined ? [] : `  at ${source}`)),
+    ),
     ...(race.length === 0 ? [] : ['', 'Two clients raced:', indented(race.join('\n'))]),
   ];
   return `${outputText(output.trimEnd().split('\n').slice(-MAX_OUTPUT_LINES).join('\n'))}${lines.join('\n')}\n`;
@@ -90,76 +85,22 @@ export function verdictText(result: TryResult): string {
   const verdict = isOpen ? 'INTERRUPTED, no failure so far:' : result.verdict.toUpperCase();
   const lines = [`${verdict} ${result.command}: ${about}, ${seconds(elapsedMs)}`, ...coveredText(result)];
   if (calledOff && !isOpen) lines.push('  interrupted: this covers the runs so far');
-  if (doubt !== null && !isOpen) lines.push(`  ${doubt}`);
+  if (doubt !== null && !isOpen && !findings.some(each => each.doubt === doubt)) lines.push(`  ${doubt}`);
   for (const line of result.missed) lines.push(`  never struck: ${line}`);
   if (failure !== null && !findings.some(({ text }) => text === failure)) lines.push(`  ${failure}`);
-  lines.push(...leftOutText(result.suite), ...groupsText(result), ...acceptedText(result));
+  lines.push(...leftOutText(result.suite), ...findingsSummary(result), ...acceptedText(result));
   if (ok || isOpen) return lines.join('\n');
-  const isOne = findings.filter(({ status }) => status === 'fail' || status === 'undecided').length <= 1;
-  if (faults.length > 0)
-    lines.push(
-      `  ${isOne ? 'with these faults' : 'the faults of the first'}:`,
-      ...faults.map(line => `    ${line}`),
-    );
-  if (again !== null && again.runs > 0)
-    lines.push(`  it failed again in ${again.failed} of ${again.runs} runs with these faults`);
-  if (script !== null) lines.push(`  script: ${script}`);
+  if (script === null && faults.length > 0)
+    lines.push('  with these faults:', ...faults.map(line => `    ${line}`));
+  if (again !== null && again.failed < again.runs)
+    lines.push(`  it failed again in ${again.failed} of ${again.runs} runs`);
   if (seed !== null) lines.push(`  repeat with: ${repeat}`);
   if (result.accept !== null) {
-    lines.push(`  if your design allows this: ${shellCommand(['--accept', result.accept])}`);
+    const line = `  if your design allows this: ${shellCommand(['--accept', result.accept])}`;
+    if (line.length <= COLUMNS || !result.accept.includes(',')) lines.push(line);
     lines.push('  to fail only on new findings from now on: --accept-all');
   }
   return lines.join('\n');
-}
-
-function listed(title: string, places: readonly string[]): readonly string[] {
-  const rest = places.length > MAX_PLACES ? [`… and ${places.length - MAX_PLACES} more`] : [];
-  return places.length === 0
-    ? []
-    : [`  ${title}:`, ...[...places.slice(0, MAX_PLACES), ...rest].map(line => `    ${line}`)];
-}
-
-function placeText({ calls: [call], site, script, test }: TryFinding, hasScript: boolean): string {
-  const name =
-    call === undefined ? (site ?? 'the program') : `${call.names[0]?.toUpperCase()} ${call.keys[0] ?? ''}`;
-  return [
-    printableLine(name.trimEnd()),
-    call?.source === undefined ? '' : ` at ${call.source}`,
-    test === undefined ? '' : `, in the test ${test}`,
-    hasScript && script !== null ? ` (${script})` : '',
-  ].join('');
-}
-
-function groupsText({ findings, failedSites, verdict }: TryResult): readonly string[] {
-  const open = findings.filter(({ status }) => status === 'fail' || status === 'undecided');
-  const groups = new Map<string, string[]>();
-  for (const finding of open) {
-    const title = `${finding.status === 'fail' ? '✗' : '?'} ${KIND_TITLES[finding.kind]}`;
-    groups.set(title, [...(groups.get(title) ?? []), placeText(finding, open.length > 1)]);
-  }
-  const isStrict = open.some(({ kind }) => kind === 'error-passed-on');
-  const passedOn = failedSites
-    .filter(({ symptom }) => symptom === 'error' && !isStrict)
-    .map(({ site, source }) => `${site}${source === null ? '' : ` at ${source}`}`);
-  const hint = verdict === 'pass' ? ' (--strict makes that a failure)' : '';
-  return [
-    ...[...groups].flatMap(([title, places]) => listed(title, places)),
-    ...listed(`${PASSED_ON_TITLE}${hint}`, passedOn),
-  ];
-}
-
-function acceptedText({ findings, acceptedFile, coverage }: TryResult): readonly string[] {
-  const { length } = findings.filter(({ status }) => status === 'accepted');
-  const lines = length === 0 ? [] : [`  accepted: ${plainCount(length, 'finding')}`];
-  if (acceptedFile === null) return lines;
-  const { path, unused, added, isComplete } = acceptedFile;
-  if (added !== null)
-    return [...lines, `  ${path}: ${plainCount(added, 'new finding')} accepted; commit this file`];
-  if (coverage === null) return lines;
-  const title = isComplete
-    ? `these entries of ${path} no longer occur; --accept-all removes them`
-    : `these entries of ${path} did not occur in the runs so far`;
-  return [...lines, ...listed(title, unused)];
 }
 
 /** Says what the search has covered, and what the rest would take. */

@@ -1,6 +1,7 @@
 /**
  * Findings that the user accepts, so that they do not count as failures: all findings of a kind, or only those about one command and key,
- * as in `sent-twice:xadd:events`. An entry of the file of accepted findings also names the source file, but never a line.
+ * as in `sent-twice:xadd:events`. An entry of the file of accepted findings names a place instead: the source file and the code
+ * of the line, which stay the same when the line moves.
  *
  * @module
  */
@@ -18,7 +19,21 @@ export interface Acceptance {
   readonly key: string | null;
   /** Source file of the call; absent: any file. */
   readonly file?: string;
+  /** The code of the line in that file. Such an entry covers all keys of this place, and no other place. */
+  readonly code?: string;
 }
+
+/** Returns what tells the line `file:line` from all others of its file; null if that is not known. */
+export type CodeAt = (source: string) => string | null;
+
+/** One retry shows as any of these, depending on what the test looks at. */
+const RETRY_KINDS: readonly FindingKind[] = ['sent-twice', 'other-answer', 'other-data', 'unconfirmed'];
+
+/** Equal for the kinds that are one bug if they have the same place. */
+export const causeOf = (kind: FindingKind): FindingKind => (RETRY_KINDS.includes(kind) ? 'sent-twice' : kind);
+
+/** Returns the place of a finding as `file:line`. */
+export const sourceOf = ({ calls, aim }: Finding): string | undefined => (calls[0] ?? aim)?.source;
 
 /** Parses `KIND`, `KIND:COMMAND` or `KIND:COMMAND:KEY`; `*` stands for any command. Returns null if the text has none of these forms. */
 export function acceptanceOf(text: string): Acceptance | null {
@@ -32,7 +47,8 @@ export function acceptanceOf(text: string): Acceptance | null {
 export const acceptanceText = ({ kind, command, key }: Acceptance): string =>
   [kind, ...(key === null ? (command === null ? [] : [command]) : [command ?? '*', key])].join(':');
 
-const fileOf = (source: string): string => source.slice(0, source.lastIndexOf(':')).replaceAll('\\', '/');
+export const fileOf = (source: string): string =>
+  source.slice(0, source.lastIndexOf(':')).replaceAll('\\', '/');
 
 /** A client sends the same script with EVAL on a new connection, and with EVALSHA afterwards. */
 const plainName = (name: string): string => name.replace(/^evalsha/, 'eval');
@@ -40,31 +56,49 @@ const plainName = (name: string): string => name.replace(/^evalsha/, 'eval');
 const matchesKey = (pattern: string, key: string): boolean =>
   globMatcher(bytesOfText(pattern))(bytesOfText(key));
 
+/** The search takes each part with a digit for an id. An acceptance must keep names such as `s3uploads` and `oauth2`. */
+const keyPatternOf = (key: string): string =>
+  key
+    .split(/(?<=[:/.])/)
+    .map(part => (/^[a-z]+\d{1,2}[a-z]+\W?$|^[a-z]{4,}\d\W?$/.test(part) ? part : widePattern(part)))
+    .join('');
+
 /**
- * Returns the acceptance for this finding. It covers others only if they concern the same command, file and pattern of keys.
+ * Returns the acceptance for this finding.
  *
  * @param sitePattern the pattern under which the search has grouped the keys of the struck call
  */
-export function acceptanceFor({ kind, aim, calls }: Finding, sitePattern: string | null = null): Acceptance {
-  const call = calls[0] ?? aim;
-  const [command, key = ''] = [call?.names[0], call?.keys[0]];
-  const pattern = sitePattern !== null && matchesKey(sitePattern, key) ? sitePattern : widePattern(key);
+export function acceptanceFor(
+  finding: Finding,
+  sitePattern: string | null = null,
+  codeAt?: CodeAt,
+): Acceptance {
+  const { names = [], keys = [], source } = finding.calls[0] ?? finding.aim ?? {};
+  const [command, key = ''] = [names[0], keys[0]];
+  const isFamily = sitePattern !== null && sitePattern !== widePattern(key) && matchesKey(sitePattern, key);
+  const code = source === undefined ? null : (codeAt?.(source) ?? null);
   // Commas and spaces separate acceptances. `?` stands for one byte.
-  const plain = pattern.replace(/[,\s\p{C}]/gu, character => (character < '\x80' ? '?' : '*'));
+  const plain = (isFamily ? sitePattern : keyPatternOf(key)).replace(/[,\s\p{C}]/gu, character =>
+    character < '\x80' ? '?' : '*',
+  );
   return {
-    kind,
+    kind: finding.kind,
     command: command === undefined ? null : plainName(command),
     key: key === '' ? null : plain,
-    ...(call?.source === undefined ? {} : { file: fileOf(call.source) }),
+    ...(source === undefined ? {} : { file: fileOf(source) }),
+    ...(code === null ? {} : { code }),
   };
 }
 
-export function accepts({ kind, command, key, file }: Acceptance, finding: Finding): boolean {
+export function accepts(
+  { kind, command, key, file, code }: Acceptance,
+  finding: Finding,
+  codeAt?: CodeAt,
+): boolean {
   const { names = [], keys = [], source } = finding.calls[0] ?? finding.aim ?? {};
-  return (
-    kind === finding.kind &&
-    (command === null || names.map(plainName).includes(plainName(command))) &&
-    (key === null || keys.some(each => matchesKey(key, each))) &&
-    (file === undefined || source === undefined || fileOf(source) === file)
-  );
+  if (command !== null && !names.map(plainName).includes(plainName(command))) return false;
+  if (source !== undefined && file !== undefined && fileOf(source) !== file) return false;
+  if (code !== undefined)
+    return causeOf(kind) === causeOf(finding.kind) && source !== undefined && codeAt?.(source) === code;
+  return kind === finding.kind && (key === null || keys.some(each => matchesKey(key, each)));
 }

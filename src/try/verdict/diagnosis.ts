@@ -10,6 +10,7 @@ import { actorOf } from '../../check/calls/recorded-call.js';
 import { wordText } from '../../check/calls/word-text.js';
 import { callsIn } from '../search/calls.js';
 import { overlapsIn } from '../search/overlap.js';
+import { isTestFile } from '../search/own-calls.js';
 import { racedCallIn } from '../search/race.js';
 import { awaitedText, causeOf, MAKE_ATOMIC, struckCallOf } from './causes.js';
 import { lockedJobIn } from './claimed-jobs.js';
@@ -42,6 +43,28 @@ export const STAYS_DEAD: readonly FindingKind[] = [
   'worker-stopped',
 ];
 
+/** Node.js exits with this status if its top-level `await` waits for something that can no longer happen. */
+const UNSETTLED_AWAIT = 13;
+
+/** Returns a finding if a client has emitted `error` without a listener. That ends a process, although a test runner may survive it. */
+export function crashIn({ sightings }: Observation): Finding | null {
+  const crashes = sightings?.uncaught.filter(({ isErrorEvent }) => isErrorEvent) ?? [];
+  const crash = crashes.find(({ client }) => !isTestFile(client ?? '')) ?? crashes[0];
+  if (crash === undefined) return null;
+  const { client, text } = crash;
+  const isOfTest = isTestFile(client ?? '');
+  return {
+    kind: 'process-died',
+    ...(isOfTest ? { level: 'risk', excuse: 'a client that a test has made' } : { level: 'wrong' }),
+    text: `The client${client === null ? '' : ` made at ${client}`} has no 'error' listener, so a broken connection ends its process: ${text}`,
+    harm: "the client has no 'error' listener",
+    remedy: "Add client.on('error', …) where the client is made, also after duplicate()",
+    atMs: 0,
+    calls: [],
+    aim: { names: [], keys: [], ...(client === null ? {} : { source: client }) },
+  };
+}
+
 export function diagnose(run: Observation, baselines: readonly Observation[]): Finding {
   const failed = new FailedRun(run, baselines);
   const dead =
@@ -51,7 +74,11 @@ export function diagnose(run: Observation, baselines: readonly Observation[]): F
     neverExpiresAfterCrash(failed);
   if (dead !== null) return dead;
   const { givenUp } = failed;
-  if (hasHung(run))
+  // No error has reached a program whose call is still waiting.
+  const isWaiting =
+    run.end.exitCode === UNSETTLED_AWAIT ||
+    (run.end.hasStuckCall === true && run.sightings?.rejected.length === 0 && failed.broken.size > 0);
+  if (hasHung(run) || isWaiting)
     return (
       neverResubscribed(failed) ?? withLockedJob(failed, neverReturned(failed, givenUp) ?? overtime(failed))
     );
@@ -62,7 +89,8 @@ export function diagnose(run: Observation, baselines: readonly Observation[]): F
   if (timedOut !== undefined) return passedOn(failed, timedOut, 'took too long');
   const finding = unexplained(failed);
   const hasSocketError = run.end.hasSocketError === true && failed.broken.size > 0;
-  if (!failed.hasUnsentCall && !hasSocketError)
+  const hasUnsentCall = (run.sightings?.failedWith != null && failed.broken.size > 0) || failed.hasUnsentCall;
+  if (!hasUnsentCall && !hasSocketError)
     return finding.kind === 'check-failed' ? (overlapped(failed) ?? finding) : finding;
   return { ...finding, kind: 'error-passed-on', level: 'risk', remedy: PASSED_ON };
 }
@@ -87,7 +115,7 @@ function passedOn({ record, run }: FailedRun, request: Request, how: string): Fi
   ]);
 }
 
-function neverReturned(failed: FailedRun, request: Request | undefined): Finding | null {
+export function neverReturned(failed: FailedRun, request: Request | undefined): Finding | null {
   if (request === undefined) return missedMessage(failed);
   const { record, run } = failed;
   const { call } = request;

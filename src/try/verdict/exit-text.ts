@@ -1,5 +1,5 @@
 /**
- * Describes how a program ended, and quotes the last error that it printed. No verdict depends on this text.
+ * Describes how a program ended, and quotes the last error that it printed. No text of the program excuses a failure.
  *
  * @module
  */
@@ -17,6 +17,10 @@ export function lastErrorIn(output: string): string | undefined {
   const text = line?.trimStart().startsWith('[') ? error?.trim().replace(/\]$/, '') : error?.trim();
   return text?.replace(/[.:]+$/, '').slice(0, LONGEST);
 }
+
+/** The errors of `assert` in Node.js and Python, and those of Chai, Vitest and Jest. */
+export const isFailedAssertion = ({ output }: RunEnd): boolean =>
+  /^(?:\w*AssertionError|Error: expect\()/.test(lastErrorIn(output) ?? '');
 
 export function exitText({ how, exitCode, elapsedMs, output, text }: RunEnd): string {
   if (text !== undefined) return text;

@@ -6,9 +6,17 @@
 
 import type { Finding } from '../../check/calls/finding.js';
 import type { Site } from '../search/sites.js';
-import { type Acceptance, acceptanceFor, acceptanceText, accepts } from './acceptance.js';
+import {
+  type Acceptance,
+  acceptanceFor,
+  acceptanceText,
+  accepts,
+  type CodeAt,
+  causeOf,
+  sourceOf,
+} from './acceptance.js';
 import { hasHung, type Observation, type RunFaults } from './run.js';
-import { STATUSES, type Status, type Symptom } from './status.js';
+import { HARMS, STATUSES, type Status, type Symptom } from './status.js';
 
 /** A finding with the run that shows it. */
 export interface Evidence {
@@ -38,6 +46,8 @@ export interface Rules {
   readonly accepted: readonly Acceptance[];
   /** Treats risks, and errors that the program passed on, as failures. */
   readonly isStrict: boolean;
+  /** Absent if the source files cannot be read. Entries then name a key instead of a place. */
+  readonly codeAt?: CodeAt;
 }
 
 export const NOT_AGAIN = 'the program failed once, but not again with the same faults';
@@ -50,9 +60,16 @@ export const isUnsteady = ({ finding: { doubt } }: JudgedFinding): boolean =>
 
 const rankOf = ({ status }: JudgedFinding): number => STATUSES.indexOf(status);
 
-/** The test is no part of this, because many tests reach the same call. */
-const idOf = ({ acceptance, finding }: JudgedFinding): string =>
-  `${acceptanceText(acceptance)} ${finding.calls[0]?.source ?? ''}`;
+const worstFirst = (a: JudgedFinding, b: JudgedFinding): number =>
+  rankOf(a) - rankOf(b) || HARMS.indexOf(a.symptom) - HARMS.indexOf(b.symptom);
+
+/** A finding is a place in the code. Its key counts only if the place is not known, and its test never does. */
+function idOf({ acceptance, finding, status }: JudgedFinding): string {
+  const source = sourceOf(finding);
+  const isOpen = status !== 'risk' && status !== 'passed-on';
+  const cause = isOpen ? causeOf(finding.kind) : finding.kind;
+  return source === undefined ? acceptanceText(acceptance) : `${cause} ${acceptance.command} ${source}`;
+}
 
 export class FindingList {
   readonly #rules: Rules;
@@ -67,7 +84,20 @@ export class FindingList {
 
   /** The worst first, and otherwise in the order of their discovery. */
   get all(): readonly JudgedFinding[] {
-    return [...this.#entries.values()].sort((a, b) => rankOf(a) - rankOf(b));
+    return this.with([]);
+  }
+
+  /** Returns all findings, and those of the others that add to them. */
+  with(others: readonly JudgedFinding[]): readonly JudgedFinding[] {
+    const added = new Map(others.filter(entry => !this.covers(entry)).map(entry => [idOf(entry), entry]));
+    return [...new Map([...this.#entries, ...added]).values()].sort(worstFirst);
+  }
+
+  hasRetryFindingAt(source: string): boolean {
+    return this.all.some(
+      ({ finding, status }) =>
+        status !== 'risk' && causeOf(finding.kind) === 'sent-twice' && sourceOf(finding) === source,
+    );
   }
 
   /** The acceptances that no finding has needed. */
@@ -87,21 +117,23 @@ export class FindingList {
   judge(evidence: Evidence): JudgedFinding {
     const { finding, run, site } = evidence;
     const isPassedOn = finding.kind === 'error-passed-on';
-    const matching = this.#rules.accepted.filter(acceptance => accepts(acceptance, finding));
+    const matching = this.#rules.accepted.filter(acceptance =>
+      accepts(acceptance, finding, this.#rules.codeAt),
+    );
     const status = this.#statusOf(finding);
     for (const acceptance of matching) this.#used.add(acceptance);
     return {
       ...evidence,
       status: matching.length > 0 && (status === 'fail' || status === 'undecided') ? 'accepted' : status,
       symptom: isPassedOn ? 'error' : hasHung(run) ? 'hang' : 'wrong',
-      acceptance: acceptanceFor(finding, this.#knownPattern(finding) ?? site?.key),
+      acceptance: acceptanceFor(finding, this.#knownPattern(finding) ?? site?.key, this.#rules.codeAt),
     };
   }
 
   /** Returns the pattern of keys under which the list has this finding. A run without a site may show it again. */
   #knownPattern(finding: Finding): string | null {
     const isSame = (entry: JudgedFinding): boolean =>
-      entry.finding.calls[0]?.source === finding.calls[0]?.source && accepts(entry.acceptance, finding);
+      sourceOf(entry.finding) === sourceOf(finding) && accepts(entry.acceptance, finding, this.#rules.codeAt);
     return [...this.#entries.values()].find(isSame)?.acceptance.key ?? null;
   }
 
@@ -115,6 +147,15 @@ export class FindingList {
   covers(entry: JudgedFinding): boolean {
     const known = this.#entries.get(idOf(entry));
     return known !== undefined && rankOf(known) <= rankOf(entry);
+  }
+
+  /** Returns false if the list covers the finding. The acceptance of a place with several keys then names no key. */
+  add(entry: JudgedFinding): boolean {
+    const known = this.#entries.get(idOf(entry));
+    const [kept, other] = known !== undefined && this.covers(entry) ? [known, entry] : [entry, known];
+    const isWider = other !== undefined && other.acceptance.key !== kept.acceptance.key;
+    this.set(isWider ? { ...kept, acceptance: { ...kept.acceptance, key: null } } : kept);
+    return kept === entry;
   }
 
   /** Adds the finding, or replaces the one with the same cause and place. */

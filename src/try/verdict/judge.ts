@@ -9,7 +9,9 @@ import { minimize } from '../../base/minimize.js';
 import { type FaultSchedule, scheduleOf } from '../schedule.js';
 import type { Attempt, AttemptResult } from '../search/search.js';
 import type { Acceptance } from './acceptance.js';
-import { type Case, Examiner } from './examiner.js';
+import { type Case, CheckRuns } from './check-runs.js';
+import { diagnose } from './diagnosis.js';
+import { Examiner } from './examiner.js';
 import { FindingList, isUnsteady, type JudgedFinding, type Rules } from './finding-list.js';
 import { hasHung, type Observation, type RunRequest, type Runs, struckIn } from './run.js';
 
@@ -56,6 +58,10 @@ export interface Verdict {
 }
 
 const NO_FAULT = 'no fault struck, so the runs show nothing about the program';
+const NOT_REPEATED =
+  'a run seemed to hang, and the search ended before it was repeated with the whole time limit';
+/** The kinds of fault that can stop an operation between two of its writes. */
+const STOPPING_FAULTS: readonly string[] = ['reply', 'connect', 'refuse'];
 /** Number of runs in a row that must fail before a shorter schedule is accepted. */
 const RUNS_TO_BELIEVE = 2;
 const RUNS_AT_THE_END = 3;
@@ -63,21 +69,24 @@ const RUNS_AT_THE_END = 3;
 export class Judge {
   readonly #options: JudgeOptions;
   readonly #list: FindingList;
+  readonly #checks: CheckRuns;
   readonly #examiner: Examiner;
   #started = 0;
   #runs = 0;
   #hasStruck = false;
   /** A run of a confirmed or accepted hang. Later runs need not wait as long. */
   #hung: Observation | undefined;
+  readonly #slow = new Map<Attempt, JudgedFinding>();
   readonly #postponed: (RunRequest & { readonly attempt: Attempt })[] = [];
 
   constructor(options: JudgeOptions) {
     this.#options = options;
     this.#list = new FindingList(options);
-    this.#examiner = new Examiner(this.#list, options.hasServer === true, entry => {
+    this.#checks = new CheckRuns(this.#list, options.hasServer === true, entry => {
       if (hasHung(entry.run) && entry.status !== 'undecided') this.#hung ??= entry.run;
       options.onFinding?.(entry);
     });
+    this.#examiner = new Examiner(this.#checks);
   }
 
   /** Number of runs under faults that have begun. */
@@ -87,7 +96,7 @@ export class Judge {
 
   /** Gives the judge a run without faults. Otherwise the judge asks for one when it needs it. */
   addBaseline(run: Observation, unit?: string): void {
-    this.#examiner.addBaseline(run, unit);
+    this.#checks.addBaseline(run, unit);
   }
 
   /** Runs the attempts of the plan. Several searches may share a plan, one for each job. */
@@ -98,9 +107,11 @@ export class Judge {
       const run = yield request;
       plan.noteTime?.(attempt, run.end.elapsedMs);
       if (run.isPostponed === true) {
+        this.#noteSlow(request, run);
         this.#postponed.push({ ...next, mayPostpone: false, postponed: run });
         continue;
       }
+      this.#slow.delete(attempt);
       const hasFailed = yield* this.examine(request, run);
       plan.report(attempt, {
         events: run.events,
@@ -109,7 +120,19 @@ export class Judge {
         isUnsteady:
           hasFailed && this.#list.all.some(entry => entry.seed === request.seed && isUnsteady(entry)),
       });
+      if (STOPPING_FAULTS.includes(attempt.step?.kind ?? ''))
+        yield* this.#examiner.probeWritePairs(request, () => this.isOver);
     }
+  }
+
+  /** A run that was stopped stays undecided until its repeat has had the whole time limit. */
+  #noteSlow(
+    { schedule, seed, unit, attempt }: RunRequest & { readonly attempt: Attempt },
+    run: Observation,
+  ): void {
+    const finding = { ...diagnose(run, this.#checks.known({ unit })), doubt: NOT_REPEATED };
+    const site = attempt.step?.site ?? null;
+    this.#slow.set(attempt, this.#list.judge({ finding, run, schedule, seed, unit, site, again: null }));
   }
 
   /** The postponed runs follow the plan, or interrupt it when the time gets short. */
@@ -176,7 +199,8 @@ export class Judge {
 
   /** Returns the verdict on the runs so far. */
   verdict(): Verdict {
-    const { all: findings, unused } = this.#list;
+    const { unused } = this.#list;
+    const findings = this.#list.with([...this.#slow.values()]);
     const [worst] = findings;
     const about = { findings, unused, runs: this.#runs, hasStruck: this.#hasStruck };
     if (worst?.status === 'fail') return { ...about, verdict: 'fail', doubt: null };

@@ -19,7 +19,6 @@ import { isMove, nameOf, removesElement } from './findings/change.js';
 import { sendsAgain } from './findings/client-library.js';
 import { commandText } from './findings/describe.js';
 import { type Design, designOf } from './findings/designs/designs.js';
-import { isAwaitedMessage } from './findings/designs/queues.js';
 import type { Suspect } from './findings/designs/suspect.js';
 import { isDelivery, isLost, isTaken, type ProgramOperation, shapeOf } from './findings/operation.js';
 import { cureOf, PENDING_ADVICE } from './findings/patterns/sent-twice.js';
@@ -95,8 +94,12 @@ export class LostWrite {
   readonly #run: Observation;
   readonly #suspect: Suspect;
 
-  /** Returns the first such write of the run; null if there is none. */
-  static in(run: Observation, baselines: readonly Observation[]): LostWrite | null {
+  /** Returns the first such write of the run; null if there is none. @param isKnown tells the places that go first */
+  static in(
+    run: Observation,
+    baselines: readonly Observation[],
+    isKnown?: (source: string) => boolean,
+  ): LostWrite | null {
     const isOpen = (event: Observation['events'][number]): boolean =>
       event.kind === 'call' && (event.reply === null || event.reply.type === 'error');
     if (!run.isRecordComplete || !run.events.some(isOpen)) return null;
@@ -106,7 +109,10 @@ export class LostWrite {
       passesOwnChecks: !hasFailed(run),
     });
     const lost = record.operations.filter(isLost);
-    const operation = lost.find(({ call }) => call.fault !== null) ?? lost[0];
+    const operation =
+      lost.find(({ call }) => isKnown?.(call.source ?? '')) ??
+      lost.find(({ call }) => call.fault !== null) ??
+      lost[0];
     return operation === undefined ? null : new LostWrite(run, record, operation);
   }
 
@@ -146,13 +152,6 @@ export class LostWrite {
     return record.nextAfter(operation, uses) !== undefined;
   }
 
-  /** Whether it has waited for an element that is only a number, which may be the id of a job or a mere signal. */
-  get hasTakenNumber(): boolean {
-    const { operation } = this;
-    const isWaiting = operation.commands[0]?.command.waiting !== undefined;
-    return isWaiting && isTaken(operation) && !isAwaitedMessage(this.#suspect);
-  }
-
   /** The fault that was aimed at this write, if only client faults have struck. */
   get ownFault(): ClientFault | undefined {
     const { injections, otherFaults = 0 } = this.#run;
@@ -190,10 +189,12 @@ export class LostWrite {
   }
 
   withoutAllowed(facts: readonly Fact[]): readonly Fact[] {
-    const allowed = facts.length === 0 ? 'nothing' : (this.#design?.allows(this.#suspect) ?? 'nothing');
+    const allowed = facts.length === 0 ? 'nothing' : (this.#design?.allows ?? 'nothing');
     if (allowed === 'nothing') return facts;
     const own = [...this.operation.keys, ...(this.#suspect.retry?.effect.changes.map(nameOf) ?? [])];
-    return allowed === 'everything' ? [] : facts.filter(fact => !own.includes(keyOf(fact) ?? ''));
+    return allowed === 'all data'
+      ? facts.filter(isOutput)
+      : facts.filter(fact => !own.includes(keyOf(fact) ?? ''));
   }
 
   /** Describes another result of a program whose checks pass. That is a failure only if the record proves a repeated or lost write. */
@@ -243,7 +244,10 @@ export class LostWrite {
       calls: ProgramOperation[],
     ): Finding => {
       const remedy = `${recovery ?? cure}; ${sendsAgain(record.libraryOf(first.call), first)}`;
-      return record.finding({ kind, level: 'wrong', text: `${lost}. ${reaction}: ${harm}`, remedy }, calls);
+      return record.finding(
+        { kind, level: 'wrong', text: `${lost}. ${reaction}: ${harm}`, harm, remedy },
+        calls,
+      );
     };
     const again = retry?.operation;
     const isSame = again?.identity === first.identity;

@@ -78,12 +78,12 @@ export function otherDataIn(run: Observation, baselines: readonly Observation[])
       {
         write,
         own,
-        allowed: design === null || design.doubt !== undefined ? 'nothing' : design.allows(suspect),
+        allowed: design === null || design.doubt !== undefined ? 'nothing' : design.allows,
       },
     ];
   });
   const open = found.find(({ allowed }) => allowed === 'nothing');
-  if (open === undefined || found.some(({ allowed }) => allowed === 'everything')) return null;
+  if (open === undefined || found.some(({ allowed }) => allowed === 'all data')) return null;
   const { write, own } = open;
   const { call } = retried;
   const text = `${requestText(retried)} failed ${record.momentOf(call)}${record.faultOf(call)}, and the program retried it. It also sent ${commandText(write)} more often than without faults: ${differenceText(own, outcomeOf(run), outcomeOf(usual))}`;

@@ -12,7 +12,7 @@ import { globMatcher } from '../../store/kv/glob.js';
 import { exitText } from './exit-text.js';
 import type { FailedRun } from './failed-calls.js';
 import { hashOf } from './findings/operation.js';
-import { ONE_STEP } from './findings/patterns/never-expires.js';
+import { ONE_STEP } from './findings/patterns/half-done.js';
 import { lastingKeys } from './findings/replay.js';
 import { isNamed, type Request, requestText, SUBSCRIBE, subjectOf, waits } from './requests.js';
 import { hasHung, type Observation, struckIn } from './run.js';

@@ -85,6 +85,9 @@ export async function drive<Result>(
 
 export const hasHung = ({ end }: Observation): boolean => end.how === 'limit';
 
+/** Returns the run if it has hung, so that its repeats need not wait as long. */
+export const hungIn = (run: Observation): Observation | undefined => (hasHung(run) ? run : undefined);
+
 /** The program's own result: it ended with an error, or not at all. */
 export const hasFailed = (run: Observation): boolean =>
   hasHung(run) || (run.end.how === 'exited' && run.end.exitCode !== 0);

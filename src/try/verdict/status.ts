@@ -17,3 +17,6 @@ export type Status = (typeof STATUSES)[number];
 
 /** `error`: the error of the fault reached the caller. `hang`: the program did not finish. `wrong`: the data or a result is wrong. */
 export type Symptom = 'error' | 'hang' | 'wrong';
+
+/** The worst first. */
+export const HARMS: readonly Symptom[] = ['wrong', 'hang', 'error'];

@@ -9,12 +9,13 @@ import * as assert from 'uvu/assert';
 import type { RecordedCall } from '../../../src/check/calls/recorded-call.js';
 import { parse } from '../../../src/cluster/chaos/language/parse.js';
 import { linesOf, scheduleOf } from '../../../src/try/schedule.js';
+import type { Sightings } from '../../../src/try/sightings.js';
 import { type Acceptance, acceptanceOf } from '../../../src/try/verdict/acceptance.js';
 import { Judge, type JudgeOptions, type Plan } from '../../../src/try/verdict/judge.js';
 import type { Observation, RunEnd, Runs } from '../../../src/try/verdict/run.js';
 import { BEGAN_AT_MS, Recording } from './findings/recording.js';
 
-type Ran = readonly [record: Recording, end?: Partial<RunEnd>];
+type Ran = readonly [record: Recording, end?: Partial<RunEnd & Pick<Observation, 'missed' | 'sightings'>>];
 /** Gets the lines of its faults, joined; an empty text for a run without faults. */
 type Program = (faults: string) => Ran;
 
@@ -22,8 +23,12 @@ const FAILED = { exitCode: 1 };
 const HUNG = { how: 'limit', elapsedMs: 120_000 } as const;
 const ONE = { told: '(integer) 1' };
 
+const readsClock = new WeakSet<Program>();
+
 function observe(program: Program, lines: readonly string[]): Observation {
-  const [{ events }, end] = program(lines.join('; '));
+  // The judge's control run with a short delay only lets time pass, which these programs do not notice.
+  const isPause = !readsClock.has(program) && /^clients delay \d\dms/.test(lines[0] ?? '');
+  const [{ events }, end] = program(isPause ? '' : lines.join('; '));
   // `Recording.lost` marks its calls with the fault 7.
   const injections = lines.flatMap((line, at) => {
     const action = parse(line);
@@ -34,7 +39,8 @@ function observe(program: Program, lines: readonly string[]): Observation {
     events,
     faults: new Map(lines.map((line, at) => [7 + at, line])),
     injections,
-    missed: [],
+    missed: end?.missed ?? [],
+    ...(end?.sightings === undefined ? {} : { sightings: end.sightings }),
     isRecordComplete: true,
     beganAtMs: BEGAN_AT_MS,
   };
@@ -424,7 +430,7 @@ test('a test that misses a key because its TTL ran out during the fault shows no
     execute(judge.replay(schedule, 1, unit), program);
     return judge.verdict().findings.map(({ status, finding }) => `${status} ${finding.kind}`);
   };
-  assert.equal(kindsOf('set code 7 px 100', 'expires'), []);
+  assert.equal(kindsOf('set code 7 px 100', 'expires'), ['risk check-failed']);
   assert.equal(kindsOf('set code 7 px 100', 'lost its SELECT', 1), ['fail check-failed']);
   assert.equal(kindsOf('set code 7', 'stays'), ['fail check-failed']);
   assert.equal(kindsOf('set code 7 px 100', undefined), ['fail check-failed']);
@@ -705,13 +711,13 @@ test('another value or a new key after a retry is undecided', () => {
   );
 });
 
-test('a retry may repeat a harmless write or the count of a limiter, and may change the order of writes', () => {
+test('a retry may repeat a harmless write, and may change the order of writes', () => {
   const swapping = retryingWith(
     [],
     ['rpush log a', 'rpush log b'],
     ['rpush log b', 'get price', 'rpush log a'],
   );
-  for (const program of [repeating('sadd seen a'), repeating('incr rate', 'expire rate 60'), swapping]) {
+  for (const program of [repeating('sadd seen a'), swapping]) {
     const { kinds, runs } = judged(program, [LOST_GET]);
     assert.equal(kinds, []);
     assert.ok(runs <= 2);
@@ -804,7 +810,7 @@ test('a hang is undecided if the run was stopped before a queue would recover it
   assert.is(hanging(30_000).verdict, 'fail');
 });
 
-test('a lost number is not blamed for a hang that also occurs if it stays in the store', () => {
+test('a hang that also occurs if the lost element stays in the store is a second finding', () => {
   const kindsOf = (element: string, alwaysHangs: boolean) =>
     judged(
       faults => {
@@ -819,7 +825,7 @@ test('a lost number is not blamed for a hang that also occurs if it stays in the
     ).kinds;
   assert.equal(
     [kindsOf('0', true), kindsOf('7', false), kindsOf('mail', true)],
-    [['fail hang'], ['fail taken-and-lost'], ['fail taken-and-lost']],
+    [['fail taken-and-lost', 'fail hang'], ['fail taken-and-lost'], ['fail taken-and-lost', 'fail hang']],
   );
 });
 
@@ -925,13 +931,12 @@ test('other data is left to the finding about a call that was never retried', ()
   assert.equal(judged(program, [LOST_GET]).kinds, ['risk given-up']);
 });
 
-test('a rate limiter that counts a request twice is excused, and a counter that lasts is not', () => {
+test('a rate limiter that counts a request twice is undecided, and a counter that lasts fails', () => {
   const resultOf = (before: readonly string[]) => {
     const count = retrying('incr rate', '(integer) 2', '(integer) 3', before);
     return judged(printing(count, '4 let in', '5 let in'), ['break before reply of 2nd incr']);
   };
-  const { verdict, first } = resultOf(['incr rate', 'expire rate 60']);
-  assert.equal([verdict, first?.excuse], ['pass', 'a counter that expires']);
+  assert.equal(resultOf(['incr rate', 'expire rate 60']).kinds, ['undecided sent-twice']);
   assert.equal(resultOf(['incr rate', 'expire rate 31536000']).kinds, ['fail sent-twice']);
 });
 
@@ -1012,6 +1017,50 @@ test('a finding is listed once, also if only one of its runs has a site', () => 
     judge.verdict().findings.map(({ acceptance }) => acceptance.key),
     ['a*'],
   );
+});
+
+test('a control run whose fault has missed blames no lost reply', () => {
+  const program: Program = faults => [
+    mark(faults),
+    faults.includes('before command') ? { missed: [faults] } : faults.includes('reply') ? FAILED : {},
+  ];
+  assert.equal(judged(program, [LOST_SET]).kinds, ['fail check-failed']);
+});
+
+test('a check that also fails when the same time passes without a fault is listed as excused', () => {
+  const program: Program = faults => [get(faults.includes('break') ? faults : ''), faults === '' ? {} : FAILED];
+  readsClock.add(program);
+  const { verdict, first } = judged(program, [LOST_GET]);
+  assert.equal([verdict, first?.kind, first?.excuse !== undefined], ['pass', 'check-failed', true]);
+});
+
+const kindsSeeing = (end: Partial<RunEnd>, seen: Partial<Sightings>): readonly string[] => {
+  const sightings = { rejected: [], unsettled: [], failedWith: null, uncaught: [], ...seen };
+  const program: Program = faults => [givingUp(faults)[0], faults === '' ? {} : { ...FAILED, ...end, sightings }];
+  return judged(program, [LOST_GET]).kinds;
+};
+
+test('an error was passed on only if it has reached the caller', () => {
+  const call = { id: '1', words: ['get'], source: null, error: 'Socket closed' };
+  const output = 'AssertionError: 0 == 7';
+  assert.equal(kindsSeeing({ output }, { rejected: [call], failedWith: call }), ['passed-on error-passed-on']);
+  assert.equal(kindsSeeing({ output }, { rejected: [call] }), ['undecided error-swallowed']);
+  assert.equal(kindsSeeing({ exitCode: 13 }, { unsettled: [call] }), ['fail hang']);
+});
+
+test('a client without an error listener fails the job, unless a test has made it', () => {
+  const kindsOf = (client: string) => kindsSeeing({}, { uncaught: [{ text: 'closed', isErrorEvent: true, client }] });
+  assert.equal([kindsOf('lib/a.js:3'), kindsOf('test/a.js:3')], [['fail process-died'], ['risk process-died']]);
+});
+
+test('a run that was stopped as slow is undecided if the search ends before its repeat', () => {
+  let isOver = false;
+  const judge = new Judge({ accepted: [], isStrict: false, mayPostpone: () => true, isOver: () => isOver });
+  const runs = judge.search(planOf([LOST_GET]));
+  runs.next();
+  isOver = true;
+  runs.next({ ...observe(faults => [givingUp(faults)[0], HUNG], [`clients ${LOST_GET}`]), isPostponed: true });
+  assert.equal(judge.verdict().findings.map(({ status, finding }) => [status, finding.kind]), [['undecided', 'hang']]);
 });
 
 test('no fault, no pass', () => {

@@ -36,15 +36,17 @@ interface Move {
   readonly to: KeyChange;
 }
 
+/** Returns the elements that have left a collection and those that have come. Scores and the values of fields are no elements. */
+export function membersChangedBy({ before, after }: KeyChange): Record<'left' | 'came', readonly string[]> {
+  const [was, is] = [elementsOf(before), elementsOf(after)];
+  return { left: [...was].filter(each => !is.has(each)), came: [...is].filter(each => !was.has(each)) };
+}
+
 /** Returns the elements that have moved from one collection to another. */
 export function movesIn(changes: readonly KeyChange[]): readonly Move[] {
   const differences = changes.map(change => {
-    const [was, is] = [elementsOf(change.before), elementsOf(change.after)];
-    return {
-      change,
-      left: [...was].filter(element => !is.has(element)),
-      came: new Set([...is].filter(element => !was.has(element))),
-    };
+    const { left, came } = membersChangedBy(change);
+    return { change, left, came: new Set(came) };
   });
   return differences.flatMap(({ change: from, left }) =>
     left.flatMap(element =>
@@ -56,8 +58,11 @@ export function movesIn(changes: readonly KeyChange[]): readonly Move[] {
 /** True if an element has moved. Such an operation has taken up existing work instead of adding more. */
 export const isMove = (changes: readonly KeyChange[]): boolean => movesIn(changes).length > 0;
 
-const elementsOf = (value: Value | null): ReadonlySet<string> =>
-  new Set(value === null || typeof value === 'string' || value.size > MAX_COMPARED ? [] : value.texts());
+function elementsOf(value: Value | null): ReadonlySet<string> {
+  if (value === null || typeof value === 'string' || value.size > MAX_COMPARED) return new Set();
+  const hasPairs = (value.type === 'zset' || value.type === 'hash') && value.textCount === 2 * value.size;
+  return new Set([...value.texts()].filter((_, at) => !hasPairs || at % 2 === 0));
+}
 
 /** Returns the key with its database, as in `0:jobs`. */
 export const nameOf = ({ database, key }: Pick<KeyChange, 'database' | 'key'>): string =>

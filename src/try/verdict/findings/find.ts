@@ -9,11 +9,11 @@ import type { Finding } from '../../../check/calls/finding.js';
 import type { RecordedEvent } from '../../../check/calls/recorded-call.js';
 import { isTaken } from './operation.js';
 import { claimedTwice } from './patterns/claimed-twice.js';
+import { halfDone } from './patterns/half-done.js';
 import { givenUp, unconfirmed } from './patterns/left-open.js';
 import { lockOvertime } from './patterns/locks.js';
 import { lostUpdates } from './patterns/lost-updates.js';
 import { isMoveWithLostReply, movedAndForgotten } from './patterns/moved.js';
-import { neverExpires } from './patterns/never-expires.js';
 import { reconnectStorm } from './patterns/reconnects.js';
 import { repetitionsIn, sentTwice } from './patterns/sent-twice.js';
 import { readsElsewhere, staleReads } from './patterns/stale-reads.js';
@@ -44,7 +44,7 @@ export function findingsIn(
     ...lockOvertime(record),
     ...lostUpdates(record),
     ...claimedTwice(record),
-    ...neverExpires(record),
+    ...halfDone(record),
     ...unconfirmed(record),
     ...givenUp(record),
     ...reconnectStorm(record),

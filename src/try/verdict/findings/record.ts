@@ -30,6 +30,7 @@ export class ProgramRecord {
   readonly connections: readonly RecordedConnection[];
   /** True if there is at least one record without faults. */
   readonly hasBaseline: boolean;
+  readonly baselineEvents: readonly (readonly RecordedEvent[])[];
   readonly endsAsUsual: boolean;
   readonly passesOwnChecks: boolean;
   readonly #events: readonly RecordedEvent[];
@@ -52,7 +53,8 @@ export class ProgramRecord {
     this.#events = events;
     this.operations = operationsIn(events);
     this.connections = events.filter(event => event.kind !== 'call');
-    this.hasBaseline = (options.baseline ?? []).length > 0;
+    this.baselineEvents = options.baseline ?? [];
+    this.hasBaseline = this.baselineEvents.length > 0;
     this.endsAsUsual = options.endsAsUsual ?? false;
     this.passesOwnChecks = options.passesOwnChecks ?? false;
     this.#beganAtMs = options.beganAtMs ?? events[0]?.atMs ?? 0;

@@ -5,6 +5,7 @@
  */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
+import { DESIGNS } from '../../../../src/try/verdict/findings/designs/designs.js';
 import { findingsIn } from '../../../../src/try/verdict/findings/find.js';
 import { BEGAN_AT_MS, Recording } from './recording.js';
 
@@ -89,7 +90,7 @@ test('a job that a waiting worker loses is no signal, also if the program ends a
       endsAsUsual: true,
     })[0]?.doubt;
   assert.match(doubtOf('mail-to-ann') ?? '', 'wrong for a job');
-  assert.is(doubtOf('1'), undefined);
+  assert.is(doubtOf('4711'), doubtOf('mail-to-ann'));
 });
 
 test('a lock may expire if both holders store the same and the program ends as usual', () => {
@@ -112,19 +113,74 @@ const excuseOf = (command: string, ...later: readonly string[]): string => {
   return finding?.excuse ?? (finding?.doubt === undefined ? String(finding?.level) : 'undecided');
 };
 
-test('only a count that expires within a day is excused, and a cart is no count', () => {
-  const limiter = 'a counter that expires';
+test('only a count that expires within a day is undecided, and a cart is no count', () => {
+  const limiter = 'undecided';
   assert.is(excuseOf("eval redis.call('incr',KEYS[1]);redis.call('expire',KEYS[1],60) 1 rate"), limiter);
   assert.is(excuseOf(`lpush times ${BEGAN_AT_MS}`, 'expire times 60'), limiter);
   assert.is(excuseOf('incr rate', 'expire rate 31536000'), 'wrong');
-  for (const command of ['rpush cart milk', 'rpush cart 4711', 'hincrby cart milk 1', 'zincrby cart 1 milk'])
+  for (const command of ['incrby cart 499', 'rpush cart milk', 'rpush cart 4711', 'hincrby cart milk 1', 'zincrby cart 1 milk'])
     assert.is(excuseOf(command, 'expire cart 60'), 'wrong', command);
 });
 
-test('a duplicate is excused if the program removes the elements, and undecided if it only reads them', () => {
-  assert.is(excuseOf('rpush jobs a', 'lpop jobs'), 'a queue that the program consumes');
+test('a duplicate is undecided if the program removes or reads the elements', () => {
+  assert.is(excuseOf('rpush jobs a', 'lpop jobs'), 'undecided');
   assert.is(excuseOf('rpush jobs a', 'lrange jobs 0 -1'), 'undecided');
   assert.is(excuseOf('rpush jobs a', 'del jobs'), 'wrong');
+});
+
+test('harmless writes in a script do not excuse its harmful one', () => {
+  const script = (write: string): string =>
+    `eval redis.call('hset','order','a',1);redis.call('sadd','orders','a');redis.call(${write}) 0`;
+  assert.is(excuseOf(script("'decrby','balance',30")), 'wrong');
+  assert.is(excuseOf(script("'incr','attempts'")), 'undecided');
+});
+
+const NIL = { told: '(nil)' };
+const int = (value: number) => ({ told: `(integer) ${value}` });
+const twice = (line: string, before = new Recording()): Recording => before.lost(10, line).call(20, line);
+const consumed = (work: string, again: number): Recording =>
+  twice('rpush jobs a').call(30, 'lpop jobs', { told: '"a"' }).call(31, work, int(1)).call(40, 'lpop jobs', { told: '"a"' }).call(41, work, int(again));
+const drawn = (then: string): Recording =>
+  new Recording().lost(10, 'incr ids').call(20, 'incr ids', int(2)).call(30, then, int(1));
+const woken = (second: string): Recording => new Recording().call(0, 'rpush wake 1').call(1, `rpush wake ${second}`);
+const popped = (second: string): Recording => woken(second).call(5, 'lpop wake', { told: '"1"' });
+const cached = (read: object): Recording =>
+  new Recording().call(0, 'get page', read).call(1, 'set page a').lost(10, 'del page').call(12, 'get page', { ...other, ...read }).call(13, 'set page b nx', other).call(20, 'del page');
+const overwritten = (between: string): Recording =>
+  new Recording().lost(10, 'set k a').call(15, between, other).call(20, 'set k a');
+const expired = (write: string): Recording =>
+  new Recording().call(0, 'set lock a nx px 100').call(200, 'set lock b nx px 100', other).call(210, write, other).call(220, write).call(230, 'eval release 1 lock a');
+const stale = (): Recording =>
+  new Recording().call(0, 'readonly', { ...other, node: 1 }).call(5, 'set k v').call(20, 'get k', { ...other, node: 1, ...NIL });
+const pushed = (): Recording => new Recording().call(0, 'rpush jobs a b c');
+
+/** For each design that excuses: a correct record, its wrong twin, and what both need besides. */
+const TWINS: Record<string, readonly [Recording, Recording, (Recording | 'usual end')?]> = {
+  'a counter of ids': [drawn('hset user:2 name ann'), drawn('hset user:ann name ann')],
+  'a queue whose consumer skips duplicates': [consumed('sadd done a', 0), consumed('incr sent', 2)],
+  'a cache': [cached(NIL), cached({ told: '"old"' })],
+  'a key whose last writer wins': [overwritten('set k b'), overwritten('getdel k')],
+  'a job that stays in the store': [twice('rpoplpush jobs active', pushed()), twice("eval redis.call('lpop','jobs') 0", pushed())],
+  'a signal': [popped('1').lost(10, 'lpop wake'), popped('2').lost(10, 'lpop wake'), popped('1').call(10, 'lpop wake', { told: '"1"' })],
+  'a lock that only saves work': [expired('set page html'), expired('incr paid'), 'usual end'],
+  'a read that may be stale': [stale().call(30, 'get k', { told: '"v"' }), stale()],
+};
+
+for (const { name } of DESIGNS.filter(({ doubt }) => doubt === undefined)) {
+  test(`${name} is excused, and its wrong twin is not`, () => {
+    const [correct, wrong, given] = TWINS[name] ?? [];
+    const options = { baseline: [given instanceof Recording ? given.events : []], endsAsUsual: given === 'usual end' };
+    const [excused = [], accused = []] = [correct, wrong].map(each => findingsIn(each?.events ?? [], options));
+    assert.is(excused[0]?.excuse, name);
+    assert.ok(accused.some(({ level, doubt }) => level === 'wrong' || doubt !== undefined));
+  });
+}
+
+test('a job is lost whichever key of BLPOP has held it', () => {
+  for (const keys of ['mails urgent', 'urgent mails']) {
+    const recording = new Recording().call(0, 'rpush mails a b').lost(10, `blpop ${keys} 1`);
+    assert.equal(levelsIn(recording.call(20, `blpop ${keys} 1`)), ['taken-and-lost wrong']);
+  }
 });
 
 test('the name of a key decides nothing', () => {

@@ -606,24 +606,37 @@ test('a counter whose time limit was to come behind a lost answer counts for eve
   const [finding, ...others] = judge(on, calm());
   assert.equal(others, []);
   assert.equal([finding?.kind, finding?.level], ['never-expires', 'wrong']);
-  assert.match(finding?.text ?? '', /^logins never expires: INCR logins, sent after 0\.010 s, got no reply/);
+  assert.match(finding?.text ?? '', /logins never expires$/);
   assert.equal(kinds(on), ['sent-twice risk'], 'without a calm run nobody knows that it is to expire');
-  assert.equal(kinds(struck(), calm()), ['unconfirmed risk'], 'who ended there may have been about to do it');
+  assert.equal(kinds(struck(), calm()), ['never-expires wrong', 'unconfirmed risk']);
   const late = struck().call(500, 'incr logins', { told: '(integer) 2' });
   assert.equal(kinds(late.call(501, 'expire logins 60', { told: '(integer) 1' }), calm()), []);
   const kept = calm().call(600, 'persist logins', { told: '(integer) 1' });
   assert.equal(kinds(struck().call(500, 'incr logins', { told: '(integer) 2' }), kept), []);
 });
 
-test('a session stays for ever if the program goes on with the next one after the lost answer', () => {
+test('a session stays for ever unless a later call sets its TTL', () => {
   const session = (recording: Recording, atMs: number, id: number): Recording =>
     recording.call(atMs, `hset sess:${id} user ann`).call(atMs + 1, `expire sess:${id} 60`);
   const calm = session(session(new Recording(), 10, 1), 20, 2);
   const struck = () => new Recording().lost(10, 'hset sess:1 user ann');
   assert.ok(kinds(session(struck(), 20, 2), calm).includes('never-expires wrong'));
-  assert.not.ok(kinds(struck().call(20, 'set other 1'), calm).includes('never-expires wrong'));
+  assert.ok(kinds(struck().call(20, 'set other 1'), calm).includes('never-expires wrong'));
   const late = session(struck(), 20, 2).call(30, 'expire sess:1 60');
   assert.not.ok(kinds(late, calm).includes('never-expires wrong'));
+});
+
+test('two lines of a test are two operations, so the first leaves nothing half done', () => {
+  const kindsWith = (secondTestLine: number): readonly string[] => {
+    const located = (recording: Recording): Recording => {
+      for (const [at, event] of recording.events.entries())
+        Object.assign(event, { source: `lib/a.js:${at}`, callers: [`test/a.js:${at === 0 ? 1 : secondTestLine}`] });
+      return recording;
+    };
+    const calm = new Recording().call(10, 'set code 7').call(11, 'expire code 60', { told: '(integer) 1' });
+    return kinds(located(new Recording().lost(10, 'set code 7')), located(calm));
+  };
+  assert.equal([kindsWith(1), kindsWith(2)], [['never-expires wrong', 'unconfirmed risk'], ['unconfirmed risk']]);
 });
 
 test('a node that may be behind is told apart from one that was', () => {

@@ -1,8 +1,8 @@
 /**
  * The designs for which a pattern in the record is no mistake. This table holds all exceptions to the findings.
  *
- * Each design is recognised by how the program uses a key, never by the key's name. A design only excuses the pattern: another result
- * outside of what the design `allows` leaves the verdict undecided. A failed check is still a failure, unless it only misses a cached value.
+ * Each design is recognised by how the program uses a key, never by the key's name. No design excuses changed output or a failed check.
+ * A design that a wrong program shares has a `doubt`: the verdict is undecided then. Every other design has a wrong twin in the tests.
  *
  * @module
  */
@@ -10,11 +10,11 @@ import type { Finding, FindingKind } from '../../../../check/calls/finding.js';
 import { isMove } from '../change.js';
 import { isDeletion, isDelivery, isReadOnce, isTaken, storedBy } from '../operation.js';
 import { isCache } from './cache.js';
-import { countsInExpiringKey, isCountedOften, mayStepVersion } from './counters.js';
+import { countsInExpiringKey, isBookkeeping, mayStepVersion } from './counters.js';
 import { isDrawnForNames } from './id-counter.js';
 import { isLikeLateCommand } from './last-writer.js';
 import { isLease } from './lease.js';
-import { isAddition, isAwaitedMessage, isConsumed, isRead, isSignal } from './queues.js';
+import { isAddition, isConsumed, isRead, isRecognised, isSignal } from './queues.js';
 import type { Repeated, Suspect } from './suspect.js';
 
 export interface Design {
@@ -22,8 +22,8 @@ export interface Design {
   readonly name: string;
   readonly excuses: readonly FindingKind[];
   readonly matches: (suspect: Suspect) => boolean;
-  /** What may differ at the end of the run: nothing, the keys that the retry changed, or everything but the exit status. */
-  readonly allows: (suspect: Suspect) => 'nothing' | 'its keys' | 'everything';
+  /** What may differ at the end of the run: nothing, the keys that the retry changed, or all data. */
+  readonly allows: 'nothing' | 'its keys' | 'all data';
   /** Set if a wrong program has the same calls. Says what only the author knows. The verdict is undecided then. */
   readonly doubt?: string;
   readonly advice: string;
@@ -36,12 +36,12 @@ const byRetry =
     retry !== undefined && retry.effect.changes.length > 0 && matches({ ...suspect, retry });
 
 /** The first row that matches applies. */
-const DESIGNS: readonly Design[] = [
+export const DESIGNS: readonly Design[] = [
   {
     name: 'a counter of ids',
     excuses: ['sent-twice'],
     matches: ({ record, operation, effect }) => isDrawnForNames(record, operation, effect?.reply ?? null),
-    allows: () => 'everything',
+    allows: 'all data',
     advice:
       'The number in the lost reply stays unused, which is harmless unless the numbers must have no gaps',
   },
@@ -49,30 +49,34 @@ const DESIGNS: readonly Design[] = [
     name: 'a counter that expires',
     excuses: ['sent-twice'],
     matches: byRetry(countsInExpiringKey),
-    // A limiter that has counted too much rejects a later request, with all that follows from it.
-    allows: suspect => (isCountedOften(suspect) ? 'everything' : 'its keys'),
-    advice: 'The event counts twice until the key expires, which only makes a rate limiter stricter',
+    allows: 'its keys',
+    doubt:
+      'a retry counted one event twice, in a key that expires. That is harmless for a rate limiter, and wrong for a quota or a statistic',
+    advice: 'If the count must be exact, count with a script that remembers the id of the event',
   },
   {
-    name: 'a queue that the program consumes',
+    name: 'a queue whose consumer skips duplicates',
     excuses: ['sent-twice'],
-    matches: byRetry(({ record, retry }) => isAddition(retry) && isConsumed(record, retry.effect.changes)),
-    allows: () => 'its keys',
-    advice: 'Let the consumer recognise duplicates by their id',
+    matches: byRetry(
+      ({ record, retry }) =>
+        isAddition(retry) && isConsumed(record, retry.effect.changes) && isRecognised(record, retry),
+    ),
+    allows: 'its keys',
+    advice: 'The consumer found the work of the duplicate done',
   },
   {
     name: 'a cache',
     excuses: ['sent-twice', 'lock-overtime', 'error-swallowed'],
     matches: ({ record, operation, retry }) =>
       (retry === undefined || isDeletion(operation)) && operation.keys.every(key => isCache(record, key)),
-    allows: () => 'its keys',
+    allows: 'its keys',
     advice: 'The next client that misses the key stores it again',
   },
   {
     name: 'a key whose last writer wins',
     excuses: ['sent-twice'],
     matches: byRetry(({ record, operation, retry }) => isLikeLateCommand(record, operation, retry.operation)),
-    allows: () => 'nothing',
+    allows: 'nothing',
     advice:
       'The retry overwrote a later write, as a slow command does too. Unless the last writer may win, write only if the value is still the one that you read, with WATCH or a script',
   },
@@ -83,54 +87,54 @@ const DESIGNS: readonly Design[] = [
       ({ operation, retry: { effect, operation: again } }) =>
         isDelivery(operation) || isMove(effect.changes) || isLease(again, effect.changes),
     ),
-    allows: () => 'nothing',
+    allows: 'nothing',
     advice: 'Look for claimed jobs that no worker handles, as job queues do with stalled jobs',
   },
   {
     name: 'a script that recognises a retry',
     excuses: ['sent-twice'],
-    matches: byRetry(({ operation: { commands }, effect, retry }) => {
-      const { length } = effect?.changes ?? [];
-      const isScript = commands.length === 1 && commands[0]?.command.family === 'scripting';
-      return isScript && length > 2 && retry.effect.changes.length <= length / 2;
-    }),
-    allows: () => 'its keys',
-    advice: 'The script changed far fewer keys the second time: make sure that it detects retries',
-  },
-  {
-    name: 'a value that may be read only once',
-    excuses: ['taken-and-lost'],
-    matches: ({ operation }) => isReadOnce(operation),
-    allows: () => 'everything',
-    advice: 'That is right for a one-time secret; otherwise delete the key after the work is done',
-  },
-  {
-    name: 'a message that the program does not miss',
-    excuses: ['taken-and-lost'],
-    matches: suspect => suspect.record.endsAsUsual && isAwaitedMessage(suspect) && !isSignal(suspect),
-    allows: () => 'its keys',
+    matches: byRetry(
+      ({
+        operation: { commands },
+        effect,
+        retry: {
+          effect: { changes },
+        },
+      }) =>
+        commands.every(({ command }) => command.family === 'scripting') &&
+        Math.max(2, changes.length) < (effect?.changes.length ?? 0) &&
+        changes.every(isBookkeeping),
+    ),
+    allows: 'its keys',
     doubt:
-      'a waiting client lost an element with content, but the checks of the program pass. That is harmless for a signal, and wrong for a job',
-    advice:
-      'Take a job with BLMOVE, or use a stream with a consumer group, and remove it when the work is done',
+      'the retry of a script only counted 1 or logged an event. That is harmless if the script has recognised the retry, and wrong if the count or the event matters',
+    advice: 'Let the script check the id of the request before its first write',
   },
   {
     name: 'a signal',
     excuses: ['sent-twice', 'taken-and-lost'],
-    matches: suspect => isSignal(suspect) || (isTaken(suspect.operation) && suspect.record.endsAsUsual),
-    allows: () => 'its keys',
+    matches: isSignal,
+    allows: 'its keys',
     advice: 'That is right for an element that only wakes a worker. Give a job an id, and take it with LMOVE',
+  },
+  {
+    name: 'an element that the program does not miss',
+    excuses: ['taken-and-lost'],
+    matches: ({ record, operation }) => isReadOnce(operation) || (isTaken(operation) && record.endsAsUsual),
+    allows: 'its keys',
+    doubt:
+      'a lost reply has removed data that no client received. That is harmless for a signal or a one-time secret, and wrong for a job',
+    advice:
+      'Take a job with LMOVE, or use a stream with a consumer group, and remove it when the work is done',
   },
   {
     name: 'data whose reader may ignore a repetition',
     excuses: ['sent-twice'],
     matches: byRetry(
       ({ record, retry }) =>
-        record.passesOwnChecks &&
-        (isAddition(retry) || mayStepVersion(retry)) &&
-        retry.effect.changes.every(change => isRead(record, change)),
+(isAddition(retry) && isConsumed(record, retry.effect.changes)) || (record.passesOwnChecks && (isAddition(retry) || mayStepVersion(retry)) && retry.effect.changes.every(change => isRead(record, change))),
     ),
-    allows: () => 'its keys',
+    allows: 'its keys',
     doubt:
       'a retry took effect twice, but the program reads this key and its checks pass. That is harmless for a version number or a reader that skips duplicates, and wrong for a count or a list of orders',
     advice:
@@ -148,7 +152,7 @@ const DESIGNS: readonly Design[] = [
             ({ identity, call }) => identity === write.identity && call.connection !== write.call.connection,
           ),
       ),
-    allows: () => 'nothing',
+    allows: 'nothing',
     advice:
       'Both holders stored the same, which is right if the lock only keeps clients from computing it twice',
   },
@@ -162,7 +166,7 @@ const DESIGNS: readonly Design[] = [
         ({ isAnswered, isWrite, keys }) =>
           isAnswered && !isWrite && keys.some(key => operation.keys.includes(key)),
       ) !== undefined,
-    allows: () => 'nothing',
+    allows: 'nothing',
     advice: 'The program read the key again, or ended as it does without faults',
   },
 ];

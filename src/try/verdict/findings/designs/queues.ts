@@ -3,11 +3,11 @@
  *
  * @module
  */
-import { isSameReply, leavesOf, recordedOver } from '../../../../check/calls/recorded-reply.js';
+import { isEmptyReply, isSameReply, recordedOver } from '../../../../check/calls/recorded-reply.js';
 import { keysOf } from '../../../../store/kv/execution/command.js';
 import { hasTrait } from '../../../../store/kv/execution/usage.js';
 import { type KeyChange, nameOf, removesElement, sizeOf } from '../change.js';
-import { type DataCommand, isDeletion, isTaken } from '../operation.js';
+import { type DataCommand, isDeletion, isTaken, type ProgramOperation } from '../operation.js';
 import type { ProgramRecord } from '../record.js';
 import { replay } from '../replay.js';
 import type { Retry, Suspect } from './suspect.js';
@@ -76,12 +76,13 @@ export function isSignal({ record, operation, effect, retry }: Suspect): boolean
   return retry !== undefined && changes.length > 0 && isAddition(retry) && changes.every(holdsOneValue);
 }
 
-/** True if a blocking command has taken an element that is more than a number. */
-export function isAwaitedMessage({ operation, effect }: Suspect): boolean {
-  const [taking] = operation.commands;
-  if (!isTaken(operation) || taking?.command.waiting === undefined) return false;
-  // The reply also names the key.
-  return leavesOf(recordedOver(operation.call.protocol, effect?.reply ?? null)).some(
-    leaf => leaf.type === 'string' && !taking.args.includes(leaf.value) && Number.isNaN(Number(leaf.value)),
-  );
+/** True if the program has later repeated a call on another key, and its reply said that the work was done. */
+export function isRecognised(record: ProgramRecord, { operation: retry }: Retry): boolean {
+  return record.operations.slice(record.placeOf(retry) + 1).some(first => {
+    const isWork = first.isAnswered && !first.keys.some(key => retry.keys.includes(key));
+    const { here, baseline } = isWork ? record.timesExecuted(first) : { here: 0, baseline: 0 };
+    // A write that finds its work done replies 0 or nil. A read finds the mark that was missing.
+    const isDone = (again: ProgramOperation): boolean => isEmptyReply(again.call.reply) === again.isWrite;
+    return here > (baseline ?? 0) && !isDone(first) && record.repetitionsOf(first).some(isDone);
+  });
 }

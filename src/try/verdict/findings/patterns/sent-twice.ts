@@ -66,7 +66,12 @@ export function sentTwice(
     // If the retry may belong to another event, only control runs can prove the mistake.
     const proven =
       origin === 'unclear' && weight.excuse === undefined ? ({ level: 'risk' } as const) : weight;
-    return [record.finding({ kind: 'sent-twice', text, ...proven, remedy }, [first, second])];
+    return [
+      record.finding({ kind: 'sent-twice', text, harm: changesText(twice), ...proven, remedy }, [
+        first,
+        second,
+      ]),
+    ];
   });
 }
 

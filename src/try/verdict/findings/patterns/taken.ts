@@ -6,6 +6,7 @@
 
 import type { Finding } from '../../../../check/calls/finding.js';
 import { replyText } from '../../../../check/calls/reply-text.js';
+import { hasTrait } from '../../../../store/kv/execution/usage.js';
 import { isArrayReply, type Reply } from '../../../../store/kv/replies/reply.js';
 import { commandText } from '../describe.js';
 import { designOf, weightOf } from '../designs/designs.js';
@@ -27,18 +28,29 @@ export const takenAndLost = (
       return [];
     }
     const { call } = operation;
+    const harm = `${replyText(effect.reply)} was removed from the store, and no client received it`;
     const text =
       `${commandText(operation)} was executed ${record.momentOf(call)}, but the client got no reply${record.faultOf(call)}: ` +
-      `${replyText(effect.reply)} was removed from the store, and no client received it`;
+      harm;
     const weight = weightOf(designOf('taken-and-lost', { record, operation, effect }), TAKEN_ADVICE);
-    return [record.finding({ kind: 'taken-and-lost', text, ...weight }, [operation])];
+    return [record.finding({ kind: 'taken-and-lost', text, harm, ...weight }, [operation])];
   });
 
 /** True if a client has later written the removed data again. */
 function isPutBack(record: ProgramRecord, operation: ProgramOperation, reply: Reply): boolean {
-  const taken = new Set(textsIn(reply));
+  // The reply of a blocking pop also names its key.
+  const taken = new Set(
+    textsIn(reply).filter(text => !operation.keys.includes(`${operation.call.database}:${text}`)),
+  );
   const writesTaken = ({ isWrite, commands }: ProgramOperation): boolean =>
-    isWrite && commands.some(({ args }) => args.some((arg, place) => place > 0 && taken.has(arg)));
+    isWrite &&
+    commands.some(
+      ({ command, args }) =>
+        command.takes !== true &&
+        command.increment === undefined &&
+        !hasTrait(command, 'sets-expiry') &&
+        args.some((arg, place) => place > 0 && taken.has(arg)),
+    );
   // A pop that had to wait has no log index. The push that woke it comes later in the record, but puts nothing back.
   const hasWaited =
     operation.call.index === undefined && operation.commands[0]?.command.waiting !== undefined;

@@ -1,0 +1,79 @@
+/**
+ * Decides without the judge whether a twin is wrong. The program runs on a model of its client, which loses the reply of each call in
+ * turn, or refuses the call. The program is wrong if its data then breaks the invariant of its family, or if its process would end.
+ *
+ * @module
+ */
+import { EventEmitter } from 'node:events';
+import { createRequire } from 'node:module';
+import { compileFunction } from 'node:vm';
+import type { Redis } from 'ioredis';
+import { FAMILIES, type Read, type Twins } from './generate.js';
+
+export interface TwinModule {
+  open(url: string): Promise<unknown>;
+  work(client: unknown): Promise<void>;
+  close(client: unknown): unknown;
+}
+
+type Words = readonly string[];
+
+class ModelClient extends EventEmitter {
+  calls = 0;
+  hasDied = false;
+  readonly #read: Read;
+  readonly #fault: { readonly at: number; readonly isRefusal: boolean; readonly resends: boolean };
+
+  constructor(read: Read, at: number, isRefusal: boolean, resends: boolean) {
+    super();
+    this.#read = read;
+    this.#fault = { at, isRefusal, resends };
+  }
+
+  connect = (): this => this;
+  call = (...words: Words): Promise<unknown> => this.#send([words]);
+  sendCommand = (words: Words): Promise<unknown> => this.#send([words]);
+
+  multi() {
+    const queued: Words[] = [];
+    const addCommand = (words: Words): unknown => queued.push(words) && chain;
+    const chain = {
+      addCommand,
+      call: (...words: Words) => addCommand(words),
+      exec: () => this.#send(queued),
+    };
+    return chain;
+  }
+
+  async #send(batch: readonly Words[]): Promise<unknown> {
+    const { at, isRefusal, resends } = this.#fault;
+    const execute = async () => (await Promise.all(batch.map(words => this.#read(...words)))).at(-1);
+    if (this.calls++ !== at) return execute();
+    if (isRefusal) throw new Error('READONLY');
+    await execute();
+    if (resends) return execute();
+    this.hasDied = this.listenerCount('error') === 0;
+    throw new Error('the connection broke');
+  }
+}
+
+export async function isWrong({ change, variation }: Twins, text: string, store: Redis): Promise<boolean> {
+  const read: Read = (name = '', ...args) => store.call(name, ...args);
+  for (let at = 0, calls = 1; at < calls; at++) {
+    for (const isRefusal of [false, true]) {
+      await store.flushall();
+      const client = new ModelClient(read, at, isRefusal, variation.client === 'ioredis');
+      const library = new Proxy(Object, { construct: () => client, get: () => () => client });
+      const load = (name: string): unknown =>
+        name === 'node:assert' ? createRequire(import.meta.url)(name) : library;
+      const program = {} as TwinModule;
+      compileFunction(text, ['exports', 'require'])(program, load);
+      await program.work(await program.open('')).catch(() => {});
+      calls = Math.max(calls, client.calls + 1);
+      // A program that has written nothing has broken nothing.
+      const hasBegun = at > 0 || !isRefusal;
+      if (client.hasDied || (hasBegun && !(await FAMILIES[change].holds(read, variation)))) return true;
+    }
+  }
+  return false;
+}

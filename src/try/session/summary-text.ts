@@ -1,0 +1,105 @@
+/**
+ * The findings in the summary of `raftkv try`: one screen, the worst harm first. The report has the calls and the faults.
+ *
+ * @module
+ */
+import { plainCount } from '../../base/text/count.js';
+import { printableLine } from '../../base/text/printable.js';
+import { KIND_TITLES, PASSED_ON_TITLE } from '../verdict/titles.js';
+import type { TryFinding, TryResult } from './try-result.js';
+
+export const COLUMNS = 100;
+/** Number of lines for the findings that fail the job. A cause that does not fit gets one line. */
+const FINDING_LINES = 24;
+const MAX_PLACES = 10;
+const MAX_LISTED = 3;
+
+/** Cuts the middle, because the end of a key or a path has its meaning. */
+function fitted(text: string, width = COLUMNS): string {
+  const line = printableLine(text);
+  const start = Math.floor(width / 3);
+  return line.length <= width ? line : `${line.slice(0, start)}…${line.slice(start + 1 - width)}`;
+}
+
+function wrapped(text: string): readonly string[] {
+  const [first = '', ...rest] = printableLine(text).match(/\S.{0,93}(?=\s|$)|\S{94}/g) ?? [];
+  return [`    ${first}`, ...(rest.length === 0 ? [] : [fitted(`      ${rest.join(' ')}`)])];
+}
+
+function cut(places: readonly string[], max: number): readonly string[] {
+  const shown = places.length > max ? [...places.slice(0, max), `… and ${places.length - max} more`] : places;
+  return shown.map(line => fitted(`    ${line}`));
+}
+
+const listed = (title: string, places: readonly string[], max = MAX_LISTED): readonly string[] =>
+  places.length === 0 ? [] : [fitted(`  ${title}:`), ...cut(places, max)];
+
+function placeText({ calls, aim, site }: TryFinding): string {
+  const { names: [name] = [], keys: [key = ''] = [], source } = calls[0] ?? aim ?? {};
+  const call =
+    name === undefined
+      ? source === undefined
+        ? (site ?? 'the program')
+        : 'the client'
+      : `${name.toUpperCase()} ${fitted(key, 40)}`;
+  return `${call.trimEnd()}${source === undefined ? '' : ` at ${source}`}`;
+}
+
+/** One cause is one finding with all its lines. */
+function causesText(findings: readonly TryFinding[]): readonly string[] {
+  const causes = new Map<string, TryFinding[]>();
+  for (const finding of findings) {
+    const title = `${finding.status === 'fail' ? '✗' : '?'} ${KIND_TITLES[finding.kind]}`;
+    causes.set(title, [...(causes.get(title) ?? []), finding]);
+  }
+  const lines: string[] = [];
+  for (const [at, [title, group]] of [...causes].entries()) {
+    const { harm = '', remedy = '', doubt } = group[0] ?? {};
+    const details = [harm, ...(doubt === undefined ? [] : [doubt]), `fix: ${remedy}`].flatMap(wrapped);
+    const places = group.map(placeText);
+    const room = FINDING_LINES - lines.length - details.length - (causes.size - at) - 1;
+    if (room < 1)
+      lines.push(
+        fitted(`  ${title}: ${places[0]}${places.length > 1 ? `, and ${places.length - 1} more` : ''}`),
+      );
+    else lines.push(...listed(title, places, Math.min(room, MAX_PLACES)), ...details);
+  }
+  return lines;
+}
+
+export function findingsSummary({ findings, failedSites, verdict }: TryResult): readonly string[] {
+  const open = findings.filter(({ status }) => status === 'fail' || status === 'undecided');
+  const isStrict = open.some(({ kind }) => kind === 'error-passed-on');
+  const passedOn = failedSites
+    .filter(({ symptom }) => symptom === 'error' && !isStrict)
+    .map(({ site, source }) => `${site}${source === null ? '' : ` at ${source}`}`);
+  const excused = findings.flatMap(each =>
+    each.status === 'risk' && each.excuse !== undefined ? `${placeText(each)}: ${each.excuse}` : [],
+  );
+  const isPass = verdict === 'pass';
+  const max = isPass ? MAX_PLACES : MAX_LISTED;
+  return [
+    ...causesText(open),
+    ...listed('excused', excused, max),
+    ...listed(`${PASSED_ON_TITLE}${isPass ? ' (--strict makes that a failure)' : ''}`, passedOn, max),
+  ];
+}
+
+export function acceptedText({ findings, acceptedFile, coverage }: TryResult): readonly string[] {
+  const { length } = findings.filter(({ status }) => status === 'accepted');
+  const lines = length === 0 ? [] : [`  accepted: ${plainCount(length, 'finding')}`];
+  if (acceptedFile === null) return lines;
+  const { path, unused, gone, added } = acceptedFile;
+  if (added !== null)
+    return [
+      ...lines,
+      `  ${path}: ${plainCount(added, 'new finding')} accepted; commit this file`,
+      ...listed('removed, because they no longer occur', gone, gone.length),
+    ];
+  const untried = coverage === null ? [] : unused.filter(entry => !gone.includes(entry));
+  return [
+    ...lines,
+    ...listed(`these entries of ${path} no longer occur; --accept-all removes them`, gone),
+    ...listed(`these entries of ${path} did not occur in the runs so far`, untried),
+  ];
+}

@@ -1,0 +1,147 @@
+/**
+ * The observations that excuse a failed check: the read of an expired key, a control run that fails alike, and an error that has reached
+ * the caller. The kind of fault, the exit status and the shape of the data excuse nothing.
+ *
+ * @module
+ */
+import { expiryOf } from '../../check/calls/client-fault.js';
+import type { Finding } from '../../check/calls/finding.js';
+import { actorOf } from '../../check/calls/recorded-call.js';
+import { isEmptyReply, isSameReply } from '../../check/calls/recorded-reply.js';
+import { printDuration } from '../../cluster/chaos/language/argument-reader.js';
+import { callsIn, hasSeveralActors } from '../search/calls.js';
+import type { Case, CheckRuns } from './check-runs.js';
+import { exitText, isFailedAssertion } from './exit-text.js';
+import { FailedRun } from './failed-calls.js';
+import { expiringKeysIn } from './findings/expiry.js';
+import { faultAt, placesOf } from './lost-replies.js';
+import { isNamed, type Request, requestText, SUBSCRIBE, subjectOf, waits } from './requests.js';
+import { hasFailed, hasHung, longestDelayMs, type Observation, type Runs, struckIn } from './run.js';
+
+const UNNOTICED =
+  'a key expired, and its owner went on as if it had not. That is harmless if the TTL is longer than any pause, and wrong for a lock that must notice its loss';
+const CAUGHT =
+  'a call failed, and a check then failed with another error. That is right if the code reported the error in its result, and wrong if the code hid it';
+const MIN_CONTROL_MS = 20;
+
+/** Whether the request got another reply than the same request without faults. Texts may differ in each run, so they do not count. */
+function isUnusual({ served, usual }: FailedRun, request: Request): boolean {
+  const field = usual.at(-1)?.some(({ identity }) => identity === request.identity) ? 'identity' : 'shape';
+  const isAlike = (other: Request): boolean => other[field] === request[field];
+  const same = usual.at(-1)?.filter(isAlike)[served.filter(isAlike).indexOf(request)]?.call.reply ?? null;
+  const { reply } = request.call;
+  return reply?.type === 'integer' ? !isSameReply(reply, same) : isEmptyReply(reply) !== isEmptyReply(same);
+}
+
+function excused({ record, run }: FailedRun, read: Request): Finding {
+  const text = `${requestText(read)} found that its key had expired: ${exitText(run.end)}`;
+  const about = { excuse: 'the read of an expired key', remedy: 'Every key with a TTL ends at some time' };
+  return record.finding({ kind: 'check-failed', level: 'risk', text, ...about }, [subjectOf(read)]);
+}
+
+/** Returns what the expiry of a key means for a run that has failed. Null if the record shows no call that has met an expired key. */
+export function expiryExcuse({ run, unit }: Case, baselines: readonly Observation[]): Finding | null {
+  const failed = new FailedRun(run, baselines);
+  const fault = struckIn(run).find(expiryOf);
+  if (fault === undefined) return unit === undefined ? null : missedByTest(failed);
+  const { served, record } = failed;
+  const struck = served.find(({ call }) => call.held?.fault === fault.id);
+  const onKey = served.filter(({ operation }) =>
+    operation?.keys.some(key => struck?.operation?.keys.includes(key)),
+  );
+  const at = struck === undefined ? 0 : onKey.indexOf(struck);
+  const owner = onKey
+    .slice(0, at)
+    .findLast(({ operation, call }) => operation?.isWrite && !isEmptyReply(call.reply));
+  const later = onKey.slice(at);
+  const read = later.find(request => isUnusual(failed, request));
+  if (read === undefined) return null;
+  // Requests tell the clients apart only if these share a connection.
+  const clientOf = ({ call }: Request) => (read.call.connection === owner?.call.connection ? actorOf(call) : call.connection);
+  const own = owner && later.find(each => clientOf(each) === clientOf(owner));
+  // Another client has taken the key, and the next reply to its owner does not show that.
+  if (
+    own === undefined ||
+    read.operation?.isWrite !== true ||
+    isUnusual(failed, own) ||
+    own === read
+  )
+    return excused(failed, read);
+  const text = `${requestText(read)} took an expired key, but ${requestText(own)} of its owner got its usual reply: ${exitText(run.end)}`;
+  const remedy = 'Let a renewal fail if the lock is missing or has another token, and stop the work then';
+  const about = { kind: 'lock-overtime', level: 'wrong', doubt: UNNOTICED, text, remedy } as const;
+  return record.finding(about, [own, read].map(subjectOf));
+}
+
+/** Tests often use a TTL of a few milliseconds, which ends while a fault lasts. */
+function missedByTest(failed: FailedRun): Finding | null {
+  const { run, served, givenUp } = failed;
+  const [baseline, usual = []] = [failed.baselines.at(-1), failed.usual.at(-1)];
+  if (baseline === undefined || hasHung(run) || !run.isRecordComplete || givenUp !== undefined) return null;
+  if (hasSeveralActors(callsIn(baseline.events))) return null;
+  const isEmpty = (request: Request | undefined): boolean => isEmptyReply(request?.call.reply ?? null);
+  const at = served.findIndex(
+    (request, place) => request.shape !== usual[place]?.shape || isEmpty(request) !== isEmpty(usual[place]),
+  );
+  const [read, same] = [served[at], usual[at]];
+  // A client that has reconnected without its SELECT misses the key too.
+  if (
+    read?.operation?.isWrite !== false ||
+    same?.shape !== read.shape ||
+    read.call.database !== same.call.database
+  )
+    return null;
+  return isEmpty(read) && expiringKeysIn(baseline.events).has(same.call) ? excused(failed, read) : null;
+}
+
+/** Whether the program has made its usual calls in their usual order, and has waited for no message. Only the time differs then. */
+function hasUsualOrder({ served, usual, run }: FailedRun): boolean {
+  const isListening = (request: Request): boolean => waits(request) || isNamed(request, SUBSCRIBE);
+  const isUsual = (same: readonly Request[]): boolean =>
+    served.every(({ shape }, at) => shape === same[at]?.shape);
+  return run.isRecordComplete && !served.some(isListening) && usual.some(isUsual);
+}
+
+function hasOtherLastingData(failed: FailedRun): boolean {
+  const expiring = new Set(expiringKeysIn(failed.run.events).values());
+  return failed.served.some(each => isUnusual(failed, each) && !each.call.args.some(arg => expiring.has(arg)));
+}
+
+/** Excuses a failed check if the program also fails when the same time passes with all its connections intact. */
+export function* sameTimeExcuse(runs: CheckRuns, about: Case, seen: Finding): Runs<Finding | null> {
+  const failed = new FailedRun(about.run, runs.known(about));
+  if (seen.kind !== 'check-failed' || !hasUsualOrder(failed)) return null;
+  // Another client may have done something else in that time.
+  if (hasSeveralActors(callsIn(about.run.events)) && hasOtherLastingData(failed)) return null;
+  const remedy = 'The check reads the clock: give it a margin';
+  const finding = {
+    ...seen,
+    level: 'risk',
+    excuse: 'a check that fails whenever time passes',
+    remedy,
+  } as const;
+  // A late reply is its own control run.
+  if (failed.broken.size === 0) return longestDelayMs(about.run) > 0 ? finding : null;
+  const [broken] = failed.broken.values();
+  const { operations } = failed.record;
+  const lost = operations.find(({ call }) => failed.isFailed(call));
+  const back = operations.find(({ call }) => call.atMs > (broken?.atMs ?? 0) && !failed.isFailed(call));
+  const place = back && placesOf(operations).get(lost ?? back);
+  if (place === undefined || back === undefined || broken === undefined) return null;
+  const lostMs = Math.max(MIN_CONTROL_MS, Math.ceil(back.call.atMs - broken.atMs));
+  const control = yield* runs.run(about, faultAt(`delay ${printDuration(lostMs)}`, place));
+  const isAlike = hasFailed(control) && !hasHung(control) && control.missed.length === 0;
+  return isAlike && hasUsualOrder(new FailedRun(control, failed.baselines)) ? finding : null;
+}
+
+/** Returns another finding for an error that seems passed on, if the hooks saw the program catch it and then fail a check. */
+export function unseenError({ sightings, end, events }: Observation, seen: Finding): Finding | null {
+  if (sightings === undefined || sightings.failedWith !== null || !isFailedAssertion(end)) return null;
+  const [call] = sightings.rejected;
+  const isReported = events.some(event => event.kind === 'call' && event.precedesHttpError === true);
+  const isQuoted = sightings.rejected.some(({ error }) => error && end.output.includes(error));
+  if (call === undefined || isReported || isQuoted) return null;
+  const text = `${seen.calls[0]?.command ?? 'A call'} failed, and its error did not reach the caller: ${exitText(end)}`;
+  const remedy = 'Retry the call, or pass its error on';
+  return { ...seen, kind: 'error-swallowed', doubt: CAUGHT, text, remedy };
+}

@@ -1,0 +1,189 @@
+/**
+ * Finds what a failed operation leaves behind. The runs without faults show which two writes belong together. A run under faults shows
+ * that the first was executed, and that no later write completed or undid it.
+ *
+ * @module
+ */
+import type { Finding } from '../../../../check/calls/finding.js';
+import type { RecordedCall, RecordedEvent } from '../../../../check/calls/recorded-call.js';
+import { wordText } from '../../../../check/calls/word-text.js';
+import { hasTrait } from '../../../../store/kv/execution/usage.js';
+import { isTestFile } from '../../../search/own-calls.js';
+import { type KeyChange, membersChangedBy, nameOf } from '../change.js';
+import { commandText } from '../describe.js';
+import { isOverwrite, operationsIn, type ProgramOperation, shapeOf } from '../operation.js';
+import type { ProgramRecord } from '../record.js';
+import { lastingKeys, replay } from '../replay.js';
+
+export const ONE_STEP =
+  'Set the value and its TTL in one step: with SET … EX, with MULTI and EXEC, or with a script';
+const ATOMIC = 'Send both writes in one step, with MULTI and EXEC or with a script';
+const INDEX =
+  'a record and its index entry are written separately. That is harmless if readers skip the missing half, and wrong if they rely on it';
+
+/** Number of writes to examine. Each one needs a copy of the keys that it changes. */
+const MAX_WRITES = 500;
+/** The second write of a pair is among this many writes after the first. */
+const REACH = 3;
+
+type Effect = 'lasts' | 'expires' | 'adds' | 'removes' | 'creates' | 'deletes' | 'raises' | 'lowers';
+
+interface Rule {
+  readonly first: Effect;
+  /** The effect that completes the first, on the same key, element or amount. */
+  readonly second: Effect;
+  readonly undo: Effect;
+  readonly harm: (subject: string) => string;
+  readonly doubt?: string;
+}
+
+const index = (first: Effect, second: Effect, undo: Effect, harm: string): Rule => ({
+  first,
+  second,
+  undo,
+  harm: subject => `${subject} ${harm}`,
+  doubt: INDEX,
+});
+
+const RULES: readonly Rule[] = [
+  { first: 'lasts', second: 'expires', undo: 'expires', harm: key => `${key} never expires` },
+  { first: 'removes', second: 'adds', undo: 'adds', harm: element => `${element} is in neither key` },
+  { first: 'lowers', second: 'raises', undo: 'raises', harm: n => `${n} was taken and never added` },
+  { first: 'raises', second: 'lowers', undo: 'lowers', harm: n => `${n} was added and never taken` },
+  index('creates', 'adds', 'deletes', 'exists, but its index lacks it'),
+  index('adds', 'creates', 'removes', 'is in the index, but has no record'),
+  index('deletes', 'removes', 'creates', 'is still in the index, but has no record'),
+  index('removes', 'deletes', 'adds', 'still exists, but its index lacks it'),
+];
+
+interface Step {
+  readonly operation: ProgramOperation;
+  /** The keys, elements or amounts of each effect. */
+  readonly effects: Readonly<Record<Effect, readonly string[]>>;
+}
+
+/** An index names a record by its key, or by the last part of its key. */
+const idsOf = ({ key }: KeyChange): readonly string[] => [key, key.replace(/^.*[:/]/s, '')];
+
+function stepOf(operation: ProgramOperation, changes: readonly KeyChange[]): Step {
+  const { commands, keys } = operation;
+  const members = changes.map(membersChangedBy);
+  const amounts = commands.flatMap(({ command, args }) => command.increment?.(args) ?? []);
+  const lasting = changes.filter(({ after, expiresInMs }) => after !== null && expiresInMs === null);
+  const effects = {
+    lasts: lasting.filter(({ before }) => before === null || isOverwrite(operation)).map(nameOf),
+    expires: commands.some(({ command }) => hasTrait(command, 'sets-expiry')) ? keys : [],
+    adds: members.flatMap(({ came }) => came),
+    removes: members.flatMap(({ left }) => left),
+    creates: lasting.filter(({ before }) => before === null).flatMap(idsOf),
+    deletes: changes.filter(({ after }) => after === null).flatMap(idsOf),
+    raises: amounts.filter(amount => amount > 0).map(String),
+    lowers: amounts.filter(amount => amount < 0).map(amount => String(-amount)),
+  };
+  return { operation, effects };
+}
+
+const isExecuted = ({ isWrite, call }: ProgramOperation): boolean => isWrite && call.outcome === 'done';
+
+function stepsOf(all: readonly ProgramOperation[], writes: readonly ProgramOperation[]): readonly Step[] {
+  const wanted = writes.slice(0, MAX_WRITES);
+  const replayed = replay(all, { effects: new Set(wanted), reads: new Map() });
+  return wanted.map(write => stepOf(write, replayed.get(write)?.changes ?? []));
+}
+
+/** Whether one operation of the program has made both calls, and not a test with one line after the other. */
+function belongTogether(first: RecordedCall, second: RecordedCall): boolean {
+  const [one, other] = [first, second].map(({ source = '', callers = [] }) =>
+    [source, ...callers].find(isTestFile),
+  );
+  const isSameActor = (first.request ?? first.connection) === (second.request ?? second.connection);
+  return isSameActor && (other === undefined ? !isTestFile(first.source ?? '') : one === other);
+}
+
+/** Two writes of one operation, which a run without faults sends separately. */
+export interface WritePair {
+  readonly rule: Rule;
+  readonly first: ProgramOperation;
+  readonly second: ProgramOperation;
+}
+
+const known = new WeakMap<readonly RecordedEvent[], readonly WritePair[]>();
+
+/** Returns the first pair of each rule and place. */
+export function writePairsIn(events: readonly RecordedEvent[]): readonly WritePair[] {
+  const cached = known.get(events);
+  if (cached !== undefined) return cached;
+  const all = operationsIn(events);
+  const writes = all.filter(each => isExecuted(each) && each.call.isFixture !== true);
+  const steps = stepsOf(all, writes);
+  const limited = new Set(steps.flatMap(({ effects }) => effects.expires));
+  // The program itself may remove a TTL again.
+  const kept = limited.size === 0 ? limited : lastingKeys(all, limited);
+  const pairs = new Map<string, WritePair>();
+  for (const [at, { operation: first, effects }] of steps.entries()) {
+    const next = steps
+      .slice(at + 1, at + 1 + REACH)
+      .filter(({ operation }) => belongTogether(first.call, operation.call));
+    for (const rule of RULES) {
+      // Without source lines, only the strongest evidence tells two writes of one operation from two operations.
+      if (rule.doubt !== undefined && first.call.source === undefined) continue;
+      const open = new Set(effects[rule.first].filter(each => !effects[rule.second].includes(each) && !kept.has(each)));
+      const second = next.find(
+        step =>
+          step.effects[rule.second].some(each => open.has(each)) &&
+          (rule.first === 'lasts' || step.operation.keys.join() !== first.keys.join()),
+      )?.operation;
+      const id = `${rule.first} ${first.call.source ?? shapeOf(first)}`;
+      if (second === undefined) continue;
+      if (!pairs.has(id)) pairs.set(id, { rule, first, second });
+      break;
+    }
+  }
+  known.set(events, [...pairs.values()]);
+  return [...pairs.values()];
+}
+
+const isAlike = (one: ProgramOperation, other: ProgramOperation): boolean =>
+  one.call.source === other.call.source && (one.call.source !== undefined || shapeOf(one) === shapeOf(other));
+
+export function halfDone(record: ProgramRecord): readonly Finding[] {
+  const { operations } = record;
+  const failed = operations.find(
+    ({ call }) => call.fault !== null && (call.reply === null || call.outcome === 'refused'),
+  );
+  const pairs = failed === undefined ? [] : writePairsIn(record.baselineEvents.at(-1) ?? []);
+  if (failed === undefined || pairs.length === 0) return [];
+  const until = record.placeOf(failed) + 1;
+  const recent = operations.slice(0, until).filter(isExecuted).slice(-REACH);
+  const later = operations.slice(until).filter(isExecuted);
+  if (later.length + recent.length > MAX_WRITES) return [];
+  const steps = stepsOf(operations, [...recent, ...later]);
+  return steps.slice(0, recent.length).flatMap(({ operation, effects }, at) =>
+    pairs.flatMap(({ rule, first, second }) => {
+      if (!isAlike(first, operation)) return [];
+      const closed = new Set(
+        steps.slice(at).flatMap(step => [...step.effects[rule.second], ...step.effects[rule.undo]]),
+      );
+      const isTtl = rule.first === 'lasts';
+      const open = effects[rule.first].filter(each => !closed.has(each));
+      // A record has two ids, and its index uses one of them.
+      if (open.length === 0 || (rule.doubt !== undefined && open.length < effects[rule.first].length))
+        return [];
+      const [subject] = isTtl ? lastingKeys(operations, new Set(open)) : open;
+      if (subject === undefined) return [];
+      const name = wordText(isTtl ? subject.slice(subject.indexOf(':') + 1) : subject);
+      const missing = second.commands.map(({ command }) => command.name.toUpperCase()).join(' and ');
+      const where = second.call.source === undefined ? '' : ` at ${second.call.source}`;
+      const text = `${commandText(operation)} was executed, but the ${missing}${where} was not${record.faultOf(failed.call)}: ${rule.harm(name)}`;
+      const about = {
+        kind: isTtl ? 'never-expires' : 'half-done',
+        text,
+        harm: `without the ${missing}${where}, ${rule.harm(name)}`,
+        remedy: isTtl ? ONE_STEP : ATOMIC,
+        level: rule.doubt === undefined ? 'wrong' : 'risk',
+...(rule.doubt === undefined ? {} : { doubt: rule.doubt }),
+      } as const;
+      return [record.finding(about, [...new Set([operation, failed])])];
+    }),
+  );
+}
