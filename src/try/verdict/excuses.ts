@@ -57,15 +57,11 @@ export function expiryExcuse({ run, unit }: Case, baselines: readonly Observatio
   const read = later.find(request => isUnusual(failed, request));
   if (read === undefined) return null;
   // Requests tell the clients apart only if these share a connection.
-  const clientOf = ({ call }: Request) => (read.call.connection === owner?.call.connection ? actorOf(call) : call.connection);
+  const clientOf = ({ call }: Request) =>
+    read.call.connection === owner?.call.connection ? actorOf(call) : call.connection;
   const own = owner && later.find(each => clientOf(each) === clientOf(owner));
   // Another client has taken the key, and the next reply to its owner does not show that.
-  if (
-    own === undefined ||
-    read.operation?.isWrite !== true ||
-    isUnusual(failed, own) ||
-    own === read
-  )
+  if (own === undefined || read.operation?.isWrite !== true || isUnusual(failed, own) || own === read)
     return excused(failed, read);
   const text = `${requestText(read)} took an expired key, but ${requestText(own)} of its owner got its usual reply: ${exitText(run.end)}`;
   const remedy = 'Let a renewal fail if the lock is missing or has another token, and stop the work then';
@@ -104,7 +100,9 @@ function hasUsualOrder({ served, usual, run }: FailedRun): boolean {
 
 function hasOtherLastingData(failed: FailedRun): boolean {
   const expiring = new Set(expiringKeysIn(failed.run.events).values());
-  return failed.served.some(each => isUnusual(failed, each) && !each.call.args.some(arg => expiring.has(arg)));
+  return failed.served.some(
+    each => isUnusual(failed, each) && !each.call.args.some(arg => expiring.has(arg)),
+  );
 }
 
 /** Excuses a failed check if the program also fails when the same time passes with all its connections intact. */

@@ -1028,7 +1028,10 @@ test('a control run whose fault has missed blames no lost reply', () => {
 });
 
 test('a check that also fails when the same time passes without a fault is listed as excused', () => {
-  const program: Program = faults => [get(faults.includes('break') ? faults : ''), faults === '' ? {} : FAILED];
+  const program: Program = faults => [
+    get(faults.includes('break') ? faults : ''),
+    faults === '' ? {} : FAILED,
+  ];
   readsClock.add(program);
   const { verdict, first } = judged(program, [LOST_GET]);
   assert.equal([verdict, first?.kind, first?.excuse !== undefined], ['pass', 'check-failed', true]);
@@ -1036,21 +1039,30 @@ test('a check that also fails when the same time passes without a fault is liste
 
 const kindsSeeing = (end: Partial<RunEnd>, seen: Partial<Sightings>): readonly string[] => {
   const sightings = { rejected: [], unsettled: [], failedWith: null, uncaught: [], ...seen };
-  const program: Program = faults => [givingUp(faults)[0], faults === '' ? {} : { ...FAILED, ...end, sightings }];
+  const program: Program = faults => [
+    givingUp(faults)[0],
+    faults === '' ? {} : { ...FAILED, ...end, sightings },
+  ];
   return judged(program, [LOST_GET]).kinds;
 };
 
 test('an error was passed on only if it has reached the caller', () => {
   const call = { id: '1', words: ['get'], source: null, error: 'Socket closed' };
   const output = 'AssertionError: 0 == 7';
-  assert.equal(kindsSeeing({ output }, { rejected: [call], failedWith: call }), ['passed-on error-passed-on']);
+  assert.equal(kindsSeeing({ output }, { rejected: [call], failedWith: call }), [
+    'passed-on error-passed-on',
+  ]);
   assert.equal(kindsSeeing({ output }, { rejected: [call] }), ['undecided error-swallowed']);
   assert.equal(kindsSeeing({ exitCode: 13 }, { unsettled: [call] }), ['fail hang']);
 });
 
 test('a client without an error listener fails the job, unless a test has made it', () => {
-  const kindsOf = (client: string) => kindsSeeing({}, { uncaught: [{ text: 'closed', isErrorEvent: true, client }] });
-  assert.equal([kindsOf('lib/a.js:3'), kindsOf('test/a.js:3')], [['fail process-died'], ['risk process-died']]);
+  const kindsOf = (client: string) =>
+    kindsSeeing({}, { uncaught: [{ text: 'closed', isErrorEvent: true, client }] });
+  assert.equal(
+    [kindsOf('lib/a.js:3'), kindsOf('test/a.js:3')],
+    [['fail process-died'], ['risk process-died']],
+  );
 });
 
 test('a run that was stopped as slow is undecided if the search ends before its repeat', () => {
@@ -1059,8 +1071,14 @@ test('a run that was stopped as slow is undecided if the search ends before its 
   const runs = judge.search(planOf([LOST_GET]));
   runs.next();
   isOver = true;
-  runs.next({ ...observe(faults => [givingUp(faults)[0], HUNG], [`clients ${LOST_GET}`]), isPostponed: true });
-  assert.equal(judge.verdict().findings.map(({ status, finding }) => [status, finding.kind]), [['undecided', 'hang']]);
+  runs.next({
+    ...observe(faults => [givingUp(faults)[0], HUNG], [`clients ${LOST_GET}`]),
+    isPostponed: true,
+  });
+  assert.equal(
+    judge.verdict().findings.map(({ status, finding }) => [status, finding.kind]),
+    [['undecided', 'hang']],
+  );
 });
 
 test('no fault, no pass', () => {

@@ -118,7 +118,13 @@ test('only a count that expires within a day is undecided, and a cart is no coun
   assert.is(excuseOf("eval redis.call('incr',KEYS[1]);redis.call('expire',KEYS[1],60) 1 rate"), limiter);
   assert.is(excuseOf(`lpush times ${BEGAN_AT_MS}`, 'expire times 60'), limiter);
   assert.is(excuseOf('incr rate', 'expire rate 31536000'), 'wrong');
-  for (const command of ['incrby cart 499', 'rpush cart milk', 'rpush cart 4711', 'hincrby cart milk 1', 'zincrby cart 1 milk'])
+  for (const command of [
+    'incrby cart 499',
+    'rpush cart milk',
+    'rpush cart 4711',
+    'hincrby cart milk 1',
+    'zincrby cart 1 milk',
+  ])
     assert.is(excuseOf(command, 'expire cart 60'), 'wrong', command);
 });
 
@@ -139,19 +145,38 @@ const NIL = { told: '(nil)' };
 const int = (value: number) => ({ told: `(integer) ${value}` });
 const twice = (line: string, before = new Recording()): Recording => before.lost(10, line).call(20, line);
 const consumed = (work: string, again: number): Recording =>
-  twice('rpush jobs a').call(30, 'lpop jobs', { told: '"a"' }).call(31, work, int(1)).call(40, 'lpop jobs', { told: '"a"' }).call(41, work, int(again));
+  twice('rpush jobs a')
+    .call(30, 'lpop jobs', { told: '"a"' })
+    .call(31, work, int(1))
+    .call(40, 'lpop jobs', { told: '"a"' })
+    .call(41, work, int(again));
 const drawn = (then: string): Recording =>
   new Recording().lost(10, 'incr ids').call(20, 'incr ids', int(2)).call(30, then, int(1));
-const woken = (second: string): Recording => new Recording().call(0, 'rpush wake 1').call(1, `rpush wake ${second}`);
+const woken = (second: string): Recording =>
+  new Recording().call(0, 'rpush wake 1').call(1, `rpush wake ${second}`);
 const popped = (second: string): Recording => woken(second).call(5, 'lpop wake', { told: '"1"' });
 const cached = (read: object): Recording =>
-  new Recording().call(0, 'get page', read).call(1, 'set page a').lost(10, 'del page').call(12, 'get page', { ...other, ...read }).call(13, 'set page b nx', other).call(20, 'del page');
+  new Recording()
+    .call(0, 'get page', read)
+    .call(1, 'set page a')
+    .lost(10, 'del page')
+    .call(12, 'get page', { ...other, ...read })
+    .call(13, 'set page b nx', other)
+    .call(20, 'del page');
 const overwritten = (between: string): Recording =>
   new Recording().lost(10, 'set k a').call(15, between, other).call(20, 'set k a');
 const expired = (write: string): Recording =>
-  new Recording().call(0, 'set lock a nx px 100').call(200, 'set lock b nx px 100', other).call(210, write, other).call(220, write).call(230, 'eval release 1 lock a');
+  new Recording()
+    .call(0, 'set lock a nx px 100')
+    .call(200, 'set lock b nx px 100', other)
+    .call(210, write, other)
+    .call(220, write)
+    .call(230, 'eval release 1 lock a');
 const stale = (): Recording =>
-  new Recording().call(0, 'readonly', { ...other, node: 1 }).call(5, 'set k v').call(20, 'get k', { ...other, node: 1, ...NIL });
+  new Recording()
+    .call(0, 'readonly', { ...other, node: 1 })
+    .call(5, 'set k v')
+    .call(20, 'get k', { ...other, node: 1, ...NIL });
 const pushed = (): Recording => new Recording().call(0, 'rpush jobs a b c');
 
 /** For each design that excuses: a correct record, its wrong twin, and what both need besides. */
@@ -160,8 +185,15 @@ const TWINS: Record<string, readonly [Recording, Recording, (Recording | 'usual 
   'a queue whose consumer skips duplicates': [consumed('sadd done a', 0), consumed('incr sent', 2)],
   'a cache': [cached(NIL), cached({ told: '"old"' })],
   'a key whose last writer wins': [overwritten('set k b'), overwritten('getdel k')],
-  'a job that stays in the store': [twice('rpoplpush jobs active', pushed()), twice("eval redis.call('lpop','jobs') 0", pushed())],
-  'a signal': [popped('1').lost(10, 'lpop wake'), popped('2').lost(10, 'lpop wake'), popped('1').call(10, 'lpop wake', { told: '"1"' })],
+  'a job that stays in the store': [
+    twice('rpoplpush jobs active', pushed()),
+    twice("eval redis.call('lpop','jobs') 0", pushed()),
+  ],
+  'a signal': [
+    popped('1').lost(10, 'lpop wake'),
+    popped('2').lost(10, 'lpop wake'),
+    popped('1').call(10, 'lpop wake', { told: '"1"' }),
+  ],
   'a lock that only saves work': [expired('set page html'), expired('incr paid'), 'usual end'],
   'a read that may be stale': [stale().call(30, 'get k', { told: '"v"' }), stale()],
 };
@@ -169,8 +201,13 @@ const TWINS: Record<string, readonly [Recording, Recording, (Recording | 'usual 
 for (const { name } of DESIGNS.filter(({ doubt }) => doubt === undefined)) {
   test(`${name} is excused, and its wrong twin is not`, () => {
     const [correct, wrong, given] = TWINS[name] ?? [];
-    const options = { baseline: [given instanceof Recording ? given.events : []], endsAsUsual: given === 'usual end' };
-    const [excused = [], accused = []] = [correct, wrong].map(each => findingsIn(each?.events ?? [], options));
+    const options = {
+      baseline: [given instanceof Recording ? given.events : []],
+      endsAsUsual: given === 'usual end',
+    };
+    const [excused = [], accused = []] = [correct, wrong].map(each =>
+      findingsIn(each?.events ?? [], options),
+    );
     assert.is(excused[0]?.excuse, name);
     assert.ok(accused.some(({ level, doubt }) => level === 'wrong' || doubt !== undefined));
   });

@@ -226,9 +226,11 @@ test('what comes twice to whoever works it off himself, and a count that soon be
   assert.equal(pushing('return(redis.call("llen",KEYS[1]))'), ['sent-twice wrong']);
   const waking = (line: string) => {
     const calm = new Recording().call(10, line).call(20, line).call(30, line);
-    return kinds(new Recording().call(10, line).lost(20, line).call(25, line).call(30, line), calm);
+    const struck = new Recording().call(10, line).lost(20, line).call(25, line).call(30, line);
+    return kinds(struck.call(40, 'rpop wake', { told: '"1"' }), calm);
   };
   assert.equal(waking('lpush wake 1'), ['sent-twice risk']);
+  assert.equal(waking('lpush audit login'), ['sent-twice wrong'], 'nobody takes it');
   assert.equal(waking('incr calls'), ['sent-twice wrong']);
   const counting = (limit: string) =>
     kinds(
@@ -630,13 +632,19 @@ test('two lines of a test are two operations, so the first leaves nothing half d
   const kindsWith = (secondTestLine: number): readonly string[] => {
     const located = (recording: Recording): Recording => {
       for (const [at, event] of recording.events.entries())
-        Object.assign(event, { source: `lib/a.js:${at}`, callers: [`test/a.js:${at === 0 ? 1 : secondTestLine}`] });
+        Object.assign(event, {
+          source: `lib/a.js:${at}`,
+          callers: [`test/a.js:${at === 0 ? 1 : secondTestLine}`],
+        });
       return recording;
     };
     const calm = new Recording().call(10, 'set code 7').call(11, 'expire code 60', { told: '(integer) 1' });
     return kinds(located(new Recording().lost(10, 'set code 7')), located(calm));
   };
-  assert.equal([kindsWith(1), kindsWith(2)], [['never-expires wrong', 'unconfirmed risk'], ['unconfirmed risk']]);
+  assert.equal(
+    [kindsWith(1), kindsWith(2)],
+    [['never-expires wrong', 'unconfirmed risk'], ['unconfirmed risk']],
+  );
 });
 
 test('a node that may be behind is told apart from one that was', () => {

@@ -132,7 +132,10 @@ export const DESIGNS: readonly Design[] = [
     excuses: ['sent-twice'],
     matches: byRetry(
       ({ record, retry }) =>
-(isAddition(retry) && isConsumed(record, retry.effect.changes)) || (record.passesOwnChecks && (isAddition(retry) || mayStepVersion(retry)) && retry.effect.changes.every(change => isRead(record, change))),
+        (isAddition(retry) && isConsumed(record, retry.effect.changes)) ||
+        (record.passesOwnChecks &&
+          (isAddition(retry) || mayStepVersion(retry)) &&
+          retry.effect.changes.every(change => isRead(record, change))),
     ),
     allows: 'its keys',
     doubt:

@@ -58,7 +58,7 @@ export const isRead = ({ operations }: ProgramRecord, change: KeyChange): boolea
       !isWrite && isAnswered && reply?.type !== 'integer' && keys.includes(nameOf(change)),
   );
 
-/** True if the element says nothing: the key only ever holds this one value, and the program adds or takes it more than once without faults. */
+/** True if the element says nothing: the key only ever holds this one value, and the program takes it, more than once without faults. */
 export function isSignal({ record, operation, effect, retry }: Suspect): boolean {
   const same = record.baselineOperations.map(operations =>
     operations.filter(
@@ -73,7 +73,13 @@ export function isSignal({ record, operation, effect, retry }: Suspect): boolean
   const holdsOneValue = ({ after }: KeyChange): boolean =>
     typeof after !== 'string' && after?.type === 'list' && new Set(after.texts()).size === 1;
   const { changes = [] } = retry?.effect ?? {};
-  return retry !== undefined && changes.length > 0 && isAddition(retry) && changes.every(holdsOneValue);
+  return (
+    retry !== undefined &&
+    changes.length > 0 &&
+    isAddition(retry) &&
+    changes.every(holdsOneValue) &&
+    isConsumed(record, changes)
+  );
 }
 
 /** True if the program has later repeated a call on another key, and its reply said that the work was done. */

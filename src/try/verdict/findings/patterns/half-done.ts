@@ -127,7 +127,9 @@ export function writePairsIn(events: readonly RecordedEvent[]): readonly WritePa
     for (const rule of RULES) {
       // Without source lines, only the strongest evidence tells two writes of one operation from two operations.
       if (rule.doubt !== undefined && first.call.source === undefined) continue;
-      const open = new Set(effects[rule.first].filter(each => !effects[rule.second].includes(each) && !kept.has(each)));
+      const open = new Set(
+        effects[rule.first].filter(each => !effects[rule.second].includes(each) && !kept.has(each)),
+      );
       const second = next.find(
         step =>
           step.effects[rule.second].some(each => open.has(each)) &&
@@ -181,7 +183,7 @@ export function halfDone(record: ProgramRecord): readonly Finding[] {
         harm: `without the ${missing}${where}, ${rule.harm(name)}`,
         remedy: isTtl ? ONE_STEP : ATOMIC,
         level: rule.doubt === undefined ? 'wrong' : 'risk',
-...(rule.doubt === undefined ? {} : { doubt: rule.doubt }),
+        ...(rule.doubt === undefined ? {} : { doubt: rule.doubt }),
       } as const;
       return [record.finding(about, [...new Set([operation, failed])])];
     }),
