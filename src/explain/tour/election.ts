@@ -10,6 +10,7 @@ export const ELECTION: Scene = {
   title: 'Election',
   minNodes: 3,
   panel: 'nodes',
+  visible: ['timers', 'terms', 'values', 'messages'],
   key: 'tour:election',
   end: 'another node leads in a newer term, and the old leader follows it',
   play: stage => {

@@ -3,17 +3,17 @@
  *
  * @module
  */
-import { leaderOf, membersOf, raftOf, type Scene, SceneFailure } from './stage.js';
+import { writeAlone } from './moves.js';
+import { leaderOf, membersOf, raftOf, type Scene } from './stage.js';
 
 const ALONE = 8;
-/** Maximum number of attempts. A busy machine may delay heartbeats and cause an unwanted election. */
-const MAX_ATTEMPTS = 5;
 
 export const LONGEST_LOG: Scene = {
   name: 'longest-log',
   title: 'Which log wins an election',
   minNodes: 3,
   panel: 'log',
+  visible: ['logs', 'terms'],
   key: 'tour:long',
   end: 'a node with a shorter log was elected, and the extra entries of the longest log are gone',
   play: stage => {
@@ -22,25 +22,14 @@ export const LONGEST_LOG: Scene = {
     let next = 0;
     let others = 0;
     let term = 0;
-    /** Returns false if the leader has changed in the meantime. */
-    const writeAlone = async (): Promise<boolean> => {
-      await stage.restore();
-      long = leaderOf(await stage.status());
-      length = raftOf(await stage.status(), long).lastIndex + ALONE;
-      await stage.forbidElections();
-      await stage.run(`filter ${long} * AppendEntries`);
-      for (let entry = 1; entry <= ALONE; entry++) stage.start(`try via ${long} put tour:long ${entry}`);
-      return stage.comes(`last of ${long} >= ${length}`);
-    };
     return [
       {
         caption: () =>
           `A leader appends ${ALONE} writes to its log, but they reach no other node. Then the leader is killed. Its log is now the longest.`,
         result: () => `n${long} is down, with ${length} entries. The last ${ALONE} are in no other log.`,
         act: async () => {
-          for (let attempt = 1; !(await writeAlone()); attempt++) {
-            if (attempt === MAX_ATTEMPTS) throw new SceneFailure('leaders changed too often');
-          }
+          const writes = Array.from({ length: ALONE }, (_, at) => `put tour:long ${at + 1}`);
+          long = (await writeAlone(stage, writes)).node;
           length = raftOf(await stage.status(), long).lastIndex;
           await stage.run(`kill ${long}`, 'heal');
         },
@@ -69,7 +58,7 @@ export const LONGEST_LOG: Scene = {
       },
       {
         caption: () =>
-          `n${long} restarts, and only its requests for votes will arrive. Its log has ${length} entries, the logs of the others have ${others}.`,
+          `n${long} restarts, and is the only node that may ask for votes. Its log has ${length} entries, the logs of the others have ${others}.`,
         claims: () => [
           { node: long, is: 'down', lastIndex: length },
           { node: next, is: 'down' },
@@ -82,7 +71,8 @@ export const LONGEST_LOG: Scene = {
           belief: 'the longest log wins',
         },
         entry: () => ({ node: long, index: length }),
-        result: () => `n${long} asked for votes, and was refused. The refusals told it of term ${term}.`,
+        result: () =>
+          `n${long} asked for votes, and was refused. From the refusals it learned of term ${term}.`,
         act: async () => {
           await stage.run(`revive ${long}`, `filter ${long} * PreVote off`);
           // There is no leader, and no other node can ask for votes. Only a refusal can tell it the newer term.
@@ -98,7 +88,7 @@ export const LONGEST_LOG: Scene = {
           { node: long, term, lastIndex: length },
         ],
         caption: () =>
-          'They did not vote for it, because their last entry has a newer term. The length of the logs counts only if both end in the same ' +
+          'The others refused, because their last entry has a newer term. The length of the logs counts only if both end in the same ' +
           'term (§5.4.1). Next, the others may become candidates, too.',
         result: () => `Another node leads, and n${long} has replaced its last entries.`,
         act: async () => {

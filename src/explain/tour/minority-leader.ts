@@ -4,13 +4,15 @@
  * @module
  */
 import { nodeNames } from '../../base/display/format.js';
-import { CRAWLING_CLOCK, leaderOf, membersOf, raftOf, type Scene } from './stage.js';
+import { cutOffLeader } from './moves.js';
+import { raftOf, type Scene } from './stage.js';
 
 export const MINORITY_LEADER: Scene = {
   name: 'minority-leader',
   title: 'A leader in the minority',
   minNodes: 3,
   panel: 'nodes',
+  visible: ['terms', 'values'],
   key: 'tour:side',
   end: 'the write of the majority remains, and the write of the minority was never acknowledged',
   play: stage => {
@@ -21,22 +23,12 @@ export const MINORITY_LEADER: Scene = {
     return [
       {
         caption: () =>
-          'Next, a partition splits the network, with the leader on the smaller side. Its clock is slowed down, so that it notices this late.',
+          'Next, a partition splits the network, with the leader on the smaller side. The leader’s clock is slowed down, so it notices the partition late.',
         result: () => `n${old} is cut off from the majority, and has not noticed it.`,
         act: async () => {
-          await stage.restore();
-          await stage.run('put tour:side before');
-          await stage.settle();
-          const status = await stage.status();
-          old = leaderOf(status);
-          const others = membersOf(status)
-            .map(node => node.node)
-            .filter(node => node !== old);
-          const size = membersOf(status).length - status.quorum;
-          minority = [old, ...others.slice(0, size - 1)];
-          await stage.run(`clock ${old} 0 ${CRAWLING_CLOCK}`);
-          // Nodes that the command does not name belong to the other group. Removed nodes therefore need not be named.
-          await stage.run(minority.length === 1 ? `isolate ${old}` : `partition ${minority.join(',')}`);
+          await stage.restore('put tour:side before');
+          minority = await cutOffLeader(stage);
+          old = minority[0] ?? 0;
         },
       },
       {
@@ -56,8 +48,7 @@ export const MINORITY_LEADER: Scene = {
           written = raftOf(await stage.status(), old).lastIndex + 1;
           stage.start(`try via ${old} put tour:side minority`);
           await stage.until(`last of ${old} >= ${written}`);
-          await stage.until(`leader is not ${old}`);
-          next = leaderOf(await stage.status());
+          next = await stage.successorOf(old);
         },
       },
       {
@@ -72,7 +63,7 @@ export const MINORITY_LEADER: Scene = {
         act: async () => {
           await stage.run(`via ${next} put tour:side majority`, `clock ${old} 0`);
           await stage.until(`node ${old} is not leader`);
-          await Promise.all([stage.run(`expect unavailable via ${old}`), stage.givenUpBy(old)]);
+          await Promise.all([stage.run(`expect unavailable via ${old}`), stage.givenUpBy(old, 'tour:side')]);
         },
       },
       {

@@ -5,13 +5,14 @@
  */
 import { nodeNames } from '../../base/display/format.js';
 import type { Claim } from './claims.js';
-import { leaderOf, membersOf, raftOf, type Scene } from './stage.js';
+import { followersOf, leaderOf, membersOf, raftOf, type Scene } from './stage.js';
 
 export const NOT_EVERYWHERE: Scene = {
   name: 'not-everywhere',
   title: 'A write while nodes are down',
   minNodes: 3,
   panel: 'log',
+  visible: ['logs', 'values'],
   key: 'tour:majority',
   end: 'a write was acknowledged while some nodes were down, and now they have it, too',
   play: stage => {
@@ -31,10 +32,8 @@ export const NOT_EVERYWHERE: Scene = {
         act: async () => {
           await stage.restore();
           const status = await stage.status();
-          const members = membersOf(status).map(({ node }) => node);
-          const followers = members.filter(node => node !== leaderOf(status));
-          dead = followers.slice(status.quorum - 1);
-          alive = members.filter(node => !dead.includes(node));
+          dead = followersOf(status).slice(status.quorum - 1);
+          alive = membersOf(status).flatMap(({ node }) => (dead.includes(node) ? [] : node));
           await stage.run(`kill ${dead.join(',')}`);
         },
       },
@@ -48,7 +47,7 @@ export const NOT_EVERYWHERE: Scene = {
         },
         entry: () => (written === 0 ? null : { node: alive[0] ?? 0, index: written }),
         caption: () =>
-          `${nodeNames(dead)} ${dead.length === 1 ? 'is' : 'are'} down; ${nodeNames(alive)} are just a majority. A client writes.`,
+          `${nodeNames(dead)} ${dead.length === 1 ? 'is' : 'are'} down; ${nodeNames(alive)} are exactly a majority. A client writes.`,
         result: () => `The client got its OK. Only ${nodeNames(alive)} have entry ${written}.`,
         act: async () => {
           await stage.run('put tour:majority enough');

@@ -10,6 +10,7 @@
 
 import { nodeNames } from '../../base/display/format.js';
 import type { ClusterStatus } from '../../cluster/status/status.js';
+import { writeAlone } from './moves.js';
 import { leaderOf, membersOf, raftOf, type Scene, SceneFailure, type Stage } from './stage.js';
 
 /** Size of a value. A longer value would become several entries. A message has room for 1 MiB, which is four of these entries. */
@@ -17,9 +18,6 @@ const VALUE_BYTES = 250_000;
 const IN_ONE_MESSAGE = 4;
 /** Delay of the disk, long enough to see an entry that is written but not acknowledged. */
 const SLOW_DISK_MS = 3_000;
-
-/** Maximum number of attempts. A busy machine may delay heartbeats and cause an unwanted election. */
-const MAX_ATTEMPTS = 5;
 
 interface Cast {
   readonly first: number;
@@ -48,32 +46,6 @@ function castOf(status: ClusterStatus, known: Pick<Cast, 'first' | 'index' | 'te
   return { ...known, rival, copies, bystanders };
 }
 
-/** Creates writes that only the leader has, and kills the leader. Returns null if the leader has changed in the meantime. */
-async function writeAlone(stage: Stage): Promise<Pick<Cast, 'first' | 'index' | 'term'> | null> {
-  await stage.restore();
-  await stage.run('del tour:old');
-  await stage.settle();
-  const before = await stage.status();
-  const first = leaderOf(before);
-  const { lastIndex, term } = raftOf(before, first);
-  await stage.forbidElections();
-  await stage.run(`filter ${first} * AppendEntries`);
-  let isWritten = true;
-  for (let entry = 1; entry <= IN_ONE_MESSAGE + 1; entry++) {
-    stage.start(`try via ${first} put tour:old ${'x'.repeat(VALUE_BYTES)}`);
-    isWritten &&= await stage.comes(`last of ${first} >= ${lastIndex + entry}`);
-  }
-  await stage.run('wait 300ms');
-  const after = raftOf(await stage.status(), first);
-  await stage.run('filter * * AppendEntries', `kill ${first}`);
-  await stage.allowElections();
-  // The leader may have stepped down because it received no replies. That is fine, because no other node has led in the
-  // meantime.
-  return isWritten && after.term === term && after.commit <= lastIndex
-    ? { first, index: lastIndex + 1, term }
-    : null;
-}
-
 /** Lets the first message with old entries reach `copies`, and blocks the leader before it sends another one. */
 async function copyOldEntriesOnly(stage: Stage, { first, index, copies }: Cast): Promise<void> {
   const last = index + IN_ONE_MESSAGE - 1;
@@ -96,6 +68,7 @@ export const OLD_TERM: Scene = {
   title: 'An entry of an older term (figure 8)',
   minNodes: 3,
   panel: 'log',
+  visible: ['logs', 'terms'],
   end: 'an entry on a majority of the nodes was replaced, but it had never been acknowledged',
   play: stage => {
     let first = 0;
@@ -109,19 +82,18 @@ export const OLD_TERM: Scene = {
     return [
       {
         caption: () =>
-          'A leader appends five large writes to its log, and is killed before another node has them. Only the first one matters. The others fill ' +
-          'the next message, so that later entries of the leader have to wait.',
+          'A leader appends five large writes to its log, and is killed before another node has them. Watch the first write. The other four only fill ' +
+          'a message, so that the old entry will travel without newer ones.',
         entry: () => (index === 0 ? null : { node: first, index }),
         result: () => `n${first} is down. No other node has its entry ${index}.`,
         act: async () => {
-          for (let attempt = 1; ; attempt++) {
-            const entry = await writeAlone(stage);
-            if (entry !== null) {
-              ({ first, index, term } = entry);
-              return;
-            }
-            if (attempt === MAX_ATTEMPTS) throw new SceneFailure('leaders changed too often');
-          }
+          const writes = Array.from(
+            { length: IN_ONE_MESSAGE + 1 },
+            () => `put tour:old ${'x'.repeat(VALUE_BYTES)}`,
+          );
+          ({ node: first, index, term } = await writeAlone(stage, writes, { prepare: ['del tour:old'] }));
+          await stage.run('wait 300ms', 'filter * * AppendEntries', `kill ${first}`);
+          await stage.allowElections();
         },
       },
       {
@@ -201,8 +173,8 @@ export const OLD_TERM: Scene = {
       {
         claims: () => [{ committed: index }, { node: first, is: 'down', uncommitted: index }],
         caption: () =>
-          'The entry is gone, although a majority had it. Had the leader committed it, a write would be lost. An entry of the leader’s own ' +
-          'term on a majority is safe: the nodes that have it do not vote for such a rival.',
+          'The entry is gone, although a majority had it. If the leader had committed it, a write would be lost. An entry of the leader’s own ' +
+          'term on a majority is safe: that majority refuses every candidate that lacks it.',
         result: () => 'All nodes run again. None has the old entry.',
         act: async () => {
           await stage.restore();

@@ -4,13 +4,15 @@
  * @module
  */
 import type { CommandResult } from '../../cluster/handle.js';
-import { CRAWLING_CLOCK, leaderOf, type Scene, SceneFailure } from './stage.js';
+import { cutOffLeader } from './moves.js';
+import { type Scene, SceneFailure } from './stage.js';
 
 export const OWN_MEMORY: Scene = {
   name: 'own-memory',
   title: 'A read at a leader that is cut off',
   minNodes: 3,
   panel: 'nodes',
+  visible: ['values'],
   key: 'tour:balance',
   end: 'the old leader still had the old value in memory, but did not return it to any client',
   play: stage => {
@@ -24,10 +26,8 @@ export const OWN_MEMORY: Scene = {
           'Next, the leader will be cut off from the majority. Its clock almost stands still, so it does not notice that it has lost the majority.',
         result: () => `n${old} is cut off, with a balance of 100. It still considers itself the leader.`,
         act: async () => {
-          await stage.restore();
-          await stage.run('put tour:balance 100');
-          old = leaderOf(await stage.status());
-          await stage.run(`clock ${old} 0 ${CRAWLING_CLOCK}`, 'partition minority');
+          await stage.restore('put tour:balance 100');
+          [old] = await cutOffLeader(stage);
         },
       },
       {
@@ -45,8 +45,7 @@ export const OWN_MEMORY: Scene = {
         result: () =>
           `n${next} has changed the balance to 90. n${old} still considers itself the leader, but has not returned its 100.`,
         act: async () => {
-          await stage.until(`leader is not ${old}`);
-          next = leaderOf(await stage.status());
+          next = await stage.successorOf(old);
           await stage.run(`via ${next} put tour:balance 90`, `expect value of tour:balance at ${old} is 100`);
           read = stage.ask(`via ${old} get tour:balance`);
           await stage.run('wait 300ms', `expect node ${old} is leader`);
@@ -55,8 +54,8 @@ export const OWN_MEMORY: Scene = {
       {
         claims: () => [{ node: old, is: 'leader', isCutOff: true }],
         caption: () =>
-          'Before a leader answers a read, a majority must confirm that it still leads (§8). With a lease, a recent confirmation is ' +
-          `enough, if no clock runs too slowly. Next, the clock of n${old} runs again.`,
+          'Before a leader answers a read, a majority must confirm that it still leads (§8). A lease reuses a recent confirmation, but ' +
+          `relies on the clocks. Next, the clock of n${old} runs again.`,
         result: () => `n${old} has stepped down. The reply to the read was not 100, but “${answer}”.`,
         act: async () => {
           await stage.run(`clock ${old} 0`);

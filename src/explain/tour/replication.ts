@@ -3,17 +3,18 @@
  *
  * @module
  */
-import { leaderOf, membersOf, raftOf, type Scene, SceneFailure } from './stage.js';
+import { writeAlone } from './moves.js';
+import { leaderOf, membersOf, raftOf, type Scene } from './stage.js';
 
 const ORPHANS = 4;
-/** Maximum number of attempts. A busy machine may delay heartbeats and cause an unwanted election. */
-const MAX_ATTEMPTS = 5;
+const NUMBERS = Array.from({ length: ORPHANS }, (_, at) => at + 1);
 
 export const REPLICATION: Scene = {
   name: 'log-repair',
   title: 'Logs that differ (figure 7)',
   minNodes: 3,
   panel: 'log',
+  visible: ['logs', 'terms'],
   key: 'tour:log',
   end: 'all logs are equal, and only entries that were never acknowledged are gone',
   play: stage => {
@@ -22,25 +23,6 @@ export const REPLICATION: Scene = {
     let next = 0;
     let end = 0;
     let hasOrphans = false;
-    const prepare = async (): Promise<void> => {
-      await stage.restore();
-      for (let entry = 1; entry <= ORPHANS; entry++) await stage.run(`put tour:log ${entry}`);
-      await stage.settle();
-      const status = await stage.status();
-      old = leaderOf(status);
-      end = raftOf(status, old).lastIndex;
-      const others = membersOf(status).filter(node => node.node !== old);
-      if (others.length >= 4) behind = others.at(-1)?.node ?? null;
-    };
-    /** Returns false if the leader has stepped down, which can happen on a busy machine. */
-    const writeOrphans = async (): Promise<boolean> => {
-      await stage.forbidElections();
-      await stage.run(`filter ${old} * AppendEntries`);
-      for (let entry = 1; entry <= ORPHANS; entry++) {
-        stage.start(`try via ${old} put tour:log "lost ${entry}"`);
-      }
-      return stage.comes(`last of ${old} >= ${end + ORPHANS}`);
-    };
     return [
       {
         caption: () =>
@@ -48,21 +30,26 @@ export const REPLICATION: Scene = {
           'the entry is committed and the client gets its reply. The Log panel shows one cell per entry, with the last digit of its term.',
         result: () => `All nodes have the same ${end} entries, and all of them are committed.`,
         act: async () => {
-          await prepare();
+          await stage.restore(...NUMBERS.map(number => `put tour:log ${number}`));
+          const status = await stage.status();
+          old = leaderOf(status);
+          end = raftOf(status, old).lastIndex;
         },
       },
       {
         claims: () => [{ committed: end, isWhole: true }],
         entry: () => ({ node: old, index: hasOrphans ? end + 1 : end }),
         caption: () =>
-          `Next, the entries of n${old} will be dropped on their way, and only its heartbeats arrive. ${ORPHANS} more writes stay uncommitted at the end ` +
+          `Next, the entries of n${old} will be dropped. Only its heartbeats arrive. ${ORPHANS} more writes stay uncommitted at the end ` +
           'of its log. No client gets a reply for them.',
         result: () => `Only n${old} has the entries from ${end + 1} on. They are not committed.`,
         act: async () => {
-          for (let attempt = 1; !(await writeOrphans()); attempt++) {
-            if (attempt === MAX_ATTEMPTS) throw new SceneFailure('leaders changed too often');
-            await prepare();
-          }
+          const writes = NUMBERS.map(number => `put tour:log "lost ${number}"`);
+          const { node, index } = await writeAlone(stage, writes, { isReady: true });
+          old = node;
+          end = index - 1;
+          const others = membersOf(await stage.status()).filter(member => member.node !== old);
+          if (others.length >= 4) behind = others.at(-1)?.node ?? null;
           hasOrphans = true;
         },
       },
@@ -76,10 +63,9 @@ export const REPLICATION: Scene = {
         act: async () => {
           await stage.run(`isolate ${behind === null ? old : `${old},${behind}`}`);
           await stage.allowElections();
-          await stage.until(`leader is not ${old}`);
-          next = leaderOf(await stage.status());
+          next = await stage.successorOf(old);
           for (const value of ['a', 'b', 'c', 'd', 'e', 'f']) await stage.run(`put tour:log ${value}`);
-          await stage.givenUpBy(old);
+          await stage.givenUpBy(old, 'tour:log');
         },
       },
       {

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { leaderOf, membersOf, raftOf, type Scene, SceneFailure, type Stage } from './stage.js';
+import { followersOf, leaderOf, raftOf, type Scene, SceneFailure, type Stage } from './stage.js';
 
 const WRITES_PER_ROUND = 400;
 const WRITES_AT_ONCE = 50;
@@ -25,6 +25,7 @@ export const SNAPSHOT: Scene = {
   title: 'Catching up by snapshot',
   minNodes: 3,
   panel: 'log',
+  visible: ['logs'],
   end: 'the node that was down has received the state of the others as a snapshot',
   play: stage => {
     let away = 0;
@@ -39,10 +40,7 @@ export const SNAPSHOT: Scene = {
           await stage.restore();
           const status = await stage.status();
           leader = leaderOf(status);
-          away =
-            membersOf(status)
-              .filter(({ node }) => node !== leader)
-              .at(-1)?.node ?? 0;
+          away = followersOf(status).at(-1) ?? 0;
           await stage.run(`kill ${away}`);
           last = raftOf(status, away).lastIndex;
         },
@@ -87,7 +85,8 @@ export const SNAPSHOT: Scene = {
       },
       {
         claims: () => [{ node: away, is: 'follower', snapshotIndex: snapshot }],
-        caption: () => `n${away} has the same state as the others, without the entries that led to it.`,
+        caption: () =>
+          `n${away} now has the same data as the others, although it never received the deleted entries.`,
         result: () => 'The states of all nodes have the same hash.',
         act: () => stage.run(`expect snapshot of ${away} > ${last}`, 'expect state hashes equal'),
       },

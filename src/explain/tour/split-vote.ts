@@ -5,10 +5,8 @@
  */
 import { detailOf } from '../../cluster/old-texts.js';
 import type { ClusterStatus } from '../../cluster/status/status.js';
-import { leaderOf, membersOf, type Scene, SceneFailure, type Stage } from './stage.js';
-
-/** Maximum number of attempts, because one candidate may still win by chance. */
-const MAX_ATTEMPTS = 5;
+import { retried } from './moves.js';
+import { leaderOf, membersOf, type Scene, type Stage } from './stage.js';
 
 /** Returns the terms with several candidates and no leader, from the events after number `after`. */
 export function splitTerms({ events }: ClusterStatus, after: number): readonly number[] {
@@ -60,6 +58,7 @@ export const SPLIT_VOTE: Scene = {
   title: 'Several candidates at once',
   minNodes: 3,
   panel: 'nodes',
+  visible: ['timers', 'terms', 'messages'],
   end: 'a term ended without a leader, and a later term has one',
   play: stage => {
     let split = 0;
@@ -68,8 +67,8 @@ export const SPLIT_VOTE: Scene = {
     return [
       {
         caption: () =>
-          'Election timers are random, so usually one node is first. Here, all are first: the leader is killed, and all messages are held ' +
-          'back until every node has asked the others whether they would vote for it (◌, the pre-vote).',
+          'Election timers are random, so usually one node asks for votes first. Here the leader is killed, and all messages are held ' +
+          'back. Each node asks whether the others would vote for it (◌, the pre-vote).',
         result: () =>
           'The leader is down. All other nodes have asked for a pre-vote, and their messages are held back.',
         act: async () => {
@@ -94,15 +93,12 @@ export const SPLIT_VOTE: Scene = {
           'themselves. No node has a vote left for another one.',
         result: () => `The votes of term ${split} were split, and no candidate won it.`,
         act: async () => {
-          for (let attempt = 1; ; attempt++) {
-            const term = await release(stage, delayMs);
-            if (term !== null) {
-              split = term;
-              return;
-            }
-            if (attempt === MAX_ATTEMPTS) throw new SceneFailure('a leader was elected every time');
-            await gather(stage);
-          }
+          let attempts = 0;
+          // One candidate may still win by chance.
+          split = await retried('a leader was elected every time', async () => {
+            if (attempts++ > 0) await gather(stage);
+            return release(stage, delayMs);
+          });
         },
       },
       {
@@ -110,7 +106,7 @@ export const SPLIT_VOTE: Scene = {
         caption: () =>
           `Term ${split} had several candidates, and none of them got a majority: a split vote (§5.2). The term has no leader. All nodes choose new ` +
           'random timeouts. With fast links, the first node to ask usually wins.',
-        result: () => `A candidate has won a term after ${split}.`,
+        result: () => `Term ${split} had no winner. A candidate has won a later election.`,
         act: async () => {
           await stage.run('heal');
           await stage.until('leader');

@@ -6,7 +6,7 @@
 import { undoLines } from '../../cluster/actions/undo.js';
 import type { ClusterHandle, CommandResult } from '../../cluster/handle.js';
 import type { ClusterStatus, NodeStatus, RaftStatus } from '../../cluster/status/status.js';
-import type { TourPanel } from '../view/activity-views.js';
+import type { TourPanel, VisiblePart } from '../view/activity-views.js';
 import type { EntryAt } from '../view/selected.js';
 import type { Claim } from './claims.js';
 
@@ -15,9 +15,6 @@ export class SceneFailure extends Error {
   override readonly name = 'SceneFailure';
   readonly code = 'scene-failed';
 }
-
-/** Rate of a leader's clock that is so slow that the node does not check in time whether it still leads. */
-export const CRAWLING_CLOCK = 0.02;
 
 /** One step of a scene: a caption announces what to watch, then the action follows. */
 export interface SceneStep {
@@ -41,7 +38,7 @@ export interface SceneQuestion {
   readonly text: () => string;
   /** Correct answer; true: yes. */
   readonly answer: boolean;
-  /** Misconception behind the wrong answer. */
+  /** Misconception that leads to the wrong answer. */
   readonly belief: string;
 }
 
@@ -53,6 +50,8 @@ export interface Scene {
   readonly minNodes: number;
   /** Panel that shows the scene best. */
   readonly panel: TourPanel;
+  /** The parts of the picture that the captions talk about. */
+  readonly visible?: readonly VisiblePart[];
   /** The key whose value on each node the scene shows. */
   readonly key?: string;
   /** Result at the end of the scene. */
@@ -109,6 +108,12 @@ export class Stage {
     return this.run(`wait until ${condition} within ${within}`);
   }
 
+  /** Waits until another node than `old` leads, and returns that node. @throws SceneFailure */
+  async successorOf(old: number): Promise<number> {
+    await this.until(`leader is not ${old}`);
+    return leaderOf(await this.status());
+  }
+
   /** Whether the condition is met within a few seconds. */
   async comes(condition: string): Promise<boolean> {
     const result = await this.#options.execute(`wait until ${condition} within 6s`);
@@ -155,11 +160,12 @@ export class Stage {
    * The replies do not prove this: a command stops waiting after some real time, also while time stands still for the node.
    * But requests time out in their order, so the node's own refusal of a later read does.
    *
+   * @param key the key of the scene, because the user sees this read
    * @throws SceneFailure if the node executes the read, or never replies
    */
-  async givenUpBy(node: number): Promise<void> {
+  async givenUpBy(node: number, key: string): Promise<void> {
     for (let probe = 0; probe < MAX_PROBES; probe++) {
-      const result = await this.#options.handle.execute(`via ${node} get tour:probe`, 'tui');
+      const result = await this.#options.handle.execute(`via ${node} get ${key}`, 'tui');
       if (result.kind !== 'failed') throw new SceneFailure(`n${node} answered ${result.text}`);
       if (result.code !== 'unknown') return this.settled();
     }
@@ -176,10 +182,13 @@ export class Stage {
     }
   }
 
-  /** Repairs the cluster: all nodes run, disks and clocks are correct, all links are perfect, and all logs are equal. */
-  async restore(): Promise<void> {
+  /** Repairs the cluster: all nodes run, disks and clocks are correct, all links are perfect, and all logs are equal, also after `lines`. */
+  async restore(...lines: readonly string[]): Promise<void> {
     const { nodes } = await this.status();
     await this.run('heal', ...nodes.flatMap(undoLines));
+    await this.settle();
+    if (lines.length === 0) return;
+    await this.run(...lines);
     await this.settle();
   }
 
@@ -205,6 +214,10 @@ export function leaderOf(status: ClusterStatus): number {
 export function membersOf(status: ClusterStatus): readonly NodeStatus[] {
   return status.nodes.filter(node => node.state !== 'removed');
 }
+
+/** Returns all members but the leader. @throws SceneFailure if there is no leader */
+export const followersOf = (status: ClusterStatus): readonly number[] =>
+  membersOf(status).flatMap(({ node }) => (node === leaderOf(status) ? [] : node));
 
 /** @throws SceneFailure if the node has not reported its state */
 export function raftOf(status: ClusterStatus, node: number): RaftStatus {

@@ -9,7 +9,7 @@
 
 import { checkLinearizable, type Operation } from '../../check/check.js';
 import { contradictionIn, contradictionText } from '../../check/linearizability/explain.js';
-import { leaderOf, membersOf, type Scene, SceneFailure, type Stage } from './stage.js';
+import { followersOf, type Scene, SceneFailure, type Stage } from './stage.js';
 
 const KEY = 'tour:price';
 
@@ -47,6 +47,7 @@ export const STALE_READ: Scene = {
   title: 'A read at a follower that is cut off',
   minNodes: 3,
   panel: 'nodes',
+  visible: ['values'],
   key: KEY,
   end: 'the checker proved that an outdated value was a wrong reply',
   play: stage => {
@@ -58,13 +59,13 @@ export const STALE_READ: Scene = {
     return [
       {
         caption: () =>
-          'Replies are linearizable if one order of all calls explains them, and a call that ended before another began comes first ' +
-          '(Herlihy and Wing). A client writes a price.',
+          'Replies are linearizable if a single server could have given them, one call at a time (Herlihy and Wing). A call that ended ' +
+          'before another began must come first. A client writes a price.',
         result: () => 'The client got its OK, and the price is 1.',
         act: async () => {
           await stage.restore();
           const status = await stage.status();
-          behind = membersOf(status).findLast(({ node }) => node !== leaderOf(status))?.node ?? 0;
+          behind = followersOf(status).at(-1) ?? 0;
           history.push(await call(stage, `put ${KEY} 1`, { client: 0, op: 'put', value: '1' }));
           await stage.until(`value of ${KEY} at ${behind} is 1`);
           written = status.commit + 1;
@@ -100,8 +101,8 @@ export const STALE_READ: Scene = {
       {
         claims: () => [{ node: behind, isCutOff: true }],
         caption: () =>
-          'A node returns its own copy only to clients that have sent READONLY. For other clients, it asks the leader for the commit index ' +
-          'and first applies the log up to there.',
+          'A node returns its own copy only to clients that have sent READONLY. For other clients, it asks the leader for the commit index, ' +
+          'applies the log up to that index, and then replies.',
         result: () => `n${behind} is connected again, and has the price 2.`,
         act: async () => {
           await stage.restore();

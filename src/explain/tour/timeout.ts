@@ -11,6 +11,7 @@ export const TIMEOUT: Scene = {
   title: 'A write without a reply',
   minNodes: 3,
   panel: 'log',
+  visible: ['logs', 'terms', 'values'],
   key: 'tour:order',
   end: 'a write without a reply was executed',
   play: stage => {
@@ -24,9 +25,7 @@ export const TIMEOUT: Scene = {
           'A client writes to the leader. The other nodes store the entry on disk, but their replies to the leader are lost.',
         result: () => `All nodes have entry ${index}, but n${old} has not committed it.`,
         act: async () => {
-          await stage.restore();
-          await stage.run('put tour:order none');
-          await stage.settle();
+          await stage.restore('put tour:order none');
           const status = await stage.status();
           old = leaderOf(status);
           const { lastIndex } = raftOf(status, old);
@@ -56,11 +55,10 @@ export const TIMEOUT: Scene = {
           answer: true,
           belief: 'a timeout means that it failed',
         },
-        caption: () => 'A new leader is elected, which has the entry. Then a client reads the key.',
+        caption: () => 'The others elect a new leader. That node has the entry. Then a client reads the key.',
         result: () => `n${next} leads, and the read returned the value of that write.`,
         act: async () => {
-          await stage.until(`leader is not ${old}`);
-          next = leaderOf(await stage.status());
+          next = await stage.successorOf(old);
           await stage.run('expect value of tour:order is placed');
         },
       },

@@ -132,6 +132,7 @@ export class Tour {
       scenes: scenes.length,
       title: scene.title,
       panel: scene.panel,
+      visible: scene.visible ?? [],
       outcome: '',
       entry: null,
       ...(scene.key === undefined ? {} : { key: scene.key }),
