@@ -166,7 +166,7 @@ function logText(raft: RaftStatus, node: NodeStatus, status: ClusterStatus): str
     return `It has committed entries up to ${raft.commit}, and reports nothing else about its log.`;
   const own =
     raft.lastIndex < raft.firstIndex
-      ? `Its log is empty${raft.snapshotIndex === 0 ? '' : ` behind its snapshot at entry ${raft.snapshotIndex}`}.`
+      ? `Its log is empty${raft.snapshotIndex === 0 ? '' : ` after its snapshot at entry ${raft.snapshotIndex}`}.`
       : `Its log contains entries ${raft.firstIndex} to ${raft.lastIndex}; as far as it knows, entries up to ${raft.commit} are committed. It has applied entries up to ${raft.applied}.`;
   const leader = leaderOf(status);
   if (leader?.raft == null || leader.node === node.node) return own;

@@ -130,7 +130,7 @@ export const BASIC_CHAPTERS: readonly Chapter[] = [
         },
         {
           say: facts =>
-            `${nameOf(facts, 'leader')} leads now, and takes a write. Each entry keeps the term in which a leader added it, and its colour.`,
+            `${nameOf(facts, 'leader')} leads now, and takes a write. The colour of an entry shows the term in which a leader added it.`,
           run: [...call('SET price 9'), inStep()],
         },
         {
@@ -150,7 +150,7 @@ export const BASIC_CHAPTERS: readonly Chapter[] = [
     title: 'When is a write safe?',
     text: [
       'The leader cannot wait for all followers, because one crashed node would then stop the cluster. And the network can fail too: a {cut!cut link} loses every message, although both nodes are running.',
-      'So the leader waits only for a majority. A new entry that it has stored on a majority, counting itself, is {committed!committed}: Raft will never lose it. Until a node knows this, the entry is {uncommitted!only a proposal} to it, and stays dashed. A node applies committed entries only, and remembers how far they reach in its {word!commitIndex}. Followers learn this number from the leader, which puts it into every AppendEntries.',
+      'So the leader waits only for a majority. A new entry that it has stored on a majority, counting itself, is {committed!committed}: Raft will never lose it. Until a node knows this, the entry is {uncommitted!only a proposal} for that node, and stays dashed. A node applies committed entries only, and remembers how far they reach in its {word!commitIndex}. Followers learn this number from the leader, which puts it into every AppendEntries.',
     ],
     legend: ['committed', 'uncommitted', 'cut', 'heartbeat'],
     story: {
@@ -177,8 +177,8 @@ export const BASIC_CHAPTERS: readonly Chapter[] = [
     },
     after: [
       'If the leader crashes before the commit, the entry may survive or not. That depends on whether the next leader has it. Either is fine, because the client was told nothing.',
-      'Why a majority? Because any two majorities share a node. The majority that stored an entry and the majority that elects the next leader always overlap. Most of the rules below exist to make that one shared node count.',
-      'It also tells you how many nodes to buy. Three nodes keep working with one down, and five with two. Four need three for a majority, so they survive no more than three do. Without a majority, the cluster stops answering rather than guess. More nodes make it harder to stop, not faster: every write still passes through one leader.',
+      'Why a majority? Because any two majorities share a node. The majority that stored an entry and the majority that elects the next leader always overlap. Most of the rules below make sure that this shared node protects the entry.',
+      'It also tells you how many nodes to buy. Three nodes keep working with one down, and five with two. Four nodes need three for a majority, so they too survive only one failure. Without a majority, the cluster stops answering rather than guess. More nodes survive more failures, but are not faster: every write still passes through one leader.',
     ],
   },
 ];

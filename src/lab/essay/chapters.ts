@@ -17,9 +17,9 @@ export const ESSAY: readonly EssayPart[] = [
   {
     title: 'The promise, and who may lead',
     text: [
-      'You now know how Raft works. What does it promise? To its clients, the cluster must look like one node that never crashes. Once a write has got its OK, or once any client has read its value, every later read returns that value or a newer one. And no command takes effect twice. This promise is called {word!linearizability}. A client without an answer has been promised nothing: its write may take effect, or not.',
+      'You now know how Raft works. What does it promise? To its clients, the cluster must look like one node that never crashes. After a write has got its OK, every later read returns its value or a newer one. The same holds after any client has read the value. And no command takes effect twice. This promise is called {word!linearizability}. A client without an answer has been promised nothing: its write may take effect, or not.',
       'The second promise is {word!progress}: while a majority is running and connected, clients get answers. Nodes may crash, and messages may be lost, delayed or repeated. Raft assumes only that no node lies, and that a disk keeps what it has confirmed.',
-      'A handful of rules keep these promises, and each looks as if one could do without it. So let us try. Every figure from here on has a switch, and begins with one rule turned off. Play it, and watch a promise break: answers that cannot both be true turn red, and so does the write that they are about. Then flip the switch: the same faults happen with the rule on.',
+      'A handful of rules keep these promises, and each looks as if one could do without it. So let us try. Every figure from here on has a switch, and begins with one rule turned off. Play it, and watch a promise break: answers that contradict each other turn red, together with the write that they concern. Then flip the switch: the same faults happen with the rule on.',
       'Three details are new. The story chooses whose timer runs out, so the rings are hidden. Before it answers a read, the leader asks “still me?”. And a new leader begins its term with a {word!no-op}, an entry without a command. Later chapters show why it [asks](#rule=read-without-quorum), and what [the no-op](#rule=commit-old-term) is for.',
     ],
     chapters: ELECTION_CHAPTERS,

@@ -12,7 +12,7 @@ export const CLIENT_CHAPTERS: readonly RuleChapter[] = [
     title: 'What happens to a retry?',
     text: [
       'Several clients above never got an answer. A leader can even commit a command and crash before it tells anybody. The sender cannot know whether the command was lost, so it sends it to the next leader: a {word!retry}. Now the log may contain the command twice.',
-      'In the paper, each client numbers its commands and retries them. Here the follower that forwards a command does both for its client.',
+      'In the paper, each client numbers its commands and retries them. Here the follower that forwards a command numbers it and retries it.',
     ],
     rule: {
       text: 'Every command has a serial number. A node skips an entry whose number it has already applied.',

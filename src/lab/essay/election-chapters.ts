@@ -104,7 +104,7 @@ export const ELECTION_CHAPTERS: readonly RuleChapter[] = [
       ],
     },
     after: [
-      'With one leader in a term, an index and a term together name exactly one entry. Nodes never compare commands, only these two numbers. Without the rule, n1 took two different entries for the same one.',
+      'With one leader in a term, an index and a term together name exactly one entry. Nodes never compare commands, only these two numbers. Without the rule, n1 could not tell two different entries apart.',
     ],
   },
   {
@@ -171,7 +171,7 @@ export const ELECTION_CHAPTERS: readonly RuleChapter[] = [
       text: 'A node answers RequestVote only after fsync has made its vote durable.',
       without: 'The vote leaves while the disk is still writing it.',
       paper: 'figure 2, “updated on stable storage before responding to RPCs”',
-      kept: 'Term 1 had one leader. Client C found no price, and nobody had promised client A that there is one.',
+      kept: 'Term 1 had one leader. Client C found no price. That is correct, because client A never got an OK.',
     },
     legend: ['candidate', 'vote', 'committed', 'uncommitted', 'down', 'cut'],
     story: {
@@ -220,7 +220,7 @@ export const ELECTION_CHAPTERS: readonly RuleChapter[] = [
     name: 'fixed-timeouts',
     title: 'Why are the timeouts random?',
     text: [
-      'One vote per node keeps an election safe, but does not make it end. If all candidates vote for themselves, nobody gets a majority. After such a {word!split vote} they wait for another {timeout:election timeout}, and try again in the next term.',
+      'One vote per node keeps an election safe, but does not guarantee a winner. If all candidates vote for themselves, nobody gets a majority. After such a {word!split vote} they wait for another {timeout:election timeout}, and try again in the next term.',
       'The followers got the last heartbeat at the same moment. With equal timeouts they will also become candidates at the same moment, and the next time too.',
     ],
     rule: {

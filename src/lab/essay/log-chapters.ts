@@ -82,7 +82,7 @@ export const LOG_CHAPTERS: readonly RuleChapter[] = [
     name: 'ignore-prev-log-term',
     title: 'How does a log get repaired?',
     text: [
-      'A leader that crashes can leave entries behind that nobody else has. Later leaders put other entries at the same indexes. When the node returns, its log must be repaired.',
+      'A leader that crashes may have entries that no other node has. Later leaders put other entries at the same indexes. When the node returns, its log must be repaired.',
       'For each follower, the leader guesses where to continue: the {next!nextIndex}. Each {append:AppendEntries} also names the index and the term of the entry just before that place, `prevLogIndex` and `prevLogTerm`. If the follower has another entry there, or none, it refuses. The leader then steps back and tries again, until they agree. From there on, its entries replace the follower’s.',
     ],
     rule: {
@@ -107,7 +107,7 @@ export const LOG_CHAPTERS: readonly RuleChapter[] = [
         {
           say: {
             on: 'n0 restarts. Its entry 3 is not of term 2, so it refuses entry 4. The leader steps back to index 3, and replaces the entry.',
-            off: 'n0 restarts. Its log is long enough, so it accepts entry 4 behind its stale entry, and applies both.',
+            off: 'n0 restarts. Its log is long enough, so it keeps its stale entry 3, adds entry 4, and applies both.',
           },
           run: ['revive 0', inStep()],
         },
@@ -123,19 +123,19 @@ export const LOG_CHAPTERS: readonly RuleChapter[] = [
     },
     after: [
       'Nobody got an OK for 9, so that write was free to vanish. But once client A had read it, it had to stay.',
-      'Every entry was checked against the one before it, and that one against its own predecessor. So if two logs agree on one entry, they agree on all earlier ones.',
+      'A follower accepts an entry only if the entry before it matches. The same was true for that earlier entry. So if two logs agree on one entry, they agree on all earlier ones.',
     ],
   },
   {
     name: 'truncate-on-any-append',
     title: 'What if a message arrives late?',
     text: [
-      'To repair its log, a follower has to delete entries. The simplest way is to delete everything behind the preceding entry, and then to add what the message carries.',
+      'To repair its log, a follower has to delete entries. The simplest way is to delete every entry after `prevLogIndex`, and then to add the entries of the message.',
       'But the network can delay a message, and let newer ones overtake it. An old message carries fewer entries than the follower has confirmed since.',
     ],
     rule: {
       text: 'A follower deletes entries only from the first one that conflicts with a new entry: same index, different term.',
-      without: 'Each AppendEntries cuts the log behind its last entry.',
+      without: 'A follower deletes every entry after the last one in an AppendEntries.',
       paper: 'figure 2, AppendEntries, step 3',
       kept: 'Client A read 9, the last acknowledged write.',
     },
@@ -164,7 +164,7 @@ export const LOG_CHAPTERS: readonly RuleChapter[] = [
         {
           say: {
             on: 'n1 crashes. The late message reaches n0. Nothing conflicts, so n0 keeps its log.',
-            off: 'n1 crashes. The late message reaches n0, and n0 deletes the new price behind the no-op.',
+            off: 'n1 crashes. The late message reaches n0, and n0 deletes the entry after the no-op: the new price.',
           },
           run: ['kill 1', QUIET],
         },
@@ -181,7 +181,7 @@ export const LOG_CHAPTERS: readonly RuleChapter[] = [
     title: 'When is an old entry safe?',
     text: [
       'This is the subtlest rule. A new leader may find an entry of an earlier {term:term} in its log, and copy it to a majority. The entry looks as safe as any other.',
-      'But voters compare the term of the last entry first. A node with a later entry at the same index can still win an election, and will then replace all copies. This is figure 8 of the paper, with three nodes in place of five. Each AppendEntries carries one entry here.',
+      'But voters compare the term of the last entry first. A node whose entry at that index has a later term can still win an election, and will then replace all copies. This is figure 8 of the paper, with three nodes in place of five. Each AppendEntries carries one entry here.',
     ],
     rule: {
       text: 'A leader commits by counting copies only for entries of its own term. All earlier entries are committed together with such an entry.',
@@ -224,7 +224,7 @@ export const LOG_CHAPTERS: readonly RuleChapter[] = [
       ],
     },
     after: [
-      'Had the no-op of term 3 reached n1 too, n1 would have refused n2, and the old entry would have been safe. This is what the no-op is for: a new leader need not wait for a client’s write to commit the entries that it has inherited.',
+      'Suppose that the no-op of term 3 reaches n1 too. Then n1 refuses n2, and the old entry is safe. This is what the no-op is for: with it, a new leader commits the entries of earlier terms without waiting for a client’s write.',
     ],
   },
 ];

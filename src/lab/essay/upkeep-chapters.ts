@@ -11,7 +11,7 @@ export const UPKEEP_CHAPTERS: readonly RuleChapter[] = [
     name: 'no-snapshot-for-the-slow',
     title: 'Must the log grow forever?',
     text: [
-      'The log gains an entry with every write, although the data is still one price. So from time to time each node saves its data to a file, a {snapshot!snapshot}, and deletes the entries that led there. A snapshot covers only applied entries, and keeps the index and the term of the last one for the next AppendEntries.',
+      'The log gains an entry with every write, although the data is still one price. So from time to time each node saves its data to a file, a {snapshot!snapshot}, and deletes the entries that the snapshot covers. A snapshot covers only applied entries. It keeps the index and the term of its last entry, because the next AppendEntries is checked against them.',
       'Now a follower can be so far behind that the leader has already deleted the entries that it needs.',
     ],
     rule: {
@@ -42,15 +42,15 @@ export const UPKEEP_CHAPTERS: readonly RuleChapter[] = [
         },
         {
           say: {
-            on: 'n1 crashes. Client A sets the price to 9. n2 stores entry 5 behind its snapshot, and that makes a majority.',
-            off: 'n1 crashes. Client A sets the price to 9. n2 cannot store entry 5 behind a gap, so there is no majority.',
+            on: 'n1 crashes. Client A sets the price to 9. n2 stores entry 5 after its snapshot, and that makes a majority.',
+            off: 'n1 crashes. Client A sets the price to 9. n2 lacks entries 3 and 4, and cannot store entry 5. So there is no majority.',
           },
           run: ['kill 1', 'n0> SET price 9', { ...ANSWERED, atMostMs: 250 }],
         },
       ],
     },
     after: [
-      'A snapshot also speeds up a restart: the node loads it, and applies only the entries behind it. It must contain all that the deleted entries had built, also the serial numbers of the commands.',
+      'A snapshot also speeds up a restart: the node loads it, and applies only the newer entries. The snapshot must contain the whole state, including the serial numbers of the commands.',
     ],
   },
   {
@@ -58,7 +58,7 @@ export const UPKEEP_CHAPTERS: readonly RuleChapter[] = [
     title: 'How does a cluster change its size?',
     text: [
       'Machines wear out, so the list of {members!members} must be able to change. That list defines what a majority is, and the nodes cannot all switch to a new one at the same instant. For a while some count by the old list, and some by the new one. If the lists differ too much, their majorities need not share a node.',
-      'A change is therefore an entry in the log. A new node first copies the log as a {word!learner}, which does not count for majorities. A second entry makes it a member. The figure shows these entries as `learn n4` and `add n4`, a removal as `drop n4`, and beside each log the list by which that node counts.',
+      'A change is therefore an entry in the log. A new node first copies the log as a {word!learner}, which does not count for majorities. A second entry makes it a member. The figure shows these entries as `learn n4` and `add n4`, a removal as `drop n4`, and the members that each node knows beside its log.',
     ],
     rule: {
       text: 'The members change by one node at a time. The next change waits until the previous one is committed.',
@@ -81,8 +81,8 @@ export const UPKEEP_CHAPTERS: readonly RuleChapter[] = [
         },
         {
           say: {
-            on: 'The network splits. The operator takes n3 and n4 for dead, and removes both. The first removal finds no majority, so the second waits.',
-            off: 'The network splits. The operator takes n3 and n4 for dead, and removes both. n0 counts by the new list at once: two of three suffice.',
+            on: 'The network splits. The operator believes that n3 and n4 are dead, and removes both. The first removal finds no majority, so the second waits.',
+            off: 'The network splits. The operator believes that n3 and n4 are dead, and removes both. n0 counts by the new list at once: two of three suffice.',
           },
           run: ['partition 0,1 | 2,3,4', 30, 'remove 3', 'remove 4', QUIET, 20],
         },

@@ -50,7 +50,13 @@ export class Lesson {
                   ),
                 ]),
             button('Read the chapter', () => location.assign(`#${chapterLink(chapter)}`)),
-            ...(rule === undefined ? [] : [button('Rule off under load', () => this.#underLoad(rule))]),
+            ...(rule === undefined
+              ? []
+              : [
+                  button(rule.acts.length === 0 ? 'Go to the damage' : 'Rule off under load', () =>
+                    this.#underLoad(rule),
+                  ),
+                ]),
           ];
     byId('lesson').replaceChildren(
       html(
