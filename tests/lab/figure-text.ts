@@ -1,5 +1,5 @@
 /** Describes the end of each step of a figure in a few lines of text. */
-import { termAt } from '../../src/explain/page/recording/view.js';
+import { termIn } from '../../src/explain/view/log-columns.js';
 import type { LiveNode, LiveView } from '../../src/lab/session/lab-view.js';
 import type { Playback } from '../../src/lab/session/playback.js';
 
@@ -17,7 +17,7 @@ function nodeText(node: LiveNode): string {
       changes?.map(({ kind, node: member }) => `${kind}-${member}`).join() ??
       commands[0]?.slice(1).join('=') ??
       'no-op';
-    const text = `${termAt(node, index)}:${content}`;
+    const text = `${termIn(node, index)}:${content}`;
     return index <= node.commit ? text : `(${text})`;
   });
   const log = [...(node.snapshot > 0 ? [`snapshot-${node.snapshot}`] : []), ...entries].join(' ');

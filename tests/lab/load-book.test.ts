@@ -1,7 +1,7 @@
 /** Tests what the picture knows about the background load: its clients, and the log entries of writes that misled them. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { termAt } from '../../src/explain/page/recording/view.js';
+import { termIn } from '../../src/explain/view/log-columns.js';
 import { experimentWithout, ruleNamed } from '../../src/lab/rules/rules.js';
 import { type LiveView, Projector } from '../../src/lab/session/lab-view.js';
 import type { LabSession } from '../../src/lab/session/session.js';
@@ -28,7 +28,7 @@ async function viewAtHarm(name: string, isHarmed: (session: LabSession) => boole
 /** Returns the commands of each guilty entry, from a node that has this entry. */
 const guiltyCommands = ({ guilty, nodes }: LiveView): readonly string[] =>
   guilty.map(({ index, term }) => {
-    const holder = nodes.find(node => termAt(node, index) === term);
+    const holder = nodes.find(node => termIn(node, index) === term);
     return (
       holder?.entries
         .find(entry => entry.index === index)

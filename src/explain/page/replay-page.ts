@@ -75,7 +75,7 @@ const PLAYER = `<main id="player" tabindex="-1"><noscript><p>This page plays in 
 <section class="words" aria-label="Now"><p id="caption"></p><p id="now"></p></section>
 <div class="stage"><section aria-label="The cluster"><p id="state"></p><div id="ring"></div><ul id="links" aria-label="Faulty links"></ul></section>
 <div class="beside"><div id="logs"></div><section id="story" aria-label="What happened"></section></div></div>
-<section class="time" aria-label="Player"><div id="lanes"></div><input id="slider" type="range" min="0" step="any" aria-label="Moment"><div class="controls">${CONTROLS}</div></section><div id="lines"></div></main><div id="paper"></div>`;
+<section class="time" aria-label="Player"><div id="lanes"></div><div class="controls">${CONTROLS}</div></section><div id="lines"></div></main><div id="paper"></div>`;
 
 const GUIDE = [
   [
@@ -86,7 +86,7 @@ const GUIDE = [
   ['Ring', 'Remaining election timeout, if it was recorded.'],
   [
     'Cells',
-    'Log entries with their term. Solid entries are committed as far as the node knows, dashed ones are not. An entry with a red frame differs from the entry of the current leader.',
+    'Log entries with their term. Solid entries are committed as far as the node knows, dashed ones are not. An entry with a dotted frame differs from the entry of the current leader.',
   ],
   ['Dots', 'Messages. A red cross marks a lost message. Heartbeats are not shown.'],
   ['Lines', 'Links. Red links are cut, yellow links have faults, and dotted links lose some messages.'],

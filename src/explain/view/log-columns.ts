@@ -25,7 +25,7 @@ export interface LogRoom {
   readonly foldWidth: number;
   /** Width of the column of an entry. Default: 1. */
   readonly widthOf?: (index: number) => number;
-  /** Indexes that get a column before all others. They may lie behind the end of all logs. */
+  /** Indexes that get a column before all others. They may lie after the end of all logs. */
   readonly pinned?: readonly number[];
 }
 
@@ -34,6 +34,7 @@ const CONTEXT = 2;
 /** Number of newest entries that are shown before a long stretch of differing entries. */
 const NEWEST = 6;
 
+/** Returns the term of an entry. Null if the node does not have the entry, or if a snapshot has replaced it. */
 export function termIn({ first, last, shape }: LogOutline, index: number): number | null {
   if (index < first || index > last) return null;
   for (let at = shape.length - 2; at >= 0; at -= 2) {

@@ -128,10 +128,7 @@ click('scenes', chooseScene);
 click('check', openHistoryCheck);
 click('share', () => void shareMoment());
 click('help', () => help.show(about));
-click('theme', () => {
-  store('theme', toggleTheme());
-  control.screen.lanes.draw(true);
-});
+click('theme', () => store('theme', toggleTheme()));
 
 const theme = stored('theme');
 if (theme !== null) document.documentElement.dataset.theme = theme;

@@ -46,9 +46,7 @@ export class Screen {
     byId('ring').append(this.ring.element);
     byId('logs').append(this.#logs.element);
     byId('story').append(this.#eventList.element);
-    byId('lanes').append(this.lanes.element);
-    addEventListener('resize', () => this.lanes.draw(true));
-    matchMedia('(prefers-color-scheme: dark)').addEventListener('change', () => this.lanes.draw(true));
+    byId('lanes').append(this.lanes.timeline.element);
   }
 
   /** Removes everything that was shown for another experiment. */

@@ -10,13 +10,13 @@ import type { LoggedEvent } from '../../cluster/events/event-detail.js';
 import { commandText } from '../../cluster/events/event-text.js';
 import type { RaftStatus } from '../../cluster/status/status.js';
 import { faultOf } from '../../explain/page/recorder/recorder.js';
+import type { RoleChange } from '../../explain/page/recording/recording.js';
 import type { LinkView, NodeView, View } from '../../explain/page/recording/view.js';
 import type { EntryId } from '../../sim/checks/violation.js';
 import type { SimulatedNode } from '../../sim/nodes/simulated-node.js';
 import { isDirected } from '../experiment/experiment.js';
 import { type ClientCall, nanosecondsOf, utf8Of } from './logs/call-log.js';
 import type { LoggedFlight } from './logs/flight-log.js';
-import type { LaneChange } from './logs/lane-log.js';
 import type { LoadCall } from './logs/load-log.js';
 import { type EntryText, entriesOf, valueAt } from './node-data.js';
 import type { SessionViolation } from './plan-runner.js';
@@ -93,7 +93,7 @@ export interface LabView {
   /** Messages sent since the previous frame. */
   readonly flights: readonly LoggedFlight[];
   readonly lines: readonly Line[];
-  readonly lanes: readonly LaneChange[];
+  readonly lanes: readonly RoleChange[];
   readonly operations: number;
   /** The keys that the checker has stopped judging. */
   readonly unjudged: KeySet;

@@ -109,9 +109,12 @@ async function open(name: string, width = 1_280, colorScheme: 'light' | 'dark' =
   return page;
 }
 
+/** The time axis begins after the names of the nodes. */
+const NAMES_PIXELS = 32;
+
 /** Returns the terms in each log. Uncommitted entries are in brackets, and entries that the leader will replace have a !. */
-const LOGS = `[...document.querySelectorAll('#logs tbody tr')].map(row => [...row.querySelectorAll('.cells span')].map(cell =>
-  cell.className.includes('wrong') ? '!' + cell.textContent : cell.className.includes('open') ? '(' + cell.textContent + ')' : cell.textContent).join(''))`;
+const LOGS = `[...document.querySelectorAll('#logs tbody tr')].map(row => [...row.querySelectorAll('.entries > span')].map(cell =>
+  cell.className.includes('differs') ? '!' + cell.textContent : cell.className.includes('open') ? '(' + cell.textContent + ')' : cell.textContent).join(''))`;
 
 const textOf = async (page: Page, id: string): Promise<string> =>
   (await page.locator(`#${id}`).textContent()) ?? '';
@@ -187,8 +190,10 @@ if (!hasBrowser()) {
     await page.click('#play');
     await page.locator('#clock', { hasText: '4.30 s of 4.30 s' }).waitFor();
     assert.is(await page.getAttribute('#play', 'aria-label'), 'Play');
-    const box = await page.locator('.lanes').boundingBox();
-    await page.locator('.lanes').click({ position: { x: (box?.width ?? 0) / 2, y: 10 } });
+    const box = await page.locator('.lanes canvas').boundingBox();
+    await page
+      .locator('.lanes canvas')
+      .click({ position: { x: (NAMES_PIXELS + (box?.width ?? 0)) / 2, y: 10 } });
     assert.match(await textOf(page, 'caption'), /^\(b\)/);
     const address = new URL(page.url()).hash;
     const other = await open('figure-8');

@@ -9,9 +9,10 @@ import { PERFECT_LINK } from '../../../src/cluster/router/link.js';
 import { PlaybackRecorder } from '../../../src/explain/page/recorder/recorder.js';
 import { arrowsOf } from '../../../src/explain/page/recording/arrows.js';
 import { Moments } from '../../../src/explain/page/recording/moments.js';
-import { termAt, type View } from '../../../src/explain/page/recording/view.js';
+import type { View } from '../../../src/explain/page/recording/view.js';
 import { activityAt, captionAt, linkLines } from '../../../src/explain/page/recording/words.js';
 import { recordTrace } from '../../../src/explain/replay/trace-recording.js';
+import { termIn } from '../../../src/explain/view/log-columns.js';
 import { statusOf } from '../../tui/fixtures.js';
 import { FIGURE_8 } from './figure-8.js';
 
@@ -30,7 +31,7 @@ async function filmOf(trace: string) {
 const logOf = ({ nodes }: View, id: number): string => {
   const node = nodes.find(other => other.node === id);
   if (node === undefined) return 'not there';
-  const terms = Array.from({ length: node.last }, (_, at) => termAt(node, at + 1));
+  const terms = Array.from({ length: node.last }, (_, at) => termIn(node, at + 1));
   return `${node.role} ${node.term}: ${terms.join('')} ${node.commit}`;
 };
 

@@ -4,9 +4,9 @@
  *
  * @module
  */
+import { termIn } from '../../view/log-columns.js';
 import type { Flight } from './recording.js';
 import type { NodeView, View } from './view.js';
-import { termAt } from './view.js';
 
 export interface Arrow {
   readonly from: number;
@@ -46,10 +46,10 @@ function votes(earlier: NodeView, { node, vote, term }: NodeView, now: View): re
 
 function entries(earlier: NodeView, node: NodeView, now: View): readonly Arrow[] {
   const source = now.nodes.find(({ role, term }) => role === 'leader' && term === node.term);
-  const newest = termAt(node, node.last);
-  const isSame = node.last === earlier.last && newest === termAt(earlier, earlier.last);
+  const newest = termIn(node, node.last);
+  const isSame = node.last === earlier.last && newest === termIn(earlier, earlier.last);
   if (source === undefined || source.node === node.node || isSame || newest === null) return [];
-  if (termAt(source, node.last) !== newest) return [];
+  if (termIn(source, node.last) !== newest) return [];
   const from = Math.min(node.last, earlier.last + 1);
   const text = from === node.last ? `entry ${from}` : `entries ${from}–${node.last}`;
   return [

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { isRelative, type Note, type Recording } from './recording.js';
+import { cellOf, isRelative, type Note, type Recording, ROLES, type RoleChange } from './recording.js';
 import { type View, viewOf } from './view.js';
 
 const KEEP_EVERY = 100;
@@ -71,6 +71,33 @@ export class Moments {
     }
     while (this.#position < at) this.#advance();
     return viewOf(this.recording, this.#table, this.times[at] ?? 0);
+  }
+
+  /** Returns every change of a node's role or term, in the order of time. */
+  roleChanges(): readonly RoleChange[] {
+    const nodes = Array.from({ length: this.recording.nodes }, (_, node) => node);
+    const owners = new Map(
+      nodes.flatMap(node => [
+        [cellOf(node, 'activity'), node],
+        [cellOf(node, 'term'), node],
+      ]),
+    );
+    const table = new Map<number, number>();
+    return this.recording.moments.flatMap(([, changes], at) => {
+      const changed = new Set<number>();
+      for (let place = 0; place < changes.length; place += 2) {
+        const node = owners.get(changes[place] ?? 0);
+        if (node === undefined) continue;
+        table.set(changes[place] ?? 0, changes[place + 1] ?? 0);
+        changed.add(node);
+      }
+      return [...changed].map(node => ({
+        atMs: this.times[at] ?? 0,
+        node,
+        role: ROLES[table.get(cellOf(node, 'activity')) ?? 0] ?? 'removed',
+        term: table.get(cellOf(node, 'term')) ?? 0,
+      }));
+    });
   }
 
   #advance(): void {

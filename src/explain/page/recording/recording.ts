@@ -42,6 +42,14 @@ export const ROLES = [
 ] as const;
 export type PageRole = (typeof ROLES)[number];
 
+/** From this time on, the node has this role and term. */
+export interface RoleChange {
+  readonly atMs: number;
+  readonly node: number;
+  readonly role: PageRole;
+  readonly term: number;
+}
+
 const MAX_NODES = 256;
 const COLUMNS = 16;
 /** The cell with the number of votes that a leader needs. */

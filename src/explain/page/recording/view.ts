@@ -51,14 +51,6 @@ export interface View {
 
 export const isUp = ({ role }: NodeView): boolean => !['removed', 'down', 'faulty'].includes(role);
 
-/** Returns the term of an entry. Null if the node does not have the entry, or if a snapshot has replaced it. */
-export function termAt({ first, last, shape }: NodeView, index: number): number | null {
-  if (index < first || index > last) return null;
-  for (let at = shape.length - 2; at >= 0; at -= 2)
-    if ((shape[at] ?? 0) <= index) return shape[at + 1] ?? null;
-  return null;
-}
-
 /** Returns the nodes that voted for the candidate, including the candidate itself. */
 export const votersOf = (candidate: NodeView, { nodes }: View): readonly NodeView[] =>
   nodes.filter(({ term, vote }) => term === candidate.term && vote === candidate.node);

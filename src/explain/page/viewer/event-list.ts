@@ -13,6 +13,22 @@ const MAX_LINES = 3_000;
 
 export const clock = (ms: number): string => `${(ms / 1_000).toFixed(ms < 100_000 ? 2 : 1)} s`;
 
+export interface ListedEvent {
+  readonly atMs: number;
+  readonly kind: string;
+  readonly node: number | null;
+  readonly text: string;
+}
+
+/** Draws one event, for this list and for that of the lab. */
+export function eventItem({ atMs, kind, node, text }: ListedEvent, onClick: () => void): Omit<Line, 'at'> {
+  const who = node === null ? [] : [html('b', {}, `n${node} `)];
+  const said = html('span', {}, ...who, foreignText(text));
+  const button = html('button', { type: 'button' }, html('time', {}, clock(atMs)), said);
+  button.addEventListener('click', onClick);
+  return { item: html('li', { class: kind }, button), button };
+}
+
 interface Line {
   readonly at: number;
   readonly item: HTMLElement;
@@ -31,11 +47,9 @@ export class EventList {
         const [kind, node, text] = note;
         if (text === '') continue;
         const name = isCaption(note) ? 'caption' : isAsked(note) ? 'asked' : kind;
-        const who = node === -1 ? [] : [html('b', {}, `n${node} `)];
-        const button = html('button', { type: 'button' }, html('time', {}, clock(atMs)));
-        button.append(html('span', {}, ...who, foreignText(text)));
-        button.addEventListener('click', () => goTo(at));
-        const item = html('li', { class: name }, button);
+        const { item, button } = eventItem({ atMs, kind: name, node: node === -1 ? null : node, text }, () =>
+          goTo(at),
+        );
         this.element.append(item);
         this.#lines.push({ at, item, button });
       }

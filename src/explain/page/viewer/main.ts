@@ -11,17 +11,16 @@ import type { View } from '../recording/view.js';
 import { activityAt, captionAt, isCaption, linkLines, noteText } from '../recording/words.js';
 import { byId, foreignText, html } from './elements.js';
 import { clock, EventList } from './event-list.js';
-import { captionPlaces, lanesElement } from './lanes.js';
 import { Lines } from './lines.js';
 import { Logs } from './logs.js';
 import { Player } from './player.js';
 import { Ring } from './ring.js';
 import { toggleTheme } from './theme.js';
+import { Timeline } from './timeline.js';
 
 /** Times are rounded to tenths of a millisecond, so this much tolerance is needed. */
 const ROUNDED_MS = 0.05;
 const MAX_PICTURES = 12;
-const LOG_PIXELS = 520;
 const TURNING_POINTS: readonly string[] = ['leader', 'crash', 'restart'];
 
 /** The print version of the recording: a series of pictures, one for each caption. Without captions, there is one for each major change. */
@@ -54,7 +53,7 @@ function pictureElement(moments: Moments, at: number): HTMLElement {
   const ring = new Ring();
   ring.show(now, arrowsOf(before, now, []), false);
   const logs = new Logs(`The logs after ${clock(now.atMs)}`);
-  logs.show(now, LOG_PIXELS);
+  logs.show(now);
   const said = captionAt(moments, at) || turnBefore(moments, at) || activityAt(moments, at);
   const caption = html('figcaption', {}, html('b', {}, clock(now.atMs)), ' ', foreignText(said));
   return html('figure', {}, caption, ring.element, logs.element);
@@ -76,9 +75,12 @@ const player = new Player(moments, show);
 const eventList = new EventList(moments, at => player.goTo(at));
 const logLines = JSON.parse(byId('log-lines').textContent) as readonly LogLine[];
 const lines = new Lines(logLines, ms => player.goTo(moments.before(ms + ROUNDED_MS)));
-const slider = byId('slider') as HTMLInputElement;
+const timeline = new Timeline(ms => player.goTo(moments.before(ms)));
+const changes = moments.roleChanges();
+const marksMs = moments.times.filter((_, at) =>
+  moments.notesAt(at).some(note => isCaption(note) && note[2] !== ''),
+);
 const speed = byId('speed') as HTMLSelectElement;
-const cursor = html('i', { class: 'cursor' });
 const stillness = matchMedia('(prefers-reduced-motion: reduce)');
 let shownAt = -1;
 
@@ -89,11 +91,10 @@ function show(at: number, isPlaying: boolean): void {
   shownAt = at;
   const arrows = arrowsOf(before, now, recording.flights);
   ring.show(now, arrows, isOneOn && !stillness.matches);
-  logs.show(now, byId('logs').clientWidth);
+  logs.show(now);
   showWords(at, now, isPlaying);
-  slider.value = String(now.atMs);
-  cursor.style.left = `${moments.endMs === 0 ? 0 : (100 * now.atMs) / moments.endMs}%`;
-  slider.setAttribute('aria-valuetext', `${clock(now.atMs)} of ${clock(moments.endMs)}`);
+  const { endMs } = moments;
+  timeline.show({ nodes: recording.nodes, changes, marksMs, nowMs: now.atMs, endMs, lengthMs: endMs });
   byId('clock').textContent = `${clock(now.atMs)} of ${clock(moments.endMs)}`;
   byId('play').setAttribute('aria-label', isPlaying ? 'Stop' : 'Play');
   byId('play').classList.toggle('playing', isPlaying);
@@ -157,15 +158,6 @@ function firstPicture(): number {
   return first ?? 0;
 }
 
-function marksElement(): HTMLElement {
-  const marks = captionPlaces(moments).map(({ share }) => {
-    const mark = html('i');
-    mark.style.left = `${100 * share}%`;
-    return mark;
-  });
-  return html('div', { class: 'marks', 'aria-hidden': 'true' }, ...marks);
-}
-
 /** Limits the height of the cluster to the room between the texts above it and the player below it. */
 function fitRing(): void {
   const above = byId('ring').getBoundingClientRect().top + scrollY;
@@ -176,21 +168,14 @@ function fitRing(): void {
 const click = (id: string, act: () => void): void => byId(id).addEventListener('click', act);
 
 document.body.classList.toggle('many', recording.nodes > 6);
-document.body.classList.toggle('captioned', captionPlaces(moments).length > 0);
+document.body.classList.toggle('captioned', marksMs.length > 0);
 byId('ring').append(ring.element);
 byId('logs').append(logs.element);
-const lanes = lanesElement(moments);
-lanes.append(cursor);
-byId('lanes').append(marksElement(), lanes);
-lanes.addEventListener('click', event => {
-  const { left, width } = lanes.getBoundingClientRect();
-  player.goTo(moments.before(((event.clientX - left) / width) * moments.endMs));
-});
+byId('lanes').style.setProperty('--nodes', String(recording.nodes));
+byId('lanes').append(timeline.element);
 if (eventList.isEmpty) byId('story').hidden = true;
 else byId('story').append(eventList.element);
 if (logLines.length > 0) byId('lines').append(lines.element);
-slider.max = String(moments.endMs);
-slider.addEventListener('input', () => player.goTo(moments.before(Number(slider.value))));
 speed.addEventListener('change', () => {
   player.speed = Number(speed.value);
 });
@@ -201,7 +186,7 @@ click('on', () => player.step(1));
 click('end', () => player.goTo(moments.last));
 click('theme', toggleTheme);
 addEventListener('hashchange', () => void moveToAddress());
-addEventListener('resize', () => logs.show(moments.at(player.at), byId('logs').clientWidth));
+addEventListener('resize', () => logs.show(moments.at(player.at)));
 addEventListener('resize', fitRing);
 addEventListener('beforeprint', () => byId('paper').replaceChildren(stripElement(moments)));
 addEventListener('afterprint', () => byId('paper').replaceChildren());

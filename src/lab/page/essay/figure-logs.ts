@@ -4,12 +4,14 @@
  *
  * @module
  */
-import { isUp, termAt } from '../../../explain/page/recording/view.js';
+import { isUp } from '../../../explain/page/recording/view.js';
 import { foreignText, html } from '../../../explain/page/viewer/elements.js';
+import { nameWithSign } from '../../../explain/page/viewer/logs.js';
+import { termIn } from '../../../explain/view/log-columns.js';
 import type { Part } from '../../essay/prose.js';
 import type { LiveNode, LiveView } from '../../session/lab-view.js';
 import { entryText } from '../picture/commands.js';
-import { logCell, nameWithSign } from '../picture/log-cell.js';
+import { markedCell } from '../picture/log-cell.js';
 
 /** Widths in em, including the gap. */
 const NAME_EM = 2.9;
@@ -24,20 +26,25 @@ interface Extra {
   readonly part: Part;
   readonly head: string;
   readonly widthEm: number;
-  readonly textOf: (node: LiveNode) => string;
+  readonly cellText: (node: LiveNode) => string;
 }
 
 /** Columns that appear only in the chapters about them. */
 const EXTRAS: readonly Extra[] = [
-  { part: 'vote', head: 'voted for', widthEm: 4.2, textOf: ({ vote }) => (vote === null ? '–' : `n${vote}`) },
-  { part: 'members', head: 'members', widthEm: 4.9, textOf: ({ voters }) => voters.join(' ') },
+  {
+    part: 'vote',
+    head: 'voted for',
+    widthEm: 4.2,
+    cellText: ({ vote }) => (vote === null ? '–' : `n${vote}`),
+  },
+  { part: 'members', head: 'members', widthEm: 4.9, cellText: ({ voters }) => voters.join(' ') },
 ];
 
 const sum = (widths: readonly number[]): number => widths.reduce((all, width) => all + width, 0);
 
 /** Returns whether no two logs ever have different entries at this index. */
 const isSettled = (index: number, views: readonly LiveView[]): boolean =>
-  views.every(({ nodes }) => new Set(nodes.flatMap(node => termAt(node, index) ?? [])).size <= 1);
+  views.every(({ nodes }) => new Set(nodes.flatMap(node => termIn(node, index) ?? [])).size <= 1);
 
 export class FigureLogs {
   readonly element = html('div', { class: 'figure-logs' });
@@ -131,16 +138,16 @@ export class FigureLogs {
       'div',
       { role: 'row', class: isUp(node) ? node.role : 'away' },
       html('b', { role: 'rowheader' }, ...nameWithSign(node)),
-      ...this.#extras.map(({ textOf }) => html('div', { role: 'cell', class: 'extra' }, textOf(node))),
+      ...this.#extras.map(({ cellText }) => html('div', { role: 'cell', class: 'extra' }, cellText(node))),
       ...cells,
     );
   }
 }
 
 function cellOf(node: LiveNode, index: number, view: LiveView): HTMLElement {
-  const cell = logCell(node, index, view);
+  const cell = markedCell(node, index, view);
   cell.setAttribute('role', 'cell');
-  const term = termAt(node, index);
+  const term = termIn(node, index);
   if (term !== null)
     cell.append(html('small', {}, `term ${term}`), foreignText(entryText(node, index, view)));
   return cell;

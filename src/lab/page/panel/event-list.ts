@@ -3,8 +3,8 @@
  *
  * @module
  */
-import { foreignText, html } from '../../../explain/page/viewer/elements.js';
-import { clock } from '../../../explain/page/viewer/event-list.js';
+import { html } from '../../../explain/page/viewer/elements.js';
+import { eventItem } from '../../../explain/page/viewer/event-list.js';
 import type { Line } from '../../session/lab-view.js';
 
 const MAX_LINES = 400;
@@ -26,17 +26,9 @@ export class LiveEventList {
 
   add(lines: readonly Line[]): void {
     if (lines.length === 0) return;
-    for (const { atMs, kind, node, text } of lines) {
-      const who = node === null ? [] : [html('b', {}, `n${node} `)];
-      const button = html(
-        'button',
-        { type: 'button' },
-        html('time', {}, clock(atMs)),
-        html('span', {}, ...who, foreignText(text)),
-      );
-      button.addEventListener('click', () => this.#goTo(atMs));
-      const item = html('li', { class: kind }, button);
-      this.#lines.push({ atMs, item });
+    for (const line of lines) {
+      const { item } = eventItem(line, () => this.#goTo(line.atMs));
+      this.#lines.push({ atMs: line.atMs, item });
       this.element.prepend(item);
     }
     for (const { item } of this.#lines.splice(0, Math.max(0, this.#lines.length - MAX_LINES))) item.remove();

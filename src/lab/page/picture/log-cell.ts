@@ -3,40 +3,27 @@
  *
  * @module
  */
-import { termAt } from '../../../explain/page/recording/view.js';
-import { html } from '../../../explain/page/viewer/elements.js';
-import { GLYPHS, toneOf } from '../../../explain/page/viewer/node-element.js';
+import { logCell } from '../../../explain/page/viewer/logs.js';
+import { termIn } from '../../../explain/view/log-columns.js';
 import type { LiveNode, LiveView } from '../../session/lab-view.js';
 import { commandsAt, isGuilty, isOwn } from './commands.js';
 
 export const isGuiltyAt = (node: LiveNode, index: number, view: LiveView): boolean =>
-  view.guilty.some(entry => entry.index === index && entry.term === termAt(node, index)) ||
+  view.guilty.some(entry => entry.index === index && entry.term === termIn(node, index)) ||
   commandsAt(node, index).some(command => isGuilty(command, view));
 
-/** Returns a cell without text. Its classes say what is known about the entry. */
-export function logCell(node: LiveNode, index: number, view: LiveView): HTMLElement {
-  const term = termAt(node, index);
-  const commands = term === null ? [] : commandsAt(node, index);
-  const leaders = view.leader === null ? null : termAt(view.leader, index);
-  const isCommitted = index <= node.commit;
-  const marks = {
-    packed: term === null && index <= node.last,
-    [`${toneOf(term ?? 0)} ${isCommitted ? 'is-committed' : 'is-open'}`]: term !== null,
-    differs: term !== null && leaders !== null && leaders !== term,
-    own: commands.some(command => isOwn(command, view)),
-    guilty: term !== null && isGuiltyAt(node, index, view),
-    match: node.progress?.match === index,
-    next: node.progress?.next === index,
-  };
-  const names = Object.keys(marks).filter(name => marks[name]);
-  const cell = html('span', { class: names.join(' ') });
-  if (term === null) return cell;
-  const said = commands.map(command => command.join(' ')).join('; ') || 'no command';
-  cell.title = `entry ${index} of term ${term}, ${isCommitted ? 'committed' : 'not known to be committed'}: ${said}`;
+/** Returns a cell without text, with the marks of the lab: whose command it holds, and the leader's matchIndex and nextIndex. */
+export function markedCell(node: LiveNode, index: number, view: LiveView): HTMLElement {
+  const cell = logCell(node, index, view);
+  cell.classList.toggle('match', node.progress?.match === index);
+  cell.classList.toggle('next', node.progress?.next === index);
+  if (termIn(node, index) === null) return cell;
+  const commands = commandsAt(node, index);
+  cell.classList.toggle(
+    'own',
+    commands.some(command => isOwn(command, view)),
+  );
+  cell.classList.toggle('guilty', isGuiltyAt(node, index, view));
+  cell.title += `: ${commands.map(command => command.join(' ')).join('; ') || 'no command'}`;
   return cell;
 }
-
-export const nameWithSign = ({ node, role }: LiveNode): readonly (string | HTMLElement)[] => [
-  `n${node}`,
-  html('i', { class: 'sign', 'aria-hidden': 'true' }, GLYPHS[role]),
-];

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { termAt } from '../../../explain/page/recording/view.js';
+import { termIn } from '../../../explain/view/log-columns.js';
 import type { LiveView } from '../../session/lab-view.js';
 import { isQuiet, type LoggedFlight } from '../../session/logs/flight-log.js';
 import { commandsAt, entryText, isOwn, shortText } from './commands.js';
@@ -69,7 +69,7 @@ function carriedBy({ from, fields }: LoggedFlight, view: LiveView): Partial<Mess
     .filter(isCarried)
     .some(({ index }) => commandsAt(sender, index).some(command => isOwn(command, view)));
   if (first < last) return { label: `entries ${first}–${last}`, isOwn: hasOwn };
-  const term = termAt(sender, first);
+  const term = termIn(sender, first);
   return {
     label: entryText(sender, first, view).slice(0, MAX_CHARACTERS),
     isOwn: hasOwn,

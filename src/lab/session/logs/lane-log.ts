@@ -4,19 +4,12 @@
  * @module
  */
 
-import type { PageRole } from '../../../explain/page/recording/recording.js';
+import type { PageRole, RoleChange } from '../../../explain/page/recording/recording.js';
 import type { TraceEvent } from '../../../store/node/trace/trace.js';
 
-export interface LaneChange {
-  readonly atMs: number;
-  readonly node: number;
-  readonly role: PageRole;
-  readonly term: number;
-}
-
 export class LaneLog {
-  readonly #now = new Map<number, LaneChange>();
-  #news: LaneChange[] = [];
+  readonly #now = new Map<number, RoleChange>();
+  #news: RoleChange[] = [];
 
   note(atMs: number, node: number, role: PageRole, term = this.#now.get(node)?.term ?? 0): void {
     const last = this.#now.get(node);
@@ -41,7 +34,7 @@ export class LaneLog {
   }
 
   /** Returns the changes since the last call. */
-  take(): readonly LaneChange[] {
+  take(): readonly RoleChange[] {
     const news = this.#news;
     this.#news = [];
     return news;

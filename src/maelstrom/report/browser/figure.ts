@@ -17,7 +17,6 @@ class Figure {
   readonly #frames: readonly Frame[];
   readonly #ring = new Ring();
   readonly #logs = new Logs('The logs, as the messages show them');
-  readonly #beside = html('div', {}, this.#logs.element);
   readonly #caption = html('p', { class: 'said', 'aria-live': 'polite' });
   readonly #fields = html('code', { class: 'fields' });
   readonly #place = html('span', { class: 'soft' });
@@ -46,7 +45,7 @@ class Figure {
       'figure',
       {},
       html('div', { class: 'top' }, this.#caption, this.#fields),
-      html('div', { class: 'picture' }, this.#ring.element, this.#beside),
+      html('div', { class: 'picture' }, this.#ring.element, this.#logs.element),
       html(
         'div',
         { class: 'player' },
@@ -80,7 +79,7 @@ class Figure {
     this.#slider.value = String(this.#at);
     this.#play.textContent = this.#timer !== 0 ? 'Pause' : kind === 'event' ? 'Play' : 'Replay';
     this.#ring.show(view, arrows, isMoving);
-    this.#logs.show(view, this.#beside.clientWidth);
+    this.#logs.show(view);
   }
 }
 
