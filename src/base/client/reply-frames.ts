@@ -20,7 +20,9 @@ const VERBATIM = 61;
 const BLOB_ERROR = 33;
 
 /** The types whose line is any text: simple string, error, double, big number, boolean and null. */
-const TEXT_LINES: ReadonlySet<number> = new Set(Buffer.from('+-,(#_'));
+const HAS_TEXT_LINE = Uint8Array.from({ length: 256 }, (_, type) =>
+  Number('+-,(#_'.includes(String.fromCharCode(type))),
+);
 /** Lengths up to this one are exact. */
 const MAX_LENGTH = 1e15;
 
@@ -100,7 +102,7 @@ export class ReplyFrames {
   #endLine(): void {
     const marker = this.#marker;
     this.#marker = 0;
-    if (TEXT_LINES.has(marker)) {
+    if (HAS_TEXT_LINE[marker] === 1) {
       this.#missing--;
       return;
     }
