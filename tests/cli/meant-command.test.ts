@@ -122,7 +122,7 @@ test('names in a list may have blanks between them', () => {
 test('the comma that a deleted item leaves is named', () => {
   assert.throws(
     () => parsePlan('{\n  "seed": 1,\n  "text": ",}",\n}'),
-    /line 3, column 15: a comma with no item behind it/,
+    /line 3, column 15: a comma with no item after it/,
   );
   assert.throws(() => parsePlan('{"seed": 1'), /the file is not whole|no JSON|not JSON/);
 });

@@ -190,7 +190,7 @@ const withEmptyCells = (pieces: readonly Piece[], mark: string): Layout => ({
 /** Matches a program that swaps rows and columns, in numpy, Julia and R. */
 const TRANSPOSED =
   /\)\s*\.(T\b|transpose\s*\()|\btranspose\s*\(\s*(\[|np\.|numpy\.|array)|\bt\s*\(\s*(matrix|structure|rbind|cbind)\b/;
-/** In MATLAB and Julia, `'` behind the matrix swaps rows and columns. An even number of quotes encloses texts. */
+/** In MATLAB and Julia, `'` after the matrix swaps rows and columns. An even number of quotes encloses texts. */
 const isTransposed = (text: string): boolean =>
   TRANSPOSED.test(text) || (/\]\s*\.?'\s*;?\s*$/.test(text) && text.split("'").length % 2 === 0);
 

@@ -11,7 +11,7 @@ const STRING_OR_COMMA = /"(?:[^"\\]|\\.)*"|,(?=\s*[}\]])/gs;
 /** @param error the error of JSON.parse */
 export function jsonError(text: string, error: unknown): string {
   for (const match of text.matchAll(STRING_OR_COMMA)) {
-    if (match[0] === ',') return `${placeOf(text, match.index)}: a comma with no item behind it`;
+    if (match[0] === ',') return `${placeOf(text, match.index)}: a comma with no item after it`;
   }
   const message = error instanceof Error ? error.message : '';
   if (text.trim() === '') return 'the file is empty';

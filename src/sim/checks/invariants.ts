@@ -288,7 +288,7 @@ export class Invariants {
     const { index, term, hash } = event;
     const entry = view.log.append(index, term, hash);
     if (entry === undefined)
-      this.#fail('log-matching', `n${node} appended ${index} behind ${view.log.lastIndex}`);
+      this.#fail('log-matching', `n${node} appended ${index} after ${view.log.lastIndex}`);
     const key = index * MAX_TERM + term;
     const known = this.#prefixes.get(key);
     this.#demand(

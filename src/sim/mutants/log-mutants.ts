@@ -11,7 +11,7 @@ import type { Mutant } from './mutant.js';
 export const LOG_MUTANTS: readonly Mutant[] = [
   {
     name: 'truncate-on-any-append',
-    breaks: 'An AppendEntries replaces all entries behind its anchor, even if they already match.',
+    breaks: 'An AppendEntries replaces all entries after its anchor, even if they already match.',
     source: 'Raft paper, Figure 2, AppendEntries 3; async-raft before 9540c904',
     install: patches =>
       patches.method(

@@ -228,7 +228,7 @@ function restartBehind(log: WriteAheadLog, snapshot: Snapshot, reports: Recovery
   });
   reports.push({
     code: 'snapshot-ahead',
-    message: `the log ended at ${last} and was restarted behind the snapshot`,
+    message: `the log ended at ${last} and was restarted after the snapshot`,
     place: { index },
   });
 }

@@ -238,7 +238,7 @@ export class Unstable {
   /** Returns the entries in `[from, to)`, which must lie within `[offset, end]`. */
   slice(from: number, to: number): readonly Entry[] {
     assert(from >= this.offset, 'unstable slice starts before the offset');
-    assert(to <= this.end, 'unstable slice ends behind the end');
+    assert(to <= this.end, 'unstable slice ends after the end');
     return this.#entries.slice(from - this.offset, to - this.offset);
   }
 
