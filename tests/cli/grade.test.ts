@@ -149,6 +149,7 @@ run('of several programs, only a stated rule chooses one, and the row names the 
   const handIns: readonly (readonly [Readonly<Record<string, string | Buffer>>, string | null])[] = [
     [{ 'node.mjs': other, 'node (1).mjs': right }, null],
     [{ 'starter/node.mjs': other, 'solution.mjs': right }, null],
+    [{ 'ada/run.mjs': right, 'bob/node.mjs': other }, null],
     [{ 'echo.mjs': other, 'echo-2.mjs': right }, null],
     [{ 'node.mjs': other, 'later.tar': tarOf([{ name: 'node.mjs', text: right }]) }, null],
     [{ 'node.mjs': right, 'same.tar': tarOf([{ name: 'node.mjs', text: right }]) }, 'node.mjs'],
@@ -163,6 +164,25 @@ run('of several programs, only a stated rule chooses one, and the row names the 
     if (!('same.tar' in files)) for (const name of Object.keys(files)) assert.match(chosen.note ?? '', name);
   }
   await options.watchdog.end();
+});
+
+run('without /proc, the memory limit holds, and grade names what it cannot enforce', () => {
+  const programs = writeFiles(join(folder, 'without-proc'), {
+    'class/ada.mjs': program('held.push(Buffer.alloc(3e8, 1));', RIGHT),
+    'hide.cjs': `const fs = require('node:fs'), { readdirSync } = fs;
+      fs.readdirSync = (path, ...rest) => (path === '/proc' ? [] : readdirSync(path, ...rest));
+      require('node:module').syncBuiltinESMExports();`,
+  });
+  const words = ['grade', 'class', '--challenge', '1', '--memory', '200', '--json'];
+  const { stdout, stderr } = spawnSync('node', ['-r', './hide.cjs', RAFTKV, ...words], {
+    cwd: programs,
+    encoding: 'utf8',
+  });
+  assert.match(stderr, '--memory');
+  assert.match(
+    (JSON.parse(stdout) as { readonly grades: readonly Grade[] }).grades[0]?.result ?? '',
+    'too much memory',
+  );
 });
 
 run('Ctrl-C ends a class within seconds, and leaves no process and no file', async () => {

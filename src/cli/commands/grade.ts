@@ -23,6 +23,7 @@ import { gradesCsv } from '../../maelstrom/grade/grades-csv.js';
 import { gradesPage } from '../../maelstrom/grade/grades-page.js';
 import { gradesText } from '../../maelstrom/grade/grades-table.js';
 import { type ClassFolder, type HandIn, readClassFolder } from '../../maelstrom/grade/hand-ins.js';
+import { unenforcedText } from '../../maelstrom/grade/memory-use.js';
 import { UNPACKED } from '../../maelstrom/grade/unpack.js';
 import { networkWrapper } from '../../maelstrom/program/without-network.js';
 import { RAFT_CHALLENGE } from '../../maelstrom/scenes/scenes.js';
@@ -175,6 +176,8 @@ const optionsOf = (flags: GradeFlags, task: Task): Omit<GradeOptions, 'watchdog'
   const wrapper = network ? '' : networkWrapper();
   if (wrapper === null)
     printError('this system cannot block network access: the programs can use the network');
+  const unenforced = unenforcedText();
+  if (unenforced !== null) printError(unenforced);
   return {
     challenge: flags.challenge,
     scenes: task.scenes,

@@ -69,7 +69,7 @@ export async function chooseProgram(folder: string, options: ChoiceOptions): Pro
 }
 
 const several = (names: readonly string[]): NotTestable =>
-  new NotTestable(`several programs (${listed(names)}): --run names the one`);
+  new NotTestable(`several programs (${listed(names)}): --run names the one${names.every(name => name.includes('/')) ? '; if they are a class, give their folder to grade' : ''}`);
 
 async function chooseFile(folder: string, options: ChoiceOptions): Promise<Chosen> {
   const lab = options.takesLabs ? findLab(folder) : null;
@@ -110,16 +110,16 @@ async function chooseFile(folder: string, options: ChoiceOptions): Promise<Chose
   throw several(open.map(({ name }) => name));
 }
 
-/** Returns the candidate with one of these names, unless another has a similar name, such as `run (1)`, or lies in a higher folder. */
+/** Returns the candidate with one of these names, unless another has a similar name, such as `run (1)`, or lies outside its folder. */
 function onlyNamed(candidates: readonly Candidate[], names: readonly string[]): Candidate | null {
   const wanted = names.map(name => name.toLowerCase());
   const named = candidates.find(({ name }) => wanted.includes(stemOf(name)));
   if (named === undefined) return null;
-  const depthOf = ({ name }: Candidate): number => name.split('/').length;
+  const folder = named.name.replace(/[^/]*$/, '');
   const isRival = (other: Candidate): boolean =>
     wanted.includes(stemOf(other.name)) ||
     stemOf(other.name).includes(stemOf(named.name)) ||
-    depthOf(other) < depthOf(named);
+    !other.name.startsWith(folder);
   return candidates.some(other => other !== named && isRival(other)) ? null : named;
 }
 

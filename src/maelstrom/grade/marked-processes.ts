@@ -57,6 +57,13 @@ function allMarked(others: ReadonlySet<string> = new Set()): ReadonlyMap<string,
   return found;
 }
 
+let hasProc: boolean | undefined;
+
+export function canFindMarked(): boolean {
+  hasProc ??= processIds().includes(String(process.pid));
+  return hasProc;
+}
+
 function processIds(): readonly string[] {
   try {
     return readdirSync('/proc').filter(name => /^\d+$/.test(name));
