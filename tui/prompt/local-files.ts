@@ -3,12 +3,12 @@
  *
  * @module
  */
-import { writeFileSync } from 'node:fs';
+import { addSecretsIn } from '../../src/base/text/secrets.js';
 import { clientAccess } from '../../src/base/config/client-access.js';
 import { loadMatrix } from '../../src/base/config/load-config.js';
 import { messageOf } from '../../src/base/text/errors.js';
 import { fromHome } from '../../src/base/text/home-path.js';
-import { outputFile } from '../../src/base/text/output-file.js';
+import { outputFile, writeOutputFile } from '../../src/base/text/output-file.js';
 import { withFiles } from '../../src/cluster/chaos/local-files.js';
 import type { ClusterHandle, CommandResult } from '../../src/cluster/handle.js';
 import { runAtGateway } from './gateway-commands.js';
@@ -20,10 +20,11 @@ export type Execute = (line: string) => Promise<CommandResult>;
 export function executeWithFiles(handle: ClusterHandle, source: 'tui' | 'script'): Execute {
   const execute = withFiles(line => handle.execute(line, source), {
     readMatrix: path => loadMatrix(path),
-    writeText: (path, text) => writeFileSync(fromHome(path), text, { mode: 0o600 }),
+    writeText: (path, text) => writeOutputFile(fromHome(path), text, { mode: 0o600 }),
     checkRecording: path => void outputFile(fromHome(path), 'recording'),
   });
   return async typed => {
+    addSecretsIn(typed.trim());
     try {
       const line = inCommandLanguage(typed);
       return (await runAtGateway(line, handle, clientAccess(null, process.env))) ?? (await execute(line));

@@ -5,7 +5,7 @@
  */
 
 import { printableLine } from './printable.js';
-import { addSecret, hideSecrets, secretsIn } from './secrets.js';
+import { addSecretsIn, hideSecrets } from './secrets.js';
 
 const MAX_CHARACTERS = 60;
 const MAX_SECRET_CHARACTERS = 1024;
@@ -30,7 +30,7 @@ function mayBePassword(text: string): boolean {
 /** Returns text that was not understood, without what may be a password. */
 export function withoutPossibleSecret(text: string): string {
   if (mayBePassword(text)) return 'a text that may be a password';
-  for (const secret of secretsIn(text.slice(0, MAX_SECRET_CHARACTERS))) addSecret(secret);
+  addSecretsIn(text.slice(0, MAX_SECRET_CHARACTERS));
   return text.replace(USER_LINE, '$1***');
 }
 

@@ -10,6 +10,8 @@ const HIDDEN = '***';
 const NAME =
   '(?:pass(?:word|wd|phrase)|(?<![a-z])pass|requirepass|[_-]pwd?|secret|token|(?:api|secret|access|private)[_-]?key|(?:master|primary|[_-])auth)';
 const VALUE = `(?:"([^"]+)"|'([^']+)'|([^\\s"'&;]+))`;
+const WORD = `(?:"([^"]+)"|'([^']+)'|([^\\s"']+))`;
+const LAST_WORD = `${WORD}(?= *$| *[;|]| +setname )`;
 const SECRET_NAME = new RegExp(`${NAME}$`, 'i');
 /** The forms in which a line of text contains a secret. The first group that matches is the secret. */
 const FORMS = [
@@ -19,6 +21,10 @@ const FORMS = [
   // In a file of variables, `&` and `;` belong to the value.
   new RegExp(`^(?:export )?\\w*${NAME}=([^\\s"']+)$`, 'gim'),
   new RegExp(`(?:--[\\w-]{0,40}${NAME}|\\bbearer|-cli\\b.{0,200}? -a) +(?!-)${VALUE}`, 'gi'),
+  // Redis commands, typed or given to redis-cli.
+  new RegExp(`(?:^|-cli\\b.{0,200}? )(?:hello \\d )?auth +(?:\\S+ +)?${LAST_WORD}`, 'gi'),
+  new RegExp(`\\b(?:requirepass|masterauth|primaryauth) +${WORD}`, 'gi'),
+  /(?<=\bsetuser .{1,200})(?<=[ "'])>([^\s"']+)/gi,
 ];
 const PASSWORD_IN_URL = /(:\/\/[^\s:/@"<]*:)[^\s/"<\\]{1,512}@/g;
 
@@ -40,11 +46,15 @@ export function addSecret<Text extends string | null | undefined>(secret: Text):
 }
 
 /** Returns the passwords of the URLs in the text, and the values of options and variables such as `--password` and `API_TOKEN`. */
-export const secretsIn = (text: string): readonly string[] =>
+const secretsIn = (text: string): readonly string[] =>
   FORMS.flatMap(form => [...text.matchAll(form)].map(match => match.slice(1).find(Boolean) ?? ''))
     // Placeholders of `--env` and variables of a shell only name a secret.
     .filter(secret => !/^(?:\{\w+\}|\$\{?\w+\}?|\*+)$/.test(secret))
     .flatMap(secret => [secret, percentDecoded(secret)]);
+
+export function addSecretsIn(text: string): void {
+  for (const secret of secretsIn(text)) addSecret(secret);
+}
 
 /** Decodes `%40` and the like. A text with a `%` that begins no such escape was not encoded, and stays as it is. */
 export function percentDecoded(text: string): string {
@@ -67,7 +77,8 @@ export function addSecretsOfArguments(words: readonly string[]): void {
     const isAddress = TAKES_ADDRESS.test(name) || words[0] === 'migrate' || /@[\w.-]+:\d+$/.test(value);
     const [, password] = /^(?:[\w+]+:\/+)?[^:/@]*:(?!\/\/)(.+)@/s.exec(value) ?? [];
     if (isAddress) addSecret(password);
-    for (const secret of secretsIn(word)) addSecret(secret);
+    addSecretsIn(word);
+    if (word.endsWith('-cli')) addSecretsIn(words.slice(at).join(' '));
   }
 }
 
@@ -75,7 +86,7 @@ export function addSecretsOfArguments(words: readonly string[]): void {
 export function addSecretsOfVariables(variables: Iterable<readonly [string, string | undefined]>): void {
   for (const [name, value = ''] of variables) {
     if (SECRET_NAME.test(name)) addSecret(value);
-    for (const secret of secretsIn(value)) addSecret(secret);
+    addSecretsIn(value);
   }
 }
 

@@ -11,6 +11,7 @@ import { relayOutput } from '../../../src/base/text/output.js';
 import { textFor } from '../../../src/base/text/printable.js';
 import {
   addSecret,
+  addSecretsIn,
   addSecretsOfArguments,
   hideAllPasswords,
   hideSecrets,
@@ -46,6 +47,12 @@ test('a command line gives away its secrets and nothing else', () => {
   assert.is(hideSecrets('qy-1-one qy-2-two qy-3-three qy-4-four qy-5-five'), '*** *** *** *** ***');
   const others = 'jobs:high-1 {password} user:ann-1@example.com';
   assert.is(hideSecrets(others), others);
+});
+
+test('a Redis command gives away its password, and not its user', () => {
+  const lines = ['auth qw-1-a', 'AUTH user-1 "qw-2 b"', 'hello 3 auth user-1 qw-3-c setname x', 'config set requirepass qw-4-d', 'acl setuser user-1 on >qw-5-e ~*'];
+  for (const line of lines) addSecretsIn(line);
+  assert.is(hideSecrets('user-1 qw-1-a qw-2 b qw-3-c qw-4-d qw-5-e'), 'user-1 *** *** *** *** ***');
 });
 
 test('a file loses the password of any URL, and keeps other URLs', () => {
