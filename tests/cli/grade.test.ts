@@ -173,8 +173,9 @@ run('without /proc, the memory limit holds, and grade names what it cannot enfor
       fs.readdirSync = (path, ...rest) => (path === '/proc' ? [] : readdirSync(path, ...rest));
       require('node:module').syncBuiltinESMExports();`,
   });
+  const hiding = join(programs, 'hide.cjs');
   const words = ['grade', 'class', '--challenge', '1', '--memory', '200', '--json'];
-  const { stdout, stderr } = spawnSync('node', ['-r', './hide.cjs', RAFTKV, ...words], {
+  const { stdout, stderr } = spawnSync('node', ['-r', hiding, RAFTKV, ...words], {
     cwd: programs,
     encoding: 'utf8',
   });

@@ -4,6 +4,7 @@
  *
  * @module
  */
+
 import { execFile } from 'node:child_process';
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -11,6 +12,7 @@ import { fileURLToPath } from 'node:url';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { loadCommands } from '../../src/cli/registry.js';
+import { HistoryFile } from '../../tui/prompt/history-file.js';
 import { freePorts } from '../helpers/free-ports.js';
 import { RAFTKV, type Server, startServer, workspace } from '../helpers/serve.js';
 
@@ -62,6 +64,7 @@ const RUNS: Readonly<Record<string, readonly (readonly (string | true)[])[]>> = 
   ],
   run: [[password], [users], [variables]],
   test: [
+    ['--bin', 'no-such-program', '--password', PASSWORD, '--workload', PASSWORD],
     ['--target', url(closed)],
     ['--target', `ann:${PASSWORD}@127.0.0.1:${closed}`],
   ],
@@ -90,7 +93,6 @@ const RUNS: Readonly<Record<string, readonly (readonly (string | true)[])[]>> = 
   ],
   challenge: [['1', '--node', `no-such-program --password ${PASSWORD}`]],
   grade: [[url(closed), '--challenge', '1']],
-  maelstrom: [['test', '--password', PASSWORD, '--workload', PASSWORD]],
   migrate: [
     [true, url(port), `${url(port)}/1`, '--overwrite'],
     [url(port, 'zq7-wrong'), url(closed)],
@@ -158,6 +160,13 @@ for (const [name, runs] of Object.entries(RUNS)) {
     );
   });
 }
+
+test('the history of the terminal UI has no password', () => {
+  const history = new HistoryFile(join(place.folder, 'history'));
+  for (const line of ['set a 1', `auth ${PASSWORD}`, `config set requirepass ${PASSWORD}`])
+    history.append(line);
+  assert.equal(history.load(), ['set a 1']);
+});
 
 test('the log of the server has no password', () => {
   assert.not.match(server.output(), MARK);

@@ -3,12 +3,13 @@
  *
  * @module
  */
-import { addSecretsIn } from '../../src/base/text/secrets.js';
+
 import { clientAccess } from '../../src/base/config/client-access.js';
 import { loadMatrix } from '../../src/base/config/load-config.js';
 import { messageOf } from '../../src/base/text/errors.js';
 import { fromHome } from '../../src/base/text/home-path.js';
 import { outputFile, writeOutputFile } from '../../src/base/text/output-file.js';
+import { addSecretsIn } from '../../src/base/text/secrets.js';
 import { withFiles } from '../../src/cluster/chaos/local-files.js';
 import type { ClusterHandle, CommandResult } from '../../src/cluster/handle.js';
 import { runAtGateway } from './gateway-commands.js';

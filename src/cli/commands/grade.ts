@@ -61,7 +61,7 @@ export const gradeCommand = (): Command =>
     )
     .argument(
       '<directory>',
-      `directory with one entry per program: a folder, a file, or a zip or tar archive of at most ${UNPACKED.mib} MiB unpacked`,
+      `directory with one entry per program: a folder, a file, or a zip or tar archive of at most ${UNPACKED.mib} MiB unpacked; or the download of a class from Moodle, Canvas or GitHub Classroom`,
     )
     .requiredOption('--challenge <id>', `challenge to run: ${idsOf(CHALLENGES)}, raft`)
     .option(

@@ -69,7 +69,9 @@ export async function chooseProgram(folder: string, options: ChoiceOptions): Pro
 }
 
 const several = (names: readonly string[]): NotTestable =>
-  new NotTestable(`several programs (${listed(names)}): --run names the one${names.every(name => name.includes('/')) ? '; if they are a class, give their folder to grade' : ''}`);
+  new NotTestable(
+    `several programs (${listed(names)}): --run names the one${names.every(name => name.includes('/')) ? '; if they are a class, give their folder to grade' : ''}`,
+  );
 
 async function chooseFile(folder: string, options: ChoiceOptions): Promise<Chosen> {
   const lab = options.takesLabs ? findLab(folder) : null;

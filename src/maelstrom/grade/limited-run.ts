@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { processesOf } from './memory-use.js';
+
 import { spawn } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
 import { mkdtempSync, rmSync } from 'node:fs';
@@ -12,6 +12,7 @@ import { join } from 'node:path';
 import type { Watchdog } from '../../cluster/external/process-nodes/watchdog.js';
 import { withoutSecrets } from '../nodes/program-process.js';
 import { killMarked, MARK } from './marked-processes.js';
+import { processesOf } from './memory-use.js';
 
 export interface RunLimits {
   /** Memory limit of all processes that the command starts. */
@@ -92,7 +93,9 @@ export async function limitedRun(
   }, timeMs);
   const watch = setInterval(() => {
     // The judge process has the mark too.
-    const used = processesOf(pid ?? -1, mark, WATCH_MS).filter(one => one.pid !== pid || dialogue !== undefined);
+    const used = processesOf(pid ?? -1, mark, WATCH_MS).filter(
+      one => one.pid !== pid || dialogue !== undefined,
+    );
     const usedMib = used.reduce((sum, one) => sum + one.memoryMib, 0);
     if (usedMib > memoryMib) stop({ kind: 'memory', usedMib });
   }, WATCH_MS);

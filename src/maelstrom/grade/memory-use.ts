@@ -28,7 +28,11 @@ function listedByPs(maxAgeMs: number): readonly ListedProcess[] {
 }
 
 /** Returns the process and all that it has started. Without /proc, a daemon that has left its parent is missing. */
-export function processesOf(pid: number, mark: string, maxAgeMs: number): readonly Omit<ListedProcess, 'parent'>[] {
+export function processesOf(
+  pid: number,
+  mark: string,
+  maxAgeMs: number,
+): readonly Omit<ListedProcess, 'parent'>[] {
   if (canFindMarked()) return recentProcessesWith(mark, maxAgeMs);
   const all = listedByPs(maxAgeMs);
   const tree = new Set(all.filter(one => one.pid === pid));

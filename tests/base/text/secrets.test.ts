@@ -50,7 +50,13 @@ test('a command line gives away its secrets and nothing else', () => {
 });
 
 test('a Redis command gives away its password, and not its user', () => {
-  const lines = ['auth qw-1-a', 'AUTH user-1 "qw-2 b"', 'hello 3 auth user-1 qw-3-c setname x', 'config set requirepass qw-4-d', 'acl setuser user-1 on >qw-5-e ~*'];
+  const lines = [
+    'auth qw-1-a',
+    'AUTH user-1 "qw-2 b"',
+    'hello 3 auth user-1 qw-3-c setname x',
+    'config set requirepass qw-4-d',
+    'acl setuser user-1 on >qw-5-e ~*',
+  ];
   for (const line of lines) addSecretsIn(line);
   assert.is(hideSecrets('user-1 qw-1-a qw-2 b qw-3-c qw-4-d qw-5-e'), 'user-1 *** *** *** *** ***');
 });
