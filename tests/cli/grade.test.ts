@@ -10,7 +10,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { Watchdog } from '../../src/cluster/external/process-nodes/watchdog.js';
+import { Watchdog } from '../../src/base/system/watchdog.js';
 import { chooseProgram } from '../../src/maelstrom/grade/choose-program.js';
 import type { Grade } from '../../src/maelstrom/grade/grade.js';
 import { RAFTKV } from '../helpers/serve.js';

@@ -55,7 +55,8 @@ function goOn(): void {
   }
   printProcessorTime();
   const file = nextFile();
-  if (file !== '') void run(file);
+  // Node.js 26 exits if this handler leaves the event loop empty, although WebAssembly of the file is still being compiled.
+  if (file !== '') setImmediate(() => void run(file));
 }
 
 process.on('beforeExit', goOn);

@@ -12,20 +12,14 @@
  *
  * @module
  */
+
 import { createHash, randomBytes } from 'node:crypto';
-import {
-  closeSync,
-  lstatSync,
-  openSync,
-  readdirSync,
-  readFileSync,
-  readlinkSync,
-  statSync,
-  writeFileSync,
-} from 'node:fs';
+import { closeSync, lstatSync, openSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { connect, createServer, type Server } from 'node:net';
 import { basename, dirname, join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
+import { processStart } from '../../base/system/process-table.js';
+import { bootId, descriptorPath, pidNamespace } from '../../base/system/this-process.js';
 import { codeOf } from '../../base/text/errors.js';
 
 /** Content of a lock. It must stay below 60 bytes, so that the symbolic link needs no disk space. */
@@ -97,7 +91,7 @@ export async function leaveCard(directory: string): Promise<Card | null> {
 
 export const selfWith = (id: string): LockOwner => ({
   pid: process.pid,
-  startedAt: startOf(process.pid),
+  startedAt: processStart(process.pid),
   id,
 });
 
@@ -161,8 +155,8 @@ function cardOf({ id }: LockOwner, directory: string): string | null {
 function here(directory: string): Place {
   const stats = statSync(directory, { throwIfNoEntry: false });
   return {
-    kernel: digest(read('/proc/sys/kernel/random/boot_id')),
-    numbers: /\d+/.exec(readLink('/proc/self/ns/pid'))?.[0] ?? '',
+    kernel: digest(bootId()),
+    numbers: pidNamespace(),
     machine: digest(read('/etc/machine-id')),
     directory: stats === undefined ? '' : digest(`${stats.dev}:${stats.ino}`),
   };
@@ -208,10 +202,10 @@ function touchedAt(file: string): number {
 
 /** Socket addresses have a short maximum length. On Linux, a longer path is shortened through a descriptor of its directory. */
 async function withAddress<T>(path: string, use: (address: string) => Promise<T>): Promise<T> {
-  if (path.length <= LONGEST_ADDRESS || process.platform !== 'linux') return use(path);
+  if (path.length <= LONGEST_ADDRESS) return use(path);
   const directory = openSync(dirname(path), 'r');
   try {
-    return await use(`/proc/self/fd/${directory}/${basename(path)}`);
+    return await use(join(descriptorPath(directory) ?? dirname(path), basename(path)));
   } finally {
     closeSync(directory);
   }
@@ -223,32 +217,13 @@ export function isRunning({ pid, startedAt }: LockOwner): boolean {
   } catch (error) {
     if (codeOf(error) === 'ESRCH') return false;
   }
-  return startOf(pid) === startedAt;
-}
-
-/**
- * Start time of the process, or an empty string if unknown. Reads fields 3 (state) and 22 (start time) of
- * /proc/PID/stat. The second field, a name in parentheses, may contain any characters. A zombie process counts as
- * ended.
- */
-function startOf(pid: number): string {
-  const stat = read(`/proc/${pid}/stat`);
-  const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
-  return fields[0] === 'Z' || fields[0] === 'X' ? 'ended' : (fields[19] ?? '');
+  return processStart(pid) === startedAt;
 }
 
 /** Returns an empty string if the file cannot be read. */
 function read(file: string): string {
   try {
     return readFileSync(file, 'latin1').trim();
-  } catch {
-    return '';
-  }
-}
-
-function readLink(file: string): string {
-  try {
-    return readlinkSync(file);
   } catch {
     return '';
   }

@@ -6,9 +6,10 @@
  *
  * @module
  */
-import { readFileSync } from 'node:fs';
+
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
+import { anonymousBytes } from '../../base/system/this-process.js';
 
 /** Interval between two measurements near the limit. With more free memory, the interval is proportionally longer. */
 const LOOK_INTERVAL_MS = 20;
@@ -72,7 +73,7 @@ export function processMemory(allowedBytes: number): ProcessMemory {
   let collect: (() => void) | null = null;
   shared ??= new ProcessMemory({
     allowedBytes: allowedBytes - PROGRAM_BYTES,
-    residentBytes,
+    residentBytes: anonymousBytes,
     collect: () => {
       collect ??= collector();
       collect();
@@ -81,14 +82,6 @@ export function processMemory(allowedBytes: number): ProcessMemory {
   });
   return shared;
 }
-
-/** Memory of the process without pages that can be read again from files. The system frees those pages by itself. */
-function residentBytes(): number {
-  const [, kib] = process.platform === 'linux' ? (/^RssAnon:\s+(\d+) kB/m.exec(status()) ?? []) : [];
-  return kib === undefined ? process.memoryUsage.rss() : Number(kib) * 1024;
-}
-
-const status = (): string => readFileSync('/proc/self/status', 'latin1');
 
 /** Returns a function that forces a full garbage collection. */
 export function collector(): () => void {

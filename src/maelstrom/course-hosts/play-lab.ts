@@ -6,7 +6,7 @@
 import { mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { Watchdog } from '../../cluster/external/process-nodes/watchdog.js';
+import { Watchdog } from '../../base/system/watchdog.js';
 import { buildLab, shownPath } from '../course/build-lab.js';
 import { type Lab, lacksSnapshotMessage, partsOf } from '../course/lab.js';
 import { type Program, withoutNetwork } from '../program/program.js';

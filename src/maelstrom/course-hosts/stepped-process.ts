@@ -3,14 +3,15 @@
  *
  * @module
  */
-import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process';
-import type { Watchdog } from '../../cluster/external/process-nodes/watchdog.js';
+
+import { Child, childExitText } from '../../base/system/child.js';
+import { processInfo } from '../../base/system/process-table.js';
+import type { Watchdog } from '../../base/system/watchdog.js';
 import { withoutSecrets } from '../nodes/program-process.js';
 import { GoPanic, ownPlaceIn } from '../program/go-trace.js';
 import type { Program } from '../program/program.js';
 import { LineReader } from '../protocol/line-reader.js';
 import { shown } from '../protocol/read-message.js';
-import { processorMsOf } from './processor-time.js';
 
 export type StepResult =
   /** `restMs`: the time after which the node needs its next step, if no message arrives. */
@@ -48,9 +49,13 @@ const HEADER = /\0\0PB[\s\S]{12}/g;
 const CUT_HEADER = /\0(?:\0(?:P(?:B[\s\S]{0,11})?)?)?$/;
 const ENVIRONMENT = { GOMAXPROCS: '1', GOGC: '400', GOTRACEBACK: 'single' };
 
+const LAST_OUTPUT_MS = 10_000;
+
+const processorMsOf = (pid: number): number => processInfo(pid)?.processorMs ?? 0;
+
 export class SteppedProcess {
   readonly #options: SteppedOptions;
-  readonly #child: ChildProcessWithoutNullStreams;
+  readonly #child: Child;
   readonly #ended: Promise<void>;
   readonly #panic = new GoPanic();
   #lastWords = '';
@@ -72,24 +77,11 @@ export class SteppedProcess {
     this.#options = options;
     const { program, directory, watchdog } = options;
     const env = { ...withoutSecrets(process.env), ...ENVIRONMENT };
-    const child = spawn(program.file, program.args, { cwd: directory, env, detached: true });
-    this.#child = child;
-    const { pid } = child;
-    if (pid !== undefined) watchdog.add(-pid);
-    child.stdin.on('error', () => {});
+    this.#child = new Child(program.file, program.args, { cwd: directory, env, watchdog });
     this.#read();
-    this.#ended = new Promise(resolve => {
-      const end = (how: string): void => {
-        this.#end ??= this.#endOf(how);
-        this.#finish?.(this.#end);
-        resolve();
-      };
-      child.once('error', error => end(error.message));
-      child.once('exit', () => {
-        this.#signal('SIGKILL');
-        if (pid !== undefined) watchdog.remove(-pid);
-      });
-      child.once('close', (code, signal) => end(signal ?? `exit code ${code}`));
+    this.#ended = this.#child.finished(LAST_OUTPUT_MS).then(exit => {
+      this.#end = this.#endOf(exit.error?.message ?? childExitText(exit));
+      this.#finish?.(this.#end);
     });
   }
 
@@ -98,7 +90,7 @@ export class SteppedProcess {
     if (this.#end !== null) return Promise.resolve(this.#end);
     const input = `${ms} ${messages.length}\n${messages.map(line => `${line}\n`).join('')}`;
     this.#limitMs += RESTLESS.share * ms + RESTLESS.msPerByte * input.length;
-    this.#child.stdin.write(input);
+    this.#child.stdin?.write(input);
     return new Promise(resolve => {
       this.#finish = result => {
         this.#finish = this.#watched = null;
@@ -115,7 +107,7 @@ export class SteppedProcess {
     if (this.#busyMs > this.#limitMs && processorMsOf(pid) > this.#limitMs) {
       // The stacks would not show which of the sleeps is too short.
       this.#stuck = { how: 'restless', trace: [] };
-      this.#signal('SIGKILL');
+      this.#child.signal('SIGKILL');
       return;
     }
     if (this.#watched === null) {
@@ -130,29 +122,20 @@ export class SteppedProcess {
     const spins = usedMs - watched.firstMs >= SPIN_MS;
     if (!spins && watched.idle < IDLE_CHECKS) return;
     this.#stuck = { how: spins ? 'spins' : 'blocked', trace: [] };
-    this.#signal('SIGQUIT');
-    setTimeout(() => this.#signal('SIGKILL'), SPIN_MS).unref();
+    this.#child.signal('SIGQUIT');
+    setTimeout(() => this.#child.signal('SIGKILL'), SPIN_MS).unref();
   }
 
   /** Ends the process between two steps. It writes its persister's bytes first. */
   kill(): Promise<void> {
-    this.#child.stdin.end('kill\n');
+    this.#child.stdin?.end('kill\n');
     return this.#ended;
   }
 
   /** Ends the process at once, without its file. */
   discard(): Promise<void> {
-    this.#signal('SIGKILL');
+    this.#child.signal('SIGKILL');
     return this.#ended;
-  }
-
-  #signal(signal: NodeJS.Signals): void {
-    const { pid } = this.#child;
-    try {
-      if (pid !== undefined && this.#end === null) process.kill(-pid, signal);
-    } catch {
-      // No process of the group is left.
-    }
   }
 
   #read(): void {

@@ -9,7 +9,7 @@
 import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { deriveSeed } from '../../base/random.js';
-import type { Watchdog } from '../../cluster/external/process-nodes/watchdog.js';
+import type { Watchdog } from '../../base/system/watchdog.js';
 import type { Program } from '../program/program.js';
 import type { HostOptions, MachineLoad, NodeHost } from '../scenes/node-host.js';
 import { CHECK_MS, SteppedProcess, type StepResult } from './stepped-process.js';

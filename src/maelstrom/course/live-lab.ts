@@ -6,7 +6,7 @@
 import { mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { Watchdog } from '../../cluster/external/process-nodes/watchdog.js';
+import { Watchdog } from '../../base/system/watchdog.js';
 import type { Program } from '../program/program.js';
 import { buildLab } from './build-lab.js';
 import { type Lab, partsOf } from './lab.js';

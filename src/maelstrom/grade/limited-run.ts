@@ -4,15 +4,13 @@
  * @module
  */
 
-import { spawn } from 'node:child_process';
-import { randomUUID } from 'node:crypto';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { Watchdog } from '../../cluster/external/process-nodes/watchdog.js';
+import { Child } from '../../base/system/child.js';
+import { canListProcesses } from '../../base/system/process-table.js';
+import type { Watchdog } from '../../base/system/watchdog.js';
 import { withoutSecrets } from '../nodes/program-process.js';
-import { killMarked, MARK } from './marked-processes.js';
-import { processesOf } from './memory-use.js';
 
 export interface RunLimits {
   /** Memory limit of all processes that the command starts. */
@@ -48,27 +46,24 @@ const LAST_OUTPUT_MS = 10_000;
 const WARNING_MS = 30_000;
 const MAX_OUTPUT_BYTES = 64 * 1024 * 1024;
 
+/** Returns a warning that names the limits which this system cannot enforce, or null. */
+export const unenforcedText = (): string | null =>
+  canListProcesses()
+    ? null
+    : 'this system has neither /proc nor ps: --memory is not enforced, and a daemon that a program starts is not ended';
+
 export async function limitedRun(
   [file = '', ...args]: readonly string[],
   cwd: string,
   { memoryMib, timeMs, watchdog, signal, isWarned = false, dialogue }: RunOptions,
 ): Promise<Ended> {
   if (signal.aborted) return { output: '', errors: '', limit: { kind: 'interrupted' }, exitCode: null };
-  const mark = randomUUID();
   const scratch = mkdtempSync(join(tmpdir(), 'raftkv-grade-'));
   const inherited = dialogue === undefined ? process.env : withoutSecrets(process.env);
-  const child = spawn(file, args, {
-    cwd,
-    detached: true,
-    env: { ...inherited, [MARK]: mark, TMPDIR: scratch },
-  });
-  const { pid } = child;
-  if (pid !== undefined) watchdog.add(-pid);
+  const env = { ...inherited, TMPDIR: scratch };
+  const child = new Child(file, args, { cwd, env, watchdog, followsDaemons: true });
   let limit: Limit | null = null;
-  const kill = (): void => {
-    void killMarked(mark);
-    child.kill('SIGKILL');
-  };
+  const kill = (): void => child.signal('SIGKILL');
   const stop = (why: Limit): void => {
     limit ??= why;
     kill();
@@ -80,44 +75,28 @@ export async function limitedRun(
   };
   child.stdout.setEncoding('utf8').on('data', keep('output'));
   child.stderr.setEncoding('utf8').on('data', keep('errors'));
-  child.stdin.on('error', () => {});
-  if (dialogue === undefined) child.stdin.end();
-  else child.stdin.write(`${dialogue.line}\n`);
+  if (dialogue === undefined) child.stdin?.end();
+  else child.stdin?.write(`${dialogue.line}\n`);
   const interrupt = (): void => stop({ kind: 'interrupted' });
   signal.addEventListener('abort', interrupt, { once: true });
   let timer = setTimeout(() => {
     if (!isWarned) return stop({ kind: 'time' });
     limit ??= { kind: 'time' };
-    child.kill('SIGINT');
+    child.signalFirst('SIGINT');
     timer = setTimeout(kill, WARNING_MS);
   }, timeMs);
   const watch = setInterval(() => {
-    // The judge process has the mark too.
-    const used = processesOf(pid ?? -1, mark, WATCH_MS).filter(
-      one => one.pid !== pid || dialogue !== undefined,
-    );
-    const usedMib = used.reduce((sum, one) => sum + one.memoryMib, 0);
+    // Without a dialogue, the first process is the judge.
+    const used = child.processes(WATCH_MS).filter(({ pid }) => pid !== child.pid || dialogue !== undefined);
+    const usedMib = used.reduce((sum, one) => sum + one.residentBytes, 0) / 2 ** 20;
     if (usedMib > memoryMib) stop({ kind: 'memory', usedMib });
   }, WATCH_MS);
-  let lastOutput: NodeJS.Timeout | undefined;
-  const exitCode = await new Promise<number | null>(resolve => {
-    child.once('error', () => resolve(null));
-    // All output has been read.
-    child.once('close', resolve);
-    // A daemon may keep the pipes open.
-    child.once('exit', code => {
-      clearTimeout(timer);
-      void killMarked(mark);
-      lastOutput = setTimeout(() => resolve(code), LAST_OUTPUT_MS);
-    });
-  });
-  clearTimeout(lastOutput);
+  await child.exited;
   clearTimeout(timer);
   clearInterval(watch);
+  const { code: exitCode } = await child.finished(LAST_OUTPUT_MS);
   signal.removeEventListener('abort', interrupt);
-  if (pid !== undefined) watchdog.remove(-pid);
-  for (const stream of [child.stdin, child.stdout, child.stderr]) stream.destroy();
-  await killMarked(mark);
+  for (const stream of [child.stdin, child.stdout, child.stderr]) stream?.destroy();
   rmSync(scratch, { recursive: true, force: true });
   return { ...texts, limit, exitCode };
 }

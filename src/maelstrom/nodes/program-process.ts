@@ -4,7 +4,8 @@
  * @module
  */
 
-import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process';
+import { Child, type ChildExit, childExitText } from '../../base/system/child.js';
+import type { Watchdog } from '../../base/system/watchdog.js';
 import type { NodeExit } from '../../cluster/supervisor/node-worker.js';
 import type { SupervisedProcess } from '../../cluster/supervisor/supervisor.js';
 import { OwnNodeError, TIMED_OUT } from '../own-node-error.js';
@@ -21,8 +22,7 @@ interface ProgramProcessOptions {
   readonly program: Program;
   /** Working directory. */
   readonly directory: string;
-  /** The id is negative, which stands for the process group, as in kill(2). */
-  readonly onStarted: (group: number) => void;
+  readonly watchdog: Watchdog;
   /** Called for each line on standard output. */
   readonly onOutput: (line: string) => void;
   /** Called for each line on standard error. */
@@ -30,7 +30,7 @@ interface ProgramProcessOptions {
   readonly onTooLong: (bytes: number, limit: number) => void;
   /** Called when the program prints more lines than are read, so that it has to wait. */
   readonly onFlood: (linesPerSecond: number) => void;
-  readonly onExit: (group: number) => void;
+  readonly onExit?: () => void;
   /** Sends `init` to the program. Resolves when the program is ready. @throws OwnNodeError */
   readonly greet: (process: ProgramProcess) => Promise<void>;
 }
@@ -53,7 +53,7 @@ export class ProgramProcess implements SupervisedProcess {
   readonly ready: Promise<void>;
   readonly ended: Promise<NodeExit>;
   readonly #options: ProgramProcessOptions;
-  readonly #child: ChildProcessWithoutNullStreams;
+  readonly #child: Child;
   readonly #lastLines: string[] = [];
   readonly #panic = new GoPanic();
   #endReason: 'stopped' | 'killed' | null = null;
@@ -65,16 +65,8 @@ export class ProgramProcess implements SupervisedProcess {
 
   constructor(options: ProgramProcessOptions) {
     this.#options = options;
-    const { program, directory } = options;
-    // The program gets its own process group, so that processes that it starts end with it.
-    this.#child = spawn(program.file, program.args, {
-      cwd: directory,
-      env: withoutSecrets(process.env),
-      detached: true,
-    });
-    if (this.#child.pid !== undefined) options.onStarted(-this.#child.pid);
-    // A program that has ended no longer reads its messages.
-    this.#child.stdin.on('error', () => {});
+    const { program, directory: cwd, watchdog } = options;
+    this.#child = new Child(program.file, program.args, { cwd, env: withoutSecrets(process.env), watchdog });
     this.#readOutput();
     this.ended = this.#watch();
     this.ready = this.#greet();
@@ -85,7 +77,7 @@ export class ProgramProcess implements SupervisedProcess {
   /** Writes bytes that end with a newline. @returns false if the node already has too much unread data */
   write(line: Uint8Array): boolean {
     const { stdin } = this.#child;
-    if (!stdin.writable || stdin.writableLength > MAX_UNREAD_BYTES) return false;
+    if (!stdin?.writable || stdin.writableLength > MAX_UNREAD_BYTES) return false;
     if (!this.#isHoldingBack) {
       // All messages of one turn are sent in one write.
       this.#isHoldingBack = true;
@@ -106,33 +98,23 @@ export class ProgramProcess implements SupervisedProcess {
 
   async kill(): Promise<NodeExit> {
     this.#endReason ??= 'killed';
-    this.#signal('SIGKILL');
+    this.#child.signal('SIGKILL');
     return this.ended;
   }
 
   /** Same as `kill`, because the protocol has no message for a clean end. */
   async stop(): Promise<NodeExit> {
     this.#endReason ??= 'stopped';
-    this.#signal('SIGKILL');
+    this.#child.signal('SIGKILL');
     return this.ended;
   }
 
   async pause(): Promise<void> {
-    this.#signal('SIGSTOP');
+    this.#child.signal('SIGSTOP');
   }
 
   resume(): void {
-    this.#signal('SIGCONT');
-  }
-
-  #signal(signal: NodeJS.Signals): void {
-    const { pid } = this.#child;
-    if (pid === undefined) return;
-    try {
-      process.kill(-pid, signal);
-    } catch {
-      // No process of the group is left.
-    }
+    this.#child.signal('SIGCONT');
   }
 
   #readOutput(): void {
@@ -167,27 +149,15 @@ export class ProgramProcess implements SupervisedProcess {
       .on('end', () => log.end());
   }
 
-  #watch(): Promise<NodeExit> {
-    return new Promise(resolve => {
-      const end = (exitCode: number | null, signal: string | null, error: Error | null): void => {
-        if (this.#hasEnded) return;
-        this.#hasEnded = true;
-        resolve(this.#describe(exitCode ?? -1, signal, error));
-        this.#options.onExit(-(this.#child.pid ?? 0));
-      };
-      this.#child.once('error', error => end(null, null, error));
-      this.#child.once('exit', (exitCode, signal) => {
-        this.#signal('SIGKILL');
-        const timer = setTimeout(() => end(exitCode, signal, null), LAST_WORDS_MS);
-        this.#child.once('close', () => {
-          clearTimeout(timer);
-          end(exitCode, signal, null);
-        });
-      });
-    });
+  async #watch(): Promise<NodeExit> {
+    const exit = this.#describe(await this.#child.finished(LAST_WORDS_MS));
+    this.#hasEnded = true;
+    this.#options.onExit?.();
+    return exit;
   }
 
-  #describe(exitCode: number, signal: string | null, error: Error | null): NodeExit {
+  #describe(exit: ChildExit): NodeExit {
+    const exitCode = exit.code ?? -1;
     if (this.#endReason !== null) {
       return { reason: this.#endReason, exitCode, error: null, errorCode: null };
     }
@@ -200,7 +170,6 @@ export class ProgramProcess implements SupervisedProcess {
         errorCode: isSlow ? TIMED_OUT : this.#failure.code,
       };
     }
-    const how = signal === null ? `exit code ${exitCode}` : signal;
     const words = this.#lastWords();
     const { file, isForShell } = this.#options.program;
     // The message comes from a shell that tried to run a program in another language.
@@ -208,9 +177,9 @@ export class ProgramProcess implements SupervisedProcess {
       ? `; a shell ran it, because its first line names no interpreter, such as #!/usr/bin/env ${runnerOf(file)}`
       : '';
     const text =
-      error?.message ??
+      exit.error?.message ??
       this.#panic.text(this.#options.program) ??
-      `it ended by itself (${how})${words === '' ? '' : `: ${words}`}${reason}${this.#leftBehindText()}`;
+      `it ended by itself (${childExitText(exit)})${words === '' ? '' : `: ${words}`}${reason}${this.#leftBehindText()}`;
     return {
       reason: 'crashed',
       exitCode,
@@ -242,7 +211,7 @@ export class ProgramProcess implements SupervisedProcess {
       await Promise.race([this.#options.greet(this), failed]);
     } catch (error) {
       if (error instanceof OwnNodeError && !this.#hasEnded) this.#failure = error;
-      this.#signal('SIGKILL');
+      this.#child.signal('SIGKILL');
       throw error;
     }
   }

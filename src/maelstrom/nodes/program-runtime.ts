@@ -178,7 +178,7 @@ export class ProgramRuntime extends ProcessCluster<ProgramProcess> {
     return new ProgramProcess({
       program,
       directory,
-      onStarted: group => this.watchdog.add(group),
+      watchdog: this.watchdog,
       onOutput: line => {
         own.protocolErrors.lines++;
         const message = this.network.send(node, line);
@@ -194,10 +194,7 @@ export class ProgramRuntime extends ProcessCluster<ProgramProcess> {
         own.protocolErrors.mistake(`expected a line of at most ${limit} bytes, found one of ${bytes}`),
       onFlood: limit =>
         own.protocolErrors.mistake(`prints more than ${limit} lines a second, so it is slowed down`, 'flood'),
-      onExit: group => {
-        this.watchdog.remove(group);
-        this.network.detach(node);
-      },
+      onExit: () => this.network.detach(node),
       greet: process =>
         introduceNode(this.network, node, process, own.protocolErrors, this.#spec.startTimeoutMs),
     });

@@ -7,7 +7,7 @@ import { mkdirSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { Watchdog } from '../../cluster/external/process-nodes/watchdog.js';
+import { Watchdog } from '../../base/system/watchdog.js';
 import { BusyMeter } from '../challenge/busy-meter.js';
 import { ProgramProcess } from '../nodes/program-process.js';
 import type { Program } from '../program/program.js';
@@ -67,8 +67,7 @@ class ProcessHost implements NodeHost {
     const started = new ProgramProcess({
       program,
       directory,
-      onStarted: group => this.#watchdog.add(group),
-      onExit: group => this.#watchdog.remove(group),
+      watchdog: this.#watchdog,
       onOutput: line => listener.onOutput(node, line),
       onLog: line => listener.onLog(node, line),
       onTooLong: () => undefined,

@@ -69,6 +69,6 @@ export async function packProgram({ base, files }: ProgramFiles, archive: string
  */
 async function tar(archive: string, folder: string): Promise<void> {
   const names = readdirSync(folder).map(name => `./${name}`);
-  const { exitCode, stderr } = await runProgram('tar', ['-czf', archive, '-C', folder, ...names], '');
+  const { code: exitCode, stderr } = await runProgram('tar', ['-czf', archive, '-C', folder, ...names], '');
   if (exitCode !== 0) throw new DeployError('local', `tar failed: ${stderr.trim()}`);
 }

@@ -55,7 +55,7 @@ export class RemoteHost {
     // The shell reads the whole script before `main` runs, and `main` has an empty standard input. No command can
     // therefore consume a part of the script as its input.
     const input = `${assignments.join('')}${script}\nmain </dev/null\n`;
-    const { exitCode, stdout, stderr } = await runProgram('ssh', this.#arguments('sh'), input);
+    const { code: exitCode, stdout, stderr } = await runProgram('ssh', this.#arguments('sh'), input);
     const answers = parseAnswers(stdout);
     const [error] = answers.get('error') ?? [];
     if (error !== undefined) throw new DeployError('refused', error);
@@ -74,7 +74,11 @@ export class RemoteHost {
   async copy(paths: readonly string[], folder: string): Promise<void> {
     for (const path of paths) {
       const command = `cat > ${folder}/${basename(path)}`;
-      const { exitCode, stderr } = await runProgram('ssh', this.#arguments(command), createReadStream(path));
+      const { code: exitCode, stderr } = await runProgram(
+        'ssh',
+        this.#arguments(command),
+        createReadStream(path),
+      );
       if (exitCode === SSH_FAILED) throw new DeployError('unreachable', this.#advice(stderr));
       if (exitCode !== 0) throw new DeployError('refused', `it takes no copy: ${lastLine(stderr)}`);
     }

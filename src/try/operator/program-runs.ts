@@ -6,8 +6,8 @@
  */
 
 import { constants } from 'node:os';
+import { ownersOf } from '../../base/system/tcp-sockets.js';
 import { type ProgramEnd, type ProgramOptions, runProgram } from '../program.js';
-import { ownersOf } from './owner-process.js';
 import { runWithServer } from './serve.js';
 
 /** Exit status of a killed process, and of the shells and package managers that pass it on. */

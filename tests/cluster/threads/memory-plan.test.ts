@@ -4,8 +4,8 @@ import { mkdirSync, mkdtempSync, rmSync, truncateSync, writeFileSync } from 'nod
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { suite } from 'uvu';
+import { allowedMemory } from '../../../src/base/system/allowed-memory.js';
 import { storedBytes } from '../../../src/cluster/data/stored-size.js';
-import { allowedMemory } from '../../../src/cluster/threads/allowed-memory.js';
 import { demandRoom, planMemory } from '../../../src/cluster/threads/memory-plan.js';
 
 const MIB = 2 ** 20;

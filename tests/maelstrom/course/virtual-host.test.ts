@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { Watchdog } from '../../../src/cluster/external/process-nodes/watchdog.js';
+import { Watchdog } from '../../../src/base/system/watchdog.js';
 import { openObserved } from '../../../src/maelstrom/course-hosts/observed-host.js';
 import { VirtualHost } from '../../../src/maelstrom/course-hosts/virtual-host.js';
 import type { Program } from '../../../src/maelstrom/program/program.js';

@@ -4,10 +4,10 @@
  * @module
  */
 
-import { execFile } from 'node:child_process';
 import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { runToEnd } from '../../../base/system/run-to-end.js';
 import { EtcdEngine } from '../../../store/engine/etcd/etcd-engine.js';
 import { ETCD_DEFAULTS } from '../../../store/engine/etcd/options.js';
 import { makeDirectory, OWNER_ENTERS } from '../../../store/storage/disk/make-directory.js';
@@ -134,13 +134,10 @@ export class EtcdRuntime extends ProcessCluster<MemberProcess> {
       isKept: this.#setup.isKept,
       args: memberArguments(plan, this.#setup.plans, this.#spec.config, this.#setup.isSynced),
       environment: etcdEnvironment(this.network.proxyOf(node)),
-      onStarted: pid => {
-        this.watchdog.add(pid);
-        this.network.attach(node);
-      },
+      watchdog: this.watchdog,
+      onStarted: () => this.network.attach(node),
       onOutput: line => this.board.event(node, { code: 'node-output', message: line }),
-      onExit: pid => {
-        this.watchdog.remove(pid);
+      onExit: () => {
         this.network.detach(node);
         this.board.restarted(node);
       },
@@ -218,14 +215,12 @@ const LIMIT_MS = 10_000;
  *
  * Returns the version of etcd, for example `3.4.23`. @throws EtcdClusterError `no-etcd`
  */
-function etcdVersion(): Promise<string> {
-  return new Promise((resolve, reject) => {
-    execFile('etcd', ['--version'], { timeout: LIMIT_MS, env: etcdEnvironment() }, (error, stdout) => {
-      const version = /etcd Version: (\S+)/.exec(stdout)?.[1];
-      if (error === null && version !== undefined) resolve(version);
-      else reject(new EtcdClusterError('no-etcd', missing(error)));
-    });
-  });
+async function etcdVersion(): Promise<string> {
+  const options = { signal: AbortSignal.timeout(LIMIT_MS), env: etcdEnvironment() };
+  const { code, error, stdout } = await runToEnd('etcd', ['--version'], options);
+  const version = /etcd Version: (\S+)/.exec(stdout)?.[1];
+  if (code !== 0 || version === undefined) throw new EtcdClusterError('no-etcd', missing(error));
+  return version;
 }
 
 /** Returns whether this version supports `--unsafe-no-fsync`. */

@@ -6,9 +6,11 @@
  *
  * @module
  */
+
 import { createServer, type Server } from 'node:net';
 import { join } from 'node:path';
 import type { ClusterConfig } from '../../../base/config/cluster-config.js';
+import { hasLoopbackRange } from '../../../base/system/this-process.js';
 import { EtcdClusterError } from './etcd-cluster-error.js';
 
 export interface MemberPlan {
@@ -58,11 +60,11 @@ export async function planMembers(
 }
 
 /**
- * Returns the loopback address of a member. On Linux, all addresses of 127.0.0.0/8 are loopback. With an address of its own, a member finds
- * its ports free when it is restarted, even if other programs have opened connections meanwhile.
+ * Returns the loopback address of a member. With an address of its own, a member finds its
+ * ports free when it is restarted, even if other programs have opened connections meanwhile.
  */
 function hostOf(block: number, node: number): string {
-  if (process.platform !== 'linux') return LOCALHOST;
+  if (!hasLoopbackRange()) return LOCALHOST;
   return `127.${64 + (block >> 13)}.${(block >> 5) & 0xff}.${((block & 0x1f) << 3) + node + 1}`;
 }
 

@@ -3,8 +3,10 @@
  *
  * @module
  */
-import { type ChildProcess, spawn } from 'node:child_process';
+
 import { connect } from 'node:net';
+import { Child, type ChildExit, childExitText } from '../../../base/system/child.js';
+import type { Watchdog } from '../../../base/system/watchdog.js';
 import type { NodeExit } from '../../supervisor/node-worker.js';
 import type { SupervisedProcess } from '../../supervisor/supervisor.js';
 import { EtcdClusterError } from './etcd-cluster-error.js';
@@ -16,10 +18,11 @@ export interface MemberProcessOptions {
   readonly isKept: boolean;
   readonly args: readonly string[];
   readonly environment: NodeJS.ProcessEnv;
-  readonly onStarted: (pid: number) => void;
+  readonly watchdog: Watchdog;
+  readonly onStarted: () => void;
   /** Called for each line that the process prints. */
   readonly onOutput: (line: string) => void;
-  readonly onExit: (pid: number, exit: NodeExit) => void;
+  readonly onExit: () => void;
 }
 
 const POLL_MS = 20;
@@ -33,7 +36,7 @@ export class MemberProcess implements SupervisedProcess {
   readonly ready: Promise<void>;
   readonly ended: Promise<NodeExit>;
   readonly #options: MemberProcessOptions;
-  readonly #child: ChildProcess;
+  readonly #child: Child;
   #endReason: 'stopped' | 'killed' | null = null;
   #hasEnded = false;
   #isPaused = false;
@@ -41,11 +44,10 @@ export class MemberProcess implements SupervisedProcess {
 
   constructor(options: MemberProcessOptions) {
     this.#options = options;
-    this.#child = spawn('etcd', options.args, {
-      env: options.environment,
-      stdio: ['ignore', 'ignore', 'pipe'],
-    });
-    if (this.#child.pid !== undefined) options.onStarted(this.#child.pid);
+    const { args, environment, watchdog } = options;
+    this.#child = new Child('etcd', args, { env: environment, watchdog, hasInput: false });
+    this.#child.stdout.resume();
+    if (this.#child.pid !== undefined) options.onStarted();
     this.#readLines();
     this.ended = this.#watch();
     this.ready = this.#untilOpen();
@@ -55,55 +57,50 @@ export class MemberProcess implements SupervisedProcess {
 
   async kill(): Promise<NodeExit> {
     this.#endReason ??= 'killed';
-    this.#child.kill('SIGKILL');
+    this.#child.signal('SIGKILL');
     return this.ended;
   }
 
   async stop(): Promise<NodeExit> {
     this.#endReason ??= 'stopped';
-    this.#child.kill(this.#isPaused || !this.#options.isKept ? 'SIGKILL' : 'SIGTERM');
-    const timer = setTimeout(() => this.#child.kill('SIGKILL'), STOP_LIMIT_MS);
+    this.#child.signal(this.#isPaused || !this.#options.isKept ? 'SIGKILL' : 'SIGTERM');
+    const timer = setTimeout(() => this.#child.signal('SIGKILL'), STOP_LIMIT_MS);
     const exit = await this.ended;
     clearTimeout(timer);
     return exit;
   }
 
   async pause(): Promise<void> {
-    this.#isPaused = this.#child.kill('SIGSTOP');
+    this.#child.signal('SIGSTOP');
+    this.#isPaused = true;
   }
 
   resume(): void {
-    this.#child.kill('SIGCONT');
+    this.#child.signal('SIGCONT');
     this.#isPaused = false;
   }
 
-  #watch(): Promise<NodeExit> {
-    return new Promise(resolve => {
-      const end = (exitCode: number | null, signal: string | null, error: Error | null): void => {
-        if (this.#hasEnded) return;
-        this.#hasEnded = true;
-        const exit = this.#describe(exitCode ?? -1, signal, error);
-        resolve(exit);
-        this.#options.onExit(this.#child.pid ?? 0, exit);
-      };
-      this.#child.once('error', error => end(null, null, error));
-      this.#child.once('exit', (exitCode, signal) => end(exitCode, signal, null));
-    });
+  async #watch(): Promise<NodeExit> {
+    const exit = this.#describe(await this.#child.finished(STOP_LIMIT_MS));
+    this.#hasEnded = true;
+    this.#options.onExit();
+    return exit;
   }
 
-  #describe(exitCode: number, signal: string | null, error: Error | null): NodeExit {
+  #describe(exit: ChildExit): NodeExit {
+    const exitCode = exit.code ?? -1;
     if (this.#endReason !== null) {
       return { reason: this.#endReason, exitCode, error: null, errorCode: null };
     }
-    const how = signal === null ? `exit code ${exitCode}` : signal;
     const said = this.#lastLine === '' ? '' : `: ${this.#lastLine}`;
-    const cause = error ?? new EtcdClusterError('member-ended', `etcd ended (${how})${said}`);
+    const cause =
+      exit.error ?? new EtcdClusterError('member-ended', `etcd ended (${childExitText(exit)})${said}`);
     return { reason: 'crashed', exitCode, error: cause, errorCode: 'member-ended' };
   }
 
   #readLines(): void {
     let rest = '';
-    this.#child.stderr?.setEncoding('utf8').on('data', (text: string) => {
+    this.#child.stderr.setEncoding('utf8').on('data', (text: string) => {
       const lines = (rest + text).split('\n');
       rest = (lines.pop() ?? '').slice(0, MAX_LINE);
       for (const line of lines) {

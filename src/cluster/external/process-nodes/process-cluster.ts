@@ -7,6 +7,7 @@
  */
 
 import { controlEndpointsOf, endpointsOf } from '../../../base/config/cluster-config.js';
+import { Watchdog } from '../../../base/system/watchdog.js';
 import type { KvResult } from '../../actions/action.js';
 import { ClientBoard } from '../../clients/client-board.js';
 import type { CommandResult } from '../../handle.js';
@@ -22,7 +23,6 @@ import { lifecycleDetail } from '../../supervisor/lifecycle-detail.js';
 import { type LifecycleEvent, type SupervisedProcess, Supervisor } from '../../supervisor/supervisor.js';
 import { MACHINE_TIME } from '../../time/cluster-time.js';
 import { GatewayHub, type ProcessEngine, ProcessGateway } from './process-gateway.js';
-import { Watchdog } from './watchdog.js';
 
 export interface ProcessClusterOptions {
   readonly spec: RuntimeSpec;

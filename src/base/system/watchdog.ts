@@ -1,8 +1,8 @@
 /**
- * Ends the processes of all nodes when this process ends, for whatever reason.
+ * Ends child processes when this process ends, for whatever reason.
  *
- * A shell reads the process ids from a pipe. A negative id stands for a whole process group, as in kill(2). When the pipe closes, because
- * `end` was called or this process has ended, the shell kills the remaining processes and removes the given directory.
+ * A shell reads the ids of process groups from a pipe. When the pipe closes, because `end` was called or this process has ended, the shell
+ * kills the remaining groups and removes the given directory.
  *
  * @module
  */
@@ -16,10 +16,12 @@ while read -r word pid; do
     remove) pids="\${pids%% $pid *} \${pids#* $pid }" ;;
   esac
 done
-for pid in $pids; do kill -9 -- "$pid" 2>/dev/null; done
+for pid in $pids; do kill -s KILL -- "-$pid" 2>/dev/null; done
 if [ -n "$1" ]; then
   for pid in $pids; do
-    while kill -0 -- "$pid" 2>/dev/null && [ "$(cut -d ' ' -f 3 "/proc/\${pid#-}/stat" 2>/dev/null)" != Z ]; do sleep 0.05 || exit; done
+    # A zombie process answers signals until its parent reaps it, so the wait has a limit.
+    looks=0
+    while [ $((looks += 1)) -le 40 ] && kill -s 0 -- "-$pid" 2>/dev/null; do sleep 0.05 || exit; done
   done
   rm -rf "$1"
 fi
@@ -43,12 +45,12 @@ export class Watchdog {
     });
   }
 
-  add(pid: number): void {
+  addGroup(pid: number): void {
     this.#child.stdin?.write(`add ${pid}\n`);
   }
 
-  /** Removes a process that has ended, because its id may be given to another process. */
-  remove(pid: number): void {
+  /** Removes a group that has ended, because its id may be given to another group. */
+  removeGroup(pid: number): void {
     this.#child.stdin?.write(`remove ${pid}\n`);
   }
 

@@ -1,0 +1,31 @@
+/**
+ * What the operating system says about this process and its machine.
+ *
+ * @module
+ */
+import { hasProc, readProc, readProcLink } from './proc-files.js';
+
+/** Changes with every reboot. Empty if unknown. */
+export const bootId = (): string => readProc('sys/kernel/random/boot_id').trim();
+
+/** Empty if unknown. */
+export const pidNamespace = (): string => /\d+/.exec(readProcLink('self/ns/pid'))?.[0] ?? '';
+
+/** Returns a short path to an open directory, or null if the system has no such paths. */
+export const descriptorPath = (descriptor: number): string | null =>
+  hasProc() ? `/proc/self/fd/${descriptor}` : null;
+
+/** Whether all addresses of 127.0.0.0/8 are loopback addresses. macOS has only 127.0.0.1 by default. */
+export const hasLoopbackRange = (): boolean => process.platform === 'linux';
+
+/** Memory of the process without pages that can be read again from files. Other systems than Linux include those pages. */
+export function anonymousBytes(): number {
+  const [, kib] = /^RssAnon:\s+(\d+) kB/m.exec(readProc('self/status')) ?? [];
+  return kib === undefined ? process.memoryUsage.rss() : Number(kib) * 1024;
+}
+
+/** Returns the limit of `ulimit -v` in bytes, or null if there is none. macOS does not enforce this limit. */
+export function addressSpaceLimit(): number | null {
+  const [, bytes] = /^Max address space\s+(\d+)/m.exec(readProc('self/limits')) ?? [];
+  return bytes === undefined ? null : Number(bytes);
+}
