@@ -1,4 +1,4 @@
-/** Tests that the core reproduces the recorded traces, and that the runner reports every difference. */
+/** Tests that the conformance run reads clones as they are, and reports every difference. */
 import { spawnSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -6,26 +6,8 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { findCorpora, subfoldersOf } from './corpora.js';
-import { etcdRaft } from './etcd-raft.js';
-import { Report } from './report.js';
 
 const runner = suite('conformance runner');
-
-const corpora = findCorpora().filter(folder => subfoldersOf(folder).includes('interaction'));
-if (corpora.length === 0) {
-  process.stdout.write('skipped: traces of etcd-raft (not beside the repository)\n');
-  runner.skip('replays every recorded trace');
-} else {
-  runner('replays every recorded trace', () => {
-    const lines: string[] = [];
-    const report = new Report(line => lines.push(line));
-    for (const folder of corpora) etcdRaft.run(folder, report);
-    assert.equal(lines, []);
-    assert.is(report.failed, 0);
-    assert.ok(report.passed > 0);
-  });
-}
 
 const GOOD_TRACE = `add-nodes 1 voters=(1) index=3
 ----
@@ -78,6 +60,29 @@ runner('a folder that is right passes, case by case', () => {
     assert.is(stdout.trimEnd().split('\n').at(-1), '6 passed, 0 failed, 0 skipped');
     assert.is(status, 0);
   });
+});
+
+runner('clones of etcd-io/raft and porcupine are read as they are', () => {
+  const write = ':invoke :write 1\nINFO jepsen.util - 0 :ok :write 1';
+  const files = {
+    'raft/testdata/a.txt': GOOD_TRACE,
+    'raft/quorum/testdata/b.txt': QUORUM,
+    'raft/confchange/testdata/c.txt': CONF_CHANGE,
+    'porcupine/porcupine_test.go': '\tcheckJepsen(t, 0, true)\n\tcheckJepsen(t, 1, false)\n',
+    'porcupine/test_data/jepsen/etcd_000.log': `INFO jepsen.util - 0 ${write}\n`,
+    'porcupine/test_data/jepsen/etcd_001.log': `INFO jepsen.util - 0 ${write}\n`,
+    'porcupine/test_data/jepsen/etcd_002.log': '',
+  };
+  withCorpus(files, folder => {
+    const { status, stdout } = run(folder);
+    assert.match(stdout, /FAIL \S+etcd_001\.log/);
+    assert.equal([status, stdout.trimEnd().split('\n').at(-1)], [1, '7 passed, 1 failed, 1 skipped']);
+  });
+});
+
+runner('a run without cases fails', () => {
+  withCorpus({ 'testdata/README.md': '' }, folder => assert.is(run(folder).status, 1));
+  assert.is(run().status, 2);
 });
 
 const planted: readonly [kind: string, text: string, right: string, wrong: string, line: number][] = [

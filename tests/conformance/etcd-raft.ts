@@ -14,23 +14,24 @@ import type { Report } from './report.js';
 
 /** A kind of trace file. Every file starts with a new environment. */
 interface Kind {
-  readonly folder: string;
+  /** The folder in a clone, and in a plain collection of the traces. */
+  readonly folders: readonly string[];
   start(): (test: Case) => string;
   difference(expected: string, actual: string): readonly string[];
 }
 
 const KINDS: readonly Kind[] = [
   {
-    folder: 'interaction',
+    folders: ['testdata', 'interaction'],
     start: () => {
       const file = new InteractionFile();
       return test => file.run(test);
     },
     difference: differenceBesidesLogger,
   },
-  { folder: 'quorum', start: () => runQuorumCase, difference: differenceExact },
+  { folders: ['quorum/testdata', 'quorum'], start: () => runQuorumCase, difference: differenceExact },
   {
-    folder: 'confchange',
+    folders: ['confchange/testdata', 'confchange'],
     start: () => {
       const file = new ConfChangeFile();
       return test => file.run(test);
@@ -65,11 +66,11 @@ function runFile(kind: Kind, path: string, report: Report): void {
 
 export const etcdRaft = {
   name: 'etcd-raft',
-  subfolders: KINDS.map(kind => kind.folder),
+  subfolders: KINDS.flatMap(kind => kind.folders),
   run(folder: string, report: Report): void {
     for (const kind of KINDS) {
-      const path = join(folder, kind.folder);
-      if (!existsSync(path)) continue;
+      const path = kind.folders.map(name => join(folder, name)).find(existsSync);
+      if (path === undefined) continue;
       const files = readdirSync(path).filter(name => name.endsWith('.txt'));
       for (const file of files.sort()) runFile(kind, join(path, file), report);
     }

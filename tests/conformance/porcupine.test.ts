@@ -1,24 +1,10 @@
-/** Tests that the checker agrees with every recorded history whose verdict is known. */
-import { existsSync } from 'node:fs';
-import { fileURLToPath } from 'node:url';
+/** Tests how the recorded histories of porcupine are read. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { checkLinearizable, type Operation } from '../../src/check/check.js';
-import { parseJepsenLog, parseKvLog, runHistories } from './porcupine.js';
+import { parseJepsenLog, parseKvLog } from './porcupine.js';
 
 const histories = suite('recorded histories');
-const corpus = fileURLToPath(new URL('../../../../shared/conformance/porcupine', import.meta.url));
-
-if (existsSync(corpus)) {
-  histories('every verdict agrees', () => {
-    const run = runHistories(corpus);
-    assert.equal(run.failures, []);
-    assert.ok(run.passed > 0);
-  });
-} else {
-  process.stdout.write('skipped: recorded histories (corpus not found beside the repository)\n');
-  histories.skip('every verdict agrees');
-}
 
 histories('a swap that failed is an observation, a read that failed says nothing', () => {
   const rows = [

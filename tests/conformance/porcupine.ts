@@ -3,30 +3,18 @@
  *
  * @module
  */
+import { type Report } from './report.js';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { checkLinearizable } from '../../src/check/check.js';
 import { readForeignHistory } from '../../src/check/history/foreign/foreign-history.js';
 import type { Operation } from '../../src/check/history/history.js';
 
-export interface HistoryFailure {
-  readonly file: string;
-  readonly message: string;
-}
-
-export interface HistoryRun {
-  readonly passed: number;
-  readonly failures: readonly HistoryFailure[];
-}
-
 interface Case {
   readonly file: string;
   readonly linearizable: boolean;
   readonly read: () => { readonly text: string; readonly history: readonly Operation[] };
 }
-
-/** Subfolders that identify a folder of histories. */
-export const HISTORY_FOLDERS = ['jepsen', 'kv'] as const;
 
 export const parseJepsenLog = (text: string): readonly Operation[] => readForeignHistory(text, 'log');
 export const parseKvLog = (text: string): readonly Operation[] => readForeignHistory(text, 'edn');
@@ -36,17 +24,24 @@ function readWith(parse: (text: string) => readonly Operation[], file: string) {
   return { text, history: parse(text) };
 }
 
-function jepsenCases(folder: string): Case[] {
-  const verdictsFile = join(folder, 'verdicts.json');
-  if (!existsSync(verdictsFile)) return [];
-  const { verdicts } = JSON.parse(readFileSync(verdictsFile, 'utf8')) as {
-    verdicts: Record<string, boolean>;
-  };
-  return Object.entries(verdicts)
-    .filter(([name]) => existsSync(join(folder, name)))
-    .map(([name, linearizable]) => {
-      const file = join(folder, name);
-      return { file, linearizable, read: () => readWith(parseJepsenLog, file) };
+/** A clone has the verdicts in the calls of its Go tests. A plain collection of the histories has them in a file. */
+function jepsenVerdicts(root: string, folder: string): Readonly<Record<string, boolean>> {
+  const [tests, file] = [join(root, 'porcupine_test.go'), join(folder, 'verdicts.json')];
+  if (existsSync(file)) return JSON.parse(readFileSync(file, 'utf8')).verdicts;
+  const calls = existsSync(tests) ? readFileSync(tests, 'utf8').matchAll(/^\s*checkJepsen\(t, (\d+), (true|false)\)/gm) : [];
+  return Object.fromEntries([...calls].map(([, number = '', is]) => [`etcd_${number.padStart(3, '0')}.log`, is === 'true']));
+}
+
+function jepsenCases(root: string, folder: string, report: Report): Case[] {
+  if (!existsSync(folder)) return [];
+  const verdicts = jepsenVerdicts(root, folder);
+  return readdirSync(folder)
+    .filter(name => name.endsWith('.log'))
+    .flatMap(name => {
+      const [file, linearizable] = [join(folder, name), verdicts[name]];
+      if (linearizable !== undefined) return [{ file, linearizable, read: () => readWith(parseJepsenLog, file) }];
+      report.skip(`${file}: no known verdict`);
+      return [];
     });
 }
 
@@ -65,19 +60,27 @@ function kvCases(folder: string): Case[] {
     });
 }
 
-function judge(one: Case): HistoryFailure | null {
+/** Returns what is wrong, or null. */
+function judge(one: Case): string | null {
   const { text, history } = one.read();
   // A file without any call is also a valid history.
   if (history.length === 0 && text.includes(':invoke')) {
-    return { file: one.file, message: 'no operation could be read from it' };
+    return 'no operation could be read from it';
   }
   const { verdict } = checkLinearizable(history, { explain: false });
   const expected = one.linearizable ? 'linearizable' : 'not-linearizable';
-  return verdict === expected ? null : { file: one.file, message: `expected ${expected}, found ${verdict}` };
+  return verdict === expected ? null : `expected ${expected}, found ${verdict}`;
 }
 
-export function runHistories(directory: string): HistoryRun {
-  const cases = [...jepsenCases(join(directory, 'jepsen')), ...kvCases(join(directory, 'kv'))];
-  const failures = cases.map(judge).filter(failure => failure !== null);
-  return { passed: cases.length - failures.length, failures };
-}
+export const histories = {
+  name: 'recorded histories',
+  subfolders: ['test_data', 'jepsen', 'kv'],
+  run(root: string, report: Report): void {
+    const data = existsSync(join(root, 'test_data')) ? join(root, 'test_data') : root;
+    for (const one of [...jepsenCases(root, join(data, 'jepsen'), report), ...kvCases(join(data, 'kv'))]) {
+      const failure = judge(one);
+      if (failure === null) report.pass();
+      else report.fail(one.file, [failure]);
+    }
+  },
+};

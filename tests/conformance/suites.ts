@@ -5,8 +5,10 @@
  *
  * @module
  */
+import { existsSync, readdirSync } from 'node:fs';
+import { join } from 'node:path';
 import { etcdRaft } from './etcd-raft.js';
-import { HISTORY_FOLDERS, runHistories } from './porcupine.js';
+import { histories } from './porcupine.js';
 import type { Report } from './report.js';
 
 export interface Suite {
@@ -14,21 +16,19 @@ export interface Suite {
   /** Subfolders that identify a folder of this suite. Any one of them is sufficient. */
   readonly subfolders: readonly string[];
   /** Runs all cases below `folder`. */
-  run(folder: string, report: Report): void | Promise<void>;
+  run(folder: string, report: Report): void;
 }
-
-const histories: Suite = {
-  name: 'recorded histories',
-  subfolders: HISTORY_FOLDERS,
-  run(folder, report) {
-    const { passed, failures } = runHistories(folder);
-    for (let count = 0; count < passed; count += 1) report.pass();
-    for (const { file, message } of failures) report.fail(file, [message]);
-  },
-};
 
 export const SUITES: readonly Suite[] = [etcdRaft, histories];
 
-export function suiteFor(subfolders: readonly string[]): Suite | undefined {
-  return SUITES.find(suite => suite.subfolders.some(name => subfolders.includes(name)));
+const suiteOf = (folder: string): Suite | undefined =>
+  SUITES.find(suite => suite.subfolders.some(name => existsSync(join(folder, name))));
+
+/** Returns the suite of `folder` itself, or else the suites of its subfolders. */
+export function suitesIn(folder: string): readonly (readonly [Suite, string])[] {
+  const folders = suiteOf(folder) ? [folder] : readdirSync(folder).map(name => join(folder, name));
+  return folders.flatMap(one => {
+    const suite = suiteOf(one);
+    return suite === undefined ? [] : [[suite, one] as const];
+  });
 }
