@@ -22,6 +22,7 @@ import { bundleLab } from './bundle-lab.js';
 import { bundlePrograms } from './bundle-programs.js';
 import { bundleThreads } from './bundle-threads.js';
 import { bundleViewer } from './bundle-viewer.js';
+import { writeSbom } from './sbom.js';
 import { bundleTestEntry, transpile } from './transpile.js';
 
 const SOURCES = ['src', 'workers', 'tui', 'tests', 'bench', join('scripts', 'generate')];
@@ -88,10 +89,11 @@ async function buildChanged() {
   const modules = sources.filter(isModule);
   const shipped = path => !/^(tests|bench|scripts)/.test(path);
   const bundles = [bundleThreads, bundlePrograms, bundleViewer, bundleLab, bundleTestEntry];
-  await Promise.all([
+  const [, ...metafiles] = await Promise.all([
     transpile(modules.filter(module => isNew(module) || !existsSync(outputOf(module)))),
     ...(sources.some(path => isNew(path) && shipped(path)) ? bundles.map(bundle => bundle()) : []),
   ]);
+  if (metafiles.length > 0) writeSbom(metafiles.flatMap(ofBundle => ofBundle ?? []));
   // Links that npx created for an earlier version of this folder point to these programs.
   for (const program of ['src/cli/main.js', 'tui/main.js']) chmodSync(join(OUTPUT, program), EXECUTABLE);
   writeFileSync(STAMP, '');

@@ -157,4 +157,5 @@ export async function bundleLab() {
   }, template);
   writeWhole(OUTPUT, Buffer.from(page + licenceComment(metafiles)));
   writeWhole(join('dist', 'page', 'essay.html'), Buffer.from(TO_ESSAY));
+  return metafiles;
 }

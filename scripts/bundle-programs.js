@@ -67,8 +67,8 @@ export async function bundlePrograms() {
     outdir: PROGRAM,
     bundle: true,
     splitting: true,
+    // Names stay as they are, so that users' stack traces can be read.
     minifyWhitespace: true,
-    minifyIdentifiers: true,
     lineLimit: 120,
     format: 'esm',
     // `piscina` starts threads from its own files, and `react-devtools-core` is only for developers of ink.
@@ -84,4 +84,5 @@ export async function bundlePrograms() {
   });
   writeWhole(join(PROGRAM, LICENCES), Buffer.from(licencesOf([built.metafile])));
   removeEarlier(PROGRAM, [built, { outputFiles: [{ path: LICENCES }] }]);
+  return [built.metafile];
 }

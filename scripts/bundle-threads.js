@@ -31,7 +31,6 @@ export async function bundleThreads() {
     define: { 'import.meta.url': 'own.url' },
     // Without comments every character fits into one byte. Each thread then reads, stores and frees only a third of the text.
     minifyWhitespace: true,
-    minifyIdentifiers: true,
     lineLimit: 120,
     metafile: true,
     plugins: [ownPlaces(FOLDER)],
@@ -57,4 +56,5 @@ export async function bundleThreads() {
     ),
   );
   removeEarlier(FOLDER, [programs, ...starters]);
+  return [programs.metafile];
 }

@@ -24,12 +24,10 @@ function noticesOf(folder) {
   return [`${name} ${version} (${license})\n`, ...files.map(file => readFileSync(file, 'utf8'))].join('\n');
 }
 
-/** @param metafiles what esbuild reports about the bundles */
-export function licencesOf(metafiles) {
+/** Returns the folders of the bundled packages. @param metafiles what esbuild reports about the bundles */
+export function packageFoldersOf(metafiles) {
   const paths = metafiles.flatMap(({ inputs }) => Object.keys(inputs));
-  const folders = new Set(paths.flatMap(path => PACKAGE_FOLDER.exec(path)?.[0] ?? []));
-  return [...folders]
-    .sort()
-    .map(noticesOf)
-    .join(`\n${'-'.repeat(80)}\n`);
+  return [...new Set(paths.flatMap(path => PACKAGE_FOLDER.exec(path)?.[0] ?? []))].sort();
 }
+
+export const licencesOf = metafiles => packageFoldersOf(metafiles).map(noticesOf).join(`\n${'-'.repeat(80)}\n`);

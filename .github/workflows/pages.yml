@@ -18,12 +18,12 @@ jobs:
   build:
     runs-on: ubuntu-latest
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v6
         with:
           persist-credentials: false
-      - uses: actions/setup-node@v4
+      - uses: actions/setup-node@v6
         with:
-          node-version: 22
+          node-version: 24
           cache: npm
       - run: npm ci
       - name: Write the site
@@ -32,7 +32,7 @@ jobs:
           node scripts/raftkv.js lab --out site/lab.html
           echo '<!doctype html><html lang="en"><meta charset="utf-8"><title>Why each rule of Raft exists</title>
           <meta http-equiv="refresh" content="0; url=lab.html#essay"><a href="lab.html#essay">Why each rule of Raft exists</a>' > site/index.html
-      - uses: actions/upload-pages-artifact@v3
+      - uses: actions/upload-pages-artifact@v5
         with:
           path: site
 
@@ -47,4 +47,4 @@ jobs:
       url: ${{ steps.deployment.outputs.page_url }}
     steps:
       - id: deployment
-        uses: actions/deploy-pages@v4
+        uses: actions/deploy-pages@v5
