@@ -47,24 +47,31 @@ export async function attach(address: NodeAddress, access: ClientAccess = {}): P
 
 class AttachedCluster implements ClusterHandle {
   readonly #watch: ClusterClient;
-  readonly #control: ClusterClient;
+  readonly #newControl: () => ClusterClient;
+  /** A connection answers in order, so each running command has one of its own. */
+  readonly #controls = new Set<ClusterClient>();
+  readonly #idle: ClusterClient[] = [];
   readonly #timers = new Set<NodeJS.Timeout>();
   #isStopped = false;
 
   constructor(nodes: readonly NodeAddress[], access: ClientAccess) {
     this.#watch = new ClusterClient({ ...access, nodes, timeoutMs: STATUS_TIMEOUT_MS });
-    this.#control = new ClusterClient({
-      ...access,
-      nodes,
-      timeoutMs: COMMAND_TIMEOUT_MS,
-      deadlineMs: STATUS_TIMEOUT_MS,
-    });
+    this.#newControl = () =>
+      new ClusterClient({
+        ...access,
+        nodes,
+        timeoutMs: COMMAND_TIMEOUT_MS,
+        deadlineMs: STATUS_TIMEOUT_MS,
+      });
   }
 
   readonly execute = withRemoteRecordings(line => this.#ask(line));
 
   async #ask(line: string): Promise<CommandResult> {
-    const outcome = await executeRemotely(this.#control, line);
+    if (this.#isStopped) return { kind: 'failed', text: 'not sent', code: 'ending' };
+    const control = this.#idle.pop() ?? this.#newControl();
+    this.#controls.add(control);
+    const outcome = await executeRemotely(control, line).finally(() => this.#idle.push(control));
     if (outcome.kind === 'result') return outcome.result;
     const text = outcome.error.message.replace(/^ERR /, '');
     const isUnknown = outcome.kind === 'unknown';
@@ -102,6 +109,6 @@ class AttachedCluster implements ClusterHandle {
     this.#isStopped = true;
     for (const timer of this.#timers) clearInterval(timer);
     this.#watch.close();
-    this.#control.close();
+    for (const control of this.#controls) control.close();
   }
 }

@@ -4,10 +4,10 @@
  * @module
  */
 import type { MountedApp } from './app/mount.js';
+import type { KeyStream } from './ink-workarounds/key-stream.js';
 import { QuietInput } from './quiet-input.js';
 import type { SessionEvent } from './state/session-event.js';
 import type { InputEvent, KeyPress } from './terminal/input.js';
-import type { KeyStream } from './terminal/key-stream.js';
 
 interface InputHost {
   readonly happen: (sessionEvent: SessionEvent) => void;

@@ -16,17 +16,20 @@ import { MessageWatch } from './activities/message-watch.js';
 import { plays } from './activities/plays.js';
 import { type ReadEffect, readDetails } from './activities/read-details.js';
 import { LivePast } from './activities/timeline/live-past.js';
-import { loadApp } from './app/load-app.js';
 import type { MountedApp } from './app/mount.js';
-import { CommandQueue } from './command-queue.js';
 import { summaryOf } from './headless/summary.js';
+import { FullScreen } from './ink-workarounds/full-screen.js';
+import { KeyStream } from './ink-workarounds/key-stream.js';
+import { loadApp } from './ink-workarounds/load-app.js';
 import { LiveCluster } from './live-cluster.js';
 import { planConnect, type SessionSource } from './open-cluster.js';
+import { RunningCommands } from './running-commands.js';
 import { SessionCluster } from './session-cluster.js';
 import { SessionInput } from './session-input.js';
 import type { SessionOptions } from './session-options.js';
 import { watchedLink } from './state/lists/message-list.js';
 import type { LocalCommand } from './state/local-command.js';
+import { tickGapMs } from './state/motion.js';
 import { send } from './state/send.js';
 import type { SessionEvent } from './state/session-event.js';
 import { initialState, type Mode, type Phase, type State, type Toast } from './state/state.js';
@@ -34,9 +37,8 @@ import type { Effect, Transition } from './state/step.js';
 import { type Cause, StateStore } from './state/store.js';
 import { copyOut, pageOut, screenOut } from './take-out.js';
 import { ASK_BACKGROUND } from './terminal/answers.js';
-import { FullScreen } from './terminal/full-screen.js';
-import { KeyStream } from './terminal/key-stream.js';
 import { Terminal } from './terminal/terminal.js';
+import { Ticker } from './ticker.js';
 import { update } from './update.js';
 
 /** Maximum delay of the first frame while the terminal reports its background colour. Most terminals reply within a few milliseconds. */
@@ -62,9 +64,14 @@ export class UiSession {
   /** Commands that were entered before the cluster was up. */
   readonly #early: LocalCommand[] = [];
   readonly #past = new LivePast(sessionEvent => this.#happen(sessionEvent, 'input'));
-  readonly #commands = new CommandQueue(
-    () => (this.#isEnding ? null : this.#shownCluster()),
-    answer => this.#answered(answer),
+  readonly #commands = new RunningCommands({
+    opening: () => (this.#isEnding ? null : this.#shownCluster()),
+    report: report => (report.kind === 'answer' ? this.#answered(report) : this.#happen(report, 'status')),
+    pauseLoad: async () => (await this.#live?.activities.load.pause(() => true)) ?? (() => {}),
+  });
+  readonly #ticker = new Ticker(
+    () => tickGapMs(this.#store.state),
+    () => this.#happen({ kind: 'tick', nowMs: Date.now() }, 'motion'),
   );
   #end: (exitCode: number) => void = () => {};
   #isEnding = false;
@@ -183,7 +190,7 @@ export class UiSession {
   #begin(activities: Activities): void {
     const { settings, language, script, scriptName } = this.#options;
     for (const line of settings.start)
-      this.#apply(runLine(this.#store.state, line, { language, nowMs: Date.now() }), 'input');
+      this.#apply(runLine(this.#store.state, line, { language, nowMs: Date.now() }, true), 'input');
     if (script !== null) void activities.runScript(scriptName, script);
     activities.load.prove();
   }
@@ -274,7 +281,10 @@ export class UiSession {
   #perform(effect: Effect): void {
     switch (effect.kind) {
       case 'execute':
-        this.#commands.add(effect.id, effect.line);
+        this.#commands.add(effect.id, effect.line, effect.follows === true);
+        break;
+      case 'cancel':
+        for (const id of effect.ids) this.#commands.cancel(id);
         break;
       case 'remember':
         this.#options.history.append(effect.line);
@@ -371,7 +381,8 @@ export class UiSession {
   /** Shuts down the screen and the terminal first, so that the terminal is restored even if stopping the cluster fails. */
   async #shutDown(): Promise<readonly string[]> {
     this.#messages?.stop();
-    const activitiesEnd = this.#live?.stop();
+    this.#ticker.stop();
+    const activitiesEnd = this.#commands.stop().then(() => this.#live?.stop());
     const state: State = { ...this.#store.state, ...this.#live?.home };
     this.#store.close();
     this.#app?.unmount();

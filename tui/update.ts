@@ -37,8 +37,9 @@ import { placeOfSelected } from './state/lists/clients.js';
 import { withSelectedKey } from './state/lists/key-list.js';
 import { longError } from './state/long-error.js';
 import { actNow, showPast, showPresent, takeMeanwhile } from './state/past.js';
-import { nextPicture } from './state/picture.js';
+import { isRestarted, nextPicture } from './state/picture.js';
 import type { CommandLanguage } from './state/prompt/command-language.js';
+import { setLine } from './state/prompt/line-editor.js';
 import type { SessionEvent } from './state/session-event.js';
 import type { Activities, Phase, State, Toast } from './state/state.js';
 import { only, type Surroundings, type Transition } from './state/step.js';
@@ -95,7 +96,7 @@ function keyPressed(before: State, key: KeyPress, around: Surroundings): Transit
 
 /** On a small screen the last reply has no row of its own. It is then removed, because other messages need the same row. So is an error that covers the panels. */
 function withoutOldAnswer(state: State, act: (state: State) => Transition): Transition {
-  const isInTheWay = (state.rows < RESULT_LINE_ROWS && state.running === 0) || longError(state) !== null;
+  const isInTheWay = (state.rows < RESULT_LINE_ROWS && state.jobs.length === 0) || longError(state) !== null;
   return act(isInTheWay ? { ...state, toast: null } : state);
 }
 
@@ -128,6 +129,19 @@ function leaveTour(state: State, key: KeyPress): State {
 const press = (state: State, key: KeyPress, around: Surroundings): Transition =>
   actNow(leaveTour(state, key), at => keyPressed(at, key, around));
 
+/** Keys that are meant as controls if they are all that followed a line. No command consists of one of these letters. */
+const CONTROL_KEYS: readonly string[] = ['P', 'K', 'C', 'H', '.'];
+
+/** Ends the time in which keys belong to the next line. On a busy machine, a control key may have arrived together with Enter. */
+function afterQuiet(state: State, language: CommandLanguage): Transition {
+  const { ranLineMs, mode, line } = state;
+  if (ranLineMs === null) return only(state);
+  const quiet = { ...state, ranLineMs: null };
+  if (mode.kind !== 'prompt' || !CONTROL_KEYS.includes(line.text)) return only(quiet);
+  const inPanels: State = { ...quiet, mode: { kind: 'panels' }, line: setLine(line, '') };
+  return press(inPanels, keyNamed(line.text), { language, nowMs: ranLineMs });
+}
+
 /** Applies a new status. If the view is frozen, the screen keeps its picture, but events are still collected. */
 function takeStatus(state: State, status: ClusterStatus): State {
   const isHeardAgain = state.phase.kind === 'starting' || state.phase.kind === 'silent';
@@ -140,7 +154,12 @@ function takeStatus(state: State, status: ClusterStatus): State {
       ? 0
       : selectLines(events.lines, state.query).filter(({ id }) => id >= state.events.nextId).length;
   const leadersKilled =
-    state.leadersKilled + leaderKills(status, state.live.status?.leader ?? null, state.events.seen);
+    state.leadersKilled +
+    leaderKills(
+      status,
+      state.live.status?.leader ?? null,
+      isRestarted(state.live.status, status) ? 0 : state.events.seen,
+    );
   const taken: State = { ...state, phase, live, events, leadersKilled, eventScroll: eventScroll + added };
   if (state.frozen) return taken;
   return { ...taken, ...live, node: Math.min(state.node, Math.max(0, status.nodes.length - 1)) };
@@ -191,13 +210,13 @@ function takeAnswer(state: State, sessionEvent: Extract<SessionEvent, { kind: 'a
       index: entryIndex(result),
     }),
     toast,
-    running: Math.max(0, state.running - 1),
+    jobs: state.jobs.filter(job => job.id !== id),
     undo: isDone ? state.undo : forgetFailed(state.undo, id),
   };
   const { kind } = state.mode;
   const isIdle = kind === 'panels' || (kind === 'prompt' && state.line.text === '');
   const isLong = lines.length > 1 || (isDone && textWidth(lines[0] ?? '') > state.columns - REPLY_MARGIN);
-  if (!isLong || !isIdle || answered.running > 0) return answered;
+  if (!isLong || !isIdle || answered.jobs.some(job => job.id > id)) return answered;
   return {
     ...answered,
     mode: { kind: 'text', title: shownLine(line), lines, scroll: 0, fromPrompt: kind === 'prompt' },
@@ -325,7 +344,16 @@ export function update(state: State, sessionEvent: SessionEvent, language: Comma
       return only({ ...state, ...picture, live: picture, events, tour, replay, phase });
     }
     case 'quiet':
-      return only(state.ranLineMs === null ? state : { ...state, ranLineMs: null });
+      return afterQuiet(state, language);
+    case 'tick':
+      return only({ ...state, nowMs: sessionEvent.nowMs });
+    case 'progress': {
+      const { id, progress, takesMs } = sessionEvent;
+      return only({
+        ...state,
+        jobs: state.jobs.map(job => (job.id === id ? { ...job, progress, takesMs } : job)),
+      });
+    }
     case 'present':
       return only(showPresent(state));
     case 'activity':

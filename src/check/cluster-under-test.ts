@@ -14,6 +14,24 @@ interface ObservedNode {
   readonly node: number;
   readonly state: string;
   readonly raft: { readonly role: string; readonly term: number } | null;
+  readonly diskFault?: string | null;
+  readonly clockOffsetMs?: number;
+  readonly clockRate?: number;
+}
+
+export interface ObservedLink {
+  readonly from: number;
+  readonly to: number;
+  readonly faults: {
+    readonly drop: number;
+    readonly delayMs?: number;
+    readonly jitterMs?: number;
+    readonly duplicate?: number;
+    readonly reorder?: number;
+    readonly clogged?: boolean;
+    readonly filtered?: readonly string[];
+  };
+  readonly counters?: { readonly sent: number };
 }
 
 export interface ObservedEvent {
@@ -31,12 +49,9 @@ export interface ObservedStatus {
   readonly seed: number;
   readonly electionTimeoutMs: number;
   readonly nodes: readonly ObservedNode[];
-  readonly links: readonly {
-    readonly from: number;
-    readonly to: number;
-    readonly faults: { readonly drop: number };
-    readonly counters?: { readonly sent: number };
-  }[];
+  readonly links: readonly ObservedLink[];
+  readonly speed?: number;
+  readonly clientFaults?: readonly { readonly id: number; readonly left: number | null }[];
   readonly events: readonly ObservedEvent[];
 }
 

@@ -32,6 +32,7 @@ export async function runExperiment(
   if (run.nemesis === null && name !== 'static' && name !== 'value-size') {
     throw new RangeError(`${name} needs a cluster that takes commands; this store accepts only load`);
   }
+  await run.begin();
   switch (name) {
     case 'static':
       await runPhases(run, options);

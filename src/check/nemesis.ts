@@ -54,6 +54,8 @@ export interface NemesisOptions {
   readonly overlaps?: boolean;
   /** For programs that need not report their roles: how long a fault waits until a node reports that it leads, or sends the most messages. */
   readonly leaderWaitMs?: number;
+  /** Removes a fault of this kind and keeps the user's own faults. Default: commands that remove all faults of the kind. */
+  readonly lift?: (kind: NemesisKind) => Promise<void> | null;
   /** Returns milliseconds since the run began. */
   readonly nowMs: () => number;
 }
@@ -131,7 +133,7 @@ export class Nemesis {
     this.#periods.push(period);
   }
 
-  /** Injects one fault after the other until the time is over. All faults are removed when it resolves. */
+  /** Injects one fault after the other until the time is over. Its faults are removed when it resolves. */
   async run(durationMs: number, signal: AbortSignal): Promise<void> {
     const { intervalMs, lengths = [1], nowMs, controls, seed } = this.#options;
     await controls.execute(`seed ${seed >>> 0}`);
@@ -146,7 +148,7 @@ export class Nemesis {
       const restMs = Math.min(spanMs - (nowMs() - startedAt), endsAt - nowMs());
       if (restMs > 0) await pause(restMs, signal);
     }
-    await this.healAll();
+    if (this.#options.lift === undefined) await this.healAll();
   }
 
   /** Repeats the faults of an earlier run at the same times. All faults are removed when it resolves. */
@@ -179,7 +181,7 @@ export class Nemesis {
     try {
       await work();
     } finally {
-      await controls.execute(LIFTS[kind]);
+      await (this.#options.lift?.(kind) ?? controls.execute(LIFTS[kind]));
       this.#periods.push({ kind, line: resolvedLine, fromMs, toMs: nowMs() });
     }
     return true;

@@ -97,12 +97,38 @@ function readsText({ compared, correct, wrong, doubtful }: ReadCounts): string {
 
 const PHASE_COLUMNS = ['phase', 'writes', 'acknowledged', 'reads', 'answered', 'refused', 'unknown'] as const;
 
-export function summaryText(description: TestDescription, result: TestResult): string {
+/** Maximum number of faults in one line. The JSON summary has all. */
+const MAX_NAMED_FAULTS = 12;
+
+export function faultList(lines: readonly string[]): string {
+  const more = lines.length - MAX_NAMED_FAULTS;
+  return lines.slice(0, MAX_NAMED_FAULTS).join('; ') + (more > 0 ? `; and ${more} more` : '');
+}
+
+function startingFaultLines({ startingFaults = [], unrestoredFaults = [] }: TestResult): readonly string[] {
+  if (startingFaults.length === 0) return [];
+  return [
+    `Starting faults ${faultList(startingFaults)}`,
+    unrestoredFaults.length === 0
+      ? '                active during the load, removed for the final reads, and now active again'
+      : `                could not be set again after the test: ${faultList(unrestoredFaults)}`,
+  ];
+}
+
+/** Returns PASS, or FAIL or UNDECIDED with the reasons. */
+export const verdictLine = ({ ok, isUndecided, reasons }: TestResult): string =>
+  ok ? 'PASS' : `${isUndecided ? 'UNDECIDED' : 'FAIL'}: ${reasons.join('; ')}`;
+
+export function summaryText(
+  description: Omit<TestDescription, 'circumstances' | 'command'>,
+  result: TestResult,
+): string {
   const { measurements, check, faults } = result;
   const seconds = Math.max(0.001, (measurements.toMs - measurements.fromMs) / 1000);
   const phases = measurements.byPhase.map(phaseSummary);
   const reads = readCounts(check, measurements);
   const gap = measurements.longestGap;
+  const startingLines = startingFaultLines(result);
   const counters = tableText({
     title: 'Counters',
     columns: PHASE_COLUMNS,
@@ -131,7 +157,8 @@ export function summaryText(description: TestDescription, result: TestResult): s
     latency,
     ...(result.table === null ? [] : [tableText(result.table)]),
     `Operations      ${measurements.operations} in ${seconds.toFixed(1)} s, ${Math.round(measurements.ok / seconds)} acknowledged per second`,
-    `Faults          ${faults.length}`,
+    `Faults          ${faults.length}${startingLines.length === 0 ? '' : ' injected by the test'}`,
+    ...startingLines,
     readsText(reads),
     `Linearizable    ${check.verdict === 'linearizable' ? 'yes' : check.verdict} (${plainCount(check.keys, 'key')}, ${(result.checkMs / 1000).toFixed(2)} s)`,
     `Writes lost     ${result.lost.length}`,

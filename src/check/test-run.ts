@@ -1,6 +1,6 @@
 /**
  * Runs one test of a store: load in phases, with faults at the same time. At the end, all faults are removed, every key is read, and the history is
- * checked.
+ * checked. The faults that the cluster had at the start are then set again.
  *
  * @module
  */
@@ -16,6 +16,7 @@ import { doubtAbout } from './load/thin-evidence.js';
 import { findLostWrites, type LostWrite } from './lost-writes.js';
 import { type FaultPeriod, NEMESIS_KINDS, Nemesis } from './nemesis.js';
 import { Observer, type Timeline } from './observer.js';
+import { StartingFaults } from './starting-faults.js';
 import type { KeyDistribution } from './workloads/key-space.js';
 import type { WorkloadName } from './workloads/workloads.js';
 
@@ -61,7 +62,12 @@ export interface TestResult {
   readonly lost: readonly LostWrite[];
   readonly unreadKeys: readonly string[];
   readonly measurements: Measurements;
+  /** The faults that the test injected. */
   readonly faults: readonly FaultPeriod[];
+  /** The faults that were active at the start, as commands. The load ran under them. */
+  readonly startingFaults?: readonly string[];
+  /** The starting faults that could not be set again at the end. */
+  readonly unrestoredFaults?: readonly string[];
   readonly timeline: Timeline | null;
   readonly table: ExperimentTable | null;
   readonly checkMs: number;
@@ -83,6 +89,8 @@ export class TestRun {
   readonly #startedAt = performance.now();
   readonly #convergeMs: number;
   readonly #expectationsBroken: string[] = [];
+  /** Null: the cluster had no faults at the start, or they have been set again. */
+  #startingFaults: StartingFaults | null = null;
 
   constructor(cluster: ClusterUnderTest, options: TestOptions) {
     this.cluster = cluster;
@@ -112,8 +120,20 @@ export class TestRun {
             convergeMs: this.#convergeMs,
             kinds: NEMESIS_KINDS,
             nowMs: () => this.nowMs(),
+            lift: kind =>
+              (kind === 'kill' || kind === 'pause'
+                ? this.#startingFaults?.restoreNodes()
+                : this.#startingFaults?.restoreLinks()) ?? null,
           });
     options.signal.addEventListener('abort', () => this.load.stop(), { once: true });
+  }
+
+  /** Notes the faults that the cluster has now. Call this before the first phase. */
+  async begin(): Promise<void> {
+    const { controls } = this.cluster;
+    const status = (await controls?.status()) ?? null;
+    const found = controls === null || status === null ? null : new StartingFaults(controls, status);
+    this.#startingFaults = found?.lines.length === 0 ? null : found;
   }
 
   /** Returns milliseconds on the clock of the history. */
@@ -161,7 +181,13 @@ export class TestRun {
       const unreadKeys = await this.load.readAll(workloads);
       const timeline = (await this.#observer?.stop()) ?? null;
       if (this.options.cleanUp) await this.#cleanUp(workloads);
-      return await this.#check(untilMs, unreadKeys, timeline, table);
+      const startingFaults = this.#startingFaults?.lines ?? [];
+      const unrestoredFaults = await this.#restoreFaults();
+      return {
+        ...(await this.#check(untilMs, unreadKeys, timeline, table)),
+        startingFaults,
+        unrestoredFaults,
+      };
     } finally {
       await this.close();
     }
@@ -170,6 +196,13 @@ export class TestRun {
   async close(): Promise<void> {
     await this.#observer?.stop();
     await this.load.close();
+    await this.#restoreFaults();
+  }
+
+  async #restoreFaults(): Promise<readonly string[]> {
+    const faults = this.#startingFaults;
+    this.#startingFaults = null;
+    return (await faults?.restore()) ?? [];
   }
 
   async #check(

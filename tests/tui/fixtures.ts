@@ -123,7 +123,7 @@ export function statusOf(options: StatusOptions = {}): ClusterStatus {
   const members = Array.from({ length: nodes }, (_, node) => node);
   return {
     atMs,
-    startedAtMs: atMs - 63_000,
+    startedAtMs: NOW_MS - 63_000,
     seed: 42,
     durable: false,
     electionTimeoutMs: 600,

@@ -6,15 +6,15 @@
 import { EventEmitter } from 'node:events';
 import * as assert from 'uvu/assert';
 import { textWidth } from '../../src/base/display/clusters.js';
-import { loadApp } from '../../tui/app/load-app.js';
 import type { MountedApp } from '../../tui/app/mount.js';
+import { FullScreen, type TerminalOutput } from '../../tui/ink-workarounds/full-screen.js';
+import { KeyStream } from '../../tui/ink-workarounds/key-stream.js';
+import { loadApp } from '../../tui/ink-workarounds/load-app.js';
 import type { Pointed } from '../../tui/state/pointed.js';
 import type { CommandLanguage } from '../../tui/state/prompt/command-language.js';
 import type { State } from '../../tui/state/state.js';
 import { StateStore } from '../../tui/state/store.js';
-import { FullScreen, type TerminalOutput } from '../../tui/terminal/full-screen.js';
 import type { KeyPress } from '../../tui/terminal/input.js';
-import { KeyStream } from '../../tui/terminal/key-stream.js';
 import { createTheme, type Theme } from '../../tui/theme/theme.js';
 import { SMALL_LANGUAGE } from './fixtures.js';
 

@@ -23,11 +23,12 @@ import { linesBack } from '../state/undo.js';
 import { openCalls } from './calls-input.js';
 import { copy } from './copy-action.js';
 import { dropFilter, openFilter, withQuery } from './filter-input.js';
+import { cancelJobs } from './job-actions.js';
 import { changeLoss, clearLoss, cutLink, toggleSymmetric, typeLoss } from './link-actions.js';
 import { openMenu } from './menu-input.js';
 import { heal, isolateNode, killLeader, killNode, onNode, pauseNode, reviveNode } from './node-actions.js';
 import { openExplanation } from './open-explanation.js';
-import { answerNo, answerYes, quit } from './questions.js';
+import { answerNo, answerYes, interrupt, quit } from './questions.js';
 import { reverseOrder, sortOrMove } from './sort-actions.js';
 import { faster, slower, stepMessage, stepTerm, stopOrGoOn } from './time-actions.js';
 
@@ -138,7 +139,8 @@ const undoLast: ActionHandler = (state, _key, around) => {
 
 export const ACTIONS: Readonly<Record<ActionName, ActionHandler>> = {
   quit,
-  interrupt: state => withEffect(state, { kind: 'quit' }),
+  interrupt,
+  cancel: state => cancelJobs(state, 'newest'),
   suspend: state => withEffect(state, { kind: 'suspend' }),
   repaint: state => withEffect(state, { kind: 'repaint' }),
   screenshot: state => withEffect(state, { kind: 'screenshot' }),

@@ -4,23 +4,43 @@
  * @module
  */
 
+import { grouped } from '../../src/base/display/format.js';
 import { type LocalParse, parseLocal } from '../prompt/local-commands.js';
 import type { Look } from '../state/look.js';
 import { remember, searchBack, walk } from '../state/prompt/command-history.js';
-import { EMPTY_LINE, edit, insert, type Line, setLine } from '../state/prompt/line-editor.js';
+import {
+  EMPTY_LINE,
+  edit,
+  insert,
+  type Line,
+  MAX_ASSISTED_LINE,
+  MAX_LINE,
+  setLine,
+} from '../state/prompt/line-editor.js';
 import { READ_ONLY, sendUndoable } from '../state/send.js';
 import type { State } from '../state/state.js';
 import { type Effect, only, type Surroundings, type Transition } from '../state/step.js';
 import { suggestionFor } from '../state/suggestion.js';
 import type { KeyPress } from '../terminal/input.js';
 import { setFilter } from './filter-input.js';
+import { cancelJobs, listJobs } from './job-actions.js';
 
 function nodeCount(state: State): number {
   return state.status?.nodes.length ?? state.facts.nodes;
 }
 
+const knownKeys = ({ store }: State): readonly string[] => (store?.keys ?? []).map(({ key }) => key);
+
 function withLine(state: State, line: Line): State {
-  return { ...state, line };
+  return { ...state, line, isLineTooLong: state.isLineTooLong && line.text !== '' };
+}
+
+export const TOO_LONG = `not run: the line is longer than ${grouped(MAX_LINE)} characters; use redis-cli -x for such a value`;
+
+/** Inserts typed or pasted text. If the text does not fit, the line is marked, so that no part of it runs. */
+function withText(state: State, text: string): State {
+  const isLineTooLong = state.isLineTooLong || state.line.text.length + text.length > MAX_LINE;
+  return isLineTooLong ? { ...state, isLineTooLong } : { ...state, line: insert(state.line, text) };
 }
 
 /** Minimum time between Enter and a key that is pressed separately. Keys that arrive sooner were typed ahead or pasted. */
@@ -43,27 +63,37 @@ export const withKeyAlone = (state: State, { nowMs, isAlone = false }: Surroundi
 function submit(state: State, around: Surroundings): Transition {
   const text = state.line.text.trim().replace(/^:+\s*/, '');
   const cleared = withLine(state, { ...EMPTY_LINE, killed: state.line.killed });
+  if (state.isLineTooLong) {
+    const toast = { kind: 'bad', line: '', text: TOO_LONG } as const;
+    return only({ ...cleared, mode: { kind: 'panels' }, toast, ranLineMs: around.nowMs });
+  }
   if (text === '') return only({ ...cleared, mode: { kind: 'panels' } });
-  const history = remember(state.history, text);
+  const isKept = text.length <= MAX_ASSISTED_LINE;
+  const history = remember(state.history, isKept ? text : '');
   const next: State = { ...cleared, history, mode: { kind: 'panels' }, ranLineMs: around.nowMs };
   const local = parseLocal(text);
-  if (local !== null) return submitLocal(next, text, local);
-  const sent = sendUndoable(next, [text], around.nowMs);
-  return { state: sent.state, effects: [{ kind: 'remember', line: text }, ...sent.effects] };
+  if (local !== null) return submitLocal(next, text, local, around.nowMs);
+  const sent = sendUndoable(next, [text], around.nowMs, state.ranLineMs !== null);
+  return isKept ? { ...sent, effects: [{ kind: 'remember', line: text }, ...sent.effects] } : sent;
 }
 
 /** Runs a line that the user has not typed, such as a line of the settings. The text in the command line is kept. */
-export function runLine(state: State, line: string, around: Surroundings): Transition {
-  const ran = submit(withLine(state, setLine(EMPTY_LINE, line)), around);
+export function runLine(state: State, line: string, around: Surroundings, follows = false): Transition {
+  const typed = {
+    line: setLine(EMPTY_LINE, line),
+    isLineTooLong: false,
+    ranLineMs: follows ? around.nowMs : null,
+  };
+  const ran = submit({ ...state, ...typed }, around);
   const mode = ran.state.mode.kind === 'panels' ? state.mode : ran.state.mode;
-  const { line: edited, history, ranLineMs } = state;
+  const { line: edited, history, ranLineMs, isLineTooLong } = state;
   return {
-    state: { ...ran.state, mode, line: edited, history, ranLineMs },
+    state: { ...ran.state, mode, line: edited, history, ranLineMs, isLineTooLong },
     effects: ran.effects.filter(effect => effect.kind !== 'remember'),
   };
 }
 
-function submitLocal(state: State, line: string, parsed: LocalParse): Transition {
+function submitLocal(state: State, line: string, parsed: LocalParse, nowMs: number): Transition {
   const remember: Effect = { kind: 'remember', line };
   if (parsed.kind === 'invalid') {
     return {
@@ -78,6 +108,10 @@ function submitLocal(state: State, line: string, parsed: LocalParse): Transition
       state: { ...state, mode: { kind: 'help', scroll: 0, filter: EMPTY_LINE, isFull: true } },
       effects: [remember],
     };
+  }
+  if (command.kind === 'jobs' || command.kind === 'cancel') {
+    const step = command.kind === 'jobs' ? listJobs(state, nowMs) : cancelJobs(state, command.which);
+    return { ...step, effects: [remember, ...step.effects] };
   }
   if (command.kind === 'theme') {
     const look: Look = { ...state.look, choice: command.choice };
@@ -109,11 +143,19 @@ function complete(state: State, around: Surroundings): State {
     const next = withWord(line, completion.start, completion.words[at] ?? '');
     return { ...state, line: next, completion: { ...completion, at, line: next } };
   }
+  if (line.text.length > MAX_ASSISTED_LINE) return state;
   const types = state.status?.messageTypes;
-  const { start, words } = around.language.complete(line.text, line.cursor, nodeCount(state), types);
+  const { start, words } = around.language.complete(
+    line.text,
+    line.cursor,
+    nodeCount(state),
+    types,
+    knownKeys(state),
+  );
   const [first] = words;
   if (first === undefined) return state;
-  if (words.length === 1) return withLine(state, withWord(line, start, `${first} `));
+  if (words.length === 1)
+    return withLine(state, withWord(line, start, first.endsWith('/') ? first : `${first} `));
   const typed = line.text.slice(start, line.cursor);
   const shared = words.reduce(commonPrefix);
   const isLonger = shared.length > typed.length && shared.startsWith(typed);
@@ -141,8 +183,13 @@ export function promptKey(state: State, key: KeyPress, around: Surroundings): Tr
     case 'tab':
       return only(complete(state, around));
     case 'escape': {
-      const killed = state.line.text || state.line.killed;
-      return only({ ...state, mode: { kind: 'panels' }, line: { ...EMPTY_LINE, killed } });
+      const killed = (state.isLineTooLong ? '' : state.line.text) || state.line.killed;
+      return only({
+        ...state,
+        mode: { kind: 'panels' },
+        line: { ...EMPTY_LINE, killed },
+        isLineTooLong: false,
+      });
     }
     case 'ctrl-c': {
       if (state.line.text === '') return only({ ...state, mode: { kind: 'panels' } });
@@ -175,6 +222,7 @@ export function promptKey(state: State, key: KeyPress, around: Surroundings): Tr
       if (state.line.text === '') return only({ ...state, mode: { kind: 'panels' } });
       break;
   }
+  if (key.text !== '') return only(withText(state, key.text));
   const edited = edit(state.line, key);
   return only(edited === null ? state : withLine(state, edited));
 }
@@ -211,16 +259,17 @@ export function pasteText(state: State, text: string, around: Surroundings): Tra
   }
   const [first = '', ...others] = text.split(/\r\n|\r|\n/);
   const opened: State = { ...state, mode: { kind: 'prompt' } };
-  let step = only(withLine(opened, insert(opened.line, first)));
+  let step = only(withText(opened, first));
   for (const line of others) {
     const submitted = submit(step.state, around);
-    const next = withLine(
-      { ...submitted.state, mode: { kind: 'prompt' } },
-      insert(submitted.state.line, line),
-    );
+    const next = withText({ ...submitted.state, mode: { kind: 'prompt' } }, line);
     step = { state: next, effects: [...step.effects, ...submitted.effects] };
   }
   // There is no incomplete line to edit, so the panels get the focus back.
-  const isOver = others.length > 0 && step.state.line.text === '' && step.state.mode.kind === 'prompt';
+  const isOver =
+    others.length > 0 &&
+    step.state.line.text === '' &&
+    !step.state.isLineTooLong &&
+    step.state.mode.kind === 'prompt';
   return isOver ? { ...step, state: { ...step.state, mode: { kind: 'panels' } } } : step;
 }

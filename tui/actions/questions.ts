@@ -30,14 +30,20 @@ export const quit: ActionHandler = state => {
   if (state.replay !== null) return withEffect(state, { kind: 'quit' });
   // While another cluster is shown, the number of keys in the user's own cluster is unknown.
   if (state.facts.isGuest === true) return ask(state, 'Quit the program and stop its cluster?', 'quit');
-  if (state.running > 0) {
-    const runs = `${count(state.running, 'command')} still ${state.running === 1 ? 'runs' : 'run'}.`;
+  if (state.jobs.length > 0) {
+    const runs = `${count(state.jobs.length, 'command')} still ${state.jobs.length === 1 ? 'runs' : 'run'}.`;
     return ask(state, `${runs} Quit${state.facts.isAttached ? '' : ' and stop the cluster'}?`, 'quit');
   }
   const keys = keysInMemory(state);
   if (keys === 0) return withEffect(state, { kind: 'quit' });
   return ask(state, `Quit? This stops the cluster and deletes ${count(keys, 'key')} in its memory.`, 'quit');
 };
+
+/** Ctrl-C asks the same question as `q`. A second Ctrl-C, or one during any other question, quits. */
+export const interrupt: ActionHandler = (state, key, around) =>
+  state.mode.kind === 'confirm' || state.mode.kind === 'offer' || keysInMemory(state) === 0
+    ? withEffect(state, { kind: 'quit' })
+    : quit(state, key, around);
 
 const playTour = (state: State, scene = ''): Transition =>
   withEffect(

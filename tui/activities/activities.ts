@@ -121,6 +121,8 @@ export class Activities {
         break;
       case 'quit':
       case 'keys':
+      case 'jobs':
+      case 'cancel':
       case 'theme':
         break;
     }

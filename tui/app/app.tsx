@@ -1,9 +1,9 @@
 import { useStdout } from 'ink';
 import { useEffect, useSyncExternalStore } from 'react';
 import { useKeys } from '../hooks/use-keys.js';
+import { CLEAR } from '../ink-workarounds/full-screen.js';
 import type { CommandLanguage } from '../state/prompt/command-language.js';
 import type { StateStore } from '../state/store.js';
-import { CLEAR } from '../terminal/full-screen.js';
 import type { KeyPress } from '../terminal/input.js';
 import type { Themes } from '../theme/theme.js';
 import { Screen } from './screen.js';

@@ -4,12 +4,12 @@
  * @module
  */
 import chalk from 'chalk';
-import { render } from 'ink';
+import { Box, render } from 'ink';
+import type { FullScreen } from '../ink-workarounds/full-screen.js';
+import type { KeyStream } from '../ink-workarounds/key-stream.js';
+import { MouseAreas } from '../ink-workarounds/mouse-areas.js';
 import type { Pointed } from '../state/pointed.js';
-import type { FullScreen } from '../terminal/full-screen.js';
-import type { KeyStream } from '../terminal/key-stream.js';
 import { App, type AppProps } from './app.js';
-import { pointedAt } from './pointed-at.js';
 
 export { screenText } from './screen-text.js';
 
@@ -28,25 +28,30 @@ export interface MountedApp {
 export function mount({ stdin, stdout, onError, ...props }: MountOptions): MountedApp {
   // The theme has chosen colours that the terminal can show. Without colours, it still needs bold and inverse text.
   chalk.level = 3;
-  const { store, themes, language } = props;
-  const { unmount, waitUntilExit } = render(<App {...props} />, {
-    stdin: stdin as unknown as NodeJS.ReadStream,
-    stdout: stdout as unknown as NodeJS.WriteStream,
-    incrementalRendering: true,
-    // The store limits the number of frames.
-    maxFps: 1_000,
-    onRender: store.drawn,
-    exitOnCtrlC: false,
-    patchConsole: false,
-    // Screen readers have `--plain`.
-    isScreenReaderEnabled: false,
-  });
+  const areas = new MouseAreas();
+  const { unmount, waitUntilExit } = render(
+    <Box ref={areas.setRoot}>
+      <App {...props} />
+    </Box>,
+    {
+      stdin: stdin as unknown as NodeJS.ReadStream,
+      stdout: stdout as unknown as NodeJS.WriteStream,
+      incrementalRendering: true,
+      // The store limits the number of frames.
+      maxFps: 1_000,
+      onRender: () => {
+        areas.forget();
+        props.store.drawn();
+      },
+      exitOnCtrlC: false,
+      patchConsole: false,
+      // Screen readers have `--plain`.
+      isScreenReaderEnabled: false,
+    },
+  );
   waitUntilExit().catch(onError);
   return {
-    pointedAt: (column, row) => {
-      const state = store.shown();
-      return pointedAt({ state, theme: themes(state.look), language }, column, row);
-    },
+    pointedAt: (column, row) => areas.pointedAt(column, row),
     unmount: () => unmount(),
   };
 }

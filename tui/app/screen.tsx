@@ -4,17 +4,18 @@ import { Caption } from '../bars/caption.js';
 import { CheckLine } from '../bars/check-line.js';
 import { FaultLine } from '../bars/fault-line.js';
 import { Header } from '../bars/header.js';
+import { JobLine } from '../bars/job-line.js';
 import { KeyBar } from '../bars/key-bar.js';
 import { LoadLine } from '../bars/load-line.js';
 import { Prompt } from '../bars/prompt.js';
 import { ResultLine } from '../bars/result-line.js';
 import { Welcome } from '../bars/welcome.js';
-import { CoveredContext } from '../components/cell-text.js';
 import { LanguageContext, StateContext, ThemeContext, useAppState } from '../hooks/use-app-state.js';
 import { PanelContext } from '../hooks/use-panel.js';
+import { CoveredContext } from '../ink-workarounds/cell-text.js';
 import { type Band, MIN_COLUMNS, MIN_ROWS, type PlacedPanel } from '../layout/bands.js';
 import { FRAME_HEIGHT, FRAME_WIDTH } from '../layout/frame-size.js';
-import { faultsOf, hasCheckLine, hasWelcome, layoutFor } from '../layout/screen-layout.js';
+import { faultsOf, hasCheckLine, hasJobLine, hasWelcome, layoutFor } from '../layout/screen-layout.js';
 import { hasWindow, Overlay } from '../overlays/overlay.js';
 import { ClientsPanel } from '../panels/clients-panel.js';
 import { EventsPanel } from '../panels/events-panel.js';
@@ -72,6 +73,7 @@ function PanelBand({ band }: { readonly band: Band }) {
 function Advice() {
   const state = useAppState();
   if (state.tour !== null) return <Caption tour={state.tour} />;
+  if (hasJobLine(state)) return <JobLine />;
   if (hasWelcome(state)) return <Welcome />;
   return hasCheckLine(state) ? (
     <Box paddingLeft={1} flexShrink={0} flexDirection="column">

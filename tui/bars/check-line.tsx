@@ -5,9 +5,9 @@ import { standsStill } from '../../src/explain/view/status-facts.js';
 import { Clickable } from '../components/clickable.js';
 import { FitRow } from '../components/fit-row.js';
 import { Line } from '../components/line.js';
-import { Spans } from '../components/spans.js';
 import { Styled } from '../components/styled.js';
 import { useAppState, useTheme } from '../hooks/use-app-state.js';
+import { Spans } from '../ink-workarounds/spans.js';
 import { type Row, rowWidth, span } from '../pictures/rows.js';
 import type { State } from '../state/state.js';
 

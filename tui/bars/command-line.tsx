@@ -1,7 +1,10 @@
 import { Box, Spacer } from 'ink';
+import { TOO_LONG } from '../actions/prompt-input.js';
 import { FitRow } from '../components/fit-row.js';
+import { Line } from '../components/line.js';
 import { Styled } from '../components/styled.js';
 import { useAppState, useLanguage } from '../hooks/use-app-state.js';
+import { MAX_ASSISTED_LINE } from '../state/prompt/line-editor.js';
 import { suggestionFor } from '../state/suggestion.js';
 import { ResultLine } from './result-line.js';
 import { TextInput } from './text-input.js';
@@ -25,7 +28,12 @@ const EMPTY_WIDTH = 3;
 export function CommandLine({ hasResultLine }: { readonly hasResultLine: boolean }) {
   const state = useAppState();
   const { line, status, facts, toast, columns } = state;
-  const hint = useLanguage().hint(line.text, status?.nodes.length ?? facts.nodes, status?.messageTypes);
+  const language = useLanguage();
+  if (state.isLineTooLong) return <Line as="bad">{` ${TOO_LONG}`}</Line>;
+  const hint =
+    line.text.length > MAX_ASSISTED_LINE
+      ? null
+      : language.hint(line.text, status?.nodes.length ?? facts.nodes, status?.messageTypes);
   const input = <TextInput label=": " line={line} suggestion={suggestionFor(state)} />;
   if (line.text === '' && !hasResultLine && toast !== null) {
     return (

@@ -1,9 +1,9 @@
 import { Box } from 'ink';
 import { count } from '../../src/base/display/format.js';
 import { printable } from '../../src/base/display/text.js';
-import { Spans } from '../components/spans.js';
 import { Styled } from '../components/styled.js';
 import { useTheme } from '../hooks/use-app-state.js';
+import { Spans } from '../ink-workarounds/spans.js';
 import { span } from '../pictures/rows.js';
 
 /** Names the active faults for as long as they last. Events only say when a fault began, and scroll away. */

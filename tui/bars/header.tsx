@@ -1,9 +1,9 @@
 import { Box } from 'ink';
 import { count } from '../../src/base/display/format.js';
 import { FitRow } from '../components/fit-row.js';
-import { Spans } from '../components/spans.js';
 import { Styled } from '../components/styled.js';
 import { useAppState, useTheme } from '../hooks/use-app-state.js';
+import { Spans } from '../ink-workarounds/spans.js';
 import { headerMode, headerParts } from './header-parts.js';
 
 /** The first row: leader, quorum, and whether the cluster can write. On a narrow screen the last parts are left out. */

@@ -1,25 +1,28 @@
 import { Box } from 'ink';
 import { Cell } from '../components/cell.js';
-import { Spans } from '../components/spans.js';
 import { Styled } from '../components/styled.js';
 import { useAppState, useTheme } from '../hooks/use-app-state.js';
-import { newestText, SERIES } from '../pictures/load-series.js';
+import { Spans } from '../ink-workarounds/spans.js';
+import { newestText, SERIES, seriesValues } from '../pictures/load-series.js';
 import { span } from '../pictures/rows.js';
 import { barChart } from '../pictures/sparkline.js';
+import { shownSamples } from '../state/shown-samples.js';
 
 const SHOWN = [SERIES.writes, SERIES.p99, SERIES.dropped];
 const VALUE_WIDTH = 8;
 
 /** The three most important series in one row, for screens without room for the load panel. */
 export function LoadLine() {
-  const { samples, columns } = useAppState();
+  const state = useAppState();
+  const { columns } = state;
+  const samples = shownSamples(state);
   const { glyphs } = useTheme();
   const each = Math.floor((columns - 1) / SHOWN.length);
   return (
     <Box height={1} flexShrink={0} paddingLeft={1}>
       {SHOWN.map(series => {
         const size = { width: each - series.name.length - VALUE_WIDTH - 2, height: 1 };
-        const values = samples.slice(-size.width).map(sample => sample[series.field]);
+        const values = seriesValues(samples.slice(-size.width), series);
         return (
           <Box key={series.name} width={each} columnGap={1}>
             <Styled as="dim">{series.name}</Styled>

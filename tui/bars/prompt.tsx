@@ -10,7 +10,7 @@ import { TextInput } from './text-input.js';
 
 /** The row for input. If nothing is typed, a small screen uses it for the last reply. */
 export function Prompt({ hasResultLine }: { readonly hasResultLine: boolean }) {
-  const { mode, focus, line, toast, running, columns } = useAppState();
+  const { mode, focus, line, toast, columns } = useAppState();
   switch (mode.kind) {
     case 'prompt':
       return <CommandLine hasResultLine={hasResultLine} />;
@@ -41,10 +41,6 @@ export function Prompt({ hasResultLine }: { readonly hasResultLine: boolean }) {
     case 'calls':
     case 'help':
     case 'text':
-      return !hasResultLine && (toast !== null || running > 0) ? (
-        <ResultLine width={columns} />
-      ) : (
-        <PanelNames />
-      );
+      return !hasResultLine && toast !== null ? <ResultLine width={columns} /> : <PanelNames />;
   }
 }

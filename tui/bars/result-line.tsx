@@ -1,7 +1,6 @@
 import { Box } from 'ink';
-import { count } from '../../src/base/display/format.js';
-import { Spans } from '../components/spans.js';
 import { useAppState, useTheme } from '../hooks/use-app-state.js';
+import { Spans } from '../ink-workarounds/spans.js';
 import { type Row, rowWidth, span } from '../pictures/rows.js';
 import type { Toast } from '../state/state.js';
 import type { Glyphs } from '../theme/theme.js';
@@ -17,13 +16,12 @@ function toastRow({ kind, line, text, shortText = text }: Toast, glyphs: Glyphs,
 
 /** The reply to the last command. */
 export function ResultLine({ width }: { readonly width: number }) {
-  const { toast, running } = useAppState();
+  const { toast } = useAppState();
   const { glyphs } = useTheme();
-  const waiting = running > 0 ? [span(`  (${count(running, 'command')} pending)`, 'warning')] : [];
-  const reply = toast === null ? [] : toastRow(toast, glyphs, width - 1 - rowWidth(waiting));
+  const reply = toast === null ? [] : toastRow(toast, glyphs, width - 1);
   return (
     <Box height={1} width={width} flexShrink={0} paddingLeft={1}>
-      <Spans row={[...reply, ...waiting]} />
+      <Spans row={reply} />
     </Box>
   );
 }

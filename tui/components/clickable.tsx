@@ -4,14 +4,12 @@ import { useMouseArea } from '../hooks/use-mouse-area.js';
 import type { Click } from '../state/pointed.js';
 
 interface ClickableProps extends BoxProps {
-  /** The effect of a click. A function receives the clicked column within the box. */
-  readonly click: Click | ((column: number) => Click);
+  /** The effect of a click. A function receives the clicked column and row within the box. */
+  readonly click: Click | ((column: number, row: number) => Click);
 }
 
 /** A `Box` of one row that reacts to the mouse. */
 export function Clickable({ click, ...box }: PropsWithChildren<ClickableProps>) {
-  const color = useMouseArea(typeof click === 'function' ? click : () => click);
-  return (
-    <Box height={1} flexShrink={0} {...box} {...(color === undefined ? {} : { backgroundColor: color })} />
-  );
+  const ref = useMouseArea(typeof click === 'function' ? click : () => click);
+  return <Box ref={ref} height={1} flexShrink={0} {...box} />;
 }

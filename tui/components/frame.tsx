@@ -2,10 +2,10 @@ import { Box, type BoxProps, Spacer } from 'ink';
 import type { PropsWithChildren } from 'react';
 import { useTheme } from '../hooks/use-app-state.js';
 import { useMouseArea } from '../hooks/use-mouse-area.js';
+import { Spans } from '../ink-workarounds/spans.js';
 import { type Row, type Span, span } from '../pictures/rows.js';
 import type { StyleName } from '../theme/theme.js';
 import { FitRow } from './fit-row.js';
-import { Spans } from './spans.js';
 import { Styled } from './styled.js';
 
 const SPACE = span(' ');
@@ -25,15 +25,10 @@ interface FrameProps extends BoxProps {
 export function Frame(props: PropsWithChildren<FrameProps>) {
   const { title, note, corner, edge, isHeavy = false, children, ...box } = props;
   const { borders, styles } = useTheme();
-  const areaColor = useMouseArea();
-  const { color = areaColor, dimColor = false } = styles[edge];
+  const ref = useMouseArea();
+  const { color, dimColor = false } = styles[edge];
   return (
-    <Box
-      flexDirection="column"
-      flexShrink={0}
-      {...box}
-      {...(areaColor === undefined ? {} : { backgroundColor: areaColor })}
-    >
+    <Box flexDirection="column" flexShrink={0} {...box} ref={ref}>
       <Box
         flexGrow={1}
         flexDirection="column"

@@ -1,6 +1,6 @@
 import { Box } from 'ink';
+import { Spans } from '../ink-workarounds/spans.js';
 import type { Row } from '../pictures/rows.js';
-import { Spans } from './spans.js';
 
 /** Shows rows of styled text below each other. */
 export function Picture({ rows }: { readonly rows: readonly Row[] }) {

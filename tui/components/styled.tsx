@@ -1,8 +1,8 @@
 import { Text } from 'ink';
 import { Children, memo, type ReactNode, useContext } from 'react';
 import { useTheme } from '../hooks/use-app-state.js';
+import { CoveredContext, cellText } from '../ink-workarounds/cell-text.js';
 import type { StyleName } from '../theme/theme.js';
-import { CoveredContext, cellText } from './cell-text.js';
 
 export interface StyledProps {
   readonly as?: StyleName | undefined;

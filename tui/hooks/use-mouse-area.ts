@@ -1,21 +1,15 @@
-import { createContext, useContext } from 'react';
+import type { DOMElement } from 'ink';
+import { useContext } from 'react';
+import { markArea } from '../ink-workarounds/mouse-areas.js';
 import type { Click } from '../state/pointed.js';
-import type { PanelId } from '../state/state.js';
 import { PanelContext } from './use-panel.js';
 
-/** A box that the mouse can point at. */
-export interface MouseArea {
-  /** Null: the box is outside the panels, or in a window. */
-  readonly panel: PanelId | null;
-  /** Returns the effect of a click. `column` is the distance from the left edge of the box. */
-  readonly clickAt: ((column: number) => Click) | null;
-}
-
-/** Gives each area a colour of its own while `pointedAt` renders the screen. Null at all other times. */
-export const AreaColorContext = createContext<((area: MouseArea) => string) | null>(null);
-
-/** Returns the colour that the box must have so that `pointedAt` finds it; undefined: the box is drawn as usual. */
-export function useMouseArea(clickAt: MouseArea['clickAt'] = null): string | undefined {
+/**
+ * Returns the `ref` that makes a box a target of the mouse.
+ *
+ * @param clickAt returns the effect of a click at this distance from the upper left corner of the box
+ */
+export function useMouseArea(clickAt: ((column: number, row: number) => Click) | null = null) {
   const panel = useContext(PanelContext)?.id ?? null;
-  return useContext(AreaColorContext)?.({ panel, clickAt });
+  return (box: DOMElement | null): void => markArea(box, { panel, clickAt });
 }

@@ -9,6 +9,7 @@ import type { ReplayMove } from '../state/step.js';
 export type ActionName =
   | 'quit'
   | 'interrupt'
+  | 'cancel'
   | 'suspend'
   | 'repaint'
   | 'help'

@@ -191,6 +191,7 @@ export const KEYS: readonly KeyBinding[] = [
   },
   ...TIME_KEYS,
   { keys: ['K'], scopes: ['panels'], action: 'kill-leader', summary: 'kill the leader' },
+  { keys: ['C'], scopes: ['panels'], action: 'cancel', summary: 'cancel the newest job, such as a test' },
   { keys: ['H'], scopes: ['panels'], action: 'heal', summary: 'heal all links', footer: 'heal' },
   {
     keys: ['u'],
@@ -235,7 +236,12 @@ export const KEYS: readonly KeyBinding[] = [
   { keys: ['escape'], scopes: ['panels'], action: 'back', summary: 'leave zoom and filters' },
   { keys: ['ctrl-l'], scopes: ['panels', 'overlay'], action: 'repaint', summary: 'draw the screen again' },
   { keys: ['ctrl-z'], scopes: ['panels', 'overlay'], action: 'suspend', summary: 'suspend; fg resumes' },
-  { keys: ['ctrl-c'], scopes: ['panels', 'overlay', 'confirm'], action: 'interrupt', summary: 'quit' },
+  {
+    keys: ['ctrl-c'],
+    scopes: ['panels', 'overlay', 'confirm'],
+    action: 'interrupt',
+    summary: 'quit; twice: without a question',
+  },
   { keys: ['q'], scopes: ['panels'], action: 'quit', summary: 'quit', footer: 'quit' },
   {
     keys: ['escape', 'q', '?', 'enter'],

@@ -4,6 +4,7 @@
  * @module
  */
 import { activeFaults } from '../../src/explain/view/faults.js';
+import { shownJobs } from '../state/jobs.js';
 import type { PanelId, State } from '../state/state.js';
 import { type Layout, layoutOf, RESULT_LINE_ROWS } from './bands.js';
 import { captionHeight, isCrowded } from './caption-lines.js';
@@ -18,9 +19,13 @@ export function hasWelcome({ welcome, focus, tour, replay, rows }: State): boole
   return welcome && isAtStart && tour === null && replay === null && rows >= MIN_ROOMY_ROWS;
 }
 
+/** Whether a job takes the place of the welcome text and of the live check. */
+export const hasJobLine = (state: State): boolean => state.tour === null && shownJobs(state).length > 0;
+
 /** Whether the result of the live check has a line of its own. Otherwise the header shows it in short form. */
-export function hasCheckLine({ check, tour, replay, script, rows }: State): boolean {
-  const isChecking = check?.isApart === true && check.problem === '';
+export function hasCheckLine(state: State): boolean {
+  const { check, tour, replay, script, rows } = state;
+  const isChecking = check?.isApart === true && check.problem === '' && !hasJobLine(state);
   return (
     isChecking && tour === null && replay === null && script?.state !== 'running' && rows >= MIN_ROOMY_ROWS
   );
@@ -28,7 +33,8 @@ export function hasCheckLine({ check, tour, replay, script, rows }: State): bool
 
 /** Number of rows between the panels and the command line. */
 const reservedRows = (state: State): number =>
-  captionHeight(state) || (hasWelcome(state) ? WELCOME_ROWS : Number(hasCheckLine(state)));
+  captionHeight(state) ||
+  (hasJobLine(state) ? 1 : hasWelcome(state) ? WELCOME_ROWS : Number(hasCheckLine(state)));
 
 /** Whether the screen shows a trace, which contains no load. */
 export const isRecorded = ({ replay }: State): boolean => replay !== null && replay.isLive !== true;

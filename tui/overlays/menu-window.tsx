@@ -1,7 +1,7 @@
 import { fit, printable } from '../../src/base/display/text.js';
 import { Clickable } from '../components/clickable.js';
-import { Spans } from '../components/spans.js';
 import { useAppState, useTheme } from '../hooks/use-app-state.js';
+import { Spans } from '../ink-workarounds/spans.js';
 import { FRAME_HEIGHT } from '../layout/frame-size.js';
 import { windowStart } from '../layout/window-start.js';
 import { type Row, span } from '../pictures/rows.js';

@@ -6,9 +6,10 @@ import { Picture } from '../components/picture.js';
 import { useAppState, useTheme } from '../hooks/use-app-state.js';
 import { usePanel } from '../hooks/use-panel.js';
 import { isRecorded } from '../layout/screen-layout.js';
-import { newestText, SERIES, type Series } from '../pictures/load-series.js';
+import { newestText, SERIES, type Series, seriesValues } from '../pictures/load-series.js';
 import { span } from '../pictures/rows.js';
 import { barChart } from '../pictures/sparkline.js';
+import { shownSamples } from '../state/shown-samples.js';
 
 const NAME_WIDTH = 8;
 const VALUE_WIDTH = 9;
@@ -25,17 +26,17 @@ interface ChartProps {
 }
 
 function Chart({ series, height, isStacked }: ChartProps) {
-  const { samples } = useAppState();
+  const samples = shownSamples(useAppState());
   const { glyphs } = useTheme();
   const room = usePanel().width;
   const hasScale = isStacked || room >= MIN_SCALED_WIDTH;
   const textWidth = (isStacked ? 0 : VALUE_WIDTH) + (hasScale ? SCALE_WIDTH : 0);
   const width = Math.max(4, room - NAME_WIDTH - textWidth);
-  const values = samples.slice(-width).map(sample => sample[series.field]);
+  const values = seriesValues(samples.slice(-width), series);
   // A blank row separates a tall chart from the one above.
   const bars = barChart(
     values,
-    { width: values.length, height: height > 2 ? height - 1 : height },
+    { width: values.length, height: height > 1 ? height - 1 : height },
     glyphs,
     series.top,
   );
@@ -53,7 +54,7 @@ function Chart({ series, height, isStacked }: ChartProps) {
         </Cell>
         {hasScale && (
           <Cell width={SCALE_WIDTH} align="right" as="dim">
-            {`max ${series.show(Math.max(series.top, ...values))}`}
+            {`max ${series.show(Math.max(series.top, ...values.map(Number)))}`}
           </Cell>
         )}
       </Box>

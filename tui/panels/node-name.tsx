@@ -3,14 +3,13 @@ import { nodeFaults } from '../../src/explain/view/faults.js';
 import { Cell } from '../components/cell.js';
 import { SelectionMark } from '../components/selection-mark.js';
 import { useAppState, useTheme } from '../hooks/use-app-state.js';
-import { lookOf } from '../pictures/node-look.js';
-import { activityOf } from '../state/samples.js';
+import { nodeLook } from '../pictures/node-look.js';
 
 /** The first cells of a node's row: the selection, the name and the role. The name of a node with a fault has the colour of errors. */
 export function NodeName({ node }: { readonly node: NodeStatus }) {
   const state = useAppState();
   const { glyphs } = useTheme();
-  const look = lookOf(activityOf(node));
+  const look = nodeLook(node, state.phase.kind === 'silent');
   const isSelected = state.node === node.node;
   const hasFault = nodeFaults(node).length > 0;
   return (

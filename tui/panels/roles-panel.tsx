@@ -1,18 +1,20 @@
 import { Box } from 'ink';
+import { count } from '../../src/base/display/format.js';
 import { reportsRaft } from '../../src/explain/view/status-facts.js';
 import { Cell } from '../components/cell.js';
 import { Clickable } from '../components/clickable.js';
 import { Panel } from '../components/panel.js';
 import { Picture } from '../components/picture.js';
-import { Spans } from '../components/spans.js';
 import { Styled } from '../components/styled.js';
 import { useAppState, useTheme } from '../hooks/use-app-state.js';
 import { usePanel } from '../hooks/use-panel.js';
+import { Spans } from '../ink-workarounds/spans.js';
 import { windowStart } from '../layout/window-start.js';
 import { leaderRow, roleRows, timeAxis } from '../pictures/roles.js';
 import { span } from '../pictures/rows.js';
 import { listedNodes } from '../state/lists/node-list.js';
 import { STEP_MS } from '../state/samples.js';
+import { shownSamples } from '../state/shown-samples.js';
 
 const LABEL_WIDTH = 4;
 /** Height of each node's band in a tall panel. */
@@ -25,7 +27,7 @@ export function RolesPanel() {
   const { width, height } = usePanel();
   const { status, node: selected } = state;
   if (status === null) return <Panel />;
-  const samples = state.samples.slice(LABEL_WIDTH - width);
+  const samples = shownSamples(state).slice(LABEL_WIDTH - width);
   const isLed = reportsRaft(status);
   const nodes = listedNodes(state, status);
   const hasLeaders = isLed && height >= nodes.length + 2;
@@ -33,9 +35,14 @@ export function RolesPanel() {
   const thickness = room >= TALL * nodes.length ? TALL : 1;
   const at = nodes.findIndex(({ node }) => node === selected);
   const start = windowStart(at, nodes.length, room);
-  const gaps = samples.filter(sample => sample.leader === null).length;
+  const unknown = samples.filter(({ isUnknown }) => isUnknown).length;
+  const gaps = samples.filter(({ leader }) => leader === null).length - unknown;
   const elections = Math.max(0, new Set(samples.map(sample => sample.term)).size - 1);
-  const summary = `new terms: ${elections}, ${(gaps * STEP_MS) / 1000}s leaderless`;
+  const summary = [
+    count(elections, 'new term'),
+    `${(gaps * STEP_MS) / 1000}s without a leader`,
+    ...(unknown === 0 ? [] : [`${(unknown * STEP_MS) / 1000}s unknown`]),
+  ].join(', ');
   return (
     <Panel note={isLed && span(summary, gaps > 0 ? 'warning' : 'dim')}>
       <Box height={1} flexShrink={0} paddingLeft={LABEL_WIDTH}>

@@ -5,10 +5,10 @@ import type { ScriptStepView, ScriptView } from '../../src/explain/view/activity
 import { Cell } from '../components/cell.js';
 import { Line } from '../components/line.js';
 import { Panel } from '../components/panel.js';
-import { Spans } from '../components/spans.js';
 import { Styled } from '../components/styled.js';
 import { useAppState, useTheme } from '../hooks/use-app-state.js';
 import { usePanel } from '../hooks/use-panel.js';
+import { Spans } from '../ink-workarounds/spans.js';
 import { windowStart } from '../layout/window-start.js';
 import { type Span, span } from '../pictures/rows.js';
 import type { Glyphs, StyleName } from '../theme/theme.js';

@@ -9,7 +9,7 @@ import type { StyleName } from '../theme/theme.js';
 
 export interface Series {
   readonly name: string;
-  readonly field: Exclude<keyof Sample, 'leader' | 'activities'>;
+  readonly field: Exclude<keyof Sample, 'leader' | 'activities' | 'isUnknown'>;
   readonly style: StyleName;
   readonly show: (value: number) => string;
   /** Minimum upper end of the scale, so that small fluctuations stay low. */
@@ -35,5 +35,10 @@ export const SERIES = {
 
 export function newestText(samples: readonly Sample[], { field, show }: Series): string {
   const sample = samples.at(-1);
-  return sample === undefined ? '-' : show(sample[field]);
+  if (sample === undefined) return '-';
+  return sample.isUnknown ? '?' : show(sample[field]);
 }
+
+/** Returns the values of a chart; null: unknown. */
+export const seriesValues = (samples: readonly Sample[], { field }: Series): readonly (number | null)[] =>
+  samples.map(sample => (sample.isUnknown ? null : sample[field]));

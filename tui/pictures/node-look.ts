@@ -3,7 +3,8 @@
  *
  * @module
  */
-import type { Activity } from '../state/samples.js';
+import type { NodeStatus } from '../../src/cluster/status/status.js';
+import { type Activity, activityOf } from '../state/samples.js';
 import type { Glyphs, StyleName } from '../theme/theme.js';
 
 interface Look {
@@ -22,8 +23,16 @@ const LOOKS: Readonly<Record<Activity, Look>> = {
   down: { glyph: 'down', word: 'down', style: 'down' },
   faulty: { glyph: 'faulty', word: 'faulty', style: 'bad' },
   starting: { glyph: 'starting', word: 'starting', style: 'dim' },
+  unknown: { glyph: 'unknown', word: 'unknown', style: 'dim' },
   removed: { glyph: 'removed', word: 'removed', style: 'dim' },
 };
+
+/** Returns the look of a node now. A node that runs but does not serve its data says so in place of its role. */
+export function nodeLook(node: NodeStatus, isSilent = false): Look {
+  const look = LOOKS[isSilent ? 'unknown' : activityOf(node)];
+  if (isSilent || node.phase === undefined || node.phase === 'serving') return look;
+  return { ...look, word: node.phase, style: node.phase === 'differs' ? 'bad' : 'warning' };
+}
 
 export function lookOf(activity: Activity): Look {
   return LOOKS[activity];

@@ -22,7 +22,7 @@ export const roleRows = (
     mergeSpans(
       samples.map(({ activities }) => {
         const activity = activities[node];
-        if (activity === undefined) return span(' ');
+        if (activity === undefined || activity === 'unknown') return span(' ');
         if (activity === 'follower' || activity === 'serving') {
           return row === Math.floor(thickness / 2) ? span(glyphs.line, 'border') : span(' ');
         }
@@ -44,10 +44,14 @@ export function timeAxis(width: number): string {
   return cells.join('');
 }
 
-/** Draws the last digit of the leader's number, or a gap. */
+/** Draws the last digit of the leader's number, a gap without a leader, or `?` if no status arrived. */
 export const leaderRow = (samples: readonly Sample[], { ascii, glyphs }: Theme): Row =>
   mergeSpans(
-    samples.map(({ leader }) =>
-      leader === null ? span(ascii ? '!' : glyphs.gap, 'bad') : span(String(leader % 10), 'leader'),
+    samples.map(({ leader, isUnknown }) =>
+      isUnknown
+        ? span(glyphs.unknown, 'dim')
+        : leader === null
+          ? span(ascii ? '!' : glyphs.gap, 'bad')
+          : span(String(leader % 10), 'leader'),
     ),
   );

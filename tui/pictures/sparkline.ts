@@ -8,18 +8,20 @@ import type { Glyphs } from '../theme/theme.js';
 
 /**
  * Draws one bar for each value, the last one at the right end. The scale goes from 0 to the largest value, or to `top`
- * if that is larger. Returns the rows from top to bottom.
+ * if that is larger. An unknown value leaves a gap. Returns the rows from top to bottom.
  */
 export function barChart(
-  values: readonly number[],
+  values: readonly (number | null)[],
   { width, height }: Size,
   glyphs: Glyphs,
   top: number,
 ): readonly string[] {
-  const highest = Math.max(top, ...values);
+  const highest = Math.max(top, ...values.map(Number));
   const levels = [...glyphs.sparks];
   // The lowest level stands for 0, so that an empty chart still has a base line.
-  const heights = values.map(value => Math.ceil((value / highest) * (height * levels.length - 1)));
+  const heights = values.map(value =>
+    value === null ? -1 : Math.ceil((value / highest) * (height * levels.length - 1)),
+  );
   return Array.from({ length: height }, (_, row) => {
     const base = (height - 1 - row) * levels.length;
     return heights

@@ -7,14 +7,41 @@ import { connect } from '../../src/base/client/index.js';
 import { show } from '../../src/base/client/reply.js';
 import { GATEWAY_COMMANDS } from '../../src/base/command-names.js';
 import type { ClientAccess } from '../../src/base/config/client-access.js';
+import { quoteBytes } from '../../src/cluster/chaos/language/quote.js';
 import { parseQuietly } from '../../src/cluster/chaos/local-files.js';
 import type { ClusterHandle, CommandResult } from '../../src/cluster/handle.js';
+import type { DriverStatus } from '../../src/store/node/driver-status.js';
 
 const TIMEOUT_MS = 10_000;
 
 /** Commands that only affect later commands of the same connection. Each typed line stands alone. */
 const OF_A_SESSION =
   /^(?:auth|discard|exec|hello|monitor|multi|quit|read(?:only|write)|reset|select|[ps]?(?:un)?subscribe|(?:un)?watch)$/;
+
+/** Replies that need no connection, made from the arguments and from the node's own report. */
+const WITHOUT_PORT: Readonly<Record<string, (args: readonly string[], report: DriverStatus) => string>> = {
+  ping: ([text]) => (text === undefined ? 'PONG' : quoteBytes(text)),
+  echo: ([text = '']) => quoteBytes(text),
+  role: (_, { raft }) => raft.role,
+  info: (_, { raft, keys }) =>
+    (['role', 'term', 'commit', 'applied'] as const).map(field => `raft_${field}:${raft[field]}\n`).join('') +
+    `keys:${keys}`,
+};
+
+/** Runs a command on a node of a cluster that was started with `--no-gateway`. */
+async function runWithoutPort(
+  [name = '', ...args]: readonly string[],
+  node: number,
+  handle: ClusterHandle,
+): Promise<CommandResult> {
+  const reply = WITHOUT_PORT[name.toLowerCase()];
+  if (reply === undefined) {
+    const text = `${name.toUpperCase()} needs a client connection: start without --no-gateway`;
+    return { kind: 'failed', text, code: 'unsupported' };
+  }
+  const report = await handle.execute(`debug all ${node}`, 'tui');
+  return report.kind === 'done' ? { kind: 'done', text: reply(args, report.data as DriverStatus) } : report;
+}
 
 /** Returns null if the line is no such command. @throws ClientError */
 export async function runAtGateway(
@@ -38,6 +65,7 @@ export async function runAtGateway(
     };
   }
   const { host, port } = node;
+  if (port === 0) return runWithoutPort(action.args, node.node, handle);
   if (OF_A_SESSION.test(name)) {
     const text = `${name.toUpperCase()} needs a connection that stays open: use redis-cli -h ${host} -p ${port}`;
     return { kind: 'failed', text, code: 'unsupported' };

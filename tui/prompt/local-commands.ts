@@ -9,6 +9,8 @@ import { SCENE_NAMES } from '../../src/explain/tour/scenes.js';
 import type { LocalCommand } from '../state/local-command.js';
 import { THEME_CHOICES } from '../state/look.js';
 import type { CommandLanguage } from '../state/prompt/command-language.js';
+import { argumentWords } from './argument-words.js';
+import { parseTest, TEST_EXPERIMENTS, TEST_OPTIONS } from './test-command.js';
 
 export type LocalParse =
   | { readonly kind: 'local'; readonly command: LocalCommand }
@@ -20,8 +22,8 @@ interface LocalSpec {
   readonly summary: string;
   /** Words for the completion after the name. */
   readonly words: readonly string[];
-  /** Returns null if the arguments are invalid. */
-  readonly parse: (rest: string) => LocalCommand | null;
+  /** Returns null if the arguments are invalid. Absent for a test, which is sent like a command of the cluster. */
+  readonly parse?: (rest: string) => LocalCommand | null;
 }
 
 /** Names of the scripts that are shipped with the program. */
@@ -56,7 +58,38 @@ function parseTheme(rest: string): LocalCommand | null {
   return choice === undefined ? null : { kind: 'theme', choice };
 }
 
+function parseCancel(rest: string): LocalCommand | null {
+  if (rest === '' || rest === 'all') return { kind: 'cancel', which: rest === '' ? 'newest' : 'all' };
+  return /^[1-9]\d*$/.test(rest) ? { kind: 'cancel', which: Number(rest) } : null;
+}
+
 const LOCAL_COMMANDS: readonly LocalSpec[] = [
+  {
+    name: 'test',
+    form: '[EXPERIMENT] [--seconds N]',
+    summary: 'Tests this cluster with one client, under its current faults.',
+    words: [...TEST_EXPERIMENTS.test, ...Object.keys(TEST_OPTIONS)],
+  },
+  {
+    name: 'concurrent-test',
+    form: '[static|dynamic] [--seconds N]',
+    summary: 'The same with twenty clients.',
+    words: [...TEST_EXPERIMENTS['concurrent-test'], ...Object.keys(TEST_OPTIONS)],
+  },
+  {
+    name: 'jobs',
+    form: '',
+    summary: 'Lists the running commands.',
+    words: [],
+    parse: bare({ kind: 'jobs' }),
+  },
+  {
+    name: 'cancel',
+    form: '[NUMBER|all]',
+    summary: 'Cancels a job; default: the newest.',
+    words: ['all'],
+    parse: parseCancel,
+  },
   {
     name: 'tour',
     form: '[off]',
@@ -139,7 +172,7 @@ export const LOCAL_HELP: readonly { readonly usage: string; readonly summary: st
 const QUIT_WORDS: readonly string[] = ['q', 'q!', 'exit'];
 
 function specOf(line: string): { readonly spec: LocalSpec; readonly rest: string } | null {
-  const [, name = '', rest = ''] = /^\s*(\S+)\s*(.*?)\s*$/s.exec(line) ?? [];
+  const [, name = '', rest = ''] = /^(\S+)\s*(.*)$/s.exec(line.trim()) ?? [];
   const spec = LOCAL_COMMANDS.find(one => one.name === name);
   return spec === undefined ? null : { spec, rest };
 }
@@ -150,6 +183,7 @@ export function parseLocal(line: string): LocalParse | null {
   const found = specOf(line);
   if (found === null) return null;
   const { spec, rest } = found;
+  if (spec.parse === undefined) return null;
   const command = spec.parse(rest);
   if (command !== null) return { kind: 'local', command };
   // With a pattern, this is the Redis command.
@@ -167,16 +201,16 @@ export function withLocalCommands(language: CommandLanguage): CommandLanguage {
       ...language.commands,
       ...LOCAL_HELP.map(({ usage, summary }) => ({ group: 'terminal', usage, summary })),
     ],
-    complete: (line, cursor, nodes, messages) => {
+    complete: (line, cursor, nodes, messages, keys = []) => {
       const before = line.slice(0, cursor);
       const found = /\s/.test(before.trimStart()) ? specOf(before) : null;
       const start = before.search(/\S*$/);
       const typed = before.slice(start);
-      if (found !== null) {
-        const { words } = found.spec;
-        return { start, words: words.filter(word => word.startsWith(typed)) };
-      }
+      const outside = argumentWords(before.slice(0, start), typed, keys);
+      if (found !== null)
+        return { start, words: [...found.spec.words.filter(word => word.startsWith(typed)), ...outside] };
       const theirs = language.complete(line, cursor, nodes, messages);
+      if (outside.length > 0) return { start, words: [...new Set([...theirs.words, ...outside])] };
       if (before.trim() !== typed) return theirs;
       const names = LOCAL_COMMANDS.map(({ name }) => name).filter(name => name.startsWith(typed));
       const words = [...new Set([...theirs.words, ...names])];
@@ -184,10 +218,11 @@ export function withLocalCommands(language: CommandLanguage): CommandLanguage {
     },
     hint: (line, nodes, messages) => {
       const found = specOf(line);
-      if (found === null || parseLocal(line) === null) return language.hint(line, nodes, messages);
+      if (found === null || (parseLocal(line) ?? parseTest(line)) === null)
+        return language.hint(line, nodes, messages);
       const { name, form, summary, words } = found.spec;
       const isPartial = found.rest === '' || words.some(word => word.startsWith(found.rest));
-      const isError = !isPartial && found.spec.parse(found.rest) === null;
+      const isError = !isPartial && found.spec.parse?.(found.rest) === null;
       return { usage: `${name} ${form}`.trimEnd(), summary, isError };
     },
   };

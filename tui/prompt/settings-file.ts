@@ -14,6 +14,7 @@ import { isKeyName, KEYS } from '../keys/keys.js';
 import { THEME_CHOICES } from '../state/look.js';
 import { DEFAULT_SETTINGS, type Settings } from '../state/settings.js';
 import { parseLocal } from './local-commands.js';
+import { parseTest } from './test-command.js';
 
 /** Returns `$XDG_CONFIG_HOME/raftkv/tui.conf`, by default under `~/.config`. */
 export function settingsPath(env: NodeJS.ProcessEnv): string {
@@ -33,7 +34,8 @@ export interface ReadSettings {
 function command(line: string): string {
   const local = parseLocal(line);
   if (local?.kind === 'invalid') throw new Error(`${line}: ${local.text}`);
-  if (local === null && parse(line, { anyMessage: true }) === null) throw new Error('expected a command');
+  if (local === null && parseTest(line) === null && parse(line, { anyMessage: true }) === null)
+    throw new Error('expected a command');
   return line;
 }
 

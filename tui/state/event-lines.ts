@@ -100,6 +100,8 @@ export interface EventLine {
   readonly laterLosses?: number;
   /** For votes: the candidate, the term and the voters. */
   readonly campaign?: Campaign;
+  /** For a command of this terminal: the line as the cluster reports it, until this report has arrived. */
+  readonly echo?: string;
 }
 
 export interface EventLines {
@@ -107,6 +109,8 @@ export interface EventLines {
   readonly nextId: number;
   /** Sequence number of the newest cluster event that was added. */
   readonly seen: number;
+  /** Start time of the server whose events `seen` counts; absent before the first event. */
+  readonly startedAtMs?: number;
 }
 
 /** Maximum number of lines. Older lines are dropped. */
@@ -140,11 +144,45 @@ function lineOf(event: Omit<ClusterEvent, 'sequence'>, id: number): EventLine {
   };
 }
 
-/** Whether the event only repeats a command of this terminal, which already has a line with its reply. */
-const isEcho = (detail: EventDetail | null): boolean => detail?.code === 'command' && detail.source === 'tui';
+/**
+ * Whether the event only repeats a command of this terminal, which already has a line with its reply. A remote cluster does not know
+ * which client is this terminal, so its report is matched with a command that was sent.
+ */
+function takeEcho(lines: EventLine[], detail: EventDetail | null): boolean {
+  if (detail?.code !== 'command') return false;
+  if (detail.source === 'tui') return true;
+  const at = detail.source === 'gateway' ? lines.findIndex(({ echo }) => echo === detail.line) : -1;
+  const line = lines[at];
+  if (line === undefined) return false;
+  const { echo: _echo, ...heard } = line;
+  lines[at] = heard;
+  return true;
+}
+
+/** Inserts a report before the commands that were sent after it happened, because a status arrives later than its events. */
+function insertByTime(lines: EventLine[], line: EventLine): void {
+  lines.splice(lines.findLastIndex(({ atMs }) => atMs <= line.atMs) + 1, 0, line);
+}
+
+/** Begins to count the events anew if the server has restarted, and adds a line that says so. */
+function afterRestart(events: EventLines, { startedAtMs }: ClusterStatus): EventLines {
+  if (events.startedAtMs === undefined || events.startedAtMs === startedAtMs) return events;
+  const lines = [...events.lines];
+  insertByTime(lines, {
+    id: events.nextId,
+    atMs: startedAtMs,
+    kind: 'alarm',
+    node: null,
+    text: 'the server has restarted',
+    outcome: null,
+    answer: '',
+  });
+  return { lines, nextId: events.nextId + 1, seen: 0, startedAtMs };
+}
 
 /** Adds the events that are newer than those already added. If events were missed, a line says how many. */
-export function addClusterEvents(events: EventLines, status: ClusterStatus): EventLines {
+export function addClusterEvents(before: EventLines, status: ClusterStatus): EventLines {
+  const events = afterRestart(before, status);
   const fresh = status.events.filter(event => event.sequence > events.seen);
   const [oldest] = fresh;
   const newest = fresh.at(-1);
@@ -153,20 +191,20 @@ export function addClusterEvents(events: EventLines, status: ClusterStatus): Eve
   const lines = [...events.lines];
   const missed = events.seen > 0 ? oldest.sequence - events.seen - 1 : 0;
   if (missed > 0) {
-    lines.push(
-      lineOf({ atMs: oldest.atMs, ...eventOf(null, { code: 'events-missed', count: missed }) }, nextId++),
-    );
+    const report = eventOf(null, { code: 'events-missed', count: missed });
+    insertByTime(lines, lineOf({ atMs: oldest.atMs, ...report }, nextId++));
   }
   for (const event of fresh) {
     const detail = detailOf(event);
-    if (isEcho(detail) || (detail?.code === 'message-lost' && countLoss(lines, event, detail))) continue;
+    if (takeEcho(lines, detail) || (detail?.code === 'message-lost' && countLoss(lines, event, detail)))
+      continue;
     const vote = campaignOf(event.node, detail);
-    if (vote === null) lines.push(lineOf(event, nextId++));
+    if (vote === null) insertByTime(lines, lineOf(event, nextId++));
     else if (!countVote(lines, vote, status)) {
-      lines.push({ ...lineOf(event, nextId++), text: campaignText(vote, status), campaign: vote });
+      insertByTime(lines, { ...lineOf(event, nextId++), text: campaignText(vote, status), campaign: vote });
     }
   }
-  return { lines: keep(lines), nextId, seen: newest.sequence };
+  return { lines: keep(lines), nextId, seen: newest.sequence, startedAtMs: status.startedAtMs };
 }
 
 /** Adds a vote to the line of its candidate. @returns false if the candidate has no line for this term yet */
@@ -188,13 +226,14 @@ export function shownLine(line: string): string {
 }
 
 /** Adds the line of a command that was just sent. Its id is the `nextId` of the given events. */
-export function addCommand(events: EventLines, line: string, atMs: number): EventLines {
+export function addCommand(events: EventLines, line: string, atMs: number, echo?: string): EventLines {
   const added: EventLine = {
     id: events.nextId,
     atMs,
     kind: 'you',
     node: null,
     text: shownLine(line),
+    ...(echo === undefined ? {} : { echo }),
     outcome: null,
     answer: '',
   };

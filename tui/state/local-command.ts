@@ -10,6 +10,9 @@ import type { ThemeChoice } from './look.js';
 export type LocalCommand =
   | { readonly kind: 'quit' }
   | { readonly kind: 'keys' }
+  | { readonly kind: 'jobs' }
+  /** `which` is a position in the list of jobs. */
+  | { readonly kind: 'cancel'; readonly which: number | 'newest' | 'all' }
   /** Returns from the cluster of a script to the user's own cluster. */
   | { readonly kind: 'home' }
   | { readonly kind: 'theme'; readonly choice: ThemeChoice }

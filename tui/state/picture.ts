@@ -1,4 +1,5 @@
 import type { ClusterStatus } from '../../src/cluster/status/status.js';
+import { isRecorded } from '../../src/explain/texts/voting.js';
 import type { TourView } from '../../src/explain/view/activity-views.js';
 import type { LinkMessages } from '../../src/explain/view/link-messages.js';
 import { standsStill } from '../../src/explain/view/status-facts.js';
@@ -16,19 +17,23 @@ export const NO_PICTURE: Picture = {
   stoppedMs: 0,
 };
 
+/** Whether the two come from different runs of the server. */
+export const isRestarted = (before: ClusterStatus | null, status: ClusterStatus): boolean =>
+  before !== null && before.startedAtMs !== status.startedAtMs;
+
 /** Maximum number of stops that are remembered. Older ones count as running time. */
 const MAX_STOPS = 100;
 
 export function nextPicture(before: Picture, status: ClusterStatus): Picture {
-  const last = before.status;
+  const last = isRestarted(before.status, status) ? null : before.status;
   const isSameLeader = last !== null && last.leader === status.leader;
   const stop = last !== null && standsStill(last) ? { fromMs: last.atMs, toMs: status.atMs } : null;
   const stoppedMs = before.stoppedMs + (stop === null ? 0 : stop.toMs - stop.fromMs);
   const isSameCommit = isSameLeader && last.commit === status.commit;
   return {
     status,
-    samples: addSample(before.samples, status, stoppedMs),
-    rates: nextRates(before.rates, status),
+    samples: addSample(before.samples, status, stoppedMs, isRecorded(status) && status.program === undefined),
+    rates: nextRates(last === null ? null : before.rates, status),
     leaderSinceMs: isSameLeader ? before.leaderSinceMs : status.atMs,
     waitingSinceMs: isWaiting(status) ? ((isSameCommit ? before.waitingSinceMs : null) ?? status.atMs) : null,
     stops: stop === null ? before.stops : withStop(before.stops, stop),

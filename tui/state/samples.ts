@@ -18,6 +18,8 @@ export const ACTIVITIES = [
   /** An external program that reports no role. */
   'serving',
   'removed',
+  /** No status arrived during the step. */
+  'unknown',
 ] as const;
 export type Activity = (typeof ACTIVITIES)[number];
 
@@ -33,6 +35,8 @@ export interface Sample {
   readonly leader: number | null;
   readonly term: number;
   readonly activities: readonly Activity[];
+  /** Set if no status arrived during the step. The figures are 0 then, and mean nothing. */
+  readonly isUnknown?: true;
 }
 
 export const STEP_MS = 500;
@@ -76,11 +80,57 @@ function sampleOf(status: ClusterStatus, atMs: number): Sample {
   };
 }
 
-/** Adds a status. If steps are missing, the last one is repeated, so that each position still corresponds to a time. */
+/** A single missing step is the jitter of the status interval. The last sample is repeated for it. */
+const MAX_REPEATED_STEPS = 1;
+
+const unknownSample = ({ term, activities }: Sample): Sample => ({
+  atMs: 0,
+  writesPerSecond: 0,
+  readsPerSecond: 0,
+  latencyMsP50: 0,
+  latencyMsP99: 0,
+  droppedPerSecond: 0,
+  messagesPerSecond: 0,
+  leader: null,
+  term,
+  activities: activities.map(() => 'unknown'),
+  isUnknown: true,
+});
+
+function withSteps(
+  samples: readonly Sample[],
+  filler: Sample,
+  steps: number,
+  endMs: number,
+): readonly Sample[] {
+  const length = Math.max(0, Math.min(MAX_SAMPLES, steps));
+  const filled = Array.from({ length }, (_, step) => ({
+    ...filler,
+    atMs: endMs - (length - step) * STEP_MS,
+  }));
+  return [...samples, ...filled];
+}
+
+/** Returns the samples up to now, while no status has arrived for `silentMs`. */
+export function withSilence(samples: readonly Sample[], silentMs: number): readonly Sample[] {
+  const last = samples.at(-1);
+  if (last === undefined) return samples;
+  const steps = Math.floor(silentMs / STEP_MS);
+  return withSteps(samples, unknownSample(last), steps, last.atMs + (steps + 1) * STEP_MS).slice(
+    -MAX_SAMPLES,
+  );
+}
+
+/**
+ * Adds a status. Missing steps are added as unknown, so that each position still corresponds to a time.
+ *
+ * @param isComplete whether every change has a status, as in a recording. Nothing has then changed during missing steps
+ */
 export function addSample(
   samples: readonly Sample[],
   status: ClusterStatus,
   stoppedMs: number,
+  isComplete = false,
 ): readonly Sample[] {
   const atMs = Math.floor((status.atMs - stoppedMs) / STEP_MS) * STEP_MS;
   const last = samples.at(-1);
@@ -95,10 +145,7 @@ export function addSample(
     };
     return [...samples.slice(0, -1), merged];
   }
-  const missed = Math.min(MAX_SAMPLES, (atMs - last.atMs) / STEP_MS - 1);
-  const filled = Array.from({ length: missed }, (_, step) => ({
-    ...last,
-    atMs: atMs - (missed - step) * STEP_MS,
-  }));
-  return [...samples, ...filled, sample].slice(-MAX_SAMPLES);
+  const missed = (atMs - last.atMs) / STEP_MS - 1;
+  const filler = isComplete || missed <= MAX_REPEATED_STEPS ? last : unknownSample(last);
+  return [...withSteps(samples, filler, missed, atMs), sample].slice(-MAX_SAMPLES);
 }

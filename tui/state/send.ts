@@ -3,8 +3,12 @@
  *
  * @module
  */
+
+import { print } from '../../src/cluster/chaos/language/print.js';
+import { MAX_COMMAND_CHARACTERS } from '../../src/cluster/events/event-text.js';
 import { changeOf } from './command-changes.js';
-import { addCommand } from './event-lines.js';
+import { addCommand, shownLine } from './event-lines.js';
+import { actionOf, plannedMs } from './jobs.js';
 import type { State } from './state.js';
 import type { Effect, Transition } from './step.js';
 import { rememberBefore } from './undo.js';
@@ -15,13 +19,17 @@ export const MAX_RUNNING = 1000;
 export const READ_ONLY = 'read-only mode (--readonly): commands do not work';
 
 /** Returns the reason why a command is not sent, or null if it can be sent. */
-function refusal({ running, facts }: State, line: string): string | null {
+function refusal({ jobs, facts }: State, line: string): string | null {
   if (facts.isReadOnly && changeOf(line) !== 'nothing') return `not sent: ${READ_ONLY}`;
-  return running >= MAX_RUNNING ? `not sent: ${MAX_RUNNING} commands are already waiting` : null;
+  return jobs.length >= MAX_RUNNING ? `not sent: ${MAX_RUNNING} commands are already waiting` : null;
 }
 
-/** Sends commands in their order. Each one appears in the events at once, and its reply is added later. */
-export function send(state: State, lines: readonly string[], nowMs: number): Transition {
+/**
+ * Sends commands in their order. Each one appears in the events at once, and its reply is added later.
+ *
+ * @param follows whether the first one waits for the reply to the previous command, as the lines of a paste do
+ */
+export function send(state: State, lines: readonly string[], nowMs: number, follows = false): Transition {
   const effects: Effect[] = [];
   let next = state;
   for (const line of lines) {
@@ -31,20 +39,30 @@ export function send(state: State, lines: readonly string[], nowMs: number): Tra
       continue;
     }
     const id = next.events.nextId;
+    const action = actionOf(line);
+    const echo =
+      state.facts.isAttached && action !== null
+        ? print(action).slice(0, MAX_COMMAND_CHARACTERS + 1)
+        : undefined;
     next = {
       ...next,
-      events: addCommand(next.events, line, nowMs),
-      running: next.running + 1,
+      events: addCommand(next.events, line, nowMs, echo),
+      jobs: [...next.jobs, { id, line: shownLine(line), startedMs: nowMs, takesMs: plannedMs(action) }],
       eventScroll: 0,
       welcome: false,
     };
-    effects.push({ kind: 'execute', id, line });
+    effects.push({ kind: 'execute', id, line, ...(follows || effects.length > 0 ? { follows: true } : {}) });
   }
   return { state: next, effects };
 }
 
 /** Sends commands that the user has requested directly. They can be undone. */
-export function sendUndoable(state: State, lines: readonly string[], nowMs: number): Transition {
-  const sent = send(rememberBefore(state, lines), lines, nowMs);
+export function sendUndoable(
+  state: State,
+  lines: readonly string[],
+  nowMs: number,
+  follows = false,
+): Transition {
+  const sent = send(rememberBefore(state, lines), lines, nowMs, follows);
   return sent.effects.length > 0 ? sent : { ...sent, state: { ...sent.state, undo: state.undo } };
 }

@@ -68,5 +68,8 @@ export type SessionEvent =
     }
   /** Typed or pasted input has ended. */
   | { readonly kind: 'quiet' }
+  | { readonly kind: 'tick'; readonly nowMs: number }
+  /** A job reports its progress, and the time that it is meant to take. */
+  | { readonly kind: 'progress'; readonly id: number; readonly progress: string; readonly takesMs: number }
   /** The present of a live cluster is shown again. */
   | { readonly kind: 'present' };

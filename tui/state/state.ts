@@ -19,6 +19,7 @@ import type {
 import type { LinkMessages, MessageFilter } from '../../src/explain/view/link-messages.js';
 import type { EntryAt, LinkAt } from '../../src/explain/view/selected.js';
 import { type EventLine, type EventLines, type EventQuery, NO_EVENTS } from './event-lines.js';
+import type { Job } from './jobs.js';
 import type { Look } from './look.js';
 import { FIRST_COLUMN, type Order } from './ordering.js';
 import { NO_PICTURE, type Picture } from './picture.js';
@@ -289,8 +290,12 @@ export interface State extends Picture, Activities {
   /** Speed that a key has requested. The next key continues from this speed, before the status contains it. */
   readonly askedSpeed: { readonly speed: number; readonly atMs: number } | null;
   readonly toast: Toast | null;
-  /** Number of commands without a reply. */
-  readonly running: number;
+  /** Commands without a reply, oldest first. */
+  readonly jobs: readonly Job[];
+  /** Time of the last tick, for everything that moves between two statuses; milliseconds since the epoch. */
+  readonly nowMs: number;
+  /** Whether the line being typed has exceeded the limit. It is then refused as a whole. */
+  readonly isLineTooLong: boolean;
 }
 
 export interface InitialState {
@@ -364,7 +369,9 @@ export function initialState({
     zeroKeyMs: null,
     askedSpeed: null,
     toast: null,
-    running: 0,
+    jobs: [],
+    nowMs: 0,
+    isLineTooLong: false,
   };
 }
 

@@ -10,8 +10,10 @@ import type { CommandLanguage } from './prompt/command-language.js';
 import type { State } from './state.js';
 
 export type Effect =
-  /** Send a command to the cluster. Its reply arrives with `id`. */
-  | { readonly kind: 'execute'; readonly id: number; readonly line: string }
+  /** Send a command to the cluster. Its reply arrives with `id`. `follows`: it waits for the reply to the previous command. */
+  | { readonly kind: 'execute'; readonly id: number; readonly line: string; readonly follows?: true }
+  /** Cancel the commands with these ids. */
+  | { readonly kind: 'cancel'; readonly ids: readonly number[] }
   | { readonly kind: 'remember'; readonly line: string }
   | { readonly kind: 'quit' }
   /** Show the cluster at this address instead of starting one. */

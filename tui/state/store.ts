@@ -7,8 +7,8 @@
 import { activeFaults } from '../../src/explain/view/faults.js';
 import type { State } from './state.js';
 
-/** `input`: the user waits for the change. `status`: the cluster has reported. */
-export type Cause = 'input' | 'status';
+/** `input`: the user waits for the change. `status`: the cluster has reported. `motion`: the next frame of a movement is due. */
+export type Cause = 'input' | 'status' | 'motion';
 
 /** Minimum time between two frames after input, also while a key repeats. */
 const INPUT_GAP_MS = 25;
@@ -78,8 +78,9 @@ export class StateStore {
   set(state: State, cause: Cause): void {
     if (state === this.#state) return;
     this.#state = state;
-    const dueMs =
-      cause === 'input' ? this.#lastInputMs + INPUT_GAP_MS : this.#lastShownMs + this.#statusGapMs();
+    const gapMs =
+      cause === 'motion' ? Math.min(MAX_EVENT_GAP_MS, this.#drawingMs / EVENT_SHARE) : this.#statusGapMs();
+    const dueMs = cause === 'input' ? this.#lastInputMs + INPUT_GAP_MS : this.#lastShownMs + gapMs;
     const waitMs = dueMs - this.#now();
     if (waitMs > 0 && this.#timer !== null && dueMs >= this.#dueMs) return;
     if (this.#timer !== null) clearTimeout(this.#timer);

@@ -4,7 +4,7 @@
  * @module
  */
 
-import type { FullScreen } from './full-screen.js';
+import type { FullScreen } from '../ink-workarounds/full-screen.js';
 import { type InputEvent, InputSplitter } from './input.js';
 
 /** Time after which an incomplete escape sequence is decoded as the Escape key. */

@@ -22,6 +22,7 @@ const UNICODE_GLYPHS = {
   faulty: '!',
   starting: '…',
   removed: '–',
+  unknown: '?',
   selected: '▶',
   above: '▼',
   tick: '╷',
@@ -58,6 +59,7 @@ const ASCII_GLYPHS: Glyphs = {
   faulty: '!',
   starting: '.',
   removed: '-',
+  unknown: '?',
   selected: '>',
   above: 'v',
   tick: '|',
@@ -168,12 +170,6 @@ export function createTheme(
     ? { name, level, ascii, styles, glyphs: ASCII_GLYPHS, borders: { light: 'classic', heavy: ASCII_HEAVY } }
     : { name, level, ascii, styles, glyphs: UNICODE_GLYPHS, borders: { light: 'single', heavy: 'bold' } };
 }
-
-/** Returns a theme with the same glyphs and borders, in which all text is plain. */
-export const withoutStyles = (theme: Theme): Theme => ({
-  ...theme,
-  styles: Object.fromEntries(STYLE_NAMES.map(style => [style, {}])) as Theme['styles'],
-});
 
 /** Returns the theme for a look. Each theme is created only once. */
 export type Themes = (look: Look) => Theme;

@@ -24,7 +24,22 @@ import {
 import { runMetadataOf } from '../../check/report/collect-metadata.js';
 import { grouped } from '../../check/report/html.js';
 import { reportPage } from '../../check/report/page.js';
-import { summaryJson, summaryText, type TestDescription } from '../../check/summary.js';
+import {
+  faultList,
+  summaryJson,
+  summaryText,
+  type TestDescription,
+  verdictLine,
+} from '../../check/summary.js';
+import {
+  CONCURRENT,
+  DEFAULT_FAULT_INTERVAL_MS,
+  DEFAULT_RATIO,
+  DEFAULT_TIMEOUT_MS,
+  DEFAULT_VALUE_BYTES,
+  SEQUENTIAL,
+  type TestKind,
+} from '../../check/test-kinds.js';
 import { type TestOptions, type TestProgress, type TestResult, TestRun } from '../../check/test-run.js';
 import type { KeyDistribution } from '../../check/workloads/key-space.js';
 import { CHOOSABLE, MIXABLE, type WorkloadName } from '../../check/workloads/workloads.js';
@@ -59,18 +74,7 @@ interface TestFlags extends TargetFlags, OwnNodeFlags {
   readonly json?: true;
 }
 
-interface Kind {
-  readonly command: 'test' | 'concurrent-test';
-  readonly seconds: number;
-  readonly clients: number;
-  readonly workloads: readonly WorkloadName[];
-}
-
-const SEQUENTIAL: Kind = { command: 'test', seconds: 20, clients: 1, workloads: ['register'] };
-const CONCURRENT: Kind = { command: 'concurrent-test', seconds: 60, clients: 20, workloads: MIXABLE };
 const DEFAULT_NODES = 5;
-const DEFAULT_RATIO = 0.65;
-const DEFAULT_TIMEOUT_MS = 600;
 
 export const testCommand = (): Command =>
   withOptions(
@@ -113,7 +117,7 @@ const workloadsIn = (text: string): readonly WorkloadName[] => {
   });
 };
 
-const withOptions = (command: Command, kind: Kind): Command =>
+const withOptions = (command: Command, kind: TestKind): Command =>
   command
     .option('--config <file>', 'config file of a running cluster (default: start a cluster)')
     .option('--connect <host:port>', 'node of a running cluster')
@@ -147,13 +151,23 @@ const withOptions = (command: Command, kind: Kind): Command =>
         .choices(['uniform', 'zipf'])
         .default('uniform'),
     )
-    .option('--value-size <bytes>', 'size of register values', wholeNumber(1, 8 * 1024 * 1024), 16)
+    .option(
+      '--value-size <bytes>',
+      'size of register values',
+      wholeNumber(1, 8 * 1024 * 1024),
+      DEFAULT_VALUE_BYTES,
+    )
     .option(
       '--timeout <ms>',
       `timeout of a call, after which its outcome is unknown (default: ${DEFAULT_TIMEOUT_MS})`,
       wholeNumber(10, 600_000),
     )
-    .option('--faults-every <ms>', 'in dynamic: time between faults', wholeNumber(50, 600_000), 1_000)
+    .option(
+      '--faults-every <ms>',
+      'in dynamic: time between faults',
+      wholeNumber(50, 600_000),
+      DEFAULT_FAULT_INTERVAL_MS,
+    )
     .option(
       '--history <file>',
       'write the history to this file (default: history.jsonl in the report directory)',
@@ -173,7 +187,7 @@ const withOptions = (command: Command, kind: Kind): Command =>
     .option('--json', 'print the summary as JSON')
     .action((experiment: ExperimentName, flags: TestFlags) => run(experiment, flags, kind));
 
-const run = async (experiment: ExperimentName, flags: TestFlags, kind: Kind): Promise<void> => {
+const run = async (experiment: ExperimentName, flags: TestFlags, kind: TestKind): Promise<void> => {
   checkOwnNodeFlags(flags);
   const cancelling = new AbortController();
   const cancel = (): void => cancelling.abort();
@@ -216,7 +230,7 @@ const testProgram = async (
 const testStore = async (
   experiment: ExperimentName,
   flags: TestFlags,
-  kind: Kind,
+  kind: TestKind,
   signal: AbortSignal,
 ): Promise<void> => {
   const workloads = flags.workload === undefined ? kind.workloads : workloadsIn(flags.workload);
@@ -241,7 +255,11 @@ const testStore = async (
     } satisfies TestOptions);
     const result = await experimentOf(experiment, testRun, flags, workloads, durationMs);
     progress.end();
-    const circumstances = runMetadataOf(startedAt, settingsOf(experiment, flags, workloads, durationMs));
+    const { startingFaults = [] } = result;
+    const circumstances = runMetadataOf(startedAt, {
+      ...settingsOf(experiment, flags, workloads, durationMs),
+      ...(startingFaults.length === 0 ? {} : { 'starting faults': faultList(startingFaults) }),
+    });
     const described = describe(experiment, flags, kind, target.cluster, seed, files.history);
     show({ ...described, circumstances }, result, flags);
   } finally {
@@ -307,7 +325,7 @@ const progressText = ({ phase, counts }: TestProgress): string =>
 const describe = (
   experiment: ExperimentName,
   flags: TestFlags,
-  kind: Kind,
+  kind: TestKind,
   cluster: { readonly label: string; readonly nodes: readonly unknown[] },
   seed: number,
   history: string,
@@ -360,9 +378,7 @@ const MAX_SHOWN = 5;
 const resultText = (description: TestDescription, result: TestResult, flags: TestFlags): string => {
   const parts = [summaryText(description, result)];
   if (flags.report !== undefined) parts.push(`Report          ${join(flags.report, 'report.html')}`);
-  parts.push(
-    result.ok ? 'PASS' : `${result.isUndecided ? 'UNDECIDED' : 'FAIL'}: ${result.reasons.join('; ')}`,
-  );
+  parts.push(verdictLine(result));
   if (!result.ok) {
     parts.push(
       ...result.check.violations.slice(0, MAX_SHOWN).map(violation => `\n${violationText(violation)}`),

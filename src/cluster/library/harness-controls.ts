@@ -4,8 +4,7 @@
  * @module
  */
 import type { ClusterControls, ControlAnswer } from '../../check/cluster-under-test.js';
-import type { CommandResult, FaultTargets } from '../handle.js';
-import type { Cluster } from './cluster.js';
+import type { ClusterHandle, CommandResult, FaultTargets } from '../handle.js';
 
 export function controlAnswer(result: CommandResult): ControlAnswer {
   if (result.kind !== 'done') return { ok: false, text: result.text };
@@ -17,7 +16,7 @@ export function controlAnswer(result: CommandResult): ControlAnswer {
   };
 }
 
-export const controlsOf = (cluster: Cluster): ClusterControls => ({
+export const controlsOf = (cluster: Pick<ClusterHandle, 'execute' | 'status'>): ClusterControls => ({
   execute: async line => controlAnswer(await cluster.execute(line, 'script')),
   status: () => cluster.status(),
 });

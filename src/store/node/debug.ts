@@ -12,6 +12,7 @@ import type { Entry } from '../raft/types/entry.js';
 import { raftId } from '../raft/types/ids.js';
 import type { NodeStorage } from '../storage/node-storage.js';
 import type { DriverStatus } from './driver-status.js';
+import { sampleKeys } from './key-sample.js';
 import { nodeOf } from './peer-id.js';
 
 const LOG_ENTRIES_SHOWN = 100;
@@ -31,6 +32,14 @@ const VALUE_VARIABLE = /^value:(.+)$/s;
 const CHANGES_VARIABLE = /^changes:(\d{1,15}):(\d{1,5}):([^:]*):(.+)$/s;
 const MAX_CHANGES = 20;
 
+/** `sample:KEY,KEY` selects some key names, and the beginnings of the values of these keys. Each key is URL-encoded. */
+const SAMPLE_VARIABLE = /^sample:(.*)$/s;
+
+const keysIn = (list: string): readonly string[] =>
+  (list === '' ? [] : list.split(',')).map(key =>
+    key.replace(/%([\da-f]{2})/gi, (_, hex: string) => String.fromCharCode(Number.parseInt(hex, 16))),
+  );
+
 /** Names that `describeVariable` accepts in addition to the fields of `DriverStatus` and of its `raft`. */
 export const DEBUG_VARIABLES = [
   'all',
@@ -46,6 +55,7 @@ export const DEBUG_VARIABLES = [
   'members',
   'entry:INDEX',
   'value:KEY',
+  'sample:KEY,KEY',
   'changes:INDEX:DATABASE:MARK:KEY',
 ] as const;
 
@@ -86,6 +96,8 @@ export function describeVariable(
     default: {
       const [, key] = VALUE_VARIABLE.exec(variable) ?? [];
       if (key !== undefined) return machine.readWords(['get', key]);
+      const [, sampled] = SAMPLE_VARIABLE.exec(variable) ?? [];
+      if (sampled !== undefined) return sampleKeys(machine, keysIn(sampled));
       const [, from, database, mark = '', changed = ''] = CHANGES_VARIABLE.exec(variable) ?? [];
       if (from !== undefined)
         return changesSince(storage, Number(from), { database: Number(database), key: changed, mark });

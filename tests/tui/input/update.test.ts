@@ -44,7 +44,7 @@ test('a key on a node sends the command it stands for, and shows it', () => {
   const pressed = press(running(), 'down', 'x');
   assert.equal(pressed.lines, ['kill 1']);
   assert.is(pressed.state.events.lines.at(-1)?.text, 'kill 1');
-  assert.is(pressed.state.running, 1);
+  assert.is(pressed.state.jobs.length, 1);
 });
 
 const NODE_KEYS: readonly (readonly [string, StatusOptions, string])[] = [
@@ -180,7 +180,7 @@ test('an answer stands beside its command, with its place in the log', () => {
   ).state;
   assert.is(next.events.lines.at(-1)?.answer, 'OK, index 12, term 3, 4.2 ms');
   assert.is(next.toast?.line, 'put a 1');
-  assert.is(next.running, 0);
+  assert.is(next.jobs.length, 0);
 });
 
 test('events come once each, oldest are forgotten, missed ones are counted', () => {

@@ -3,10 +3,10 @@ import { stripVTControlCharacters } from 'node:util';
 import type { ReactElement } from 'react';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
+import { FullScreen } from '../../../tui/ink-workarounds/full-screen.js';
 import { fitRow, plainText, span } from '../../../tui/pictures/rows.js';
 import type { State } from '../../../tui/state/state.js';
 import { type Cause, StateStore } from '../../../tui/state/store.js';
-import { FullScreen } from '../../../tui/terminal/full-screen.js';
 import { STYLE_NAMES } from '../../../tui/theme/palettes.js';
 import { createTheme } from '../../../tui/theme/theme.js';
 import { eventually } from '../../helpers/serve.js';
@@ -16,7 +16,7 @@ import { FakeTerminal, type RunningApp, runApp, screenLines } from '../screen-li
 // These modules load Ink, which `screen-lines.js` must do first.
 const { renderToString } = await import('ink');
 const { createElement } = await import('react');
-const { Spans } = await import('../../../tui/components/spans.js');
+const { Spans } = await import('../../../tui/ink-workarounds/spans.js');
 const { Styled } = await import('../../../tui/components/styled.js');
 const { ThemeContext } = await import('../../../tui/hooks/use-app-state.js');
 

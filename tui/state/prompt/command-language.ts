@@ -20,8 +20,14 @@ interface Hint {
 }
 
 export interface CommandLanguage {
-  /** @param messages message types of an external program; absent for raftkv nodes */
-  complete(line: string, cursor: number, nodes: number, messages?: readonly string[]): Completion;
+  /** @param messages message types of an external program; absent for raftkv nodes. `keys` are names of stored keys */
+  complete(
+    line: string,
+    cursor: number,
+    nodes: number,
+    messages?: readonly string[],
+    keys?: readonly string[],
+  ): Completion;
   /** Returns null if there is no hint for this line. */
   hint(line: string, nodes: number, messages?: readonly string[]): Hint | null;
   /** All commands for the help, by group. */

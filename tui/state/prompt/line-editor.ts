@@ -16,11 +16,16 @@ export interface Line {
 
 export const EMPTY_LINE: Line = { text: '', cursor: 0, killed: '' };
 
-/** Maximum length of a line. Text that does not fit is not inserted. A value may have up to 8 MiB, but nobody types such a value. */
-export const MAX_LINE = 16_384;
+/** Maximum length of a line. Text that does not fit is not inserted, and the command line then refuses the whole line. */
+export const MAX_LINE = 1_048_576;
+
+/** Longer lines get no hint and no completion, and stay out of the history. */
+export const MAX_ASSISTED_LINE = 4_096;
 
 function wordStart(text: string, cursor: number): number {
-  return cursor - (/\S*\s*$/.exec(text.slice(0, cursor))?.[0].length ?? 0);
+  let start = text.slice(0, cursor).trimEnd().length;
+  while (start > 0 && !/\s/.test(text.charAt(start - 1))) start--;
+  return start;
 }
 
 function wordEnd(text: string, cursor: number): number {

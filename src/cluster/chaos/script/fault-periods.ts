@@ -31,6 +31,7 @@ type WithoutPeriod =
   | 'incr'
   | 'let'
   | 'put'
+  | 'random-stop'
   | 'record'
   | 'record-stop'
   | 'redis'

@@ -25,14 +25,35 @@ export const runRandomFaults = async (action: RandomFaults, context: ExecutionCo
   const startedAt = context.now();
   const left = () => action.forMs - (context.now() - startedAt);
   let applied = 0;
-  while (left() > 0) {
-    const kind = action.faults[context.random.below(action.faults.length)] ?? 'drop';
-    const lift = await tryApply(kind, context);
-    if (lift !== null) applied++;
-    await context.sleep(Math.max(1, Math.min(action.everyMs, left())));
-    await lift?.();
+  const run = { isStopped: false, wake: (): void => {} };
+  const stop = (): void => {
+    run.isStopped = true;
+    run.wake();
+  };
+  context.randomRuns.add(stop);
+  try {
+    while (left() > 0 && !run.isStopped) {
+      const kind = action.faults[context.random.below(action.faults.length)] ?? 'drop';
+      const lift = await tryApply(kind, context);
+      if (lift !== null) applied++;
+      await new Promise<void>((resolve, reject) => {
+        run.wake = resolve;
+        if (run.isStopped) resolve();
+        else context.sleep(Math.max(1, Math.min(action.everyMs, left()))).then(resolve, reject);
+      });
+      await lift?.();
+    }
+  } finally {
+    context.randomRuns.delete(stop);
   }
-  return `${applied} random faults, all lifted`;
+  return `${run.isStopped ? 'stopped after ' : ''}${applied} random faults, all lifted`;
+};
+
+/** Ends every running `random` command. Each one removes its current fault. @throws ControlError `refused` if none runs */
+export const stopRandomFaults = ({ randomRuns }: ExecutionContext): string => {
+  if (randomRuns.size === 0) throw new ControlError('refused', 'no random command is running');
+  for (const stop of randomRuns) stop();
+  return 'the random faults end';
 };
 
 const tryApply = async (kind: RandomFaultKind, context: ExecutionContext): Promise<Lift | null> => {

@@ -15,7 +15,7 @@ import { quoteText, words } from '../quote.js';
 import { FAULT_KINDS, type RandomFaultKind } from '../random-fault.js';
 import { type NodePick, printPick, readPick } from '../selector.js';
 import { type CommandSpec, command, OTHER } from './command-row.js';
-import { type RandomFaults, runRandomFaults } from './run-random-faults.js';
+import { type RandomFaults, runRandomFaults, stopRandomFaults } from './run-random-faults.js';
 
 type WaitAction =
   | { readonly kind: 'wait'; readonly durationMs: number }
@@ -157,25 +157,31 @@ export const SESSION_COMMANDS = {
     logs: { expect: 'command' },
     takesMs: ({ limit }) => limit?.ms ?? 0,
   }),
-  random: command<RandomFaults>({
+  random: command<RandomFaults | { readonly kind: 'random-stop' }>({
     group: 'session',
-    forms: ['FAULTS every DURATION for DURATION'],
-    summary: 'Injects a random fault at each interval, and removes the previous one.',
-    examples: ['random kill,partition every 2s for 30s'],
+    forms: ['FAULTS every DURATION for DURATION', 'stop'],
+    summary: 'Injects a random fault at each interval, and removes the previous one. `stop` ends that early.',
+    examples: ['random kill,partition every 2s for 30s', 'random stop'],
     change: OTHER,
     parse: reader => {
+      if (reader.keyword('stop')) return { kind: 'random-stop' };
       const faults = readFaultKinds(reader);
       reader.expectKeyword('every');
       const everyMs = readPositiveDuration(reader);
       reader.expectKeyword('for');
       return { kind: 'random', faults, everyMs, forMs: readPositiveDuration(reader) };
     },
-    print: ({ faults, everyMs, forMs }) =>
-      words('random', faults.join(','), `every ${printDuration(everyMs)} for ${printDuration(forMs)}`),
-    run: async (action, context) => ({ text: await runRandomFaults(action, context) }),
-    logs: { random: 'command' },
+    print: action => {
+      if (action.kind === 'random-stop') return 'random stop';
+      const { faults, everyMs, forMs } = action;
+      return words('random', faults.join(','), `every ${printDuration(everyMs)} for ${printDuration(forMs)}`);
+    },
+    run: async (action, context) => ({
+      text: action.kind === 'random' ? await runRandomFaults(action, context) : stopRandomFaults(context),
+    }),
+    logs: { random: 'command', 'random-stop': 'command' },
     isOnceOnly: true,
-    takesMs: ({ everyMs, forMs }) => forMs + everyMs,
+    takesMs: action => (action.kind === 'random' ? action.forMs + action.everyMs : 0),
   }),
   seed: command<{ readonly kind: 'seed'; readonly seed: number }>({
     group: 'session',

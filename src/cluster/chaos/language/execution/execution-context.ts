@@ -63,6 +63,8 @@ export class ExecutionContext {
   readonly sleep: (ms: number) => Promise<void>;
   random: Random;
   seed: number;
+  /** For each running `random` command, the function that stops it. */
+  readonly randomRuns = new Set<() => void>();
   readonly #names = new Map<string, number>();
   readonly anyMessage: boolean;
   readonly #openWorkload: OpenWorkload | null;

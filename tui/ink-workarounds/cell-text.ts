@@ -1,6 +1,9 @@
 /**
  * Prepares text so that Ink gives it as many cells as a terminal does.
  *
+ * Reason: Ink 6 joins Indic consonants into one cell, and keeps half of a wide character that a box covers.
+ * Ends with: no version is known to. Check both at each upgrade.
+ *
  * @module
  */
 import { createContext } from 'react';

@@ -1,8 +1,9 @@
 /**
  * The `stdout` of Ink: the alternate screen of the terminal, which is restored however the program ends.
  *
- * Ink 6 expects to write below a shell's prompt, and clears the terminal for each frame that fills it. This stream tells
+ * Reason: Ink 6 expects to write below a shell's prompt, and clears the terminal for each frame that fills it. This stream tells
  * Ink that there is always room, so that Ink writes only the changed rows, and it keeps these rows from scrolling.
+ * Ends with: Ink 7.0, whose incremental rendering works for a frame that fills the terminal.
  *
  * @module
  */
@@ -10,7 +11,7 @@ import { EventEmitter } from 'node:events';
 import { writeSync } from 'node:fs';
 import { stripVTControlCharacters } from 'node:util';
 import { isSimple, textWidth } from '../../src/base/display/clusters.js';
-import { asciiOutput } from './ascii-output.js';
+import { asciiOutput } from '../terminal/ascii-output.js';
 
 /** The part of a terminal's output stream that this module uses. */
 export interface TerminalOutput extends NodeJS.EventEmitter {

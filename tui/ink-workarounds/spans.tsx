@@ -35,8 +35,9 @@ const isSameRow = (one: Row, other: Row): boolean =>
 /**
  * One row of a picture, or other text that keeps changing while the cluster runs. Put it into a box of one row.
  *
- * Ink 6 never frees a text that it has measured. So Ink lays out a placeholder of the same width, and `Transform` puts
+ * Reason: Ink 6 never frees a text that it has measured. So Ink lays out a placeholder of the same width, and `Transform` puts
  * the text in its place. A row that is too long ends with an ellipsis.
+ * Ends with: no version yet. The cache of Ink 7.1 never shrinks either.
  */
 export const Spans = memo(
   function Spans({ row }: { readonly row: Row }) {

@@ -1,8 +1,10 @@
 import { EventEmitter } from 'node:events';
 
 /**
- * The `stdin` of Ink. It delivers one key at a time, because `useInput` takes everything that arrives together for one
- * key. `Terminal` switches the raw mode, because it also has to when the program is suspended.
+ * The `stdin` of Ink. It delivers one key at a time. `Terminal` switches the raw mode, also when the program is suspended.
+ *
+ * Reason: `useInput` of Ink 6 takes everything that arrives together for one key, and knows neither pastes nor the mouse.
+ * Ends with: Ink 7 for pastes and suspending; no version yet for the mouse.
  */
 export class KeyStream extends EventEmitter {
   readonly isTTY = true;

@@ -1,3 +1,12 @@
+/**
+ * Loads Ink.
+ *
+ * Reason: Ink 6 draws nothing if `CI` is set, and Yoga 3.2 loads Node's HTTP client.
+ * Ends with: Ink 7 for `CI`, which has the option `interactive`; no version yet for Yoga.
+ *
+ * @module
+ */
+
 /** The environment in which Ink and React are loaded. They read these variables only then. */
 const WHILE_LOADING: Readonly<Record<string, string>> = {
   // In CI, Ink draws nothing before the program ends.
@@ -10,14 +19,14 @@ const WHILE_LOADING: Readonly<Record<string, string>> = {
 };
 
 /** Loads Ink and the components. Modes that draw no screen start faster without them. */
-export async function loadApp(): Promise<typeof import('./mount.js')> {
+export async function loadApp(): Promise<typeof import('../app/mount.js')> {
   const before = { ...process.env };
   Object.assign(process.env, WHILE_LOADING);
   // Yoga 3.2 would read its embedded WebAssembly with `fetch`, which loads and compiles Node's whole HTTP client.
   const { fetch } = globalThis;
   Object.assign(globalThis, { fetch: undefined });
   try {
-    return await import('./mount.js');
+    return await import('../app/mount.js');
   } finally {
     if (fetch !== undefined) Object.assign(globalThis, { fetch });
     for (const name of Object.keys(WHILE_LOADING)) {

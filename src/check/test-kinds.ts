@@ -1,0 +1,26 @@
+/**
+ * The defaults of `test` and `concurrent-test`, for the command line and the terminal UI.
+ *
+ * @module
+ */
+import { MIXABLE, type WorkloadName } from './workloads/workloads.js';
+
+export interface TestKind {
+  readonly command: 'test' | 'concurrent-test';
+  readonly seconds: number;
+  readonly clients: number;
+  readonly workloads: readonly WorkloadName[];
+}
+
+export const SEQUENTIAL: TestKind = { command: 'test', seconds: 20, clients: 1, workloads: ['register'] };
+export const CONCURRENT: TestKind = {
+  command: 'concurrent-test',
+  seconds: 60,
+  clients: 20,
+  workloads: MIXABLE,
+};
+
+export const DEFAULT_RATIO = 0.65;
+export const DEFAULT_TIMEOUT_MS = 600;
+export const DEFAULT_VALUE_BYTES = 16;
+export const DEFAULT_FAULT_INTERVAL_MS = 1_000;

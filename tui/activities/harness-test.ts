@@ -1,0 +1,108 @@
+/**
+ * Runs a test of the harness against the cluster on the screen.
+ *
+ * @module
+ */
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { clientAccess } from '../../src/base/config/client-access.js';
+import { count, grouped } from '../../src/base/display/format.js';
+import { messageOf } from '../../src/base/text/errors.js';
+import { runExperiment } from '../../src/check/experiments.js';
+import { summaryText, verdictLine } from '../../src/check/summary.js';
+import * as kinds from '../../src/check/test-kinds.js';
+import { type TestResult, TestRun } from '../../src/check/test-run.js';
+import type { ClusterHandle, CommandResult } from '../../src/cluster/handle.js';
+import { controlsOf } from '../../src/cluster/library/harness-controls.js';
+import type { TestRequest } from '../prompt/test-command.js';
+
+export interface TestSurroundings {
+  readonly handle: ClusterHandle;
+  readonly signal: AbortSignal;
+  readonly onProgress: (text: string, takesMs: number) => void;
+}
+
+const refused = (text: string): CommandResult => ({ kind: 'failed', text, code: 'test' });
+
+/** The first line of the reply is the verdict, and the others are the summary. Never rejects. */
+export async function runTest(request: TestRequest, around: TestSurroundings): Promise<CommandResult> {
+  let folder: string | null = null;
+  try {
+    folder = mkdtempSync(join(tmpdir(), 'raftkv-test-'));
+    return await runWithHistory(request, around, join(folder, 'history.jsonl'));
+  } catch (error) {
+    return refused(messageOf(error));
+  } finally {
+    if (folder !== null) rmSync(folder, { recursive: true, force: true });
+  }
+}
+
+function headline(result: TestResult): string {
+  const { ok, fromMs, toMs } = result.measurements;
+  const perSecond = Math.round((1000 * ok) / Math.max(1, toMs - fromMs));
+  const { length } = result.startingFaults ?? [];
+  const under = length === 0 ? '' : ` under ${count(length, 'starting fault')}`;
+  return `${verdictLine(result)}${under}, ${grouped(perSecond)} calls/s`;
+}
+
+async function runWithHistory(
+  { command, experiment, options }: TestRequest,
+  { handle, signal, onProgress }: TestSurroundings,
+  historyPath: string,
+): Promise<CommandResult> {
+  const status = await handle.status();
+  const nodes = status.nodes
+    .filter(({ state }) => state !== 'removed')
+    .map(({ host, port }) => ({ host, port }));
+  if (status.program !== undefined)
+    return refused('your own node is tested with raftkv concurrent-test --node PROGRAM');
+  if (nodes.some(({ port }) => port === 0))
+    return refused('a test needs the ports of the nodes: start without --no-gateway');
+  if (status.speed === 0) return refused('time stands still, so no call could finish: P lets time go on');
+  const kind = command === 'test' ? kinds.SEQUENTIAL : kinds.CONCURRENT;
+  const {
+    '--clients': clients = kind.clients,
+    '--seed': seed = Math.floor(Math.random() * 2 ** 32),
+    '--rate': rate,
+  } = options;
+  const durationMs = 1000 * (options['--seconds'] ?? kind.seconds);
+  const label = `the ${count(nodes.length, 'node')} on the screen`;
+  const controls = { ...controlsOf(handle), status: () => handle.status().catch(() => null) };
+  writeFileSync(historyPath, '');
+  onProgress('starting the clients', durationMs);
+  const run = new TestRun(
+    { label, nodes, controls, swap: 'ifeq', access: clientAccess(null, process.env) },
+    {
+      ...{ clients, seed, historyPath, signal },
+      timeoutMs: options['--timeout'] ?? kinds.DEFAULT_TIMEOUT_MS,
+      faultIntervalMs: options['--faults-every'] ?? kinds.DEFAULT_FAULT_INTERVAL_MS,
+      distribution: 'uniform',
+      valueBytes: kinds.DEFAULT_VALUE_BYTES,
+      cleanUp: true,
+      onProgress: ({ phase, counts: { ok, failed, unknown } }) =>
+        onProgress(`${phase}: ${grouped(ok)} ok, ${failed} refused, ${unknown} unknown`, durationMs),
+    },
+  );
+  const result = await runExperiment(experiment, run, {
+    durationMs,
+    readShare: kinds.DEFAULT_RATIO,
+    workloads: kind.workloads,
+    ...(rate === undefined ? {} : { rate }),
+  }).catch(async error => {
+    await run.close();
+    throw error;
+  });
+  const title = `${command} ${experiment}`;
+  const history = `not saved; raftkv ${title} --connect ${nodes[0]?.host}:${nodes[0]?.port} --report DIR saves one`;
+  const summary = summaryText({ title, store: label, nodes: nodes.length, clients, seed, history }, result);
+  const lost = result.lost.slice(0, 5).map(({ text }) => `lost: ${text}`);
+  const isOnlyCancelled = signal.aborted && result.check.verdict === 'linearizable' && lost.length === 0;
+  const text = [
+    isOnlyCancelled ? 'cancelled, so there is no verdict' : headline(result),
+    summary,
+    ...lost,
+  ].join('\n');
+  if (result.ok) return { kind: 'done', text };
+  return { kind: 'failed', text, code: isOnlyCancelled ? 'cancelled' : 'test' };
+}

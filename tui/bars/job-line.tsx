@@ -1,0 +1,44 @@
+import { Box } from 'ink';
+import { duration } from '../../src/base/display/format.js';
+import { standsStill } from '../../src/explain/view/status-facts.js';
+import { KeyHint } from '../components/key-hint.js';
+import { useAppState, useTheme } from '../hooks/use-app-state.js';
+import { Spans } from '../ink-workarounds/spans.js';
+import { type Row, span } from '../pictures/rows.js';
+import { bar } from '../pictures/sparkline.js';
+import { type Job, shownJobs } from '../state/jobs.js';
+import type { State } from '../state/state.js';
+import type { Glyphs } from '../theme/theme.js';
+
+const BAR_WIDTH = 8;
+const MAX_NAME_LENGTH = 32;
+
+function jobRow({ line, startedMs, takesMs, progress }: Job, { nowMs, status }: State, glyphs: Glyphs): Row {
+  const elapsedMs = Math.max(0, nowMs - startedMs);
+  const name = line.replace(/ --.*/, '');
+  const isHeld = takesMs === null && status !== null && standsStill(status);
+  return [
+    span(name.length > MAX_NAME_LENGTH ? name.slice(0, MAX_NAME_LENGTH) + glyphs.ellipsis : name, 'bold'),
+    span(takesMs === null ? '' : ` ${bar(elapsedMs / takesMs, BAR_WIDTH, glyphs)}`, 'accent'),
+    span(` ${duration(elapsedMs)}${takesMs === null ? '' : ` of ${duration(takesMs)}`}`, 'dim'),
+    span(isHeld ? '  waits for time: . steps, P goes on' : `  ${progress ?? ''}`),
+  ];
+}
+
+/** The newest job with its progress, and the number of the others. */
+export function JobLine() {
+  const state = useAppState();
+  const { glyphs } = useTheme();
+  const jobs = shownJobs(state);
+  const newest = jobs.at(-1);
+  if (newest === undefined) return null;
+  const others = jobs.length > 1 ? [span(`${jobs.length} :jobs ${glyphs.separator} `, 'warning')] : [];
+  return (
+    <Box height={1} flexShrink={0} paddingX={1} columnGap={2}>
+      <Box flexGrow={1} flexBasis={0}>
+        <Spans row={[...others, ...jobRow(newest, state, glyphs)]} />
+      </Box>
+      <KeyHint name="C" does="cancel" as="dim" />
+    </Box>
+  );
+}

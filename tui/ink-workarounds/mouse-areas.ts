@@ -1,0 +1,74 @@
+/**
+ * Finds what is under the mouse pointer, from the boxes that Ink has laid out for the last frame.
+ *
+ * Reason: Ink 6 has no mouse events, and `measureElement` returns no position. This file reads the positions from Yoga.
+ * Ends with: Ink 7, whose `useBoxMetrics` returns them.
+ *
+ * @module
+ */
+import type { DOMElement } from 'ink';
+import type { Click, Pointed } from '../state/pointed.js';
+import type { PanelId } from '../state/state.js';
+
+interface MouseArea {
+  /** Null: the box is outside the panels, or in a window. */
+  readonly panel: PanelId | null;
+  readonly clickAt: ((column: number, row: number) => Click) | null;
+}
+
+/** `right` and `bottom` are the first cells outside. */
+interface Bounds {
+  readonly left: number;
+  readonly top: number;
+  readonly right: number;
+  readonly bottom: number;
+}
+
+type PlacedArea = MouseArea & Bounds;
+
+const areas = new WeakMap<DOMElement, MouseArea>();
+
+export function markArea(box: DOMElement | null, area: MouseArea): void {
+  if (box !== null) areas.set(box, area);
+}
+
+/** Lists the areas in the order in which Ink draws them. Rows from `clippedFrom` on are hidden. */
+function placedIn(box: DOMElement, x: number, y: number, clippedFrom: number): readonly PlacedArea[] {
+  if (box.yogaNode === undefined) return [];
+  const layout = box.yogaNode.getComputedLayout();
+  const [left, top] = [x + layout.left, y + layout.top];
+  const bottom = Math.min(clippedFrom, top + layout.height);
+  const area = areas.get(box);
+  const inner = box.style.overflowY === 'hidden' ? bottom : clippedFrom;
+  return [
+    ...(area === undefined ? [] : [{ ...area, left, top, right: left + layout.width, bottom }]),
+    ...box.childNodes.flatMap(child =>
+      child.nodeName === 'ink-box' ? placedIn(child, left, top, inner) : [],
+    ),
+  ];
+}
+
+export class MouseAreas {
+  #root: DOMElement | null = null;
+  /** Null: the layout of the current frame has not been read yet. */
+  #placed: readonly PlacedArea[] | null = null;
+
+  /** The `ref` of the outermost box. */
+  readonly setRoot = (root: DOMElement | null): void => {
+    this.#root = root;
+  };
+
+  /** Call this after each frame. */
+  forget(): void {
+    this.#placed = null;
+  }
+
+  /** Columns and rows start with 0 in the upper left corner. */
+  pointedAt(column: number, row: number): Pointed {
+    this.#placed ??= this.#root === null ? [] : placedIn(this.#root, 0, 0, Number.POSITIVE_INFINITY);
+    const area = this.#placed.findLast(
+      ({ left, top, right, bottom }) => column >= left && column < right && row >= top && row < bottom,
+    );
+    return { panel: area?.panel ?? null, click: area?.clickAt?.(column - area.left, row - area.top) ?? null };
+  }
+}

@@ -1,0 +1,114 @@
+/**
+ * Runs the commands for the cluster. A command starts at once, so that no key waits for a slow one. Only the lines of a
+ * paste wait for each other.
+ *
+ * @module
+ */
+import type { ClusterHandle, CommandResult } from '../src/cluster/handle.js';
+import { executeWithFiles } from './prompt/local-files.js';
+import { parseTest, type TestRequest } from './prompt/test-command.js';
+import { actionOf } from './state/jobs.js';
+import type { SessionEvent } from './state/session-event.js';
+
+type Report = Extract<SessionEvent, { kind: 'answer' | 'progress' }>;
+
+export interface CommandHost {
+  /** Returns the cluster as soon as it is available; null: commands cannot be sent, or not yet. */
+  readonly opening: () => Promise<ClusterHandle> | null;
+  readonly report: (report: Report) => void;
+  /** Pauses the automatic load. @returns a function that resumes it */
+  readonly pauseLoad: () => Promise<() => void>;
+}
+
+const cancelled = (text: string): CommandResult => ({ kind: 'failed', text, code: 'cancelled' });
+
+const untilAborted = (signal: AbortSignal): Promise<void> =>
+  new Promise(resolve => signal.addEventListener('abort', () => resolve(), { once: true }));
+
+export class RunningCommands {
+  readonly #host: CommandHost;
+  readonly #cancels = new Map<number, AbortController>();
+  #last: Promise<CommandResult | null> = Promise.resolve(null);
+  /** The running test of the harness. */
+  #test: Promise<unknown> | null = null;
+
+  constructor(host: CommandHost) {
+    this.#host = host;
+  }
+
+  /** @param follows whether the command waits for the reply to the previous one. It is then cancelled together with that one */
+  add(id: number, line: string, follows: boolean): void {
+    this.#last = this.execute(id, line, follows ? this.#last : null);
+  }
+
+  cancel(id: number): void {
+    this.#cancels.get(id)?.abort();
+  }
+
+  /** Cancels a running test, and resolves when the test has removed its faults. */
+  async stop(): Promise<void> {
+    if (this.#test === null) return;
+    for (const cancel of this.#cancels.values()) cancel.abort();
+    await this.#test;
+  }
+
+  /** Runs a command and reports its reply. Never rejects. */
+  async execute(
+    id: number,
+    line: string,
+    after: Promise<CommandResult | null> | null = null,
+  ): Promise<CommandResult> {
+    const cancel = new AbortController();
+    this.#cancels.set(id, cancel);
+    const before = after === null ? null : await Promise.race([after, untilAborted(cancel.signal)]);
+    if (before?.kind === 'failed' && before.code === 'cancelled') cancel.abort();
+    const startMs = performance.now();
+    const result = await this.#run(id, line, cancel.signal);
+    this.#cancels.delete(id);
+    this.#host.report({ kind: 'answer', id, line, result, elapsedMs: performance.now() - startMs });
+    return result;
+  }
+
+  async #run(id: number, line: string, signal: AbortSignal): Promise<CommandResult> {
+    const handle = (await this.#host.opening()?.catch(() => null)) ?? null;
+    if (signal.aborted) return cancelled('cancelled before it was sent');
+    if (handle === null)
+      return { kind: 'failed', text: 'not sent: the cluster does not run', code: 'no-cluster' };
+    const test = parseTest(line);
+    if (test?.kind === 'invalid') return test;
+    if (test !== null) return this.#runTest(id, test, handle, signal);
+    const reply = executeWithFiles(handle, 'tui')(line);
+    const result = await Promise.race([reply, untilAborted(signal)]);
+    if (result !== undefined) return result;
+    switch (actionOf(line)?.kind) {
+      case 'random':
+        await handle.execute('random stop', 'tui').catch(() => {});
+        return reply.then(({ text }) => cancelled(text));
+      case 'wait':
+      case 'wait-until':
+      case 'expect':
+        return cancelled('cancelled');
+      default:
+        return cancelled('outcome unknown: cancelled after it was sent, so it may still take effect');
+    }
+  }
+
+  async #runTest(
+    id: number,
+    test: TestRequest,
+    handle: ClusterHandle,
+    signal: AbortSignal,
+  ): Promise<CommandResult> {
+    if (this.#test !== null) return { kind: 'failed', text: 'a test is running: C cancels it', code: 'busy' };
+    const onProgress = (progress: string, takesMs: number): void =>
+      this.#host.report({ kind: 'progress', id, progress, takesMs });
+    const running = this.#host.pauseLoad().then(async resume => {
+      const { runTest } = await import('./activities/harness-test.js');
+      return runTest(test, { handle, signal, onProgress }).finally(resume);
+    });
+    this.#test = running;
+    return running.finally(() => {
+      this.#test = null;
+    });
+  }
+}

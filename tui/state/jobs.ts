@@ -1,0 +1,46 @@
+/**
+ * Commands that have no reply yet. One that takes long is shown as a job, which the user can cancel.
+ *
+ * @module
+ */
+import { type PlainAction, withoutTry } from '../../src/cluster/chaos/language/command-table.js';
+import { parseQuietly } from '../../src/cluster/chaos/local-files.js';
+import { inCommandLanguage } from '../prompt/redis-lines.js';
+
+export interface Job {
+  /** Id of the command's line in the events. */
+  readonly id: number;
+  /** The beginning of the command, with unsafe characters escaped. */
+  readonly line: string;
+  /** Milliseconds since the epoch. */
+  readonly startedMs: number;
+  /** Planned duration; null: unknown. */
+  readonly takesMs: number | null;
+  /** What the job reports about its progress. */
+  readonly progress?: string;
+}
+
+/** A command that has run for this time is shown as a job. */
+const SHOWN_AFTER_MS = 700;
+
+export const shownJobs = ({
+  jobs,
+  nowMs,
+}: {
+  readonly jobs: readonly Job[];
+  readonly nowMs: number;
+}): readonly Job[] =>
+  jobs.filter(({ startedMs, takesMs }) => takesMs !== null || nowMs - startedMs >= SHOWN_AFTER_MS);
+
+/** Parses a typed line. Returns null if it is no command of the cluster. */
+export function actionOf(line: string): PlainAction | null {
+  const action = parseQuietly(inCommandLanguage(line));
+  return action === null ? null : withoutTry(action);
+}
+
+/** Returns the time that a command is meant to take; null: it ends as soon as it can. */
+export function plannedMs(action: PlainAction | null): number | null {
+  if (action?.kind === 'wait') return action.durationMs < SHOWN_AFTER_MS ? null : action.durationMs;
+  if (action?.kind === 'random') return action.forMs;
+  return action?.kind === 'expect' && action.limit?.kind === 'for' ? action.limit.ms : null;
+}
