@@ -8,16 +8,18 @@ import type { ClusterHandle, CommandResult } from '../src/cluster/handle.js';
 import type { ClusterStatus } from '../src/cluster/status/status.js';
 import { isForeign, isServing } from '../src/explain/view/status-facts.js';
 import { Activities } from './activities/activities.js';
+import type { ReplicaInterest } from './activities/replica-watch.js';
+import { isOverview, showsReplicas } from './state/overview.js';
 import { CaptionTrace } from './activities/replay/caption-trace.js';
 import { isShown } from './layout/screen-layout.js';
 import type { SessionOptions } from './session-options.js';
 import { Silence } from './silence.js';
-import { isRingShown } from './state/flights.js';
+import { hasSingleFlights, isRingShown } from './state/flights.js';
 import { type GuestFacts, type Home, homeOf, withGuest } from './state/guest.js';
 import { selectedKey } from './state/lists/key-list.js';
 import { openMessages, watchedLink } from './state/lists/message-list.js';
 import type { SessionEvent } from './state/session-event.js';
-import type { Activities as ActivityViews } from './state/state.js';
+import type { Activities as ActivityViews, State } from './state/state.js';
 import type { Cause, StateStore } from './state/store.js';
 
 /** Interval of the status snapshots while the user waits for a start, or watches a guest cluster. */
@@ -43,8 +45,17 @@ interface Guest {
 }
 
 /** Whether news comes from a timer, so that it can wait for the next regular frame. */
-const isPolled = ({ check, flights, values }: Partial<ActivityViews>): boolean =>
-  check?.verdict === 'linearizable' || flights !== undefined || values !== undefined;
+const isPolled = ({ check, flights, replicas }: Partial<ActivityViews>): boolean =>
+  check?.verdict === 'linearizable' || flights !== undefined || replicas !== undefined;
+
+function replicaInterestOf(state: State): ReplicaInterest | null {
+  const { status, tour, replicas, jobs, events, mode, phase } = state;
+  const isShown = isOverview(state) || (isRingShown(state) && tour?.key !== undefined);
+  if (status === null || phase.kind !== 'running' || state.present !== null || isForeign(status)) return null;
+  if (!isShown && mode.kind !== 'prompt') return null;
+  const followed = tour?.key ?? state.followedKey;
+  return { status, followed, before: replicas, isShown, version: `${events.nextId} ${jobs.length} ${isShown}` };
+}
 
 export class LiveCluster {
   readonly activities: Activities;
@@ -83,10 +94,10 @@ export class LiveCluster {
       isForeign: () => isForeign(store.state.status),
       isProven: options.isProven && !store.state.facts.isAttached,
       commit: () => this.#commit,
-      isRingShown: () => isRingShown(store.state) && isShown(store.state, 'links'),
-      shownKey: () => (isRingShown(store.state) ? (store.state.tour?.key ?? null) : null),
+      isRingShown: () => hasSingleFlights(store.state) || (isRingShown(store.state) && isShown(store.state, 'links')),
+      replicaInterest: () => replicaInterestOf(store.state),
       selectedKey: () => selectedKey(store.state)?.key ?? null,
-      isShown: panel => isShown(store.state, panel),
+      isShown: panel => isShown(store.state, panel) && !(panel === 'store' && showsReplicas(store.state)),
       watchedLink: () => watchedLink(store.state),
       open: link => store.set(openMessages(store.state, link), 'input'),
       show: changed => this.#show(changed),

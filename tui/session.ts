@@ -24,6 +24,7 @@ import { loadApp } from './ink-workarounds/load-app.js';
 import { LiveCluster } from './live-cluster.js';
 import { planConnect, type SessionSource } from './open-cluster.js';
 import { RunningCommands } from './running-commands.js';
+import { loadView, saveView } from './prompt/view-file.js';
 import { SessionCluster } from './session-cluster.js';
 import { SessionInput } from './session-input.js';
 import type { SessionOptions } from './session-options.js';
@@ -101,6 +102,7 @@ export class UiSession {
         columns,
         rows,
         look: options.look,
+        view: loadView(process.env),
         welcome,
         mouse,
         ownKeys,
@@ -288,6 +290,9 @@ export class UiSession {
         break;
       case 'remember':
         this.#options.history.append(effect.line);
+        break;
+      case 'remember-view':
+        saveView(process.env, effect.view);
         break;
       case 'quit':
         this.#requestEnd(this.#store.state.phase.kind === 'failed' ? 1 : 0);

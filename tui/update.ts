@@ -202,15 +202,17 @@ function takeAnswer(state: State, sessionEvent: Extract<SessionEvent, { kind: 'a
   const reason = result.kind === 'invalid' ? result.reason : undefined;
   const short = reason === undefined ? {} : { shortText: printable(reason) };
   const toast: Toast = { kind: isDone ? 'good' : 'bad', line: shownLine(line), text: answer, ...short };
+  const index = entryIndex(result);
   const answered: State = {
     ...state,
     events: answerCommand(state.events, id, isDone ? 'done' : 'failed', answer, {
       lines,
       elapsedMs,
-      index: entryIndex(result),
+      index,
     }),
     toast,
     jobs: state.jobs.filter(job => job.id !== id),
+    write: state.write?.id === id ? (index === null ? null : { ...state.write, reply: { index, elapsedMs } }) : state.write,
     undo: isDone ? state.undo : forgetFailed(state.undo, id),
   };
   const { kind } = state.mode;
@@ -282,6 +284,7 @@ function takeActivity(state: State, changed: Partial<Activities>): State {
   const isOther =
     changed.messages?.link.from !== state.messages?.link.from ||
     changed.messages?.link.to !== state.messages?.link.to;
+  if (changed.replicas !== undefined && state.frozen) return state;
   if (changed.messages != null && state.message !== null && !isOther) return state;
   const place = {
     ...(changed.clients == null ? {} : { client: placeOfSelected(state, changed.clients) }),

@@ -61,7 +61,7 @@ test('the times without a leader and since a crash do not count while time stand
   const still = seconds(10, options, 3).map(status => ({ ...status, speed: 0 }));
   const stopped = [...seconds(3, options), ...still].map(crashed);
   assert.match(screenOf(stateWith(stopped)), /NO LEADER 3s[\s\S]* 3s ago/);
-  assert.match(screenOf({ ...stateWith(stopped), focus: 'roles' }), '3.5s leaderless');
+  assert.match(screenOf({ ...stateWith(stopped), focus: 'roles' }), '3.5s without a leader');
   const later = [...stopped, ...seconds(3, options, 13).map(crashed)];
   assert.match(screenOf(stateWith(later)), /NO LEADER 5s[\s\S]* 5s ago/);
 });

@@ -15,6 +15,7 @@ import { namedClient, selectedClient } from '../state/lists/clients.js';
 import { selectedKey } from '../state/lists/key-list.js';
 import { messageFilters } from '../state/lists/message-list.js';
 import { FAR, moveSelection } from '../state/lists/selection.js';
+import { isOverview } from '../state/overview.js';
 import { EMPTY_LINE } from '../state/prompt/line-editor.js';
 import { send, sendUndoable } from '../state/send.js';
 import { digitOf, LINK_METRICS, PANELS, type State } from '../state/state.js';
@@ -67,7 +68,8 @@ function visiblePanels(state: State): readonly State['focus'][] {
   const layout = layoutFor({ ...state, focus: 'nodes', zoomed: false });
   if (layout.kind === 'too-small') return [focus];
   const placed = layout.bands.flatMap(band => (band.kind === 'panels' ? band.panels : []));
-  return PANELS.filter(panel => placed.some(one => one.panel === panel));
+  const shown = PANELS.filter(panel => placed.some(one => one.panel === panel));
+  return isOverview(state) ? shown.filter(panel => isOverview({ ...state, focus: panel })) : shown;
 }
 
 function focusStep(step: 1 | -1): ActionHandler {
@@ -104,7 +106,17 @@ const back: ActionHandler = state => {
   const isFiltered = unfiltered !== state || filter !== 'all' || text !== '' || node !== null;
   const all = withQuery(unfiltered, { filter: 'all', text: '', node: null });
   const eventScroll = isFiltered ? all.eventScroll : 0;
-  return { state: { ...all, eventScroll, zoomed: false, welcome: false }, effects };
+  return { state: { ...all, eventScroll, zoomed: false, welcome: false, isBrowsing: false }, effects };
+};
+
+/** From any panel of the tables, the key leads to the overview. */
+const switchView: ActionHandler = state => {
+  const isThere = isOverview({ ...state, view: 'overview', focus: 'nodes' }) ? isOverview(state) : state.view === 'overview';
+  const view = isThere ? 'tables' : 'overview';
+  const next: State = { ...state, view, zoomed: false, focus: isThere ? state.focus : 'nodes' };
+  const text = 'the overview needs a live raftkv cluster without a tour or script, and 70×20 characters';
+  const toast = view === 'overview' && !isOverview(next) ? ({ kind: 'note', line: '', text } as const) : state.toast;
+  return withEffect({ ...next, toast }, { kind: 'remember-view', view });
 };
 
 const freeze: ActionHandler = state =>
@@ -151,6 +163,7 @@ export const ACTIONS: Readonly<Record<ActionName, ActionHandler>> = {
   'focus-previous': focusStep(-1),
   'focus-panel': (state, key) =>
     only({ ...state, focus: PANELS.find(panel => digitOf(panel) === key.slice(-1)) ?? state.focus }),
+  view: switchView,
   zoom: state => only({ ...state, zoomed: !state.zoomed }),
   back,
   explain,

@@ -5,7 +5,7 @@
  */
 import { COMMANDS, isCommandName } from '../../src/cluster/chaos/language/command-table.js';
 import { explainEvent } from '../explain/explain-event.js';
-import { inCommandLanguage } from '../prompt/redis-lines.js';
+import { inCommandLanguage } from '../state/prompt/redis-lines.js';
 import type { EventLine } from '../state/event-lines.js';
 import type { State } from '../state/state.js';
 import { type ActionHandler, only, type Transition } from '../state/step.js';

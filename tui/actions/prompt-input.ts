@@ -29,7 +29,7 @@ function nodeCount(state: State): number {
   return state.status?.nodes.length ?? state.facts.nodes;
 }
 
-const knownKeys = ({ store }: State): readonly string[] => (store?.keys ?? []).map(({ key }) => key);
+const knownKeys = ({ store, replicas }: State): readonly string[] => [...new Set([...(replicas?.keys ?? []), ...(store?.keys ?? [])].map(({ key }) => key))];
 
 function withLine(state: State, line: Line): State {
   return { ...state, line, isLineTooLong: state.isLineTooLong && line.text !== '' };
@@ -120,6 +120,8 @@ function submitLocal(state: State, line: string, parsed: LocalParse, nowMs: numb
   if (state.facts.isReadOnly && command.kind === 'load') {
     return { state: { ...state, toast: { kind: 'bad', line, text: READ_ONLY } }, effects: [remember] };
   }
+  if (command.kind === 'watch' || command.kind === 'browse' || command.kind === 'database')
+    return { state: { ...state, isBrowsing: true }, effects: [remember, { kind: 'local', command }] };
   const isTour = command.kind === 'tour';
   // Focus the panels, because the keys of the tour work only there.
   const ready: State = isTour ? { ...state, mode: { kind: 'panels' }, toast: null } : state;

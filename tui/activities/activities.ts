@@ -30,9 +30,9 @@ import { LoadControl, type LoadHost } from './load-control.js';
 import { MessageWatch } from './message-watch.js';
 import { ScriptSession } from './script-session.js';
 import { StoreWatch, type StoreWatchHost } from './store-watch.js';
-import { ValueWatch } from './value-watch.js';
+import { ReplicaWatch, type ReplicaWatchHost } from './replica-watch.js';
 
-export interface ActivityHost extends StoreWatchHost, LoadHost {
+export interface ActivityHost extends StoreWatchHost, LoadHost, Pick<ReplicaWatchHost, 'replicaInterest'> {
   /** Shows another cluster until `leave` is called. */
   readonly visit: (guest: ClusterHandle, facts: GuestFacts) => void;
   readonly leave: () => void;
@@ -47,8 +47,6 @@ export interface ActivityHost extends StoreWatchHost, LoadHost {
   readonly isShown: (panel: PanelId) => boolean;
   /** Whether the ring with the messages in flight is shown. */
   readonly isRingShown: () => boolean;
-  /** Returns the key whose values the ring shows, or null if there is none. */
-  readonly shownKey: () => string | null;
   /** Returns the link whose messages are shown, or null if there is none. */
   readonly watchedLink: () => LinkAt | null;
   readonly open: (link: LinkAt) => void;
@@ -67,7 +65,7 @@ export class Activities {
   readonly #messages: MessageWatch;
   readonly #clients: ClientWatch;
   readonly #flights: FlightWatch;
-  readonly #values: ValueWatch;
+  readonly #replicas: ReplicaWatch;
   #guest: Cluster | null = null;
   /** Settles when the last requested tour is over. */
   #touring: Promise<void> = Promise.resolve();
@@ -83,7 +81,7 @@ export class Activities {
     });
     this.#clients = new ClientWatch(host);
     this.#flights = new FlightWatch(host);
-    this.#values = new ValueWatch(host);
+    this.#replicas = new ReplicaWatch(host);
   }
 
   perform(command: LocalCommand): void {
@@ -167,7 +165,7 @@ export class Activities {
     this.#messages.stop();
     this.#clients.stop();
     this.#flights.stop();
-    this.#values.stop();
+    this.#replicas.stop();
     this.moveTour('stop');
     this.moveScript('stop');
     this.store.stop();

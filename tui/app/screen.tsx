@@ -23,22 +23,22 @@ import { LinksPanel } from '../panels/links-panel.js';
 import { LoadPanel } from '../panels/load-panel.js';
 import { LogPanel } from '../panels/log-panel.js';
 import { MessagesPanel } from '../panels/messages-panel.js';
-import { NodesPanel } from '../panels/nodes-panel.js';
+import { ClusterPanel } from '../panels/cluster-panel.js';
 import { RolesPanel } from '../panels/roles-panel.js';
 import { SessionPanel } from '../panels/session-panel.js';
-import { StorePanel } from '../panels/store-panel.js';
+import { KeysPanel } from '../panels/keys-panel.js';
 import type { CommandLanguage } from '../state/prompt/command-language.js';
 import type { PanelId, State } from '../state/state.js';
 import type { Theme } from '../theme/theme.js';
 
 const PANEL_COMPONENTS: Readonly<Record<PanelId, ComponentType>> = {
-  nodes: NodesPanel,
+  nodes: ClusterPanel,
   links: LinksPanel,
   events: EventsPanel,
   log: LogPanel,
   roles: RolesPanel,
   load: LoadPanel,
-  store: StorePanel,
+  store: KeysPanel,
   session: SessionPanel,
   messages: MessagesPanel,
   clients: ClientsPanel,

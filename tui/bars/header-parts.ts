@@ -10,6 +10,7 @@ import { type WriteBlock, writeBlockOf } from '../../src/explain/texts/write-blo
 import { reportsRaft, standsStill } from '../../src/explain/view/status-facts.js';
 import { hasCheckLine } from '../layout/screen-layout.js';
 import { inverse, type Row, type Span, span, type View } from '../pictures/rows.js';
+import { isOverview } from '../state/overview.js';
 import { runningMsSince } from '../state/picture.js';
 import type { ReplayPosition, State } from '../state/state.js';
 
@@ -84,13 +85,7 @@ function raftParts(view: View, status: ClusterStatus): readonly Row[] {
   const term = [span(`term ${status.term}`)];
   const live = (text: string, style?: Span['style']): Row =>
     state.replay === null ? [span(text, style)] : [];
-  return [
-    ...(block?.kind === 'no-quorum'
-      ? [leader, upPart(status, block), term]
-      : [term, leader, upPart(status, block)]),
-    state.facts.isReadOnly ? [span('read only', 'accent')] : [],
-    verdict(view),
-    block === null && !standsStill(status) ? [span('writable', 'good')] : [],
+  const figures = [
     [span(`commit ${compact(status.commit)}`)],
     live(`${compact(status.writesPerSecond + status.readsPerSecond)} op/s`),
     live(`p99 ${latency(status.latencyMsP99)}`),
@@ -99,6 +94,15 @@ function raftParts(view: View, status: ClusterStatus): readonly Row[] {
     [span(`quorum ${status.quorum}`, 'dim')],
     status.leader === null ? [] : [span(`leader for ${since}`, 'dim')],
     live(`seed ${status.seed}`, 'dim'),
+  ];
+  return [
+    ...(block?.kind === 'no-quorum'
+      ? [leader, upPart(status, block), term]
+      : [term, leader, upPart(status, block)]),
+    state.facts.isReadOnly ? [span('read only', 'accent')] : [],
+    verdict(view),
+    block === null && !standsStill(status) ? [span('writable', 'good')] : [],
+    ...(isOverview(state) ? [live(`${compact(status.writesPerSecond + status.readsPerSecond)} op/s`), [span(state.facts.store, 'dim')]] : figures),
   ];
 }
 

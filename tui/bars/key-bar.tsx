@@ -3,7 +3,9 @@ import { FitRow } from '../components/fit-row.js';
 import { KeyHint } from '../components/key-hint.js';
 import { useAppState, useTheme } from '../hooks/use-app-state.js';
 import { CHANGING_ACTIONS, footerBindings, type KeyBinding } from '../keys/keys.js';
-import type { Mode } from '../state/state.js';
+import { standsStill } from '../../src/explain/view/status-facts.js';
+import { isOverview } from '../state/overview.js';
+import type { Mode, State } from '../state/state.js';
 
 /** The key as shown, its action, and the key that a click on the hint presses. */
 type Hint = readonly [shown: string, word: string, press: string];
@@ -45,6 +47,24 @@ const TYPING_HINTS: Partial<Record<Mode['kind'], readonly Hint[]>> = {
   ],
 };
 
+/** The keys for the first minute. They replace the hints of the ring. */
+const FIRST_HINTS: readonly Hint[] = [
+  [':', 'command', ':'],
+  ['?', 'help', '?'],
+  ['x', 'kill', 'x'],
+  ['r', 'revive', 'r'],
+  ['P', 'stop time', 'P'],
+  ['T', 'tour', 'T'],
+  ['V', 'tables', 'V'],
+  ['i', 'isolate', 'i'],
+  ['enter', 'explain', 'enter'],
+  ['tab', 'panel', 'tab'],
+  ['u', 'undo', 'u'],
+];
+
+const hasFirstHints = (state: State): boolean =>
+  isOverview(state) && state.focus === 'nodes' && state.mode.kind === 'panels' && !state.facts.isReadOnly && !(state.status !== null && standsStill(state.status));
+
 const hintOf = ({ footerKey, shown, footer = '', keys: [first = ''] }: KeyBinding): Hint => [
   footerKey ?? shown ?? first,
   footer,
@@ -71,7 +91,7 @@ export function KeyBar() {
   return (
     <Box height={1} flexShrink={0} paddingX={1} columnGap={2}>
       <FitRow flexGrow={1} flexBasis={0} columnGap={2}>
-        {(typing ?? bindings.filter(({ action }) => action !== 'quit').map(hintOf)).map(show)}
+        {(typing ?? (hasFirstHints(state) ? FIRST_HINTS : bindings.filter(({ action }) => action !== 'quit').map(hintOf))).map(show)}
       </FitRow>
       {bindings
         .filter(({ action }) => action === 'quit')

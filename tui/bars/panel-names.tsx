@@ -2,6 +2,7 @@ import { FitRow } from '../components/fit-row.js';
 import { KeyHint } from '../components/key-hint.js';
 import { Styled } from '../components/styled.js';
 import { useAppState } from '../hooks/use-app-state.js';
+import { isOverview } from '../state/overview.js';
 import { digitOf, PANEL_TITLES, PANELS } from '../state/state.js';
 
 /** Panels that small screens, and some large ones, do not show. */
@@ -9,10 +10,11 @@ const MORE_PANELS = PANELS.slice(PANELS.indexOf('log'));
 
 /** Lists the digits of the other panels. */
 export function PanelNames() {
-  const { focus } = useAppState();
+  const state = useAppState();
+  const { focus } = state;
   return (
     <FitRow flexShrink={0} paddingLeft={1} columnGap={2}>
-      <Styled as="dim">panels:</Styled>
+      {isOverview(state) ? <Styled as="dim">panels:</Styled> : <KeyHint name="V" does="Overview" as="dim" />}
       {MORE_PANELS.map(panel => (
         <KeyHint
           key={panel}

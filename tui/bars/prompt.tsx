@@ -2,6 +2,7 @@ import { printable } from '../../src/base/display/text.js';
 import { Line } from '../components/line.js';
 import { Styled } from '../components/styled.js';
 import { useAppState } from '../hooks/use-app-state.js';
+import { isOverview } from '../state/overview.js';
 import { filteredList } from '../state/state.js';
 import { CommandLine } from './command-line.js';
 import { PanelNames } from './panel-names.js';
@@ -10,7 +11,8 @@ import { TextInput } from './text-input.js';
 
 /** The row for input. If nothing is typed, a small screen uses it for the last reply. */
 export function Prompt({ hasResultLine }: { readonly hasResultLine: boolean }) {
-  const { mode, focus, line, toast, columns } = useAppState();
+  const state = useAppState();
+  const { mode, focus, line, toast, columns } = state;
   switch (mode.kind) {
     case 'prompt':
       return <CommandLine hasResultLine={hasResultLine} />;
@@ -41,6 +43,7 @@ export function Prompt({ hasResultLine }: { readonly hasResultLine: boolean }) {
     case 'calls':
     case 'help':
     case 'text':
-      return !hasResultLine && toast !== null ? <ResultLine width={columns} /> : <PanelNames />;
+      if (!hasResultLine && toast !== null) return <ResultLine width={columns} />;
+      return isOverview(state) && !hasResultLine ? <Line /> : <PanelNames />;
   }
 }

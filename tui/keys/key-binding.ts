@@ -18,6 +18,7 @@ export type ActionName =
   | 'focus-previous'
   | 'focus-panel'
   | 'zoom'
+  | 'view'
   | 'back'
   | 'explain'
   | 'freeze'

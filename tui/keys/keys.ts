@@ -190,6 +190,7 @@ export const KEYS: readonly KeyBinding[] = [
     summary: 'freeze the view; the cluster keeps running',
   },
   ...TIME_KEYS,
+  { keys: ['V'], scopes: ['panels'], action: 'view', summary: 'switch between the overview and the tables' },
   { keys: ['K'], scopes: ['panels'], action: 'kill-leader', summary: 'kill the leader' },
   { keys: ['C'], scopes: ['panels'], action: 'cancel', summary: 'cancel the newest job, such as a test' },
   { keys: ['H'], scopes: ['panels'], action: 'heal', summary: 'heal all links', footer: 'heal' },

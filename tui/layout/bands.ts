@@ -58,7 +58,7 @@ const MIN_EVENTS_HEIGHT = 5;
 /** Minimum height of a focused list. */
 const MIN_LIST_HEIGHT = 10;
 /** The frame and one line of headings. */
-const TABLE_FRAME = 3;
+export const TABLE_FRAME = 3;
 const LOAD_WIDTH = 60;
 /** Share of the width for the load panel, and for the ring of the tour, on a wide screen. */
 const PICTURE_SHARE = 0.4;
@@ -82,7 +82,7 @@ export function linkCellWidth(columns: number, nodes: number): number {
 }
 
 /** Returns the width of the links panel: frame, margins, row label and cells. */
-function linksWidth(nodes: number, cellWidth: number): number {
+export function linksWidth(nodes: number, cellWidth: number): number {
   return Math.max(MIN_LINKS_WIDTH, 2 + 2 + 3 + nodes * cellWidth);
 }
 
@@ -187,7 +187,8 @@ function neededUnderNodes({ focus, nodes }: LayoutInput): number {
   return focus === 'log' || focus === 'roles' ? nodes + TABLE_FRAME : MIN_LIST_HEIGHT;
 }
 
-export function layoutOf(input: LayoutInput): Layout {
+/** @param arrange returns the bands for a number of rows. Default: the tables */
+export function layoutOf(input: LayoutInput, arrange?: (input: LayoutInput, rows: number) => readonly Band[]): Layout {
   const { columns, rows, focus, zoomed, reserved } = input;
   if (columns < MIN_COLUMNS || rows < MIN_ROWS) return { kind: 'too-small' };
   const hasResultLine = rows >= RESULT_LINE_ROWS;
@@ -197,6 +198,7 @@ export function layoutOf(input: LayoutInput): Layout {
   const rest = available - top.height;
   const alone = [panels(available, [focus, columns])];
   const choices = [
+    ...(arrange === undefined ? [] : [arrange(input, available)]),
     ...(input.scene === null ? [] : [[tourBand(input, input.scene, available)]]),
     [top, ...lowerBands({ ...input, borrowed: input.borrowed + faults }, rest)],
     ...(rest >= neededUnderNodes(input) ? [[top, panels(rest, [focus, columns])]] : []),

@@ -7,6 +7,8 @@ import { activeFaults } from '../../src/explain/view/faults.js';
 import { shownJobs } from '../state/jobs.js';
 import type { PanelId, State } from '../state/state.js';
 import { type Layout, layoutOf, RESULT_LINE_ROWS } from './bands.js';
+import { overviewBands } from './overview-bands.js';
+import { isOverview } from '../state/overview.js';
 import { captionHeight, isCrowded } from './caption-lines.js';
 
 /** Minimum height of a screen with the welcome text or the line of the live check. On smaller screens the panels need every row. */
@@ -14,9 +16,10 @@ const MIN_ROOMY_ROWS = 20;
 const WELCOME_ROWS = 3;
 
 /** The welcome text disappears when the user focuses a panel that needs the room. */
-export function hasWelcome({ welcome, focus, tour, replay, rows }: State): boolean {
+export function hasWelcome(state: State): boolean {
+  const { welcome, focus, tour, replay, rows } = state;
   const isAtStart = focus === 'nodes' || focus === 'links' || focus === 'events';
-  return welcome && isAtStart && tour === null && replay === null && rows >= MIN_ROOMY_ROWS;
+  return welcome && !isOverview(state) && isAtStart && tour === null && replay === null && rows >= MIN_ROOMY_ROWS;
 }
 
 /** Whether a job takes the place of the welcome text and of the live check. */
@@ -73,7 +76,7 @@ export function layoutFor(state: State): Layout {
     hasFaults: faultsOf(state).length > 0,
     scene: state.tour === null ? null : focus === 'log' || focus === 'roles' ? focus : state.tour.panel,
     extra: extraPanel(state),
-  });
+  }, isOverview(state) ? overviewBands : undefined);
 }
 
 /** Whether a panel is currently on the screen. */

@@ -10,7 +10,8 @@ import { bindingsOf, KEY_SECTIONS } from '../keys/key-sections.js';
 import { type KeyScope, PROMPT_KEYS, shownKeys } from '../keys/keys.js';
 import { plainText, type Row, rowWidth, span, type View } from '../pictures/rows.js';
 import type { CommandLanguage } from '../state/prompt/command-language.js';
-import type { State } from '../state/state.js';
+import { isOverview } from '../state/overview.js';
+import type { PanelId, State } from '../state/state.js';
 
 const KEY_WIDTH = 18;
 const USAGE_WIDTH = 26;
@@ -98,9 +99,30 @@ const MAIN_KEYS = [
   ['H', 'heal links'],
   ['P', 'stop time'],
   ['[', 'go back'],
+  ['V', 'overview or tables'],
+  ['C', 'cancel a job'],
 ] as const;
 
-/** Draws the first page: the keys that everybody needs, and those of the tour, the recording or the focused panel. */
+/** Says how to read the focused panel. */
+function legendOf({ state, theme: { glyphs } }: View): string {
+  const legends: Readonly<Record<PanelId, string>> = {
+    nodes: isOverview(state)
+      ? `Below each node: its value of one key; the bar is its election timer. ${glyphs.message} messages, ${glyphs.reply} replies, ${glyphs.cut} lost. In Keys, ${glyphs.differs} marks an old value.`
+      : 'log: last entry; lag: entries behind the leader; timer: time until an election; sync: fsync in ms; inbox: waiting messages; snap: last snapshot.',
+    links: `Rows send, columns receive. A digit is the tenths of messages lost; ${glyphs.cut} cut, d delay, f other fault.`,
+    events: 'Reports of the cluster, and your commands with their replies.',
+    log: 'One cell for each entry; the digit is its term. Inverted entries are not known to be committed.',
+    roles: `Half a second for each cell. The last row is the number of the leader; ${glyphs.unknown} means that no status arrived.`,
+    load: 'p50 and p99 are the latency of writes; dropped counts messages between nodes, not writes.',
+    store: 'The keys of the leader. Enter shows the whole value.',
+    session: 'The steps of a running script.',
+    messages: 'The last messages of one link, and whether they arrived.',
+    clients: 'The connected clients, and their faults.',
+  };
+  return legends[state.focus];
+}
+
+/** Draws the first page: a legend, the keys that everybody needs, and those of the tour, the recording or the focused panel. */
 export function shortHelpRows(view: View, width: number): readonly Row[] {
   const rows: Row[] = [];
   for (const [key, does] of MAIN_KEYS) {
@@ -113,7 +135,8 @@ export function shortHelpRows(view: View, width: number): readonly Row[] {
   const sections = [ownSection(view), ...keySections(view, 1).slice(0, 1)].filter(
     ({ entries }) => entries.length > 0,
   );
-  return [...rows, ...sections.flatMap(section => [[], ...sectionRows(view, section, width)])];
+  const legend = wrap(legendOf(view), width).map(line => [span(line, 'dim')]);
+  return [...legend, ...rows, ...sections.flatMap(section => [[], ...sectionRows(view, section, width)])];
 }
 
 /** Draws all keys and commands. @param filter only entries that contain all of its words are shown */

@@ -29,7 +29,8 @@ const KIND_STYLES: Readonly<Record<EventLineKind, StyleName>> = {
   you: 'bold',
 };
 
-/** Minimum widths of a panel that shows milliseconds, and the kind of each event. */
+/** Minimum widths of a panel that shows hours, milliseconds, and the kind of each event. */
+const HOURS_WIDTH = 42;
 const EXACT_WIDTH = 60;
 const KINDS_WIDTH = 90;
 
@@ -53,7 +54,7 @@ interface EventRowProps {
 const EventRow = memo(function EventRow({ line, width, isSelected, isOfSelectedNode }: EventRowProps) {
   const { glyphs } = useTheme();
   const { kind, node } = line;
-  const time = clockTime(line.atMs).slice(0, width >= EXACT_WIDTH ? undefined : 8);
+  const time = clockTime(line.atMs).slice(width < HOURS_WIDTH ? 3 : 0, width >= EXACT_WIDTH ? undefined : 8);
   return (
     <>
       <SelectionMark isSelected={isSelected} />

@@ -30,6 +30,7 @@ function Matrix({ status }: { readonly status: ClusterStatus }) {
   const { glyphs } = view.theme;
   const { head, rows, receivers, cellWidth, scale } = linkMatrix(view, status, size);
   const hasDetail = rows.length < size.height - 1;
+  const isCut = filters.links === '' && Math.min(rows.length, receivers.length) < status.nodes.length;
   const drop = status.links[link.from * status.nodes.length + link.to]?.faults.drop ?? 0;
   const selected = `${link.from}${glyphs.arrow}${link.to} ${probability(drop)}`;
   return (
@@ -38,7 +39,7 @@ function Matrix({ status }: { readonly status: ClusterStatus }) {
       chosen={[symmetric && glyphs.both, filters.links && `/${printable(filters.links)}`]
         .filter(Boolean)
         .join(' ')}
-      note={!hasDetail && focus === 'links' && span(selected, 'focus')}
+      note={!hasDetail && focus === 'links' ? span(selected, 'focus') : isCut && span(`${glyphs.ellipsis}of ${status.nodes.length}`, 'warning')}
     >
       {rows.length === 0 ? <Line as="dim">{' no link matches'}</Line> : <Picture rows={[head]} />}
       {rows.map(({ from, cells }) => {
@@ -77,7 +78,7 @@ export function LinksPanel() {
   if (status === null) return <Panel about={METRIC_TITLES[metric]} />;
   if (!isRingShown(view.state) || !fitsRing(size)) return <Matrix status={status} />;
   return (
-    <Panel about={tour?.key === undefined ? 'in flight' : `and ${printable(tour.key)}`}>
+    <Panel about={tour?.key === undefined ? 'in flight' : `and values of ${printable(tour.key)}`}>
       <Picture rows={ringRows(view, status, size)} />
     </Panel>
   );

@@ -8,8 +8,10 @@ import { bytes, compact, duration, milliseconds } from '../../src/base/display/f
 import { printable } from '../../src/base/display/text.js';
 import type { ClusterStatus, NodeStatus, RaftStatus } from '../../src/cluster/status/status.js';
 import { votesOf } from '../../src/explain/texts/voting.js';
+import type { VisiblePart } from '../../src/explain/view/activity-views.js';
 import { nodeFaults } from '../../src/explain/view/faults.js';
 import { isForeign, userKeys } from '../../src/explain/view/status-facts.js';
+import { timerLeft } from '../pictures/node-look.js';
 import { bar } from '../pictures/sparkline.js';
 import { runningMsSince } from '../state/picture.js';
 import type { State } from '../state/state.js';
@@ -75,7 +77,7 @@ function timer({ node, raft, status, glyphs, state }: Source): Cell {
   // Recordings contain no timers either.
   if (status.heartbeatMs === 0) return { text: '', style: 'dim' };
   if (raft.role === 'leader') return { text: `${glyphs.heart} ${status.heartbeatMs}ms`, style: 'leader' };
-  const left = raft.electionTimeoutMs === 0 ? 0 : 1 - raft.electionElapsedMs / raft.electionTimeoutMs;
+  const left = timerLeft(node) ?? 0;
   return { text: bar(left, 6, glyphs), style: left < 0.34 ? 'warning' : 'dim' };
 }
 
@@ -162,11 +164,16 @@ export const NAME_WIDTH = 16;
 /** Columns that a recording has data for. All others would show zeros. */
 const RECORDED: readonly string[] = ['term', 'vote', 'log', 'commit', 'applied', 'lag', 'timer', 'trouble'];
 
-/** Returns the most important columns that fit in `width`, in the order of the table. */
-export function columnsFor(width: number, { replay }: State): readonly Column[] {
+/** The column that shows each part of which a caption may speak. */
+const COLUMN_OF_PART: Partial<Record<VisiblePart, string>> = { timers: 'timer', terms: 'term', logs: 'log' };
+
+/** Returns the most important columns that fit in `width`, in the order of the table. Those of the tour's caption come first. */
+export function columnsFor(width: number, { replay, tour }: State): readonly Column[] {
+  const needed = (tour === null ? [] : (tour.visible ?? ['timers' as const])).map(part => COLUMN_OF_PART[part]);
+  const rankOf = ({ head, rank }: Column): number => (needed.includes(head) ? -1 : rank);
   let room = width - NAME_WIDTH;
   const chosen = new Set<Column>();
-  for (const column of [...COLUMNS].sort((a, b) => a.rank - b.rank)) {
+  for (const column of [...COLUMNS].sort((a, b) => rankOf(a) - rankOf(b))) {
     if (replay !== null && !RECORDED.includes(column.head)) continue;
     if (column.width + 1 > room) break;
     room -= column.width + 1;

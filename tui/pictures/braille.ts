@@ -47,10 +47,10 @@ export class Braille {
     cell.style = style;
   }
 
-  /** Draws a part of the line between two dots. `begin` and `end` are shares of its length, from 0 to 1. */
-  line(from: Dot, to: Dot, style: StyleName, begin = 0, end = 1): void {
+  /** Draws a part of the line between two dots. `begin` and `end` are shares of its length, from 0 to 1. `stride` is the distance of its dots. */
+  line(from: Dot, to: Dot, style: StyleName, begin = 0, end = 1, stride = 1): void {
     const steps = Math.max(1, Math.ceil(Math.hypot(to.x - from.x, to.y - from.y)));
-    for (let step = Math.floor(begin * steps); step <= end * steps; step++) {
+    for (let step = Math.floor(begin * steps); step <= end * steps; step += stride) {
       const share = step / steps;
       this.dot({ x: from.x + (to.x - from.x) * share, y: from.y + (to.y - from.y) * share }, style);
     }
@@ -64,6 +64,12 @@ export class Braille {
       const cell = row?.[start + at];
       if (cell !== undefined) Object.assign(cell, { text: character, style });
     }
+  }
+
+  /** Removes the dots of some characters, but no text. */
+  clear({ x, y }: Dot, characters: number): void {
+    const start = Math.floor(x / DOTS_ACROSS);
+    for (const cell of this.#cells[Math.floor(y / DOTS_DOWN)]?.slice(Math.max(0, start), start + characters) ?? []) cell.bits = 0;
   }
 
   /** @param isAscii whether a full stop stands for any dots */

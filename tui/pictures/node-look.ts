@@ -37,3 +37,9 @@ export function nodeLook(node: NodeStatus, isSilent = false): Look {
 export function lookOf(activity: Activity): Look {
   return LOOKS[activity];
 }
+
+/** Returns the share of its election timeout that a node has left; null: its timer does not run. */
+export function timerLeft({ state, raft }: NodeStatus): number | null {
+  if (state !== 'up' || raft === null || raft.role === 'leader') return null;
+  return raft.electionTimeoutMs === 0 ? 0 : 1 - raft.electionElapsedMs / raft.electionTimeoutMs;
+}

@@ -8,11 +8,11 @@ import type { ClusterStatus, NodeStatus } from '../../src/cluster/status/status.
 import { isRoutine, messageText, numberOf } from '../../src/explain/view/messages.js';
 import type { Size } from '../layout/frame-size.js';
 import { type Flight, flightsOf, spokenOf } from '../state/flights.js';
-import { activityOf } from '../state/samples.js';
+import { bar } from './sparkline.js';
 import { exchangesOf } from '../state/step-messages.js';
 import type { StyleName } from '../theme/theme.js';
 import { Braille, type Dot } from './braille.js';
-import { lookOf } from './node-look.js';
+import { nodeLook, timerLeft } from './node-look.js';
 import { type Row, span, type View } from './rows.js';
 
 /** Minimum size of a ring. */
@@ -37,15 +37,15 @@ function styleOf({ kind, isLost, message }: Pick<Flight, 'kind' | 'isLost' | 'me
   return kind === 'AppendEntries' && numberOf(message, 'entries') > 0 ? 'good' : 'follower';
 }
 
-type Places = ReadonlyMap<number, Dot>;
+export type Places = ReadonlyMap<number, Dot>;
 
 /** Returns the positions of the nodes, the first one at the top. @param label room for a node's text, in cells */
-function placesOf(members: readonly NodeStatus[], canvas: Braille, label: Size): Places {
+export function placesOf(members: readonly NodeStatus[], canvas: Braille, label: Size, maxOval = MAX_OVAL): Places {
   const angles = members.map((_, at) => (2 * Math.PI * at) / members.length - Math.PI / 2);
   // With an odd number of nodes, none is at the very bottom of the circle.
   const lowest = Math.max(0, ...angles.map(Math.sin));
   const down = (canvas.height - 4 * label.height) / (1 + lowest);
-  const across = Math.min(canvas.width / 2 - label.width - 1, MAX_OVAL * down);
+  const across = Math.min(canvas.width / 2 - label.width - 1, maxOval * down);
   return new Map(
     members.map(({ node }, at) => {
       const angle = angles[at] ?? 0;
@@ -54,7 +54,7 @@ function placesOf(members: readonly NodeStatus[], canvas: Braille, label: Size):
   );
 }
 
-const between = (from: Dot, to: Dot, share: number): Dot => ({
+export const between = (from: Dot, to: Dot, share: number): Dot => ({
   x: from.x + (to.x - from.x) * share,
   y: from.y + (to.y - from.y) * share,
 });
@@ -65,7 +65,7 @@ function arrowhead(from: Dot, to: Dot, isAscii: boolean): string {
   return (isAscii ? '><v^' : '▸◂▾▴').charAt(direction);
 }
 
-function drawFlight(canvas: Braille, places: Places, flight: Flight, { theme }: View): void {
+export function drawFlight(canvas: Braille, places: Places, flight: Flight, { theme }: View): void {
   const [from, to] = [places.get(flight.from), places.get(flight.to)];
   if (from === undefined || to === undefined) return;
   const { progress, isLost, kind } = flight;
@@ -88,14 +88,19 @@ function drawCuts(canvas: Braille, places: Places, { links }: ClusterStatus, { t
 }
 
 function drawNode(canvas: Braille, place: Dot, node: NodeStatus, label: Size, { state, theme }: View): void {
-  const look = lookOf(activityOf(node));
+  const look = nodeLook(node);
   const centred = (text: string, row: number, style: StyleName): void =>
     canvas.write({ x: Math.max(0, place.x - text.length), y: place.y + 4 * row }, text, style);
   const term = state.tour === null || node.raft === null ? '' : ` t${node.raft.term}`;
   centred(`${theme.glyphs[look.glyph]}n${node.node}${term}`, 0, look.style);
-  const { values, tour } = state;
-  const value = values?.key === tour?.key ? values?.byNode[node.node] : undefined;
-  if (value != null) centred(fit(`=${asciiText(storedText(value))}`, label.width).trimEnd(), 1, 'accent');
+  const { replicas, tour } = state;
+  const value = node.state === 'up' ? replicas?.keys.find(({ key }) => key === tour?.key)?.values[node.node] : null;
+  const left = tour?.visible?.includes('timers') === true ? timerLeft(node) : null;
+  const parts = [
+    ...(left === null ? [] : [bar(left, value == null ? 4 : 3, theme.glyphs)]),
+    ...(value == null ? [] : [`=${asciiText(storedText(value))}`]),
+  ];
+  if (parts.length > 0) centred(fit(parts.join(''), label.width).trimEnd(), 1, value == null ? 'dim' : 'accent');
 }
 
 /** Describes the last call of a client, and whether it succeeded. */
@@ -108,7 +113,7 @@ function clientRows({ events }: ClusterStatus, { theme: { glyphs } }: View): rea
 }
 
 /** Describes the messages in words: those of the tour's step, or else the newest one. */
-function textRows(
+export function flightTextRows(
   view: View,
   status: ClusterStatus,
   flights: readonly Flight[],
@@ -157,5 +162,5 @@ export function ringRows(view: View, status: ClusterStatus, { width, height }: S
     const place = places.get(node.node);
     if (place !== undefined) drawNode(canvas, place, node, label, view);
   }
-  return [...canvas.rows(theme.ascii), ...textRows(view, status, flights, textHeight)];
+  return [...canvas.rows(theme.ascii), ...flightTextRows(view, status, flights, textHeight)];
 }

@@ -7,7 +7,7 @@ import { commandHelp, complete, hint } from '../../src/cluster/chaos/language/co
 import { WORKLOAD_NAMES } from '../../src/maelstrom/workloads/names.js';
 import type { CommandLanguage } from '../state/prompt/command-language.js';
 import { withLocalCommands } from './local-commands.js';
-import { inCommandLanguage, redisNames } from './redis-lines.js';
+import { inCommandLanguage, redisNames } from '../state/prompt/redis-lines.js';
 
 function withoutColon(line: string): string {
   return line.replace(/^\s*:+\s*/, '');

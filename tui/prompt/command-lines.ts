@@ -10,7 +10,7 @@ import type { ParseContext } from '../../src/cluster/chaos/language/parse.js';
 import { hasCommands, parseScript, type Script, ScriptError } from '../../src/cluster/chaos/script/script.js';
 import type { LocalCommand } from '../state/local-command.js';
 import { parseLocal } from './local-commands.js';
-import { inCommandLanguage } from './redis-lines.js';
+import { inCommandLanguage } from '../state/prompt/redis-lines.js';
 
 /** Replaces semicolons outside quotes with line ends, as in `put a 1; get a`. */
 function execText(text: string): string {

@@ -13,7 +13,7 @@ import { addSecretsIn } from '../../src/base/text/secrets.js';
 import { withFiles } from '../../src/cluster/chaos/local-files.js';
 import type { ClusterHandle, CommandResult } from '../../src/cluster/handle.js';
 import { runAtGateway } from './gateway-commands.js';
-import { inCommandLanguage } from './redis-lines.js';
+import { inCommandLanguage } from '../state/prompt/redis-lines.js';
 
 export type Execute = (line: string) => Promise<CommandResult>;
 

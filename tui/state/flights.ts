@@ -7,6 +7,7 @@ import type { SeenMessage, SeenMessages } from '../../src/cluster/router/message
 import type { ClusterStatus } from '../../src/cluster/status/status.js';
 import { isRoutine } from '../../src/explain/view/messages.js';
 import { standsStill } from '../../src/explain/view/status-facts.js';
+import { isOverview } from './overview.js';
 import type { State } from './state.js';
 
 /** Command that returns the messages in flight. Any node can reply, because the data belongs to the router. */
@@ -30,7 +31,12 @@ const USUAL_MS = 300;
 const MAX_PROGRESS = 0.85;
 
 /** Whether the ring of messages is shown instead of the matrix: in the tour or while time runs slowly, unless the user uses the matrix. */
-export const isRingShown = ({ status, focus, metric, replay, filters, tour }: State): boolean =>
+export const isRingShown = (state: State): boolean => !isOverview(state) && replacesMatrix(state);
+
+/** Whether the ring of the overview shows single messages. That needs slow time, because the router then sees every message anyway. */
+export const hasSingleFlights = (state: State): boolean => isOverview(state) && (state.status?.speed ?? 1) < 1;
+
+const replacesMatrix = ({ status, focus, metric, replay, filters, tour }: State): boolean =>
   status?.speed !== undefined &&
   (status.speed < 1 || tour !== null) &&
   status.program === undefined &&

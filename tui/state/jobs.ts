@@ -5,7 +5,7 @@
  */
 import { type PlainAction, withoutTry } from '../../src/cluster/chaos/language/command-table.js';
 import { parseQuietly } from '../../src/cluster/chaos/local-files.js';
-import { inCommandLanguage } from '../prompt/redis-lines.js';
+import { inCommandLanguage } from './prompt/redis-lines.js';
 
 export interface Job {
   /** Id of the command's line in the events. */

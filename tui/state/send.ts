@@ -11,6 +11,7 @@ import { addCommand, shownLine } from './event-lines.js';
 import { actionOf, plannedMs } from './jobs.js';
 import type { State } from './state.js';
 import type { Effect, Transition } from './step.js';
+import { withWrite, writtenKey } from './write-replay.js';
 import { rememberBefore } from './undo.js';
 
 /** Maximum number of commands without a reply. Further commands are rejected with a message. */
@@ -51,6 +52,8 @@ export function send(state: State, lines: readonly string[], nowMs: number, foll
       eventScroll: 0,
       welcome: false,
     };
+    const key = writtenKey(action);
+    if (key !== null) next = withWrite(next, key, { id, line: shownLine(line), sentMs: nowMs });
     effects.push({ kind: 'execute', id, line, ...(follows || effects.length > 0 ? { follows: true } : {}) });
   }
   return { state: next, effects };

@@ -26,6 +26,8 @@ import { NO_PICTURE, type Picture } from './picture.js';
 import type { Play } from './play.js';
 import { type CommandHistory, historyOf } from './prompt/command-history.js';
 import { EMPTY_LINE, type Line } from './prompt/line-editor.js';
+import type { Replicas } from './replicas.js';
+import type { WriteReplay } from './write-replay.js';
 import type { Settings } from './settings.js';
 import { NO_STEP_MESSAGES, type StepMessages } from './step-messages.js';
 
@@ -59,6 +61,9 @@ export const PANEL_TITLES: Readonly<Record<PanelId, string>> = {
 
 /** Returns the digit of a panel; the tenth panel has the 0, and further panels have none. */
 export const digitOf = (panel: PanelId): string => '1234567890'.charAt(PANELS.indexOf(panel));
+
+export const VIEW_NAMES = ['overview', 'tables'] as const;
+export type ViewName = (typeof VIEW_NAMES)[number];
 
 export type FilteredList = 'nodes' | 'links' | 'events' | 'store';
 
@@ -198,8 +203,8 @@ export interface Activities {
   readonly messages: LinkMessages | null;
   /** The last messages of all links while the ring is shown; null: it has not been shown yet. */
   readonly flights: SeenMessages | null;
-  /** Each node's value of the key that the tour shows; null: it has shown none yet. */
-  readonly values: { readonly key: string; readonly byNode: readonly (string | null)[] } | null;
+  /** Some keys with their values on each node; null: they have not been read yet. */
+  readonly replicas: Replicas | null;
   /** The connected clients; null: they have not been shown yet. */
   readonly clients: ClientsView | null;
   /** Position in a recording; null: this is a live cluster. */
@@ -218,7 +223,7 @@ const NO_ACTIVITIES: Activities = {
   store: null,
   messages: null,
   flights: null,
-  values: null,
+  replicas: null,
   clients: null,
   replay: null,
 };
@@ -247,6 +252,13 @@ export interface State extends Picture, Activities {
   readonly isAfterTour: boolean;
   readonly stepMessages: StepMessages;
 
+  /** The key that the user wrote last. The ring shows its value on each node. */
+  readonly followedKey: string | null;
+  readonly write: WriteReplay | null;
+
+  readonly view: ViewName;
+  /** Whether the user has chosen what the key browser lists, with `watch`, `browse` or `database`. */
+  readonly isBrowsing: boolean;
   readonly mode: Mode;
   readonly focus: PanelId;
   readonly zoomed: boolean;
@@ -303,6 +315,7 @@ export interface InitialState {
   readonly columns: number;
   readonly rows: number;
   readonly look?: Look;
+  readonly view?: ViewName;
   readonly welcome?: boolean;
   readonly mouse?: boolean;
   readonly ownKeys?: Settings['keys'];
@@ -317,6 +330,7 @@ export function initialState({
   columns,
   rows,
   look = DARK_LOOK,
+  view = 'tables',
   welcome = false,
   mouse = false,
   ownKeys = {},
@@ -340,6 +354,10 @@ export function initialState({
     present: null,
     isAfterTour: false,
     stepMessages: NO_STEP_MESSAGES,
+    followedKey: null,
+    write: null,
+    view,
+    isBrowsing: false,
     mode: { kind: 'panels' },
     focus: 'nodes',
     zoomed: false,

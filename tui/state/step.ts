@@ -15,6 +15,7 @@ export type Effect =
   /** Cancel the commands with these ids. */
   | { readonly kind: 'cancel'; readonly ids: readonly number[] }
   | { readonly kind: 'remember'; readonly line: string }
+  | { readonly kind: 'remember-view'; readonly view: State['view'] }
   | { readonly kind: 'quit' }
   /** Show the cluster at this address instead of starting one. */
   | { readonly kind: 'connect'; readonly address: string }

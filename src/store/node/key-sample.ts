@@ -27,7 +27,7 @@ const COUNTS: Readonly<Record<string, string>> = {
   stream: 'xlen',
 };
 
-function valueOf(machine: StateMachine, key: string): string | null {
+function shownValue(machine: StateMachine, key: string): string | null {
   const type = wordOf(machine.readWords(['type', key]));
   if (type === 'none') return null;
   const counting = COUNTS[type];
@@ -46,6 +46,6 @@ export function sampleKeys(machine: StateMachine, keys: readonly string[]): KeyS
   return {
     total: Number(machine.readWords(['dbsize'])),
     names: Array.isArray(names) ? names.slice(0, MAX_KEYS).map(wordOf) : [],
-    values: keys.slice(0, MAX_KEYS).map(key => valueOf(machine, key)),
+    values: keys.slice(0, MAX_KEYS).map(key => shownValue(machine, key)),
   };
 }

@@ -144,7 +144,7 @@ const withoutKeys = (): State => {
   return stateWith([{ ...status, nodes: status.nodes.map(node => ({ ...node, keys: 0 })) }]);
 };
 
-test('q quits at once, or asks while commands run or keys would be lost; ctrl-c always quits', () => {
+test('q quits at once, or asks while commands run or keys would be lost; ctrl-c twice always quits', () => {
   assert.equal(press(withoutKeys(), 'q').effects, [{ kind: 'quit' }]);
   assert.match(questionOf(press(running(), 'q')), '412 keys in its memory');
   assert.equal(press(running(), 'q', 'q').effects, [{ kind: 'quit' }], 'once more means it');
@@ -153,7 +153,7 @@ test('q quits at once, or asks while commands run or keys would be lost; ctrl-c 
   const asked = press(busy, 'q');
   assert.match(questionOf(asked), 'still run');
   assert.equal(press(asked.state, 'y').effects, [{ kind: 'quit' }]);
-  assert.equal(press(busy, 'ctrl-c').effects, [{ kind: 'quit' }]);
+  assert.equal(press(busy, 'ctrl-c', 'ctrl-c').effects, [{ kind: 'quit' }]);
 });
 
 test('frozen, the picture stays while events are collected; thawed, the newest is shown', () => {

@@ -9,7 +9,7 @@ import { type KvAction, kvArguments } from '../../../src/cluster/chaos/language/
 import { parseQuietly } from '../../../src/cluster/chaos/local-files.js';
 import type { CommandResult } from '../../../src/cluster/handle.js';
 import { replyOf } from '../../../src/cluster/old-texts.js';
-import { inCommandLanguage } from '../../prompt/redis-lines.js';
+import { inCommandLanguage } from '../../state/prompt/redis-lines.js';
 import type { UserCommand } from './user-keys.js';
 
 export interface RanLine {

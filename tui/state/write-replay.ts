@@ -1,0 +1,77 @@
+/**
+ * The last write that the user has typed. A write takes milliseconds, so the ring plays its way again slowly. Each stage is played
+ * only as far as the reply and the nodes' logs confirm it.
+ *
+ * @module
+ */
+import { kvArguments } from '../../src/cluster/chaos/language/commands/kv.js';
+import { COMMANDS_WITH_SUBCOMMANDS, WRITE_COMMANDS } from '../../src/base/command-names.js';
+import type { PlainAction } from '../../src/cluster/chaos/language/command-table.js';
+import type { ClusterStatus } from '../../src/cluster/status/status.js';
+import type { ReplicaText } from './replicas.js';
+import type { State } from './state.js';
+
+export interface WriteReplay {
+  /** Id of the command's line in the events. */
+  readonly id: number;
+  readonly line: string;
+  readonly leader: number;
+  readonly sentMs: number;
+  /** The value of the written key on each node before the write. */
+  readonly before: readonly ReplicaText[];
+  /** Null: there is no reply yet. */
+  readonly reply: { readonly index: number; readonly elapsedMs: number } | null;
+}
+
+export const STAGES = ['request', 'append', 'acknowledge', 'apply'] as const;
+export type Stage = (typeof STAGES)[number];
+const STAGE_MS = 700;
+
+/** Write commands whose first argument is no key. */
+const WITHOUT_FIRST_KEY = /^(?:eval|fcall|flush|swapdb|bitop|b?[lz]mpop|xreadgroup|msetex)/;
+
+/** Returns the key that a command writes; null: it writes none, or its key is not the first argument. */
+export function writtenKey(action: PlainAction | null): string | null {
+  const kv = action?.kind === 'via' ? action.action : action;
+  switch (kv?.kind) {
+    case 'put':
+    case 'del':
+    case 'cas':
+    case 'incr':
+    case 'redis': {
+      const [word = '', key = null] = kvArguments(kv);
+      const name = word.toLowerCase();
+      const isPlain = !COMMANDS_WITH_SUBCOMMANDS.includes(name) && !WITHOUT_FIRST_KEY.test(name);
+      return WRITE_COMMANDS.includes(name) && isPlain ? key : null;
+    }
+    default:
+      return null;
+  }
+}
+
+/** Follows the key of a write that was just sent. While time is slowed down, the ring shows the real messages instead of a replay. */
+export function withWrite(state: State, key: string, sent: Pick<WriteReplay, 'id' | 'line' | 'sentMs'>): State {
+  const leader = state.status?.leader ?? null;
+  const before = state.replicas?.keys.find(one => one.key === key)?.values ?? [];
+  const isPlayed = leader !== null && (state.status?.speed ?? 1) === 1;
+  return { ...state, followedKey: key, write: isPlayed ? { ...sent, leader, before, reply: null } : null };
+}
+
+/** Returns the current stage and the share of it that has passed; null: nothing is played. A write without a reply stays in `append`. */
+export function stageOf({ write, nowMs, status }: State): { readonly stage: Stage; readonly share: number } | null {
+  if (write === null || status?.leader !== write.leader) return null;
+  const playedMs = Math.max(0, nowMs - write.sentMs);
+  const waitedMs = Math.max(0, (write.reply?.elapsedMs ?? playedMs) - 2 * STAGE_MS);
+  if (playedMs >= 2 * STAGE_MS && (write.reply === null || playedMs < 2 * STAGE_MS + waitedMs)) return { stage: 'append', share: 1 };
+  const position = (playedMs - (playedMs < 2 * STAGE_MS ? 0 : waitedMs)) / STAGE_MS;
+  const stage = STAGES[Math.floor(position)];
+  return stage === undefined ? null : { stage, share: position % 1 };
+}
+
+/** Returns the nodes whose logs have reached the write. Before the reply, its entry is taken to be the leader's first uncommitted one. */
+export function holdersOf({ leader, reply }: WriteReplay, { nodes, commit }: ClusterStatus): readonly number[] {
+  const index = reply?.index ?? commit + 1;
+  const progress = nodes[leader]?.raft?.progress ?? [];
+  const others = progress.filter(({ node, match }) => node !== leader && match >= index);
+  return [leader, ...others.map(({ node }) => node)];
+}
