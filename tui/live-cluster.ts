@@ -8,9 +8,8 @@ import type { ClusterHandle, CommandResult } from '../src/cluster/handle.js';
 import type { ClusterStatus } from '../src/cluster/status/status.js';
 import { isForeign, isServing } from '../src/explain/view/status-facts.js';
 import { Activities } from './activities/activities.js';
-import type { ReplicaInterest } from './activities/replica-watch.js';
-import { isOverview, showsReplicas } from './state/overview.js';
 import { CaptionTrace } from './activities/replay/caption-trace.js';
+import type { ReplicaInterest } from './activities/replica-watch.js';
 import { isShown } from './layout/screen-layout.js';
 import type { SessionOptions } from './session-options.js';
 import { Silence } from './silence.js';
@@ -18,6 +17,7 @@ import { hasSingleFlights, isRingShown } from './state/flights.js';
 import { type GuestFacts, type Home, homeOf, withGuest } from './state/guest.js';
 import { selectedKey } from './state/lists/key-list.js';
 import { openMessages, watchedLink } from './state/lists/message-list.js';
+import { isOverview, showsReplicas } from './state/overview.js';
 import type { SessionEvent } from './state/session-event.js';
 import type { Activities as ActivityViews, State } from './state/state.js';
 import type { Cause, StateStore } from './state/store.js';
@@ -54,7 +54,13 @@ function replicaInterestOf(state: State): ReplicaInterest | null {
   if (status === null || phase.kind !== 'running' || state.present !== null || isForeign(status)) return null;
   if (!isShown && mode.kind !== 'prompt') return null;
   const followed = tour?.key ?? state.followedKey;
-  return { status, followed, before: replicas, isShown, version: `${events.nextId} ${jobs.length} ${isShown}` };
+  return {
+    status,
+    followed,
+    before: replicas,
+    isShown,
+    version: `${events.nextId} ${jobs.length} ${isShown}`,
+  };
 }
 
 export class LiveCluster {
@@ -94,7 +100,8 @@ export class LiveCluster {
       isForeign: () => isForeign(store.state.status),
       isProven: options.isProven && !store.state.facts.isAttached,
       commit: () => this.#commit,
-      isRingShown: () => hasSingleFlights(store.state) || (isRingShown(store.state) && isShown(store.state, 'links')),
+      isRingShown: () =>
+        hasSingleFlights(store.state) || (isRingShown(store.state) && isShown(store.state, 'links')),
       replicaInterest: () => replicaInterestOf(store.state),
       selectedKey: () => selectedKey(store.state)?.key ?? null,
       isShown: panel => isShown(store.state, panel) && !(panel === 'store' && showsReplicas(store.state)),

@@ -4,13 +4,12 @@
  * @module
  */
 
-import { SCENE_NAMES } from '../src/explain/tour/scenes.js';
-import { bindingsOf, KEY_SECTIONS } from './keys/key-sections.js';
-import { type KeyScope, shownKeys } from './keys/keys.js';
+import { grouped } from '../src/base/display/format.js';
 import { MIN_COLUMNS, MIN_ROWS } from './layout/bands.js';
 import { LOCAL_HELP } from './prompt/local-commands.js';
 import { MAX_EVENT_LINES } from './state/event-lines.js';
 import { THEME_CHOICES } from './state/look.js';
+import { MAX_LINE } from './state/prompt/line-editor.js';
 import { MAX_SAMPLES, STEP_MS } from './state/samples.js';
 import { digitOf, PANEL_TITLES, PANELS, type PanelId } from './state/state.js';
 
@@ -18,54 +17,23 @@ const KEPT_SECONDS = (MAX_SAMPLES * STEP_MS) / 1000;
 
 const PANEL_NOTES: Readonly<Record<PanelId, string>> = {
   nodes:
-    'One line per node. `log` is its last entry, `lag` the entries that it is behind the leader, and `timer` its remaining election timeout. `match` and `next` are the leader’s ' +
-    'matchIndex and nextIndex. Each node reports on its own, so the lines can be a moment apart. ' +
-    'Roles: `★` leader, `●` follower, `◐` candidate, `◌` [pre-candidate](glossary.md#raft), `‖` paused, `✖` down, `!` out of service.',
+    'Each node reports on its own, so two nodes can be a moment apart. `match` and `next` are the leader’s matchIndex and nextIndex. ' +
+    'Roles: `★` leader, `●` follower, `◐` candidate, `◌` [pre-candidate](glossary.md#raft), `‖` paused, `✖` down, `!` out of service. A running node may also be `loading`, `draining` or `differs`.',
   links:
     'The connection matrix: rows send, columns receive. A dot is a link without faults, ' +
-    'a digit the tenths of messages lost, `✕` a cut link, `≡` a link that holds messages back, `d` a delay, and `f` any other fault. A cell flashes at a loss.',
-  events: `The last ${MAX_EVENT_LINES} reports of the cluster and commands that you sent, with their replies.`,
-  log:
-    'All logs, one cell per entry. The places where they differ stay in view, and `…` folds the entries between them. The digit is the last digit of the term; a dot is an entry in a snapshot. Inverted entries are not known to be committed on that node. Entries marked as ' +
-    'errors contradict the leader’s log, and the leader will replace them. `←` and `→` select an entry.',
-  roles: `The role of each node over time, half a second per cell. The last line shows the leader, and gaps without one.`,
-  store:
-    'Keys and their values, read from the leader once a second. Enter shows the whole value. When you watch a key, `≠` marks replicas that differ from the leader.',
+    '`6` or `.6` a loss of 60 %, `✕` a cut link, `≡` a link that holds messages back, `d` a delay, and `f` any other fault.',
+  events: `The last ${MAX_EVENT_LINES} reports and commands.`,
+  log: 'All logs, one cell per entry. `…` folds equal entries, and a dot is an entry in a snapshot. The leader will replace the entries that are marked as errors.',
+  roles: `Time without a status from the cluster stays blank.`,
+  store: 'Keys and their values, read from the leader once a second.',
   session: 'The steps of a running script (`--script FILE`, `run FILE`) and their results.',
   messages: 'The last messages of the selected link, and whether they arrived.',
   clients: 'The connected clients, and the faults between clients and nodes.',
-  load: `Writes, reads, latency, messages and dropped messages in the last ${KEPT_SECONDS} seconds. “max” is the top of the scale.`,
+  load: `Writes, reads, latency, messages and dropped messages in the last ${KEPT_SECONDS} seconds.`,
 };
 
 function cell(text: string): string {
   return text.replaceAll('|', '\\|');
-}
-
-function table(rows: readonly (readonly [string, string])[]): string {
-  return [
-    '| key | does |',
-    '|---|---|',
-    ...rows.map(([keys, text]) => `| \`${cell(keys)}\` | ${cell(text)} |`),
-  ].join('\n');
-}
-
-/** The keys that a new user needs. The help shows all others. */
-const LISTED: Readonly<Partial<Record<KeyScope, readonly string[]>>> = {
-  panels: ['/', 'z', 'K', 'P', 'H', 'u', 'S'],
-  nodes: ['x', 'p', 'i'],
-  links: ['X'],
-};
-
-function keyChapter(): string {
-  const rows = KEY_SECTIONS.flatMap(({ scope }) =>
-    bindingsOf(scope)
-      .filter(({ keys }) => LISTED[scope]?.includes(keys[0] ?? ''))
-      .map(
-        binding =>
-          [shownKeys(binding), `${scope === 'panels' ? '' : `in the ${scope}: `}${binding.summary}`] as const,
-      ),
-  );
-  return table(rows);
 }
 
 function panelChapter(): string {
@@ -90,7 +58,7 @@ export function manual(frame: string): string {
 
 \`raftkv-tui\` starts a cluster and shows it.
 
-1. Type \`:set greeting hello\` and Enter. The events show the reply.
+1. Type \`:set greeting hello\` and Enter. The write travels to the leader, then to each replica.
 2. Press \`K\` to kill the leader. The other nodes elect a new one, and \`:get greeting\` still works.
 3. \`:revive all\` restarts the nodes. \`T\` opens the guided tour, \`?\` the help, and \`q\` quits.
 
@@ -98,21 +66,21 @@ export function manual(frame: string): string {
 ${frame.trimEnd()}
 \`\`\`
 
-The header says \`writable\`, or \`NO WRITES\` and why. A line below the panels names the active faults of links, disks, clocks and clients.
+The ring shows each node's value of the last key that you wrote; here n3 is cut off. A mark stands for all messages of its link. A typed write is replayed slowly. Keys compares the size and the first 60 bytes of each value: \`≠\` differs, \`?\` is unknown.
 
-To partition the network, press \`i\` on a node, or type [\`:partition\`](chaos.md#partitions).
+\`V\` switches to dense tables and back, and the program remembers the choice. The header says \`writable\`, or \`NO WRITES\` and why. A line below the panels names the active faults.
 
 ## Guided tour
 
-\`T\` opens a menu of scenes and scripts. The tour takes about 15 minutes. Each scene runs on five new nodes with slow elections; your own cluster keeps running. Time stops while you read. A ring shows the messages of each step, each node's term (\`t2\`) and its value (\`=90\`). [The glossary](glossary.md) explains the terms.
+\`T\` opens a menu of scenes and scripts. The tour takes about 15 minutes. Each scene runs on five new nodes with slow elections; your own cluster keeps running. Time stops while you read. The ring shows each node's term (\`t2\`) and value (\`=90\`).
 
-\`:scene NAME\` plays one scene: ${SCENE_NAMES.map(name => `\`${name}\``).join(', ')}.
-
-With \`--trace\` the tour uses your cluster, so that the trace contains it. For a scene of your own, write [a script with captions](#share-a-recording).
+With \`--trace\` the tour uses your cluster, so that the trace contains it.
 
 ## Commands
 
-\`:\` opens the command line. It accepts [Redis commands](commands.md) and the [command language](chaos.md). A Redis command goes to the leader, \`n2> GET a\` to node 2. Blocking commands do not wait. For \`MULTI\` and \`SUBSCRIBE\`, use \`redis-cli\`. You can paste several lines at once. The terminal UI adds these commands:
+\`:\` opens the command line. It accepts [Redis commands](commands.md) and the [command language](chaos.md). A Redis command goes to the leader, \`n2> GET a\` to node 2. Blocking commands do not wait. For \`MULTI\` and \`SUBSCRIBE\`, use \`redis-cli\`. Tab completes commands, keys and file names.
+
+A slow command becomes a job, and other commands run meanwhile. Only pasted lines wait for each other. A line over ${grouped(MAX_LINE)} characters is refused. The terminal UI adds these commands:
 
 ${localChapter()}
 
@@ -123,11 +91,11 @@ ${localChapter()}
 | \`--nodes 5\`, \`--port auto\` | override [the config](config.md) |
 | \`--data DIR\` | keeps the data on disk instead of in memory |
 | \`--connect HOST:PORT\` | shows a running cluster; add \`--readonly\` to change nothing |
-| \`--no-gateway\` | opens no TCP port. Commands work; \`:load\` and the Keys panel do not |
+| \`--no-gateway\` | opens no TCP port, which \`:load\`, tests and the key browser need |
 | \`--node PROGRAM\` | runs [your own node](../learn/own-node.md) |
 | \`--exec 'A; B'\` | runs commands, also \`:tour\` and \`:scene\`, and exits with 1 at the first failure |
 | \`--plain\` | prints and reads lines of text, for screen readers |
-| \`--no-color\`, \`--ascii\` | for simple terminals. No information depends on colour |
+| \`--no-color\`, \`--ascii\` | for simple terminals. |
 
 Without a terminal, the program prints status lines. [Exit codes](cli.md) are those of \`raftkv\`, or 128 + n after signal n.
 
@@ -135,17 +103,17 @@ Without a terminal, the program prints status lines. [Exit codes](cli.md) are th
 
 On a new cluster in memory, a light load reads and writes one key in database 15. A checker tests whether its replies, and those to your own commands, are linearizable. If they are not, the view freezes and shows the operations that prove the error.
 
-\`--idle\` turns this load off. So do \`--data\`, \`--connect\`, \`--readonly\`, \`--trace\`, \`--exec\`, \`--script\`, \`--node\` and \`--no-gateway\`. \`:load\` starts a checked load on any cluster.
+\`--idle\` turns this load off, as do \`--data\`, \`--connect\`, \`--readonly\`, \`--trace\`, \`--exec\`, \`--script\`, \`--node\` and \`--no-gateway\`. \`:load\` starts a checked load on any cluster.
 
 ## What happened to my write?
 
 Select a write in the events and press Enter to see which nodes stored it, and when it was committed. \`L\` lists your calls, then those of all clients. In a shell, use \`raftkv status --calls\`.
 
-The nodes record calls from the first time that you ask, until nobody has asked for ten minutes. Times are accurate to a fraction of a second.
+Recording of calls starts with your first request, and stops ten minutes after your last.
 
 ## Slow motion and replay
 
-\`%\` slows the cluster down, and \`P\` stops it. The links panel then shows the messages between the nodes. [Clients are not slowed down](chaos.md#slow-down-time).
+\`%\` slows the cluster down, and \`P\` stops it. The ring then shows single messages, and \`.\` delivers the next one. [Clients are not slowed down](chaos.md#slow-down-time).
 
 \`[\` goes back in time, for up to ten minutes, while the cluster keeps running. Commands that you type always affect the present.
 
@@ -162,7 +130,7 @@ The nodes record calls from the first time that you ask, until nobody has asked 
 
 ## Panels
 
-The terminal needs at least ${MIN_COLUMNS}×${MIN_ROWS} characters. Larger terminals show more panels. Enter explains the selected item of any panel.
+The terminal needs at least ${MIN_COLUMNS}×${MIN_ROWS} characters. \`?\` explains the focused panel, and Enter its selected item.
 
 ${panelChapter()}
 
@@ -170,11 +138,9 @@ ${panelChapter()}
 
 \`:keys\` lists all keys. Tab selects the next panel, the arrows and \`hjkl\` move in it, and the command line has the keys of readline. Each key that changes the cluster sends a command, which the events show. The program asks before a keystroke would break the quorum or delete data in memory.
 
-${keyChapter()}
-
 ## Settings
 
-The program reads \`$XDG_CONFIG_HOME/raftkv/tui.conf\` (\`~/.config\` by default). Command-line options take precedence. The command history is in \`$XDG_STATE_HOME/raftkv/history\`.
+The program reads \`$XDG_CONFIG_HOME/raftkv/tui.conf\` (\`~/.config\` by default). Command-line options take precedence. The history and the chosen view are in \`$XDG_STATE_HOME/raftkv\`.
 
 \`\`\`
 theme: light            # ${THEME_CHOICES.join(', ')}

@@ -212,7 +212,12 @@ function takeAnswer(state: State, sessionEvent: Extract<SessionEvent, { kind: 'a
     }),
     toast,
     jobs: state.jobs.filter(job => job.id !== id),
-    write: state.write?.id === id ? (index === null ? null : { ...state.write, reply: { index, elapsedMs } }) : state.write,
+    write:
+      state.write?.id === id
+        ? index === null
+          ? null
+          : { ...state.write, reply: { index, elapsedMs } }
+        : state.write,
     undo: isDone ? state.undo : forgetFailed(state.undo, id),
   };
   const { kind } = state.mode;

@@ -12,8 +12,8 @@ import { NOTHING_CHECKED } from '../../src/explain/view/activity-views.js';
 import { startCluster } from '../../src/index.js';
 import { layoutFor } from '../../tui/layout/screen-layout.js';
 import { executeWithFiles } from '../../tui/prompt/local-files.js';
-import { inCommandLanguage } from '../../tui/state/prompt/redis-lines.js';
 import { changeOf } from '../../tui/state/command-changes.js';
+import { inCommandLanguage } from '../../tui/state/prompt/redis-lines.js';
 import { User, type UserOptions } from './user.js';
 
 const run = (user: User, line: string): User => user.press(':').type(line).press('enter');

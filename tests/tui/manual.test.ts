@@ -12,11 +12,11 @@ const test = suite('manual and key table');
 const PANELS_MODE = { mode: { kind: 'panels' }, tour: null, replay: null } as const;
 
 test('docs/reference/tui.md is what the tables say', () => {
-  const frame = readFileSync(repositoryFile('tests/tui/golden/80x24-5-nodes.txt'), 'utf8');
+  const frame = readFileSync(repositoryFile('tests/tui/golden/80x24-overview.txt'), 'utf8');
   assertGolden('docs/reference/tui.md', manual(frame));
 });
 
-test('every key is in the manual', () => {
+test('every key is in the help', () => {
   const listed = new Set(KEY_SECTIONS.flatMap(({ scope }) => bindingsOf(scope)));
   for (const binding of KEYS) assert.ok(listed.has(binding), binding.summary);
 });

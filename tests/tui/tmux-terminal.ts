@@ -6,6 +6,7 @@
 import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { setTimeout as delay } from 'node:timers/promises';
+import { saveView } from '../../tui/prompt/view-file.js';
 
 export function hasTmux(): boolean {
   try {
@@ -25,8 +26,14 @@ let count = 0;
 export class TmuxTerminal {
   readonly #socket = `raftkv-test-${process.pid}-${++count}`;
 
-  /** Starts a shell with job control and this environment. Variables with the value undefined are removed. */
-  constructor(columns: number, rows: number, environment: Readonly<Record<string, string | undefined>>) {
+  /** Starts a shell with job control and this environment. Variables with the value undefined are removed. The program starts with `view`; null: as for a new user. */
+  constructor(
+    columns: number,
+    rows: number,
+    environment: Readonly<Record<string, string | undefined>>,
+    view: 'tables' | null = 'tables',
+  ) {
+    if (view !== null && environment.XDG_STATE_HOME !== undefined) saveView(environment, view);
     const settings = Object.entries(environment).flatMap(([name, value]) =>
       value === undefined ? ['-u', name] : [`${name}=${value}`],
     );

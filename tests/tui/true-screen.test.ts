@@ -99,7 +99,12 @@ test('the tour draws the values and the messages of its step, until the next ste
     .during(seen(messageOf(20, 2, 3, 'Heartbeat')))
     .during({
       tour: { ...TOUR, state: 'seen' },
-      values: { key: 'price', byNode: ['90', '90', '90', '100', null] },
+      replicas: {
+        keys: [{ key: 'price', values: ['90', '90', '90', '100', null] }],
+        total: 1,
+        isRead: [],
+        reference: 2,
+      },
     });
   assert.match(user.screen(), '0,1,4→3 PreVoteReply no');
   assert.not.match(user.screen(), 'RequestVote');

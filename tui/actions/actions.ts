@@ -111,11 +111,14 @@ const back: ActionHandler = state => {
 
 /** From any panel of the tables, the key leads to the overview. */
 const switchView: ActionHandler = state => {
-  const isThere = isOverview({ ...state, view: 'overview', focus: 'nodes' }) ? isOverview(state) : state.view === 'overview';
+  const isThere = isOverview({ ...state, view: 'overview', focus: 'nodes' })
+    ? isOverview(state)
+    : state.view === 'overview';
   const view = isThere ? 'tables' : 'overview';
   const next: State = { ...state, view, zoomed: false, focus: isThere ? state.focus : 'nodes' };
   const text = 'the overview needs a live raftkv cluster without a tour or script, and 70×20 characters';
-  const toast = view === 'overview' && !isOverview(next) ? ({ kind: 'note', line: '', text } as const) : state.toast;
+  const toast =
+    view === 'overview' && !isOverview(next) ? ({ kind: 'note', line: '', text } as const) : state.toast;
   return withEffect({ ...next, toast }, { kind: 'remember-view', view });
 };
 

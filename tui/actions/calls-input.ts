@@ -5,8 +5,8 @@
  */
 import { COMMANDS, isCommandName } from '../../src/cluster/chaos/language/command-table.js';
 import { explainEvent } from '../explain/explain-event.js';
-import { inCommandLanguage } from '../state/prompt/redis-lines.js';
 import type { EventLine } from '../state/event-lines.js';
+import { inCommandLanguage } from '../state/prompt/redis-lines.js';
 import type { State } from '../state/state.js';
 import { type ActionHandler, only, type Transition } from '../state/step.js';
 import type { KeyPress } from '../terminal/input.js';

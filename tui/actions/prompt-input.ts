@@ -29,7 +29,9 @@ function nodeCount(state: State): number {
   return state.status?.nodes.length ?? state.facts.nodes;
 }
 
-const knownKeys = ({ store, replicas }: State): readonly string[] => [...new Set([...(replicas?.keys ?? []), ...(store?.keys ?? [])].map(({ key }) => key))];
+const knownKeys = ({ store, replicas }: State): readonly string[] => [
+  ...new Set([...(replicas?.keys ?? []), ...(store?.keys ?? [])].map(({ key }) => key)),
+];
 
 function withLine(state: State, line: Line): State {
   return { ...state, line, isLineTooLong: state.isLineTooLong && line.text !== '' };

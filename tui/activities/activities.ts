@@ -28,9 +28,9 @@ import { FlightWatch } from './flight-watch.js';
 import { type GuestOptions, startGuest } from './guest-cluster.js';
 import { LoadControl, type LoadHost } from './load-control.js';
 import { MessageWatch } from './message-watch.js';
+import { ReplicaWatch, type ReplicaWatchHost } from './replica-watch.js';
 import { ScriptSession } from './script-session.js';
 import { StoreWatch, type StoreWatchHost } from './store-watch.js';
-import { ReplicaWatch, type ReplicaWatchHost } from './replica-watch.js';
 
 export interface ActivityHost extends StoreWatchHost, LoadHost, Pick<ReplicaWatchHost, 'replicaInterest'> {
   /** Shows another cluster until `leave` is called. */

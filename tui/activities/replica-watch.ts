@@ -40,7 +40,11 @@ const encoded = (key: string): string =>
   key.replace(/[^\w.:-]/g, byte => `%${byte.charCodeAt(0).toString(16).padStart(2, '0')}`);
 
 /** Returns null if the node does not reply, or is of a version without this variable. */
-async function sampleOf(handle: ClusterHandle, node: number, keys: readonly string[]): Promise<KeySample | null> {
+async function sampleOf(
+  handle: ClusterHandle,
+  node: number,
+  keys: readonly string[],
+): Promise<KeySample | null> {
   let timer: NodeJS.Timeout | undefined;
   const result = await Promise.race([
     handle.execute(`debug sample:${keys.map(encoded).join(',')} ${node}`, 'tui').catch(() => null),
@@ -52,13 +56,18 @@ async function sampleOf(handle: ClusterHandle, node: number, keys: readonly stri
   return result?.kind === 'done' ? (debugValueOf(result) as KeySample) : null;
 }
 
-export async function readReplicas(handle: ClusterHandle, { status, followed, before, isShown }: ReplicaInterest): Promise<Replicas> {
+export async function readReplicas(
+  handle: ClusterHandle,
+  { status, followed, before, isShown }: ReplicaInterest,
+): Promise<Replicas> {
   const up = status.nodes.filter(({ state }) => state === 'up').map(({ node }) => node);
   const first = newestOf(status, up);
   const listed = first === null ? null : await sampleOf(handle, first, []);
   // A key stays listed while a lagging node still has it.
   const known = (before?.keys ?? []).map(({ key }) => key);
-  const names = [...new Set([...(followed === null ? [] : [followed]), ...[...(listed?.names ?? []), ...known].sort()])]
+  const names = [
+    ...new Set([...(followed === null ? [] : [followed]), ...[...(listed?.names ?? []), ...known].sort()]),
+  ]
     .filter(key => key !== '' && key.length <= MAX_KEY_BYTES)
     .slice(0, MAX_KEYS);
   const samples = await Promise.all(
@@ -67,13 +76,24 @@ export async function readReplicas(handle: ClusterHandle, { status, followed, be
       return names.length === 0 ? listed : sampleOf(handle, node, names);
     }),
   );
-  const reference = newestOf(status, up.filter(node => samples[node] !== null));
+  const reference = newestOf(
+    status,
+    up.filter(node => samples[node] !== null),
+  );
   const keys = names.map((key, at) => {
     const last = before?.keys.find(one => one.key === key)?.values;
-    return { key, values: samples.map((sample, node) => (sample === null ? last?.[node] : sample.values[at])) };
+    return {
+      key,
+      values: samples.map((sample, node) => (sample === null ? last?.[node] : sample.values[at])),
+    };
   });
   return {
-    keys: keys.filter(({ key, values }) => reference === null || key === followed || values.some((value, node) => value != null && samples[node] !== null)),
+    keys: keys.filter(
+      ({ key, values }) =>
+        reference === null ||
+        key === followed ||
+        values.some((value, node) => value != null && samples[node] !== null),
+    ),
     total: samples[reference ?? -1]?.total ?? before?.total ?? 0,
     isRead: samples.map(sample => sample !== null),
     reference,

@@ -102,7 +102,12 @@ function raftParts(view: View, status: ClusterStatus): readonly Row[] {
     state.facts.isReadOnly ? [span('read only', 'accent')] : [],
     verdict(view),
     block === null && !standsStill(status) ? [span('writable', 'good')] : [],
-    ...(isOverview(state) ? [live(`${compact(status.writesPerSecond + status.readsPerSecond)} op/s`), [span(state.facts.store, 'dim')]] : figures),
+    ...(isOverview(state)
+      ? [
+          live(`${compact(status.writesPerSecond + status.readsPerSecond)} op/s`),
+          [span(state.facts.store, 'dim')],
+        ]
+      : figures),
   ];
 }
 

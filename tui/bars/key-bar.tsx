@@ -1,9 +1,9 @@
 import { Box } from 'ink';
+import { standsStill } from '../../src/explain/view/status-facts.js';
 import { FitRow } from '../components/fit-row.js';
 import { KeyHint } from '../components/key-hint.js';
 import { useAppState, useTheme } from '../hooks/use-app-state.js';
 import { CHANGING_ACTIONS, footerBindings, type KeyBinding } from '../keys/keys.js';
-import { standsStill } from '../../src/explain/view/status-facts.js';
 import { isOverview } from '../state/overview.js';
 import type { Mode, State } from '../state/state.js';
 
@@ -63,7 +63,11 @@ const FIRST_HINTS: readonly Hint[] = [
 ];
 
 const hasFirstHints = (state: State): boolean =>
-  isOverview(state) && state.focus === 'nodes' && state.mode.kind === 'panels' && !state.facts.isReadOnly && !(state.status !== null && standsStill(state.status));
+  isOverview(state) &&
+  state.focus === 'nodes' &&
+  state.mode.kind === 'panels' &&
+  !state.facts.isReadOnly &&
+  !(state.status !== null && standsStill(state.status));
 
 const hintOf = ({ footerKey, shown, footer = '', keys: [first = ''] }: KeyBinding): Hint => [
   footerKey ?? shown ?? first,
@@ -91,7 +95,12 @@ export function KeyBar() {
   return (
     <Box height={1} flexShrink={0} paddingX={1} columnGap={2}>
       <FitRow flexGrow={1} flexBasis={0} columnGap={2}>
-        {(typing ?? (hasFirstHints(state) ? FIRST_HINTS : bindings.filter(({ action }) => action !== 'quit').map(hintOf))).map(show)}
+        {(
+          typing ??
+          (hasFirstHints(state)
+            ? FIRST_HINTS
+            : bindings.filter(({ action }) => action !== 'quit').map(hintOf))
+        ).map(show)}
       </FitRow>
       {bindings
         .filter(({ action }) => action === 'quit')

@@ -188,7 +188,10 @@ function neededUnderNodes({ focus, nodes }: LayoutInput): number {
 }
 
 /** @param arrange returns the bands for a number of rows. Default: the tables */
-export function layoutOf(input: LayoutInput, arrange?: (input: LayoutInput, rows: number) => readonly Band[]): Layout {
+export function layoutOf(
+  input: LayoutInput,
+  arrange?: (input: LayoutInput, rows: number) => readonly Band[],
+): Layout {
   const { columns, rows, focus, zoomed, reserved } = input;
   if (columns < MIN_COLUMNS || rows < MIN_ROWS) return { kind: 'too-small' };
   const hasResultLine = rows >= RESULT_LINE_ROWS;

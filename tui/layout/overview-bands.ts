@@ -4,7 +4,14 @@
  * @module
  */
 import type { PanelId } from '../state/state.js';
-import { type Band, type LayoutInput, linkCellWidth, linksWidth, type PlacedPanel, TABLE_FRAME } from './bands.js';
+import {
+  type Band,
+  type LayoutInput,
+  linkCellWidth,
+  linksWidth,
+  type PlacedPanel,
+  TABLE_FRAME,
+} from './bands.js';
 
 const WIDE_COLUMNS = 120;
 /** Share of the height for the ring, and the heights between which it stays. */
@@ -12,7 +19,7 @@ const RING_SHARE = 0.62;
 const MIN_RING_HEIGHT = 13;
 const MAX_RING_HEIGHT = 30;
 const MIN_LOWER_HEIGHT = 5;
-const MIN_RING_WIDTH = 43;
+const MIN_RING_WIDTH = 53;
 /** Share of a wide screen for the matrix and the panel below it. */
 const SIDE_SHARE = 0.36;
 const MIN_LOAD_HEIGHT = 5;
@@ -23,10 +30,19 @@ export function overviewBands({ columns, nodes, focus }: LayoutInput, available:
   const wanted = Math.max(MIN_RING_HEIGHT, Math.min(MAX_RING_HEIGHT, Math.round(available * RING_SHARE)));
   const top = Math.min(wanted, available - MIN_LOWER_HEIGHT);
   const matrix = linksWidth(nodes, linkCellWidth(columns, nodes));
-  const side = Math.min(columns - MIN_RING_WIDTH, Math.max(matrix, isWide ? Math.floor(columns * SIDE_SHARE) : 0));
+  const side = Math.min(
+    Math.max(linksWidth(0, 0), columns - MIN_RING_WIDTH),
+    Math.max(matrix, isWide ? Math.floor(columns * SIDE_SHARE) : 0),
+  );
   const matrixHeight = nodes + TABLE_FRAME + 1;
   const spare = top - matrixHeight;
-  const second: PanelId | null = !isWide ? null : spare >= nodes + TABLE_FRAME ? 'log' : spare >= MIN_LOAD_HEIGHT ? 'load' : null;
+  const second: PanelId | null = !isWide
+    ? null
+    : spare >= nodes + TABLE_FRAME
+      ? 'log'
+      : spare >= MIN_LOAD_HEIGHT
+        ? 'load'
+        : null;
   const beside: readonly PlacedPanel[] =
     second === null
       ? [{ panel: 'links', width: side, height: top }]
@@ -45,7 +61,11 @@ export function overviewBands({ columns, nodes, focus }: LayoutInput, available:
           { panel: 'events', width: columns - keys, height },
         ];
   return [
-    { kind: 'panels', height: top, panels: [{ panel: 'nodes', width: columns - side, height: top }, ...beside] },
+    {
+      kind: 'panels',
+      height: top,
+      panels: [{ panel: 'nodes', width: columns - side, height: top }, ...beside],
+    },
     { kind: 'panels', height, panels: lower },
   ];
 }

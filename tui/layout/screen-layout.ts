@@ -5,11 +5,11 @@
  */
 import { activeFaults } from '../../src/explain/view/faults.js';
 import { shownJobs } from '../state/jobs.js';
+import { isOverview } from '../state/overview.js';
 import type { PanelId, State } from '../state/state.js';
 import { type Layout, layoutOf, RESULT_LINE_ROWS } from './bands.js';
-import { overviewBands } from './overview-bands.js';
-import { isOverview } from '../state/overview.js';
 import { captionHeight, isCrowded } from './caption-lines.js';
+import { overviewBands } from './overview-bands.js';
 
 /** Minimum height of a screen with the welcome text or the line of the live check. On smaller screens the panels need every row. */
 const MIN_ROOMY_ROWS = 20;
@@ -19,7 +19,9 @@ const WELCOME_ROWS = 3;
 export function hasWelcome(state: State): boolean {
   const { welcome, focus, tour, replay, rows } = state;
   const isAtStart = focus === 'nodes' || focus === 'links' || focus === 'events';
-  return welcome && !isOverview(state) && isAtStart && tour === null && replay === null && rows >= MIN_ROOMY_ROWS;
+  return (
+    welcome && !isOverview(state) && isAtStart && tour === null && replay === null && rows >= MIN_ROOMY_ROWS
+  );
 }
 
 /** Whether a job takes the place of the welcome text and of the live check. */
@@ -63,20 +65,24 @@ export function layoutFor(state: State): Layout {
   const nodes = state.status?.nodes.length ?? state.facts.nodes;
   const { columns, rows, focus, zoomed } = state;
   const reserved = reservedRows(state);
-  return layoutOf({
-    columns,
-    rows,
-    nodes,
-    focus,
-    zoomed: zoomed || isCrowded(state),
-    reserved,
-    // The welcome text goes away, and the line of the live check comes and goes.
-    borrowed: state.tour === null ? reserved : 0,
-    hasLoad: (!hasWelcome(state) || rows >= RESULT_LINE_ROWS) && state.replay === null && state.tour === null,
-    hasFaults: faultsOf(state).length > 0,
-    scene: state.tour === null ? null : focus === 'log' || focus === 'roles' ? focus : state.tour.panel,
-    extra: extraPanel(state),
-  }, isOverview(state) ? overviewBands : undefined);
+  return layoutOf(
+    {
+      columns,
+      rows,
+      nodes,
+      focus,
+      zoomed: zoomed || isCrowded(state),
+      reserved,
+      // The welcome text goes away, and the line of the live check comes and goes.
+      borrowed: state.tour === null ? reserved : 0,
+      hasLoad:
+        (!hasWelcome(state) || rows >= RESULT_LINE_ROWS) && state.replay === null && state.tour === null,
+      hasFaults: faultsOf(state).length > 0,
+      scene: state.tour === null ? null : focus === 'log' || focus === 'roles' ? focus : state.tour.panel,
+      extra: extraPanel(state),
+    },
+    isOverview(state) ? overviewBands : undefined,
+  );
 }
 
 /** Whether a panel is currently on the screen. */

@@ -9,8 +9,8 @@ import { standsStill } from '../../src/explain/view/status-facts.js';
 import { bindingsOf, KEY_SECTIONS } from '../keys/key-sections.js';
 import { type KeyScope, PROMPT_KEYS, shownKeys } from '../keys/keys.js';
 import { plainText, type Row, rowWidth, span, type View } from '../pictures/rows.js';
-import type { CommandLanguage } from '../state/prompt/command-language.js';
 import { isOverview } from '../state/overview.js';
+import type { CommandLanguage } from '../state/prompt/command-language.js';
 import type { PanelId, State } from '../state/state.js';
 
 const KEY_WIDTH = 18;

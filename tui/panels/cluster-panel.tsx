@@ -20,7 +20,8 @@ export function ClusterPanel() {
   const size = usePanel();
   const { state } = view;
   const isPlain = state.filters.nodes === '' && orderText(NODE_ORDERS, state.nodeOrder) === '';
-  const ring = isOverview(state) && isPlain && state.status !== null ? clusterRing(view, state.status, size) : null;
+  const ring =
+    isOverview(state) && isPlain && state.status !== null ? clusterRing(view, state.status, size) : null;
   if (ring === null) return <NodesPanel />;
   const key = ringKey(state)?.key;
   const click = (column: number, row: number) => {

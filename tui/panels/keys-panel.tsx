@@ -39,14 +39,19 @@ export function KeysPanel() {
   if (replicas === null || (replicas.reference === null && replicas.keys.length === 0)) {
     return (
       <Panel>
-        <Line as="dim">{replicas === null || status?.term === 0 ? 'reading …' : 'unknown; 7 asks again'}</Line>
+        <Line as="dim">
+          {replicas === null || status?.term === 0 ? 'reading …' : 'unknown; 7 asks again'}
+        </Line>
       </Panel>
     );
   }
   const rows = replicaRows(view, replicas, size);
   const isCut = replicas.total > rows.length - 1;
   return (
-    <Panel about={isCut && size.width < 50 ? '' : 'on each replica'} note={isCut && span(`${rows.length - 1} of ${count(replicas.total, 'key')}`, 'dim')}>
+    <Panel
+      about={isCut && size.width < 50 ? '' : 'on each replica'}
+      note={isCut && span(`${rows.length - 1} of ${count(replicas.total, 'key')}`, 'dim')}
+    >
       {replicas.keys.length === 0 && replicas.total === 0 ? <NoKeys /> : <Picture rows={rows} />}
     </Panel>
   );

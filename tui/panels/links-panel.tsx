@@ -39,7 +39,11 @@ function Matrix({ status }: { readonly status: ClusterStatus }) {
       chosen={[symmetric && glyphs.both, filters.links && `/${printable(filters.links)}`]
         .filter(Boolean)
         .join(' ')}
-      note={!hasDetail && focus === 'links' ? span(selected, 'focus') : isCut && span(`${glyphs.ellipsis}of ${status.nodes.length}`, 'warning')}
+      note={
+        !hasDetail && focus === 'links'
+          ? span(selected, 'focus')
+          : isCut && span(`${glyphs.ellipsis}of ${status.nodes.length}`, 'warning')
+      }
     >
       {rows.length === 0 ? <Line as="dim">{' no link matches'}</Line> : <Picture rows={[head]} />}
       {rows.map(({ from, cells }) => {

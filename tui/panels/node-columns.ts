@@ -169,7 +169,9 @@ const COLUMN_OF_PART: Partial<Record<VisiblePart, string>> = { timers: 'timer', 
 
 /** Returns the most important columns that fit in `width`, in the order of the table. Those of the tour's caption come first. */
 export function columnsFor(width: number, { replay, tour }: State): readonly Column[] {
-  const needed = (tour === null ? [] : (tour.visible ?? ['timers' as const])).map(part => COLUMN_OF_PART[part]);
+  const needed = (tour === null ? [] : (tour.visible ?? ['timers' as const])).map(
+    part => COLUMN_OF_PART[part],
+  );
   const rankOf = ({ head, rank }: Column): number => (needed.includes(head) ? -1 : rank);
   let room = width - NAME_WIDTH;
   const chosen = new Set<Column>();

@@ -69,7 +69,11 @@ export class Braille {
   /** Removes the dots of some characters, but no text. */
   clear({ x, y }: Dot, characters: number): void {
     const start = Math.floor(x / DOTS_ACROSS);
-    for (const cell of this.#cells[Math.floor(y / DOTS_DOWN)]?.slice(Math.max(0, start), start + characters) ?? []) cell.bits = 0;
+    for (const cell of this.#cells[Math.floor(y / DOTS_DOWN)]?.slice(
+      Math.max(0, start),
+      start + characters,
+    ) ?? [])
+      cell.bits = 0;
   }
 
   /** @param isAscii whether a full stop stands for any dots */

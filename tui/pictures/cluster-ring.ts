@@ -25,6 +25,7 @@ const LABELS: readonly Size[] = [
   { width: 11, height: 2 },
   { width: 7, height: 2 },
   { width: 5, height: 1 },
+  { width: 4, height: 1 },
 ];
 const MAX_OVAL = 2.6;
 /** A smaller lag is the normal distance between two reports. */
@@ -39,7 +40,11 @@ const cellOf = ({ x, y }: Dot) => ({ column: Math.floor(x / 2), row: Math.floor(
 function isApart(places: readonly Dot[], { width, height }: Size): boolean {
   const cells = places.map(cellOf);
   return cells.every((one, at) =>
-    cells.slice(at + 1).every(other => Math.abs(one.column - other.column) >= width || Math.abs(one.row - other.row) >= height),
+    cells
+      .slice(at + 1)
+      .every(
+        other => Math.abs(one.column - other.column) >= width || Math.abs(one.row - other.row) >= height,
+      ),
   );
 }
 
@@ -62,21 +67,33 @@ function conditionSpan({ state, theme }: View, node: NodeStatus, status: Cluster
   const [fault] = nodeFaults(node);
   if (fault !== undefined) return span(fault, 'bad');
   const lag = status.commit - (node.raft?.applied ?? status.commit);
-  if (lag >= MIN_SHOWN_LAG + status.writesPerSecond / 2 || (lag > 0 && node.state !== 'up')) return span(`${compact(lag)} behind`, 'warning');
+  if (lag >= MIN_SHOWN_LAG + status.writesPerSecond / 2 || (lag > 0 && node.state !== 'up'))
+    return span(`${compact(lag)} behind`, 'warning');
   const left = timerLeft(node);
   return left === null ? span('') : span(bar(left, 6, theme.glyphs), left < 0.34 ? 'warning' : 'border');
 }
 
-function labelRows(view: View, node: NodeStatus, status: ClusterStatus, { width, height }: Size): readonly Row[] {
+function labelRows(
+  view: View,
+  node: NodeStatus,
+  status: ClusterStatus,
+  { width, height }: Size,
+): readonly Row[] {
   const { state, theme } = view;
   const look = nodeLook(node, state.phase.kind === 'silent');
   const selection = span(state.node === node.node ? theme.glyphs.selected : '', 'focus');
   const name = `${theme.glyphs[look.glyph]}${height > 2 ? ' ' : ''}n${node.node}`;
   const value = valueSpan(view, node.node, width);
-  const hasRole = height > 2 || (value !== null && look.word !== 'follower' && name.length + look.word.length + 1 < width);
+  const hasRole =
+    height > 2 || (value !== null && look.word !== 'follower' && name.length + look.word.length + 1 < width);
   const title = [selection, span(hasRole ? `${name} ${look.word}` : name, look.style)];
   const condition = conditionSpan(view, node, status);
-  const role = look.word !== 'follower' ? span(look.word, look.style) : condition.style === 'border' || condition.text === '' ? span(look.word, 'dim') : condition;
+  const role =
+    look.word !== 'follower'
+      ? span(look.word, look.style)
+      : condition.style === 'border' || condition.text === ''
+        ? span(look.word, 'dim')
+        : condition;
   const rest = height > 2 ? [...(value === null ? [] : [value]), condition] : [value ?? role];
   return [title, ...rest.map(one => [{ ...one, text: one.text.slice(0, width) }])].slice(0, height);
 }
@@ -85,7 +102,10 @@ function drawLabel(canvas: Braille, place: Dot, rows: readonly Row[]): void {
   for (const [at, row] of rows.entries()) {
     const width = rowWidth(row);
     if (width === 0) continue;
-    let column = Math.max(0, Math.min(canvas.width / 2 - width, cellOf(place).column - Math.floor(width / 2)));
+    let column = Math.max(
+      0,
+      Math.min(canvas.width / 2 - width, cellOf(place).column - Math.floor(width / 2)),
+    );
     canvas.clear({ x: 2 * (column - 1), y: place.y + 4 * at }, width + 2);
     for (const { text, style } of row) {
       canvas.write({ x: 2 * column, y: place.y + 4 * at }, text, style);
@@ -97,14 +117,17 @@ function drawLabel(canvas: Braille, place: Dot, rows: readonly Row[]): void {
 /** Draws what travels between the nodes, and returns its caption. */
 function drawMessages(ring: Ring, view: View): Row {
   const { state } = view;
-  if (state.phase.kind === 'silent') return [span('no status arrives; the cluster may be in any state', 'warning')];
+  if (state.phase.kind === 'silent')
+    return [span('no status arrives; the cluster may be in any state', 'warning')];
   if (hasSingleFlights(state)) {
     const flights = flightsOf(state);
     for (const flight of flights) drawFlight(ring.canvas, ring.places, flight, view);
     return flightTextRows(view, ring.status, flights, 1)[0] ?? [span('. delivers the next message', 'dim')];
   }
   const moment = stageOf(state);
-  return state.write === null || moment === null ? drawTraffic(ring, view) : drawWrite(ring, state.write, moment, view);
+  return state.write === null || moment === null
+    ? drawTraffic(ring, view)
+    : drawWrite(ring, state.write, moment, view);
 }
 
 export interface ClusterRing {
@@ -118,7 +141,9 @@ export function clusterRing(view: View, status: ClusterStatus, { width, height }
   const members = status.nodes.filter(node => node.state !== 'removed');
   const canvas = new Braille(width, height - 1);
   const placed = (label: Size) => placesOf(members, canvas, label, MAX_OVAL);
-  const label = LABELS.find(one => height > 4 * one.height && width > 3 * one.width && isApart([...placed(one).values()], one));
+  const label = LABELS.find(
+    one => height > 4 * one.height && width > 3 * one.width && isApart([...placed(one).values()], one),
+  );
   if (label === undefined) return null;
   const places = placed(label);
   const caption = drawMessages({ canvas, places, status }, view);
@@ -128,7 +153,9 @@ export function clusterRing(view: View, status: ClusterStatus, { width, height }
   }
   const covers = (place: Dot, column: number, row: number): boolean => {
     const cell = cellOf(place);
-    return Math.abs(column - cell.column) <= label.width / 2 && row >= cell.row && row < cell.row + label.height;
+    return (
+      Math.abs(column - cell.column) <= label.width / 2 && row >= cell.row && row < cell.row + label.height
+    );
   };
   return {
     rows: [...canvas.rows(view.theme.ascii), caption],

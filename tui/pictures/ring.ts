@@ -8,12 +8,12 @@ import type { ClusterStatus, NodeStatus } from '../../src/cluster/status/status.
 import { isRoutine, messageText, numberOf } from '../../src/explain/view/messages.js';
 import type { Size } from '../layout/frame-size.js';
 import { type Flight, flightsOf, spokenOf } from '../state/flights.js';
-import { bar } from './sparkline.js';
 import { exchangesOf } from '../state/step-messages.js';
 import type { StyleName } from '../theme/theme.js';
 import { Braille, type Dot } from './braille.js';
 import { nodeLook, timerLeft } from './node-look.js';
 import { type Row, span, type View } from './rows.js';
+import { bar } from './sparkline.js';
 
 /** Minimum size of a ring. */
 const MIN_WIDTH = 18;
@@ -40,7 +40,12 @@ function styleOf({ kind, isLost, message }: Pick<Flight, 'kind' | 'isLost' | 'me
 export type Places = ReadonlyMap<number, Dot>;
 
 /** Returns the positions of the nodes, the first one at the top. @param label room for a node's text, in cells */
-export function placesOf(members: readonly NodeStatus[], canvas: Braille, label: Size, maxOval = MAX_OVAL): Places {
+export function placesOf(
+  members: readonly NodeStatus[],
+  canvas: Braille,
+  label: Size,
+  maxOval = MAX_OVAL,
+): Places {
   const angles = members.map((_, at) => (2 * Math.PI * at) / members.length - Math.PI / 2);
   // With an odd number of nodes, none is at the very bottom of the circle.
   const lowest = Math.max(0, ...angles.map(Math.sin));
@@ -94,13 +99,15 @@ function drawNode(canvas: Braille, place: Dot, node: NodeStatus, label: Size, { 
   const term = state.tour === null || node.raft === null ? '' : ` t${node.raft.term}`;
   centred(`${theme.glyphs[look.glyph]}n${node.node}${term}`, 0, look.style);
   const { replicas, tour } = state;
-  const value = node.state === 'up' ? replicas?.keys.find(({ key }) => key === tour?.key)?.values[node.node] : null;
+  const value =
+    node.state === 'up' ? replicas?.keys.find(({ key }) => key === tour?.key)?.values[node.node] : null;
   const left = tour?.visible?.includes('timers') === true ? timerLeft(node) : null;
   const parts = [
     ...(left === null ? [] : [bar(left, value == null ? 4 : 3, theme.glyphs)]),
     ...(value == null ? [] : [`=${asciiText(storedText(value))}`]),
   ];
-  if (parts.length > 0) centred(fit(parts.join(''), label.width).trimEnd(), 1, value == null ? 'dim' : 'accent');
+  if (parts.length > 0)
+    centred(fit(parts.join(''), label.width).trimEnd(), 1, value == null ? 'dim' : 'accent');
 }
 
 /** Describes the last call of a client, and whether it succeeded. */

@@ -49,7 +49,8 @@ export function drawTraffic({ canvas, places, status }: Ring, { state, theme: { 
       // The lost requests of an isolated candidate would hide the traffic of the leader.
       if (!arrives && raft.role !== 'leader') continue;
       canvas.line(start, end, 'border', 0, arrives ? 1 : 0.5, 3);
-      if (!arrives || rateOf(from, to)?.isDropping === true) drawMark(canvas, start, end, 0.5, glyphs.cut, 'bad');
+      if (!arrives || rateOf(from, to)?.isDropping === true)
+        drawMark(canvas, start, end, 0.5, glyphs.cut, 'bad');
       if (turn < (arrives ? 1 : 0.45)) drawMark(canvas, start, end, turn, glyphs.message, style);
       else if (arrives && delivers(to, from)) drawMark(canvas, end, start, turn - 1, glyphs.reply, style);
     }
@@ -62,21 +63,35 @@ export function drawTraffic({ canvas, places, status }: Ring, { state, theme: { 
   ];
 }
 
-function stageText(stage: Stage, { line, leader, reply }: WriteReplay, holders: number, { quorum }: ClusterStatus): string {
+function stageText(
+  stage: Stage,
+  { line, leader, reply }: WriteReplay,
+  holders: number,
+  { quorum }: ClusterStatus,
+): string {
   switch (stage) {
     case 'request':
       return `the leader n${leader} gets ${line}`;
     case 'append':
-      return reply === null ? `the write waits: ${holders} of ${quorum} needed copies` : `n${leader} sends entry ${reply.index} to the followers`;
+      return reply === null
+        ? `the write waits: ${holders} of ${quorum} needed copies`
+        : `n${leader} sends entry ${reply.index} to the followers`;
     case 'acknowledge':
-      return holders >= quorum ? `${holders} nodes have it, ${quorum} needed: committed` : 'a majority has it: committed';
+      return holders >= quorum
+        ? `${holders} nodes have it, ${quorum} needed: committed`
+        : 'a majority has it: committed';
     case 'apply':
       return `the replicas apply it; real time: ${latency(reply?.elapsedMs ?? 0)}`;
   }
 }
 
 /** Draws one moment of a write's way, and returns its caption. */
-export function drawWrite({ canvas, places, status }: Ring, write: WriteReplay, { stage, share }: { readonly stage: Stage; readonly share: number }, { theme: { glyphs } }: View): Row {
+export function drawWrite(
+  { canvas, places, status }: Ring,
+  write: WriteReplay,
+  { stage, share }: { readonly stage: Stage; readonly share: number },
+  { theme: { glyphs } }: View,
+): Row {
   const centre = { x: canvas.width / 2, y: canvas.height / 2 - 2 };
   const leader = places.get(write.leader) ?? centre;
   const holders = holdersOf(write, status);
@@ -91,9 +106,13 @@ export function drawWrite({ canvas, places, status }: Ring, write: WriteReplay, 
   for (const [node, place] of stage === 'request' ? [] : places) {
     if (node === write.leader) continue;
     const hasEntry = holders.includes(node);
-    if (stage === 'append') send(leader, place, glyphs.entry, hasEntry ? 'accent' : 'dim', hasEntry ? 1 : 0.5);
+    if (stage === 'append')
+      send(leader, place, glyphs.entry, hasEntry ? 'accent' : 'dim', hasEntry ? 1 : 0.5);
     else if (hasEntry && stage === 'acknowledge') send(place, leader, glyphs.reply, 'good');
     else if (hasEntry) send(leader, place, glyphs.message, 'good');
   }
-  return [span(`${STAGES.indexOf(stage) + 1}/${STAGES.length} `, 'accent'), span(stageText(stage, write, holders.length, status), 'bold')];
+  return [
+    span(`${STAGES.indexOf(stage) + 1}/${STAGES.length} `, 'accent'),
+    span(stageText(stage, write, holders.length, status), 'bold'),
+  ];
 }

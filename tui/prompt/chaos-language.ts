@@ -6,8 +6,8 @@
 import { commandHelp, complete, hint } from '../../src/cluster/chaos/language/complete.js';
 import { WORKLOAD_NAMES } from '../../src/maelstrom/workloads/names.js';
 import type { CommandLanguage } from '../state/prompt/command-language.js';
-import { withLocalCommands } from './local-commands.js';
 import { inCommandLanguage, redisNames } from '../state/prompt/redis-lines.js';
+import { withLocalCommands } from './local-commands.js';
 
 function withoutColon(line: string): string {
   return line.replace(/^\s*:+\s*/, '');

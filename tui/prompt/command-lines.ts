@@ -9,8 +9,8 @@ import { nameOfFile, readText } from '../../src/base/text/read-text.js';
 import type { ParseContext } from '../../src/cluster/chaos/language/parse.js';
 import { hasCommands, parseScript, type Script, ScriptError } from '../../src/cluster/chaos/script/script.js';
 import type { LocalCommand } from '../state/local-command.js';
-import { parseLocal } from './local-commands.js';
 import { inCommandLanguage } from '../state/prompt/redis-lines.js';
+import { parseLocal } from './local-commands.js';
 
 /** Replaces semicolons outside quotes with line ends, as in `put a 1; get a`. */
 function execText(text: string): string {

@@ -107,7 +107,7 @@ const LOCAL_COMMANDS: readonly LocalSpec[] = [
   {
     name: 'load',
     form: '[RATE|off]',
-    summary: 'Runs operations in the background, RATE per second, and checks whether they are linearizable.',
+    summary: 'Runs RATE operations a second, and checks that they are linearizable.',
     words: ['200', 'off'],
     parse: parseLoad,
   },
@@ -128,21 +128,21 @@ const LOCAL_COMMANDS: readonly LocalSpec[] = [
   {
     name: 'browse',
     form: '[PREFIX]',
-    summary: 'Shows only keys that begin with PREFIX in the key browser.',
+    summary: 'Lists only keys that begin with PREFIX.',
     words: [],
     parse: rest => ({ kind: 'browse', prefix: rest }),
   },
   {
     name: 'database',
     form: 'NUMBER',
-    summary: 'Shows the keys of another database in the key browser.',
+    summary: 'Lists the keys of another database.',
     words: [],
     parse: rest => (/^\d{1,2}$/.test(rest) ? { kind: 'database', database: Number(rest) } : null),
   },
   {
     name: 'messages',
     form: 'FROM TO',
-    summary: 'Shows the last messages between two nodes, and whether they arrived.',
+    summary: 'Shows the last messages between two nodes.',
     words: [],
     parse: parseMessages,
   },

@@ -12,8 +12,8 @@ import { outputFile, writeOutputFile } from '../../src/base/text/output-file.js'
 import { addSecretsIn } from '../../src/base/text/secrets.js';
 import { withFiles } from '../../src/cluster/chaos/local-files.js';
 import type { ClusterHandle, CommandResult } from '../../src/cluster/handle.js';
-import { runAtGateway } from './gateway-commands.js';
 import { inCommandLanguage } from '../state/prompt/redis-lines.js';
+import { runAtGateway } from './gateway-commands.js';
 
 export type Execute = (line: string) => Promise<CommandResult>;
 

@@ -34,7 +34,8 @@ const MAX_PROGRESS = 0.85;
 export const isRingShown = (state: State): boolean => !isOverview(state) && replacesMatrix(state);
 
 /** Whether the ring of the overview shows single messages. That needs slow time, because the router then sees every message anyway. */
-export const hasSingleFlights = (state: State): boolean => isOverview(state) && (state.status?.speed ?? 1) < 1;
+export const hasSingleFlights = (state: State): boolean =>
+  isOverview(state) && (state.status?.speed ?? 1) < 1;
 
 const replacesMatrix = ({ status, focus, metric, replay, filters, tour }: State): boolean =>
   status?.speed !== undefined &&

@@ -34,7 +34,11 @@ export function newestOf({ leader, nodes }: ClusterStatus, candidates: readonly 
 export type Standing = 'same' | 'differs' | 'unknown';
 
 /** Compares the value of a node with that of the reference node. */
-export function standingOf({ isRead, reference }: Replicas, { values }: ReplicatedKey, node: number): Standing {
+export function standingOf(
+  { isRead, reference }: Replicas,
+  { values }: ReplicatedKey,
+  node: number,
+): Standing {
   if (reference === null || isRead[node] !== true || values[node] === undefined) return 'unknown';
   return values[node] === values[reference] ? 'same' : 'differs';
 }

@@ -11,8 +11,8 @@ import { addCommand, shownLine } from './event-lines.js';
 import { actionOf, plannedMs } from './jobs.js';
 import type { State } from './state.js';
 import type { Effect, Transition } from './step.js';
-import { withWrite, writtenKey } from './write-replay.js';
 import { rememberBefore } from './undo.js';
+import { withWrite, writtenKey } from './write-replay.js';
 
 /** Maximum number of commands without a reply. Further commands are rejected with a message. */
 export const MAX_RUNNING = 1000;

@@ -27,9 +27,9 @@ import type { Play } from './play.js';
 import { type CommandHistory, historyOf } from './prompt/command-history.js';
 import { EMPTY_LINE, type Line } from './prompt/line-editor.js';
 import type { Replicas } from './replicas.js';
-import type { WriteReplay } from './write-replay.js';
 import type { Settings } from './settings.js';
 import { NO_STEP_MESSAGES, type StepMessages } from './step-messages.js';
+import type { WriteReplay } from './write-replay.js';
 
 /** Panels in the order of the digits that focus them. */
 export const PANELS = [

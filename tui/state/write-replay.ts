@@ -4,9 +4,10 @@
  *
  * @module
  */
-import { kvArguments } from '../../src/cluster/chaos/language/commands/kv.js';
+
 import { COMMANDS_WITH_SUBCOMMANDS, WRITE_COMMANDS } from '../../src/base/command-names.js';
 import type { PlainAction } from '../../src/cluster/chaos/language/command-table.js';
+import { kvArguments } from '../../src/cluster/chaos/language/commands/kv.js';
 import type { ClusterStatus } from '../../src/cluster/status/status.js';
 import type { ReplicaText } from './replicas.js';
 import type { State } from './state.js';
@@ -50,7 +51,11 @@ export function writtenKey(action: PlainAction | null): string | null {
 }
 
 /** Follows the key of a write that was just sent. While time is slowed down, the ring shows the real messages instead of a replay. */
-export function withWrite(state: State, key: string, sent: Pick<WriteReplay, 'id' | 'line' | 'sentMs'>): State {
+export function withWrite(
+  state: State,
+  key: string,
+  sent: Pick<WriteReplay, 'id' | 'line' | 'sentMs'>,
+): State {
   const leader = state.status?.leader ?? null;
   const before = state.replicas?.keys.find(one => one.key === key)?.values ?? [];
   const isPlayed = leader !== null && (state.status?.speed ?? 1) === 1;
@@ -58,18 +63,26 @@ export function withWrite(state: State, key: string, sent: Pick<WriteReplay, 'id
 }
 
 /** Returns the current stage and the share of it that has passed; null: nothing is played. A write without a reply stays in `append`. */
-export function stageOf({ write, nowMs, status }: State): { readonly stage: Stage; readonly share: number } | null {
+export function stageOf({
+  write,
+  nowMs,
+  status,
+}: State): { readonly stage: Stage; readonly share: number } | null {
   if (write === null || status?.leader !== write.leader) return null;
   const playedMs = Math.max(0, nowMs - write.sentMs);
   const waitedMs = Math.max(0, (write.reply?.elapsedMs ?? playedMs) - 2 * STAGE_MS);
-  if (playedMs >= 2 * STAGE_MS && (write.reply === null || playedMs < 2 * STAGE_MS + waitedMs)) return { stage: 'append', share: 1 };
+  if (playedMs >= 2 * STAGE_MS && (write.reply === null || playedMs < 2 * STAGE_MS + waitedMs))
+    return { stage: 'append', share: 1 };
   const position = (playedMs - (playedMs < 2 * STAGE_MS ? 0 : waitedMs)) / STAGE_MS;
   const stage = STAGES[Math.floor(position)];
   return stage === undefined ? null : { stage, share: position % 1 };
 }
 
 /** Returns the nodes whose logs have reached the write. Before the reply, its entry is taken to be the leader's first uncommitted one. */
-export function holdersOf({ leader, reply }: WriteReplay, { nodes, commit }: ClusterStatus): readonly number[] {
+export function holdersOf(
+  { leader, reply }: WriteReplay,
+  { nodes, commit }: ClusterStatus,
+): readonly number[] {
   const index = reply?.index ?? commit + 1;
   const progress = nodes[leader]?.raft?.progress ?? [];
   const others = progress.filter(({ node, match }) => node !== leader && match >= index);

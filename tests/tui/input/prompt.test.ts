@@ -4,7 +4,7 @@ import { historyOf, MAX_HISTORY, remember } from '../../../tui/state/prompt/comm
 import { MAX_LINE } from '../../../tui/state/prompt/line-editor.js';
 import { MAX_RUNNING } from '../../../tui/state/send.js';
 import type { State } from '../../../tui/state/state.js';
-import type { Effect } from '../../../tui/state/step.js';
+import type { Effect, Transition } from '../../../tui/state/step.js';
 import { suggestionFor } from '../../../tui/state/suggestion.js';
 import { update } from '../../../tui/update.js';
 import { NOW_MS, SMALL_LANGUAGE, stateWith, statusOf } from '../fixtures.js';
@@ -88,10 +88,26 @@ test('beyond the limit of waiting commands a line is refused and said so', () =>
   assert.match(typed.state.toast?.text ?? '', 'not sent');
 });
 
-test('a line longer than the limit is not cut silently: what does not fit is not inserted', () => {
-  const typed = type(RUNNING, `:${'a'.repeat(MAX_LINE)}`, 'b');
-  assert.is(typed.state.line.text.length, MAX_LINE);
-  assert.not.match(typed.state.line.text, 'b');
+test('a pasted line is sent whole, or refused whole with the limit', () => {
+  const paste = (...parts: readonly string[]) =>
+    parts.reduce<Transition>(
+      ({ state, effects }, text) => {
+        const step = update(
+          state,
+          { kind: 'input', event: { kind: 'paste', text }, nowMs: 0 },
+          SMALL_LANGUAGE,
+        );
+        return { state: step.state, effects: [...effects, ...step.effects] };
+      },
+      { state: RUNNING, effects: [] },
+    );
+  const lengths = ({ effects }: Transition) =>
+    effects.flatMap(one => (one.kind === 'execute' ? [one.line.length] : []));
+  const half = 'x'.repeat(MAX_LINE / 2 - 3);
+  assert.equal(lengths(paste('put a ', half, half, '\n')), [MAX_LINE]);
+  const over = paste('put a ', half, `${half}x`, 'y\nget a\n');
+  assert.equal(lengths(over), ['get a'.length]);
+  assert.match(paste(`put a ${half}${half}x\n`).state.toast?.text ?? '', '1,048,576');
 });
 
 const EDITS: readonly (readonly [string, string, string])[] = [
