@@ -1,10 +1,14 @@
 /**
- * Measures the terminal program as a user starts it, with ten nodes and the built-in load: its processor time in the first minute, and
- * the time from a key to the frame that shows its effect.
+ * Measures the terminal program as a user starts it, with ten nodes and the built-in load: the time until the first leader shows, its
+ * processor time in the first minute, its frames while a write travels, and the time from a key to the frame that shows its effect.
+ * With `--seconds 1800`, it also measures the heap of the screen's thread during that much use.
  *
  * @module
  */
 import { spawn } from 'node:child_process';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import type { BenchFlags } from '../flags.js';
@@ -26,51 +30,163 @@ const LIMIT_MS = 120_000;
 const MAX_PERCENT = 25;
 const MAX_KEY_MS = 50;
 
-async function measure(columns: number, rows: number, forMs: number) {
-  const line = `stty cols ${columns} rows ${rows}; exec '${process.execPath}' '${PROGRAM}' --port auto`;
+const MIN_FRAMES_PER_SECOND = 5;
+const MAX_LEADER_MS = 1_500;
+/** Time for which the way of a typed write is played. */
+const WRITE_MS = 2_800;
+/** One flick of the wheel over the events. */
+const flickAt = (columns: number, rows: number): string => `\x1b[<65;${columns - 5};${rows - 7}M`.repeat(30);
+const FRAME_START = '\x1b[?2026h';
+const USE_GAP_MS = 5_000;
+const MAX_MIB_PER_MINUTE = 0.1;
+
+/** Starts the program in a pseudo-terminal, as a new user. */
+function startProgram(columns: number, rows: number, limitMs: number, nodeOptions = '') {
+  const home = mkdtempSync(join(tmpdir(), 'raftkv-screen-'));
+  const line = `stty cols ${columns} rows ${rows}; exec '${process.execPath}' ${nodeOptions} '${PROGRAM}' --port auto`;
   const child = spawn('script', ['-qfec', `TERM=xterm-256color sh -c "${line}"`, '/dev/null'], {
     stdio: ['pipe', 'pipe', 'inherit'],
-    timeout: LIMIT_MS,
+    env: { ...process.env, XDG_STATE_HOME: home, XDG_CONFIG_HOME: home },
+    timeout: limitMs,
   });
   const closed = new Promise(resolve => child.once('close', resolve));
   let onOutput = (_text: string): void => {};
-  child.stdout.setEncoding('utf8').on('data', (text: string) => onOutput(text));
-  await delay(forMs);
+  let frames = 0;
+  child.stdout.setEncoding('utf8').on('data', (text: string) => {
+    frames += text.split(FRAME_START).length - 1;
+    onOutput(text);
+  });
+  /** Sends input, and returns the milliseconds until the output matches. */
+  const timeUntil = async (mark: RegExp, input = ''): Promise<number> => {
+    const shown = new Promise<void>(resolve => {
+      onOutput = text => void (mark.test(text) && resolve());
+    });
+    const sentMs = performance.now();
+    child.stdin.write(input);
+    await Promise.race([shown, closed]);
+    return performance.now() - sentMs;
+  };
+  const stop = async (): Promise<void> => {
+    child.kill();
+    await closed;
+    rmSync(home, { recursive: true, force: true });
+  };
+  return { child, timeUntil, stop, frames: () => frames };
+}
+
+async function measure(columns: number, rows: number, forMs: number) {
+  const { child, timeUntil, stop, frames } = startProgram(columns, rows, LIMIT_MS);
+  const leaderMs = await timeUntil(/★ n\d/);
+  await delay(Math.max(0, forMs - leaderMs));
   const { cpuSeconds, residentBytes } = usageOf([programUnder(child.pid ?? 0)]);
+  await timeUntil(/slow replay/, ':set greeting hello\r');
+  const framesBefore = frames();
+  await delay(WRITE_MS);
+  const framesPerSecond = (1000 * (frames() - framesBefore)) / WRITE_MS;
   const keysMs: number[] = [];
   for (let key = 0; key < KEYS; key++) {
     // The selection moves down to the last node, and up again.
     const node = key < KEYS / 2 ? key + 1 : KEYS - key - 1;
-    const shown = new Promise<void>(resolve => {
-      const mark = new RegExp(`▶\\S*n${node}`);
-      onOutput = text => void (mark.test(text) && resolve());
-    });
-    const pressedMs = performance.now();
-    child.stdin.write(key < KEYS / 2 ? 'j' : 'k');
-    await Promise.race([shown, closed]);
-    keysMs.push(performance.now() - pressedMs);
+    keysMs.push(await timeUntil(new RegExp(`▶[^n]*n${node}`), key < KEYS / 2 ? 'j' : 'k'));
     await delay(KEY_GAP_MS);
   }
-  child.kill();
-  await closed;
-  const percent = (100_000 * cpuSeconds) / forMs;
-  return { columns, rows, percent, residentMiB: residentBytes / 2 ** 20, keyMs: spreadOf(keysMs) };
+  const wheelMs = await timeUntil(/complete/, `${flickAt(columns, rows)}:`);
+  await stop();
+  const percent = (100_000 * cpuSeconds) / Math.max(forMs, leaderMs);
+  return {
+    columns,
+    rows,
+    percent,
+    residentMiB: residentBytes / 2 ** 20,
+    leaderMs,
+    framesPerSecond,
+    wheelMs,
+    keyMs: spreadOf(keysMs),
+  };
+}
+
+/** Returns the growth of the heap in MiB a minute during the second half of the time. The first ten minutes fill the past that `[` shows. */
+async function measureHeap(forMs: number): Promise<number> {
+  const folder = mkdtempSync(join(tmpdir(), 'raftkv-heap-'));
+  const [probe, sizes] = [join(folder, 'probe.cjs'), join(folder, 'sizes')];
+  writeFileSync(
+    probe,
+    `if (require('node:worker_threads').isMainThread) setInterval(() => {
+      gc();
+      require('node:fs').appendFileSync(${JSON.stringify(sizes)}, process.memoryUsage().heapUsed + ' ');
+    }, ${USE_GAP_MS}).unref();`,
+  );
+  const { child, stop } = startProgram(120, 40, forMs + LIMIT_MS, `--expose-gc -r '${probe}'`);
+  for (let turn = 0; turn < forMs / USE_GAP_MS; turn++) {
+    await delay(USE_GAP_MS);
+    child.stdin.write(
+      turn % 12 === 5 ? 'K' : turn % 12 === 6 ? ':revive all\r' : `:set key${turn % 20} ${turn}\r`,
+    );
+  }
+  await stop();
+  const bytes = readFileSync(sizes, 'utf8').trim().split(' ').map(Number);
+  rmSync(folder, { recursive: true, force: true });
+  const quarter = (at: number): number =>
+    spreadOf(bytes.slice((at * bytes.length) / 4, ((at + 1) * bytes.length) / 4)).median;
+  return (quarter(3) - quarter(2)) / 2 ** 20 / (forMs / 4 / 60_000);
 }
 
 export async function benchScreen(flags: BenchFlags): Promise<void> {
   const results: Awaited<ReturnType<typeof measure>>[] = [];
   for (const [columns, rows, forMs] of SCREENS) results.push(await measure(columns, rows, forMs));
+  const heapGrowth = flags.secondsGiven ? await measureHeap(flags.durationMs) : null;
   const { percent = 0, residentMiB = 0 } = results[0] ?? {};
+  const leaderMs = spreadOf(results.map(one => one.leaderMs)).median;
+  const rows: readonly (readonly [what: string, measured: string, wanted: string, isMet: boolean])[] = [
+    [
+      'first leader on the screen, median',
+      `${leaderMs.toFixed(0)} ms`,
+      `≤ ${MAX_LEADER_MS} ms`,
+      leaderMs <= MAX_LEADER_MS,
+    ],
+    [
+      'first minute at 120×40, with the start',
+      `${percent.toFixed(1)} % of a core, ${residentMiB.toFixed(0)} MiB`,
+      `≤ ${MAX_PERCENT} %`,
+      percent <= MAX_PERCENT,
+    ],
+    ...results.flatMap(({ columns, rows, keyMs, wheelMs, framesPerSecond }) => [
+      [
+        `frames a second at ${columns}×${rows} while a write travels`,
+        framesPerSecond.toFixed(1),
+        `≥ ${MIN_FRAMES_PER_SECOND}`,
+        framesPerSecond >= MIN_FRAMES_PER_SECOND,
+      ] as const,
+      [
+        `key to frame at ${columns}×${rows}, median (highest)`,
+        `${keyMs.median.toFixed(0)} (${keyMs.highest.toFixed(0)}) ms`,
+        `≤ ${MAX_KEY_MS} ms`,
+        keyMs.median <= MAX_KEY_MS,
+      ] as const,
+      [
+        'the same after 30 steps of the wheel',
+        `${wheelMs.toFixed(0)} ms`,
+        `≤ ${MAX_KEY_MS} ms`,
+        wheelMs <= MAX_KEY_MS,
+      ] as const,
+    ]),
+    ...(heapGrowth === null
+      ? []
+      : [
+          [
+            'growth of the heap',
+            `${heapGrowth.toFixed(2)} MiB a minute`,
+            `≤ ${MAX_MIB_PER_MINUTE}`,
+            heapGrowth <= MAX_MIB_PER_MINUTE,
+          ] as const,
+        ]),
+  ];
   const lines = [
     '| ten nodes with the built-in load | measured | wanted |',
     '|---|---|---|',
-    `| first minute at 120×40, with the start | ${percent.toFixed(1)} % of a core, ${residentMiB.toFixed(0)} MiB | ≤ ${MAX_PERCENT} % |`,
-    ...results.map(
-      ({ columns, rows, keyMs }) =>
-        `| key to frame at ${columns}×${rows}, median (highest) | ${keyMs.median.toFixed(0)} (${keyMs.highest.toFixed(0)}) ms | ≤ ${MAX_KEY_MS} ms |`,
-    ),
+    ...rows.map(([what, measured, wanted]) => `| ${what} | ${measured} | ${wanted} |`),
   ];
   process.stdout.write(flags.json ? `${JSON.stringify(results)}\n` : `${lines.join('\n')}\n`);
-  say(`kept in ${keepResult('screen', { results })}`);
-  if (percent > MAX_PERCENT || results.some(({ keyMs }) => keyMs.median > MAX_KEY_MS)) process.exitCode = 1;
+  say(`kept in ${keepResult('screen', { results, heapGrowth })}`);
+  if (rows.some(([, , , isMet]) => !isMet)) process.exitCode = 1;
 }

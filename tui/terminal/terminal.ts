@@ -4,7 +4,6 @@
  * @module
  */
 
-import type { FullScreen } from '../ink-workarounds/full-screen.js';
 import { type InputEvent, InputSplitter } from './input.js';
 
 /** Time after which an incomplete escape sequence is decoded as the Escape key. */
@@ -23,8 +22,13 @@ export interface TerminalEvents {
   onEnd(exitCode: number): void;
 }
 
+interface AlternateScreen {
+  open(question: string): void;
+  close(): void;
+}
+
 export class Terminal {
-  readonly #screen: FullScreen;
+  readonly #screen: AlternateScreen;
   readonly #events: TerminalEvents;
   readonly #splitter = new InputSplitter();
   readonly #cleanUp: (() => void)[] = [];
@@ -33,7 +37,7 @@ export class Terminal {
   #onSettled: () => void = () => {};
   #isSuspended = false;
 
-  constructor(screen: FullScreen, events: TerminalEvents) {
+  constructor(screen: AlternateScreen, events: TerminalEvents) {
     this.#screen = screen;
     this.#events = events;
   }
