@@ -8,9 +8,9 @@ import { count } from '../src/base/display/format.js';
 import { messageOf } from '../src/base/text/errors.js';
 import { writeOutputFile } from '../src/base/text/output-file.js';
 import type { pageOfPast } from './activities/page/past-page.js';
+import { loadApp } from './app/load-app.js';
 import type { ScreenProps } from './app/screen.js';
 import type { FullScreen } from './ink-workarounds/full-screen.js';
-import { loadApp } from './ink-workarounds/load-app.js';
 import { shownLine } from './state/event-lines.js';
 import type { Toast } from './state/state.js';
 

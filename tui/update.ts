@@ -31,6 +31,7 @@ import { ignoreKey } from './actions/questions.js';
 import { explainEntry } from './explain/explain-entry.js';
 import { bindingOf } from './keys/keys.js';
 import { RESULT_LINE_ROWS } from './layout/bands.js';
+import { tourPanel } from './layout/screen-layout.js';
 import type { EntryKnowledge } from './state/entry-content.js';
 import { addClusterEvents, answerCommand, selectLines, shownLine } from './state/event-lines.js';
 import { placeOfSelected } from './state/lists/clients.js';
@@ -257,8 +258,9 @@ function takeLife(state: State, life: string, lines: readonly string[]): State {
  * kept until the next step.
  */
 function placeOfTour({ tour: before }: State, tour: TourView): Partial<State> {
-  const { entry = null, panel } = tour;
-  const isNew = before?.scene !== tour.scene || before.panel !== panel;
+  const { entry = null } = tour;
+  const panel = tourPanel(tour);
+  const isNew = before?.scene !== tour.scene || tourPanel(before) !== panel;
   const isMoved =
     entry !== null && (before?.entry?.index !== entry.index || before.entry.node !== entry.node);
   if (isMoved) return { focus: 'log', zoomed: false, node: entry.node, entry: entry.index };

@@ -24,6 +24,8 @@ export class AttachedControls implements ClusterControls {
   readonly #access: Access;
   #current = 0;
   #watcher: ClientConnection | null = null;
+  /** Set while the watcher connects, so that calls at the same time share one connection. */
+  #connecting: Promise<ClientConnection | null> | null = null;
 
   constructor(addresses: readonly NodeAddress[], access: Access) {
     this.#addresses = addresses;
@@ -80,8 +82,13 @@ export class AttachedControls implements ClusterControls {
   }
 
   async #watching(): Promise<ClientConnection | null> {
-    if (this.#watcher === null || this.#watcher.closed) this.#watcher = await this.#connect(SILENCE_MS);
-    return this.#watcher;
+    if (this.#watcher !== null && !this.#watcher.closed) return this.#watcher;
+    this.#connecting ??= this.#connect(SILENCE_MS).then(connection => {
+      this.#connecting = null;
+      this.#watcher = connection;
+      return connection;
+    });
+    return this.#connecting;
   }
 
   async #connect(timeoutMs: number): Promise<ClientConnection | null> {

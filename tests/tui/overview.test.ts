@@ -152,6 +152,43 @@ test('a control key that arrives together with Enter acts as a key', () => {
   assert.equal(user.sent(), ['status', 'speed 0']);
 });
 
+test('pasted lines wait for each other, but keys and a line typed after a background job do not', () => {
+  const waits = (user: User) =>
+    user.effects().flatMap(one => (one.kind === 'execute' ? [one.follows === true] : []));
+  const lines = (...texts: readonly string[]) => texts.flatMap(text => [...`:${text}`, 'enter']);
+  assert.equal(waits(new User().press(...lines('wait 2s', 'get a')).press('K')), [false, true, false]);
+  assert.equal(waits(new User().press(...lines('random kill every 1s for 9s', 'get a'))), [false, false]);
+  const stopped = new User({}, { status: { ...statusOf(), speed: 0 } });
+  assert.equal(waits(stopped.press(...lines('set a 1', 'step'))), [false, false]);
+});
+
+test('at 80x24, the tour shows each part that a caption needs, whichever panel the scene uses', () => {
+  const signs = {
+    timers: /▰/,
+    terms: /\bt7\b|term +/,
+    logs: /Log one|\blog\b/,
+    values: /=hi/,
+    messages: /[★●]n\d/,
+  };
+  for (const panel of ['nodes', 'log', 'roles'] as const) {
+    for (const part of ['timers', 'terms', 'logs', 'values', 'messages'] as const) {
+      const place = {
+        scene: 1,
+        scenes: 1,
+        step: 1,
+        steps: 1,
+        title: '',
+        caption: '',
+        outcome: '',
+        auto: false,
+      };
+      const tour = { ...place, panel, visible: [part], key: 'greeting', state: 'reading' } as const;
+      const user = new User({}, { ...overview(), status: { ...statusOf(), speed: 1 } }).during({ tour });
+      assert.match(user.rows().slice(1).join('\n'), signs[part], `${part} beside ${panel}\n${user.screen()}`);
+    }
+  }
+});
+
 test('a text whose style changes alone is drawn again', async () => {
   const state = {
     ...stateWith([statusOf()]),

@@ -6,10 +6,10 @@
 import { EventEmitter } from 'node:events';
 import * as assert from 'uvu/assert';
 import { textWidth } from '../../src/base/display/clusters.js';
+import { loadApp } from '../../tui/app/load-app.js';
 import type { MountedApp } from '../../tui/app/mount.js';
 import { FullScreen, type TerminalOutput } from '../../tui/ink-workarounds/full-screen.js';
 import { KeyStream } from '../../tui/ink-workarounds/key-stream.js';
-import { loadApp } from '../../tui/ink-workarounds/load-app.js';
 import type { Pointed } from '../../tui/state/pointed.js';
 import type { CommandLanguage } from '../../tui/state/prompt/command-language.js';
 import type { State } from '../../tui/state/state.js';

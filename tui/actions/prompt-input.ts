@@ -5,7 +5,10 @@
  */
 
 import { grouped } from '../../src/base/display/format.js';
+import { standsStill } from '../../src/explain/view/status-facts.js';
 import { type LocalParse, parseLocal } from '../prompt/local-commands.js';
+import { parseTest } from '../prompt/test-command.js';
+import { actionOf } from '../state/jobs.js';
 import type { Look } from '../state/look.js';
 import { remember, searchBack, walk } from '../state/prompt/command-history.js';
 import {
@@ -61,8 +64,20 @@ export const withKeyAlone = (state: State, { nowMs, isAlone = false }: Surroundi
     ? { ...state, ranLineMs: null }
     : state;
 
+/**
+ * Whether a line waits for the reply to the previous one. The lines of a paste do. So does a line that was typed ahead, unless the
+ * previous one works in the background. A command that moves stopped time never waits, because the previous one may need it.
+ */
+function waitsForPrevious({ ranLineMs, jobs, status }: State, line: string, isPasted: boolean): boolean {
+  if (ranLineMs === null) return false;
+  const kind = actionOf(line)?.kind ?? '';
+  if (status !== null && standsStill(status) && ['speed', 'step', 'resume'].includes(kind)) return false;
+  const previous = jobs.at(-1)?.line ?? '';
+  return isPasted || (actionOf(previous)?.kind !== 'random' && parseTest(previous) === null);
+}
+
 /** Runs the line and leaves the command line. */
-function submit(state: State, around: Surroundings): Transition {
+function submit(state: State, around: Surroundings, isPasted = false): Transition {
   const text = state.line.text.trim().replace(/^:+\s*/, '');
   const cleared = withLine(state, { ...EMPTY_LINE, killed: state.line.killed });
   if (state.isLineTooLong) {
@@ -75,7 +90,7 @@ function submit(state: State, around: Surroundings): Transition {
   const next: State = { ...cleared, history, mode: { kind: 'panels' }, ranLineMs: around.nowMs };
   const local = parseLocal(text);
   if (local !== null) return submitLocal(next, text, local, around.nowMs);
-  const sent = sendUndoable(next, [text], around.nowMs, state.ranLineMs !== null);
+  const sent = sendUndoable(next, [text], around.nowMs, waitsForPrevious(state, text, isPasted));
   return isKept ? { ...sent, effects: [{ kind: 'remember', line: text }, ...sent.effects] } : sent;
 }
 
@@ -86,7 +101,7 @@ export function runLine(state: State, line: string, around: Surroundings, follow
     isLineTooLong: false,
     ranLineMs: follows ? around.nowMs : null,
   };
-  const ran = submit({ ...state, ...typed }, around);
+  const ran = submit({ ...state, ...typed }, around, true);
   const mode = ran.state.mode.kind === 'panels' ? state.mode : ran.state.mode;
   const { line: edited, history, ranLineMs, isLineTooLong } = state;
   return {
@@ -265,7 +280,7 @@ export function pasteText(state: State, text: string, around: Surroundings): Tra
   const opened: State = { ...state, mode: { kind: 'prompt' } };
   let step = only(withText(opened, first));
   for (const line of others) {
-    const submitted = submit(step.state, around);
+    const submitted = submit(step.state, around, true);
     const next = withText({ ...submitted.state, mode: { kind: 'prompt' } }, line);
     step = { state: next, effects: [...step.effects, ...submitted.effects] };
   }

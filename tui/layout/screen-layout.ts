@@ -3,6 +3,7 @@
  *
  * @module
  */
+import type { TourPanel, TourView } from '../../src/explain/view/activity-views.js';
 import { activeFaults } from '../../src/explain/view/faults.js';
 import { shownJobs } from '../state/jobs.js';
 import { isOverview } from '../state/overview.js';
@@ -61,6 +62,10 @@ function extraPanel(state: State): PanelId | null {
   return isRecorded(state) ? null : 'load';
 }
 
+/** Returns the panel of a step of the tour. The roles over time show no logs, so they give way to a caption about logs. */
+export const tourPanel = ({ panel, visible = [] }: TourView): TourPanel =>
+  panel === 'roles' && visible.includes('logs') ? 'log' : panel;
+
 export function layoutFor(state: State): Layout {
   const nodes = state.status?.nodes.length ?? state.facts.nodes;
   const { columns, rows, focus, zoomed } = state;
@@ -78,7 +83,8 @@ export function layoutFor(state: State): Layout {
       hasLoad:
         (!hasWelcome(state) || rows >= RESULT_LINE_ROWS) && state.replay === null && state.tour === null,
       hasFaults: faultsOf(state).length > 0,
-      scene: state.tour === null ? null : focus === 'log' || focus === 'roles' ? focus : state.tour.panel,
+      scene:
+        state.tour === null ? null : focus === 'log' || focus === 'roles' ? focus : tourPanel(state.tour),
       extra: extraPanel(state),
     },
     isOverview(state) ? overviewBands : undefined,

@@ -40,7 +40,7 @@ export function KeysPanel() {
     return (
       <Panel>
         <Line as="dim">
-          {replicas === null || status?.term === 0 ? 'reading …' : 'unknown; 7 asks again'}
+          {replicas === null || status?.term === 0 ? 'reading …' : 'unknown: no node reports keys'}
         </Line>
       </Panel>
     );

@@ -53,7 +53,7 @@ function valueSpan({ state }: View, node: number, width: number): Span | null {
   const shown = ringKey(state);
   const isPlayed = stageOf(state) !== null;
   if (shown === null || state.replicas === null) return isPlayed ? span('') : null;
-  const value = isPlayed ? (state.write?.before[node] ?? null) : shown.values[node];
+  const value = isPlayed ? state.write?.before[node] : shown.values[node];
   const standing = state.phase.kind === 'silent' ? 'unknown' : standingOf(state.replicas, shown, node);
   const text = value === undefined ? '?' : value === null ? '(none)' : asciiText(storedText(value)) || '""';
   const style = isPlayed || standing === 'unknown' ? 'dim' : standing === 'same' ? 'accent' : 'warning';

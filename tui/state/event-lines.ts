@@ -159,9 +159,16 @@ function takeEcho(lines: EventLine[], detail: EventDetail | null): boolean {
   return true;
 }
 
+/** A report that seems to be later than this comes from another clock, and keeps its place at the end. */
+const MAX_LATE_MS = 30_000;
+
 /** Inserts a report before the commands that were sent after it happened, because a status arrives later than its events. */
 function insertByTime(lines: EventLine[], line: EventLine): void {
-  lines.splice(lines.findLastIndex(({ atMs }) => atMs <= line.atMs) + 1, 0, line);
+  lines.splice(
+    lines.findLastIndex(({ atMs }) => atMs <= line.atMs || atMs > line.atMs + MAX_LATE_MS) + 1,
+    0,
+    line,
+  );
 }
 
 /** Begins to count the events anew if the server has restarted, and adds a line that says so. */

@@ -55,7 +55,7 @@ export function flightsOf({ flights, status, tour, stepMessages }: State): reado
   if (tour === null) return recentFlights(flights, status);
   const heartbeats = standsStill(status)
     ? []
-    : recentFlights(flights, status).filter(({ kind }) => isRoutine(kind));
+    : recentFlights(flights, status).filter(({ kind }) => kind.startsWith('Heartbeat'));
   const kept = stepMessages.messages.map(message =>
     flightOf(message, message.fate === 'held' ? MAX_PROGRESS / 2 : 1),
   );

@@ -9,6 +9,7 @@ import { COMMANDS_WITH_SUBCOMMANDS, WRITE_COMMANDS } from '../../src/base/comman
 import type { PlainAction } from '../../src/cluster/chaos/language/command-table.js';
 import { kvArguments } from '../../src/cluster/chaos/language/commands/kv.js';
 import type { ClusterStatus } from '../../src/cluster/status/status.js';
+import { standsStill } from '../../src/explain/view/status-facts.js';
 import type { ReplicaText } from './replicas.js';
 import type { State } from './state.js';
 
@@ -57,7 +58,9 @@ export function withWrite(
   sent: Pick<WriteReplay, 'id' | 'line' | 'sentMs'>,
 ): State {
   const leader = state.status?.leader ?? null;
-  const before = state.replicas?.keys.find(one => one.key === key)?.values ?? [];
+  const { keys = [], total = 1, isRead = [] } = state.replicas ?? {};
+  const absent = total > keys.length ? [] : isRead.map(() => null);
+  const before = keys.find(one => one.key === key)?.values ?? absent;
   const isPlayed = leader !== null && (state.status?.speed ?? 1) === 1;
   return { ...state, followedKey: key, write: isPlayed ? { ...sent, leader, before, reply: null } : null };
 }
@@ -67,8 +70,11 @@ export function stageOf({
   write,
   nowMs,
   status,
+  phase,
+  frozen,
 }: State): { readonly stage: Stage; readonly share: number } | null {
-  if (write === null || status?.leader !== write.leader) return null;
+  if (write === null || status?.leader !== write.leader || (status.speed ?? 1) !== 1) return null;
+  if (phase.kind !== 'running' || frozen || standsStill(status)) return null;
   const playedMs = Math.max(0, nowMs - write.sentMs);
   const waitedMs = Math.max(0, (write.reply?.elapsedMs ?? playedMs) - 2 * STAGE_MS);
   if (playedMs >= 2 * STAGE_MS && (write.reply === null || playedMs < 2 * STAGE_MS + waitedMs))

@@ -18,15 +18,15 @@ const WHILE_LOADING: Readonly<Record<string, string>> = {
   NODE_ENV: 'production',
 };
 
-/** Loads Ink and the components. Modes that draw no screen start faster without them. */
-export async function loadApp(): Promise<typeof import('../app/mount.js')> {
+/** @param load imports the module that imports Ink */
+export async function loadInk<Module>(load: () => Promise<Module>): Promise<Module> {
   const before = { ...process.env };
   Object.assign(process.env, WHILE_LOADING);
   // Yoga 3.2 would read its embedded WebAssembly with `fetch`, which loads and compiles Node's whole HTTP client.
   const { fetch } = globalThis;
   Object.assign(globalThis, { fetch: undefined });
   try {
-    return await import('../app/mount.js');
+    return await load();
   } finally {
     if (fetch !== undefined) Object.assign(globalThis, { fetch });
     for (const name of Object.keys(WHILE_LOADING)) {
