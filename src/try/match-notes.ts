@@ -8,6 +8,7 @@
  */
 import { createHash } from 'node:crypto';
 import type { RecordedCall } from '../check/calls/recorded-call.js';
+import { isSetUp } from './search/calls.js';
 
 /** The part of a note that identifies its call. */
 interface Note {
@@ -102,6 +103,19 @@ function groupsOf<Own extends Note>(calls: readonly RecordedCall[], notes: reado
   return { ofCall, ofNote };
 }
 
+/**
+ * Returns the connections of clients without a hook, such as a bundled one. Such a client may send the same words as another, and must not
+ * get its notes. It has sent a key that no hook has noted, and nothing that is certainly noted.
+ */
+function unhookedOf(groups: ReadonlyMap<RecordedCall, Group<Note>>): ReadonlySet<number> {
+  const connectionsWith = (isMeant: (group: Group<Note>) => boolean): readonly number[] =>
+    [...groups].flatMap(([call, group]) =>
+      call.args.length > 1 && !isSetUp(call) && isMeant(group) ? call.connection : [],
+    );
+  const hooked = new Set(connectionsWith(({ resent }) => resent <= 0));
+  return new Set(connectionsWith(({ notes }) => notes.length === 0).filter(each => !hooked.has(each)));
+}
+
 /** Returns the note of each call that has one. */
 export function matchNotes<Own extends Note>(
   calls: readonly RecordedCall[],
@@ -110,11 +124,13 @@ export function matchNotes<Own extends Note>(
   const { ofCall, ofNote } = groupsOf(calls, notes);
   const { following, preceding } = batchesIn(notes);
   const processes = processesOf(ofCall);
+  const unhooked = unhookedOf(ofCall);
   const matched = new Map<RecordedCall, Own>();
   const taken = new Set<Own | undefined>();
   /** By connection. */
   const lastCalls = new Map<number, RecordedCall>();
   for (const [call, group] of ofCall) {
+    if (unhooked.has(call.connection)) continue;
     const previous = lastCalls.get(call.connection);
     lastCalls.set(call.connection, call);
     while (taken.has(group.notes[group.next])) group.next++;

@@ -7,6 +7,7 @@
  *
  * @module
  */
+import { EVENT_MS } from '../check/calls/client-fault.js';
 import type { Script } from '../cluster/chaos/script/script.js';
 import type { Observation } from './verdict/run.js';
 
@@ -89,5 +90,6 @@ function waitMsOf(statement: Script['statements'][number]): number {
   if (statement.kind !== 'command' || statement.action.kind !== 'clients-fault') return 0;
   const { effect } = statement.action;
   if (effect.kind === 'hold') return effect.withinMs ?? Number.POSITIVE_INFINITY;
+  if (effect.kind === 'cause') return 1000 * Math.floor((EVENT_MS[effect.event] ?? 0) / 1000);
   return effect.kind === 'delay' ? effect.delayMs : 0;
 }

@@ -1,5 +1,5 @@
 /**
- * What a search has covered, as data and as a sentence.
+ * What a search has covered, as data and as sentences. The counts come from the record: each of its calls has exactly one state.
  *
  * @module
  */
@@ -28,16 +28,35 @@ export interface StepCounts {
   readonly missed: number;
 }
 
+/** The states of a recorded call. A call counts as struck if a fault has struck its site. `isGap`: the search is partial. */
+const CALL_STATES = {
+  struck: { text: 'at struck sites', isGap: false },
+  test: { text: 'made by tests and fixtures', isGap: false },
+  noFault: { text: 'to which no chosen fault applies', isGap: false },
+  notChosen: { text: 'outside the tests of --test', isGap: true },
+  failingTest: { text: 'that only a failing command or test makes', isGap: true },
+  missed: { text: 'that did not come again', isGap: true },
+  notReached: { text: 'not reached in time', isGap: true },
+} as const;
+
+export type CallState = keyof typeof CALL_STATES;
+
+export const STATES = Object.keys(CALL_STATES) as readonly CallState[];
+
 export interface Coverage {
   readonly sites: readonly SiteCoverage[];
   readonly faults: StepCounts;
   readonly orders: StepCounts;
   /** Number of runs with a random combination of faults. */
   readonly combinations: number;
-  /** Kinds of fault that were not asked for. */
+  /** Kinds of fault that were not asked for, or that the timeouts of the tests do not allow. */
   readonly notTried: readonly FaultKind[];
-  /** Whether a hook has told the requests of a connection apart, so that their orders were searched too. */
+  /** Whether a hook has told the requests of each connection apart, so that their orders were searched too. */
   readonly knowsRequests: boolean;
+  /** The calls with keys or channels in the run without faults, by their state. */
+  readonly calls: Readonly<Record<CallState, number>>;
+  /** The writes that follow an unguarded read of their key, and before which no second request came. */
+  readonly untestedRaces: readonly Pick<SiteCoverage, 'site' | 'source'>[];
 }
 
 export const stepsLeft = ({ faults, orders }: Coverage): number =>
@@ -67,4 +86,29 @@ export function coverageText({
     ...(notTried.length === 0 ? [] : [`Not tried: ${notTried.join(', ')}.`]),
     ...(knowsRequests || notTried.includes('order') ? [] : ['Races on one connection were not searched.']),
   ].join(' ');
+}
+
+/** Example: `41 calls: 30 at struck sites, 11 made by tests and fixtures.` */
+export function ledgerText({ calls }: Coverage): string {
+  const parts = STATES.flatMap(state =>
+    calls[state] === 0 ? [] : `${calls[state]} ${CALL_STATES[state].text}`,
+  );
+  return `${plainCount(
+    STATES.reduce((sum, state) => sum + calls[state], 0),
+    'call',
+  )}: ${parts.join(', ')}.`;
+}
+
+/** Says what was not searched, for the verdict line. Returns null if the search was complete. */
+export function partialText(coverage: Coverage): string | null {
+  const { calls, untestedRaces, knowsRequests, notTried } = coverage;
+  const unstruck = STATES.reduce((sum, state) => sum + (CALL_STATES[state].isGap ? calls[state] : 0), 0);
+  const left = stepsLeft(coverage);
+  const gaps = [
+    ...(unstruck === 0 ? [] : [plainCount(unstruck, 'call')]),
+    ...(left === 0 ? [] : [plainCount(left, 'fault')]),
+    ...(untestedRaces.length === 0 ? [] : [plainCount(untestedRaces.length, 'race')]),
+    ...(knowsRequests || notTried.includes('order') ? [] : ['races on one connection']),
+  ];
+  return gaps.length === 0 ? null : `partial, not searched: ${gaps.join(', ')}`;
 }

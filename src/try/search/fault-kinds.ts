@@ -17,8 +17,12 @@ interface FaultRow {
 const FAULTS = {
   /** A command is executed, and the connection breaks before its reply, or before all replies of its packet. */
   reply: { set: 'usual', changesKeys: false },
-  /** The other connections break, or all break and new ones are refused for a moment. */
+  /** The other connections break, or all break and new ones are refused for a moment, or a new one breaks in its handshake. */
   connect: { set: 'usual', changesKeys: false },
+  /** The store is away for some seconds. */
+  outage: { set: 'usual', changesKeys: false },
+  /** The store replies with an error for a second. */
+  loading: { set: 'usual', changesKeys: false },
   /** A reply is late. */
   delay: { set: 'usual', changesKeys: false },
   /** A node restarts or transfers its leadership. */

@@ -8,7 +8,7 @@ import type { CallEvent, ClientEffect } from '../../check/calls/client-fault.js'
 import type { RecordedCall, RecordedEvent } from '../../check/calls/recorded-call.js';
 import { isEmptyReply, leavesOf } from '../../check/calls/recorded-reply.js';
 import { commandNamed } from '../../store/kv/commands/all-commands.js';
-import { addressOf, isPubSub, isWatch, lacksScript, type ProgramCall } from './calls.js';
+import { addressOf, blocks, isPubSub, isWatch, lacksScript, type ProgramCall } from './calls.js';
 import type { FaultKind } from './fault-kinds.js';
 import { faultLine, type PlannedFault, RANK } from './planned-fault.js';
 import type { Site } from './sites.js';
@@ -31,6 +31,9 @@ const NODE_LINES = ['try restart 0', 'try transfer follower', 'try restart leade
 
 /** Only a test that waits for a message notices its loss, and the record does not show which test does. So this many tests lose it. */
 const MESSAGE_TESTS = 4;
+
+/** Number of calls of a site that are examined for a fault which only some calls can get. */
+const MAX_LOOKS = 50;
 
 const cause = (event: CallEvent): ClientEffect => ({ kind: 'cause', event });
 
@@ -75,10 +78,8 @@ export const spread = (
 
 const isStoreWrite = (call: ProgramCall): boolean => call.isWrite && !isPubSub(call);
 const LOST_REPLY = { kind: 'break', at: 'before' } as const;
-const inCompany = ({ own, run }: SiteCalls): ProgramCall | undefined =>
-  own.find(call => hasCompany(call, run.events));
 
-/** The calls of a site that each kind of fault strikes. Orders and expiries depend on other sites, and have planners of their own. */
+/** The calls of a site that each kind of fault strikes. Orders, expiries and the life of a connection depend on other sites, and have planners of their own. */
 const STRIKES = {
   reply: ({ first, executed, run }) => [
     ...spread(executed, LOST_REPLY, first.isWrite ? RANK.promising : RANK.usual),
@@ -86,7 +87,7 @@ const STRIKES = {
       'packet',
       RANK.promising,
       { kind: 'lose-packet' },
-      executed.find(call => beginsPacket(call, run.calls)),
+      executed.slice(0, MAX_LOOKS).find(call => beginsPacket(call, run.calls)),
     ),
     ...(first.isWrite ? otherPaths(executed, LOST_REPLY) : []),
   ],
@@ -102,7 +103,8 @@ const STRIKES = {
   delay: ({ first, executed, run }) => [
     strike(
       'first',
-      first.isWrite ? RANK.usual : RANK.further,
+      // A delay can also cause a race, but an order explains it, and repeats it on a busy machine.
+      first.isWrite ? RANK.late : RANK.further,
       { kind: 'delay', delayMs: delayMsOf(first, run) },
       executed[0],
     ),
@@ -117,6 +119,8 @@ const STRIKES = {
   ],
   order: () => [],
   expire: () => [],
+  outage: () => [],
+  loading: () => [],
   noscript: ({ first, own }) =>
     first.main.name.startsWith('evalsha') ? spread(own, cause('noscript'), RANK.promising, RANK.usual) : [],
   evict: ({ own, run }) => [
@@ -124,7 +128,7 @@ const STRIKES = {
       'first',
       RANK.promising,
       cause('evict'),
-      own.find(call => followsWrite(call, run.calls)),
+      own.slice(0, MAX_LOOKS).find(call => followsWrite(call, run.calls)),
     ),
   ],
   crash: ({ first, own, run }) =>
@@ -219,9 +223,6 @@ function delayMsOf({ event }: ProgramCall, { calls, hasShortDelays }: SeenRun): 
   return hasShortDelays ? Math.min(DELAY_MS, shortMs) : DELAY_MS;
 }
 
-const blocks = ({ main, transaction }: ProgramCall): boolean =>
-  transaction === null && commandNamed(main.name)?.waiting !== undefined;
-
 /** False for a call that was refused, and for a blocking command that found nothing. */
 const hasResult = (call: ProgramCall): boolean =>
   call.event.outcome === 'done' && !(blocks(call) && (call.event.reply?.type ?? 'nil') === 'nil');
@@ -261,16 +262,18 @@ function beginsPacket(call: ProgramCall, calls: readonly ProgramCall[]): boolean
 /** Number of later calls among which the rest of a packet is looked for. */
 const PACKET_LOOKS = 50;
 
-/** Whether another connection is open at the time of the call. */
-function hasCompany({ event }: ProgramCall, events: readonly RecordedEvent[]): boolean {
+/** Returns the first call of the site at which another connection is open. */
+function inCompany({ own, run }: SiteCalls): ProgramCall | undefined {
   const open = new Set<number>();
-  for (const other of events) {
-    if (other === event) break;
-    if (other.kind === 'opened') open.add(other.connection);
-    if (other.kind === 'closed') open.delete(other.connection);
+  let next = 0;
+  for (const event of run.events) {
+    if (event.kind === 'opened') open.add(event.connection);
+    if (event.kind === 'closed') open.delete(event.connection);
+    if (event !== own[next]?.event) continue;
+    if (open.size > Number(open.has(event.connection))) return own[next];
+    next++;
   }
-  open.delete(event.connection);
-  return open.size > 0;
+  return undefined;
 }
 
 function someEarlier(

@@ -10,7 +10,7 @@ import type { FaultKind } from './fault-kinds.js';
 import type { Site } from './sites.js';
 
 /** Steps of a lower rank run first. A kind of fault loses ranks as it uses runs, so the gaps matter too. */
-export const RANK = { next: -1, promising: 0, usual: 1, further: 3 } as const;
+export const RANK = { next: -1, promising: 0, usual: 1, late: 2, further: 3 } as const;
 
 export interface PlannedFault {
   /** Steps with the same id are planned once. Default: their lines. */

@@ -8,9 +8,11 @@
 import { Random } from '../../base/random.js';
 import type { RecordedEvent } from '../../check/calls/recorded-call.js';
 import { callsIn, hasSeveralActors, type ProgramCall } from './calls.js';
-import type { Coverage, SiteCoverage, StepCounts, StepResult } from './coverage.js';
+import type { Coverage, StepResult } from './coverage.js';
 import { DATA_FAULTS, FAULT_KINDS, type FaultKind } from './fault-kinds.js';
+import { Ledger } from './ledger.js';
 import { ownCallTest } from './own-calls.js';
+import { planConnections } from './plan-connections.js';
 import { planExpiries, planTakeover } from './plan-expiries.js';
 import { planAroundRetry, planLateLocks } from './plan-extra-orders.js';
 import { planFaults, type SeenRun } from './plan-faults.js';
@@ -38,9 +40,14 @@ export interface AttemptResult {
 
 /** What the searches of the tests of one suite share. */
 export interface SuiteScope {
-  readonly unit: string;
+  /** Absent: the whole command, for the sites that no test has covered. */
+  readonly unit?: string;
   readonly sites: Sites;
-
+  readonly ledger: Ledger;
+  /** The first command of a client's handshake. A client may have connected before the test. */
+  readonly handshake?: string | undefined;
+  /** Whether the site gets faults in this search. Default: each does. */
+  readonly isSearched?: (site: Site) => boolean;
   /** Whether this test gets the steps with this aim. */
   readonly claim: (aim: string) => boolean;
 }
@@ -59,14 +66,12 @@ export interface SearchOptions {
   readonly expiringKeysIn?: (events: readonly RecordedEvent[]) => ReadonlyMap<RecordedEvent, string>;
   /** Whether others use the server too, so that only the program's own locks may expire. */
   readonly isShared?: boolean;
+  /** Whether handshakes are left alone, because the clients outlive the runs. */
+  readonly keepsHandshakes?: boolean;
 }
 
-/** Each kind of fault gets this many runs at its most important sites before any kind gets more. */
-const FIRST_RUNS = 2;
-/** After this many orders, the remaining ones share the runs with the faults of the next rank. */
-const FIRST_ORDERS = 8;
 /** A kind of fault loses a rank whenever it has had this many runs, so that it cannot use up the time of the other kinds. */
-const RUNS_PER_RANK = 20;
+const RUNS_PER_RANK = 8;
 /** A run that takes longer than this multiple of the run without faults, and this time, counts as several. */
 const [SLOW_FACTOR, MIN_SLOW_MS] = [2, 2_000];
 /** It counts as one run for each multiple of the run without faults, or of this time. */
@@ -99,6 +104,7 @@ export class Search {
   readonly #kinds: readonly FaultKind[];
   readonly #options: SearchOptions;
   readonly #sites: Sites;
+  readonly #ledger: Ledger;
   readonly #isOwn: (call: ProgramCall) => boolean;
   /** The calls of the run without faults. */
   readonly #calls: readonly ProgramCall[];
@@ -126,36 +132,26 @@ export class Search {
     this.#sites = options.suite?.sites ?? new Sites();
     this.#isOwn = options.isOwn ?? ownCallTest(run.calls);
     const sites = this.#sitesIn(run);
+    this.#ledger = options.suite?.ledger ?? new Ledger(run.calls, sites);
     // A retry can also cause a race, but an order explains it better, so the orders come first.
     if (kinds.includes('order')) this.#add([...planOrders(run, sites), ...planLateLocks(run, sites)]);
     this.#planExpiries(run, sites);
+    const life = planConnections(run, sites, options.suite?.handshake);
+    this.#add(life.filter(({ kind }) => kind !== 'connect' || options.keepsHandshakes !== true));
     this.#planSites(run, sites);
   }
 
-  /** Returns the most promising step that is left. Within a rank, the kinds of fault take turns. Null: no step is left. */
+  /**
+   * Returns the step with the lowest rank, where a kind of fault loses one rank for every `RUNS_PER_RANK` runs that it has had. Within a
+   * rank, the kinds take turns. Null: no step is left.
+   */
   next(): Attempt | null {
     const runsOf = ({ kind }: PlannedFault): number => this.#runs.get(kind) ?? 0;
-    const left = [...this.#results].flatMap(([step, result]) =>
-      result === 'left' && !this.#running.has(step) ? [step] : [],
-    );
-    // A delay can also cause a race, but an order explains it, and repeats it on a busy machine.
-    const isDelayDue =
-      (this.#runs.get('order') ?? 0) >= FIRST_ORDERS || !left.some(({ kind }) => kind === 'order');
-    const plannedRankOf = (step: PlannedFault): number => {
-      if (step.kind === 'order')
-        return step.rank + Number(runsOf(step) >= FIRST_ORDERS && step.rank === RANK.promising);
-      return runsOf(step) < FIRST_RUNS && step.rank === RANK.usual ? RANK.promising : step.rank;
-    };
-    const rankOf = (step: PlannedFault): number =>
-      plannedRankOf(step) + Math.floor(runsOf(step) / RUNS_PER_RANK);
+    const rankOf = (step: PlannedFault): number => step.rank + Math.floor(runsOf(step) / RUNS_PER_RANK);
     let best: PlannedFault | null = null;
-    for (const step of left) {
-      if (step.kind === 'delay' && !isDelayDue) continue;
-      if (
-        best === null ||
-        (rankOf(step) - rankOf(best) || runsOf(step) - runsOf(best) || step.rank - best.rank) < 0
-      )
-        best = step;
+    for (const [step, result] of this.#results) {
+      if (result !== 'left' || this.#running.has(step)) continue;
+      if (best === null || (rankOf(step) - rankOf(best) || runsOf(step) - runsOf(best)) < 0) best = step;
     }
     if (best === null) return this.#planMissed() ? this.next() : null;
     this.#running.add(best);
@@ -165,7 +161,7 @@ export class Search {
     return {
       lines: [...best.before, line],
       step: best,
-      ...(suite === undefined ? {} : { unit: suite.unit }),
+      ...(suite?.unit === undefined ? {} : { unit: suite.unit }),
     };
   }
 
@@ -232,32 +228,24 @@ export class Search {
   /** Returns the coverage of searches that share their sites. */
   static coverageOf(searches: readonly [Search, ...Search[]]): Coverage {
     const [first] = searches;
-    const all = searches.flatMap(search => [...search.#results]);
-    const countsOf = (isOrder: boolean): StepCounts => {
-      const results = all.flatMap(([{ kind }, result]) => ((kind === 'order') === isOrder ? [result] : []));
-      return {
-        planned: results.length,
-        tried: results.filter(result => result !== 'left').length,
-        missed: results.filter(result => result === 'missed').length,
-      };
-    };
-    const rows = new Map(
-      first.#sites.all.map(site => [site, {} as Partial<Record<FaultKind, StepResult[]>>]),
+    return first.#ledger.coverage(
+      first.#sites.all,
+      searches.flatMap(search => [...search.#results]),
+      {
+        combinations: searches.reduce((sum, search) => sum + search.#combinations, 0),
+        notTried: FAULT_KINDS.filter(kind => !searches.some(search => search.#kinds.includes(kind))),
+      },
     );
-    for (const [{ site, kind }, result] of all) {
-      const row = rows.get(site) ?? {};
-      row[kind] = [...(row[kind] ?? []), result];
-    }
-    return {
-      sites: [...rows].map(
-        ([{ label, source }, results]): SiteCoverage => ({ site: label, source, results }),
-      ),
-      faults: countsOf(false),
-      orders: countsOf(true),
-      combinations: first.#combinations,
-      notTried: FAULT_KINDS.filter(kind => !first.#kinds.includes(kind)),
-      knowsRequests: searches.some(search => search.#calls.some(({ event }) => event.origin !== undefined)),
-    };
+  }
+
+  /** The steps of this search alone. */
+  get steps(): ReadonlyMap<PlannedFault, StepResult> {
+    return this.#results;
+  }
+
+  /** Drops the steps that are left, because no further run is possible. */
+  abandon(): void {
+    for (const [step, result] of this.#results) if (result === 'left') this.#results.delete(step);
   }
 
   #seen(events: readonly RecordedEvent[], before: readonly string[]): SeenRun {
@@ -267,7 +255,8 @@ export class Search {
 
   /** Returns the site of each call that gets faults. */
   #sitesIn({ calls }: SeenRun): ReadonlyMap<ProgramCall, Site> {
-    return this.#sites.of(calls.filter(this.#isOwn));
+    const [sites, isSearched] = [this.#sites.of(calls.filter(this.#isOwn)), this.#options.suite?.isSearched];
+    return isSearched === undefined ? sites : new Map([...sites].filter(([, site]) => isSearched(site)));
   }
 
   #planExpiries(run: SeenRun, sites: ReadonlyMap<ProgramCall, Site>): void {

@@ -65,13 +65,17 @@ export class RunProgress implements ProgressLine {
 /** @param baselineMs time of the program without faults */
 function slowRunText(run: SlowRun, baselineMs: number): string {
   const { elapsedMs, limitMs, faults, events, nowMs, isPostponed } = run;
-  const last = callsIn(events).at(-1)?.event;
+  const calls = callsIn(events).map(({ event }) => event);
+  const waiting = [...new Map(calls.map(call => [call.connection, call])).values()].filter(
+    ({ reply }) => reply === null,
+  );
+  const last = waiting.toSorted((a, b) => a.atMs - b.atMs).at(-1) ?? calls.at(-1);
   const call =
     last === undefined
       ? 'the program has sent no command'
-      : `last call, ${seconds(nowMs - last.atMs)} ago: ${last.args.slice(0, SHOWN_WORDS).map(wordText).join(' ')}${last.reply === null ? ', without a reply' : ''}`;
+      : `last call, ${seconds(nowMs - last.atMs)} ago: ${last.args.slice(0, SHOWN_WORDS).map(wordText).join(' ')}${last.source === undefined ? '' : ` at ${last.source}`}${last.reply === null ? ', without a reply' : ''}`;
   return [
-    `the program has run for ${seconds(elapsedMs)}; without faults it takes ${seconds(baselineMs)}`,
+    `possible hang: the program has run for ${seconds(elapsedMs)}; without faults it takes ${seconds(baselineMs)}`,
     ...faults.map(line => `  fault: ${line}`),
     `  ${call}`,
     `  it may still recover, so try ${isPostponed === true ? 'repeats this run later and ' : ''}waits up to ${seconds(limitMs)}; --time-limit sets another limit`,

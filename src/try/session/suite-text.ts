@@ -5,6 +5,7 @@
  */
 import { plainCount } from '../../base/text/count.js';
 import { printableLine } from '../../base/text/printable.js';
+import type { Coverage } from '../search/coverage.js';
 import type { SuiteSummary, TestCost } from '../suite/suite-search.js';
 import { USUAL_MINUTES } from './flags.js';
 
@@ -12,8 +13,36 @@ const MAX_LEFT_OUT = 10;
 /** A shorter search needs no warning. */
 const LONG_SEARCH_MS = 120_000;
 
-export const planText = ({ tests, struck }: SuiteSummary, runs: number): string =>
-  `${plainCount(tests, 'test')}; ${plainCount(runs, 'fault')} and orders go to ${struck} of them, each repeated inside its runner`;
+export const roughly = (ms: number): string =>
+  ms < 120_000 ? `${Math.ceil(ms / 1000)} s` : `${Math.round(ms / 60_000)} minutes`;
+
+export const planText = ({ tests, struck }: SuiteSummary, runs: number, expectedMs: number): string =>
+  `${plainCount(tests, 'test')}; ${plainCount(runs, 'fault')} and orders go to ${struck} of them, each repeated inside its runner: about ${roughly(expectedMs)}`;
+
+export const restText = (runs: number, runMs: number): string =>
+  `no test could repeat some calls, so the whole command gets their ${plainCount(runs, 'fault')}: about ${roughly(runs * runMs)}`;
+
+export const unhookedText = (calls: number): string =>
+  [
+    `the hook did not see ${plainCount(calls, 'call')}, so they have no source line, and may be those of a test. Likely causes:`,
+    '  a script sets NODE_OPTIONS or PYTHONPATH; keep the old value, as in NODE_OPTIONS="$NODE_OPTIONS …"',
+    '  the client is bundled, runs in a vm pool of Vitest, or is not ioredis, node-redis or redis-py',
+  ].join('\n');
+
+/** Returns the lines of the verdict about the races that no test has allowed. */
+export function racesText({ untestedRaces: races }: Coverage): readonly string[] {
+  const lines = races
+    .slice(0, MAX_LEFT_OUT)
+    .map(({ site, source }) => printableLine(`    ${site}${source === null ? '' : ` at ${source}`}`));
+  const rest = races.length > MAX_LEFT_OUT ? [`    … and ${races.length - MAX_LEFT_OUT} more`] : [];
+  return races.length === 0
+    ? []
+    : [
+        '  untested races: these writes follow an unguarded read. Test two requests at once:',
+        ...lines,
+        ...rest,
+      ];
+}
 
 /** Returns the lines of the verdict about the tests that got no faults. */
 export function leftOutText(suite: SuiteSummary | null): readonly string[] {

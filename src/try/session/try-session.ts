@@ -10,7 +10,9 @@ import { print, printError } from '../../base/console/terminal.js';
 import { plainCount } from '../../base/text/count.js';
 import { shellCommand } from '../../base/text/shell.js';
 import type { ProgramOptions } from '../program.js';
+import { callsIn } from '../search/calls.js';
 import { stepsLeft } from '../search/coverage.js';
+import { unhookedIn } from '../search/ledger.js';
 import { Search } from '../search/search.js';
 import { SuiteSearch } from '../suite/suite-search.js';
 import { hasUsableTests } from '../suite/survey.js';
@@ -19,7 +21,7 @@ import type { Trial } from '../trial.js';
 import type { Acceptance } from '../verdict/acceptance.js';
 import { exitText } from '../verdict/exit-text.js';
 import { expiringKeysIn } from '../verdict/findings/expiry.js';
-import { Judge } from '../verdict/judge.js';
+import { Judge, type Plan } from '../verdict/judge.js';
 import { drive, hasFailed, type Observation, type RunRequest, type Runs } from '../verdict/run.js';
 import { codeReader, entryText, isRefuted, readAccepted, updateAccepted } from './accepted-file.js';
 import { profilesIn } from './command-profile.js';
@@ -33,7 +35,7 @@ import { refusalIn } from './refusal.js';
 import { repeatCommand } from './repeat-command.js';
 import { RunProgress } from './run-progress.js';
 import { hintOn, refusedText, unusedStoreText } from './start-problems.js';
-import { costText, planText, slowTestText } from './suite-text.js';
+import { costText, planText, restText, slowTestText, unhookedText } from './suite-text.js';
 import { resultOf, type TryResult } from './try-result.js';
 import { baselineText } from './verdict-text.js';
 import { writeReport } from './write-report.js';
@@ -137,10 +139,13 @@ export class TrySession {
     const calm = { elapsedMs: baseline.end.elapsedMs, calls, commands };
     const refusal = refusalIn(baseline.events);
     if (refusal !== null) throw new OperationFailed(refusedText(refusal, this.#command));
-    this.#suite = this.#suiteIn(baseline);
+    const unhooked = this.#runners[0].usesHooks ? unhookedIn(callsIn(baseline.events)).length : 0;
+    if (unhooked > 0 && !this.#flags.quiet) printError(unhookedText(unhooked));
+    this.#suite = this.#interruptibly(baseline, () => this.#suiteIn(baseline));
+    this.#signal.throwIfAborted();
     if (this.#suite !== null) {
       if (!this.#flags.json) print(baselineText({ calm }));
-      await this.#investigateSuite(this.#suite);
+      await this.#investigateSuite(this.#suite, baseline);
       this.#progress.end();
     } else if (hasFailed(baseline)) {
       const text = `${exitText(baseline.end)}${hintOn(baseline.end, calls, this.#environment)}`;
@@ -199,15 +204,25 @@ export class TrySession {
     });
   }
 
-  async #investigateSuite(suite: SuiteSearch): Promise<void> {
+  async #investigateSuite(suite: SuiteSearch, whole: Trial): Promise<void> {
     const [judge, flags, { script }] = [this.#judge, this.#flags, this.#environment];
     if (script === null) {
       this.#search = suite;
-      if (!flags.json) print(planText(suite.summary, stepsLeft(suite.coverage)));
+      if (!flags.json)
+        print(planText(suite.summary, stepsLeft(suite.coverage), suite.expectedMs / this.#runners.length));
       const cost = slowTestText(suite.costliest);
       if (cost !== null) printError(cost);
       if (flags.runs === undefined) this.#endMs = performance.now() + USUAL_MINUTES * 60_000;
       await suite.search(judge);
+      const rest = suite.planRest();
+      if (rest !== null && rest.steps.size > 0 && !judge.isOver && !this.#signal.aborted) {
+        this.#progress.end();
+        if (!flags.json) print(restText(rest.steps.size, whole.end.elapsedMs));
+        await this.#searchWhole({
+          next: () => rest.next(),
+          report: (attempt, result) => rest.report(attempt, result),
+        });
+      }
     } else await suite.replay(judge, script.seed ?? flags.seed);
     await this.#output.flush();
   }
@@ -215,21 +230,23 @@ export class TrySession {
   async #investigate(baseline: Trial): Promise<void> {
     const [judge, flags, { script }] = [this.#judge, this.#flags, this.#environment];
     if (script !== null) return this.#drive(judge.replay('script', script.seed ?? flags.seed));
-    const search = new Search(flags.faults, baseline.events, {
-      endedAtMs: baseline.beganAtMs + baseline.end.elapsedMs,
-      usualMs: baseline.end.elapsedMs,
-      expiringKeysIn,
-      isShared: flags.target !== undefined,
-    });
+    const search = this.#interruptibly(
+      baseline,
+      () =>
+        new Search(flags.faults, baseline.events, {
+          endedAtMs: baseline.beganAtMs + baseline.end.elapsedMs,
+          usualMs: baseline.end.elapsedMs,
+          expiringKeysIn,
+          isShared: flags.target !== undefined,
+        }),
+    );
+    if (search === null) return;
     const runs = Math.min(flags.runs ?? Number.POSITIVE_INFINITY, stepsLeft(search.coverage));
     const cost = costText(runs, baseline.end.elapsedMs, this.#runners.length, flags.runs === undefined);
     if (cost !== null) printError(cost);
     this.#search = search;
     if (flags.runs === undefined) this.#endMs = performance.now() + USUAL_MINUTES * 60_000;
-    const ends = await Promise.allSettled(
-      this.#runners.map(runner => this.#drive(judge.search(search), runner)),
-    );
-    for (const end of ends) if (end.status === 'rejected') throw end.reason;
+    await this.#searchWhole(search);
     if (flags.runs === 1) return;
     if (flags.faults.includes('delay'))
       await this.#drive(judge.probeLateReplies(), undefined, 'runs with late replies');
@@ -244,13 +261,23 @@ export class TrySession {
     );
   }
 
+  async #searchWhole(plan: Plan): Promise<void> {
+    const ends = await Promise.allSettled(
+      this.#runners.map(runner => this.#drive(this.#judge.search(plan), runner)),
+    );
+    for (const end of ends) if (end.status === 'rejected') throw end.reason;
+  }
+
+  /** Returns null if Ctrl-C has ended the work on the record of this run. */
+  #interruptibly<Result>({ events }: Observation, work: () => Result): Result | null {
+    // Node.js removes the handlers of SIGINT for a moment, which the keys of a shared server must not risk.
+    return events.length < LARGE_RECORD || this.#flags.target !== undefined ? work() : interruptibly(work);
+  }
+
   /** @param what the text of the progress line for runs that are no part of the search */
   async #drive(runs: Runs<void>, runner = this.#runners[0], what?: string): Promise<void> {
-    // Node.js removes the handlers of SIGINT for a moment, which the keys of a shared server must not risk.
     const resume = (run: Observation): IteratorResult<RunRequest, void> =>
-      run.events.length < LARGE_RECORD || this.#flags.target !== undefined
-        ? runs.next(run)
-        : (interruptibly(() => runs.next(run)) ?? { done: true, value: undefined });
+      this.#interruptibly(run, () => runs.next(run)) ?? { done: true, value: undefined };
     try {
       await drive(runs, request => this.#execute(request, runner, what), resume);
       await this.#output.flush();

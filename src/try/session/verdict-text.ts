@@ -7,8 +7,8 @@
 import { plainCount } from '../../base/text/count.js';
 import { shellCommand } from '../../base/text/shell.js';
 import type { Finding } from '../../check/calls/finding.js';
-import { coverageText, stepsLeft } from '../search/coverage.js';
-import { leftOutText } from './suite-text.js';
+import { coverageText, ledgerText, partialText, stepsLeft } from '../search/coverage.js';
+import { leftOutText, racesText, roughly } from './suite-text.js';
 import { acceptedText, COLUMNS, findingsSummary } from './summary-text.js';
 import type { TryFinding, TryResult } from './try-result.js';
 
@@ -18,8 +18,6 @@ const MAX_COMMANDS = 5;
 const MAX_OUTPUT_LINES = 40;
 
 const seconds = (ms: number): string => `${(ms / 1000).toFixed(1)} s`;
-const roughly = (ms: number): string =>
-  ms < 120_000 ? `${Math.ceil(ms / 1000)} s` : `${Math.round(ms / 60_000)} minutes`;
 const indented = (text: string): string => text.replace(/^(?=.)/gm, '  ');
 const markOf = ({ level, doubt }: Finding): string =>
   doubt !== undefined ? '?' : level === 'wrong' ? '✗' : '!';
@@ -83,7 +81,11 @@ export function verdictText(result: TryResult): string {
   const about = seed === null ? 'without any fault' : `${plainCount(runs, 'run')}, last seed ${seed}`;
   const isOpen = calledOff && failure === null && result.accept === null;
   const verdict = isOpen ? 'INTERRUPTED, no failure so far:' : result.verdict.toUpperCase();
-  const lines = [`${verdict} ${result.command}: ${about}, ${seconds(elapsedMs)}`, ...coveredText(result)];
+  const partial = result.coverage && partialText(result.coverage);
+  const lines = [
+    `${verdict} ${result.command}: ${about}, ${seconds(elapsedMs)}${partial ? `; ${partial}` : ''}`,
+    ...coveredText(result),
+  ];
   if (calledOff && !isOpen) lines.push('  interrupted: this covers the runs so far');
   if (doubt !== null && !isOpen && !findings.some(each => each.doubt === doubt)) lines.push(`  ${doubt}`);
   for (const line of result.missed) lines.push(`  never struck: ${line}`);
@@ -116,7 +118,12 @@ function coveredText({
   const left = stepsLeft(coverage);
   const eachMs = runs === 0 ? baseline.elapsedMs : elapsedMs / (runs + 1);
   const rest = `  ${plainCount(left, 'run')} left, about ${roughly(left * eachMs)} more${calledOff ? '' : `: use --runs ${runs + left} or more`}`;
-  return [`  ${coverageText(coverage)}`, ...(left === 0 || failure !== null ? [] : [rest])];
+  return [
+    `  ${coverageText(coverage)}`,
+    `  ${ledgerText(coverage)}`,
+    ...(left === 0 || failure !== null ? [] : [rest]),
+    ...racesText(coverage),
+  ];
 }
 
 /** Example: `without faults: 0.6 s, 41 calls (40 lpush, 1 llen)`. */

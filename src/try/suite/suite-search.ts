@@ -1,16 +1,20 @@
 /**
  * Searches a test suite: each fault goes to the cheapest test that reaches its call site, and that test is repeated inside its runner.
+ * The sites that no test covers get their faults with the whole command.
  *
  * @module
  */
 import { OperationFailed } from '../../base/console/cli-error.js';
+import type { RecordedEvent } from '../../check/calls/recorded-call.js';
 import { nearPath } from '../hook-notes.js';
 import { callsIn, type ProgramCall } from '../search/calls.js';
-import { type Coverage, stepsLeft } from '../search/coverage.js';
+import { type CallState, type Coverage, stepsLeft } from '../search/coverage.js';
 import type { FaultKind } from '../search/fault-kinds.js';
+import { Ledger } from '../search/ledger.js';
 import { ownCallTest } from '../search/own-calls.js';
-import { Search } from '../search/search.js';
-import { Sites } from '../search/sites.js';
+import { handshakeIn } from '../search/plan-connections.js';
+import { Search, type SuiteScope } from '../search/search.js';
+import { type Site, Sites } from '../search/sites.js';
 import type { Trial } from '../trial.js';
 import { expiringKeysIn } from '../verdict/findings/expiry.js';
 import type { Judge, Plan } from '../verdict/judge.js';
@@ -60,7 +64,12 @@ export interface SuiteSummary {
 const SILENCE_MS = 10_000;
 /** A test whose runs take this long together waits for the others, so that it cannot use up the time of the search before them. */
 const COSTLY_MS = 60_000;
+/** A run needs about this much beyond its test: for the data, for clients that reconnect, and for the checks of a failure. */
+const RUN_OVERHEAD_MS = 300;
 const BASELINE: RunRequest = { purpose: 'baseline', schedule: [], seed: 0 };
+
+const runsLeft = ({ steps }: Search): number =>
+  [...steps.values()].filter(result => result === 'left').length;
 
 const totalMs = ({ runs, runMs }: TestCost): number => runs * runMs;
 
@@ -69,6 +78,13 @@ export class SuiteSearch {
   readonly #options: SuiteOptions;
   readonly #isOwn: (call: ProgramCall) => boolean;
   readonly #sites = new Sites(true);
+  readonly #shared: Pick<SuiteScope, 'sites' | 'ledger' | 'handshake'>;
+  /** The site of each call of the program in the first run, by its event. */
+  readonly #siteOf: ReadonlyMap<RecordedEvent, Site>;
+  readonly #hasOwnCalls: boolean;
+  /** The sites for which a test has had a step. */
+  readonly #planned = new Set<Site>();
+  #rest: Search | null = null;
   /** The test that gets the steps with each aim. */
   readonly #owners = new Map<string, string>();
   readonly #searches = new Map<string, Search>();
@@ -81,7 +97,7 @@ export class SuiteSearch {
   static of(options: SuiteOptions): SuiteSearch | null {
     const search = new SuiteSearch(options);
     const { only, tests } = options;
-    if (search.#sites.all.length > 0) return search;
+    if (search.#hasOwnCalls) return search;
     if (only === undefined) return null;
     const [first] = search.#leftOut;
     if (first !== undefined) throw new OperationFailed(`--test: ${first.test} ${first.reason}`);
@@ -106,8 +122,15 @@ export class SuiteSearch {
     const passed = inOrderOfCost(named.filter(({ error }) => error === null));
     const calls = passed.flatMap(({ events }) => callsIn(events));
     this.#isOwn = ownCallTest(calls, new Set(tests.map(({ file }) => nearPath(file))));
-    this.#sites.of(calls.filter(this.#isOwn));
-    for (const { name, events, endedAtMs } of passed) this.#plan(name, events, endedAtMs);
+    this.#hasOwnCalls = calls.some(this.#isOwn);
+    const recorded = callsIn(whole.events);
+    const sites = this.#sites.of(recorded.filter(this.#isOwn));
+    this.#siteOf = new Map([...sites].map(([{ event }, site]) => [event, site]));
+    this.#shared = {
+      sites: this.#sites,
+      ledger: new Ledger(recorded, sites),
+      handshake: handshakeIn(whole.events),
+    };
     const scripts = scriptsIn(whole.events);
     const silenceMs = SILENCE_MS + 2 * whole.end.elapsedMs;
     // The tests of a file share a job, because a test may need the earlier ones.
@@ -123,14 +146,15 @@ export class SuiteSearch {
     });
     this.#runners = jobs.map(({ runner }) => runner);
     for (const surveyed of passed) {
-      const { name, file, elapsedMs } = surveyed;
+      const { name, file, elapsedMs, events, endedAtMs } = surveyed;
+      this.#plan(surveyed, events, endedAtMs);
       const job = jobs[files.indexOf(file) % jobs.length];
       if (job === undefined) continue;
       const test = {
         name,
         file,
         elapsedMs,
-        isRepeatable: job.store.login !== null,
+        isRepeatable: surveyed.isRepeatable && job.store.login !== null,
         needsSlowTests: !tests
           .slice(0, tests.indexOf(surveyed))
           .some(other => other.file === file && isSlow(other)),
@@ -141,15 +165,76 @@ export class SuiteSearch {
       job.own.set(name, test);
       this.#chosen.set(name, { test, runner: job.runner });
     }
+    for (const site of this.#uncovered)
+      this.#shared.ledger.excluded.set(site, this.#whyUncovered ?? 'notReached');
   }
 
   get coverage(): Coverage {
-    const [first = new Search([], []), ...others] = this.#searches.values();
+    const [first = new Search([], []), ...others] = [
+      ...this.#searches.values(),
+      ...(this.#rest === null ? [] : [this.#rest]),
+    ];
     return Search.coverageOf([first, ...others]);
   }
 
   get summary(): SuiteSummary {
     return { tests: this.#options.tests.length, struck: this.#struckTests.length, leftOut: this.#leftOut };
+  }
+
+  /** The sites of the first run that no usable test reaches, or whose faults have all missed there. */
+  get #uncovered(): ReadonlySet<Site> {
+    const leftOut = new Set(this.#leftOut.map(({ test }) => test));
+    const sitesIn = ({ events }: SurveyedTest): readonly Site[] =>
+      events.flatMap(event => this.#siteOf.get(event) ?? []);
+    const chosen = this.#options.tests.filter(({ name }) => this.#chosen.has(name));
+    const steps = [...this.#searches.values()].flatMap(({ steps }) => [...steps]);
+    const covered = new Set(steps.flatMap(([{ site }, result]) => (result === 'missed' ? [] : site)));
+    const inTests = new Set(chosen.filter(({ name }) => !leftOut.has(name)).flatMap(sitesIn));
+    const isOpen = (site: Site): boolean => this.#planned.has(site) || !inTests.has(site);
+    const current = new Set(this.#sites.all);
+    return new Set(
+      [...new Set(this.#siteOf.values())].filter(
+        site => current.has(site) && !covered.has(site) && isOpen(site),
+      ),
+    );
+  }
+
+  /** Null if the whole command can get the faults of the uncovered sites. */
+  get #whyUncovered(): CallState | null {
+    const { only, whole } = this.#options;
+    return only !== undefined ? 'notChosen' : hasFailed(whole) ? 'failingTest' : null;
+  }
+
+  /** Call this after `search`. Returns the search of the whole command for the sites that no test has covered; null if there is none. */
+  planRest(): Search | null {
+    const [uncovered, why, { ledger }] = [this.#uncovered, this.#whyUncovered, this.#shared];
+    ledger.excluded.clear();
+    if (why !== null) for (const site of uncovered) ledger.excluded.set(site, why);
+    if (why !== null || uncovered.size === 0) return null;
+    const { kinds, whole, stores } = this.#options;
+    // The tests have covered the life of a connection.
+    this.#rest = new Search(
+      kinds.filter(kind => kind !== 'outage' && kind !== 'loading'),
+      whole.events,
+      {
+        suite: { ...this.#shared, claim: () => true, isSearched: site => uncovered.has(site) },
+        endedAtMs: whole.beganAtMs + whole.end.elapsedMs,
+        usualMs: whole.end.elapsedMs,
+        keepsHandshakes: true,
+        isShared: stores.some(({ login }) => login === null),
+        isOwn: this.#isOwn,
+        expiringKeysIn,
+      },
+    );
+    return this.#rest;
+  }
+
+  /** The time that the runs which are left will probably take. */
+  get expectedMs(): number {
+    return (
+      this.#costs.reduce((sum, { runs, runMs }) => sum + runs * (runMs + RUN_OVERHEAD_MS), 0) +
+      2 * this.#options.whole.end.elapsedMs
+    );
   }
 
   /** The test whose runs will take longest together. */
@@ -158,9 +243,9 @@ export class SuiteSearch {
   }
 
   get #costs(): readonly TestCost[] {
-    return [...this.#searches].map(([test, { coverage }]) => ({
+    return [...this.#searches].map(([test, search]) => ({
       test,
-      runs: stepsLeft(coverage),
+      runs: runsLeft(search),
       runMs: this.#chosen.get(test)?.test.elapsedMs ?? 0,
     }));
   }
@@ -180,10 +265,11 @@ export class SuiteSearch {
     const cheap = names.filter(name => !costly.includes(name));
     const searchTest = async (name: string): Promise<void> => {
       const baseline = await this.#baseline(name, judge);
-      if (baseline === null) return;
-      const search = this.#plan(name, baseline.events, baseline.beganAtMs + baseline.end.elapsedMs);
+      const surveyed = this.#options.tests.find(each => each.name === name);
+      if (baseline === null || surveyed === undefined) return;
+      const search = this.#plan(surveyed, baseline.events, baseline.beganAtMs + baseline.end.elapsedMs);
       const isDone = (await this.#drive(judge.search(this.#withLateCombinations(search)), name)) !== null;
-      if (!isDone && stepsLeft(search.coverage) > 0) this.#leaveOut(name, 'did not pass again after a fault');
+      if (!isDone && runsLeft(search) > 0) this.#leaveOut(name, 'did not pass again after a fault');
       if (isDone && name === names.at(-1) && this.#options.kinds.includes('delay'))
         await this.#drive(judge.probeLateReplies(name), name);
     };
@@ -227,14 +313,15 @@ export class SuiteSearch {
     return trial;
   }
 
-  #plan(name: string, events: SurveyedTest['events'], endedAtMs: number): Search {
+  #plan({ name, hasFixedTimeout }: SurveyedTest, events: SurveyedTest['events'], endedAtMs: number): Search {
     const claim = (aim: string): boolean => {
       if (!this.#owners.has(aim)) this.#owners.set(aim, name);
       return this.#owners.get(aim) === name;
     };
-    const suite = { unit: name, sites: this.#sites, claim };
+    const suite = { ...this.#shared, unit: name, claim };
+    const kinds = this.#options.kinds.filter(kind => kind !== 'outage' || !hasFixedTimeout);
     const isShared = this.#options.stores.some(({ login }) => login === null);
-    const search = new Search(this.#options.kinds, events, {
+    const search = new Search(kinds, events, {
       suite,
       endedAtMs,
       isShared,
@@ -242,6 +329,7 @@ export class SuiteSearch {
       expiringKeysIn,
     });
     this.#searches.set(name, search);
+    for (const { site } of search.steps.keys()) this.#planned.add(site);
     return search;
   }
 
@@ -256,7 +344,7 @@ export class SuiteSearch {
     do {
       const trial = await this.#run(name, { ...BASELINE, unit: name }, true);
       if (trial === null) {
-        this.#leaveOut(name, 'passed at first, but not when it ran again');
+        this.#leaveOut(name, 'did not run again under this name, or failed then');
         return null;
       }
       const isHurried = test !== undefined && (test.skipsPauses || !test.needsSlowTests);
@@ -283,6 +371,8 @@ export class SuiteSearch {
   }
 
   #leaveOut(test: string, reason: string): void {
-    if (!this.#options.signal.aborted && !this.#options.isOver()) this.#leftOut.push({ test, reason });
+    if (this.#options.signal.aborted || this.#options.isOver()) return;
+    this.#leftOut.push({ test, reason });
+    this.#searches.get(test)?.abandon();
   }
 }

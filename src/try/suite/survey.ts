@@ -11,10 +11,11 @@ import type { RecordedEvent } from '../../check/calls/recorded-call.js';
 import { callsIn } from '../search/calls.js';
 import type { SourceLines } from '../source-lines.js';
 import { hasFailed, hasHung, type Observation } from '../verdict/run.js';
+import type { TestBegin } from './protocol.js';
 import { RunnerLink, type TestListener } from './runner-link.js';
 import { nameOf } from './suite-test.js';
 
-export interface SurveyedTest {
+export interface SurveyedTest extends Pick<TestBegin, 'isRepeatable' | 'hasFixedTimeout'> {
   readonly name: string;
   /** Absolute path. */
   readonly file: string;
@@ -67,6 +68,8 @@ export async function survey<Run extends { readonly events: readonly RecordedEve
     seen.set(name, {
       name,
       file: test.file,
+      isRepeatable: test.isRepeatable,
+      hasFixedTimeout: test.hasFixedTimeout,
       error,
       elapsedMs: Date.now() - beganAtMs,
       pausedMs,

@@ -4,6 +4,7 @@
  * @module
  */
 import { setTimeout as sleep } from 'node:timers/promises';
+import { type ClientFault, EVENT_MS } from '../../check/calls/client-fault.js';
 import { holdsIn } from '../hook-notes.js';
 import type { ProgramEnd } from '../program.js';
 import { seenCall } from '../sightings.js';
@@ -49,6 +50,9 @@ const LONGEST_REST_MS = 200;
 const LOOK_EVERY_MS = 5;
 /** A test that never closes its clients gets a new process after this many, because each fault makes all of them reconnect. */
 const MAX_LEAKED = 30;
+const MIN_EXTRA_MS = 1_000;
+/** After a long outage, a client may wait this long before its next attempt. */
+const BACKOFF_MS = 5_000;
 const DIED = 'the process of the test ended';
 
 export class TestVisit {
@@ -95,7 +99,7 @@ export class TestVisit {
     const before = await this.prepare();
     this.runs++;
     const limit = new AbortController();
-    const late = this.#watch(request, isDoubted, limit.signal).catch(() => null);
+    let late: Promise<'late' | null> = Promise.resolve(null);
     let last: RunnerMessage | 'late' | null = null;
     const next = async (): Promise<RunnerMessage | 'late' | null> => {
       last = await Promise.race([this.worker.next(), late]);
@@ -104,7 +108,9 @@ export class TestVisit {
     try {
       const trial = await store.observe(request, async faults => {
         const startedAt = performance.now();
-        this.worker.reply({ kind: 'extra', holds: holdsIn(faults), skipsPauses });
+        const extraMs = extraMsFor(faults);
+        late = this.#watch(request, isDoubted, extraMs, limit.signal).catch(() => null);
+        this.worker.reply({ kind: 'extra', holds: holdsIn(faults), skipsPauses, extraMs });
         await next();
         return { ...endAfter(null), elapsedMs: performance.now() - startedAt };
       });
@@ -166,21 +172,28 @@ export class TestVisit {
    * Resolves when the process must be ended. A runner ends a test at its own timeout. If that is long, a test is abandoned earlier when no
    * client calls the store or waits in it.
    */
-  async #watch({ hung }: RunRequest, isDoubted: boolean, signal: AbortSignal): Promise<'late'> {
+  async #watch(
+    { hung }: RunRequest,
+    isDoubted: boolean,
+    extraMs: number,
+    signal: AbortSignal,
+  ): Promise<'late'> {
     const { store, limitMs, seen } = this.#options;
     const { timeoutMs, language } = this.#begin;
     const slowMs = (minMs: number): number => Math.max(minMs, LIMIT_FACTOR * this.test.elapsedMs);
     const silenceMs =
       limitMs ?? slowMs(hung === undefined && !isDoubted ? MIN_LIMIT_MS : MIN_LATER_SILENCE_MS);
     const probes = language === 'node' && limitMs === undefined && (isDoubted || seen.hasStuckCall);
-    const endMs = performance.now() + (limitMs ?? slowMs(MIN_LIMIT_MS) + (timeoutMs || RECOVERY_MS));
+    const endMs =
+      performance.now() + extraMs + (limitMs ?? slowMs(MIN_LIMIT_MS) + (timeoutMs || RECOVERY_MS));
     let [last, activeAtMs] = ['', performance.now()];
+    activeAtMs += extraMs;
     while (performance.now() < Math.min(endMs, activeAtMs + silenceMs)) {
       await sleep(WATCH_EVERY_MS, null, { signal });
       const clients = await store.clients();
       const activity = clients.map(({ address, calls }) => `${address} ${calls}`).join();
       if (activity !== last || clients.some(({ state }) => state === 'waits' || state === 'held'))
-        activeAtMs = performance.now();
+        activeAtMs = Math.max(activeAtMs, performance.now());
       else if (probes && clients.every(({ state }) => state === 'idle' || state === 'listens'))
         this.worker.reply(PROBE);
       last = activity;
@@ -205,6 +218,15 @@ export class TestVisit {
     }
     return isBack;
   }
+}
+
+/** Returns the time for which the faults keep the store from a test, beyond the moment that every test can wait. */
+function extraMsFor(faults: readonly ClientFault[]): number {
+  const times = faults.map(({ effect }) =>
+    effect.kind === 'cause' ? (EVENT_MS[effect.event] ?? 0) : effect.kind === 'delay' ? effect.delayMs : 0,
+  );
+  const ms = Math.max(0, ...times);
+  return ms < MIN_EXTRA_MS ? 0 : ms + BACKOFF_MS;
 }
 
 const firstLine = (text: string): string => text.trim().split('\n')[0] ?? '';

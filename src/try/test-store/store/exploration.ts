@@ -31,6 +31,9 @@ const LONGEST_LOCK_MS = 60_000;
 /** Time for the queue to run a job that it has put back. */
 const RECOVERY_MARGIN_MS = 5_000;
 
+/** These take seconds, so only a function that asks for them gets them. */
+const SLOW_FAULTS: readonly FaultKind[] = ['node', 'outage', 'loading'];
+
 const DISTURBED =
   'The search has stopped, because a run that has hung may disturb the later ones, for example with a worker that takes their jobs. Give the function a timeout of its own, and close its workers in finally.';
 
@@ -86,7 +89,7 @@ export class Exploration {
     this.#spec = spec;
     this.#run = new ExploredRun(store);
     this.#reconnects = new Reconnects(store.clients);
-    const usual = USUAL_FAULTS.filter(kind => kind !== 'node');
+    const usual = USUAL_FAULTS.filter(kind => !SLOW_FAULTS.includes(kind));
     this.#kinds = (spec.faults ?? usual).map(name => kindOf(name, store));
     const accepted = spec.accept.map(
       text =>
@@ -149,6 +152,7 @@ export class Exploration {
       endedAtMs: this.#baseline.beganAtMs + this.#baseline.end.elapsedMs,
       expiringKeysIn,
       isShared: this.#store.login === null,
+      keepsHandshakes: true,
       isOwn: () => true,
     });
     yield* schedule === null ? judge.search(this.#planOf(search)) : judge.replay(scheduleOf(schedule));

@@ -1,0 +1,58 @@
+/**
+ * Plans the faults in the life of a connection: a broken handshake, a long outage, and a period of error replies. They test the client
+ * and not a call, so one ordinary call gets each, and so does one call of each blocking command.
+ *
+ * @module
+ */
+import type { RecordedCall, RecordedEvent } from '../../check/calls/recorded-call.js';
+import { addressOf, blocks, isPubSub, isSetUp, type ProgramCall } from './calls.js';
+import { planStrike, type SeenRun } from './plan-faults.js';
+import { faultLine, type PlannedFault, RANK } from './planned-fault.js';
+import type { Site } from './sites.js';
+
+const BREAK = { kind: 'lose-command', closes: true } as const;
+
+const nameOf = ({ args }: RecordedCall): string => args[0]?.toLowerCase() ?? '';
+
+/** Returns the command with which the first connection that `isMeant` has begun, if that is part of a handshake. */
+export function handshakeIn(
+  events: readonly RecordedEvent[],
+  isMeant = (_: number) => true,
+): string | undefined {
+  const first = events.find(event => event.kind === 'call' && isMeant(event.connection) && isSetUp(event));
+  return first?.kind === 'call' ? nameOf(first) : undefined;
+}
+
+/** @param usual the handshake of a connection that was open before the run */
+function planHandshake(call: ProgramCall, site: Site, run: SeenRun, usual?: string): readonly PlannedFault[] {
+  const earlier = run.events.slice(0, run.events.indexOf(call.event));
+  const name = handshakeIn(earlier, connection => connection === call.event.connection) ?? usual;
+  if (name === undefined) return [];
+  const { length } = earlier.filter(event => event.kind === 'call' && nameOf(event) === name);
+  const before = [faultLine(BREAK, addressOf(call, run.calls, null))];
+  const line = faultLine(BREAK, { pattern: { name, key: null }, place: length + 1 });
+  return [
+    { aim: `handshake ${name}`, kind: 'connect', site, rank: RANK.usual, before, line, otherwise: null },
+  ];
+}
+
+export function planConnections(
+  run: SeenRun,
+  sites: ReadonlyMap<ProgramCall, Site>,
+  handshake?: string,
+): readonly PlannedFault[] {
+  const firsts = new Map<string, readonly [ProgramCall, Site]>();
+  for (const [call, site] of sites) {
+    const client = blocks(call) ? call.main.name : '';
+    if (!firsts.has(client) && !isPubSub(call)) firsts.set(client, [call, site]);
+  }
+  return [...firsts].reverse().flatMap(([client, [call, site]]) => {
+    const at = (event: 'long-outage' | 'loading') =>
+      ({ name: 'first', rank: RANK.usual, effect: { kind: 'cause', event }, call }) as const;
+    return [
+      ...planHandshake(call, site, run, handshake),
+      ...planStrike('outage', site, at('long-outage'), run),
+      ...planStrike('loading', site, at('loading'), run),
+    ].map(step => ({ ...step, aim: `life ${step.kind} ${client}`, isAlone: true as const }));
+  });
+}

@@ -1,0 +1,33 @@
+/**
+ * Finds the places at which a second request would lose an update: a request reads a value and replaces it, without WATCH or a lock.
+ *
+ * @module
+ */
+import { actorOf } from '../../check/calls/recorded-call.js';
+import { isEmptyReply } from '../../check/calls/recorded-reply.js';
+import { isWatch, type ProgramCall } from './calls.js';
+import { storesIfMissing, takesLock } from './plan-extra-orders.js';
+
+const READS = /^(get|getex|mget|hget|hmget|hgetall|zscore|lindex)$/;
+const REPLACES = /^(set|setex|psetex|mset|hset|hmset|zadd|lset)$/;
+
+const fileOf = ({ event }: ProgramCall): string | undefined => event.source?.replace(/:\d+$/, '');
+
+/** Returns the writes. A read that found nothing does not count, because that is how a cache is filled. */
+export function rewritesIn(calls: readonly ProgramCall[]): readonly ProgramCall[] {
+  const reads = new Map<string, ProgramCall>();
+  /** The key that guards each request. */
+  const guards = new Map<string, string | undefined>();
+  return calls.filter(call => {
+    const { main, event, keys } = call;
+    const actor = actorOf(event);
+    const place = `${actor} ${event.database} ${main.keys[0]}`;
+    const [read, isGuarded] = [reads.get(place), guards.has(actor)];
+    if (isWatch(call) || takesLock(call)) guards.set(actor, keys[0]);
+    else if (call.isWrite && keys.includes(guards.get(actor) ?? '')) guards.delete(actor);
+    if (READS.test(main.name) && !call.isWrite && !isEmptyReply(event.reply)) reads.set(place, call);
+    else if (call.isWrite) reads.delete(place);
+    const replaces = REPLACES.test(main.name) && !storesIfMissing(event.args);
+    return replaces && !isGuarded && read !== undefined && fileOf(read) === fileOf(call);
+  });
+}
