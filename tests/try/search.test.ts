@@ -8,7 +8,7 @@ import * as assert from 'uvu/assert';
 import type { RecordedCall, RecordedEvent } from '../../src/check/calls/recorded-call.js';
 import { parse } from '../../src/cluster/chaos/language/parse.js';
 import { print } from '../../src/cluster/chaos/language/print.js';
-import { coverageText } from '../../src/try/search/coverage.js';
+import { coverageText, partialText } from '../../src/try/search/coverage.js';
 import { FAULT_KINDS, type FaultKind } from '../../src/try/search/fault-kinds.js';
 import { replayFaults } from '../../src/try/search/replay.js';
 import { Search } from '../../src/try/search/search.js';
@@ -177,12 +177,12 @@ test('a fault strikes an early, a middle and the last call of a site', () => {
   );
 });
 
-test('each kind of fault has its first runs before most orders', () => {
+test('a kind of fault loses one rank for every eight runs', () => {
   const recording = new Recording();
   for (const [at, key] of [...'abcdefghijklmnopqrst'].entries())
     recording.call(100 * at, `set ${key} 1`).call(100 * at + 50, `get ${key}`, { connection: 2 });
-  const first = linesFor(['order', 'connect', 'delay'], recording).slice(0, 14);
-  assert.equal([...new Set(first.map(line => line.split(' ')[1]))].sort(), ['cause', 'delay', 'hold']);
+  const verbs = linesFor(['order', 'connect'], recording).map(line => line.split(' ')[1]);
+  assert.equal(verbs.slice(0, 17), [...Array(8).fill('hold'), ...Array(8).fill('cause'), 'hold']);
 });
 
 test('an order whose second call has waited for the held one takes the orders with the same need off the plan', () => {
@@ -440,7 +440,51 @@ test('a kind of fault with many or slow runs lets the other kinds go first', () 
       search.report(attempt, { events: recording.events, wasInjected: true, hasFailed: false });
     }
   };
-  assert.equal([500, 3_000, 10_000, 120_000].map(repliesBeforeNode), [30, 30, 6, 1]);
+  assert.equal([500, 3_000, 10_000, 120_000].map(repliesBeforeNode), [24, 24, 3, 1]);
+});
+
+test('a client gets one broken handshake, one long outage and one period of errors, and so does a blocking command', () => {
+  const recording = new Recording().call(0, 'select 1').call(1, 'get a').call(2, 'set b 1').call(3, 'blpop jobs 0');
+  assert.equal(linesFor(['outage', 'loading'], recording), [
+    'clients cause long-outage at next blpop',
+    'clients cause loading at next blpop',
+    'clients cause long-outage at next get',
+    'clients cause loading at next get',
+  ]);
+  assert.equal(
+    linesFor(['connect'], recording).filter(line => line.includes('select')),
+    ['blpop', 'get'].map(name => `clients break before command of next ${name}; clients break before command of 2nd select`),
+  );
+});
+
+test('each recorded call has one state, and only a complete search is not partial', () => {
+  const origin = { process: '7', id: 'a', after: [], joinsBatch: false };
+  const { events } = noted(
+    new Recording().call(0, 'del a').call(1, 'incr a').call(2, 'incr a').call(3, 'lpush b 1'),
+    ...['a.test.js:1', 'a.js:1', 'a.js:1', 'a.js:2'].map(source => ({ source, origin })),
+  );
+  const statesAfter = (...struck: readonly boolean[]) => {
+    const search = new Search(['refuse'], events);
+    for (const wasInjected of struck) {
+      const attempt = search.next();
+      assert.ok(attempt);
+      search.report(attempt, { events, wasInjected, hasFailed: false });
+    }
+    const states = Object.entries(search.coverage.calls).filter(([, count]) => count > 0);
+    return [Object.fromEntries(states), partialText(search.coverage) !== null];
+  };
+  assert.equal(statesAfter(true), [{ struck: 2, test: 1, notReached: 1 }, true]);
+  assert.equal(statesAfter(true, false), [{ struck: 2, test: 1, missed: 1 }, true]);
+  assert.equal(statesAfter(true, true), [{ struck: 3, test: 1 }, false]);
+});
+
+test('a write after an unguarded read of its value is an untested race', () => {
+  const racesAfter = (first: string, told: string): readonly string[] => {
+    const { events } = new Recording().call(0, first).call(1, 'get used', { told }).call(2, 'set used 2');
+    return new Search(['order'], events).coverage.untestedRaces.map(({ site }) => site);
+  };
+  assert.equal(racesAfter('get other', '"1"'), ['SET used']);
+  assert.equal([racesAfter('get other', '(nil)'), racesAfter('watch used', '"1"'), racesAfter('set lock 1 nx', '"1"')], [[], [], []]);
 });
 
 test('every planned line is attached to a call, and reads back as itself', () => {

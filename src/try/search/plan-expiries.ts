@@ -19,10 +19,10 @@ const isDelete = ({ main, transaction }: ProgramCall): boolean =>
   transaction === null && hasTrait(commandNamed(main.name) ?? {}, 'deletes-key');
 
 /** Whether the call frees a lock that its connection has taken, and that another connection asks for later. */
-function freesWantedLock(call: ProgramCall, { calls }: SeenRun): boolean {
+function freesWantedLock(call: ProgramCall, calls: readonly ProgramCall[]): boolean {
   const { connection } = call.event;
   const at = calls.indexOf(call);
-  const isTake = (other: ProgramCall): boolean => takesLock(other) && sharesKey(other, call);
+  const isTake = (other: ProgramCall): boolean => other !== call && sharesKey(other, call) && takesLock(other);
   const own = calls.slice(0, at).findLast(other => isTake(other) && !isEmptyReply(other.event.reply));
   return (
     own?.event.connection === connection &&
@@ -32,7 +32,9 @@ function freesWantedLock(call: ProgramCall, { calls }: SeenRun): boolean {
 
 /** Lets a lock expire while its DEL is on its way. @param own the calls of the site at which a key has a TTL */
 export function planTakeover(site: Site, own: readonly ProgramCall[], run: SeenRun): readonly PlannedFault[] {
-  const call = own.find(each => isDelete(each) && freesWantedLock(each, run));
+  const deletes = new Set(own.filter(isDelete));
+  const calls = deletes.size === 0 ? [] : run.calls.filter(each => deletes.has(each) || takesLock(each));
+  const call = [...deletes].find(each => freesWantedLock(each, calls));
   return planStrike(
     'order',
     site,

@@ -262,18 +262,19 @@ function beginsPacket(call: ProgramCall, calls: readonly ProgramCall[]): boolean
 /** Number of later calls among which the rest of a packet is looked for. */
 const PACKET_LOOKS = 50;
 
+const accompanied = new WeakMap<SeenRun, ReadonlySet<RecordedEvent>>();
+
 /** Returns the first call of the site at which another connection is open. */
 function inCompany({ own, run }: SiteCalls): ProgramCall | undefined {
   const open = new Set<number>();
-  let next = 0;
-  for (const event of run.events) {
-    if (event.kind === 'opened') open.add(event.connection);
-    if (event.kind === 'closed') open.delete(event.connection);
-    if (event !== own[next]?.event) continue;
-    if (open.size > Number(open.has(event.connection))) return own[next];
-    next++;
-  }
-  return undefined;
+  const hasCompany = ({ kind, connection }: RecordedEvent): boolean => {
+    if (kind === 'opened') open.add(connection);
+    if (kind === 'closed') open.delete(connection);
+    return open.size > Number(open.has(connection));
+  };
+  const events = accompanied.get(run) ?? new Set(run.events.filter(hasCompany));
+  accompanied.set(run, events);
+  return own.find(({ event }) => events.has(event));
 }
 
 function someEarlier(

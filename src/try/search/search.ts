@@ -43,7 +43,8 @@ export interface SuiteScope {
   /** Absent: the whole command, for the sites that no test has covered. */
   readonly unit?: string;
   readonly sites: Sites;
-  readonly ledger: Ledger;
+  /** Default: that of the run on which the search is planned. */
+  readonly ledger?: Ledger;
   /** The first command of a client's handshake. A client may have connected before the test. */
   readonly handshake?: string | undefined;
   /** Whether the site gets faults in this search. Default: each does. */

@@ -78,7 +78,7 @@ export class SuiteSearch {
   readonly #options: SuiteOptions;
   readonly #isOwn: (call: ProgramCall) => boolean;
   readonly #sites = new Sites(true);
-  readonly #shared: Pick<SuiteScope, 'sites' | 'ledger' | 'handshake'>;
+  readonly #shared: Required<Pick<SuiteScope, 'sites' | 'ledger' | 'handshake'>>;
   /** The site of each call of the program in the first run, by its event. */
   readonly #siteOf: ReadonlyMap<RecordedEvent, Site>;
   readonly #hasOwnCalls: boolean;
