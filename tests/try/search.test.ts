@@ -444,7 +444,11 @@ test('a kind of fault with many or slow runs lets the other kinds go first', () 
 });
 
 test('a client gets one broken handshake, one long outage and one period of errors, and so does a blocking command', () => {
-  const recording = new Recording().call(0, 'select 1').call(1, 'get a').call(2, 'set b 1').call(3, 'blpop jobs 0');
+  const recording = new Recording()
+    .call(0, 'select 1')
+    .call(1, 'get a')
+    .call(2, 'set b 1')
+    .call(3, 'blpop jobs 0');
   assert.equal(linesFor(['outage', 'loading'], recording), [
     'clients cause long-outage at next blpop',
     'clients cause loading at next blpop',
@@ -453,7 +457,9 @@ test('a client gets one broken handshake, one long outage and one period of erro
   ]);
   assert.equal(
     linesFor(['connect'], recording).filter(line => line.includes('select')),
-    ['blpop', 'get'].map(name => `clients break before command of next ${name}; clients break before command of 2nd select`),
+    ['blpop', 'get'].map(
+      name => `clients break before command of next ${name}; clients break before command of 2nd select`,
+    ),
   );
 });
 
@@ -484,7 +490,10 @@ test('a write after an unguarded read of its value is an untested race', () => {
     return new Search(['order'], events).coverage.untestedRaces.map(({ site }) => site);
   };
   assert.equal(racesAfter('get other', '"1"'), ['SET used']);
-  assert.equal([racesAfter('get other', '(nil)'), racesAfter('watch used', '"1"'), racesAfter('set lock 1 nx', '"1"')], [[], [], []]);
+  assert.equal(
+    [racesAfter('get other', '(nil)'), racesAfter('watch used', '"1"'), racesAfter('set lock 1 nx', '"1"')],
+    [[], [], []],
+  );
 });
 
 test('every planned line is attached to a call, and reads back as itself', () => {

@@ -135,13 +135,18 @@ export interface CallAddress {
 const matches = new WeakMap<readonly ProgramCall[], Map<string, readonly ProgramCall[]>>();
 
 /** Counts as the gateway does: a transaction matches once if any of its commands matches. */
-export function callsMatching({ name, key }: CommandPattern, calls: readonly ProgramCall[]): readonly ProgramCall[] {
+export function callsMatching(
+  { name, key }: CommandPattern,
+  calls: readonly ProgramCall[],
+): readonly ProgramCall[] {
   const known = matches.get(calls) ?? new Map<string, readonly ProgramCall[]>();
   const id = JSON.stringify([name, key]);
   const isKey = key === null ? null : globMatcher(key);
   const found =
     known.get(id) ??
-    calls.filter(({ commands }) => commands.some(each => each.name === name && (isKey === null || each.keys.some(isKey))));
+    calls.filter(({ commands }) =>
+      commands.some(each => each.name === name && (isKey === null || each.keys.some(isKey))),
+    );
   matches.set(calls, known.set(id, found));
   return found;
 }

@@ -22,7 +22,8 @@ const isDelete = ({ main, transaction }: ProgramCall): boolean =>
 function freesWantedLock(call: ProgramCall, calls: readonly ProgramCall[]): boolean {
   const { connection } = call.event;
   const at = calls.indexOf(call);
-  const isTake = (other: ProgramCall): boolean => other !== call && sharesKey(other, call) && takesLock(other);
+  const isTake = (other: ProgramCall): boolean =>
+    other !== call && sharesKey(other, call) && takesLock(other);
   const own = calls.slice(0, at).findLast(other => isTake(other) && !isEmptyReply(other.event.reply));
   return (
     own?.event.connection === connection &&
