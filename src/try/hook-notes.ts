@@ -5,7 +5,7 @@
  */
 import { isAbsolute, relative } from 'node:path';
 import { printableLine } from '../base/text/printable.js';
-import type { ClientFault, CommandPattern } from '../check/calls/client-fault.js';
+import { type ClientFault, type CommandPattern, isInClient } from '../check/calls/client-fault.js';
 import type { CallHold, RecordedCall, RecordedEvent } from '../check/calls/recorded-call.js';
 import { matchNotes, notedWords } from './match-notes.js';
 import type { ErrorNote } from './sightings.js';
@@ -26,6 +26,8 @@ export interface HookHold {
   readonly until: HookPattern | null;
   readonly untilPlace: number;
   readonly withinMs: number;
+  /** Whether the test starts a second time when the call is held. */
+  readonly startsTest?: true;
 }
 
 /** What the hooks read when a process starts. */
@@ -70,6 +72,9 @@ export interface CallNote {
 /** A hold without a time ends after this time. */
 const LONGEST_HOLD_MS = 60_000;
 
+/** Time in which a second request must come to the held call. It never does if a lock keeps it out. */
+const SECOND_REQUEST_MS = 500;
+
 const SPECIAL = /[.*+?^${}()|[\]\\/]/g;
 
 const regExpOf = (glob: string): string =>
@@ -99,18 +104,16 @@ export function hookMatcher(pattern: CommandPattern): (call: RecordedCall) => bo
 
 /** Returns the faults that the hooks carry out. */
 export const holdsIn = (faults: readonly ClientFault[]): readonly HookHold[] =>
-  faults.flatMap(({ id, commands, after = 0, effect }) =>
-    effect.kind === 'hold' && effect.inClient === true && commands !== null
-      ? {
-          id,
-          call: hookPattern(commands),
-          place: after + 1,
-          until: effect.until && hookPattern(effect.until),
-          untilPlace: effect.untilPlace ?? 0,
-          withinMs: effect.withinMs ?? LONGEST_HOLD_MS,
-        }
-      : [],
-  );
+  faults.filter(isInClient).flatMap(({ id, commands, after = 0, effect }): readonly HookHold[] => {
+    if (commands === null) return [];
+    const held = { id, call: hookPattern(commands), place: after + 1 };
+    if (effect.kind !== 'hold')
+      return [{ ...held, until: held.call, untilPlace: 0, withinMs: SECOND_REQUEST_MS, startsTest: true }];
+    const { until, untilPlace = 0, withinMs } = effect;
+    return [
+      { ...held, until: until && hookPattern(until), untilPlace, withinMs: withinMs ?? LONGEST_HOLD_MS },
+    ];
+  });
 
 /**
  * Returns the request of each note, by its id. A call outside an HTTP request, thread or task belongs to the call whose reply it has

@@ -52,6 +52,7 @@ export type ExpiryEvent = (typeof EXPIRY_EVENTS)[number];
  * - `loading`: the connections stay open, and commands get `-LOADING` for a moment.
  * - `noscript`: all connections close before the call, and the script cache is empty, as after a restart.
  * - `readonly`: the open connections lead to a replica from now on.
+ * - `second-request`: a hook holds the call and starts its test a second time, until that has made the same call. The gateway ignores it.
  * - `crash`, `evict`, `rollback`, `rollback-batch`, `replica`: the call waits until `raftkv try` has acted.
  */
 export const CALL_EVENTS = [
@@ -62,6 +63,7 @@ export const CALL_EVENTS = [
   'loading',
   'noscript',
   'readonly',
+  'second-request',
   'crash',
   'evict',
   'rollback',
@@ -148,6 +150,13 @@ export interface ClientFault extends ClientFaultRequest {
   /** Milliseconds since the epoch. */
   readonly setAtMs: number;
 }
+
+export const startsSecondRequest = ({ effect }: ClientFaultRequest): boolean =>
+  effect.kind === 'cause' && effect.event === 'second-request';
+
+/** Whether a hook inside the client library carries out the fault. */
+export const isInClient = (fault: ClientFaultRequest): boolean =>
+  startsSecondRequest(fault) || (fault.effect.kind === 'hold' && fault.effect.inClient === true);
 
 /** Returns null for a fault that ends no TTL. */
 export const expiryOf = ({ effect }: ClientFaultRequest): ExpiryEvent | null =>

@@ -168,4 +168,4 @@ function follow() {
   };
 }
 
-module.exports = { bindReply, current, enter, expectReply, follow, isFollowing };
+module.exports = { bindReply, current, EMPTY, enter, expectReply, follow, isFollowing };

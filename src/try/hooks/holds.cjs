@@ -46,6 +46,9 @@ function matches(pattern, [name = '', ...args]) {
   return key === null || args.some(word => new RegExp(key).test(word));
 }
 
+/** The adapter of a test runner sets `start`, which runs the body of the current test once more. */
+const test = { start() {} };
+
 class Hold {
   /** @param {HookHold} plan */
   constructor(plan) {
@@ -77,6 +80,7 @@ class Hold {
   begin(outgoing) {
     this.waiting = [outgoing];
     this.heldAtMs = now();
+    if (this.plan.startsTest) test.start();
     // A request that has responded without waiting for its call relies on the order of the connection.
     if (outgoing.request !== null) outgoing.request.onResponse = () => this.release();
     let [seen, activeAtMs, wasDue] = [0, 0, false];
@@ -151,4 +155,4 @@ function closeAfterHolds(close) {
   }).then(close);
 }
 
-module.exports = { arm, closeAfterHolds, isHeld };
+module.exports = { arm, closeAfterHolds, isHeld, test };

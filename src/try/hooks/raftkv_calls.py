@@ -23,7 +23,7 @@ with open(os.path.join(HERE, 'plan.json')) as file:
 
 # freezegun replaces the clocks that it finds among the attributes of a module, but not those inside an object.
 real = types.SimpleNamespace(now=time.monotonic, sleep=time.sleep, encode=json.JSONEncoder().encode, absolute=os.path.abspath)
-state = types.SimpleNamespace(holds=[], is_fixture=False, sent=0, traces_left=MAX_TRACES, files=set(), rejected=[])
+state = types.SimpleNamespace(holds=[], is_fixture=False, sent=0, traces_left=MAX_TRACES, files=set(), rejected=[], start_test=lambda: None)
 log = os.open(os.path.join(HERE, 'calls'), os.O_WRONLY | os.O_APPEND)
 numbers = itertools.count(1)
 last_call = contextvars.ContextVar('raftkv_last_call', default=None)
@@ -116,6 +116,8 @@ def hold_for(notes):
     meant = [hold for at, note in enumerate(notes) for hold in state.holds if hold.is_meant(note['words']) and at == 0]
     for hold in meant[:1]:
         hold.held_at = real.now()
+        if hold.plan.get('startsTest'):
+            state.start_test()
         return hold
 
 

@@ -2,7 +2,7 @@
 
 ../suite/protocol.ts describes the messages, and test-link.cjs is the same for Node.js.
 """
-import _socket, _thread, contextlib, functools, json, os, signal, sys, threading, time, traceback, types, unittest
+import _socket, _thread, contextlib, functools, inspect, json, os, signal, sys, threading, time, traceback, types, unittest
 from os import getpid, kill, readlink, symlink, unlink
 import raftkv_calls as calls
 
@@ -13,6 +13,8 @@ LOOK_EVERY_S = 0.02
 MAX_ERROR_LENGTH = 4000
 # After an error has ended one of its threads, a test that makes no call for this time is taken to wait for that thread.
 SILENCE_S = 1
+# The clean-up of a test waits at most this long for its second request.
+SECOND_REQUEST_S = 2
 NEWEST_PYTEST = 9
 # Plug-ins that take part in running a test, and whose timers and counters begin anew with each repeat. With any other, each repeat gets a new process.
 KNOWN_PLUGINS = {'_pytest', 'flaky', 'pytest_asyncio', 'pytest_cov', 'pytest_django', 'pytest_rerunfailures', 'pytest_timeout', 'xdist'}
@@ -107,7 +109,7 @@ class Pauses:
 
 class Link:
     def __init__(self):
-        self.socket, self.is_in_body = None, False
+        self.socket, self.is_in_body, self.second_request = None, False, None
         # Only during an extra run: its `OwnThreads`.
         self.threads = contextlib.nullcontext()
 
@@ -126,6 +128,16 @@ class Link:
         except OSError:
             return None
 
+    def start_again(self, item):
+        """Runs the body of the test as a second request. Its result does not count."""
+        def run():
+            with contextlib.suppress(BaseException):
+                item.obj(**{name: item.funcargs[name] for name in item._fixtureinfo.argnames})
+
+        if not inspect.iscoroutinefunction(getattr(item, 'obj', None)):
+            self.second_request = threading.Thread(target=run, daemon=True)
+            self.second_request.start()
+
     @contextlib.contextmanager
     def body(self):
         calls.state.is_fixture, self.is_in_body = False, True
@@ -133,6 +145,9 @@ class Link:
             with self.threads:
                 yield
         finally:
+            if self.second_request is not None:
+                self.second_request.join(SECOND_REQUEST_S)
+                self.second_request = None
             calls.arm([])
             calls.state.is_fixture, self.is_in_body = True, False
             self.ask(kind='body-end')
@@ -207,6 +222,7 @@ def wrap(config):
         calls.arm(order['holds'])
         pauses.begin(file_of(item), order.get('skipsPauses', False))
         calls.state.is_fixture, calls.state.rejected = True, []
+        calls.state.start_test = lambda: link.start_again(item)
         run.kind, run.failures = order['kind'], []
         style = item.config.option.tbstyle
         if order['kind'] == 'extra':

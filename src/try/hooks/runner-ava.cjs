@@ -23,7 +23,7 @@ const causeOf = error => [error?.cause, error?.savedError].find(each => each?.me
 function viewOf(runner, run, errors) {
   const runSingle = async (/** @type {any} */ runnable) => {
     if (!runnable.isHook) {
-      run.beginBody();
+      run.beginBody(() => runnable.fn.call(null, runnable.createExecutionContext()));
       void run.abandoned.then(error => {
         runnable.saveFirstError(error);
         runnable.finishDueToTimeout?.();

@@ -36,7 +36,7 @@ async function observe(test, run, runOriginal) {
   test.fn = Object.defineProperty(
     /** @this {unknown} */
     function (/** @type {unknown[]} */ ...args) {
-      run.beginBody();
+      run.beginBody(() => fn.length < 2 && fn.apply(this, args));
       return fn.apply(this, args);
     },
     'length',

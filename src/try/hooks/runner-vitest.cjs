@@ -64,7 +64,7 @@ async function repeat(runTest, getFn, test, runner) {
     const run = await link.begin(test, test.file.filepath, titlesOf(test), timeoutMs);
     if (run.kind === 'skip') return runTest(Object.assign(test, { mode: 'skip' }), runner);
     runner.runTask = async () => {
-      run.beginBody();
+      run.beginBody(getFn(test));
       try {
         const ended = runTask === undefined ? getFn(test)() : runTask.call(runner, test);
         await Promise.race([ended, run.abandoned.then(error => Promise.reject(error))]);

@@ -11,6 +11,8 @@ const { performance } = require('node:perf_hooks');
 const { setTimeout } = require('node:timers');
 const { stripVTControlCharacters = String } = require('node:util');
 const calls = require('./calls.cjs');
+const contexts = require('./contexts.cjs');
+const holds = require('./holds.cjs');
 const callErrors = require('./errors.cjs');
 
 /**
@@ -30,6 +32,8 @@ const MAX_ERROR_LENGTH = 4000;
 /** A call is stuck after this many probes. Probes that arrive together count once, because the process itself was stalled. */
 const PROBES = 3;
 const MIN_PROBE_GAP_MS = 40;
+/** The clean-up of a test waits at most this long for its second request. */
+const SECOND_REQUEST_MS = 2000;
 const FROZEN = 'a timeout while fake timers were on, which keep a client from reconnecting';
 
 let hasTurn = false;
@@ -156,6 +160,8 @@ class TestRun {
     this.elapsedMs = 0;
     this.isBodyOver = false;
     this.isAbandoned = false;
+    /** @type {Promise<unknown> | null} */
+    this.secondRequest = null;
     /** @type {Promise<Error>} resolves if `try` gives up waiting for the body */
     this.abandoned = new Promise(resolve => {
       abandon = () => {
@@ -175,7 +181,17 @@ class TestRun {
     calls.state.isFixture = true;
   }
 
-  beginBody() {
+  /** @param {() => unknown} [body] runs the body of the test as a second request. Its result does not count */
+  beginBody(body) {
+    holds.test.start = () => {
+      this.secondRequest = new Promise(resolve => {
+        setTimeout(() => {
+          contexts.enter(contexts.EMPTY);
+          new Promise(end => end(body?.())).then(resolve, resolve);
+        }, 0);
+        setTimeout(resolve, SECOND_REQUEST_MS).unref();
+      });
+    };
     calls.state.isFixture = false;
     this.beganAtMs = now();
   }
@@ -183,6 +199,7 @@ class TestRun {
   async endBody() {
     if (this.isBodyOver) return;
     this.isBodyOver = true;
+    if (this.secondRequest !== null) await this.secondRequest;
     const { setTimeout: own } = this.global;
     this.hasFakeTimers = this.global === globalThis ? own !== setTimeout : 'clock' in own || 'mock' in own;
     this.elapsedMs = this.beganAtMs === 0 ? 0 : now() - this.beganAtMs;

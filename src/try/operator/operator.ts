@@ -48,7 +48,7 @@ const MAX_LOOKS = 200;
 /** Number of reads that a lagging replica answers with old values. A program that polls until it sees its write still ends. */
 const STALE_READS = 5;
 
-/** Who carries out each event: the gateway alone, or the operator, who then kills a process or changes keys. */
+/** Who carries out each event: the gateway alone, a hook, or the operator, who then kills a process or changes keys. */
 const PERFORMERS = {
   'break-others': 'gateway',
   'silence-others': 'gateway',
@@ -57,6 +57,7 @@ const PERFORMERS = {
   loading: 'gateway',
   noscript: 'gateway',
   readonly: 'gateway',
+  'second-request': 'hook',
   crash: 'process',
   evict: 'keys',
   rollback: 'keys',
@@ -65,7 +66,7 @@ const PERFORMERS = {
   expire: 'keys',
   'last-moment': 'keys',
   takeover: 'keys',
-} as const satisfies Record<CallEvent, 'gateway' | 'process' | 'keys'>;
+} as const satisfies Record<CallEvent, 'gateway' | 'hook' | 'process' | 'keys'>;
 
 type KeyEvent = {
   [Event in CallEvent]: (typeof PERFORMERS)[Event] extends 'keys' ? Event : never;
@@ -78,7 +79,8 @@ export const changesKeys = ({ effect }: ClientFault): boolean =>
   effect.kind === 'cause' && isKeyEvent(effect.event);
 
 export const needsOperator = ({ effect }: ClientFault): boolean =>
-  effect.kind === 'run' || (effect.kind === 'cause' && PERFORMERS[effect.event] !== 'gateway');
+  effect.kind === 'run' ||
+  (effect.kind === 'cause' && ['process', 'keys'].includes(PERFORMERS[effect.event]));
 
 const patternOf = (address: string): string => address.replace(/[[\]]/g, '\\$&');
 

@@ -35,8 +35,10 @@ export function hasInjected(
   if (commands === null) return true;
   const status = left.find(fault => fault.id === id);
   const calls = events.filter(event => event.kind === 'call');
+  const hasOvertaker = calls.some(({ held }) => held?.fault === id && held.isOvertaken);
+  if (effect.kind === 'cause' && effect.event === 'second-request') return hasOvertaker;
   if (effect.kind === 'hold' && effect.until !== null) {
-    return status?.isOvertaken ?? calls.some(({ held }) => held?.fault === id && held.isOvertaken);
+    return status?.isOvertaken ?? hasOvertaker;
   }
   if (calls.some(({ fault, held }) => fault === id || held?.fault === id)) return true;
   // The record does not show `silence`, and the count of a fault ends with the fault.

@@ -65,8 +65,12 @@ export class Ledger {
     const calls = Object.fromEntries(STATES.map(state => [state, 0])) as Record<CallState, number>;
     for (const [entry, count] of this.#counts)
       calls[typeof entry === 'string' ? entry : stateOf(entry)] += count;
-    const isRaced = (site: Site): boolean =>
-      resultsAt(site).order?.some(result => result === 'survived' || result === 'failed') === true;
+    // After a second request, the checks of the test say nothing, so only a proof ends the doubt.
+    const raced = new Set(
+      steps.flatMap(([{ kind, site, isAlone }, result]) =>
+        kind === 'order' && (result === 'failed' || (result === 'survived' && !isAlone)) ? site : [],
+      ),
+    );
     return {
       sites: [...rows].map(([{ label, source }, results]) => ({ site: label, source, results })),
       faults: countsOf(false),
@@ -75,7 +79,7 @@ export class Ledger {
       knowsRequests: this.#knowsRequests,
       calls,
       untestedRaces: [...this.#rewrites].flatMap(site =>
-        isRaced(site) || rest.notTried.includes('order') ? [] : { site: site.label, source: site.source },
+        raced.has(site) || rest.notTried.includes('order') ? [] : { site: site.label, source: site.source },
       ),
     };
   }

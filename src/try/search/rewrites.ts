@@ -7,9 +7,16 @@ import { actorOf } from '../../check/calls/recorded-call.js';
 import { isEmptyReply } from '../../check/calls/recorded-reply.js';
 import { isWatch, type ProgramCall } from './calls.js';
 import { storesIfMissing, takesLock } from './plan-extra-orders.js';
+import type { SeenRun } from './plan-faults.js';
+import { clientAddress } from './plan-orders.js';
+import { faultLine, type PlannedFault, RANK } from './planned-fault.js';
+import type { Site } from './sites.js';
 
 const READS = /^(get|getex|mget|hget|hmget|hgetall|zscore|lindex)$/;
 const REPLACES = /^(set|setex|psetex|mset|hset|hmset|zadd|lset)$/;
+
+/** A test with random keys, or one that resets its data, may keep its copy from racing. So this many tests get a second request. */
+const TESTS = 3;
 
 const fileOf = ({ event }: ProgramCall): string | undefined => event.source?.replace(/:\d+$/, '');
 
@@ -29,5 +36,32 @@ export function rewritesIn(calls: readonly ProgramCall[]): readonly ProgramCall[
     else if (call.isWrite) reads.delete(place);
     const replaces = REPLACES.test(main.name) && !storesIfMissing(event.args);
     return replaces && !isGuarded && read !== undefined && fileOf(read) === fileOf(call);
+  });
+}
+
+/** Lets a second copy of the test come between the read and the write. */
+export function planSecondRequests(
+  run: SeenRun,
+  sites: ReadonlyMap<ProgramCall, Site>,
+): readonly PlannedFault[] {
+  const lasts = new Map(rewritesIn([...sites.keys()]).map(call => [sites.get(call), call]));
+  return [...lasts].flatMap(([site, call]): readonly PlannedFault[] => {
+    const address = clientAddress(call, run);
+    if (site === undefined || address === null) return [];
+    const line = faultLine({ kind: 'cause', event: 'second-request' }, address);
+    const aim = JSON.stringify([site.id, 'second request']);
+    return [
+      {
+        aim,
+        tests: TESTS,
+        kind: 'order',
+        site,
+        rank: RANK.promising,
+        before: [],
+        line,
+        otherwise: null,
+        isAlone: true,
+      },
+    ];
   });
 }

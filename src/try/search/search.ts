@@ -18,6 +18,7 @@ import { planAroundRetry, planLateLocks } from './plan-extra-orders.js';
 import { planFaults, type SeenRun } from './plan-faults.js';
 import { hasWaitedInVain, needsTheSame, planLaterOrders, planOrders } from './plan-orders.js';
 import { type PlannedFault, RANK } from './planned-fault.js';
+import { planSecondRequests } from './rewrites.js';
 import { type Site, Sites } from './sites.js';
 
 /** The faults of one run. */
@@ -136,6 +137,7 @@ export class Search {
     this.#ledger = options.suite?.ledger ?? new Ledger(run.calls, sites);
     // A retry can also cause a race, but an order explains it better, so the orders come first.
     if (kinds.includes('order')) this.#add([...planOrders(run, sites), ...planLateLocks(run, sites)]);
+    if (options.suite?.unit !== undefined) this.#add(planSecondRequests(run, sites));
     this.#planExpiries(run, sites);
     const life = planConnections(run, sites, options.suite?.handshake);
     this.#add(life.filter(({ kind }) => kind !== 'connect' || options.keepsHandshakes !== true));

@@ -9,7 +9,7 @@
  * @module
  */
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { expiryOf } from '../../check/calls/client-fault.js';
+import { expiryOf, startsSecondRequest } from '../../check/calls/client-fault.js';
 import type { RecordedEvent } from '../../check/calls/recorded-call.js';
 import type { Trial } from '../trial.js';
 import { hasFailed, hasHung, type RunRequest, struckIn } from '../verdict/run.js';
@@ -153,10 +153,11 @@ export class SuitePass {
     return !this.#ahead.some(other => other.wanted?.isAlone === true);
   }
 
-  /** Whether an earlier failed run may have caused this failure. A hang costs too much to repeat, and a failure after an expiry is no finding. */
+  /** Whether an earlier failed run may have caused this failure. A hang costs too much to repeat, and a failure after an expiry or a second request is expected. */
   #mayBeLeftOver({ purpose }: RunRequest, trial: Trial): boolean {
     const isKnown = isExplained(trial) && this.#errors.has(trial.end.text);
-    if (isKnown || hasHung(trial) || trial.injections.some(expiryOf)) return false;
+    const isExpected = trial.injections.some(fault => expiryOf(fault) !== null || startsSecondRequest(fault));
+    if (isKnown || hasHung(trial) || isExpected) return false;
     return purpose === 'search' && this.#errors.size > 0;
   }
 

@@ -59,6 +59,7 @@ const EVENTS: Readonly<Record<CallEvent, Cause>> = {
     advice: 'Reconnect after READONLY, and repeat the write',
     error: 'READONLY',
   },
+  'second-request': { text: call => `A second request came before ${call}`, advice: MAKE_ATOMIC },
   crash: {
     text: call => `The process was killed before ${call} was executed`,
     advice:

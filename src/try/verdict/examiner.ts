@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { expiryOf } from '../../check/calls/client-fault.js';
+import { expiryOf, startsSecondRequest } from '../../check/calls/client-fault.js';
 import type { Finding } from '../../check/calls/finding.js';
 import { linesOf, scheduleOf } from '../schedule.js';
 import { replayFaults } from '../search/replay.js';
@@ -50,6 +50,12 @@ export class Examiner {
     const runs = this.#runs;
     const about = yield* runs.withScripts(given);
     const { run } = about;
+    if (run.injections.some(startsSecondRequest)) {
+      // A test does not expect to run twice at once, so only the record counts.
+      const lost = patternsIn(run, yield* runs.baselines(about)).filter(({ kind }) => kind === 'lost-update');
+      for (const finding of lost) runs.add(about, finding);
+      return lost.length > 0;
+    }
     const crash = crashIn(run);
     if (crash !== null) {
       runs.add(about, crash);

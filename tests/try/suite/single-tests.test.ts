@@ -179,7 +179,7 @@ ${"await redis.set('mark', 1);\n".repeat(100)}setTimeout(process.exit, 1500);
     );
     assert.match(
       output,
-      /whole command: 300 runs of [\d.]+ s, about \d+ minutes; it stops after 5, unless you set --runs\n {2}to narrow it, .* 0 of 300 faults/s,
+      /whole command: 301 runs of [\d.]+ s, about \d+ minutes; it stops after 5, unless you set --runs\n {2}to narrow it, .* 0 of 301 faults/s,
     );
   });
 });

@@ -117,6 +117,8 @@ export class CallEvents {
       case 'loading':
         this.#loading = period;
         return 'runs';
+      case 'second-request':
+        return 'runs';
       case 'readonly':
         this.#demoted = { fault, clients: new Set([client, ...states]) };
         for (const other of others) if (other.state.isWaiting) other.breakOff(UNBLOCKED);

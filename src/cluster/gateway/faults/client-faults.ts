@@ -11,6 +11,7 @@ import {
   type ClientFault,
   type ClientPattern,
   type CommandPattern,
+  isInClient,
   STALE_PREFIX,
 } from '../../../check/calls/client-fault.js';
 import { globMatcher } from '../../../store/kv/glob.js';
@@ -66,7 +67,7 @@ export class ClientFaults {
   }
 
   replace(all: readonly SharedClientFault[]): void {
-    const faults = all.filter(({ fault: { effect } }) => effect.kind !== 'hold' || effect.inClient !== true);
+    const faults = all.filter(({ fault }) => !isInClient(fault));
     const here = faults.filter(({ fault }) => (fault.clients.node ?? this.#node) === this.#node);
     const set = here.map(settle);
     this.#set = new Map(set.map(each => [each.fault.id, each]));
