@@ -8,7 +8,6 @@ import { printableLine } from '../base/text/printable.js';
 import { type ClientFault, type CommandPattern, isInClient } from '../check/calls/client-fault.js';
 import type { CallHold, RecordedCall, RecordedEvent } from '../check/calls/recorded-call.js';
 import { matchNotes, notedWords } from './match-notes.js';
-import type { ErrorNote } from './sightings.js';
 
 /** Matches a call by its name, and by any of its first arguments, because a hook does not know which of them are keys. */
 export interface HookPattern {
@@ -38,6 +37,24 @@ export interface HookPlan {
 }
 
 export type HookNote = CallNote | ResponseNote | ErrorNote;
+
+/** A line of the program, as a hook notes it. */
+export interface NotedLine {
+  readonly file?: string;
+  readonly line?: number;
+}
+
+export interface NotedCall extends NotedLine {
+  readonly id: string;
+  readonly words: readonly string[];
+  readonly error?: string;
+}
+
+type ErrorNote =
+  | { readonly rejected: NotedCall }
+  | { readonly unsettled: NotedCall; readonly isStranded: boolean }
+  | { readonly failedWith: NotedCall }
+  | { readonly uncaught: string; readonly isErrorEvent: boolean; readonly client?: NotedLine };
 
 /** The process has sent an HTTP response. */
 interface ResponseNote {

@@ -8,7 +8,6 @@
  */
 import { createHash } from 'node:crypto';
 import type { RecordedCall } from '../check/calls/recorded-call.js';
-import { isSetUp } from './search/calls.js';
 
 /** The part of a note that identifies its call. */
 interface Note {
@@ -36,6 +35,10 @@ const MAX_OVERTAKEN = 64;
 
 export const notedWords = (words: readonly string[]): readonly string[] =>
   words.slice(0, WORDS).map(word => word.slice(0, WORD_BYTES));
+
+/** Whether clients send this command in their handshake. */
+export const isSetUp = ({ args }: RecordedCall): boolean =>
+  /^(hello|auth|client|info|select)$/i.test(args[0] ?? '');
 
 /** Identifies a call by its first words. A library may send a script as its text or as its hash. */
 function idOf(words: readonly string[], script: string | null | undefined): string {

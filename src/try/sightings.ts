@@ -4,25 +4,7 @@
  * @module
  */
 import { printableLine } from '../base/text/printable.js';
-import { type HookNote, nearPath } from './hook-notes.js';
-
-/** A line of the program, as a hook notes it. */
-interface NotedLine {
-  readonly file?: string;
-  readonly line?: number;
-}
-
-export interface NotedCall extends NotedLine {
-  readonly id: string;
-  readonly words: readonly string[];
-  readonly error?: string;
-}
-
-export type ErrorNote =
-  | { readonly rejected: NotedCall }
-  | { readonly unsettled: NotedCall }
-  | { readonly failedWith: NotedCall }
-  | { readonly uncaught: string; readonly isErrorEvent: boolean; readonly client?: NotedLine };
+import { type HookNote, type NotedCall, type NotedLine, nearPath } from './hook-notes.js';
 
 /** A call as the program made it. The record lacks it if the client never sent it. */
 export interface SeenCall {
@@ -39,6 +21,8 @@ export interface Sightings {
   readonly rejected: readonly SeenCall[];
   /** The calls that still waited when their process exited by itself, or when the body of the test ended. */
   readonly unsettled: readonly SeenCall[];
+  /** Whether a process has ended because nothing was left that could settle a call of the program. */
+  readonly hasStrandedCall?: boolean;
   /** The call whose error has failed the test or ended a process, also as the cause of another error or quoted in it. */
   readonly failedWith: SeenCall | null;
   /** `isErrorEvent`: a client has emitted `error` without a listener. `client`: the line that made this client. */
@@ -66,6 +50,9 @@ export function sightingsIn(notes: readonly HookNote[]): { readonly sightings?: 
     sightings: {
       rejected: notes.flatMap(note => ('rejected' in note ? seenCall(note.rejected) : [])),
       unsettled: notes.flatMap(note => ('unsettled' in note ? seenCall(note.unsettled) : [])),
+      hasStrandedCall: notes.some(
+        note => 'unsettled' in note && note.isStranded && note.unsettled.file !== undefined,
+      ),
       failedWith: notes.flatMap(note => ('failedWith' in note ? seenCall(note.failedWith) : []))[0] ?? null,
       uncaught: notes.flatMap(note =>
         'uncaught' in note

@@ -68,4 +68,22 @@ test('a transaction that the library sends again keeps its notes, and the next o
   assert.equal([...matched.values()].map(({ number }) => number).join(''), '111111222');
 });
 
+test('a client without a hook does not get the note of another client that sends the same words', () => {
+  const bundled = { connection: 2 };
+  const { events } = new Recording()
+    .call(0, 'del a')
+    .call(1, 'get a', bundled)
+    .call(2, 'set a 1', bundled)
+    .call(3, 'get a');
+  const notes = ['del a', 'get a'].map(line => ({ words: line.split(' '), process: '1', joinsBatch: false }));
+  const matched = matchNotes(
+    events.filter(event => event.kind === 'call'),
+    notes,
+  );
+  assert.equal(
+    [...matched.keys()].map(({ atMs }) => atMs),
+    [events[0]?.atMs, events[3]?.atMs],
+  );
+});
+
 test.run();

@@ -134,6 +134,17 @@ test('a lock expires while its DEL is on its way, however it got its TTL and how
   );
 });
 
+test('a lock that another client wants expires at the script that renews it, and not at the one that frees it', () => {
+  const recording = new Recording()
+    .call(0, 'set lock a nx ex 9', { told: 'OK' })
+    .call(1, 'evalsha abc 1 lock');
+  recording.call(2, 'evalsha def 1 lock').call(3, 'set lock b nx ex 9', { connection: 2 });
+  assert.equal(
+    linesFor(['expire'], recording).filter(line => line.includes('takeover')),
+    ['clients cause takeover at next evalsha'],
+  );
+});
+
 test('a key expires only at calls that find it with a TTL, and not on a shared server', () => {
   const recording = new Recording()
     .call(0, 'set a 1 ex 60')

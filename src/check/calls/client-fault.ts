@@ -38,7 +38,8 @@ export type ErrorCode = (typeof ERROR_CODES)[number];
  * The first key of a call that has a TTL ends, while the call waits:
  * - `expire`: the key is gone when the call runs.
  * - `last-moment`: the call finds the key with a TTL of 0.
- * - `takeover`: the key is gone, and the call waits until another client has stored it again.
+ * - `takeover`: the key is gone, and the call waits until another client has stored it again. A call that is no DEL waits for half a second,
+ *   in which another client may take the lock and free it.
  */
 const EXPIRY_EVENTS = ['expire', 'last-moment', 'takeover'] as const;
 

@@ -196,7 +196,7 @@ const awaitedCall = () =>
     ({ made, client }) => !made.call.isAnswered && (client.status === 'ready' || client.ready === true),
   )?.made.call;
 
-/** @param {MadeCall} made @returns {import('../sightings.js').NotedCall} */
+/** @param {MadeCall} made @returns {import('../hook-notes.js').NotedCall} */
 const notedCall = ({ call, words, about: { file, line } }) => ({
   id: idOf(call),
   words,

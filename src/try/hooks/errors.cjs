@@ -7,7 +7,7 @@
 'use strict';
 const calls = require('./calls.cjs');
 
-/** @typedef {import('../sightings.js').NotedCall} NotedCall */
+/** @typedef {import('../hook-notes.js').NotedCall} NotedCall */
 
 const MAX_REJECTED = 64;
 const MAX_CAUSES = 16;
@@ -68,13 +68,18 @@ function noteErrorEvent(client, error) {
   });
 }
 
-function noteUnsettled() {
-  for (const unsettled of calls.unsettledCalls()) calls.state.write({ unsettled });
+/** @param {boolean} isStranded whether the event loop is empty */
+function noteUnsettled(isStranded = false) {
+  for (const unsettled of calls.unsettledCalls()) calls.state.write({ unsettled, isStranded });
 }
 
-/** Watches the end of the process. Neither listener changes how the process ends. */
+/** Watches the end of the process. No listener changes how the process ends. */
 function watchProcess() {
-  process.on('exit', noteUnsettled);
+  let isIdle = false;
+  process.on('beforeExit', () => {
+    isIdle = true;
+  });
+  process.on('exit', () => noteUnsettled(isIdle));
   process.on('uncaughtExceptionMonitor', error => {
     if (error === lastErrorEvent) return;
     const failedWith = callBehind(error);

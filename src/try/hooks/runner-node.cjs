@@ -107,8 +107,10 @@ function watchNodeTest(file) {
     init(_id, type, _trigger, resource) {
       if (type !== 'Test') return;
       hook.disable();
-      // The first one is the root, which is a plain test.
-      wrap(resource.constructor, file);
+      // Without isolation of the files, the first one may be a hook.
+      let Test = resource.constructor;
+      while (Test.name !== 'Test' && Test !== Function.prototype) Test = Object.getPrototypeOf(Test);
+      if (Test !== Function.prototype) wrap(Test, file);
     },
   }).enable();
 }

@@ -5,6 +5,7 @@
  */
 import type { ConnectedClient, HeldCall } from '../../cluster/clients/client-api.js';
 import { commandNamed } from '../../store/kv/commands/all-commands.js';
+import { hasTrait } from '../../store/kv/execution/usage.js';
 
 export type Held = ConnectedClient & { readonly heldCall: HeldCall };
 
@@ -14,6 +15,9 @@ export const keysOf = ({ heldCall }: Held): readonly string[] => [
 
 export const writes = ({ heldCall }: Held): boolean =>
   heldCall.commands.some(({ name }) => commandNamed(name)?.access === 'write');
+
+export const deletesKey = ({ heldCall }: Held): boolean =>
+  heldCall.commands.some(({ name }) => hasTrait(commandNamed(name) ?? {}, 'deletes-key'));
 
 export const isWait = ({ heldCall }: Held): boolean => /^wait/.test(heldCall.commands[0]?.name ?? '');
 

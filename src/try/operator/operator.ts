@@ -22,7 +22,7 @@ import { isFault } from '../search/injected.js';
 import { isConfirmation, replicaReaders } from '../search/plan-faults.js';
 import { DataCheckpoint } from './checkpoint.js';
 import { expire } from './expiry.js';
-import { type Held, isOtherRead, isPlainRead, isWait, keysOf, writes } from './held-calls.js';
+import { deletesKey, type Held, isOtherRead, isPlainRead, isWait, keysOf, writes } from './held-calls.js';
 import { KeyCopies, type StoreLogin } from './key-copies.js';
 
 interface OperatorOptions {
@@ -154,7 +154,12 @@ export class Operator {
       case 'expire':
       case 'last-moment':
       case 'takeover':
-        return expire(event, { database: held.database, keys: keysOf(held) }, copies, this.#options.signal);
+        return expire(
+          event,
+          { database: held.database, keys: keysOf(held), deletes: deletesKey(held) },
+          copies,
+          this.#options.signal,
+        );
       case 'rollback':
       case 'rollback-batch':
         return this.#rollBack(id, held, await checkpoint(), event === 'rollback-batch');

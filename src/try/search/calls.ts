@@ -41,10 +41,6 @@ export const isPubSub = ({ main: { name } }: ProgramCall): boolean =>
 export const blocks = ({ main, transaction }: ProgramCall): boolean =>
   transaction === null && commandNamed(main.name)?.waiting !== undefined;
 
-/** Whether clients send this command in their handshake. */
-export const isSetUp = ({ args }: RecordedCall): boolean =>
-  /^(hello|auth|client|info|select)$/i.test(args[0] ?? '');
-
 /** Returns the pattern of a command that concerns all matching keys or channels. Null for other commands. */
 function globOf({ args: [word = '', first = '*', ...options] }: RecordedCall): string | null {
   if (/^(keys|psubscribe)$/i.test(word)) return first;

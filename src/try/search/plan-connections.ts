@@ -5,7 +5,8 @@
  * @module
  */
 import type { RecordedCall, RecordedEvent } from '../../check/calls/recorded-call.js';
-import { addressOf, blocks, isPubSub, isSetUp, type ProgramCall } from './calls.js';
+import { isSetUp } from '../match-notes.js';
+import { addressOf, blocks, isPubSub, type ProgramCall } from './calls.js';
 import { planStrike, type SeenRun } from './plan-faults.js';
 import { faultLine, type PlannedFault, RANK } from './planned-fault.js';
 import type { Site } from './sites.js';

@@ -11,19 +11,18 @@ import { type ProgramCall, sharesKey } from './calls.js';
 import { takesLock } from './plan-extra-orders.js';
 import { planStrike, type SeenRun, spread } from './plan-faults.js';
 import { type PlannedFault, RANK } from './planned-fault.js';
-import type { Site } from './sites.js';
+import { type Site, scriptOf } from './sites.js';
 
 const cause = (event: ExpiryEvent) => ({ kind: 'cause', event }) as const;
 
 const isDelete = ({ main, transaction }: ProgramCall): boolean =>
   transaction === null && hasTrait(commandNamed(main.name) ?? {}, 'deletes-key');
 
-/** Whether the call frees a lock that its connection has taken, and that another connection asks for later. */
-function freesWantedLock(call: ProgramCall, calls: readonly ProgramCall[]): boolean {
+/** Whether the call concerns a lock that its connection has taken, and that another connection asks for later. */
+function holdsWantedLock(call: ProgramCall, calls: readonly ProgramCall[]): boolean {
   const { connection } = call.event;
   const at = calls.indexOf(call);
-  const isTake = (other: ProgramCall): boolean =>
-    other !== call && sharesKey(other, call) && takesLock(other);
+  const isTake = (other: ProgramCall): boolean => sharesKey(other, call) && takesLock(other);
   const own = calls.slice(0, at).findLast(other => isTake(other) && !isEmptyReply(other.event.reply));
   return (
     own?.event.connection === connection &&
@@ -31,13 +30,28 @@ function freesWantedLock(call: ProgramCall, calls: readonly ProgramCall[]): bool
   );
 }
 
-/** Lets a lock expire while its DEL is on its way. @param own the calls of the site at which a key has a TTL */
+/** Whether the owner of a lock goes on with it after this script. */
+const renews = (call: ProgramCall, calls: readonly ProgramCall[]): boolean =>
+  scriptOf(call) !== '' &&
+  calls
+    .slice(calls.indexOf(call) + 1)
+    .some(other => other.event.connection === call.event.connection && sharesKey(other, call));
+
+const lockKeys = new WeakMap<SeenRun, ReadonlySet<string>>();
+
+/** Lets a lock expire while its DEL or its renewal is on its way. @param own the calls of the site at which a key has a TTL */
 export function planTakeover(site: Site, own: readonly ProgramCall[], run: SeenRun): readonly PlannedFault[] {
-  const deletes = new Set(own.filter(isDelete));
-  const calls = deletes.size === 0 ? [] : run.calls.filter(each => deletes.has(each) || takesLock(each));
-  const call = [...deletes].find(each => freesWantedLock(each, calls));
+  const locks = lockKeys.get(run) ?? new Set(run.calls.flatMap(call => (takesLock(call) ? call.keys : [])));
+  lockKeys.set(run, locks);
+  const call = own.find(
+    each =>
+      each.keys.some(key => locks.has(key)) &&
+      (isDelete(each) || renews(each, run.calls)) &&
+      holdsWantedLock(each, run.calls),
+  );
+  const kind = call !== undefined && isDelete(call) ? 'order' : 'expire';
   return planStrike(
-    'order',
+    kind,
     site,
     { name: 'first', rank: RANK.promising, effect: cause('takeover'), call },
     run,

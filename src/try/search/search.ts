@@ -139,9 +139,9 @@ export class Search {
     if (kinds.includes('order')) this.#add([...planOrders(run, sites), ...planLateLocks(run, sites)]);
     if (options.suite?.unit !== undefined) this.#add(planSecondRequests(run, sites));
     this.#planExpiries(run, sites);
+    this.#planSites(run, sites);
     const life = planConnections(run, sites, options.suite?.handshake);
     this.#add(life.filter(({ kind }) => kind !== 'connect' || options.keepsHandshakes !== true));
-    this.#planSites(run, sites);
   }
 
   /**

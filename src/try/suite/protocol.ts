@@ -8,8 +8,7 @@
  *
  * @module
  */
-import type { HookHold } from '../hook-notes.js';
-import type { NotedCall } from '../sightings.js';
+import type { HookHold, NotedCall } from '../hook-notes.js';
 
 export const ABANDON = 'abandon';
 export const PROBE = 'probe';

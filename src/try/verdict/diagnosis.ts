@@ -77,6 +77,8 @@ export function diagnose(run: Observation, baselines: readonly Observation[]): F
   // No error has reached a program whose call is still waiting.
   const isWaiting =
     run.end.exitCode === UNSETTLED_AWAIT ||
+    (run.sightings?.hasStrandedCall === true &&
+      baselines.every(({ sightings }) => !sightings?.hasStrandedCall)) ||
     (run.end.hasStuckCall === true && run.sightings?.rejected.length === 0 && failed.broken.size > 0);
   if (hasHung(run) || isWaiting)
     return (
