@@ -22,6 +22,7 @@ import type { NodeAction } from './node-calls.js';
 
 /** Timeout for starting, stopping or pausing a node. */
 const NODE_TIME_LIMIT_MS = 30_000;
+const INDEX_TIME_LIMIT_MS = 5_000;
 
 export class HostsControl implements ClusterControl {
   readonly clients: ClientsControl;
@@ -54,8 +55,18 @@ export class HostsControl implements ClusterControl {
     };
   }
 
-  appliedIndex(): Promise<number> {
-    return this.#local.appliedIndex();
+  /** The caller may have written through any host. A host of an older version rejects the call, and only its reports count. */
+  async appliedIndex(): Promise<number> {
+    const replies = await Promise.allSettled([
+      this.#local.appliedIndex(),
+      ...this.#group.reached.map(host =>
+        this.#group.callHost(host, 'applied-index', [], INDEX_TIME_LIMIT_MS),
+      ),
+    ]);
+    return Math.max(
+      0,
+      ...replies.flatMap(reply => (reply.status === 'fulfilled' ? [Number(reply.value)] : [])),
+    );
   }
 
   perform<Kind extends ActionKind>(action: ClusterAction<Kind>): Performed<Kind> {

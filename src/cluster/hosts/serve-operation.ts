@@ -42,6 +42,7 @@ export async function serveOperation(
   args: readonly unknown[],
 ): Promise<unknown> {
   if (isClientOperation(operation)) return CLIENT_OPERATIONS[operation](runtime.clients, args);
+  if (operation === 'applied-index') return runtime.appliedIndex();
   const [node, request] = args;
   if (operation === 'add') return control.perform({ kind: 'add', node: Number(node), host: null });
   const action = actionOf({ operation, args });

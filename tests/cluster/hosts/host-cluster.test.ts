@@ -44,6 +44,20 @@ test.before(async () => {
   hosts = await Promise.all(SERVERS.map(start));
 });
 
+test('a host without a running node still waits for a write through another host', async () => {
+  const leader = await at(0).waitForLeader();
+  const idle = (leader + 1) % 3;
+  await at(idle).kill(idle);
+  for (let round = 0; round < 5; round++) {
+    const before = (await at(leader).waitForConverged()).nodes[leader]?.raft?.applied ?? 0;
+    await putSurely(at(leader), 'converged', String(round));
+    const { nodes } = await at(idle).waitForConverged();
+    assert.ok((nodes[leader]?.raft?.applied ?? 0) > before);
+  }
+  await at(idle).revive(idle);
+  await everywhere('all nodes', ({ nodes }) => nodes.every(({ state }) => state === 'up'));
+});
+
 test.after(async () => {
   await Promise.all(hosts.map(host => host.stop()));
 });
