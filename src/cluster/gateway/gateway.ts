@@ -128,15 +128,18 @@ export class Gateway {
     return this.#connections.size;
   }
 
-  /** @throws GatewayError `port-in-use`, `cannot-listen`, `unprotected`, `bad-certificate` */
-  async listen(): Promise<void> {
+  /**
+   * @param takesAnyPort whether a free port may replace a port that is in use
+   * @throws GatewayError `port-in-use`, `cannot-listen`, `unprotected`, `bad-certificate`
+   */
+  async listen(takesAnyPort = false): Promise<void> {
     const { host, port, users } = this.#settings;
     if (users.isOpen && !isLoopback(host)) {
       const why = `refusing to listen on ${host}: outside loopback a password is required`;
       throw new GatewayError('unprotected', port, why);
     }
     try {
-      this.#settings.port = await this.#listener.listen(host, port);
+      this.#settings.port = await this.#listener.listen(host, port, takesAnyPort);
     } catch (error) {
       void this.close();
       throw error;

@@ -28,6 +28,9 @@ export interface ListenerOptions {
   readonly notify: (text: string) => void;
 }
 
+/** A port that is free at one address of a host may be in use at another. */
+const PORT_ATTEMPTS = 5;
+
 export class Listener {
   readonly #options: ListenerOptions;
   readonly #servers: Server[] = [];
@@ -45,9 +48,22 @@ export class Listener {
    * Listens on all addresses of the host. Returns the port.
    *
    * @param port 0 selects any free port
+   * @param takesAnyPort whether a free port may replace a port that is in use
    * @throws GatewayError `port-in-use`, `cannot-listen`, `bad-certificate`
    */
-  async listen(host: string, port: number): Promise<number> {
+  async listen(host: string, port: number, takesAnyPort = false): Promise<number> {
+    for (let attempt = 1; ; attempt++) {
+      try {
+        return await this.#listenOnAll(host, attempt === 1 ? port : 0);
+      } catch (error) {
+        const isTaken = error instanceof GatewayError && error.code === 'port-in-use';
+        if (!takesAnyPort || !isTaken || attempt === PORT_ATTEMPTS) throw error;
+        this.stopAccepting();
+      }
+    }
+  }
+
+  async #listenOnAll(host: string, port: number): Promise<number> {
     const { tls } = this.#options;
     const material = tls === null ? null : readTlsMaterial(tls);
     const failures: GatewayError[] = [];

@@ -47,7 +47,8 @@ export const openGateway: OpenNodeGateway = async context => {
   // This must happen before the first client can connect.
   gateway.clients.setClientFaults(spec.clientFaults);
   gateway.clients.recordCalls(spec.recordsCalls);
-  if (spec.hasGateway) await gateway.listen();
+  // With port 0 in the config, a revived node prefers its earlier port, but another process may have taken that port.
+  if (spec.hasGateway) await gateway.listen(spec.config.portStart === 0);
   return {
     port: spec.hasGateway ? gateway.port : 0,
     clientCount: () => gateway.clientCount,

@@ -43,7 +43,8 @@ export abstract class ClusterActions {
   }
 
   /**
-   * Restarts a dead node from its disk. Resolves when its port is open.
+   * Restarts a dead node from its disk. Resolves when its port is open. With `portStart: 0`, the node takes
+   * a free port if another process has taken its earlier one.
    *
    * @example
    * await cluster.revive(0);

@@ -1,28 +1,19 @@
-import { existsSync, readdirSync, readFileSync, readlinkSync } from 'node:fs';
+import { once } from 'node:events';
+import { createServer } from 'node:net';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
+import { connect, plain } from '../../../src/base/client/index.js';
+import { hasProc } from '../../../src/base/system/proc-files.js';
+import { listeningPorts } from '../../../src/base/system/tcp-sockets.js';
 import { startCluster } from '../../../src/index.js';
+import { hasPrograms } from '../../helpers/system-programs.js';
 
 /** Counts the TCP sockets on which this process listens. */
-function listening(): number {
-  const own = readdirSync('/proc/self/fd').map(descriptor => {
-    try {
-      return readlinkSync(`/proc/self/fd/${descriptor}`);
-    } catch {
-      // The descriptor of the listing itself is closed by now.
-      return '';
-    }
-  });
-  return ['/proc/self/net/tcp', '/proc/self/net/tcp6']
-    .filter(existsSync)
-    .flatMap(table => readFileSync(table, 'utf8').split('\n'))
-    .map(line => line.trim().split(/\s+/))
-    .filter(fields => fields[3] === '0A' && own.includes(`socket:[${fields[9]}]`)).length;
-}
+const listening = (): number => listeningPorts([process.pid]).length;
 
-const onLinux = process.platform === 'linux' ? test : test.skip;
+const seesPorts = hasProc() || hasPrograms('lsof') ? test : test.skip;
 
-onLinux('without a gateway no port is open, also after a restart, and the methods work', async () => {
+seesPorts('without a gateway no port is open, also after a restart, and the methods work', async () => {
   const before = listening();
   const config = { portStart: 5001, controlPort: 5000 };
   const cluster = await startCluster({ nodes: 3, gateway: false, threads: 'one', config });
@@ -49,6 +40,30 @@ onLinux('without a gateway no port is open, also after a restart, and the method
 test('a cluster on several hosts refuses to run without a gateway', async () => {
   const failure = await startCluster({ gateway: false, host: '127.0.0.1' }).catch((error: Error) => error);
   assert.match(String(failure), 'gateway: false cannot be combined with host');
+});
+
+test('with port 0, a revived node keeps its port, or takes a free one if another process has that port', async () => {
+  const cluster = await startCluster({ nodes: 1 });
+  const portOf = async (): Promise<number> => (await cluster.status()).nodes[0]?.port ?? 0;
+  const first = await portOf();
+  const other = createServer();
+  try {
+    await cluster.kill(0);
+    await once(other.listen(first, '127.0.0.1'), 'listening');
+    await cluster.revive(0);
+    await cluster.waitForLeader();
+    const second = await portOf();
+    assert.is.not(second, first);
+    const client = await connect({ host: '127.0.0.1', port: second, timeoutMs: 30_000 });
+    assert.is(plain(await client.command(['PING'])), 'PONG');
+    client.close();
+    await cluster.kill(0);
+    await cluster.revive(0);
+    assert.is(await portOf(), second);
+  } finally {
+    other.close();
+    await cluster.stop();
+  }
 });
 
 test.run();
