@@ -5,11 +5,10 @@
  *
  * @module
  */
-import { existsSync } from 'node:fs';
 import { isNodeRecent } from '../src/base/config/node-version.js';
 
-/** The bundled program, which loads several times faster. Measuring test coverage needs the separate modules instead. */
-const bundled = new URL('../program/raftkv-tui.js', import.meta.url);
-const isBundled = process.env.NODE_V8_COVERAGE === undefined && existsSync(bundled);
-
-if (isNodeRecent('raftkv-tui')) void (isBundled ? import(bundled.href) : import('./raftkv-tui.js'));
+if (isNodeRecent('raftkv-tui')) {
+  void import('../src/base/system/start-program.js').then(({ startProgram }) =>
+    startProgram(new URL('../program/raftkv-tui.js', import.meta.url), () => import('./raftkv-tui.js')),
+  );
+}

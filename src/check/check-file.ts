@@ -4,8 +4,10 @@
  *
  * @module
  */
+
 import { availableParallelism } from 'node:os';
 import { Piscina } from 'piscina';
+import { codeRange } from '../base/system/address-space.js';
 import type { CheckResult, Verdict } from './check.js';
 import { type CheckProgress, SharedProgress } from './check-progress.js';
 import {
@@ -114,6 +116,7 @@ async function runShards(
   { onProgress, onViolation, signal }: CheckFileOptions,
 ): Promise<readonly ShardResult[]> {
   const pool = new Piscina<ShardTask, ShardResult>({
+    resourceLimits: codeRange(),
     filename: new URL('../../workers/check.js', import.meta.url).href,
     maxThreads: Math.min(threads, tasks.length),
     minThreads: 1,

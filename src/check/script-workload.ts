@@ -4,12 +4,14 @@
  *
  * @module
  */
+
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Piscina } from 'piscina';
 import type { NodeAddress } from '../base/client/index.js';
+import { codeRange } from '../base/system/address-space.js';
 import type { CheckResult } from './check.js';
 import { checkHistoryFile } from './check-file.js';
 import type { Access } from './cluster-under-test.js';
@@ -40,6 +42,7 @@ class HistoryChecker {
 
   lostWrites(): Promise<readonly LostWrite[]> {
     this.#pool ??= new Piscina({
+      resourceLimits: codeRange(),
       filename: new URL('../../workers/check.js', import.meta.url).href,
       maxThreads: 1,
       execArgv: [],

@@ -4,11 +4,10 @@
  *
  * @module
  */
-import { existsSync } from 'node:fs';
 import { isNodeRecent } from '../base/config/node-version.js';
 
-/** The same program in fewer files, which load much faster. They are not used for coverage measurements, because they have no counters. */
-const bundled = new URL('../../program/raftkv.js', import.meta.url);
-const isBundled = process.env.NODE_V8_COVERAGE === undefined && existsSync(bundled);
-
-if (isNodeRecent('raftkv')) void (isBundled ? import(bundled.href) : import('./raftkv.js'));
+if (isNodeRecent('raftkv')) {
+  void import('../base/system/start-program.js').then(({ startProgram }) =>
+    startProgram(new URL('../../program/raftkv.js', import.meta.url), () => import('./raftkv.js')),
+  );
+}

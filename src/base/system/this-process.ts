@@ -23,9 +23,3 @@ export function anonymousBytes(): number {
   const [, kib] = /^RssAnon:\s+(\d+) kB/m.exec(readProc('self/status')) ?? [];
   return kib === undefined ? process.memoryUsage.rss() : Number(kib) * 1024;
 }
-
-/** Returns the limit of `ulimit -v` in bytes, or null if there is none. macOS does not enforce this limit. */
-export function addressSpaceLimit(): number | null {
-  const [, bytes] = /^Max address space\s+(\d+)/m.exec(readProc('self/limits')) ?? [];
-  return bytes === undefined ? null : Number(bytes);
-}

@@ -3,8 +3,10 @@
  *
  * @module
  */
+
 import { Piscina } from 'piscina';
 import type { NodeAddress } from '../../base/client/index.js';
+import { codeRange } from '../../base/system/address-space.js';
 import type { Access } from '../cluster-under-test.js';
 import { HistoryWriter } from '../history/history-file.js';
 import { accountKeysOf } from '../workloads/bank.js';
@@ -71,6 +73,7 @@ export class Load {
     );
     const threads = options.threads ?? DEFAULT_THREADS;
     this.#pool = new Piscina<LoadTask, void>({
+      resourceLimits: codeRange(),
       filename: new URL('../../../workers/load.js', import.meta.url).href,
       minThreads: Math.min(threads, options.clients),
       maxThreads: threads,

@@ -5,6 +5,7 @@
  */
 
 import { MessageChannel, type MessagePort, Worker } from 'node:worker_threads';
+import { codeRange } from '../../base/system/address-space.js';
 import { ExecutionProgress, sharedProgress } from '../../store/kv/progress.js';
 import type { Notice } from '../events/event-detail.js';
 import { NodeGone, RpcClient } from '../rpc/rpc.js';
@@ -74,7 +75,7 @@ export class RuntimeProcess {
       stdout: true,
       stderr: true,
       execArgv: [],
-      ...(spec.threads === 'one' ? { resourceLimits: limitsOfNodes(spec.memory) } : {}),
+      resourceLimits: spec.threads === 'one' ? limitsOfNodes(spec.memory) : codeRange(),
     });
     // Discard this output. It can only be a warning from a library, which must not appear on the terminal UI.
     this.#worker.stdout.resume();

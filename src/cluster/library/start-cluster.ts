@@ -8,6 +8,7 @@ import { accessSync, constants, existsSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import type { MessagePort } from 'node:worker_threads';
 import { unreachableName } from '../../base/addresses/listen-addresses.js';
+import { demandAddresses } from '../../base/system/address-space.js';
 import { codeOf } from '../../base/text/errors.js';
 import { demandNoCopy } from '../data/copied-directory.js';
 import { DataDirectory, DataDirectoryError, START_EMPTY } from '../data/data-directory.js';
@@ -47,8 +48,9 @@ type OpenOptions = Pick<
 export async function startCluster(options: ClusterOptions = {}): Promise<Cluster> {
   const spec = resolveOptions(options);
   const { dataDirectory } = spec;
+  const nodesHere = spec.hosts === null ? spec.nodes : spec.config.nodesPerServer;
+  demandAddresses(spec.threads === 'one' ? 1 : 1 + nodesHere);
   if (dataDirectory !== null) {
-    const nodesHere = spec.hosts === null ? spec.nodes : spec.config.nodesPerServer;
     demandReadable(dataDirectory);
     if (DataDirectory.exists(dataDirectory)) {
       demandRoom(nodesHere, storedBytes(dataDirectory));

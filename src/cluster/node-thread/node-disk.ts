@@ -5,6 +5,7 @@
  */
 
 import type { Random } from '../../base/random.js';
+import { addressSpaceLimit } from '../../base/system/address-space.js';
 import { LatencyHistogram } from '../../store/engine/latency-histogram.js';
 import { nodeIndex, raftIdOf } from '../../store/node/peer-id.js';
 import {
@@ -49,8 +50,11 @@ export function openNodeDisk(
   onFileChange: (change: SharedFileChange) => void,
   time: Pick<ClusterTime, 'later' | 'runningMs'> = MACHINE_TIME,
 ): NodeDisk {
+  const sizes = addressSpaceLimit() === null ? {} : { firstReserveBytes: 2 * MEMORY_SEGMENT_BYTES };
   const bare =
-    spec.kind === 'real' ? new WatchedDisk(spec.directory) : new SharedMemoryDisk(spec.files, onFileChange);
+    spec.kind === 'real'
+      ? new WatchedDisk(spec.directory)
+      : new SharedMemoryDisk(spec.files, onFileChange, sizes);
   const mortal = new KillableDisk(bare);
   const faulty = new FaultyDisk(mortal, {
     random: () => random.unit(),

@@ -3,7 +3,9 @@
  *
  * @module
  */
+
 import type { ResourceLimits } from 'node:worker_threads';
+import { codeRange } from '../../base/system/address-space.js';
 import { THREAD_STACK_MB } from '../../store/lua/machine.js';
 import type { MemoryPlan } from '../threads/memory-plan.js';
 
@@ -12,4 +14,5 @@ export const limitsOfNodes = ({ heapMb, youngMb }: MemoryPlan): ResourceLimits =
   maxOldGenerationSizeMb: heapMb,
   maxYoungGenerationSizeMb: youngMb,
   stackSizeMb: THREAD_STACK_MB,
+  ...codeRange(),
 });

@@ -44,6 +44,8 @@ const DISKS: Readonly<Record<string, () => Disk>> = {
   simulated: () => simulated(new MemoryDisk(), setImmediate),
   memory: () => new MemoryDisk(),
   'shared memory': () => new SharedMemoryDisk(new Map(), () => {}),
+  'shared memory with few addresses': () =>
+    new SharedMemoryDisk(new Map(), () => {}, { firstReserveBytes: 1 << 16 }),
   'dry run': () => new DryRunDisk(newDirectory()),
 };
 

@@ -55,7 +55,7 @@ test('a thread that is killed while it writes loses nothing it acknowledged', as
 });
 
 test('files grow, shrink to zeros, are seen through every handle, and have a largest size', () => {
-  const disk = new SharedMemoryDisk(new Map(), () => {}, 300_000);
+  const disk = new SharedMemoryDisk(new Map(), () => {}, { fileBytesMax: 300_000 });
   const one = disk.create('file', 'log');
   const two = disk.open('file', 'log');
   one.write(new Uint8Array(200_000).fill(7), 0);
@@ -128,6 +128,24 @@ test('a removed file stays what it was for those who have it open', () => {
   third.write(new Uint8Array(1000).fill(3), 0);
   assert.is(next.read(bytes, 0), 1000);
   assert.ok(bytes.every(byte => byte === 9));
+});
+
+test('a file that outgrows its addresses stays whole for all handles and for the owner, also after a rename', () => {
+  const files = new Map<string, SharedArrayBuffer>();
+  const disk = new SharedMemoryDisk(files, change => applySharedChange(files, change), {
+    firstReserveBytes: 1 << 16,
+  });
+  const bytes = Uint8Array.from({ length: 1 << 20 }, (_, at) => at % 251);
+  const writer = disk.create('old', 'bulk');
+  const reader = disk.open('old', 'bulk');
+  disk.rename('old', 'new');
+  for (let at = 0; at < bytes.length; at += 50_000) writer.write(bytes.subarray(at, at + 50_000), at);
+  for (const file of [reader, new SharedMemoryDisk(files, () => {}).open('new', 'bulk')]) {
+    const read = new Uint8Array(file.size());
+    file.read(read, 0);
+    assert.is(Buffer.compare(read, bytes), 0);
+  }
+  assert.equal([...files.keys()], ['new']);
 });
 
 test.run();

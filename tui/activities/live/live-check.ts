@@ -5,6 +5,7 @@
  */
 
 import { Worker } from 'node:worker_threads';
+import { codeRange } from '../../../src/base/system/address-space.js';
 import { type LiveReport, type LiveView, NOTHING_CHECKED } from '../../../src/explain/view/activity-views.js';
 import type { ForeignChange, LiveLoadOptions } from './live-load.js';
 import type { UserCommand } from './user-keys.js';
@@ -55,6 +56,7 @@ export class LiveCheck {
       problem: '',
     };
     this.#worker = new Worker(new URL('../../../workers/live-load.js', import.meta.url), {
+      resourceLimits: codeRange(),
       name: 'live-load',
       workerData: options,
       stdout: true,

@@ -3,7 +3,8 @@
 ;;
 ;; `end` is a multiple of 32 and greater than 0. `hash` is the hash of the data before.
 (module
-  (memory (export "memory") 1)
+  ;; Without a maximum, the engine reserves 4 GiB of addresses even under `ulimit -v`.
+  (memory (export "memory") 1 1)
   (func (export "hash") (param $end i32) (param $hash i32) (result i32)
     (local $at i32) (local $step v128) (local $half v128)
     (local $s0 v128)

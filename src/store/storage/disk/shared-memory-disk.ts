@@ -54,26 +54,33 @@ export function applySharedChange(files: Map<string, SharedArrayBuffer>, change:
   }
 }
 
+interface FileSizes {
+  readonly fileBytesMax?: number;
+  readonly firstReserveBytes?: number;
+}
+
 export class SharedMemoryDisk implements Disk {
   readonly #files: Map<string, SharedArrayBuffer>;
   readonly #onChange: (change: SharedFileChange) => void;
   readonly #fileBytesMax: number;
+  readonly #firstReserveBytes: number;
   readonly #spares: Readonly<Record<FileUse, SharedArrayBuffer[]>> = { log: [], bulk: [] };
   /** For each content opened by this disk: its use and the number of open handles. */
   readonly #opened = new Map<SharedArrayBuffer, OpenedContent>();
 
   /**
-   * `files` is the owner's current table. Each file reserves address space for `fileBytesMax` (default 1 GiB), but takes memory only as it
-   * grows. Writes beyond this size fail with `disk-full`.
+   * `files` is the owner's current table. Writes beyond `fileBytesMax` (default 1 GiB) fail with `disk-full`. A file takes memory only as it
+   * grows, but reserves addresses for `firstReserveBytes`. A file that outgrows them is copied to a larger buffer.
    */
   constructor(
     files: SharedFiles,
     onChange: (change: SharedFileChange) => void,
-    fileBytesMax = FILE_BYTES_MAX,
+    { fileBytesMax = FILE_BYTES_MAX, firstReserveBytes = fileBytesMax }: FileSizes = {},
   ) {
     this.#files = new Map(files);
     this.#onChange = onChange;
     this.#fileBytesMax = fileBytesMax;
+    this.#firstReserveBytes = firstReserveBytes;
   }
 
   list(): readonly string[] {
@@ -84,7 +91,7 @@ export class SharedMemoryDisk implements Disk {
     if (this.#files.has(name)) {
       throw new DiskError('already-exists', name, `file ${name} exists already`);
     }
-    const content = this.#spares[use].pop() ?? this.#newContent();
+    const content = this.#spares[use].pop() ?? this.#newContent(CAPACITY_START, this.#firstReserveBytes);
     new Float64Array(content, 0, 1)[0] = 0;
     this.#change({ kind: 'put', name, content });
     return this.#handle(name, content, use);
@@ -114,20 +121,36 @@ export class SharedMemoryDisk implements Disk {
     this.#onChange(change);
   }
 
-  #newContent(): SharedArrayBuffer {
-    return new (SharedArrayBuffer as unknown as GrowableConstructor)(CAPACITY_START, {
-      maxByteLength: SIZE_BYTES + this.#fileBytesMax,
+  #newContent(bytes: number, reserveBytes: number): SharedArrayBuffer {
+    return new (SharedArrayBuffer as unknown as GrowableConstructor)(bytes, {
+      maxByteLength: SIZE_BYTES + Math.min(reserveBytes, this.#fileBytesMax),
     });
   }
 
+  /** Copies a file to a buffer with room for `size` bytes. The owner learns of the copy before the next write. */
+  #enlarge(name: string, opened: OpenedContent, size: number): void {
+    if (size > this.#fileBytesMax)
+      throw new DiskError('disk-full', name, `file ${name} reached its largest size`);
+    const old = opened.content;
+    const content = this.#newContent(old.byteLength, 2 * size);
+    new Uint8Array(content).set(new Uint8Array(old));
+    opened.content = content;
+    this.#opened.delete(old);
+    this.#opened.set(content, opened);
+    // The file may have been renamed or removed since it was opened.
+    for (const [current, one] of this.#files)
+      if (one === old) this.#change({ kind: 'put', name: current, content });
+  }
+
   #handle(name: string, content: SharedArrayBuffer, use: FileUse): DiskFile {
-    const opened = this.#opened.get(content) ?? { use, handles: 0, isRemoved: false };
+    const opened = this.#opened.get(content) ?? { content, use, handles: 0, isRemoved: false };
     this.#opened.set(content, opened);
     opened.handles += 1;
-    return new SharedMemoryFile(name, content, () => {
+    const onClose = (): void => {
       opened.handles -= 1;
-      this.#spare(content, opened);
-    });
+      this.#spare(opened);
+    };
+    return new SharedMemoryFile(name, opened, size => this.#enlarge(name, opened, size), onClose);
   }
 
   /** Releases the content of a removed file. Content that this disk never opened is left to the garbage collector, because its use is unknown. */
@@ -135,11 +158,11 @@ export class SharedMemoryDisk implements Disk {
     const opened = this.#opened.get(content);
     if (opened === undefined) return;
     opened.isRemoved = true;
-    this.#spare(content, opened);
+    this.#spare(opened);
   }
 
   /** Keeps the content for reuse once no handle is open, because a removed file may still be read through open handles. */
-  #spare(content: SharedArrayBuffer, { use, handles, isRemoved }: OpenedContent): void {
+  #spare({ content, use, handles, isRemoved }: OpenedContent): void {
     if (!isRemoved || handles > 0) return;
     this.#opened.delete(content);
     const spares = this.#spares[use];
@@ -154,6 +177,7 @@ export class SharedMemoryDisk implements Disk {
 }
 
 interface OpenedContent {
+  content: SharedArrayBuffer;
   readonly use: FileUse;
   handles: number;
   isRemoved: boolean;
@@ -164,20 +188,33 @@ class SharedMemoryFile implements DiskFile {
   readonly name: string;
   readonly #onClose: () => void;
   #isOpen = true;
-  readonly #content: SharedArrayBuffer & GrowableBuffer;
-  readonly #size: Float64Array;
+  readonly #opened: OpenedContent;
+  readonly #enlarge: (size: number) => void;
+  #size: Float64Array;
   #bytes: Uint8Array;
 
-  constructor(name: string, content: SharedArrayBuffer, onClose: () => void) {
+  constructor(name: string, opened: OpenedContent, enlarge: (size: number) => void, onClose: () => void) {
     this.name = name;
     this.#onClose = onClose;
-    this.#content = content as SharedArrayBuffer & GrowableBuffer;
-    this.#size = new Float64Array(content, 0, 1);
-    this.#bytes = new Uint8Array(content, SIZE_BYTES);
+    this.#opened = opened;
+    this.#enlarge = enlarge;
+    this.#size = new Float64Array(opened.content, 0, 1);
+    this.#bytes = new Uint8Array(opened.content, SIZE_BYTES);
+  }
+
+  /** Returns the buffer, which any handle of the file may have replaced. */
+  #content(): SharedArrayBuffer & GrowableBuffer {
+    const { content } = this.#opened;
+    if (this.#size.buffer !== content) {
+      this.#size = new Float64Array(content, 0, 1);
+      this.#bytes = new Uint8Array(content, SIZE_BYTES);
+    }
+    return content as SharedArrayBuffer & GrowableBuffer;
   }
 
   size(): number {
     this.#demandOpen();
+    this.#content();
     return this.#size[0] ?? 0;
   }
 
@@ -226,19 +263,16 @@ class SharedMemoryFile implements DiskFile {
 
   #reserve(size: number): void {
     const needed = SIZE_BYTES + size;
-    if (needed > this.#content.byteLength) {
-      if (needed > this.#content.maxByteLength) {
-        throw new DiskError('disk-full', this.name, `file ${this.name} reached its largest size`);
-      }
-      const doubled = Math.max(needed, this.#content.byteLength * 2);
-      this.#content.grow(Math.min(doubled, this.#content.maxByteLength));
-    }
+    if (needed > this.#content().maxByteLength) this.#enlarge(size);
+    const content = this.#content();
+    if (needed > content.byteLength)
+      content.grow(Math.min(Math.max(needed, content.byteLength * 2), content.maxByteLength));
     this.#view(size);
   }
 
   /** Returns the content at its current size, which another handle may have increased. */
   #view(size: number): Uint8Array {
-    if (size > this.#bytes.length) this.#bytes = new Uint8Array(this.#content, SIZE_BYTES);
+    if (size > this.#bytes.length) this.#bytes = new Uint8Array(this.#content(), SIZE_BYTES);
     return this.#bytes;
   }
 }
