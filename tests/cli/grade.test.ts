@@ -6,7 +6,7 @@
 import { spawn, spawnSync } from 'node:child_process';
 import { chmodSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { join, resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
@@ -166,20 +166,17 @@ run('of several programs, only a stated rule chooses one, and the row names the 
   await options.watchdog.end();
 });
 
-run('without /proc, the memory limit holds, and grade names what it cannot enforce', () => {
+run('without /proc, the memory limit holds', () => {
   const programs = writeFiles(join(folder, 'without-proc'), {
     'class/ada.mjs': program('held.push(Buffer.alloc(3e8, 1));', RIGHT),
-    'hide.cjs': `const fs = require('node:fs'), { readdirSync } = fs;
-      fs.readdirSync = (path, ...rest) => (path === '/proc' ? [] : readdirSync(path, ...rest));
-      require('node:module').syncBuiltinESMExports();`,
   });
-  const hiding = join(programs, 'hide.cjs');
+  const hiding = resolve('tests/runner/without-proc.cjs');
   const words = ['grade', 'class', '--challenge', '1', '--memory', '200', '--json'];
   const { stdout, stderr } = spawnSync('node', ['-r', hiding, RAFTKV, ...words], {
     cwd: programs,
     encoding: 'utf8',
   });
-  assert.match(stderr, '--memory');
+  assert.not.match(stderr, '--memory');
   assert.match(
     (JSON.parse(stdout) as { readonly grades: readonly Grade[] }).grades[0]?.result ?? '',
     'too much memory',

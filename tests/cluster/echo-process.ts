@@ -31,7 +31,7 @@ export function startEcho(spec: EchoSpec = {}, maxHeapMb = 64): EchoNode {
       forwarding: createForwardingTable(),
       spec,
       exposeCluster: () => {},
-      resourceLimits: { maxOldGenerationSizeMb: maxHeapMb },
+      resourceLimits: { maxOldGenerationSizeMb: maxHeapMb, maxYoungGenerationSizeMb: 4 },
       callTimeoutMs: 60_000,
     },
     {

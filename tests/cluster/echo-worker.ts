@@ -57,10 +57,9 @@ exposeRpc<EchoApi>(
     },
     crash: message => throwLater(new Error(message)),
     exhaustHeap() {
-      setTimeout(() => {
-        const hoard: unknown[] = [];
-        for (;;) hoard.push(new Array(1_000).fill(hoard.length));
-      }, 1);
+      // The heap grows in turns, as that of a node does. Node.js 24 and 26 cannot end a thread that fills its heap in one tight loop.
+      const hoard: unknown[] = [];
+      setInterval(() => hoard.push(new Array(50_000).fill(hoard.length)), 1);
     },
     exit: code => process.exit(code),
     print: text => void process.stdout.write(text),

@@ -1,29 +1,22 @@
 /**
- * Finds other processes on this machine without external programs.
+ * Finds other processes on this machine.
  *
  * @module
  */
-import { readdirSync, readFileSync } from 'node:fs';
+import { spawnSync } from 'node:child_process';
+import { hasProc, readProc } from '../../src/base/system/proc-files.js';
+import { listProcesses } from '../../src/base/system/process-table.js';
 
-function textOf(file: string): string {
-  try {
-    return readFileSync(file, 'utf8');
-  } catch {
-    // The process has ended in the meantime.
-    return '';
-  }
-}
-
-const pids = (): readonly string[] => readdirSync('/proc').filter(name => /^\d+$/.test(name));
+/** Returns the command line of each running process, with spaces between the words. */
+export const commandLines = (): readonly string[] =>
+  hasProc()
+    ? listProcesses().map(({ pid }) => readProc(`${pid}/cmdline`).replaceAll('\0', ' ').trim())
+    : spawnSync('ps', ['axww', '-o', 'command='], { encoding: 'utf8' })
+        .stdout.split('\n')
+        .map(line => line.trim());
 
 /** Returns whether a process with exactly this command line is running. */
-export const isRunning = (words: readonly string[]): boolean =>
-  pids().some(pid => textOf(`/proc/${pid}/cmdline`) === words.map(word => `${word}\0`).join(''));
+export const isRunning = (words: readonly string[]): boolean => commandLines().includes(words.join(' '));
 
-export function childrenOf(parent: number): readonly number[] {
-  const isChild = (pid: string): boolean => {
-    const stat = textOf(`/proc/${pid}/stat`);
-    return stat.slice(stat.lastIndexOf(')')).split(' ')[2] === String(parent);
-  };
-  return pids().filter(isChild).map(Number);
-}
+export const childrenOf = (pid: number): readonly number[] =>
+  listProcesses().flatMap(one => (one.parent === pid ? [one.pid] : []));

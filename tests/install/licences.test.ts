@@ -21,4 +21,17 @@ test('the NOTICE file of a package is included', () => {
   assert.ok(entries.some(entry => entry.includes(notice)));
 });
 
+test('the bill of materials names every bundled package with its version', () => {
+  const { bomFormat, components } = JSON.parse(readFileSync(shippedFile('dist/sbom.cdx.json'), 'utf8'));
+  assert.is(bomFormat, 'CycloneDX');
+  const purls = components.map(({ purl }: { purl: string }) => decodeURIComponent(purl));
+  for (const entry of entries) assert.ok(purls.includes(`pkg:npm/${entry.split(' ', 2).join('@')}`), entry);
+});
+
+test('a stack trace from the bundles has the names of the source', async () => {
+  const { startCluster } = await import(shippedFile('dist/program/index.js'));
+  const error = await startCluster({ nodes: -1 }).catch((thrown: unknown) => thrown);
+  assert.match(error.stack, /at resolveOptions /);
+});
+
 test.run();

@@ -3,6 +3,7 @@
  *
  * @module
  */
+
 import { chmodSync, existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -12,6 +13,7 @@ import { ProgramMissing, type ProgramOptions, runProgram } from '../../src/try/p
 import { environmentOf } from '../../src/try/program-environment.js';
 import { exitText } from '../../src/try/verdict/exit-text.js';
 import { isRunning } from '../helpers/processes.js';
+import { hasPrograms } from '../helpers/system-programs.js';
 
 const run = (words: readonly string[], more: Partial<ProgramOptions> = {}) =>
   runProgram({ words, environment: {}, output: 'kept', limitMs: 20_000, ...more });
@@ -21,6 +23,8 @@ const sh = (line: string, more: Partial<ProgramOptions> = {}) => run(['sh', '-c'
 /** Returns a duration that no other process uses for `sleep`. */
 const own = (seconds: number): string => `${seconds}.${process.pid}`;
 const isSleeping = (seconds: string): boolean => isRunning(['sleep', seconds]);
+
+const withSleep = hasPrograms('sleep', 'touch') ? test : test.skip;
 
 test('the exit status and the signal are those a shell would tell', async () => {
   assert.is((await sh('exit 7')).exitCode, 7);
@@ -85,22 +89,26 @@ test('why a program ended is told in its own terms', async () => {
   assert.is(await told(['sh', '-c', 'echo all is well; exit 3']), 'the program ended with exit status 3');
 });
 
-test('one that never ends is ended at the limit, also when it does not want to, with all that it started', async () => {
-  const seconds = own(71);
-  const { how, exitCode } = await sh(`trap "" TERM; sleep ${seconds}; sleep ${seconds}`, { limitMs: 300 });
-  assert.equal([how, exitCode], ['limit', 137]);
-  assert.not(isSleeping(seconds));
-});
+withSleep(
+  'one that never ends is ended at the limit, also when it does not want to, with all that it started',
+  async () => {
+    const seconds = own(71);
+    const { how, exitCode } = await sh(`trap "" TERM; sleep ${seconds}; sleep ${seconds}`, { limitMs: 300 });
+    assert.equal([how, exitCode], ['limit', 137]);
+    assert.not(isSleeping(seconds));
+  },
+);
 
-test('a server is asked to end after its time, which is no failure', async () => {
+withSleep('a server is asked to end after its time, which is no failure', async () => {
   const { how } = await sh(`exec sleep ${own(72)}`, { endAfterMs: 100 });
   assert.is(how, 'ended');
 });
 
-test('processes that outlive their program are ended, also those that left its group', async () => {
-  for (const start of ['', 'setsid ']) {
+withSleep('processes that outlive their program are ended, also those that left its group', async () => {
+  for (const detached of [false, true]) {
     const seconds = own(73);
-    const { how, exitCode, leftProcesses } = await sh(`${start}sleep ${seconds} & exit 0`);
+    const start = `child_process.spawn('sleep', ['${seconds}'], { detached: ${detached}, stdio: 'inherit' }).unref()`;
+    const { how, exitCode, leftProcesses } = await run([process.execPath, '-e', start]);
     assert.equal([how, exitCode, leftProcesses], ['exited', 0, true]);
     assert.not(isSleeping(seconds));
   }
@@ -116,7 +124,7 @@ test('nobody is at its standard input', async () => {
   assert.is((await sh('read answer || echo "nobody"')).output, 'nobody\n');
 });
 
-test('called off, it gets the signal that we got', async () => {
+withSleep('called off, it gets the signal that we got', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'raftkv-test-'));
   const ready = join(folder, 'ready');
   const calling = new AbortController();

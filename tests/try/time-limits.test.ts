@@ -75,7 +75,7 @@ test('a postponed run runs again, unless it has had its whole limit', async () =
   const progress = new RunProgress({ write: (text: string) => (printed += text) } as never);
   const limits = Object.assign(new TimeLimits(undefined), { postponeMs: () => 50, limitMs: () => limitMs });
   const runner = new ProgramRunner({
-    words: ['sleep', '100'],
+    words: [process.execPath, '-e', 'setTimeout(() => {}, 100_000)'],
     flags: { env: {}, sourceLines: false },
     environment: {
       cluster,
@@ -123,7 +123,7 @@ test('a slow run goes on, and the user learns its fault and its limit', async ()
   const limits = new Impatient(undefined);
   try {
     const trial = await new ProgramRunner({
-      words: ['sleep', '100'],
+      words: [process.execPath, '-e', 'setTimeout(() => {}, 100_000)'],
       flags: { env: {}, sourceLines: false },
       environment: {
         cluster,

@@ -3,10 +3,11 @@
  *
  * @module
  */
+
 import { execFileSync } from 'node:child_process';
-import { readFileSync } from 'node:fs';
 import { setTimeout as delay } from 'node:timers/promises';
 import { saveView } from '../../tui/prompt/view-file.js';
+import { childrenOf } from '../helpers/processes.js';
 
 export function hasTmux(): boolean {
   try {
@@ -117,9 +118,7 @@ export class TmuxTerminal {
 
   /** Returns the running processes that the shell has started. */
   children(): readonly number[] {
-    const pid = this.fact('pane_pid');
-    const text = readFileSync(`/proc/${pid}/task/${pid}/children`, 'utf8');
-    return text.split(' ').filter(Boolean).map(Number);
+    return childrenOf(Number(this.fact('pane_pid')));
   }
 
   /** Sets the background that the terminal reports on request. */

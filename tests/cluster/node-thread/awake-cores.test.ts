@@ -2,21 +2,14 @@
  * Tests `idle_cores`. While clients are served (`awake`), or while they are served often (`auto`), the kernel's latency file is open with a
  * latency of 0.
  */
-import {
-  accessSync,
-  constants,
-  mkdtempSync,
-  readdirSync,
-  readFileSync,
-  readlinkSync,
-  rmSync,
-  writeFileSync,
-} from 'node:fs';
+
+import { accessSync, constants, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { cpus, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
+import { hasProc, openFilesOf } from '../../../src/base/system/proc-files.js';
 import { AwakeCores, checkAwakeCores, LATENCY_FILE } from '../../../src/cluster/node-thread/awake-cores.js';
 import { startCluster } from '../../../src/index.js';
 import { eventually } from '../../helpers/serve.js';
@@ -32,34 +25,29 @@ test.before.each(context => {
 test.after.each(({ folder }) => rmSync(folder, { recursive: true }));
 
 /** Returns whether any thread of this process has the file open. */
-function isOpen(file: string): boolean {
-  return readdirSync('/proc/self/fd').some(fd => {
-    try {
-      return readlinkSync(`/proc/self/fd/${fd}`) === file;
-    } catch {
-      return false;
-    }
-  });
-}
+const isOpen = (file: string): boolean => openFilesOf(process.pid).includes(file);
+/** The file for the latency exists only on Linux. */
+const withProc = hasProc() ? test : test.skip;
 
 const never = (why: string): void => assert.unreachable(why);
 
-test('the file is held, with a latency of 0 µs in it, until nothing was asked for for a while', async ({
-  file,
-}) => {
-  const cores = new AwakeCores(never, file);
-  assert.is(isOpen(file), false);
-  cores.touch();
-  assert.is(isOpen(file), true);
-  assert.equal([...readFileSync(file)], [0, 0, 0, 0]);
-  await until('the file to be closed', () => !isOpen(file));
-  cores.touch();
-  assert.is(isOpen(file), true);
-  cores.release();
-  assert.is(isOpen(file), false);
-});
+withProc(
+  'the file is held, with a latency of 0 µs in it, until nothing was asked for for a while',
+  async ({ file }) => {
+    const cores = new AwakeCores(never, file);
+    assert.is(isOpen(file), false);
+    cores.touch();
+    assert.is(isOpen(file), true);
+    assert.equal([...readFileSync(file)], [0, 0, 0, 0]);
+    await until('the file to be closed', () => !isOpen(file));
+    cores.touch();
+    assert.is(isOpen(file), true);
+    cores.release();
+    assert.is(isOpen(file), false);
+  },
+);
 
-test('as long as something is asked for it is not let go', async ({ file }) => {
+withProc('as long as something is asked for it is not let go', async ({ file }) => {
   const cores = new AwakeCores(never, file);
   for (let i = 0; i < 30; i++) {
     cores.touch();
@@ -87,56 +75,62 @@ test('where cores cannot be kept awake a cluster says so instead of starting', (
   );
 });
 
-test('a cluster with the setting holds the file of this machine while it is written to, or does not start', async () => {
-  const start = () => startCluster({ nodes: 1, config: { idleCores: 'awake' } });
-  if (!isWritable(LATENCY_FILE)) {
-    const refusal = await start().then(
-      () => null,
-      (error: Error & { code: string }) => error.code,
-    );
-    assert.is(refusal, 'unsupported');
-    return;
-  }
-  const cluster = await start();
-  try {
-    assert.is(isOpen(LATENCY_FILE), false);
-    // The node closes the file half a second after a write, and this thread can be later than that.
-    await eventually('the open file', 30_000, async () => {
-      await cluster.put('key', 'value');
-      return isOpen(LATENCY_FILE) || undefined;
-    });
-    await until('the cores to be let sleep', () => !isOpen(LATENCY_FILE));
-    await cluster.put('key', 'value');
-  } finally {
-    await cluster.stop();
-  }
-  assert.is(isOpen(LATENCY_FILE), false);
-});
-
-test('by default it holds the file once it is written to often, and lets it go when it is not', async () => {
-  const cluster = await startCluster({ nodes: 1 });
-  try {
-    await cluster.put('key', 'value');
-    assert.is(isOpen(LATENCY_FILE), false);
-    if (isWritable(LATENCY_FILE) && cpus().length <= 4) {
-      const startedAtMs = performance.now();
-      while (!isOpen(LATENCY_FILE)) {
-        assert.ok(performance.now() - startedAtMs < 60_000, 'the file was not opened');
-        await Promise.all(Array.from({ length: 500 }, () => cluster.put('key', 'value')));
-      }
-    } else {
-      for (let i = 0; i < 20; i++) {
-        await Promise.all(Array.from({ length: 50 }, () => cluster.put('key', 'value')));
-      }
-      assert.is(isOpen(LATENCY_FILE), false);
+withProc(
+  'a cluster with the setting holds the file of this machine while it is written to, or does not start',
+  async () => {
+    const start = () => startCluster({ nodes: 1, config: { idleCores: 'awake' } });
+    if (!isWritable(LATENCY_FILE)) {
+      const refusal = await start().then(
+        () => null,
+        (error: Error & { code: string }) => error.code,
+      );
+      assert.is(refusal, 'unsupported');
+      return;
     }
-    await until('the cores to be let sleep', () => !isOpen(LATENCY_FILE));
-  } finally {
-    await cluster.stop();
-  }
-});
+    const cluster = await start();
+    try {
+      assert.is(isOpen(LATENCY_FILE), false);
+      // The node closes the file half a second after a write, and this thread can be later than that.
+      await eventually('the open file', 30_000, async () => {
+        await cluster.put('key', 'value');
+        return isOpen(LATENCY_FILE) || undefined;
+      });
+      await until('the cores to be let sleep', () => !isOpen(LATENCY_FILE));
+      await cluster.put('key', 'value');
+    } finally {
+      await cluster.stop();
+    }
+    assert.is(isOpen(LATENCY_FILE), false);
+  },
+);
 
-test('with `sleep` it never does', async () => {
+withProc(
+  'by default it holds the file once it is written to often, and lets it go when it is not',
+  async () => {
+    const cluster = await startCluster({ nodes: 1 });
+    try {
+      await cluster.put('key', 'value');
+      assert.is(isOpen(LATENCY_FILE), false);
+      if (isWritable(LATENCY_FILE) && cpus().length <= 4) {
+        const startedAtMs = performance.now();
+        while (!isOpen(LATENCY_FILE)) {
+          assert.ok(performance.now() - startedAtMs < 60_000, 'the file was not opened');
+          await Promise.all(Array.from({ length: 500 }, () => cluster.put('key', 'value')));
+        }
+      } else {
+        for (let i = 0; i < 20; i++) {
+          await Promise.all(Array.from({ length: 50 }, () => cluster.put('key', 'value')));
+        }
+        assert.is(isOpen(LATENCY_FILE), false);
+      }
+      await until('the cores to be let sleep', () => !isOpen(LATENCY_FILE));
+    } finally {
+      await cluster.stop();
+    }
+  },
+);
+
+withProc('with `sleep` it never does', async () => {
   const cluster = await startCluster({ nodes: 1, config: { idleCores: 'sleep' } });
   try {
     for (let i = 0; i < 20; i++) {

@@ -1,9 +1,11 @@
 /** Tests that a node behaves as it reports, and that its types are those of Redis. */
+
 import { createHash } from 'node:crypto';
 import { connect } from 'node:net';
 import { Redis } from 'ioredis';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
+import { hasLoopbackRange } from '../../../../src/base/system/this-process.js';
 import { encode, inMemoryOnly, RawClient, startGateway, until } from '../helpers.js';
 
 const test = suite('true answers');
@@ -72,39 +74,44 @@ test('tcp-keepalive holds for who connects from then on', async () => {
   await gateway.close();
 });
 
-test('a node at every address of its machine is told by the one that the client came to', async () => {
-  const nodes = [0, 1].map(node => ({ node, host: '0.0.0.0', port: 7000 + node }));
-  const passwordSha256 = createHash('sha256').update('secret').digest('hex');
-  const users = [{ name: 'default', role: 'admin', passwordSha256 }] as const;
-  const { gateway, engine, port } = await startGateway({ host: '0.0.0.0', nodes, users });
-  engine.hint = { node: 1, host: '0.0.0.0', port: 7001 };
-  const at = async (host: string, ...words: readonly string[]): Promise<string> => {
-    const socket = connect({ host, port });
-    let received = '';
-    socket.on('data', chunk => {
-      received += chunk.toString();
-    });
-    socket.write(encode(['AUTH', 'secret']) + encode(words) + encode(['PING', 'behind']));
-    await until('an answer', () => received.endsWith('behind\r\n'));
-    socket.destroy();
-    return received;
-  };
-  for (const host of ['127.0.0.1', '127.0.0.9']) {
-    const told = [
-      await at(host, 'CLUSTER', 'SLOTS'),
-      await at(host, 'CLUSTER', 'NODES'),
-      await at(host, 'SENTINEL', 'GET-MASTER-ADDR-BY-NAME', 'mymaster'),
-      await at(host, 'ROLE'),
-      await at(host, 'INFO', 'replication'),
-    ];
-    for (const text of told) assert.ok(text.includes(host) && !text.includes('0.0.0.0'), text);
-  }
-  const id = async (host: string): Promise<string> => at(host, 'CLUSTER', 'MYID');
-  assert.is(await id('127.0.0.1'), await id('127.0.0.9'));
-  await at('127.0.0.1', 'CONFIG', 'SET', 'cluster-announce-ip', 'cache.example.org');
-  assert.match(await at('127.0.0.1', 'CLUSTER', 'SLOTS'), /cache\.example\.org/);
-  await gateway.close();
-});
+const withLoopbackRange = hasLoopbackRange() ? test : test.skip;
+
+withLoopbackRange(
+  'a node at every address of its machine is told by the one that the client came to',
+  async () => {
+    const nodes = [0, 1].map(node => ({ node, host: '0.0.0.0', port: 7000 + node }));
+    const passwordSha256 = createHash('sha256').update('secret').digest('hex');
+    const users = [{ name: 'default', role: 'admin', passwordSha256 }] as const;
+    const { gateway, engine, port } = await startGateway({ host: '0.0.0.0', nodes, users });
+    engine.hint = { node: 1, host: '0.0.0.0', port: 7001 };
+    const at = async (host: string, ...words: readonly string[]): Promise<string> => {
+      const socket = connect({ host, port });
+      let received = '';
+      socket.on('data', chunk => {
+        received += chunk.toString();
+      });
+      socket.write(encode(['AUTH', 'secret']) + encode(words) + encode(['PING', 'behind']));
+      await until('an answer', () => received.endsWith('behind\r\n'));
+      socket.destroy();
+      return received;
+    };
+    for (const host of ['127.0.0.1', '127.0.0.9']) {
+      const told = [
+        await at(host, 'CLUSTER', 'SLOTS'),
+        await at(host, 'CLUSTER', 'NODES'),
+        await at(host, 'SENTINEL', 'GET-MASTER-ADDR-BY-NAME', 'mymaster'),
+        await at(host, 'ROLE'),
+        await at(host, 'INFO', 'replication'),
+      ];
+      for (const text of told) assert.ok(text.includes(host) && !text.includes('0.0.0.0'), text);
+    }
+    const id = async (host: string): Promise<string> => at(host, 'CLUSTER', 'MYID');
+    assert.is(await id('127.0.0.1'), await id('127.0.0.9'));
+    await at('127.0.0.1', 'CONFIG', 'SET', 'cluster-announce-ip', 'cache.example.org');
+    assert.match(await at('127.0.0.1', 'CLUSTER', 'SLOTS'), /cache\.example\.org/);
+    await gateway.close();
+  },
+);
 
 test('RESP3 has the types of Redis', async () => {
   const { gateway, port } = await startGateway();
