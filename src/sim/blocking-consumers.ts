@@ -10,6 +10,7 @@ import { WaitingRoom } from '../store/engine/waiting/waiting-room.js';
 import { BatchBuilder } from '../store/kv/batch/batch-builder.js';
 import { commandNamed } from '../store/kv/commands/all-commands.js';
 import { isArrayReply, isErrorReply, type Reply } from '../store/kv/replies/reply.js';
+import type { ChangeObserver } from '../store/kv/store/change-observer.js';
 import { Violation } from './checks/violation.js';
 import type { Clients } from './clients/clients.js';
 import { SimulatedWaitingStore } from './clients/simulated-waiting-store.js';
@@ -58,6 +59,7 @@ export class BlockingConsumers {
   #lostWithNodes = 0;
   #items = 0;
   #isStopped = false;
+  observe = ({ machine }: SimulatedNode, observer: ChangeObserver): void => machine?.observe(observer);
 
   constructor(
     plan: Plan,
@@ -103,6 +105,11 @@ export class BlockingConsumers {
     this.#lostWithNodes += room.waiting.underWay;
     room.store.end();
     for (const leave of room.present) leave();
+  }
+
+  /** Returns the waiting clients of a node that is up. */
+  waitingAt(node: SimulatedNode): WaitingRoom | undefined {
+    return this.#roomAt(node)?.waiting;
   }
 
   /** Drops the remaining commands of a node once all its clients have received their replies. */
@@ -153,7 +160,7 @@ export class BlockingConsumers {
   }
 
   #take(): void {
-    const up = this.#nodes().filter(({ driver }) => driver !== null);
+    const up = this.#nodes().filter(({ driver }) => driver !== null && driver.phase !== 'draining');
     if (up.length === 0) {
       this.#pause(() => this.#take());
       return;
@@ -211,7 +218,7 @@ export class BlockingConsumers {
       this.#queue,
     );
     const room = { node, driver, store, waiting: new WaitingRoom(store), present: new Set<() => void>() };
-    machine.observe(room.waiting);
+    this.observe(node, room.waiting);
     this.#rooms.set(node.index, room);
     return room;
   }

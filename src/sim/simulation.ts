@@ -28,6 +28,7 @@ import { LogTimes } from './log-times.js';
 import { Group } from './nodes/group.js';
 import { Network } from './nodes/network.js';
 import { type NodeListener, SimulatedNode } from './nodes/simulated-node.js';
+import { Observers } from './observers/observers.js';
 import type { Plan } from './plan/plan.js';
 import { randomFor } from './random.js';
 import { TraceRecorder } from './trace-recorder.js';
@@ -86,6 +87,7 @@ export class Simulation {
   readonly coverage = new SimulationCoverage();
   readonly #plan: Plan;
   readonly #takers: BlockingConsumers;
+  readonly #observers: Observers | null;
   readonly #invariants: Invariants;
   readonly #logTimes: LogTimes;
   readonly #faults: FaultRunner;
@@ -125,6 +127,7 @@ export class Simulation {
       }),
     );
     this.#takers = new BlockingConsumers(plan, this.queue, this.clients, this.coverage, () => nodes);
+    this.#observers = plan.workload.observers ? this.#createObservers(nodes) : null;
     this.#faults = new FaultRunner({
       plan,
       queue: this.queue,
@@ -134,6 +137,25 @@ export class Simulation {
       crash: node => this.crash(node),
       forget: node => this.#invariants.forget(node.index),
     });
+  }
+
+  #createObservers(nodes: readonly SimulatedNode[]): Observers {
+    const observers = new Observers({
+      plan: this.#plan,
+      queue: this.queue,
+      clients: this.clients,
+      takers: this.#takers,
+      nodes,
+      report: violation => {
+        this.#broken ??= violation;
+      },
+      restart: (node, downMs) => {
+        this.crash(node);
+        this.queue.after(downMs, () => this.#dead.has(node.index) || this.group.restart(node));
+      },
+    });
+    this.#takers.observe = (node, observer) => observers.observe(node, observer);
+    return observers;
   }
 
   run(): SimulationResult {
@@ -166,6 +188,7 @@ export class Simulation {
     this.group.start();
     this.clients.start();
     this.#takers.start();
+    this.#observers?.start();
     this.#faults.schedule();
     yield* this.#safety();
     yield* this.#liveness().run();
@@ -198,6 +221,7 @@ export class Simulation {
       yield this.queue.nowMs + GRACE_STEP_MS;
     }
     this.#faults.stop();
+    this.#observers?.stop();
   }
 
   #runUntil(untilMs: number): void {
@@ -248,13 +272,19 @@ export class Simulation {
         }
       },
       recovered: (node, found) => this.#check(() => this.#invariants.recovered(node, found)),
+      started: node => {
+        const started = this.group.nodes[node];
+        if (started !== undefined) this.#observers?.started(started);
+      },
       turnEnded: node => {
         if (this.#invariants.isUnchecked(node)) this.#check(() => this.#invariants.turnEnded(node));
         const driver = this.group.nodes[node]?.driver;
         if (driver != null) this.#check(() => this.#logTimes.observe(node, driver));
       },
-      alarm: (node, text) =>
+      alarm: (node, text, event) =>
         this.#check(() => {
+          const alarmed = this.group.nodes[node];
+          if (event?.code === 'data-damaged' && alarmed && this.#observers?.foundDamage(alarmed)) return;
           throw new Violation('alarm', this.queue.nowMs, `n${node}: ${text}`);
         }),
       membershipChanged: node => {

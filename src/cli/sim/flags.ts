@@ -24,6 +24,7 @@ export interface SimFlags {
   readonly faults?: readonly FaultName[];
   readonly allFaults?: true;
   readonly everyType?: true;
+  readonly observers?: true;
   readonly mutant?: string;
   readonly mutants?: true;
   readonly scenario?: string;
@@ -61,6 +62,10 @@ export const addRunFlags = (command: Command): Command =>
     .option('--faults <list>', `kinds of fault: none, or a list of ${FAULT_NAMES.join(', ')}`, faultList)
     .option('--all-faults', 'use all kinds of fault in every run (default: depends on the seed)')
     .option('--every-type', 'also write lists, hashes, sets, streams and all other data types')
+    .option(
+      '--observers',
+      'also check locks, clocks and subscriptions through planned stops and changed bits',
+    )
     .option('--mutant <name>', 'break one rule of Raft or the store, to test the simulator', mutantName)
     .option('--plan <file>', 'run a saved plan');
 
@@ -112,13 +117,18 @@ export const planOptionsOf = ({
   faults,
   allFaults,
   everyType,
-}: Pick<SimFlags, 'nodes' | 'ops' | 'seconds' | 'faults' | 'allFaults' | 'everyType'>): PlanOptions => ({
+  observers,
+}: Pick<
+  SimFlags,
+  'nodes' | 'ops' | 'seconds' | 'faults' | 'allFaults' | 'everyType' | 'observers'
+>): PlanOptions => ({
   ...(nodes === undefined ? {} : { nodes }),
   ...(ops === undefined ? {} : { operationsPerSecond: ops }),
   ...(seconds === undefined ? {} : { safetyMs: seconds * 1000 }),
   ...(faults === undefined ? {} : { faults }),
   ...(allFaults === undefined ? {} : { allFaults }),
   ...(everyType === undefined ? {} : { everyType }),
+  ...(observers === undefined ? {} : { observers }),
 });
 
 export const seedsOf = ({ seeds, mutants }: SimFlags): number =>

@@ -7,8 +7,10 @@
 import type { Engine } from '../../store/engine/engine.js';
 import type { ChangeObserver } from '../../store/kv/store/change-observer.js';
 
+type Watched = Pick<Engine, 'observe' | 'isReplaying'>;
+
 export class KeyWatch implements ChangeObserver {
-  readonly #engine: Engine;
+  readonly #engine: Watched;
   readonly #observers = new Set<ChangeObserver>();
   /** False if the engine does not report key changes. */
   readonly isOffered: boolean;
@@ -17,7 +19,7 @@ export class KeyWatch implements ChangeObserver {
   published: ChangeObserver['published'];
   called: ChangeObserver['called'];
 
-  constructor(engine: Engine) {
+  constructor(engine: Watched) {
     this.#engine = engine;
     this.isOffered = engine.observe(null);
   }

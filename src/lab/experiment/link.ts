@@ -202,7 +202,8 @@ function planIn(text: unknown): Plan {
 
 function optionsIn(given: unknown): PlanOptions {
   demand(typeof given === 'object' && given !== null, 'its plan is none');
-  const { nodes, safetyMs, operationsPerSecond, faults, allFaults, everyType } = given as PlanOptions;
+  const { nodes, safetyMs, operationsPerSecond, faults, allFaults, everyType, observers } =
+    given as PlanOptions;
   demand(nodes === undefined || (Number.isInteger(nodes) && isWithin(nodes, 1, 9)), 'its plan has no nodes');
   demand(safetyMs === undefined || isWithin(safetyMs, 1, LATEST_MS), 'its plan is too long');
   demand(
@@ -218,6 +219,7 @@ function optionsIn(given: unknown): PlanOptions {
     ...(faults === undefined ? {} : { faults }),
     ...(allFaults === true ? { allFaults } : {}),
     ...(everyType === true ? { everyType } : {}),
+    ...(observers === true ? { observers } : {}),
   };
 }
 

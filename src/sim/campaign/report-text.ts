@@ -21,6 +21,7 @@ export function repeatArguments(seed: number, options: PlanOptions, mutant: stri
   if (options.faults !== undefined) words.push('--faults', options.faults.join() || 'none');
   if (options.allFaults === true) words.push('--all-faults');
   if (options.everyType === true) words.push('--every-type');
+  if (options.observers === true) words.push('--observers');
   if (mutant !== null) words.push('--mutant', mutant);
   return words.join(' ');
 }

@@ -26,6 +26,10 @@ export type ViolationKind =
   | 'item-lost'
   | 'wrong-session-reply'
   | 'log-time'
+  | 'lock-too-short'
+  /** A subscriber or `XREAD $` got something from before it asked. */
+  | 'old-news'
+  | 'slow-start'
   | 'no-progress'
   | 'not-converged'
   | 'crashed'

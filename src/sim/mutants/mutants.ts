@@ -17,6 +17,7 @@ import { COMMIT_MUTANTS } from './commit-mutants.js';
 import { DURABILITY_MUTANTS } from './durability-mutants.js';
 import { ELECTION_MUTANTS } from './election-mutants.js';
 import { GROUP_MUTANTS } from './group-mutants.js';
+import { LIFECYCLE_MUTANTS } from './lifecycle-mutants.js';
 import { LOG_MUTANTS } from './log-mutants.js';
 import { MEMBERSHIP_MUTANTS } from './membership-mutants.js';
 import type { Mutant } from './mutant.js';
@@ -203,6 +204,7 @@ export const MUTANTS: readonly Mutant[] = [
   ...DURABILITY_MUTANTS,
   ...VALUE_MUTANTS,
   ...GROUP_MUTANTS,
+  ...LIFECYCLE_MUTANTS,
 ];
 
 export const mutantNamed = (name: string): Mutant | undefined => MUTANTS.find(mutant => mutant.name === name);

@@ -35,12 +35,13 @@ export interface NodeListener {
   outcome(node: NodeIndex, outcome: Outcome): void;
   trace(node: NodeIndex, event: TraceEvent): void;
   recovered(node: NodeIndex, found: RecoveredLog): void;
+  started(node: NodeIndex): void;
   turnEnded(node: NodeIndex): void;
   /** A message from the gateway of another node. */
   gatewayMessage(node: NodeIndex, message: GatewayMessage): void;
   /** An event for the log that people read. */
   event(node: NodeIndex, event: DriverEvent): void;
-  alarm(node: NodeIndex, text: string): void;
+  alarm(node: NodeIndex, text: string, event?: DriverEvent): void;
   membershipChanged(node: NodeIndex): void;
   /** The node stopped by itself because its disk failed. */
   faulted(node: NodeIndex, error: Error): void;
@@ -51,6 +52,9 @@ const BUSY_TURN_MS = 0.02;
 /** Timers fire this much later, so that a rounding error between two clocks cannot make them fire too early. */
 const ROUNDING_MS = 0.001;
 const HEARTBEAT_TICKS = 1;
+const STEPS_A_MS = 20_000;
+/** In runs with observers, only work causes snapshots. */
+const PACED_BY_WORK = { snapshotLogEntries: 100_000, snapshotSteps: 500_000 };
 /** A simulated node has no thread that others could block or wake. */
 const NO_THREAD: LoopFlags = { isPaused: false, sleepWhilePaused: () => {}, sleep: () => false };
 
@@ -150,6 +154,7 @@ export class SimulatedNode {
       this.#startLoop(this.#open());
       this.#lifecycle = 'up';
       this.isDamaged = false;
+      this.#listener.started(this.index);
     } catch (error) {
       if (error instanceof StorageError) {
         this.#coverage.add('node-refused-its-files');
@@ -169,7 +174,9 @@ export class SimulatedNode {
     const { tickMs, turnDelayMs } = this.#plan;
     const hooks: LoopHooks = {
       turn: () => {
+        const before = this.#machine?.executedSteps ?? 0;
         this.#hasMore = driver.turn();
+        if (this.#plan.workload.observers) this.#spendTime((this.#machine?.executedSteps ?? 0) - before);
         this.#listener.turnEnded(this.index);
         return this.#hasMore;
       },
@@ -208,6 +215,20 @@ export class SimulatedNode {
     this.#loop.wake();
   }
 
+  /** Keeps the node from its next turn for as long as a slow machine needs for these steps. */
+  #spendTime(steps: number): void {
+    const loop = this.#loop;
+    if (steps < STEPS_A_MS) return;
+    this.#queue.after(0, () => {
+      if (this.#loop !== loop || this.#lifecycle !== 'up') return;
+      loop?.hold();
+      this.#queue.after(
+        steps / STEPS_A_MS,
+        () => this.#loop === loop && this.#lifecycle === 'up' && loop?.goOn(),
+      );
+    });
+  }
+
   #open(): NodeDriver {
     const { index } = this;
     const storage = this.#files.open(this.incarnation);
@@ -227,6 +248,7 @@ export class SimulatedNode {
         electionTicks: electionTicksOfNodes?.[index] ?? electionTicks,
         mixedConfigs: electionTicksOfNodes !== undefined,
         leaseReads,
+        startPhase: this.#plan.workload.observers ? 'loading' : 'serving',
         heartbeatTicks: this.#plan.heartbeatTicks ?? HEARTBEAT_TICKS,
         limits: {
           messageBytes,
@@ -235,6 +257,7 @@ export class SimulatedNode {
           snapshotChunkBytes: 2048,
           stateHashEvery: 8,
           largeBatchBytes: this.#plan.largeBatchBytes ?? SMALLEST_LARGE_BATCH,
+          ...(this.#plan.workload.observers && PACED_BY_WORK),
         },
       },
       { host: this.#host(this.#generation), storage, machine },
@@ -258,7 +281,7 @@ export class SimulatedNode {
       event: event => {
         listener.event(index, event);
         const { kind, text } = eventOf(index, event);
-        if (kind === 'alarm') listener.alarm(index, text);
+        if (kind === 'alarm') listener.alarm(index, text, event);
         if (event.code === 'voters') listener.membershipChanged(index);
       },
       wake: () => {

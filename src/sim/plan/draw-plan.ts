@@ -28,6 +28,8 @@ export interface PlanOptions {
   readonly allFaults?: boolean;
   /** Whether clients also change values of every type; default: no. */
   readonly everyType?: boolean;
+  /** Whether the run has observers; default: no. */
+  readonly observers?: boolean;
 }
 
 const SIZES = [3, 3, 3, 4, 5, 5, 5, 7];
@@ -110,6 +112,7 @@ function drawWorkload(random: Random, seed: number, options: PlanOptions): Workl
     timeoutMs: 300 + random.below(3000),
     takers: drawTakers(randomFor(seed, 'plan', 3)),
     everyType: options.everyType === true,
+    ...(options.observers === true && { observers: true, takers: 5 }),
   };
 }
 

@@ -108,6 +108,7 @@ function workloadOf(fields: Fields): WorkloadPlan {
     timeoutMs: fields.number('timeoutMs'),
     takers: fields.countOr('takers', 0, MAX_CLIENTS),
     everyType: fields.flagOr('everyType', false),
+    ...(fields.flagOr('observers', false) && { observers: true as const }),
   };
   fields.demandNoMore();
   return workload;

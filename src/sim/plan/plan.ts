@@ -81,6 +81,8 @@ export interface WorkloadPlan {
   readonly takers: number;
   /** Whether an additional client changes values of every type. */
   readonly everyType: boolean;
+  /** Present if further clients check locks, clocks and subscriptions, under long scripts, planned stops and changed bits (`observers/`). */
+  readonly observers?: true;
 }
 
 export interface Plan {

@@ -1,0 +1,117 @@
+/**
+ * Mutants that break what clients observe through stalls, long work, planned stops and changed bits. The observers detect them.
+ *
+ * @module
+ */
+import { WaitingRoom } from '../../store/engine/waiting/waiting-room.js';
+import { Sessions } from '../../store/kv/sessions.js';
+import { SnapshotCheck } from '../../store/kv/snapshot/snapshot-restorer.js';
+import { StateMachine } from '../../store/kv/state-machine.js';
+import { Applier } from '../../store/node/applier.js';
+import { LogClock } from '../../store/node/clock/log-clock.js';
+import { NodeDriver } from '../../store/node/driver.js';
+import { Phases } from '../../store/node/phase.js';
+import { SimulatedWaitingStore } from '../clients/simulated-waiting-store.js';
+import type { PlanOptions } from '../plan/draw-plan.js';
+import type { Mutant } from './mutant.js';
+
+const plan: PlanOptions = {
+  observers: true,
+  nodes: 3,
+  faults: ['pause', 'clog', 'partition'],
+  allFaults: true,
+};
+
+export const LIFECYCLE_MUTANTS: readonly Mutant[] = [
+  {
+    name: 'late-query-sets-clock',
+    breaks: 'A follower adopts the time in a message, however long the message has waited.',
+    source: 'docs/decisions/0010-log-time.md',
+    plan,
+    install: patches => patches.method(LogClock, 'isDelayed', () => () => false),
+  },
+  {
+    name: 'expired-lock-granted',
+    breaks: 'A node grants a lock whose TTL has run out on its way through the log.',
+    source: 'Redis: a TTL starts when its command runs',
+    plan,
+    install: patches =>
+      patches.method(
+        StateMachine,
+        'resume',
+        original =>
+          function (pauseSteps) {
+            return { ...original.call(this, pauseSteps), locks: [] };
+          },
+      ),
+  },
+  {
+    name: 'replay-is-published',
+    breaks: 'A loading node sends old messages to its subscribers again.',
+    source: 'Redis publishes nothing while it loads',
+    plan,
+    install: patches => patches.getter(NodeDriver, 'isReplaying', () => false),
+  },
+  {
+    name: 'dollar-without-catching-up',
+    breaks: 'A lagging node resolves `$` although it could not catch up.',
+    source: 'Redis, XREAD: `$` asks for entries that are added from now on',
+    plan,
+    install: patches =>
+      patches.method(
+        SimulatedWaitingStore,
+        'catchUp',
+        original =>
+          function (done) {
+            original.call(this, () => done(true));
+          },
+      ),
+  },
+  {
+    name: 'stop-without-draining',
+    breaks: 'A node stops as planned while its pops are in flight.',
+    source: 'docs/decisions/0009-waiting.md',
+    plan,
+    install: patches => patches.getter(WaitingRoom, 'underWay', () => 0),
+  },
+  {
+    name: 'differing-node-answers',
+    breaks: 'A node that knows that its data is wrong goes on answering reads.',
+    source: 'etcd: a member with a corruption alarm rejects requests',
+    plan,
+    install: patches => patches.getter(Phases, 'differs', () => false),
+  },
+  {
+    name: 'result-of-pop-dropped',
+    breaks: 'A session drops the result of a pop before its node has seen it.',
+    source: 'Raft dissertation 6.3: the client says which responses may be discarded',
+    plan,
+    install: patches =>
+      patches.method(
+        Sessions,
+        'keep',
+        original =>
+          function (session, sequence, reply) {
+            original.call(this, session, sequence, reply);
+            if (Array.isArray(reply)) this.release(session.id, sequence);
+          },
+      ),
+  },
+  {
+    name: 'snapshots-ignore-work',
+    breaks:
+      'A node counts only entries and bytes until its next snapshot, so a start repeats all long scripts.',
+    source: 'Raft dissertation 5.1.2: when to snapshot',
+    plan,
+    install: patches => patches.getter(Applier, 'stepsSinceSnapshot', () => 0),
+  },
+  {
+    name: 'snapshot-unchecked',
+    breaks: 'A node replaces its snapshot with bytes that do not match the hash of its state.',
+    source: 'Protocol-aware recovery (Alagappan et al. 2018)',
+    plan,
+    install: patches => {
+      for (const name of ['push', 'finish'] as const) patches.method(SnapshotCheck, name, () => () => {});
+    },
+  },
+];

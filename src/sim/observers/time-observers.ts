@@ -1,0 +1,67 @@
+/**
+ * Clients that observe time: how long a lock lasts, what the clocks show, and how much work a start would repeat.
+ *
+ * @module
+ */
+import { isArrayReply, OK } from '../../store/kv/replies/reply.js';
+import { trueUnixMs } from '../nodes/simulated-clock.js';
+import type { ObservedCluster } from './observed-cluster.js';
+
+const LOCK_MS = 3000;
+/** The nodes accept clock readings whose round trip takes up to this time. */
+const ACCURACY_MS = 1000;
+/** Steps of the scripts that run in turn. Batches that wait behind the longest one are postponed. */
+const SCRIPT_STEPS = [600_000, 600_000, 600_000, 600_000, 600_000, 6_000_000];
+/** Work since its last snapshot that a node may have, including the work while it writes the next one. */
+const REPEATED_STEPS_MAX = 16_000_000;
+
+/** A granted lock lasts for at least half of its TTL. */
+export function observeLocks(cluster: ObservedCluster): void {
+  let grantedMs = Number.NEGATIVE_INFINITY;
+  cluster.every(100, node =>
+    cluster.send(node, ['set', 'lock', 'held', 'nx', 'px', String(LOCK_MS)], reply => {
+      if (reply !== OK) return;
+      const lastedMs = Math.round(cluster.nowMs - grantedMs);
+      grantedMs = cluster.nowMs;
+      if (lastedMs < (LOCK_MS - ACCURACY_MS) / 2)
+        cluster.fail('lock-too-short', `two clients got a lock of ${LOCK_MS} ms within ${lastedMs} ms`);
+    }),
+  );
+}
+
+/** `TIME`, `TIME` in a script and the ids of streams show Unix time. */
+export function observeClocks(cluster: ObservedCluster): void {
+  cluster.every(200, node => {
+    const askedMs = trueUnixMs(cluster.nowMs);
+    const check = (what: string, shownMs: number): void => {
+      const wrongMs = Math.round(Math.max(askedMs - shownMs, shownMs - trueUnixMs(cluster.nowMs)));
+      if (wrongMs > ACCURACY_MS) cluster.fail('log-time', `${what} at n${node.index} is ${wrongMs} ms off`);
+    };
+    check('TIME', node.driver?.unixMs ?? askedMs);
+    cluster.send(node, ['eval', "redis.call('del', 'none') return redis.call('time')", '0'], reply => {
+      if (isArrayReply(reply)) check('TIME in a script', 1000 * Number(reply[0]) + Number(reply[1]) / 1000);
+    });
+    cluster.send(node, ['xadd', 'times', 'maxlen', '1', '*', 'f', 'v'], id =>
+      check('the id of a stream', Number.parseInt(String(id), 10)),
+    );
+  });
+}
+
+/** Runs long scripts. Snapshots keep up with their work, unless a disk is in trouble. */
+export function observeLongWork(cluster: ObservedCluster): void {
+  const ended: { readonly index: number; readonly steps: number }[] = [];
+  const isChecked = !cluster.plans('disk-full', 'slow-disk', 'disk-error');
+  let sent = 0;
+  cluster.every(800, node => {
+    const steps = SCRIPT_STEPS[sent++ % SCRIPT_STEPS.length] ?? 0;
+    cluster.send(node, ['eval', `for i = 1, ${steps} do end`, '0'], () => {
+      const { applied = 0, snapshotIndex = 0 } = node.driver?.status().raft ?? {};
+      ended.push({ index: applied, steps });
+      const repeated = ended
+        .filter(({ index }) => index > snapshotIndex && index <= applied)
+        .reduce((sum, each) => sum + each.steps, 0);
+      if (isChecked && repeated > REPEATED_STEPS_MAX && node.driver?.phase === 'serving')
+        cluster.fail('slow-start', `a start of n${node.index} would repeat ${repeated} steps`);
+    });
+  });
+}

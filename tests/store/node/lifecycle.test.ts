@@ -1,0 +1,125 @@
+/**
+ * Tests clocks and locks through delays and long work, and the node whose data differs.
+ *
+ * @module
+ */
+import { test } from 'uvu';
+import * as assert from 'uvu/assert';
+import { isErrorReply, OK } from '../../../src/store/kv/replies/reply.js';
+import { nodeIndex } from '../../../src/store/node/peer-id.js';
+import { Cluster, PERFECT, repliesOf } from './cluster.js';
+
+const SCRIPT_TIME = ['eval', "local t = redis.call('time') return t[1] * 1000 + t[2] / 1000", '0'];
+const LONG_SCRIPT = ['eval', 'for i = 1, 12e6 do end', '0'];
+
+test('scripts and stream ids show Unix time after the clocks were set, and showed log time below level 7', () => {
+  for (const level of [6, 7]) {
+    const cluster = new Cluster({ seed: 1, level });
+    const leader = cluster.awaitLeader();
+    cluster.execute(leader, ['set', 'k', 'v']);
+    for (const node of cluster.nodes) node.clockOffsetMs = 60_000;
+    cluster.run(7000);
+    const [time, id] = cluster.execute(leader, SCRIPT_TIME, ['xadd', 'entries', '*', 'f', 'v']);
+    const expectedMs = cluster.nowMs + (level === 7 ? 60_000 : 0);
+    for (const shownMs of [Number(time), Number.parseInt(String(id), 10)])
+      assert.ok(Math.abs(shownMs - expectedMs) < 600, `level ${level}: ${shownMs - expectedMs} ms off`);
+  }
+});
+
+test('a follower that hears its leader late keeps the right time', () => {
+  const cluster = new Cluster({ seed: 2 });
+  const leader = cluster.awaitLeader();
+  const follower = (leader + 1) % 3;
+  cluster.run(3000);
+  cluster.link = (from, to) => (from === leader && to === follower ? { ...PERFECT, delayMs: 3000 } : PERFECT);
+  for (let passedMs = 0; passedMs < 12_000; passedMs += 500) {
+    cluster.run(500);
+    assert.ok(Math.abs(cluster.driver(follower).unixMs - cluster.nowMs) < 100, `after ${passedMs} ms`);
+  }
+});
+
+test('a batch that is in the log behind long work runs once, with a later stamp', () => {
+  for (const offset of [0, 1]) {
+    const cluster = new Cluster({ seed: 3 });
+    const node = (cluster.awaitLeader() + offset) % 3;
+    cluster.converge();
+    const ids = [
+      cluster.submit(node, SCRIPT_TIME, LONG_SCRIPT),
+      cluster.submit(node, SCRIPT_TIME, ['incr', 'n']),
+    ];
+    const [[before] = [], [after, count] = []] = ids.map(id => repliesOf(cluster.awaitOutcome(id)));
+    assert.ok(Number(after) - Number(before) >= 14, `${Number(after) - Number(before)} ms later`);
+    assert.is(count, 1);
+    cluster.converge();
+    assert.is(cluster.get(node, 'n'), '1');
+  }
+});
+
+test('a lock whose commit took more than half of its TTL is not granted', () => {
+  const cluster = new Cluster({ seed: 4, limits: { proposalTimeoutTicks: 1000 } });
+  const leader = cluster.awaitLeader();
+  const follower = (leader + 1) % 3;
+  cluster.run(2000);
+  cluster.link = (from, to) => (from === leader && to === follower ? { ...PERFECT, delayMs: 150 } : PERFECT);
+  assert.equal(cluster.execute(follower, ['set', 'early', 'me', 'nx', 'px', '200']), [OK]);
+  const lock = (key: string, ttl: string): string[] => ['set', key, 'me', 'nx', 'px', ttl];
+  const id = cluster.submit(follower, lock('short', '1000'), lock('long', '60000'), [
+    'set',
+    'cache',
+    'v',
+    'px',
+    '100',
+  ]);
+  cluster.link = (_from, to) => (to === follower ? { ...PERFECT, delayMs: 900 } : PERFECT);
+  const [short = null, ...others] = repliesOf(cluster.awaitOutcome(id));
+  assert.ok(isErrorReply(short) && short.text.startsWith('TIMEOUT'));
+  assert.equal(others, [OK, OK]);
+});
+
+test('long scripts that write nothing cause a snapshot', () => {
+  const cluster = new Cluster({ seed: 5, size: 1, limits: { snapshotSteps: 20_000_000 } });
+  const node = cluster.awaitLeader();
+  const snapshotIndex = (): number => cluster.driver(node).status().raft.snapshotIndex;
+  cluster.execute(node, LONG_SCRIPT);
+  cluster.run(200);
+  assert.is(snapshotIndex(), 0);
+  cluster.execute(node, LONG_SCRIPT);
+  cluster.until(() => snapshotIndex() > 0, 'a snapshot');
+});
+
+/** Returns a cluster whose leader reports other hashes than its followers. */
+function withWrongLeader(size: number): { readonly cluster: Cluster; readonly wrong: number } {
+  const cluster = new Cluster({ seed: 6, size, limits: { auditTicks: 10 } });
+  const wrong = cluster.awaitLeader();
+  cluster.converge();
+  Object.assign(cluster.member(wrong).machine ?? {}, { hash: () => 'wrong' });
+  cluster.execute(wrong, ['set', 'k', 'v']);
+  return { cluster, wrong };
+}
+
+test('a leader whose data differs hands over, and does not lead, answer or make snapshots again', () => {
+  const { cluster, wrong } = withWrongLeader(3);
+  cluster.until(() => ![null, wrong].includes(cluster.leader()), 'another leader');
+  assert.is(cluster.driver(wrong).phase, 'differs');
+  const requests = [
+    cluster.read(wrong, ['get', 'k'], 'stale'),
+    cluster.read(wrong, ['get', 'k']),
+    cluster.submit(wrong, ['incr', 'n']),
+  ];
+  for (const id of requests) assert.is(cluster.awaitOutcome(id).kind, 'refused');
+  assert.not.ok(cluster.control(wrong, { kind: 'snapshot' }).ok);
+  assert.not.ok(cluster.control(cluster.awaitLeader(), { kind: 'transfer', to: nodeIndex(wrong) }).ok);
+  cluster.kill(cluster.awaitLeader());
+  assert.is.not(cluster.awaitLeader(), wrong);
+});
+
+test('two nodes that disagree go on serving, because neither is known to be wrong', () => {
+  const { cluster, wrong } = withWrongLeader(2);
+  cluster.until(() => cluster.driver(wrong).comparison?.isDifferent === true, 'the comparison');
+  assert.equal(
+    cluster.nodes.map(({ running }) => running.phase),
+    ['serving', 'serving'],
+  );
+});
+
+test.run();
