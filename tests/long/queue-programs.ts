@@ -119,5 +119,5 @@ ${NOTE}`,
     worker: [PYTHON, '-m', 'celery', '-A', 'tasks', 'worker', '-c', '1', '--without-mingle'],
   },
   rq('rq', ''),
-  rq('rq-retry', ', retry=Retry(ConstantBackoff(0.5), 240), retry_on_error=[ConnectionError]'),
+  rq('rq-retry', ', retry=Retry(ConstantBackoff(0.5), 240), retry_on_error=[ConnectionError, OSError]'),
 ];

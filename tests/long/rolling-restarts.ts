@@ -13,7 +13,7 @@ import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
-import { type Child, startChild } from '../../bench/child.js';
+import { type Child, endChildrenWithProgram, startChild } from '../../bench/child.js';
 import { scratchFolder } from '../../bench/scratch.js';
 import { THIS_BUILD } from '../../bench/serve.js';
 import { hasProgram } from '../helpers/serve.js';
@@ -145,7 +145,7 @@ process.once('exit', () => {
   for (const server of servers) void server.stop('SIGKILL');
   scratch.remove();
 });
-for (const signal of ['SIGINT', 'SIGTERM']) process.once(signal, () => process.exit(1));
+endChildrenWithProgram();
 
 const finished = (): number[] => queues.map(({ done }) => new Set(done).size);
 for (let stop = 0; stop < stops; stop++) {

@@ -34,7 +34,7 @@ export const LIFECYCLE_MUTANTS: readonly Mutant[] = [
     name: 'expired-lock-granted',
     breaks: 'A node grants a lock whose TTL has run out on its way through the log.',
     source: 'Redis: a TTL starts when its command runs',
-    plan,
+    plan: { ...plan, faults: ['slow-disk', 'clog', 'one-way'] },
     install: patches =>
       patches.method(
         StateMachine,

@@ -7,7 +7,10 @@ import { isArrayReply, OK } from '../../store/kv/replies/reply.js';
 import { trueUnixMs } from '../nodes/simulated-clock.js';
 import type { ObservedCluster } from './observed-cluster.js';
 
-const LOCK_MS = 3000;
+const LOCKS = 8;
+const LOCK_MS = 1000;
+/** Half of the TTL, less the tolerance of a clock. */
+const LASTS_MS = 250;
 /** The nodes accept clock readings whose round trip takes up to this time. */
 const ACCURACY_MS = 1000;
 /** Steps of the scripts that run in turn. Batches that wait behind the longest one are postponed. */
@@ -17,16 +20,18 @@ const REPEATED_STEPS_MAX = 16_000_000;
 
 /** A granted lock lasts for at least half of its TTL. */
 export function observeLocks(cluster: ObservedCluster): void {
-  let grantedMs = Number.NEGATIVE_INFINITY;
-  cluster.every(100, node =>
-    cluster.send(node, ['set', 'lock', 'held', 'nx', 'px', String(LOCK_MS)], reply => {
+  const grantedMs = new Map<string, number>();
+  let count = 0;
+  cluster.every(50, node => {
+    const key = `lock${count++ % LOCKS}`;
+    cluster.send(node, ['set', key, 'held', 'nx', 'px', String(LOCK_MS)], reply => {
       if (reply !== OK) return;
-      const lastedMs = Math.round(cluster.nowMs - grantedMs);
-      grantedMs = cluster.nowMs;
-      if (lastedMs < (LOCK_MS - ACCURACY_MS) / 2)
+      const lastedMs = Math.round(cluster.nowMs - (grantedMs.get(key) ?? -LOCK_MS));
+      grantedMs.set(key, cluster.nowMs);
+      if (lastedMs < LASTS_MS)
         cluster.fail('lock-too-short', `two clients got a lock of ${LOCK_MS} ms within ${lastedMs} ms`);
-    }),
-  );
+    });
+  });
 }
 
 /** `TIME`, `TIME` in a script and the ids of streams show Unix time. */

@@ -108,6 +108,7 @@ export function assembleParts(
     outbox,
     logClock,
     machine,
+    applier,
     pipeline,
     largeBytes: limits.largeBatchBytes,
   });

@@ -64,6 +64,7 @@ export interface PlacerParts {
   readonly outbox: Outbox;
   readonly logClock: LogClock;
   readonly machine: StateMachine;
+  readonly applier: { readonly hasWork: boolean };
   readonly pipeline: { readonly isFull: boolean; readonly isBehind: boolean };
   /** Size above which a batch counts as large. Only one large batch at a time is in the log, in parts of this size. */
   readonly largeBytes: number;
@@ -122,7 +123,7 @@ export class Placer {
   get isWorking(): boolean {
     const { raft, machine, logClock } = this.#parts;
     if (raft.role !== 'leader') return false;
-    const isReplaying = machine.lastTerm !== raft.term && raft.commitIndex > machine.lastApplied;
+    const isReplaying = machine.lastTerm !== raft.term && this.#parts.applier.hasWork;
     return machine.isWithinEntry || isReplaying || machine.postpones(logClock.nowMs);
   }
 

@@ -97,8 +97,9 @@ export class LogClock {
   readonly #readings = new Map<RaftId, Reading>();
   /** Leader: number of queries to each node since its last timely reply. */
   readonly #unanswered = new Map<RaftId, number>();
-  /** Follower: log time in the last query, and the number of queries in a row that seemed delayed. */
+  /** Follower: log time and term of the last query, and the number of queries in a row that seemed delayed. */
   #heardMs = 0;
+  #heardTerm = 0;
   #delayedQueries = 0;
   #askedAtMs = Number.NEGATIVE_INFINITY;
   #leadsSinceMs = 0;
@@ -182,8 +183,11 @@ export class LogClock {
   }
 
   /** Returns whether the query shows a time so early that the rates of the two clocks cannot explain it. Call this once for each query. */
-  isDelayed({ logTimeMs, unixMs }: ClockQuery, nowMs: number): boolean {
+  isDelayed({ term, logTimeMs, unixMs }: ClockQuery, nowMs: number): boolean {
     const rounds = Math.min(Math.max((logTimeMs - this.#heardMs) / ROUND_MS, 1), 2);
+    // Each leader counts only its own queries.
+    if (term !== this.#heardTerm) this.#delayedQueries = 0;
+    this.#heardTerm = term;
     this.#heardMs = logTimeMs;
     const earlyMs =
       this.#distanceMs === null ? this.ownUnixMs - unixMs : nowMs + this.#distanceMs - logTimeMs;
