@@ -38,7 +38,7 @@ export const BATCH_HEADER_BYTES = 48;
 export const DATABASE_AT = 1;
 export const PART_AT = 2;
 /** Bit in the byte of the part, from level 5 on: `DataLimit.isFull`. */
-export const FULL = 0x80;
+const FULL = 0x80;
 /** Bit in the same byte, from level 7 on: the leader appends the batch again if it is postponed (`backlog.ts`). */
 const POSTPONABLE = 0x40;
 const DATA_LIMIT_AT = 3;
