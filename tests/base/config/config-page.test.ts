@@ -21,7 +21,7 @@ test('it has a row for every key, in the order of the messages', () => {
 });
 
 test('a default that is a value means the same as leaving the key out', () => {
-  const base = parseConfig('rpc_timeout: 1');
+  const base = parseConfig('servers: localhost');
   const values = rows.flatMap(({ key, text }) => {
     const value = /^`([^`]+)`$/.exec(text)?.[1];
     return value === undefined ? [] : [`${key}: ${value}`];
