@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { execFile } from 'node:child_process';
+import { runToEnd } from '../../src/base/system/run-to-end.js';
 
 /** Limit of most terminals. They may silently cut longer text. */
 const MAX_BYTES = 74_000;
@@ -44,15 +44,9 @@ export function clipboardSequence(text: string, between: Between = null): string
  * Loads the text into tmux's paste buffer, from which `prefix ]` pastes it. With `-w`, tmux also sets the clipboard of
  * its own terminal.
  */
-function loadTmuxBuffer(text: string): Promise<boolean> {
-  return new Promise(resolve => {
-    const child = execFile('tmux', ['load-buffer', '-w', '-'], { timeout: TMUX_LIMIT_MS }, error =>
-      resolve(error === null),
-    );
-    // Writing fails if tmux does not exist or exits early.
-    child.stdin?.on('error', () => {});
-    child.stdin?.end(text);
-  });
+async function loadTmuxBuffer(input: string): Promise<boolean> {
+  const signal = AbortSignal.timeout(TMUX_LIMIT_MS);
+  return (await runToEnd('tmux', ['load-buffer', '-w', '-'], { input, signal })).code === 0;
 }
 
 /**

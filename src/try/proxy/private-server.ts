@@ -3,7 +3,6 @@
  *
  * @module
  */
-import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { chmodSync, copyFileSync, mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { type AddressInfo, createServer } from 'node:net';
@@ -11,6 +10,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type ClientConnection, connect, type PlainReply, plain } from '../../base/client/index.js';
+import { Child } from '../../base/system/child.js';
+import { Watchdog } from '../../base/system/watchdog.js';
 import { messageOf, systemErrorText } from '../../base/text/errors.js';
 import { printableLine } from '../../base/text/printable.js';
 import { ControlError } from '../../cluster/rpc/control-error.js';
@@ -31,27 +32,15 @@ const LOOK_EVERY_MS = 10;
 const PORT_ATTEMPTS = 5;
 const MAX_CHARACTERS = 2000;
 
-/**
- * Runs the server as a process group, and kills the group when its standard input ends. The system ends that input when the owner dies,
- * also after SIGKILL. A line on the input asks to keep the folder.
- */
-const WATCHDOG = `
-folder=$1 line=$2; shift 2
-exec 3<&0
-{ read -r keep <&3 || rm -rf "$folder"; kill -s KILL 0; } >/dev/null 2>&1 &
-{ eval "$line"' "$@"'; } </dev/null 3<&- 2>&1 &
-exec >/dev/null 2>&1
-wait`;
-
 export class PrivateServer {
   readonly #options: SpawnOptions;
   readonly #folder = mkdtempSync(join(tmpdir(), 'raftkv-redis-'));
+  /** Kills the server and removes the folder, also if this process dies. */
+  readonly #watchdog = new Watchdog(this.#folder);
   #port = 0;
   /** Redis 7 allows DEBUG only with an option that Redis 6 does not know. */
   #debugOption = ['--enable-debug-command', 'local'];
-  #child: ChildProcessWithoutNullStreams | null = null;
-  /** Resolves when the server has ended and its port is free. */
-  #exited: Promise<unknown> = Promise.resolve();
+  #child: Child | null = null;
   #connection: ClientConnection | null = null;
   #settings: ReadonlyMap<string, string> = new Map();
 
@@ -96,7 +85,7 @@ export class PrivateServer {
 
   async stop(): Promise<void> {
     await this.#kill();
-    rmSync(this.#folder, { recursive: true, force: true });
+    await this.#watchdog.end();
   }
 
   async #startFirst(): Promise<void> {
@@ -151,7 +140,11 @@ export class PrivateServer {
       ...['--save', '', '--appendonly', 'no', '--daemonize', 'no', '--logfile', ''],
       ...['--pidfile', join(this.#folder, 'pid'), '--unixsocket', '', ...this.#debugOption],
     ];
-    const child = spawn('sh', ['-c', WATCHDOG, 'sh', this.#folder, command, ...options], { detached: true });
+    const line = `exec 2>&1; ${command.trim()} "$@"`;
+    const child = new Child('sh', ['-c', line, 'sh', ...options], {
+      watchdog: this.#watchdog,
+      hasInput: false,
+    });
     let output = '';
     let hasEnded = false;
     for (const stream of [child.stdout, child.stderr]) {
@@ -159,13 +152,8 @@ export class PrivateServer {
         output = (output + text.toString()).slice(-MAX_CHARACTERS);
       });
     }
-    child.stdin.on('error', () => {});
-    child.once('error', error => {
-      output = error.message;
-    });
     this.#child = child;
-    this.#exited = new Promise(resolve => child.once('close', resolve));
-    // The shell outlives the server, and only the server writes to this stream.
+    // The server may outlive the shell, and keeps this stream open.
     child.stdout.once('close', () => {
       hasEnded = true;
     });
@@ -208,9 +196,10 @@ export class PrivateServer {
 
   async #kill(): Promise<void> {
     this.#connection?.close();
-    this.#child?.stdin.end('keep the folder\n');
+    this.#child?.signal('SIGKILL');
+    // The port is free when the output has ended.
+    await this.#child?.finished(START_LIMIT_MS);
     this.#child = null;
-    await this.#exited;
   }
 
   async #call(...words: readonly string[]): Promise<PlainReply> {
