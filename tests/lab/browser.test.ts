@@ -89,9 +89,9 @@ test('a scene stops at each caption, asks what will happen, and says whether tha
   }
   await until(page, `${isWaiting} && /Will they vote for n\\d/.test(${text})`);
   await page.keyboard.press('1');
-  await until(page, `${isWaiting} && /requests for votes will arrive/.test(${text})`);
+  await until(page, `${isWaiting} && /only node that may ask for votes/.test(${text})`);
   await page.keyboard.press(' ');
-  await until(page, `/The answer is no.*the longest log wins.*They did not vote for it/.test(${text})`);
+  await until(page, `/The answer is no.*the longest log wins.*The others refused/.test(${text})`);
   const askedAt = await secondsOf(page);
   await page.click('.story .caption:last-child button');
   await until(page, `/1 of 4/.test(${text})`);

@@ -71,7 +71,7 @@ test('a learner, a membership that changes, a log behind a snapshot, and a membe
   has(nodeText(3, learner), 'It is a learner');
   has(nodeText(0, statusOf({ raft: { 2: { joint: true } } })), 'a majority of the old voters is needed, too');
   const empty = { firstIndex: 1285, snapshotIndex: 1284, tailTerms: [] };
-  has(nodeText(0, statusOf({ raft: { 0: empty } })), 'empty behind its snapshot at entry 1284');
+  has(nodeText(0, statusOf({ raft: { 0: empty } })), 'empty after its snapshot at entry 1284');
   has(nodeText(0, statusOf({ raft: { 0: { tailTerms: [] } } })), 'It has committed entries up to 1284');
 });
 
