@@ -4,7 +4,6 @@
  *
  * @module
  */
-import { printableLine } from '../text/printable.js';
 import type { CommandOutcome } from './connection.js';
 import { type PlainReply, plain } from './reply.js';
 
@@ -159,7 +158,7 @@ export class ServerSurvey {
     return answer.kind === 'no' && isExpected && !this.isRaftkv
       ? {
           kind: 'forbidden',
-          why: `the server refuses ${name} (${printableLine(answer.message).slice(0, 40).trim()})`,
+          why: `the server refuses ${name}, although its version has that command`,
         }
       : answer;
   }

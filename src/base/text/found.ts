@@ -8,8 +8,12 @@ import { printableLine } from './printable.js';
 import { addSecretsIn, hideSecrets } from './secrets.js';
 
 const MAX_CHARACTERS = 60;
+/** A password file may list earlier passwords. */
+const MAX_PASSWORDS = 3;
 const MAX_SECRET_CHARACTERS = 1024;
-const USER_LINE = /^(\S+\s+(?:admin|read-only|read-write)\s+)\S.*/;
+/** What precedes the password in a users file, in a setting of YAML or JSON, and in an address without a scheme. */
+const BEFORE_PASSWORD =
+  /^(\S+\s+(?:admin|read-only|read-write)\s+)\S.*|((?:password|secret|token)["']?\s*:\s*)\S.*|((?:^|\s)[\w.-]*:)(?!\/\/)\S+(?=@[\w[])/is;
 
 /** The line of the last file, if that file has the form of a password file. */
 let onlyLine = '';
@@ -17,21 +21,25 @@ let onlyLine = '';
 /** Notes the text of a file that was just read. Users give password files in the place of other files. */
 export function noteFileText(text: string): void {
   const lines = text.length > MAX_SECRET_CHARACTERS ? [] : (text.match(/^[ \t]*[^\s#].*/gm) ?? []);
-  onlyLine = lines.length === 1 ? (lines[0] ?? '').trim().toLowerCase() : '';
+  const isOfWords = lines.length <= MAX_PASSWORDS && lines.every(line => /^[a-z]\S+\s*$/i.test(line));
+  const line = (lines.length === 1 || isOfWords ? lines.join('') : '').trim().toLowerCase();
+  onlyLine = line.replace(/^["']/, '');
 }
 
 /** Whether this text is the beginning of such a file, or any part of a file with one word. A short word is more likely a typo. */
 function mayBePassword(text: string): boolean {
   const part = text.trim().toLowerCase().replace(/^["']/, '');
   if (/^(?:[a-z]{0,5}|[\d\s.,%-]{1,5}|.)$/.test(part) || /^[[{<]/.test(onlyLine)) return false;
-  return /\s/.test(onlyLine) ? onlyLine.replace(/^["']/, '').startsWith(part) : onlyLine.includes(part);
+  // The reader of matrices joins quoted words with `_`.
+  const starts = onlyLine.replace(/\s/g, '_').startsWith(part.replace(/\s/g, '_'));
+  return starts || (!/\s/.test(onlyLine) && onlyLine.includes(part));
 }
 
 /** Returns text that was not understood, without what may be a password. */
 export function withoutPossibleSecret(text: string): string {
   if (mayBePassword(text)) return 'a text that may be a password';
   addSecretsIn(text.slice(0, MAX_SECRET_CHARACTERS));
-  return text.replace(USER_LINE, '$1***');
+  return text.slice(0, MAX_SECRET_CHARACTERS).replace(BEFORE_PASSWORD, '$1$2$3***') + text.slice(MAX_SECRET_CHARACTERS);
 }
 
 /** Like `excerpt`, for text that was not understood. */

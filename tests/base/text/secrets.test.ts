@@ -3,6 +3,11 @@
  *
  * @module
  */
+import { parseScript } from '../../../src/cluster/chaos/script/script.js';
+import { parseConfig } from '../../../src/base/config/parse-config.js';
+import { parseMatrix } from '../../../src/base/config/matrix-file.js';
+import { messageOf } from '../../../src/base/text/errors.js';
+import { noteFileText } from '../../../src/base/text/found.js';
 import { once } from 'node:events';
 import { PassThrough } from 'node:stream';
 import { suite } from 'uvu';
@@ -64,6 +69,23 @@ test('a Redis command gives away its password, and not its user', () => {
 test('a file loses the password of any URL, and keeps other URLs', () => {
   const kept = '{"url":"http://host:80","mail":"a@b"} http://host:80/a@b';
   assert.is(hideAllPasswords(`amqp://u:unknown-1@h ${kept}`), `amqp://u:***@h ${kept}`);
+});
+
+test('an error about a file of the wrong kind quotes no password, but quotes a typo', () => {
+  const files = ['qv1-pass', '# old\nqv2-pass\nqv3-pass', '"qv4 and more"', 'ann admin qv5\nbob admin qv5', '{"password": "qv6"}', 'servers: ann:qv7@host:1\nport_start: 1'];
+  const errorOf = (text: string, parse: (text: string) => unknown): string => {
+    noteFileText(text);
+    try {
+      return String(parse(text));
+    } catch (error) {
+      return textFor({}, messageOf(error));
+    } finally {
+      noteFileText('');
+    }
+  };
+  for (const text of files)
+    for (const parse of [parseMatrix, parseConfig, parseScript]) assert.not.match(errorOf(text, parse), /qv\d/, text);
+  assert.match(errorOf('kil 0', parseScript), 'found kil');
 });
 
 test('no text becomes a command of a CI server, and JSON keeps its meaning', () => {
