@@ -39,7 +39,10 @@ function mayBePassword(text: string): boolean {
 export function withoutPossibleSecret(text: string): string {
   if (mayBePassword(text)) return 'a text that may be a password';
   addSecretsIn(text.slice(0, MAX_SECRET_CHARACTERS));
-  return text.slice(0, MAX_SECRET_CHARACTERS).replace(BEFORE_PASSWORD, '$1$2$3***') + text.slice(MAX_SECRET_CHARACTERS);
+  return (
+    text.slice(0, MAX_SECRET_CHARACTERS).replace(BEFORE_PASSWORD, '$1$2$3***') +
+    text.slice(MAX_SECRET_CHARACTERS)
+  );
 }
 
 /** Like `excerpt`, for text that was not understood. */

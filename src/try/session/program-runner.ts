@@ -55,6 +55,8 @@ async function surveyed(
   return { whole: { ...whole, end: { ...whole.end, how: 'exited', exitCode } }, tests };
 }
 
+const WITH_HOOKS = /(?:^|\/)(?:node|npm|npx|pnpm|yarn|tsx|python[\w.-]*|pytest)$/;
+
 export class ProgramRunner {
   readonly environment: TestEnvironment;
   /** Whether the program gets the hooks that note its source lines. */
@@ -154,9 +156,11 @@ export class ProgramRunner {
     };
   }
 
-  /** The number of calls that the hooks saw in the last run. */
-  get notedCalls(): number {
-    return this.#sources?.notedCalls ?? 0;
+  /** The number of calls that the hooks saw in the last run. Null if the program may be in a language without hooks. */
+  get notedCalls(): number | null {
+    const calls = this.usesHooks ? (this.#sources?.notedCalls ?? null) : null;
+    const isWatched = this.tests.length > 0 || WITH_HOOKS.test(this.#options.words[0] ?? '');
+    return calls === 0 && !isWatched ? null : calls;
   }
 
   close(): void {

@@ -44,20 +44,20 @@ export function unusedStoreText(
 /**
  * Returns the cause if the program has left the data of the store alone, and has used another Redis or may have. Null otherwise.
  *
- * @param notedCalls the number of calls that the hooks saw in the program's clients
+ * @param notedCalls the number of calls that the hooks saw in the program's clients; null if they may have missed them
  */
 export async function otherRedisText(
   trial: Trial,
-  notedCalls: number,
+  notedCalls: number | null,
   environment: TestEnvironment,
 ): Promise<string | null> {
   if (profilesIn(trial.events).length > 0) return null;
-  const elsewhere = notedCalls - trial.events.filter(({ kind }) => kind === 'call').length;
-  const isTaken = await hasOtherRedis(environment);
+  const elsewhere = (notedCalls ?? 0) - trial.events.filter(({ kind }) => kind === 'call').length;
+  const isTaken = trial.events.length === 0 && (await hasOtherRedis(environment));
   const stopped = 'so try has stopped after one run';
   if (elsewhere > 0 && (isTaken || !hasFailed(trial)))
     return `the program made ${plainCount(elsewhere, 'call')} to another Redis${isTaken ? ', probably the one at port 6379' : ''}, ${stopped}`;
-  return isTaken && trial.events.length === 0
+  return isTaken && notedCalls === null
     ? `the program may have used another Redis, because port 6379 is in use, ${stopped}`
     : null;
 }

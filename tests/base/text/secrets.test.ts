@@ -3,15 +3,15 @@
  *
  * @module
  */
-import { parseScript } from '../../../src/cluster/chaos/script/script.js';
-import { parseConfig } from '../../../src/base/config/parse-config.js';
-import { parseMatrix } from '../../../src/base/config/matrix-file.js';
-import { messageOf } from '../../../src/base/text/errors.js';
-import { noteFileText } from '../../../src/base/text/found.js';
+
 import { once } from 'node:events';
 import { PassThrough } from 'node:stream';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
+import { parseMatrix } from '../../../src/base/config/matrix-file.js';
+import { parseConfig } from '../../../src/base/config/parse-config.js';
+import { messageOf } from '../../../src/base/text/errors.js';
+import { noteFileText } from '../../../src/base/text/found.js';
 import { relayOutput } from '../../../src/base/text/output.js';
 import { textFor } from '../../../src/base/text/printable.js';
 import {
@@ -24,6 +24,7 @@ import {
 } from '../../../src/base/text/secrets.js';
 import { shellCommand } from '../../../src/base/text/shell.js';
 import { escapeHtml } from '../../../src/check/report/html.js';
+import { parseScript } from '../../../src/cluster/chaos/script/script.js';
 
 const test = suite('the output filter');
 
@@ -72,7 +73,14 @@ test('a file loses the password of any URL, and keeps other URLs', () => {
 });
 
 test('an error about a file of the wrong kind quotes no password, but quotes a typo', () => {
-  const files = ['qv1-pass', '# old\nqv2-pass\nqv3-pass', '"qv4 and more"', 'ann admin qv5\nbob admin qv5', '{"password": "qv6"}', 'servers: ann:qv7@host:1\nport_start: 1'];
+  const files = [
+    'qv1-pass',
+    '# old\nqv2-pass\nqv3-pass',
+    '"qv4 and more"',
+    'ann admin qv5\nbob admin qv5',
+    '{"password": "qv6"}',
+    'servers: ann:qv7@host:1\nport_start: 1',
+  ];
   const errorOf = (text: string, parse: (text: string) => unknown): string => {
     noteFileText(text);
     try {
@@ -84,7 +92,8 @@ test('an error about a file of the wrong kind quotes no password, but quotes a t
     }
   };
   for (const text of files)
-    for (const parse of [parseMatrix, parseConfig, parseScript]) assert.not.match(errorOf(text, parse), /qv\d/, text);
+    for (const parse of [parseMatrix, parseConfig, parseScript])
+      assert.not.match(errorOf(text, parse), /qv\d/, text);
   assert.match(errorOf('kil 0', parseScript), 'found kil');
 });
 

@@ -1,0 +1,50 @@
+/** Tests that `try` runs a program only once if it uses another Redis, and not at all if it may use the source of `--from`. */
+import { execFile } from 'node:child_process';
+import { fileURLToPath } from 'node:url';
+import { type RedisServer, startRedis } from 'raftkv-tui/test';
+import { suite } from 'uvu';
+import * as assert from 'uvu/assert';
+import { connect, plain } from '../../src/base/client/index.js';
+import { freePorts } from '../helpers/free-ports.js';
+import { RAFTKV } from '../helpers/serve.js';
+
+const test = suite('a program that uses another Redis');
+const CLIENT = JSON.stringify(fileURLToPath(import.meta.resolve('ioredis')));
+
+/** Tries a program that counts its runs in the other server. Returns the messages and that count. */
+async function tryAt(other: RedisServer, ...options: readonly string[]): Promise<readonly [string, unknown]> {
+  const program = `new (require(${CLIENT}))('redis://127.0.0.1:${other.port}').incr('runs').then(() => process.exit(0))`;
+  const words = [
+    'try',
+    '--nodes',
+    '1',
+    '--port',
+    String(await freePorts(1)),
+    ...options,
+    '--',
+    'node',
+    '-e',
+    program,
+  ];
+  const errors = await new Promise<string>(resolve => {
+    execFile(process.execPath, [RAFTKV, ...words], (failure, _, stderr) =>
+      resolve(failure === null ? '' : stderr),
+    );
+  });
+  const client = await connect({ host: '127.0.0.1', port: other.port, timeoutMs: 20_000 });
+  return [errors, plain(await client.command(['GET', 'runs']).finally(() => client.close()))];
+}
+
+test('is not started beside its source, and is otherwise stopped after one run', async () => {
+  const other = await startRedis();
+  try {
+    const [refusal, before] = await tryAt(other, '--from', `redis://127.0.0.1:${other.port}`);
+    assert.equal([refusal.includes('--program-uses-url'), before], [true, null]);
+    const [cause, runs] = await tryAt(other);
+    assert.equal([cause.includes('to another Redis'), runs], [true, '1']);
+  } finally {
+    await other.stop();
+  }
+});
+
+test.run();
