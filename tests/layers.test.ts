@@ -200,4 +200,12 @@ test('no cycle between files, types included', () => {
   }
 });
 
+test('only src/base/system reads /proc', () => {
+  const readers = ['src', 'tui', 'workers']
+    .flatMap(top => readdirSync(join(ROOT, top), { recursive: true }).map(file => join(top, String(file))))
+    .filter(file => isSource(file) && !file.startsWith('src/base/system/'))
+    .filter(file => /\(['`]\/proc\b/.test(readFileSync(join(ROOT, file), 'utf8')));
+  assert.equal(readers, []);
+});
+
 test.run();

@@ -13,6 +13,7 @@ import * as assert from 'uvu/assert';
 import { Watchdog } from '../../src/base/system/watchdog.js';
 import { chooseProgram } from '../../src/maelstrom/grade/choose-program.js';
 import type { Grade } from '../../src/maelstrom/grade/grade.js';
+import { commandLines } from '../helpers/processes.js';
 import { RAFTKV } from '../helpers/serve.js';
 import { writeFiles } from '../maelstrom/course/lab-folder.js';
 import { tarOf } from '../maelstrom/grade/archives.js';
@@ -83,14 +84,7 @@ const UNTESTABLE: Readonly<Record<string, string>> = {
   several: 'no program',
 };
 
-const isRunning = (mark: string): boolean =>
-  readdirSync('/proc').some(pid => {
-    try {
-      return /^\d+$/.test(pid) && readFileSync(`/proc/${pid}/cmdline`, 'utf8').includes(mark);
-    } catch {
-      return false;
-    }
-  });
+const isRunning = (mark: string): boolean => commandLines().some(line => line.includes(mark));
 
 run('each program gets its line and its page, and none leaves a process', () => {
   const programs = join(folder, 'class');

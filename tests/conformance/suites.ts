@@ -19,7 +19,7 @@ export interface Suite {
   run(folder: string, report: Report): void;
 }
 
-export const SUITES: readonly Suite[] = [etcdRaft, histories];
+const SUITES: readonly Suite[] = [etcdRaft, histories];
 
 const suiteOf = (folder: string): Suite | undefined =>
   SUITES.find(suite => suite.subfolders.some(name => existsSync(join(folder, name))));

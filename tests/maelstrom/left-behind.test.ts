@@ -2,12 +2,13 @@
  * Tests that no process of a node survives the cluster, however the cluster ends. This includes processes that the node program has
  * started.
  */
+
 import { spawn } from 'node:child_process';
-import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { startOwnNodes } from '../../src/maelstrom/start-own-nodes.js';
+import { commandLines } from '../helpers/processes.js';
 import { eventually, RAFTKV } from '../helpers/serve.js';
 
 const test = suite('processes of own nodes');
@@ -19,15 +20,7 @@ const PROGRAM = join(import.meta.dirname, '../helpers/own-node.js');
 const programMarked = (mark: string): string => `sh -c 'node ${PROGRAM} ${mark}; true'`;
 
 /** Counts the running processes whose command line contains the mark. */
-function running(mark: string): number {
-  return readdirSync('/proc').filter(pid => {
-    try {
-      return /^\d+$/.test(pid) && readFileSync(`/proc/${pid}/cmdline`, 'utf8').includes(mark);
-    } catch {
-      return false;
-    }
-  }).length;
-}
+const running = (mark: string): number => commandLines().filter(line => line.includes(mark)).length;
 
 const noneLeft = (mark: string): Promise<true> =>
   eventually('the end of all processes', LIMIT_MS, async () => (running(mark) === 0 ? true : undefined));

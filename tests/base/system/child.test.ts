@@ -1,0 +1,58 @@
+/**
+ * Tests that child processes are found and ended, with /proc or with `ps`.
+ *
+ * @module
+ */
+import { once } from 'node:events';
+import { test } from 'uvu';
+import * as assert from 'uvu/assert';
+import { Child } from '../../../src/base/system/child.js';
+import { processInfo } from '../../../src/base/system/process-table.js';
+import { Watchdog } from '../../../src/base/system/watchdog.js';
+
+/** Starts a second process, prints its id, and waits. */
+const parentOf = (detached: boolean): readonly string[] => [
+  '-e',
+  `const wait = 'setTimeout(() => {}, 100_000)';
+  console.log(String(child_process.spawn(process.execPath, ['-e', wait], { detached: ${detached}, stdio: 'ignore' }).pid));
+  eval(wait);`,
+];
+
+const printedPid = async (child: Child): Promise<number> => Number(await once(child.stdout, 'data'));
+
+test('the watchdog kills a whole process group', async () => {
+  const watchdog = new Watchdog(null);
+  const child = new Child(process.execPath, parentOf(false), { watchdog });
+  const second = await printedPid(child);
+  await watchdog.end();
+  assert.is((await child.exited).signal, 'SIGKILL');
+  assert.ok(await child.isGoneWithin(30_000));
+  assert.is(processInfo(second), null);
+});
+
+test('a daemon that has left the group is listed and ended with its child', async () => {
+  const child = new Child(process.execPath, parentOf(true), { followsDaemons: true });
+  const daemon = await printedPid(child);
+  const processes = child.processes();
+  child.signalFirst('SIGKILL');
+  await child.finished(30_000);
+  assert.equal(
+    processes.map(({ pid }) => pid),
+    [child.pid, daemon],
+  );
+  assert.is(processInfo(daemon), null);
+});
+
+test('a program that does not exist ends with the error of its start', async () => {
+  const { code, error } = await new Child('no-such-program', []).finished(30_000);
+  assert.equal([code, error?.code], [null, 'ENOENT']);
+});
+
+test('the process table knows the parent, the memory and the processor time', () => {
+  const own = processInfo(process.pid);
+  assert.is(own?.parent, process.ppid);
+  assert.ok((own?.residentBytes ?? 0) > 10 * 2 ** 20);
+  assert.ok(Number.isFinite(own?.processorMs));
+});
+
+test.run();
