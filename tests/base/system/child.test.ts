@@ -9,6 +9,7 @@ import * as assert from 'uvu/assert';
 import { Child } from '../../../src/base/system/child.js';
 import { processInfo } from '../../../src/base/system/process-table.js';
 import { Watchdog } from '../../../src/base/system/watchdog.js';
+import { until } from '../../cluster/echo-process.js';
 
 /** Starts a second process, prints its id, and waits. */
 const parentOf = (detached: boolean): readonly string[] => [
@@ -40,7 +41,7 @@ test('a daemon that has left the group is listed and ended with its child', asyn
     processes.map(({ pid }) => pid),
     [child.pid, daemon],
   );
-  assert.is(processInfo(daemon), null);
+  await until('the end of the daemon', () => processInfo(daemon) === null);
 });
 
 test('a program that does not exist ends with the error of its start', async () => {
