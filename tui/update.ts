@@ -65,6 +65,8 @@ const READING_KEYS: readonly string[] = [
   'ctrl-z',
 ];
 
+const THROUGH_WINDOWS: readonly string[] = [':', 'P', 'K', 'C'];
+
 function keyPressed(before: State, key: KeyPress, around: Surroundings): Transition {
   const state = withKeyAlone(before, around);
   const isOver = state.mode.kind === 'panels' || state.mode.kind === 'text';
@@ -78,6 +80,9 @@ function keyPressed(before: State, key: KeyPress, around: Surroundings): Transit
     case 'filter':
       return filterKey(state, state.mode.line, key);
     case 'text':
+      // The reply of a job opens its window at any moment, and must not swallow a control.
+      if (!state.mode.fromPrompt && THROUGH_WINDOWS.includes(key.name))
+        return keyPressed({ ...state, mode: { kind: 'panels' } }, key, around);
       return state.mode.fromPrompt && !READING_KEYS.includes(key.name)
         ? promptKey({ ...state, mode: { kind: 'prompt' } }, key, around)
         : boundKey(state, key, around);

@@ -166,7 +166,7 @@ test('at 80x24, the tour shows each part that a caption needs, whichever panel t
   const signs = {
     timers: /▰/,
     terms: /\bt7\b|term +/,
-    logs: /Log one|\blog\b/,
+    logs: /Log (?:one|entry)|\blog\b/,
     values: /=hi/,
     messages: /[★●]n\d/,
   };
@@ -187,6 +187,12 @@ test('at 80x24, the tour shows each part that a caption needs, whichever panel t
       assert.match(user.rows().slice(1).join('\n'), signs[part], `${part} beside ${panel}\n${user.screen()}`);
     }
   }
+});
+
+test('the window of a long reply does not swallow P', () => {
+  const user = new User({}, { status: { ...statusOf(), speed: 1 } }).type(':status').press('enter');
+  assert.is(user.answered({ kind: 'done', text: 'one\ntwo' }).state.mode.kind, 'text');
+  assert.equal(user.press('P').sent(), ['status', 'speed 0']);
 });
 
 test('a text whose style changes alone is drawn again', async () => {

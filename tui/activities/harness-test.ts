@@ -42,8 +42,8 @@ function headline(result: TestResult): string {
   const { ok, fromMs, toMs } = result.measurements;
   const perSecond = Math.round((1000 * ok) / Math.max(1, toMs - fromMs));
   const { length } = result.startingFaults ?? [];
-  const under = length === 0 ? '' : ` under ${count(length, 'starting fault')}`;
-  return `${verdictLine(result)}${under}, ${grouped(perSecond)} calls/s`;
+  const under = length === 0 ? '' : `; ${count(length, 'starting fault')}`;
+  return `${verdictLine(result)}${under}; ${grouped(perSecond)} calls/s`;
 }
 
 async function runWithHistory(

@@ -7,6 +7,8 @@ import { digitOf, PANEL_TITLES } from '../state/state.js';
 import { Frame } from './frame.js';
 
 interface PanelProps {
+  /** Replaces the usual name of the panel. */
+  readonly name?: string | undefined;
   /** Text after the title that says what the panel shows. */
   readonly about?: string;
   /** Text after that for the user's own choices, such as a filter or an order. */
@@ -16,13 +18,13 @@ interface PanelProps {
 }
 
 /** The frame of a panel, with its title and the digit that focuses it. */
-export function Panel({ about = '', chosen = '', note, children }: PropsWithChildren<PanelProps>) {
+export function Panel({ name, about = '', chosen = '', note, children }: PropsWithChildren<PanelProps>) {
   const { id, width, height } = usePanel();
   const { focus, mode } = useAppState();
   // In all other modes, the prompt or a window receives the keys.
   const isFocused = focus === id && (mode.kind === 'panels' || mode.kind === 'filter');
   const title = [
-    span(PANEL_TITLES[id], 'bold'),
+    span(name ?? PANEL_TITLES[id], 'bold'),
     span(about && ` ${about}`, 'dim'),
     span(chosen && ` ${chosen}`, 'accent'),
   ];

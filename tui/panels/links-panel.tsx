@@ -82,7 +82,7 @@ export function LinksPanel() {
   if (status === null) return <Panel about={METRIC_TITLES[metric]} />;
   if (!isRingShown(view.state) || !fitsRing(size)) return <Matrix status={status} />;
   return (
-    <Panel about={tour?.key === undefined ? 'in flight' : `and values of ${printable(tour.key)}`}>
+    <Panel name={tour?.key && 'Value of'} about={tour?.key === undefined ? 'in flight' : printable(tour.key)}>
       <Picture rows={ringRows(view, status, size)} />
     </Panel>
   );
