@@ -1,0 +1,47 @@
+/**
+ * Tests the first screen of a new user in a real terminal.
+ *
+ * @module
+ */
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { suite } from 'uvu';
+import * as assert from 'uvu/assert';
+import { loadView } from '../../../tui/prompt/view-file.js';
+import { hasTmux, TmuxTerminal } from '../tmux-terminal.js';
+
+const test = suite('first screen');
+const check = process.platform === 'linux' && hasTmux() ? test : test.skip;
+const PROGRAM = fileURLToPath(new URL('../../../tui/main.js', import.meta.url));
+
+check('a write reaches each replica, an isolated one keeps its value, and V is remembered', async () => {
+  const home = mkdtempSync(join(tmpdir(), 'raftkv-first-'));
+  const environment = { CI: undefined, LC_ALL: 'C.UTF-8', XDG_STATE_HOME: home, XDG_CONFIG_HOME: home };
+  const terminal = new TmuxTerminal(80, 24, environment, null);
+  /** A busy machine causes elections, during which a write may fail. */
+  const write = async (value: string, shown: RegExp): Promise<void> => {
+    for (let isShown = false; !isShown; ) {
+      await terminal.runInPrompt(`set a ${value}`);
+      const isOver = (screen: string): boolean => shown.test(screen) || /^ (?:set a \w+ → )?✗/m.test(screen);
+      isShown = shown.test(await terminal.waitFor(`${shown}`, isOver));
+    }
+  };
+  try {
+    terminal.run(`exec '${process.execPath}' '${PROGRAM}' --nodes 3 --no-gateway`);
+    await terminal.waitFor('an empty store', screen => /★ n\d[\s\S]*is empty/.test(screen));
+    await write('one', /a +one +one +one/);
+    await terminal.runInPrompt('isolate 0');
+    await terminal.waitFor('another leader', screen => /★ n[12].*LIVE[\s\S]*1 fault/.test(screen));
+    await write('two', /old one[\s\S]*a +≠one +two +two/);
+    terminal.type('V');
+    await terminal.waitFor('the tables', screen => /role +term/.test(screen));
+    assert.is(loadView(environment), 'tables');
+  } finally {
+    terminal.close();
+    rmSync(home, { recursive: true, force: true });
+  }
+});
+
+test.run();
