@@ -5,7 +5,8 @@
  */
 import { compact, latency } from '../../src/base/display/format.js';
 import type { ClusterStatus } from '../../src/cluster/status/status.js';
-import { holdersOf, STAGES, type Stage, type WriteReplay } from '../state/write-replay.js';
+import type { WriteReplay } from '../state/state.js';
+import { holdersOf, STAGES, type Stage } from '../state/write-replay.js';
 import type { StyleName } from '../theme/theme.js';
 import type { Braille, Dot } from './braille.js';
 import { between, type Places } from './ring.js';

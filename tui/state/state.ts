@@ -26,10 +26,9 @@ import { NO_PICTURE, type Picture } from './picture.js';
 import type { Play } from './play.js';
 import { type CommandHistory, historyOf } from './prompt/command-history.js';
 import { EMPTY_LINE, type Line } from './prompt/line-editor.js';
-import type { Replicas } from './replicas.js';
+import type { Replicas, ReplicaText } from './replicas.js';
 import type { Settings } from './settings.js';
 import { NO_STEP_MESSAGES, type StepMessages } from './step-messages.js';
-import type { WriteReplay } from './write-replay.js';
 
 /** Panels in the order of the digits that focus them. */
 export const PANELS = [
@@ -391,6 +390,18 @@ export function initialState({
     nowMs: 0,
     isLineTooLong: false,
   };
+}
+
+export interface WriteReplay {
+  /** Id of the command's line in the events. */
+  readonly id: number;
+  readonly line: string;
+  readonly leader: number;
+  readonly sentMs: number;
+  /** The value of the written key on each node before the write. */
+  readonly before: readonly ReplicaText[];
+  /** Null: there is no reply yet. */
+  readonly reply: { readonly index: number; readonly elapsedMs: number } | null;
 }
 
 export interface Undoable {

@@ -10,20 +10,7 @@ import type { PlainAction } from '../../src/cluster/chaos/language/command-table
 import { kvArguments } from '../../src/cluster/chaos/language/commands/kv.js';
 import type { ClusterStatus } from '../../src/cluster/status/status.js';
 import { standsStill } from '../../src/explain/view/status-facts.js';
-import type { ReplicaText } from './replicas.js';
-import type { State } from './state.js';
-
-export interface WriteReplay {
-  /** Id of the command's line in the events. */
-  readonly id: number;
-  readonly line: string;
-  readonly leader: number;
-  readonly sentMs: number;
-  /** The value of the written key on each node before the write. */
-  readonly before: readonly ReplicaText[];
-  /** Null: there is no reply yet. */
-  readonly reply: { readonly index: number; readonly elapsedMs: number } | null;
-}
+import type { State, WriteReplay } from './state.js';
 
 export const STAGES = ['request', 'append', 'acknowledge', 'apply'] as const;
 export type Stage = (typeof STAGES)[number];
