@@ -19,6 +19,8 @@ export interface ChildOptions {
   readonly followsDaemons?: boolean;
   /** If false, standard input is `/dev/null`. */
   readonly hasInput?: boolean;
+  /** Receives what the program writes to descriptor 3. */
+  readonly onExtraOutput?: (chunk: Buffer) => void;
 }
 
 export interface ChildExit {
@@ -67,8 +69,14 @@ export class Child {
       cwd,
       env: mark === null ? env : { ...env, [mark]: '1' },
       detached: true,
-      stdio: [hasInput ? 'pipe' : 'ignore', 'pipe', 'pipe'],
+      stdio: [
+        hasInput ? 'pipe' : 'ignore',
+        'pipe',
+        'pipe',
+        ...(options.onExtraOutput ? ['pipe' as const] : []),
+      ],
     });
+    if (options.onExtraOutput) first.stdio[3]?.on('data', options.onExtraOutput);
     this.#first = first;
     this.#watchdog = watchdog;
     this.pid = first.pid;

@@ -6,11 +6,13 @@
 
 import { copyFileSync, existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { EXIT_FAILED } from '../../base/console/cli-error.js';
+import { EXIT_FAILED, InvalidOperation } from '../../base/console/cli-error.js';
 import { print, printError, printJson } from '../../base/console/terminal.js';
 import { writeOutputFile } from '../../base/text/output-file.js';
 import { shellCommand } from '../../base/text/shell.js';
 import { findLab } from '../../maelstrom/course/lab.js';
+import type { LabChoice } from '../../maelstrom/course-tests/check-lab.js';
+import { findTests } from '../../maelstrom/course-tests/test-suite.js';
 import { findProgram } from '../../maelstrom/program/program.js';
 import { scenesPage } from '../../maelstrom/report/scenes-page.js';
 import type { SceneResult } from '../../maelstrom/scenes/challenge-result.js';
@@ -25,6 +27,7 @@ import {
   scenesText,
 } from '../../maelstrom/scenes/scenes-report.js';
 import { makeDirectory } from '../../store/storage/disk/make-directory.js';
+import { testsIn } from './scene-options.js';
 
 export interface RaftChallenge {
   readonly program: string;
@@ -38,6 +41,9 @@ export interface RaftChallenge {
   readonly json: boolean;
   /** Whether a Raft of MIT's course runs in real time, as other programs do. */
   readonly realTime: boolean;
+  readonly lab: LabChoice;
+  /** The folder with the course's tests. True: that of the lab. False: none. */
+  readonly tests: string | boolean;
 }
 
 const START_TIMEOUT_S = 10;
@@ -46,19 +52,26 @@ const LAB_PAGE = new URL('../../../page/lab.html', import.meta.url);
 
 /** Chooses how the nodes run, and plays the scenes on them. */
 async function playOnHosts(
-  { program, wrapper, realTime }: RaftChallenge,
+  { program, wrapper, realTime, tests, lab: choice }: RaftChallenge,
   options: Omit<PlayOptions, 'openHost'>,
-): Promise<Pick<ScenesRun, 'results' | 'notes' | 'isVirtual'>> {
+): Promise<Pick<ScenesRun, 'results' | 'notes' | 'isVirtual' | 'notRun'>> {
   const lab = findLab(program);
   if (lab !== null) {
-    const { playLab } = await import('../../maelstrom/course-hosts/play-lab.js');
-    return playLab(lab, {
-      ...options,
+    const { checkLab } = await import('../../maelstrom/course-tests/check-lab.js');
+    const suite = typeof tests === 'string' ? testsIn(tests) : tests ? findTests(lab) : null;
+    if (suite === null && (choice.only !== null || choice.rounds > 1))
+      throw new InvalidOperation(
+        '--rounds and --test need the course’s tests, such as raft_test.go or test_test.go beside the Raft',
+      );
+    return checkLab(lab, {
+      ...{ ...options, ...choice, suite },
       hasNetwork: wrapper === '',
       isVirtual: !realTime,
       onNotice: printError,
     });
   }
+  if (choice.only !== null || (choice.rounds > 1 && typeof tests !== 'string'))
+    throw new InvalidOperation('--rounds and --test need a lab of MIT’s course');
   const found = findProgram(`${wrapper}${program}`, process.cwd());
   return { results: await withProcessHosts(found, openHost => playScenes({ ...options, openHost })) };
 }
@@ -77,11 +90,20 @@ export async function runRaftChallenge(challenge: RaftChallenge, signal: AbortSi
   });
   const options = [
     ...(startTimeout === undefined ? [] : ['--start-timeout', String(startTimeout)]),
-    ...(seed === 1 ? [] : ['--seed', String(seed)]),
     ...(challenge.realTime ? ['--real-time'] : []),
   ];
-  const commandOf = (names: string): string =>
-    shellCommand(['raftkv', 'challenge', 'raft', '--node', program, '--scene', names, ...options]);
+  const commandOf = (name: string): string => {
+    const { runs, part = 'A' } = played.results.find(result => result.name === name) ?? {};
+    const isTest = /^(?:Test|race$)/.test(name);
+    const [first = seed] = runs?.seeds ?? [];
+    return shellCommand([
+      ...['raftkv', 'challenge', 'raft', '--node', program],
+      ...(runs === undefined ? ['--scene', name] : isTest ? ['--test', name] : ['--parts', part]),
+      ...(runs !== undefined && typeof challenge.tests === 'string' ? ['--tests', challenge.tests] : []),
+      ...options,
+      ...(first === 1 ? [] : ['--seed', String(first)]),
+    ]);
+  };
   const run = { ...played, program, commandOf, ...(existsSync(LAB_PAGE) && { lab: LAB_PAGE.href }) };
   const summary = scenesSummary(run);
   if (report !== undefined) writeReport(report, run, summary);

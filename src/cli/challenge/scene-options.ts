@@ -6,15 +6,20 @@
 import { type Command, InvalidArgumentError } from 'commander';
 import { RefusedOption } from '../../base/console/cli-error.js';
 import { found } from '../../base/text/found.js';
-import { SCENE_LEVELS } from '../../maelstrom/scenes/levels.js';
+import { findLab } from '../../maelstrom/course/lab.js';
+import { findTests, type TestSuite } from '../../maelstrom/course-tests/test-suite.js';
+import { LAB_PARTS, type LabPart, SCENE_LEVELS } from '../../maelstrom/scenes/levels.js';
 import type { Scene } from '../../maelstrom/scenes/scene.js';
 import { RAFT_CHALLENGE, SCENES } from '../../maelstrom/scenes/scenes.js';
-import { namesIn } from '../arguments.js';
+import { namesIn, wholeNumber } from '../arguments.js';
 
 export interface SceneFlags {
   readonly scene?: readonly string[];
   readonly level?: readonly string[];
   readonly skip?: readonly string[];
+  readonly parts?: readonly LabPart[];
+  readonly tests?: string | false;
+  readonly rounds?: number;
 }
 
 export const isRaftChallenge = (id: string): boolean => id.toLowerCase() === RAFT_CHALLENGE.id;
@@ -41,7 +46,32 @@ export const withSceneOptions = (command: Command): Command =>
       '--skip <names>',
       'in the challenge raft: leave out these scenes or levels, and the scenes that build on them',
       someOf([...SCENE_LEVELS, ...SCENE_NAMES]),
+    )
+    .option(
+      '--parts <letters>',
+      'for a lab of MIT’s course: the parts that are due, such as A,B (default: those that it has begun)',
+      (text: string) => {
+        const parts = someOf(LAB_PARTS)(text.toUpperCase());
+        if (parts.length === 0) throw new InvalidArgumentError(`expected some of ${LAB_PARTS.join(', ')}`);
+        return parts;
+      },
+    )
+    .option('--tests <directory>', 'for a lab: take the course’s tests from this copy of the labs')
+    .option(
+      '--rounds <count>',
+      'for a lab: run the course’s tests this often, each time with another seed',
+      wholeNumber(1, 10_000),
     );
+
+/** @throws RefusedOption if the folder has no tests of the Raft lab */
+export function testsIn(folder: string): TestSuite {
+  const owner = findLab(folder);
+  const suite = owner && findTests(owner);
+  if (suite !== null) return suite;
+  throw new RefusedOption(
+    `--tests: expected a copy of the labs with src/raft1/raft_test.go or src/raft/test_test.go, found ${found(folder)}`,
+  );
+}
 
 /** @throws RefusedOption if no scene is left */
 export function scenesOf({ scene: names, level: levels, skip = [] }: SceneFlags): readonly Scene[] {

@@ -11,7 +11,7 @@ import { CHALLENGES, type Challenge } from '../../maelstrom/challenge/challenges
 import { networkWrapper } from '../../maelstrom/program/without-network.js';
 import { RULES } from '../../maelstrom/scenes/diagnosis/rules.js';
 import { RAFT_CHALLENGE, SCENES } from '../../maelstrom/scenes/scenes.js';
-import { wholeNumber } from '../arguments.js';
+import { namesIn, wholeNumber } from '../arguments.js';
 import {
   checkMaelstromFlags,
   loggedKindsOf,
@@ -37,6 +37,7 @@ interface ChallengeFlags extends RunFlags, SceneFlags {
   readonly node?: string;
   readonly network: boolean;
   readonly realTime?: true;
+  readonly test?: readonly string[];
 }
 
 export const challengeCommand = (): Command => {
@@ -59,6 +60,12 @@ export const challengeCommand = (): Command => {
       '--jobs <count>',
       'in the challenge raft: number of scenes that run at the same time (default: 4)',
       wholeNumber(1, 100),
+    )
+    .option('--no-tests', 'for a lab: play only the scenes')
+    .option(
+      '--test <names>',
+      'for a lab: run only these tests of the course, such as TestBackup3B',
+      (text: string) => namesIn(text),
     )
     .option('--real-time', 'in the challenge raft: run a Raft of MIT’s course without virtual time');
   withMaelstromOptions(command, true);
@@ -89,7 +96,7 @@ export const challengeCommand = (): Command => {
   });
 };
 
-const SCENE_OPTIONS = ['scene', 'level', 'skip', 'jobs', 'realTime'];
+const SCENE_OPTIONS = ['scene', 'level', 'skip', 'jobs', 'realTime', 'parts', 'tests', 'test', 'rounds'];
 const RAFT_OPTIONS = [
   ...SCENE_OPTIONS,
   'node',
@@ -123,7 +130,11 @@ const challengeRaft = async (command: Command, flags: MaelstromFlags & Challenge
       '--node: expected the program to test. This folder has no Raft of MIT’s course, such as src/raft1/raft.go or src/raft/raft.go',
     );
   const program = flags.node ?? '.';
-  const challenge = { program, realTime, wrapper: wrapperOf(flags), scenes: scenesOf(flags) };
+  const { parts = null, test: only = null, rounds = 1 } = flags;
+  const hasChosenScenes = (flags.scene ?? flags.level) !== undefined;
+  const lab = { parts, only, rounds, hasChosenScenes };
+  const tests = flags.tests ?? (!hasChosenScenes || only !== null || rounds > 1);
+  const challenge = { program, realTime, lab, tests, wrapper: wrapperOf(flags), scenes: scenesOf(flags) };
   const { interruptible } = await import('../../maelstrom/challenge/interruptible.js');
   const { runRaftChallenge } = await import('../challenge/raft-challenge.js');
   if (!json) print(`challenge ${RAFT_CHALLENGE.id}: ${RAFT_CHALLENGE.title}`);

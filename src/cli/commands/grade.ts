@@ -35,6 +35,7 @@ import {
   refuseTyped,
   type SceneFlags,
   scenesOf,
+  testsIn,
   withSceneOptions,
 } from '../challenge/scene-options.js';
 import { startTimeoutOption } from '../own-node-flags.js';
@@ -110,7 +111,7 @@ export const gradeCommand = (): Command =>
       else
         refuseTyped(
           command,
-          name => ['scene', 'level', 'skip'].includes(name),
+          name => ['scene', 'level', 'skip', 'parts', 'tests', 'rounds'].includes(name),
           'only the challenge raft has scenes',
         );
       return interruptible(signal => grade(directory, flags, signal));
@@ -151,6 +152,8 @@ interface Task {
 
 const taskOf = (flags: GradeFlags): Task => {
   if (isRaftChallenge(flags.challenge)) {
+    if (flags.rounds !== undefined && !flags.tests)
+      throw new InvalidOperation('--rounds: expected --tests with your copy of the labs');
     const scenes = scenesOf(flags).map(({ name }) => name);
     const challenge = { ...RAFT_CHALLENGE, line: `scenes: ${scenes.join(', ')}` };
     // Each program runs several clusters at once.
@@ -159,7 +162,12 @@ const taskOf = (flags: GradeFlags): Task => {
       scenes,
       seconds: SCENES_S,
       names: ['raft', 'lin-kv', 'lin_kv'],
-      options: [],
+      options: [
+        // A hand-in could bring tests that always pass.
+        ...(flags.tests ? ['--tests', testsIn(flags.tests).owner.folder] : ['--no-tests']),
+        ...(flags.parts === undefined ? [] : ['--parts', flags.parts.join()]),
+        ...(flags.rounds !== undefined ? ['--rounds', String(flags.rounds)] : []),
+      ],
       jobs: flags.jobs ?? cpus().length,
     };
   }

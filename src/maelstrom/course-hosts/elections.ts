@@ -7,6 +7,7 @@ import { deriveSeed } from '../../base/random.js';
 import { RaftRules } from '../checkers/raft-rules.js';
 import { idOf } from '../protocol/message.js';
 import { readMessage } from '../protocol/read-message.js';
+import type { SceneResult } from '../scenes/challenge-result.js';
 import type { OpenHost } from '../scenes/node-host.js';
 import { type ReportedState, readReportedState } from '../state/reported-state.js';
 
@@ -21,8 +22,13 @@ interface ElectionOptions {
   readonly signal: AbortSignal;
 }
 
-/** Isolates the leader and one more node again and again. @returns a sentence with the result */
-export async function testElections(openHost: OpenHost, options: ElectionOptions): Promise<string> {
+export interface ElectionResult {
+  readonly status: SceneResult['status'];
+  readonly text: string;
+}
+
+/** Isolates the leader and one more node again and again. */
+export async function testElections(openHost: OpenHost, options: ElectionOptions): Promise<ElectionResult> {
   const { seed, isVirtual, signal } = options;
   const rules = new RaftRules();
   const states = new Map<string, ReportedState>();
@@ -70,18 +76,31 @@ export async function testElections(openHost: OpenHost, options: ElectionOptions
       )
         waitedMs += await host.sleep(host.pollMs);
       const leader = agreedLeader();
-      if (signal.aborted) return 'The test of its elections was interrupted.';
-      if (problems.length > 0) return `Its elections fail: ${problems[0]}.`;
+      if (signal.aborted)
+        return { status: 'not reached', text: 'The test of its elections was interrupted.' };
+      if (problems.length > 0) return { status: 'failed', text: `Its elections fail: ${problems[0]}.` };
       if (messages === 0)
-        return `It holds no elections yet: the nodes sent no RPC in ${ELECTION_MS / 1_000} s.`;
+        return {
+          status: 'failed',
+          text: `It holds no elections yet: the nodes sent no RPC in ${ELECTION_MS / 1_000} s.`,
+        };
       if (leader === undefined && !isVirtual)
-        return `Its elections are undecided: ${connected.join(', ')} agreed on no leader in ${ELECTION_MS / 1_000} s, but in real time a lack of processor time can be the cause.`;
+        return {
+          status: 'not reached',
+          text: `Its elections are undecided: ${connected.join(', ')} agreed on no leader in ${ELECTION_MS / 1_000} s, but in real time a lack of processor time can be the cause.`,
+        };
       if (leader === undefined)
-        return `Its elections fail: ${connected.join(', ')} are a connected majority, but agreed on no leader in ${ELECTION_MS / 1_000} s.`;
+        return {
+          status: 'failed',
+          text: `Its elections fail: ${connected.join(', ')} are a connected majority, but agreed on no leader in ${ELECTION_MS / 1_000} s.`,
+        };
       const followers = NODES.filter(node => node !== leader);
       connected = followers.toSpliced(deriveSeed(seed, round) % followers.length, 1);
     }
-    return `Its elections work: it replaced ${PARTITIONS} isolated leaders, and no term had two.`;
+    return {
+      status: 'passed',
+      text: `Its elections work: it replaced ${PARTITIONS} isolated leaders, and no term had two.`,
+    };
   } finally {
     await host.close();
   }

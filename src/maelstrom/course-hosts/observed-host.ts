@@ -21,9 +21,14 @@ function withGob(line: string, change: (value: string) => string): string {
  * The nodes' reports reach the scene as evidence. The encoded form of each RPC stays here, and the scene gets a number for it. The scene
  * would otherwise search it for written values, which takes more time than everything else.
  */
-export function openObserved(program: Program, options: HostOptions, openHost: OpenHost): NodeHost {
+export function openObserved(
+  program: Program,
+  options: HostOptions,
+  openHost: OpenHost,
+  unexported?: Set<string>,
+): NodeHost {
   const { listener } = options;
-  const reports = new ServiceReports(program);
+  const reports = new ServiceReports(program, unexported);
   const gobs: string[] = [];
   const host = openHost({
     ...options,

@@ -15,13 +15,14 @@ import type { SceneLevel } from '../scenes/levels.js';
 import type { OpenHost } from '../scenes/node-host.js';
 import { type PlayOptions, playScenes } from '../scenes/play-scenes.js';
 import { withProcessHosts } from '../scenes/process-host.js';
-import { testElections } from './elections.js';
+import { type ElectionResult, testElections } from './elections.js';
 import { openObserved } from './observed-host.js';
 import { VirtualHost } from './virtual-host.js';
 
 export interface LabOptions extends Omit<PlayOptions, 'openHost' | 'notApplicable'> {
   readonly hasNetwork: boolean;
   readonly isVirtual: boolean;
+  readonly checksElections: boolean;
   /** Called with a sentence that the user should see at once. */
   readonly onNotice: (text: string) => void;
 }
@@ -31,13 +32,14 @@ export interface LabRun {
   readonly notes: readonly string[];
   /** Whether all scenes ran in virtual time. */
   readonly isVirtual: boolean;
+  readonly elections: ElectionResult | null;
 }
 
 /** As in the course's tests. Only the level `snapshot` takes snapshots, so that a mistake in them fails no other level. */
 const SNAPSHOT_ENTRIES = 10;
 
 /** Returns why a level cannot test the lab, or null. */
-function obstaclesOf(lab: Lab): Record<SceneLevel, string | null> {
+export function obstaclesOf(lab: Lab): Record<SceneLevel, string | null> {
   const { log, persistence, snapshots } = partsOf(lab);
   const noSnapshots = lacksSnapshotMessage(lab)
     ? 'ApplyMsg has no field SnapshotValid, which the skeleton has had since 2021'
@@ -117,14 +119,19 @@ async function play(lab: Lab, program: Program, open: OpenHost, options: LabOpti
   const notApplicable = Object.fromEntries(
     Object.entries(obstaclesOf(lab)).filter(([, reason]) => reason !== null),
   );
-  const openHost: OpenHost = host => openObserved(program, host, open);
-  const { isVirtual } = options;
-  if (partsOf(lab).log)
-    return { results: await playScenes({ ...options, notApplicable, openHost }), notes: [], isVirtual };
-  const elections = await testElections(openHost, options);
-  // Each scene would print the same line.
-  const results = await playScenes({ ...options, notApplicable, openHost, onResult: () => undefined });
-  return { results, notes: [elections], isVirtual };
+  const unexported = new Set<string>();
+  const openHost: OpenHost = host => openObserved(program, host, open, unexported);
+  const elections = options.checksElections ? await testElections(openHost, options) : null;
+  // Without a log, each scene would print the same line.
+  const quiet = partsOf(lab).log ? {} : { onResult: () => undefined };
+  const results = await playScenes({ ...options, notApplicable, openHost, ...quiet });
+  const notes = [
+    ...(elections === null ? [] : [elections.text]),
+    ...[...unexported].map(
+      field => `The field ${field} begins with a lower-case letter, so labgob never sends or persists it.`,
+    ),
+  ];
+  return { results, notes, isVirtual: options.isVirtual, elections };
 }
 
 const withSnapshots = (program: Program): Program => ({

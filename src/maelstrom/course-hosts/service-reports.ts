@@ -10,11 +10,22 @@ import type { Evidence } from '../scenes/node-host.js';
 
 /** The calls of `reportService` in `course/go/0node`. */
 type ServiceReport =
-  | { readonly kind: 'applied'; readonly index: number; readonly command: string }
+  | { readonly kind: 'applied'; readonly index: number; readonly command: string; readonly term: number }
+  /** `Start` has accepted the command. */
+  | { readonly kind: 'started'; readonly index: number; readonly command: string }
+  | { readonly kind: 'start-term'; readonly returned: number; readonly term: number }
+  | { readonly kind: 'again'; readonly index: number; readonly applied: number }
+  | { readonly kind: 'unexported'; readonly owner: string; readonly field: string }
   | { readonly kind: 'installed'; readonly index: number }
   /** `isFirst`: it is the first entry after a restart. */
   | { readonly kind: 'gap'; readonly index: number; readonly applied: number; readonly isFirst: boolean }
-  | { readonly kind: 'old-snapshot'; readonly index: number; readonly applied: number }
+  /** `isOwn`: no peer has sent this node a snapshot. */
+  | {
+      readonly kind: 'old-snapshot';
+      readonly index: number;
+      readonly applied: number;
+      readonly isOwn: boolean;
+    }
   /** `content`: the index at which the service took these bytes, or 0. */
   | { readonly kind: 'wrong-snapshot'; readonly index: number; readonly content: number }
   | { readonly kind: 'damaged-snapshot' }
@@ -28,12 +39,24 @@ type ServiceReport =
 
 const PREFIX = 'raft-service ';
 const SHOWN_PLACES = 3;
+const MAX_OPEN_COMMANDS = 2_000;
+
+/** @param id the node, the number of its start and a counter, as in `#n4.1.3` */
+function commandText(id: string): string {
+  const [node, starts, number] = id.slice(1).split('.');
+  return `command ${number} of ${node}${starts === '1' ? '' : ` after restart ${Number(starts) - 1}`}`;
+}
 
 export class ServiceReports {
+  /** Fields that gob leaves out, as `Type.field`. */
+  readonly #unexported: Set<string>;
+  /** The index that `Start` returned for each command, and the index at which a node applied it. Either can be known first. */
+  readonly #indexes = new Map<string, { started?: number; applied?: number }>();
   readonly #program: Program;
   readonly #unpersisted = new Map<string, string>();
 
-  constructor(program: Program) {
+  constructor(program: Program, unexported = new Set<string>()) {
+    this.#unexported = unexported;
     this.#program = program;
   }
 
@@ -52,8 +75,9 @@ export class ServiceReports {
   /** An entry that is persisted late does no harm unless the node is killed before that. */
   killed(node: string): readonly Evidence[] {
     const command = this.#unpersisted.get(node);
-    if (!this.#unpersisted.delete(node)) return [];
-    const text = `${node} replied Success to the AppendEntries with the command ${command}, but that entry was not in its persisted bytes when it was killed`;
+    if (command === undefined) return [];
+    this.#unpersisted.delete(node);
+    const text = `${node} replied Success to the AppendEntries with ${commandText(command)}, but that entry was not in its persisted bytes when it was killed`;
     return [{ kind: 'broken', node, rule: 'store-log', text }];
   }
 
@@ -63,7 +87,32 @@ export class ServiceReports {
     ];
     switch (report.kind) {
       case 'applied':
-        return [{ ...report, node, command: report.command || 'no-op' }];
+        return report.command === ''
+          ? [{ kind: 'applied', node, index: report.index, command: 'no-op' }]
+          : [
+              {
+                kind: 'applied',
+                node,
+                index: report.index,
+                command: `${commandText(report.command)}, started in term ${report.term}`,
+              },
+              ...this.#compareIndexes(node, report),
+            ];
+      case 'started':
+        return this.#compareIndexes(node, report);
+      case 'start-term':
+        return broken(
+          'start-result',
+          `returned term ${report.returned} from Start(), but GetState() says term ${report.term}`,
+        );
+      case 'again':
+        return broken(
+          'apply-in-order',
+          `sent index ${report.index} on applyCh again, after index ${report.applied}`,
+        );
+      case 'unexported':
+        this.#unexported.add(`${report.owner}.${report.field}`);
+        return [];
       case 'installed':
         return [{ ...report, node }];
       case 'gap': {
@@ -78,8 +127,8 @@ export class ServiceReports {
       }
       case 'old-snapshot':
         return broken(
-          'late-snapshot',
-          `sent a snapshot of index ${report.index} on applyCh, after it had applied index ${report.applied}`,
+          report.isOwn ? 'apply-in-order' : 'late-snapshot',
+          `sent ${report.isOwn ? 'its own' : 'a'} snapshot of index ${report.index} on applyCh, after it had applied index ${report.applied}`,
         );
       case 'wrong-snapshot': {
         const content =
@@ -108,6 +157,24 @@ export class ServiceReports {
           `is deadlocked: GetState() does not return${this.#waitsOf(report.stacks)}`,
         );
     }
+  }
+
+  #compareIndexes(
+    node: string,
+    { kind, index, command }: Extract<ServiceReport, { kind: 'started' | 'applied' }>,
+  ): readonly Evidence[] {
+    const known = { ...this.#indexes.get(command), [kind]: index };
+    const { started, applied } = known;
+    if (started === undefined || applied === undefined) {
+      this.#indexes.set(command, known);
+      // A cluster that people watch runs without end.
+      if (this.#indexes.size > MAX_OPEN_COMMANDS)
+        this.#indexes.delete(this.#indexes.keys().next().value ?? '');
+      return [];
+    }
+    this.#indexes.delete(command);
+    const text = `Start() returned index ${started} for ${commandText(command)}, but applyCh delivered that command at index ${applied}`;
+    return started === applied ? [] : [{ kind: 'broken', node, rule: 'start-result', text }];
   }
 
   /** The goroutine that holds the lock mostly waits on a channel, or for the same lock deeper in its stack. */

@@ -12,6 +12,7 @@ import { GoPanic, ownPlaceIn } from '../program/go-trace.js';
 import type { Program } from '../program/program.js';
 import { LineReader } from '../protocol/line-reader.js';
 import { shown } from '../protocol/read-message.js';
+import { faketimeReader } from './faketime-output.js';
 
 export type StepResult =
   /** `restMs`: the time after which the node needs its next step, if no message arrives. */
@@ -44,9 +45,6 @@ const STUCK = {
   blocked: 'waits in a system call',
 } as const;
 const ACTIVE = /\[(?:running|runnable|syscall|IO wait)/;
-/** With the tag `faketime`, Go puts 16 bytes before each write to standard error. */
-const HEADER = /\0\0PB[\s\S]{12}/g;
-const CUT_HEADER = /\0(?:\0(?:P(?:B[\s\S]{0,11})?)?)?$/;
 const ENVIRONMENT = { GOMAXPROCS: '1', GOGC: '400', GOTRACEBACK: 'single' };
 
 const LAST_OUTPUT_MS = 10_000;
@@ -151,18 +149,11 @@ export class SteppedProcess {
       onLine: line => this.#logged(line),
       onTooLong: () => undefined,
     });
-    let rest = '';
     this.#child.stdout.on('data', (chunk: Buffer) => {
       this.#limitMs += RESTLESS.msPerByte * chunk.length;
       output.add(chunk);
     });
-    this.#child.stderr
-      .on('data', (chunk: Buffer) => {
-        const text = (rest + chunk.toString('latin1')).replace(HEADER, '');
-        rest = CUT_HEADER.exec(text.slice(-16))?.[0] ?? '';
-        log.add(Buffer.from(text.slice(0, text.length - rest.length), 'latin1'));
-      })
-      .on('end', () => log.end());
+    this.#child.stderr.on('data', faketimeReader(log)).on('end', () => log.end());
   }
 
   #logged(line: string): void {

@@ -37,17 +37,22 @@ const PERSISTER_FIELD = new RegExp(
 
 const minorOf = (version: string): number => Number(/1\.(\d+)/.exec(version)?.[1] ?? 0);
 
+interface GoOptions {
+  readonly signal?: AbortSignal | undefined;
+  readonly usesCgo?: boolean;
+}
+
 interface GoResult {
   readonly ok: boolean;
   readonly output: string;
 }
 
 /** @throws OwnNodeError `no-toolchain` */
-function go(args: readonly string[], cwd: string, { signal }: BuildOptions): Promise<GoResult> {
+function go(args: readonly string[], cwd: string, { signal, usesCgo }: GoOptions): Promise<GoResult> {
   const env = {
     ...process.env,
     // With cgo the runtime never finds all threads idle, so the fake clock would not move.
-    ...{ CGO_ENABLED: '0', GO111MODULE: 'on', GOWORK: 'off', GOTOOLCHAIN: 'local' },
+    ...{ CGO_ENABLED: usesCgo ? '1' : '0', GO111MODULE: 'on', GOWORK: 'off', GOTOOLCHAIN: 'local' },
     ...{ GOFLAGS: '-buildvcs=false', GOOS: '', GOARCH: '' },
     // The build downloads nothing. Whoever has run the course's tests has the modules already.
     ...{ GOPROXY: 'off', GONOPROXY: 'none', GOSUMDB: 'off' },
@@ -72,6 +77,34 @@ export async function buildLab(lab: Lab, options: BuildOptions): Promise<Program
   const folder = join(options.scratch, options.isVirtual ? 'virtual' : 'real');
   mkdirSync(folder);
   const module = new GoModule(lab);
+  const tooOld = await prepare(module, folder, options);
+  const file = join(folder, 'node');
+  for (let builds = 1; ; builds++) {
+    writeFiles(module, folder);
+    const tags = options.isVirtual ? `faketime${module.usesCrypto ? ',seedcrypto' : ''}` : '';
+    const mode = existsSync(join(folder, 'vendor')) ? 'vendor' : 'mod';
+    // With -trimpath, Go's cache serves builds in any folder.
+    const flags = ['-trimpath', `-mod=${mode}`, `-tags=${tags}`, '-ldflags=-s -w', '-o', file];
+    const { ok, output } = await go(['build', ...flags, `./${MAIN_PACKAGE}`], folder, options);
+    if (ok) break;
+    const missing = [...output.matchAll(/: undefined: (\w+)$/gm)].map(([, name = '']) => name);
+    const reads = [...output.matchAll(PERSISTER_FIELD)].filter(([, path = '', line, owner = '', field]) =>
+      module.readThroughMethod(path, Number(line), field === 'snapshot' ? field : 'raftstate', owner),
+    );
+    if (builds < MAX_BUILDS && (module.addHelpers(missing) || reads.length > 0)) continue;
+    throw buildError(output, module, tooOld);
+  }
+  return {
+    ...{ text: shownPath(lab.folder), file, isForShell: false, directory: process.cwd(), code: [] },
+    args: usesCondInstall(lab) ? ['condinstall=1'] : [],
+    goSources: module.sources,
+  };
+}
+
+type Module = Pick<GoModule, 'files' | 'sources' | 'language' | 'dependencies'>;
+
+/** Checks Go's version, and writes `go.mod`. @returns a reason to blame the installed Go for errors, or null */
+async function prepare(module: Module, folder: string, options: GoOptions): Promise<string | null> {
   const version = await go(['version'], folder, options);
   if (!version.ok) throw new OwnNodeError('no-toolchain', `go does not run: ${shown(version.output)}`);
   const installed = minorOf(version.output);
@@ -84,33 +117,56 @@ export async function buildLab(lab: Lab, options: BuildOptions): Promise<Program
     throw new OwnNodeError('no-toolchain', text);
   }
   writeGoMod(module, folder, Math.max(OLDEST_LANGUAGE, Math.min(installed, assumed)));
-  const file = join(folder, 'node');
-  for (let builds = 1; ; builds++) {
-    for (const [path, text] of module.files) {
-      mkdirSync(dirname(join(folder, path)), { recursive: true });
-      writeFileSync(join(folder, path), text);
-    }
-    const tags = options.isVirtual ? `faketime${module.usesCrypto ? ',seedcrypto' : ''}` : '';
-    const mode = existsSync(join(folder, 'vendor')) ? 'vendor' : 'mod';
-    // With -trimpath, Go's cache serves builds in any folder.
-    const flags = ['-trimpath', `-mod=${mode}`, `-tags=${tags}`, '-ldflags=-s -w', '-o', file];
-    const { ok, output } = await go(['build', ...flags, `./${MAIN_PACKAGE}`], folder, options);
-    if (ok) break;
-    const missing = [...output.matchAll(/: undefined: (\w+)$/gm)].map(([, name = '']) => name);
-    const reads = [...output.matchAll(PERSISTER_FIELD)].filter(([, path = '', line, owner = '', field]) =>
-      module.readThroughMethod(path, Number(line), field === 'snapshot' ? field : 'raftstate', owner),
-    );
-    if (builds < MAX_BUILDS && (module.addHelpers(missing) || reads.length > 0)) continue;
-    const isNewer = (wanted ?? 0) > installed;
-    throw buildError(
-      output,
-      module,
-      isNewer ? `go.mod asks for Go 1.${wanted}, found Go 1.${installed}` : null,
-    );
+  return (wanted ?? 0) > installed ? `go.mod asks for Go 1.${wanted}, found Go 1.${installed}` : null;
+}
+
+function writeFiles(module: Module, folder: string): void {
+  for (const [path, text] of module.files) {
+    mkdirSync(dirname(join(folder, path)), { recursive: true });
+    writeFileSync(join(folder, path), text);
+  }
+}
+
+export type TestBuild = 'virtual' | 'real' | 'race';
+
+interface TestBuildOptions extends GoOptions {
+  readonly folder: string;
+  readonly kind: TestBuild;
+  /** The path of a program that the tester starts, without `.go`, or null. */
+  readonly daemon: string | null;
+}
+
+/** Compiles the course's tests. @throws OwnNodeError `no-toolchain`, `does-not-compile` */
+export async function buildTests(
+  module: Module,
+  { folder, kind, daemon, signal }: TestBuildOptions,
+): Promise<Program> {
+  writeFiles(module, folder);
+  const options = { signal, usesCgo: kind === 'race' };
+  const tooOld = await prepare(module, folder, options);
+  const file = join(folder, 'tests');
+  const mode = existsSync(join(folder, 'vendor')) ? 'vendor' : 'mod';
+  const flags = [
+    '-trimpath',
+    `-mod=${mode}`,
+    '-ldflags=-s -w',
+    { virtual: '-tags=faketime', real: '-tags=', race: '-race' }[kind],
+  ];
+  const commands = [
+    ['test', '-c', '-vet=off', ...flags, '-o', file, './raft'],
+    ...(daemon === null ? [] : [['build', ...flags, '-o', daemon, './main']]),
+  ];
+  for (const command of commands) {
+    const { ok, output } = await go(command, folder, options);
+    if (!ok) throw buildError(output, module, tooOld);
   }
   return {
-    ...{ text: shownPath(lab.folder), file, isForShell: false, directory: process.cwd(), code: [] },
-    args: usesCondInstall(lab) ? ['condinstall=1'] : [],
+    text: 'go test',
+    file,
+    args: [],
+    isForShell: false,
+    directory: process.cwd(),
+    code: [],
     goSources: module.sources,
   };
 }
@@ -120,7 +176,7 @@ const isOfNewLayout = (text: string): boolean =>
 
 export const shownPath = (path: string): string => relative(process.cwd(), path) || '.';
 
-function writeGoMod({ dependencies }: GoModule, folder: string, language: number): void {
+function writeGoMod({ dependencies }: Module, folder: string, language: number): void {
   const head = `module ${MODULE}\n\ngo 1.${language}\n`;
   if (dependencies === null) {
     writeFileSync(join(folder, 'go.mod'), head);
@@ -137,7 +193,7 @@ function writeGoMod({ dependencies }: GoModule, folder: string, language: number
 }
 
 /** Only an error in one of the student's lines is the student's. @param tooOld a reason to blame the installed Go */
-function buildError(output: string, { sources }: GoModule, tooOld: string | null): OwnNodeError {
+function buildError(output: string, { sources }: Module, tooOld: string | null): OwnNodeError {
   const lines = output
     .split('\n')
     .filter(line => line.trim() !== '' && !/^(?:#|go: (?:downloading|finding))/.test(line));

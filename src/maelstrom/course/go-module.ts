@@ -6,7 +6,7 @@
  *
  * @module
  */
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { basename, dirname, join, relative, resolve, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { codeOf, declarationsOf, declares, importsOf, receiverOf, withImports } from './go-source.js';
@@ -21,7 +21,7 @@ const PERSISTER_FIELDS = { raftstate: 'ReadRaftState()', snapshot: 'ReadSnapshot
 const QUIET_LOGGER =
   'const Debug = false\nfunc DPrintf(string, ...interface{}) (int, error) { return 0, nil }\n';
 
-interface GoMod {
+export interface GoMod {
   readonly root: string;
   readonly name: string;
   readonly text: string;
@@ -29,7 +29,7 @@ interface GoMod {
 
 export class GoModule {
   /** The texts by path in the module. */
-  readonly files = new Map<string, string>();
+  readonly files = adapterFiles([MAIN_PACKAGE, '0setup', '0inspect', 'raftapi', ...REPLACED]);
   /** The real path of each of the student's files, by the path that Go prints. */
   readonly sources: Record<string, string> = {};
   /** The version of Go that the student's `go.mod` names, such as `1.22`. */
@@ -46,8 +46,6 @@ export class GoModule {
     this.#lab = lab;
     this.#goMod = goModAbove(lab.folder);
     this.language = /^\s*go\s+(1\.\d+)/m.exec(this.#goMod?.text ?? '')?.[1] ?? null;
-    for (const path of readdirSync(ADAPTER, { recursive: true, encoding: 'utf8' }))
-      if (path.endsWith('.go')) this.files.set(path, readFileSync(join(ADAPTER, path), 'utf8'));
     this.#addPackage(lab.folder, 'raft', lab.files);
     // Some students put `persist` into `persister.go`.
     for (const file of lab.testerFiles)
@@ -120,8 +118,7 @@ export class GoModule {
   #addPackage(folder: string, place: string, files: readonly GoFile[]): void {
     this.#places.set(folder, place);
     for (const { path, text } of files) {
-      // Go refuses some characters in file names. Learning platforms add them, as in `raft (1).go`.
-      const name = `${place}/${basename(path).replace(/^\W|[^\w.-]/g, 'x')}`;
+      const name = `${place}/${fileNameOf(path)}`;
       this.files.set(
         name,
         withImports(text, imported => this.#pathOf(imported, folder)),
@@ -134,7 +131,7 @@ export class GoModule {
   #pathOf(imported: string, from: string): string {
     const name = basename(imported);
     if (REPLACED.includes(name)) return `${MODULE}/${name}`;
-    const folder = this.#foldersOf(imported, from).find(
+    const folder = foldersOf(this.#lab, imported, from).find(
       one => this.#places.has(one) || goFilesIn(one).length > 0,
     );
     if (folder === undefined) {
@@ -151,20 +148,6 @@ export class GoModule {
       this.#addPackage(folder, place, goFilesIn(folder));
     }
     return `${MODULE}/${this.#places.get(folder)}`;
-  }
-
-  /** Returns the folders that an import can mean. The course used GOPATH until 2018, relative paths in 2020, and a module since. */
-  #foldersOf(imported: string, from: string): readonly string[] {
-    if (imported.startsWith('.')) return [resolve(from, imported)];
-    const parent = dirname(this.#lab.folder);
-    const goMod = this.#goMod;
-    if (goMod !== null && imported.startsWith(`${goMod.name}/`))
-      return [join(goMod.root, imported.slice(goMod.name.length))];
-    const labrpc = this.#lab.files
-      .flatMap(({ text }) => importsOf(text))
-      .find(({ path }) => basename(path) === 'labrpc');
-    const prefix = labrpc?.path.slice(0, -'labrpc'.length) ?? '';
-    return imported.startsWith(prefix) ? [join(parent, imported.slice(prefix.length))] : [];
   }
 
   #packageLine(): string {
@@ -196,9 +179,34 @@ export class GoModule {
   }
 }
 
-function goModAbove(folder: string): GoMod | null {
+/** Go refuses some characters in file names. Learning platforms add them, as in `raft (1).go`. Different names stay different. */
+export const fileNameOf = (path: string): string =>
+  basename(path).replace(/^-|[^\p{L}\d_.-]/gu, letter => `x${letter.codePointAt(0)?.toString(16)}x`);
+
+export function goModAbove(folder: string): GoMod | null {
   const path = join(folder, 'go.mod');
   if (!existsSync(path)) return dirname(folder) === folder ? null : goModAbove(dirname(folder));
   const text = readFileSync(path, 'utf8');
   return { root: folder, name: /^\s*module\s+"?([^\s"]+)/m.exec(text)?.[1] ?? '', text };
 }
+
+/** Returns the folders that an import can mean. The course used GOPATH until 2018, relative paths in 2020, and a module since. */
+export function foldersOf(lab: Lab, imported: string, from: string): readonly string[] {
+  if (imported.startsWith('.')) return [resolve(from, imported)];
+  const goMod = goModAbove(lab.folder);
+  if (goMod !== null && imported.startsWith(`${goMod.name}/`))
+    return [join(goMod.root, imported.slice(goMod.name.length))];
+  const labrpc = lab.files
+    .flatMap(({ text }) => importsOf(text))
+    .find(({ path }) => basename(path) === 'labrpc');
+  const prefix = labrpc?.path.slice(0, -'labrpc'.length) ?? '';
+  return imported.startsWith(prefix) ? [join(dirname(lab.folder), imported.slice(prefix.length))] : [];
+}
+
+/** Returns the texts of the adapter's packages, by path in the module. */
+export const adapterFiles = (packages: readonly string[]): Map<string, string> =>
+  new Map(
+    packages.flatMap(name =>
+      goFilesIn(join(ADAPTER, name)).map(({ path, text }) => [`${name}/${basename(path)}`, text] as const),
+    ),
+  );

@@ -40,6 +40,8 @@ export interface Grade {
   readonly page: string | null;
   /** In the challenge raft. */
   readonly levels?: Readonly<Partial<Record<SceneLevel, LevelMark>>>;
+  /** The outcome of each part of a lab. */
+  readonly parts?: Readonly<Record<string, string>>;
   readonly causes?: readonly GradedCause[];
   readonly scenes?: Readonly<Record<string, SceneResult['status']>>;
   /** Scenes that were not reached, although they apply to the program. */

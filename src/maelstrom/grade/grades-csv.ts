@@ -5,7 +5,7 @@
  */
 import { printableLine } from '../../base/text/printable.js';
 import type { Grade } from './grade.js';
-import { type Column, causeColumns, levelColumns, MET, remarkColumns } from './grades-table.js';
+import { type Column, causeColumns, levelColumns, MET, partColumns, remarkColumns } from './grades-table.js';
 
 /**
  * A spreadsheet runs a cell that begins like a formula, and converts one that looks like a number, a date or a truth value, even in quotes.
@@ -32,6 +32,7 @@ export function gradesCsv(grades: readonly Grade[]): string {
     ...levelColumns(grades),
     ...causeColumns(grades),
     ...remarkColumns(grades),
+    ...partColumns(grades),
   ];
   // Only control characters are escaped. Names in Persian and other scripts need invisible ones.
   const rows = grades.map(grade =>

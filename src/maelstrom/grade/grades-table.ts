@@ -4,7 +4,7 @@
  * @module
  */
 import { printableLine } from '../../base/text/printable.js';
-import { SCENE_LEVELS } from '../scenes/levels.js';
+import { LAB_PARTS, SCENE_LEVELS } from '../scenes/levels.js';
 import type { Grade, GradeOutcome, LevelMark } from './grade.js';
 
 export interface Column {
@@ -24,6 +24,13 @@ export const levelColumns = (grades: readonly Grade[]): readonly Column[] =>
   SCENE_LEVELS.filter(level => grades.some(({ levels }) => levels?.[level] !== undefined)).map(level => ({
     head: level,
     cellOf: ({ levels }): LevelMark | '' => (levels === undefined ? 'not tested' : (levels[level] ?? '')),
+  }));
+
+/** Returns a column for each part that some lab was tested in. */
+export const partColumns = (grades: readonly Grade[]): readonly Column[] =>
+  LAB_PARTS.filter(part => grades.some(({ parts }) => parts?.[part] !== undefined)).map(part => ({
+    head: `part ${part}`,
+    cellOf: ({ parts }) => parts?.[part] ?? '',
   }));
 
 /** Returns a column for each cause that was found in the class. */

@@ -30,7 +30,16 @@ export function judgeScenes(summary: ScenesSummary, earlier?: Judgement): Judgem
     ...earlier?.scenes,
     ...Object.fromEntries(summary.scenes.map(one => [one.name, one.status])),
   };
-  const details = { levels, causes, scenes, open, isDoubtful: false, isMet: summary.ok };
+  const parts = Object.fromEntries(summary.parts.map(({ part, outcome }) => [part, outcome]));
+  const details = {
+    ...(summary.parts.length > 0 && { parts: { ...earlier?.parts, ...parts } }),
+    levels,
+    causes,
+    scenes,
+    open,
+    isDoubtful: false,
+    isMet: summary.ok,
+  };
   if (causes.length > 0) {
     const titles = new Set(causes.map(({ title }) => title));
     return { ...details, outcome: 'failed', result: `FAIL: ${[...titles].join(', ')}` };
@@ -42,7 +51,7 @@ export function judgeScenes(summary: ScenesSummary, earlier?: Judgement): Judgem
       result: [`${levelResults[0]?.reason}.`, ...summary.notes.slice(1)].join(' '),
     };
   if (!summary.ok) {
-    const [reason] = summary.scenes.every(({ status }) => status !== 'passed')
+    const [reason] = [...summary.scenes, ...summary.tests].every(({ status }) => status !== 'passed')
       ? summary.scenes.map(one => one.reason)
       : [];
     return {
@@ -55,10 +64,16 @@ export function judgeScenes(summary: ScenesSummary, earlier?: Judgement): Judgem
   const lacking = Object.entries(levels).filter(
     ([level, mark]) => mark === 'not implemented' && level !== 'duplicates',
   );
-  if (lacking.length === 0) return { ...details, outcome: 'passed', result: 'PASS' };
+  const notRun =
+    summary.parts.length > 0 && !summary.tests.some(({ name }) => name.startsWith('Test'))
+      ? ['the course’s tests']
+      : summary.notRun;
+  const gaps = notRun.length === 0 ? '' : `not run: ${notRun.join(', ')}`;
+  if (lacking.length === 0)
+    return { ...details, outcome: 'passed', result: gaps === '' ? 'PASS' : `PASS (${gaps})` };
   return {
     ...details,
     outcome: 'partly',
-    result: `PASS (not tested: ${lacking.map(([level]) => level).join(', ')})`,
+    result: `PASS (not tested: ${lacking.map(([level]) => level).join(', ')}${gaps && `; ${gaps}`})`,
   };
 }

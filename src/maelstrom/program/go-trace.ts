@@ -43,6 +43,10 @@ export class GoPanic {
     else if (this.#lines.length > 0 && this.#lines.length < TRACE_LINES) this.#lines.push(line);
   }
 
+  isIn(program: Sources): boolean {
+    return ownPlaceIn(this.#lines, program) !== null;
+  }
+
   /** Returns the message with the program's line, or null if there was no panic in a program with known sources. */
   text(program: Sources): string | null {
     const [message] = this.#lines;

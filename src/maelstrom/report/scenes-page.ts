@@ -12,6 +12,7 @@ import {
   causeText,
   chapterOf,
   levelText,
+  partResultsOf,
   type ScenesRun,
   statusText,
   timedText,
@@ -57,7 +58,7 @@ function findingSection(finding: Finding, at: number, run: ScenesRun): Section {
 function figuresHtml(findings: readonly Finding[], results: readonly SceneResult[]): string {
   const figures = findings.flatMap(({ scenes }, at) => {
     const failure = results.find(({ name }) => name === scenes[0])?.failure;
-    return failure ? [[`figure-${at + 1}`, framesOf(failure)] as const] : [];
+    return failure?.recording.messages.length ? [[`figure-${at + 1}`, framesOf(failure)] as const] : [];
   });
   if (figures.length === 0) return '';
   const data = embeddedJson('figure-data', {
@@ -78,7 +79,9 @@ export function scenesPage(run: ScenesRun): string {
   });
   const levelRows = levels.map(level => [level.level, levelText(level, results)]);
   const missed = results.filter(({ name, isPlayed }) => isPlayed && open.includes(name));
+  const partRows = partResultsOf(results).map(({ part, verdict }) => [part, verdict]);
   const overview = [
+    partRows.length === 0 ? '' : table(['part', 'verdict'], partRows, 'Parts of the lab'),
     table(['level', 'verdict'], levelRows, 'Levels'),
     table(['scene', 'level', 'result', 'cause'], rows, 'Scenes'),
     ...missed.map(detailsOf),
@@ -87,7 +90,7 @@ export function scenesPage(run: ScenesRun): string {
     title: `Challenge ${RAFT_CHALLENGE.id}: ${RAFT_CHALLENGE.title}`,
     ok: outcome === 'PASS',
     verdict: outcome,
-    lead: verdictText(results),
+    lead: verdictText(run),
     facts: [program, ...notes].join(' · '),
     tiles: [
       { name: 'findings', value: findings.length, tone: findings.length === 0 ? 'good' : 'bad' },

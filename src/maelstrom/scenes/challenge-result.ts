@@ -7,7 +7,7 @@ import type { Diagnosis } from './diagnosis/diagnose.js';
 import type { SceneRecording, TimedLine } from './diagnosis/recording.js';
 import { RULES, type Rule, type RuleId } from './diagnosis/rules.js';
 import type { ShownMessage } from './diagnosis/shown-message.js';
-import { SCENE_LEVELS, type SceneLevel } from './levels.js';
+import { type LabPart, SCENE_LEVELS, type SceneLevel } from './levels.js';
 
 export interface MissedVariation {
   readonly name: string;
@@ -38,6 +38,10 @@ export interface SceneResult {
   /** Standard error of the nodes. */
   readonly log: readonly TimedLine[];
   readonly failure: Failure | null;
+  /** Only in a lab of MIT's course. */
+  readonly part?: LabPart;
+  /** Only if this is no scene, but a test of a lab. `seeds` has some of the seeds that failed, the clearest first. */
+  readonly runs?: { readonly count: number; readonly failed: number; readonly seeds: readonly number[] };
 }
 
 /** Without a forbidden step, the cause is that a node ended by itself, that a reply has the wrong format, or not known. */
@@ -77,7 +81,7 @@ export interface ChallengeResult {
 
 const isOpen = ({ status, isApplicable }: SceneResult): boolean => status === 'not reached' && isApplicable;
 
-function outcomeOf(results: readonly SceneResult[]): Outcome {
+export function outcomeOf(results: readonly SceneResult[]): Outcome {
   if (results.some(({ status }) => status === 'failed')) return 'FAIL';
   return results.some(isOpen) || !results.some(({ status }) => status === 'passed') ? 'UNDECIDED' : 'PASS';
 }
@@ -96,7 +100,7 @@ export const challengeResultOf = (results: readonly SceneResult[]): ChallengeRes
     return ofLevel.length === 0 ? [] : [levelOf(level, ofLevel)];
   }),
   findings: findingsOf(results),
-  open: results.filter(isOpen).map(({ name }) => name),
+  open: results.filter(one => isOpen(one) && one.runs === undefined).map(({ name }) => name),
 });
 
 interface Failed extends Diagnosis {

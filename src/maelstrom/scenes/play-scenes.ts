@@ -28,6 +28,8 @@ export interface PlayOptions {
   readonly signal: AbortSignal;
   /** Levels whose feature the program is known to lack, each with the reason. Their scenes are not played. */
   readonly notApplicable?: Readonly<Partial<Record<SceneLevel, string>>>;
+  /** In virtual time, a scene that is not reached gets more attempts, each with another seed. */
+  readonly isVirtual?: boolean;
   /** Called once for each scene, as soon as its result is final. */
   readonly onResult?: (result: SceneResult) => void;
 }
@@ -35,7 +37,7 @@ export interface PlayOptions {
 /** A scene mostly waits for election timeouts, so several fit on one processor. */
 export const DEFAULT_JOBS = 4;
 /** Numbers of the attempts of a scene. Those that are still open at the end get more, with fewer scenes beside them. */
-const ATTEMPTS = { first: [0, 1, 2], later: [3, 4] } as const;
+const ATTEMPTS = { first: [0, 1, 2], later: [3, 4], laterVirtual: [3, 4, 5, 6, 7, 8, 9, 10, 11] } as const;
 
 /** The last attempt of a scene or variation, and its judgement. */
 interface Judged {
@@ -77,7 +79,9 @@ class Performance {
     if (works) await this.#playAll(others, jobs, ATTEMPTS.first);
     const hasFailed = [...this.#results.values()].some(({ status }) => status === 'failed');
     const open = scenes.filter(scene => this.#open.has(scene));
-    if (works && !hasFailed) await this.#playAll(open, Math.ceil(jobs / 2), ATTEMPTS.later);
+    // Each part of a lab needs its own verdict, also if another part has failed.
+    if (works && this.#options.isVirtual) await this.#playAll(open, jobs, ATTEMPTS.laterVirtual);
+    else if (works && !hasFailed) await this.#playAll(open, Math.ceil(jobs / 2), ATTEMPTS.later);
     const reason = this.#options.signal.aborted ? INTERRUPTED : 'the program does not work without faults';
     return scenes.map(scene => {
       const known = this.#results.get(scene.name);

@@ -56,7 +56,7 @@ export class SceneCluster {
   readonly #paused = new Set<string>();
   readonly #states = new Map<string, ReportedState>();
   readonly #rules = new RaftRules();
-  readonly #checks = new StateChecks();
+  readonly checks = new StateChecks();
   #end: SceneEnd | null = null;
   #harm: Harm | null = null;
   /** An impossible logged state does not end the scene, because the later traffic may show its cause. */
@@ -131,7 +131,7 @@ export class SceneCluster {
     const { startTimeoutMs } = this.#options;
     for (const node of nodes) {
       this.#record(node, 'started');
-      this.#checks.started(node);
+      this.checks.started(node);
       this.host.start(node);
       const body = { type: 'init', msg_id: 1, node_id: node, node_ids: this.nodes };
       this.#write(node, JSON.stringify({ src: 'c0', dest: node, body }));
@@ -254,7 +254,7 @@ export class SceneCluster {
   }
 
   #observe(evidence: Evidence): void {
-    const { rule = null, text } = this.#checks.observe(evidence) ?? {};
+    const { rule = null, text } = this.checks.observe(evidence) ?? {};
     if (text !== undefined) this.fail({ ...this.now(), kind: 'state', node: evidence.node, rule, text });
   }
 

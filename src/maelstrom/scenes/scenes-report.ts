@@ -9,12 +9,14 @@ import {
   challengeResultOf,
   type Finding,
   type LevelResult,
+  type Outcome,
+  outcomeOf,
   type SceneResult,
 } from './challenge-result.js';
 import type { TimedLine } from './diagnosis/recording.js';
 import { RULES, type Rule } from './diagnosis/rules.js';
 import type { ShownMessage } from './diagnosis/shown-message.js';
-import type { SceneLevel } from './levels.js';
+import { LAB_PARTS, type LabPart, type SceneLevel } from './levels.js';
 import { SCENES } from './scenes.js';
 
 export interface ScenesRun {
@@ -23,6 +25,8 @@ export interface ScenesRun {
   /** Sentences about the circumstances of the run. */
   readonly notes?: readonly string[];
   readonly isVirtual?: boolean;
+  /** What a PASS of a lab does not cover. */
+  readonly notRun?: readonly string[];
   /** Returns the command that repeats the scenes of a list with commas. */
   readonly commandOf: (scenes: string) => string;
   /** Address of the lab's page, for links to the chapters of its essay. */
@@ -45,14 +49,37 @@ export const levelText = ({ level, reason }: LevelResult, results: readonly Scen
   reason === null ? verdictOf(results.filter(result => result.level === level)) : `NOT TESTED: ${reason}`;
 
 /** Returns the verdict. A PASS names the levels that it does not cover. */
-export function verdictText(results: readonly SceneResult[]): string {
+export function verdictText({ results, notRun = [] }: ScenesRun): string {
   const { outcome, levels } = challengeResultOf(results);
-  const untested = levels.filter(level => level.outcome === 'NOT TESTED').map(({ level }) => level);
-  if (outcome !== 'PASS' || untested.length === 0) return verdictOf(results);
-  return `PASS (not tested: ${untested.join(', ')})`;
+  const lacksLog = partResultsOf(results).some(one => one.part === 'B' && one.outcome === 'NOT TESTED');
+  const untested = [
+    ...(lacksLog ? ['log'] : []),
+    ...levels.filter(level => level.outcome === 'NOT TESTED').map(({ level }) => level),
+  ];
+  const gaps = [
+    ...(untested.length === 0 ? [] : [`not tested: ${untested.join(', ')}`]),
+    ...(notRun.length === 0 ? [] : [`not run: ${notRun.join(', ')}`]),
+  ];
+  return outcome !== 'PASS' || gaps.length === 0 ? verdictOf(results) : `PASS (${gaps.join('; ')})`;
 }
 
-const NAME_COLUMNS = Math.max(...SCENES.map(({ name }) => name.length)) + 2;
+export interface PartResult {
+  readonly part: LabPart;
+  readonly outcome: Outcome | 'NOT TESTED';
+  readonly verdict: string;
+}
+
+/** Returns a result for each part of a lab that has a scene or a test in the run. */
+export const partResultsOf = (results: readonly SceneResult[]): readonly PartResult[] =>
+  LAB_PARTS.flatMap((part): PartResult[] => {
+    const own = results.filter(result => result.part === part);
+    if (own.length === 0) return [];
+    return own.some(({ isApplicable }) => isApplicable)
+      ? [{ part, outcome: outcomeOf(own), verdict: verdictOf(own) }]
+      : [{ part, outcome: 'NOT TESTED', verdict: `NOT TESTED: ${own[0]?.reason}` }];
+  });
+
+const NAME_COLUMNS = Math.max(...SCENES.map(({ name }) => name.length)) + 1;
 const SCENE_MARKS = { passed: '✓', failed: '✗', 'not reached': '?' } as const;
 
 export function statusText({
@@ -61,8 +88,13 @@ export function statusText({
   reason,
   variation,
   missedVariations,
+  runs,
 }: SceneResult): string {
   if (status === 'not reached') return `${isApplicable ? status : 'left out'}: ${reason}`;
+  if (runs !== undefined && runs.count > 1) {
+    const seeds = runs.seeds.length === 0 ? '' : `, such as seed ${runs.seeds.join(', ')}`;
+    return `${status}: ${runs.failed} of ${runs.count} runs failed${seeds}`;
+  }
   return [
     variation === null ? status : `${status} in the variation "${variation}"`,
     ...missedVariations.map(missed => `the variation "${missed.name}" was not reached: ${missed.reason}`),
@@ -70,7 +102,7 @@ export function statusText({
 }
 
 export const sceneLine = (result: SceneResult): string =>
-  `${result.isApplicable ? SCENE_MARKS[result.status] : '-'} ${result.name.padEnd(NAME_COLUMNS)}${statusText(result)}`;
+  `${result.isApplicable ? SCENE_MARKS[result.status] : '-'} ${result.name.padEnd(NAME_COLUMNS)} ${statusText(result)}`;
 
 export const timedText = (lines: readonly TimedLine[]): string =>
   lines.map(({ atMs, text }) => `${atMs.toFixed(0).padStart(7)} ms  ${text}`).join('\n');
@@ -116,6 +148,7 @@ function findingText(finding: Finding, run: ScenesRun): string {
 export function scenesText(run: ScenesRun): string {
   const { results, notes = [] } = run;
   const { outcome, findings, levels, open } = challengeResultOf(results);
+  const parts = partResultsOf(results);
   const unplayed = results.filter(({ isPlayed, isApplicable }) => !isPlayed && isApplicable);
   const skipped = unplayed.length === 1 ? `${namesOf(unplayed)} was` : `${unplayed.length} scenes were`;
   const canRepeat = outcome === 'UNDECIDED' && open.length > 0 && open.length < results.length;
@@ -125,8 +158,11 @@ export function scenesText(run: ScenesRun): string {
     ...notes,
     ...(unplayed.length === 0 ? [] : [`${skipped} not played: ${unplayed[0]?.reason}`]),
     ...(canRepeat ? [`repeat the open scenes with: ${run.commandOf(open.join())}`] : []),
-    ...(levels.length > 1 ? levels.map(level => `level ${level.level}: ${levelText(level, results)}`) : []),
-    verdictText(results),
+    ...parts.map(({ part, verdict }) => `part ${part}: ${verdict}`),
+    ...(levels.length > 1 && results.every(one => one.part === undefined && one.runs === undefined)
+      ? levels.map(level => `level ${level.level}: ${levelText(level, results)}`)
+      : []),
+    verdictText(run),
   ].join('\n');
 }
 
@@ -151,6 +187,10 @@ export interface ScenesSummary extends Omit<ChallengeResult, 'levels'> {
   readonly levels: Readonly<Partial<Record<SceneLevel, string>>>;
   readonly levelResults: readonly LevelResult[];
   readonly scenes: readonly SceneSummary[];
+  /** These three are empty unless the program is a lab of MIT's course. */
+  readonly tests: readonly SceneSummary[];
+  readonly parts: readonly PartResult[];
+  readonly notRun: readonly string[];
 }
 
 export function scenesSummary(run: ScenesRun): ScenesSummary {
@@ -158,7 +198,7 @@ export function scenesSummary(run: ScenesRun): ScenesSummary {
   const { outcome, levels, findings, open } = challengeResultOf(results);
   const scenes = results.map(({ log: _, failure, ...result }): SceneSummary => {
     const finding = findings.find(({ scenes: names }) => names.includes(result.name));
-    const rule = finding === undefined ? RULES[result.tests] : finding.rule;
+    const rule = finding === undefined && result.runs === undefined ? RULES[result.tests] : finding?.rule;
     return {
       ...result,
       ...{ cause: finding?.cause ?? null, rule: rule?.text ?? null, section: rule?.section ?? null },
@@ -167,10 +207,13 @@ export function scenesSummary(run: ScenesRun): ScenesSummary {
     };
   });
   return {
-    ...{ ok: outcome === 'PASS', outcome, verdict: verdictText(results), program, notes, findings, open },
+    ...{ ok: outcome === 'PASS', outcome, verdict: verdictText(run), program, notes, findings, open },
     levels: Object.fromEntries(levels.map(level => [level.level, levelText(level, results)])),
     levelResults: levels,
     isVirtual,
-    scenes,
+    scenes: scenes.filter(({ runs }) => runs === undefined),
+    tests: scenes.filter(({ runs }) => runs !== undefined),
+    parts: partResultsOf(results),
+    notRun: run.notRun ?? [],
   };
 }

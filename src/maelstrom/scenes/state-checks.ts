@@ -16,6 +16,15 @@ export class StateChecks {
   /** The last index that each node has applied since its start. */
   readonly #applied = new Map<string, number>();
 
+  /** The highest index that any node has applied. It is 0 if the host reports none. */
+  get highest(): number {
+    return Math.max(0, ...this.#applied.values());
+  }
+
+  appliedBy(node: string): number {
+    return this.#applied.get(node) ?? 0;
+  }
+
   started(node: string): void {
     this.#applied.delete(node);
   }

@@ -59,8 +59,13 @@ const PANIC: Edit = ['term, _ = rf.GetState()', 'term = []int{}[last]'];
 run('a correct Raft passes every level in virtual time, and its folder stays as it was', () => {
   const folder = labWith();
   const before = contentOf(folder);
-  const { verdict, levels, notes, isVirtual } = challenge(folder);
-  assert.equal([verdict, levels], ['PASS', { network: 'PASS', restart: 'PASS', snapshot: 'PASS' }]);
+  const { outcome, levels, parts, notRun, notes, isVirtual } = challenge(folder);
+  assert.equal([outcome, levels], ['PASS', { network: 'PASS', restart: 'PASS', snapshot: 'PASS' }]);
+  assert.equal(
+    parts.map(one => one.outcome),
+    ['PASS', 'PASS', 'PASS', 'PASS'],
+  );
+  assert.equal(notRun, ['the course’s tests', '-race']);
   assert.match(notes.join(), 'src/raft1 ran in virtual time');
   assert.is(isVirtual, true);
   assert.equal(contentOf(folder), before);
@@ -99,10 +104,13 @@ run('a Raft without persistence or snapshots is tested as far as it goes', () =>
   assert.match(levels.restart ?? '', 'persists nothing yet');
 });
 
-run('a Raft without a log gets a test of its elections, and no PASS', () => {
-  const noLog: Edit = ['rf.with(func() { isLeader = rf.node.Propose([]byte(command.(string))) == nil })', ''];
-  const { ok, notes } = challenge(labWith([noLog]));
-  assert.not.ok(ok);
+run('a Raft without a log gets a test of its elections, and a verdict for part A', () => {
+  const noLog: Edit = ['isLeader = rf.node.Propose([]byte(command.(string))) == nil', ''];
+  const { parts, notes } = challenge(labWith([noLog]));
+  assert.equal(
+    parts.map(one => one.outcome),
+    ['PASS', 'NOT TESTED', 'NOT TESTED', 'NOT TESTED'],
+  );
   assert.match(notes.join(), 'Its elections work');
   const twoLeaders: Edit = ['status.RaftState == etcd.StateLeader', 'status.Term > 0'];
   const noLeader = labWith([noLog, ['status.RaftState == etcd.StateLeader', 'false']]);
@@ -124,11 +132,8 @@ run('a deadlock names the line that holds the lock, and fails only the level wit
   const folder = labWith([
     ['applies: make(chan raftapi.ApplyMsg, 10000)', 'applies: applyCh'],
     ['range rf.applies', 'range make(chan raftapi.ApplyMsg)'],
-    // The service ignores the repetitions. With them, a send under the lock follows each entry that starts a snapshot.
-    [
-      'range ready.CommittedEntries',
-      'range append(append([]pb.Entry{}, ready.CommittedEntries...), ready.CommittedEntries...)',
-    ],
+    // The service ignores an empty message. With it, a send under the lock follows each entry that starts a snapshot.
+    ['CommandIndex: int(entry.Index)}', `CommandIndex: int(entry.Index)}; ${send}: false}`],
   ]);
   const summary = challenge(folder, '--level snapshot');
   assert.equal(
@@ -151,6 +156,30 @@ for (const [mistake, edit, options, evidence] of [
     ['CommandIndex: int(entry.Index)', 'CommandIndex: int(entry.Index + entry.Index/3)'],
     '--scene no-faults',
     /sent index 4 on applyCh after index 2/,
+  ],
+  [
+    'returns a wrong index from Start',
+    ['return int(last) + 1, term', 'return int(last), term'],
+    '--scene no-faults',
+    /Start\(\) returned index \d+/,
+  ],
+  [
+    'applies on the leader only',
+    [
+      'range ready.CommittedEntries {',
+      'range ready.CommittedEntries { if rf.node.Status().RaftState != etcd.StateLeader { break }',
+    ],
+    '--scene no-faults',
+    /had applied only up to index 0/,
+  ],
+  [
+    'applies each entry twice',
+    [
+      'range ready.CommittedEntries',
+      'range append(append([]pb.Entry{}, ready.CommittedEntries...), ready.CommittedEntries...)',
+    ],
+    '--scene no-faults',
+    /on applyCh again/,
   ],
   [
     'persists only when its term changes',

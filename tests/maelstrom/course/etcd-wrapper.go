@@ -163,10 +163,13 @@ func (rf *Raft) GetState() (int, bool) {
 }
 
 func (rf *Raft) Start(command interface{}) (index int, term int, isLeader bool) {
-	rf.with(func() { isLeader = rf.node.Propose([]byte(command.(string))) == nil })
-	last, _ := rf.storage.LastIndex()
+	var last uint64
+	rf.with(func() {
+		last, _ = rf.storage.LastIndex()
+		isLeader = rf.node.Propose([]byte(command.(string))) == nil
+	})
 	term, _ = rf.GetState()
-	return int(last), term, isLeader
+	return int(last) + 1, term, isLeader
 }
 
 func (rf *Raft) Snapshot(index int, data []byte) {

@@ -176,7 +176,7 @@ const summaryOf = (fields: object): ScenesSummary =>
     notes: [],
     findings: [],
     open: [],
-    scenes: [],
+    ...{ scenes: [], tests: [], parts: [], notRun: [] },
     ...fields,
   }) as unknown as ScenesSummary;
 const gradeOf = (name: string, judgement = notTested('no program')): Grade => ({

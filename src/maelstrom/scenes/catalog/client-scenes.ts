@@ -48,8 +48,20 @@ export const noFaults: Scene = {
       ...director.sendReads(leader, [UNUSED_KEY]),
     ];
     await director.allow(5, () => reads.every(hasReply));
+    await expectAppliedEverywhere(director);
   },
 };
+
+/** Replies show only what the leader has applied. A host that sees inside the nodes shows the followers too. */
+async function expectAppliedEverywhere({ cluster, stepMs }: Director): Promise<void> {
+  const { highest } = cluster.checks;
+  const lagging = () => cluster.nodes.find(node => cluster.checks.appliedBy(node) < highest);
+  await cluster.until(() => lagging() === undefined, stepMs);
+  const node = lagging();
+  if (node === undefined) return;
+  const text = `index ${highest} was committed, but ${Math.round(stepMs / 1_000)} s later ${node} had applied only up to index ${cluster.checks.appliedBy(node)}, on a network without faults`;
+  throw cluster.fail({ ...cluster.now(), kind: 'state', node, rule: 'apply-everywhere', text });
+}
 
 export const deposedLeaderReads: Scene = {
   name: 'deposed-leader-reads',

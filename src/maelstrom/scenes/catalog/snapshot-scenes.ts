@@ -20,6 +20,30 @@ async function readAsLeader(director: Director, node: string, leader: string): P
   await director.readAll(node);
 }
 
+/** The service of a lab takes a snapshot every 10 entries. With these numbers of missed entries, 10 rounds end at each distance to it. */
+const EDGE = { missed: [1, 3], rounds: 10 } as const;
+
+/** Lets a follower miss a few entries again and again, so that it needs the last entries of a snapshot, or the first after it. */
+async function lagAtSnapshotEdge(director: Director): Promise<void> {
+  const { cluster } = director;
+  director.connect(cluster.nodes);
+  const leader = await director.leaderAmong(cluster.nodes);
+  const [follower = ''] = without(cluster.nodes, leader);
+  const connected = cluster.admits;
+  for (const missed of EDGE.missed) {
+    cluster.note(`${follower} misses ${missed} of the entries and catches up, ${EDGE.rounds} times`);
+    for (let round = 0; round < EDGE.rounds; round++) {
+      cluster.admits = ({ to }) => to !== follower;
+      cluster.pause([follower]);
+      for (let count = 0; count < missed; count++) director.write(leader);
+      await director.allow(2);
+      cluster.admits = connected;
+      cluster.resume([follower]);
+      await director.allow(3, () => cluster.checks.appliedBy(follower) === cluster.checks.highest);
+    }
+  }
+}
+
 export const snapshotCatchUp: Scene = {
   name: 'snapshot-catch-up',
   level: 'snapshot',
@@ -28,6 +52,8 @@ export const snapshotCatchUp: Scene = {
     const [, behind] = director.cast;
     const { leader } = await sendSnapshot(director, behind);
     await readAsLeader(director, behind, leader);
+    // Only the host of a lab sees applied entries, and only there the distance between snapshots is known.
+    if (director.cluster.checks.highest > 0) await lagAtSnapshotEdge(director);
   },
   variations: [
     {
@@ -61,7 +87,12 @@ async function repeatSnapshot(director: Director, isOutdated: boolean): Promise<
   await director.allow(2);
   director.connect();
   cluster.note(`the snapshot reaches ${a} again`);
-  await deliverAgain(director, snapshots);
+  // The follower has campaigned while it was cut off, and has refused the snapshots of older terms.
+  const last = snapshots.at(-1);
+  await deliverAgain(
+    director,
+    snapshots.filter(({ from, term }) => from === leader && term === last?.term),
+  );
   await probeLogs(director, leader, [a]);
   const [c = '', d = ''] = without(cluster.nodes, leader, a, partner);
   if (await campaign(director, c, [a, d])) return director.readAll(c);

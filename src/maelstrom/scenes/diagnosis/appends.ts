@@ -128,7 +128,11 @@ function termOfEntry(item: Json, termField: string | null): number | null {
   if (!Array.isArray(item)) {
     const fields = flatFieldsOf(item);
     const term = termField === null ? null : fields.get(termField);
-    return typeof term === 'number' ? term : termOf(fields);
+    if (typeof term === 'number') return term;
+    const [only, other] = [...fields].filter(
+      ([name, value]) => /term/i.test(name) && typeof value === 'number',
+    );
+    return termOf(fields) ?? (only !== undefined && other === undefined ? Number(only[1]) : null);
   }
   const [only, other] = item.filter(part => typeof part === 'number' && part < FIRST_VALUE) as number[];
   return other === undefined ? (only ?? null) : null;

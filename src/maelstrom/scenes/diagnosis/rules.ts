@@ -31,6 +31,24 @@ export const RULES = {
     'chapter=commit',
     'a node applies each committed entry once, in the order of the log',
   ),
+  'apply-everywhere': rule(
+    'does not apply',
+    'figure 2',
+    'chapter=commit',
+    'each node applies the committed entries: a follower raises its commitIndex to the leaderCommit of AppendEntries',
+  ),
+  'start-result': rule(
+    'wrong result of Start',
+    '§5.3',
+    'chapter=log',
+    'Start returns the current term, and the index at which applyCh delivers the command if it is committed',
+  ),
+  'no-race': rule(
+    'data race',
+    'figure 2',
+    null,
+    'goroutines read and write the state of a node only while they hold its lock',
+  ),
   'no-deadlock': rule('deadlock', 'figure 2', null, 'a running node keeps answering calls and messages'),
   'one-vote': rule(
     'votes twice',

@@ -76,6 +76,9 @@ export function shownMessage(item: PeerMessage | SceneCall, before: number): Sho
     deliveries.length > 1 && `${sent}, delivered ${deliveries.length} times`,
     atMs - item.atMs > HELD_MS && `${sent}, delayed`,
   ];
-  const remark = remarks.find(text => text !== false) ?? null;
+  // The adapter for MIT's labs adds the line of the code to the envelope.
+  const { sender } = JSON.parse(item.line) as { readonly sender?: unknown };
+  const code = typeof sender === 'string' && /\.go:\d+$/.test(sender) && printableLine(`from ${sender}`);
+  const remark = [remarks.find(text => text !== false), code].filter(Boolean).join('; ') || null;
   return { order, atMs, from: item.from, to: item.to, text: bodyText(bodyOf(item)), remark };
 }

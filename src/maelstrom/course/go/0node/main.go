@@ -7,6 +7,7 @@
 package main
 
 import (
+	inspect "course/0inspect"
 	setup "course/0setup"
 
 	"encoding/json"
@@ -58,6 +59,9 @@ type fields = map[string]interface{}
 func main() {
 	// Endless recursion would otherwise take 1 GB.
 	debug.SetMaxStack(64 << 20)
+	inspect.OnUnexported = func(owner, field string) {
+		reportService(fields{"kind": "unexported", "owner": owner, "field": field})
+	}
 	n := &node{}
 	if setup.IsVirtual {
 		runInSteps(n)

@@ -1,6 +1,8 @@
 package main
 
 import (
+	inspect "course/0inspect"
+
 	"fmt"
 	"reflect"
 	"strings"
@@ -31,7 +33,9 @@ func (n *node) call(to, method string, args, reply interface{}) bool {
 	name := method[strings.LastIndex(method, ".")+1:]
 	// The course's network ignores an error here too, and delivers a request without content.
 	data, _ := encodeGob(args)
-	shown := fieldsOf(args)
+	inspect.CheckExported(reflect.TypeOf(args))
+	inspect.CheckExported(reflect.TypeOf(reply))
+	shown := inspect.Fields(args)
 	result := make(chan []byte, 1)
 
 	n.guard.Lock()
@@ -44,7 +48,7 @@ func (n *node) call(to, method string, args, reply interface{}) bool {
 	n.guard.Unlock()
 
 	shown["type"], shown["msg_id"] = name, id
-	output.send(to, fields{"src": n.id, "dest": to, "body": shown, "gob": append([]byte{}, data...), "leads": leads})
+	output.send(to, fields{"src": n.id, "dest": to, "body": shown, "gob": append([]byte{}, data...), "leads": leads, "sender": inspect.Sender()})
 	early := time.AfterFunc(soleCallTimeout, func() {
 		n.guard.Lock()
 		isSole := n.status.isLeader && n.calls.newest[to] == id
@@ -91,15 +95,16 @@ func (n *node) serveCall(request message) {
 		args.Set(reflect.New(argsType.Elem()))
 	}
 	decodeGob(request.Gob, args.Addr().Interface())
-	asked := fieldsOf(args.Interface())
+	asked := inspect.Fields(args.Interface())
 	reply := reflect.New(handler.Type().In(1).Elem())
 	n.guard.Lock()
 	saves := n.status.saves
+	n.service.mayHaveSnapshot = n.service.mayHaveSnapshot || hasBytes(asked)
 	n.guard.Unlock()
 	handler.Call([]reflect.Value{args, reply})
 
 	data, _ := encodeGob(reply.Interface())
-	shown := fieldsOf(reply.Interface())
+	shown := inspect.Fields(reply.Interface())
 	stored := n.persister.Stored()
 	n.guard.Lock()
 	n.status.answered(request, asked, shown)
@@ -108,71 +113,17 @@ func (n *node) serveCall(request message) {
 	}
 	n.guard.Unlock()
 	shown["type"], shown["in_reply_to"] = name+"Reply", request.Body.MsgID
-	output.send(request.Src, fields{"src": n.id, "dest": request.Src, "body": shown, "gob": append([]byte{}, data...)})
+	output.send(request.Src, fields{"src": n.id, "dest": request.Src, "body": shown, "gob": append([]byte{}, data...), "sender": inspect.Handler(reflect.ValueOf(n.raft), name)})
 }
 
-// fieldsOf returns the exported fields of a struct for JSON, with small first letters.
-func fieldsOf(value interface{}) fields {
-	if shown, isStruct := plain(reflect.ValueOf(value), 0).(fields); isStruct {
-		if own, exists := shown["type"]; exists {
-			shown["rpcType"] = own
+// hasBytes reports whether a request can contain a snapshot, whatever its fields are called.
+func hasBytes(args fields) bool {
+	for _, value := range args {
+		data, _ := value.([]byte)
+		inner, _ := value.(fields)
+		if len(data) > 0 || hasBytes(inner) {
+			return true
 		}
-		return shown
 	}
-	return fields{}
-}
-
-const maxDepth = 10
-
-func plain(value reflect.Value, depth int) interface{} {
-	if depth > maxDepth {
-		return nil
-	}
-	switch value.Kind() {
-	case reflect.Ptr, reflect.Interface:
-		return plain(value.Elem(), depth+1)
-	case reflect.Struct:
-		shown := fields{}
-		for at := 0; at < value.NumField(); at++ {
-			field := value.Type().Field(at)
-			if field.PkgPath != "" {
-				continue
-			}
-			content := plain(value.Field(at), depth+1)
-			if inner, isStruct := content.(fields); isStruct && field.Anonymous {
-				for name, one := range inner {
-					shown[name] = one
-				}
-			} else {
-				shown[strings.ToLower(field.Name[:1])+field.Name[1:]] = content
-			}
-		}
-		return shown
-	case reflect.Slice, reflect.Array:
-		if value.Kind() == reflect.Slice && value.Type().Elem().Kind() == reflect.Uint8 {
-			return value.Bytes()
-		}
-		items := make([]interface{}, value.Len())
-		for at := range items {
-			items[at] = plain(value.Index(at), depth+1)
-		}
-		return items
-	case reflect.Map:
-		shown := fields{}
-		for _, key := range value.MapKeys() {
-			shown[fmt.Sprint(key)] = plain(value.MapIndex(key), depth+1)
-		}
-		return shown
-	case reflect.Int, reflect.Int8, reflect.Int16, reflect.Int32, reflect.Int64:
-		return value.Int()
-	case reflect.Uint, reflect.Uint8, reflect.Uint16, reflect.Uint32, reflect.Uint64:
-		return int64(value.Uint())
-	case reflect.Bool:
-		return value.Bool()
-	case reflect.String:
-		return value.String()
-	case reflect.Float32, reflect.Float64:
-		return fmt.Sprint(value.Float())
-	}
-	return nil
+	return false
 }

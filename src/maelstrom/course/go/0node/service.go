@@ -36,6 +36,10 @@ type service struct {
 	lastID int
 	// hasApplied is false until the first entry after the start.
 	hasApplied bool
+	// restored is the index of the last snapshot that replaced the state.
+	restored int
+	// mayHaveSnapshot is true once a request with bytes has arrived.
+	mayHaveSnapshot bool
 	// waiting has the requests of clients by the id of their command.
 	waiting map[string]message
 	// forwarded has the commands that other nodes have sent in the current term. A repeated message must not start one twice.
@@ -46,7 +50,7 @@ type service struct {
 func newService(snapshot []byte) service {
 	s := service{store: store{Values: map[string]string{}}, waiting: map[string]message{}}
 	if restored, isValid := decodeSnapshot(snapshot); isValid {
-		s.store = restored
+		s.store, s.restored = restored, restored.Applied
 	} else if len(snapshot) > 0 {
 		reportService(fields{"kind": "damaged-snapshot"})
 	}
@@ -120,7 +124,11 @@ func (n *node) submit(request message, operation string) {
 	n.guard.Unlock()
 
 	if isLeader {
-		if _, _, isLeader = n.raft.Start(started.String()); isLeader {
+		if index, startTerm, isStarted := n.raft.Start(started.String()); isStarted {
+			reportService(fields{"kind": "started", "index": index, "command": started.id})
+			if after, _ := n.raft.GetState(); startTerm < term || startTerm > after {
+				reportService(fields{"kind": "start-term", "returned": startTerm, "term": after})
+			}
 			return
 		}
 	} else if leader != "" && setup.Option("forward") == 1 {
@@ -191,18 +199,21 @@ func (n *node) applyAll(applyCh reflect.Value) {
 func (n *node) apply(index int, text string) {
 	applied, isCommand := parseCommand(text)
 	if !isCommand {
-		text = ""
+		applied = command{}
 	}
 	s := &n.service
 	if index > s.Applied+1 {
 		reportService(fields{"kind": "gap", "index": index, "applied": s.Applied, "isFirst": !s.hasApplied && n.disk.content.Starts > 1})
 		return
 	}
-	// A service can ignore an entry that it gets again.
 	if index <= s.Applied {
+		// The tests of 2021 ignore an entry that a snapshot has overtaken.
+		if index > s.restored {
+			reportService(fields{"kind": "again", "index": index, "applied": s.Applied})
+		}
 		return
 	}
-	reportService(fields{"kind": "applied", "index": index, "command": shortened(text)})
+	reportService(fields{"kind": "applied", "index": index, "command": applied.id, "term": applied.term})
 	s.hasApplied = true
 	n.guard.Lock()
 	s.Applied, s.Terms = index, s.Terms.with(applied.term)
@@ -221,14 +232,6 @@ func (n *node) apply(index int, text string) {
 	}
 }
 
-// shortened keeps the id, which is enough to compare commands.
-func shortened(text string) string {
-	if len(text) > 2*longestHead {
-		return text[:2*longestHead] + "…"
-	}
-	return text
-}
-
 func (n *node) install(term, index int, data []byte) {
 	raft, asksBack := n.raft.(interface{ CondInstallSnapshot(int, int, []byte) bool })
 	if asksBack && setup.Option("condinstall") == 1 && !raft.CondInstallSnapshot(term, index, data) {
@@ -241,11 +244,14 @@ func (n *node) install(term, index int, data []byte) {
 	case !isValid || restored.Applied != index:
 		reportService(fields{"kind": "wrong-snapshot", "index": index, "content": restored.Applied})
 	case index < s.Applied:
-		reportService(fields{"kind": "old-snapshot", "index": index, "applied": s.Applied})
+		n.guard.Lock()
+		isOwn := !s.mayHaveSnapshot
+		n.guard.Unlock()
+		reportService(fields{"kind": "old-snapshot", "index": index, "applied": s.Applied, "isOwn": isOwn})
 	default:
 		reportService(fields{"kind": "installed", "index": index})
 		n.guard.Lock()
-		s.store = restored
+		s.store, s.restored = restored, index
 		n.status.applied(s.Terms, "")
 		n.guard.Unlock()
 	}

@@ -94,7 +94,21 @@ export function* leadersWithoutVotes(reading: Reading): Iterable<Step> {
     const { node, term, order, first } = leadership;
     const ballots = ballotsOf(reading, leadership);
     const rival = leaderships.find(other => other.term === term && other.order < order);
-    if (ballots.length + 1 < majority) {
+    const campaigns = reading.sent('vote-request').filter(({ from }) => from === node);
+    const before = leaderships.findLast(other => other.node === node && other.order < order);
+    const hasNotCampaigned =
+      campaigns.length > 0 &&
+      campaigns.every(request => request.order > order || (request.term ?? Infinity) < (term ?? 0));
+    if (before !== undefined && hasNotCampaigned && (ballots.length + 1 < majority || rival !== undefined)) {
+      const warning = reading.deliveries.findLast(
+        one => one.message.to === node && one.message.term === term && one.order < order,
+      );
+      yield {
+        ...{ order, rule: 'step-down', isProof: true },
+        text: `${node} led in term ${before.term}, and then sent AppendEntries in term ${term} without a campaign in that term`,
+        shown: [...(warning === undefined ? [] : [warning.message]), first],
+      };
+    } else if (ballots.length + 1 < majority) {
       const voters = listed([node, ...ballots.map(({ from }) => from)]);
       const replies = reading.received(node, 'vote-reply').filter(delivery => delivery.order < order);
       yield {

@@ -1,0 +1,149 @@
+/**
+ * Checks the parts of a lab that are due: first with the course's own tests, then in the scenes.
+ *
+ * @module
+ */
+import { mkdtempSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { InvalidOperation } from '../../base/console/cli-error.js';
+import { Watchdog } from '../../base/system/watchdog.js';
+import { type Lab, partsOf } from '../course/lab.js';
+import { type LabOptions, obstaclesOf, playLab } from '../course-hosts/play-lab.js';
+import { OwnNodeError } from '../own-node-error.js';
+import type { SceneResult } from '../scenes/challenge-result.js';
+import type { RuleId } from '../scenes/diagnosis/rules.js';
+import { LAB_PARTS, type LabPart, PART_LEVELS } from '../scenes/levels.js';
+import type { ScenesRun } from '../scenes/scenes-report.js';
+import { CourseTests, checkResult, RACE_CHECK, type TestsRun } from './run-tests.js';
+import { failureOf } from './test-recording.js';
+import type { TestSuite } from './test-suite.js';
+
+export interface LabChoice {
+  /** The parts that are due. Null: those that the lab has begun. */
+  readonly parts: readonly LabPart[] | null;
+  /** Names of the only tests to run, or null. */
+  readonly only: readonly string[] | null;
+  readonly rounds: number;
+  /** Whether the user has chosen scenes. A PASS then speaks only of those. */
+  readonly hasChosenScenes: boolean;
+}
+
+type CheckOptions = Omit<LabOptions, 'checksElections'> & LabChoice & { readonly suite: TestSuite | null };
+
+const SCENE_PARTS = { network: 'B', restart: 'C', snapshot: 'D', duplicates: 'B' } as const;
+/** A scene needs the log, but these mistakes are in the code of part A. */
+const OF_ELECTIONS: readonly (RuleId | null | undefined)[] = [
+  'one-vote',
+  'vote-again',
+  'majority-of-votes',
+  'heartbeats',
+];
+const TESTS = 'the course’s tests';
+
+const failed = (name: string, part: LabPart, text: string): SceneResult => ({
+  ...checkResult(name, part),
+  ...{
+    status: 'failed',
+    reason: text,
+    failure: failureOf({ text }),
+    runs: { count: 1, failed: 1, seeds: [] },
+  },
+});
+
+/** @throws OwnNodeError if the lab cannot be built or does not start */
+export async function checkLab(
+  lab: Lab,
+  options: CheckOptions,
+): Promise<Omit<ScenesRun, 'program' | 'commandOf'>> {
+  const { parts, only, hasChosenScenes, onResult } = options;
+  const obstacles = obstaclesOf(lab);
+  const obstacleOf = (part: LabPart): string | null => (part === 'A' ? null : obstacles[PART_LEVELS[part]]);
+  const due = parts ?? LAB_PARTS;
+  const tested = await runTests(
+    lab,
+    options,
+    due.filter(part => obstacleOf(part) === null),
+  );
+  for (const result of tested.results) onResult?.(result);
+  if (only !== null) {
+    // Some tests are no verdict on a part.
+    const results = tested.results.map(({ part: _, ...result }) => result);
+    return { ...tested, results, notRun: [...tested.notRun, 'the scenes', 'other tests'] };
+  }
+  const scenes = options.scenes.filter(({ level }) => due.includes(SCENE_PARTS[level]));
+  const needsElections = !partsOf(lab).log || !due.includes('B') || !hasChosenScenes || parts !== null;
+  const checksElections =
+    due.includes('A') && needsElections && !tested.results.some(({ part }) => part === 'A');
+  const { elections, ...played } = await playLab(lab, { ...options, scenes, checksElections });
+  const results = [...tested.results];
+  if (elections?.status === 'failed')
+    results.push(failed('elections', 'A', elections.text.replace(/\.$/, '')));
+  else if (elections !== null)
+    results.push({
+      ...checkResult('elections', 'A'),
+      status: elections.status,
+      reason: elections.status === 'passed' ? null : elections.text,
+    });
+  for (const scene of played.results) {
+    const isOfElections = due.includes('A') && OF_ELECTIONS.includes(scene.failure?.diagnosis.rule);
+    results.push({ ...scene, part: SCENE_PARTS[scene.level] });
+    if (isOfElections && !results.some(({ name }) => name === 'votes'))
+      results.push({ ...failed('votes', 'A', scene.reason ?? ''), failure: null });
+  }
+  for (const part of parts ?? []) {
+    const obstacle = obstacleOf(part);
+    if (obstacle !== null) results.push(failed(`part-${part}`, part, `part ${part} is due, but ${obstacle}`));
+  }
+  const even = played.results.filter(
+    ({ failure }) => failure !== null && failure.recording.nodes.length % 2 === 0,
+  );
+  const sizes = even.map(
+    ({ name, failure }) =>
+      `${name} has ${failure?.recording.nodes.length} nodes. The course’s tests use only 3, 5 and 7, so they cannot show a mistake that needs an even number.`,
+  );
+  const notes = [...played.notes, ...tested.notes, ...sizes];
+  return {
+    ...played,
+    results,
+    notes,
+    notRun: hasChosenScenes && options.suite === null ? [] : tested.notRun,
+  };
+}
+
+async function runTests(lab: Lab, options: CheckOptions, parts: readonly LabPart[]): Promise<TestsRun> {
+  const { suite, only } = options;
+  const without = (reason: string): TestsRun => ({
+    ...{ results: [], notRun: [TESTS, '-race'] },
+    notes: [
+      `The course’s tests did not run, and nothing looked for data races${reason}. Run go test -race too.`,
+    ],
+  });
+  if (suite === null) return without('');
+  const unknown = only?.find(name => name !== RACE_CHECK && !suite.tests.some(test => test.name === name));
+  if (unknown !== undefined)
+    throw new InvalidOperation(
+      `--test: expected some of ${[...suite.tests.map(({ name }) => name), RACE_CHECK].join(', ')}, found ${unknown}`,
+    );
+  const due = suite.tests.filter(({ part }) => parts.includes(part));
+  const tests = only === null ? due : suite.tests.filter(({ name }) => only.includes(name));
+  const raceTests = (only?.includes(RACE_CHECK) ?? true) ? due : [];
+  const scratch = mkdtempSync(join(tmpdir(), 'raftkv-tests-'));
+  const watchdog = new Watchdog(scratch);
+  try {
+    const run = await new CourseTests(lab, { ...options, suite, tests, raceTests, scratch, watchdog }).run();
+    const lacking = parts.filter(part => only === null && !due.some(test => test.part === part));
+    return { ...run, notRun: [...lacking.map(part => `${TESTS} of part ${part}`), ...run.notRun] };
+  } catch (error) {
+    // If the Raft itself does not compile, the scenes say so.
+    if (!(error instanceof OwnNodeError) || only !== null) throw error;
+    const result = {
+      ...checkResult('go-test', parts[0] ?? 'A'),
+      status: 'not reached',
+      reason: error.message,
+    } as const;
+    return { ...without(', because they do not compile with this Raft'), results: [result] };
+  } finally {
+    await watchdog.end();
+  }
+}

@@ -1,0 +1,117 @@
+// Package tests lets the course's own tests run in virtual time with a seed, and records their RPCs.
+//
+// RAFTKV_SEED is the seed. Descriptor 3 gets a line for each virtual second, and with RAFTKV_RECORD=1 a line of JSON for each event.
+package tests
+
+import (
+	inspect "course/0inspect"
+
+	crypto "crypto/rand"
+	"encoding/json"
+	"math/rand"
+	"os"
+	"reflect"
+	"strconv"
+	"strings"
+	"time"
+)
+
+type fields = map[string]interface{}
+
+const maxRecordedBytes = 48 << 20
+
+var (
+	random   *rand.Rand
+	began    time.Time
+	room     int
+	lastCall int
+	links    = map[interface{}]link{}
+	starts   = map[int]int{}
+	// ballast makes garbage collections rare. They cost time, and change the order of goroutines.
+	ballast = make([]byte, 8<<20)
+)
+
+type link struct{ from, to, start int }
+
+type seeded struct{}
+
+func (seeded) Read(data []byte) (int, error) { return random.Read(data) }
+
+func init() {
+	seed, _ := strconv.ParseInt(os.Getenv("RAFTKV_SEED"), 10, 64)
+	random = rand.New(rand.NewSource(seed))
+	crypto.Reader = seeded{}
+	rand.Seed(random.Int63())
+	time.Sleep(time.Duration(random.Int63n(int64(24 * time.Hour))))
+	began = time.Now()
+	if os.Getenv("RAFTKV_RECORD") == "1" {
+		room = maxRecordedBytes
+	}
+	go func() {
+		for {
+			write([]byte("\n"))
+			time.Sleep(time.Second)
+		}
+	}()
+}
+
+// Unique moves a time by some microseconds. All nodes start at the same virtual time, and would get the same seed from it.
+func Unique(now time.Time) time.Time { return now.Add(time.Duration(random.Int63n(100000))) }
+
+func record(kind string, event fields) {
+	if room <= 0 {
+		return
+	}
+	event["kind"], event["atMs"] = kind, float64(time.Since(began).Microseconds())/1000
+	line, _ := json.Marshal(event)
+	room -= len(line)
+	write(append(line, '\n'))
+}
+
+// Started notes the ends that a node gets from the tester.
+func Started(ends interface{}, me int) {
+	starts[me]++
+	for list, to := reflect.ValueOf(ends), 0; to < list.Len(); to++ {
+		links[list.Index(to).Interface()] = link{me, to, starts[me]}
+	}
+	record("started", fields{"from": me})
+}
+
+// Call is one RPC. Its methods accept nil.
+type Call struct {
+	link
+	id     int
+	method string
+}
+
+func (c *Call) record(kind string, value interface{}, sender func() string) {
+	// The tester lets a crashed node run on without a network.
+	if room <= 0 || c == nil || c.start != starts[c.from] {
+		return
+	}
+	event := fields{"id": c.id, "from": c.from, "to": c.to, "method": c.method}
+	if value != nil {
+		event["body"], event["sender"] = inspect.Fields(value), sender()
+	}
+	record(kind, event)
+}
+
+// Send lets the call take as long as on a real machine. Without that, nodes would act in lockstep and a retry loop would stop the clock.
+func Send(end interface{}, method string, args interface{}, call func(*Call) bool) bool {
+	lastCall++
+	c := &Call{links[end], lastCall, method[strings.LastIndex(method, ".")+1:]}
+	c.record("request", args, inspect.Sender)
+	isAnswered := call(c)
+	if isAnswered {
+		time.Sleep(time.Duration(20+random.Intn(200)) * time.Microsecond)
+		c.record("returned", nil, nil)
+	}
+	return isAnswered
+}
+
+// Handle calls the handler with the receiver, the arguments and the reply.
+func (c *Call) Handle(handler reflect.Value, values []reflect.Value) {
+	c.record("delivered", nil, nil)
+	handler.Call(values)
+	c.record("reply", values[2].Interface(), func() string { return inspect.Handler(values[0], c.method) })
+}
