@@ -142,7 +142,7 @@ test('an entry that was confirmed before it was persisted counts only if the nod
     reports.read(node, 'raft-service {"command":"#n0.1.1","kind":"unpersisted"}');
   reports.read('n1', 'raft-service {"kind":"persisted"}');
   assert.equal(reports.killed('n1'), []);
-  assert.match(JSON.stringify(reports.killed('n2')), /"store-log".*#n0\.1\.1/);
+  assert.match(JSON.stringify(reports.killed('n2')), /"store-log".*command 1 of n0/);
 });
 
 test('a node can report its log as pairs of a term and a count', () => {
