@@ -25,6 +25,12 @@ func Sender() string {
 			lines = append(lines, fmt.Sprintf("%s:%d", path.Base(frame.File), frame.Line))
 		}
 	}
+	if len(lines) == 0 {
+		// After "go end.Call(…)", the Raft appears only as the creator of the goroutine, in the last line of the stack.
+		stack := make([]byte, 4096)
+		text := strings.TrimSpace(string(stack[:runtime.Stack(stack, false)]))
+		return strings.Split(path.Base(text), " ")[0]
+	}
 	return strings.Join(lines, ", called at ")
 }
 
