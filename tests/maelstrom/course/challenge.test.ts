@@ -259,7 +259,7 @@ test('a folder without a lab gets a message that says where a lab is expected', 
 });
 
 run('a compile error, a missing Go and an old Go each get a short message', () => {
-  const folder = labWith([['last, _ := rf.storage.LastIndex()\n', 'last, _ := rf.storag.LastIndex()\n']]);
+  const folder = labWith([['last, _ = rf.storage.LastIndex()\n', 'last, _ = rf.storag.LastIndex()\n']]);
   const messageWith = (path?: string, cwd = folder): string => raftkv(cwd, 'challenge raft', path).stderr;
   assert.match(
     messageWith(),
