@@ -113,7 +113,7 @@ test('a lost element proves a bug only if the program then ends with another res
   );
   assert.equal(
     results.map(({ verdict, findings: [first] }) => `${verdict} ${first?.kind}`),
-    ['fail taken-and-lost', 'pass taken-and-lost'],
+    ['fail taken-and-lost', 'undecided taken-and-lost'],
   );
 });
 

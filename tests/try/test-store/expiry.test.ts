@@ -33,12 +33,12 @@ async function findingsOf(
   return findings.map(({ status, kind }) => `${status} ${kind}`);
 }
 
-test('a session that ends between two calls is no finding, although the test misses it', async () => {
+test('a session that ends between two calls is listed as excused if the test misses it', async () => {
   const found = await findingsOf(async () => {
     await redis.set('session', 'ann', 'EX', MONTH_S);
     assert.is(await redis.get('session'), 'ann');
   });
-  assert.equal(found, []);
+  assert.equal(found, ['risk check-failed']);
 });
 
 test('a write that brings an ended session back without its TTL fails, unless the program drops the TTL anyway', async () => {
