@@ -81,9 +81,9 @@ export class Examiner {
     if (!runs.mayCompare(['pairs', origin.unit], 1)) return;
     const { events = [] } = (yield* runs.baselines(origin)).at(-1) ?? {};
     const places = new Map([...placesOf(operationsIn(events))].map(([{ call }, place]) => [call, place]));
-    for (const { first, second } of writePairsIn(events)) {
+    for (const { first, second, source } of writePairsIn(events)) {
       const place = places.get(second.call);
-      const id = [first, second].map(each => each.call.source ?? shapeOf(each));
+      const id = ['pair', source ?? shapeOf(first), second.call.args[0]];
       if (place === undefined || isOver() || !runs.mayCompare(id, 1)) continue;
       const schedule = faultAt('error READONLY', place);
       const run = yield* runs.run(origin, schedule);

@@ -91,11 +91,19 @@ function stepsOf(all: readonly ProgramOperation[], writes: readonly ProgramOpera
   return wanted.map(write => stepOf(write, replayed.get(write)?.changes ?? []));
 }
 
+const stackOf = ({ source, callers = [] }: RecordedCall): readonly string[] =>
+  source === undefined ? [] : [source, ...callers];
+
+/** Returns the line of a call in the function that makes both calls. A wrapper of one command is not the place of the bug. */
+function lineOf(call: RecordedCall, other: RecordedCall): string | undefined {
+  const [own, others] = [stackOf(call), stackOf(other)];
+  const shared = own.findIndex((line, at) => at > 0 && others.includes(line, 1));
+  return own[Math.max(0, shared - 1)];
+}
+
 /** Whether one operation of the program has made both calls, and not a test with one line after the other. */
 function belongTogether(first: RecordedCall, second: RecordedCall): boolean {
-  const [one, other] = [first, second].map(({ source = '', callers = [] }) =>
-    [source, ...callers].find(isTestFile),
-  );
+  const [one, other] = [first, second].map(call => stackOf(call).find(isTestFile));
   const isSameActor = (first.request ?? first.connection) === (second.request ?? second.connection);
   return isSameActor && (other === undefined ? !isTestFile(first.source ?? '') : one === other);
 }
@@ -105,6 +113,8 @@ export interface WritePair {
   readonly rule: Rule;
   readonly first: ProgramOperation;
   readonly second: ProgramOperation;
+  /** `file:line` of the first write. */
+  readonly source: string | undefined;
 }
 
 const known = new WeakMap<readonly RecordedEvent[], readonly WritePair[]>();
@@ -135,9 +145,10 @@ export function writePairsIn(events: readonly RecordedEvent[]): readonly WritePa
           step.effects[rule.second].some(each => open.has(each)) &&
           (rule.first === 'lasts' || step.operation.keys.join() !== first.keys.join()),
       )?.operation;
-      const id = `${rule.first} ${first.call.source ?? shapeOf(first)}`;
       if (second === undefined) continue;
-      if (!pairs.has(id)) pairs.set(id, { rule, first, second });
+      const source = lineOf(first.call, second.call);
+      const id = `${rule.first} ${source ?? shapeOf(first)}`;
+      if (!pairs.has(id)) pairs.set(id, { rule, first, second, source });
       break;
     }
   }
@@ -145,8 +156,10 @@ export function writePairsIn(events: readonly RecordedEvent[]): readonly WritePa
   return [...pairs.values()];
 }
 
-const isAlike = (one: ProgramOperation, other: ProgramOperation): boolean =>
-  one.call.source === other.call.source && (one.call.source !== undefined || shapeOf(one) === shapeOf(other));
+const isFirstOf = ({ first, source }: WritePair, write: ProgramOperation): boolean =>
+  source === undefined
+    ? shapeOf(first) === shapeOf(write)
+    : first.call.source === write.call.source && stackOf(write.call).includes(source);
 
 export function halfDone(record: ProgramRecord): readonly Finding[] {
   const { operations } = record;
@@ -161,8 +174,9 @@ export function halfDone(record: ProgramRecord): readonly Finding[] {
   if (later.length + recent.length > MAX_WRITES) return [];
   const steps = stepsOf(operations, [...recent, ...later]);
   return steps.slice(0, recent.length).flatMap(({ operation, effects }, at) =>
-    pairs.flatMap(({ rule, first, second }) => {
-      if (!isAlike(first, operation)) return [];
+    pairs.flatMap(pair => {
+      const { rule, first, second, source } = pair;
+      if (!isFirstOf(pair, operation)) return [];
       const closed = new Set(
         steps.slice(at).flatMap(step => [...step.effects[rule.second], ...step.effects[rule.undo]]),
       );
@@ -175,7 +189,7 @@ export function halfDone(record: ProgramRecord): readonly Finding[] {
       if (subject === undefined) return [];
       const name = wordText(isTtl ? subject.slice(subject.indexOf(':') + 1) : subject);
       const missing = second.commands.map(({ command }) => command.name.toUpperCase()).join(' and ');
-      const where = second.call.source === undefined ? '' : ` at ${second.call.source}`;
+      const where = source === undefined ? '' : ` at ${lineOf(second.call, first.call)}`;
       const text = `${commandText(operation)} was executed, but the ${missing}${where} was not${record.faultOf(failed.call)}: ${rule.harm(name)}`;
       const about = {
         kind: isTtl ? 'never-expires' : 'half-done',
@@ -185,7 +199,9 @@ export function halfDone(record: ProgramRecord): readonly Finding[] {
         level: rule.doubt === undefined ? 'wrong' : 'risk',
         ...(rule.doubt === undefined ? {} : { doubt: rule.doubt }),
       } as const;
-      return [record.finding(about, [...new Set([operation, failed])])];
+      const finding = record.finding(about, [...new Set([operation, failed])]);
+      const calls = finding.calls.map((call, place) => (place === 0 && source ? { ...call, source } : call));
+      return [{ ...finding, calls }];
     }),
   );
 }
