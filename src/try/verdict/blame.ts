@@ -8,7 +8,7 @@ import { BASELINE_RUNS, type Case, type CheckRuns, FIRST_ROUNDS, isWeighty } fro
 import { diagnose, STAYS_DEAD } from './diagnosis.js';
 import { sameTimeExcuse, unseenError } from './excuses.js';
 import { exitText } from './exit-text.js';
-import { failedElsewhere } from './failed-calls.js';
+import { FailedRun, failedElsewhere } from './failed-calls.js';
 import { type Evidence, isUnsteady, NOT_AGAIN, NOT_ALWAYS } from './finding-list.js';
 import { lateRiskIn } from './late-replies.js';
 import { LostWrite } from './lost-replies.js';
@@ -59,7 +59,7 @@ function* causeOf(runs: CheckRuns, about: Case, seen: Finding): Runs<Finding> {
   if (!isPassedOn(seen))
     return (yield* sameTimeExcuse(runs, about, seen)) ?? (yield* blameLostReply(runs, about, seen));
   const cause = (yield* blameIgnoredError(runs, about)) ?? (yield* blameLostReply(runs, about, seen));
-  return cause === seen ? (unseenError(about.run, seen) ?? seen) : cause;
+  return cause === seen ? (unseenError(new FailedRun(about.run, runs.known(about)), seen) ?? seen) : cause;
 }
 
 /** A stuck call is the doing of the client library. Once such a hang has repeated, the others need no repeat, which costs a process. */

@@ -22,6 +22,8 @@ const UNNOTICED =
   'a key expired, and its owner went on as if it had not. That is harmless if the TTL is longer than any pause, and wrong for a lock that must notice its loss';
 const CAUGHT =
   'a call failed, and a check then failed with another error. That is right if the code reported the error in its result, and wrong if the code hid it';
+const UNSETTLED =
+  'the program failed while a call had neither a reply nor an error. That is right after a timeout of its own, and wrong if the client has forgotten the call';
 const MIN_CONTROL_MS = 20;
 
 /** Whether the request got another reply than the same request without faults. Texts may differ in each run, so they do not count. */
@@ -132,14 +134,43 @@ export function* sameTimeExcuse(runs: CheckRuns, about: Case, seen: Finding): Ru
   return isAlike && hasUsualOrder(new FailedRun(control, failed.baselines)) ? finding : null;
 }
 
-/** Returns another finding for an error that seems passed on, if the hooks saw the program catch it and then fail a check. */
-export function unseenError({ sightings, end, events }: Observation, seen: Finding): Finding | null {
-  if (sightings === undefined || sightings.failedWith !== null || !isFailedAssertion(end)) return null;
-  const [call] = sightings.rejected;
-  const isReported = events.some(event => event.kind === 'call' && event.precedesHttpError === true);
+/** Returns another finding for an error that seems passed on, if the hooks saw that no error came, or that the program went on after it. */
+export function unseenError(failed: FailedRun, seen: Finding): Finding | null {
+  const { run, givenUp } = failed;
+  const { sightings, end } = run;
+  if (sightings === undefined || sightings.failedWith !== null || givenUp === undefined) return null;
+  const { call } = givenUp;
+  const found = (kind: Finding['kind'], what: string, doubt: string, remedy: string): Finding => ({
+    ...seen,
+    kind,
+    doubt,
+    text: `${requestText(givenUp)} ${what}: ${exitText(end)}`,
+    remedy,
+  });
+  const isWaiting =
+    sightings.rejected.length === 0 && sightings.unsettled.some(({ id }) => id === call.origin?.id);
+  // A program may stop waiting for a silent or absent server. After a single break, its client can answer at once.
+  if (isWaiting && struckIn(run).every(({ effect }) => effect.kind === 'break'))
+    return found(
+      'hang',
+      'never settled',
+      UNSETTLED,
+      'When a connection breaks, reject or resend every call that waits on it',
+    );
   const isQuoted = sightings.rejected.some(({ error }) => error && end.output.includes(error));
-  if (call === undefined || isReported || isQuoted) return null;
-  const text = `${seen.calls[0]?.command ?? 'A call'} failed, and its error did not reach the caller: ${exitText(end)}`;
-  const remedy = 'Retry the call, or pass its error on';
-  return { ...seen, kind: 'error-swallowed', doubt: CAUGHT, text, remedy };
+  const hasGoneOn = failed
+    .after(givenUp)
+    .some(
+      later =>
+        later.call.isFixture !== true &&
+        later.call.atMs > (call.toldAtMs ?? call.atMs) &&
+        later.operation !== null,
+    );
+  if (isQuoted || call.precedesHttpError === true || !hasGoneOn || !isFailedAssertion(end)) return null;
+  return found(
+    'error-swallowed',
+    'failed, and the program went on',
+    CAUGHT,
+    'Retry the call, or pass its error on',
+  );
 }

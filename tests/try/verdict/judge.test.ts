@@ -1037,22 +1037,27 @@ test('a check that also fails when the same time passes without a fault is liste
   assert.equal([verdict, first?.kind, first?.excuse !== undefined], ['pass', 'check-failed', true]);
 });
 
-const kindsSeeing = (end: Partial<RunEnd>, seen: Partial<Sightings>): readonly string[] => {
+function kindsSeeing(end: Partial<RunEnd>, seen: Partial<Sightings>, goesOn = false): readonly string[] {
   const sightings = { rejected: [], unsettled: [], failedWith: null, uncaught: [], ...seen };
-  const program: Program = faults => [
-    givingUp(faults)[0],
-    faults === '' ? {} : { ...FAILED, ...end, sightings },
-  ];
+  const program: Program = faults => {
+    const [recording] = givingUp(faults);
+    Object.assign(recording.events[0] ?? {}, {
+      origin: { process: '1', id: '1', after: [], joinsBatch: false },
+    });
+    if (goesOn) recording.opened(60, 2).call(70, 'get tax', { connection: 2, told: '"1"' });
+    return [recording, faults === '' ? {} : { ...FAILED, ...end, sightings }];
+  };
   return judged(program, [LOST_GET]).kinds;
-};
+}
 
 test('an error was passed on only if it has reached the caller', () => {
   const call = { id: '1', words: ['get'], source: null, error: 'Socket closed' };
   const output = 'AssertionError: 0 == 7';
-  assert.equal(kindsSeeing({ output }, { rejected: [call], failedWith: call }), [
+  assert.equal(kindsSeeing({ output }, { rejected: [call], failedWith: call }, true), [
     'passed-on error-passed-on',
   ]);
-  assert.equal(kindsSeeing({ output }, { rejected: [call] }), ['undecided error-swallowed']);
+  assert.equal(kindsSeeing({ output }, { rejected: [call] }, true), ['undecided error-swallowed']);
+  assert.equal(kindsSeeing({}, { unsettled: [call] }), ['undecided hang']);
   assert.equal(kindsSeeing({ exitCode: 13 }, { unsettled: [call] }), ['fail hang']);
 });
 
