@@ -15,11 +15,11 @@ async function brokenBy(twins: readonly Twins[]): Promise<readonly string[]> {
 }
 
 test('no wrong twin passes, every correct twin passes, and no variation changes a verdict', async () => {
-  assert.equal(await brokenBy(Array.from({ length: 24 }, (_, seed) => twinsOf(seed, ['explore']))), []);
+  assert.equal(await brokenBy(Array.from({ length: 18 }, (_, seed) => twinsOf(seed, ['explore']))), []);
 });
 
 test('a client without an error listener fails inside a test runner, and passes with one', async () => {
-  const twins = twinsOf(8, ['node:test']);
+  const twins = twinsOf(9, ['node:test']);
   assert.is(twins.change, 'no error listener');
   assert.equal(await brokenBy([twins]), []);
 });

@@ -119,6 +119,14 @@ export const FAMILIES = {
     result: ({ drawn }) => [['SMEMBERS', drawn.keys[1]], drawn.id],
     holds: async (read, { keys, id }) => (await read('EXISTS', `${keys[0]}:${id}`, keys[1])) !== 1,
   },
+  'no MULTI around a message and its place in the queue': {
+    body: (write, isWrong) => {
+      const { keys, id } = write.drawn;
+      return write.together(isWrong, ['ZADD', keys[0], '5', id], ['HSET', keys[1], id, 'hello']);
+    },
+    result: ({ drawn }) => [['HGET', drawn.keys[1], drawn.id], 'hello'],
+    holds: async (read, { keys }) => (await read('EXISTS', keys[0], keys[1])) !== 1,
+  },
   'no script around a transfer': {
     body: (write, isWrong) => {
       const [from, to] = write.drawn.keys;

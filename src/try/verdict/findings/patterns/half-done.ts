@@ -11,7 +11,7 @@ import { hasTrait } from '../../../../store/kv/execution/usage.js';
 import { isTestFile } from '../../../search/own-calls.js';
 import { type KeyChange, membersChangedBy, nameOf } from '../change.js';
 import { commandText } from '../describe.js';
-import { isOverwrite, operationsIn, type ProgramOperation, shapeOf } from '../operation.js';
+import { isDeletion, isOverwrite, operationsIn, type ProgramOperation, shapeOf } from '../operation.js';
 import type { ProgramRecord } from '../record.js';
 import { lastingKeys, replay } from '../replay.js';
 
@@ -26,7 +26,18 @@ const MAX_WRITES = 500;
 /** The second write of a pair is among this many writes after the first. */
 const REACH = 3;
 
-type Effect = 'lasts' | 'expires' | 'adds' | 'removes' | 'creates' | 'deletes' | 'raises' | 'lowers';
+/** `adds` and `removes` concern elements, `sets` and `clears` fields of hashes, and `creates` and `deletes` keys. */
+type Effect =
+  | 'lasts'
+  | 'expires'
+  | 'adds'
+  | 'removes'
+  | 'sets'
+  | 'clears'
+  | 'creates'
+  | 'deletes'
+  | 'raises'
+  | 'lowers';
 
 interface Rule {
   readonly first: Effect;
@@ -45,15 +56,32 @@ const index = (first: Effect, second: Effect, undo: Effect, harm: string): Rule 
   doubt: INDEX,
 });
 
+const move = (first: Effect, second: Effect, undo: Effect): Rule => ({
+  first,
+  second,
+  undo,
+  harm: element => `${element} is in neither key`,
+});
+
 const RULES: readonly Rule[] = [
   { first: 'lasts', second: 'expires', undo: 'expires', harm: key => `${key} never expires` },
-  { first: 'removes', second: 'adds', undo: 'adds', harm: element => `${element} is in neither key` },
+  move('removes', 'adds', 'adds'),
+  move('removes', 'sets', 'adds'),
+  move('clears', 'adds', 'sets'),
+  move('clears', 'sets', 'sets'),
   { first: 'lowers', second: 'raises', undo: 'raises', harm: n => `${n} was taken and never added` },
   { first: 'raises', second: 'lowers', undo: 'lowers', harm: n => `${n} was added and never taken` },
-  index('creates', 'adds', 'deletes', 'exists, but its index lacks it'),
-  index('adds', 'creates', 'removes', 'is in the index, but has no record'),
-  index('deletes', 'removes', 'creates', 'is still in the index, but has no record'),
-  index('removes', 'deletes', 'adds', 'still exists, but its index lacks it'),
+  ...(
+    [
+      ['creates', 'deletes'],
+      ['sets', 'clears'],
+    ] as const
+  ).flatMap(([makes, ends]) => [
+    index(makes, 'adds', ends, 'exists, but its index lacks it'),
+    index('adds', makes, 'removes', 'is in the index, but has no record'),
+    index(ends, 'removes', makes, 'is still in the index, but has no record'),
+    index('removes', ends, 'adds', 'still exists, but its index lacks it'),
+  ]),
 ];
 
 interface Step {
@@ -62,12 +90,16 @@ interface Step {
   readonly effects: Readonly<Record<Effect, readonly string[]>>;
 }
 
-/** An index names a record by its key, or by the last part of its key. */
-const idsOf = ({ key }: KeyChange): readonly string[] => [key, key.replace(/^.*[:/]/s, '')];
+/** An index names a record by its key, or by a part of its key after the first. */
+const idsOf = ({ key }: KeyChange): readonly string[] => [key, ...key.split(/[:/]/).slice(1)];
+
+const isHash = ({ before, after }: KeyChange): boolean =>
+  [before, after].some(value => typeof value !== 'string' && value?.type === 'hash');
 
 function stepOf(operation: ProgramOperation, changes: readonly KeyChange[]): Step {
   const { commands, keys } = operation;
-  const members = changes.map(membersChangedBy);
+  const members = changes.filter(change => !isHash(change)).map(membersChangedBy);
+  const fields = isDeletion(operation) ? [] : changes.filter(isHash).map(membersChangedBy);
   const amounts = commands.flatMap(({ command, args }) => command.increment?.(args) ?? []);
   const lasting = changes.filter(({ after, expiresInMs }) => after !== null && expiresInMs === null);
   const effects = {
@@ -75,6 +107,8 @@ function stepOf(operation: ProgramOperation, changes: readonly KeyChange[]): Ste
     expires: commands.some(({ command }) => hasTrait(command, 'sets-expiry')) ? keys : [],
     adds: members.flatMap(({ came }) => came),
     removes: members.flatMap(({ left }) => left),
+    sets: fields.flatMap(({ came }) => came),
+    clears: fields.flatMap(({ left }) => left),
     creates: lasting.filter(({ before }) => before === null).flatMap(idsOf),
     deletes: changes.filter(({ after }) => after === null).flatMap(idsOf),
     raises: amounts.filter(amount => amount > 0).map(String),
@@ -182,7 +216,7 @@ export function halfDone(record: ProgramRecord): readonly Finding[] {
       );
       const isTtl = rule.first === 'lasts';
       const open = effects[rule.first].filter(each => !closed.has(each));
-      // A record has two ids, and its index uses one of them.
+      // A record has several ids, and its index uses one of them.
       if (open.length === 0 || (rule.doubt !== undefined && open.length < effects[rule.first].length))
         return [];
       const [subject] = isTtl ? lastingKeys(operations, new Set(open)) : open;
