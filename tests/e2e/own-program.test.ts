@@ -41,7 +41,7 @@ test('a job that is queued twice is found, reduced to one fault, and the written
   assert.match(faults.join(), /^clients break before reply of \w+ lpush$/);
 });
 
-test('a finding leads to the life of its calls: on the screen, as data, and in the report', () => {
+test('a finding leads to the life of its calls as data and in the report, but not on the screen', () => {
   const script = join(folder, 'counted.chaos');
   const report = join(folder, 'report');
   writeFileSync(script, 'nodes 1\nclients break before reply of next incr\n');
@@ -57,14 +57,13 @@ test('a finding leads to the life of its calls: on the screen, as data, and in t
     program,
   );
   assert.is(code, 1, stdout + stderr);
-  const printed =
-    /^ {2}call (\d+): n0, entry (\d+) of the log, stored by 1 node, no reply\n {2}call (\d+): n0, entry \d+ of the log, stored by 1 node, reply after \d+ ms$/m;
-  assert.match(stdout, printed);
-  const [, line = '', entry = '', next = ''] = printed.exec(stdout) ?? [];
+  assert.not.match(stdout, /of the log/);
+  const { findings } = JSON.parse(readFileSync(join(report, 'summary.json'), 'utf8'));
+  const [{ line, summary }, { line: next }] = findings[0].calls;
+  const [, entry] = /^n0, entry (\d+) of the log, stored by 1 node, no reply$/.exec(summary) ?? [];
   const recorded = readFileSync(join(report, 'calls.jsonl'), 'utf8').split('\n');
   const call = JSON.parse(recorded[Number(line) - 1] ?? '');
   assert.equal([call.args[0], call.index, call.told], ['incr', Number(entry), null]);
-  const { findings } = JSON.parse(readFileSync(join(report, 'summary.json'), 'utf8'));
   const life = findings[0].calls[0].life.join('\n');
   assert.match(life, new RegExp(`^It is entry ${entry} of the log; n0 led\\.$`, 'm'));
   assert.match(life, /^Committed by \d\.\d{3} s \(\+\d+ ms\)\.$/m);
