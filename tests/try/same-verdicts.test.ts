@@ -30,7 +30,7 @@ const PROGRAMS: readonly (readonly [name: string, key: string, fault: string, ve
   ['claims', 'data', 'break before reply of next set', 'fail'],
   ['cart', 'data', 'break before reply of 2nd rpush', 'fail'],
   ['invoices', 'data', 'break before reply of next rpush', 'fail'],
-  ['signal', 'data', 'break before reply of next rpop', 'pass'],
+  ['signal', 'data', 'break before reply of next rpop', 'undecided'],
   ['loads-once', 'data', 'cause noscript at next evalsha', 'fail'],
   ['subscribes-once', 'data', 'cause break-others at next set', 'fail'],
   ['repeats', 'data', 'break before reply of next get', 'undecided'],

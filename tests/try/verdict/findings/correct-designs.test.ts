@@ -177,6 +177,10 @@ const stale = (): Recording =>
     .call(0, 'readonly', { ...other, node: 1 })
     .call(5, 'set k v')
     .call(20, 'get k', { ...other, node: 1, ...NIL });
+const adding = (again: string): Recording =>
+  twice(
+    `eval redis.call('xadd','log','*','is',({'${again}','added'})[redis.call('sadd','ids','a')+1]);redis.call('set','job',1) 0`,
+  );
 const pushed = (): Recording => new Recording().call(0, 'rpush jobs a b c');
 
 /** For each design that excuses: a correct record, its wrong twin, and what both need besides. */
@@ -189,6 +193,7 @@ const TWINS: Record<string, readonly [Recording, Recording, (Recording | 'usual 
     twice('rpoplpush jobs active', pushed()),
     twice("eval redis.call('lpop','jobs') 0", pushed()),
   ],
+  'a script that recognises a retry': [adding('duplicated'), adding('added')],
   'a signal': [
     popped('1').lost(10, 'lpop wake'),
     popped('2').lost(10, 'lpop wake'),

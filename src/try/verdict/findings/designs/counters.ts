@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { StreamValue } from '../../../../store/kv/values/stream/stream-value.js';
 import type { KeyChange } from '../change.js';
 import { isOverwrite } from '../operation.js';
 import type { Repeated, Retry } from './suspect.js';
@@ -19,9 +20,21 @@ const isTime = (text: string, nowMs: number): boolean =>
 const addsOne = ({ before, after }: KeyChange): boolean =>
   typeof after === 'string' && Math.abs(Number(after) - Number(before ?? 0)) === 1;
 
-/** True for a step of a counter by 1, and for an entry of a stream. */
-export const isBookkeeping = (change: KeyChange): boolean =>
-  typeof change.after === 'string' ? addsOne(change) : change.after?.type === 'stream';
+/** True if the retry of a script changed fewer keys, and only by a step of 1 or an entry of a stream. */
+export const onlyKeepsBooks = ({ operation, effect, retry }: Repeated): boolean =>
+  operation.commands.every(({ command }) => command.family === 'scripting') &&
+  Math.max(2, retry.effect.changes.length) < (effect?.changes.length ?? 0) &&
+  retry.effect.changes.every(change => addsOne(change) || change.after instanceof StreamValue);
+
+/** Ids and times differ anyway, so only words count. */
+const lastWordsIn = (value: KeyChange['after']): readonly string[] =>
+  value instanceof StreamValue ? (value.last()?.values ?? []).filter(text => /^[a-z_-]+$/i.test(text)) : [];
+
+/** True if the retry logged a word that the first execution did not, such as `duplicated`. */
+export function logsNewEvent({ effect, retry }: Repeated): boolean {
+  const first = effect?.changes.flatMap(({ after }) => lastWordsIn(after)) ?? [];
+  return retry.effect.changes.some(({ after }) => lastWordsIn(after).some(word => !first.includes(word)));
+}
 
 /** A fixed window counts by 1. A sliding window lists the times of requests. A bucket has numbers and the time of its last refill. */
 function isCount(change: KeyChange, nowMs: number): boolean {

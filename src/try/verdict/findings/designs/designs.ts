@@ -10,7 +10,7 @@ import type { Finding, FindingKind } from '../../../../check/calls/finding.js';
 import { isMove } from '../change.js';
 import { isDeletion, isDelivery, isReadOnce, isTaken, storedBy } from '../operation.js';
 import { isCache } from './cache.js';
-import { countsInExpiringKey, isBookkeeping, mayStepVersion } from './counters.js';
+import { countsInExpiringKey, logsNewEvent, mayStepVersion, onlyKeepsBooks } from './counters.js';
 import { isDrawnForNames } from './id-counter.js';
 import { isLikeLateCommand } from './last-writer.js';
 import { isLease } from './lease.js';
@@ -93,18 +93,14 @@ export const DESIGNS: readonly Design[] = [
   {
     name: 'a script that recognises a retry',
     excuses: ['sent-twice'],
-    matches: byRetry(
-      ({
-        operation: { commands },
-        effect,
-        retry: {
-          effect: { changes },
-        },
-      }) =>
-        commands.every(({ command }) => command.family === 'scripting') &&
-        Math.max(2, changes.length) < (effect?.changes.length ?? 0) &&
-        changes.every(isBookkeeping),
-    ),
+    matches: byRetry(each => onlyKeepsBooks(each) && logsNewEvent(each)),
+    allows: 'its keys',
+    advice: 'The script logged another event the second time, and skipped its other writes',
+  },
+  {
+    name: 'a script whose retry only counts or logs',
+    excuses: ['sent-twice'],
+    matches: byRetry(onlyKeepsBooks),
     allows: 'its keys',
     doubt:
       'the retry of a script only counted 1 or logged an event. That is harmless if the script has recognised the retry, and wrong if the count or the event matters',
