@@ -21,9 +21,11 @@ function fitted(text: string, width = COLUMNS): string {
   return line.length <= width ? line : `${line.slice(0, start)}…${line.slice(start + 1 - width)}`;
 }
 
+/** Returns at most two lines. */
 function wrapped(text: string): readonly string[] {
-  const [first = '', ...rest] = printableLine(text).match(/\S.{0,93}(?=\s|$)|\S{94}/g) ?? [];
-  return [`    ${first}`, ...(rest.length === 0 ? [] : [fitted(`      ${rest.join(' ')}`)])];
+  const [first = '', second, third] = printableLine(text).match(/\S.{0,91}(?=\s|$)|\S{92}/g) ?? [];
+  const rest = second === undefined ? [] : [`      ${second}${third === undefined ? '' : ' …'}`];
+  return [`    ${first}`, ...rest];
 }
 
 function cut(places: readonly string[], max: number): readonly string[] {
