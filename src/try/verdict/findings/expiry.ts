@@ -70,7 +70,8 @@ function freedOthersLock({ record, operation, key, name }: Expiry): Finding | nu
   if (take === undefined || actorOf(take.call) === actorOf(call) || !isInteger(call.reply, 1)) return null;
   const isDelete = isSingle(operation, 'deletes-key');
   const text = `The lock ${wordText(name)} expired while ${commandText(operation)} was on its way. Another client took it with ${commandText(take)}, and the first ${isDelete ? 'deleted the lock of the other client' : 'did not notice'}`;
-  const remedy = 'Store a token in the lock, and release or renew it with a script that fails without that token';
+  const remedy =
+    'Store a token in the lock, and release or renew it with a script that fails without that token';
   const level = isDelete ? 'wrong' : 'risk';
   return record.finding({ kind: 'lock-overtime', level, text, remedy }, [operation, take]);
 }
