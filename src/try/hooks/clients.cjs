@@ -145,7 +145,7 @@ function sendWithCallback(client, id, command, send) {
   if (typeof command.callback === 'function') {
     const callback = contexts.bindReply(command.callback, own.call);
     command.callback = function (/** @type {unknown[]} */ ...args) {
-      if (args[0]) errors.noteRejection(own, args[0]);
+      if (typeof args[0] === 'object' && args[0] !== null) errors.noteRejection(own, args[0]);
       return callback.apply(this, args);
     };
   } else own.call.isAnswered = true;
