@@ -14,6 +14,7 @@ import type { Case, CheckRuns } from './check-runs.js';
 import { exitText, isFailedAssertion } from './exit-text.js';
 import { FailedRun } from './failed-calls.js';
 import { expiringKeysIn } from './findings/expiry.js';
+import { lateRiskIn } from './late-replies.js';
 import { faultAt, placesOf } from './lost-replies.js';
 import { isNamed, type Request, requestText, SUBSCRIBE, subjectOf, waits } from './requests.js';
 import { hasFailed, hasHung, longestDelayMs, type Observation, type Runs, struckIn } from './run.js';
@@ -111,6 +112,8 @@ function hasOtherLastingData(failed: FailedRun): boolean {
 export function* sameTimeExcuse(runs: CheckRuns, about: Case, seen: Finding): Runs<Finding | null> {
   const failed = new FailedRun(about.run, runs.known(about));
   if (seen.kind !== 'check-failed' || !hasUsualOrder(failed)) return null;
+  // A client that has stopped waiting may have taken the late reply for another.
+  if (longestDelayMs(about.run) > 0 && lateRiskIn(about.run) !== null) return null;
   // Another client may have done something else in that time.
   if (hasSeveralActors(callsIn(about.run.events)) && hasOtherLastingData(failed)) return null;
   const remedy = 'The check reads the clock: give it a margin';
