@@ -10,7 +10,7 @@ const PAGES = {
   bench: 'docs/performance.md',
   peers: 'docs/performance.md',
   work: 'docs/performance.md',
-  try: 'docs/performance.md',
+  try: 'bench/README.md',
   memory: 'docs/operate/sizing.md',
   build: 'CONTRIBUTING.md',
 } as const;

@@ -79,11 +79,11 @@ function rowsOf(file: string): readonly string[] {
     const [name = ''] = program.split(',');
     const debian = DEBIAN[name];
     const version = debian === undefined ? versionsOf(name) : `${debian}†`;
-    return `| ${program} | ${version} | ${what} | \`${file}\` |\n`;
+    return `| ${program} | ${version} | ${what} |\n`;
   });
 }
 
-const HEAD = '| program | version | what is tested | test |\n|---|---|---|---|\n';
+const HEAD = '| program | version | what is tested |\n|---|---|---|\n';
 
 const withCurrentTable = (text: string): string =>
   text.replace(/\| program \|.*\n(?:\|.*\n)+/, () => HEAD + FILES.flatMap(rowsOf).join(''));

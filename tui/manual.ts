@@ -58,9 +58,7 @@ export function manual(frame: string): string {
 
 \`raftkv-tui\` starts a cluster and shows it.
 
-1. Type \`:set greeting hello\` and Enter. The write travels to the leader, then to each replica.
-2. Press \`K\` to kill the leader. The other nodes elect a new one, and \`:get greeting\` still works.
-3. \`:revive all\` restarts the nodes. \`T\` opens the guided tour, \`?\` the help, and \`q\` quits.
+[First steps](../first-steps.md#1-watch-an-election) tries a write and an election. \`:revive all\` restarts dead nodes, \`?\` opens the help, and \`q\` quits.
 
 \`\`\`
 ${frame.trimEnd()}
@@ -86,16 +84,14 @@ ${localChapter()}
 
 ## Options
 
-| option | effect |
-|---|---|
-| \`--nodes 5\`, \`--port auto\` | override [the config](config.md) |
-| \`--data DIR\` | keeps the data on disk instead of in memory |
-| \`--connect HOST:PORT\` | shows a running cluster; add \`--readonly\` to change nothing |
-| \`--no-gateway\` | opens no TCP port, which \`:load\`, tests and the key browser need |
-| \`--node PROGRAM\` | runs [your own node](../learn/own-node.md) |
-| \`--exec 'A; B'\` | runs commands, also \`:tour\` and \`:scene\`, and exits with 1 at the first failure |
-| \`--plain\` | prints and reads lines of text, for screen readers |
-| \`--no-color\`, \`--ascii\` | for simple terminals. |
+- \`--nodes 5\`, \`--port auto\`: override [the config](config.md).
+- \`--data DIR\`: keeps the data on disk instead of in memory.
+- \`--connect HOST:PORT\`: shows a running cluster; add \`--readonly\` to change nothing.
+- \`--no-gateway\`: opens no TCP port, which \`:load\`, tests and the key browser need.
+- \`--node PROGRAM\`: runs [your own node](../learn/own-node.md).
+- \`--exec 'A; B'\`: runs commands, also \`:tour\` and \`:scene\`, and exits with 1 at the first failure.
+- \`--plain\`: prints and reads lines of text, for screen readers.
+- \`--no-color\`, \`--ascii\`: for simple terminals.
 
 Without a terminal, the program prints status lines. [Exit codes](cli.md) are those of \`raftkv\`, or 128 + n after signal n.
 
@@ -121,12 +117,10 @@ Recording of calls starts with your first request, and stops ten minutes after y
 
 ## Share a recording
 
-| command | result |
-|---|---|
-| \`W\` | one HTML page that plays the last ten minutes, or the replay, without a network |
-| \`raftkv replay TRACE --html FILE\` | the same page from a trace, with every message and vote |
-| \`raftkv run SCRIPT --html FILE\` | the page of a [script](chaos.md#scripts). \`say "…"\` adds captions (without \`say\`, comments are the captions), and the first comment becomes the introduction |
-| \`--cast FILE\` | a recording for asciinema |
+- \`W\`: one HTML page that plays the last ten minutes, or the replay, without a network.
+- \`raftkv replay TRACE --html FILE\`: the same page from a trace, with every message and vote.
+- \`raftkv run SCRIPT --html FILE\`: the page of a [script](chaos.md#scripts). \`say "…"\` adds captions (without \`say\`, comments are the captions), and the first comment becomes the introduction.
+- \`--cast FILE\`: a recording for asciinema.
 
 ## Panels
 

@@ -1,7 +1,7 @@
 /**
  * Measures the search of `raftkv try` and `explore`: the time until a bug is found, the cost of a run, and the gain of `--jobs 2`.
  * `npm run bench -- try FOLDER` takes the programs `*-bug.mjs` of that folder, and `npm run bench -- try published` takes one part of
- * `scores.ts`. `--readme` writes the table into docs/performance.md.
+ * `scores.ts`. `--readme` writes the table into bench/README.md.
  *
  * @module
  */

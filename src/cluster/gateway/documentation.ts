@@ -14,12 +14,7 @@ const HEAD = `# Redis commands
 
 Every node answers these commands, in RESP2 or RESP3 (\`HELLO 3\`). Arguments, replies and errors are those of Redis 7 unless this page names a difference. \`COMMAND DOCS get\` prints what a command does. [The config](config.md) limits the size of keys and values.
 
-| kind | meaning |
-|---|---|
-| write | The command goes through the replicated log. The node replies when a majority has the command on disk. |
-| read | The reply is linearizable. After \`READONLY\` the node replies from its own, possibly stale data. |
-| node | The node of the client replies by itself. |
-| node, admins | The same, for users with the [role](../operate/security.md#passwords-and-users) \`admin\`. |
+A **write** goes through the log, and gets its reply when a majority has it on disk. A **read** is linearizable; after \`READONLY\` it may be stale. The client's **node** answers the rest by itself, some only for [admins](../operate/security.md#passwords-and-users).
 
 A pipeline that contains a write goes through the log as a whole.
 
@@ -37,10 +32,9 @@ changes during a read, for every key that a script names, and, with \`NOLOOP\`, 
 
 ## Events
 
-| channel | events |
-|---|---|
-| \`__keyspace@0__:KEY\`, \`__keyevent@0__:EVENT\` | Changes that the client's node applies. All classes are on until \`notify-keyspace-events\` is set. There is no \`keymiss\`, and no event for changes that a node receives as a snapshot. |
-| \`__cluster__:leader\`, \`__cluster__:crash\` … | Events of the cluster as JSON, for admins. |
+\`__keyspace@0__:KEY\` and \`__keyevent@0__:EVENT\` report the changes that the client's node applies, except by snapshot. All classes but \`keymiss\` are on until you set \`notify-keyspace-events\`.
+
+\`__cluster__:leader\`, \`__cluster__:crash\` … give admins the cluster's events as JSON.
 `;
 
 interface Section {

@@ -76,7 +76,8 @@ test('every sample has a help and a type, and none is not a number', async () =>
 
 test('the page about metrics lists each with its type, and no other', async () => {
   const page = readFileSync(new URL('../../../../docs/reference/metrics.md', import.meta.url), 'utf8');
-  const listed = [...page.matchAll(/^\| `(\w+)` \|/gm)].map(
+  const items = page.match(/^- `raftkv_.*/gm)?.join() ?? '';
+  const listed = [...items.matchAll(/`(raftkv_\w+)`/g)].map(
     ([, name = '']) => `${name} ${name.endsWith('_total') ? 'counter' : 'gauge'}`,
   );
   const text = await (await ask('/metrics')).text();
