@@ -16,6 +16,8 @@ export interface ChildOptions {
   readonly readyWithinMs: number;
   /** The child is killed after this time in any case. */
   readonly lifetimeMs: number;
+  /** Time from SIGTERM to SIGKILL. Default: 5 s. */
+  readonly stopWithinMs?: number;
 }
 
 export interface Child {
@@ -55,7 +57,7 @@ export async function startChild(options: ChildOptions): Promise<Child> {
   void exited.then(() => running.delete(started));
   async function stop(signal: NodeJS.Signals = 'SIGTERM'): Promise<void> {
     child.kill(signal);
-    const timer = setTimeout(() => child.kill('SIGKILL'), STOP_WITHIN_MS);
+    const timer = setTimeout(() => child.kill('SIGKILL'), options.stopWithinMs ?? STOP_WITHIN_MS);
     await exited;
     clearTimeout(timer);
   }

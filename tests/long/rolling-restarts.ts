@@ -39,7 +39,7 @@ const hostOf = (at: number): string => HOSTS[values.redis ? 0 : at % HOSTS.lengt
 const say = (line: string): void => void process.stdout.write(`${line}\n`);
 
 function startServer(host: string): Promise<Child> {
-  const times = { readyWithinMs: 300_000, lifetimeMs: 7_200_000 };
+  const times = { readyWithinMs: 300_000, stopWithinMs: 60_000, lifetimeMs: 7_200_000 };
   if (values.redis) {
     const args = ['--bind', host, '--port', values.port, '--dir', scratch.path, '--appendonly', 'yes'];
     return startChild({ command: 'redis-server', args, readyText: /Ready to accept/, ...times });

@@ -198,9 +198,10 @@ export class ClusterRuntime {
     throw starts.find(start => start.status === 'rejected')?.reason;
   }
 
-  /** Lets the nodes of this process finish their clients' work before a planned stop. Without a leader, that work cannot end. */
+  /** Lets the nodes of this process finish their clients' work before a planned stop. That needs a leader, which other hosts may be electing. */
   async drain(): Promise<void> {
-    const limitMs = this.view.leader() === null ? DRAIN_LIMIT_MS / 10 : DRAIN_LIMIT_MS;
+    const limitMs =
+      this.#others === null && this.view.leader() === null ? DRAIN_LIMIT_MS / 10 : DRAIN_LIMIT_MS;
     const up = this.supervisor.nodes.filter(node => this.supervisor.describe(node).state === 'up');
     await Promise.allSettled(up.map(node => this.supervisor.running(node).rpc.call('drain', [], limitMs)));
   }
