@@ -16,6 +16,7 @@ const of = (heartbeatMs: number, minMs: number, maxMs: number) =>
     heartbeatMs,
     electionTimeoutMinMs: minMs,
     electionTimeoutMaxMs: maxMs,
+    rpcTimeoutMs: 1_000,
   });
 
 timing('the shipped times', () => {
