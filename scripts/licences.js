@@ -30,4 +30,7 @@ export function packageFoldersOf(metafiles) {
   return [...new Set(paths.flatMap(path => PACKAGE_FOLDER.exec(path)?.[0] ?? []))].sort();
 }
 
-export const licencesOf = metafiles => packageFoldersOf(metafiles).map(noticesOf).join(`\n${'-'.repeat(80)}\n`);
+export const licencesOf = metafiles =>
+  packageFoldersOf(metafiles)
+    .map(noticesOf)
+    .join(`\n${'-'.repeat(80)}\n`);

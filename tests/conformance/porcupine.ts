@@ -3,12 +3,13 @@
  *
  * @module
  */
-import { type Report } from './report.js';
+
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { checkLinearizable } from '../../src/check/check.js';
 import { readForeignHistory } from '../../src/check/history/foreign/foreign-history.js';
 import type { Operation } from '../../src/check/history/history.js';
+import type { Report } from './report.js';
 
 interface Case {
   readonly file: string;
@@ -28,8 +29,12 @@ function readWith(parse: (text: string) => readonly Operation[], file: string) {
 function jepsenVerdicts(root: string, folder: string): Readonly<Record<string, boolean>> {
   const [tests, file] = [join(root, 'porcupine_test.go'), join(folder, 'verdicts.json')];
   if (existsSync(file)) return JSON.parse(readFileSync(file, 'utf8')).verdicts;
-  const calls = existsSync(tests) ? readFileSync(tests, 'utf8').matchAll(/^\s*checkJepsen\(t, (\d+), (true|false)\)/gm) : [];
-  return Object.fromEntries([...calls].map(([, number = '', is]) => [`etcd_${number.padStart(3, '0')}.log`, is === 'true']));
+  const calls = existsSync(tests)
+    ? readFileSync(tests, 'utf8').matchAll(/^\s*checkJepsen\(t, (\d+), (true|false)\)/gm)
+    : [];
+  return Object.fromEntries(
+    [...calls].map(([, number = '', is]) => [`etcd_${number.padStart(3, '0')}.log`, is === 'true']),
+  );
 }
 
 function jepsenCases(root: string, folder: string, report: Report): Case[] {
@@ -39,7 +44,8 @@ function jepsenCases(root: string, folder: string, report: Report): Case[] {
     .filter(name => name.endsWith('.log'))
     .flatMap(name => {
       const [file, linearizable] = [join(folder, name), verdicts[name]];
-      if (linearizable !== undefined) return [{ file, linearizable, read: () => readWith(parseJepsenLog, file) }];
+      if (linearizable !== undefined)
+        return [{ file, linearizable, read: () => readWith(parseJepsenLog, file) }];
       report.skip(`${file}: no known verdict`);
       return [];
     });
