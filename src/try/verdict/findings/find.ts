@@ -23,6 +23,10 @@ import { ProgramRecord, type RecordOptions } from './record.js';
 import { replay } from './replay.js';
 import { settleUnknown } from './unknown-outcomes.js';
 
+/** A client cannot finish a move if it never received the element. The lost element is the one cause. */
+const isExplainedBy = (lost: readonly Finding[], { calls }: Finding): boolean =>
+  lost.some(other => other.level === 'wrong' && other.calls[0]?.line === calls[0]?.line);
+
 /** Returns the findings, ordered by the time of their first call. */
 export function findingsIn(
   events: readonly RecordedEvent[],
@@ -36,15 +40,16 @@ export function findingsIn(
   // Most records contain nothing that needs a replay.
   const replayed =
     effects.size + reads.size === 0 ? new Map() : replay(record.operations, { effects, reads });
+  const lost = takenAndLost(record, replayed);
   const findings = [
     ...sentTwice(record, repetitions, replayed),
-    ...takenAndLost(record, replayed),
+    ...lost,
     ...movedAndForgotten(record, replayed),
     ...staleReads(record, reads, replayed),
     ...lockOvertime(record),
     ...lostUpdates(record),
     ...claimedTwice(record),
-    ...halfDone(record),
+    ...halfDone(record).filter(finding => !isExplainedBy(lost, finding)),
     ...unconfirmed(record),
     ...givenUp(record),
     ...reconnectStorm(record),
