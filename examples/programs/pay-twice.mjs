@@ -8,19 +8,20 @@ import { Redis } from 'ioredis';
 
 const sleep = ms => new Promise(resolve => setTimeout(resolve, ms));
 
-/** The notice of each payment arrives half a second after the one before. */
-async function work(redis, beginsAt) {
-  for (let payment = 1; payment <= 5; payment++) {
-    await sleep(beginsAt + payment * 500 - Date.now());
-    if ((await redis.get(`paid:${payment}`)) === null) {
-      await redis.rpush('charges', `payment ${payment}`);
-      await redis.set(`paid:${payment}`, 'yes');
-    }
+async function handle(redis, payment) {
+  if ((await redis.get(`paid:${payment}`)) === null) {
+    await redis.rpush('charges', `payment ${payment}`);
+    await redis.set(`paid:${payment}`, 'yes');
   }
-  redis.disconnect();
 }
 
 const [one, two] = [0, 1].map(() => new Redis(process.env.REDIS_URL).on('error', () => {}));
 await Promise.all([one, two].map(redis => new Promise(resolve => redis.once('ready', resolve))));
-const now = Date.now();
-await Promise.all([work(one, now), work(two, now + 250)]);
+for (let payment = 1; payment <= 5; payment++) {
+  const first = handle(one, payment);
+  // The second notice arrives when the first one is answered, or after half a second without an answer.
+  await Promise.race([first, sleep(500)]);
+  await Promise.all([first, handle(two, payment)]);
+}
+one.disconnect();
+two.disconnect();
