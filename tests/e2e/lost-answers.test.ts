@@ -37,11 +37,13 @@ const KINDS: readonly (readonly [kind: string, command: string, failure: RegExp]
     'hset',
     /^HSET order:.* The program did it again .* there are 9 keys like order:.* instead of 8$/,
   ],
-  ['events', 'xadd', /^XADD events .*: the program printed “90 are booked” instead of “80 are booked”$/],
+  ['events', 'xadd', /^XADD events .*, and the program printed “90 are booked” instead of “80 are booked”$/],
 ];
 
 /** These programs check nothing, and a correct design has the same calls. */
 const UNDECIDED = ['mark', 'events'];
+/** These careful versions skip a duplicate in memory, so their calls are those of the mistake. */
+const DOUBTED_TWINS = ['events'];
 
 for (const [kind, command, failure] of casesOf(KINDS, 2)) {
   const run = (...words: readonly string[]) => {
@@ -60,8 +62,11 @@ for (const [kind, command, failure] of casesOf(KINDS, 2)) {
 
   test(`${kind}: the careful twin is not accused`, () => {
     const { code, stdout, stderr } = run('careful');
-    assert.is(code, 0, stdout + stderr);
-    assert.ok(JSON.parse(stdout).ok);
+    const isDoubted = DOUBTED_TWINS.includes(kind);
+    assert.is(code, isDoubted ? 1 : 0, stdout + stderr);
+    const { verdict, findings } = JSON.parse(stdout);
+    assert.is(verdict, isDoubted ? 'undecided' : 'pass');
+    if (isDoubted) assert.not.match(findings[0].text, 'printed');
   });
 }
 

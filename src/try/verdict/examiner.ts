@@ -26,7 +26,7 @@ import { checkLateReply, lateSuspectIn, probesFor } from './late-replies.js';
 import { faultAt, LostWrite, placesOf } from './lost-replies.js';
 import { otherDataIn } from './other-data.js';
 import { compareWithUsual } from './other-result.js';
-import { endsAsUsual, outcomeOf } from './outcome.js';
+import { differencesOf, differenceText, endsAsUsual, outcomeOf, type RunResult } from './outcome.js';
 import { hasFailed, hasHung, hungIn, longestDelayMs, type RunFaults, type Runs } from './run.js';
 import { IgnoredError } from './swallowed-errors.js';
 
@@ -124,8 +124,9 @@ export class Examiner {
     let patterns = patternsIn(run, yield* runs.baselines(about));
     if (patterns.some(isWeighty)) {
       const baselines = yield* runs.baselines(about, BASELINE_RUNS);
-      const isUsual = !hasFailed(run) && endsAsUsual(outcomeOf(run), baselines.map(outcomeOf));
-      patterns = patternsIn(run, baselines, isUsual);
+      const usual = baselines.map(outcomeOf);
+      patterns = patternsIn(run, baselines, !hasFailed(run) && endsAsUsual(outcomeOf(run), usual));
+      if (!hasFailed(run)) patterns = patterns.map(each => withOtherOutput(each, outcomeOf(run), usual));
     }
     for (const finding of patterns) {
       if (hasFailed(run) && LEFT_OPEN.includes(finding.kind)) continue;
@@ -157,6 +158,16 @@ export class Examiner {
     runs.add({ ...about, ...proof }, proof.finding, proof.again);
     return true;
   }
+}
+
+/** Adds a changed line of output to a finding with a doubt. The user needs that line to decide whether the finding is harmless. */
+function withOtherOutput(finding: Finding, outcome: RunResult, usual: readonly RunResult[]): Finding {
+  const { doubt, harm, text } = finding;
+  if (doubt === undefined || harm === undefined || usual[0] === undefined) return finding;
+  const lines = differencesOf(outcome, usual).filter(({ subject }) => subject.kind === 'line');
+  if (lines.length === 0) return finding;
+  const output = `, and ${differenceText(lines, outcome, usual[0])}`;
+  return { ...finding, text: text + output, harm: harm + output };
 }
 
 /** Returns the schedules that may repeat the run, the most reliable first. */
