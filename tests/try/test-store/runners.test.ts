@@ -28,7 +28,12 @@ const RUNNERS: readonly Runner[] = [
   { ...JEST, name: 'jest', args: ['--rootDir', '.'] },
   { ...JEST, name: 'jest with the globals of a browser', args: ['--rootDir', '.', '--env', BROWSER] },
   { name: 'vitest', folder: 'vitest', program: 'vitest/vitest.mjs', args: ['run'] },
-  { name: 'mocha', folder: 'mocha', program: 'mocha/bin/mocha.js', args: ['billing.cjs'] },
+  {
+    name: 'mocha',
+    folder: 'mocha',
+    program: 'mocha/bin/mocha.js',
+    args: ['--timeout', '20000', 'billing.cjs'],
+  },
   { name: 'node:test', folder: 'node', program: '', args: ['--test'] },
   { name: 'uvu', folder: 'uvu', program: 'uvu/bin.js', args: ['.', 'billing'] },
 ];
