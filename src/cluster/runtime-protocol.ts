@@ -55,6 +55,8 @@ export interface RuntimeChange {
 
 export interface RuntimeWorkerData {
   readonly spec: RuntimeSpec;
+  /** The secrets that the main thread has read. The runtime keeps them out of traces, logs and recordings. */
+  readonly secrets: readonly string[];
   /** Port for calls from the main thread to the runtime. */
   readonly controlPort: MessagePort;
   /**

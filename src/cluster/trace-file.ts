@@ -6,11 +6,20 @@
  *
  * @module
  */
+
 import { closeSync, openSync, writeSync } from 'node:fs';
+import { hideAllPasswords } from '../base/text/secrets.js';
 
 export interface TraceFields {
   readonly ev: string;
   readonly [field: string]: unknown;
+}
+
+/** Returns the fields as JSON. Only strings are filtered, because a number may have the digits of a password. */
+function withoutSecrets(fields: object): string {
+  const json = JSON.stringify(fields);
+  if (hideAllPasswords(json) === json) return json;
+  return JSON.stringify(fields, (_, value) => (typeof value === 'string' ? hideAllPasswords(value) : value));
 }
 
 export class TraceFile {
@@ -24,7 +33,7 @@ export class TraceFile {
   /** Buffers an event with the current time. `flush` writes it to the file. */
   add(node: number, fields: TraceFields): void {
     const { ev, ...others } = fields;
-    const rest = JSON.stringify(others).slice(1);
+    const rest = withoutSecrets(others).slice(1);
     const head = `{"t":${process.hrtime.bigint()},"node":${node},"ev":${JSON.stringify(ev)}`;
     this.#lines += rest === '}' ? `${head}}\n` : `${head},${rest}\n`;
   }

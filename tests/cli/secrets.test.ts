@@ -41,31 +41,61 @@ const program = given(
   console.log(process.env.REDIS_URL, process.env.REDIS_PASSWORD, process.env.API_TOKEN, process.argv);
   redis.lpush('mails', process.env.API_TOKEN).then(() => redis.llen('mails')).then(n => process.exit(n - 1));`,
 );
+const script = given(
+  'logins.chaos',
+  `nodes 1
+  wait until leader
+  record recorded.chaos
+  put a ${PASSWORD}
+  try redis AUTH zq7-typed-1
+  try via 0 redis HELLO 3 AUTH ann zq7-typed-2 # a comment
+  record stop`,
+);
 const lostReply = ['--faults', 'reply', '--bail', '--shorten', '0', '--nodes', '1', '--port', String(free)];
 const config = ['--config', place.config];
 
-/** The arguments of each command. `true` comes first if the command must succeed. */
-const RUNS: Readonly<Record<string, readonly (readonly (string | true)[])[]>> = {
+const bare = (at: number): string => `redis://127.0.0.1:${at}`;
+const address = ['--connect', `127.0.0.1:${port}`];
+const WRONG = 'zq7-wrong-1';
+
+/** The arguments of a run, and an object with its variables. `true` comes first if the command must succeed. */
+type Run = readonly (string | true | NodeJS.ProcessEnv)[];
+
+const RUNS: Readonly<Record<string, readonly Run[]>> = {
   serve: [
     [users],
     [servers],
     [password],
     ['--engine', 'redis', '--target', url(closed), '--port', `${free}`],
   ],
-  status: [[true, ...config], [url(closed)], ['--connect', `ann:${PASSWORD}@127.0.0.1:${closed}`]],
+  status: [
+    [true, ...config],
+    [true, { RAFTKV_PASSWORD: PASSWORD }, ...address, '--json'],
+    [{ RAFTKV_PASSWORD: WRONG }, ...address],
+    [url(closed)],
+    ['--connect', `ann:${PASSWORD}@127.0.0.1:${closed}`],
+  ],
   client: [
     [true, ...config, 'put', 'a', '1'],
     [...config, 'auth', PASSWORD],
     ['--config', variables, 'get', 'a'],
   ],
   chaos: [
+    [true, { RAFTKV_PASSWORD_FILE: password }, ...address, 'put', 'a', '1'],
+    ['redis', 'AUTH', WRONG, ...config],
     [...config, 'upload', password],
     [...config, 'auth', PASSWORD],
   ],
-  run: [[password], [users], [variables]],
+  run: [
+    [true, { RAFTKV_PASSWORD: PASSWORD }, script, '--report', 'report', '--html', 'run.html'],
+    [password],
+    [users],
+    [variables],
+  ],
   test: [
     ['--bin', 'no-such-program', '--password', PASSWORD, '--workload', PASSWORD],
     ['--target', url(closed)],
+    [{ RAFTKV_TARGET_PASSWORD: WRONG }, '--target', bare(port)],
     ['--target', `ann:${PASSWORD}@127.0.0.1:${closed}`],
   ],
   'concurrent-test': [['--config', servers]],
@@ -88,6 +118,17 @@ const RUNS: Readonly<Record<string, readonly (readonly (string | true)[])[]>> = 
     ],
     [...config, ...lostReply, '--runs', '1', '--json', '--env', 'API_TOKEN=a', '--', 'node', program],
     ['--from', url(closed, 'zq7%zz'), '--port', `${free}`, '--', 'true'],
+    [
+      { RAFTKV_FROM_PASSWORD: PASSWORD },
+      '--from',
+      bare(port),
+      '--port',
+      `${free}`,
+      '--',
+      'sh',
+      '-c',
+      'echo "$RAFTKV_FROM_PASSWORD"; false',
+    ],
     ['--from', `ann:${PASSWORD}@127.0.0.1`, '--', 'true'],
     ['--accepted', password, ...lostReply, '--', 'true'],
   ],
@@ -95,6 +136,20 @@ const RUNS: Readonly<Record<string, readonly (readonly (string | true)[])[]>> = 
   grade: [[url(closed), '--challenge', '1']],
   migrate: [
     [true, url(port), `${url(port)}/1`, '--overwrite'],
+    [
+      true,
+      { RAFTKV_FROM_PASSWORD: PASSWORD, RAFTKV_TO_PASSWORD_FILE: password },
+      bare(port),
+      `${bare(port)}/2`,
+    ],
+    [{ RAFTKV_FROM_PASSWORD: PASSWORD, RAFTKV_TO_PASSWORD: WRONG }, bare(port), `${bare(port)}/3`],
+    [
+      { RAFTKV_FROM_PASSWORD: PASSWORD, RAFTKV_ETCD_PASSWORD: WRONG },
+      bare(port),
+      `etcd://127.0.0.1:${closed}`,
+      '--etcd-user',
+      'ann',
+    ],
     [url(port, 'zq7-wrong'), url(closed)],
     [`ann:${PASSWORD}@127.0.0.1`, `etcd://ann:${PASSWORD}@127.0.0.1:${closed}`],
   ],
@@ -112,6 +167,18 @@ const RUNS: Readonly<Record<string, readonly (readonly (string | true)[])[]>> = 
   'raftkv-tui': [
     ['--once', '--connect', url(closed)],
     ['--headless', '--script', password],
+    [
+      true,
+      { RAFTKV_PASSWORD: PASSWORD },
+      '--headless',
+      '--no-gateway',
+      '--nodes',
+      '1',
+      '--trace',
+      'trace',
+      '--exec',
+      `wait until leader; record r.chaos; put a '${PASSWORD}'; try redis auth ${WRONG}; record stop`,
+    ],
   ],
 };
 
@@ -138,15 +205,19 @@ for (const [name, runs] of Object.entries(RUNS)) {
     for (const run of runs) {
       const cwd = mkdtempSync(join(place.folder, 'run-'));
       mkdirSync(join(cwd, 'state'));
-      const words = run.filter(word => word !== true);
+      const words = run.filter(word => typeof word === 'string');
       const args = name === 'raftkv-tui' ? [TUI, ...words] : [RAFTKV, name, ...words];
-      const env = { ...process.env, XDG_STATE_HOME: join(cwd, 'state') };
+      const env = {
+        ...process.env,
+        ...run.find(word => typeof word === 'object'),
+        XDG_STATE_HOME: join(cwd, 'state'),
+      };
       const [error, output] = await new Promise<[Error | null, string]>(resolve => {
         execFile(process.execPath, args, { cwd, env }, (failure, out, err) => resolve([failure, out + err]));
       });
       assert.ok(output !== '' && (run[0] !== true || error === null), output);
       const files = readdirSync(cwd, { recursive: true, encoding: 'utf8' }).map(file => join(cwd, file));
-      if (words.includes('--report'))
+      if (name === 'try' && words.includes('--report'))
         assert.ok(
           files.some(file => file.endsWith('.chaos')),
           output,
@@ -160,6 +231,12 @@ for (const [name, runs] of Object.entries(RUNS)) {
     );
   });
 }
+
+test('a recorded script keeps its commands and loses their passwords', () => {
+  const lines = readFileSync(join(place.folder, 'recorded.chaos'), 'utf8');
+  assert.match(lines, /put a \S*\*\*\*.*\n.*redis AUTH \*+\n/);
+  assert.not.match(lines, MARK);
+});
 
 test('the history of the terminal UI has no password', () => {
   const history = new HistoryFile(join(place.folder, 'history'));

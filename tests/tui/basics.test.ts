@@ -41,6 +41,16 @@ test('a line is a Redis command unless the command language has that name and ac
     assert.is.not(changeOf(line), 'nothing');
 });
 
+test('the screen never shows the password of a login, and the command keeps it', () => {
+  const user = new User().press(':').type('auth ann zq7-typed');
+  assert.match(user.screen(), ': auth *** *********');
+  assert.not.match(user.press('enter').screen(), 'zq7');
+  assert.equal(user.sent(), ['auth ann zq7-typed']);
+  assert.not.match(user.press(':').type('au').screen(), 'zq7');
+  assert.not.match(user.press('up').screen(), 'zq7');
+  assert.not.match(user.press('ctrl-r').type('a').screen(), 'zq7');
+});
+
 test('Redis commands run on a cluster, and a revived leader is never reported in its old role', async () => {
   const cluster = await startCluster({ nodes: 3 });
   try {

@@ -1,4 +1,5 @@
 import { Box, Spacer } from 'ink';
+import { maskLogin } from '../../src/base/text/secrets.js';
 import { TOO_LONG } from '../actions/prompt-input.js';
 import { FitRow } from '../components/fit-row.js';
 import { Line } from '../components/line.js';
@@ -34,7 +35,10 @@ export function CommandLine({ hasResultLine }: { readonly hasResultLine: boolean
     line.text.length > MAX_ASSISTED_LINE
       ? null
       : language.hint(line.text, status?.nodes.length ?? facts.nodes, status?.messageTypes);
-  const input = <TextInput label=": " line={line} suggestion={suggestionFor(state)} />;
+  const suggestion = maskLogin(line.text + suggestionFor(state)).slice(line.text.length);
+  const input = (
+    <TextInput label=": " line={{ ...line, text: maskLogin(line.text) }} suggestion={suggestion} />
+  );
   if (line.text === '' && !hasResultLine && toast !== null) {
     return (
       <Box height={1} flexShrink={0}>

@@ -1,4 +1,5 @@
 import { printable } from '../../src/base/display/text.js';
+import { maskLogin } from '../../src/base/text/secrets.js';
 import { Line } from '../components/line.js';
 import { Styled } from '../components/styled.js';
 import { useAppState } from '../hooks/use-app-state.js';
@@ -35,7 +36,7 @@ export function Prompt({ hasResultLine }: { readonly hasResultLine: boolean }) {
       return (
         <Line>
           <Styled as="accent">{`search back "${printable(mode.query)}": `}</Styled>
-          {printable(line.text.slice(0, columns))}
+          {printable(maskLogin(line.text).slice(0, columns))}
         </Line>
       );
     case 'panels':

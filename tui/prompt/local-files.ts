@@ -9,7 +9,7 @@ import { loadMatrix } from '../../src/base/config/load-config.js';
 import { messageOf } from '../../src/base/text/errors.js';
 import { fromHome } from '../../src/base/text/home-path.js';
 import { outputFile, writeOutputFile } from '../../src/base/text/output-file.js';
-import { addSecretsIn } from '../../src/base/text/secrets.js';
+import { addSecretOfLogin, addSecretsIn } from '../../src/base/text/secrets.js';
 import { withFiles } from '../../src/cluster/chaos/local-files.js';
 import type { ClusterHandle, CommandResult } from '../../src/cluster/handle.js';
 import { inCommandLanguage } from '../state/prompt/redis-lines.js';
@@ -26,6 +26,7 @@ export function executeWithFiles(handle: ClusterHandle, source: 'tui' | 'script'
   });
   return async typed => {
     addSecretsIn(typed.trim());
+    addSecretOfLogin(typed);
     try {
       const line = inCommandLanguage(typed);
       return (await runAtGateway(line, handle, clientAccess(null, process.env))) ?? (await execute(line));

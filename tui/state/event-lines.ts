@@ -6,6 +6,7 @@
 
 import { count } from '../../src/base/display/format.js';
 import { printable } from '../../src/base/display/text.js';
+import { maskLogin } from '../../src/base/text/secrets.js';
 import type { EventDetail, LossDetail } from '../../src/cluster/events/event-detail.js';
 import { eventOf, eventText } from '../../src/cluster/events/event-text.js';
 import { detailOf } from '../../src/cluster/old-texts.js';
@@ -86,7 +87,7 @@ export interface EventLine {
   readonly atMs: number;
   readonly kind: EventLineKind;
   readonly node: number | null;
-  /** Text with all unsafe characters escaped. */
+  /** Text with all unsafe characters escaped, and without the password of a login. */
   readonly text: string;
   /** What an event of the cluster reports, if that is known. */
   readonly detail?: EventDetail;
@@ -229,7 +230,7 @@ const MAX_LINE_SHOWN = 300;
 
 /** Returns the beginning of a command with all unsafe characters escaped. */
 export function shownLine(line: string): string {
-  return printable(line.slice(0, MAX_LINE_SHOWN)) + (line.length > MAX_LINE_SHOWN ? '…' : '');
+  return printable(maskLogin(line).slice(0, MAX_LINE_SHOWN)) + (line.length > MAX_LINE_SHOWN ? '…' : '');
 }
 
 /** Adds the line of a command that was just sent. Its id is the `nextId` of the given events. */

@@ -4,6 +4,7 @@
  * @module
  */
 
+import { maskLogin } from '../../src/base/text/secrets.js';
 import { print } from '../../src/cluster/chaos/language/print.js';
 import { MAX_COMMAND_CHARACTERS } from '../../src/cluster/events/event-text.js';
 import { changeOf } from './command-changes.js';
@@ -36,14 +37,14 @@ export function send(state: State, lines: readonly string[], nowMs: number, foll
   for (const line of lines) {
     const text = refusal(next, line);
     if (text !== null) {
-      next = { ...next, toast: { kind: 'bad', line, text } };
+      next = { ...next, toast: { kind: 'bad', line: maskLogin(line), text } };
       continue;
     }
     const id = next.events.nextId;
     const action = actionOf(line);
     const echo =
       state.facts.isAttached && action !== null
-        ? print(action).slice(0, MAX_COMMAND_CHARACTERS + 1)
+        ? maskLogin(print(action)).slice(0, MAX_COMMAND_CHARACTERS + 1)
         : undefined;
     next = {
       ...next,

@@ -3,7 +3,9 @@
  *
  * @module
  */
+
 import { closeSync, openSync, writeSync } from 'node:fs';
+import { maskSecrets } from '../../src/base/text/secrets.js';
 
 export interface CastSize {
   readonly columns: number;
@@ -26,7 +28,7 @@ export class CastFile {
   }
 
   output(text: string): void {
-    this.#event('o', text);
+    this.#event('o', maskSecrets(text));
   }
 
   resized({ columns, rows }: CastSize): void {

@@ -23,6 +23,7 @@ const FORMS = [
   new RegExp(`(?:--[\\w-]{0,40}${NAME}|\\bbearer|-cli\\b.{0,200}? -a) +(?!-)${VALUE}`, 'gi'),
   // Redis commands, typed or given to redis-cli.
   new RegExp(`(?:^|-cli\\b.{0,200}? )(?:hello \\d )?auth +(?:\\S+ +)?${LAST_WORD}`, 'gi'),
+  new RegExp(`^migrate .{1,512}? (?:auth|auth2 +\\S+) +${WORD}`, 'gi'),
   new RegExp(`\\b(?:requirepass|masterauth|primaryauth) +${WORD}`, 'gi'),
   /(?<=\bsetuser .{1,200})(?<=[ "'])>([^\s"']+)/gi,
 ];
@@ -31,7 +32,7 @@ const PASSWORD_IN_URL = /(:\/\/[^\s:/@"<]*:)[^\s/"<\\]{1,512}@/g;
 /** Hiding a word such as `redis` everywhere would damage the output, and would show what the password is. */
 const isOrdinary = (secret: string): boolean =>
   secret.length < 6 || /^(?:[A-Z]?[a-z]{1,9}|\d{1,13})$/.test(secret);
-const BEFORE_ORDINARY = `(?:${NAME}|\\bauth|\\bbearer| -a)(?:[ =:'"\\\\]|&quot;|&#39;){1,8}`;
+const BEFORE_ORDINARY = `(?:${NAME}|\\bauth(?: \\S{1,64})?|\\bbearer| -a)(?:[ =:'"\\\\]|&quot;|&#39;){1,8}`;
 
 const secrets = new Set<string>();
 let filter: RegExp | null = null;
@@ -44,6 +45,9 @@ export function addSecret<Text extends string | null | undefined>(secret: Text):
   }
   return secret;
 }
+
+/** Returns the secrets for another thread, which has its own filter. */
+export const knownSecrets = (): readonly string[] => [...secrets];
 
 /** Returns the passwords of the URLs in the text, and the values of options and variables such as `--password` and `API_TOKEN`. */
 const secretsIn = (text: string): readonly string[] =>
@@ -65,6 +69,27 @@ export function percentDecoded(text: string): string {
   }
 }
 
+/** What may precede a Redis command in a typed line or a script. */
+const BEFORE_COMMAND = String.raw`[\s:]*(?:at\s+\S+\s+)?(?:try\s+)?(?:via\s+\S+\s+|n\d+>\s*)?(?:redis\s+)?`;
+/** Redis commands that take passwords, up to the words that may be one. */
+const LOGIN_COMMAND = String.raw`["']?(?:auth|hello\s.*?\sauth|migrate\s.*?\sauth2?|acl\s+setuser|config\s+set\s(?:.*?\s)?["']?(?:requirepass|masterauth|primaryauth|tls-[\w-]*pass))["']?\s`;
+const LOGIN_LINE = new RegExp(`^(${BEFORE_COMMAND})${LOGIN_COMMAND}`, 'i');
+
+/** Adds the password of a line such as `try redis AUTH ann secret`. The keys and values of other commands stay data. */
+export function addSecretOfLogin(line: string): void {
+  const [, before] = LOGIN_LINE.exec(line) ?? [];
+  if (before === undefined) return;
+  const command = line.slice(before.length).trimEnd().replaceAll('\t', ' ');
+  addSecretsIn(command);
+  addSecretsIn(command.replace(/ #[^"']*$/, ''));
+}
+
+/** Replaces each character of a login's arguments with `*`, also while the line is incomplete. The length stays the same. */
+export function maskLogin(line: string): string {
+  const start = LOGIN_LINE.exec(line)?.[0];
+  return start === undefined ? line : start + line.slice(start.length).replace(/\S/g, '*');
+}
+
 const TAKES_ADDRESS = /^(?:--(?:from|target|connect|etcd[\w-]*)|status|migrate)$/;
 
 /** Adds the secrets of a command line. */
@@ -78,6 +103,7 @@ export function addSecretsOfArguments(words: readonly string[]): void {
     const [, password] = /^(?:[\w+]+:\/+)?[^:/@]*:(?!\/\/)(.+)@/s.exec(value) ?? [];
     if (isAddress) addSecret(password);
     addSecretsIn(word);
+    addSecretOfLogin(word === 'redis' ? words.slice(at).join(' ').replace(/ --.*/s, '') : word);
     if (word.endsWith('-cli')) addSecretsIn(words.slice(at).join(' '));
   }
 }
@@ -90,9 +116,7 @@ export function addSecretsOfVariables(variables: Iterable<readonly [string, stri
   }
 }
 
-/** Redis commands that take passwords. */
-const LOGIN =
-  /(?:^|[\s;])["']?(?:auth|hello\s.*\sauth|migrate\s.*\sauth2?|acl\s+setuser|config\s+set\s(?:.*\s)?["']?(?:requirepass|masterauth|primaryauth|tls-[\w-]*pass))["']?\s+\S/i;
+const LOGIN = new RegExp(`(?:^|[\\s;])${LOGIN_COMMAND}\\s*\\S`, 'i');
 
 /** Whether a typed line contains a password, so that it must not be stored. */
 export const holdsSecret = (line: string): boolean =>
@@ -135,7 +159,24 @@ function patternOf(secret: string): string {
 }
 
 /** Replaces each known secret with `***`. A short or ordinary word is replaced only where the text marks it as a password. */
-export function hideSecrets(text: string): string {
+export const hideSecrets = (text: string): string => replaceSecrets(text, () => HIDDEN);
+
+/** A word before the mark with which a screen cuts long text. */
+const CUT_WORD = /(?<![^\s…~])[^\s…~]+(?=[…~])/g;
+const MIN_CUT_SECRET = 4;
+
+/** Like `hideSecrets`, for the text of a screen: columns keep their places, and the beginning of a cut secret is hidden too. */
+export const maskSecrets = (screen: string): string =>
+  replaceSecrets(screen, secret => '*'.repeat(secret.length)).replace(CUT_WORD, word => {
+    const long = [...secrets].filter(secret => !isOrdinary(secret));
+    for (let at = 0; at <= word.length - MIN_CUT_SECRET; at++) {
+      const end = word.slice(at);
+      if (long.some(secret => secret.startsWith(end))) return word.slice(0, at) + '*'.repeat(end.length);
+    }
+    return word;
+  });
+
+function replaceSecrets(text: string, replacement: (secret: string) => string): string {
   if (secrets.size === 0) return text;
   filter ??= new RegExp(
     [...secrets]
@@ -144,7 +185,7 @@ export function hideSecrets(text: string): string {
       .join('|'),
     'gi',
   );
-  return text.replace(filter, HIDDEN);
+  return text.replace(filter, replacement);
 }
 
 /** Also hides the password of every URL, for the text of other programs, which read secrets that this process does not know. */

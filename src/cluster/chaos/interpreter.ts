@@ -6,6 +6,7 @@
  * @module
  */
 
+import { maskLogin } from '../../base/text/secrets.js';
 import type { ClusterControl } from '../cluster-control.js';
 import { MAX_COMMAND_CHARACTERS } from '../events/event-text.js';
 import type { CommandResult } from '../handle.js';
@@ -105,14 +106,18 @@ class LineInterpreter implements Interpreter {
     const kind = logKindOf(action);
     if (kind === null) return;
     const plain = withoutTry(action);
+    const printed = print(plain);
+    const line = maskLogin(printed);
+    // An error may quote the arguments of its command.
+    const failure = line === printed ? result.text : 'the error may contain a password';
     this.#context.control.note({
       code: 'command',
       kind,
       source,
       action: plain.kind,
-      line: print(plain).slice(0, MAX_COMMAND_CHARACTERS + 1),
+      line: line.slice(0, MAX_COMMAND_CHARACTERS + 1),
       isTry: action.kind === 'try',
-      failure: result.kind === 'done' ? null : result.text,
+      failure: result.kind === 'done' ? null : failure,
     });
   }
 }

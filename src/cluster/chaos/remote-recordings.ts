@@ -12,6 +12,7 @@ import { resolve } from 'node:path';
 import { count } from '../../base/text/count.js';
 import { codeOf } from '../../base/text/errors.js';
 import { fromHome } from '../../base/text/home-path.js';
+import { writeOutputFile } from '../../base/text/output-file.js';
 import type { CommandResult } from '../handle.js';
 import { withoutTry } from './language/command-table.js';
 import type { Recording } from './language/execution/execution-context.js';
@@ -64,11 +65,11 @@ function end(answer: string, recording: unknown): CommandResult {
 
 function write({ path, script, lines }: Recording): string {
   if (isWaiting(path)) {
-    writeFileSync(path, script);
+    writeOutputFile(path, script);
     return `${count(lines, 'line')} written to ${path}`;
   }
   const file = `raftkv-${new Date().toISOString().replace(/[:.]/g, '-')}.chaos`;
-  writeFileSync(file, script, { flag: 'wx', mode: OWNER_ONLY });
+  writeOutputFile(file, script, { flag: 'wx', mode: OWNER_ONLY });
   return `${count(lines, 'line')} written to ${file}: the recording was begun elsewhere`;
 }
 

@@ -6,6 +6,7 @@
 
 import { setTimeout as delay } from 'node:timers/promises';
 import { controlEndpointsOf } from '../../base/config/cluster-config.js';
+import { addSecret } from '../../base/text/secrets.js';
 import type { ActionKind } from '../actions/action.js';
 import type { ClusterControl } from '../cluster-control.js';
 import type { ControlPort, OpenControlPort } from '../control-port.js';
@@ -54,10 +55,11 @@ export interface HostedCluster {
 
 /** Makes a cluster available to the main thread. */
 export function exposeCluster(
-  { spec, controlPort, statusPort }: RuntimeWorkerData,
+  { spec, secrets, controlPort, statusPort }: RuntimeWorkerData,
   open: () => Promise<HostedCluster>,
   openControlPort: OpenControlPort,
 ): void {
+  for (const secret of secrets) addSecret(secret);
   let opened: HostedCluster | null = null;
   let registry: ControlPort | null = null;
   const cluster = (): HostedCluster => {

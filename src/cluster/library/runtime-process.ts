@@ -6,6 +6,7 @@
 
 import { MessageChannel, type MessagePort, Worker } from 'node:worker_threads';
 import { codeRange } from '../../base/system/address-space.js';
+import { knownSecrets } from '../../base/text/secrets.js';
 import { ExecutionProgress, sharedProgress } from '../../store/kv/progress.js';
 import type { Notice } from '../events/event-detail.js';
 import { NodeGone, RpcClient } from '../rpc/rpc.js';
@@ -64,6 +65,7 @@ export class RuntimeProcess {
     });
     const workerData: RuntimeWorkerData = {
       spec,
+      secrets: knownSecrets(),
       controlPort: control.port2,
       statusPort: status.port2,
       progress: this.#progress,

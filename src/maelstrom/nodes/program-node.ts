@@ -5,6 +5,7 @@
  */
 
 import { createWriteStream, type WriteStream } from 'node:fs';
+import { hideAllPasswords } from '../../base/text/secrets.js';
 import { idOf } from '../protocol/message.js';
 import { type ProtocolError, ProtocolErrorLog } from '../protocol/protocol-errors.js';
 import { LogTerms } from '../state/log-terms.js';
@@ -128,7 +129,7 @@ export class LogFile {
   }
 
   add(line: string): void {
-    if (this.#stream.writableLength < MAX_WAITING_BYTES) this.#stream.write(`${line}\n`);
+    if (this.#stream.writableLength < MAX_WAITING_BYTES) this.#stream.write(`${hideAllPasswords(line)}\n`);
   }
 
   close(): Promise<void> {

@@ -16,11 +16,14 @@ import { relayOutput } from '../../../src/base/text/output.js';
 import { textFor } from '../../../src/base/text/printable.js';
 import {
   addSecret,
+  addSecretOfLogin,
   addSecretsIn,
   addSecretsOfArguments,
   hideAllPasswords,
   hideSecrets,
   holdsSecret,
+  maskLogin,
+  maskSecrets,
 } from '../../../src/base/text/secrets.js';
 import { shellCommand } from '../../../src/base/text/shell.js';
 import { escapeHtml } from '../../../src/check/report/html.js';
@@ -65,6 +68,29 @@ test('a Redis command gives away its password, and not its user', () => {
   ];
   for (const line of lines) addSecretsIn(line);
   assert.is(hideSecrets('user-1 qw-1-a qw-2 b qw-3-c qw-4-d qw-5-e'), 'user-1 *** *** *** *** ***');
+});
+
+test('a login is recognised behind each prefix of the command language, and a key named auth is not', () => {
+  const logins = [
+    'at 1s try via 2 redis AUTH qu-1-aa # a comment',
+    'n2> hello 3 auth ann qu-2-bb',
+    'redis MIGRATE host 1 k 0 9 AUTH2 ann qu-3-cc',
+    'redis auth ann otter',
+  ];
+  for (const line of logins) {
+    addSecretOfLogin(line);
+    for (const shown of [maskLogin(line), hideSecrets(line)]) assert.not.match(shown, /qu-\d|otter/);
+    assert.is(maskLogin(line).length, line.length);
+  }
+  for (const line of ['put auth qu-data-1', 'redis HSET auth a qu-data-2', 'author qu-data-3']) {
+    addSecretOfLogin(line);
+    assert.is(hideSecrets(maskLogin(line)), line);
+  }
+});
+
+test('a screen keeps its columns, and loses the beginning of a cut secret', () => {
+  addSecret('qt-on-screen');
+  assert.is(maskSecrets('│qt-on-screen│k=qt-on…│qt-o~│other…│'), '│************│k=*****…│****~│other…│');
 });
 
 test('a file loses the password of any URL, and keeps other URLs', () => {

@@ -3,9 +3,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
+import { addSecret } from '../../../src/base/text/secrets.js';
 import { CastFile } from '../../../tui/terminal/cast-file.js';
 
-test('a recording is asciicast 2: what was written, when, and each new size', () => {
+test('a recording is asciicast 2: what was written without secrets, when, and each new size', () => {
   const folder = mkdtempSync(join(tmpdir(), 'raftkv-cast-'));
   try {
     const path = join(folder, 'a.cast');
@@ -15,6 +16,7 @@ test('a recording is asciicast 2: what was written, when, and each new size', ()
     cast.output('\x1b[2J★ "n2"\r\n');
     nowMs += 1_000;
     cast.resized({ columns: 100, rows: 30 });
+    cast.output(`put a ${addSecret('pass-1')} ok`);
     cast.close();
     cast.output('late');
     const [header, ...events] = readFileSync(path, 'utf8')
@@ -26,6 +28,7 @@ test('a recording is asciicast 2: what was written, when, and each new size', ()
     assert.equal(events, [
       [1.234, 'o', '\x1b[2J★ "n2"\r\n'],
       [2.234, 'r', '100x30'],
+      [2.234, 'o', 'put a ****** ok'],
     ]);
   } finally {
     rmSync(folder, { recursive: true, force: true });

@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { hideSecrets, maskLogin } from '../../../base/text/secrets.js';
 import { printDuration } from '../language/argument-reader.js';
 import { type Action, rowOf } from '../language/command-table.js';
 import type { Recording } from '../language/execution/execution-context.js';
@@ -48,7 +49,7 @@ export class Recorder {
     }
     const at = printDuration(Math.max(0, Math.round(beganAt - this.#startedAt)));
     const attempt = failed && action.kind !== 'try' && action.kind !== 'expect' ? 'try ' : '';
-    this.#lines.push(`at ${at} ${attempt}${print(action)}`);
+    this.#lines.push(`at ${at} ${attempt}${hideSecrets(maskLogin(print(action)))}`);
   }
 
   /** Stops the recording and returns it, or null if no recording was running. */

@@ -3,11 +3,10 @@
  *
  * @module
  */
-import { writeFileSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import { loadMatrix } from '../../../base/config/load-config.js';
 import { fromHome } from '../../../base/text/home-path.js';
-import { outputFile } from '../../../base/text/output-file.js';
+import { outputFile, writeOutputFile } from '../../../base/text/output-file.js';
 import type { CommandResult } from '../../handle.js';
 import type { Cluster } from '../../library/cluster.js';
 import { withFiles } from '../local-files.js';
@@ -17,7 +16,7 @@ export const scriptExecutor = (cluster: Cluster, path = ''): ((line: string) => 
   const placeOf = (name: string): string => resolve(dirname(path), fromHome(name));
   return withFiles(line => cluster.execute(line, 'script'), {
     readMatrix: name => loadMatrix(placeOf(name)),
-    writeText: (name, text) => writeFileSync(placeOf(name), text, { mode: 0o600 }),
+    writeText: (name, text) => writeOutputFile(placeOf(name), text, { mode: 0o600 }),
     checkRecording: name => void outputFile(placeOf(name), 'recording'),
   });
 };

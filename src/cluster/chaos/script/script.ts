@@ -6,6 +6,7 @@
  * @module
  */
 
+import { addSecretOfLogin } from '../../../base/text/secrets.js';
 import { ArgumentReader, type ParseContext, printDuration } from '../language/argument-reader.js';
 import type { Action } from '../language/command-table.js';
 import { isCommandName } from '../language/command-table.js';
@@ -109,6 +110,7 @@ class ScriptParser {
   parse(text: string): Script {
     const lines = text.replace(/^\uFEFF/, '').split(/\r?\n/);
     for (const [index, line] of lines.entries()) {
+      addSecretOfLogin(line);
       this.#attempt(index + 1, () => this.#readLine(line, index + 1));
       if (this.#errors.length >= MAX_ERRORS) break;
     }
