@@ -5,6 +5,7 @@ import { type RedisServer, startRedis } from 'raftkv-tui/test';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { connect, plain } from '../../src/base/client/index.js';
+import { MAY_HAVE_USED_SOURCE } from '../../src/try/session/start-problems.js';
 import { freePorts } from '../helpers/free-ports.js';
 import { RAFTKV } from '../helpers/serve.js';
 
@@ -42,6 +43,21 @@ test('is not started beside its source, and is otherwise stopped after one run',
     assert.equal([refusal.includes('--program-uses-url'), before], [true, null]);
     const [cause, runs] = await tryAt(other);
     assert.equal([cause.includes('to another Redis'), runs], [true, '1']);
+  } finally {
+    await other.stop();
+  }
+});
+
+test('a program that leaves the copy alone gets a warning about the source', async () => {
+  const other = await startRedis();
+  try {
+    const options = ['--from', other.url, '--nodes', '1', '--port', String(await freePorts(1))];
+    const errors = await new Promise<string>(resolve => {
+      execFile(process.execPath, [RAFTKV, 'try', ...options, '--', 'true'], (_, __, stderr) =>
+        resolve(stderr),
+      );
+    });
+    assert.match(errors, MAY_HAVE_USED_SOURCE);
   } finally {
     await other.stop();
   }

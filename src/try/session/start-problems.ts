@@ -30,6 +30,9 @@ export function refusedText({ cause, error }: Refusal, command: string): string 
   return `the store refused every command of ${command}: ${error}; ${hint}`;
 }
 
+export const MAY_HAVE_USED_SOURCE =
+  'If its code names the server of --from, this run may have changed that server';
+
 export function unusedStoreText(
   { end, events }: Trial,
   command: string,

@@ -34,7 +34,7 @@ import { ProgramRunner } from './program-runner.js';
 import { refusalIn } from './refusal.js';
 import { repeatCommand } from './repeat-command.js';
 import { RunProgress } from './run-progress.js';
-import { hintOn, refusedText, unusedStoreText } from './start-problems.js';
+import { hintOn, MAY_HAVE_USED_SOURCE, refusedText, unusedStoreText } from './start-problems.js';
 import { costText, planText, restText, slowTestText, unhookedText } from './suite-text.js';
 import { resultOf, type TryResult } from './try-result.js';
 import { baselineText } from './verdict-text.js';
@@ -151,7 +151,10 @@ export class TrySession {
       const text = `${exitText(baseline.end)}${hintOn(baseline.end, calls, this.#environment)}`;
       this.#broken = { trial: baseline, text };
     } else {
-      if (calls === 0) throw new OperationFailed(unusedStoreText(baseline, this.#command, this.#environment));
+      if (calls === 0) {
+        const source = this.#flags.from === undefined ? '' : `. ${MAY_HAVE_USED_SOURCE}`;
+        throw new OperationFailed(unusedStoreText(baseline, this.#command, this.#environment) + source);
+      }
       if (!this.#flags.json) print(baselineText({ calm }));
       this.#judge.addBaseline(baseline);
       if (failed !== undefined) this.#judge.addBaseline(failed);
