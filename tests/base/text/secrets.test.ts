@@ -5,6 +5,9 @@
  */
 
 import { once } from 'node:events';
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { PassThrough } from 'node:stream';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
@@ -28,6 +31,8 @@ import {
 import { shellCommand } from '../../../src/base/text/shell.js';
 import { escapeHtml } from '../../../src/check/report/html.js';
 import { parseScript } from '../../../src/cluster/chaos/script/script.js';
+import { TraceFile } from '../../../src/cluster/trace-file.js';
+import { LogFile } from '../../../src/maelstrom/nodes/program-node.js';
 
 const test = suite('the output filter');
 
@@ -152,6 +157,24 @@ test('the output of a child loses a secret that arrives in two pieces', async ()
   from.end('-pieces!');
   await once(from, 'end');
   assert.is(to.read().toString('latin1'), '\xff\n***!');
+});
+
+test('a trace and the log of a node lose a secret, and the numbers of a trace stay', async () => {
+  const folder = mkdtempSync(join(tmpdir(), 'raftkv-secrets-'));
+  try {
+    const text = `put a ${addSecret('123456789012345')}`;
+    const trace = new TraceFile(join(folder, 'trace'));
+    trace.add(0, { ev: 'told', detail: { text }, id: 123456789012345 });
+    trace.close();
+    const { detail, id } = JSON.parse(readFileSync(join(folder, 'trace'), 'utf8'));
+    assert.equal([detail, id], [{ text: 'put a ***' }, 123456789012345]);
+    const log = new LogFile(join(folder, 'log'));
+    log.add(text);
+    await log.close();
+    assert.is(readFileSync(join(folder, 'log'), 'utf8'), 'put a ***\n');
+  } finally {
+    rmSync(folder, { recursive: true, force: true });
+  }
 });
 
 test.run();
