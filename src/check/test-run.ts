@@ -12,7 +12,7 @@ import type { ClusterUnderTest } from './cluster-under-test.js';
 import { Load, type PhaseOptions } from './load/load.js';
 import type { LoadCounts } from './load/load-counters.js';
 import { type Measurements, measureHistory } from './load/measure.js';
-import { doubtAbout } from './load/thin-evidence.js';
+import { doubtAbout, doubtAboutWrites } from './load/thin-evidence.js';
 import { findLostWrites, type LostWrite } from './lost-writes.js';
 import { type FaultPeriod, NEMESIS_KINDS, Nemesis } from './nemesis.js';
 import { Observer, type Timeline } from './observer.js';
@@ -223,7 +223,8 @@ export class TestRun {
     if (lost.length > 0) reasons.push(`${lost.length} acknowledged writes are lost`);
     if (unreadKeys.length > 0)
       reasons.push(`${plainCount(unreadKeys.length, 'key')} could not be read at the end`);
-    const doubt = doubtAbout(measurements.ok, measurements.operations);
+    const doubt =
+      doubtAbout(measurements.ok, measurements.operations) ?? doubtAboutWrites(measurements.byOperation);
     const isUndecided = doubt !== null && reasons.length === 0;
     if (doubt !== null) reasons.push(doubt);
     const faults = this.nemesis?.periods ?? [];
