@@ -30,10 +30,14 @@ after(() => clients.forEach(client => client.disconnect()));
 ${tests}`,
 });
 
-function assertAllTried({ verdict, coverage, suite: about }: TryResult, planned: number): void {
+function assertAllTried(
+  { verdict, coverage, suite: about }: TryResult,
+  planned: number,
+  expected = 'pass',
+): void {
   assert.equal(
     [verdict, coverage?.faults, about?.leftOut],
-    ['pass', { planned, tried: planned, missed: 0 }, []],
+    [expected, { planned, tried: planned, missed: 0 }, []],
   );
 }
 
@@ -60,7 +64,13 @@ test('reads', async () => {
   await Promise.race([closed, shop.read(redis)]);
 });`;
   return inProject(projectWith(tests), async project => {
-    assertAllTried(await project.try(`${REPLIES} --runs 4`, COMMAND), 4);
+    const result = await project.try(`${REPLIES} --runs 4`, COMMAND);
+    // The client never reconnects, so each struck call gets neither a reply nor an error.
+    assertAllTried(result, 4, 'undecided');
+    assert.equal(
+      result.findings.map(({ status, kind, calls }) => `${status} ${kind} ${calls[0]?.command}`).sort(),
+      [...'abcd'].map(key => `undecided hang GET ${key}`),
+    );
     assert.match(project.read('notes'), /^\.+$/);
   });
 });
