@@ -31,7 +31,7 @@ const at = (...path: readonly string[]): string => join(folder, ...path);
 const PROGRAMS = ['src/cli/main', 'tui/main'];
 
 const FILES: Readonly<Record<string, string>> = {
-  'package.json': '{"type":"module"}',
+  'package.json': '{"name":"small","version":"1.0.0","type":"module"}',
   'package-lock.json': '',
   'tsconfig.json': readFileSync(shippedFile('tsconfig.json'), 'utf8'),
   'src/stays.ts': "import type { Gone } from './goes.js';\nexport const stays: Gone | string = 'here';\n",

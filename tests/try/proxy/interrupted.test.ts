@@ -110,7 +110,7 @@ withRedis('after kill -9, the private server and its folder go away', async () =
       () => true,
     );
   await until('the end of the server', isGone);
-  assert.not.ok(existsSync(folder));
+  await until('the removal of the folder', async () => !existsSync(folder));
 });
 
 withRedis('startRedis says what the server has, and restores it without a call of stop', async () => {
