@@ -12,6 +12,7 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { parse } from 'yaml';
 import { connect } from '../../../src/base/client/index.js';
+import { readProc } from '../../../src/base/system/proc-files.js';
 import { eventually, raftkv, workspace } from '../../helpers/serve.js';
 
 const test = suite('container');
@@ -107,8 +108,9 @@ check('the image of a single host is built, serves, is healthy and stops cleanly
     const env = { ...process.env, RAFTKV_HOST: 'localhost' };
     assert.is(spawnSync(process.execPath, args, { env, timeout: 10_000 }).status, 0);
   } finally {
-    const first = readFileSync(`/proc/${container.pid}/task/${container.pid}/children`, 'utf8');
-    process.kill(Number(first), 'SIGTERM');
+    // A container that has ended by itself has no process left.
+    const first = Number(readProc(`${container.pid}/task/${container.pid}/children`));
+    if (first > 0) process.kill(first, 'SIGTERM');
     await ended;
   }
   assert.match(output, /SIGTERM: stopping/);
