@@ -8,6 +8,7 @@
  */
 import { readSync } from 'node:fs';
 import { pathToFileURL } from 'node:url';
+import { forgetSecrets } from '../../src/base/text/secrets.js';
 import { processorMs } from './processor-time.js';
 import { FILES_FD, NEXT_MARK, PROCESSOR_LABEL } from './result.js';
 
@@ -31,6 +32,7 @@ function printProcessorTime(): void {
 async function run(file: string): Promise<void> {
   shared.UVU_QUEUE.length = 0;
   shared.UVU_QUEUE.push([null]);
+  forgetSecrets();
   isRunning = true;
   begunMs = processorMs();
   await import(pathToFileURL(file).href);

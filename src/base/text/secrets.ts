@@ -46,6 +46,12 @@ export function addSecret<Text extends string | null | undefined>(secret: Text):
   return secret;
 }
 
+/** For test files that share a process. */
+export function forgetSecrets(): void {
+  secrets.clear();
+  filter = null;
+}
+
 /** Returns the secrets for another thread, which has its own filter. */
 export const knownSecrets = (): readonly string[] => [...secrets];
 

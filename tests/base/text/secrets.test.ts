@@ -9,6 +9,7 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { PassThrough } from 'node:stream';
+import { buffer } from 'node:stream/consumers';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { parseMatrix } from '../../../src/base/config/matrix-file.js';
@@ -156,7 +157,7 @@ test('the output of a child loses a secret that arrives in two pieces', async ()
   from.write(Buffer.from('\xff\nqx-two', 'latin1'));
   from.end('-pieces!');
   await once(from, 'end');
-  assert.is(to.read().toString('latin1'), '\xff\n***!');
+  assert.is((await buffer(to.end())).toString('latin1'), '\xff\n***!');
 });
 
 test('a trace and the log of a node lose a secret, and the numbers of a trace stay', async () => {
