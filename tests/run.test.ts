@@ -13,6 +13,7 @@ import {
   readdirSync,
   readFileSync,
   rmSync,
+  symlinkSync,
   writeFileSync,
 } from 'node:fs';
 import { connect } from 'node:net';
@@ -76,6 +77,7 @@ async function run(
       // The tests of the runner itself do not belong to the run.
       filter: file => !/\.test\.\w+$/.test(file),
     });
+    symlinkSync(join(import.meta.dirname, '../src'), join(project, 'dist/src'));
     writeFileSync(join(directory, 'package.json'), '{"type":"module"}');
     for (const [name, text] of Object.entries(files)) writeFileSync(join(directory, `${name}.test.js`), text);
     const child = spawn(process.execPath, [join(directory, 'run.js'), ...args], {
