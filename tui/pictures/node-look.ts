@@ -31,6 +31,8 @@ const LOOKS: Readonly<Record<Activity, Look>> = {
 export function nodeLook(node: NodeStatus, isSilent = false): Look {
   const look = LOOKS[isSilent ? 'unknown' : activityOf(node)];
   if (isSilent || node.phase === undefined || node.phase === 'serving') return look;
+  // In an election, the role matters more than the wait for the first commit.
+  if (node.phase === 'loading' && node.raft !== null && node.raft.role !== 'follower') return look;
   return { ...look, word: node.phase, style: node.phase === 'differs' ? 'bad' : 'warning' };
 }
 
