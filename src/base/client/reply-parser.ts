@@ -43,6 +43,8 @@ const PUSH = 62;
 function toClientReply(reply: DecodedReply): ClientReply {
   if (reply === null) return { kind: 'nil' };
   if (typeof reply === 'string') return { kind: 'bulk', text: reply };
+  if (typeof reply === 'number' && !Number.isInteger(reply))
+    throw new ClientError('protocol', 'an integer reply is not an integer');
   if (typeof reply !== 'object') return { kind: 'integer', value: BigInt(reply) };
   if (!('kind' in reply)) return { kind: 'array', items: reply.map(toClientReply) };
   switch (reply.kind) {
