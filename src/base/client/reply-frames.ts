@@ -28,6 +28,8 @@ const MAX_LENGTH = 1e15;
 
 /** `next` returns this if the chunk ends before the reply does. */
 const INCOMPLETE = -1;
+/** Not 0, because a damaged stream can begin a line with that byte. */
+const NO_MARKER = -1;
 
 export class ReplyFrames {
   /** First byte of the current reply: `+`, `-`, `*`, … */
@@ -38,8 +40,8 @@ export class ReplyFrames {
   #missing = 0;
   /** Number of bytes that are missing of the current text and its line end. */
   #skip = 0;
-  /** First byte of the line that is being read; 0 between lines. */
-  #marker = 0;
+  /** First byte of the line that is being read; `NO_MARKER` between lines. */
+  #marker = NO_MARKER;
   #value = 0;
   #isNegative = false;
   #hasDigit = false;
@@ -48,7 +50,7 @@ export class ReplyFrames {
 
   /** Whether the last chunk ended between two replies. */
   get isBetween(): boolean {
-    return this.#missing === 0 && this.#marker === 0;
+    return this.#missing === 0 && this.#marker === NO_MARKER;
   }
 
   /** Returns the position after the reply that begins at `at` or in an earlier chunk, or `INCOMPLETE`. */
@@ -64,7 +66,7 @@ export class ReplyFrames {
         if (--this.#missing === 0) return position;
         continue;
       }
-      if (this.#marker === 0) {
+      if (this.#marker === NO_MARKER) {
         this.#marker = bytes[position] ?? 0;
         position++;
         this.#value = 0;
@@ -101,7 +103,7 @@ export class ReplyFrames {
 
   #endLine(): void {
     const marker = this.#marker;
-    this.#marker = 0;
+    this.#marker = NO_MARKER;
     if (HAS_TEXT_LINE[marker] === 1) {
       this.#missing--;
       return;
