@@ -34,6 +34,7 @@ export interface DecodeOptions {
 }
 
 const LF = 10;
+const CR = 13;
 
 /** @param bytes a reply whose end `ReplyFrames` has found, or its beginning. What is missing or invalid is decoded as null */
 export function decodeReply(bytes: Buffer, options: DecodeOptions): DecodedReply {
@@ -64,7 +65,11 @@ export function decodeReply(bytes: Buffer, options: DecodeOptions): DecodedReply
       return null;
     }
     const type = String.fromCharCode(bytes[position] ?? 0);
-    const line = bytes.toString(lineEncoding, position + 1, lineEnd - 1);
+    const line = bytes.toString(
+      lineEncoding,
+      position + 1,
+      bytes[lineEnd - 1] === CR ? lineEnd - 1 : lineEnd,
+    );
     position = lineEnd + 1;
     switch (type) {
       case '+':
