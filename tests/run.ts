@@ -62,15 +62,21 @@ async function runAll(files: readonly string[]): Promise<Result[]> {
   return results;
 }
 
-async function diagnose(failed: readonly string[]): Promise<void> {
-  const lines = new Map(failed.map(file => [file, `failed: ${file}`]));
-  for (const file of failed.length > MAX_RERUNS ? [] : failed) {
-    await runInProcess(root, oneAfterTheOther([file]), timeoutMs, ({ verdict }) => {
-      const alone = verdict === '' ? 'passes alone: look for a race' : 'also fails alone';
-      lines.set(file, `failed: ${file} (${alone})`);
-    });
+/** The names of the tests that uvu reports as failed, each with the first line of its message. */
+const failedTestsOf = ({ output }: Result): string[] =>
+  [...output.matchAll(/^ +FAIL +(.+)\n\s*(.*)/gm)].map(([, name, why]) => `${name}: ${why?.slice(0, 200)}`);
+
+async function diagnose(failed: readonly Result[]): Promise<void> {
+  for (const result of failed) {
+    let why = result.verdict;
+    if (failed.length <= MAX_RERUNS) {
+      await runInProcess(root, oneAfterTheOther([result.file]), timeoutMs, ({ verdict }) => {
+        why = verdict === '' ? 'passes alone: look for a race' : 'also fails alone';
+      });
+    }
+    process.stdout.write(`failed: ${result.file} (${why})\n`);
+    for (const test of failedTestsOf(result)) process.stdout.write(`failed:   ${test}\n`);
   }
-  for (const line of lines.values()) process.stdout.write(`${line}\n`);
 }
 
 async function main(): Promise<void> {
@@ -82,7 +88,7 @@ async function main(): Promise<void> {
       `too slow for npm test: ${file} used ${seconds} s of processor time (npm run test:tiers moves it)\n`,
     );
   }
-  await diagnose(results.filter(({ verdict }) => verdict !== '').map(({ file }) => file));
+  await diagnose(results.filter(({ verdict }) => verdict !== ''));
   const sum = (of: (result: Result) => number): number =>
     results.reduce((total, result) => total + of(result), 0);
   const passed = sum(result => result.passed);

@@ -6,6 +6,7 @@
  *
  * @module
  */
+
 import {
   chmodSync,
   mkdtempSync,
@@ -18,11 +19,15 @@ import {
 import { tmpdir } from 'node:os';
 import { delimiter, dirname, join } from 'node:path';
 import { shippedFile } from '../base/config/load-config.js';
+import { OperationFailed } from '../base/console/cli-error.js';
 import type { ClientFault } from '../check/calls/client-fault.js';
 import type { RecordedEvent } from '../check/calls/recorded-call.js';
-import { type HookNote, type HookPlan, holdsIn, withNotes } from './hook-notes.js';
+import { type GuardedSource, type HookNote, type HookPlan, holdsIn, withNotes } from './hook-notes.js';
 import { sightingsIn } from './sightings.js';
 import type { Observation } from './verdict/run.js';
+
+export const REACHED_SOURCE =
+  'the program connected to the server of --from, so try ended that process before it sent a command; make the program read its address from REDIS_URL, or from a variable of --env';
 
 export class SourceLines {
   /** A hook writes to the folder in which it lies, so each store has its own copies. */
@@ -32,12 +37,13 @@ export class SourceLines {
   notedCalls = 0;
   #plan: HookPlan = { holds: [], suite: null };
 
-  constructor() {
+  constructor(source?: GuardedSource) {
     process.once('exit', this.#remove);
     const shipped = dirname(shippedFile('src/try/hooks/hook.cjs'));
     for (const name of readdirSync(shipped).filter(each => /\.(cjs|py)$/.test(each)))
       this.#write(name, readFileSync(join(shipped, name)));
     this.#write('plan.json', JSON.stringify(this.#plan));
+    if (source !== undefined) this.#write('source.json', JSON.stringify(source));
     // The program may start processes as another user. They can add notes, but not read them.
     this.#write('calls', '', 0o622);
     chmodSync(this.folder, 0o755);
@@ -64,16 +70,18 @@ export class SourceLines {
     this.#change({ holds: [], suite });
   }
 
-  /** Adds the notes since the last call of this method to the calls of the run that has just ended. */
+  /**
+   * Adds the notes since the last call of this method to the calls of the run that has just ended.
+   *
+   * @throws OperationFailed if the program has connected to the server of `--from`
+   */
   annotate(events: readonly RecordedEvent[]): Pick<Observation, 'events' | 'sightings'> {
     const path = join(this.folder, 'calls');
     const text = readFileSync(path, 'utf8');
     if (text !== '') writeFileSync(path, '');
-    this.notedCalls = text
-      .split('\n')
-      .flatMap(noteIn)
-      .filter(note => 'words' in note).length;
     const notes = text.split('\n').flatMap(noteIn);
+    if (notes.some(note => 'reachedSource' in note)) throw new OperationFailed(REACHED_SOURCE);
+    this.notedCalls = notes.filter(note => 'words' in note).length;
     return { events: withNotes(events, notes), ...sightingsIn(notes) };
   }
 

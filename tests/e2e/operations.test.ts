@@ -299,11 +299,15 @@ withLogrotate('the log is emptied in place, and the server goes on writing there
   const [, settings = ''] = /^```text\n([\s\S]*?)^```$/m.exec(sectionOf('Log rotation')) ?? [];
   const file = join(space.folder, 'logrotate.conf');
   writeFileSync(file, settings.replace(/^\S+/, logOf(2)), { mode: 0o644 });
+  const before = readFileSync(logOf(2), 'utf8');
+  assert.match(before, /SIGTERM: stopping/);
   const ran = spawnSync('logrotate', ['--force', '--state', join(space.folder, 'state'), file]);
   assert.is(ran.status, 0, String(ran.stderr));
-  assert.is(readFileSync(logOf(2), 'utf8'), '');
   await onHost(2, STOP);
-  assert.match(readFileSync(logOf(2), 'utf8'), /^\d{4}-\d\d-\d\dT[\d:.]+Z SIGTERM: stopping$/m);
+  // The server may log at any moment, so the new file is not necessarily empty before the stop.
+  const after = readFileSync(logOf(2), 'utf8');
+  assert.is(after.match(/^\d{4}-\d\d-\d\dT[\d:.]+Z SIGTERM: stopping$/gm)?.length, 1);
+  assert.not.ok(after.includes('\0'), 'the server writes at the start of the emptied file');
   await onHost(2, START);
 });
 

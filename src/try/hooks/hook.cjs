@@ -8,7 +8,7 @@
  * @module
  */
 'use strict';
-const { openSync, readFileSync, writeSync } = require('node:fs');
+const { existsSync, openSync, readFileSync, writeSync } = require('node:fs');
 const Module = require('node:module');
 const { join } = require('node:path');
 const vm = require('node:vm');
@@ -27,6 +27,9 @@ calls.state.write = note => {
   }
 };
 calls.arm(plan.holds);
+const source = join(__dirname, 'source.json');
+if (existsSync(source))
+  require('./source-guard.cjs').guardSource(JSON.parse(readFileSync(source, 'utf8')), calls.state.write);
 require('./errors.cjs').watchProcess();
 
 const wrapRunner = plan.suite === null ? null : require('./runners.cjs').watchRunners(plan.suite);

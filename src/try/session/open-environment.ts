@@ -17,6 +17,7 @@ import type { Script } from '../../cluster/chaos/script/script.js';
 import type { ScriptFile } from '../../cluster/chaos/script/script-files.js';
 import type { CommandResult } from '../../cluster/handle.js';
 import type { Cluster } from '../../cluster/library/cluster.js';
+import type { GuardedSource } from '../hook-notes.js';
 import type { StoreAccess, StoreAddress } from '../program-environment.js';
 import type { TargetServer } from '../proxy/open-server.js';
 import type { SourceData } from '../proxy/source/source-data.js';
@@ -39,6 +40,8 @@ export interface TestEnvironment {
   readonly empty?: () => Promise<void>;
   /** Only for a server with data of its own. Aborted by the user's signal, or when the proxy refuses a command. `empty` then throws the reason. */
   readonly halt?: AbortSignal;
+  /** The server of `--from`, while it runs. */
+  readonly guard?: GuardedSource | undefined;
 }
 
 export interface EnvironmentFlags extends TargetFlags, SpawnFlags {

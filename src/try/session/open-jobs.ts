@@ -8,12 +8,13 @@ import type { ClusterConfig } from '../../base/config/cluster-config.js';
 import { OperationFailed } from '../../base/console/cli-error.js';
 import { progressLine } from '../../base/console/progress-line.js';
 import { printError } from '../../base/console/terminal.js';
+import type { GuardedSource } from '../hook-notes.js';
 import { environmentOf } from '../program-environment.js';
 import type { SourceData } from '../proxy/source/source-data.js';
-import { dangerText, untilStopped, wayToSource } from '../proxy/source/source-guard.js';
+import { dangerText, guardOf, untilStopped, wayToSource } from '../proxy/source/source-guard.js';
 import { sourceOptionsOf } from '../proxy/target-options.js';
 import type { TryFlags } from './flags.js';
-import { openEnvironment, type TestEnvironment } from './open-environment.js';
+import { type EnvironmentFlags, openEnvironment, type TestEnvironment } from './open-environment.js';
 
 /** Opens all stores at the same time. If one fails, stops the others. @throws errors of `openEnvironment` */
 export async function openJobs(
@@ -22,11 +23,13 @@ export async function openJobs(
   config: ClusterConfig,
   signal: AbortSignal,
 ): Promise<readonly [TestEnvironment, ...TestEnvironment[]]> {
-  const source = flags.from === undefined ? undefined : await sourceOf(words, flags, signal);
-  const first = openEnvironment({ ...flags, source }, config, signal);
-  const others = Array.from({ length: flags.jobs - 1 }, () =>
-    openEnvironment({ ...flags, source, port: 'spare' }, config, signal),
-  );
+  const { data: source, guard } = flags.from === undefined ? {} : await sourceOf(words, flags, signal);
+  const open = async (port: Pick<EnvironmentFlags, 'port'>): Promise<TestEnvironment> => ({
+    ...(await openEnvironment({ ...flags, source, ...port }, config, signal)),
+    guard,
+  });
+  const first = open({});
+  const others = Array.from({ length: flags.jobs - 1 }, () => open({ port: 'spare' }));
   try {
     return await Promise.all([first, ...others]);
   } catch (error) {
@@ -36,7 +39,11 @@ export async function openJobs(
 }
 
 /** Reads the server of `--from`, once for all jobs. @throws OperationFailed if the program could reach that server */
-async function sourceOf(words: readonly string[], flags: TryFlags, signal: AbortSignal): Promise<SourceData> {
+async function sourceOf(
+  words: readonly string[],
+  flags: TryFlags,
+  signal: AbortSignal,
+): Promise<{ readonly data?: SourceData; readonly guard?: GuardedSource }> {
   const options = sourceOptionsOf(flags);
   const { server } = options;
   const way = flags.programUsesUrl
@@ -57,10 +64,11 @@ async function sourceOf(words: readonly string[], flags: TryFlags, signal: Abort
   const line = progressLine(process.stderr);
   const source = await readSource(options, { onProgress: line.update, signal }).finally(line.end);
   for (const note of source.notes) printError(note);
-  if (way === null) return source;
+  if (way === null) return { data: source, guard: await guardOf(server) };
   printError(
     `${dangerText(server, way)}.\nThe copy is complete. Stop that server now, after SAVE if you need its data: try goes on when it is gone.\n${promise}.`,
   );
   await untilStopped(server, signal);
-  return source;
+  // The private store may now take the port of the source.
+  return { data: source };
 }

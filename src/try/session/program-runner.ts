@@ -73,7 +73,7 @@ export class ProgramRunner {
     this.#options = options;
     this.environment = environment;
     this.usesHooks = flags.sourceLines;
-    this.#sources = flags.sourceLines ? new SourceLines() : null;
+    this.#sources = flags.sourceLines ? new SourceLines(environment.guard) : null;
     this.#reset = new StoreReset(environment.cluster, environment.empty);
   }
 

@@ -1,5 +1,6 @@
 /**
- * Keeps the program away from the server of `--from`. `try` cannot stop a connection, so it does not start a program that may make one.
+ * Keeps the program away from the server of `--from`. `try` does not start a program that may connect to that server. An address
+ * in code cannot be seen beforehand, so the hooks end a Node.js or Python process that connects all the same.
  *
  * @module
  */
@@ -9,6 +10,7 @@ import { networkInterfaces } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type HostPort, printHostPort } from '../../../base/addresses/host-port.js';
 import { isLoopback, isWildcard, listenAddresses } from '../../../base/addresses/listen-addresses.js';
+import type { GuardedSource } from '../../hook-notes.js';
 
 /** Default port of Redis clients. */
 export const REDIS_PORT = 6379;
@@ -24,11 +26,21 @@ export interface ProgramSettings {
   readonly folder: string;
 }
 
+const ownAddresses = (): readonly string[] =>
+  Object.values(networkInterfaces()).flatMap(all => (all ?? []).map(({ address }) => address));
+
 async function isThisMachine(host: string): Promise<boolean> {
-  const own = Object.values(networkInterfaces()).flatMap(all => (all ?? []).map(({ address }) => address));
   return (await listenAddresses(host))
     .map(address => address.replace(/^::ffff:(?:7f[\da-f]{2}:.*)$/, '127.0.0.1'))
-    .some(address => isLoopback(address) || isWildcard(address) || own.includes(address));
+    .some(address => isLoopback(address) || isWildcard(address) || ownAddresses().includes(address));
+}
+
+/** A server of this machine may listen on all of its addresses. */
+export async function guardOf({ host, port }: HostPort): Promise<GuardedSource> {
+  const isLocal = await isThisMachine(host);
+  const known = isLocal ? [...ownAddresses(), '0.0.0.0', '::'] : await listenAddresses(host);
+  const patterns = [...known.map(each => each.replaceAll('.', '\\.')), ...(isLocal ? ['127\\..*'] : [])];
+  return { port, addresses: `^(?:::ffff:)?(?:${patterns.join('|')})$` };
 }
 
 /** Returns the place, name and value of each variable in the files that dotenv and the like load. */
