@@ -17,7 +17,8 @@ import { freePorts } from '../helpers/free-ports.js';
 import { RAFTKV, type Server, startServer, workspace } from '../helpers/serve.js';
 
 const test = suite('passwords in output');
-const MARK = /zq7|zq8/i;
+/** Either end of a password. Base64 contains neither. */
+const MARK = /zq[78][-%]|(?:[&;]|%26)zq8/i;
 const PASSWORD = 'Zq7-marked+pass&zq8';
 const TUI = fileURLToPath(new URL('../../tui/main.js', import.meta.url));
 const CLIENT = fileURLToPath(import.meta.resolve('ioredis'));
@@ -41,6 +42,11 @@ const program = given(
   console.log(process.env.REDIS_URL, process.env.REDIS_PASSWORD, process.env.API_TOKEN, process.argv);
   redis.lpush('mails', process.env.API_TOKEN).then(() => redis.llen('mails')).then(n => process.exit(n - 1));`,
 );
+const reader = given(
+  'reader.cjs',
+  `const redis = new (require(${JSON.stringify(CLIENT)}))(process.env.REDIS_URL).on('error', () => {});
+  redis.get('a').then(() => console.log(process.env.API_TOKEN)).then(() => redis.disconnect());`,
+);
 const script = given(
   'logins.chaos',
   `nodes 1
@@ -51,6 +57,32 @@ const script = given(
   try via 0 redis HELLO 3 AUTH ann zq7-typed-2 # a comment
   record stop`,
 );
+const echo = given(
+  'echo.cjs',
+  `console.error(process.argv, process.env.DB_PASSWORD);
+  require('node:readline').createInterface({ input: process.stdin }).on('line', line => {
+    const { src, dest, body } = JSON.parse(line);
+    const reply = { type: body.type + '_ok', in_reply_to: body.msg_id, echo: body.echo };
+    console.log(JSON.stringify({ src: dest, dest: src, body: reply }));
+  });`,
+);
+mkdirSync(join(place.folder, 'class/ann'), { recursive: true });
+given('class/ann/notes', '');
+const hosts = given(
+  'hosts',
+  `servers: 127.0.0.1 127.0.0.2\nnum_of_nodes_in_each_aws: 1\nport_start: ${free}\npassword_file: password\n`,
+);
+const copies = given(
+  'copies',
+  `{"raftkvCopies":1,"url":"redis://127.0.0.1:${port}","runId":"","owner":null}\n`,
+);
+/** One command writes each of these, and a later command reads it. */
+const backup = join(place.folder, 'backup');
+const restored = join(place.folder, 'restored');
+const ofHost = join(place.folder, 'restored-host');
+const history = join(place.folder, 'history.jsonl');
+const trace = join(place.folder, 'trace.jsonl');
+const briefly = ['--seconds', '3', '--clients', '2', '--timeout', '20'];
 const lostReply = ['--faults', 'reply', '--bail', '--shorten', '0', '--nodes', '1', '--port', String(free)];
 const config = ['--config', place.config];
 
@@ -63,6 +95,32 @@ type Run = readonly (string | true | NodeJS.ProcessEnv)[];
 
 const RUNS: Readonly<Record<string, readonly Run[]>> = {
   serve: [
+    [true, { RAFTKV_LINK_SECRET: PASSWORD }, hosts, '--host', '127.0.0.1', '--memory', '--trace', 'trace'],
+    [
+      true,
+      { RAFTKV_TARGET_PASSWORD: PASSWORD },
+      '--engine',
+      'redis',
+      '--target',
+      bare(port),
+      '--port',
+      `${free}`,
+    ],
+    [{ RAFTKV_LINK_SECRET: WRONG }, hosts, '--host', '127.0.0.1', '--memory'],
+    [{ RAFTKV_LINK_SECRET_FILE: users }, hosts, '--host', '127.0.0.9', '--memory'],
+    [
+      { RAFTKV_ETCD_PASSWORD_FILE: password },
+      ...[
+        '--engine',
+        'etcd',
+        '--endpoints',
+        `127.0.0.1:${closed}`,
+        '--etcd-user',
+        'ann',
+        '--port',
+        `${port}`,
+      ],
+    ],
     [users],
     [servers],
     [password],
@@ -88,22 +146,49 @@ const RUNS: Readonly<Record<string, readonly Run[]>> = {
   ],
   run: [
     [true, { RAFTKV_PASSWORD: PASSWORD }, script, '--report', 'report', '--html', 'run.html'],
+    [true, { RAFTKV_PASSWORD: PASSWORD }, script, '--trace', trace],
     [password],
     [users],
     [variables],
   ],
   test: [
-    ['--bin', 'no-such-program', '--password', PASSWORD, '--workload', PASSWORD],
-    ['--target', url(closed)],
-    [{ RAFTKV_TARGET_PASSWORD: WRONG }, '--target', bare(port)],
-    ['--target', `ann:${PASSWORD}@127.0.0.1:${closed}`],
+    [true, 'static', '--target', url(port), ...briefly, '--history', history, '--report', 'report'],
+    ['static', '--bin', 'no-such-program', '--password', PASSWORD, '--workload', PASSWORD],
+    ['static', '--target', url(closed)],
+    [{ RAFTKV_TARGET_PASSWORD: WRONG }, 'static', '--target', bare(port)],
+    ['static', '--target', `ann:${PASSWORD}@127.0.0.1:${closed}`],
   ],
-  'concurrent-test': [['--config', servers]],
-  check: [[password], [users]],
-  sim: [['--plan', password]],
-  replay: [[password]],
-  lab: [[url(closed)]],
+  'concurrent-test': [
+    [true, 'static', ...config, ...briefly, '--report', 'report', '--json'],
+    ['static', '--config', servers],
+  ],
+  check: [[true, history], [password], [users]],
+  sim: [
+    [true, '--seed', '1', '--ops', '20', '--trace', 'trace'],
+    ['--plan', password],
+  ],
+  replay: [[true, trace, '--html', 'replay.html'], [password]],
+  lab: [[true, '--out', 'lab.html'], [url(closed)]],
   try: [
+    [
+      true,
+      { RAFTKV_FROM_PASSWORD_FILE: password },
+      '--from',
+      bare(port),
+      '--match',
+      'a',
+      '--port',
+      `${free}`,
+      '--runs',
+      '1',
+      '--report',
+      'report',
+      '--env',
+      'API_TOKEN=zq7-token-2',
+      '--',
+      'node',
+      reader,
+    ],
     [
       ...config,
       ...lostReply,
@@ -132,8 +217,33 @@ const RUNS: Readonly<Record<string, readonly Run[]>> = {
     ['--from', `ann:${PASSWORD}@127.0.0.1`, '--', 'true'],
     ['--accepted', password, ...lostReply, '--', 'true'],
   ],
-  challenge: [['1', '--node', `no-such-program --password ${PASSWORD}`]],
-  grade: [[url(closed), '--challenge', '1']],
+  challenge: [
+    [
+      true,
+      '1',
+      '--node',
+      `node ${echo} --password '${PASSWORD}'`,
+      '--time-limit',
+      '3',
+      '--report',
+      'report',
+      '--log-stderr',
+    ],
+    ['1', '--node', `no-such-program --password ${PASSWORD}`],
+  ],
+  grade: [
+    [
+      true,
+      join(place.folder, 'class'),
+      '--challenge',
+      '1',
+      '--run',
+      `node ${echo} --password '${PASSWORD}'`,
+      '--time-limit',
+      '3',
+    ],
+    [url(closed), '--challenge', '1'],
+  ],
   migrate: [
     [true, url(port), `${url(port)}/1`, '--overwrite'],
     [
@@ -154,17 +264,31 @@ const RUNS: Readonly<Record<string, readonly Run[]>> = {
     [`ann:${PASSWORD}@127.0.0.1`, `etcd://ann:${PASSWORD}@127.0.0.1:${closed}`],
   ],
   backup: [
-    [true, 'saved', ...config, '--password-file', password],
+    [true, backup, ...config, '--password-file', password],
     ['saved', ...config, '--password', PASSWORD],
   ],
-  restore: [[password, '--data', 'data']],
-  'restore-keys': [[password, '--target', url(closed)]],
-  inspect: [[users]],
-  repair: [[url(closed)]],
-  readdress: [[users, '--data', 'data']],
-  deploy: [['install', users]],
+  restore: [
+    [true, backup, '--data', restored, ...config],
+    [true, backup, '--data', ofHost, '--config', hosts, '--host', '127.0.0.1'],
+    [password, '--data', 'data'],
+  ],
+  'restore-keys': [
+    [true, copies, '--target', url(port)],
+    [password, '--target', url(closed)],
+  ],
+  inspect: [[true, restored], [users]],
+  repair: [[true, restored, '0'], [url(closed)]],
+  readdress: [
+    [true, ofHost, '127.0.0.1=127.0.0.3'],
+    [users, '--data', 'data'],
+  ],
+  deploy: [
+    [true, { RAFTKV_LINK_SECRET: PASSWORD }, hosts, '--write-systemd', 'units', '--dir', '/srv/raftkv'],
+    ['install', users],
+  ],
   bench: [[`--no-such-option=${url(closed)}`]],
   'raftkv-tui': [
+    [true, { RAFTKV_PASSWORD: PASSWORD }, '--once', ...address],
     ['--once', '--connect', url(closed)],
     ['--headless', '--script', password],
     [
@@ -191,10 +315,29 @@ test.after(async () => {
   place.remove();
 });
 
-test('the table has every command', async () => {
+test('the table has a right and a wrong run of every command', async () => {
   const names = (await loadCommands(undefined)).map(command => command.name());
+  const has = (name: string, isRight: boolean): boolean =>
+    RUNS[name]?.some(run => (run[0] === true) === isRight) ?? false;
+  // `bench` takes no password, and its shortest run takes minutes.
   assert.equal(
-    names.filter(name => RUNS[name] === undefined),
+    names.filter(name => !has(name, false) || !has(name, true)),
+    ['bench'],
+  );
+});
+
+test('the table has every variable of the manual that holds a secret', () => {
+  const docs = fileURLToPath(new URL('../../../docs', import.meta.url));
+  const pages = readdirSync(docs, { recursive: true, encoding: 'utf8' }).filter(file => file.endsWith('.md'));
+  const named = pages.flatMap(
+    page => readFileSync(join(docs, page), 'utf8').match(/RAFTKV_\w*(?:PASSWORD|SECRET)\w*/g) ?? [],
+  );
+  const tried = Object.values(RUNS)
+    .flat(2)
+    .flatMap(word => (typeof word === 'object' ? Object.keys(word) : []));
+  assert.ok(named.length > 0);
+  assert.equal(
+    named.filter(name => !tried.includes(name)),
     [],
   );
 });
@@ -209,15 +352,24 @@ for (const [name, runs] of Object.entries(RUNS)) {
       const args = name === 'raftkv-tui' ? [TUI, ...words] : [RAFTKV, name, ...words];
       const env = {
         ...process.env,
+        DB_PASSWORD: 'zq8-inherited-1',
         ...run.find(word => typeof word === 'object'),
         XDG_STATE_HOME: join(cwd, 'state'),
       };
       const [error, output] = await new Promise<[Error | null, string]>(resolve => {
-        execFile(process.execPath, args, { cwd, env }, (failure, out, err) => resolve([failure, out + err]));
+        const child = execFile(process.execPath, args, { cwd, env }, (failure, out, err) =>
+          resolve([failure, out + err]),
+        );
+        // A server runs until it is stopped. One of two hosts gets no further than waiting for the other.
+        for (const stream of name === 'serve' ? [child.stdout, child.stderr] : [])
+          stream?.on(
+            'data',
+            (text: string) => /^(?:ready|no cluster yet)/m.test(text) && !child.killed && child.kill(),
+          );
       });
       assert.ok(output !== '' && (run[0] !== true || error === null), output);
       const files = readdirSync(cwd, { recursive: true, encoding: 'utf8' }).map(file => join(cwd, file));
-      if (name === 'try' && words.includes('--report'))
+      if (name === 'try' && words.includes('--bail') && words.includes('--report'))
         assert.ok(
           files.some(file => file.endsWith('.chaos')),
           output,

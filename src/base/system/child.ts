@@ -3,10 +3,12 @@
  *
  * @module
  */
+
 import { type ChildProcess, spawn } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import type { Readable, Writable } from 'node:stream';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { addSecretsOfVariables } from '../text/secrets.js';
 import { listProcesses, type ProcessInfo, variableFinder } from './process-table.js';
 import type { Watchdog } from './watchdog.js';
 
@@ -62,6 +64,8 @@ export class Child {
 
   constructor(file: string, args: readonly string[], options: ChildOptions = {}) {
     const { cwd, env = process.env, watchdog, followsDaemons = false, hasInput = true } = options;
+    // The program may print its variables.
+    addSecretsOfVariables(Object.entries(env));
     // Each child has a variable of its own, so the children of a child keep the marks of both.
     const mark = followsDaemons ? `CHILD_OF_RAFTKV_${randomBytes(8).toString('hex')}` : null;
     this.#findDaemons = mark === null ? () => [] : variableFinder(mark);

@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { escapeMarkup } from './markup.js';
 
 const HIDDEN = '***';
 
@@ -128,13 +129,6 @@ const LOGIN = new RegExp(`(?:^|[\\s;])${LOGIN_COMMAND}\\s*\\S`, 'i');
 export const holdsSecret = (line: string): boolean =>
   LOGIN.test(line) || secretsIn(line).length > 0 || hideSecrets(line) !== line;
 
-const ENTITIES: Readonly<Record<string, string>> = {
-  '&': '&amp;',
-  '<': '&lt;',
-  '>': '&gt;',
-  '"': '&quot;',
-  "'": '&#39;',
-};
 const inJson = (text: string): string => JSON.stringify(text).slice(1, -1);
 const bytesOf = (text: string): number[] => [...new TextEncoder().encode(text)];
 const eachByte = (text: string, write: (hex: string) => string): string =>
@@ -155,7 +149,7 @@ const spellingsOf = (secret: string): readonly string[] =>
     text,
     inJson(text),
     inJson(text).replaceAll('<', '\\u003c'),
-    text.replace(/[&<>"']/g, character => ENTITIES[character] ?? ''),
+    escapeMarkup(text),
   ]);
 
 function patternOf(secret: string): string {

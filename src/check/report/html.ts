@@ -3,19 +3,12 @@
  *
  * @module
  */
+import { escapeMarkup } from '../../base/text/markup.js';
 import { printable } from '../../base/text/printable.js';
-
-const ENTITIES: Readonly<Record<string, string>> = {
-  '&': '&amp;',
-  '<': '&lt;',
-  '>': '&gt;',
-  '"': '&quot;',
-  "'": '&#39;',
-};
 
 /** Escapes text for HTML elements and attributes. Also escapes control characters, such as those that would reorder the text around them. */
 export const escapeHtml = (text: string): string =>
-  printable(text).replace(/[&<>"']/g, character => ENTITIES[character] ?? '');
+  escapeMarkup(printable(text));
 
 /** A section of the page, with an entry in the navigation. */
 export interface Section {
