@@ -145,12 +145,7 @@ const spellingsOf = (secret: string): readonly string[] =>
     inJson(secret),
     eachByte(secret, hex => `\\x${hex}`),
     eachByte(secret, hex => String.fromCharCode(Number.parseInt(hex, 16))),
-  ].flatMap(text => [
-    text,
-    inJson(text),
-    inJson(text).replaceAll('<', '\\u003c'),
-    escapeMarkup(text),
-  ]);
+  ].flatMap(text => [text, inJson(text), inJson(text).replaceAll('<', '\\u003c'), escapeMarkup(text)]);
 
 function patternOf(secret: string): string {
   const spellings = [...new Set(spellingsOf(secret))].sort((a, b) => b.length - a.length);

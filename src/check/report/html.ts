@@ -7,8 +7,7 @@ import { escapeMarkup } from '../../base/text/markup.js';
 import { printable } from '../../base/text/printable.js';
 
 /** Escapes text for HTML elements and attributes. Also escapes control characters, such as those that would reorder the text around them. */
-export const escapeHtml = (text: string): string =>
-  escapeMarkup(printable(text));
+export const escapeHtml = (text: string): string => escapeMarkup(printable(text));
 
 /** A section of the page, with an entry in the navigation. */
 export interface Section {
