@@ -36,6 +36,11 @@ const CONNECT_TIMEOUT_MS = 2_000;
 /** The first reply waits for a snapshot. */
 const ANSWER_TIMEOUT_MS = SNAPSHOT_TIME_LIMIT_MS;
 
+const DOUBTS = {
+  tie: 'the nodes have different data, and none is outvoted. This backup may be wrong: back up the other nodes too',
+  'not-compared': 'no other node has confirmed the data in this backup',
+};
+
 export const backupCommand = (): Command =>
   withAccessOptions(
     new Command('backup')
@@ -105,13 +110,14 @@ const run = async (file: string, given: BackupFlags): Promise<void> => {
       connection = await connect({ ...access, ...leader, timeoutMs: ANSWER_TIMEOUT_MS, encoding: 'latin1' });
     }
     const offer = await fetchBackup(connection, file);
-    const { index, term, bytes, clusterId } = offer;
+    const { index, term, bytes, clusterId, doubt } = offer;
     report(
       file,
       flags,
-      { clusterId, index, term, stateBytes: bytes },
+      { clusterId, index, term, stateBytes: bytes, doubt },
       `everything up to entry ${index} (term ${term}), ${bytes} bytes of state`,
     );
+    if (doubt !== undefined) printError(`warning: ${DOUBTS[doubt]}`);
   } catch (error) {
     if (!(error instanceof ClientError)) throw error;
     const advice =

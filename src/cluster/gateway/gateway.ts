@@ -158,16 +158,28 @@ export class Gateway {
 
   /**
    * Takes no new connections or commands, and closes each connection after its last reply. Resolves when these replies are sent and each element
-   * without a client is put back, or when the gateway is closed.
+   * without a client is put back, or after `limitMs`.
+   * @returns the number of pops and returns of elements that are still in flight
    */
-  async drain(): Promise<void> {
+  async drain(limitMs: number): Promise<number> {
+    const endMs = performance.now() + limitMs;
     const { waiting } = this.#services;
     this.#listener.stopAccepting();
     for (const connection of this.#connections.values()) connection.drain();
     waiting.drain();
+    // An operator's command may be the one that waits for this draining.
     const isBusy = (): boolean =>
-      waiting.underWay > 0 || [...this.#connections.values()].some(({ owesReply }) => owesReply);
-    while (!this.#isClosed && isBusy()) await delay(DRAIN_POLL_MS);
+      waiting.underWay > 0 ||
+      [...this.#connections.values()].some(({ owesReply, state }) => owesReply && !state.isOperator);
+    while (!this.#isClosed && isBusy() && performance.now() < endMs) await delay(DRAIN_POLL_MS);
+    return waiting.underWay;
+  }
+
+  /** Takes connections again after `drain`. @throws GatewayError */
+  async reopen(): Promise<void> {
+    this.#services.waiting.drain(false);
+    await this.#listener.listen(this.#settings.host, this.port);
+    if (this.#isClosed) await this.#listener.close();
   }
 
   /** Stops listening and closes every connection immediately. Commands in flight receive no reply. */

@@ -136,6 +136,7 @@ export class Listener {
 
   #watchCertificates(options: TlsOptions, material: TlsMaterial): void {
     const { metrics, notify } = this.#options;
+    this.#certificates?.close();
     this.#certificates = new CertificateWatch(options, material, {
       onChange: changed => {
         metrics.tlsReloads++;

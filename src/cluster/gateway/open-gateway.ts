@@ -55,7 +55,8 @@ export const openGateway: OpenNodeGateway = async context => {
     counters: () => gateway.counters(),
     clients: gateway.clients,
     hold: isHeld => gateway.hold(isHeld),
-    drain: () => gateway.drain(),
+    drain: limitMs => gateway.drain(limitMs),
+    reopen: () => gateway.reopen(),
     close: () => gateway.close(),
   };
 };

@@ -65,8 +65,8 @@ export class WaitingClients implements ChangeObserver {
     return this.#sum(({ underWay }) => underWay);
   }
 
-  drain(): void {
-    for (const room of this.#rooms.values()) room.drain();
+  drain(isDraining = true): void {
+    for (const room of this.#rooms.values()) room.drain(isDraining);
   }
 
   /**

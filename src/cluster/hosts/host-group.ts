@@ -15,7 +15,7 @@ import { ControlError } from '../rpc/control-error.js';
 import { asControlError } from '../rpc/control-failure.js';
 import type { ClusterRuntime } from '../runtime/cluster-runtime.js';
 import type { OtherHosts, Placement } from '../runtime/placement.js';
-import { timeLimitOf } from '../runtime/request-time-limit.js';
+import { DRAIN_LIMIT_MS, DRAIN_ROUNDS, timeLimitOf } from '../runtime/request-time-limit.js';
 import type { RuntimeSpec } from '../runtime-protocol.js';
 import type { LinkStatus } from '../status/status.js';
 import type { NodeFacts } from '../status/status-board.js';
@@ -194,6 +194,10 @@ export class HostGroup implements OtherHosts {
 
   async ask(node: number, request: ControlRequest): Promise<number> {
     return Number(await this.callHost(this.#hostOf(node), 'ask', [node, request], timeLimitOf(request)));
+  }
+
+  async drain(node: number): Promise<void> {
+    await this.callHost(this.#hostOf(node), 'drain', [node], (DRAIN_ROUNDS + 1) * DRAIN_LIMIT_MS);
   }
 
   #hostOf(node: number): string {

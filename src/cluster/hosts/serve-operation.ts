@@ -46,12 +46,13 @@ export async function serveOperation(
   const [node, request] = args;
   if (operation === 'add') return control.perform({ kind: 'add', node: Number(node), host: null });
   const action = actionOf({ operation, args });
-  if (action === null && operation !== 'ask') {
+  if (action === null && operation !== 'ask' && operation !== 'drain') {
     throw new ControlError('unsupported', `this host cannot ${operation}`);
   }
   if (!runtime.roster.isLocal(Number(node))) {
     throw new ControlError('bad-node', `node ${node} does not live on this host`);
   }
+  if (operation === 'drain') return runtime.drain([Number(node)]);
   return action === null
     ? runtime.ask(Number(node), request as ControlRequest)
     : control.perform<ActionKind>(action);

@@ -10,7 +10,7 @@ import { knownSecrets } from '../../base/text/secrets.js';
 import { ExecutionProgress, sharedProgress } from '../../store/kv/progress.js';
 import type { Notice } from '../events/event-detail.js';
 import { NodeGone, RpcClient } from '../rpc/rpc.js';
-import { DRAIN_LIMIT_MS } from '../runtime/request-time-limit.js';
+import { DRAIN_LIMIT_MS, DRAIN_ROUNDS } from '../runtime/request-time-limit.js';
 import type {
   RuntimeApi,
   RuntimeChange,
@@ -46,7 +46,9 @@ export class RuntimeProcess {
     entry: URL = ENTRIES[spec.threads],
     ports: readonly MessagePort[] = [],
   ) {
-    this.#stopLimitMs = DRAIN_LIMIT_MS + STOP_TIME_LIMIT_MS + (spec.hosts === null ? 0 : HAND_OVER_LIMIT_MS);
+    this.#stopLimitMs =
+      STOP_TIME_LIMIT_MS +
+      (spec.hosts === null ? DRAIN_LIMIT_MS : DRAIN_ROUNDS * DRAIN_LIMIT_MS + HAND_OVER_LIMIT_MS);
     const control = new MessageChannel();
     const status = new MessageChannel();
     this.rpc = new RpcClient<RuntimeApi>(control.port1, 'the runtime', CALL_TIMEOUT_MS);

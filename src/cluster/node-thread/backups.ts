@@ -1,6 +1,7 @@
 /**
  * Backups that clients download from a node. Each backup is a snapshot of the node's state, which stays open and is
- * sent in chunks. If the disk does not accept the snapshot, the node keeps it in memory.
+ * sent in chunks. If the disk does not accept the snapshot, the node keeps it in memory. The node offers a backup only after an audit, because
+ * the peers may know that its state is wrong.
  *
  * @module
  */
@@ -29,6 +30,8 @@ export interface BackupOffer {
   readonly bytes: number;
   /** CRC-32 of all bytes. */
   readonly checksum: number;
+  /** Present if the peers have not confirmed the state: the hashes were tied, or too few have arrived. */
+  readonly doubt?: 'tie' | 'not-compared';
 }
 
 /** Backup operations for the gateway. Promises reject, and `read` throws, with a `BackupError`. */
@@ -95,7 +98,7 @@ export interface BackupParts {
 export class Backups implements BackupSource {
   readonly #parts: BackupParts;
   readonly #open = new Map<string, OpenBackup>();
-  /** Number of backups that are being started. They count towards the limit. */
+  /** Number of backups whose snapshot is being taken. They count towards the limit. */
   #beginning = 0;
 
   constructor(parts: BackupParts) {
@@ -115,9 +118,20 @@ export class Backups implements BackupSource {
         'this node lacks recent writes, because it could not write to its disk',
       );
     }
+    // Both requests begin in the same turn, so the audit is at the index of the snapshot or just after it.
+    const early = this.#parts.control({ kind: 'audit' });
+    const offer = await this.#take(lastApplied, isConnected);
+    let audit = await early;
+    if (audit.ok && audit.index < offer.index) audit = await this.#parts.control({ kind: 'audit' });
+    if (this.#parts.differs()) this.end(offer.id);
+    this.#demandSoundData();
+    return audit.ok ? offer : { ...offer, doubt: audit.code === 'refused' ? 'tie' : 'not-compared' };
+  }
+
+  async #take(indexMin: number, isConnected: () => boolean): Promise<BackupOffer> {
     this.#beginning++;
     try {
-      await this.#makeSnapshot(lastApplied);
+      await this.#makeSnapshot(indexMin);
       return this.#offer(isConnected);
     } catch (error) {
       if (!(error instanceof BackupError || error instanceof DiskError || error instanceof StorageError))

@@ -26,7 +26,7 @@ export interface NodeApiParts {
   readonly clients: NodeClients;
   readonly control: (request: ControlRequest) => Promise<ControlResult>;
   readonly setAddresses: (addresses: readonly NodeAddress[]) => void;
-  readonly drain: () => Promise<void>;
+  readonly drain: NodeApi['drain'];
   readonly stop: () => Promise<void>;
 }
 

@@ -19,8 +19,10 @@ export interface NodeGateway {
   readonly clients: NodeClients;
   /** While true, clients can connect, but the node neither reads their commands nor replies. */
   hold(isHeld: boolean): void;
-  /** Takes no new work. Resolves when each reply in flight is sent, and each element without a client is put back. */
-  drain(): Promise<void>;
+  /** Takes no new work, and waits up to `limitMs` for the work in flight. Resolves with the number of unfinished pops. */
+  drain(limitMs: number): Promise<number>;
+  /** Takes work again after `drain`. */
+  reopen(): Promise<void>;
   /** Closes the port and all connections immediately. */
   close(): Promise<void>;
 }

@@ -23,6 +23,7 @@ import { NONE, type RaftId } from '../../store/raft/types/ids.js';
 import type { Role } from '../../store/raft/types/ready.js';
 import type { NodeStorage } from '../../store/storage/node-storage.js';
 import type { NodeAddress, NodeSpec } from '../node-protocol.js';
+import { DRAINED_LIMIT_MS } from '../runtime/request-time-limit.js';
 import { type DiskProblem, type HealthProblem, healthOf } from '../status/node-health.js';
 import { clientLimits } from '../threads/client-limits.js';
 import { Pace } from '../time/pace.js';
@@ -82,6 +83,7 @@ export class NodeHost {
   #isOtherFull = false;
   #gateway: NodeGateway | null = null;
   #cancelRousing: () => void = () => {};
+  #reopening: NodeJS.Timeout | undefined;
   #isLetGo = false;
   #hasEnded = false;
   #takeGatewayMessage: (message: GatewayMessage) => void = () => {};
@@ -221,11 +223,7 @@ export class NodeHost {
         clients: gateway.clients,
         control: request => this.#control(request),
         setAddresses: addresses => this.#setAddresses(addresses),
-        drain: () => {
-          this.#driver.drain();
-          this.#report();
-          return gateway.drain();
-        },
+        drain: limitMs => this.#drain(gateway, limitMs),
         stop: () => this.#stop(),
       }),
     );
@@ -511,6 +509,23 @@ export class NodeHost {
       this.#driver.control(request, resolve);
       this.#loop.wake();
     });
+  }
+
+  #drain(gateway: NodeGateway, limitMs: number): Promise<number> {
+    const setPhase = (isDraining: boolean): void => {
+      this.#driver.drain(isDraining);
+      this.#report();
+    };
+    clearTimeout(this.#reopening);
+    this.#reopening = setTimeout(() => {
+      if (this.#hasEnded || !this.#driver.isRunning) return;
+      gateway.reopen().then(
+        () => setPhase(false),
+        (error: Error) => this.#place.fail(error),
+      );
+    }, limitMs + DRAINED_LIMIT_MS).unref();
+    setPhase(true);
+    return gateway.drain(limitMs);
   }
 
   async #stop(): Promise<void> {

@@ -32,7 +32,7 @@ import { ClusterTrace } from './cluster-trace.js';
 import { ClusterView } from './cluster-view.js';
 import { type ClusterSignal, NodeLauncher } from './node-launcher.js';
 import type { OtherHosts, Placement } from './placement.js';
-import { DRAIN_LIMIT_MS, timeLimitOf } from './request-time-limit.js';
+import { DRAIN_LIMIT_MS, DRAIN_ROUNDS, timeLimitOf } from './request-time-limit.js';
 import type { Roster } from './roster.js';
 import { TimeControl } from './time-control.js';
 
@@ -198,12 +198,23 @@ export class ClusterRuntime {
     throw starts.find(start => start.status === 'rejected')?.reason;
   }
 
-  /** Lets the nodes of this process finish their clients' work before a planned stop. That needs a leader, which other hosts may be electing. */
-  async drain(): Promise<void> {
+  /** Lets nodes of any host finish their clients' work before a planned stop. Never rejects: the stop follows in any case. */
+  async drain(nodes: readonly number[] = this.supervisor.nodes): Promise<void> {
+    await Promise.allSettled(nodes.map(node => this.#drain(node)));
+  }
+
+  async #drain(node: number): Promise<void> {
+    if (this.#others !== null && !this.roster.isLocal(node)) return this.#others.drain(node);
     const limitMs =
       this.#others === null && this.view.leader() === null ? DRAIN_LIMIT_MS / 10 : DRAIN_LIMIT_MS;
-    const up = this.supervisor.nodes.filter(node => this.supervisor.describe(node).state === 'up');
-    await Promise.allSettled(up.map(node => this.supervisor.running(node).rpc.call('drain', [], limitMs)));
+    for (let round = 0; round < DRAIN_ROUNDS && this.supervisor.describe(node).state === 'up'; round++) {
+      const { rpc } = this.supervisor.running(node);
+      const pops = await rpc.call('drain', [0.9 * limitMs], limitMs).catch(() => null);
+      if (pops === 0 || this.#others === null) return;
+      // A pop may have taken its element, so the node waits while the other hosts can elect a leader.
+      const { nodes, quorum } = this.status();
+      if (nodes.filter(({ state }) => state === 'up').length < quorum) return;
+    }
   }
 
   async stop(): Promise<void> {

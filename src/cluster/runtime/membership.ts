@@ -44,12 +44,15 @@ export async function addNode(runtime: ClusterRuntime, node: number): Promise<vo
   await join(runtime, node);
 }
 
-/** Removes a member and ends its thread. If the node is the leader, it first transfers its leadership. */
+/** Removes a member and ends its thread. The node first transfers its leadership, and drains while it still gets the log. */
 export async function removeNode(runtime: ClusterRuntime, node: number): Promise<void> {
   const { record } = runtime.roster.get(node);
   if (record.isRemoved) throw new ControlError('node-down', `node ${node} is removed already`);
   const leader = await leaderSoon(runtime);
   if (leader === node) await handOver(runtime, node);
+  // The leader refuses to remove the last voter.
+  if (leadingRaft(runtime.status())?.voters.every(voter => voter === node) !== true)
+    await runtime.drain([node]);
   await change(runtime, { kind: 'remove', node: nodeIndex(node) });
   // For a node on another host, that host ends the thread when it receives the change.
   if (runtime.roster.isLocal(node)) await runtime.supervisor.remove(node);

@@ -54,4 +54,6 @@ export interface OtherHosts {
   link(from: number, to: number): LinkStatus | null;
   /** Sends a request to a node. Resolves with the log index of the request. @throws ControlError */
   ask(node: number, request: ControlRequest): Promise<number>;
+  /** Lets a node finish its clients' work before its removal. @throws ControlError */
+  drain(node: number): Promise<void>;
 }

@@ -4,6 +4,8 @@
  * @module
  */
 import { WaitingRoom } from '../../store/engine/waiting/waiting-room.js';
+import { Backlog } from '../../store/kv/backlog.js';
+import { EntryBudget } from '../../store/kv/execution/entry-budget.js';
 import { Sessions } from '../../store/kv/sessions.js';
 import { SnapshotCheck } from '../../store/kv/snapshot/snapshot-restorer.js';
 import { StateMachine } from '../../store/kv/state-machine.js';
@@ -42,6 +44,28 @@ export const LIFECYCLE_MUTANTS: readonly Mutant[] = [
         original =>
           function (pauseSteps) {
             return { ...original.call(this, pauseSteps), locks: [] };
+          },
+      ),
+  },
+  {
+    name: 'stamp-before-work',
+    breaks: 'A batch keeps its time stamp although it has waited behind long work.',
+    source: 'Redis: a TTL starts when its command runs',
+    plan,
+    install: patches => patches.method(Backlog, 'add', () => () => {}),
+  },
+  {
+    name: 'batch-shares-stamp',
+    breaks: 'The commands after long work in the same batch keep its time stamp.',
+    source: 'Redis: a TTL starts when its command runs',
+    plan,
+    install: patches =>
+      patches.method(
+        EntryBudget,
+        'begin',
+        original =>
+          function (limit) {
+            original.call(this, limit);
           },
       ),
   },

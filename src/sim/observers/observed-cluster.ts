@@ -53,8 +53,16 @@ export class ObservedCluster {
     });
   }
 
-  /** Sends a command to a node. `replied` is called only if the node executes it in time. */
-  send(node: SimulatedNode, words: readonly string[], replied: (reply: Reply) => void): void {
+  /**
+   * Sends a command to a node. `replied` is called only if the node executes it in time.
+   * @param next arguments of a second call of a write command, in the same batch
+   */
+  send(
+    node: SimulatedNode,
+    words: readonly string[],
+    replied: (reply: Reply) => void,
+    next?: readonly string[],
+  ): void {
     const { driver } = node;
     const command = commandNamed(words[0] ?? '');
     if (driver === null || command === undefined) return;
@@ -65,6 +73,7 @@ export class ObservedCluster {
       }
       const builder = new BatchBuilder();
       appendCommand(builder, command, words.slice(1));
+      if (next !== undefined) appendCommand(builder, command, next);
       driver.submit(id, builder);
     };
     this.parts.clients.requestAt(

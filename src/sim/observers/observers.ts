@@ -51,6 +51,11 @@ export class Observers {
     this.#readNewEntries();
     this.#changeBits();
     cluster.every(2000, node => this.#stop(node));
+    // A backup requests such an audit. It must raise no false alarm.
+    cluster.every(1000, node => {
+      node.driver?.control({ kind: 'audit' }, () => {});
+      node.wake();
+    });
   }
 
   stop(): void {

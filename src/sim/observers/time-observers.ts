@@ -13,8 +13,13 @@ const LOCK_MS = 1000;
 const LASTS_MS = 250;
 /** The nodes accept clock readings whose round trip takes up to this time. */
 const ACCURACY_MS = 1000;
-/** Steps of the scripts that run in turn. Batches that wait behind the longest one are postponed. */
-const SCRIPT_STEPS = [600_000, 600_000, 600_000, 600_000, 600_000, 6_000_000];
+/** Records that wait behind the long script get a new stamp. */
+const LONG_STEPS = 6_000_000;
+/** Steps of the scripts that run in turn. */
+const SCRIPT_STEPS = [600_000, 600_000, LONG_STEPS, 600_000, 600_000, 600_000];
+/** The long script starts with a key of 1 ms. A later script that finds this key runs at a time before that work, and so would its TTLs. */
+const SET_MARK = "redis.call('set', 'mark', 1, 'px', 1)";
+const FIND_MARK = "return redis.call('incrby', 'found', redis.call('exists', 'mark'))";
 /** Work since its last snapshot that a node may have, including the work while it writes the next one. */
 const REPEATED_STEPS_MAX = 16_000_000;
 
@@ -52,14 +57,15 @@ export function observeClocks(cluster: ObservedCluster): void {
   });
 }
 
-/** Runs long scripts. Snapshots keep up with their work, unless a disk is in trouble. */
+/** Runs long scripts. The commands after them run at a later time. Snapshots keep up with their work, unless a disk is in trouble. */
 export function observeLongWork(cluster: ObservedCluster): void {
   const ended: { readonly index: number; readonly steps: number }[] = [];
   const isChecked = !cluster.plans('disk-full', 'slow-disk', 'disk-error');
   let sent = 0;
   cluster.every(800, node => {
     const steps = SCRIPT_STEPS[sent++ % SCRIPT_STEPS.length] ?? 0;
-    cluster.send(node, ['eval', `for i = 1, ${steps} do end`, '0'], () => {
+    const script = `${steps === LONG_STEPS ? SET_MARK : ''} for i = 1, ${steps} do end`;
+    const replied = (): void => {
       const { applied = 0, snapshotIndex = 0 } = node.driver?.status().raft ?? {};
       ended.push({ index: applied, steps });
       const repeated = ended
@@ -67,6 +73,17 @@ export function observeLongWork(cluster: ObservedCluster): void {
         .reduce((sum, each) => sum + each.steps, 0);
       if (isChecked && repeated > REPEATED_STEPS_MAX && node.driver?.phase === 'serving')
         cluster.fail('slow-start', `a start of n${node.index} would repeat ${repeated} steps`);
-    });
+    };
+    cluster.send(node, ['eval', script, '0'], replied, [FIND_MARK, '0']);
+    // The second batch is large enough to enter the log in parts.
+    for (const padding of ['', 'x'.repeat(400)]) {
+      cluster.send(node, ['eval', FIND_MARK, '0', padding], found => {
+        if (typeof found === 'number' && found > 0)
+          cluster.fail(
+            'lock-too-short',
+            `a command ran at a time before the ${LONG_STEPS} steps ahead of it`,
+          );
+      });
+    }
   });
 }

@@ -21,7 +21,7 @@ import { ByteReader } from './bytes/byte-reader.js';
 import { commandNamed } from './commands/all-commands.js';
 import type { Context } from './execution/command.js';
 import { type Command, hasRightArity, type PausingReply } from './execution/command.js';
-import { DEFERRED } from './execution/entry-budget.js';
+import { DEFERRED, ENTRY_STEPS } from './execution/entry-budget.js';
 import { ReadPipeline } from './execution/read-pipeline.js';
 import { finish, isSteps } from './execution/steps.js';
 import { KvError } from './kv-error.js';
@@ -192,7 +192,7 @@ export class StateMachine {
 
   /** Whether a batch with this time stamp would be postponed now. */
   postpones(stampMs: number): boolean {
-    return this.#state.backlog.postpones(stampMs);
+    return this.#state.backlog.stepsLeft(stampMs) === 0;
   }
 
   /** Log time of the next expiry, or null if nothing expires. At this time the leader proposes `encodeTimeTick(now)`. */
@@ -296,13 +296,20 @@ export class StateMachine {
     this.#state.parts.termIs(term);
     if (data.byteLength === 0) return EMPTY;
     if (levelOf(data) > NEWEST_LEVEL) throw newerEntry(index, `is of level ${levelOf(data)}`);
-    const part = partOf(data);
-    if (part === PART.none || !isWellFormed(data)) return this.#begin(index, data, pauseSteps);
-    const header = this.#readHead(data);
+    const view = viewOf(data);
+    if (!isWellFormed(data, view)) return MALFORMED;
+    const header = this.#readHead(data, view);
+    const maxSteps = isPostponable(data) ? this.#state.backlog.stepsLeft(this.logTimeMs) : ENTRY_STEPS;
+    // If this is the last part of a batch, the earlier parts stay until it returns.
+    if (maxSteps === 0) return POSTPONED;
+    if (partOf(data) === PART.none) return this.#begin(header, data, view, maxSteps, pauseSteps);
     const whole = this.#state.parts.add(term, data);
-    if (whole !== null) return this.#begin(index, whole, pauseSteps);
-    this.#state.databases.tidy();
-    return { outcome: 'applied', header, replies: EMPTY_ARRAY };
+    if (whole === null) {
+      this.#state.databases.tidy();
+      return { outcome: 'applied', header, replies: EMPTY_ARRAY };
+    }
+    if (!isWellFormed(whole)) return MALFORMED;
+    return this.#begin(this.#readHead(whole), whole, viewOf(whole), maxSteps, pauseSteps);
   }
 
   #readHead(data: Uint8Array, view = viewOf(data)): BatchHeader {
@@ -312,11 +319,14 @@ export class StateMachine {
     return header;
   }
 
-  #begin(index: number, data: Uint8Array, pauseSteps: number): AppliedBatch {
-    const view = viewOf(data);
-    if (!isWellFormed(data, view)) return MALFORMED;
-    const header = this.#readHead(data, view);
-    if (isPostponable(data) && this.postpones(header.timeMs)) return POSTPONED;
+  #begin(
+    header: BatchHeader,
+    data: Uint8Array,
+    view: DataView,
+    maxSteps: number,
+    pauseSteps: number,
+  ): AppliedBatch {
+    const index = this.#state.lastApplied;
     const { origin, epoch, sequence } = header;
     if (sequence > 0 && this.#state.duplicates.admit(origin, epoch, sequence, index) === 'duplicate') {
       return { outcome: 'duplicate', header, replies: EMPTY_ARRAY };
@@ -325,7 +335,7 @@ export class StateMachine {
     this.#open = { header, data, view, reader, replies: [], locks: [], steps: null };
     this.#seed = mixNumber(1, index);
     const { budget, scripts } = this.#state.context;
-    budget.begin(header.level < BOUNDED_LEVEL ? null : readDataLimit(data));
+    budget.begin(header.level < BOUNDED_LEVEL ? null : readDataLimit(data), maxSteps);
     if (header.level >= ATOMIC_LEVEL) scripts.evict(budget.maxEvalTextBytes);
     return this.resume(pauseSteps);
   }

@@ -105,6 +105,8 @@ export class Applier {
   /** Log time at which this node began the last entry while its own clients waited. */
   #begunAtMs = 0;
   writes = 0;
+  /** Whether a client gets a lock at the end of this turn. The next entry waits for the next turn, because it may take long. */
+  holdsLock = false;
 
   constructor(parts: ApplierParts, configuration: ConfState) {
     this.#parts = parts;
@@ -138,7 +140,10 @@ export class Applier {
 
   /** Applies up to about `commandBudget` commands. @returns the replies for the core */
   run(commandBudget: number): readonly StorageApplyReply[] {
-    return this.#queue.run(commandBudget, this.#apply);
+    const mayWait = commandBudget !== Number.POSITIVE_INFINITY;
+    return this.#queue.run(commandBudget, entry =>
+      mayWait && this.holdsLock ? UNFINISHED : this.#apply(entry),
+    );
   }
 
   snapshotTaken(): void {
@@ -171,8 +176,15 @@ export class Applier {
     }
   }
 
+  #repliesOf(batch: AppliedBatch): readonly Reply[] {
+    if (batch.locks === undefined) return batch.replies;
+    this.holdsLock = true;
+    const stampMs = this.#parts.machine.logTimeMs;
+    return withoutLateLocks(batch, this.#begunAtMs - stampMs, this.#parts.logTimeMs() - stampMs);
+  }
+
   /** Applies one entry. @returns the part of the budget that the entry used */
-  readonly #apply = (entry: Entry): number => {
+  #apply(entry: Entry): number {
     const { raft, proposals, tracer, self, epoch } = this.#parts;
     const isChange = entry.type !== 'normal';
     const { executedSteps } = this.#parts.machine;
@@ -193,13 +205,12 @@ export class Applier {
     if (header !== null && header.sequence > 0) {
       this.writes += header.count;
       if (header.origin === self && header.epoch === epoch) {
-        const replies =
-          batch.outcome === 'applied' ? withoutLateLocks(batch, this.#begunAtMs - header.timeMs) : null;
+        const replies = batch.outcome === 'applied' ? this.#repliesOf(batch) : null;
         assert(replies === null || replies.length === header.count, 'each record has one reply');
         proposals.applied(header.sequence, replies, entry.index, entry.term);
       }
     }
     this.#parts.applied(entry.index);
     return 1 + Math.max(header?.count ?? 0, Math.floor(steps / STEPS_OF_A_COMMAND));
-  };
+  }
 }

@@ -5,13 +5,16 @@
  * - At every *checkpoint*, a log index divisible by `stateHashEvery`, followers send their hash to the leader.
  * - A cluster with few writes seldom reaches one. So the leader also names an index regularly, and at this *audit* every member sends its hash to all
  *   others. Each node then knows whether it differs itself.
+ * - Before a node hands its state to others, it requests an audit at once.
  *
  * @module
  */
 
+import { ATOMIC_LEVEL } from '../kv/level.js';
 import type { StateMachine } from '../kv/state-machine.js';
 import type { Raft } from '../raft/raft.js';
 import { NONE, type RaftId } from '../raft/types/ids.js';
+import { type ControlDone, controlFailed } from './control.js';
 import type { ResolvedOptions } from './driver-options.js';
 import type { Host } from './host.js';
 import { membersOf } from './membership.js';
@@ -22,10 +25,15 @@ import type { Tracer } from './trace/tracer.js';
 import type { StateHash } from './wire/messages.js';
 
 const CHECKPOINTS_MAX = 32;
-/** Hash of a message with which the leader names the index of an audit. Older versions ignore the hashes that a leader sends. */
+/**
+ * Hash of a message with which the leader names the index of an audit, or a follower asks for one. Versions below level 6 ignore the hashes that
+ * a leader sends, but would compare that of a follower.
+ */
 const REQUEST = '';
 /** While the log does not grow, only one of this many audits takes place. */
 const IDLE_AUDITS = 6;
+/** Time for which a requested audit waits for the peers. */
+const REQUEST_LIMIT_MS = 10_000;
 
 /** The result of the last comparison in which a member took part. */
 export interface Comparison {
@@ -121,6 +129,13 @@ export interface HashCheckpoint {
  */
 const RECENT_MAX = 16;
 
+interface AuditRequest {
+  readonly indexMin: number;
+  readonly sinceTick: number;
+  nextTick: number;
+  readonly done: ControlDone;
+}
+
 export class Checkpoints {
   /** The last checkpoints of this node, oldest first. */
   recent: readonly HashCheckpoint[] = [];
@@ -128,8 +143,10 @@ export class Checkpoints {
   audited: HashCheckpoint | null = null;
   readonly #parts: CheckpointParts;
   readonly #hashes = new StateHashes<NodeIndex>();
-  /** Index of the audit that this node has not reached yet, or 0. */
-  #awaited = 0;
+  /** Indexes of the audits that this node has not reached yet. */
+  #awaited: number[] = [];
+  readonly #requests = new Set<AuditRequest>();
+  #nowTick = 0;
   #nextAuditTick: number;
   #skippedAudits = 0;
 
@@ -152,7 +169,49 @@ export class Checkpoints {
   /** Called when this node has applied the entry at `index`. */
   applied(index: number): void {
     if (index % this.#parts.options.limits.stateHashEvery === 0) this.#checkpoint(index);
-    if (index === this.#awaited) this.#audit(index);
+    if (this.#awaited.includes(index)) this.#audit(index);
+  }
+
+  get isAwaited(): boolean {
+    return this.#requests.size > 0;
+  }
+
+  /** Calls `done` when the current state, or a later one, is compared with that of the peers. */
+  request(done: ControlDone): void {
+    const { raft, machine } = this.#parts;
+    const indexMin = machine.lastApplied;
+    if (membersOf(raft.configuration).size < 2) done({ ok: true, index: indexMin });
+    else if (raft.role !== 'leader' && machine.level < ATOMIC_LEVEL)
+      done(controlFailed('not-leader', 'at this level only the leader can start an audit'));
+    else {
+      this.#requests.add({ indexMin, sinceTick: this.#nowTick, nextTick: 0, done });
+      this.tick(this.#nowTick);
+    }
+  }
+
+  /** Repeats the requested audits with growing pauses. If a member is silent, only the next audit ends the comparison. */
+  tick(nowTick: number): void {
+    this.#nowTick = nowTick;
+    if (!this.isAwaited) return;
+    const { raft, machine, outbox, options } = this.#parts;
+    for (const request of this.#requests) {
+      const waitedTicks = nowTick - request.sinceTick;
+      if (waitedTicks * options.tickMs >= REQUEST_LIMIT_MS) {
+        this.#requests.delete(request);
+        request.done(controlFailed('timeout', 'no other node has sent its hash within the time limit'));
+      } else if (nowTick >= request.nextTick && raft.leader !== NONE) {
+        request.nextTick = nowTick + options.heartbeatTicks + waitedTicks;
+        const { id: from, leader: to, term } = raft;
+        if (from === to) this.#beginAudit();
+        else if (machine.level >= ATOMIC_LEVEL)
+          outbox.add({ type: 'StateHash', from, to, term, index: request.indexMin, hash: REQUEST });
+      }
+    }
+  }
+
+  abandon(): void {
+    for (const { done } of this.#requests) done(controlFailed('stopping', 'the node stops'));
+    this.#requests.clear();
   }
 
   /** Leader: called once per heartbeat interval. */
@@ -160,9 +219,12 @@ export class Checkpoints {
     const { raft, options } = this.#parts;
     if (nowTick < this.#nextAuditTick) return;
     this.#nextAuditTick = nowTick + options.limits.auditTicks;
+    if (raft.lastIndex !== this.audited?.index || ++this.#skippedAudits >= IDLE_AUDITS) this.#beginAudit();
+  }
+
+  #beginAudit(): void {
     // No member can have applied more than the leader's log, so none has passed this index.
-    const index = raft.lastIndex;
-    if (index === this.audited?.index && ++this.#skippedAudits < IDLE_AUDITS) return;
+    const index = this.#parts.raft.lastIndex;
     this.#skippedAudits = 0;
     this.#broadcast(index, REQUEST);
     this.#await(index);
@@ -170,18 +232,19 @@ export class Checkpoints {
 
   receive({ index, from, hash }: StateHash): void {
     if (hash !== REQUEST) this.#compare(index, from, hash);
+    else if (this.#parts.raft.role === 'leader') this.#beginAudit();
     else if (from === this.#parts.raft.leader) this.#await(index);
   }
 
   #await(index: number): void {
     const { machine } = this.#parts;
-    this.#awaited = index;
+    this.#awaited = [...this.#awaited.slice(1 - CHECKPOINTS_MAX), index];
     if (machine.lastApplied === index && !machine.isWithinEntry) this.#audit(index);
   }
 
   #audit(index: number): void {
     const hash = this.#parts.machine.hash();
-    this.#awaited = 0;
+    this.#awaited = this.#awaited.filter(later => later > index);
     this.audited = { index, hash };
     this.#broadcast(index, hash);
     this.#compare(index, this.#parts.raft.id, hash);
@@ -194,7 +257,7 @@ export class Checkpoints {
     this.recent = [...this.recent.slice(1 - RECENT_MAX), { index, hash }];
     const { leader, id, role, term } = raft;
     // The audit at the same index reports the hash.
-    if (index === this.#awaited) return;
+    if (this.#awaited.includes(index)) return;
     if (role === 'leader') this.#compare(index, id, hash);
     else if (leader !== NONE) outbox.add({ type: 'StateHash', from: id, to: leader, term, index, hash });
   }
@@ -211,7 +274,22 @@ export class Checkpoints {
     const before = this.comparison;
     const nodes = this.#hashes.add(index, nodeOf(member), hash, membersOf(raft.configuration).size);
     const { comparison } = this;
-    if (comparison !== undefined && comparison !== before) this.#parts.phases.compared(comparison);
+    if (comparison !== undefined && comparison !== before) this.#compared(comparison);
     if (nodes.length > 0 && raft.role === 'leader') host.event({ code: 'state-differs', index, nodes });
+  }
+
+  #compared(comparison: Comparison): void {
+    const { index, isDifferent, isTie } = comparison;
+    const { phases, options } = this.#parts;
+    phases.compared(comparison);
+    for (const request of this.#requests) {
+      // A slower member may still decide a tie.
+      const mayChange = isTie === true && this.#nowTick - request.sinceTick < options.electionTicks;
+      if (index < request.indexMin || mayChange) continue;
+      this.#requests.delete(request);
+      request.done(
+        isDifferent ? controlFailed('refused', 'the nodes have different data') : { ok: true, index },
+      );
+    }
   }
 }

@@ -64,7 +64,7 @@ export class ControlQueue {
 
   #carryOut(request: ControlRequest, done: ControlDone): void {
     const { raft, snapshots, machine, membership, clock, options } = this.#parts;
-    const needsLeader = request.kind !== 'snapshot' && request.kind !== 'campaign';
+    const needsLeader = !['snapshot', 'audit', 'campaign'].includes(request.kind);
     if (needsLeader && raft.role !== 'leader') {
       done(controlFailed('not-leader', 'only the leader can do that'));
       return;
@@ -73,6 +73,9 @@ export class ControlQueue {
     switch (request.kind) {
       case 'snapshot':
         snapshots.request(done);
+        return;
+      case 'audit':
+        this.#parts.checkpoints.request(done);
         return;
       case 'campaign':
         raft.campaign();

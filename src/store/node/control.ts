@@ -7,6 +7,8 @@ import type { NodeIndex } from './peer-id.js';
 
 export type ControlRequest =
   | { readonly kind: 'snapshot' }
+  /** Compares the node's state with that of its peers. `refused`: its hash is not the most frequent one. */
+  | { readonly kind: 'audit' }
   | { readonly kind: 'transfer'; readonly to: NodeIndex }
   /** Adds the node as a learner. It becomes a voter once it has caught up. `done` is called when it is a learner. */
   | { readonly kind: 'add'; readonly node: NodeIndex; readonly incarnation: number }

@@ -98,7 +98,7 @@ export class NodeDriver {
 
   /** Number of ticks that the host may report together, because nothing can happen before the last of them. */
   get quietTicks(): number {
-    const { raft, proposals, reads, snapshots, transfer, pipeline, placer } = this.#parts;
+    const { raft, proposals, reads, snapshots, transfer, pipeline, placer, checkpoints } = this.#parts;
     const isBusy =
       placer.isWaiting ||
       proposals.count > 0 ||
@@ -106,6 +106,7 @@ export class NodeDriver {
       snapshots.hasWork ||
       snapshots.transfers > 0 ||
       transfer.isPending ||
+      checkpoints.isAwaited ||
       pipeline.isFull;
     return isBusy ? 1 : raft.ticksUntilDue;
   }
@@ -193,9 +194,9 @@ export class NodeDriver {
     return !this.#parts.phases.isLoaded;
   }
 
-  /** Reports that the node's clients get no new work any more. The driver goes on, so that their work in flight can end. */
-  drain(): void {
-    this.#parts.phases.isDraining = true;
+  /** Reports whether the node's clients get no new work any more. The driver goes on, so that their work in flight can end. */
+  drain(isDraining = true): void {
+    this.#parts.phases.isDraining = isDraining;
   }
 
   /** `NONE` if the leader is unknown. */
@@ -300,6 +301,7 @@ export class NodeDriver {
     const { mailbox, raft, placer, membership, reads, snapshots, outbox, clock, host } = this.#parts;
     this.#ticker.awaitSlowerPeers(this.#keepAlive.workedMs);
     this.#keepAlive.turnBegins();
+    this.#parts.applier.holdsLock = false;
     this.#core.storageDone();
     let ticks = mailbox.takeTicks();
     this.#parts.proposals.beginTurn(ticks);
@@ -376,6 +378,7 @@ export class NodeDriver {
     reads.abandon('stopping', why);
     membership.abandon();
     transfer.abandon();
+    this.#parts.checkpoints.abandon();
     this.#control.abandon(why);
     if (lifecycle !== 'faulty') snapshots.close();
     if (lifecycle === 'removed') host.removed();

@@ -1,6 +1,6 @@
 /**
- * Keeps a node from granting a lock that has expired, or nearly, on its way through the log. The leader stamps a batch before the commit, and a
- * stall or an election can delay the commit by seconds. Two clients would then hold the same lock.
+ * Keeps a node from granting a lock that has expired, or nearly, before its reply. A stall or an election can delay a commit by seconds, and two
+ * clients would then hold the same lock. A new stamp cannot help: the entry is committed, and other clients may have seen the lock.
  *
  * @module
  */
@@ -12,9 +12,19 @@ const LATE_MS = 500;
 
 const LOCK_LATE = error('TIMEOUT outcome unknown: half of the TTL had passed before the reply');
 
-/** @param waitedMs time from the stamp of the batch until this node began to execute it */
-export function withoutLateLocks({ replies, locks = [] }: AppliedBatch, waitedMs: number): readonly Reply[] {
-  if (waitedMs < LATE_MS) return replies;
-  const late = new Set(locks.filter(({ ttlMs }) => waitedMs > ttlMs / 2).map(({ record }) => record));
-  return replies.map((reply, record) => (late.has(record) ? LOCK_LATE : reply));
+/**
+ * Both times count from the stamp of the batch. As in Redis, the work of a script or transaction may use up its own lock, so the last record
+ * counts only the time before it.
+ */
+export function withoutLateLocks(
+  { replies, locks = [] }: AppliedBatch,
+  begunMs: number,
+  endedMs: number,
+): readonly Reply[] {
+  const checked = [...replies];
+  for (const { record, ttlMs } of locks) {
+    const waitedMs = record === replies.length - 1 ? begunMs : endedMs;
+    if (waitedMs >= LATE_MS && waitedMs > ttlMs / 2) checked[record] = LOCK_LATE;
+  }
+  return checked;
 }

@@ -99,7 +99,18 @@ export function assembleParts(
     },
     confState,
   );
-  const snapshots = new Snapshots({ phases, raft, storage, machine, applier, outbox, tracer, host, options });
+  const snapshots = new Snapshots({
+    phases,
+    checkpoints,
+    raft,
+    storage,
+    machine,
+    applier,
+    outbox,
+    tracer,
+    host,
+    options,
+  });
   const pipeline = createPipeline(options, given, { raft, proposals, snapshots });
   const logClock = new LogClock({ raft, machine, host, outbox, options });
   const placer = new Placer({

@@ -16,7 +16,7 @@ import {
   readHeader,
   stampTime,
 } from '../kv/batch/batch.js';
-import { encodePart, PARTS_LEVEL } from '../kv/batch/batch-parts.js';
+import { encodePart, PART, PARTS_LEVEL, partOf } from '../kv/batch/batch-parts.js';
 import { encodeClockRecord } from '../kv/clock-record.js';
 import { OPCODE_CLOCK } from '../kv/commands/log-commands.js';
 import { KvError } from '../kv/kv-error.js';
@@ -270,6 +270,8 @@ export class Placer {
    * follow each other closely.
    */
   #hasRoomForLarge(): boolean {
+    // The first part of the next batch would discard the parts of a postponed one.
+    if (this.#entering === null && this.#postponed.length > 0) return false;
     this.#largeInLog = this.#largeInLog.filter(place => this.#isUnderWay(place));
     return this.#largeInLog.length < (this.#entering === null ? 1 : PARTS_AHEAD);
   }
@@ -287,7 +289,9 @@ export class Placer {
   #appendPart(entering: EnteringBatch): boolean {
     const { raft, largeBytes } = this.#parts;
     const { data, from } = entering;
-    if (!this.#append([encodePart(data, entering.start, largeBytes)])) return false;
+    const part = encodePart(data, entering.start, largeBytes);
+    if (partOf(part) === PART.last) allowPostponing(part);
+    if (!this.#append([part])) return false;
     this.#largeInLog.push({ term: raft.term, index: raft.lastIndex });
     const start = entering.start + largeBytes;
     this.#entering = start < data.length ? { ...entering, start } : null;
@@ -305,7 +309,10 @@ export class Placer {
       .map(({ data }) => Uint8Array.from(data));
     if (batches.length > 0 && !this.#append(batches)) return;
     this.#postponed = [];
-    for (const data of batches) raft.awaitsCommit(readHeader(data).origin as RaftId);
+    if (batches.some(data => partOf(data) === PART.last))
+      this.#largeInLog.push({ term: raft.term, index: raft.lastIndex });
+    // A part does not name the node that waits for it.
+    for (const member of raft.configuration.voters) if (member !== raft.id) raft.awaitsCommit(member);
   }
 
   #appendOwn(own: readonly Placement[], nowTick: number): void {

@@ -14,6 +14,7 @@ import type { NodeStorage } from '../storage/node-storage.js';
 import type { SnapshotReader } from '../storage/snapshot-reader.js';
 import { StorageError } from '../storage/storage-error.js';
 import type { Applier } from './applier.js';
+import type { Checkpoints } from './checkpoints.js';
 import type { ControlDone } from './control.js';
 import type { ResolvedOptions } from './driver-options.js';
 import type { Host } from './host.js';
@@ -48,6 +49,7 @@ const REPLAY_STEPS_A_BYTE = 32;
 
 export interface SnapshotParts {
   readonly phases: Phases;
+  readonly checkpoints: Checkpoints;
   readonly raft: Raft;
   readonly storage: NodeStorage;
   readonly machine: StateMachine;
@@ -70,6 +72,8 @@ export class Snapshots {
   #nowTick = 0;
   #notBeforeTick = 0;
   #writesAtSnapshot = 0;
+  /** Last audit before a transfer. It counts until `untilTick` also for newer snapshots, which may follow faster than audits. */
+  #audited = { index: 0, untilTick: 0 };
 
   constructor(parts: SnapshotParts) {
     this.#parts = parts;
@@ -139,7 +143,7 @@ export class Snapshots {
   send(message: InstallSnapshot, nowTick: number): void {
     const { raft, options, outbox } = this.#parts;
     this.#endSender(message.to);
-    if (this.#parts.phases.differs) {
+    if (this.#parts.phases.differs || this.#awaitsAudit()) {
       raft.reportSnapshot(message.to, false);
       return;
     }
@@ -201,6 +205,19 @@ export class Snapshots {
     for (const to of [...this.#senders.keys()]) this.#endSender(to);
     this.#inbox.abandon();
     this.#maker.abandon();
+  }
+
+  /** Has the newest snapshot audited, if two members besides this node and the receiver could outvote it. The core asks again later. */
+  #awaitsAudit(): boolean {
+    const { raft, storage, checkpoints, options } = this.#parts;
+    const index = storage.snapshot()?.index ?? 0;
+    const hasAudits = Number.isFinite(options.limits.auditTicks) && membersOf(raft.configuration).size > 3;
+    if (!hasAudits || index <= this.#audited.index || this.#nowTick < this.#audited.untilTick) return false;
+    if (!checkpoints.isAwaited)
+      checkpoints.request(() => {
+        this.#audited = { index, untilTick: this.#nowTick + options.electionTicks };
+      });
+    return true;
   }
 
   #openNewest(): SnapshotReader | null {

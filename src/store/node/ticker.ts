@@ -62,6 +62,7 @@ export class Ticker {
     reads.tick(clock.tick);
     transfer.tick(clock.tick);
     snapshots.tick(clock.tick);
+    this.#parts.checkpoints.tick(clock.tick);
     if (clock.tick % options.heartbeatTicks === 0) this.#beat();
   }
 

@@ -1,5 +1,5 @@
 /**
- * Tests how long a node keeps the snapshot of a backup open.
+ * Tests when a node offers a backup, and how long it keeps its snapshot open.
  *
  * @module
  */
@@ -7,10 +7,16 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { Backups } from '../../../src/cluster/node-thread/backups.js';
 import { StateMachine } from '../../../src/store/kv/state-machine.js';
+import { type ControlResult, controlFailed } from '../../../src/store/node/control.js';
 import { MemoryDisk } from '../../../src/store/storage/disk/memory-disk.js';
 import { entriesOf, openStorage, snapshotAt, store } from '../../store/storage/fixture.js';
 
-function setUp(): { readonly backups: Backups; readonly clock: { nowMs: number } } {
+const AGREED: ControlResult = { ok: true, index: 1 };
+
+function setUp(
+  audit = async (): Promise<ControlResult> => AGREED,
+  differs = () => false,
+): { readonly backups: Backups; readonly clock: { nowMs: number } } {
   const storage = openStorage(new MemoryDisk());
   store(storage, entriesOf(1, 1, 1));
   const machine = new StateMachine();
@@ -22,10 +28,10 @@ function setUp(): { readonly backups: Backups; readonly clock: { nowMs: number }
   const backups = new Backups({
     storage,
     machine,
-    control: async () => ({ ok: true, index: 1 }),
+    control: async ({ kind }) => (kind === 'audit' ? audit() : AGREED),
     clusterId: 'test-cluster',
     voters: () => 1,
-    differs: () => false,
+    differs,
     readIndex: () => 0,
     now: () => clock.nowMs,
   });
@@ -50,6 +56,24 @@ test('a fifth backup takes the place of an abandoned one, not of a slow one', as
   assert.is(await backups.begin(() => true).catch((error: { code: string }) => error.code), 'too-many');
   isConnected = false;
   assert.is((await backups.begin(() => true)).index, 1);
+});
+
+test('a backup names the doubt that its audit has left', async () => {
+  const results = [AGREED, controlFailed('refused', ''), controlFailed('timeout', '')];
+  const offers = results.map(result => setUp(async () => result).backups.begin(() => true));
+  assert.equal(
+    (await Promise.all(offers)).map(({ doubt }) => doubt),
+    [undefined, 'tie', 'not-compared'],
+  );
+});
+
+test('an audit before the snapshot does not count, and a node that is outvoted offers no backup', async () => {
+  const results = [{ ok: true, index: 0 } as const, controlFailed('refused', '')];
+  const { backups } = setUp(
+    async () => results.shift() ?? AGREED,
+    () => results.length === 0,
+  );
+  assert.is(await backups.begin(() => true).catch((error: { code: string }) => error.code), 'differs');
 });
 
 test.run();

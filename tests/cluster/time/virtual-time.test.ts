@@ -39,7 +39,7 @@ const FRONT: NodeGateway = {
     recordCalls: () => {},
     markCalls: () => {},
   },
-  drain: async () => {},
+  drain: async () => 0,
   hold: () => {},
   close: async () => {},
 };

@@ -5,6 +5,7 @@
  */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
+import { DEFERRED } from '../../../src/store/kv/execution/entry-budget.js';
 import { isErrorReply, OK } from '../../../src/store/kv/replies/reply.js';
 import { nodeIndex } from '../../../src/store/node/peer-id.js';
 import { Cluster, PERFECT, repliesOf } from './cluster.js';
@@ -55,6 +56,63 @@ test('a batch that is in the log behind long work runs once, with a later stamp'
   }
 });
 
+test('the records after long work in their own batch are deferred, and have no effect', () => {
+  const cluster = new Cluster({ seed: 3 });
+  const node = cluster.awaitLeader();
+  const [, lock] = cluster.execute(node, LONG_SCRIPT, ['set', 'lock', 'me', 'px', '1000']);
+  assert.is(lock, DEFERRED);
+  assert.is(cluster.get(node, 'lock'), null);
+});
+
+test('batches in parts wait for a later stamp too, and each runs once and gets its lock', () => {
+  const value = 'x'.repeat(1000);
+  for (const offset of [0, 1]) {
+    const cluster = new Cluster({ seed: 3, limits: { largeBatchBytes: 700 } });
+    const node = (cluster.awaitLeader() + offset) % 3;
+    cluster.converge();
+    const large = (key: string): number =>
+      cluster.submit(node, SCRIPT_TIME, ['incr', key], ['set', `${key}:lock`, value, 'nx', 'px', '60000']);
+    const ids = [cluster.submit(node, SCRIPT_TIME, LONG_SCRIPT), large('a'), large('b')];
+    const [[before] = [], ...others] = ids.map(id => repliesOf(cluster.awaitOutcome(id)));
+    for (const [after, ...replies] of others) {
+      assert.ok(Number(after) - Number(before) >= 14, `${Number(after) - Number(before)} ms later`);
+      assert.equal(replies, [1, OK]);
+    }
+  }
+});
+
+/** Makes each entry with long work take two seconds at `node`. */
+function slowDown(cluster: Cluster, node: number): void {
+  const { machine } = cluster.member(node);
+  if (machine === null) throw new Error('the node is down');
+  const resume = machine.resume.bind(machine);
+  machine.resume = pauseSteps => {
+    const { executedSteps } = machine;
+    const batch = resume(pauseSteps);
+    if (machine.executedSteps - executedSteps > 1e6) cluster.nowMs += 2000;
+    return batch;
+  };
+}
+
+test('long work after a lock delays its reply only in the same batch, and the lock is then not granted', () => {
+  const cluster = new Cluster({ seed: 3, size: 1 });
+  const node = cluster.awaitLeader();
+  cluster.converge();
+  slowDown(cluster, node);
+  const lock = (key: string): string[] => ['set', key, 'me', 'nx', 'px', '1000'];
+  const askedMs = cluster.nowMs;
+  const [early, long] = [cluster.submit(node, lock('early')), cluster.submit(node, LONG_SCRIPT)];
+  const driver = cluster.driver(node);
+  while (!cluster.outcomes.has(early)) if (!driver.turn()) cluster.step();
+  assert.equal(repliesOf(cluster.awaitOutcome(early)), [OK]);
+  assert.ok(cluster.nowMs - askedMs < 500, `granted after ${cluster.nowMs - askedMs} ms`);
+  cluster.awaitOutcome(long);
+  const [shared = null] = cluster.execute(node, lock('shared'), LONG_SCRIPT);
+  assert.ok(isErrorReply(shared) && shared.text.startsWith('TIMEOUT'));
+  const own = "redis.call('set', 'own', 'me', 'nx', 'px', 1000) for i = 1, 12e6 do end return 1";
+  assert.equal(cluster.execute(node, ['eval', own, '0']), [1]);
+});
+
 test('a lock whose commit took more than half of its TTL is not granted', () => {
   const cluster = new Cluster({ seed: 4, limits: { proposalTimeoutTicks: 1000 } });
   const leader = cluster.awaitLeader();
@@ -88,8 +146,11 @@ test('long scripts that write nothing cause a snapshot', () => {
 });
 
 /** Returns a cluster whose leader reports other hashes than its followers. */
-function withWrongLeader(size: number): { readonly cluster: Cluster; readonly wrong: number } {
-  const cluster = new Cluster({ seed: 6, size, limits: { auditTicks: 10 } });
+function withWrongLeader(
+  size: number,
+  auditTicks = 10,
+): { readonly cluster: Cluster; readonly wrong: number } {
+  const cluster = new Cluster({ seed: 6, size, limits: { auditTicks } });
   const wrong = cluster.awaitLeader();
   cluster.converge();
   Object.assign(cluster.member(wrong).machine ?? {}, { hash: () => 'wrong' });
@@ -120,6 +181,56 @@ test('two nodes that disagree go on serving, because neither is known to be wron
     cluster.nodes.map(({ running }) => running.phase),
     ['serving', 'serving'],
   );
+});
+
+test('any node gets an audit on request, also while a member is down', () => {
+  for (const offset of [0, 1]) {
+    const cluster = new Cluster({ seed: 7 });
+    const leader = cluster.awaitLeader();
+    const node = (leader + offset) % 3;
+    for (const isDown of [false, true]) {
+      if (isDown) cluster.kill((leader + 2) % 3);
+      cluster.execute(node, ['incr', 'n']);
+      const index = cluster.driver(node).appliedIndex;
+      assert.equal(cluster.control(node, { kind: 'audit' }), { ok: true, index });
+    }
+  }
+});
+
+test('a requested audit fails at a node that is outvoted, tied or alone', () => {
+  const codes = [3, 2].map(size => {
+    const { cluster, wrong } = withWrongLeader(size, 1e9);
+    const result = cluster.control(wrong, { kind: 'audit' });
+    return [result.ok || result.code, cluster.driver(wrong).phase];
+  });
+  assert.equal(codes, [
+    ['refused', 'differs'],
+    ['refused', 'serving'],
+  ]);
+  const cluster = new Cluster({ seed: 7, size: 2 });
+  const node = cluster.awaitLeader();
+  cluster.kill(1 - node);
+  let code = '';
+  cluster.driver(node).control({ kind: 'audit' }, result => {
+    code = result.ok ? 'ok' : result.code;
+  });
+  cluster.run(11_000);
+  assert.is(code, 'timeout');
+});
+
+test('a leader whose wrong data no audit has found yet sends no snapshot of it', () => {
+  const limits = { auditTicks: 1e9, logTailEntries: 1, stateHashEvery: 1e9 };
+  const cluster = new Cluster({ seed: 8, size: 4, limits });
+  const wrong = cluster.awaitLeader();
+  const lagging = (wrong + 1) % 4;
+  cluster.kill(lagging);
+  for (let count = 0; count < 20; count++) cluster.execute(wrong, ['incr', 'n']);
+  assert.ok(cluster.control(wrong, { kind: 'snapshot' }).ok);
+  Object.assign(cluster.member(wrong).machine ?? {}, { hash: () => 'wrong' });
+  cluster.start(lagging);
+  cluster.until(() => cluster.driver(lagging).appliedIndex > 20, 'the lagging node to catch up');
+  assert.is(cluster.driver(wrong).phase, 'differs');
+  assert.not.ok(cluster.member(wrong).details.some(({ code }) => code === 'snapshot-sent'));
 });
 
 test.run();

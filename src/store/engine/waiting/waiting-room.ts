@@ -142,8 +142,9 @@ export class WaitingRoom implements ChangeObserver {
   }
 
   /** Dismisses the clients. A client whose pop may be in a log first gets the result of that pop. */
-  drain(): void {
-    this.#isDraining = true;
+  drain(isDraining = true): void {
+    this.#isDraining = isDraining;
+    if (!isDraining) return;
     for (const waiter of new Set([...this.#byKey.values()].flatMap(waiters => [...waiters]))) {
       if (waiter.state === 'parked' || waiter.withdraw()) this.#finish(waiter, DISMISSED);
     }

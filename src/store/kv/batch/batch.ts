@@ -148,7 +148,7 @@ export function stampTime(data: Uint8Array, timeMs: number): void {
 export const flagBitsOf = (data: Uint8Array): number =>
   levelOf(data) < UNIX_TIME_LEVEL ? FULL : FULL | POSTPONABLE;
 
-/** Allows replicas to postpone a whole batch of clients. Only the leader does this, before the entry is in any log. */
+/** Allows replicas to postpone a batch of clients, or its last part. Only the leader does this, before the entry is in any log. */
 export function allowPostponing(data: Uint8Array): void {
   data[PART_AT] = (data[PART_AT] ?? 0) | (flagBitsOf(data) & POSTPONABLE);
 }

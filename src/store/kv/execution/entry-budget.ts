@@ -25,7 +25,7 @@ const MIN_RESERVE_BYTES = 16 * MIB;
 const SPARE_REPLY_BYTES = 128 * MIB;
 /** Share of the data limit that the texts of EVAL may take. They are a cache, which must not keep the store full. */
 const EVAL_TEXTS_SHARE = 1 / 4;
-/** Steps after which an entry or a pipeline of reads lets other clients go first: some tenths of a second. */
+/** Steps after which an entry or a pipeline of reads lets other clients go first: some tenths of a second. See also `backlog.ts`. */
 export const ENTRY_STEPS = 16_000_000;
 /** Number of scripts of the greatest length in the time of one transaction. */
 const SCRIPTS_IN_A_RECORD = 16;
@@ -56,6 +56,7 @@ export class EntryBudget {
   meter = new WorkMeter();
   readonly #dataBytes: () => number;
   #limit = NO_DATA_LIMIT;
+  #maxSteps = ENTRY_STEPS;
   /** Counts at the start of the entry. */
   #entryDataBytes = Number.POSITIVE_INFINITY;
   #replyBytes = 0;
@@ -71,7 +72,8 @@ export class EntryBudget {
   }
 
   /** Starts an entry. `limit` is null for an entry of a level without a budget. */
-  begin(limit: DataLimit | null): void {
+  begin(limit: DataLimit | null, maxSteps = ENTRY_STEPS): void {
+    this.#maxSteps = maxSteps;
     this.meter = new WorkMeter();
     this.#limit = limit ?? NO_DATA_LIMIT;
     this.#entryDataBytes = limit === null ? Number.POSITIVE_INFINITY : this.#dataBytes();
@@ -96,7 +98,7 @@ export class EntryBudget {
 
   /** Whether the remaining records of the entry must be deferred. */
   get isFull(): boolean {
-    return this.hasLargeReplies || this.#hasGrown || this.meter.totalSteps >= ENTRY_STEPS;
+    return this.hasLargeReplies || this.#hasGrown || this.meter.totalSteps >= this.#maxSteps;
   }
 
   /** Whether the replies so far are too large. The entry holds all of them until its last command ends. */
