@@ -6,74 +6,70 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { Redis } from 'ioredis';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
+import { connect, plain } from '../../src/base/client/index.js';
+import type { Cluster } from '../../src/cluster/library/cluster.js';
 import { startCluster } from '../../src/cluster/library/start-cluster.js';
+import { isLong } from '../helpers/long-form.js';
+import { assertNoJobLost } from '../helpers/popping-workers.js';
 import { eventually } from '../helpers/serve.js';
 
-const JOBS = 5000;
-const WORKERS = 20;
+const OPTIONS = { nodes: 3, config: { portStart: 21_760 } };
 
-test('each job is with a worker or in the list after a stop, and no worker gets an error reply', async () => {
+const servingNodes = async (cluster: Cluster) =>
+  (await cluster.waitFor(status => status.nodes.every(({ phase }) => phase === 'serving'))).nodes;
+
+test('each job is with a worker or in the list after a stop', async () => {
   const dataDirectory = mkdtempSync(join(tmpdir(), 'raftkv-stop-'));
-  const clients: Redis[] = [];
-  const start = async () => {
-    const cluster = await startCluster({ nodes: 3, dataDirectory, config: { portStart: 21_760 } });
-    const { nodes } = await cluster.waitFor(status => status.nodes.every(({ phase }) => phase === 'serving'));
-    const connect = (at: number): Redis => {
-      const client = new Redis({ port: nodes[at % nodes.length]?.port ?? 0, retryStrategy: () => null });
-      clients.push(client.on('error', () => {}));
-      return client;
-    };
-    return { cluster, connect };
-  };
-  let { cluster, connect } = await start();
+  let cluster = await startCluster({ ...OPTIONS, dataDirectory });
   try {
-    await connect(0).rpush('jobs', ...Array.from({ length: JOBS }, (_, job) => job));
-    let received = 0;
-    const work = async (client: Redis): Promise<never> => {
-      for (;;) if ((await client.brpop('jobs', 0)) !== null) received++;
-    };
-    const ends = Array.from({ length: WORKERS }, (_, at) =>
-      work(connect(at)).catch((error: Error) => error.name),
-    );
-    await eventually('the first jobs', 30_000, async () => (received > WORKERS ? true : undefined));
-    await cluster.stop();
-    assert.not.ok((await Promise.all(ends)).includes('ReplyError'));
-    ({ cluster, connect } = await start());
-    assert.is(received + (await connect(0).llen('jobs')), JOBS);
+    await assertNoJobLost(await servingNodes(cluster), async () => {
+      await cluster.stop();
+      cluster = await startCluster({ ...OPTIONS, dataDirectory });
+      return (await servingNodes(cluster))[0];
+    });
   } finally {
-    for (const client of clients) client.disconnect();
     await cluster.stop();
     rmSync(dataDirectory, { recursive: true, force: true });
   }
 });
 
 test('each job is with a worker or in the list after the removal of their node', async () => {
-  const cluster = await startCluster({ nodes: 3, config: { portStart: 21_770 } });
-  const clients: Redis[] = [];
+  const cluster = await startCluster(OPTIONS);
   try {
-    const { nodes } = await cluster.waitFor(status => status.nodes.every(({ phase }) => phase === 'serving'));
-    const connect = (at: number): Redis => {
-      const client = new Redis({ port: nodes[at]?.port ?? 0, retryStrategy: () => null });
-      clients.push(client.on('error', () => {}));
-      return client;
-    };
-    await connect(0).rpush('jobs', ...Array.from({ length: JOBS }, (_, job) => job));
-    let received = 0;
-    const work = async (client: Redis): Promise<never> => {
-      for (;;) if ((await client.brpop('jobs', 0)) !== null) received++;
-    };
-    const ends = Array.from({ length: WORKERS }, () => work(connect(2)).catch((error: Error) => error.name));
-    await eventually('the first jobs', 30_000, async () => (received > WORKERS ? true : undefined));
-    await cluster.removeNode(2);
-    assert.not.ok((await Promise.all(ends)).includes('ReplyError'));
-    assert.is(received + (await connect(0).llen('jobs')), JOBS);
+    const nodes = await servingNodes(cluster);
+    await assertNoJobLost(nodes.slice(2), () => cluster.removeNode(2).then(() => nodes[0]));
   } finally {
-    for (const client of clients) client.disconnect();
     await cluster.stop();
   }
 });
+
+if (isLong) {
+  test('a node whose removal cannot be completed serves again', async () => {
+    const cluster = await startCluster(OPTIONS);
+    try {
+      const nodes = await servingNodes(cluster);
+      const { leader } = await cluster.waitFor(status => status.leader !== null);
+      const [dead, leaving] = nodes.filter(({ node }) => node !== leader);
+      assert.ok(dead && leaving);
+      await cluster.kill(dead.node);
+      // The leader stays, but no majority can store the change.
+      await cluster.execute(`disk ${leaving.node} full`);
+      const removal = cluster.removeNode(leaving.node).catch(() => {});
+      for (const phase of ['draining', 'serving']) {
+        await eventually(phase, 90_000, async () =>
+          (await cluster.status()).nodes[leaving.node]?.phase === phase ? true : undefined,
+        );
+      }
+      const connection = await connect({ host: leaving.host, port: leaving.port, timeoutMs: 30_000 });
+      assert.is(plain(await connection.command(['ECHO', 'again'])), 'again');
+      connection.close();
+      await removal;
+    } finally {
+      await cluster.stop();
+    }
+  });
+}
 
 test.run();

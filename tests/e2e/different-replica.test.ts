@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { cpSync, rmSync } from 'node:fs';
+import { cpSync, existsSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
@@ -84,8 +84,23 @@ test('backup --data saves nothing if its replay has another result than the node
   rmSync(copy, { recursive: true });
 });
 
-test('the log, the health state and the metrics name the node, in a cluster without writes', async () => {
+test('a node gives no backup of data that only its peers know to be wrong, even before their first audit', async () => {
   await diverge(0);
+  const copy = join(space.folder, 'copy');
+  cpSync(space.data, copy, { recursive: true });
+  const server = await startServer([space.config, '--data', copy]);
+  try {
+    const file = join(space.folder, 'live');
+    assert.is(raftkv('backup', file, '--port', String(PORT)).code, 1);
+    assert.not.ok(existsSync(file));
+    const { code, stderr } = raftkv('backup', file, '--port', String(PORT + 1));
+    assert.equal([code, stderr], [0, '']);
+  } finally {
+    await server.end('SIGTERM');
+  }
+});
+
+test('the log, the health state and the metrics name the node, in a cluster without writes', async () => {
   const server = await serve();
   try {
     const health = await eventually('the audit', 60_000, async () => {

@@ -74,7 +74,7 @@ export function observeLongWork(cluster: ObservedCluster): void {
       if (isChecked && repeated > REPEATED_STEPS_MAX && node.driver?.phase === 'serving')
         cluster.fail('slow-start', `a start of n${node.index} would repeat ${repeated} steps`);
     };
-    cluster.send(node, ['eval', script, '0'], replied, [FIND_MARK, '0']);
+    cluster.send(node, ['eval', script, '0'], replied, sent % 4 === 1 ? [FIND_MARK, '0'] : undefined);
     // The second batch is large enough to enter the log in parts.
     for (const padding of ['', 'x'.repeat(400)]) {
       cluster.send(node, ['eval', FIND_MARK, '0', padding], found => {

@@ -6,6 +6,7 @@
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { type Cluster, type ClusterStatus, type ControlError, startCluster } from '../../../src/index.js';
+import { assertNoJobLost } from '../../helpers/popping-workers.js';
 import { eventually } from '../../helpers/serve.js';
 import { getSurely, putSurely } from '../cluster-helpers.js';
 
@@ -166,7 +167,12 @@ test('a node is added on the host that is named, and another moves there', async
     const added = nodes.find(({ node }) => node === 3);
     return added?.host === SERVERS[1] && added.state === 'up';
   });
-  await at(1).removeNode(2);
+  const { nodes: before } = await at(1).status();
+  await assertNoJobLost(before.slice(2, 3), () =>
+    at(1)
+      .removeNode(2)
+      .then(() => before[1]),
+  );
   await everywhere('node 2 to be gone', ({ nodes }) => nodes[2]?.state === 'removed');
   await at(0).addNode(2, SERVERS[0]);
   await everywhere('node 2 on the first host', ({ nodes, leader }) => {
