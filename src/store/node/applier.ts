@@ -6,6 +6,7 @@
 import { assert } from '../kv/assert.js';
 import { describeBatch } from '../kv/describe-batch.js';
 import { KvError } from '../kv/kv-error.js';
+import type { Reply } from '../kv/replies/reply.js';
 import type { AppliedBatch, StateMachine } from '../kv/state-machine.js';
 import type { Raft } from '../raft/raft.js';
 import { decodeConfChange } from '../raft/types/conf-change.js';

@@ -40,6 +40,7 @@ const FRONT: NodeGateway = {
     markCalls: () => {},
   },
   drain: async () => 0,
+  reopen: async () => {},
   hold: () => {},
   close: async () => {},
 };
