@@ -59,6 +59,20 @@ const throttleOnly = {
   },
 };
 
+/** Replaces the two slowest parts of ink. Each replacement names its reason. */
+const fasterInk = {
+  name: 'faster-ink',
+  setup({ onLoad }) {
+    const replace = (filter, name, file) =>
+      onLoad({ filter }, () => ({
+        contents: `export { ${name} as default } from './${file}';`,
+        resolveDir: join('tui', 'ink-workarounds'),
+      }));
+    replace(/[\\/]ink[\\/]build[\\/]output\.js$/, 'FrameOutput', 'frame-output.ts');
+    replace(/[\\/]string-width[\\/]index\.js$/, 'stringWidth', 'string-width.ts');
+  },
+};
+
 /** Bundles the programs. Code that a program loads later stays in separate files. */
 export async function bundlePrograms() {
   const threads = THREADS.map(name => [`thread-${name}`, join('workers', `${name}.ts`)]);
@@ -80,7 +94,7 @@ export async function bundlePrograms() {
     define: { 'process.env.NODE_ENV': '"production"' },
     logOverride: { 'assign-to-define': 'silent' },
     metafile: true,
-    plugins: [ownPlaces(PROGRAM), etcdApi, throttleOnly],
+    plugins: [ownPlaces(PROGRAM), etcdApi, throttleOnly, fasterInk],
   });
   writeWhole(join(PROGRAM, LICENCES), Buffer.from(licencesOf([built.metafile])));
   removeEarlier(PROGRAM, [built, { outputFiles: [{ path: LICENCES }] }]);
