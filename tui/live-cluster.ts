@@ -22,9 +22,10 @@ import type { SessionEvent } from './state/session-event.js';
 import type { Activities as ActivityViews, State } from './state/state.js';
 import type { Cause, StateStore } from './state/store.js';
 
-/** Interval of the status snapshots while the user waits for a start, or watches a guest cluster. */
-const STATUS_INTERVAL_MS = 100;
-/** Interval from then on. Each snapshot is copied between threads with all its links and events. */
+/** Interval of the status snapshots while the user waits for the first leader, and while a guest cluster is shown. */
+const STARTING_INTERVAL_MS = 50;
+const GUEST_INTERVAL_MS = 100;
+/** Interval at other times. Each snapshot is copied between threads with all its links and events. */
 const RUNNING_INTERVAL_MS = 250;
 
 export interface LiveClusterHost {
@@ -124,7 +125,7 @@ export class LiveCluster {
 
   /** Passes the status of the user's own cluster to the state from now on. */
   watch(): void {
-    this.#unsubscribe = this.#handle.subscribe(status => this.#heard(status), STATUS_INTERVAL_MS);
+    this.#unsubscribe = this.#handle.subscribe(status => this.#heard(status), STARTING_INTERVAL_MS);
   }
 
   /** Ends the subscriptions at once, and resolves when the activities have ended. */
@@ -171,7 +172,7 @@ export class LiveCluster {
     store.set(withGuest(store.state, facts), 'input');
     const unsubscribe = handle.subscribe(
       status => happen({ kind: 'status', status }, 'status'),
-      STATUS_INTERVAL_MS,
+      GUEST_INTERVAL_MS,
     );
     this.#guest = { handle, home, unsubscribe };
   }

@@ -109,6 +109,9 @@ async function withPorts(config: ClusterConfig, port: Arguments['port']): Promis
   return { ...config, portStart };
 }
 
+/** A user who sets an election timeout of this length wants to watch the first one run out. */
+const WATCHABLE_TIMEOUT_MS = 1_000;
+
 function planStart(args: Arguments, config: ClusterConfig): ClusterPlan {
   return {
     nodes: nodeCountOf(config),
@@ -122,6 +125,7 @@ function planStart(args: Arguments, config: ClusterConfig): ClusterPlan {
           config: place,
           users: loadUsers(config, process.env),
           waitForLeader: false,
+          campaignsAtStart: args.data === null && config.electionTimeoutMinMs < WATCHABLE_TIMEOUT_MS,
           gateway: args.gateway,
           signal,
           ...(args.data === null ? {} : { dataDirectory: args.data }),

@@ -41,6 +41,8 @@ export interface RuntimeSpec {
   readonly hosts: HostsSpec | null;
   /** Whether the runtime sends a `RuntimeChange` for each change. */
   readonly sendsChanges?: boolean;
+  /** Whether one node of a new cluster campaigns as soon as all nodes are up. */
+  readonly campaignsAtStart?: boolean;
 }
 
 /** A message for the user that no status shows, for example because the cluster is not known yet. */

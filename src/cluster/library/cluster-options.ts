@@ -88,6 +88,8 @@ export interface ClusterOptions {
   readonly onNoticeData?: (notice: Notice) => void;
   /** @internal Receives the status after each change of a node's state or role, of the leader or of the membership. */
   readonly onChange?: (status: ClusterStatus) => void;
+  /** @internal If true, one node of a new cluster campaigns as soon as all nodes are up, and not after its election timeout. */
+  readonly campaignsAtStart?: boolean;
   /** Aborts the start at any stage. */
   readonly signal?: AbortSignal;
   /** If true, `startCluster` only resolves once a leader is elected. Default: true. */
@@ -156,6 +158,7 @@ export function resolveOptions(options: ClusterOptions): RuntimeSpec {
     threads,
     hosts: options.host === undefined ? null : hostsOf(options.host, config, options.linkSecret),
     sendsChanges: options.onChange !== undefined,
+    campaignsAtStart: options.campaignsAtStart === true,
   };
 }
 

@@ -128,6 +128,9 @@ async function openCluster(
     feed: new StatusFeed(statusPort, () => runtime.status()),
     async start() {
       await runtime.start();
+      // If this campaign fails, the election timeouts still run.
+      if (spec.campaignsAtStart === true && spec.nodes > 1 && runtime.status().term === 0)
+        runtime.ask(spec.seed % spec.nodes, { kind: 'campaign' }).catch(() => {});
       void repairMembership(runtime);
     },
     setWatched: isWatched => runtime.setWatched(isWatched),
