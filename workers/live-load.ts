@@ -34,5 +34,5 @@ port.on('message', (answer: LoadAnswer) => {
       answered(false);
   }
 });
-await load.run();
-port.close();
+// Connections to nodes that are cut off would keep the thread alive.
+process.exit((await load.run()) ? 0 : 1);

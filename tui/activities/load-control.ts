@@ -6,7 +6,7 @@
 import type { ClientAccess } from '../../src/base/config/client-access.js';
 import type { ClusterHandle } from '../../src/cluster/handle.js';
 import type { LiveReport } from '../../src/explain/view/activity-views.js';
-import type { Activities as ActivityState } from '../state/state.js';
+import type { Activities as ActivityState, Toast } from '../state/state.js';
 import { LiveCheck } from './live/live-check.js';
 import { isChangedSince } from './live/logged-changes.js';
 import { type RanLine, userCommand } from './live/user-command.js';
@@ -15,6 +15,7 @@ import { type RanLine, userCommand } from './live/user-command.js';
 const NOTED_ANEW_MS = 5 * 60_000;
 /** Rate of the automatic load in operations per second: enough to detect lost writes, but too low to disturb the user. Each write wakes every node. */
 const GENTLE_RATE = 4;
+const PREFIX = '~live:';
 
 export interface LoadHost {
   /** The user's own cluster, to which this screen belongs. */
@@ -27,6 +28,7 @@ export interface LoadHost {
   /** Returns the current commit index. */
   readonly commit: () => number;
   readonly show: (changed: Partial<ActivityState>) => void;
+  readonly toast: (toast: Toast) => void;
 }
 
 export class LoadControl {
@@ -39,6 +41,8 @@ export class LoadControl {
   #noting: NodeJS.Timeout | null = null;
   /** Whether the automatic load must start when the current tour or script is over. */
   #isDue = false;
+  /** Changes of the rate run one after the other, so that there is never a second load. */
+  #changing: Promise<void> = Promise.resolve();
 
   /** @param isPlaying whether a tour or a script is running */
   constructor(host: LoadHost, isPlaying: () => boolean) {
@@ -85,10 +89,19 @@ export class LoadControl {
    * @param rate operations per second; null stops the load
    * @param before the results of earlier checks, to which the new results are added
    */
-  async setRate(rate: number | null, before: LiveReport | null = null): Promise<void> {
+  setRate(rate: number | null, before: LiveReport | null = null): Promise<void> {
+    const changed = this.#changing.then(() => this.#change(rate, before));
+    this.#changing = changed.catch(() => {});
+    return changed;
+  }
+
+  async #change(rate: number | null, before: LiveReport | null): Promise<void> {
     const running = this.#check;
     this.#check = null;
-    await running?.stop();
+    if ((await running?.stop()) === false) {
+      const text = `the load has stopped, but the cluster has not deleted its last keys, ${PREFIX}*`;
+      this.#host.toast({ kind: 'bad', line: '', text });
+    }
     if (rate === null) {
       this.#host.show({ check: null });
       return;
@@ -101,7 +114,7 @@ export class LoadControl {
         nodes: nodes.filter(node => node.state !== 'removed').map(({ host, port }) => ({ host, port })),
         access: this.#host.access,
         rate,
-        prefix: isNumeric ? String(Date.now() % 1e9) : `~live:${Date.now().toString(36)}`,
+        prefix: isNumeric ? String(Date.now() % 1e9) : `${PREFIX}${Date.now().toString(36)}`,
         isNumeric,
         isApart: isProven,
         before,
@@ -113,6 +126,7 @@ export class LoadControl {
 
   async stop(): Promise<void> {
     if (this.#noting !== null) clearInterval(this.#noting);
+    await this.#changing;
     await this.#check?.stop();
   }
 }

@@ -21,11 +21,15 @@ const test = suite('live proof');
 class Proof {
   report: LiveReport = NOTHING_CHECKED;
   readonly load: LiveLoad;
-  readonly ended: Promise<void>;
+  readonly ended: Promise<boolean>;
   readonly #cluster: Cluster;
   #wake: () => void = () => {};
 
-  constructor(cluster: Cluster, addresses: readonly { readonly host: string; readonly port: number }[]) {
+  constructor(
+    cluster: Cluster,
+    addresses: readonly { readonly host: string; readonly port: number }[],
+    isApart = true,
+  ) {
     this.#cluster = cluster;
     this.load = new LiveLoad({
       nodes: addresses,
@@ -33,7 +37,7 @@ class Proof {
       rate: 100,
       prefix: '~live:test',
       isNumeric: false,
-      isApart: true,
+      isApart,
       before: null,
       begun: () => {},
       isChangedByOthers: changed => isChangedSince(cluster, 1, changed),
@@ -109,6 +113,23 @@ test('nodes that forget what they acknowledged are caught', async () => {
     }
     assert.match(proof.report.proof.join('\n'), /key ~live:test:\d+:\d/);
   });
+});
+
+test('a load among the keys of the user deletes its keys when it stops, also if a node is down', async () => {
+  const cluster = await startCluster({ nodes: 3 });
+  try {
+    const { nodes, leader } = await cluster.status();
+    await cluster.put('mine', '1');
+    await cluster.kill(leader === 0 ? 1 : 0);
+    const proof = new Proof(cluster, nodes, false);
+    const keys = async (): Promise<string> => (await cluster.command(['KEYS', '*'])).text;
+    while (!(await keys()).includes('~live:'));
+    proof.load.stop();
+    assert.ok(await proof.ended);
+    assert.is(await keys(), '1) "mine"');
+  } finally {
+    await cluster.stop();
+  }
 });
 
 test('a store that somebody has emptied is not accused, and its keys are not among those of the user', async () => {

@@ -30,14 +30,15 @@ export interface LoggedChanges {
   readonly isChangedSince: (index: number, changed: ForeignChange) => Promise<boolean>;
 }
 
-const STOP_LIMIT_MS = 1_000;
+/** The load needs a moment to delete its keys. Without a majority, or while time stands still, it cannot. */
+const STOP_LIMIT_MS = 2_000;
 /** Number of windows whose start index is stored: the window before the judged one, the judged window, and the current one. */
 const WINDOWS_KEPT = 3;
 
 export class LiveCheck {
   readonly #worker: Worker;
-  /** Settles when the thread has ended. After a violation, the thread ends by itself. */
-  readonly #ended: Promise<void>;
+  /** Resolves with the exit code of the thread. After a violation, the thread ends by itself. */
+  readonly #ended: Promise<number>;
   readonly #log: LoggedChanges;
   /** Commit index at the start of each window, the newest last. */
   #begun: readonly number[] = [];
@@ -63,7 +64,7 @@ export class LiveCheck {
       stderr: true,
       execArgv: [],
     });
-    this.#ended = new Promise(resolve => this.#worker.once('exit', () => resolve()));
+    this.#ended = new Promise(resolve => this.#worker.once('exit', resolve));
     const update = (changed: Partial<LiveView>): void => {
       this.#view = { ...this.#view, ...changed };
       show(this.#view);
@@ -91,12 +92,13 @@ export class LiveCheck {
     this.#worker.postMessage({ kind: 'changed', isChanged } satisfies LoadAnswer);
   }
 
-  /** Stops the load. The results so far remain valid. */
-  async stop(): Promise<void> {
+  /** Stops the load. The results so far remain valid. @returns false if the load may have left keys among the user's keys */
+  async stop(): Promise<boolean> {
     this.#worker.removeAllListeners('message');
     this.#worker.postMessage({ kind: 'stop' } satisfies LoadAnswer);
     const timer = setTimeout(() => void this.#worker.terminate(), STOP_LIMIT_MS);
-    await this.#ended;
+    const code = await this.#ended;
     clearTimeout(timer);
+    return code === 0 || this.#view.isApart === true;
   }
 }

@@ -4,6 +4,7 @@
  *
  * @module
  */
+import { setMaxListeners } from 'node:events';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type ClientConnection, connect, type NodeAddress, plain } from '../../../src/base/client/index.js';
 import type { ClientAccess } from '../../../src/base/config/client-access.js';
@@ -57,6 +58,9 @@ const ROUND_MS = 2_000;
 const TOGETHER_GAP_MS = 1_000;
 const TIMEOUT_MS = 4_000;
 const RETRY_MS = 100;
+const LAST_CALLS_MS = 300;
+/** With more keys that the store has refused to delete, the load stops trying. */
+const MAX_UNDELETED = 1_000;
 /** Share of writes among the operations of the writing clients. About half of all operations are then writes. */
 const WRITE_SHARE = 0.75;
 
@@ -71,24 +75,29 @@ export class LiveLoad {
   #value = 0;
   #report: LiveReport;
   #isStopped = false;
-  readonly #judgedKeys: string[] = [];
+  readonly #stopping = new AbortController();
+  /** Keys that may exist in the store: those of judged windows, and those of the windows that are still open. */
+  readonly #judgedKeys = new Set<string>();
+  readonly #openKeys = new Set<string>();
   readonly #userKeys = new UserKeys();
   readonly #connections = new Set<ClientConnection>();
 
   constructor(options: LiveLoadOptions) {
     this.#options = options;
+    setMaxListeners(2 * MAX_CLIENTS, this.#stopping.signal);
     this.#report = options.before ?? NOTHING_CHECKED;
     this.#registers = options.isApart ? APART : PLAIN_KEYS;
     this.#mark = options.isNumeric ? '' : `v${options.prefix.replace(/\W/g, '')}-`;
     this.#round = this.#newRound();
   }
 
-  /** Resolves when the load was stopped or has found a violation. */
-  async run(): Promise<void> {
+  /** Resolves when the load was stopped or has found a violation. @returns false if it may have left keys among the user's keys */
+  async run(): Promise<boolean> {
     const length = Math.min(MAX_CLIENTS, Math.max(MIN_CLIENTS, Math.floor(this.#options.rate)));
     const clients = Array.from({ length }, (_, client) => this.#runClient(client, length));
     while (!this.#isStopped) {
-      await sleep(ROUND_MS);
+      await this.#sleep(ROUND_MS);
+      if (this.#isStopped) break;
       const round = this.#round;
       this.#round = this.#newRound();
       await this.#readBack(round);
@@ -96,11 +105,39 @@ export class LiveLoad {
       await this.#checkUserKeys();
     }
     await Promise.all(clients);
+    for (const connection of this.#connections) connection.close();
+    // The user does not see keys that are apart, and programs for Maelstrom cannot delete keys.
+    return this.#options.isApart || this.#options.isNumeric || this.#removeKeys();
   }
 
+  /** Calls that are under way get a moment to finish, because a write must not arrive after its key was deleted. */
   stop(): void {
     this.#isStopped = true;
-    for (const connection of this.#connections) connection.close();
+    this.#stopping.abort();
+    setTimeout(() => {
+      for (const connection of this.#connections) connection.close();
+    }, LAST_CALLS_MS).unref();
+  }
+
+  /** Sleeps until the time has passed or the load stops. */
+  #sleep(ms: number): Promise<void> {
+    return sleep(ms, undefined, { signal: this.#stopping.signal }).catch(() => {});
+  }
+
+  /** Asks all nodes at once, because some may be cut off. */
+  async #removeKeys(): Promise<boolean> {
+    const { nodes, access } = this.#options;
+    const { database, forget } = this.#registers;
+    const removals = nodes.map(async node => {
+      const connection = await connect({ ...access, ...node, database, timeoutMs: TIMEOUT_MS });
+      await connection
+        .command(forget([...this.#judgedKeys, ...this.#openKeys]))
+        .finally(() => connection.close());
+    });
+    return Promise.any(removals).then(
+      () => true,
+      () => false,
+    );
   }
 
   /** Passes a typed command and its reply to the check. */
@@ -113,10 +150,12 @@ export class LiveLoad {
     this.#options.begun();
     const { prefix, isNumeric, rate } = this.#options;
     const separator = isNumeric ? '' : ':';
-    return new Round(
+    const round = new Round(
       `${prefix}${separator}${this.#rounds}${separator}`,
       Math.min(KEYS_PER_ROUND, Math.ceil(rate / RATE_PER_KEY)),
     );
+    for (const key of round.keys) this.#openKeys.add(key);
+    return round;
   }
 
   /** Reads each key once more after its last write. Without this read, the check could not notice that the last write was lost. */
@@ -202,10 +241,14 @@ export class LiveLoad {
 
   /** Deletes the keys of a window that was judged, at once or together with later ones. */
   async #forget(keys: readonly string[]): Promise<void> {
-    this.#judgedKeys.push(...keys);
-    if (this.#judgedKeys.length < this.#registers.forgottenTogether) return;
-    const connection = [...this.#connections].find(({ closed }) => !closed);
-    await connection?.execute(this.#registers.forget(this.#judgedKeys.splice(0)));
+    for (const key of keys) {
+      this.#openKeys.delete(key);
+      this.#judgedKeys.add(key);
+    }
+    if (this.#judgedKeys.size < this.#registers.forgottenTogether) return;
+    const connection = [...this.#connections].findLast(({ closed }) => !closed);
+    const outcome = await connection?.execute(this.#registers.forget([...this.#judgedKeys]));
+    if (outcome?.kind === 'ok' || this.#judgedKeys.size > MAX_UNDELETED) this.#judgedKeys.clear();
   }
 
   async #runClient(client: number, clients: number): Promise<void> {
@@ -221,7 +264,7 @@ export class LiveLoad {
       ...(isReader ? { callsPerNode: READS_PER_NODE } : {}),
       backoffMs: RETRY_MS,
       connect: node => this.#connect(nodes[node]),
-      sleep,
+      sleep: ms => this.#sleep(ms),
       nowNs: clockNs,
       record: (operation, _, { round }) => this.#end(round, operation),
     }).run({
