@@ -76,13 +76,17 @@ function startProgram(columns: number, rows: number, limitMs: number, nodeOption
 
 async function measure(columns: number, rows: number, forMs: number) {
   const { child, timeUntil, stop, frames } = startProgram(columns, rows, LIMIT_MS);
+  const frameRate = async (): Promise<number> => {
+    const before = frames();
+    await delay(WRITE_MS);
+    return (1000 * (frames() - before)) / WRITE_MS;
+  };
   const leaderMs = await timeUntil(/★ n\d/);
-  await delay(Math.max(0, forMs - leaderMs));
+  await delay(Math.max(0, forMs - leaderMs - WRITE_MS));
+  const restingFrames = await frameRate();
   const { cpuSeconds, residentBytes } = usageOf([programUnder(child.pid ?? 0)]);
   await timeUntil(/slow replay/, ':set greeting hello\r');
-  const framesBefore = frames();
-  await delay(WRITE_MS);
-  const framesPerSecond = (1000 * (frames() - framesBefore)) / WRITE_MS;
+  const framesPerSecond = await frameRate();
   const keysMs: number[] = [];
   for (let key = 0; key < KEYS; key++) {
     // The selection moves down to the last node, and up again.
@@ -100,6 +104,7 @@ async function measure(columns: number, rows: number, forMs: number) {
     residentMiB: residentBytes / 2 ** 20,
     leaderMs,
     framesPerSecond,
+    restingFrames,
     wheelMs,
     keyMs: spreadOf(keysMs),
   };
@@ -150,12 +155,12 @@ export async function benchScreen(flags: BenchFlags): Promise<void> {
       `≤ ${MAX_PERCENT} %`,
       percent <= MAX_PERCENT,
     ],
-    ...results.flatMap(({ columns, rows, keyMs, wheelMs, framesPerSecond }) => [
+    ...results.flatMap(({ columns, rows, keyMs, wheelMs, framesPerSecond, restingFrames }) => [
       [
-        `frames a second at ${columns}×${rows} while a write travels`,
-        framesPerSecond.toFixed(1),
+        `frames a second at ${columns}×${rows} while a write travels (heartbeats only)`,
+        `${framesPerSecond.toFixed(1)} (${restingFrames.toFixed(1)})`,
         `≥ ${MIN_FRAMES_PER_SECOND}`,
-        framesPerSecond >= MIN_FRAMES_PER_SECOND,
+        Math.min(framesPerSecond, restingFrames) >= MIN_FRAMES_PER_SECOND,
       ] as const,
       [
         `key to frame at ${columns}×${rows}, median (highest)`,

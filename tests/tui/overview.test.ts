@@ -6,7 +6,9 @@
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { ClusterEvent, ClusterStatus } from '../../src/cluster/status/status.js';
+import type { TourView } from '../../src/explain/view/activity-views.js';
 import { CHAOS_LANGUAGE } from '../../tui/prompt/chaos-language.js';
+import { shownMessages } from '../../tui/state/lists/message-list.js';
 import { send } from '../../tui/state/send.js';
 import { PANELS, type State } from '../../tui/state/state.js';
 import { stageOf } from '../../tui/state/write-replay.js';
@@ -50,6 +52,55 @@ for (const [columns, rows] of [
 test('with 25 nodes at 80x24, the leader and a dead node are in view, and the matrix says that it is cut', () => {
   const screen = new User({ nodes: 25, leader: 17, down: [21] }, { view: 'overview' }).screen();
   for (const text of ['★n17', '✖n21', 'of 25']) assert.match(screen, text);
+});
+
+test('of six and more nodes, the leader stands in the middle, and a click finds it there', () => {
+  for (const [columns, rows] of [
+    [80, 24],
+    [120, 40],
+    [200, 50],
+  ] as const) {
+    const placeOf = (leader: number) => {
+      const user = new User({ nodes: 10, leader, columns, rows }, { view: 'overview' });
+      const row = user.rows().findIndex((line, at) => at > 0 && line.includes('★'));
+      const column = user.rows()[row]?.indexOf('★') ?? 0;
+      assert.is(user.mouse('left', column + 2, row).state.node, leader);
+      return [column, row];
+    };
+    assert.equal(placeOf(3), placeOf(8));
+  }
+});
+
+test('the first starts of the nodes share one line of the events, and a later start has its own', () => {
+  const started = (node: number) => ['restart', node, 'started'] as const;
+  const events = eventsOf(started(1), started(0), started(2), ['fault', 1, 'killed'], started(1));
+  assert.equal(
+    stateWith([statusOf({ events })]).events.lines.map(({ kind, laterStarts }) => [kind, laterStarts]),
+    [
+      ['restart', 2],
+      ['fault', undefined],
+      ['restart', undefined],
+    ],
+  );
+});
+
+test('in the tour, the messages panel lists every message of its link', () => {
+  const message = {
+    sequence: 1,
+    atMs: 0,
+    settledAtMs: 0,
+    from: 0,
+    to: 1,
+    fields: {},
+    fate: 'delivered',
+  } as const;
+  const messages = {
+    link: { from: 0, to: 1 },
+    problem: '',
+    epochMs: 0,
+    messages: [{ ...message, kind: 'StateHash' }],
+  };
+  assert.is(shownMessages({ ...overview(), tour: {} as TourView, messages }).length, 1);
 });
 
 test('a typed write passes four stages, and waits in the second until it has a reply', () => {

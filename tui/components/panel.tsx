@@ -24,7 +24,7 @@ export function Panel({ name, about = '', chosen = '', note, children }: PropsWi
   // In all other modes, the prompt or a window receives the keys.
   const isFocused = focus === id && (mode.kind === 'panels' || mode.kind === 'filter');
   const title = [
-    span(name ?? PANEL_TITLES[id], 'bold'),
+    span(name ?? PANEL_TITLES[id], isFocused ? 'key' : 'bold'),
     span(about && ` ${about}`, 'dim'),
     span(chosen && ` ${chosen}`, 'accent'),
   ];
@@ -35,7 +35,7 @@ export function Panel({ name, about = '', chosen = '', note, children }: PropsWi
       title={title}
       note={note}
       corner={digitOf(id)}
-      edge={isFocused ? 'focus' : 'border'}
+      edge={isFocused ? 'key' : 'border'}
       isHeavy={isFocused}
     >
       {children}

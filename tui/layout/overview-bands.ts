@@ -24,6 +24,9 @@ const MIN_RING_WIDTH = 53;
 const SIDE_SHARE = 0.36;
 const MIN_LOAD_HEIGHT = 5;
 const KEYS_SHARE = 0.45;
+/** The load stands below the keys if it has no room beside the ring, and the keys keep this height. */
+const MIN_KEYS_HEIGHT = 9;
+const LOAD_HEIGHT = 7;
 
 export function overviewBands({ columns, nodes, focus }: LayoutInput, available: number): readonly Band[] {
   const isWide = columns >= WIDE_COLUMNS;
@@ -52,12 +55,17 @@ export function overviewBands({ columns, nodes, focus }: LayoutInput, available:
         ];
   const height = available - top;
   const keys = isWide ? Math.floor(columns / 2) : Math.floor(columns * KEYS_SHARE);
+  const loadHeight =
+    second === 'log' && focus !== 'store' && height >= MIN_KEYS_HEIGHT + LOAD_HEIGHT ? LOAD_HEIGHT : 0;
+  const load: readonly PlacedPanel[] =
+    loadHeight === 0 ? [] : [{ panel: 'load', width: keys, height: loadHeight }];
   // On a narrow screen, a focused list needs the whole width.
   const lower: readonly PlacedPanel[] =
     !isWide && (focus === 'store' || focus === 'events')
       ? [{ panel: focus, width: columns, height }]
       : [
-          { panel: 'store', width: keys, height },
+          { panel: 'store', width: keys, height: height - loadHeight },
+          ...load,
           { panel: 'events', width: columns - keys, height },
         ];
   return [

@@ -23,7 +23,7 @@ export function ClusterPanel() {
   const ring =
     isOverview(state) && isPlain && state.status !== null ? clusterRing(view, state.status, size) : null;
   if (ring === null) return <NodesPanel />;
-  const key = ringKey(state)?.key;
+  const key = (stageOf(state) === null ? ringKey(state)?.key : state.followedKey) ?? undefined;
   const click = (column: number, row: number) => {
     const node = ring.nodeAt(column, row);
     return { select: node === undefined ? {} : { node } };

@@ -33,12 +33,16 @@ const KIND_STYLES: Readonly<Record<EventLineKind, StyleName>> = {
 const HOURS_WIDTH = 42;
 const EXACT_WIDTH = 60;
 const KINDS_WIDTH = 90;
+const KIND_WIDTH = 11;
+/** Cells for the selection, the node, the mark of the outcome, and the gaps. */
+const MARKS_WIDTH = 10;
 
 /** More of a reply than this never fits into a row. */
 const MAX_ANSWER_LENGTH = 2_000;
 
-function outcomeOf({ kind, outcome, answer }: EventLine, glyphs: Glyphs): Row {
-  const text = answer.slice(0, MAX_ANSWER_LENGTH);
+/** If the row is too short, the reply is shown without its position in the log and its latency. */
+function outcomeOf({ kind, outcome, answer, reply }: EventLine, glyphs: Glyphs, room: number): Row {
+  const text = (answer.length > room ? (reply?.lines[0] ?? answer) : answer).slice(0, MAX_ANSWER_LENGTH);
   if (outcome === 'done') return [span(`  ${glyphs.ok} ${text}`, 'good')];
   if (outcome === 'failed') return [span(`  ${glyphs.failed} ${text}`, 'bad')];
   return kind === 'you' ? [span(` ${glyphs.starting}`, 'dim')] : [];
@@ -55,6 +59,7 @@ const EventRow = memo(function EventRow({ line, width, isSelected, isOfSelectedN
   const { glyphs } = useTheme();
   const { kind, node } = line;
   const time = clockTime(line.atMs).slice(width < HOURS_WIDTH ? 3 : 0, width >= EXACT_WIDTH ? undefined : 8);
+  const room = width - time.length - line.text.length - MARKS_WIDTH - (width >= KINDS_WIDTH ? KIND_WIDTH : 0);
   return (
     <>
       <SelectionMark isSelected={isSelected} />
@@ -65,11 +70,11 @@ const EventRow = memo(function EventRow({ line, width, isSelected, isOfSelectedN
         {kind === 'you' ? 'you' : node === null ? '' : `n${node}`}
       </Cell>
       {width >= KINDS_WIDTH && (
-        <Cell width={11} as="dim">
+        <Cell width={KIND_WIDTH} as="dim">
           {kindName(kind)}
         </Cell>
       )}
-      <Spans row={[span(line.text, KIND_STYLES[kind]), ...outcomeOf(line, glyphs)]} />
+      <Spans row={[span(line.text, KIND_STYLES[kind]), ...outcomeOf(line, glyphs, room)]} />
     </>
   );
 });

@@ -14,6 +14,7 @@ import { LABEL_WIDTH, linkDetail, linkMatrix } from '../pictures/link-matrix.js'
 import { fitsRing, ringRows } from '../pictures/ring.js';
 import { span } from '../pictures/rows.js';
 import { isRingShown } from '../state/flights.js';
+import { isOverview } from '../state/overview.js';
 import type { LinkMetric } from '../state/state.js';
 
 const METRIC_TITLES: Readonly<Record<LinkMetric, string>> = {
@@ -22,6 +23,9 @@ const METRIC_TITLES: Readonly<Record<LinkMetric, string>> = {
   drops: 'drops/s',
   messages: 'messages/s',
 };
+
+/** Minimum width of a panel whose title explains the axes. */
+const AXES_WIDTH = 38;
 
 function Matrix({ status }: { readonly status: ClusterStatus }) {
   const view = { state: useAppState(), theme: useTheme() };
@@ -35,7 +39,11 @@ function Matrix({ status }: { readonly status: ClusterStatus }) {
   const selected = `${link.from}${glyphs.arrow}${link.to} ${probability(drop)}`;
   return (
     <Panel
-      about={METRIC_TITLES[metric] + (scale === 1 ? '' : ` x${scale}`)}
+      about={
+        METRIC_TITLES[metric] +
+        (scale === 1 ? '' : ` x${scale}`) +
+        (isOverview(view.state) && size.width >= AXES_WIDTH ? ' from row to column' : '')
+      }
       chosen={[symmetric && glyphs.both, filters.links && `/${printable(filters.links)}`]
         .filter(Boolean)
         .join(' ')}

@@ -5,7 +5,7 @@
  */
 
 import type { StyleName } from '../theme/theme.js';
-import { mergeSpans, type Row, span } from './rows.js';
+import type { Row } from './rows.js';
 
 const DOTS_ACROSS = 2;
 const DOTS_DOWN = 4;
@@ -18,33 +18,40 @@ export interface Dot {
   readonly y: number;
 }
 
-interface Cell {
-  bits: number;
-  text: string;
-  style: StyleName;
-}
-
 export class Braille {
-  readonly #cells: Cell[][];
+  readonly #columns: number;
+  readonly #rows: number;
+  /** The dots of each character, row by row. */
+  readonly #bits: Uint8Array;
+  readonly #texts: string[];
+  readonly #styles: StyleName[];
   /** Size in dots. */
   readonly width: number;
   readonly height: number;
 
   /** @param columns width in characters; `rows` is the height in characters */
   constructor(columns: number, rows: number) {
+    this.#columns = Math.max(0, columns);
+    this.#rows = Math.max(0, rows);
     this.width = columns * DOTS_ACROSS;
     this.height = rows * DOTS_DOWN;
-    this.#cells = Array.from({ length: rows }, () =>
-      Array.from({ length: columns }, (): Cell => ({ bits: 0, text: '', style: 'plain' })),
-    );
+    this.#bits = new Uint8Array(this.#columns * this.#rows);
+    this.#texts = new Array<string>(this.#bits.length).fill('');
+    this.#styles = new Array<StyleName>(this.#bits.length).fill('plain');
   }
 
-  dot({ x, y }: Dot, style: StyleName): void {
-    const [column, row] = [Math.round(x), Math.round(y)];
-    const cell = this.#cells[Math.floor(row / DOTS_DOWN)]?.[Math.floor(column / DOTS_ACROSS)];
-    if (cell === undefined) return;
-    cell.bits |= BITS[(row % DOTS_DOWN) * DOTS_ACROSS + (column % DOTS_ACROSS)] ?? 0;
-    cell.style = style;
+  /** Returns the index of the character that contains a dot; null: the dot is outside. */
+  #cellAt(x: number, y: number): number | null {
+    const isInside = x >= 0 && x < this.width && y >= 0 && y < this.height;
+    return isInside ? Math.floor(y / DOTS_DOWN) * this.#columns + Math.floor(x / DOTS_ACROSS) : null;
+  }
+
+  #dot(x: number, y: number, style: StyleName): void {
+    const cell = this.#cellAt(x, y);
+    if (cell === null) return;
+    this.#bits[cell] =
+      (this.#bits[cell] ?? 0) | (BITS[(y % DOTS_DOWN) * DOTS_ACROSS + (x % DOTS_ACROSS)] ?? 0);
+    this.#styles[cell] = style;
   }
 
   /** Draws a part of the line between two dots. `begin` and `end` are shares of its length, from 0 to 1. `stride` is the distance of its dots. */
@@ -52,35 +59,49 @@ export class Braille {
     const steps = Math.max(1, Math.ceil(Math.hypot(to.x - from.x, to.y - from.y)));
     for (let step = Math.floor(begin * steps); step <= end * steps; step += stride) {
       const share = step / steps;
-      this.dot({ x: from.x + (to.x - from.x) * share, y: from.y + (to.y - from.y) * share }, style);
+      this.#dot(
+        Math.round(from.x + (to.x - from.x) * share),
+        Math.round(from.y + (to.y - from.y) * share),
+        style,
+      );
     }
   }
 
   /** Writes text instead of dots, starting at the character that contains the given dot. */
   write({ x, y }: Dot, text: string, style: StyleName): void {
-    const row = this.#cells[Math.floor(y / DOTS_DOWN)];
-    const start = Math.floor(x / DOTS_ACROSS);
     for (const [at, character] of [...text].entries()) {
-      const cell = row?.[start + at];
-      if (cell !== undefined) Object.assign(cell, { text: character, style });
+      const cell = this.#cellAt(x + at * DOTS_ACROSS, y);
+      if (cell === null) continue;
+      this.#texts[cell] = character;
+      this.#styles[cell] = style;
     }
   }
 
-  /** Removes the dots of some characters, but no text. */
+  /** Empties some characters. */
   clear({ x, y }: Dot, characters: number): void {
-    const start = Math.floor(x / DOTS_ACROSS);
-    for (const cell of this.#cells[Math.floor(y / DOTS_DOWN)]?.slice(
-      Math.max(0, start),
-      start + characters,
-    ) ?? [])
-      cell.bits = 0;
+    for (let at = 0; at < characters; at++) {
+      const cell = this.#cellAt(x + at * DOTS_ACROSS, y);
+      if (cell === null) continue;
+      this.#bits[cell] = 0;
+      this.#texts[cell] = '';
+    }
   }
 
   /** @param isAscii whether a full stop stands for any dots */
   rows(isAscii: boolean): readonly Row[] {
-    const dots = (bits: number): string => (isAscii ? '.' : String.fromCodePoint(FIRST + bits));
-    return this.#cells.map(cells =>
-      mergeSpans(cells.map(({ bits, text, style }) => span(text || (bits === 0 ? ' ' : dots(bits)), style))),
-    );
+    return Array.from({ length: this.#rows }, (_, row) => {
+      const spans: { text: string; style: StyleName }[] = [];
+      for (let cell = row * this.#columns; cell < (row + 1) * this.#columns; cell++) {
+        const bits = this.#bits[cell] ?? 0;
+        const text =
+          this.#texts[cell] || (bits === 0 ? ' ' : isAscii ? '.' : String.fromCharCode(FIRST + bits));
+        const style = this.#styles[cell] ?? 'plain';
+        const last = spans.at(-1);
+        // A space has no visible style, and fewer spans are drawn faster.
+        if (last !== undefined && (last.style === style || text === ' ')) last.text += text;
+        else spans.push({ text, style });
+      }
+      return spans;
+    });
   }
 }

@@ -13,8 +13,9 @@ import { type ReplicatedKey, standingOf } from '../state/replicas.js';
 import type { State } from '../state/state.js';
 import { stageOf } from '../state/write-replay.js';
 import { Braille, type Dot } from './braille.js';
+import { boxOf, cellOf, pathBetween, startOf } from './label-box.js';
 import { nodeLook, timerLeft } from './node-look.js';
-import { drawFlight, flightTextRows, placesOf } from './ring.js';
+import { drawFlight, flightTextRows, type Places, placesOf } from './ring.js';
 import { type Row, rowWidth, type Span, span, type View } from './rows.js';
 import { bar } from './sparkline.js';
 import { drawTraffic, drawWrite, type Ring } from './traffic.js';
@@ -30,12 +31,14 @@ const LABELS: readonly Size[] = [
 const MAX_OVAL = 2.6;
 /** A smaller lag is the normal distance between two reports. */
 const MIN_SHOWN_LAG = 3;
+/** In a ring of this many nodes, the leader stands in the middle, because its lines would otherwise cross the other nodes. */
+const MIN_NODES_AROUND_LEADER = 6;
+/** While heartbeats arrive, more than this share of an election timer is always left. */
+const HEALTHY_TIMER = 0.7;
 
 /** Returns the key whose value the ring shows: the one that the user wrote last, or else the first one. */
 export const ringKey = ({ replicas, followedKey }: State): ReplicatedKey | null =>
   (followedKey === null ? replicas?.keys[0] : replicas?.keys.find(({ key }) => key === followedKey)) ?? null;
-
-const cellOf = ({ x, y }: Dot) => ({ column: Math.floor(x / 2), row: Math.floor(y / 4) });
 
 function isApart(places: readonly Dot[], { width, height }: Size): boolean {
   const cells = places.map(cellOf);
@@ -52,16 +55,18 @@ function isApart(places: readonly Dot[], { width, height }: Size): boolean {
 function valueSpan({ state }: View, node: number, width: number): Span | null {
   const shown = ringKey(state);
   const isPlayed = stageOf(state) !== null;
-  if (shown === null || state.replicas === null) return isPlayed ? span('') : null;
-  const value = isPlayed ? state.write?.before[node] : shown.values[node];
-  const standing = state.phase.kind === 'silent' ? 'unknown' : standingOf(state.replicas, shown, node);
+  const { replicas, write, phase } = state;
+  const isRead = shown !== null && replicas !== null;
+  if (!isRead && !isPlayed) return null;
+  const value = isPlayed ? write?.before[node] : shown?.values[node];
+  const standing = isRead && phase.kind !== 'silent' ? standingOf(replicas, shown, node) : 'unknown';
   const text = value === undefined ? '?' : value === null ? '(none)' : asciiText(storedText(value)) || '""';
   const style = isPlayed || standing === 'unknown' ? 'dim' : standing === 'same' ? 'accent' : 'warning';
   const mark = !isPlayed && standing === 'differs' ? 'old ' : '';
   return span(fit((width > 7 ? mark : mark && '!') + text, width - 1).trimEnd(), style);
 }
 
-/** Says why a node is special, or else shows its election timer. */
+/** Says why a node is special, or else shows its election timer if it runs down or time is slow. */
 function conditionSpan({ state, theme }: View, node: NodeStatus, status: ClusterStatus): Span {
   if (state.phase.kind === 'silent') return span('');
   const [fault] = nodeFaults(node);
@@ -70,7 +75,8 @@ function conditionSpan({ state, theme }: View, node: NodeStatus, status: Cluster
   if (lag >= MIN_SHOWN_LAG + status.writesPerSecond / 2 || (lag > 0 && node.state !== 'up'))
     return span(`${compact(lag)} behind`, 'warning');
   const left = timerLeft(node);
-  return left === null ? span('') : span(bar(left, 6, theme.glyphs), left < 0.34 ? 'warning' : 'border');
+  if (left === null || (left > HEALTHY_TIMER && (status.speed ?? 1) === 1)) return span('');
+  return span(`timer ${bar(left, 6, theme.glyphs)}`, left < 0.34 ? 'warning' : 'border');
 }
 
 function labelRows(
@@ -86,29 +92,36 @@ function labelRows(
   const value = valueSpan(view, node.node, width);
   const hasRole =
     height > 2 || (value !== null && look.word !== 'follower' && name.length + look.word.length + 1 < width);
-  const title = [selection, span(hasRole ? `${name} ${look.word}` : name, look.style)];
+  const isPlain = look.word === 'follower';
+  const title = [
+    selection,
+    span(name, look.style),
+    span(hasRole ? ` ${look.word}` : '', isPlain ? 'dim' : look.style),
+  ];
   const condition = conditionSpan(view, node, status);
   const role =
     look.word !== 'follower'
       ? span(look.word, look.style)
-      : condition.style === 'border' || condition.text === ''
+      : condition.style === 'border' || condition.text === '' || condition.text.length > width
         ? span(look.word, 'dim')
         : condition;
-  const rest = height > 2 ? [...(value === null ? [] : [value]), condition] : [value ?? role];
+  const rest =
+    height > 2
+      ? [...(value === null ? [] : [value]), ...(condition.text === '' ? [] : [condition])]
+      : [value ?? role];
   return [title, ...rest.map(one => [{ ...one, text: one.text.slice(0, width) }])].slice(0, height);
 }
 
-function drawLabel(canvas: Braille, place: Dot, rows: readonly Row[]): void {
-  for (const [at, row] of rows.entries()) {
-    const width = rowWidth(row);
-    if (width === 0) continue;
-    let column = Math.max(
-      0,
-      Math.min(canvas.width / 2 - width, cellOf(place).column - Math.floor(width / 2)),
-    );
-    canvas.clear({ x: 2 * (column - 1), y: place.y + 4 * at }, width + 2);
+/** Empties the cells around all labels first, so that no line or mark touches a text. */
+function drawLabels(canvas: Braille, places: Places, labels: ReadonlyMap<number, readonly Row[]>): void {
+  const rows = [...places].flatMap(([node, place]) =>
+    (labels.get(node) ?? []).map((row, at) => ({ row, ...startOf(canvas, place, row, at) })),
+  );
+  for (const { row, x, y } of rows) canvas.clear({ x: x - 2, y }, rowWidth(row) + 2);
+  for (const { row, x, y } of rows) {
+    let column = 0;
     for (const { text, style } of row) {
-      canvas.write({ x: 2 * column, y: place.y + 4 * at }, text, style);
+      canvas.write({ x: x + 2 * column, y }, text, style);
       column += text.length;
     }
   }
@@ -121,7 +134,7 @@ function drawMessages(ring: Ring, view: View): Row {
     return [span('no status arrives; the cluster may be in any state', 'warning')];
   if (hasSingleFlights(state)) {
     const flights = flightsOf(state);
-    for (const flight of flights) drawFlight(ring.canvas, ring.places, flight, view);
+    for (const flight of flights) drawFlight(ring.canvas, ring.path(flight.from, flight.to), flight, view);
     return flightTextRows(view, ring.status, flights, 1)[0] ?? [span('. delivers the next message', 'dim')];
   }
   const moment = stageOf(state);
@@ -145,12 +158,25 @@ export function clusterRing(view: View, status: ClusterStatus, { width, height }
     one => height > 4 * one.height && width > 3 * one.width && isApart([...placed(one).values()], one),
   );
   if (label === undefined) return null;
-  const places = placed(label);
-  const caption = drawMessages({ canvas, places, status }, view);
-  for (const node of members) {
-    const place = places.get(node.node);
-    if (place !== undefined) drawLabel(canvas, place, labelRows(view, node, status, label));
-  }
+  const seats = placed(label);
+  const middle = { x: canvas.width / 2, y: 2 + (canvas.height - 4 * label.height) / 2 };
+  const leader = view.state.phase.kind === 'silent' ? null : status.leader;
+  const seat = seats.get(leader ?? -1);
+  const aroundLeader = new Map([...seats].map(([node, place]) => [node, node === leader ? middle : place]));
+  const isCentred =
+    seat !== undefined &&
+    members.length >= MIN_NODES_AROUND_LEADER &&
+    isApart([...aroundLeader.values()], label);
+  const places = isCentred ? aroundLeader : seats;
+  const labels = new Map(members.map(node => [node.node, labelRows(view, node, status, label)]));
+  const user = isCentred ? seat : middle;
+  const boxAt = (node: number | 'user') =>
+    node === 'user'
+      ? boxOf(user, [[span('you')]])
+      : boxOf(places.get(node) ?? middle, labels.get(node) ?? []);
+  const path: Ring['path'] = (from, to) => pathBetween(boxAt(from), boxAt(to));
+  const caption = drawMessages({ canvas, nodes: [...places.keys()], path, user, status }, view);
+  drawLabels(canvas, places, labels);
   const covers = (place: Dot, column: number, row: number): boolean => {
     const cell = cellOf(place);
     return (

@@ -12,6 +12,7 @@ import type { Size } from '../layout/frame-size.js';
 import { windowStart } from '../layout/window-start.js';
 import type { LinkRate } from '../state/link-rates.js';
 import { listedLinks } from '../state/lists/link-list.js';
+import { isOverview } from '../state/overview.js';
 import type { LinkMetric } from '../state/state.js';
 import type { Glyphs, StyleName } from '../theme/theme.js';
 import { type Row, type Span, span, type View } from './rows.js';
@@ -210,10 +211,11 @@ export function linkMatrix(view: View, status: ClusterStatus, { width, height }:
   return { head: headRow(view, status, receivers, cellWidth), rows, receivers, cellWidth, scale };
 }
 
-/** Returns the width of the cells. In a zoomed panel, the cells are as wide as the screen allows. */
+/** Returns the width of the cells. In a zoomed panel and in a wide overview, the cells fill the panel. */
 function cellWidthFor(view: View, size: number, width: number): number {
   const room = width - LABEL_WIDTH;
-  if (view.state.zoomed) return Math.max(1, Math.min(6, Math.floor(room / size)));
+  if (view.state.zoomed || (isOverview(view.state) && room >= 4 * size))
+    return Math.max(1, Math.min(6, Math.floor(room / size)));
   const wanted = linkCellWidth(view.state.columns, size);
   return Math.max(1, Math.min(wanted, Math.floor(room / Math.min(size, 10))));
 }

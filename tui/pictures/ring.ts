@@ -39,6 +39,9 @@ function styleOf({ kind, isLost, message }: Pick<Flight, 'kind' | 'isLost' | 'me
 
 export type Places = ReadonlyMap<number, Dot>;
 
+/** The beginning and the end of a line between two nodes. */
+export type Path = readonly [from: Dot | undefined, to: Dot | undefined];
+
 /** Returns the positions of the nodes, the first one at the top. @param label room for a node's text, in cells */
 export function placesOf(
   members: readonly NodeStatus[],
@@ -70,8 +73,7 @@ function arrowhead(from: Dot, to: Dot, isAscii: boolean): string {
   return (isAscii ? '><v^' : '▸◂▾▴').charAt(direction);
 }
 
-export function drawFlight(canvas: Braille, places: Places, flight: Flight, { theme }: View): void {
-  const [from, to] = [places.get(flight.from), places.get(flight.to)];
+export function drawFlight(canvas: Braille, [from, to]: Path, flight: Flight, { theme }: View): void {
   if (from === undefined || to === undefined) return;
   const { progress, isLost, kind } = flight;
   const style = styleOf(flight);
@@ -163,7 +165,8 @@ export function ringRows(view: View, status: ClusterStatus, { width, height }: S
   const canvas = new Braille(width, height - textHeight);
   const members = status.nodes.filter(node => node.state !== 'removed');
   const places = placesOf(members, canvas, label);
-  for (const flight of flights) drawFlight(canvas, places, flight, view);
+  for (const flight of flights)
+    drawFlight(canvas, [places.get(flight.from), places.get(flight.to)], flight, view);
   drawCuts(canvas, places, status, view);
   for (const node of members) {
     const place = places.get(node.node);

@@ -18,9 +18,9 @@ export function barChart(
 ): readonly string[] {
   const highest = Math.max(top, ...values.map(Number));
   const levels = [...glyphs.sparks];
-  // The lowest level stands for 0, so that an empty chart still has a base line.
+  // The lowest level stands for 0, so that an empty chart still has a base line. The two highest stay free, so that charts do not touch.
   const heights = values.map(value =>
-    value === null ? -1 : Math.ceil((value / highest) * (height * levels.length - 1)),
+    value === null ? -1 : Math.ceil((value / highest) * (height * levels.length - 3)),
   );
   return Array.from({ length: height }, (_, row) => {
     const base = (height - 1 - row) * levels.length;

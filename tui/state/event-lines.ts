@@ -68,6 +68,15 @@ function campaignText({ term, supporters }: Campaign, { nodes }: ClusterStatus):
   return `${supporters.length} of ${voters} votes in term ${term}: ${supporters.map(node => `n${node}`).join(' ')}`;
 }
 
+/** Adds the first start of a node to the line of the nodes that started before it. @returns false if the events have other lines */
+function countStart(lines: EventLine[], { node }: ClusterEvent): boolean {
+  const [line] = lines;
+  if (lines.length !== 1 || line?.detail?.code !== 'started' || line.node === node) return false;
+  const laterStarts = (line.laterStarts ?? 0) + 1;
+  lines[0] = { ...line, laterStarts, text: `started, and ${count(laterStarts, 'other node')}` };
+  return true;
+}
+
 export type EventLineKind = ClusterEventKind | 'you';
 
 /** Names for kinds whose internal name would be misleading. For example, the first start of a node is also reported as `restart`. */
@@ -99,6 +108,8 @@ export interface EventLine {
   readonly reply?: Reply;
   /** For a lost message: the number of later losses of the same kind, on any link. */
   readonly laterLosses?: number;
+  /** For the first start of a cluster: the number of nodes that started after this one. */
+  readonly laterStarts?: number;
   /** For votes: the candidate, the term and the voters. */
   readonly campaign?: Campaign;
   /** For a command of this terminal: the line as the cluster reports it, until this report has arrived. */
@@ -206,6 +217,7 @@ export function addClusterEvents(before: EventLines, status: ClusterStatus): Eve
     const detail = detailOf(event);
     if (takeEcho(lines, detail) || (detail?.code === 'message-lost' && countLoss(lines, event, detail)))
       continue;
+    if (detail?.code === 'started' && countStart(lines, event)) continue;
     const vote = campaignOf(event.node, detail);
     if (vote === null) insertByTime(lines, lineOf(event, nextId++));
     else if (!countVote(lines, vote, status)) {

@@ -8,17 +8,16 @@ import { isOverview } from './overview.js';
 import type { State } from './state.js';
 import { stageOf } from './write-replay.js';
 
-const MOVING_GAP_MS = 160;
-/** The messages of a cluster in which nothing has happened for `WATCHED_MS` move in fewer frames, which saves processor time. */
-const RESTING_GAP_MS = 500;
-const WATCHED_MS = 15_000;
+/** Time between two frames while a write is replayed, while messages travel, and while only a job shows its progress. */
+const WRITE_GAP_MS = 80;
+const TRAFFIC_GAP_MS = 170;
+const JOB_GAP_MS = 500;
 
 /** Returns the time between two ticks; null: nothing on the screen moves by itself. */
 export function tickGapMs(state: State): number | null {
-  const { status, phase, frozen, mode, jobs, events, nowMs } = state;
+  const { status, phase, frozen, mode, jobs } = state;
   const isRunning = status !== null && phase.kind === 'running' && !frozen && !standsStill(status);
   const hasRing = isRunning && isOverview(state) && mode.kind !== 'help' && mode.kind !== 'menu';
-  if (!hasRing) return jobs.length > 0 ? RESTING_GAP_MS : null;
-  const isWatched = stageOf(state) !== null || nowMs - (events.lines.at(-1)?.atMs ?? 0) < WATCHED_MS;
-  return isWatched ? MOVING_GAP_MS : RESTING_GAP_MS;
+  if (!hasRing) return jobs.length > 0 ? JOB_GAP_MS : null;
+  return (stageOf(state)?.share ?? 1) < 1 ? WRITE_GAP_MS : TRAFFIC_GAP_MS;
 }

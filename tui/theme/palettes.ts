@@ -98,7 +98,7 @@ const LIGHT: Readonly<Record<StyleName, Appearance>> = {
   good: { color: '#005a43', ansi: 'black' },
   warning: { color: '#744600', ansi: 'magenta' },
   bad: { attribute: 'bold', color: '#a01c00', ansi: 'red' },
-  accent: { color: '#564a00', ansi: 'blue' },
+  accent: { color: '#5521a8', ansi: 'blue' },
   heat1: { color: '#000000', background: '#d5dced', ansi: 'blue' },
   heat2: { color: '#000000', background: '#a3b3d1', ansi: 'magenta' },
   heat3: { color: '#ffffff', background: '#4a5f8c', ansi: 'red' },

@@ -16,11 +16,8 @@ export function messageFilters({ messages }: State): readonly MessageFilter[] {
 }
 
 /** Returns the messages that pass the current filter. */
-export function shownMessages({ messages, messageFilter, tour }: State): readonly SeenMessage[] {
-  // The tour teaches Raft, which has no such messages.
-  const all = (messages?.messages ?? []).filter(
-    ({ kind }) => tour === null || !/^(?:StateHash|Clock)/.test(kind),
-  );
+export function shownMessages({ messages, messageFilter }: State): readonly SeenMessage[] {
+  const all = messages?.messages ?? [];
   switch (messageFilter) {
     case 'all':
       return all;
