@@ -6,6 +6,7 @@
 
 import { parseArgs } from 'node:util';
 import { parseHostPort } from '../src/base/addresses/host-port.js';
+import { didYouMean } from '../src/base/text/closest.js';
 import { messageOf } from '../src/base/text/errors.js';
 import { outputFile } from '../src/base/text/output-file.js';
 import { THEME_CHOICES, THEME_NAMES, type ThemeChoice } from './state/look.js';
@@ -206,8 +207,29 @@ function spawnOf(values: EngineValues): number | null {
   return members;
 }
 
+/** The advice of `parseArgs` for these mistakes is about other cases. @throws Error */
+function checkOptions(argv: readonly string[]): void {
+  const { tokens } = parseArgs({ args: [...argv], options: OPTIONS, strict: false, tokens: true });
+  const names = Object.keys(OPTIONS).map(name => `--${name}`);
+  for (const token of tokens) {
+    if (token.kind !== 'option') continue;
+    const { name, rawName, value, inlineValue } = token;
+    if (!Object.hasOwn(OPTIONS, name)) {
+      const typed = argv[token.index]?.split('=')[0] ?? rawName;
+      // Of `--node` and `--nodes`, `--nodse` means the one of its own length.
+      names.sort((one, other) => Math.abs(one.length - typed.length) - Math.abs(other.length - typed.length));
+      throw new Error(`unknown option ${typed}${didYouMean(typed, names)}`);
+    }
+    const needsValue = OPTIONS[name as keyof typeof OPTIONS].type === 'string';
+    if (!needsValue && value !== undefined) throw new Error(`${rawName} takes no value`);
+    if (needsValue && (value === undefined || (!inlineValue && /^-./.test(value))))
+      throw new Error(`${rawName}: expected a value, found ${value ?? 'nothing'}`);
+  }
+}
+
 export function parseArguments(argv: readonly string[]): ParsedArguments {
   try {
+    checkOptions(argv);
     const { values, positionals } = parseArgs({ args: [...argv], options: OPTIONS, allowPositionals: true });
     if (values.help) return { kind: 'help' };
     if (values.version) return { kind: 'version' };

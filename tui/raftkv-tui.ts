@@ -12,14 +12,13 @@ import { endWithin } from '../src/base/text/end-within.js';
 import { messageOf } from '../src/base/text/errors.js';
 import { guardOutput } from '../src/base/text/output.js';
 import { textFor } from '../src/base/text/printable.js';
-import type { Script } from '../src/cluster/chaos/script/script.js';
 import type { ClusterHandle } from '../src/cluster/handle.js';
 import { versionText } from '../src/store/version-text.js';
 import { ReplayPlayer } from './activities/replay/recorded-cluster.js';
 import { type Arguments, isProven, parseArguments, USAGE } from './arguments.js';
 import type { HeadlessTour } from './headless/headless-tour.js';
 import { type ClusterPlan, planCluster, type SessionSource } from './open-cluster.js';
-import { scriptOf, tourOf } from './prompt/command-lines.js';
+import { type ScriptWithTests, scriptOf, tourOf } from './prompt/command-lines.js';
 import { HistoryFile, historyPath } from './prompt/history-file.js';
 import { guessBackground } from './state/look.js';
 import type { SessionFacts } from './state/state.js';
@@ -48,7 +47,7 @@ interface Run {
   readonly args: Arguments;
   readonly plan: ClusterPlan;
   readonly facts: SessionFacts;
-  readonly script: Script | null;
+  readonly script: ScriptWithTests | null;
   /** Tour to play without a terminal. */
   readonly tour: HeadlessTour | null;
 }

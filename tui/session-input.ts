@@ -7,42 +7,77 @@ import type { MountedApp } from './app/mount.js';
 import type { KeyStream } from './ink-workarounds/key-stream.js';
 import { QuietInput } from './quiet-input.js';
 import type { SessionEvent } from './state/session-event.js';
+import type { State } from './state/state.js';
 import type { InputEvent, KeyPress } from './terminal/input.js';
 
 interface InputHost {
   readonly happen: (sessionEvent: SessionEvent) => void;
-  /** Whether a line has just run, so that more typed or pasted lines may follow. */
-  readonly expectsMore: () => boolean;
+  readonly state: () => Pick<State, 'mode' | 'ranLineMs'>;
+  /** Returns milliseconds of a monotonic clock. */
+  readonly now?: () => number;
 }
+
+/** A key that arrives alone after this pause was pressed by hand. The pieces of a paste follow each other faster. */
+const BY_HAND_MS = 20;
+/** This many characters at once are a paste, also if the terminal does not mark pastes. */
+const PASTED_CHARACTERS = 1_000;
+
+const textIn = (event: InputEvent): string =>
+  event.kind === 'bytes' && event.bytes >= ' ' ? event.bytes : '';
 
 export class SessionInput {
   readonly #host: InputHost;
   readonly #quiet = new QuietInput();
   /** Null until Ink runs. */
-  #ink: { readonly keys: KeyStream; readonly app: MountedApp } | null = null;
+  #ink: { readonly keys: KeyStream; readonly app: Pick<MountedApp, 'pointedAt'> } | null = null;
   /** Input from before that. */
   readonly #early: InputEvent[] = [];
-  #isAlone = false;
+  #lastMs = Number.NEGATIVE_INFINITY;
+  /** Whether the last input was part of a paste for certain. */
+  #wasPasted = false;
 
   constructor(host: InputHost) {
     this.#host = host;
   }
 
   /** Receives the keys that Ink has decoded. */
-  readonly onKey = (event: KeyPress): void =>
-    this.#host.happen({ kind: 'input', event, nowMs: Date.now(), isAlone: this.#isAlone });
+  readonly onKey = (event: KeyPress): void => this.#host.happen({ kind: 'input', event, nowMs: Date.now() });
 
-  connect(keys: KeyStream, app: MountedApp): void {
+  connect(keys: KeyStream, app: Pick<MountedApp, 'pointedAt'>): void {
     this.#ink = { keys, app };
     this.take(this.#early.splice(0));
   }
 
   take(events: readonly InputEvent[]): void {
-    const { happen, expectsMore } = this.#host;
+    const { state, now = () => performance.now() } = this.#host;
+    const isByHand = events.length === 1 && events[0]?.kind !== 'paste' && now() - this.#lastMs >= BY_HAND_MS;
     this.#quiet.heard();
-    this.#isAlone = events.length === 1;
-    for (const event of events) this.#pass(event);
-    if (expectsMore()) void this.#quiet.wait(() => happen({ kind: 'quiet' }));
+    if (isByHand) this.#endLines();
+    const isPaste = events.filter(event => textIn(event) !== '').length >= PASTED_CHARACTERS;
+    this.#wasPasted = isPaste || events.some(({ kind }) => kind === 'paste');
+    // Text for the command line is inserted in one step. One step for each character would take minutes for a large paste.
+    let text = '';
+    const insert = (): void => {
+      if (text !== '') this.#pass({ kind: 'paste', text });
+      text = '';
+    };
+    for (const event of events) {
+      const character = textIn(event);
+      const isText = text !== '' || state().mode.kind === 'prompt' || (isPaste && character !== ':');
+      if (character !== '' && isText && events.length > 1 && this.#ink !== null) text += character;
+      else {
+        insert();
+        this.#pass(event);
+      }
+    }
+    insert();
+    this.#lastMs = now();
+    if (state().ranLineMs !== null) void this.#quiet.wait(() => this.#endLines());
+  }
+
+  /** Ends the time in which keys belong to the next line of a paste. */
+  #endLines(): void {
+    this.#host.happen({ kind: 'quiet', wasPasted: this.#wasPasted });
   }
 
   #pass(event: InputEvent): void {
@@ -59,6 +94,6 @@ export class SessionInput {
         pointed: this.#ink.app.pointedAt(event.column, event.row),
         nowMs,
       });
-    } else happen({ kind: 'input', event, nowMs, isAlone: this.#isAlone });
+    } else happen({ kind: 'input', event, nowMs });
   }
 }

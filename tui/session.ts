@@ -53,7 +53,7 @@ export class UiSession {
   readonly #store: StateStore;
   readonly #input = new SessionInput({
     happen: sessionEvent => this.#happen(sessionEvent, 'input'),
-    expectsMore: () => this.#store.state.ranLineMs !== null,
+    state: () => this.#store.state,
   });
   readonly #startedAtMs = Date.now();
   #cluster: SessionCluster | null = null;
@@ -87,7 +87,7 @@ export class UiSession {
       ...(cast === null ? {} : { onWrite: text => cast.output(text) }),
     });
     this.#terminal = new Terminal(this.#screen, {
-      onInput: events => this.#input.take(events),
+      onInput: events => this.#store.together(() => this.#input.take(events)),
       onResize: () => this.#onResize(),
       onEnd: code => this.#requestEnd(code),
     });
@@ -141,14 +141,15 @@ export class UiSession {
     );
   }
 
-  /** Draws the first frame, and then starts the cluster. */
+  /** Starts the cluster, whose threads load on other cores while this thread loads Ink and draws the first frame. */
   async #mount(): Promise<void> {
+    this.#start(this.#options.source);
     const [{ mount }] = await Promise.all([
       loadApp(),
       Promise.race([this.#terminal.settled(), delay(FIRST_FRAME_WAIT_MS)]),
     ]);
     if (this.#isEnding) return;
-    const { themes, language, source } = this.#options;
+    const { themes, language } = this.#options;
     const keys = new KeyStream();
     this.#app = mount({
       stdin: keys,
@@ -159,7 +160,6 @@ export class UiSession {
       onKey: this.#input.onKey,
       onError: error => this.#crash(error),
     });
-    this.#start(source);
     this.#input.connect(keys, this.#app);
   }
 

@@ -25,7 +25,7 @@ import {
   promptKey,
   reverseSearchKey,
   runLine,
-  withKeyAlone,
+  withRefusalTold,
 } from './actions/prompt-input.js';
 import { ignoreKey } from './actions/questions.js';
 import { explainEntry } from './explain/explain-entry.js';
@@ -67,8 +67,7 @@ const READING_KEYS: readonly string[] = [
 
 const THROUGH_WINDOWS: readonly string[] = [':', 'P', 'K', 'C'];
 
-function keyPressed(before: State, key: KeyPress, around: Surroundings): Transition {
-  const state = withKeyAlone(before, around);
+function keyPressed(state: State, key: KeyPress, around: Surroundings): Transition {
   const isOver = state.mode.kind === 'panels' || state.mode.kind === 'text';
   if (isOver && isTypedAhead(state, key))
     return promptKey({ ...state, mode: { kind: 'prompt' } }, key, around);
@@ -135,17 +134,22 @@ function leaveTour(state: State, key: KeyPress): State {
 const press = (state: State, key: KeyPress, around: Surroundings): Transition =>
   actNow(leaveTour(state, key), at => keyPressed(at, key, around));
 
-/** Keys that are meant as controls if they are all that followed a line. No command consists of one of these letters. */
-const CONTROL_KEYS: readonly string[] = ['P', 'K', 'C', 'H', '.'];
+/** What is meant as keys if it is all that followed a line: one character, or controls, which spell no command. */
+const KEYS_AHEAD = /^(?:.|[PKCHV.jk]+)$/;
 
-/** Ends the time in which keys belong to the next line. On a busy machine, a control key may have arrived together with Enter. */
-function afterQuiet(state: State, language: CommandLanguage): Transition {
-  const { ranLineMs, mode, line } = state;
-  if (ranLineMs === null) return only(state);
-  const quiet = { ...state, ranLineMs: null };
-  if (mode.kind !== 'prompt' || !CONTROL_KEYS.includes(line.text)) return only(quiet);
-  const inPanels: State = { ...quiet, mode: { kind: 'panels' }, line: setLine(line, '') };
-  return press(inPanels, keyNamed(line.text), { language, nowMs: ranLineMs });
+/** Ends the time in which keys belong to the next line. On a busy machine, keys may have arrived together with Enter. */
+function afterQuiet(state: State, wasPasted: boolean, language: CommandLanguage): Transition {
+  const { ranLineMs: nowMs, mode, line } = state;
+  if (nowMs === null) return only(state);
+  const quiet = withRefusalTold({ ...state, ranLineMs: null }, nowMs);
+  if (wasPasted || mode.kind !== 'prompt' || !KEYS_AHEAD.test(line.text)) return only(quiet);
+  return [...line.text].reduce(
+    (step, name) => {
+      const next = press(step.state, keyNamed(name === ' ' ? 'space' : name), { language, nowMs });
+      return { state: next.state, effects: [...step.effects, ...next.effects] };
+    },
+    only({ ...quiet, mode: { kind: 'panels' }, line: setLine(line, '') }),
+  );
 }
 
 /** Applies a new status. If the view is frozen, the screen keeps its picture, but events are still collected. */
@@ -323,8 +327,7 @@ export function update(state: State, sessionEvent: SessionEvent, language: Comma
   }
   switch (sessionEvent.kind) {
     case 'input': {
-      const { nowMs, isAlone = false } = sessionEvent;
-      const around: Surroundings = { language, nowMs, isAlone };
+      const around: Surroundings = { language, nowMs: sessionEvent.nowMs };
       const { event } = sessionEvent;
       if (event.kind === 'paste') return actNow(state, at => pasteText(at, event.text, around));
       if (event.kind === 'answer') return only(takeBackground(state, event));
@@ -359,7 +362,7 @@ export function update(state: State, sessionEvent: SessionEvent, language: Comma
       return only({ ...state, ...picture, live: picture, events, tour, replay, phase });
     }
     case 'quiet':
-      return afterQuiet(state, language);
+      return afterQuiet(state, sessionEvent.wasPasted === true, language);
     case 'tick':
       return only({ ...state, nowMs: sessionEvent.nowMs });
     case 'progress': {

@@ -4,10 +4,11 @@
  * @module
  */
 
-import { grouped } from '../../src/base/display/format.js';
+import { count, grouped } from '../../src/base/display/format.js';
 import { standsStill } from '../../src/explain/view/status-facts.js';
 import { type LocalParse, parseLocal } from '../prompt/local-commands.js';
 import { parseTest } from '../prompt/test-command.js';
+import { addCommand, answerCommand } from '../state/event-lines.js';
 import { actionOf } from '../state/jobs.js';
 import type { Look } from '../state/look.js';
 import { remember, searchBack, walk } from '../state/prompt/command-history.js';
@@ -20,7 +21,8 @@ import {
   MAX_LINE,
   setLine,
 } from '../state/prompt/line-editor.js';
-import { READ_ONLY, sendUndoable } from '../state/send.js';
+import { withoutColon } from '../state/prompt/redis-lines.js';
+import { MAX_RUNNING, READ_ONLY, sendUndoable } from '../state/send.js';
 import type { State } from '../state/state.js';
 import { type Effect, only, type Surroundings, type Transition } from '../state/step.js';
 import { suggestionFor } from '../state/suggestion.js';
@@ -48,21 +50,18 @@ function withText(state: State, text: string): State {
   return isLineTooLong ? { ...state, isLineTooLong } : { ...state, line: insert(state.line, text) };
 }
 
-/** Minimum time between Enter and a key that is pressed separately. Keys that arrive sooner were typed ahead or pasted. */
-const TYPED_AHEAD_MS = 250;
-
 /** Whether a key after Enter belongs to the next line. For example, an `x` in a pasted command must not kill a node. */
 export const isTypedAhead = ({ ranLineMs }: State, key: KeyPress): boolean =>
   ranLineMs !== null && (key.text !== '' || key.name === 'enter');
 
-/**
- * Detects the end of pasted text, which arrives in several pieces. A single key after a while means that the user has
- * finished the line.
- */
-export const withKeyAlone = (state: State, { nowMs, isAlone = false }: Surroundings): State =>
-  state.ranLineMs !== null && isAlone && nowMs - state.ranLineMs >= TYPED_AHEAD_MS
-    ? { ...state, ranLineMs: null }
-    : state;
+/** Says in the events how many lines of a paste were not run. The replies to its other lines would replace a toast. */
+export function withRefusalTold(state: State, nowMs: number): State {
+  if (state.refusedLines === 0) return state;
+  const line = `the last ${count(state.refusedLines, 'line')} of the paste`;
+  const text = `not run: at most ${grouped(MAX_RUNNING)} commands can wait; use :run FILE`;
+  const events = answerCommand(addCommand(state.events, line, nowMs), state.events.nextId, 'failed', text);
+  return { ...state, events, refusedLines: 0, toast: { kind: 'bad', line, text } };
+}
 
 /**
  * Whether a line waits for the reply to the previous one. The lines of a paste do. So does a line that was typed ahead, unless the
@@ -78,13 +77,16 @@ function waitsForPrevious({ ranLineMs, jobs, status }: State, line: string, isPa
 
 /** Runs the line and leaves the command line. */
 function submit(state: State, around: Surroundings, isPasted = false): Transition {
-  const text = state.line.text.trim().replace(/^:+\s*/, '');
+  const text = withoutColon(state.line.text.trim());
   const cleared = withLine(state, { ...EMPTY_LINE, killed: state.line.killed });
   if (state.isLineTooLong) {
     const toast = { kind: 'bad', line: '', text: TOO_LONG } as const;
     return only({ ...cleared, mode: { kind: 'panels' }, toast, ranLineMs: around.nowMs });
   }
   if (text === '') return only({ ...cleared, mode: { kind: 'panels' } });
+  // After one refused line, no later line of the paste runs, because it may depend on that line.
+  if (state.ranLineMs !== null && (state.refusedLines > 0 || state.jobs.length >= MAX_RUNNING))
+    return only({ ...cleared, mode: { kind: 'panels' }, refusedLines: state.refusedLines + 1 });
   const isKept = text.length <= MAX_ASSISTED_LINE;
   const history = remember(state.history, isKept ? text : '');
   const next: State = { ...cleared, history, mode: { kind: 'panels' }, ranLineMs: around.nowMs };
@@ -195,7 +197,6 @@ function walkHistory(state: State, step: -1 | 1): State {
 }
 
 export function promptKey(state: State, key: KeyPress, around: Surroundings): Transition {
-  const suggestion = suggestionFor(state);
   switch (key.name) {
     case 'enter':
       return submit(state, around);
@@ -235,7 +236,7 @@ export function promptKey(state: State, key: KeyPress, around: Surroundings): Tr
     case 'end':
     case 'ctrl-e':
     case 'ctrl-f':
-      if (suggestion !== '') return only(withLine(state, insert(state.line, suggestion)));
+      if (suggestionFor(state) !== '') return only(withLine(state, insert(state.line, suggestionFor(state))));
       break;
     case 'backspace':
       if (state.line.text === '') return only({ ...state, mode: { kind: 'panels' } });

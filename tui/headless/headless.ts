@@ -7,23 +7,30 @@
 import { createInterface } from 'node:readline';
 import { clockTime, latency } from '../../src/base/display/format.js';
 import { runScript } from '../../src/cluster/chaos/script/run-script.js';
-import type { Script } from '../../src/cluster/chaos/script/script.js';
-import type { ClusterHandle } from '../../src/cluster/handle.js';
+import type { ClusterHandle, CommandResult } from '../../src/cluster/handle.js';
 import type { ClusterStatus } from '../../src/cluster/status/status.js';
 import { isServing } from '../../src/explain/view/status-facts.js';
 import { loadApp } from '../app/load-app.js';
 import type { Arguments } from '../arguments.js';
+import type { ScriptWithTests } from '../prompt/command-lines.js';
 import { parseLocal } from '../prompt/local-commands.js';
 import { executeWithFiles } from '../prompt/local-files.js';
+import { parseTest } from '../prompt/test-command.js';
+import { RunningCommands } from '../running-commands.js';
 import { Silence } from '../silence.js';
 import { addClusterEvents, NO_EVENTS } from '../state/event-lines.js';
 import type { CommandLanguage } from '../state/prompt/command-language.js';
+import { withoutColon } from '../state/prompt/redis-lines.js';
 import { initialState, type SessionFacts } from '../state/state.js';
 import type { Theme } from '../theme/theme.js';
 import { update } from '../update.js';
 import { playTour } from './headless-tour.js';
 
+/** Runs a test of the harness. */
+type RunTest = (line: string) => Promise<CommandResult>;
+
 interface PlainOptions {
+  readonly runTest: RunTest;
   readonly handle: ClusterHandle;
   readonly print: (text: string) => void;
   /** Resolves with the exit code when a signal requests the end. */
@@ -35,7 +42,7 @@ const WELCOME =
 
 async function runLine(line: string, options: PlainOptions): Promise<'go-on' | 'quit'> {
   const { handle, print } = options;
-  const local = parseLocal(line.replace(/^\s*:+\s*/, ''));
+  const local = parseLocal(line);
   if (local?.kind === 'invalid') print(local.text);
   if (local?.kind === 'local') {
     const { command } = local;
@@ -44,7 +51,7 @@ async function runLine(line: string, options: PlainOptions): Promise<'go-on' | '
     else print(`${command.kind} needs the full screen`);
   }
   if (local !== null) return 'go-on';
-  const result = await executeWithFiles(handle, 'tui')(line);
+  const result = await (parseTest(line) === null ? executeWithFiles(handle, 'tui') : options.runTest)(line);
   print(`${result.kind === 'done' ? '' : 'failed: '}${result.text || 'ok'}`);
   return 'go-on';
 }
@@ -61,7 +68,7 @@ async function readCommands(options: PlainOptions): Promise<number> {
   void options.ended.then(() => input.close());
   for await (const line of input) {
     if (line.trim() === '') continue;
-    if ((await runLine(line.trim(), options)) === 'quit') break;
+    if ((await runLine(withoutColon(line.trim()), options)) === 'quit') break;
   }
   input.close();
   return 0;
@@ -79,7 +86,7 @@ export interface HeadlessOptions {
   readonly facts: SessionFacts;
   readonly theme: Theme;
   readonly language: CommandLanguage;
-  readonly script: Script | null;
+  readonly script: ScriptWithTests | null;
   readonly print: (text: string) => void;
   /** Resolves with the exit code when a signal requests the end. */
   readonly ended: Promise<number>;
@@ -120,15 +127,24 @@ function essence(status: ClusterStatus): string {
 }
 
 /** Runs the script until its end or its first failure. Prints the replies to stdout. */
-async function run(script: Script, { handle, args, print, ended }: HeadlessOptions): Promise<number> {
+async function run(
+  script: ScriptWithTests,
+  { handle, args, print, ended }: HeadlessOptions,
+  runTest: RunTest,
+): Promise<number> {
+  const execute = executeWithFiles(handle, 'script');
+  let test: string | undefined;
   const report = runScript(script, {
-    execute: executeWithFiles(handle, 'script'),
+    onBegin: line => {
+      test = script.tests.get(line);
+    },
+    execute: line => (test === undefined ? execute(line) : runTest(test)),
     sleep: ms => new Promise(resolve => setTimeout(resolve, ms)),
     now: () => performance.now(),
-    onStep: ({ command, result }) =>
-      print(
-        args.json ? JSON.stringify({ line: command, ...result }) : `> ${command}\n${result.text || 'OK'}`,
-      ),
+    onStep: ({ command, result }) => {
+      const line = test ?? command;
+      print(args.json ? JSON.stringify({ line, ...result }) : `> ${line}\n${result.text || 'OK'}`);
+    },
   });
   const end = await Promise.race([report, ended]);
   if (typeof end === 'number') return end;
@@ -190,13 +206,24 @@ async function once(options: HeadlessOptions): Promise<number> {
 
 /** @returns the exit code: 0 success; 1 a command failed or there is no leader; 2 a line could not be parsed */
 export async function runHeadless(options: HeadlessOptions): Promise<number> {
-  const { args, handle, script } = options;
-  if (script !== null) {
-    await servingStatus(handle, options.ended);
-    const code = await run(script, options);
-    return args.once && code === 0 ? once(options) : code;
+  const { args, handle, script, ended } = options;
+  const tests = new RunningCommands({
+    opening: () => servingStatus(handle, ended).then(() => handle),
+    report: () => {},
+    pauseLoad: async () => () => {},
+  });
+  const runTest: RunTest = line => tests.execute(0, line);
+  try {
+    if (script !== null) {
+      await servingStatus(handle, ended);
+      const code = await run(script, options, runTest);
+      return args.once && code === 0 ? await once(options) : code;
+    }
+    if (args.once || args.replay !== null) return await once(options);
+    if (args.plain) return await Promise.race([watch(options), readCommands({ ...options, runTest })]);
+    return await watch(options);
+  } finally {
+    // After a signal, a test still removes its faults.
+    await tests.stop();
   }
-  if (args.once || args.replay !== null) return once(options);
-  if (args.plain) return Promise.race([watch(options), readCommands(options)]);
-  return watch(options);
 }

@@ -1,17 +1,14 @@
 /**
- * Adapts the command language for the prompt. A colon before a command is allowed, as in a pasted `:kill 1`.
+ * Adapts the command language for the prompt.
  *
  * @module
  */
 import { commandHelp, complete, hint } from '../../src/cluster/chaos/language/complete.js';
 import { WORKLOAD_NAMES } from '../../src/maelstrom/workloads/names.js';
 import type { CommandLanguage } from '../state/prompt/command-language.js';
-import { inCommandLanguage, redisNames } from '../state/prompt/redis-lines.js';
+import { inCommandLanguage, redisNames, withoutColon } from '../state/prompt/redis-lines.js';
 import { withLocalCommands } from './local-commands.js';
-
-function withoutColon(line: string): string {
-  return line.replace(/^\s*:+\s*/, '');
-}
+import { mistakeIn } from './mistakes.js';
 
 export const CHAOS_LANGUAGE: CommandLanguage = withLocalCommands({
   complete: (line, cursor, nodes, messages) => {
@@ -29,8 +26,13 @@ export const CHAOS_LANGUAGE: CommandLanguage = withLocalCommands({
   },
   hint: (line, nodes, messages) => {
     const bare = withoutColon(line);
-    if (inCommandLanguage(bare) === bare) return hint(bare, { nodes, anyMessage: messages !== undefined });
-    return /\s/.test(bare) ? { usage: 'Redis command', summary: '', isError: false } : null;
+    if (inCommandLanguage(bare) !== bare)
+      return /\s/.test(bare) ? { usage: 'Redis command', summary: '', isError: false } : null;
+    const context = { nodes, anyMessage: messages !== undefined };
+    const found = hint(bare, context);
+    return found?.isError === true
+      ? { ...found, usage: mistakeIn(bare, context)?.message ?? found.usage }
+      : found;
   },
   commands: commandHelp(),
 });

@@ -9,8 +9,10 @@ import { nameOfFile, readText } from '../../src/base/text/read-text.js';
 import type { ParseContext } from '../../src/cluster/chaos/language/parse.js';
 import { hasCommands, parseScript, type Script, ScriptError } from '../../src/cluster/chaos/script/script.js';
 import type { LocalCommand } from '../state/local-command.js';
-import { inCommandLanguage } from '../state/prompt/redis-lines.js';
+import { inCommandLanguage, withoutColon } from '../state/prompt/redis-lines.js';
 import { parseLocal } from './local-commands.js';
+import { asTyped } from './mistakes.js';
+import { parseTest } from './test-command.js';
 
 /** Replaces semicolons outside quotes with line ends, as in `put a 1; get a`. */
 function execText(text: string): string {
@@ -24,10 +26,17 @@ function execText(text: string): string {
  * all other commands.
  */
 export function tourOf(exec: string | null): Extract<LocalCommand, { kind: 'tour' }> | null {
-  const parsed = parseLocal((exec ?? '').trim().replace(/^:+\s*/, ''));
+  const parsed = parseLocal(withoutColon(exec ?? ''));
   if (parsed?.kind === 'invalid') throw new Error(parsed.text);
   return parsed?.kind === 'local' && parsed.command.kind === 'tour' ? parsed.command : null;
 }
+
+export interface ScriptWithTests extends Script {
+  /** The tests of the harness in `--exec`, by line number. The script has a placeholder in each of these lines. */
+  readonly tests: ReadonlyMap<number, string>;
+}
+
+const PLACEHOLDER = 'status';
 
 /**
  * Returns null if there is nothing to run.
@@ -39,22 +48,30 @@ export function scriptOf(
   path: string | null,
   exec: string | null,
   context: ParseContext = {},
-): Script | null {
+): ScriptWithTests | null {
   if (path === null && exec === null) return null;
-  const texts = [
-    path === null ? '' : readText(scriptFileOf(path)),
-    execText(exec ?? '')
-      .split('\n')
-      .map(inCommandLanguage)
-      .join('\n'),
-  ].filter(Boolean);
+  const ofFile = path === null ? [] : readText(scriptFileOf(path)).split('\n');
+  const typed = exec === null ? [] : execText(exec).split('\n').map(withoutColon);
+  const tests = new Map<number, string>();
+  const ofExec = typed.map((line, at) => {
+    const test = parseTest(line);
+    if (test === null) return inCommandLanguage(line);
+    if (test.kind === 'invalid') throw new Error(`${line}: ${test.reason}`);
+    tests.set(ofFile.length + at + 1, line.trim());
+    return PLACEHOLDER;
+  });
   try {
-    const script = parseScript(texts.join('\n'), context);
+    const script = parseScript([...ofFile, ...ofExec].join('\n'), context);
     if (path !== null && !hasCommands(script))
       throw new Error(`${nameOfFile(path)}: there are no commands in this file`);
-    return script;
+    return { ...script, tests };
   } catch (error) {
-    if (!(error instanceof ScriptError) || path === null) throw error;
-    throw new Error(error.errors.map(({ message }) => `${nameOfFile(path)}: ${message}`).join('\n'));
+    if (!(error instanceof ScriptError)) throw error;
+    const messages = error.errors.map(one => {
+      const line = typed[one.line - ofFile.length - 1];
+      if (line !== undefined) return asTyped(one, line).atLine(one.line - ofFile.length).message;
+      return path === null ? one.message : `${nameOfFile(path)}: ${one.message}`;
+    });
+    throw new Error(messages.join('\n'));
   }
 }

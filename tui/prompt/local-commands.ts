@@ -169,6 +169,8 @@ export const LOCAL_HELP: readonly { readonly usage: string; readonly summary: st
   ({ name, form, summary }) => ({ usage: `${name} ${form}`.trimEnd(), summary }),
 );
 
+export const LOCAL_NAMES: readonly string[] = LOCAL_COMMANDS.map(({ name }) => name);
+
 const QUIT_WORDS: readonly string[] = ['q', 'q!', 'exit'];
 
 function specOf(line: string): { readonly spec: LocalSpec; readonly rest: string } | null {
@@ -212,7 +214,7 @@ export function withLocalCommands(language: CommandLanguage): CommandLanguage {
       const theirs = language.complete(line, cursor, nodes, messages);
       if (outside.length > 0) return { start, words: [...new Set([...theirs.words, ...outside])] };
       if (before.trim() !== typed) return theirs;
-      const names = LOCAL_COMMANDS.map(({ name }) => name).filter(name => name.startsWith(typed));
+      const names = LOCAL_NAMES.filter(name => name.startsWith(typed));
       const words = [...new Set([...theirs.words, ...names])];
       return { start: theirs.words.length > 0 ? theirs.start : start, words };
     },

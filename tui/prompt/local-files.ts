@@ -14,6 +14,7 @@ import { withFiles } from '../../src/cluster/chaos/local-files.js';
 import type { ClusterHandle, CommandResult } from '../../src/cluster/handle.js';
 import { inCommandLanguage } from '../state/prompt/redis-lines.js';
 import { runAtGateway } from './gateway-commands.js';
+import { mistakeIn } from './mistakes.js';
 
 export type Execute = (line: string) => Promise<CommandResult>;
 
@@ -29,7 +30,14 @@ export function executeWithFiles(handle: ClusterHandle, source: 'tui' | 'script'
     addSecretOfLogin(typed);
     try {
       const line = inCommandLanguage(typed);
-      return (await runAtGateway(line, handle, clientAccess(null, process.env))) ?? (await execute(line));
+      const result =
+        (await runAtGateway(line, handle, clientAccess(null, process.env))) ?? (await execute(line));
+      if (result.kind !== 'invalid') return result;
+      const { nodes, program } = await handle.status();
+      const reason = mistakeIn(typed, { nodes: nodes.length, anyMessage: program !== undefined })?.message;
+      return reason === undefined
+        ? result
+        : { kind: 'invalid', text: `Invalid operation: ${reason}`, reason };
     } catch (error) {
       const text = messageOf(error);
       return { kind: 'failed', text, code: 'internal' };

@@ -23,8 +23,6 @@ export type SessionEvent =
       readonly kind: 'input';
       readonly event: KeyPress | Paste | TerminalAnswer;
       readonly nowMs: number;
-      /** Whether this was the only input that the terminal sent at this time. */
-      readonly isAlone?: boolean;
     }
   | {
       readonly kind: 'mouse';
@@ -67,7 +65,7 @@ export type SessionEvent =
       readonly replay: ReplayPosition;
     }
   /** Typed or pasted input has ended. */
-  | { readonly kind: 'quiet' }
+  | { readonly kind: 'quiet'; readonly wasPasted?: boolean }
   | { readonly kind: 'tick'; readonly nowMs: number }
   /** A job reports its progress, and the time that it is meant to take. */
   | { readonly kind: 'progress'; readonly id: number; readonly progress: string; readonly takesMs: number }

@@ -296,6 +296,8 @@ export interface State extends Picture, Activities {
   readonly history: CommandHistory;
   /** Time at which a line was run, if more typed or pasted input may follow; null: no more input is expected. */
   readonly ranLineMs: number | null;
+  /** Number of lines at the end of the current paste that were not run, because too many commands waited. */
+  readonly refusedLines: number;
   /** When the user pressed `0` in the links panel, which may be the beginning of `0.6`. */
   readonly zeroKeyMs: number | null;
   /** Speed that a key has requested. The next key continues from this speed, before the status contains it. */
@@ -383,6 +385,7 @@ export function initialState({
     completion: null,
     history: historyOf(history),
     ranLineMs: null,
+    refusedLines: 0,
     zeroKeyMs: null,
     askedSpeed: null,
     toast: null,

@@ -73,8 +73,6 @@ export interface Transition {
 export interface Surroundings {
   readonly language: CommandLanguage;
   readonly nowMs: number;
-  /** Whether this was the only input that the terminal sent at this time. */
-  readonly isAlone?: boolean;
 }
 
 /** Handles a key. */

@@ -54,6 +54,7 @@ export class StateStore {
   #dueMs = 0;
   /** Average time to draw a frame. */
   #drawingMs = 0;
+  #isHeld = false;
 
   /** @param now returns milliseconds of a monotonic clock */
   constructor(state: State, now: () => number = () => performance.now()) {
@@ -78,6 +79,22 @@ export class StateStore {
   set(state: State, cause: Cause): void {
     if (state === this.#state) return;
     this.#state = state;
+    if (!this.#isHeld) this.#schedule(cause);
+  }
+
+  /** Handles input that has arrived together, such as a flick of the wheel, with one frame. */
+  together(handle: () => void): void {
+    const before = this.#state;
+    this.#isHeld = true;
+    try {
+      handle();
+    } finally {
+      this.#isHeld = false;
+    }
+    if (this.#state !== before) this.#schedule('input');
+  }
+
+  #schedule(cause: Cause): void {
     const gapMs =
       cause === 'motion' ? Math.min(MAX_EVENT_GAP_MS, this.#drawingMs / EVENT_SHARE) : this.#statusGapMs();
     const dueMs = cause === 'input' ? this.#lastInputMs + INPUT_GAP_MS : this.#lastShownMs + gapMs;
@@ -114,7 +131,7 @@ export class StateStore {
 
   #statusGapMs(): number {
     const { status } = this.#state;
-    if ((status?.leader ?? null) !== (this.#shown.status?.leader ?? null)) return EVENT_GAP_MS;
+    if ((status?.leader ?? null) !== (this.#shown.status?.leader ?? null)) return INPUT_GAP_MS;
     // The threads of a new cluster need the processor until they run.
     if (status?.term === 0 && status.nodes.some(({ state }) => state === 'starting')) return MAX_EVENT_GAP_MS;
     const eventGapMs = Math.min(MAX_EVENT_GAP_MS, this.#drawingMs / EVENT_SHARE);

@@ -107,7 +107,7 @@ test('--plain reads commands as lines and prints what happens, without escape co
     stdout += text;
     if (hasAsked || !/leader n\d/.test(stdout)) return;
     hasAsked = true;
-    child.stdin.write('put k "a b"\nget k\nscene\nfrob\nquit\n');
+    child.stdin.write('put k "a b"\nget k\n:test --seconds 1\nscene\nfrob\nquit\n');
   });
   const code = await new Promise(resolve => child.on('close', resolve));
   running.delete(child);
@@ -116,8 +116,22 @@ test('--plain reads commands as lines and prints what happens, without escape co
   assert.match(stdout, /leads in term \d+/);
   assert.match(stdout, '\nOK\n');
   assert.match(stdout, '\n"a b"\n');
+  assert.match(stdout, /^Linearizable +yes/m);
   assert.match(stdout, 'expected scene NAME: election');
   assert.match(stdout, 'failed: Invalid operation');
+});
+
+test('--exec runs a test of the harness between other commands', async () => {
+  const exec = 'set a 1; :concurrent-test --seconds 1 --rate 200; get a';
+  const { code, stdout } = await run([configFile(8150, 1), '--json', '--exec', exec]);
+  const steps = stdout
+    .trim()
+    .split('\n')
+    .map(line => JSON.parse(line) as { line: string; text: string });
+  assert.is(code, 0, stdout);
+  assert.is(steps[1]?.line, 'concurrent-test --seconds 1 --rate 200');
+  assert.match(steps[1]?.text ?? '', /^Linearizable +yes/m);
+  assert.is(steps[2]?.text, '"1"');
 });
 
 test('one scene plays without a terminal and says that its end was reached', async () => {

@@ -43,4 +43,17 @@ test('--no-gateway is refused with options that need ports', () => {
   }
 });
 
+test('a wrong option is named, with the option that was probably meant', () => {
+  for (const [line, reason] of [
+    ['--nodse 3', 'unknown option --nodse (did you mean --nodes?)'],
+    ['--nodse=3', 'unknown option --nodse (did you mean --nodes?)'],
+    ['-plain', 'unknown option -plain (did you mean --plain?)'],
+    ['--frobnicate', 'unknown option --frobnicate'],
+    ['--nodes', '--nodes: expected a value, found nothing'],
+    ['--nodes --plain', '--nodes: expected a value, found --plain'],
+    ['--plain=yes', '--plain takes no value'],
+  ] as const)
+    assert.equal(parseArguments(line.split(' ')), { kind: 'error', reason });
+});
+
 test.run();

@@ -85,7 +85,7 @@ test('beyond the limit of waiting commands a line is refused and said so', () =>
   const lines = Array.from({ length: MAX_RUNNING + 2 }, () => 'put a 1');
   const typed = type(RUNNING, `\x1b[200~${lines.join('\n')}\n\x1b[201~`);
   assert.is(sent(typed).length, MAX_RUNNING);
-  assert.match(typed.state.toast?.text ?? '', 'not sent');
+  assert.is(update(typed.state, { kind: 'quiet' }, SMALL_LANGUAGE).state.toast?.kind, 'bad');
 });
 
 test('a pasted line is sent whole, or refused whole with the limit', () => {
@@ -149,18 +149,6 @@ test('after enter the keys are those of the panels again', () => {
     nowMs: NOW_MS + 1_000,
   } as const;
   assert.is(update(quiet, later, SMALL_LANGUAGE).state.focus, 'links');
-});
-
-test('late pieces of a paste belong to the line; a key that comes alone after a while to the panels', () => {
-  const ran = type(RUNNING, ':put a 1\r').state;
-  const press = (state: State, name: string, isAlone: boolean): State => {
-    const event = { kind: 'key', name, text: name } as const;
-    return update(state, { kind: 'input', event, nowMs: NOW_MS + 900, isAlone }, SMALL_LANGUAGE).state;
-  };
-  assert.is(press(ran, 'x', false).line.text, 'x');
-  const panels = press(ran, '2', true);
-  assert.is(panels.focus, 'links');
-  assert.is(press(panels, '3', false).focus, 'events', 'and so do those after it');
 });
 
 test('tab completes the common part, then goes through the possibilities', () => {

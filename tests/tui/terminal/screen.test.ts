@@ -182,6 +182,15 @@ test('figures are shown twice a second, elections ten times, and a key at once',
   timed.store.close();
 });
 
+test('input that arrives together is drawn in one frame', () => {
+  const timed = new TimedStore();
+  timed.store.together(() => {
+    for (let node = 0; node < 3; node++) assert.is(timed.set('input', { node }), 0);
+  });
+  assert.equal([timed.frames, timed.store.shown().node], [1, 2]);
+  timed.store.close();
+});
+
 test('frames that take long become fewer, and as many as before when they are quick again', () => {
   const timed = new TimedStore();
   timed.costMs = 60;

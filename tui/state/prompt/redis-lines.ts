@@ -7,7 +7,14 @@ import { GATEWAY_COMMANDS, READ_COMMANDS, WRITE_COMMANDS } from '../../../src/ba
 import { isCommandName } from '../../../src/cluster/chaos/language/command-table.js';
 import { parseQuietly } from '../../../src/cluster/chaos/local-files.js';
 
-const REDIS_NAMES: ReadonlySet<string> = new Set([...READ_COMMANDS, ...WRITE_COMMANDS, ...GATEWAY_COMMANDS]);
+export const REDIS_NAMES: ReadonlySet<string> = new Set([
+  ...READ_COMMANDS,
+  ...WRITE_COMMANDS,
+  ...GATEWAY_COMMANDS,
+]);
+
+/** A colon before a command is allowed, as in a pasted `:kill 1`. */
+export const withoutColon = (line: string): string => line.replace(/^\s*:+\s*/, '');
 
 /** These commands of the language do what Redis does, but take only one key. */
 const OF_ONE_KEY: ReadonlySet<string> = new Set(['del']);

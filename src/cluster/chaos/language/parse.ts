@@ -92,7 +92,7 @@ const MEANT: Readonly<Record<string, CommandName>> = {
 };
 
 /** Returns the command that the user probably meant: a synonym, or a name one typing error away. Null if there is none. */
-const nearestName = (text: string): CommandName | null => {
+export const nearestName = (text: string): CommandName | null => {
   if (text.length < 3) return null;
   const meant = Object.hasOwn(MEANT, text) ? MEANT[text] : undefined;
   return meant ?? COMMAND_NAMES.find(name => isOneTypoAway(text, name)) ?? null;
