@@ -7,11 +7,13 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { TourView } from '../../../src/explain/view/activity-views.js';
 import { Player } from '../../../tui/activities/replay/player.js';
+import { listPacker, valuePacker } from '../../../tui/activities/timeline/packing.js';
 import { Recall } from '../../../tui/activities/timeline/recall.js';
-import { sharing, TimeLine } from '../../../tui/activities/timeline/time-line.js';
+import { TimeLine } from '../../../tui/activities/timeline/time-line.js';
 import type { SessionEvent } from '../../../tui/state/session-event.js';
 import type { State } from '../../../tui/state/state.js';
 import { update } from '../../../tui/update.js';
+import { fc } from '../../helpers/properties.js';
 import { eventsOf, NOW_MS, SMALL_LANGUAGE, type StatusOptions, stateWith, statusOf } from '../fixtures.js';
 import { assertGolden } from '../golden.js';
 import { screenLines } from '../screen-lines.js';
@@ -233,16 +235,27 @@ test('after pause all the same keys step and go on', () => {
   assert.equal(program.sent, ['step', 'resume all']);
 });
 
-test('ten minutes are kept, where little happens with few moments, and equal parts of snapshots once', () => {
+test('ten minutes are kept, where little happens with few moments', () => {
   const program = new Program();
   for (let second = 0; second < 900; second++) program.status({});
   assert.ok(program.moments >= 600 && program.moments <= 900, String(program.moments));
-  const [one, other] = [statusOf({}), statusOf({ atMs: NOW_MS + 1 })];
-  const shared = sharing(one, other);
-  assert.equal(shared, other);
-  assert.ok(shared.links === one.links && shared.nodes[0]?.raft === one.nodes[0]?.raft);
-  assert.equal(sharing({ a: [1, 2], b: 1 }, { a: [1], b: 1 }), { a: [1], b: 1 });
-  assert.equal(sharing([1], { 0: 1 }), { 0: 1 });
+});
+
+test('packed values and lists are restored exactly, whatever was packed after them', () => {
+  const change = fc.record({ dropped: fc.nat(3), replaced: fc.nat(40), added: fc.nat(30) });
+  fc.assert(
+    fc.property(fc.array(change), changes => {
+      const [packList, packValue] = [listPacker<number>(), valuePacker<readonly number[]>()];
+      let list: readonly number[] = [];
+      let next = 0;
+      const packed = changes.map(({ dropped, replaced, added }) => {
+        const kept = list.slice(dropped).map((item, at) => (at === replaced ? next++ : item));
+        list = [...kept, ...Array.from({ length: added }, () => next++)];
+        return { list, restorers: [packList(list), packValue(list)] };
+      });
+      for (const one of packed) for (const restore of one.restorers) assert.equal(restore(), one.list);
+    }),
+  );
 });
 
 test.run();

@@ -3,43 +3,66 @@
  *
  * @module
  */
-import type { ClusterStatus, LinkStatus } from '../../../src/cluster/status/status.js';
-import type { ClusterView } from '../../state/picture.js';
-
-/**
- * Shares equal parts between a value and an earlier one, so that many similar snapshots need little memory.
- *
- * Returns a copy of `value` that reuses equal parts of `before`. Both must be plain data.
- */
-export function sharing<Value>(before: unknown, value: Value): Value {
-  if (Object.is(before, value)) return value;
-  if (typeof value !== 'object' || value === null || typeof before !== 'object' || before === null)
-    return value;
-  const old = before as Readonly<Record<string, unknown>>;
-  const entries = Object.entries(value).map(([name, part]) => [name, sharing(old[name], part)] as const);
-  const isSame =
-    entries.length === Object.keys(old).length && entries.every(([name, part]) => part === old[name]);
-  if (isSame && Array.isArray(before) === Array.isArray(value)) return before as Value;
-  if (Array.isArray(value)) return entries.map(([, part]) => part) as Value;
-  return Object.fromEntries(entries) as Value;
-}
+import type { ClusterStatus } from '../../../src/cluster/status/status.js';
+import type { EventLine, EventLines } from '../../state/event-lines.js';
+import type { ClusterView, Picture } from '../../state/picture.js';
+import type { Sample } from '../../state/samples.js';
+import { listPacker, valuePacker } from './packing.js';
 
 const KEPT_MS = 600_000;
 const MAX_MOMENTS = 6_000;
 /** Number of moments that are dropped at once, which is cheaper than dropping each one separately. */
-const TRIMMED_TOGETHER = 200;
+const TRIMMED_TOGETHER = 20;
 /** Minimum time between two stored moments without notable events: while the logs grow, and while nothing changes. */
 const BUSY_MS = 500;
 const QUIET_MS = 1_000;
-/** Minimum time between two stored copies of the link counters. */
-const COUNTERS_MS = 1_000;
 const TICK_MS = 0.01;
 
+type Packed = Pick<ClusterView, 'messages'> & { readonly picture: Omit<Picture, 'samples'> };
+
+/** A stored moment. Each access to its picture or its messages unpacks them. */
+class Moment implements ClusterView {
+  readonly atMs: number;
+  readonly events: EventLines;
+  readonly tour: ClusterView['tour'];
+  readonly #unpack: () => Packed;
+  readonly #samples: () => readonly Sample[];
+
+  constructor(
+    { atMs, events, tour }: Pick<ClusterView, 'atMs' | 'events' | 'tour'>,
+    unpack: () => Packed,
+    samples: () => readonly Sample[],
+  ) {
+    this.atMs = atMs;
+    this.events = events;
+    this.tour = tour;
+    this.#unpack = unpack;
+    this.#samples = samples;
+  }
+
+  get picture(): Picture {
+    return { ...this.#unpack().picture, samples: this.#samples() };
+  }
+
+  get messages(): ClusterView['messages'] {
+    return this.#unpack().messages;
+  }
+}
+
+const withLines = (
+  { lines: _lines, ...counters }: EventLines,
+  lines: () => readonly EventLine[],
+): EventLines => Object.defineProperty(counters as EventLines, 'lines', { get: lines, enumerable: true });
+
 export class TimeLine {
+  readonly #pack = valuePacker<Packed>();
+  readonly #packSamples = listPacker<Sample>();
+  readonly #packLines = listPacker<EventLine>();
   #moments: ClusterView[] = [];
+  /** The events of the last moment as they were given. */
+  #events: EventLines | null = null;
   #mark = '';
   #logs = 0;
-  #countedAtMs = 0;
 
   /** Oldest first. */
   get moments(): readonly ClusterView[] {
@@ -56,7 +79,7 @@ export class TimeLine {
       (sum, { raft }) => sum + (raft?.lastIndex ?? 0) + (raft?.commit ?? 0),
       0,
     );
-    const isEventful = mark !== this.#mark || last?.events !== moment.events || last.tour !== moment.tour;
+    const isEventful = mark !== this.#mark || this.#events !== moment.events || last?.tour !== moment.tour;
     const restMs = logs === this.#logs ? QUIET_MS : BUSY_MS;
     if (last !== undefined && !isEventful && moment.atMs - last.atMs < restMs) return;
     this.#mark = mark;
@@ -65,49 +88,24 @@ export class TimeLine {
   }
 
   #keep(moment: ClusterView, status: ClusterStatus, last: ClusterView | undefined): void {
-    const before = last?.picture.status;
-    const links = this.#linksOf(status, before?.links, moment.atMs);
-    const nodes = sharing(before?.nodes, status.nodes);
+    const { samples, ...figures } = moment.picture;
     // The events are already in the event lines, and the rates can be computed from the snapshots.
-    const picture = { ...moment.picture, status: { ...status, nodes, links, events: [] }, rates: null };
-    const messages = sharing(last?.messages, moment.messages);
+    const picture = { ...figures, status: { ...status, events: [] }, rates: null };
+    const events =
+      last !== undefined && moment.events === this.#events
+        ? last.events
+        : withLines(moment.events, this.#packLines(moment.events.lines));
+    this.#events = moment.events;
     // Each moment needs a unique time, because moments are found by their time.
     const atMs = Math.max(moment.atMs, (last?.atMs ?? 0) + TICK_MS);
-    this.#moments.push({ ...moment, atMs, picture, messages });
+    const unpack = this.#pack({ picture, messages: moment.messages });
+    this.#moments.push(new Moment({ atMs, events, tour: moment.tour }, unpack, this.#packSamples(samples)));
     const oldestMs = atMs - KEPT_MS;
     const isFull =
       this.#moments.length >= MAX_MOMENTS + TRIMMED_TOGETHER ||
       (this.#moments[TRIMMED_TOGETHER]?.atMs ?? oldestMs) < oldestMs;
     if (isFull) this.#moments = this.#moments.slice(TRIMMED_TOGETHER);
   }
-
-  /** Returns the links of the previous moment if their faults are the same and their counters are recent. */
-  #linksOf(
-    { links }: ClusterStatus,
-    before: readonly LinkStatus[] = [],
-    atMs: number,
-  ): readonly LinkStatus[] {
-    const isSame =
-      links.length === before.length && links.every((link, at) => hasSameFaults(link, before[at] ?? link));
-    if (isSame && atMs - this.#countedAtMs < COUNTERS_MS) return before;
-    this.#countedAtMs = atMs;
-    return links.map((link, at) => {
-      const old = before[at];
-      return old !== undefined && hasSameFaults(link, old) ? { ...link, faults: old.faults } : link;
-    });
-  }
-}
-
-function hasSameFaults({ faults: one }: LinkStatus, { faults: other }: LinkStatus): boolean {
-  return (
-    one.drop === other.drop &&
-    one.clogged === other.clogged &&
-    one.delayMs === other.delayMs &&
-    one.jitterMs === other.jitterMs &&
-    one.duplicate === other.duplicate &&
-    one.reorder === other.reorder &&
-    one.filtered.join() === other.filtered.join()
-  );
 }
 
 /**
