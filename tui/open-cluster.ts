@@ -20,8 +20,8 @@ import type { Arguments } from './arguments.js';
 import { changeOf } from './state/command-changes.js';
 import { READ_ONLY } from './state/send.js';
 
-/** Opens a cluster. `signal` cancels the start. */
-type Open = (signal: AbortSignal) => Promise<ClusterHandle>;
+/** Opens a cluster. `signal` cancels the start. `onLaunch` is called when the rest of the start needs nothing from this thread. */
+type Open = (signal: AbortSignal, onLaunch?: () => void) => Promise<ClusterHandle>;
 
 /** Source of the data on the screen. */
 export type SessionSource =
@@ -116,10 +116,11 @@ function planStart(args: Arguments, config: ClusterConfig): ClusterPlan {
   return {
     nodes: nodeCountOf(config),
     store: storeOf(args),
-    source: cluster(async signal => {
+    source: cluster(async (signal, onLaunch) => {
       const start = await loadStart(args);
       const choose = (): Promise<ClusterConfig> => withPorts(config, args.port);
       const placed = args.spawn === null && args.gateway ? await choose() : config;
+      onLaunch?.();
       return startAtPorts(placed, args.port === 'auto' ? choose : null, place =>
         start({
           config: place,
@@ -139,8 +140,8 @@ function planStart(args: Arguments, config: ClusterConfig): ClusterPlan {
 
 /** Rejects every command that changes something, from any source. */
 function onlyLooking(open: Open): Open {
-  return async signal => {
-    const handle = await open(signal);
+  return async (signal, onLaunch) => {
+    const handle = await open(signal, onLaunch);
     const execute: ClusterHandle['execute'] = async (line, source) =>
       changeOf(line) === 'nothing'
         ? handle.execute(line, source)

@@ -13,6 +13,8 @@ const STOP_LIMIT_MS = 5000;
 
 export class SessionCluster {
   readonly opening: Promise<ClusterHandle>;
+  /** Resolves when the cluster's threads are starting, or the start has ended. */
+  readonly launched: Promise<unknown>;
   /** Path of the recording; null: the cluster is live. */
   readonly trace: string | null;
   #player: ReplayPlayer | null = null;
@@ -22,7 +24,11 @@ export class SessionCluster {
   /** @param replayed receives the pictures of a recording */
   constructor(source: SessionSource, replayed: (sessionEvent: SessionEvent) => void) {
     this.trace = source.kind === 'replay' ? source.path : null;
-    this.opening = this.#open(source, replayed);
+    let onLaunch = (): void => {};
+    this.launched = new Promise<void>(resolve => {
+      onLaunch = resolve;
+    });
+    this.opening = this.#open(source, replayed, onLaunch).finally(onLaunch);
   }
 
   /** The player of the recording; null: the cluster is live. */
@@ -41,8 +47,12 @@ export class SessionCluster {
     clearTimeout(timer);
   }
 
-  async #open(source: SessionSource, replayed: (sessionEvent: SessionEvent) => void): Promise<ClusterHandle> {
-    if (source.kind === 'cluster') return source.open(this.#starting.signal);
+  async #open(
+    source: SessionSource,
+    replayed: (sessionEvent: SessionEvent) => void,
+    onLaunch: () => void,
+  ): Promise<ClusterHandle> {
+    if (source.kind === 'cluster') return source.open(this.#starting.signal, onLaunch);
     this.#player = new ReplayPlayer(source.open(), replayed);
     return this.#player.handle();
   }

@@ -141,15 +141,19 @@ export class UiSession {
     );
   }
 
-  /** Starts the cluster, whose threads load on other cores while this thread loads Ink and draws the first frame. */
+  /**
+   * Draws the first frame. The threads of an own cluster start first, because they use other cores while this thread loads Ink.
+   * A connection is opened afterwards, because loading Ink would use up its time limits.
+   */
   async #mount(): Promise<void> {
-    this.#start(this.#options.source);
+    const { themes, language, source, facts } = this.#options;
+    if (!facts.isAttached) this.#start(source);
+    await this.#cluster?.launched;
     const [{ mount }] = await Promise.all([
       loadApp(),
       Promise.race([this.#terminal.settled(), delay(FIRST_FRAME_WAIT_MS)]),
     ]);
     if (this.#isEnding) return;
-    const { themes, language } = this.#options;
     const keys = new KeyStream();
     this.#app = mount({
       stdin: keys,
@@ -160,6 +164,7 @@ export class UiSession {
       onKey: this.#input.onKey,
       onError: error => this.#crash(error),
     });
+    if (facts.isAttached) this.#start(source);
     this.#input.connect(keys, this.#app);
   }
 
