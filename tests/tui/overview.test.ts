@@ -93,6 +93,7 @@ test('in the tour, the messages panel lists every message of its link', () => {
     to: 1,
     fields: {},
     fate: 'delivered',
+    copies: 1,
   } as const;
   const messages = {
     link: { from: 0, to: 1 },
