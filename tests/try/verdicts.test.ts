@@ -9,6 +9,7 @@ import { join, resolve } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { annotationsOf } from '../../src/try/session/annotations.js';
+import { freePorts } from '../helpers/free-ports.js';
 import { tryResult } from '../helpers/try-result.js';
 import { isRedisInstalled } from '../store/kv/redis-process.js';
 
@@ -142,19 +143,21 @@ test('two jobs cover what one covers', async () => {
   assert.equal([verdict, coverage?.faults], ['pass', { planned: 2, tried: 2, missed: 0 }]);
 });
 
-test('two jobs do not blame a program that cannot run beside itself', async () => {
-  const folder = mkdtempSync(join(tmpdir(), 'raftkv-test-'));
-  // The run that gets the lock keeps it until the other run has failed.
-  const line =
-    'cd "$0"; mkdir lock || { touch refused; exit 9; }; until test -e refused; do sleep 0.01; done; "$@"; rmdir lock';
-  try {
-    const flags = [...QUICK, '--jobs', '2'];
-    const ended = tryResult({ program: ['sh', '-c', line, folder, ...program('evict')], flags });
-    assert.match(await ended.then(JSON.stringify, String), /--jobs needs a program .* exit status 9/);
-  } finally {
-    rmSync(folder, { recursive: true });
-  }
-});
+for (const loser of ['first', 'second']) {
+  test(`two jobs do not blame a program that cannot run beside itself, if the ${loser} job fails`, async () => {
+    const folder = mkdtempSync(join(tmpdir(), 'raftkv-test-'));
+    const port = await freePorts(1);
+    // The first run of one job fails before it has sent a command.
+    const line = `if test "$REDIS_PORT" ${loser === 'first' ? '=' : '!='} ${port} && mkdir "$0/refused"; then exit 9; fi; "$@"`;
+    try {
+      const flags = [...QUICK, '--jobs', '2', '--port', `${port}`];
+      const ended = tryResult({ program: ['sh', '-c', line, folder, ...program('evict')], flags });
+      assert.match(await ended.then(JSON.stringify, String), /--jobs needs a program .* exit status 9/);
+    } finally {
+      rmSync(folder, { recursive: true });
+    }
+  });
+}
 
 test('no pass if the fault of a script never strikes', async () => {
   const { verdict, ok, missed } = await tryResult({

@@ -64,7 +64,7 @@ async function runOnAll([first, ...others]: readonly [ProgramRunner, ...ProgramR
   if (others.length === 0 || (hasFailed(baseline) && hasUsableTests(first.tests, baseline))) return baseline;
   const isSilent = ({ events }: Trial): boolean => profilesIn(events).length === 0;
   // The caller explains a program that uses no store at all.
-  if (isSilent(baseline)) return baseline;
+  if ([baseline, ...rest].every(isSilent)) return baseline;
   if (hasFailed(baseline)) {
     const alone = await first.run(WITHOUT_FAULTS);
     if (!hasFailed(alone)) throw unfit(exitText(baseline.end));
