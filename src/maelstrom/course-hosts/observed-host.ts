@@ -28,7 +28,7 @@ export function openObserved(
   unexported?: Set<string>,
 ): NodeHost {
   const { listener } = options;
-  const reports = new ServiceReports(program, unexported);
+  const reports = new ServiceReports(program, { unexported, isNumbered: true });
   const gobs: string[] = [];
   const host = openHost({
     ...options,
@@ -48,6 +48,7 @@ export function openObserved(
   });
   return {
     pollMs: host.pollMs,
+    isLab: true,
     nowMs: () => host.nowMs(),
     sleep: ms => host.sleep(ms),
     start: node => host.start(node),

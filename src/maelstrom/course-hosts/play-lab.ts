@@ -64,7 +64,8 @@ export async function playLab(lab: Lab, chosen: LabOptions): Promise<LabRun> {
   const subject = `The Raft in ${shownPath(lab.folder)}`;
   const build = async (isVirtual: boolean): Promise<Program> => {
     const built = await buildLab(lab, { scratch, isVirtual, signal: options.signal });
-    return options.hasNetwork ? built : withoutNetwork(built);
+    const numbered = { ...built, args: [...built.args, 'numbered=1'] };
+    return options.hasNetwork ? numbered : withoutNetwork(numbered);
   };
   try {
     if (!options.isVirtual)

@@ -41,22 +41,22 @@ const PREFIX = 'raft-service ';
 const SHOWN_PLACES = 3;
 const MAX_OPEN_COMMANDS = 2_000;
 
-/** @param id the node, the number of its start and a counter, as in `#n4.1.3` */
-function commandText(id: string): string {
-  const [node, starts, number] = id.slice(1).split('.');
-  return `command ${number} of ${node}${starts === '1' ? '' : ` after restart ${Number(starts) - 1}`}`;
+interface ReportOptions {
+  /** Collects the fields that gob leaves out, as `Type.field`. */
+  readonly unexported?: Set<string> | undefined;
+  /** Whether no two commands share a number, as in a scene. */
+  readonly isNumbered?: boolean;
 }
 
 export class ServiceReports {
-  /** Fields that gob leaves out, as `Type.field`. */
-  readonly #unexported: Set<string>;
+  readonly #options: ReportOptions;
   /** The index that `Start` returned for each command, and the index at which a node applied it. Either can be known first. */
   readonly #indexes = new Map<string, { started?: number; applied?: number }>();
   readonly #program: Program;
   readonly #unpersisted = new Map<string, string>();
 
-  constructor(program: Program, unexported = new Set<string>()) {
-    this.#unexported = unexported;
+  constructor(program: Program, options: ReportOptions = {}) {
+    this.#options = options;
     this.#program = program;
   }
 
@@ -77,7 +77,7 @@ export class ServiceReports {
     const command = this.#unpersisted.get(node);
     if (command === undefined) return [];
     this.#unpersisted.delete(node);
-    const text = `${node} replied Success to the AppendEntries with ${commandText(command)}, but that entry was not in its persisted bytes when it was killed`;
+    const text = `${node} replied Success to the AppendEntries with ${this.#commandText(command)}, but that entry was not in its persisted bytes when it was killed`;
     return [{ kind: 'broken', node, rule: 'store-log', text }];
   }
 
@@ -94,7 +94,7 @@ export class ServiceReports {
                 kind: 'applied',
                 node,
                 index: report.index,
-                command: `${commandText(report.command)}, started in term ${report.term}`,
+                command: `${this.#commandText(report.command)}, started in term ${report.term}`,
               },
               ...this.#compareIndexes(node, report),
             ];
@@ -111,7 +111,7 @@ export class ServiceReports {
           `sent index ${report.index} on applyCh again, after index ${report.applied}`,
         );
       case 'unexported':
-        this.#unexported.add(`${report.owner}.${report.field}`);
+        this.#options.unexported?.add(`${report.owner}.${report.field}`);
         return [];
       case 'installed':
         return [{ ...report, node }];
@@ -159,6 +159,13 @@ export class ServiceReports {
     }
   }
 
+  /** @param id the node, the number of its start and the number of the command, as in `#n4.1.3` */
+  #commandText(id: string): string {
+    const [node, starts, number] = id.slice(1).split('.');
+    if (this.#options.isNumbered) return `command ${number}`;
+    return `command ${number} of ${node}${starts === '1' ? '' : ` after restart ${Number(starts) - 1}`}`;
+  }
+
   #compareIndexes(
     node: string,
     { kind, index, command }: Extract<ServiceReport, { kind: 'started' | 'applied' }>,
@@ -173,7 +180,7 @@ export class ServiceReports {
       return [];
     }
     this.#indexes.delete(command);
-    const text = `Start() returned index ${started} for ${commandText(command)}, but applyCh delivered that command at index ${applied}`;
+    const text = `Start() returned index ${started} for ${this.#commandText(command)}, but applyCh delivered that command at index ${applied}`;
     return started === applied ? [] : [{ kind: 'broken', node, rule: 'start-result', text }];
   }
 

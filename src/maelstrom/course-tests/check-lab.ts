@@ -15,7 +15,7 @@ import type { SceneResult } from '../scenes/challenge-result.js';
 import type { RuleId } from '../scenes/diagnosis/rules.js';
 import { LAB_PARTS, type LabPart, PART_LEVELS } from '../scenes/levels.js';
 import type { ScenesRun } from '../scenes/scenes-report.js';
-import { CourseTests, checkResult, RACE_CHECK, type TestsRun } from './run-tests.js';
+import { CourseTests, checkResult, RACE_CHECK, type TestsOptions, type TestsRun } from './run-tests.js';
 import { failureOf } from './test-recording.js';
 import type { TestSuite } from './test-suite.js';
 
@@ -51,26 +51,51 @@ const failed = (name: string, part: LabPart, text: string): SceneResult => ({
   },
 });
 
+type LabCheck = Omit<ScenesRun, 'program' | 'commandOf'>;
+
+const obstacleOf = (lab: Lab, part: LabPart): string | null =>
+  part === 'A' ? null : obstaclesOf(lab)[PART_LEVELS[part]];
+
 /** @throws OwnNodeError if the lab cannot be built or does not start */
-export async function checkLab(
-  lab: Lab,
-  options: CheckOptions,
-): Promise<Omit<ScenesRun, 'program' | 'commandOf'>> {
-  const { parts, only, hasChosenScenes, onResult } = options;
-  const obstacles = obstaclesOf(lab);
-  const obstacleOf = (part: LabPart): string | null => (part === 'A' ? null : obstacles[PART_LEVELS[part]]);
-  const due = parts ?? LAB_PARTS;
-  const tested = await runTests(
-    lab,
-    options,
-    due.filter(part => obstacleOf(part) === null),
-  );
-  for (const result of tested.results) onResult?.(result);
-  if (only !== null) {
+export async function checkLab(lab: Lab, options: CheckOptions): Promise<LabCheck> {
+  const scratch = mkdtempSync(join(tmpdir(), 'raftkv-tests-'));
+  const watchdog = new Watchdog(scratch);
+  const ended = new AbortController();
+  const signal = AbortSignal.any([options.signal, ended.signal]);
+  let races: Promise<TestsRun> | undefined;
+  try {
+    const tested = await runTests(lab, { ...options, signal, scratch, watchdog });
+    for (const result of tested.results) options.onResult?.(result);
+    // The tests with -race mostly sleep, so they run beside the scenes. Scenes in real time need the processor for themselves.
+    races = tested.checkRaces?.();
+    if (tested.needsRealTime) await races;
+    const [checked, raced] = await Promise.all([addScenes(lab, options, tested), races]);
+    for (const result of raced?.results ?? []) options.onResult?.(result);
     // Some tests are no verdict on a part.
-    const results = tested.results.map(({ part: _, ...result }) => result);
-    return { ...tested, results, notRun: [...tested.notRun, 'the scenes', 'other tests'] };
+    const results = [...checked.results, ...(raced?.results ?? [])].map(({ part, ...result }) =>
+      options.only === null && part !== undefined ? { ...result, part } : result,
+    );
+    return {
+      ...{ ...checked, results },
+      notes: [...(checked.notes ?? []), ...(raced?.notes ?? [])],
+      notRun: [...(raced?.notRun ?? []), ...(checked.notRun ?? [])],
+    };
+  } finally {
+    ended.abort();
+    await Promise.allSettled([races]);
+    await watchdog.end();
   }
+}
+
+async function addScenes(lab: Lab, options: CheckOptions, tested: TestsRun): Promise<LabCheck> {
+  const { parts, only, hasChosenScenes } = options;
+  const due = parts ?? LAB_PARTS;
+  if (only !== null)
+    return {
+      results: tested.results,
+      notes: tested.notes,
+      notRun: [...tested.notRun, 'the scenes', 'other tests'],
+    };
   const scenes = options.scenes.filter(({ level }) => due.includes(SCENE_PARTS[level]));
   const needsElections = !partsOf(lab).log || !due.includes('B') || !hasChosenScenes || parts !== null;
   const checksElections =
@@ -92,7 +117,7 @@ export async function checkLab(
       results.push({ ...failed('votes', 'A', scene.reason ?? ''), failure: null });
   }
   for (const part of parts ?? []) {
-    const obstacle = obstacleOf(part);
+    const obstacle = obstacleOf(lab, part);
     if (obstacle !== null) results.push(failed(`part-${part}`, part, `part ${part} is due, but ${obstacle}`));
   }
   const even = played.results.filter(
@@ -111,8 +136,12 @@ export async function checkLab(
   };
 }
 
-async function runTests(lab: Lab, options: CheckOptions, parts: readonly LabPart[]): Promise<TestsRun> {
+async function runTests(
+  lab: Lab,
+  options: CheckOptions & Pick<TestsOptions, 'scratch' | 'watchdog'>,
+): Promise<TestsRun & { readonly needsRealTime?: boolean; readonly checkRaces?: () => Promise<TestsRun> }> {
   const { suite, only } = options;
+  const parts = (options.parts ?? LAB_PARTS).filter(part => obstacleOf(lab, part) === null);
   const without = (reason: string): TestsRun => ({
     ...{ results: [], notRun: [TESTS, '-race'] },
     notes: [
@@ -128,12 +157,12 @@ async function runTests(lab: Lab, options: CheckOptions, parts: readonly LabPart
   const due = suite.tests.filter(({ part }) => parts.includes(part));
   const tests = only === null ? due : suite.tests.filter(({ name }) => only.includes(name));
   const raceTests = (only?.includes(RACE_CHECK) ?? true) ? due : [];
-  const scratch = mkdtempSync(join(tmpdir(), 'raftkv-tests-'));
-  const watchdog = new Watchdog(scratch);
+  const runner = new CourseTests(lab, { ...options, suite, tests, raceTests });
   try {
-    const run = await new CourseTests(lab, { ...options, suite, tests, raceTests, scratch, watchdog }).run();
+    const run = await runner.run();
     const lacking = parts.filter(part => only === null && !due.some(test => test.part === part));
-    return { ...run, notRun: [...lacking.map(part => `${TESTS} of part ${part}`), ...run.notRun] };
+    const notRun = lacking.map(part => `${TESTS} of part ${part}`);
+    return { ...run, notRun, checkRaces: () => runner.checkRaces() };
   } catch (error) {
     // If the Raft itself does not compile, the scenes say so.
     if (!(error instanceof OwnNodeError) || only !== null) throw error;
@@ -143,7 +172,5 @@ async function runTests(lab: Lab, options: CheckOptions, parts: readonly LabPart
       reason: error.message,
     } as const;
     return { ...without(', because they do not compile with this Raft'), results: [result] };
-  } finally {
-    await watchdog.end();
   }
 }

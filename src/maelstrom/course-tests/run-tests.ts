@@ -1,7 +1,7 @@
 /**
  * Runs the course's own tests on a lab, in rounds, and decides what each failure proves.
  *
- * A failure in virtual time counts if no timing excuses it, or if the test also fails in real time.
+ * A failure in virtual time counts if no timing excuses it, if its RPCs prove a forbidden step, or if the test also fails in real time.
  *
  * @module
  */
@@ -81,14 +81,13 @@ export class CourseTests {
   readonly #options: TestsOptions;
   readonly #builds = new Map<TestBuild, Promise<Program>>();
   readonly #notes: string[] = [];
-  readonly #notRun: string[] = [];
 
   constructor(lab: Lab, options: TestsOptions) {
     [this.#lab, this.#options] = [lab, options];
   }
 
   /** @throws OwnNodeError if the tests do not compile with the Raft */
-  async run(): Promise<TestsRun> {
+  async run(): Promise<TestsRun & { readonly needsRealTime: boolean }> {
     const { suite, tests, rounds, onNotice } = this.#options;
     const hasProcesses = daemonOf(suite) !== undefined;
     const isVirtual = this.#options.isVirtual && !hasProcesses;
@@ -120,7 +119,7 @@ export class CourseTests {
         ? this.#judgeReal(test, runs)
         : this.#judgeVirtual(test, virtual.get(test) ?? []));
     });
-    return { results: [...results, ...(await this.#checkRaces())], notes: this.#notes, notRun: this.#notRun };
+    return { results, notes: this.#notes, notRun: [], needsRealTime: stuck.length > 0 };
   }
 
   async #run({ name }: CourseTest, kind: TestBuild, seed = 0, records = false): Promise<TestRun> {
@@ -216,7 +215,7 @@ export class CourseTests {
       this.#notes.push(
         `Seed ${first.seed} did not repeat the failure of ${test.name}. A seed does not fix Go’s order of maps and select; try --rounds.`,
       );
-    if (first.isProof) return explained;
+    if (first.isProof || explained.failure?.diagnosis.isProven) return explained;
     const wanted = Math.max(
       CONFIRMATION.fewest,
       Math.ceil((CONFIRMATION.expected * runs.length) / failed.length),
@@ -245,16 +244,16 @@ export class CourseTests {
   }
 
   /** The race detector needs cgo, so these tests run in real time. Only its reports count: it slows the Raft down. */
-  async #checkRaces(): Promise<readonly SceneResult[]> {
+  async checkRaces(): Promise<TestsRun> {
     const { raceTests: tests, signal } = this.#options;
     const short = tests.filter(({ name }) => RACE_TESTS.test(name));
     const chosen = short.length > 0 ? short : tests.slice(0, 1);
-    const skip = (reason: string): [] => {
-      this.#notRun.push('-race');
-      this.#notes.push(`Nothing looked for data races: ${reason}.`);
-      return [];
-    };
-    if (chosen.length === 0) return [];
+    const found = (...results: readonly SceneResult[]): TestsRun => ({ results, notes: [], notRun: [] });
+    const skip = (reason: string): TestsRun => ({
+      ...{ results: [], notRun: ['-race'] },
+      notes: [`Nothing looked for data races: ${reason}.`],
+    });
+    if (chosen.length === 0) return found();
     try {
       const runs = await Promise.all(
         chosen.map(async test => ({ ...test, ...(await this.#run(test, 'race')) })),
@@ -263,10 +262,15 @@ export class CourseTests {
       if (racy === undefined && !runs.some(({ seconds }) => seconds > 0))
         return skip('no test ran to its end with -race');
       if (racy === undefined)
-        return signal.aborted ? skip(INTERRUPTED) : [checkResult(RACE_CHECK, chosen[0]?.part ?? 'A')];
+        return signal.aborted ? skip(INTERRUPTED) : found(checkResult(RACE_CHECK, chosen[0]?.part ?? 'A'));
       const reason = `go test -race found a data race in ${racy.name}, between ${racy.race}`;
       const result = { ...checkResult(RACE_CHECK, racy.part), runs: { count: 1, failed: 1, seeds: [] } };
-      return [{ ...result, status: 'failed', reason, failure: failureOf({ text: reason, rule: 'no-race' }) }];
+      return found({
+        ...result,
+        status: 'failed',
+        reason,
+        failure: failureOf({ text: reason, rule: 'no-race' }),
+      });
     } catch (error) {
       if (!(error instanceof OwnNodeError)) throw error;
       return skip(signal.aborted ? INTERRUPTED : 'Go cannot build with -race here, which needs a C compiler');
@@ -281,5 +285,7 @@ function failedBy(
 ): SceneResult {
   const text = isPanic ? message : `${result.name} says: ${message}`;
   const log = output.map(line => ({ atMs: 0, text: line }));
-  return { ...result, status: 'failed', reason: message, log, failure: failureOf({ text, isPanic }, events) };
+  const failure = failureOf({ text, isPanic }, events);
+  const story = failure.recording.story.map(({ atMs, text: told }) => ({ atMs, text: told }));
+  return { ...result, status: 'failed', reason: message, log, story, failure };
 }

@@ -35,7 +35,9 @@ function withHooks(source: string, isOfTester: boolean): string {
       'raftkv.Unique($&)',
     );
   if (isOfTester)
-    text = text.replace(/^(\s*)(?=[\w.]+ :?= Make\((\w+), (\w+),)/gm, '$1raftkv.Started($2, $3); ');
+    text = text
+      .replace(/^(\s*)(?=[\w.]+ :?= Make\((\w+), (\w+),.*, (\w+)\))/gm, '$1raftkv.Started($2, $3, $4); ')
+      .replace(/\bfor (\w+) := range applyCh \{/g, '$& raftkv.Applied(applyCh, $1);');
   if (CALL.test(text)) {
     const isKnown = REQUEST.test(text) && HANDLER.test(text) && text.includes('type reqMsg struct {');
     text = text.replace(

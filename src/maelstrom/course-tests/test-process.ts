@@ -19,7 +19,7 @@ export interface TestRun {
   readonly status: 'passed' | 'failed' | 'stuck' | 'interrupted';
   /** What the test, the tester or a panic has said about a failure. */
   readonly message: string;
-  /** Whether the failure is a panic in the student's code, or entries that were applied wrongly. No timing excuses these. */
+  /** Whether the failure is a panic in the student's code, two leaders in a term, or entries that were applied wrongly. No timing excuses these. */
   readonly isProof: boolean;
   readonly isPanic: boolean;
   /** The duration on the test's own clock. */
@@ -52,7 +52,8 @@ const LAST_OUTPUT_MS = 10_000;
 const KEPT_LINES = 100;
 const MAX_LINE_BYTES = 16 * 1024 * 1024;
 const COMPLAINT = /^\s+\w+\.go:\d+: (.+)|^Fatal: (.+)|\b(apply error: .+)/;
-const WRONG_APPLY = /apply error|apply out of order|committed values.* do not match|commit index=/;
+const UNSAFE =
+  /apply error|apply out of order|committed values.* do not match|commit index=|has \d+ \(>1\) leaders/;
 const ACCESS = /^(?:Previous )?(read|write) at /i;
 
 export async function runTest(options: RunOptions): Promise<TestRun> {
@@ -118,7 +119,7 @@ export async function runTest(options: RunOptions): Promise<TestRun> {
     ...{ seed, isPanic, output, events, seconds: seen.seconds || clock.seconds, race: seen.race },
     message: seen.complaint === '' ? (crash ?? ending) : shown(seen.complaint, 300),
     status: seen.hasPassed && exit.code === 0 ? 'passed' : failure,
-    isProof: (isPanic && panic.isIn(program)) || WRONG_APPLY.test(seen.complaint),
+    isProof: (isPanic && panic.isIn(program)) || UNSAFE.test(seen.complaint),
   };
 }
 

@@ -6,64 +6,136 @@
 import { idOf, type Json } from '../protocol/message.js';
 import type { Failure } from '../scenes/challenge-result.js';
 import { diagnose } from '../scenes/diagnosis/diagnose.js';
-import type { NodeEvent, SceneRecording } from '../scenes/diagnosis/recording.js';
+import { Reading } from '../scenes/diagnosis/reading.js';
+import type { NodeEvent, SceneRecording, StoryLine } from '../scenes/diagnosis/recording.js';
 import type { RuleId } from '../scenes/diagnosis/rules.js';
+import { inTerm } from '../scenes/diagnosis/step.js';
+import { hasReply, type SceneCall, SceneClients } from '../scenes/scene-clients.js';
 import { flatFieldsOf, termOf } from '../scenes/traffic/fields.js';
-import { kindOf, type PeerMessage } from '../scenes/traffic/traffic.js';
+import { kindOf, type Moment, type PeerMessage } from '../scenes/traffic/traffic.js';
 
-/** The calls of `record` in `course/go/0tests`. `from` is always the caller. */
-interface TestEvent {
-  readonly kind: 'started' | 'request' | 'delivered' | 'reply' | 'returned';
-  readonly atMs: number;
-  readonly from: number;
-  readonly to: number;
-  readonly id: number;
-  readonly method: string;
-  readonly body: Readonly<Record<string, Json>>;
-  readonly sender: string;
-}
+/** The calls of `record` in `course/go/0tests`. In an RPC, `from` is always the caller. */
+type TestEvent = { readonly atMs: number; readonly from: number } & (
+  | { readonly kind: 'started' }
+  /** An entry appears in a message for the first time. In all messages, `value` stands for its command. */
+  | { readonly kind: 'entry'; readonly value: number; readonly index: number; readonly command: string }
+  | { readonly kind: 'applied'; readonly index: number; readonly command: string }
+  | { readonly kind: 'delivered' | 'returned'; readonly id: number }
+  | {
+      readonly kind: 'request' | 'reply';
+      readonly to: number;
+      readonly id: number;
+      readonly method: string;
+      readonly body: Readonly<Record<string, Json>>;
+      readonly sender: string;
+    }
+);
 
-function trafficOf(lines: readonly string[]): Pick<SceneRecording, 'nodes' | 'messages' | 'events'> {
-  const sent = new Map<string, PeerMessage>();
-  const events: NodeEvent[] = [];
-  const nodes = new Set<string>();
-  for (const [at, text] of lines.entries()) {
-    // A crash can cut the last line short.
-    if (!text.endsWith('}')) break;
-    const { kind, atMs, id, method, sender, ...event } = JSON.parse(text) as TestEvent;
-    const [moment, caller] = [{ order: 2 * at + 2, atMs }, idOf(event.from)];
-    if (kind === 'started') {
-      if (nodes.has(caller)) {
-        // The tester cuts a crashed node off, but lets it run. What it tried to send since then never happened.
-        const own = [...sent].filter(([, { from }]) => from === caller);
-        const last = own.findLastIndex(([, { deliveries }]) => deliveries.length > 0);
-        for (const [key] of own.slice(last + 1)) sent.delete(key);
-        events.push({ order: moment.order - 1, atMs, node: caller, kind: 'killed' });
+/** Each entry becomes a write at its leader. A leader that applies it acknowledges the write, and a follower reads it. */
+class TestTraffic {
+  readonly nodes = new Set<string>();
+  readonly sent = new Map<string, PeerMessage>();
+  readonly events: NodeEvent[] = [];
+  readonly clients = new SceneClients(() => this.#now);
+  /** The writes by index and command. Entries of different terms can share both. */
+  readonly #writes = new Map<string, SceneCall[]>();
+  /** The nodes whose last message was a request other than for a vote. */
+  readonly #leaders = new Set<string>();
+  #now: Moment = { order: 0, atMs: 0 };
+
+  get now(): Moment {
+    return this.#now;
+  }
+
+  add(event: TestEvent): void {
+    this.#now = { order: this.#now.order + 2, atMs: event.atMs };
+    const node = idOf(event.from);
+    switch (event.kind) {
+      case 'started':
+        return this.#start(node);
+      case 'entry': {
+        const { value, index, command } = event;
+        const write = this.clients.begin(node, { type: 'write', key: value, value }, command);
+        const key = `${index} ${command}`;
+        this.#writes.set(key, [...(this.#writes.get(key) ?? []), write]);
+        return;
       }
-      nodes.add(caller);
-      events.push({ ...moment, node: caller, kind });
-    } else if (kind === 'delivered' || kind === 'returned')
-      sent.get(`${kind === 'delivered' ? 'request' : 'reply'} ${id}`)?.deliveries.push(moment);
-    else if (event.from !== event.to) {
-      const isReply = kind === 'reply';
-      const [from, to] = isReply ? [idOf(event.to), caller] : [caller, idOf(event.to)];
-      const body = {
-        ...event.body,
-        ...(isReply ? { type: `${method}Reply`, in_reply_to: id } : { type: method, msg_id: id }),
-      };
-      const line = JSON.stringify({ src: from, dest: to, body, sender });
-      sent.set(`${kind} ${id}`, {
-        ...moment,
-        from,
-        to,
-        line,
-        kind: kindOf(body),
-        term: termOf(flatFieldsOf(body)),
-        deliveries: [],
-      });
+      case 'applied':
+        return this.#apply(node, this.#writes.get(`${event.index} ${event.command}`) ?? []);
+      case 'delivered':
+      case 'returned':
+        this.sent
+          .get(`${event.kind === 'delivered' ? 'request' : 'reply'} ${event.id}`)
+          ?.deliveries.push(this.#now);
+        return;
+      case 'request':
+      case 'reply':
+        if (event.from !== event.to) this.#send(event);
     }
   }
-  return { nodes: [...nodes], messages: [...sent.values()], events };
+
+  #start(node: string): void {
+    if (this.nodes.has(node)) {
+      // The tester cuts a crashed node off, but lets it run. What it tried to send since then never happened.
+      const own = [...this.sent].filter(([, { from }]) => from === node);
+      const last = own.findLastIndex(([, { deliveries }]) => deliveries.length > 0);
+      for (const [key] of own.slice(last + 1)) this.sent.delete(key);
+      this.events.push({ ...this.#now, order: this.#now.order - 1, node, kind: 'killed' });
+    }
+    this.nodes.add(node);
+    this.#leaders.delete(node);
+    this.events.push({ ...this.#now, node, kind: 'started' });
+  }
+
+  #apply(node: string, [write, other]: readonly SceneCall[]): void {
+    if (write === undefined || other !== undefined || hasReply(write)) return;
+    const { key } = write.request;
+    const call = this.#leaders.has(node)
+      ? write
+      : this.clients.begin(node, { type: 'read', key }, write.command);
+    call.reply = { ...this.#now, from: node, body: { type: `${call.request.type}_ok` } };
+    call.record = { ...call.record, outcome: 'ok', output: key };
+  }
+
+  #send({ kind, id, method, sender, ...event }: Extract<TestEvent, { kind: 'request' | 'reply' }>): void {
+    const isReply = kind === 'reply';
+    const [from, to] = isReply ? [idOf(event.to), idOf(event.from)] : [idOf(event.from), idOf(event.to)];
+    const body = {
+      ...event.body,
+      ...(isReply ? { type: `${method}Reply`, in_reply_to: id } : { type: method, msg_id: id }),
+    };
+    if (!isReply && !/vote/i.test(method)) this.#leaders.add(from);
+    else if (!isReply || Object.values(event.body).includes(true)) this.#leaders.delete(from);
+    const line = JSON.stringify({ src: from, dest: to, body, sender });
+    const term = termOf(flatFieldsOf(body));
+    this.sent.set(`${kind} ${id}`, {
+      ...this.#now,
+      from,
+      to,
+      line,
+      kind: kindOf(body),
+      term,
+      deliveries: [],
+    });
+  }
+}
+
+/** A long test has hundreds of elections. */
+const STORY_LINES = 8;
+
+/** Tells the last elections and restarts before this order. */
+function storyOf(recording: SceneRecording, before: number): readonly StoryLine[] {
+  const restarts = recording.events
+    .filter(({ kind }) => kind === 'killed')
+    .map(({ order, atMs, node }) => ({ order, atMs, text: `${node}: killed and started again` }));
+  const elections = new Reading(recording).leaderships.map(({ order, atMs, node, term }) => ({
+    ...{ order, atMs },
+    text: `${node} leads${inTerm(term)}`,
+  }));
+  return [...restarts, ...elections]
+    .filter(({ order }) => order < before)
+    .sort((one, other) => one.order - other.order)
+    .slice(-STORY_LINES);
 }
 
 interface Damage {
@@ -77,8 +149,10 @@ export function failureOf(
   { text, rule = null, isPanic = false }: Damage,
   lines: readonly string[] = [],
 ): Failure {
-  const traffic = trafficOf(lines);
-  const { messages } = traffic;
+  const traffic = new TestTraffic();
+  // A crash can cut the last line short.
+  for (const line of lines) if (line.endsWith('}')) traffic.add(JSON.parse(line) as TestEvent);
+  const messages = [...traffic.sent.values()];
   // The first request of all asks for a vote. Only a leader sends the first request of another kind that is not about votes.
   const requests = messages.filter(({ kind }) => !kind.endsWith('(reply)'));
   const first = requests.find(({ kind }) => kind !== requests[0]?.kind && !/vote/i.test(kind));
@@ -87,19 +161,20 @@ export function failureOf(
   const campaignKinds = kindsOf(requests.filter(({ order }) => order < (first?.order ?? Infinity)));
   const leaderKinds = kindsOf(requests).filter(kind => ![...snapshotKinds, ...campaignKinds].includes(kind));
   const end = {
-    order: 2 * lines.length + 2,
-    atMs: messages.at(-1)?.atMs ?? 0,
+    order: traffic.now.order + 2,
+    atMs: traffic.now.atMs,
     text,
     node: messages.at(-1)?.to ?? '',
   };
   const recording: SceneRecording = {
-    ...{ ...traffic, calls: [], story: [], termField: null, hasFiles: true, usesServices: false },
+    ...{ nodes: [...traffic.nodes], messages, events: traffic.events, calls: traffic.clients.calls },
+    ...{ story: [], termField: null, hasFiles: true, usesServices: false },
     protocol: {
       leader: first?.from ?? '',
       leaderKinds,
       snapshotKinds,
       campaignKinds,
-      showsValues: false,
+      showsValues: traffic.clients.calls.length > 0,
       heartbeatMs: 100,
     },
     faultsFrom: messages.find(({ atMs }) => atMs > (first?.atMs ?? Infinity) + 1)?.order ?? null,
@@ -112,8 +187,11 @@ export function failureOf(
     proof: text,
     evidence: text,
     isMalformed: false,
+    isProven: false,
     messages: [],
   };
   const found = messages.length === 0 || isPanic ? null : diagnose(recording);
-  return { recording, diagnosis: found?.step == null ? { ...plain, exit: isPanic ? text : null } : found };
+  const diagnosis = found?.step == null ? { ...plain, exit: isPanic ? text : null } : found;
+  const story = storyOf(recording, (diagnosis.messages.at(-1) ?? end).order);
+  return { recording: { ...recording, story }, diagnosis };
 }

@@ -12,6 +12,7 @@ import { SceneEnd, Stalled } from './scene-end.js';
 import { guessProtocol, type ProtocolGuess, replicatorOf } from './traffic/protocol-guess.js';
 import { arePrompt, carries, isDelivered, type PeerMessage, valuesOf } from './traffic/traffic.js';
 import { FIRST_VALUE } from './traffic/values.js';
+import { writeName } from './wording.js';
 
 export interface Write {
   readonly key: number;
@@ -199,8 +200,14 @@ export class Director {
       : null;
     if (leader !== null && leader !== node)
       throw new SceneEnd('not-reached', `${leader} has replaced ${node} as the leader`);
-    this.cluster.note(`${node} acknowledges the write of ${write.value} to key ${write.key}`);
+    this.noteAcknowledged(write);
     return write;
+  }
+
+  noteAcknowledged({ call }: Write): void {
+    const { cluster } = this;
+    if (isOk(call.record))
+      cluster.note(`${call.record.node} ${cluster.words.acknowledges} ${writeName(call)}`);
   }
 
   /** Commits many writes. `readAll` reads only the first and the last key of each batch. */
@@ -210,14 +217,16 @@ export class Director {
       for (const { key } of writes.slice(1, -1)) this.#keys.delete(key);
       await this.acknowledged(writes);
     }
-    this.cluster.note(`${leader} acknowledges ${count} writes`);
+    const { acknowledges, write } = this.cluster.words;
+    this.cluster.note(`${leader} ${acknowledges} ${count} ${write}s`);
   }
 
   async acknowledged(writes: readonly Write[]): Promise<void> {
     await this.cluster.until(() => writes.every(({ call }) => hasReply(call)), this.stepMs);
     const { record } = writes.find(({ call }) => !isOk(call.record))?.call ?? {};
     if (record === undefined) return;
-    const text = `${record.node} did not acknowledge a write: ${record.problem ?? 'no reply'}`;
+    const { acknowledge, write } = this.cluster.words;
+    const text = `${record.node} did not ${acknowledge} a ${write}: ${record.problem ?? 'no reply'}`;
     throw new SceneEnd('not-reached', text);
   }
 
@@ -229,9 +238,10 @@ export class Director {
     const isSent = (): boolean => this.sentSince(mark, leader).some(message => carries(message, first.value));
     // Some leaders send no new entries until the previous message has a reply.
     await this.allow(3, () => isSent() || hasReply(first.call));
+    const { write } = this.cluster.words;
     if (first.call.record.outcome === 'failed')
-      throw new SceneEnd('not-reached', `${leader} refused a write: ${first.call.record.problem}`);
-    const what = count === 1 ? `the write of ${first.value} to key ${first.key}` : `${count} writes`;
+      throw new SceneEnd('not-reached', `${leader} refused a ${write}: ${first.call.record.problem}`);
+    const what = count === 1 ? writeName(first.call) : `${count} ${write}s`;
     this.cluster.note(`${leader} receives ${what}, but reaches no majority`);
     return first;
   }
@@ -248,7 +258,7 @@ export class Director {
       if (sendsAll) sendsAll = await this.#replicates(leader, value);
       else await cluster.until(() => false, 1);
     }
-    cluster.note(`${leader} receives ${count} more writes`);
+    cluster.note(`${leader} receives ${count} more ${cluster.words.write}s`);
   }
 
   /** Sends a read of every written key, without waiting for the replies. */
@@ -260,7 +270,7 @@ export class Director {
 
   /** Reads every written key. The cluster checks each reply. */
   async readAll(node: string): Promise<void> {
-    this.cluster.note(`clients read all keys at ${node}`);
+    this.cluster.note(this.cluster.words.reads(node));
     let keys = [...this.#keys];
     for (let attempt = 0; attempt < READ_ATTEMPTS; attempt++) {
       const calls = this.sendReads(node, keys);
@@ -269,7 +279,7 @@ export class Director {
       if (keys.length === 0) return;
       await this.allow(2);
     }
-    throw new SceneEnd('not-reached', `${node} did not answer the reads`);
+    throw new SceneEnd('not-reached', `${node} did not complete the calls that check its state`);
   }
 
   /**
@@ -281,6 +291,7 @@ export class Director {
     const { cluster, protocol } = this;
     const mark = cluster.traffic.length;
     const since = cluster.now().order;
+    const { acknowledged, write } = cluster.words;
     const minMs = Math.max(PROBE_INTERVAL.minMs, protocol.heartbeatMs / 2);
     const limitMs = Math.max(
       PROGRESS.minMs,
@@ -308,7 +319,7 @@ export class Director {
         }
         if (waitedMs >= limitMs / 2) break;
       } else if (waitedMs >= limitMs && delivered().length >= MANY_MESSAGES) {
-        const text = `${listed(nodes)} are a connected majority and exchanged ${delivered().length} messages, but acknowledged no write in ${Math.round(waitedMs / 1_000)} s`;
+        const text = `${listed(nodes)} are a connected majority and exchanged ${delivered().length} messages, but ${acknowledged} no ${write} in ${Math.round(waitedMs / 1_000)} s`;
         const outlastsLoad = !delivered().some(this.isOfLeader) && arePrompt(delivered());
         throw new Stalled(text, { nodes, since, outlastsLoad });
       }
@@ -316,11 +327,14 @@ export class Director {
     if (lastAcknowledged() !== undefined)
       throw new SceneEnd(
         'not-reached',
-        'writes are acknowledged, but no node replicates them as a leader does',
+        `${write}s are ${acknowledged}, but no node replicates them as a leader does`,
       );
     const reason =
       cluster.firstProtocolError ?? probes.findLast(({ call }) => hasReply(call))?.call.record.problem;
-    throw new SceneEnd('not-reached', `${listed(nodes)} acknowledged no write: ${reason ?? 'no reply'}`);
+    throw new SceneEnd(
+      'not-reached',
+      `${listed(nodes)} ${acknowledged} no ${write}: ${reason ?? 'no reply'}`,
+    );
   }
 
   /** Waits until the leader sends a value, as long as it keeps sending newer ones. @returns whether it has sent the value */

@@ -40,6 +40,8 @@ export const STALL_MS = 100;
 export interface NodeHost {
   /** Longest time for which a scene sleeps before it looks at its condition again. */
   readonly pollMs: number;
+  /** Set if the nodes are a lab with the adapter. The adapter passes each call to `Start` as a command with the call's number. */
+  readonly isLab?: true;
   /** Time since the host was opened. */
   nowMs(): number;
   /** Lets time pass; a scene waits in no other way. It may return early. @returns the time that counts towards time limits */

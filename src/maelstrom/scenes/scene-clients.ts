@@ -16,6 +16,8 @@ export type KvRequest =
 
 export interface SceneCall {
   readonly request: KvRequest;
+  /** Only in a lab: the command that `Start` got for it. */
+  readonly command?: string;
   /** The call as far as it is known. Its outcome is `unknown` until a reply arrives. */
   record: NodeCall;
   readonly called: Moment;
@@ -40,17 +42,22 @@ export class SceneClients {
     return [...this.#calls.values()];
   }
 
+  /** The number of the next call, and of its client. */
+  get next(): number {
+    return this.#calls.size + 1;
+  }
+
   /** Records a new call. @returns the call and the number of its client */
-  begin(node: string, request: KvRequest): SceneCall {
+  begin(node: string, request: KvRequest, command?: string): SceneCall {
     const { type: f, ...value } = request;
     const called = this.#now();
     const callNs = nsOf(called);
-    const client = this.#calls.size + 1;
+    const client = this.next;
     const record: NodeCall = {
       ...{ client, node, f, value, callNs, returnNs: callNs, isFinal: false },
       ...{ output: null, outcome: 'unknown', errorCode: null, problem: null, isMalformed: false },
     };
-    const call = { request, record, called, reply: null };
+    const call = { request, record, called, reply: null, ...(command !== undefined && { command }) };
     this.#calls.set(`c${client}`, call);
     return call;
   }

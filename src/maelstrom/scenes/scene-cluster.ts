@@ -19,6 +19,7 @@ import { SceneEnd } from './scene-end.js';
 import { StateChecks } from './state-checks.js';
 import { flatFieldsOf, termOf } from './traffic/fields.js';
 import { kindOf, type Moment, type PeerMessage } from './traffic/traffic.js';
+import { LAB_WORDING, STORE_WORDING, type Wording } from './wording.js';
 
 export interface SceneClusterOptions {
   readonly openHost: OpenHost;
@@ -90,6 +91,10 @@ export class SceneCluster {
   /** Returns the moment of a new event. */
   now(): Moment {
     return { order: ++this.#lastOrder, atMs: this.host.nowMs() };
+  }
+
+  get words(): Wording {
+    return this.host.isLab ? LAB_WORDING : STORE_WORDING;
   }
 
   get trafficBytes(): number {
@@ -179,7 +184,7 @@ export class SceneCluster {
   }
 
   call(node: string, request: KvRequest): SceneCall {
-    const call = this.#clients.begin(node, request);
+    const call = this.#clients.begin(node, request, this.host.isLab && String(this.#clients.next));
     const { client } = call.record;
     this.#write(
       node,

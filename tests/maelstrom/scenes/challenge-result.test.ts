@@ -28,6 +28,7 @@ function failed(name: string, found: Partial<Diagnosis>, changes: Partial<SceneR
     evidence: '',
     exit: null,
     isMalformed: false,
+    isProven: false,
     messages: [],
     ...found,
   };

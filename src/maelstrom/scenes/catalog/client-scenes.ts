@@ -12,10 +12,12 @@ import { hasReply } from '../scene-clients.js';
 import { SceneEnd } from '../scene-end.js';
 import { elect, MUTED } from '../steering/election.js';
 import { carries, type PeerMessage } from '../traffic/traffic.js';
+import { writeName } from '../wording.js';
 import { restartAfterAck } from './log-scenes.js';
 
 /** The director numbers its keys from 1. */
 const UNUSED_KEY = 0;
+const LAB_COMMANDS = 8;
 
 export const noFaults: Scene = {
   name: 'no-faults',
@@ -25,6 +27,11 @@ export const noFaults: Scene = {
     const { cluster, cast } = director;
     const [leader] = cast;
     const { key, value: first } = await director.commit(leader);
+    // A lab's Raft has no part in executing a cas.
+    if (cluster.host.isLab) {
+      await director.commitMany(leader, LAB_COMMANDS);
+      return expectAppliedEverywhere(director);
+    }
     const to = director.newValue();
     const swap = cluster.call(leader, { type: 'cas', key, from: first, to });
     await director.expect(() => hasReply(swap), `${leader} did not answer a cas`);
@@ -79,7 +86,7 @@ export const deposedLeaderReads: Scene = {
     director.cluster.pause([old]);
     director.cluster.note(`${old} is paused`);
     await director.commit(await director.leaderAmong(majority), key);
-    director.cluster.note(`${old} resumes, and clients read key ${key} at ${old} and ${a}`);
+    director.cluster.note(`${old} resumes, and ${director.cluster.words.reads(`${old} and ${a}`, key)}`);
     const reads = [old, a].flatMap(node => director.sendReads(node, [key]));
     director.cluster.resume([old]);
     await director.allow(8, () => reads.every(hasReply));
@@ -115,7 +122,7 @@ export const evenSplit: Scene = {
     const [old, a, b, c] = cast;
     const mark = cluster.traffic.length;
     director.connect([old, a], [b, c]);
-    const { call, key, value } = await director.propose(old);
+    const write = await director.propose(old);
     const sentInOtherHalf = (): readonly PeerMessage[] =>
       [b, c].flatMap(node => director.sentSince(mark, node));
     await director.expect(
@@ -126,7 +133,7 @@ export const evenSplit: Scene = {
       sentInOtherHalf().some(director.isOfLeader),
     );
     // The acknowledgement is the proof. The write can get lost only if the other half elects a leader, too.
-    if (isOk(call.record)) cluster.note(`${old} acknowledges the write of ${value} to key ${key}`);
+    director.noteAcknowledged(write);
     const rival = sentInOtherHalf().find(director.isOfLeader)?.from;
     if (rival === undefined) return;
     cluster.note(`${rival} acts as a leader, too`);
@@ -146,7 +153,7 @@ export const newLeaderReads: Scene = {
     const { key } = await director.commit(old);
     const write = director.write(old, key);
     const informed = new Set<string>();
-    cluster.note(`${a} and ${b} receive a write to key ${key}, but do not learn that it is committed`);
+    cluster.note(`${a} and ${b} receive ${writeName(write.call)}, but do not learn that it is committed`);
     cluster.admits = message => {
       if (message.from !== old) return true;
       if (![a, b].includes(message.to) || informed.has(message.to) || hasReply(write.call)) return false;
@@ -154,9 +161,9 @@ export const newLeaderReads: Scene = {
       return true;
     };
     await director.acknowledged([write]);
-    cluster.note(`${old} acknowledges the write of ${write.value} to key ${key}`);
+    director.noteAcknowledged(write);
     await elect(director, a, [b, c, d], MUTED);
-    cluster.note(`a client reads key ${key} at ${a}, before ${a} has sent anything as the leader`);
+    cluster.note(`${cluster.words.reads(a, key)}, before ${a} has sent anything as the leader`);
     const reads = director.sendReads(a, [key]);
     const hasReplies = (): boolean => reads.every(hasReply);
     await director.allow(0, hasReplies);

@@ -131,7 +131,7 @@ async function overtakeTerms(director: Director, node: string, voter: string): P
 /** Connects a node that acts as a leader to followers, and reads there. It may find out that it does not lead. */
 async function readUnder(director: Director, leader: string, followers: readonly string[]): Promise<void> {
   director.connect([leader, ...followers]);
-  director.cluster.note(`clients read all keys at ${leader}`);
+  director.cluster.note(director.cluster.words.reads(leader));
   const reads = director.sendReads(leader);
   await director.allow(15, () => reads.every(hasReply));
 }

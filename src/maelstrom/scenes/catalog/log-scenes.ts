@@ -13,6 +13,7 @@ import { SceneEnd } from '../scene-end.js';
 import { campaign, elect, MUTED, needMessageKinds } from '../steering/election.js';
 import { deliverAgain, deliverAndWait, probeLogs } from '../steering/late-messages.js';
 import { carries, isDelivered, type PeerMessage, valuesOf } from '../traffic/traffic.js';
+import { writeName } from '../wording.js';
 import { MANY_WRITES } from './combined.js';
 
 /** @param hasBacklog whether the first leader gets so many entries that it must later send the oldest ones without its new no-op */
@@ -45,7 +46,7 @@ async function playFigure8(director: Director, hasBacklog: boolean): Promise<voi
   });
   await director.expect(() => served.size === 2, `${s1} did not replicate its old entry`);
   await director.allow(6, () => isOk(old.call.record));
-  cluster.note(`${s1} has replicated the first write of its earlier term to ${s2} and ${s3}, a majority`);
+  cluster.note(`${s1} has replicated the first entry of its earlier term to ${s2} and ${s3}, a majority`);
   if (!(await campaign(director, s5, [s2, s3, s4]))) {
     // The entry is safe. The other nodes would need a long time for the backlog.
     if (hasBacklog) throw new SceneEnd('passed', `${s5} cannot overwrite the entry`);
@@ -99,7 +100,7 @@ async function holdAcks(
   const mark = cluster.traffic.length;
   const informed = new Set<string>();
   const answered = new Set<string>();
-  const { key, value } = director.write(leader);
+  const { call, value } = director.write(leader);
   cluster.admits = message => {
     const { from, to } = message;
     if (informed.has(from)) answered.add(from);
@@ -117,9 +118,7 @@ async function holdAcks(
     director.sentSince(mark, node).some(({ kind }) => protocol.campaignKinds.includes(kind));
   if (followers.some(hasCampaigned))
     throw new SceneEnd('not-reached', `a follower of ${leader} timed out too early`);
-  cluster.note(
-    `the write of ${value} to key ${key} reaches ${listed(followers)}, but the replies are delayed`,
-  );
+  cluster.note(`${writeName(call)} reaches ${listed(followers)}, but the replies are delayed`);
   return followers
     .flatMap(follower => director.sentSince(mark, follower))
     .filter(message => message.to === leader && !isDelivered(message));
@@ -134,11 +133,11 @@ async function writeInMinority(
   const { cluster } = director;
   const [leader] = minority;
   director.connect(minority);
-  const { call, key, value } = await director.propose(leader);
+  const write = await director.propose(leader);
   if (acks.length > 0) cluster.note(`${leader} receives the delayed replies`);
   for (const ack of acks) cluster.deliver(ack);
-  await director.allow(1, () => hasReply(call));
-  if (isOk(call.record)) cluster.note(`${leader} acknowledges the write of ${value} to key ${key}`);
+  await director.allow(1, () => hasReply(write.call));
+  director.noteAcknowledged(write);
   // On a busy machine the acknowledgement may still come during the next election.
   const majority = without(cluster.nodes, ...minority);
   director.connect(majority);
@@ -235,12 +234,12 @@ async function lateAppendBeforeCommit(director: Director): Promise<void> {
   const acks = [a, b]
     .flatMap(node => director.sentSince(mark, node))
     .filter(one => one.to === leader && !isDelivered(one));
-  cluster.note(`a second write reaches ${a} and ${b}, and then the first message again`);
+  cluster.note(`a second entry reaches ${a} and ${b}, and then the first message again`);
   await deliverAgain(director, old);
   cluster.note(`${leader} receives the delayed replies`);
   for (const ack of acks) cluster.deliver(ack);
   await director.acknowledged([write]);
-  cluster.note(`${leader} acknowledges the write of ${write.value} to key ${write.key}`);
+  director.noteAcknowledged(write);
   // The replies to the next heartbeats show whether the followers still have the entry.
   cluster.admits = message =>
     message.from === leader && [a, b].includes(message.to) && valuesOf(message).size === 0;
@@ -311,7 +310,7 @@ export const farBehind: Scene = {
     const [leader, behind, ...others] = director.cast;
     director.connect([leader, ...others]);
     await director.acknowledged(Array.from({ length: 30 }, () => director.write(leader)));
-    director.cluster.note(`${leader} acknowledges 30 writes that ${behind} does not receive`);
+    director.cluster.note(`${leader} commits 30 entries that ${behind} does not receive`);
     await readStateOf(director, behind, await director.replaceLeader([leader, ...others], leader));
   },
 };

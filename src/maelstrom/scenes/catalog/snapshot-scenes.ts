@@ -173,7 +173,7 @@ export const voteAfterSnapshot: Scene = {
         const before = await sizeNow();
         for (let count = 0; Math.abs((await sizeNow()) - before) <= SAME_SIZE_LETTERS; count++) {
           if (count > Math.min(MAX_SINGLE_WRITES, knowledge.writesForSnapshot ?? 0))
-            throw new SceneEnd('not-applicable', `the leader took no snapshot in ${count} single writes`);
+            throw new SceneEnd('not-applicable', `the leader took no snapshot in ${count} single entries`);
           await director.acknowledged([director.write(leader)]);
         }
         cluster.note(`${leader} has just taken a snapshot of its whole log`);

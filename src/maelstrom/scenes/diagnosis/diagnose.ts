@@ -32,6 +32,8 @@ export interface Diagnosis {
   readonly exit: string | null;
   /** Whether the damage is a reply in the wrong format. */
   readonly isMalformed: boolean;
+  /** Whether the traffic proves a forbidden step, even without the damage. */
+  readonly isProven: boolean;
   readonly messages: readonly ShownMessage[];
 }
 
@@ -59,6 +61,7 @@ export function diagnose(recording: SceneRecording): Diagnosis | null {
     first;
   const { rule = harm?.kind === 'state' ? harm.rule : null, alsoFits = [] } = step ?? {};
   const storesNothing = !hasFiles && [rule, ...alsoFits].some(one => NEEDS_FILES.includes(one));
+  const contradiction = contradictionIn(recording);
   const before = step?.order ?? harm?.order ?? 0;
   const shown = [...new Set(step?.shown ?? lastMessagesBefore(harm, reading))];
   return {
@@ -66,11 +69,12 @@ export function diagnose(recording: SceneRecording): Diagnosis | null {
     step:
       step === undefined ? null : `${step.text}${storesNothing ? ', and no node has written a file' : ''}`,
     proof,
-    evidence: harm?.kind === 'reply' ? harm.text : proof,
+    isProven: proven !== undefined,
+    evidence: harm?.kind === 'reply' && contradiction?.call.command === undefined ? harm.text : proof,
     exit: harm?.kind === 'exit' ? harm.text : null,
-    isMalformed: contradictionIn(recording)?.call.record.isMalformed ?? false,
+    isMalformed: contradiction?.call.record.isMalformed ?? false,
     messages: shown
-      .flatMap(item => (item && shownMessage(item, before)) ?? [])
+      .flatMap(item => (item && shownMessage(item, before, recording.calls)) ?? [])
       .sort((one, other) => one.order - other.order),
   };
 }

@@ -5,9 +5,9 @@
  */
 import { brief, isOk } from '../../checkers/call.js';
 import type { SceneCall } from '../scene-clients.js';
+import { writeText } from '../wording.js';
 import { writtenValue } from './reading.js';
 import type { Harm, SceneRecording } from './recording.js';
-import { writeText } from './step.js';
 
 /** A reply that contradicts what clients had been told. */
 export interface Contradiction {
@@ -62,6 +62,10 @@ const nodeOf = ({ record }: SceneCall): string => record.node;
 function contradictionText(contradiction: Contradiction, recording: SceneRecording): string | null {
   const { call, earlier, expected, found } = contradiction;
   const { request, record } = call;
+  if (call.command !== undefined)
+    return expected === undefined
+      ? `${record.node} applied other commands than Start() had accepted`
+      : `${nodeOf(expected)} accepted ${writeText(expected)}, and it was applied; later the state of ${record.node} lacked it`;
   if (record.isMalformed)
     return `${record.node} sent an invalid reply to a ${request.type}: ${record.problem}`;
   if (request.type === 'cas') return casText(call, request.from, contradiction, recording);

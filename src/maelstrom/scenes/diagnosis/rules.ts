@@ -96,7 +96,7 @@ export const RULES = {
     'acknowledges without a majority',
     '§5.3',
     'rule=commit-without-quorum',
-    'a leader acknowledges a write only after a majority has confirmed that very entry in the current term',
+    'a leader treats an entry as committed only after a majority has confirmed that very entry in the current term',
   ),
   'confirm-matching': rule(
     'confirms too much',
@@ -180,7 +180,7 @@ export const RULES = {
     'forgets its log',
     'figure 2',
     'rule=ack-before-sync',
-    'a node stores an entry on disk before it acknowledges the entry',
+    'a node stores an entry on disk before it confirms the entry',
   ),
   'restore-state': rule(
     'loses its state at a restart',

@@ -7,8 +7,9 @@ import { printableLine } from '../../../base/text/printable.js';
 import type { Json } from '../../protocol/message.js';
 import type { SceneCall } from '../scene-clients.js';
 import { isFields } from '../traffic/fields.js';
-import { bodyOf, type Moment, type PeerMessage } from '../traffic/traffic.js';
-import { writeText } from './step.js';
+import type { Moment, PeerMessage } from '../traffic/traffic.js';
+import { writeText } from '../wording.js';
+import { writtenValue } from './reading.js';
 
 /** The moment is that of its last arrival, or of its sending if it never arrived. */
 export interface ShownMessage extends Moment {
@@ -54,11 +55,33 @@ function bodyText(body: Json): string {
   );
 }
 
+/** The text that the adapter passes to `Start`. See `course/go/0node/command.go`. */
+const ADAPTER_COMMAND = /^#n\d+\.\d+\.(\d+)@\d+ /;
+
+/** In the message of a lab, each command appears as the story and the course's tests name it. */
+function withCommands({ line }: PeerMessage, calls: readonly SceneCall[]): Json {
+  const commands = new Map<unknown, string | undefined>(
+    calls.map(call => [writtenValue(call) ?? call, call.command]),
+  );
+  const named = (_: string, value: Json): Json => {
+    const command = typeof value === 'string' ? ADAPTER_COMMAND.exec(value)?.[1] : commands.get(value);
+    if (command === undefined) return value;
+    return String(Number(command)) === command ? Number(command) : command;
+  };
+  return (JSON.parse(line, named) as { readonly body: Json }).body;
+}
+
 /** @param before order of the forbidden step; later deliveries do not count */
-export function shownMessage(item: PeerMessage | SceneCall, before: number): ShownMessage | null {
+export function shownMessage(
+  item: PeerMessage | SceneCall,
+  before: number,
+  calls: readonly SceneCall[],
+): ShownMessage | null {
   if ('request' in item) {
     if (item.reply === null) return null;
     const { order, atMs, from, body } = item.reply;
+    if (item.command !== undefined)
+      return { order, atMs, from, to: 'applyCh', text: writeText(item), remark: null };
     return {
       order,
       atMs,
@@ -80,5 +103,5 @@ export function shownMessage(item: PeerMessage | SceneCall, before: number): Sho
   const { sender } = JSON.parse(item.line) as { readonly sender?: unknown };
   const code = typeof sender === 'string' && /\.go:\d+$/.test(sender) && printableLine(`from ${sender}`);
   const remark = [remarks.find(text => text !== false), code].filter(Boolean).join('; ') || null;
-  return { order, atMs, from: item.from, to: item.to, text: bodyText(bodyOf(item)), remark };
+  return { order, atMs, from: item.from, to: item.to, text: bodyText(withCommands(item, calls)), remark };
 }

@@ -33,9 +33,3 @@ export function oneOf(rules: readonly RuleId[]): Pick<Step, 'rule' | 'alsoFits'>
 }
 
 export const inTerm = (term: number | null): string => (term === null ? '' : ` in term ${term}`);
-
-/** Describes a write as `key 3 = 731900005`. */
-export function writeText({ request }: SceneCall): string {
-  if (request.type === 'read') return `key ${request.key}`;
-  return `key ${request.key} = ${request.type === 'write' ? request.value : request.to}`;
-}

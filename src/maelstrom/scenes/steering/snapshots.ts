@@ -101,7 +101,7 @@ export async function sendSnapshot(
   const text =
     director.protocol.leaderKinds.length === 0
       ? 'no snapshot was seen: all messages have the same "type"'
-      : `no snapshot was seen: a follower that had missed ${missed} writes received the entries`;
+      : `no snapshot was seen: a follower that had missed ${missed} entries received them as entries`;
   throw new SceneEnd('not-applicable', text);
 }
 

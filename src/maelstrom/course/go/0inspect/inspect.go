@@ -70,6 +70,9 @@ func CheckExported(t reflect.Type) {
 	}
 }
 
+// Command returns what Fields shows for a field of the type interface{}. Only the command of an entry has that type.
+var Command func(command interface{}) interface{}
+
 // Fields returns the exported fields of a struct for JSON, with small first letters.
 func Fields(value interface{}) fields {
 	if shown, isStruct := plain(reflect.ValueOf(value), 0).(fields); isStruct {
@@ -89,6 +92,9 @@ func plain(value reflect.Value, depth int) interface{} {
 	}
 	switch value.Kind() {
 	case reflect.Ptr, reflect.Interface:
+		if Command != nil && value.Kind() == reflect.Interface && !value.IsNil() {
+			return Command(value.Interface())
+		}
 		return plain(value.Elem(), depth+1)
 	case reflect.Struct:
 		shown := fields{}

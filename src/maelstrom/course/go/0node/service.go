@@ -23,6 +23,9 @@ const maxWaiting = 100000
 
 var snapshotInterval = int(setup.Option("snapshots"))
 
+// isNumbered is true in a scene, where each request has a number of its own. Its command gets that number.
+var isNumbered = setup.Option("numbered") == 1
+
 // store is the replicated state, and the content of a snapshot.
 type store struct {
 	Applied int
@@ -117,6 +120,9 @@ func (n *node) submit(request message, operation string) {
 	term, isLeader := n.raft.GetState()
 	n.guard.Lock()
 	n.service.lastID++
+	if isNumbered {
+		n.service.lastID = int(request.Body.MsgID)
+	}
 	started := command{n.commandID(n.service.lastID), term, operation}
 	n.service.waiting[started.id] = request
 	delete(n.service.waiting, n.commandID(n.service.lastID-maxWaiting))

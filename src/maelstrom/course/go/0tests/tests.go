@@ -68,9 +68,12 @@ func record(kind string, event fields) {
 	write(append(line, '\n'))
 }
 
-// Started notes the ends that a node gets from the tester.
-func Started(ends interface{}, me int) {
+// Started notes the ends and the channel that a node gets from the tester.
+func Started(ends interface{}, me int, applyCh interface{}) {
 	starts[me]++
+	if channel := reflect.ValueOf(applyCh); channel.Kind() == reflect.Chan {
+		appliers[channel.Pointer()] = link{from: me, start: starts[me]}
+	}
 	for list, to := reflect.ValueOf(ends), 0; to < list.Len(); to++ {
 		links[list.Index(to).Interface()] = link{me, to, starts[me]}
 	}
@@ -91,7 +94,7 @@ func (c *Call) record(kind string, value interface{}, sender func() string) {
 	}
 	event := fields{"id": c.id, "from": c.from, "to": c.to, "method": c.method}
 	if value != nil {
-		event["body"], event["sender"] = inspect.Fields(value), sender()
+		event["body"], event["sender"] = numbered(inspect.Fields(value), entry{}, c.from), sender()
 	}
 	record(kind, event)
 }

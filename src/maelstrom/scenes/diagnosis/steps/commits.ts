@@ -7,8 +7,9 @@
 import { listed } from '../../node-names.js';
 import { flatFieldsOf, isTermField } from '../../traffic/fields.js';
 import { bodyOf, type PeerMessage } from '../../traffic/traffic.js';
+import { writeText } from '../../wording.js';
 import { type Exchange, type Reading, type Written, writtenValue } from '../reading.js';
-import { type Step, writeText } from '../step.js';
+import type { Step } from '../step.js';
 
 interface Commit {
   readonly written: Written;
@@ -18,6 +19,9 @@ interface Commit {
   /** The reply to the client, or the first AppendEntries whose commit index covers the entry. */
   readonly shown: Step['shown'][number];
 }
+
+const commitText = ({ node, verb, written: { call } }: Commit): string =>
+  `${node} ${verb === 'acknowledged' && call.command !== undefined ? 'applied' : verb} ${writeText(call)}`;
 
 /** Returns the moments at which a leader showed that it takes a write for committed. */
 function commitsIn(reading: Reading): readonly Commit[] {
@@ -60,7 +64,7 @@ export function* earlyCommits(reading: Reading): Iterable<Step> {
     const leader = written.first?.from ?? node;
     const replies = reading.received(leader, 'confirmation').filter(delivery => delivery.order < order);
     const boast = boastAbout(reading, written, order);
-    const text = `${node} ${verb} ${writeText(written.call)} when only ${holders.length} of ${recording.nodes.length} nodes had it (${listed(holders)})`;
+    const text = `${commitText(commit)} when only ${holders.length} of ${recording.nodes.length} nodes had it (${listed(holders)})`;
     const isProof = verb === 'acknowledged' && reading.informedOf(written.call, order).length < majority;
     const successor = reading
       .received(leader, 'append', 'snapshot')
@@ -165,7 +169,8 @@ function boastAbout(
 }
 
 /** Figure 8 of the paper. The step counts only with its consequence, a later leader without the entry, because some shortcuts are safe. */
-function* commitOfOldTerm(reading: Reading, { written, node, order, verb, shown }: Commit): Iterable<Step> {
+function* commitOfOldTerm(reading: Reading, commit: Commit): Iterable<Step> {
+  const { written, node, order, verb, shown } = commit;
   const { first } = written;
   const [earlier, current] = [
     first && reading.leadershipOf(first),
@@ -183,7 +188,7 @@ function* commitOfOldTerm(reading: Reading, { written, node, order, verb, shown 
   );
   yield {
     ...{ order: Math.min(order, next.order), rule: 'commit-own-term', isProof: verb === 'acknowledged' },
-    text: `${node} ${verb} ${writeText(written.call)}, an entry of term ${earlier.term}, before a majority had an entry of its term ${current.term}; ${next.node} then led without it`,
+    text: `${commitText(commit)}, an entry of term ${earlier.term}, before a majority had an entry of its term ${current.term}; ${next.node} then led without it`,
     shown: [copy?.message, shown, next.first],
   };
 }

@@ -5,10 +5,11 @@
  */
 import { isOk } from '../../../checkers/call.js';
 import type { PeerMessage } from '../../traffic/traffic.js';
+import { committedText, writeText } from '../../wording.js';
 import type { Delivery } from '../exchanges.js';
 import type { Reading, Written } from '../reading.js';
 import type { RuleId } from '../rules.js';
-import { inTerm, oneOf, type Step, writeText } from '../step.js';
+import { inTerm, oneOf, type Step } from '../step.js';
 import { asksOnce, ballotsOf } from './elections.js';
 
 /** Returns whether a node may have had the entry before this order. */
@@ -344,7 +345,7 @@ export function* votesForIncompleteLogs(reading: Reading): Iterable<Step> {
       yield {
         ...{ order, ...oneOf(['up-to-date', ...disturbances.map(({ rule }) => rule)]) },
         isProof: wasCutOff && isSettled && (hasWon || (asksOnce(reading) && (reply.term ?? term) === term)),
-        text: `${reply.from} had the committed write ${writeText(call)}, but ${disturbances.length > 0 ? `${afterText(disturbances)} ` : ''}voted${inTerm(term)} for ${candidate}, which had never received it`,
+        text: `${reply.from} had ${committedText(call)}, but ${disturbances.length > 0 ? `${afterText(disturbances)} ` : ''}voted${inTerm(term)} for ${candidate}, which had never received it`,
         shown: [
           disturbances[0]?.message,
           reading.votes.find(one => one.reply === reply)?.request ?? request,

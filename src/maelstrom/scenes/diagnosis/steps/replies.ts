@@ -7,10 +7,11 @@ import { isOk } from '../../../checkers/call.js';
 import { listed } from '../../node-names.js';
 import type { SceneCall } from '../../scene-clients.js';
 import { carries, type PeerMessage } from '../../traffic/traffic.js';
+import { committedText, writeText } from '../../wording.js';
 import { type Contradiction, contradictionIn, isInvented } from '../proof.js';
 import { type Reading, writtenValue } from '../reading.js';
 import type { RuleId } from '../rules.js';
-import { inTerm, oneOf, type Step, writeText } from '../step.js';
+import { inTerm, oneOf, type Step } from '../step.js';
 import { lastHeldAt, lateSnapshotAt } from './logs.js';
 
 /** Finds a read of a write that never reached a majority. */
@@ -57,7 +58,11 @@ export function* wrongReplies(reading: Reading): Iterable<Step> {
   const contradiction = contradictionIn(reading.recording);
   const order = contradiction?.call.reply?.order;
   if (contradiction === null || order === undefined || contradiction.call.record.isMalformed) return;
-  for (const explain of [falseRefusal, secondExecution, earlyRead, lostState, wrongExecution]) {
+  // A lab neither answers reads nor executes commands.
+  const isOfLab = contradiction.call.command !== undefined;
+  for (const explain of isOfLab
+    ? [lostState]
+    : [falseRefusal, secondExecution, earlyRead, lostState, wrongExecution]) {
     const step = explain(reading, contradiction, order);
     if (step === null) continue;
     yield { ...step, order, isProof: false };
@@ -184,7 +189,7 @@ function lostState(reading: Reading, { call, expected }: Contradiction, order: n
   const request = reading.sent('vote-request').findLast(one => one.from === node && one.order < order);
   return {
     ...oneOf(found.map(([rule]) => rule)),
-    text: `the state of ${node} lacked the committed write ${writeText(expected)} after ${events}`,
+    text: `the state of ${node} lacked ${committedText(expected)} after ${events}`,
     shown: [expected, late?.message ?? installed ?? request, call],
   };
 }
