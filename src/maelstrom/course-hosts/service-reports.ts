@@ -35,7 +35,7 @@ type ServiceReport =
   /** `campaignTerm`: the last term in which the leader asked for votes. */
   | { readonly kind: 'unelected'; readonly term: number; readonly campaignTerm: number }
   /** For each goroutine: what it waits for, then its places, innermost first. */
-  | { readonly kind: 'deadlock'; readonly stacks: readonly (readonly string[])[] };
+  | { readonly kind: 'deadlock'; readonly call: string; readonly stacks: readonly (readonly string[])[] };
 
 const PREFIX = 'raft-service ';
 const SHOWN_PLACES = 3;
@@ -122,7 +122,7 @@ export class ServiceReports {
         const stored = applied === 0 ? 'no snapshot' : `a snapshot only up to index ${applied}`;
         return broken(
           'restore-state',
-          `began with index ${index} after its restart, but had persisted ${stored}`,
+          `began with index ${index} after its restart, but had persisted ${stored}: the service lacks the entries before that index`,
         );
       }
       case 'old-snapshot':
@@ -154,7 +154,7 @@ export class ServiceReports {
       case 'deadlock':
         return broken(
           'no-deadlock',
-          `is deadlocked: GetState() does not return${this.#waitsOf(report.stacks)}`,
+          `is deadlocked: ${report.call}() does not return${this.#waitsOf(report.stacks)}`,
         );
     }
   }

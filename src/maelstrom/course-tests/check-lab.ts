@@ -11,11 +11,18 @@ import { Watchdog } from '../../base/system/watchdog.js';
 import { type Lab, partsOf } from '../course/lab.js';
 import { type LabOptions, obstaclesOf, playLab } from '../course-hosts/play-lab.js';
 import { OwnNodeError } from '../own-node-error.js';
-import type { SceneResult } from '../scenes/challenge-result.js';
+import { challengeResultOf, type SceneResult } from '../scenes/challenge-result.js';
 import type { RuleId } from '../scenes/diagnosis/rules.js';
 import { LAB_PARTS, type LabPart, PART_LEVELS } from '../scenes/levels.js';
 import type { ScenesRun } from '../scenes/scenes-report.js';
-import { CourseTests, checkResult, RACE_CHECK, type TestsOptions, type TestsRun } from './run-tests.js';
+import {
+  CourseTests,
+  checkResult,
+  ONE_FAILURE,
+  RACE_CHECK,
+  type TestsOptions,
+  type TestsRun,
+} from './run-tests.js';
 import { failureOf } from './test-recording.js';
 import type { TestSuite } from './test-suite.js';
 
@@ -47,7 +54,7 @@ const failed = (name: string, part: LabPart, text: string): SceneResult => ({
     status: 'failed',
     reason: text,
     failure: failureOf({ text }),
-    runs: { count: 1, failed: 1, seeds: [] },
+    runs: ONE_FAILURE,
   },
 });
 
@@ -120,20 +127,25 @@ async function addScenes(lab: Lab, options: CheckOptions, tested: TestsRun): Pro
     const obstacle = obstacleOf(lab, part);
     if (obstacle !== null) results.push(failed(`part-${part}`, part, `part ${part} is due, but ${obstacle}`));
   }
-  const even = played.results.filter(
-    ({ failure }) => failure !== null && failure.recording.nodes.length % 2 === 0,
-  );
-  const sizes = even.map(
-    ({ name, failure }) =>
-      `${name} has ${failure?.recording.nodes.length} nodes. The course’s tests use only 3, 5 and 7, so they cannot show a mistake that needs an even number.`,
-  );
-  const notes = [...played.notes, ...tested.notes, ...sizes];
+  const notes = [...played.notes, ...tested.notes, ...notesOnSizes(played.results)];
   return {
     ...played,
     results,
     notes,
     notRun: hasChosenScenes && options.suite === null ? [] : tested.notRun,
   };
+}
+
+/** Tells the student why the course's tests miss a mistake that only scenes with an even number of nodes have shown. */
+function notesOnSizes(results: readonly SceneResult[]): readonly string[] {
+  const sizeOf = (scene: string): number =>
+    results.find(({ name }) => name === scene)?.failure?.recording.nodes.length ?? 1;
+  return challengeResultOf(results)
+    .findings.filter(({ scenes }) => scenes.every(scene => sizeOf(scene) % 2 === 0))
+    .map(
+      ({ scenes: [scene = ''] }) =>
+        `${scene} has ${sizeOf(scene)} nodes. The course’s tests use only 3, 5 and 7, so they cannot show a mistake that needs an even number.`,
+    );
 }
 
 async function runTests(

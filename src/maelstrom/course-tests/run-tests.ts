@@ -57,6 +57,7 @@ const PROGRESS_MS = 5_000;
 const SHOWN_SEEDS = 5;
 
 export const RACE_CHECK = 'race';
+export const ONE_FAILURE = { count: 1, failed: 1, seeds: [] } as const;
 
 const isFailed = ({ status }: TestRun): boolean => status === 'failed';
 const times = (count: number): number[] => Array.from({ length: count }, (_, at) => at);
@@ -243,7 +244,7 @@ export class CourseTests {
       : result;
   }
 
-  /** The race detector needs cgo, so these tests run in real time. Only its reports count: it slows the Raft down. */
+  /** The race detector needs cgo, so these tests run in real time. It slows the Raft down, so no timeout counts. */
   async checkRaces(): Promise<TestsRun> {
     const { raceTests: tests, signal } = this.#options;
     const short = tests.filter(({ name }) => RACE_TESTS.test(name));
@@ -259,12 +260,21 @@ export class CourseTests {
         chosen.map(async test => ({ ...test, ...(await this.#run(test, 'race')) })),
       );
       const racy = runs.find(({ race }) => race !== null);
+      const proof = runs.find(run => isFailed(run) && run.isProof);
+      if (racy === undefined && proof !== undefined)
+        return found(
+          failedBy(
+            { ...checkResult(RACE_CHECK, proof.part), runs: ONE_FAILURE },
+            { ...proof, message: `${proof.message}, in ${proof.name}` },
+            [],
+          ),
+        );
       if (racy === undefined && !runs.some(({ seconds }) => seconds > 0))
         return skip('no test ran to its end with -race');
       if (racy === undefined)
         return signal.aborted ? skip(INTERRUPTED) : found(checkResult(RACE_CHECK, chosen[0]?.part ?? 'A'));
       const reason = `go test -race found a data race in ${racy.name}, between ${racy.race}`;
-      const result = { ...checkResult(RACE_CHECK, racy.part), runs: { count: 1, failed: 1, seeds: [] } };
+      const result = { ...checkResult(RACE_CHECK, racy.part), runs: ONE_FAILURE };
       return found({
         ...result,
         status: 'failed',
@@ -280,12 +290,12 @@ export class CourseTests {
 
 function failedBy(
   result: SceneResult,
-  { message, isPanic, output }: TestRun,
+  { message, isPanic, isProof, output }: TestRun,
   events: readonly string[],
 ): SceneResult {
   const text = isPanic ? message : `${result.name} says: ${message}`;
   const log = output.map(line => ({ atMs: 0, text: line }));
-  const failure = failureOf({ text, isPanic }, events);
+  const failure = failureOf({ text, isPanic, canBeTiming: !isProof }, events);
   const story = failure.recording.story.map(({ atMs, text: told }) => ({ atMs, text: told }));
   return { ...result, status: 'failed', reason: message, log, story, failure };
 }

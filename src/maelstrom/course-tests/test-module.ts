@@ -26,8 +26,19 @@ const CALL =
   /func \((\w+) \*ClientEnd\) Call\((\w+) string, (\w+) (?:interface\{\}|any), (\w+) (?:interface\{\}|any)\) bool \{/;
 const [REQUEST, HANDLER] = [/\breq := reqMsg\{\}/, /\bfunction\.Call\(/];
 
+/** The beginning of a statement that takes a lock, or that sends on a channel. */
+const MEETING =
+  /(?<=^|\{)[ \t]*(?![ \t]|(?:case|chan)\b)(?=[\w.[\]]+(?:(\.R?Lock\(\))|[ \t]*<-(?![ \t]*chan\b)))/gm;
+
+const withPauses = (source: string): string =>
+  [...codeOf(source).matchAll(MEETING)].reduceRight(
+    (text, { index, 1: lock }) =>
+      `${text.slice(0, index)}raftkv.Before${lock ? 'Lock' : 'Send'}();${text.slice(index)}`,
+    source,
+  );
+
 function withHooks(source: string, isOfTester: boolean): string {
-  let text = source
+  let text = (isOfTester ? source : withPauses(source))
     // With several threads, the fake clock can hang.
     .replace(/\bruntime\.GOMAXPROCS\(\w+\)/g, 'runtime.GOMAXPROCS(1)')
     .replace(
@@ -37,6 +48,7 @@ function withHooks(source: string, isOfTester: boolean): string {
   if (isOfTester)
     text = text
       .replace(/^(\s*)(?=[\w.]+ :?= Make\((\w+), (\w+),.*, (\w+)\))/gm, '$1raftkv.Started($2, $3, $4); ')
+      .replace(/\*Network\) DeleteServer\([^)]*\) \{/, '$& raftkv.BeforeCrash();')
       .replace(/\bfor (\w+) := range applyCh \{/g, '$& raftkv.Applied(applyCh, $1);');
   if (CALL.test(text)) {
     const isKnown = REQUEST.test(text) && HANDLER.test(text) && text.includes('type reqMsg struct {');

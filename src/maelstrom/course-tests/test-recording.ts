@@ -52,7 +52,8 @@ class TestTraffic {
     const node = idOf(event.from);
     switch (event.kind) {
       case 'started':
-        return this.#start(node);
+        this.#start(node);
+        return;
       case 'entry': {
         const { value, index, command } = event;
         const write = this.clients.begin(node, { type: 'write', key: value, value }, command);
@@ -61,7 +62,8 @@ class TestTraffic {
         return;
       }
       case 'applied':
-        return this.#apply(node, this.#writes.get(`${event.index} ${event.command}`) ?? []);
+        this.#apply(node, this.#writes.get(`${event.index} ${event.command}`) ?? []);
+        return;
       case 'delivered':
       case 'returned':
         this.sent
@@ -142,11 +144,13 @@ interface Damage {
   readonly text: string;
   readonly rule?: RuleId | null;
   readonly isPanic?: boolean;
+  /** Whether timing alone can cause it. In a long test, a harmless step then must not be taken for its cause. */
+  readonly canBeTiming?: boolean;
 }
 
 /** @param lines the events of the run; without them the failure has no figure */
 export function failureOf(
-  { text, rule = null, isPanic = false }: Damage,
+  { text, rule = null, isPanic = false, canBeTiming = false }: Damage,
   lines: readonly string[] = [],
 ): Failure {
   const traffic = new TestTraffic();
@@ -191,7 +195,8 @@ export function failureOf(
     messages: [],
   };
   const found = messages.length === 0 || isPanic ? null : diagnose(recording);
-  const diagnosis = found?.step == null ? { ...plain, exit: isPanic ? text : null } : found;
+  const explains = found?.step != null && (found.isProven || !canBeTiming);
+  const diagnosis = explains ? found : { ...plain, exit: isPanic ? text : null };
   const story = storyOf(recording, (diagnosis.messages.at(-1) ?? end).order);
   return { recording: { ...recording, story }, diagnosis };
 }

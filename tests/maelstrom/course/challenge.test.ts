@@ -1,6 +1,14 @@
 /** Tests `raftkv challenge raft`, chaos scripts and `grade` on folders of MIT's course, with faults planted in a wrapper around etcd's Raft. */
 import { spawnSync } from 'node:child_process';
-import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync } from 'node:fs';
+import {
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
 import { suite } from 'uvu';
@@ -52,6 +60,22 @@ const lineOf = (folder: string, code: string): number =>
 const textOf = ({ findings }: ScenesSummary): string =>
   findings.map(({ step, proof }) => `${step} ${proof}`).join('\n');
 
+/** A lab has only `Start`, commands and `applyCh`. */
+function assertWordsOfLab({ findings, scenes }: ScenesSummary): void {
+  const texts = [
+    ...findings.flatMap(({ step, proof, messages }) => [
+      step,
+      proof,
+      ...messages.map(one => `${one.to} ${one.text}`),
+    ]),
+    ...scenes.flatMap(({ story, reason }) => [reason, ...story.map(({ text }) => text)]),
+  ];
+  assert.equal(
+    texts.filter(text => /\b(?:keys?|clients?|acknowledge\w*|writes?|reads?)\b|#n\d/.test(text ?? '')),
+    [],
+  );
+}
+
 const NO_SNAPSHOTS: Edit = ['rf.with(func() { rf.compact(uint64(index), data) })', '// later'];
 const NO_PERSISTENCE: Edit = ['rf.persister.Save(buffer.Bytes(), snapshot.Data)', '// rf.persister.Save()'];
 const PANIC: Edit = ['term, _ = rf.GetState()', 'term = []int{}[last]'];
@@ -59,7 +83,9 @@ const PANIC: Edit = ['term, _ = rf.GetState()', 'term = []int{}[last]'];
 run('a correct Raft passes every level in virtual time, and its folder stays as it was', () => {
   const folder = labWith();
   const before = contentOf(folder);
-  const { outcome, levels, parts, notRun, notes, isVirtual } = challenge(folder);
+  const summary = challenge(folder);
+  const { outcome, levels, parts, notRun, notes, isVirtual } = summary;
+  assertWordsOfLab(summary);
   assert.equal([outcome, levels], ['PASS', { network: 'PASS', restart: 'PASS', snapshot: 'PASS' }]);
   assert.equal(
     parts.map(one => one.outcome),
@@ -188,6 +214,12 @@ for (const [mistake, edit, options, evidence] of [
     /not in its persisted bytes/,
   ],
   [
+    'sends on applyCh in Make, before the service reads it',
+    ['\treturn rf\n', '\tif state.Hard.Term > 0 { applyCh <- raftapi.ApplyMsg{} }\n\treturn rf\n'],
+    '--scene restart-after-ack',
+    /Make\(\) does not return. Goroutines wait to send at src\/raft1\/raft.go:\d+/,
+  ],
+  [
     'persists no snapshot',
     ['Save(buffer.Bytes(), snapshot.Data)', 'Save(buffer.Bytes(), nil)'],
     '--level snapshot',
@@ -198,7 +230,43 @@ for (const [mistake, edit, options, evidence] of [
     const summary = challenge(labWith([edit]), options);
     assert.is(summary.outcome, 'FAIL');
     assert.match(textOf(summary), evidence);
+    assertWordsOfLab(summary);
   });
+
+run('a Raft that applies its own snapshot is not blamed for one that it never received', () => {
+  const send = 'rf.applies <- raftapi.ApplyMsg{SnapshotValid: true, Snapshot: data, SnapshotIndex: index}';
+  const folder = labWith([[NO_SNAPSHOTS[0], `${NO_SNAPSHOTS[0]}; time.AfterFunc(50*time.Millisecond, func() { ${send} })`]]);
+  assert.equal(
+    challenge(folder, '--scene snapshot-catch-up').findings.map(({ cause }) => cause),
+    ['apply-in-order'],
+  );
+});
+
+run('a failure gets a note on the size of the cluster only if it needs an even size', () => {
+  const notesIf = (condition: string): readonly string[] => {
+    const folder = labWith([[PANIC[0], `${PANIC[0]}; if isLeader && ${condition} { panic("planted") }`]]);
+    const { outcome, notes } = challenge(folder, '--scene even-split,new-term');
+    assert.is(outcome, 'FAIL');
+    return notes.filter(note => note.startsWith('even-split has 4 nodes'));
+  };
+  assert.is(notesIf('len(rf.peers) == 4 && last > 2').length, 1);
+  assert.equal(notesIf('last > 2'), []);
+});
+
+run(
+  'a restart keeps the persisted bytes after a garbage collection, and a Raft of 2020 may apply in Make and expect nil',
+  () => {
+    const edits: readonly Edit[] = [
+      ['"sync"', '"sync"; "runtime"'],
+      ['\treturn rf\n', '\truntime.GC(); applyCh <- raftapi.ApplyMsg{}; if persister.ReadSnapshot() != nil { panic(1) }\n\treturn rf\n'],
+      ['SnapshotValid: true, ', ''],
+    ];
+    const folder = labWith(edits, 'raft');
+    const file = join(folder, 'src/raft/apply.go');
+    writeFileSync(file, readFileSync(file, 'utf8').replace(', SnapshotValid', ''));
+    assert.is(challenge(folder, '--scene restart-after-ack').verdict, 'PASS');
+  },
+);
 
 /** After a leader has stepped down, this many calls of GetState still say that it leads. */
 const staysLeader = (calls: number): readonly Edit[] => [

@@ -75,6 +75,27 @@ run('a test that fails only in virtual time accuses nobody', () => {
   assert.ok((tests[0]?.runs?.failed ?? 0) > 0);
 });
 
+run('rounds pause a goroutine between two locks, as a real machine can', () => {
+  const twoSteps = `rf.mu.Lock(); rf.isBetween = true; rf.mu.Unlock()
+	rf.mu.Lock(); rf.isBetween = false; rf.mu.Unlock()
+	var ready <-chan int = filled(make(chan int, 1))
+	select {
+	case <-ready:
+	}
+`;
+  const folder = labWith([
+    ['\tleads          bool', '\tleads, isBetween bool'],
+    ['\t\t\trf.tick()\n', `\t\t\trf.tick()\n${twoSteps}`],
+    [
+      'func Make(',
+      'func filled(\n\tfull chan int,\n) <-chan int {\n\tfull <- 1\n\treturn full\n}\n\nfunc Make(',
+    ],
+    ['\tif reply.Success =', '\tif rf.isBetween { panic("between") }\n\tif reply.Success ='],
+  ]);
+  const { findings } = raftkv(folder, `${ONE_TEST} --rounds 100`);
+  assert.match(findings[0]?.proof ?? '', /panic: between/);
+});
+
 run('a read without the lock fails, or the PASS says that -race did not run', () => {
   const folder = labWith([['rf.mu.Lock()\n\tdefer rf.mu.Unlock()\n\treturn rf.term', 'return rf.term']]);
   const { findings, notRun } = raftkv(folder, 'challenge raft --parts A');

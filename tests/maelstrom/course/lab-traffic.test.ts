@@ -68,6 +68,27 @@ test('a list of commands beside a list of terms is read as entries', () => {
   );
 });
 
+test('the term of an entry is found under any name that contains the word, unless two fields do', () => {
+  const termsOf = (fields: object): unknown => {
+    const line = JSON.stringify({
+      body: { term: 5, entries: [{ command: 731_900_001, index: 1, ...fields }] },
+    });
+    const message = {
+      from: 'n0',
+      to: 'n1',
+      order: 0,
+      atMs: 0,
+      term: 5,
+      kind: 'Append',
+      line,
+      deliveries: [],
+    };
+    return readAppends([message]).get(message)?.entries[0]?.term;
+  };
+  const named = [{ term: 3 }, { entryTerm: 3 }, { termReceived: 3 }, { log_term: 3 }, { termA: 3, termB: 4 }];
+  assert.equal(named.map(termsOf), [3, 3, 3, 3, null]);
+});
+
 test('a snapshot is told from its reply, also if the leader has sent earlier snapshots to all followers', () => {
   const traffic = [
     ['n0', 'n1', 'InstallSnapshot'],

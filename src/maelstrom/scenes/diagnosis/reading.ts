@@ -39,6 +39,8 @@ export interface Written {
   /** The first AppendEntries that contained it, or null. */
   readonly first: PeerMessage | null;
   readonly index: number | null;
+  /** The term of its entry, or null. It is lower than that of `first` if its leader was deposed before it sent the entry. */
+  readonly term: number | null;
   /** Order from which each node may have had it in its log. A node that is missing never had it. */
   readonly holders: ReadonlyMap<string, number>;
 }
@@ -155,7 +157,7 @@ export class Reading {
       holders,
       carriers.sort((one, other) => one.order - other.order),
     );
-    this.#written.set(call, { call, value, first, index, holders });
+    this.#written.set(call, { call, value, first, index, term: entries[at]?.term ?? null, holders });
     return this.written(call);
   }
 
@@ -177,7 +179,7 @@ export class Reading {
   /** Returns whether a write was acknowledged after a majority had got it from the leader that appended it. No later leader may lack it. */
   isCommitted(written: Written): boolean {
     const { call, first } = written;
-    if (!isOk(call.record) || call.reply === null) return false;
+    if (!isOk(call.record) || call.reply === null || isInherited(written)) return false;
     const own = this.leadershipOf(first ?? { from: call.reply.from, order: call.reply.order });
     const next = this.leaderships.find(({ order }) => order > (own?.order ?? 0));
     return (
@@ -276,6 +278,9 @@ export class Reading {
   }
 }
 
+/** Returns whether the leader that first sent a write had it from an earlier term. */
+export const isInherited = ({ term, first }: Written): boolean => (term ?? Infinity) < (first?.term ?? 0);
+
 function cached<Value>(known: Map<string, Value>, key: string, compute: () => Value): Value {
   const value = known.get(key) ?? compute();
   known.set(key, value);
@@ -323,6 +328,9 @@ function rolesOf({ messages, protocol, faultsFrom, nodes }: SceneRecording): Rea
   for (const { kind } of messages)
     if (/snap/i.test(kind) && !roles.has(kind))
       roles.set(kind, REPLY_KIND.test(kind) ? 'confirmation' : 'snapshot');
+  // In a lab, the kind of a reply names its request. The course's tests can lose messages from the start.
+  for (const kind of [...leaderKinds, ...campaignKinds])
+    roles.set(`${kind}Reply (reply)`, leaderKinds.includes(kind) ? 'confirmation' : 'vote-reply');
   for (const kind of snapshotKinds) roles.set(kind, 'snapshot');
   for (const kind of leaderKinds) roles.set(kind, 'append');
   for (const kind of campaignKinds)

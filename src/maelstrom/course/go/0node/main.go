@@ -3,7 +3,7 @@
 // It is compiled in the student's module, so it uses only the language of Go 1.13. The build adds a file that defines makeRaft.
 //
 // Arguments: snapshots=N takes a snapshot every N entries. forward=1 lets followers forward requests. condinstall=1 calls
-// CondInstallSnapshot. virtual=1 and seed=N run in virtual time.
+// CondInstallSnapshot. numbered=1 gives a command the number of its request. virtual=1 and seed=N run in virtual time.
 package main
 
 import (
@@ -14,6 +14,7 @@ import (
 	"reflect"
 	"runtime/debug"
 	"sync"
+	"time"
 
 	"course/labrpc"
 	tester "course/tester1"
@@ -127,13 +128,28 @@ func (n *node) start(request message, line []byte) {
 	}
 	applyCh := reflect.MakeChan(reflect.ChanOf(reflect.BothDir, factory.Type().In(3).Elem()), 0)
 	arguments := []reflect.Value{reflect.ValueOf(ends), reflect.ValueOf(me), reflect.ValueOf(n.persister), applyCh}
+	// Until 2020, the course's tester read the channel before it called Make.
+	_, isSince2021 := applyCh.Type().Elem().FieldByName("SnapshotValid")
+	if !isSince2021 {
+		n.persister.KeepsNil = true
+		go n.applyAll(applyCh)
+	}
+	blocked := time.AfterFunc(deadlockAfter, func() {
+		// In real time, a busy machine can be the cause.
+		if setup.IsVirtual {
+			reportService(fields{"kind": "deadlock", "call": "Make", "stacks": distinctStacks()})
+		}
+	})
 	raft := factory.Call(arguments)[0].Interface().(peer)
+	blocked.Stop()
 	setup.Reseed()
 
 	n.guard.Lock()
 	n.raft = raft
 	n.guard.Unlock()
-	go n.applyAll(applyCh)
+	if isSince2021 {
+		go n.applyAll(applyCh)
+	}
 	go n.watchState()
 	n.reply(request.Src, request.Body.MsgID, fields{"type": "init_ok"})
 }

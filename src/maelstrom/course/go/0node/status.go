@@ -165,7 +165,7 @@ func (n *node) sampleState(passed time.Duration) {
 	case len(n.calls.waiting) > 0 || s.blocked >= deadlockAfter:
 	default:
 		if s.blocked += passed; s.blocked >= deadlockAfter {
-			reportService(fields{"kind": "deadlock", "stacks": distinctStacks()})
+			reportService(fields{"kind": "deadlock", "call": "GetState", "stacks": distinctStacks()})
 		}
 	}
 }

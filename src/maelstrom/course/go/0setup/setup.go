@@ -28,10 +28,13 @@ var IsVirtual = Option("virtual") == 1
 // Random depends only on the seed in virtual time.
 var Random *rand.Rand
 
+// Stdout stays referenced. The garbage collector would close descriptor 1, and the fake clock adds headers to the next file that gets it.
+var Stdout *os.File
+
 func init() {
 	runtime.GOMAXPROCS(1)
 	// Standard output is the network.
-	os.Stdout = os.Stderr
+	Stdout, os.Stdout = os.Stdout, os.Stderr
 	// Since Go 1.24, rand.Seed has no effect without this setting.
 	os.Setenv("GODEBUG", "randseednop=0")
 	seed := time.Now().UnixNano() + int64(os.Getpid())

@@ -11,8 +11,10 @@ type Stored struct {
 type Persister struct {
 	// OnSave is called before a method that saves returns.
 	OnSave func(Stored)
-	guard  sync.Mutex
-	stored Stored
+	// KeepsNil is true for the persister of 2020 and before, which returned nil until something was saved.
+	KeepsNil bool
+	guard    sync.Mutex
+	stored   Stored
 }
 
 func MakePersister() *Persister { return &Persister{} }
@@ -35,19 +37,24 @@ func (p *Persister) change(edit func(*Stored)) {
 	}
 }
 
-func copyOf(data []byte) []byte { return append([]byte{}, data...) }
+func (p *Persister) copyOf(data []byte) []byte {
+	if p.KeepsNil && len(data) == 0 {
+		return nil
+	}
+	return append([]byte{}, data...)
+}
 
 func (p *Persister) Save(state, snapshot []byte) {
-	p.change(func(stored *Stored) { *stored = Stored{copyOf(state), copyOf(snapshot)} })
+	p.change(func(stored *Stored) { *stored = Stored{p.copyOf(state), p.copyOf(snapshot)} })
 }
 
 func (p *Persister) SaveRaftState(state []byte) {
-	p.change(func(stored *Stored) { stored.State = copyOf(state) })
+	p.change(func(stored *Stored) { stored.State = p.copyOf(state) })
 }
 
 func (p *Persister) SaveStateAndSnapshot(state, snapshot []byte) { p.Save(state, snapshot) }
-func (p *Persister) ReadRaftState() []byte                       { return copyOf(p.Stored().State) }
-func (p *Persister) ReadSnapshot() []byte                        { return copyOf(p.Stored().Snapshot) }
+func (p *Persister) ReadRaftState() []byte                       { return p.copyOf(p.Stored().State) }
+func (p *Persister) ReadSnapshot() []byte                        { return p.copyOf(p.Stored().Snapshot) }
 func (p *Persister) RaftStateSize() int                          { return len(p.Stored().State) }
 func (p *Persister) SnapshotSize() int                           { return len(p.Stored().Snapshot) }
 func (p *Persister) Copy() *Persister                            { return Restore(p.Stored()) }

@@ -8,7 +8,7 @@ import { listed } from '../../node-names.js';
 import { flatFieldsOf, isTermField } from '../../traffic/fields.js';
 import { bodyOf, type PeerMessage } from '../../traffic/traffic.js';
 import { writeText } from '../../wording.js';
-import { type Exchange, type Reading, type Written, writtenValue } from '../reading.js';
+import { type Exchange, isInherited, type Reading, type Written, writtenValue } from '../reading.js';
 import type { Step } from '../step.js';
 
 interface Commit {
@@ -176,7 +176,7 @@ function* commitOfOldTerm(reading: Reading, commit: Commit): Iterable<Step> {
     first && reading.leadershipOf(first),
     reading.leadershipOf({ from: node, order }),
   ];
-  if (!earlier || current === undefined || current.order <= earlier.order) return;
+  if (!earlier || current === undefined || (current.order <= earlier.order && !isInherited(written))) return;
   if (reading.holdersOf(written, current.order).length >= reading.majority) return;
   if (reading.hasOwnEntryOnMajority(current, order) !== false) return;
   const next = reading.leaderships.find(
@@ -188,7 +188,7 @@ function* commitOfOldTerm(reading: Reading, commit: Commit): Iterable<Step> {
   );
   yield {
     ...{ order: Math.min(order, next.order), rule: 'commit-own-term', isProof: verb === 'acknowledged' },
-    text: `${commitText(commit)}, an entry of term ${earlier.term}, before a majority had an entry of its term ${current.term}; ${next.node} then led without it`,
+    text: `${commitText(commit)}, an entry of term ${isInherited(written) ? written.term : earlier.term}, before a majority had an entry of its term ${current.term}; ${next.node} then led without it`,
     shown: [copy?.message, shown, next.first],
   };
 }
