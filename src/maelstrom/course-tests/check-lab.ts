@@ -117,9 +117,15 @@ async function addScenes(lab: Lab, options: CheckOptions, tested: TestsRun): Pro
       status: elections.status,
       reason: elections.status === 'passed' ? null : elections.text,
     });
+  const missed =
+    played.isVirtual && !options.signal.aborted ? missedByTester(played.results, tested.results) : [];
   for (const scene of played.results) {
     const isOfElections = due.includes('A') && OF_ELECTIONS.includes(scene.failure?.diagnosis.rule);
-    results.push({ ...scene, part: SCENE_PARTS[scene.level] });
+    results.push({
+      ...scene,
+      part: SCENE_PARTS[scene.level],
+      ...(missed.includes(scene.name) && { isApplicable: false }),
+    });
     if (isOfElections && !results.some(({ name }) => name === 'votes'))
       results.push({ ...failed('votes', 'A', scene.reason ?? ''), failure: null });
   }
@@ -132,8 +138,29 @@ async function addScenes(lab: Lab, options: CheckOptions, tested: TestsRun): Pro
     ...played,
     results,
     notes,
-    notRun: hasChosenScenes && options.suite === null ? [] : tested.notRun,
+    notRun: hasChosenScenes && options.suite === null ? [] : [...tested.notRun, ...missed],
   };
+}
+
+/** More scenes of a part that no seed reaches point to the Raft. */
+const MAX_MISSED = 2;
+
+/**
+ * Some correct Rafts never allow the situation of a scene, such as one that campaigns at once after each start. If the course's tests and
+ * most scenes of its part have passed, the verdict names the scene instead of staying open.
+ */
+export function missedByTester(
+  scenes: readonly SceneResult[],
+  tests: readonly SceneResult[],
+): readonly string[] {
+  return LAB_PARTS.flatMap(part => {
+    const ownTests = tests.filter(test => test.part === part);
+    const own = scenes.filter(({ level, isApplicable }) => isApplicable && SCENE_PARTS[level] === part);
+    const missed = own.filter(({ status, isPlayed }) => status === 'not reached' && isPlayed);
+    const hasPassed = ownTests.length > 0 && ownTests.every(({ status }) => status === 'passed');
+    const areFew = missed.length <= MAX_MISSED && 2 * missed.length < own.length;
+    return hasPassed && areFew ? missed.map(({ name }) => name) : [];
+  });
 }
 
 /** Tells the student why the course's tests miss a mistake that only scenes with an even number of nodes have shown. */

@@ -214,7 +214,7 @@ export class CourseTests {
     );
     if (!isFailed(again) && !signal.aborted)
       this.#notes.push(
-        `Seed ${first.seed} did not repeat the failure of ${test.name}. A seed does not fix Go’s order of maps and select; try --rounds.`,
+        `Seed ${first.seed} did not repeat the failure of ${test.name}. A seed does not fix math/rand/v2 and the order of large maps; try --rounds.`,
       );
     if (first.isProof || explained.failure?.diagnosis.isProven) return explained;
     const wanted = Math.max(
@@ -262,13 +262,11 @@ export class CourseTests {
       const racy = runs.find(({ race }) => race !== null);
       const proof = runs.find(run => isFailed(run) && run.isProof);
       if (racy === undefined && proof !== undefined)
-        return found(
-          failedBy(
-            { ...checkResult(RACE_CHECK, proof.part), runs: ONE_FAILURE },
-            { ...proof, message: `${proof.message}, in ${proof.name}` },
-            [],
-          ),
-        );
+        return found({
+          ...failedBy(checkResult(proof.name, proof.part), proof, []),
+          name: RACE_CHECK,
+          runs: ONE_FAILURE,
+        });
       if (racy === undefined && !runs.some(({ seconds }) => seconds > 0))
         return skip('no test ran to its end with -race');
       if (racy === undefined)
@@ -290,12 +288,12 @@ export class CourseTests {
 
 function failedBy(
   result: SceneResult,
-  { message, isPanic, isProof, output }: TestRun,
+  { message, rule, isPanic, isProof, output }: TestRun,
   events: readonly string[],
 ): SceneResult {
   const text = isPanic ? message : `${result.name} says: ${message}`;
   const log = output.map(line => ({ atMs: 0, text: line }));
-  const failure = failureOf({ text, isPanic, canBeTiming: !isProof }, events);
+  const failure = failureOf({ text, rule, isPanic, canBeTiming: !isProof }, events);
   const story = failure.recording.story.map(({ atMs, text: told }) => ({ atMs, text: told }));
   return { ...result, status: 'failed', reason: message, log, story, failure };
 }

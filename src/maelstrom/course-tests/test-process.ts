@@ -12,6 +12,7 @@ import { GoPanic, ownPlaceIn } from '../program/go-trace.js';
 import type { Program } from '../program/program.js';
 import { LineReader } from '../protocol/line-reader.js';
 import { shown } from '../protocol/read-message.js';
+import type { RuleId } from '../scenes/diagnosis/rules.js';
 
 export interface TestRun {
   readonly seed: number;
@@ -22,6 +23,8 @@ export interface TestRun {
   /** Whether the failure is a panic in the student's code, two leaders in a term, or entries that were applied wrongly. No timing excuses these. */
   readonly isProof: boolean;
   readonly isPanic: boolean;
+  /** The rule that the tester's complaint itself shows to be broken, or null. */
+  readonly rule: RuleId | null;
   /** The duration on the test's own clock. */
   readonly seconds: number;
   /** The two accesses of the first data race that involves the student's code, or null. */
@@ -119,6 +122,7 @@ export async function runTest(options: RunOptions): Promise<TestRun> {
     ...{ seed, isPanic, output, events, seconds: seen.seconds || clock.seconds, race: seen.race },
     message: seen.complaint === '' ? (crash ?? ending) : shown(seen.complaint, 300),
     status: seen.hasPassed && exit.code === 0 ? 'passed' : failure,
+    rule: seen.complaint.includes('apply out of order') ? 'apply-in-order' : null,
     isProof: (isPanic && panic.isIn(program)) || UNSAFE.test(seen.complaint),
   };
 }

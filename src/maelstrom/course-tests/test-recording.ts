@@ -195,7 +195,7 @@ export function failureOf(
     messages: [],
   };
   const found = messages.length === 0 || isPanic ? null : diagnose(recording);
-  const explains = found?.step != null && (found.isProven || !canBeTiming);
+  const explains = found?.step != null && (found.isProven || (!canBeTiming && rule === null));
   const diagnosis = explains ? found : { ...plain, exit: isPanic ? text : null };
   const story = storyOf(recording, (diagnosis.messages.at(-1) ?? end).order);
   return { recording: { ...recording, story }, diagnosis };

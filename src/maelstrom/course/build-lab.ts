@@ -11,6 +11,7 @@ import type { Program } from '../program/program.js';
 import { shown } from '../protocol/read-message.js';
 import { GoModule, MAIN_PACKAGE, MODULE } from './go-module.js';
 import { type Lab, usesCondInstall } from './lab.js';
+import { writeRuntimeOverlay } from './runtime-overlay.js';
 
 export interface BuildOptions {
   /** A folder for the build. The program lies in it. */
@@ -72,6 +73,17 @@ function go(args: readonly string[], cwd: string, { signal, usesCgo }: GoOptions
   });
 }
 
+/** Compiles for virtual time. Go refuses an overlay for a toolchain in its cache of modules, and a later runtime may refuse the edits. */
+async function goForVirtualTime(
+  [verb = '', ...args]: readonly string[],
+  cwd: string,
+  options: GoOptions,
+): Promise<GoResult> {
+  const overlay = writeRuntimeOverlay((await go(['env', 'GOROOT'], cwd, options)).output.trim(), cwd);
+  const built = await go([verb, overlay, ...args], cwd, options);
+  return built.ok || built.output.includes(`# ${MODULE}/`) ? built : go([verb, ...args], cwd, options);
+}
+
 /** @throws OwnNodeError `no-toolchain` if Go is missing or too old, `does-not-compile` */
 export async function buildLab(lab: Lab, options: BuildOptions): Promise<Program> {
   const folder = join(options.scratch, options.isVirtual ? 'virtual' : 'real');
@@ -85,7 +97,11 @@ export async function buildLab(lab: Lab, options: BuildOptions): Promise<Program
     const mode = existsSync(join(folder, 'vendor')) ? 'vendor' : 'mod';
     // With -trimpath, Go's cache serves builds in any folder.
     const flags = ['-trimpath', `-mod=${mode}`, `-tags=${tags}`, '-ldflags=-s -w', '-o', file];
-    const { ok, output } = await go(['build', ...flags, `./${MAIN_PACKAGE}`], folder, options);
+    const { ok, output } = await (options.isVirtual ? goForVirtualTime : go)(
+      ['build', ...flags, `./${MAIN_PACKAGE}`],
+      folder,
+      options,
+    );
     if (ok) break;
     const missing = [...output.matchAll(/: undefined: (\w+)$/gm)].map(([, name = '']) => name);
     const reads = [...output.matchAll(PERSISTER_FIELD)].filter(([, path = '', line, owner = '', field]) =>
@@ -157,7 +173,7 @@ export async function buildTests(
     ...(daemon === null ? [] : [['build', ...flags, '-o', daemon, './main']]),
   ];
   for (const command of commands) {
-    const { ok, output } = await go(command, folder, options);
+    const { ok, output } = await (kind === 'virtual' ? goForVirtualTime : go)(command, folder, options);
     if (!ok) throw buildError(output, module, tooOld);
   }
   return {

@@ -48,7 +48,7 @@ export interface SceneResult {
 export type Cause = RuleId | 'exit' | 'malformed' | 'unknown';
 
 export interface Finding {
-  /** Two findings have the same cause only if it is `exit`. */
+  /** Two findings have the same cause only if it is `exit`, or if tests of a lab have failed for an unknown cause. */
   readonly cause: Cause;
   readonly title: string;
   readonly rule: Rule | null;
@@ -115,15 +115,19 @@ function causeOf({ rule, alsoFits, exit, isMalformed }: Diagnosis, all: readonly
 
 const TITLES = { exit: 'a node exited', malformed: 'invalid reply', unknown: 'cause not known' } as const;
 
-/** Two exits have one cause if their texts differ only in numbers. The number of a source line counts. */
-const exitKeyOf = ({ exit }: Diagnosis): string => exit?.replaceAll(/(?<!\w:\d*|line \d*)\d+/g, '') ?? '';
+/** Two exits, or two complaints of a lab's tests, have one cause if their texts differ only in numbers. The number of a source line counts. */
+function keyOf(cause: Cause, { exit, scene }: Failed): string {
+  const text =
+    cause === 'exit' ? exit : cause === 'unknown' && scene.runs !== undefined ? scene.reason : null;
+  return `${cause} ${text?.replaceAll(/(?<!\w:\d*|line \d*)\d+/g, '') ?? ''}`;
+}
 
 function findingsOf(results: readonly SceneResult[]): readonly Finding[] {
   const failed = results.flatMap(scene => (scene.failure ? [{ ...scene.failure.diagnosis, scene }] : []));
   const groups = new Map<string, { readonly cause: Cause; readonly members: Failed[] }>();
   for (const one of failed) {
     const cause = causeOf(one, failed);
-    const key = cause === 'exit' ? `exit ${exitKeyOf(one)}` : cause;
+    const key = keyOf(cause, one);
     const group = groups.get(key) ?? { cause, members: [] };
     groups.set(key, group);
     group.members.push(one);

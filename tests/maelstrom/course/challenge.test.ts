@@ -315,9 +315,9 @@ run('a Raft that spins runs in real time, with a notice that names the loop', ()
 });
 
 run('a Raft that sleeps for nanoseconds runs in real time, where it is faster', () => {
-  const poll = 'for time.Now().Year() < 2020 { time.Sleep(700) }';
+  const poll = 'for time.Now().Year() < 2020 { time.Sleep(70) }';
   const folder = labWith([['\treturn rf\n', `\tgo func() { if me == 0 { ${poll} } }()\n\treturn rf\n`]]);
-  assert.match(challenge(folder, '--scene new-term').notes.join(), /time\.Sleep(?: of nanoseconds|\(700\))/);
+  assert.match(challenge(folder, '--scene new-term').notes.join(), /time\.Sleep(?: of nanoseconds|\(70\))/);
 });
 
 test('a folder without a lab gets a message that says where a lab is expected', () => {

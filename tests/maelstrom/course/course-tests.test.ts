@@ -96,6 +96,25 @@ run('rounds pause a goroutine between two locks, as a real machine can', () => {
   assert.match(findings[0]?.proof ?? '', /panic: between/);
 });
 
+run('a seed repeats the choices of select and the order of a map', () => {
+  const choices = `var seen []int
+\tready := make(chan bool); close(ready)
+\tfor len(seen) < 20 { select { case <-ready: seen = append(seen, 0); case <-ready: seen = append(seen, 1) } }
+\tfor len(seen) < 50 { time.Sleep(time.Second); for key := range map[int]int{2: 0, 3: 0, 4: 0, 5: 0, 6: 0} { seen = append(seen, key) } }
+\tpanic(fmt.Sprint(seen))
+\trf := &Raft{`;
+  const folder = labWith([
+    ['rf := &Raft{', choices],
+    ['"sync"', '"sync"; "fmt"'],
+  ]);
+  const [first, again, other] = [1, 1, 2].map(
+    seed => raftkv(folder, `${ONE_TEST} --seed ${seed}`).findings[0]?.proof,
+  );
+  assert.match(first ?? '', /panic: \[[01] [01]/);
+  assert.is(again, first);
+  assert.is.not(other, first);
+});
+
 run('a read without the lock fails, or the PASS says that -race did not run', () => {
   const folder = labWith([['rf.mu.Lock()\n\tdefer rf.mu.Unlock()\n\treturn rf.term', 'return rf.term']]);
   const { findings, notRun } = raftkv(folder, 'challenge raft --parts A');

@@ -8,6 +8,8 @@ import { GoModule } from '../../../src/maelstrom/course/go-module.js';
 import { importsOf, withImports } from '../../../src/maelstrom/course/go-source.js';
 import { findLab, type Lab, partsOf, usesCondInstall } from '../../../src/maelstrom/course/lab.js';
 import { ServiceReports } from '../../../src/maelstrom/course-hosts/service-reports.js';
+import { missedByTester } from '../../../src/maelstrom/course-tests/check-lab.js';
+import { checkResult } from '../../../src/maelstrom/course-tests/run-tests.js';
 import { findProgram } from '../../../src/maelstrom/program/program.js';
 import { readReportedState } from '../../../src/maelstrom/state/reported-state.js';
 import { writeFiles } from './lab-folder.js';
@@ -143,6 +145,17 @@ test('an entry that was confirmed before it was persisted counts only if the nod
   reports.read('n1', 'raft-service {"kind":"persisted"}');
   assert.equal(reports.killed('n1'), []);
   assert.match(JSON.stringify(reports.killed('n2')), /"store-log".*command 1 of n0/);
+});
+
+test('a scene that no seed reaches is only named, if the tests and most scenes of its part have passed', () => {
+  const passed = checkResult('TestPersist13C', 'C');
+  const missed = { ...passed, name: 'restart-between-votes', status: 'not reached' } as const;
+  const scenes = [missed, passed, passed];
+  assert.equal(missedByTester(scenes, [passed]), [missed.name]);
+  assert.equal(missedByTester(scenes, []), []);
+  assert.equal(missedByTester(scenes, [checkResult('TestBackup3B', 'B')]), []);
+  assert.equal(missedByTester(scenes, [{ ...passed, status: 'failed' }]), []);
+  assert.equal(missedByTester([missed, passed], [passed]), []);
 });
 
 test('a node can report its log as pairs of a term and a count', () => {

@@ -96,6 +96,15 @@ test('exits are one finding if they differ only in their numbers, but not in the
   ]);
 });
 
+test('tests of a lab with an unknown cause are one finding only if they have the same complaint', () => {
+  const reasons = ['too many RPCs (80)', 'no agreement', 'too many RPCs (91)'];
+  const runs = { count: 1, failed: 1, seeds: [] };
+  assert.equal(causesOf(...reasons.map((reason, at) => failed(`t${at}`, {}, { reason, runs }))), [
+    ['unknown', 'network', 't0', 't2'],
+    ['unknown', 'network', 't1'],
+  ]);
+});
+
 test('--skip leaves out scenes, levels, and the scenes that build on them', () => {
   const namesOf = (...skip: readonly string[]) => scenesOf({ skip }).map(({ name }) => name);
   assert.equal(

@@ -11,6 +11,7 @@ import (
 	"math/rand"
 	"os"
 	"reflect"
+	"runtime"
 	"strconv"
 	"strings"
 	"time"
@@ -18,7 +19,10 @@ import (
 
 type fields = map[string]interface{}
 
-const maxRecordedBytes = 48 << 20
+const (
+	maxRecordedBytes = 48 << 20
+	garbageBytes     = 16 << 20
+)
 
 var (
 	random   *rand.Rand
@@ -27,8 +31,9 @@ var (
 	lastCall int
 	links    = map[interface{}]link{}
 	starts   = map[int]int{}
-	// ballast makes garbage collections rare. They cost time, and change the order of goroutines.
-	ballast = make([]byte, 8<<20)
+	// ballast keeps Go from starting a garbage collection by itself. That would change the order of goroutines.
+	ballast   = make([]byte, 64<<20)
+	collectAt = uint64(len(ballast)) + garbageBytes
 )
 
 type link struct{ from, to, start int }
@@ -50,9 +55,22 @@ func init() {
 	go func() {
 		for {
 			write([]byte("\n"))
-			time.Sleep(time.Second)
+			for part := 0; part < 4; part++ {
+				time.Sleep(time.Second/4 + 1)
+				collect()
+			}
 		}
 	}()
+}
+
+// collect runs at odd nanoseconds, at which no other goroutine wakes.
+func collect() {
+	var memory runtime.MemStats
+	if runtime.ReadMemStats(&memory); memory.HeapAlloc > collectAt {
+		runtime.GC()
+		runtime.ReadMemStats(&memory)
+		collectAt = 2*memory.HeapAlloc - uint64(len(ballast)) + garbageBytes
+	}
 }
 
 // Unique moves a time by some microseconds. All nodes start at the same virtual time, and would get the same seed from it.

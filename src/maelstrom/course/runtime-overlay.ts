@@ -1,0 +1,55 @@
+/**
+ * Changes copies of a few files of Go's runtime for virtual time, so that a seed repeats a run. Go's option `-overlay` compiles the copies.
+ *
+ * The edits were checked against Go 1.19 and 1.26. An edit that finds nothing in another version costs only repeatability or speed.
+ *
+ * @module
+ */
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+
+/** The fake clock depends on the seed, and so does this number. */
+const RANDOM = `
+var raftkvSelects uint64
+
+//go:nosplit
+func raftkvRandom(count uint64) uint64 {
+	x := (uint64(faketime) + count) * 0x9e3779b97f4a7c15
+	x = (x ^ x>>32) * 0xbf58476d1ce4e5b9
+	return x ^ x>>32
+}
+`;
+
+const EDITS: Readonly<Record<string, (source: string) => string>> = {
+  // The order of the cases of a select.
+  'select.go': source =>
+    source.replace(
+      /j := (?:fast|cheap)randn\(uint32\(norder \+ 1\)\)/,
+      'raftkvSelects++; j := uint32(raftkvRandom(raftkvSelects) % uint64(norder+1))',
+    ) + RANDOM,
+  // The order of a small map, until Go 1.23 and since. It has no counter, because the recording of a run uses maps too.
+  'map.go': source => source.replace(/uintptr\((?:fast)?rand(?:64)?\(\)\)/g, 'uintptr(raftkvRandom(0))'),
+  'rand.go': source =>
+    source.replace(/(?<=func maps_rand\(\) uint64 \{\s*return )rand\(\)/, 'raftkvRandom(0)'),
+  // This goroutine returns memory to the system. Its timer would change the order of timers that end at the same time.
+  'mgc.go': source => source.replace('go bgscavenge(c)', 'c <- 1'),
+  'proc.go': source =>
+    source
+      // The monitor thread would preempt a goroutine whenever it happens to see the fake clock jump.
+      .replace(/(?<=const forcePreemptNS = )10 \* 1000 \* 1000/, '1 << 60')
+      // Before each jump, the runtime looks at all goroutines. That took a quarter of a test's time.
+      .replace(/grunning := 0(\s+)forEachG\(/, 'grunning := 1$1func(func(*g)) {}('),
+};
+
+/** Writes the copies into the folder. @returns the option for `go build` */
+export function writeRuntimeOverlay(goRoot: string, folder: string): string {
+  const copies = Object.entries(EDITS).flatMap(([name, edit]) => {
+    const [original, copy] = [join(goRoot, 'src', 'runtime', name), join(folder, `runtime-${name}.txt`)];
+    if (!existsSync(original)) return [];
+    writeFileSync(copy, edit(readFileSync(original, 'utf8')));
+    return [[original, copy] as const];
+  });
+  const file = join(folder, 'overlay.json');
+  writeFileSync(file, JSON.stringify({ Replace: Object.fromEntries(copies) }));
+  return `-overlay=${file}`;
+}
