@@ -47,7 +47,7 @@ function withHooks(source: string, isOfTester: boolean): string {
     );
   if (isOfTester)
     text = text
-      .replace(/^(\s*)(?=[\w.]+ :?= Make\((\w+), (\w+),.*, (\w+)\))/gm, '$1raftkv.Started($2, $3, $4); ')
+      .replace(/^(\s*)(?=[\w.]+ :?= Make\((\w+, \w+, [\w.[\]]+, \w+)\))/gm, '$1raftkv.Started($2); ')
       .replace(/\*Network\) DeleteServer\([^)]*\) \{/, '$& raftkv.BeforeCrash();')
       .replace(/\bfor (\w+) := range applyCh \{/g, '$& raftkv.Applied(applyCh, $1);');
   if (CALL.test(text)) {

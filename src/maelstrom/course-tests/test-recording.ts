@@ -16,7 +16,7 @@ import { kindOf, type Moment, type PeerMessage } from '../scenes/traffic/traffic
 
 /** The calls of `record` in `course/go/0tests`. In an RPC, `from` is always the caller. */
 type TestEvent = { readonly atMs: number; readonly from: number } & (
-  | { readonly kind: 'started' }
+  | { readonly kind: 'started'; readonly persisted: readonly string[] }
   /** An entry appears in a message for the first time. In all messages, `value` stands for its command. */
   | { readonly kind: 'entry'; readonly value: number; readonly index: number; readonly command: string }
   | { readonly kind: 'applied'; readonly index: number; readonly command: string }
@@ -52,7 +52,7 @@ class TestTraffic {
     const node = idOf(event.from);
     switch (event.kind) {
       case 'started':
-        this.#start(node);
+        this.#start(node, event.persisted);
         return;
       case 'entry': {
         const { value, index, command } = event;
@@ -76,7 +76,7 @@ class TestTraffic {
     }
   }
 
-  #start(node: string): void {
+  #start(node: string, persisted: readonly string[]): void {
     if (this.nodes.has(node)) {
       // The tester cuts a crashed node off, but lets it run. What it tried to send since then never happened.
       const own = [...this.sent].filter(([, { from }]) => from === node);
@@ -86,7 +86,7 @@ class TestTraffic {
     }
     this.nodes.add(node);
     this.#leaders.delete(node);
-    this.events.push({ ...this.#now, node, kind: 'started' });
+    this.events.push({ ...this.#now, node, kind: 'started', persisted });
   }
 
   #apply(node: string, [write, other]: readonly SceneCall[]): void {

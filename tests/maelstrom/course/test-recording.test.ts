@@ -14,7 +14,7 @@ class Run {
 
   /** n0 wins term 1, and commits the commands 101 and 102. */
   constructor() {
-    for (const from of [0, 1, 2, 3, 4]) this.#add({ kind: 'started', from });
+    for (const from of [0, 1, 2, 3, 4]) this.start(from, []);
     this.elect(0, 1, [1, 2, 3, 4], [0, 0]);
     for (let beats = 0; beats < 4; beats++) this.append(0, 1, [1, 2, 3, 4], [0, 0], []);
     this.append(
@@ -29,6 +29,10 @@ class Run {
     );
     this.apply(0, 1, 101);
     this.apply(0, 2, 102);
+  }
+
+  start(from: number, persisted: readonly string[]): void {
+    this.#add({ kind: 'started', from, persisted });
   }
 
   elect(from: number, term: number, voters: readonly number[], [lastLogIndex, lastLogTerm]: Entry): void {
@@ -118,6 +122,18 @@ test('figure 8 is not blamed on the voters, also if the entry was first sent in 
   run.elect(4, 4, [2, 3], [3, 2]);
   run.append(4, 4, [2, 3], [2, 1], [[2, 104]]);
   assert.is(failureIn(run).diagnosis.rule, 'commit-own-term');
+});
+
+test('the persisted bytes tell a voter that lost an entry at a restart from one that ignores its log', () => {
+  const ruleWith = (persisted: readonly string[]): unknown => {
+    const run = new Run();
+    run.append(0, 1, [1, 2], [2, 1], [[1, 103]]);
+    run.apply(0, 3, 103);
+    run.start(2, persisted);
+    run.elect(4, 2, [2, 3], [2, 1]);
+    return failureIn(run).diagnosis.rule;
+  };
+  assert.equal([['101', '102'], ['101', '102', '103'], []].map(ruleWith), ['store-log', 'up-to-date', null]);
 });
 
 test.run();

@@ -11,6 +11,8 @@ import type { RuleId } from './rules.js';
 export interface NodeEvent extends Moment {
   readonly node: string;
   readonly kind: 'started' | 'killed' | 'paused' | 'resumed';
+  /** Only at a start in a test of a lab: the commands that were found in the node's persisted bytes. */
+  readonly persisted?: readonly string[];
 }
 
 export interface TimedLine {

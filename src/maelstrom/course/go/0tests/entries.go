@@ -3,7 +3,9 @@ package tests
 import (
 	inspect "course/0inspect"
 
+	"bytes"
 	"fmt"
+	"math/big"
 	"reflect"
 	"strconv"
 	"strings"
@@ -67,6 +69,29 @@ func numbered(value interface{}, place entry, from int) interface{} {
 		return values[place]
 	}
 	return value
+}
+
+// persistedIn returns the commands in a persister. Gob writes an int in an interface as its type, a length, a zero and the doubled number.
+func persistedIn(persister interface{}) []string {
+	commands := []string{}
+	stored, isKnown := persister.(interface {
+		ReadRaftState() []byte
+		ReadSnapshot() []byte
+	})
+	if !isKnown || room <= 0 {
+		return commands
+	}
+	for _, part := range bytes.Split(bytes.Join([][]byte{stored.ReadSnapshot(), stored.ReadRaftState()}, nil), []byte("\x03int\x04"))[1:] {
+		if len(part) < 3 || part[0] < 2 || int(part[0]) >= len(part) {
+			continue
+		}
+		digits := part[2 : 1+part[0]]
+		if len(digits) > 1 {
+			digits = digits[1:]
+		}
+		commands = append(commands, new(big.Int).Rsh(new(big.Int).SetBytes(digits), 1).String())
+	}
+	return commands
 }
 
 // Applied notes an ApplyMsg that the tester has received.

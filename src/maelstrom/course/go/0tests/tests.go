@@ -86,8 +86,8 @@ func record(kind string, event fields) {
 	write(append(line, '\n'))
 }
 
-// Started notes the ends and the channel that a node gets from the tester.
-func Started(ends interface{}, me int, applyCh interface{}) {
+// Started notes the arguments that Make gets from the tester.
+func Started(ends interface{}, me int, persister, applyCh interface{}) {
 	starts[me]++
 	if channel := reflect.ValueOf(applyCh); channel.Kind() == reflect.Chan {
 		appliers[channel.Pointer()] = link{from: me, start: starts[me]}
@@ -95,7 +95,7 @@ func Started(ends interface{}, me int, applyCh interface{}) {
 	for list, to := reflect.ValueOf(ends), 0; to < list.Len(); to++ {
 		links[list.Index(to).Interface()] = link{me, to, starts[me]}
 	}
-	record("started", fields{"from": me})
+	record("started", fields{"from": me, "persisted": persistedIn(persister)})
 }
 
 // Call is one RPC. Its methods accept nil.

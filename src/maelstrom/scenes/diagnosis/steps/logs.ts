@@ -321,6 +321,23 @@ function ballotsIn(reading: Reading): readonly Ballot[] {
   return [...grants, ...wins];
 }
 
+/** Returns whether the node's persisted bytes lacked a write at a restart. Null if the recording does not show what nodes persist. */
+function isLostAtRestart(
+  { recording: { events } }: Reading,
+  node: string,
+  { call }: Written,
+  [after, before]: readonly [number, number],
+): boolean | null {
+  if (!/^\d+$/.test(call.command ?? '') || !events.some(({ persisted }) => persisted?.length)) return null;
+  return events.some(
+    one =>
+      one.node === node &&
+      one.order > after &&
+      one.order < before &&
+      one.persisted?.includes(call.command ?? '') === false,
+  );
+}
+
 /** Finds a vote for a candidate that lacks a committed write, by a voter that had it. */
 export function* votesForIncompleteLogs(reading: Reading): Iterable<Step> {
   const committed = reading.acknowledged.filter(written => reading.isCommitted(written));
@@ -333,7 +350,15 @@ export function* votesForIncompleteLogs(reading: Reading): Iterable<Step> {
       const reply = replies.find(({ from }) => surelyHeld(reading, from, written, askedAt));
       if (reply === undefined || (term !== null && term <= (written.first?.term ?? 0))) continue;
       const heldAt = lastHeldAt(reading, reply.from, written, reply.order) ?? 0;
-      const disturbances = disturbancesOf(reading, reply.from, written.index, [heldAt, reply.order]);
+      const isLost = isLostAtRestart(reading, reply.from, written, [heldAt, reply.order]);
+      const disturbances = disturbancesOf(reading, reply.from, written.index, [heldAt, reply.order]).flatMap(
+        one =>
+          one.rule !== 'store-log' || isLost === null
+            ? one
+            : isLost
+              ? { ...one, text: 'a restart without that entry in its persisted bytes' }
+              : [],
+      );
       // An entry that only a later leader has acknowledged may have lost against a newer one before that.
       const ackedAt = call.reply?.order ?? order;
       const isSettled =
@@ -343,7 +368,10 @@ export function* votesForIncompleteLogs(reading: Reading): Iterable<Step> {
         .received(candidate, 'append', 'snapshot', 'other')
         .some(delivery => delivery.message.order > call.called.order && delivery.order < order);
       yield {
-        ...{ order, ...oneOf(['up-to-date', ...disturbances.map(({ rule }) => rule)]) },
+        ...{
+          order,
+          ...oneOf([...(isLost ? [] : (['up-to-date'] as const)), ...disturbances.map(({ rule }) => rule)]),
+        },
         isProof: wasCutOff && isSettled && (hasWon || (asksOnce(reading) && (reply.term ?? term) === term)),
         text: `${reply.from} had ${committedText(call)}, but ${disturbances.length > 0 ? `${afterText(disturbances)} ` : ''}voted${inTerm(term)} for ${candidate}, which had never received it`,
         shown: [
