@@ -235,7 +235,9 @@ for (const [mistake, edit, options, evidence] of [
 
 run('a Raft that applies its own snapshot is not blamed for one that it never received', () => {
   const send = 'rf.applies <- raftapi.ApplyMsg{SnapshotValid: true, Snapshot: data, SnapshotIndex: index}';
-  const folder = labWith([[NO_SNAPSHOTS[0], `${NO_SNAPSHOTS[0]}; time.AfterFunc(50*time.Millisecond, func() { ${send} })`]]);
+  const folder = labWith([
+    [NO_SNAPSHOTS[0], `${NO_SNAPSHOTS[0]}; time.AfterFunc(50*time.Millisecond, func() { ${send} })`],
+  ]);
   assert.equal(
     challenge(folder, '--scene snapshot-catch-up').findings.map(({ cause }) => cause),
     ['apply-in-order'],
@@ -258,7 +260,10 @@ run(
   () => {
     const edits: readonly Edit[] = [
       ['"sync"', '"sync"; "runtime"'],
-      ['\treturn rf\n', '\truntime.GC(); applyCh <- raftapi.ApplyMsg{}; if persister.ReadSnapshot() != nil { panic(1) }\n\treturn rf\n'],
+      [
+        '\treturn rf\n',
+        '\truntime.GC(); applyCh <- raftapi.ApplyMsg{}; if persister.ReadSnapshot() != nil { panic(1) }\n\treturn rf\n',
+      ],
       ['SnapshotValid: true, ', ''],
     ];
     const folder = labWith(edits, 'raft');
