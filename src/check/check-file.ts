@@ -6,8 +6,7 @@
  */
 
 import { availableParallelism } from 'node:os';
-import { Piscina } from 'piscina';
-import { codeRange } from '../base/system/address-space.js';
+import type { Piscina } from 'piscina';
 import type { CheckResult, Verdict } from './check.js';
 import { type CheckProgress, SharedProgress } from './check-progress.js';
 import {
@@ -20,6 +19,7 @@ import {
 import { HistoryError } from './history/history.js';
 import { type HistorySource, openHistory } from './history/history-source.js';
 import { ModelError } from './linearizability/effect.js';
+import { openThreadPool } from './thread-pool.js';
 
 export interface CheckFileOptions extends Partial<CheckLimits> {
   readonly threads?: number;
@@ -115,12 +115,10 @@ async function runShards(
   progress: SharedProgress,
   { onProgress, onViolation, signal }: CheckFileOptions,
 ): Promise<readonly ShardResult[]> {
-  const pool = new Piscina<ShardTask, ShardResult>({
-    resourceLimits: codeRange(),
+  const pool = openThreadPool<ShardTask, ShardResult>({
     filename: new URL('../../workers/check.js', import.meta.url).href,
     maxThreads: Math.min(threads, tasks.length),
     minThreads: 1,
-    execArgv: [],
   });
   const killing = new AbortController();
   let killTimer: NodeJS.Timeout | null = null;

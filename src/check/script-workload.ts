@@ -9,9 +9,8 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { Piscina } from 'piscina';
+import type { Piscina } from 'piscina';
 import type { NodeAddress } from '../base/client/index.js';
-import { codeRange } from '../base/system/address-space.js';
 import type { CheckResult } from './check.js';
 import { checkHistoryFile } from './check-file.js';
 import type { Access } from './cluster-under-test.js';
@@ -24,6 +23,7 @@ import {
 import { Load } from './load/load.js';
 import type { LoadCounts } from './load/load-counters.js';
 import type { LostWrite } from './lost-writes.js';
+import { openThreadPool } from './thread-pool.js';
 import type { WorkloadName } from './workloads/workloads.js';
 
 /** Checks a history file in a separate thread, for callers that must not block their own. */
@@ -41,11 +41,9 @@ class HistoryChecker {
   }
 
   lostWrites(): Promise<readonly LostWrite[]> {
-    this.#pool ??= new Piscina({
-      resourceLimits: codeRange(),
+    this.#pool ??= openThreadPool({
       filename: new URL('../../workers/check.js', import.meta.url).href,
       maxThreads: 1,
-      execArgv: [],
     });
     return this.#pool.run(this.#path, { name: 'lostWrites' });
   }

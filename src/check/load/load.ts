@@ -4,11 +4,11 @@
  * @module
  */
 
-import { Piscina } from 'piscina';
+import type { Piscina } from 'piscina';
 import type { NodeAddress } from '../../base/client/index.js';
-import { codeRange } from '../../base/system/address-space.js';
 import type { Access } from '../cluster-under-test.js';
 import { HistoryWriter } from '../history/history-file.js';
+import { openThreadPool } from '../thread-pool.js';
 import { accountKeysOf } from '../workloads/bank.js';
 import { type KeyDistribution, KeySpace } from '../workloads/key-space.js';
 import type { Draw, Workload } from '../workloads/workload.js';
@@ -72,15 +72,13 @@ export class Load {
       WORKLOAD_NAMES.map(name => [WORKLOADS[name].family, KeySpace.memory(WORKLOADS[name].keys)]),
     );
     const threads = options.threads ?? DEFAULT_THREADS;
-    this.#pool = new Piscina<LoadTask, void>({
-      resourceLimits: codeRange(),
+    this.#pool = openThreadPool<LoadTask, void>({
       filename: new URL('../../../workers/load.js', import.meta.url).href,
       minThreads: Math.min(threads, options.clients),
       maxThreads: threads,
       // A thread that waits for its next task must still serve its sockets.
       atomics: 'disabled',
       concurrentTasksPerWorker: MAX_PHASES_AT_ONCE,
-      execArgv: [],
     });
   }
 

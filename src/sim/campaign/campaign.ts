@@ -6,7 +6,9 @@
  *
  * @module
  */
-import { Piscina } from 'piscina';
+
+import type { Piscina } from 'piscina';
+import { openThreadPool } from '../../check/thread-pool.js';
 import { drawPlan, type PlanOptions } from '../plan/draw-plan.js';
 import { FAULT_NAMES } from '../plan/plan.js';
 import type { SeedReport, SeedTask } from './seed-report.js';
@@ -49,7 +51,7 @@ export async function runCampaign(options: CampaignOptions): Promise<CampaignRes
 }
 
 function openPool(threads: number): Piscina {
-  const pool = new Piscina({
+  const pool = openThreadPool({
     filename: new URL('../../../workers/simulate.js', import.meta.url).href,
     name: 'runSeed',
     minThreads: threads,

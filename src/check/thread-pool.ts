@@ -1,0 +1,17 @@
+/**
+ * Opens a pool of threads that is safe to destroy at any moment.
+ *
+ * @module
+ */
+import { Piscina } from 'piscina';
+import { codeRange } from '../base/system/address-space.js';
+
+type PoolOptions = NonNullable<ConstructorParameters<typeof Piscina>[0]>;
+
+export const openThreadPool = <Task, Result>(options: PoolOptions): Piscina<Task, Result> =>
+  new Piscina<Task, Result>({
+    ...options,
+    resourceLimits: { ...codeRange(), ...options.resourceLimits },
+    // piscina 5 tries `require` before `import`. Node.js 20.20 aborts the process if a thread ends while `require` loads an ES module.
+    execArgv: ['--no-experimental-require-module'],
+  });
