@@ -11,7 +11,8 @@ import { RAFTKV } from '../helpers/serve.js';
 
 const folder = mkdtempSync(join(tmpdir(), 'raftkv-entry-'));
 const [data, bug, file] = [join(folder, 'data'), join(folder, 'bug.cjs'), join(folder, 'rescued.backup')];
-const THROWS = "redis.call('set', 'half', 'done') return math.sqrt(424242)";
+/** Its work is long, so the later entries have the other parity (`fresh-stamps.ts`). */
+const THROWS = "for i=1,3e6 do end redis.call('set', 'half', 'done') return math.sqrt(424242)";
 const FILLS_HEAP = 'return math.sqrt(434343)';
 /** So large that the batch enters the log in parts. */
 const LARGE = 'x'.repeat(700_000);

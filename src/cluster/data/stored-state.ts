@@ -8,6 +8,7 @@
  * @module
  */
 
+import { parityOf, stampParity } from '../../store/kv/fresh-stamps.js';
 import type { StateMachine } from '../../store/kv/state-machine.js';
 import { loadMachine } from '../../store/node/load-machine.js';
 import { EMPTY_DATA } from '../../store/raft/types/entry.js';
@@ -169,12 +170,13 @@ function replay(
       for (const { index, term, type, data } of entries) {
         applying[APPLYING.index] = index;
         const bytesBefore = machine.byteSize;
-        let { outcome } = machine.apply(
-          index,
-          term,
-          type === 'normal' && !skip.includes(index) ? data : EMPTY_DATA,
-          PAUSE_STEPS,
-        );
+        let batch = type === 'normal' && !skip.includes(index) ? data : EMPTY_DATA;
+        // Without a skipped entry, other work may be long. No leader would append a postponed entry again.
+        if (index > firstSkipped && parityOf(batch) !== null) {
+          batch = Uint8Array.from(batch);
+          stampParity(batch, machine.parity);
+        }
+        let { outcome } = machine.apply(index, term, batch, PAUSE_STEPS);
         while (outcome === 'paused') ({ outcome } = machine.resume(PAUSE_STEPS));
         applying[APPLYING.index] = 0;
         const addedBytes = machine.byteSize - bytesBefore;

@@ -4,7 +4,6 @@
  * @module
  */
 import { WaitingRoom } from '../../store/engine/waiting/waiting-room.js';
-import { Backlog } from '../../store/kv/backlog.js';
 import { EntryBudget } from '../../store/kv/execution/entry-budget.js';
 import { Sessions } from '../../store/kv/sessions.js';
 import { SnapshotCheck } from '../../store/kv/snapshot/snapshot-restorer.js';
@@ -52,7 +51,7 @@ export const LIFECYCLE_MUTANTS: readonly Mutant[] = [
     breaks: 'A batch keeps its time stamp although it has waited behind long work.',
     source: 'Redis: a TTL starts when its command runs',
     plan,
-    install: patches => patches.method(Backlog, 'add', () => () => {}),
+    install: patches => patches.getter(StateMachine, 'parity', () => 0),
   },
   {
     name: 'batch-shares-stamp',

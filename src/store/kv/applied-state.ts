@@ -4,12 +4,12 @@
  * @module
  */
 
-import { Backlog } from './backlog.js';
 import { BatchParts } from './batch/batch-parts.js';
 import { commandNamed } from './commands/all-commands.js';
 import { Duplicates } from './duplicates.js';
 import type { Context } from './execution/command.js';
 import { CommandContext } from './execution/context.js';
+import type { Parity } from './fresh-stamps.js';
 import { NEWEST_LEVEL } from './level.js';
 import { Lookahead } from './lookahead.js';
 import { Sessions } from './sessions.js';
@@ -24,7 +24,7 @@ export class AppliedState {
   readonly lookahead = new Lookahead();
   readonly parts = new BatchParts();
   /** Not part of the hash, because it says how the data came about. A difference would show in the data. */
-  readonly backlog = new Backlog();
+  parity: Parity = 0;
   /** Level that the cluster has certainly reached. */
   level = NEWEST_LEVEL;
   /** Index and term of the last entry applied. */

@@ -9,7 +9,6 @@ import { assert } from './assert.js';
 import {
   BATCH_HEADER_BYTES,
   type BatchHeader,
-  isPostponable,
   levelOf,
   readDataLimit,
   readHeader,
@@ -24,8 +23,9 @@ import { type Command, hasRightArity, type PausingReply } from './execution/comm
 import { DEFERRED, ENTRY_STEPS } from './execution/entry-budget.js';
 import { ReadPipeline } from './execution/read-pipeline.js';
 import { finish, isSteps } from './execution/steps.js';
+import { LONG_WORK_STEPS, type Parity, parityOf } from './fresh-stamps.js';
 import { KvError } from './kv-error.js';
-import { ATOMIC_LEVEL, BOUNDED_LEVEL, NEWEST_LEVEL, UNIX_TIME_LEVEL } from './level.js';
+import { ATOMIC_LEVEL, BOUNDED_LEVEL, NEWEST_LEVEL } from './level.js';
 import { DEFAULT_LIMITS, DEFAULT_SCRIPT_LIMITS } from './limits.js';
 import { LOOKAHEAD } from './lookahead.js';
 import { ExecutionProgress } from './progress.js';
@@ -48,7 +48,7 @@ const MAX_EXPIRED_PER_ENTRY = 1000;
  * - `duplicate`: the batch was executed before, or is too old to tell. Nothing was executed and there are no replies.
  * - `empty`: the entry carries no batch.
  * - `malformed`: the bytes are not a valid batch. Nothing was executed.
- * - `postponed`: the batch has waited behind long work (`backlog.ts`). Nothing was executed, and a later copy is no duplicate.
+ * - `postponed`: the batch has waited behind long work (`fresh-stamps.ts`). Nothing was executed, and a later copy is no duplicate.
  * - `paused`: a part of the batch is still to be executed. `resume` continues it.
  */
 export type BatchOutcome = 'applied' | 'duplicate' | 'empty' | 'malformed' | 'postponed' | 'paused';
@@ -96,6 +96,7 @@ export interface RecordPlace {
 /** A log entry that is being applied. */
 interface OpenEntry {
   readonly header: BatchHeader;
+  readonly hasParity: boolean;
   readonly data: Uint8Array;
   readonly view: DataView;
   readonly reader: ByteReader;
@@ -190,9 +191,9 @@ export class StateMachine {
     return this.#state.databases.shared.aheadMs;
   }
 
-  /** Whether a batch with this time stamp would be postponed now. */
-  postpones(stampMs: number): boolean {
-    return this.#state.backlog.stepsLeft(stampMs) === 0;
+  /** A batch with the other parity is postponed. */
+  get parity(): Parity {
+    return this.#state.parity;
   }
 
   /** Log time of the next expiry, or null if nothing expires. At this time the leader proposes `encodeTimeTick(now)`. */
@@ -299,17 +300,18 @@ export class StateMachine {
     const view = viewOf(data);
     if (!isWellFormed(data, view)) return MALFORMED;
     const header = this.#readHead(data, view);
-    const maxSteps = isPostponable(data) ? this.#state.backlog.stepsLeft(this.logTimeMs) : ENTRY_STEPS;
+    const parity = parityOf(data);
+    const hasParity = parity !== null;
     // If this is the last part of a batch, the earlier parts stay until it returns.
-    if (maxSteps === 0) return POSTPONED;
-    if (partOf(data) === PART.none) return this.#begin(header, data, view, maxSteps, pauseSteps);
+    if (hasParity && parity !== this.parity) return POSTPONED;
+    if (partOf(data) === PART.none) return this.#begin(header, data, view, hasParity, pauseSteps);
     const whole = this.#state.parts.add(term, data);
     if (whole === null) {
       this.#state.databases.tidy();
       return { outcome: 'applied', header, replies: EMPTY_ARRAY };
     }
     if (!isWellFormed(whole)) return MALFORMED;
-    return this.#begin(this.#readHead(whole), whole, viewOf(whole), maxSteps, pauseSteps);
+    return this.#begin(this.#readHead(whole), whole, viewOf(whole), hasParity, pauseSteps);
   }
 
   #readHead(data: Uint8Array, view = viewOf(data)): BatchHeader {
@@ -323,7 +325,7 @@ export class StateMachine {
     header: BatchHeader,
     data: Uint8Array,
     view: DataView,
-    maxSteps: number,
+    hasParity: boolean,
     pauseSteps: number,
   ): AppliedBatch {
     const index = this.#state.lastApplied;
@@ -332,10 +334,13 @@ export class StateMachine {
       return { outcome: 'duplicate', header, replies: EMPTY_ARRAY };
     }
     const reader = new ByteReader(data, BATCH_HEADER_BYTES, view);
-    this.#open = { header, data, view, reader, replies: [], locks: [], steps: null };
+    this.#open = { header, hasParity, data, view, reader, replies: [], locks: [], steps: null };
     this.#seed = mixNumber(1, index);
     const { budget, scripts } = this.#state.context;
-    budget.begin(header.level < BOUNDED_LEVEL ? null : readDataLimit(data), maxSteps);
+    budget.begin(
+      header.level < BOUNDED_LEVEL ? null : readDataLimit(data),
+      hasParity ? LONG_WORK_STEPS : ENTRY_STEPS,
+    );
     if (header.level >= ATOMIC_LEVEL) scripts.evict(budget.maxEvalTextBytes);
     return this.resume(pauseSteps);
   }
@@ -366,17 +371,16 @@ export class StateMachine {
     if (replies.length < header.count) return { outcome: 'paused', header, replies: EMPTY_ARRAY };
     assert(databases.shared.undo === null && !this.isHalfDone, 'an entry ends between two records');
     this.#open = null;
-    if (wasUnfinished) this.#countWork(header);
+    if (wasUnfinished) this.#countWork(open);
     return locks.length === 0
       ? { outcome: 'applied', header, replies }
       : { outcome: 'applied', header, replies, locks };
   }
 
-  #countWork({ level }: BatchHeader): void {
-    const { context, backlog, databases } = this.#state;
-    const { totalSteps } = context.budget.meter;
+  #countWork({ hasParity }: OpenEntry): void {
+    const { totalSteps } = this.#state.context.budget.meter;
     this.executedSteps += totalSteps;
-    if (level >= UNIX_TIME_LEVEL) backlog.add(totalSteps, databases.shared.nowMs);
+    if (hasParity && totalSteps >= LONG_WORK_STEPS) this.#state.parity = this.parity === 0 ? 1 : 0;
   }
 
   /**

@@ -13,7 +13,7 @@ const LATE_MS = 500;
 const LOCK_LATE = error('TIMEOUT outcome unknown: half of the TTL had passed before the reply');
 
 /**
- * Both times count from the stamp of the batch. As in Redis, the work of a script or transaction may use up its own lock, so the last record
+ * Both times count from the stamp of the batch. As in Redis, the work of a script or transaction may use up its own lock, so a single record
  * counts only the time before it.
  */
 export function withoutLateLocks(
@@ -21,10 +21,9 @@ export function withoutLateLocks(
   begunMs: number,
   endedMs: number,
 ): readonly Reply[] {
+  const waitedMs = replies.length === 1 ? begunMs : endedMs;
+  if (waitedMs < LATE_MS) return replies;
   const checked = [...replies];
-  for (const { record, ttlMs } of locks) {
-    const waitedMs = record === replies.length - 1 ? begunMs : endedMs;
-    if (waitedMs >= LATE_MS && waitedMs > ttlMs / 2) checked[record] = LOCK_LATE;
-  }
+  for (const { record, ttlMs } of locks) if (waitedMs > ttlMs / 2) checked[record] = LOCK_LATE;
   return checked;
 }

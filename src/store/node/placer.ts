@@ -5,20 +5,15 @@
  * stamps them. A frame may have been duplicated on its way, and a copy that is already in a log must not change.
  *
  * A TTL starts at the stamp. So the leader stamps nothing while it executes long work, and appends a batch again that the replicas have
- * postponed (`backlog.ts`).
+ * postponed (`fresh-stamps.ts`).
  *
  * @module
  */
-import {
-  allowPostponing,
-  BATCH_HEADER_BYTES,
-  encodeTimeTick,
-  readHeader,
-  stampTime,
-} from '../kv/batch/batch.js';
+import { BATCH_HEADER_BYTES, encodeTimeTick, readHeader, stampTime } from '../kv/batch/batch.js';
 import { encodePart, PART, PARTS_LEVEL, partOf } from '../kv/batch/batch-parts.js';
 import { encodeClockRecord } from '../kv/clock-record.js';
 import { OPCODE_CLOCK } from '../kv/commands/log-commands.js';
+import { type Parity, stampParity } from '../kv/fresh-stamps.js';
 import { KvError } from '../kv/kv-error.js';
 import { FIRST_LEVEL, levelOfOpcode } from '../kv/level.js';
 import type { StateMachine } from '../kv/state-machine.js';
@@ -87,6 +82,8 @@ export class Placer {
   #awaitsWork = false;
   /** Last append of this node as leader, with its time stamp. */
   #stamped = { term: 0, index: 0, timeMs: 0 };
+  /** Last entry that can be postponed. */
+  #ofClients: Place & { readonly parity: Parity } = { term: 0, index: 0, parity: 0 };
   /** Last log record of the difference between log time and Unix time. */
   #clockRecord = { term: 0, index: 0, aheadMs: 0 };
   /** Last entry that raised the level. */
@@ -121,10 +118,12 @@ export class Placer {
 
   /** Whether this node leads, and a batch that it stamps now would wait for a long entry or for the log of earlier terms. */
   get isWorking(): boolean {
-    const { raft, machine, logClock } = this.#parts;
+    const { raft, machine } = this.#parts;
     if (raft.role !== 'leader') return false;
     const isReplaying = machine.lastTerm !== raft.term && this.#parts.applier.hasWork;
-    return machine.isWithinEntry || isReplaying || machine.postpones(logClock.nowMs);
+    // Batches that will be postponed go first. Otherwise they could land behind new long work again and again.
+    const hasStale = this.#ofClients.parity !== machine.parity && this.#isUnderWay(this.#ofClients);
+    return machine.isWithinEntry || isReplaying || hasStale;
   }
 
   /** Whether batches wait that a later tick may release. */
@@ -290,8 +289,7 @@ export class Placer {
     const { raft, largeBytes } = this.#parts;
     const { data, from } = entering;
     const part = encodePart(data, entering.start, largeBytes);
-    if (partOf(part) === PART.last) allowPostponing(part);
-    if (!this.#append([part])) return false;
+    if (!(partOf(part) === PART.last ? this.#appendOfClients([part]) : this.#append([part]))) return false;
     this.#largeInLog.push({ term: raft.term, index: raft.lastIndex });
     const start = entering.start + largeBytes;
     this.#entering = start < data.length ? { ...entering, start } : null;
@@ -307,7 +305,7 @@ export class Placer {
     const batches = this.#postponed
       .filter(({ term }) => term === raft.term)
       .map(({ data }) => Uint8Array.from(data));
-    if (batches.length > 0 && !this.#append(batches)) return;
+    if (batches.length > 0 && !this.#appendOfClients(batches)) return;
     this.#postponed = [];
     if (batches.some(data => partOf(data) === PART.last))
       this.#largeInLog.push({ term: raft.term, index: raft.lastIndex });
@@ -337,8 +335,12 @@ export class Placer {
   }
 
   #appendOfClients(batches: readonly Uint8Array[]): boolean {
-    for (const data of batches) allowPostponing(data);
-    return this.#append(batches);
+    const { raft, machine } = this.#parts;
+    const { parity } = machine;
+    for (const data of batches) stampParity(data, parity);
+    if (!this.#append(batches)) return false;
+    this.#ofClients = { term: raft.term, index: raft.lastIndex, parity };
+    return true;
   }
 
   /** Stamps the batches and appends either all of them or none. */

@@ -47,14 +47,12 @@ export class Ticker {
   }
 
   tick(): void {
-    const { clock, raft, watch, proposals, reads, transfer, snapshots, options, machine, logClock } =
-      this.#parts;
+    const { clock, raft, watch, proposals, reads, transfer, snapshots, options, machine } = this.#parts;
     clock.tick += 1;
     raft.tick();
     watch.tick();
     // Requests that wait behind a long transaction have not failed, so that time does not count.
-    const isPostponing = logClock.isKnown && machine.postpones(logClock.nowMs);
-    if (machine.isWithinEntry || isPostponing || clock.tick <= this.#peersBusyTick) {
+    if (machine.isWithinEntry || clock.tick <= this.#peersBusyTick) {
       proposals.extendDeadlines();
       reads.extendDeadlines();
     }

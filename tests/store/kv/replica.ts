@@ -27,8 +27,6 @@ export class Replica {
   readonly builder: BatchBuilder;
   /** The initial databases. A snapshot replaces them. */
   readonly databases: Databases;
-  /** The initial backlog. A snapshot replaces it. */
-  readonly backlog: AppliedState['backlog'];
   nowMs = START_MS;
   /** The batch that was applied last, for use with other replicas. */
   lastBatch: Uint8Array = new Uint8Array();
@@ -41,7 +39,6 @@ export class Replica {
   constructor(limits?: Limits, level = NEWEST_LEVEL, databases = DATABASE_COUNT) {
     this.databases = new Databases(databases);
     const state = new AppliedState(this.databases);
-    this.backlog = state.backlog;
     state.level = level;
     this.machine = new StateMachine(state);
     this.builder = new BatchBuilder(limits);

@@ -13,6 +13,19 @@ import { Cluster, PERFECT, repliesOf } from './cluster.js';
 const SCRIPT_TIME = ['eval', "local t = redis.call('time') return t[1] * 1000 + t[2] / 1000", '0'];
 const LONG_SCRIPT = ['eval', 'for i = 1, 12e6 do end', '0'];
 
+/** Makes each entry with long work take `ms` at `node`. */
+function slowDown(cluster: Cluster, node: number, ms: number): void {
+  const { machine } = cluster.member(node);
+  if (machine === null) throw new Error('the node is down');
+  const resume = machine.resume.bind(machine);
+  machine.resume = pauseSteps => {
+    const { executedSteps } = machine;
+    const batch = resume(pauseSteps);
+    if (machine.executedSteps - executedSteps > 1e6) cluster.nowMs += ms;
+    return batch;
+  };
+}
+
 test('scripts and stream ids show Unix time after the clocks were set, and showed log time below level 7', () => {
   for (const level of [6, 7]) {
     const cluster = new Cluster({ seed: 1, level });
@@ -44,16 +57,45 @@ test('a batch that is in the log behind long work runs once, with a later stamp'
     const cluster = new Cluster({ seed: 3 });
     const node = (cluster.awaitLeader() + offset) % 3;
     cluster.converge();
+    slowDown(cluster, cluster.awaitLeader(), 100);
     const ids = [
       cluster.submit(node, SCRIPT_TIME, LONG_SCRIPT),
       cluster.submit(node, SCRIPT_TIME, ['incr', 'n']),
     ];
     const [[before] = [], [after, count] = []] = ids.map(id => repliesOf(cluster.awaitOutcome(id)));
-    assert.ok(Number(after) - Number(before) >= 14, `${Number(after) - Number(before)} ms later`);
+    assert.ok(Number(after) - Number(before) >= 100, `${Number(after) - Number(before)} ms later`);
     assert.is(count, 1);
     cluster.converge();
     assert.is(cluster.get(node, 'n'), '1');
   }
+});
+
+test('clients that send long work again and again do not starve a postponed batch', () => {
+  const cluster = new Cluster({ seed: 3 });
+  const leader = cluster.awaitLeader();
+  cluster.converge();
+  const submitLong = (): number => cluster.submit(leader, ['eval', 'for i = 1, 3e6 do end', '0']);
+  let running = [submitLong(), submitLong()];
+  const small = cluster.submit(leader, ['incr', 'n']);
+  for (let ended = 0; !cluster.outcomes.has(small); cluster.step()) {
+    ended += running.filter(id => cluster.outcomes.has(id)).length;
+    assert.ok(ended <= 2, 'only the two earlier scripts go first');
+    running = running.map(id => (cluster.outcomes.has(id) ? submitLong() : id));
+  }
+  assert.equal(repliesOf(cluster.awaitOutcome(small)), [1]);
+});
+
+test('a node that starts from a snapshot after long work postpones the same batches as its peers', () => {
+  const cluster = new Cluster({ seed: 3 });
+  const leader = cluster.awaitLeader();
+  const follower = (leader + 1) % 3;
+  cluster.execute(follower, LONG_SCRIPT);
+  assert.ok(cluster.control(follower, { kind: 'snapshot' }).ok);
+  cluster.kill(follower);
+  cluster.start(follower);
+  cluster.execute(leader, ['incr', 'n']);
+  cluster.converge();
+  assert.is(cluster.get(follower, 'n'), '1');
 });
 
 test('the records after long work in their own batch are deferred, and have no effect', () => {
@@ -70,35 +112,23 @@ test('batches in parts wait for a later stamp too, and each runs once and gets i
     const cluster = new Cluster({ seed: 3, limits: { largeBatchBytes: 700 } });
     const node = (cluster.awaitLeader() + offset) % 3;
     cluster.converge();
+    slowDown(cluster, cluster.awaitLeader(), 100);
     const large = (key: string): number =>
       cluster.submit(node, SCRIPT_TIME, ['incr', key], ['set', `${key}:lock`, value, 'nx', 'px', '60000']);
     const ids = [cluster.submit(node, SCRIPT_TIME, LONG_SCRIPT), large('a'), large('b')];
     const [[before] = [], ...others] = ids.map(id => repliesOf(cluster.awaitOutcome(id)));
     for (const [after, ...replies] of others) {
-      assert.ok(Number(after) - Number(before) >= 14, `${Number(after) - Number(before)} ms later`);
+      assert.ok(Number(after) - Number(before) >= 100, `${Number(after) - Number(before)} ms later`);
       assert.equal(replies, [1, OK]);
     }
   }
 });
 
-/** Makes each entry with long work take two seconds at `node`. */
-function slowDown(cluster: Cluster, node: number): void {
-  const { machine } = cluster.member(node);
-  if (machine === null) throw new Error('the node is down');
-  const resume = machine.resume.bind(machine);
-  machine.resume = pauseSteps => {
-    const { executedSteps } = machine;
-    const batch = resume(pauseSteps);
-    if (machine.executedSteps - executedSteps > 1e6) cluster.nowMs += 2000;
-    return batch;
-  };
-}
-
 test('long work after a lock delays its reply only in the same batch, and the lock is then not granted', () => {
   const cluster = new Cluster({ seed: 3, size: 1 });
   const node = cluster.awaitLeader();
   cluster.converge();
-  slowDown(cluster, node);
+  slowDown(cluster, node, 2000);
   const lock = (key: string): string[] => ['set', key, 'me', 'nx', 'px', '1000'];
   const askedMs = cluster.nowMs;
   const [early, long] = [cluster.submit(node, lock('early')), cluster.submit(node, LONG_SCRIPT)];

@@ -39,8 +39,8 @@ export const DATABASE_AT = 1;
 export const PART_AT = 2;
 /** Bit in the byte of the part, from level 5 on: `DataLimit.isFull`. */
 const FULL = 0x80;
-/** Bit in the same byte, from level 7 on: the leader appends the batch again if it is postponed (`backlog.ts`). */
-const POSTPONABLE = 0x40;
+/** Bits in the same byte that the leader writes, from level 7 on (`fresh-stamps.ts`). */
+export const STAMP_BITS = 0x60;
 const DATA_LIMIT_AT = 3;
 export const COUNT_AT = 4;
 export const ORIGIN_AT = 8;
@@ -146,15 +146,7 @@ export function stampTime(data: Uint8Array, timeMs: number): void {
 
 /** Returns the bits in the byte of the part that are flags at the level of the batch. */
 export const flagBitsOf = (data: Uint8Array): number =>
-  levelOf(data) < UNIX_TIME_LEVEL ? FULL : FULL | POSTPONABLE;
-
-/** Allows replicas to postpone a batch of clients, or its last part. Only the leader does this, before the entry is in any log. */
-export function allowPostponing(data: Uint8Array): void {
-  data[PART_AT] = (data[PART_AT] ?? 0) | (flagBitsOf(data) & POSTPONABLE);
-}
-
-export const isPostponable = (data: Uint8Array): boolean =>
-  ((data[PART_AT] ?? 0) & flagBitsOf(data) & POSTPONABLE) !== 0;
+  levelOf(data) < UNIX_TIME_LEVEL ? FULL : FULL | STAMP_BITS;
 
 /** Returns a batch without commands. It advances log time, so that keys expire, and raises the cluster to its level. */
 export function encodeTimeTick(timeMs: number, level = NEWEST_LEVEL): Uint8Array {

@@ -25,7 +25,7 @@ const MIN_RESERVE_BYTES = 16 * MIB;
 const SPARE_REPLY_BYTES = 128 * MIB;
 /** Share of the data limit that the texts of EVAL may take. They are a cache, which must not keep the store full. */
 const EVAL_TEXTS_SHARE = 1 / 4;
-/** Steps after which an entry or a pipeline of reads lets other clients go first: some tenths of a second. See also `backlog.ts`. */
+/** Steps after which an entry or a pipeline of reads lets other clients go first: some tenths of a second. See also `fresh-stamps.ts`. */
 export const ENTRY_STEPS = 16_000_000;
 /** Number of scripts of the greatest length in the time of one transaction. */
 const SCRIPTS_IN_A_RECORD = 16;

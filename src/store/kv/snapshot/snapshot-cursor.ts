@@ -112,8 +112,7 @@ export class SnapshotCursor {
     writeHeader(this.#out, this.header);
     const { aheadMs } = state.databases.shared;
     if (aheadMs !== 0) writeClock(this.#out, aheadMs);
-    const { untilMs } = state.backlog;
-    if (untilMs !== 0) writeRecord(this.#out, RECORD.backlog, () => this.#out.f64(untilMs));
+    if (state.parity !== 0) writeRecord(this.#out, RECORD.parity, () => this.#out.u32(state.parity));
     writeDatabases(this.#out, this.#databases);
     state.databases.setCapture(this);
     state.sessions.setCapture(this);

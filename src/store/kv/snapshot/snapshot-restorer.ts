@@ -156,8 +156,8 @@ export class Restorer {
       case RECORD.clock:
         this.#state.databases.shared.aheadMs = input.f64();
         break;
-      case RECORD.backlog:
-        this.#state.backlog.untilMs = input.f64();
+      case RECORD.parity:
+        this.#state.parity = input.u32() === 0 ? 0 : 1;
         break;
       case RECORD.collection:
         this.#readCollection(input);

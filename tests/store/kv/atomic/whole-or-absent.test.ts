@@ -135,8 +135,6 @@ class Run {
     );
     strictEqual(this.#straight.machine.hash(), oracle.machine.hash());
     strictEqual(this.#straight.machine.byteSize, oracle.machine.byteSize);
-    // A stopped record has taken time.
-    oracle.backlog.untilMs = this.#straight.backlog.untilMs;
     ok(bytesOf(this.#straight.machine).equals(bytesOf(oracle.machine)), 'the states differ in their order');
   }
 
