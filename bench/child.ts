@@ -18,6 +18,8 @@ export interface ChildOptions {
   readonly lifetimeMs: number;
   /** Time from SIGTERM to SIGKILL. Default: 5 s. */
   readonly stopWithinMs?: number;
+  /** Starts a session of its own. Linux shares the processors between sessions first, and then within each. */
+  readonly detached?: boolean;
 }
 
 export interface Child {
@@ -48,6 +50,7 @@ async function endBy(signal: 'SIGINT' | 'SIGTERM'): Promise<never> {
 export async function startChild(options: ChildOptions): Promise<Child> {
   const child = spawn(options.command, options.args, {
     stdio: ['ignore', 'pipe', 'pipe'],
+    detached: options.detached ?? false,
     timeout: options.lifetimeMs,
     killSignal: 'SIGKILL',
   });

@@ -12,6 +12,8 @@ export interface QueueProgram {
   /** Program that must be installed, or null. */
   readonly needs: string | null;
   readonly jobs: number;
+  /** Present if its workers give up at any closed connection, also on Redis. Its result does not decide the exit code. */
+  readonly failsOnRedis?: true;
   readonly files: Readonly<Record<string, string>>;
   readonly producer: readonly string[];
   readonly worker: readonly string[];
@@ -32,14 +34,14 @@ for line in sys.stdin:
     print('added', flush=True)`;
 
 const rqWorker = (options: string): string => `import os, rq
-from redis import Redis, ConnectionError
+from redis import Redis
 from redis.backoff import ConstantBackoff
 from redis.retry import Retry
 rq.Worker(['jobs'], connection=Redis.from_url(os.environ['REDIS_URL']${options})).work(logging_level='WARNING')`;
 
-const rq = (name: string, options: string): QueueProgram => ({
+const rq = (name: string, needs: string, python: string, options: string): QueueProgram => ({
   name,
-  needs: 'rq',
+  needs,
   jobs: 2000,
   files: {
     'tasks.py': `import os\n${NOTE}`,
@@ -49,8 +51,8 @@ const rq = (name: string, options: string): QueueProgram => ({
     ),
     'work.py': rqWorker(options),
   },
-  producer: [PYTHON, 'add.py'],
-  worker: [PYTHON, 'work.py'],
+  producer: [python, 'add.py'],
+  worker: [python, 'work.py'],
 });
 
 export const QUEUE_PROGRAMS: readonly QueueProgram[] = [
@@ -118,6 +120,7 @@ ${NOTE}`,
     producer: [PYTHON, 'add.py'],
     worker: [PYTHON, '-m', 'celery', '-A', 'tasks', 'worker', '-c', '1', '--without-mingle'],
   },
-  rq('rq', ''),
-  rq('rq-retry', ', retry=Retry(ConstantBackoff(0.5), 240), retry_on_error=[ConnectionError, OSError]'),
+  { ...rq('rq', 'rq', PYTHON, ''), failsOnRedis: true },
+  // `python-rq` is a Python with RQ and redis-py 7. Debian's redis-py 4.3 does not retry a pipeline.
+  rq('rq-retry', 'python-rq', 'python-rq', ', retry=Retry(ConstantBackoff(0.5), 240)'),
 ];
