@@ -51,7 +51,7 @@ export const LIFECYCLE_MUTANTS: readonly Mutant[] = [
     breaks: 'A batch keeps its time stamp although it has waited behind long work.',
     source: 'Redis: a TTL starts when its command runs',
     plan,
-    install: patches => patches.getter(StateMachine, 'parity', () => 0),
+    install: patches => patches.getter(StateMachine, 'parity', () => 0 as const),
   },
   {
     name: 'batch-shares-stamp',
