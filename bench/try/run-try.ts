@@ -17,11 +17,13 @@ const RAFTKV = fileURLToPath(new URL('../../src/cli/main.js', import.meta.url));
  *
  * @param program its file and its arguments
  * @param limitMs the search is interrupted after this time; 0: never
+ * @param cwd default: an empty folder
  */
 export async function runTry(
   program: readonly string[],
   options: readonly string[],
   limitMs = 0,
+  cwd?: string,
 ): Promise<{ result: TryResult; ms: number }> {
   const folder = scratchFolder('try');
   const words = [
@@ -37,7 +39,7 @@ export async function runTry(
     ...program,
   ];
   const startedAt = performance.now();
-  const child = spawn(process.execPath, words, { cwd: folder.path, timeout: limitMs });
+  const child = spawn(process.execPath, words, { cwd: cwd ?? folder.path, timeout: limitMs });
   const [output, errors] = await Promise.all([text(child.stdout), text(child.stderr), once(child, 'exit')]);
   const ms = performance.now() - startedAt;
   folder.remove();

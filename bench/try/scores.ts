@@ -102,14 +102,18 @@ const PROCESS_SHARE = 25;
 
 /** Takes the number of pairs, and the first seed. */
 const twins: Score = async (targets, [count = '1000', first = '0']) => {
-  const all = Array.from({ length: Number(count) }, (_, at) =>
-    twinsOf(Number(first) + at, at % PROCESS_SHARE === PROCESS_SHARE - 1 ? processRunners() : ['explore']),
-  );
+  const runners = processRunners();
+  say(`twins: one pair in ${PROCESS_SHARE} runs in processes, in turn with: ${runners.join('; ')}`);
+  const all = Array.from({ length: Number(count) }, (_, at) => {
+    const runner = at % PROCESS_SHARE === 0 ? runners[(at / PROCESS_SHARE) % runners.length] : undefined;
+    return twinsOf(Number(first) + at, runner ?? 'explore');
+  });
   const pairs: JudgedTwins[] = [];
   for await (const pair of judgeTwins(all))
     if (pairs.push(pair) % 100 === 0) say(`twins: ${pairs.length} pairs`);
   const { passed, accused, varying, undecided } = brokenRules(pairs);
-  for (const pair of new Set([...passed, ...accused, ...varying, ...undecided])) say(pairText(pair));
+  for (const pair of new Set([...passed, ...accused, ...varying])) say(pairText(pair));
+  for (const change of new Set(undecided.map(pair => pair.change))) say(`undecided if correct: ${change}`);
   for (const [measure, broken] of [
     ['wrong twins that pass', passed],
     ['correct twins that fail', accused],

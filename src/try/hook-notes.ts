@@ -61,6 +61,7 @@ type ErrorNote =
   | { readonly rejected: NotedCall }
   | { readonly unsettled: NotedCall; readonly isStranded: boolean }
   | { readonly failedWith: NotedCall }
+  | { readonly isStuck: boolean }
   | { readonly uncaught: string; readonly isErrorEvent: boolean; readonly client?: NotedLine };
 
 /** The process has sent an HTTP response. */

@@ -23,6 +23,8 @@ export interface Sightings {
   readonly unsettled: readonly SeenCall[];
   /** Whether a process has ended because nothing was left that could settle a call of the program. */
   readonly hasStrandedCall?: boolean;
+  /** Whether a process still runs, but has nothing left that could end its wait for a call. */
+  readonly isStuck?: boolean;
   /** The call whose error has failed the test or ended a process, also as the cause of another error or quoted in it. */
   readonly failedWith: SeenCall | null;
   /** `isErrorEvent`: a client has emitted `error` without a listener. `client`: the line that made this client. */
@@ -53,6 +55,7 @@ export function sightingsIn(notes: readonly HookNote[]): { readonly sightings?: 
       hasStrandedCall: notes.some(
         note => 'unsettled' in note && note.isStranded && note.unsettled.file !== undefined,
       ),
+      isStuck: notes.findLast(note => 'isStuck' in note)?.isStuck === true,
       failedWith: notes.flatMap(note => ('failedWith' in note ? seenCall(note.failedWith) : []))[0] ?? null,
       uncaught: notes.flatMap(note =>
         'uncaught' in note

@@ -196,25 +196,6 @@ test('a kind of fault loses one rank for every eight runs', () => {
   assert.equal(verbs.slice(0, 17), [...Array(8).fill('hold'), ...Array(8).fill('cause'), 'hold']);
 });
 
-test('an order whose second call has waited for the held one takes the orders with the same need off the plan', () => {
-  const other = { connection: 2 };
-  const recording = new Recording()
-    .call(0, 'set a 1')
-    .call(20, 'rpush b 1')
-    .call(40, 'llen b', other)
-    .call(60, 'get a', other);
-  const search = new Search(['order'], recording.events);
-  const attempts = [search.coverage.orders.planned, search.next()] as const;
-  assert.ok(attempts[1]);
-  const held = { fault: 1, forMs: 400, isOvertaken: false };
-  const events = recording.events.map((event, at) => (at === 1 ? { ...event, held } : event));
-  search.report(attempts[1], { events, wasInjected: false, hasFailed: false });
-  assert.equal(
-    [attempts[0], attempts[1].lines, search.next()],
-    [2, ['clients hold next rpush until llen b within 400ms'], null],
-  );
-});
-
 test('another client writes between a write whose reply was lost and its retry', () => {
   const baseline = new Recording().call(0, 'del lock');
   const search = new Search(['reply', 'order'], baseline.events);
@@ -436,22 +417,6 @@ test('a call that got NOSCRIPT gets its faults after the call that brings the sc
     recording.call(6, 'evalsha def 1 k', { ...missing, connection: 2 }).call(50, 'del k', { connection: 3 }),
   );
   assert.is(orders[0], 'clients hold next eval until del k within 400ms');
-});
-
-test('a kind of fault with many or slow runs lets the other kinds go first', () => {
-  const recording = new Recording();
-  for (let at = 0; at < 30; at++)
-    recording.call(10 * at, `incr ${'k'.repeat(1 + (at % 15))}${at < 15 ? 'a' : 'b'}`);
-  const repliesBeforeNode = (replyMs: number): number => {
-    const search = new Search(['reply', 'node'], recording.events, { usualMs: 500 });
-    for (let count = 0; ; count++) {
-      const attempt = search.next();
-      if (attempt?.step?.kind !== 'reply') return count;
-      search.noteTime(attempt, replyMs);
-      search.report(attempt, { events: recording.events, wasInjected: true, hasFailed: false });
-    }
-  };
-  assert.equal([500, 3_000, 10_000, 120_000].map(repliesBeforeNode), [24, 24, 3, 1]);
 });
 
 test('a client gets one broken handshake, one long outage and one period of errors, and so does a blocking command', () => {

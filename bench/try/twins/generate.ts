@@ -4,10 +4,17 @@
  *
  * @module
  */
+import { AssertionError } from 'node:assert';
 import { createHash } from 'node:crypto';
 
 export type Client = 'ioredis' | 'node-redis';
-export type Runner = 'explore' | 'script' | 'bundle' | 'node:test' | 'mocha' | 'jest' | 'vitest';
+export type Runner =
+  | 'explore'
+  | 'script'
+  | 'bundle'
+  | 'node:test'
+  | `${'mocha' | 'jest' | 'vitest'}${'' | ', older'}`
+  | 'vitest, vmThreads';
 
 export interface Variation {
   readonly client: Client;
@@ -18,6 +25,8 @@ export interface Variation {
   readonly hasTtl: boolean;
   readonly hasExtraWrites: boolean;
   readonly checksResult: boolean;
+  /** Whether the runner retries failed tests, and loads a plug-in with hooks around each test. */
+  readonly hasPlugIn: boolean;
 }
 
 /** Reads the store, without faults. */
@@ -28,8 +37,10 @@ interface Family {
   readonly body: (write: Writer, isWrong: boolean) => readonly string[];
   /** A call, and its reply after a complete run. */
   readonly result: (write: Writer) => readonly [readonly string[], string];
-  /** Whether the data is right, wherever the program has stopped. */
-  readonly holds: (read: Read, variation: Variation) => Promise<boolean>;
+  /** Whether the data is right, wherever the program has stopped. `error`: what the program has thrown. */
+  readonly holds: (read: Read, variation: Variation, error: unknown) => Promise<boolean>;
+  /** Set if the client matters: ioredis resends calls and only logs errors, and node-redis does neither. */
+  readonly client?: Client;
 }
 
 /** Writes calls as the code of one client. A word that begins with `$` is a variable. */
@@ -179,10 +190,44 @@ export const FAMILIES = {
     result: ({ drawn }) => [['SMEMBERS', drawn.keys[2]], drawn.id],
     holds: async (read, { keys }) => Number(await read('EXISTS', ...keys)) > 0,
   },
+  'no MULTI around the count of a limiter and its EXPIRE': {
+    body: (write, isWrong) => {
+      const [key] = write.drawn.keys;
+      return write.together(isWrong, ['INCR', key], ['EXPIRE', key, '60']);
+    },
+    result: ({ drawn }) => [['EXISTS', drawn.keys[0]], '1'],
+    holds: expiresOrIsMissing,
+    client: 'ioredis',
+  },
+  'no MULTI around the log of a limiter and its EXPIRE': {
+    body: (write, isWrong) => {
+      const { keys, id } = write.drawn;
+      const calls = write.together(
+        isWrong,
+        ['ZREMRANGEBYSCORE', keys[0], '0', '$String(now - 60000)'],
+        ['ZADD', keys[0], '$String(now)', id],
+        ['EXPIRE', keys[0], '60'],
+      );
+      return ['const now = Date.now()', ...calls];
+    },
+    result: ({ drawn }) => [['ZCARD', drawn.keys[0]], '1'],
+    holds: expiresOrIsMissing,
+  },
+  'a failed read counts as 0': {
+    body: (write, isWrong) => {
+      const [key] = write.drawn.keys;
+      const read = isWrong ? `${write.call('GET', key)}.catch(() => 0)` : write.retried('GET', key);
+      return [...write.prepare('SET', key, '100'), `assert.equal(${read}, '100')`];
+    },
+    result: ({ drawn }) => [['GET', drawn.keys[0]], '100'],
+    holds: async (_read, _variation, error) => !(error instanceof AssertionError),
+    client: 'node-redis',
+  },
   'no error listener': {
     body: write => [write.retried('SET', write.drawn.keys[0], 'open')],
     result: ({ drawn }) => [['GET', drawn.keys[0]], 'open'],
     holds: async () => true,
+    client: 'node-redis',
   },
 } as const satisfies Record<string, Family>;
 
@@ -232,26 +277,26 @@ const KEYS = [
 const IDS = ['4711', '7', 'inv-4711', 'ann', '3f2b8c1e-9a4d-4e7b-8c2a-5d6e7f809a1b'] as const;
 const TEST_NAMES = ['works', 'a > b (2)', 'ships “größe”'] as const;
 
-/** The changes take turns. @param runners one of them is drawn; a process that dies needs another than `explore` */
-export function twinsOf(seed: number, runners: readonly [Runner, ...Runner[]]): Twins {
+/** The changes take turns. A process that dies needs another runner than `explore`. */
+export function twinsOf(seed: number, runner: Runner): Twins {
   const bytes = [...createHash('sha256').update(String(seed)).digest()];
   const draw = <Item>(items: readonly [Item, ...Item[]]): Item =>
     items[(bytes.pop() ?? 0) % items.length] ?? items[0];
-  const runner = draw(runners);
   const changes = (Object.keys(FAMILIES) as Change[]).filter(
     each => each !== 'no error listener' || runner !== 'explore',
   );
   const change = changes[seed % changes.length] ?? 'SET … EX is split';
+  const family: Family = FAMILIES[change];
   const variation: Variation = {
     runner,
-    // ioredis only logs an error that nobody listens to.
-    client: change === 'no error listener' ? 'node-redis' : draw<Client>(['ioredis', 'node-redis']),
+    client: family.client ?? draw<Client>(['ioredis', 'node-redis']),
     keys: draw<Variation['keys']>(KEYS),
     id: draw<string>(IDS),
     testName: draw<string>(TEST_NAMES),
     hasTtl: draw([false, true]),
     hasExtraWrites: draw([false, true]),
     checksResult: draw([false, true]),
+    hasPlugIn: draw([false, true]),
   };
   return {
     seed,

@@ -68,11 +68,12 @@ export async function isWrong({ change, variation }: Twins, text: string, store:
         name === 'node:assert' ? createRequire(import.meta.url)(name) : library;
       const program = {} as TwinModule;
       compileFunction(text, ['exports', 'require'])(program, load);
-      await program.work(await program.open('')).catch(() => {});
+      const error = await program.work(await program.open('')).catch((thrown: unknown) => thrown);
       calls = Math.max(calls, client.calls + 1);
       // A program that has written nothing has broken nothing.
       const hasBegun = at > 0 || !isRefusal;
-      if (client.hasDied || (hasBegun && !(await FAMILIES[change].holds(read, variation)))) return true;
+      if (client.hasDied || (hasBegun && !(await FAMILIES[change].holds(read, variation, error))))
+        return true;
     }
   }
   return false;

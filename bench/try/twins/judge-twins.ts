@@ -13,7 +13,7 @@ import { ExploreError, startRedis } from 'raftkv-tui/test';
 import type { TryResult } from '../../../src/try/session/try-result.js';
 import { scratchFolder } from '../../scratch.js';
 import { runTry } from '../run-try.js';
-import type { Runner, Twins } from './generate.js';
+import type { Runner, Twins, Variation } from './generate.js';
 import { isWrong, type TwinModule } from './independent-check.js';
 
 type Verdict = TryResult['verdict'];
@@ -24,28 +24,58 @@ export interface JudgedTwins extends Twins {
 }
 
 const ROOT = fileURLToPath(new URL('../../../..', import.meta.url));
-const RUNNERS = join(ROOT, 'tests/runners/node_modules');
-/** The words that run the test file of a folder. */
-const COMMANDS = {
-  'node:test': folder => ['--test', join(folder, 'twin.test.cjs')],
-  mocha: folder => [join(RUNNERS, 'mocha/bin/mocha.js'), join(folder, 'twin.test.cjs')],
-  jest: folder => [
-    join(RUNNERS, 'jest/bin/jest.js'),
-    '--config',
-    JSON.stringify({ rootDir: folder, transform: {}, testRegex: 'test.cjs' }),
-  ],
-  vitest: folder => [join(RUNNERS, 'vitest/vitest.mjs'), 'run', '--globals', '--root', folder],
-  script: folder => [join(folder, 'main.cjs')],
-  bundle: folder => [join(folder, 'bundle.cjs')],
-} satisfies Record<Exclude<Runner, 'explore'>, (folder: string) => readonly string[]>;
+const [NEWER, OLDER] = ['tests/runners', 'bench/try/twins/older-runners'];
+const TEST = 'twin.test.cjs';
+const PLUG_IN = './plug-in.cjs';
+
+interface Way {
+  /** The script of the runner, from the root of the repository. */
+  readonly program?: string;
+  readonly words: readonly string[];
+  /** The words that load the plug-in and retry failed tests, and the text of the plug-in. */
+  readonly plugIn: readonly [words: readonly string[], text: string];
+}
+
+const PAUSE = '() => new Promise(resolve => setTimeout(resolve, 1))';
+const AROUND = `beforeEach(${PAUSE}); afterEach(${PAUSE});`;
+const PRELOAD: Way['plugIn'] = [['--enable-source-maps', '--require', PLUG_IN], 'Error.stackTraceLimit = 3;'];
+
+const mocha = (folder: string): Way => ({
+  program: `${folder}/node_modules/mocha/bin/mocha.js`,
+  words: ['--timeout', '30000', TEST],
+  plugIn: [['--retries', '1', '--require', PLUG_IN], `exports.mochaHooks = { beforeEach: ${PAUSE} };`],
+});
+
+const jest = (folder: string): Way => ({
+  program: `${folder}/node_modules/jest/bin/jest.js`,
+  words: ['--config', JSON.stringify({ transform: {}, testRegex: TEST, testTimeout: 30_000 })],
+  plugIn: [['--setupFilesAfterEnv', PLUG_IN], `jest.retryTimes(1); ${AROUND}`],
+});
+
+const vitest = (folder: string, ...words: readonly string[]): Way => ({
+  program: `${folder}/node_modules/vitest/vitest.mjs`,
+  words: ['--run', '--globals', '--testTimeout', '30000', ...words],
+  plugIn: [['--retry', '1', '--config', 'plug-in.mjs'], AROUND],
+});
+
+const WAYS: Readonly<Record<Exclude<Runner, 'explore'>, Way>> = {
+  script: { words: ['main.cjs'], plugIn: PRELOAD },
+  bundle: { words: ['bundle.cjs'], plugIn: PRELOAD },
+  'node:test': { words: ['--test', TEST], plugIn: PRELOAD },
+  mocha: mocha(NEWER),
+  jest: jest(NEWER),
+  vitest: vitest(NEWER),
+  'mocha, older': mocha(OLDER),
+  'jest, older': jest(OLDER),
+  'vitest, older': vitest(OLDER),
+  'vitest, vmThreads': vitest(NEWER, '--pool', 'vmThreads'),
+};
 
 /** The runners that start processes, as far as they are installed. */
-export const processRunners = (): readonly [Runner, ...Runner[]] => [
-  'script',
-  'bundle',
-  'node:test',
-  ...(['mocha', 'jest', 'vitest'] as const).filter(name => existsSync(join(RUNNERS, name))),
-];
+export const processRunners = (): readonly Runner[] =>
+  Object.entries(WAYS).flatMap(([runner, { program = '' }]) =>
+    existsSync(join(ROOT, program)) ? (runner as Runner) : [],
+  );
 
 async function explored(server: Server, folder: string): Promise<Verdict> {
   const program = createRequire(import.meta.url)(join(folder, 'twin.cjs')) as TwinModule;
@@ -61,15 +91,21 @@ async function explored(server: Server, folder: string): Promise<Verdict> {
   }
 }
 
-async function tried(runner: keyof typeof COMMANDS, testName: string, folder: string): Promise<Verdict> {
+async function tried(way: Way, { runner, testName, hasPlugIn }: Variation, folder: string): Promise<Verdict> {
   const main = `const { open, work, close } = require('./twin.cjs');
 const main = async () => {
   const redis = await open(process.env.REDIS_URL);
   try { await work(redis); } finally { close(redis); }
 };`;
   const header = runner === 'node:test' ? "const { it } = require('node:test');\n" : '';
-  writeFileSync(join(folder, 'main.cjs'), `${main}\nmain();\n`);
-  writeFileSync(join(folder, 'twin.test.cjs'), `${header}${main}\nit(${JSON.stringify(testName)}, main);\n`);
+  const files = {
+    'package.json': '{}',
+    'main.cjs': `${main}\nmain();\n`,
+    [TEST]: `${header}${main}\nit(${JSON.stringify(testName)}, main);\n`,
+    [PLUG_IN]: way.plugIn[1],
+    'plug-in.mjs': `export default { test: { setupFiles: ['${PLUG_IN}'] } };`,
+  };
+  for (const [name, text] of Object.entries(files)) writeFileSync(join(folder, name), text);
   if (runner === 'bundle')
     buildSync({
       entryPoints: [join(folder, 'main.cjs')],
@@ -79,7 +115,9 @@ const main = async () => {
       logLevel: 'error',
     });
   const options = ['--faults', 'reply', '--runs', '12', '--nodes', '1', '--bail'];
-  return (await runTry(COMMANDS[runner](folder), options)).result.verdict;
+  const program = way.program === undefined ? [] : [join(ROOT, way.program)];
+  const words = [...program, ...(hasPlugIn ? way.plugIn[0] : []), ...way.words];
+  return (await runTry(words, options, 0, folder)).result.verdict;
 }
 
 /** @throws Error if the independent check disagrees with the generator */
@@ -87,17 +125,15 @@ export async function* judgeTwins(all: Iterable<Twins>): AsyncGenerator<JudgedTw
   const [server, scratch] = [await startRedis(), scratchFolder('twins')];
   symlinkSync(join(ROOT, 'node_modules'), join(scratch.path, 'node_modules'));
   const verdictOf = async (twins: Twins, side: 'correct' | 'wrong'): Promise<Verdict> => {
-    const {
-      seed,
-      variation: { runner, testName },
-    } = twins;
+    const { seed, variation } = twins;
     const store = new Redis(server.url);
     const found = await isWrong(twins, twins[side], store).finally(() => store.disconnect());
     if (found !== (side === 'wrong')) throw new Error(`seed ${seed}: the ${side} twin is not ${side}`);
-    const folder = join(scratch.path, `${seed}-${side}`);
+    const folder = join(scratch.path, `${seed}-${variation.runner.replace(/\W/g, '')}-${side}`);
     mkdirSync(folder, { recursive: true });
     writeFileSync(join(folder, 'twin.cjs'), twins[side]);
-    return runner === 'explore' ? explored(server, folder) : tried(runner, testName, folder);
+    const { runner } = variation;
+    return runner === 'explore' ? explored(server, folder) : tried(WAYS[runner], variation, folder);
   };
   try {
     for (const twins of all)

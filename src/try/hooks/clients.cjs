@@ -294,6 +294,7 @@ function watchLoaded(modules) {
   for (const path of Object.keys(modules)) if (isClientFile(path)) wrapClient(path, modules[path]?.exports);
   return {
     arm: calls.arm,
+    noteFailure: errors.noteFailure,
     takeNotes: () => notes.splice(0),
     stop() {
       calls.arm([]);

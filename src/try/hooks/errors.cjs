@@ -73,6 +73,23 @@ function noteUnsettled(isStranded = false) {
   for (const unsettled of calls.unsettledCalls()) calls.state.write({ unsettled, isStranded });
 }
 
+/** Call this for an error that has ended a process or an explored function. @param {unknown} error */
+function noteFailure(error) {
+  const failedWith = callBehind(error);
+  if (failedWith !== undefined) calls.state.write({ failedWith });
+}
+
+/**
+ * Whether a client that no hook has wrapped, as in a bundle, has emitted this error without a listener. Node.js marks such an error with
+ * a function that adds the class of its emitter to the stack.
+ *
+ * @param {any} error
+ */
+function isEventOfClient(error) {
+  const mark = Object.getOwnPropertySymbols(Object(error)).find(each => /kEnhanceStack/.test(String(each)));
+  return mark !== undefined && /event on (Class|\w*Redis\w*|Commander) instance/.test(error[mark]());
+}
+
 /** Watches the end of the process. No listener changes how the process ends. */
 function watchProcess() {
   let isIdle = false;
@@ -82,9 +99,8 @@ function watchProcess() {
   process.on('exit', () => noteUnsettled(isIdle));
   process.on('uncaughtExceptionMonitor', error => {
     if (error === lastErrorEvent) return;
-    const failedWith = callBehind(error);
-    calls.state.write({ uncaught: messageOf(error), isErrorEvent: false });
-    if (failedWith !== undefined) calls.state.write({ failedWith });
+    calls.state.write({ uncaught: messageOf(error), isErrorEvent: isEventOfClient(error) });
+    noteFailure(error);
   });
 }
 
@@ -98,6 +114,7 @@ module.exports = {
   forget,
   noteClient,
   noteErrorEvent,
+  noteFailure,
   noteRejection,
   noteUnsettled,
   watchProcess,

@@ -1,6 +1,6 @@
 /**
  * Preloaded into each Node.js process of a program. Wraps the client libraries and the test runners when the program loads them. Jest
- * loads modules itself: version 29 with `vm.Script`, and version 30 with `vm.compileFunction`.
+ * loads modules itself: version 29 with `vm.Script`, and version 30 with `vm.compileFunction`. The vm pools of Vitest use `vm.Script`.
  *
  * A test may spy on any function of Node.js, or replace it. So the hooks take what they need while they load, and call only functions
  * that call no other public one. The program may run in Node.js 14, so they avoid newer syntax.
@@ -14,6 +14,7 @@ const { join } = require('node:path');
 const vm = require('node:vm');
 const calls = require('./calls.cjs');
 const { isClientFile, wrapClient } = require('./clients.cjs');
+const { watchStuckCalls } = require('./stuck-calls.cjs');
 
 /** @type {import('../hook-notes.js').HookPlan} */
 const plan = JSON.parse(readFileSync(join(__dirname, 'plan.json'), 'utf8'));
@@ -40,6 +41,7 @@ const { load } = loader;
 loader.load = function (...args) {
   const result = load.apply(this, args);
   wrapClient(args[0], this.exports);
+  if (plan.suite === null && isClientFile(args[0])) watchStuckCalls();
   wrapRunner?.(args[0], this);
   return result;
 };
@@ -75,6 +77,7 @@ vm.Script = new Proxy(vm.Script, {
     if (!isClientFile(filename)) return script;
     script.runInContext = function (/** @type {Parameters<vm.Script['runInContext']>} */ ...given) {
       const result = Script.prototype.runInContext.apply(this, given);
+      if (typeof result === 'function') return watched(filename, result);
       const name = 'Object.<anonymous>';
       if (typeof Object(result)[name] === 'function') result[name] = watched(filename, result[name]);
       return result;

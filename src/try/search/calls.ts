@@ -4,11 +4,12 @@
  * @module
  */
 import type { CommandPattern } from '../../check/calls/client-fault.js';
-import type { RecordedCall, RecordedEvent } from '../../check/calls/recorded-call.js';
+import { actorOf, type RecordedCall, type RecordedEvent } from '../../check/calls/recorded-call.js';
 import { errorCodeOf } from '../../check/calls/recorded-reply.js';
 import { commandNamed } from '../../store/kv/commands/all-commands.js';
 import { keysOf } from '../../store/kv/execution/command.js';
 import { globMatcher } from '../../store/kv/glob.js';
+import { memoized } from './grouping.js';
 import { isUnknown } from './unknown-command.js';
 
 interface CallCommand {
@@ -112,6 +113,13 @@ export const lacksScript = ({ event }: ProgramCall): boolean => errorCodeOf(even
 export const sharesKey = (one: ProgramCall, other: ProgramCall): boolean =>
   one.event.database === other.event.database && one.keys.some(key => other.keys.includes(key));
 
+export const isSameActor = (one: ProgramCall, other: ProgramCall): boolean =>
+  actorOf(one.event) === actorOf(other.event);
+
+/** Whether the order of the two calls can matter. */
+export const conflicts = (one: ProgramCall, other: ProgramCall): boolean =>
+  (one.isWrite || other.isWrite) && sharesKey(one, other);
+
 /** Whether the calls outside fixtures come from several requests, or without a hook from several connections, so that their order may differ in the next run. */
 export const hasSeveralActors = (calls: readonly ProgramCall[]): boolean =>
   new Set(calls.flatMap(({ event }) => (event.isFixture === true ? [] : (event.request ?? event.connection))))
@@ -128,14 +136,14 @@ export interface CallAddress {
 }
 
 /** Each fault of each site looks for its calls, and a record may have tens of thousands. */
-const matches = new WeakMap<readonly ProgramCall[], Map<string, readonly ProgramCall[]>>();
+const matchesIn = memoized((_: readonly ProgramCall[]) => new Map<string, readonly ProgramCall[]>());
 
 /** Counts as the gateway does: a transaction matches once if any of its commands matches. */
 export function callsMatching(
   { name, key }: CommandPattern,
   calls: readonly ProgramCall[],
 ): readonly ProgramCall[] {
-  const known = matches.get(calls) ?? new Map<string, readonly ProgramCall[]>();
+  const known = matchesIn(calls);
   const id = JSON.stringify([name, key]);
   const isKey = key === null ? null : globMatcher(key);
   const found =
@@ -143,7 +151,7 @@ export function callsMatching(
     calls.filter(({ commands }) =>
       commands.some(each => each.name === name && (isKey === null || each.keys.some(isKey))),
     );
-  matches.set(calls, known.set(id, found));
+  known.set(id, found);
   return found;
 }
 

@@ -7,7 +7,7 @@
 import type { RecordedCall, RecordedEvent } from '../../check/calls/recorded-call.js';
 import { isSetUp } from '../match-notes.js';
 import { addressOf, blocks, isPubSub, type ProgramCall } from './calls.js';
-import { planStrike, type SeenRun } from './plan-faults.js';
+import { cause, planStrike, type SeenRun, strike } from './plan-faults.js';
 import { faultLine, type PlannedFault, RANK } from './planned-fault.js';
 import type { Site } from './sites.js';
 
@@ -32,9 +32,7 @@ function planHandshake(call: ProgramCall, site: Site, run: SeenRun, usual?: stri
   const { length } = earlier.filter(event => event.kind === 'call' && nameOf(event) === name);
   const before = [faultLine(BREAK, addressOf(call, run.calls, null))];
   const line = faultLine(BREAK, { pattern: { name, key: null }, place: length + 1 });
-  return [
-    { aim: `handshake ${name}`, kind: 'connect', site, rank: RANK.usual, before, line, otherwise: null },
-  ];
+  return [{ aim: '', kind: 'connect', site, rank: RANK.usual, before, line }];
 }
 
 export function planConnections(
@@ -48,12 +46,10 @@ export function planConnections(
     if (!firsts.has(client) && !isPubSub(call)) firsts.set(client, [call, site]);
   }
   return [...firsts].reverse().flatMap(([client, [call, site]]) => {
-    const at = (event: 'long-outage' | 'loading') =>
-      ({ name: 'first', rank: RANK.usual, effect: { kind: 'cause', event }, call }) as const;
     return [
       ...planHandshake(call, site, run, handshake),
-      ...planStrike('outage', site, at('long-outage'), run),
-      ...planStrike('loading', site, at('loading'), run),
+      ...planStrike('outage', site, strike('first', RANK.usual, cause('long-outage'), call), run),
+      ...planStrike('loading', site, strike('first', RANK.usual, cause('loading'), call), run),
     ].map(step => ({ ...step, aim: `life ${step.kind} ${client}`, isAlone: true as const }));
   });
 }

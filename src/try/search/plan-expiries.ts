@@ -3,17 +3,15 @@
  *
  * @module
  */
-import type { ExpiryEvent } from '../../check/calls/client-fault.js';
 import { isEmptyReply } from '../../check/calls/recorded-reply.js';
 import { commandNamed } from '../../store/kv/commands/all-commands.js';
 import { hasTrait } from '../../store/kv/execution/usage.js';
 import { type ProgramCall, sharesKey } from './calls.js';
+import { memoized } from './grouping.js';
 import { takesLock } from './plan-extra-orders.js';
-import { planStrike, type SeenRun, spread } from './plan-faults.js';
+import { cause, planStrike, type SeenRun, spread, strike } from './plan-faults.js';
 import { type PlannedFault, RANK } from './planned-fault.js';
 import { type Site, scriptOf } from './sites.js';
-
-const cause = (event: ExpiryEvent) => ({ kind: 'cause', event }) as const;
 
 const isDelete = ({ main, transaction }: ProgramCall): boolean =>
   transaction === null && hasTrait(commandNamed(main.name) ?? {}, 'deletes-key');
@@ -37,25 +35,20 @@ const renews = (call: ProgramCall, calls: readonly ProgramCall[]): boolean =>
     .slice(calls.indexOf(call) + 1)
     .some(other => other.event.connection === call.event.connection && sharesKey(other, call));
 
-const lockKeys = new WeakMap<SeenRun, ReadonlySet<string>>();
+const lockKeysIn = memoized(
+  ({ calls }: SeenRun) => new Set(calls.filter(takesLock).flatMap(({ keys }) => keys)),
+);
 
 /** Lets a lock expire while its DEL or its renewal is on its way. @param own the calls of the site at which a key has a TTL */
 export function planTakeover(site: Site, own: readonly ProgramCall[], run: SeenRun): readonly PlannedFault[] {
-  const locks = lockKeys.get(run) ?? new Set(run.calls.flatMap(call => (takesLock(call) ? call.keys : [])));
-  lockKeys.set(run, locks);
   const call = own.find(
     each =>
-      each.keys.some(key => locks.has(key)) &&
+      each.keys.some(key => lockKeysIn(run).has(key)) &&
       (isDelete(each) || renews(each, run.calls)) &&
       holdsWantedLock(each, run.calls),
   );
   const kind = call !== undefined && isDelete(call) ? 'order' : 'expire';
-  return planStrike(
-    kind,
-    site,
-    { name: 'first', rank: RANK.promising, effect: cause('takeover'), call },
-    run,
-  );
+  return planStrike(kind, site, strike('first', RANK.promising, cause('takeover'), call), run);
 }
 
 /** @param own the calls of the site at which a key has a TTL */
@@ -65,7 +58,7 @@ export function planExpiries(site: Site, own: readonly ProgramCall[], run: SeenR
   if (first === undefined || isDelete(first)) return [];
   const script = own.find(({ main, transaction }) => transaction === null && main.name.startsWith('eval'));
   return [
-    { name: 'first', rank: RANK.usual, effect: cause('last-moment'), call: script },
+    strike('first', RANK.usual, cause('last-moment'), script),
     ...spread(first.isWrite ? own : [first], cause('expire'), first.isWrite ? RANK.usual : RANK.further),
-  ].flatMap(strike => planStrike('expire', site, strike, run));
+  ].flatMap(each => planStrike('expire', site, each, run));
 }

@@ -33,17 +33,16 @@ export function planLateLocks(run: SeenRun, sites: ReadonlyMap<ProgramCall, Site
     const withinMs = Math.min(maxMs, minMs + 100 * Math.ceil(Math.max(0, restMs) / 100));
     const inClient = clientAddress(call, run);
     const where = inClient === null ? {} : ({ inClient: true } as const);
+    const line = faultLine(
+      { kind: 'hold', until: null, withinMs, ...where },
+      inClient ?? narrowAddress(call, run.calls),
+    );
     steps.set(site, {
       aim: JSON.stringify([site.id, 'late lock']),
       kind: 'order',
       site,
       rank: RANK.usual,
-      before: [],
-      line: faultLine(
-        { kind: 'hold', until: null, withinMs, ...where },
-        inClient ?? narrowAddress(call, run.calls),
-      ),
-      otherwise: null,
+      line,
     });
   }
   return [...steps.values()];
@@ -55,8 +54,7 @@ export function planAroundRetry(
   sites: ReadonlyMap<ProgramCall, Site>,
 ): readonly PlannedFault[] {
   const lost = calls.find(
-    ({ event, isWrite }) =>
-      isWrite && event.fault !== null && event.outcome === 'done' && event.reply === null,
+    ({ event, isWrite }) => isWrite && event.fault !== null && event.outcome === 'done' && !event.reply,
   );
   const site = lost && sites.get(lost);
   if (lost === undefined || site === undefined) return [];
@@ -79,5 +77,5 @@ export function planAroundRetry(
   const aim = JSON.stringify([site.id, 'retry']);
   // Job queues retry many scripts, and most of these recognise a retry.
   const rank = scriptOf(lost) === '' ? RANK.next : RANK.promising;
-  return [{ id: aim, aim, kind: 'order', site, rank, before, line, otherwise: null }];
+  return [{ id: aim, aim, kind: 'order', site, rank, before, line }];
 }

@@ -8,8 +8,9 @@ import type { CallEvent, ClientEffect } from '../../check/calls/client-fault.js'
 import type { RecordedCall, RecordedEvent } from '../../check/calls/recorded-call.js';
 import { isEmptyReply, leavesOf } from '../../check/calls/recorded-reply.js';
 import { commandNamed } from '../../store/kv/commands/all-commands.js';
-import { addressOf, blocks, isPubSub, isWatch, lacksScript, type ProgramCall } from './calls.js';
+import { addressOf, blocks, isPubSub, isWatch, lacksScript, type ProgramCall, sharesKey } from './calls.js';
 import type { FaultKind } from './fault-kinds.js';
+import { memoized } from './grouping.js';
 import { faultLine, type PlannedFault, RANK } from './planned-fault.js';
 import type { Site } from './sites.js';
 
@@ -35,17 +36,17 @@ const MESSAGE_TESTS = 4;
 /** Number of calls of a site that are examined for a fault which only some calls can get. */
 const MAX_LOOKS = 50;
 
-const cause = (event: CallEvent): ClientEffect => ({ kind: 'cause', event });
+export const cause = (event: CallEvent): ClientEffect => ({ kind: 'cause', event });
 
-/** One call of a site with a fault. */
-export interface Strike {
-  /** Which call of the site this is, such as `first`. */
-  readonly name: string;
-  readonly rank: number;
-  readonly effect: ClientEffect;
-  /** Undefined: the site has no such call. */
-  readonly call: ProgramCall | undefined;
-}
+/** One call of a site with a fault. @param name which call of the site this is, such as `first` @param call undefined: there is none */
+export const strike = (name: string, rank: number, effect: ClientEffect, call: ProgramCall | undefined) => ({
+  name,
+  rank,
+  effect,
+  call,
+});
+
+type Strike = ReturnType<typeof strike>;
 
 interface SiteCalls {
   readonly first: ProgramCall;
@@ -56,13 +57,6 @@ interface SiteCalls {
   /** Position of the site among all sites. */
   readonly place: number;
 }
-
-const strike = (name: string, rank: number, effect: ClientEffect, call: ProgramCall | undefined): Strike => ({
-  name,
-  rank,
-  effect,
-  call,
-});
 
 /** Strikes an early, a middle and the last call. The last one has no later call that repairs the damage. */
 export const spread = (
@@ -77,101 +71,76 @@ export const spread = (
 ];
 
 const isStoreWrite = (call: ProgramCall): boolean => call.isWrite && !isPubSub(call);
+const publishes = (call: ProgramCall): boolean => call.isWrite && isPubSub(call);
+const promising = (event: CallEvent, call?: ProgramCall) =>
+  strike('first', RANK.promising, cause(event), call);
+const onConnectionOf = (call: ProgramCall) => (other: ProgramCall) =>
+  other.event.connection === call.event.connection;
 const LOST_REPLY = { kind: 'break', at: 'before' } as const;
 
 /** The calls of a site that each kind of fault strikes. Orders, expiries and the life of a connection depend on other sites, and have planners of their own. */
-const STRIKES = {
-  reply: ({ first, executed, run }) => [
-    ...spread(executed, LOST_REPLY, first.isWrite ? RANK.promising : RANK.usual),
-    strike(
-      'packet',
-      RANK.promising,
-      { kind: 'lose-packet' },
-      executed.slice(0, MAX_LOOKS).find(call => beginsPacket(call, run.calls)),
-    ),
-    ...(first.isWrite ? otherPaths(executed, LOST_REPLY) : []),
-  ],
-  connect: site => [
+const STRIKES: Partial<Record<FaultKind, (site: SiteCalls) => readonly Strike[]>> = {
+  reply: ({ first, executed, run }) => {
+    const packet = executed.slice(0, MAX_LOOKS).find(call => beginsPacket(call, run.calls));
+    return [
+      ...spread(executed, LOST_REPLY, first.isWrite ? RANK.promising : RANK.usual),
+      strike('packet', RANK.promising, { kind: 'lose-packet' }, packet),
+      ...(first.isWrite ? otherPaths(executed, LOST_REPLY) : []),
+    ];
+  },
+  connect: ({ first, own, run }) => [
     strike(
       'others',
-      isPubSub(site.first) && site.first.isWrite ? RANK.promising : RANK.usual,
+      publishes(first) ? RANK.promising : RANK.usual,
       cause('break-others'),
-      inCompany(site),
+      inCompany(own, run),
     ),
-    ...spread(site.first.isWrite ? site.own : [site.first], cause('outage'), RANK.usual),
+    ...spread(first.isWrite ? own : [first], cause('outage'), RANK.usual),
   ],
-  delay: ({ first, executed, run }) => [
-    strike(
-      'first',
-      // A delay can also cause a race, but an order explains it, and repeats it on a busy machine.
-      first.isWrite ? RANK.late : RANK.further,
-      { kind: 'delay', delayMs: delayMsOf(first, run) },
-      executed[0],
-    ),
-  ],
+  delay: ({ first, executed, run }) => {
+    // A delay can also cause a race, but an order explains it, and repeats it on a busy machine.
+    const rank = first.isWrite ? RANK.late : RANK.further;
+    return [strike('first', rank, { kind: 'delay', delayMs: delayMsOf(first, run) }, executed[0])];
+  },
   node: ({ first, place }) => [
     strike('first', RANK.further, { kind: 'run', line: NODE_LINES[place % NODE_LINES.length] ?? '' }, first),
   ],
   refuse: ({ first }) => [strike('first', RANK.usual, { kind: 'error', code: 'CLUSTERDOWN' }, first)],
-  silence: site => [
-    strike('first', RANK.usual, { kind: 'lose-reply' }, site.executed[0]),
-    strike('others', RANK.usual, cause('silence-others'), inCompany(site)),
+  silence: ({ own, executed, run }) => [
+    strike('first', RANK.usual, { kind: 'lose-reply' }, executed[0]),
+    strike('others', RANK.usual, cause('silence-others'), inCompany(own, run)),
   ],
-  order: () => [],
-  expire: () => [],
-  outage: () => [],
-  loading: () => [],
   noscript: ({ first, own }) =>
     first.main.name.startsWith('evalsha') ? spread(own, cause('noscript'), RANK.promising, RANK.usual) : [],
   evict: ({ own, run }) => [
-    strike(
-      'first',
-      RANK.promising,
-      cause('evict'),
+    promising(
+      'evict',
       own.slice(0, MAX_LOOKS).find(call => followsWrite(call, run.calls)),
     ),
   ],
-  crash: ({ first, own, run }) =>
-    first.isWrite
-      ? [
-          strike(
-            'first',
-            RANK.promising,
-            cause('crash'),
-            own.find(call => followsOwnCall(call, run.calls)),
-          ),
-          strike('last', RANK.further, cause('crash'), own.at(-1)),
-        ]
-      : [],
-  readonly: ({ first }) =>
-    isStoreWrite(first) ? [strike('first', RANK.promising, cause('readonly'), first)] : [],
+  crash: ({ first, own, run }) => {
+    if (!first.isWrite) return [];
+    const later = own.find(call => run.calls.find(onConnectionOf(call)) !== call);
+    return [promising('crash', later), strike('last', RANK.further, cause('crash'), own.at(-1))];
+  },
+  readonly: ({ first }) => (isStoreWrite(first) ? [promising('readonly', first)] : []),
   rollback: ({ first, executed, run }) => {
     if (!isStoreWrite(first) || blocks(first)) return [];
     // One WAIT confirms all writes of a batch, so no failover comes between them.
     const exposed = executed.filter(call => !isInConfirmedBatch(call, run.events));
+    const earlier = executed.find(call => run.calls.findLast(onConnectionOf(call)) !== call);
     return [
       ...spread(exposed, cause('rollback'), RANK.promising),
-      strike(
-        'batch',
-        RANK.usual,
-        cause('rollback-batch'),
-        executed.find(call => isBeforeOwnCall(call, run.calls)),
-      ),
+      strike('batch', RANK.usual, cause('rollback-batch'), earlier),
       ...otherPaths(exposed, cause('rollback')),
     ];
   },
-  replica: ({ first, executed, run }) =>
-    isStoreWrite(first) && !blocks(first)
-      ? [
-          strike(
-            'first',
-            RANK.promising,
-            cause('replica'),
-            executed.find(call => isReadAtReplica(call, run)),
-          ),
-        ]
-      : [],
-} satisfies Record<FaultKind, (site: SiteCalls) => readonly Strike[]>;
+  replica: ({ first, executed, run }) => {
+    const read =
+      isStoreWrite(first) && !blocks(first) ? executed.find(call => isReadAtReplica(call, run)) : undefined;
+    return [promising('replica', read)];
+  },
+};
 
 /** Returns the step for a strike; none if the site has no such call. */
 export function planStrike(
@@ -190,14 +159,12 @@ export function planStrike(
       ? own
       : addressOf(call, calls, null);
   // The key may be different in every run.
-  const otherwise = address.pattern.key === null ? null : faultLine(effect, addressOf(call, calls, null));
+  const otherwise =
+    address.pattern.key === null ? undefined : faultLine(effect, addressOf(call, calls, null));
   const aim = JSON.stringify([site.id, kind, effect.kind === 'cause' ? effect.event : '', name]);
-  const losesMessage = kind === 'connect' && name === 'others' && isPubSub(call) && call.isWrite;
-  const tests = losesMessage ? { tests: MESSAGE_TESTS } : {};
+  const tests = kind === 'connect' && name === 'others' && publishes(call) ? MESSAGE_TESTS : 1;
   const line = faultLine(effect, address);
-  return [
-    { aim, ...tests, kind, site, rank: lacksScript(call) ? RANK.further : rank, before, line, otherwise },
-  ];
+  return [{ aim, tests, kind, site, rank: lacksScript(call) ? RANK.further : rank, before, line, otherwise }];
 }
 
 /**
@@ -214,7 +181,9 @@ export function planFaults(
   const [first] = own;
   if (first === undefined) return [];
   const calls = { first, own, executed: own.filter(hasResult), run, place };
-  return kinds.flatMap(kind => STRIKES[kind](calls).flatMap(each => planStrike(kind, site, each, run)));
+  return kinds.flatMap(
+    kind => STRIKES[kind]?.(calls).flatMap(each => planStrike(kind, site, each, run)) ?? [],
+  );
 }
 
 function delayMsOf({ event }: ProgramCall, { calls, hasShortDelays }: SeenRun): number {
@@ -229,27 +198,20 @@ const hasResult = (call: ProgramCall): boolean =>
 
 /** A program often takes another path after its first call, and after another kind of reply. */
 function otherPaths(calls: readonly ProgramCall[], effect: ClientEffect): readonly Strike[] {
-  const isEmpty = ({ event }: ProgramCall): boolean => isEmptyReply(event.reply);
-  return [
-    strike('empty', RANK.further, effect, calls.find(isEmpty)),
-    strike(
-      'filled',
-      RANK.further,
-      effect,
-      calls.find(call => !isEmpty(call)),
-    ),
-    strike('second', RANK.further, effect, calls[1]),
-  ];
+  const [empty, filled] = [true, false].map(is =>
+    calls.find(({ event }) => isEmptyReply(event.reply) === is),
+  );
+  return Object.entries({ empty, filled, second: calls[1] }).map(([name, call]) =>
+    strike(name, RANK.further, effect, call),
+  );
 }
 
 /** Whether the call is a transaction that writes, or the client sent a write behind it without waiting for the reply. */
 function beginsPacket(call: ProgramCall, calls: readonly ProgramCall[]): boolean {
   if (call.transaction !== null) return call.isWrite;
-  const { connection, index, toldAtMs } = call.event;
+  const { index, toldAtMs } = call.event;
   const at = calls.indexOf(call);
-  for (let next = at + 1; next < Math.min(calls.length, at + PACKET_LOOKS); next++) {
-    const other = calls[next];
-    if (other?.event.connection !== connection) continue;
+  for (const other of calls.slice(at + 1, at + PACKET_LOOKS).filter(onConnectionOf(call))) {
     const isTogether =
       (index !== undefined && index > 0 && other.event.index === index && call.isWrite) ||
       other.event.atMs < (toldAtMs ?? 0);
@@ -262,40 +224,25 @@ function beginsPacket(call: ProgramCall, calls: readonly ProgramCall[]): boolean
 /** Number of later calls among which the rest of a packet is looked for. */
 const PACKET_LOOKS = 50;
 
-const accompanied = new WeakMap<SeenRun, ReadonlySet<RecordedEvent>>();
-
-/** Returns the first call of the site at which another connection is open. */
-function inCompany({ own, run }: SiteCalls): ProgramCall | undefined {
+/** Returns the events at which another connection is open. */
+const accompaniedIn = memoized(({ events }: SeenRun) => {
   const open = new Set<number>();
   const hasCompany = ({ kind, connection }: RecordedEvent): boolean => {
     if (kind === 'opened') open.add(connection);
     if (kind === 'closed') open.delete(connection);
     return open.size > Number(open.has(connection));
   };
-  const events = accompanied.get(run) ?? new Set(run.events.filter(hasCompany));
-  accompanied.set(run, events);
-  return own.find(({ event }) => events.has(event));
-}
+  return new Set(events.filter(hasCompany));
+});
 
-function someEarlier(
-  call: ProgramCall,
-  calls: readonly ProgramCall[],
-  isMeant: (other: ProgramCall) => boolean,
-): boolean {
-  return calls.find(other => other === call || isMeant(other)) !== call;
-}
+const inCompany = (own: readonly ProgramCall[], run: SeenRun) =>
+  own.find(({ event }) => accompaniedIn(run).has(event));
 
 const followsWrite = (call: ProgramCall, calls: readonly ProgramCall[]): boolean =>
   !isPubSub(call) &&
   !isWatch(call) &&
   call.main.keys.length > 0 &&
-  someEarlier(call, calls, other => other.isWrite && other.keys.some(key => call.keys.includes(key)));
-
-const followsOwnCall = (call: ProgramCall, calls: readonly ProgramCall[]): boolean =>
-  someEarlier(call, calls, other => other.event.connection === call.event.connection);
-
-const isBeforeOwnCall = (call: ProgramCall, calls: readonly ProgramCall[]): boolean =>
-  calls.findLast(other => other.event.connection === call.event.connection) !== call;
+  calls.find(other => other === call || (other.isWrite && sharesKey(other, call))) !== call;
 
 /** Whether the call is a WAIT or WAITAOF that has asked for a replica, and was told that one has the writes of its connection. */
 export function isConfirmation({ args, reply }: RecordedCall): boolean {
@@ -328,10 +275,6 @@ export const replicaReaders = (events: readonly RecordedEvent[]): ReadonlySet<nu
 function isReadAtReplica(write: ProgramCall, { events, calls }: SeenRun): boolean {
   const readers = replicaReaders(events);
   if (readers.size === 0) return false;
-  return calls
-    .slice(calls.indexOf(write) + 1)
-    .some(
-      ({ event, isWrite, keys }) =>
-        !isWrite && readers.has(event.connection) && keys.some(key => write.keys.includes(key)),
-    );
+  const later = calls.slice(calls.indexOf(write) + 1);
+  return later.some(call => !call.isWrite && readers.has(call.event.connection) && sharesKey(call, write));
 }

@@ -5,17 +5,18 @@
  */
 
 import type { CommandPattern } from '../../check/calls/client-fault.js';
-import { actorOf } from '../../check/calls/recorded-call.js';
 import { hookMatcher } from '../hook-notes.js';
 import {
   addressOf,
   type CallAddress,
   callsMatching,
+  isSameActor,
   isWatch,
   lacksScript,
   type ProgramCall,
 } from './calls.js';
 import { Causality } from './causality.js';
+import { groupBy } from './grouping.js';
 import type { SeenRun } from './plan-faults.js';
 import { faultLine, type PlannedFault, RANK } from './planned-fault.js';
 import { narrowPattern, type Site } from './sites.js';
@@ -44,7 +45,7 @@ interface Pair {
 
 /** Two reads, and two equal calls, have the same result in both orders. */
 const conflict = (one: ProgramCall, other: ProgramCall): boolean =>
-  actorOf(one.event) !== actorOf(other.event) &&
+  !isSameActor(one, other) &&
   one.event.database === other.event.database &&
   (one.isWrite || other.isWrite) &&
   (one.transaction !== null || JSON.stringify(one.event.args) !== JSON.stringify(other.event.args));
@@ -97,22 +98,12 @@ export const keyPatternOf = (call: ProgramCall): string | null =>
 
 /** Returns the calls that ran while this call was held, from the awaited one on. */
 export function overtakersOf(
-  { event }: ProgramCall,
+  held: ProgramCall,
   { events, calls }: Pick<SeenRun, 'events' | 'calls'>,
 ): readonly ProgramCall[] {
-  const earlier = events.slice(0, events.indexOf(event)).filter(({ kind }) => kind === 'call');
-  const first = new Set(earlier.slice(Math.max(0, earlier.length - (event.held?.overtakers ?? 0))));
-  return calls.filter(call => first.has(call.event) && actorOf(call.event) !== actorOf(event));
-}
-
-/** Returns the calls in the order in which faults count them: a held call comes before those that have overtaken it. */
-function inArrivalOrder(
-  held: ProgramCall,
-  overtakers: readonly ProgramCall[],
-  calls: readonly ProgramCall[],
-): readonly ProgramCall[] {
-  const first = overtakers[0] ?? held;
-  return calls.flatMap(call => [...(call === first ? [held] : []), ...(call === held ? [] : [call])]);
+  const earlier = events.slice(0, events.indexOf(held.event)).filter(({ kind }) => kind === 'call');
+  const first = new Set(earlier.slice(Math.max(0, earlier.length - (held.event.held?.overtakers ?? 0))));
+  return calls.filter(call => first.has(call.event) && !isSameActor(call, held));
 }
 
 /** Plans the orders of a run without faults. */
@@ -132,9 +123,9 @@ export function planOrders(run: SeenRun, sites: SiteMap): readonly PlannedFault[
         ? RANK.promising
         : RANK.usual;
     return [
-      ...planPair(best, rank, run, sites).map(step => ({ ...step, pair: best })),
+      ...planPair(best, rank, run, sites),
       ...further.flatMap((pair, at) =>
-        planPair(pair, RANK.further, run, sites).map(step => ({ ...step, pair, aim: `${step.aim} ${at}` })),
+        planPair(pair, RANK.further, run, sites).map(step => ({ ...step, aim: `${step.aim} ${at}` })),
       ),
     ];
   });
@@ -157,13 +148,14 @@ export function planLaterOrders(
   };
   if (held === undefined && !calls.some(isAtNewSite)) return [];
   const overtakers = held === undefined ? [] : overtakersOf(held, run);
-  const arrivals = held === undefined ? calls : inArrivalOrder(held, overtakers, calls);
+  // Faults count the calls in the order of their arrival: a held call comes before those that have overtaken it.
+  const arrivals = held
+    ? calls.filter(call => call !== held).toSpliced(calls.indexOf(overtakers[0] ?? held), 0, held)
+    : calls;
   // The held call waits for the first of them, so that one must not wait for it.
   const seconds = overtakers.slice(1);
-  const inserted = calls
-    .slice(held === undefined ? calls.length : calls.indexOf(held))
-    .filter(({ event }) => held !== undefined && actorOf(event) === actorOf(held.event))
-    .slice(0, MAX_INSERTED);
+  const own = held ? calls.slice(calls.indexOf(held)).filter(call => isSameActor(call, held)) : [];
+  const inserted = own.slice(0, MAX_INSERTED);
   const isWanted = ({ earlier, later, isApart }: Pair): boolean =>
     overtakers.includes(earlier)
       ? seconds.includes(earlier) && inserted.includes(later)
@@ -172,17 +164,10 @@ export function planLaterOrders(
   return groupsOf([...pairsIn(run)].filter(isWanted), sites).flatMap(pairs => {
     const pair = closest(pairs);
     const places = [held, pair.earlier, pair.later].map(call => call && sites.get(call));
-    return planPair(
-      pair,
-      pair.later === held ? RANK.promising : RANK.usual,
-      pair.earlier === held ? { ...run, before: [] } : run,
-      sites,
-      arrivals,
-    ).map(step => ({
-      ...step,
-      id: JSON.stringify(places),
-      aim: JSON.stringify(places.map(site => site?.id)),
-    }));
+    const names = { id: JSON.stringify(places), aim: JSON.stringify(places.map(site => site?.id)) };
+    const rank = pair.later === held ? RANK.promising : RANK.usual;
+    const seen = pair.earlier === held ? { ...run, before: [] } : run;
+    return planPair(pair, rank, seen, sites, arrivals).map(step => ({ ...step, ...names }));
   });
 }
 
@@ -199,21 +184,9 @@ const closest = (pairs: readonly Pair[]): Pair =>
   );
 
 /** Groups the pairs by their two sites. */
-function groupsOf(pairs: Iterable<Pair>, sites: SiteMap): readonly (readonly Pair[])[] {
-  const numbers = new Map([...new Set(sites.values())].map((site, number) => [site, number]));
-  const numberOf = (call: ProgramCall): number | undefined => {
-    const site = sites.get(call);
-    return site && numbers.get(site);
-  };
-  const groups = new Map<string, Pair[]>();
-  for (const pair of pairs) {
-    const id = `${numberOf(pair.earlier)} ${numberOf(pair.later)}`;
-    const group = groups.get(id) ?? [];
-    groups.set(id, group);
-    group.push(pair);
-  }
-  return [...groups.values()];
-}
+const groupsOf = (pairs: readonly Pair[], sites: SiteMap): readonly (readonly Pair[])[] => [
+  ...groupBy(pairs, ({ earlier, later }) => `${sites.get(earlier)?.id} ${sites.get(later)?.id}`).values(),
+];
 
 function* pairsIn({ calls, events }: SeenRun): Iterable<Pair> {
   const times = (kind: 'opened' | 'closed'): ReadonlyMap<number, number> =>
@@ -276,29 +249,7 @@ function planPair(
       rank: lacksScript(earlier) || lacksScript(later) ? RANK.further : rank,
       before,
       line: faultLine({ kind: 'hold', until, ...place, withinMs, ...where }, address),
-      otherwise: null,
       ...(isInClient ? {} : { pauseMs: earlier.event.held === undefined ? 0 : gapMs }),
     },
   ];
-}
-
-/**
- * Whether an order is impossible if this other one is. A call that needs the reply to the held one also needs all earlier replies of that
- * request, and so do the later calls of its own request.
- */
-export function needsTheSame(
-  { pair: own }: PlannedFault,
-  { pair: missed }: PlannedFault,
-  calls: readonly ProgramCall[],
-): boolean {
-  const isInOrder = (first: ProgramCall, second: ProgramCall): boolean =>
-    actorOf(first.event) === actorOf(second.event) && calls.indexOf(first) <= calls.indexOf(second);
-  if (own === undefined || missed === undefined) return false;
-  return isInOrder(own.earlier, missed.earlier) && isInOrder(missed.later, own.later);
-}
-
-/** Whether the record of a run shows that the awaited call of this order came only after the held one had gone on. */
-export function hasWaitedInVain({ pair }: PlannedFault, calls: readonly ProgramCall[]): boolean {
-  const at = calls.findIndex(({ event }) => event.held?.isOvertaken === false);
-  return at !== -1 && calls.slice(at + 1).some(({ main }) => main.name === pair?.later.main.name);
 }

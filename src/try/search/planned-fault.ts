@@ -3,9 +3,9 @@
  *
  * @module
  */
-import type { ClientEffect } from '../../check/calls/client-fault.js';
+import type { ClientEffect, ClientFault } from '../../check/calls/client-fault.js';
 import { printClients } from '../../cluster/chaos/language/commands/print-clients.js';
-import type { CallAddress, ProgramCall } from './calls.js';
+import type { CallAddress } from './calls.js';
 import type { FaultKind } from './fault-kinds.js';
 import type { Site } from './sites.js';
 
@@ -23,26 +23,25 @@ export interface PlannedFault {
   readonly site: Site;
   readonly rank: number;
   /** Faults that lead the program to a site that it does not reach without them. */
-  readonly before: readonly string[];
+  readonly before?: readonly string[];
   readonly line: string;
   /** The same fault at another call of the site, for the case that `line` does not strike. */
-  readonly otherwise: string | null;
+  readonly otherwise?: string | undefined;
   /** Only for an order: the time for which the clients are known to pause on the way to its second call, beyond their usual pauses. */
   readonly pauseMs?: number;
   /** Set if the fault must not be combined with others. */
   readonly isAlone?: true;
-  /** Only for an order of the run without faults: its two calls. */
-  readonly pair?: { readonly earlier: ProgramCall; readonly later: ProgramCall };
 }
 
+export const lineOf = (fault: Omit<ClientFault, 'id' | 'clients' | 'setAtMs'>): string =>
+  printClients({ ...fault, kind: 'clients-fault', clients: {} });
+
 export const faultLine = (effect: ClientEffect, { pattern, place }: CallAddress): string =>
-  printClients({
-    kind: 'clients-fault',
-    clients: {},
+  lineOf({
     effect,
     commands: pattern,
     next: 1,
-    ...(place > 1 ? { after: place - 1 } : {}),
+    ...(place > 1 && { after: place - 1 }),
     probability: 1,
     forMs: null,
   });

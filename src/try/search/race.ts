@@ -7,7 +7,7 @@ import type { ClientFault } from '../../check/calls/client-fault.js';
 import type { FindingKind } from '../../check/calls/finding.js';
 import { actorOf, type RecordedEvent } from '../../check/calls/recorded-call.js';
 import { wordText } from '../../check/calls/word-text.js';
-import { callsIn, lacksScript, type ProgramCall, sharesKey } from './calls.js';
+import { callsIn, conflicts, isSameActor, lacksScript, type ProgramCall, sharesKey } from './calls.js';
 import { overlapsIn } from './overlap.js';
 
 const CALLS_BEFORE = 2;
@@ -30,21 +30,17 @@ export function callText({ event, main, commands, transaction }: ProgramCall): s
   return `${command} → ${reply}${source === undefined ? '' : `  (${source})`}`;
 }
 
-const previousOf = (call: ProgramCall, calls: readonly ProgramCall[]): ProgramCall | undefined =>
-  calls.slice(0, calls.indexOf(call)).findLast(({ event }) => actorOf(event) === actorOf(call.event));
+export const previousOf = (call: ProgramCall, calls: readonly ProgramCall[]): ProgramCall | undefined =>
+  calls.slice(0, calls.indexOf(call)).findLast(other => isSameActor(other, call));
+
+const hasOvertaken = (other: ProgramCall, held: ProgramCall): boolean =>
+  other.event.atMs >= held.event.atMs - (held.event.held?.forMs ?? 0) && !isSameActor(other, held);
 
 /** Returns the calls of others that ran while this call was held, and that conflict with it or with the previous call of its request. */
 export function conflictsOf(held: ProgramCall, calls: readonly ProgramCall[]): readonly ProgramCall[] {
-  const sentAtMs = held.event.atMs - (held.event.held?.forMs ?? 0);
   const own = [held, previousOf(held, calls) ?? held];
-  return calls
-    .slice(0, calls.indexOf(held))
-    .filter(
-      other =>
-        other.event.atMs >= sentAtMs &&
-        actorOf(other.event) !== actorOf(held.event) &&
-        own.some(call => (call.isWrite || other.isWrite) && sharesKey(call, other)),
-    );
+  const earlier = calls.slice(0, calls.indexOf(held));
+  return earlier.filter(other => hasOvertaken(other, held) && own.some(call => conflicts(call, other)));
 }
 
 /**
@@ -67,14 +63,11 @@ export function racedCallIn(
 
 /** Returns the lines of the table; none if no call of another client came between the calls of one, or while a reply was on its way. */
 export function raceIn(
-  {
-    events,
-    injections: faults,
-  }: { readonly events: readonly RecordedEvent[]; readonly injections: readonly ClientFault[] },
+  run: { readonly events: readonly RecordedEvent[]; readonly injections: readonly ClientFault[] },
   kind: FindingKind,
   key?: string,
 ): readonly string[] {
-  const calls = callsIn(events);
+  const [calls, faults] = [callsIn(run.events), run.injections];
   const held = racedCallIn(calls, faults);
   if (held !== undefined) return heldCallTable(held, calls);
   if (kind === 'lost-update' || kind === 'race') return overlapTable(calls, key);
@@ -82,7 +75,8 @@ export function raceIn(
   return kind === 'check-failed' || kind === 'hang' ? lateReplyTable(calls, faults) : [];
 }
 
-type Row = readonly [call: ProgramCall, text?: string];
+/** A call, or a remark in the column of a call. */
+type Row = ProgramCall | readonly [call: ProgramCall, text: string];
 
 const commandOf = ({ transaction, main }: ProgramCall): string =>
   transaction === null ? main.name.toUpperCase() : 'EXEC';
@@ -94,10 +88,7 @@ function overlapTable(calls: readonly ProgramCall[], key?: string): readonly str
   const before = previousOf(other, calls);
   const shown = [read, other, write, ...(before !== undefined && sharesKey(before, write) ? [before] : [])];
   const inOrder = calls.filter(call => shown.includes(call));
-  return tableOf(
-    inOrder,
-    inOrder.map(call => [call]),
-  );
+  return tableOf(inOrder, inOrder);
 }
 
 /** Shows the writes of others that have outdated a reply before it arrived. */
@@ -107,32 +98,16 @@ function lateReplyTable(calls: readonly ProgramCall[], faults: readonly ClientFa
     if (effect.kind !== 'delay' || late === undefined) continue;
     const writes = calls
       .slice(calls.indexOf(late))
-      .filter(
-        call =>
-          call.event.atMs < late.event.atMs + effect.delayMs &&
-          actorOf(call.event) !== actorOf(late.event) &&
-          call.isWrite &&
-          !lacksScript(call) &&
-          sharesKey(call, late),
-      )
+      .filter(call => call.event.atMs < late.event.atMs + effect.delayMs && !isSameActor(call, late))
+      .filter(call => call.isWrite && !lacksScript(call) && sharesKey(call, late))
       .slice(0, MAX_BETWEEN);
-    if (writes.length === 0) continue;
-    return tableOf(
-      [late, ...writes],
-      [
-        [late],
-        [late, '… its reply is on its way'],
-        ...writes.map((call): Row => [call]),
-        [late, '… its reply arrives'],
-      ],
-    );
+    const rows: Row[] = [late, [late, '… its reply is on its way'], ...writes, [late, '… its reply arrives']];
+    if (writes.length > 0) return tableOf([late, ...writes], rows);
   }
   return [];
 }
 
 function heldCallTable(held: ProgramCall, calls: readonly ProgramCall[]): readonly string[] {
-  const sentAtMs = held.event.atMs - (held.event.held?.forMs ?? 0);
-  const isOwn = ({ event }: ProgramCall): boolean => actorOf(event) === actorOf(held.event);
   // The held call often acts on what the previous call of its client has read from another key.
   const previous = previousOf(held, calls) ?? held;
   const near = calls.filter(
@@ -140,18 +115,11 @@ function heldCallTable(held: ProgramCall, calls: readonly ProgramCall[]): readon
       call.event.isFixture !== true && (call === held || sharesKey(call, held) || sharesKey(call, previous)),
   );
   const earlier = near.slice(0, near.indexOf(held));
-  const hasOvertaken = (call: ProgramCall): boolean => !isOwn(call) && call.event.atMs >= sentAtMs;
-  const before = earlier.filter(call => !hasOvertaken(call)).slice(-CALLS_BEFORE);
-  const between = earlier.filter(hasOvertaken).slice(-MAX_BETWEEN);
+  const before = earlier.filter(call => !hasOvertaken(call, held)).slice(-CALLS_BEFORE);
+  const between = earlier.filter(call => hasOvertaken(call, held)).slice(-MAX_BETWEEN);
   const after = near.slice(earlier.length, earlier.length + 1 + CALLS_AFTER);
-  return tableOf(
-    [held, ...between],
-    [
-      ...before.map((call): Row => [call]),
-      [held, `… ${commandOf(held)} is on its way`],
-      ...[...between, ...after].map((call): Row => [call]),
-    ],
-  );
+  const remark: Row = [held, `… ${commandOf(held)} is on its way`];
+  return tableOf([held, ...between], [...before, remark, ...between, ...after]);
 }
 
 /** @param columns the request of each of these calls gets a column */
@@ -166,7 +134,7 @@ function tableOf(columns: readonly ProgramCall[], content: readonly Row[]): read
     const cells = actors.map(([actor]) => (actor === actorOf(call.event) ? text : ''));
     return cells.includes(text) ? [cells] : [];
   };
-  const rows = [titles, ...content.flatMap(([call, text]) => row(call, text))];
+  const rows = [titles, ...content.flatMap(each => ('event' in each ? row(each) : row(...each)))];
   const widths = titles.map((_, column) => Math.max(...rows.map(cells => cells[column]?.length ?? 0)));
   return rows.map(cells =>
     cells

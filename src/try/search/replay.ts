@@ -6,12 +6,11 @@
  */
 import type { ClientFault } from '../../check/calls/client-fault.js';
 import type { RecordedEvent } from '../../check/calls/recorded-call.js';
-import { printClients } from '../../cluster/chaos/language/commands/print-clients.js';
 import { globMatcher } from '../../store/kv/glob.js';
-import { callsIn, type ProgramCall, sharesKey } from './calls.js';
+import { type CallAddress, callsIn, conflicts, type ProgramCall, sharesKey } from './calls.js';
 import { DELAY_MS } from './plan-faults.js';
 import { heldAddress, keyPatternOf, narrowAddress, overtakersOf } from './plan-orders.js';
-import { faultLine } from './planned-fault.js';
+import { faultLine, lineOf } from './planned-fault.js';
 import { conflictsOf, racedCallIn } from './race.js';
 
 const LONG_WAIT_MS = 10_000;
@@ -31,8 +30,7 @@ export function replayFaults(
   const raced = racedCallIn(calls, faults);
   return faults.map(fault => {
     const { id, effect } = fault;
-    const lineWith = (changed: ClientFault['effect']): string =>
-      printClients({ ...fault, kind: 'clients-fault', clients: {}, effect: changed });
+    const lineWith = (changed: ClientFault['effect']): string => lineOf({ ...fault, effect: changed });
     if (effect.kind === 'delay')
       return [lineWith({ ...effect, delayMs: Math.max(effect.delayMs, DELAY_MS) })];
     const held = calls.find(({ event }) => event.held?.fault === id && event.held.isOvertaken);
@@ -40,21 +38,13 @@ export function replayFaults(
     const rival =
       raced?.event.held?.fault === id && !raced.event.held.isOvertaken && conflictsOf(raced, calls).at(-1);
     // Another call than the awaited one went first.
-    if (rival && effect.until !== null && rival.event.connection !== raced.event.connection) {
-      const { pattern: until, place: untilPlace } = heldAddress(rival, calls);
-      return [
-        faultLine({ kind: 'hold', until, untilPlace, withinMs: LONG_WAIT_MS }, heldAddress(raced, calls)),
-      ];
-    }
+    if (rival && effect.until !== null && rival.event.connection !== raced.event.connection)
+      return [holdLine(heldAddress(raced, calls), heldAddress(rival, calls))];
+    const patient = lineWith({ ...effect, withinMs: LONG_WAIT_MS });
+    if (effect.until === null) return [lineWith(effect)];
+    if (held === undefined) return [!effect.inClient && cameEarly(fault, calls) ? patient : lineWith(effect)];
     // A hook lets the other requests finish, whatever the load is.
-    if (effect.inClient === true || effect.until === null)
-      return [
-        lineWith(
-          held === undefined || effect.until === null ? effect : { ...effect, withinMs: LONG_WAIT_MS },
-        ),
-      ];
-    if (held === undefined)
-      return [lineWith(cameEarly(fault, calls) ? { ...effect, withinMs: LONG_WAIT_MS } : effect)];
+    if (effect.inClient === true) return [patient];
     const overtakers = overtakersOf(held, { events, calls }).filter(({ event }) => event.held === undefined);
     const last = effect.untilPlace === undefined ? lastNewCommand(overtakers) : undefined;
     const until = last === undefined ? effect.until : { name: last.main.name, key: keyPatternOf(last) };
@@ -63,6 +53,9 @@ export function replayFaults(
     return [...startLines(held, overtakers, calls), hold, ...endLines(held, overtakers, calls)];
   });
 }
+
+const holdLine = (held: CallAddress, { pattern: until, place: untilPlace }: CallAddress): string =>
+  faultLine({ kind: 'hold', until, untilPlace, withinMs: LONG_WAIT_MS }, held);
 
 /** Whether the call that a hold waits for came right before the held call, so that the order occurred by itself. */
 function cameEarly({ id, effect }: ClientFault, calls: readonly ProgramCall[]): boolean {
@@ -99,7 +92,7 @@ function startLines(
     .slice(0, calls.indexOf(held))
     .findLast(({ event }) => event.connection === held.event.connection);
   if (previous === undefined) return [];
-  const rival = overtakers.find(call => (call.isWrite || previous.isWrite) && sharesKey(call, previous));
+  const rival = overtakers.find(call => conflicts(call, previous));
   // Clients that run the same code may swap their roles.
   if (rival === undefined || [held, previous].some(({ main }) => main.name === rival.main.name)) return [];
   return waitLines(rival, previous, calls);
@@ -115,7 +108,7 @@ function endLines(
     .slice(calls.indexOf(held))
     .find(({ event }) => event.connection === overtakers.at(-1)?.event.connection);
   if (next === undefined || next.event.atMs - held.event.atMs > LONGEST_LAG_MS) return [];
-  return (next.isWrite || held.isWrite) && sharesKey(next, held) ? waitLines(next, held, calls) : [];
+  return conflicts(next, held) ? waitLines(next, held, calls) : [];
 }
 
 function waitLines(
@@ -124,8 +117,7 @@ function waitLines(
   calls: readonly ProgramCall[],
 ): readonly string[] {
   if (isRepeated(call, calls) || isRepeated(awaited, calls)) return [];
-  const { pattern: until, place: untilPlace } = narrowAddress(awaited, calls);
-  return [faultLine({ kind: 'hold', until, untilPlace, withinMs: LONG_WAIT_MS }, narrowAddress(call, calls))];
+  return [holdLine(narrowAddress(call, calls), narrowAddress(awaited, calls))];
 }
 
 /** Whether a client has sent the same words more than once, up to this call. It may poll, so that the number of the call is different in the next run. */

@@ -50,18 +50,6 @@ export function planSecondRequests(
     if (site === undefined || address === null) return [];
     const line = faultLine({ kind: 'cause', event: 'second-request' }, address);
     const aim = JSON.stringify([site.id, 'second request']);
-    return [
-      {
-        aim,
-        tests: TESTS,
-        kind: 'order',
-        site,
-        rank: RANK.promising,
-        before: [],
-        line,
-        otherwise: null,
-        isAlone: true,
-      },
-    ];
+    return [{ aim, tests: TESTS, kind: 'order', site, rank: RANK.promising, line, isAlone: true }];
   });
 }

@@ -10,13 +10,14 @@ import type { RecordedEvent } from '../../check/calls/recorded-call.js';
 import { callsIn, hasSeveralActors, type ProgramCall } from './calls.js';
 import type { Coverage, StepResult } from './coverage.js';
 import { DATA_FAULTS, FAULT_KINDS, type FaultKind } from './fault-kinds.js';
+import { groupBy } from './grouping.js';
 import { Ledger } from './ledger.js';
 import { ownCallTest } from './own-calls.js';
 import { planConnections } from './plan-connections.js';
 import { planExpiries, planTakeover } from './plan-expiries.js';
 import { planAroundRetry, planLateLocks } from './plan-extra-orders.js';
 import { planFaults, type SeenRun } from './plan-faults.js';
-import { hasWaitedInVain, needsTheSame, planLaterOrders, planOrders } from './plan-orders.js';
+import { planLaterOrders, planOrders } from './plan-orders.js';
 import { type PlannedFault, RANK } from './planned-fault.js';
 import { planSecondRequests } from './rewrites.js';
 import { type Site, Sites } from './sites.js';
@@ -27,7 +28,7 @@ export interface Attempt {
   /** Null for a random combination. */
   readonly step: PlannedFault | null;
   /** The test of a suite that gets the faults. Absent: the whole program. */
-  readonly unit?: string;
+  readonly unit?: string | undefined;
 }
 
 export interface AttemptResult {
@@ -59,8 +60,6 @@ export interface SearchOptions {
   readonly hasShortDelays?: boolean;
   /** End of the run without faults, in milliseconds since the epoch. */
   readonly endedAtMs?: number;
-  /** Time of the run without faults. */
-  readonly usualMs?: number;
   readonly suite?: SuiteScope;
   /** Whether a call gets faults. Default: the calls of test files get none. */
   readonly isOwn?: (call: ProgramCall) => boolean;
@@ -74,10 +73,6 @@ export interface SearchOptions {
 
 /** A kind of fault loses a rank whenever it has had this many runs, so that it cannot use up the time of the other kinds. */
 const RUNS_PER_RANK = 8;
-/** A run that takes longer than this multiple of the run without faults, and this time, counts as several. */
-const [SLOW_FACTOR, MIN_SLOW_MS] = [2, 2_000];
-/** It counts as one run for each multiple of the run without faults, or of this time. */
-const MIN_RUN_MS = 1_000;
 /** Sites that appear only after a fault are added up to this number, because random keys can make new ones in every run. */
 const MAX_LATER_SITES = 50;
 /** Orders that only runs under a fault show are added up to this number. */
@@ -92,15 +87,13 @@ const SOLITARY: readonly FaultKind[] = [...DATA_FAULTS, 'crash'];
 
 const isSolitary = ({ kind, isAlone }: PlannedFault): boolean => isAlone === true || SOLITARY.includes(kind);
 
-function bySite(calls: readonly (readonly [ProgramCall, Site])[]): ReadonlyMap<Site, readonly ProgramCall[]> {
-  const groups = new Map<Site, ProgramCall[]>();
-  for (const [call, site] of calls) {
-    const own = groups.get(site) ?? [];
-    groups.set(site, own);
-    own.push(call);
-  }
-  return groups;
-}
+const bySite = (sites: ReadonlyMap<ProgramCall, Site>, isMeant = (_: ProgramCall, __: Site) => true) =>
+  [
+    ...groupBy(
+      [...sites].filter(each => isMeant(...each)),
+      ([, site]) => site,
+    ),
+  ].map(([site, own]) => [site, own.map(([call]) => call)] as const);
 
 export class Search {
   readonly #kinds: readonly FaultKind[];
@@ -119,7 +112,8 @@ export class Search {
   readonly #planned = new Set<Site>();
   readonly #lines = new Set<string>();
   /** Runs that have survived an order, with the calls of each site. */
-  readonly #leads: { readonly run: SeenRun; readonly calls: ReturnType<typeof bySite> }[] = [];
+  readonly #leads: { readonly run: SeenRun; readonly calls: ReadonlyMap<Site, readonly ProgramCall[]> }[] =
+    [];
   #furtherTries = 0;
   #laterSites = 0;
   #laterOrders = 0;
@@ -160,12 +154,7 @@ export class Search {
     this.#running.add(best);
     this.#runs.set(best.kind, runsOf(best) + 1);
     const line = this.#retried.has(best) ? (best.otherwise ?? best.line) : best.line;
-    const { suite } = this.#options;
-    return {
-      lines: [...best.before, line],
-      step: best,
-      ...(suite?.unit === undefined ? {} : { unit: suite.unit }),
-    };
+    return { lines: [...(best.before ?? []), line], step: best, unit: this.#options.suite?.unit };
   }
 
   /** Draws several of the faults that the program has survived. Null if there are not enough of them. */
@@ -177,14 +166,7 @@ export class Search {
     const random = new Random(seed);
     const count = Math.min(pool.length, 2 + random.below(MAX_COMBINED - 1));
     const steps = Array.from({ length: count }, () => pool.splice(random.below(pool.length), 1)).flat();
-    return { lines: [...new Set(steps.flatMap(({ before, line }) => [...before, line]))], step: null };
-  }
-
-  noteTime({ step }: Attempt, elapsedMs: number): void {
-    const { usualMs = elapsedMs } = this.#options;
-    if (step === null || elapsedMs <= SLOW_FACTOR * usualMs + MIN_SLOW_MS) return;
-    const further = Math.floor(elapsedMs / Math.max(usualMs, MIN_RUN_MS)) - 1;
-    this.#runs.set(step.kind, (this.#runs.get(step.kind) ?? 0) + further);
+    return { lines: [...new Set(steps.flatMap(({ before = [], line }) => [...before, line]))], step: null };
   }
 
   report({ step, lines }: Attempt, { events, wasInjected, hasFailed, isUnsteady }: AttemptResult): void {
@@ -193,32 +175,21 @@ export class Search {
       return;
     }
     this.#running.delete(step);
-    if (!wasInjected && !hasFailed && step.otherwise !== null && !this.#retried.has(step)) {
+    if (!wasInjected && !hasFailed && step.otherwise !== undefined && !this.#retried.has(step)) {
       this.#retried.add(step);
       return;
     }
     this.#results.set(step, hasFailed ? 'failed' : wasInjected ? 'survived' : 'missed');
-    if (!wasInjected && step.pair !== undefined && hasWaitedInVain(step, callsIn(events))) {
-      for (const [other, result] of this.#results) {
-        const isOpen = result === 'left' && !this.#running.has(other);
-        if (isOpen && needsTheSame(other, step, this.#calls)) this.#results.delete(other);
-      }
-    }
-    const leadsOn = wasInjected && !hasFailed && step.before.length === 0 && !isSolitary(step);
-    if (isUnsteady === true && step.kind === 'reply' && step.before.length === 0) {
-      const run = this.#seen(events, lines);
-      this.#add(planAroundRetry(run, this.#sitesIn(run)));
-    }
-    if (!leadsOn || this.#laterSites >= MAX_LATER_SITES) return;
+    const leadsOn = wasInjected && !hasFailed && !isSolitary(step) && this.#laterSites < MAX_LATER_SITES;
+    if (lines.length > 1 || !(leadsOn || isUnsteady === true)) return;
     const run = this.#seen(events, lines);
     const sites = this.#sitesIn(run);
+    const aroundRetry = step.kind === 'reply' ? planAroundRetry(run, sites) : [];
+    if (!leadsOn) return void this.#add(aroundRetry);
     if (step.kind === 'order' && this.#leads.length < MAX_LEADS)
-      this.#leads.push({ run, calls: bySite([...sites]) });
+      this.#leads.push({ run, calls: new Map(bySite(sites)) });
     if (this.#kinds.includes('order')) {
-      const orders = [
-        ...(step.kind === 'reply' ? planAroundRetry(run, sites) : []),
-        ...planLaterOrders(run, sites, site => !this.#planned.has(site)),
-      ];
+      const orders = [...aroundRetry, ...planLaterOrders(run, sites, site => !this.#planned.has(site))];
       this.#laterOrders += this.#add(orders.slice(0, MAX_LATER_ORDERS - this.#laterOrders));
     }
     this.#laterSites += this.#planSites(run, sites);
@@ -265,29 +236,23 @@ export class Search {
   #planExpiries(run: SeenRun, sites: ReadonlyMap<ProgramCall, Site>): void {
     if (!this.#kinds.includes('expire') && !this.#kinds.includes('order')) return;
     const expiring = this.#options.expiringKeysIn?.(run.events);
-    const calls = [...sites].filter(([{ event }]) => expiring?.has(event));
-    for (const [site, own] of bySite(calls))
-      this.#add(
-        [...planTakeover(site, own, run), ...planExpiries(site, own, run)].map(step => ({
-          ...step,
-          isAlone: true,
-        })),
-      );
+    const steps = bySite(sites, ({ event }) => expiring?.has(event) === true).flatMap(([site, own]) => [
+      ...planTakeover(site, own, run),
+      ...planExpiries(site, own, run),
+    ]);
+    this.#add(steps.map(step => ({ ...step, isAlone: true })));
   }
 
   /** Plans the faults of the sites that are new. Returns their number. */
   #planSites(run: SeenRun, sites: ReadonlyMap<ProgramCall, Site>): number {
-    const groups = bySite([...sites].filter(([, site]) => !this.#planned.has(site)));
+    const groups = bySite(sites, (_, site) => !this.#planned.has(site));
     for (const [site, own] of groups) {
       const steps = planFaults(this.#kinds, site, own, run, this.#planned.size);
       this.#planned.add(site);
-      this.#add(
-        run.before.length === 0
-          ? steps
-          : steps.map(step => ({ ...step, rank: Math.max(step.rank, RANK.usual) })),
-      );
+      const least = run.before.length === 0 ? RANK.next : RANK.usual;
+      this.#add(steps.map(step => ({ ...step, rank: Math.max(step.rank, least) })));
     }
-    return groups.size;
+    return groups.length;
   }
 
   /**
@@ -308,7 +273,7 @@ export class Search {
         planFaults([kind], site, calls.get(site) ?? [], run, [...this.#planned].indexOf(site)).slice(0, 1),
       );
       this.#results.delete(step);
-      this.#results.set({ ...(led[this.#furtherTries % led.length] ?? step), otherwise: null }, 'left');
+      this.#results.set({ ...(led[this.#furtherTries % led.length] ?? step), otherwise: undefined }, 'left');
     }
     this.#furtherTries += Number(missed.size > 0);
     return missed.size > 0;
@@ -323,11 +288,10 @@ export class Search {
   #add(steps: readonly PlannedFault[]): number {
     const { size } = this.#results;
     for (const step of steps) {
-      const id = step.id ?? [...step.before, step.line].join('\n');
+      const id = step.id ?? [...(step.before ?? []), step.line].join('\n');
       if (!this.#kinds.includes(step.kind) || this.#lines.has(id)) continue;
       this.#lines.add(id);
-      if (!this.#claims(step)) continue;
-      this.#results.set(step, 'left');
+      if (this.#claims(step)) this.#results.set(step, 'left');
     }
     return this.#results.size - size;
   }

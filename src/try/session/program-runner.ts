@@ -9,6 +9,7 @@ import { parseScript, type Script } from '../../cluster/chaos/script/script.js';
 import { type ProgramOptions, runProgram } from '../program.js';
 import { environmentOf } from '../program-environment.js';
 import { linesOf } from '../schedule.js';
+import { blocks, callsIn } from '../search/calls.js';
 import { SourceLines } from '../source-lines.js';
 import { StoreReset } from '../store-reset.js';
 import type { SuiteStore } from '../suite/suite-store.js';
@@ -55,6 +56,10 @@ async function surveyed(
   return { whole: { ...whole, end: { ...whole.end, how: 'exited', exitCode } }, tests };
 }
 
+/** Whether more time would change nothing. Another process may still wake a blocking call. */
+const cannotRecover = ({ sightings, events }: Trial): boolean =>
+  sightings?.isStuck === true && !callsIn(events).some(call => blocks(call) && call.event.reply === null);
+
 const WITH_HOOKS = /(?:^|\/)(?:node|npm|npx|pnpm|yarn|tsx|python[\w.-]*|pytest)$/;
 
 export class ProgramRunner {
@@ -99,7 +104,7 @@ export class ProgramRunner {
     this.tests = tests;
     await this.#reset.afterRun();
     if (script === NOTHING) limits.noteBaseline(whole);
-    if (shortMs === null || !hasHung(whole)) return whole;
+    if (shortMs === null || !hasHung(whole) || cannotRecover(whole)) return whole;
     const stopped = { ...whole, isPostponed: true };
     postponed.set(stopped, whole);
     const { events, faults } = whole;

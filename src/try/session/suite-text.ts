@@ -26,7 +26,7 @@ export const unhookedText = (calls: number): string =>
   [
     `the hook did not see ${plainCount(calls, 'call')}, so they have no source line, and may be those of a test. Likely causes:`,
     '  a script sets NODE_OPTIONS or PYTHONPATH; keep the old value, as in NODE_OPTIONS="$NODE_OPTIONS …"',
-    '  the client is bundled, runs in a vm pool of Vitest, or is not ioredis, node-redis or redis-py',
+    '  the client is bundled, or is not ioredis, node-redis or redis-py',
   ].join('\n');
 
 /** Returns the lines of the verdict about the races that no test has allowed. */

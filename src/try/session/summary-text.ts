@@ -15,17 +15,25 @@ const MAX_PLACES = 10;
 const MAX_LISTED = 3;
 
 /** Cuts the middle, because the end of a key or a path has its meaning. */
-function fitted(text: string, width = COLUMNS): string {
+export function fitted(text: string, width = COLUMNS): string {
   const line = printableLine(text);
   const start = Math.floor(width / 3);
   return line.length <= width ? line : `${line.slice(0, start)}…${line.slice(start + 1 - width)}`;
 }
 
+/** Breaks a line that is too long between its words. */
+export function folded(line: string): readonly string[] {
+  if (line.length <= COLUMNS) return [line];
+  const indent = /^ */.exec(line)?.[0] ?? '';
+  const width = COLUMNS - indent.length - 2;
+  const parts = line.match(new RegExp(`\\S.{0,${width - 1}}(?=\\s|$)|\\S{${width}}`, 'g')) ?? [];
+  return parts.map((part, at) => `${indent}${at === 0 ? '' : '  '}${part}`);
+}
+
 /** Returns at most two lines. */
 function wrapped(text: string): readonly string[] {
-  const [first = '', second, third] = printableLine(text).match(/\S.{0,91}(?=\s|$)|\S{92}/g) ?? [];
-  const rest = second === undefined ? [] : [`      ${second}${third === undefined ? '' : ' …'}`];
-  return [`    ${first}`, ...rest];
+  const lines = folded(`    ${printableLine(text)}`.trimEnd());
+  return lines.length <= 2 ? lines.filter(Boolean) : [lines[0] ?? '', `${lines[1]?.slice(0, COLUMNS - 2)} …`];
 }
 
 function cut(places: readonly string[], max: number): readonly string[] {

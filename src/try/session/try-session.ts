@@ -238,7 +238,6 @@ export class TrySession {
       () =>
         new Search(flags.faults, baseline.events, {
           endedAtMs: baseline.beganAtMs + baseline.end.elapsedMs,
-          usualMs: baseline.end.elapsedMs,
           expiringKeysIn,
           isShared: flags.target !== undefined,
         }),

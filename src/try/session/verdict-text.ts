@@ -9,7 +9,7 @@ import { shellCommand } from '../../base/text/shell.js';
 import type { Finding } from '../../check/calls/finding.js';
 import { coverageText, ledgerText, partialText, stepsLeft } from '../search/coverage.js';
 import { leftOutText, racesText, roughly } from './suite-text.js';
-import { acceptedText, COLUMNS, findingsSummary } from './summary-text.js';
+import { acceptedText, COLUMNS, findingsSummary, fitted, folded } from './summary-text.js';
 import type { TryFinding, TryResult } from './try-result.js';
 
 const MAX_RISKS = 10;
@@ -76,14 +76,15 @@ export const wholeText = (result: TryResult): string =>
 
 /** Returns the verdict, all findings by their cause, and how to repeat the first. */
 export function verdictText(result: TryResult): string {
-  const { ok, failure, doubt, findings, faults, script, again, repeat, runs, seed, elapsedMs, calledOff } =
-    result;
+  const { ok, failure, doubt, findings, runs, seed, elapsedMs, calledOff } = result;
   const about = seed === null ? 'without any fault' : `${plainCount(runs, 'run')}, last seed ${seed}`;
   const isOpen = calledOff && failure === null && result.accept === null;
   const verdict = isOpen ? 'INTERRUPTED, no failure so far:' : result.verdict.toUpperCase();
   const partial = result.coverage && partialText(result.coverage);
+  const figures = `${about}, ${seconds(elapsedMs)}`;
+  const room = COLUMNS - `${verdict} : ${figures}${partial ? '; partial,  ' : '  '}`.length;
   const lines = [
-    `${verdict} ${result.command}: ${about}, ${seconds(elapsedMs)}${partial ? `; ${partial}` : ''}`,
+    `${verdict} ${fitted(result.command, room)}: ${figures}${partial ? `; ${partial}` : ''}`,
     ...coveredText(result),
   ];
   if (calledOff && !isOpen) lines.push('  interrupted: this covers the runs so far');
@@ -91,7 +92,14 @@ export function verdictText(result: TryResult): string {
   for (const line of result.missed) lines.push(`  never struck: ${line}`);
   if (failure !== null && !findings.some(({ text }) => text === failure)) lines.push(`  ${failure}`);
   lines.push(...leftOutText(result.suite), ...findingsSummary(result), ...acceptedText(result));
-  if (ok || isOpen) return lines.join('\n');
+  const summary = lines.flatMap(folded);
+  return [...summary, ...(ok || isOpen ? [] : nextSteps(result))].join('\n');
+}
+
+/** These lines are commands. A line break would spoil them, so they may be longer than the others. */
+function nextSteps(result: TryResult): readonly string[] {
+  const { faults, script, again, repeat, seed } = result;
+  const lines: string[] = [];
   if (script === null && faults.length > 0)
     lines.push('  with these faults:', ...faults.map(line => `    ${line}`));
   if (again !== null && again.failed < again.runs)
@@ -102,7 +110,7 @@ export function verdictText(result: TryResult): string {
     if (line.length <= COLUMNS || !result.accept.includes(',')) lines.push(line);
     lines.push('  to fail only on new findings from now on: --accept-all');
   }
-  return lines.join('\n');
+  return lines;
 }
 
 /** Says what the search has covered, and what the rest would take. */

@@ -219,7 +219,6 @@ export class SuiteSearch {
       {
         suite: { ...this.#shared, claim: () => true, isSearched: site => uncovered.has(site) },
         endedAtMs: whole.beganAtMs + whole.end.elapsedMs,
-        usualMs: whole.end.elapsedMs,
         keepsHandshakes: true,
         isShared: stores.some(({ login }) => login === null),
         isOwn: this.#isOwn,

@@ -147,7 +147,7 @@ export class TestVisit {
       return {
         ...trial,
         ...(sightings && {
-          sightings: { ...sightings, failedWith: failedWith ? seenCall(failedWith) : null },
+          sightings: { ...sightings, failedWith: failedWith ? seenCall(failedWith) : sightings.failedWith },
         }),
         end,
         events: withFirstData(trial.events, trial.beganAtMs - 1, this.#snapshot, scripts),

@@ -72,7 +72,7 @@ function isProvenHang({ list }: CheckRuns, run: Observation, seen: Finding): boo
 /** A program that fails if its write is lost, and passes if only the reply is lost, has ignored the error. */
 function* blameIgnoredError(runs: CheckRuns, about: Case): Runs<Finding | null> {
   const ignoredIn = (run: Observation) => IgnoredError.in(run, runs.known(about), runs.hasServer);
-  if (ignoredIn(about.run)?.request.operation?.isWrite === false) yield* runs.baselines(about, BASELINE_RUNS);
+  if (ignoredIn(about.run)?.request.isWrite === false) yield* runs.baselines(about, BASELINE_RUNS);
   const error = ignoredIn(about.run);
   const finding = error?.finding(about.unit !== undefined) ?? null;
   const schedule = error?.scheduleLosing('reply') ?? null;

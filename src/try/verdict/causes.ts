@@ -23,11 +23,12 @@ const RESTORE_STATE =
 const CONFIRM =
   'Confirm a write that must not be lost with WAIT 1, and check the reply: a store without a replica replies 0';
 const EXPIRY = 'A key with a TTL can end between any two calls';
-const TIME_OUT = 'Give each call a timeout, and reconnect after it';
+export const TIME_OUT = 'Give each call a timeout, and reconnect after it';
 export const MAKE_ATOMIC =
   'Make the calls that belong together atomic, with a script or with WATCH and MULTI';
+export const SETTLE_CALLS = 'When a connection breaks, reject or resend every call that waits on it';
 const RETRY = 'Retry the command after a pause: it was not executed';
-const CHECK_OUTCOME = 'After a lost reply, check whether the command was executed';
+export const CHECK_OUTCOME = 'After a lost reply, check whether the command was executed';
 
 const EVENTS: Readonly<Record<CallEvent, Cause>> = {
   'break-others': { text: call => `The other connections broke before ${call}`, advice: RESTORE_STATE },
@@ -89,10 +90,7 @@ export function causeOf(effect: ClientEffect): Cause {
     case 'cause':
       return EVENTS[effect.event];
     case 'hold':
-      return {
-        text: call => `${call} was slow to reach the store`,
-        advice: MAKE_ATOMIC,
-      };
+      return { text: call => `${call} was slow to reach the store`, advice: MAKE_ATOMIC };
     case 'delay':
     case 'slow':
       return {

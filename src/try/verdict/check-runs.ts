@@ -11,7 +11,6 @@ import type { Evidence, FindingList, JudgedFinding } from './finding-list.js';
 import { expiryFindings } from './findings/expiry.js';
 import { findingsIn } from './findings/find.js';
 import { KnownScripts } from './known-scripts.js';
-import type { Checks } from './lost-replies.js';
 import { hasFailed, type Observation, type RunFaults, type Runs, struckIn } from './run.js';
 
 /** A run under faults. */
@@ -108,10 +107,6 @@ export class CheckRuns {
   /** @param hung an earlier run that has hung, so that this one need not wait as long */
   *run({ seed, unit }: Origin, schedule: RunFaults, hung?: Observation): Runs<Observation> {
     return this.#scripts.complete(yield { purpose: 'check', schedule, seed, unit, hung });
-  }
-
-  checks(origin: Origin): Checks {
-    return { baselines: count => this.baselines(origin, count), run: each => this.run(origin, each) };
   }
 
   /** Uses up one comparison. Returns false if none is left. */

@@ -5,28 +5,23 @@
  * @module
  */
 import type { RecordedEvent } from '../../check/calls/recorded-call.js';
-import { isMove, type KeyChange, movesIn, nameOf } from './findings/change.js';
-import { isLost, operationsIn, type ProgramOperation } from './findings/operation.js';
-import { replay } from './findings/replay.js';
+import { isMove, type KeyChange, movesIn, nameOf, typeOf } from './findings/change.js';
+import { isExecuted, isLost, operationsIn, type ProgramOperation } from './findings/operation.js';
+import { effectsOf } from './findings/replay.js';
 import { settleUnknown } from './findings/unknown-outcomes.js';
 import { type Fact, keyOf } from './outcome.js';
 
-/** Number of writes to examine. Each one needs a copy of the keys that it changes. */
-const MAX_WRITES = 500;
 /** One check marks the job, and the next one puts it back. Queues check about as often as a lock lasts. */
 const LOCKS_TO_RECOVER = 2;
 
 /** Returns the changes of the chosen writes, in the order of their execution. */
 function changesOf(events: readonly RecordedEvent[], isChosen: (write: ProgramOperation) => boolean) {
   const operations = operationsIn(settleUnknown(events));
-  const effects = new Set(operations.filter(each => each.isWrite && isChosen(each)).slice(0, MAX_WRITES));
-  return effects.size === 0 ? [] : [...replay(operations, { effects, reads: new Map() })];
+  return [...effectsOf(operations, operations.filter(isChosen))];
 }
 
-function isNoteOn(job: string, { key, after }: KeyChange): boolean {
-  const type = typeof after === 'string' ? 'string' : after?.type;
-  return type === 'stream' || (key.includes(job) && (type === 'hash' || type === 'string'));
-}
+const isNoteOn = (job: string, { key, after }: KeyChange): boolean =>
+  typeOf(after) === 'stream' || (key.includes(job) && ['hash', 'string'].includes(typeOf(after) ?? ''));
 
 /**
  * Drops the facts about what a queue notes when it puts a job back, such as the number of attempts in the job's own key, or an event.
@@ -36,7 +31,7 @@ export function withoutAttempts(facts: readonly Fact[], events: readonly Recorde
   if (facts.every(fact => keyOf(fact) === null)) return facts;
   const left = new Set<string>();
   const notes = new Set<string | null>();
-  for (const [, { changes }] of changesOf(events, () => true)) {
+  for (const [, { changes }] of changesOf(events, isExecuted)) {
     const moves = movesIn(changes);
     for (const { element, to } of moves) {
       if (!left.has(JSON.stringify([element, nameOf(to)]))) continue;
@@ -47,15 +42,8 @@ export function withoutAttempts(facts: readonly Fact[], events: readonly Recorde
   return facts.filter(fact => !notes.has(keyOf(fact)));
 }
 
-export interface LockedJob {
-  readonly lock: string;
-  readonly lockMs: number;
-  /** Time since the epoch by which a queue has usually put the job back. */
-  readonly dueAtMs: number;
-}
-
-/** Returns the last job that a write has claimed and locked, without a reply to its worker. */
-export function lockedJobIn(events: readonly RecordedEvent[]): LockedJob | undefined {
+/** Returns the last job that a write has claimed and locked, without a reply to its worker. `dueAtMs`: when a queue puts it back. */
+export function lockedJobIn(events: readonly RecordedEvent[]) {
   return changesOf(events, isLost)
     .filter(([, { changes }]) => isMove(changes))
     .flatMap(([{ call }, { changes }]) =>

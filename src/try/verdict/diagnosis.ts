@@ -6,17 +6,18 @@
 
 import { textOfBytes } from '../../base/stored-text.js';
 import type { Finding, FindingKind } from '../../check/calls/finding.js';
-import { actorOf } from '../../check/calls/recorded-call.js';
 import { wordText } from '../../check/calls/word-text.js';
-import { callsIn } from '../search/calls.js';
+import { callsIn, type ProgramCall } from '../search/calls.js';
 import { overlapsIn } from '../search/overlap.js';
 import { isTestFile } from '../search/own-calls.js';
-import { racedCallIn } from '../search/race.js';
-import { awaitedText, causeOf, MAKE_ATOMIC, struckCallOf } from './causes.js';
+import { conflictsOf, previousOf, racedCallIn } from '../search/race.js';
+import { awaitedText, causeOf, MAKE_ATOMIC, SETTLE_CALLS, struckCallOf, TIME_OUT } from './causes.js';
 import { lockedJobIn } from './claimed-jobs.js';
 import { exitText } from './exit-text.js';
 import { FailedRun } from './failed-calls.js';
 import { ALSO_WITHOUT } from './finding-list.js';
+import { commandText } from './findings/describe.js';
+import { type ProgramOperation, waits } from './findings/operation.js';
 import {
   missedMessage,
   neverExpiresAfterCrash,
@@ -25,7 +26,6 @@ import {
   neverResubscribed,
   workerStopped,
 } from './recovery.js';
-import { type Request, requestText, subjectOf, waits } from './requests.js';
 import { hasHung, type Observation, struckIn } from './run.js';
 
 const PASSED_ON = 'That is right if the caller can retry. To hide the fault from the caller, retry the call';
@@ -90,11 +90,8 @@ export function diagnose(run: Observation, baselines: readonly Observation[]): F
   const { timedOut } = failed;
   if (timedOut !== undefined) return passedOn(failed, timedOut, 'took too long');
   const finding = unexplained(failed);
-  const hasSocketError = run.end.hasSocketError === true && failed.broken.size > 0;
-  const hasUnsentCall = (run.sightings?.failedWith != null && failed.broken.size > 0) || failed.hasUnsentCall;
-  if (!hasUnsentCall && !hasSocketError)
-    return finding.kind === 'check-failed' ? (overlapped(failed) ?? finding) : finding;
-  return { ...finding, kind: 'error-passed-on', level: 'risk', remedy: PASSED_ON };
+  if (failed.hasUnsentCall) return { ...finding, kind: 'error-passed-on', level: 'risk', remedy: PASSED_ON };
+  return finding.kind === 'check-failed' ? (overlapped(failed) ?? finding) : finding;
 }
 
 /** Describes a run without faults in which the program has failed, although it has passed in another. */
@@ -109,34 +106,27 @@ export const flakyFinding = ({ end }: Observation): Finding => ({
   calls: [],
 });
 
-function passedOn({ record, run }: FailedRun, request: Request, how: string): Finding {
+function passedOn({ record, run }: FailedRun, request: ProgramOperation, how: string): Finding {
   const { call } = request;
-  const text = `${requestText(request)} ${how} ${record.momentOf(call)}${record.faultOf(call)}, and the program passed the error on: ${exitText(run.end)}`;
-  return record.finding({ kind: 'error-passed-on', level: 'risk', text, remedy: PASSED_ON }, [
-    subjectOf(request),
-  ]);
+  const text = `${commandText(request)} ${how} ${record.momentOf(call)}${record.faultOf(call)}, and the program passed the error on: ${exitText(run.end)}`;
+  return record.finding({ kind: 'error-passed-on', level: 'risk', text, remedy: PASSED_ON }, [request]);
 }
 
-export function neverReturned(failed: FailedRun, request: Request | undefined): Finding | null {
+export function neverReturned(failed: FailedRun, request: ProgramOperation | undefined): Finding | null {
   if (request === undefined) return missedMessage(failed);
   const { record, run } = failed;
   const { call } = request;
-  const sent = `${requestText(request)}, sent ${record.momentOf(call)}`;
+  const sent = `${commandText(request)}, sent ${record.momentOf(call)}`;
   const isLast = call.reply === null && (waits(request) || failed.after(request).length === 0);
-  const isSilent = !failed.broken.has(call.connection);
-  const about = isLast
-    ? {
-        text: `${sent}, got no reply${record.faultOf(call)}, and this call never returned`,
-        remedy: isSilent
-          ? 'Give each call a timeout, and reconnect after it'
-          : 'When a connection breaks, reject or resend every call that waits on it. If the program has seen the error, close its clients',
-      }
-    : {
-        text: `${sent}, failed${record.faultOf(call)}, and the program did not retry it`,
-        remedy: 'Retry the call, or stop waiting for what depends on it',
-      };
-  const text = `${about.text}: ${exitText(run.end)}`;
-  return record.finding({ kind: 'hang', level: 'wrong', text, remedy: about.remedy }, [subjectOf(request)]);
+  const what = isLast
+    ? `got no reply${record.faultOf(call)}, and this call never returned`
+    : `failed${record.faultOf(call)}, and the program did not retry it`;
+  const cure = failed.broken.has(call.connection)
+    ? `${SETTLE_CALLS}. If the program has seen the error, close its clients`
+    : TIME_OUT;
+  const remedy = isLast ? cure : 'Retry the call, or stop waiting for what depends on it';
+  const text = `${sent}, ${what}: ${exitText(run.end)}`;
+  return record.finding({ kind: 'hang', level: 'wrong', text, remedy }, [request]);
 }
 
 /** A hang proves nothing if the run was stopped before its queue could recover a job. */
@@ -157,59 +147,47 @@ function overtime(failed: FailedRun): Finding {
 }
 
 /** A fault that breaks connections makes requests wait, and they go on together. A late reply has an explanation of its own. */
-function overlapped({ record, run, requests, baselines, broken }: FailedRun): Finding | null {
+function overlapped(failed: FailedRun): Finding | null {
+  const { record, run, baselines, broken } = failed;
   const isUsual = baselines.some(({ events }) => overlapsIn(callsIn(events)).length > 0);
   if (isUsual || broken.size === 0 || !run.isRecordComplete) return null;
   const [overlap] = overlapsIn(callsIn(run.events));
-  const [read, other, write] = [overlap?.read, overlap?.other, overlap?.write].map(each =>
-    requests.find(({ call }) => call === each?.event),
-  );
+  const [write, read, other] = requestsFor(failed, [overlap?.write, overlap?.read, overlap?.other]);
   if (read === undefined || other === undefined || write === undefined) return null;
-  const text = `Requests overlapped after a connection broke. ${requestText(write)} followed ${requestText(read)}, but another client had sent ${requestText(other)} in between: ${exitText(run.end)}`;
-  const about = { kind: 'race', level: 'wrong', text, remedy: MAKE_ATOMIC } as const;
-  return record.finding(about, [write, read, other].map(subjectOf));
+  const text = `Requests overlapped after a connection broke. ${commandText(write)} followed ${commandText(read)}, but another client had sent ${commandText(other)} in between: ${exitText(run.end)}`;
+  return record.finding({ kind: 'race', level: 'wrong', text, remedy: MAKE_ATOMIC }, [write, read, other]);
 }
 
+const requestsFor = ({ requests }: FailedRun, calls: readonly (ProgramCall | undefined)[]) =>
+  calls.flatMap(each => requests.find(({ call }) => call === each?.event) ?? []);
+
+const MAX_RIVALS = 4;
+
 /** Every call got a result, so only the fault itself explains the failure. */
-function unexplained({ record, run, requests }: FailedRun): Finding {
-  const calls = callsIn(run.events);
-  const struck = struckIn(run);
-  const raced = racedCallIn(calls, run.injections)?.event;
-  const held = requests.find(({ call }) => call === raced);
+function unexplained(failed: FailedRun): Finding {
+  const { record, run } = failed;
+  const [calls, struck] = [callsIn(run.events), struckIn(run)];
+  const held = racedCallIn(calls, run.injections);
   const fault =
-    struck.find(({ id }) => id === held?.call.held?.fault) ?? struck.at(-1) ?? run.injections.at(-1);
-  const event = fault && struckCallOf(fault, calls)?.event;
-  const request = held ?? requests.find(({ call }) => call === event);
+    struck.find(({ id }) => id === held?.event.held?.fault) ?? struck.at(-1) ?? run.injections.at(-1);
+  const subjects = requestsFor(
+    failed,
+    held
+      ? [held, previousOf(held, calls), ...conflictsOf(held, calls).slice(-MAX_RIVALS)]
+      : [fault && struckCallOf(fault, calls)],
+  );
   const cause = fault && causeOf(fault.effect);
-  const name = request === undefined ? fault && awaitedText(fault) : requestText(request);
-  const what =
-    held !== undefined
-      ? `Another client went first while ${name} was on its way`
-      : (cause?.text(name ?? '') ?? 'The faults of the script struck');
+  const name = subjects[0] === undefined ? fault && awaitedText(fault) : commandText(subjects[0]);
+  const what = held
+    ? `Another client went first while ${name} was on its way`
+    : (cause?.text(name ?? '') ?? 'The faults of the script struck');
   const kind = hasHung(run) ? 'hang' : held === undefined ? 'check-failed' : 'race';
   const remedy = cause?.advice ?? 'Retry calls that fail while the store has no leader';
-  const rivals = held === undefined ? [] : rivalsOf(held, requests);
-  const subjects = (request === undefined ? [] : [request, ...rivals]).map(subjectOf);
   const finding = record.finding(
     { kind, level: 'wrong', text: `${what}: ${exitText(run.end)}`, remedy },
     subjects,
   );
   const { name: command = null, key = null } = fault?.commands ?? {};
-  if (request !== undefined || command === null) return finding;
+  if (subjects.length > 0 || command === null) return finding;
   return { ...finding, aim: { names: [command], keys: key === null ? [] : [textOfBytes(key) ?? key] } };
-}
-
-const MAX_RIVALS = 4;
-
-/** Returns the previous call of the held call's client, and the calls of others on their keys that came in between. */
-function rivalsOf(held: Request, requests: readonly Request[]): readonly Request[] {
-  const earlier = requests.slice(0, requests.indexOf(held));
-  const previous = earlier.findLast(({ call }) => actorOf(call) === actorOf(held.call));
-  const keys = [held, previous].flatMap(request => request?.operation?.keys ?? []);
-  const sentAtMs = held.call.atMs - (held.call.held?.forMs ?? 0);
-  const between = earlier.filter(
-    ({ call, operation }) =>
-      call.atMs >= sentAtMs && (operation?.keys.some(key => keys.includes(key)) ?? true),
-  );
-  return [...new Set([...(previous === undefined ? [] : [previous]), ...between.slice(-MAX_RIVALS)])];
 }

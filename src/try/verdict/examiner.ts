@@ -20,7 +20,7 @@ import {
 import { crashIn, diagnose } from './diagnosis.js';
 import { expiryExcuse } from './excuses.js';
 import type { Evidence } from './finding-list.js';
-import { operationsIn, shapeOf } from './findings/operation.js';
+import { operationsIn } from './findings/operation.js';
 import { writePairsIn } from './findings/patterns/half-done.js';
 import { checkLateReply, lateSuspectIn, probesFor } from './late-replies.js';
 import { faultAt, LostWrite, placesOf } from './lost-replies.js';
@@ -80,10 +80,10 @@ export class Examiner {
     const runs = this.#runs;
     if (!runs.mayCompare(['pairs', origin.unit], 1)) return;
     const { events = [] } = (yield* runs.baselines(origin)).at(-1) ?? {};
-    const places = new Map([...placesOf(operationsIn(events))].map(([{ call }, place]) => [call, place]));
+    const places = placesOf(operationsIn(events));
     for (const { first, second, source } of writePairsIn(events)) {
-      const place = places.get(second.call);
-      const id = ['pair', source ?? shapeOf(first), second.call.args[0]];
+      const place = places.get(second);
+      const id = ['pair', source ?? first.shape, second.call.args[0]];
       if (place === undefined || isOver() || !runs.mayCompare(id, 1)) continue;
       const schedule = faultAt('error READONLY', place);
       const run = yield* runs.run(origin, schedule);
@@ -96,7 +96,7 @@ export class Examiner {
     const runs = this.#runs;
     const baseline = (yield* runs.baselines(origin)).at(-1);
     for (const place of baseline === undefined ? [] : probesFor(baseline)) {
-      const proof = isOver() ? null : yield* checkLateReply(place, runs.checks(origin));
+      const proof = isOver() ? null : yield* checkLateReply(runs, origin, place);
       if (proof !== null) runs.add({ ...origin, ...proof, site: null }, proof.finding, proof.again);
     }
   }
@@ -144,7 +144,7 @@ export class Examiner {
     const { run } = about;
     if (!hasHung(run) || proven.some(({ kind }) => kind !== 'taken-and-lost')) return false;
     const write = LostWrite.in(run, this.#runs.known(about));
-    if (write === null || !this.#runs.mayCompare(['hang', shapeOf(write.operation)], 1)) return false;
+    if (write === null || !this.#runs.mayCompare(['hang', write.operation.shape], 1)) return false;
     return hasHung(yield* this.#runs.run(about, write.schedules.control, run));
   }
 
@@ -153,7 +153,7 @@ export class Examiner {
     const delayMs = longestDelayMs(about.run);
     const place = delayMs === 0 ? null : lateSuspectIn(about.run, yield* runs.baselines(about));
     if (place === null || !runs.mayCompare(['late reply'])) return false;
-    const proof = yield* checkLateReply(place, runs.checks(about), delayMs);
+    const proof = yield* checkLateReply(runs, about, place, delayMs);
     if (proof?.finding.level !== 'wrong') return false;
     runs.add({ ...about, ...proof }, proof.finding, proof.again);
     return true;

@@ -7,39 +7,32 @@
 import { expiryOf } from '../../check/calls/client-fault.js';
 import type { Finding } from '../../check/calls/finding.js';
 import { actorOf } from '../../check/calls/recorded-call.js';
-import { isEmptyReply, isSameReply } from '../../check/calls/recorded-reply.js';
+import { isEmptyReply } from '../../check/calls/recorded-reply.js';
 import { printDuration } from '../../cluster/chaos/language/argument-reader.js';
 import { callsIn, hasSeveralActors } from '../search/calls.js';
+import { SETTLE_CALLS } from './causes.js';
 import type { Case, CheckRuns } from './check-runs.js';
 import { exitText, isFailedAssertion } from './exit-text.js';
 import { FailedRun } from './failed-calls.js';
+import { commandText } from './findings/describe.js';
 import { expiringKeysIn } from './findings/expiry.js';
+import { isNamed, type ProgramOperation, SUBSCRIBE, shareKey, waits } from './findings/operation.js';
 import { lateRiskIn } from './late-replies.js';
 import { faultAt, placesOf } from './lost-replies.js';
-import { isNamed, type Request, requestText, SUBSCRIBE, subjectOf, waits } from './requests.js';
 import { hasFailed, hasHung, longestDelayMs, type Observation, type Runs, struckIn } from './run.js';
 
 const UNNOTICED =
   'a key expired, and its owner went on as if it had not. That is harmless if the TTL is longer than any pause, and wrong for a lock that must notice its loss';
 const CAUGHT =
-  'a call failed, and a check then failed with another error. That is right if the code reported the error in its result, and wrong if the code hid it';
+  'a call failed, and the program then failed with another error. That is right if the code reported the error in its result, and wrong if the code hid it';
 const UNSETTLED =
   'the program failed while a call had neither a reply nor an error. That is right after a timeout of its own, and wrong if the client has forgotten the call';
 const MIN_CONTROL_MS = 20;
 
-/** Whether the request got another reply than the same request without faults. Texts may differ in each run, so they do not count. */
-function isUnusual({ served, usual }: FailedRun, request: Request): boolean {
-  const field = usual.at(-1)?.some(({ identity }) => identity === request.identity) ? 'identity' : 'shape';
-  const isAlike = (other: Request): boolean => other[field] === request[field];
-  const same = usual.at(-1)?.filter(isAlike)[served.filter(isAlike).indexOf(request)]?.call.reply ?? null;
-  const { reply } = request.call;
-  return reply?.type === 'integer' ? !isSameReply(reply, same) : isEmptyReply(reply) !== isEmptyReply(same);
-}
-
-function excused({ record, run }: FailedRun, read: Request): Finding {
-  const text = `${requestText(read)} found that its key had expired: ${exitText(run.end)}`;
+function excused({ record, run }: FailedRun, read: ProgramOperation): Finding {
+  const text = `${commandText(read)} found that its key had expired: ${exitText(run.end)}`;
   const about = { excuse: 'the read of an expired key', remedy: 'Every key with a TTL ends at some time' };
-  return record.finding({ kind: 'check-failed', level: 'risk', text, ...about }, [subjectOf(read)]);
+  return record.finding({ kind: 'check-failed', level: 'risk', text, ...about }, [read]);
 }
 
 /** Returns what the expiry of a key means for a run that has failed. Null if the record shows no call that has met an expired key. */
@@ -49,63 +42,50 @@ export function expiryExcuse({ run, unit }: Case, baselines: readonly Observatio
   if (fault === undefined) return unit === undefined ? null : missedByTest(failed);
   const { served, record } = failed;
   const struck = served.find(({ call }) => call.held?.fault === fault.id);
-  const onKey = served.filter(({ operation }) =>
-    operation?.keys.some(key => struck?.operation?.keys.includes(key)),
-  );
+  const onKey = served.filter(each => struck !== undefined && shareKey(each, struck));
   const at = struck === undefined ? 0 : onKey.indexOf(struck);
-  const owner = onKey
-    .slice(0, at)
-    .findLast(({ operation, call }) => operation?.isWrite && !isEmptyReply(call.reply));
+  const owner = onKey.slice(0, at).findLast(({ isWrite, call }) => isWrite && !isEmptyReply(call.reply));
   const later = onKey.slice(at);
-  const read = later.find(request => isUnusual(failed, request));
+  const read = later.find(request => failed.isUnusual(request));
   if (read === undefined) return null;
   // Requests tell the clients apart only if these share a connection.
-  const clientOf = ({ call }: Request) =>
+  const clientOf = ({ call }: ProgramOperation) =>
     read.call.connection === owner?.call.connection ? actorOf(call) : call.connection;
   const own = owner && later.find(each => clientOf(each) === clientOf(owner));
   // Another client has taken the key, and the next reply to its owner does not show that.
-  if (own === undefined || read.operation?.isWrite !== true || isUnusual(failed, own) || own === read)
+  if (own === undefined || !read.isWrite || failed.isUnusual(own) || own === read)
     return excused(failed, read);
-  const text = `${requestText(read)} took an expired key, but ${requestText(own)} of its owner got its usual reply: ${exitText(run.end)}`;
+  const text = `${commandText(read)} took an expired key, but ${commandText(own)} of its owner got its usual reply: ${exitText(run.end)}`;
   const remedy = 'Let a renewal fail if the lock is missing or has another token, and stop the work then';
   const about = { kind: 'lock-overtime', level: 'wrong', doubt: UNNOTICED, text, remedy } as const;
-  return record.finding(about, [own, read].map(subjectOf));
+  return record.finding(about, [own, read]);
 }
 
 /** Tests often use a TTL of a few milliseconds, which ends while a fault lasts. */
 function missedByTest(failed: FailedRun): Finding | null {
-  const { run, served, givenUp } = failed;
-  const [baseline, usual = []] = [failed.baselines.at(-1), failed.usual.at(-1)];
+  const [{ run, served, givenUp }, baseline] = [failed, failed.baselines.at(-1)];
   if (baseline === undefined || hasHung(run) || !run.isRecordComplete || givenUp !== undefined) return null;
-  if (hasSeveralActors(callsIn(baseline.events))) return null;
-  const isEmpty = (request: Request | undefined): boolean => isEmptyReply(request?.call.reply ?? null);
-  const at = served.findIndex(
-    (request, place) => request.shape !== usual[place]?.shape || isEmpty(request) !== isEmpty(usual[place]),
-  );
-  const [read, same] = [served[at], usual[at]];
+  const read = served.find(each => !each.isWrite && failed.isUnusual(each));
+  const same = read && failed.counterpartOf(read);
   // A client that has reconnected without its SELECT misses the key too.
-  if (
-    read?.operation?.isWrite !== false ||
-    same?.shape !== read.shape ||
-    read.call.database !== same.call.database
-  )
+  if (!read || same?.database !== read.call.database || hasSeveralActors(callsIn(baseline.events)))
     return null;
-  return isEmpty(read) && expiringKeysIn(baseline.events).has(same.call) ? excused(failed, read) : null;
+  return isEmptyReply(read.call.reply) && expiringKeysIn(baseline.events).has(same)
+    ? excused(failed, read)
+    : null;
 }
 
 /** Whether the program has made its usual calls in their usual order, and has waited for no message. Only the time differs then. */
 function hasUsualOrder({ served, usual, run }: FailedRun): boolean {
-  const isListening = (request: Request): boolean => waits(request) || isNamed(request, SUBSCRIBE);
-  const isUsual = (same: readonly Request[]): boolean =>
+  const isListening = (request: ProgramOperation): boolean => waits(request) || isNamed(request, SUBSCRIBE);
+  const isUsual = (same: readonly ProgramOperation[]): boolean =>
     served.every(({ shape }, at) => shape === same[at]?.shape);
   return run.isRecordComplete && !served.some(isListening) && usual.some(isUsual);
 }
 
 function hasOtherLastingData(failed: FailedRun): boolean {
   const expiring = new Set(expiringKeysIn(failed.run.events).values());
-  return failed.served.some(
-    each => isUnusual(failed, each) && !each.call.args.some(arg => expiring.has(arg)),
-  );
+  return failed.served.some(each => failed.isUnusual(each) && !each.call.args.some(arg => expiring.has(arg)));
 }
 
 /** Excuses a failed check if the program also fails when the same time passes with all its connections intact. */
@@ -116,13 +96,11 @@ export function* sameTimeExcuse(runs: CheckRuns, about: Case, seen: Finding): Ru
   if (longestDelayMs(about.run) > 0 && lateRiskIn(about.run) !== null) return null;
   // Another client may have done something else in that time.
   if (hasSeveralActors(callsIn(about.run.events)) && hasOtherLastingData(failed)) return null;
-  const remedy = 'The check reads the clock: give it a margin';
-  const finding = {
-    ...seen,
-    level: 'risk',
+  const why = {
     excuse: 'a check that fails whenever time passes',
-    remedy,
-  } as const;
+    remedy: 'The check reads the clock: give it a margin',
+  };
+  const finding = { ...seen, ...why, level: 'risk' } as const;
   // A late reply is its own control run.
   if (failed.broken.size === 0) return longestDelayMs(about.run) > 0 ? finding : null;
   const [broken] = failed.broken.values();
@@ -137,43 +115,28 @@ export function* sameTimeExcuse(runs: CheckRuns, about: Case, seen: Finding): Ru
   return isAlike && hasUsualOrder(new FailedRun(control, failed.baselines)) ? finding : null;
 }
 
-/** Returns another finding for an error that seems passed on, if the hooks saw that no error came, or that the program went on after it. */
-export function unseenError(failed: FailedRun, seen: Finding): Finding | null {
-  const { run, givenUp } = failed;
+/** Returns another finding for an error that seems passed on, if the hooks saw that no error came, or that another one ended the program. */
+export function unseenError({ run, givenUp, broken }: FailedRun, seen: Finding): Finding | null {
   const { sightings, end } = run;
-  if (sightings === undefined || sightings.failedWith !== null || givenUp === undefined) return null;
-  const { call } = givenUp;
-  const found = (kind: Finding['kind'], what: string, doubt: string, remedy: string): Finding => ({
-    ...seen,
-    kind,
-    doubt,
-    text: `${requestText(givenUp)} ${what}: ${exitText(end)}`,
-    remedy,
-  });
-  const isWaiting =
-    sightings.rejected.length === 0 && sightings.unsettled.some(({ id }) => id === call.origin?.id);
+  if (sightings?.failedWith !== null || (givenUp === undefined && broken.size === 0)) return null;
+  const { rejected, unsettled } = sightings;
+  const name = givenUp === undefined ? 'A call' : commandText(givenUp);
+  const isWaiting = rejected.length === 0 && unsettled.some(({ id }) => id === givenUp?.call.origin?.id);
   // A program may stop waiting for a silent or absent server. After a single break, its client can answer at once.
   if (isWaiting && struckIn(run).every(({ effect }) => effect.kind === 'break'))
-    return found(
-      'hang',
-      'never settled',
-      UNSETTLED,
-      'When a connection breaks, reject or resend every call that waits on it',
-    );
-  const isQuoted = sightings.rejected.some(({ error }) => error && end.output.includes(error));
-  const hasGoneOn = failed
-    .after(givenUp)
-    .some(
-      later =>
-        later.call.isFixture !== true &&
-        later.call.atMs > (call.toldAtMs ?? call.atMs) &&
-        later.operation !== null,
-    );
-  if (isQuoted || call.precedesHttpError === true || !hasGoneOn || !isFailedAssertion(end)) return null;
-  return found(
-    'error-swallowed',
-    'failed, and the program went on',
-    CAUGHT,
-    'Retry the call, or pass its error on',
-  );
+    return {
+      ...seen,
+      kind: 'hang',
+      doubt: UNSETTLED,
+      text: `${name} never settled: ${exitText(end)}`,
+      remedy: SETTLE_CALLS,
+    };
+  const isQuoted = rejected.some(({ error }) => error && end.output.includes(error));
+  // A listener may have logged the error, so a quote does not explain a failed assertion.
+  const isHidden = isFailedAssertion(end) ? !isWaiting : rejected.length > 0 && !isQuoted;
+  const calls = givenUp === undefined ? run.events : [givenUp.call];
+  if (!isHidden || calls.some(call => call.kind === 'call' && call.precedesHttpError === true)) return null;
+  const text = `${name} failed, and the program did not pass its error on: ${exitText(end)}`;
+  const remedy = 'Retry the call, or throw its error, also as the cause of another one';
+  return { ...seen, kind: 'error-swallowed', doubt: CAUGHT, text, remedy };
 }

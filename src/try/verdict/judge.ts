@@ -17,10 +17,8 @@ import { hasHung, type Observation, type RunRequest, type Runs, struckIn } from 
 
 /** Chooses the faults of the runs. `Search` is one. */
 export interface Plan {
-  next(): (Attempt & { readonly unit?: string }) | null;
+  next(): Attempt | null;
   report(attempt: Attempt, result: AttemptResult): void;
-  /** Receives the time of each run of an attempt. */
-  noteTime?(attempt: Attempt, elapsedMs: number): void;
   /** Draws several faults that the program has survived. */
   combination?(seed: number): Attempt | null;
 }
@@ -57,6 +55,8 @@ export interface Verdict {
   readonly hasStruck: boolean;
 }
 
+type SearchRequest = RunRequest & { readonly attempt: Attempt };
+
 const NO_FAULT = 'no fault struck, so the runs show nothing about the program';
 const NOT_REPEATED =
   'a run seemed to hang, and the search ended before it was repeated with the whole time limit';
@@ -77,7 +77,7 @@ export class Judge {
   /** A run of a confirmed or accepted hang. Later runs need not wait as long. */
   #hung: Observation | undefined;
   readonly #slow = new Map<Attempt, JudgedFinding>();
-  readonly #postponed: (RunRequest & { readonly attempt: Attempt })[] = [];
+  readonly #postponed: SearchRequest[] = [];
 
   constructor(options: JudgeOptions) {
     this.#options = options;
@@ -105,7 +105,6 @@ export class Judge {
       const { attempt } = next;
       const request = { ...next, hung: this.#hung };
       const run = yield request;
-      plan.noteTime?.(attempt, run.end.elapsedMs);
       if (run.isPostponed === true) {
         this.#noteSlow(request, run);
         this.#postponed.push({ ...next, mayPostpone: false, postponed: run });
@@ -126,17 +125,14 @@ export class Judge {
   }
 
   /** A run that was stopped stays undecided until its repeat has had the whole time limit. */
-  #noteSlow(
-    { schedule, seed, unit, attempt }: RunRequest & { readonly attempt: Attempt },
-    run: Observation,
-  ): void {
+  #noteSlow({ schedule, seed, unit, attempt }: SearchRequest, run: Observation): void {
     const finding = { ...diagnose(run, this.#checks.known({ unit })), doubt: NOT_REPEATED };
     const site = attempt.step?.site ?? null;
     this.#slow.set(attempt, this.#list.judge({ finding, run, schedule, seed, unit, site, again: null }));
   }
 
   /** The postponed runs follow the plan, or interrupt it when the time gets short. */
-  #next(plan: Plan): (RunRequest & { readonly attempt: Attempt }) | undefined {
+  #next(plan: Plan): SearchRequest | undefined {
     if (this.#started === this.#options.runs || this.isOver) return undefined;
     const mayPostpone = this.#options.mayPostpone?.() === true;
     const attempt = mayPostpone || this.#postponed.length === 0 ? plan.next() : null;
@@ -144,8 +140,7 @@ export class Judge {
     const seed = (this.#options.seed ?? 1) + this.#started;
     const mayCombine =
       this.#started < (this.#options.minRuns ?? 0) && this.#list.all.every(({ status }) => status === 'risk');
-    const chosen: ReturnType<Plan['next']> =
-      attempt ?? (mayCombine ? (plan.combination?.(seed) ?? null) : null);
+    const chosen = attempt ?? (mayCombine ? (plan.combination?.(seed) ?? null) : null);
     if (chosen === null) return undefined;
     this.#started++;
     const schedule = scheduleOf(chosen.lines);

@@ -4,13 +4,9 @@
  *
  * @module
  */
-import type { RecordedCall, RecordedEvent } from '../../check/calls/recorded-call.js';
-import { scriptsIn } from './findings/operation.js';
+import type { RecordedEvent } from '../../check/calls/recorded-call.js';
+import { hashOf, scriptsIn } from './findings/operation.js';
 import type { Observation } from './run.js';
-
-/** Returns the hash of a call whose script the record may lack. */
-const hashIn = ({ args: [name = '', hash = ''], cachedScript }: RecordedCall): string | null =>
-  /^evalsha$/i.test(name) && cachedScript === undefined ? hash.toLowerCase() : null;
 
 export class KnownScripts {
   /** By their hashes. */
@@ -21,11 +17,9 @@ export class KnownScripts {
     const own = scriptsIn(run.events);
     for (const [hash, text] of own) this.#texts.set(hash, text);
     const completed = (event: RecordedEvent): RecordedEvent => {
-      const hash = event.kind === 'call' ? hashIn(event) : null;
-      const cachedScript = hash === null ? undefined : this.#texts.get(hash);
-      return event.kind !== 'call' || cachedScript === undefined || own.has(hash ?? '')
-        ? event
-        : { ...event, cachedScript };
+      const hash = event.kind === 'call' && event.cachedScript === undefined ? (hashOf(event) ?? '') : '';
+      const cachedScript = own.has(hash) ? undefined : this.#texts.get(hash);
+      return event.kind === 'call' && cachedScript !== undefined ? { ...event, cachedScript } : event;
     };
     const events = run.events.map(completed);
     return events.every((event, at) => event === run.events[at]) ? run : { ...run, events };
@@ -34,8 +28,10 @@ export class KnownScripts {
   /** Returns the hash of a script that was executed without a reply, and that no run has sent. */
   unknownIn({ events }: Observation): string | undefined {
     return events
-      .flatMap(call => (call.kind === 'call' && call.outcome === 'done' && call.reply === null ? [call] : []))
-      .flatMap(call => hashIn(call) ?? [])
+      .filter(call => call.kind === 'call')
+      .flatMap(call =>
+        call.outcome === 'done' && call.reply === null && !call.cachedScript ? (hashOf(call) ?? []) : [],
+      )
       .find(hash => !this.#texts.has(hash));
   }
 }

@@ -13,12 +13,16 @@ import type { Finding } from '../../check/calls/finding.js';
 import { isSameReply } from '../../check/calls/recorded-reply.js';
 import { printDuration } from '../../cluster/chaos/language/argument-reader.js';
 import type { FaultSchedule } from '../schedule.js';
+import { memoized } from '../search/grouping.js';
+import { BASELINE_RUNS, type CheckRuns, type Origin } from './check-runs.js';
 import { exitText } from './exit-text.js';
+import { MIN_WAIT_MS } from './failed-calls.js';
+import type { Evidence } from './finding-list.js';
 import { retryProfileOf } from './findings/client-library.js';
 import { commandText } from './findings/describe.js';
 import type { ProgramOperation } from './findings/operation.js';
 import { formOf } from './findings/text-form.js';
-import { type CallPlace, type Checks, faultAt, type Proof, placesOf } from './lost-replies.js';
+import { type CallPlace, faultAt, placesOf } from './lost-replies.js';
 import { hasFailed, hasHung, longestDelayMs, type Observation, type Runs } from './run.js';
 import { type Crossing, crossingIn, harmText, ownTexts, type Reading, UsedReplies } from './used-replies.js';
 
@@ -30,9 +34,6 @@ const MAX_CANDIDATES = 200;
 /** Number of runs that must show the crossing, and number of runs that may miss it because the timing was different. */
 const RUNS_WITH = 3;
 const MAX_MISSES = 3;
-const BASELINE_RUNS = 2;
-/** A client that sends its next call sooner has not waited for the reply. */
-const MIN_WAIT_MS = 20;
 /** The next call waits about as long as the first one did. The late reply must arrive during this time. */
 const DELAY_PER_WAIT = 1.4;
 const CONTROL_MARGIN_MS = 1_000;
@@ -40,13 +41,7 @@ const CONTROL_MARGIN_MS = 1_000;
 const REMEDY =
   'Close the connection when a call is cancelled or times out; the asyncio client of redis-py 4.4.2 keeps it open, and that of 7.4.0 closes it';
 
-const analysed = new WeakMap<Observation, UsedReplies>();
-
-function repliesOf(observed: Observation): UsedReplies {
-  const replies = analysed.get(observed) ?? new UsedReplies(observed);
-  analysed.set(observed, replies);
-  return replies;
-}
+const repliesOf = memoized((observed: Observation) => new UsedReplies(observed));
 
 /** Returns calls whose replies are worth a delay: the program uses the reply, and that of a later call on the connection. */
 export function probesFor(baseline: Observation): readonly CallPlace[] {
@@ -71,15 +66,19 @@ const familyOf = (key: string): string => formOf(key.replace(/^(\d+:.+:)[^:]*$/s
 export function lateSuspectIn(observed: Observation, baseline: readonly Observation[]): CallPlace | null {
   const replies = repliesOf(observed);
   const crossing = crossingIn(replies, baseline.map(repliesOf));
-  return crossing === null
-    ? null
-    : (placesOf(replies.record.operations).get(crossing.source.operation) ?? null);
+  return (crossing && placesOf(replies.record.operations).get(crossing.source.operation)) ?? null;
 }
 
 /** Returns a risk if the program has failed after it gave up on the one reply that a fault delayed. */
 export function lateRiskIn(observed: Observation): Finding | null {
-  const wait = waitIn(observed, longestDelayMs(observed));
-  return wait === null ? null : riskOf(wait);
+  const run = waitIn(observed, longestDelayMs(observed));
+  if (run === null || !hasFailed(observed) || hasHung(observed) || !hasGivenUp(run)) return null;
+  const [{ late, next, waitedMs }, { record }] = [run, repliesOf(observed)];
+  if (retryProfileOf(record.libraryOf(late.call)).matchesReplies) return null;
+  const text =
+    `${lateText(run)}. The client sent ${commandText(next)} on the same connection after ${waitedMs} ms, and ${exitText(observed.end)}. ` +
+    'Unless the client skips late replies, a later call got the reply of the first';
+  return record.finding({ kind: 'crossed-reply', level: 'risk', text, remedy: REMEDY }, [late, next]);
 }
 
 /** A run in which the reply of one call was late. */
@@ -120,10 +119,6 @@ function waitIn(observed: Observation, delayMs: number): LateRun | null {
 const delayAt = (suspect: CallPlace, delayMs: number): FaultSchedule =>
   faultAt(`delay ${printDuration(delayMs)}`, suspect);
 
-function* runLate(suspect: CallPlace, delayMs: number, { run }: Checks): Runs<LateRun | null> {
-  return waitIn(withArrivals(yield* run(delayAt(suspect, delayMs)), delayMs), delayMs);
-}
-
 /** Whether the client waited for the reply, and sent its next call before the reply arrived. */
 const hasGivenUp = ({ waitedMs, delayMs }: LateRun): boolean =>
   waitedMs >= MIN_WAIT_MS && waitedMs <= delayMs - MIN_WAIT_MS;
@@ -144,53 +139,36 @@ function crossingOf({ observed, late }: LateRun, baseline: readonly Observation[
  * @param knownDelayMs delay with which a reply has already seemed to reach another call
  */
 export function* checkLateReply(
+  runs: CheckRuns,
+  origin: Origin,
   suspect: CallPlace,
-  options: Checks,
   knownDelayMs?: number,
-): Runs<Proof | null> {
-  const first = yield* runLate(suspect, knownDelayMs ?? PROBE_DELAY_MS, options);
-  if (first === null) return null;
-  const baseline = yield* options.baselines(1);
-  // After a long delay the program may have ended, or a pool may have noticed the reply on an idle connection.
-  const needsFit = hasGivenUp(first) && (knownDelayMs === undefined || crossingOf(first, baseline) === null);
-  const fittedMs = 10 * Math.ceil((first.waitedMs * DELAY_PER_WAIT) / 10);
-  const fitted = needsFit ? yield* runLate(suspect, fittedMs, options) : null;
-  const runs = fitted === null ? [first] : [fitted, first];
-  const crossed = runs.find(run => crossingOf(run, baseline) !== null);
-  const proof = crossed === undefined ? null : yield* prove(suspect, crossed, options);
-  const last = fitted ?? first;
-  const risk = proof === null ? riskOf(last) : null;
-  if (risk === null) return proof;
-  return {
-    finding: risk,
-    run: last.observed,
-    schedule: delayAt(suspect, last.delayMs),
-    again: { failed: 1, runs: 1 },
-  };
-}
-
-function* prove(suspect: CallPlace, first: LateRun, options: Checks): Runs<Proof | null> {
-  const baseline = yield* options.baselines(BASELINE_RUNS);
-  const found: { readonly run: LateRun; readonly crossing: Crossing }[] = [];
-  let runs = 0;
-  while (found.length < RUNS_WITH) {
-    if (runs - found.length > MAX_MISSES) return null;
-    const run = runs++ === 0 ? first : yield* runLate(suspect, first.delayMs, options);
-    const crossing = run === null ? null : crossingOf(run, baseline);
-    if (run !== null && crossing !== null) found.push({ run, crossing });
+): Runs<Pick<Evidence, 'finding' | 'run' | 'schedule' | 'again'> | null> {
+  function* runLate(delayMs: number): Runs<LateRun | null> {
+    return waitIn(withArrivals(yield* runs.run(origin, delayAt(suspect, delayMs)), delayMs), delayMs);
   }
-  const last = found.at(-1);
-  if (last === undefined) return null;
-  const control = yield* runWithoutReply(suspect, last.run, options);
-  if (control === null || found.some(({ crossing }) => control.has(crossing.use.text))) return null;
-  const { observed, delayMs } = last.run;
-  const schedule = delayAt(suspect, delayMs);
-  return {
-    finding: findingOf(last.run, last.crossing),
-    run: observed,
-    schedule,
-    again: { failed: RUNS_WITH, runs },
-  };
+  const first = yield* runLate(knownDelayMs ?? PROBE_DELAY_MS);
+  if (first === null) return null;
+  const usual = yield* runs.baselines(origin);
+  // After a long delay the program may have ended, or a pool may have noticed the reply on an idle connection.
+  const needsFit = hasGivenUp(first) && (knownDelayMs === undefined || crossingOf(first, usual) === null);
+  const last =
+    (needsFit ? yield* runLate(10 * Math.ceil((first.waitedMs * DELAY_PER_WAIT) / 10)) : null) ?? first;
+  const crossed = [last, first].find(run => crossingOf(run, usual) !== null);
+  const found: (readonly [LateRun, Crossing])[] = [];
+  let count = 0;
+  while (crossed !== undefined && found.length < RUNS_WITH && count - found.length <= MAX_MISSES) {
+    const run = count++ === 0 ? crossed : yield* runLate(crossed.delayMs);
+    const crossing = run && crossingOf(run, yield* runs.baselines(origin, BASELINE_RUNS));
+    if (run !== null && crossing !== null) found.push([run, crossing]);
+  }
+  const proof = found[RUNS_WITH - 1];
+  const control = proof && (yield* runWithoutReply(runs, origin, suspect, proof[0]));
+  const isProven = control && found.every(([, { use }]) => !control.has(use.text));
+  const { observed: run, delayMs } = isProven ? proof[0] : last;
+  const finding = isProven ? findingOf(...proof) : lateRiskIn(run);
+  const again = isProven ? { failed: RUNS_WITH, runs: count } : { failed: 1, runs: 1 };
+  return finding && { finding, run, schedule: delayAt(suspect, delayMs), again };
 }
 
 /**
@@ -198,17 +176,17 @@ function* prove(suspect: CallPlace, first: LateRun, options: Checks): Runs<Proof
  * breaks before the reply is due, so that a call without a time limit ends, too. Returns null if the run allows no conclusion.
  */
 function* runWithoutReply(
+  runs: CheckRuns,
+  origin: Origin,
   suspect: CallPlace,
-  { observed: { end }, delayMs }: LateRun,
-  { run }: Checks,
+  late: LateRun,
 ): Runs<UsedReplies | null> {
-  const breaksAtMs = Math.ceil(end.elapsedMs) + delayMs + CONTROL_MARGIN_MS;
+  const breaksAtMs = Math.ceil(late.observed.end.elapsedMs) + late.delayMs + CONTROL_MARGIN_MS;
   const breaking = { lines: [{ atMs: breaksAtMs, line: 'clients break' }] };
   for (let misses = 0; misses <= MAX_MISSES; misses++) {
-    const replies = repliesOf(yield* run([...delayAt(suspect, 2 * breaksAtMs), breaking]));
+    const replies = repliesOf(yield* runs.run(origin, [...delayAt(suspect, 2 * breaksAtMs), breaking]));
     const lost = replies.record.operations.find(({ call }) => call.fault !== null);
-    const isInTime = lost !== undefined && replies.record.since(lost.call) + delayMs <= breaksAtMs;
-    if (isInTime) return replies;
+    if (lost !== undefined && replies.record.since(lost.call) + late.delayMs <= breaksAtMs) return replies;
   }
   return null;
 }
@@ -225,21 +203,4 @@ function findingOf(run: LateRun, crossing: Crossing): Finding {
     `${run.late.call.told}, instead of its own: ${harmText(crossing)}`;
   const about = { kind: 'crossed-reply', level: 'wrong', text, remedy: REMEDY } as const;
   return repliesOf(run.observed).record.finding(about, [run.late, victim]);
-}
-
-function riskOf(run: LateRun): Finding | null {
-  const { observed, late, next, waitedMs } = run;
-  const { record } = repliesOf(observed);
-  if (
-    !hasFailed(observed) ||
-    hasHung(observed) ||
-    !hasGivenUp(run) ||
-    retryProfileOf(record.libraryOf(late.call)).matchesReplies
-  )
-    return null;
-  const text =
-    `${lateText(run)}. The client sent ${commandText(next)} on the same connection after ${waitedMs} ms, and ${exitText(observed.end)}. ` +
-    'Unless the client skips late replies, a later call got the reply of the first';
-  const about = { kind: 'crossed-reply', level: 'risk', text, remedy: REMEDY } as const;
-  return record.finding(about, [late, next]);
 }

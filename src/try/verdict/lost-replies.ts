@@ -1,5 +1,5 @@
 /**
- * Checks with control runs whether a lost reply changes the result of a program.
+ * A write whose reply was lost, and the control runs that show whether this has changed the result of a program.
  *
  * In some runs the store executes the command, and the connection breaks before the reply. In the control runs the connection breaks
  * before the command is executed. The program sees the same error in both. If only the first runs end otherwise than the runs without
@@ -14,19 +14,27 @@ import { errorCodeOf, recordedOver } from '../../check/calls/recorded-reply.js';
 import { replyText } from '../../check/calls/reply-text.js';
 import { ordinal } from '../../cluster/chaos/language/ordinal.js';
 import { type FaultSchedule, scheduleOf } from '../schedule.js';
+import { lineOf } from '../search/planned-fault.js';
+import { CHECK_OUTCOME } from './causes.js';
 import { withoutAttempts } from './claimed-jobs.js';
 import { isMove, nameOf, removesElement } from './findings/change.js';
 import { sendsAgain } from './findings/client-library.js';
 import { commandText } from './findings/describe.js';
 import { type Design, designOf } from './findings/designs/designs.js';
 import type { Suspect } from './findings/designs/suspect.js';
-import { isDelivery, isLost, isTaken, type ProgramOperation, shapeOf } from './findings/operation.js';
+import {
+  alikeIn,
+  isDelivery,
+  isExecuted,
+  isLost,
+  isTaken,
+  type ProgramOperation,
+} from './findings/operation.js';
 import { cureOf, PENDING_ADVICE } from './findings/patterns/sent-twice.js';
 import { TAKEN_ADVICE } from './findings/patterns/taken.js';
-import { ProgramRecord } from './findings/record.js';
-import { replay } from './findings/replay.js';
+import type { ProgramRecord } from './findings/record.js';
+import { effectsOf } from './findings/replay.js';
 import { keyFormOf } from './findings/text-form.js';
-import { settleUnknown } from './findings/unknown-outcomes.js';
 import {
   differencesOf,
   differenceText,
@@ -38,22 +46,7 @@ import {
   outcomeOf,
   valueIn,
 } from './outcome.js';
-import { hasFailed, lineOf, type Observation, type Runs } from './run.js';
-
-export interface Proof {
-  readonly finding: Finding;
-  /** The last run that showed the finding. */
-  readonly run: Observation;
-  readonly schedule: FaultSchedule;
-  readonly again: { readonly failed: number; readonly runs: number };
-}
-
-/** What a check needs from the judge. */
-export interface Checks {
-  readonly run: (schedule: FaultSchedule) => Runs<Observation>;
-  /** Returns this many runs without faults, or fewer if one of them has failed. */
-  readonly baselines: (count: number) => Runs<readonly Observation[]>;
-}
+import { type Observation, recordOf } from './run.js';
 
 /** A command of a run, identified by its position among all commands with the same name. */
 export interface CallPlace {
@@ -79,12 +72,6 @@ export function placesOf(operations: readonly ProgramOperation[]): ReadonlyMap<P
 export const faultAt = (effect: string, { command, place }: CallPlace): FaultSchedule =>
   scheduleOf([`clients ${effect} of ${place === 1 ? 'next' : ordinal(place)} ${command}`]);
 
-/** Number of runs with the lost reply, and of control runs, that must agree. */
-const RUNS_WITH = 3;
-const RUNS_WITHOUT = 2;
-/** If several clients race, the command at a position may come from a client that changed nothing this time. */
-const MAX_MISSES = 4;
-
 const OTHER_RESULT =
   'a lost reply changed the data or the output, but the checks of the program pass. That is harmless for a statistic or a message, and wrong if the program has skipped or repeated work';
 
@@ -103,11 +90,7 @@ export class LostWrite {
     const isOpen = (event: Observation['events'][number]): boolean =>
       event.kind === 'call' && (event.reply === null || event.reply.type === 'error');
     if (!run.isRecordComplete || !run.events.some(isOpen)) return null;
-    const record = new ProgramRecord(settleUnknown(run.events), {
-      ...run,
-      baseline: baselines.map(({ events }) => events),
-      passesOwnChecks: !hasFailed(run),
-    });
+    const record = recordOf(run, baselines);
     const lost = record.operations.filter(isLost);
     const operation =
       lost.find(({ call }) => isKnown?.(call.source ?? '')) ??
@@ -119,24 +102,14 @@ export class LostWrite {
   private constructor(run: Observation, record: ProgramRecord, operation: ProgramOperation) {
     const later = record.operations
       .slice(record.placeOf(operation) + 1)
-      .filter(
-        ({ isWrite, call }) =>
-          isWrite && call.outcome === 'done' && record.isSameClient(operation.call, call),
-      );
-    const again =
-      later.find(({ identity }) => identity === operation.identity) ??
-      later.find(other => shapeOf(other) === shapeOf(operation));
-    const effects = new Set(again === undefined ? [operation] : [operation, again]);
-    const replayed = replay(record.operations, { effects, reads: new Map() });
-    const [effect, second] = [replayed.get(operation), again && replayed.get(again)];
+      .filter(each => isExecuted(each) && record.isSameClient(operation.call, each.call));
+    const [again] = [...alikeIn(later, operation, 'identity'), ...alikeIn(later, operation)];
+    const replayed = effectsOf(record.operations, [operation, again ?? operation]);
+    const second = again && replayed.get(again);
+    const retry = second && { operation: again, effect: second };
     this.operation = operation;
     this.#run = run;
-    this.#suspect = {
-      record,
-      operation,
-      ...(effect === undefined ? {} : { effect }),
-      ...(again === undefined || second === undefined ? {} : { retry: { operation: again, effect: second } }),
-    };
+    this.#suspect = { record, operation, effect: replayed.get(operation), retry };
   }
 
   get hasChangedData(): boolean {
@@ -200,12 +173,12 @@ export class LostWrite {
   /** Describes another result of a program whose checks pass. That is a failure only if the record proves a repeated or lost write. */
   findingFor(facts: readonly Fact[], others: readonly Observation[]): Finding {
     const [outcome, usual] = [outcomeOf(this.#run), others.map(outcomeOf)];
-    const { effect, retry } = this.#suspect;
+    const { record, effect, retry } = this.#suspect;
     const forms = new Set(retry?.effect.changes.map(change => keyFormOf(nameOf(change))));
     const isTwice =
       forms.size > 0 &&
       (retry?.operation.identity === this.operation.identity ||
-        (this.#isExtra(others) && facts.some(fact => forms.has(keyFormIn(fact) ?? ''))));
+        (record.isExtra(this.operation, 'shape') && facts.some(fact => forms.has(keyFormIn(fact) ?? ''))));
     const changes = effect?.changes ?? [];
     const isGone =
       changes.some(removesElement) &&
@@ -214,15 +187,6 @@ export class LostWrite {
     const finding = this.finding(differenceText(facts, outcome, usual[0] ?? outcome));
     const isProven = (isTwice || isGone) && this.#design === null;
     return isProven ? finding : { ...finding, level: 'risk', doubt: OTHER_RESULT };
-  }
-
-  /** Whether the store has executed more writes of this shape than in the other runs. */
-  #isExtra(others: readonly Observation[]): boolean {
-    const shape = shapeOf(this.operation);
-    const countIn = ({ operations }: ProgramRecord): number =>
-      operations.filter(other => other.call.outcome === 'done' && shapeOf(other) === shape).length;
-    const count = countIn(this.#suspect.record);
-    return others.every(({ events }) => count > countIn(new ProgramRecord(events)));
   }
 
   /** @param harm what the lost reply has led to, without a full stop */
@@ -237,87 +201,36 @@ export class LostWrite {
       : isMove(effect?.changes ?? [])
         ? 'Look for moved elements that no worker handles, as job queues do with stalled jobs'
         : null;
-    const found = (
-      kind: Finding['kind'],
-      reaction: string,
-      cure: string,
-      calls: ProgramOperation[],
-    ): Finding => {
+    const again = retry && this.#isRetried(retry.operation) ? retry.operation : undefined;
+    const found = (kind: Finding['kind'], reaction: string, cure: string): Finding => {
+      const text = `${lost}. ${reaction}: ${harm}`;
       const remedy = `${recovery ?? cure}; ${sendsAgain(record.libraryOf(first.call), first)}`;
-      return record.finding(
-        { kind, level: 'wrong', text: `${lost}. ${reaction}: ${harm}`, harm, remedy },
-        calls,
-      );
+      return record.finding({ kind, level: 'wrong', text, harm, remedy }, again ? [first, again] : [first]);
     };
-    const again = retry?.operation;
-    const isSame = again?.identity === first.identity;
-    if (again === undefined || !(isSame || this.#isRetried(again))) {
-      const isRemoved = isTaken(first) && this.hasChangedData && recovery === null;
-      const cure = isRemoved ? TAKEN_ADVICE : 'After a lost reply, check whether the command was executed';
-      return found(isRemoved ? 'taken-and-lost' : 'unconfirmed', 'The program continued without it', cure, [
-        first,
-      ]);
-    }
+    if (again === undefined)
+      return isTaken(first) && this.hasChangedData && recovery === null
+        ? found('taken-and-lost', 'The program continued without it', TAKEN_ADVICE)
+        : found('unconfirmed', 'The program continued without it', CHECK_OUTCOME);
+    const isSame = again.identity === first.identity;
     const later = `${Math.round(again.call.atMs - first.call.atMs)} ms later`;
     if (isSame && retry?.effect.changes.length === 0) {
       const cure =
         'Give the retry the first reply: store the owner or the id of the request with the data, and let a script recognise it';
-      return found('other-answer', `The program sent it again ${later} and got ${again.call.told}`, cure, [
-        first,
-        again,
-      ]);
+      return found('other-answer', `The program sent it again ${later} and got ${again.call.told}`, cure);
     }
     const repeated = commandText(again);
-    const how = isSame
-      ? 'with the same arguments'
-      : repeated === commandText(first)
-        ? 'with other arguments'
-        : `as ${repeated}`;
+    const how =
+      repeated === commandText(first) ? `with ${isSame ? 'the same' : 'other'} arguments` : `as ${repeated}`;
     const cure = isSame
       ? cureOf(first)
       : 'Draw the id of the event before the first attempt, store it with the data, and check for it before a retry';
-    return found('sent-twice', `The program did it again ${later}, ${how}`, cure, [first, again]);
+    return found('sent-twice', `The program did it again ${later}, ${how}`, cure);
   }
 
   /** A later write of the same shape may also be the next one of a loop. A retry is a write that the runs without faults lack. */
-  #isRetried({ identity }: ProgramOperation): boolean {
-    const { record } = this.#suspect;
-    const countIn = (operations: readonly ProgramOperation[]): number =>
-      operations.filter(other => other.call.outcome === 'done' && shapeOf(other) === shapeOf(this.operation))
-        .length;
-    return record.baselineOperations.every(
-      usual =>
-        countIn(record.operations) > countIn(usual) || usual.every(other => other.identity !== identity),
-    );
+  #isRetried(again: ProgramOperation): boolean {
+    const { record, operation } = this.#suspect;
+    const isNew = record.usual.every(usual => alikeIn(usual, again, 'identity').length === 0);
+    return again.identity === operation.identity || isNew || record.isExtra(operation, 'shape');
   }
-}
-
-/** Returns null if the lost reply does not change the result of a program whose checks pass, or if the runs allow no conclusion. */
-export function* compareResults(first: LostWrite, checks: Checks): Runs<Proof | null> {
-  const others = [...(yield* checks.baselines(RUNS_WITHOUT))];
-  const baselines = [...others];
-  let facts = first.differencesFrom(others);
-  if (others.length < RUNS_WITHOUT) return null;
-  const { withIt, control } = first.schedules;
-  let last: { readonly run: Observation; readonly write: LostWrite } | null = null;
-  let misses = 0;
-  for (let round = 1; round < RUNS_WITH && facts.length > 0; round++) {
-    const without = yield* checks.run(control);
-    if (hasFailed(without)) return null;
-    others.push(without);
-    facts = facts.filter(fact => valueIn(outcomeOf(without), fact) === fact.value);
-    last = null;
-    while (last === null && facts.length > 0) {
-      const run = yield* checks.run(withIt);
-      const write = LostWrite.in(run, baselines);
-      if (hasFailed(run) || misses > MAX_MISSES) return null;
-      if (write === null || write.hasChangedData !== first.hasChangedData) misses++;
-      else last = { run, write };
-    }
-    const again = last?.write.differencesFrom(others) ?? [];
-    facts = facts.filter(fact => again.includes(fact));
-  }
-  if (last === null || facts.length === 0) return null;
-  const finding = last.write.findingFor(facts, others);
-  return { finding, run: last.run, schedule: withIt, again: { failed: RUNS_WITH - 1, runs: RUNS_WITH - 1 } };
 }

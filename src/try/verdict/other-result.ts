@@ -3,16 +3,17 @@
  *
  * @module
  */
-import type { FaultSchedule } from '../schedule.js';
 import { BASELINE_RUNS, type Case, type CheckRuns, FIRST_ROUNDS } from './check-runs.js';
 import { neverReturned } from './diagnosis.js';
 import { FailedRun } from './failed-calls.js';
-import { shapeOf } from './findings/operation.js';
-import { compareResults, LostWrite } from './lost-replies.js';
+import { LostWrite } from './lost-replies.js';
 import { otherDataIn } from './other-data.js';
-import { differencesOf, outcomeOf } from './outcome.js';
+import { differencesOf, outcomeOf, valueIn } from './outcome.js';
 import { hasFailed, type Runs } from './run.js';
 import { IgnoredError } from './swallowed-errors.js';
+
+/** If several clients race, the command at a position may come from a client that changed nothing this time. */
+const MAX_MISSES = 4;
 
 /** Examines a further run that has failed. Returns whether the program has failed in it. */
 type Examine = (failure: Case) => Runs<boolean>;
@@ -62,26 +63,37 @@ function* differsByLostReply(
 ): Runs<boolean> {
   if (write.differencesFrom(runs.known(about)).length === 0) return false;
   const usual = yield* runs.baselines(about, BASELINE_RUNS);
-  const facts = write.differencesFrom(usual);
+  let facts = write.differencesFrom(usual);
   if (facts.length === 0) return false;
   const expected = write.findingFor(facts, usual);
   if (!runs.isNew(about, expected)) {
     runs.add(about, expected);
     return true;
   }
-  if (!runs.mayCompare([about.unit, shapeOf(write.operation)])) return false;
-  const failures: Case[] = [];
-  const proof = yield* compareResults(write, {
-    ...runs.checks(about),
-    *run(schedule: FaultSchedule) {
-      const run = yield* runs.run(about, schedule);
-      if (hasFailed(run)) failures.push({ ...about, run, schedule });
-      return run;
-    },
-  });
-  if (proof !== null) runs.add({ ...about, ...proof }, proof.finding, proof.again);
-  for (const failure of failures) yield* examine(failure);
-  return proof !== null;
+  if (usual.length < BASELINE_RUNS || !runs.mayCompare([about.unit, write.operation.shape])) return false;
+  const [{ withIt, control }, others] = [write.schedules, [...usual]];
+  let [last, run, misses] = [write, about.run, 0];
+  // Control runs and repeats take turns. Only the facts count in which all control runs agree, and all repeats differ.
+  for (let turn = 0; turn < 2 * FIRST_ROUNDS && facts.length > 0; ) {
+    const schedule = turn % 2 === 0 ? control : withIt;
+    run = yield* runs.run(about, schedule);
+    if (hasFailed(run)) yield* examine({ ...about, run, schedule });
+    if (hasFailed(run) || misses > MAX_MISSES) return false;
+    const [again, outcome] = [LostWrite.in(run, usual), outcomeOf(run)];
+    if (schedule === control) {
+      others.push(run);
+      facts = facts.filter(fact => valueIn(outcome, fact) === fact.value);
+      turn++;
+    } else if (again?.hasChangedData === write.hasChangedData) {
+      const differences = again.differencesFrom(others);
+      facts = facts.filter(fact => differences.includes(fact));
+      [last, turn] = [again, turn + 1];
+    } else misses++;
+  }
+  const repeats = { failed: FIRST_ROUNDS, runs: FIRST_ROUNDS };
+  if (facts.length > 0)
+    runs.add({ ...about, run, schedule: withIt }, last.findingFor(facts, others), repeats);
+  return facts.length > 0;
 }
 
 /** Lists data that differs after a retry, if repeats and control runs agree. */

@@ -5,10 +5,11 @@
  */
 
 import { wordText } from '../../check/calls/word-text.js';
-import type { Value } from '../../store/kv/values/value-types.js';
+import { groupBy, memoized } from '../search/grouping.js';
+import { nameOf, pairsOf, withoutDatabase } from './findings/change.js';
 import { valueText } from './findings/describe.js';
 import { operationsIn } from './findings/operation.js';
-import { dataAfter, type KeptKey } from './findings/replay.js';
+import { type KeptKey, storeAfter } from './findings/replay.js';
 import { formOf, keyFormOf } from './findings/text-form.js';
 import { settleUnknown } from './findings/unknown-outcomes.js';
 import type { Observation } from './run.js';
@@ -60,45 +61,25 @@ export function keyFormIn({ subject }: Fact): string | null {
   return 'key' in subject ? keyFormOf(subject.key) : null;
 }
 
-type Ended = Pick<Observation, 'end' | 'events'>;
-
-/** An outcome replays all calls, and the runs without faults are compared many times. */
-const known = new WeakMap<Ended, RunResult>();
-
-export function outcomeOf(run: Ended): RunResult {
-  const { end, events } = run;
-  const cached = known.get(run);
-  if (cached !== undefined) return cached;
+export const outcomeOf = memoized(({ end, events }: Pick<Observation, 'end' | 'events'>): RunResult => {
   const isLong = end.output.length > LONG_OUTPUT;
   const all = end.output.split(/\r?\n/).filter(line => line.trim() !== '');
   const lines = isLong ? all.slice(-LAST_LINES) : all;
-  const kept = events.length > MAX_EVENTS ? [] : dataAfter(operationsIn(settleUnknown(events)));
+  const kept = events.length > MAX_EVENTS ? [] : storeAfter(operationsIn(settleUnknown(events))).keys();
   const facts = [
     ...lineFacts(lines),
     ...(isLong ? [] : lineCountFacts(lines)),
     ...kept.flatMap(keyFacts),
     ...keyCountFacts(kept),
   ];
-  const outcome = { facts: new Map(facts.map(fact => [idOf(fact), fact])), lines };
-  known.set(run, outcome);
-  return outcome;
-}
+  return { facts: new Map(facts.map(fact => [idOf(fact), fact])), lines };
+});
 
 export const quoted = (line: string): string =>
   `“${line.length > LONGEST_LINE ? `${line.slice(0, LONGEST_LINE)}…` : line.trim()}”`;
 
-/** Returns the number of items in each group, and its last item. */
-function groupsOf<Item>(items: readonly Item[], groupOf: (item: Item) => string) {
-  const groups = new Map<string, { readonly group: string; readonly count: number; readonly last: Item }>();
-  for (const last of items) {
-    const group = groupOf(last);
-    groups.set(group, { group, count: (groups.get(group)?.count ?? 0) + 1, last });
-  }
-  return [...groups.values()];
-}
-
 const lineFacts = (lines: readonly string[]): readonly Fact[] =>
-  groupsOf(lines, line => line).map(({ last: line, count }) => ({
+  [...groupBy(lines, String)].map(([line, { length: count }]) => ({
     subject: { kind: 'line', line },
     value: String(count),
     text: is =>
@@ -108,60 +89,58 @@ const lineFacts = (lines: readonly string[]): readonly Fact[] =>
   }));
 
 const lineCountFacts = (lines: readonly string[]): readonly Fact[] =>
-  groupsOf(lines, formOf)
-    .filter(({ group }) => group.includes('#'))
-    .map(({ group: form, count, last }) => ({
+  [...groupBy(lines, formOf)]
+    .filter(([form]) => form.includes('#'))
+    .map(([form, same]) => ({
       subject: { kind: 'line-count', form },
-      value: String(count),
-      text: is => `the program printed ${is ?? 0} lines like ${quoted(last)} instead of ${count}`,
+      value: String(same.length),
+      text: is =>
+        `the program printed ${is ?? 0} lines like ${quoted(same.at(-1) ?? '')} instead of ${same.length}`,
     }));
 
 const keyCountFacts = (kept: readonly KeptKey[]): readonly Fact[] =>
-  groupsOf(kept, ({ database, key }) => keyFormOf(`${database}:${key}`))
-    .filter(({ last: { key } }) => keyFormOf(key) !== key)
-    .map(({ group: form, count, last }) => ({
+  [...groupBy(kept, each => keyFormOf(nameOf(each)))]
+    .filter(([, [{ key }]]) => keyFormOf(key) !== key)
+    .map(([form, same]) => ({
       subject: { kind: 'key-count', form },
-      value: String(count),
-      text: is => `at the end there are ${is ?? 0} keys like ${wordText(last.key)} instead of ${count}`,
+      value: String(same.length),
+      text: is =>
+        `at the end there are ${is ?? 0} keys like ${wordText(same.at(-1)?.key ?? '')} instead of ${same.length}`,
     }));
 
-function keyFacts({ database, key, value }: KeptKey): readonly Fact[] {
-  const name = `${database}:${key}`;
-  const shown = wordText(key);
-  if (typeof value === 'string') {
-    const text: Fact['text'] = is =>
-      is === null
-        ? `${shown} is missing at the end`
-        : `${shown} is ${valueText(is)} at the end instead of ${valueText(value)}`;
-    return [{ subject: { kind: 'text', key: name }, value, text }];
-  }
+/** A string, a field of a hash, or the score of a member. */
+const valueFact = (subject: Subject, value: string, name: string, missing = `${name} is missing`): Fact => ({
+  subject,
+  value,
+  text: is =>
+    is === null
+      ? `${missing} at the end`
+      : `${name} is ${valueText(is)} at the end instead of ${valueText(value)}`,
+});
+
+function keyFacts(kept: KeptKey): readonly Fact[] {
+  const [key, shown, { value }] = [nameOf(kept), wordText(kept.key), kept];
+  if (typeof value === 'string') return [valueFact({ kind: 'text', key }, value, shown)];
   return [
     {
-      subject: { kind: 'size', key: name },
+      subject: { kind: 'size', key },
       value: String(value.size),
       text: is => `${shown} has ${is ?? 0} elements at the end instead of ${value.size}`,
     },
-    ...memberFacts(value, name, shown),
+    ...[...pairsOf(value.size > MAX_PARTS ? null : value)].map(([member, was]) =>
+      valueFact(
+        { kind: 'member', key, member },
+        was,
+        `${wordText(member)} in ${shown}`,
+        `${wordText(member)} is missing in ${shown}`,
+      ),
+    ),
     {
-      subject: { kind: 'content', key: name },
+      subject: { kind: 'content', key },
       value: String(value.contentHash),
       text: () => `${shown} has other contents at the end`,
     },
   ];
-}
-
-function memberFacts(value: Exclude<Value, string>, key: string, shown: string): readonly Fact[] {
-  const hasPairs = (value.type === 'hash' || value.type === 'zset') && value.textCount === 2 * value.size;
-  if (!hasPairs || value.size > MAX_PARTS) return [];
-  const texts = [...value.texts()];
-  return texts.flatMap((member, at): readonly Fact[] => {
-    const was = texts[at + 1] ?? '';
-    const text: Fact['text'] = is =>
-      is === null
-        ? `${wordText(member)} is missing in ${shown} at the end`
-        : `${wordText(member)} in ${shown} is ${valueText(is)} at the end instead of ${valueText(was)}`;
-    return at % 2 === 1 ? [] : [{ subject: { kind: 'member', key, member }, value: was, text }];
-  });
 }
 
 /** Returns the facts that are the same in all other runs, and different in this run. */
@@ -177,7 +156,7 @@ export function additionsOf(outcome: RunResult, others: readonly RunResult[]): r
   return [...outcome.facts.values()].flatMap(fact => {
     const key = keyOf(fact);
     if (key === null || forms.has(keyFormIn(fact))) return [];
-    const shown = wordText(key.slice(key.indexOf(':') + 1));
+    const shown = wordText(withoutDatabase(key));
     return [{ ...fact, text: () => `${shown} exists at the end, and without faults it does not` }];
   });
 }

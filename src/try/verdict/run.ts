@@ -6,10 +6,11 @@
  */
 import type { ClientFault } from '../../check/calls/client-fault.js';
 import type { RecordedEvent } from '../../check/calls/recorded-call.js';
-import { printClients } from '../../cluster/chaos/language/commands/print-clients.js';
 import type { FaultSchedule } from '../schedule.js';
 import type { Attempt } from '../search/search.js';
 import type { Sightings } from '../sightings.js';
+import { ProgramRecord } from './findings/record.js';
+import { settleUnknown } from './findings/unknown-outcomes.js';
 
 /** `script`: the faults of the user's script, which only the executor knows. */
 export type RunFaults = FaultSchedule | 'script';
@@ -92,6 +93,11 @@ export const hungIn = (run: Observation): Observation | undefined => (hasHung(ru
 export const hasFailed = (run: Observation): boolean =>
   hasHung(run) || (run.end.how === 'exited' && run.end.exitCode !== 0);
 
+export function recordOf(run: Observation, baselines: readonly Observation[] = []): ProgramRecord {
+  const baseline = baselines.map(({ events }) => events);
+  return new ProgramRecord(settleUnknown(run.events), { ...run, baseline, passesOwnChecks: !hasFailed(run) });
+}
+
 /** Returns the client faults that have struck. */
 export const struckIn = ({ injections, faults, missed }: Observation): readonly ClientFault[] =>
   injections.filter(({ id }) => !missed.includes(faults.get(id) ?? ''));
@@ -99,6 +105,3 @@ export const struckIn = ({ injections, faults, missed }: Observation): readonly 
 /** Returns the longest time by which a fault of the run has delayed replies; 0 if there was no such fault. */
 export const longestDelayMs = ({ injections }: Observation): number =>
   Math.max(0, ...injections.map(({ effect }) => (effect.kind === 'delay' ? effect.delayMs : 0)));
-
-export const lineOf = (fault: ClientFault): string =>
-  printClients({ ...fault, kind: 'clients-fault', clients: {} });

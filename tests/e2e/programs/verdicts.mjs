@@ -9,15 +9,13 @@ const open = options =>
 const redis = open();
 
 const PROGRAMS = {
-  /** Expects its call to succeed, as a test of a server does that replies 503. */
+  /** Wraps the error of its call. */
   async 'passes-on'() {
-    const status = await open({ retryStrategy: null })
+    await open({ retryStrategy: null })
       .get(KEY)
-      .then(
-        () => 200,
-        () => 503,
-      );
-    assert.equal(status, 200);
+      .catch(cause => {
+        throw new Error('not available', { cause });
+      });
   },
   /** Goes on after an error as if the write was executed. */
   async swallows() {

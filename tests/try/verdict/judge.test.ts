@@ -1057,6 +1057,13 @@ test('an error was passed on only if it has reached the caller', () => {
     'passed-on error-passed-on',
   ]);
   assert.equal(kindsSeeing({ output }, { rejected: [call] }, true), ['undecided error-swallowed']);
+  const caught = (printed: string) => kindsSeeing({ output: printed }, { rejected: [call] }).join();
+  assert.equal([output, `Socket closed\n${output}`, 'wrong total', 'Error: Socket closed'].map(caught), [
+    'undecided error-swallowed',
+    'undecided error-swallowed',
+    'undecided error-swallowed',
+    'passed-on error-passed-on',
+  ]);
   assert.equal(kindsSeeing({}, { unsettled: [call] }), ['undecided hang']);
   assert.equal(kindsSeeing({ exitCode: 13 }, { unsettled: [call] }), ['fail hang']);
 });

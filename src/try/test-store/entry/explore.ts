@@ -127,6 +127,7 @@ export async function explore(
           return { kind: 'returned' };
         } catch (error) {
           errors.set(number, error);
+          hooks?.noteFailure(error);
           return { kind: 'threw', text: String(error) };
         }
       })();

@@ -59,7 +59,13 @@ function runEndOf(end: BodyEnd, elapsedMs: number): RunEnd {
     case 'returned':
       return { ...about, how: 'exited', exitCode: 0 };
     case 'threw':
-      return { ...about, how: 'exited', exitCode: 1, text: `the function threw ${end.text.trim()}` };
+      return {
+        ...about,
+        how: 'exited',
+        exitCode: 1,
+        output: end.text,
+        text: `the function threw ${end.text.trim()}`,
+      };
     case 'hung':
       return { ...about, how: 'limit', exitCode: 1, text: 'the function did not end within timeoutMs' };
   }
@@ -180,7 +186,6 @@ export class Exploration {
   #planOf(search: Search): Plan {
     return {
       next: () => search.next(),
-      noteTime: (attempt, ms) => search.noteTime(attempt, ms),
       report: (attempt, result) => {
         search.report(attempt, this.#hasWaited ? { ...result, events: [] } : result);
         this.#hasWaited = false;

@@ -28,13 +28,7 @@ export const sizeOf = (value: Value | null): number =>
 export const removesElement = ({ before, after }: KeyChange): boolean => sizeOf(after) < sizeOf(before);
 
 /** Collections with more elements are not compared element by element. */
-const MAX_COMPARED = 10_000;
-
-interface Move {
-  readonly element: string;
-  readonly from: KeyChange;
-  readonly to: KeyChange;
-}
+export const MAX_COMPARED = 10_000;
 
 /** Returns the elements that have left a collection and those that have come. Scores and the values of fields are no elements. */
 export function membersChangedBy({ before, after }: KeyChange): Record<'left' | 'came', readonly string[]> {
@@ -43,7 +37,7 @@ export function membersChangedBy({ before, after }: KeyChange): Record<'left' | 
 }
 
 /** Returns the elements that have moved from one collection to another. */
-export function movesIn(changes: readonly KeyChange[]): readonly Move[] {
+export function movesIn(changes: readonly KeyChange[]) {
   const differences = changes.map(change => {
     const { left, came } = membersChangedBy(change);
     return { change, left, came: new Set(came) };
@@ -58,12 +52,32 @@ export function movesIn(changes: readonly KeyChange[]): readonly Move[] {
 /** True if an element has moved. Such an operation has taken up existing work instead of adding more. */
 export const isMove = (changes: readonly KeyChange[]): boolean => movesIn(changes).length > 0;
 
+/** Returns the scores of a sorted set, or the fields of a hash. Empty for other values, and if fields have a TTL as their third text. */
+export function pairsOf(value: Value | null): ReadonlyMap<string, string> {
+  if (value === null || typeof value === 'string' || value.size > MAX_COMPARED) return new Map();
+  const hasPairs = (value.type === 'zset' || value.type === 'hash') && value.textCount === 2 * value.size;
+  const texts = hasPairs ? [...value.texts()] : [];
+  return new Map(texts.flatMap((text, at) => (at % 2 === 0 ? [[text, texts[at + 1] ?? ''] as const] : [])));
+}
+
+/** Returns the fields or members that have a new value. */
+export function pairsChangedBy({ before, after }: KeyChange) {
+  const was = pairsOf(before);
+  return [...pairsOf(after)].flatMap(([part, is]) =>
+    was.get(part) === is ? [] : { part, was: was.get(part), is },
+  );
+}
+
+export const typeOf = (value: Value | null) => (typeof value === 'string' ? 'string' : value?.type);
+
 function elementsOf(value: Value | null): ReadonlySet<string> {
   if (value === null || typeof value === 'string' || value.size > MAX_COMPARED) return new Set();
-  const hasPairs = (value.type === 'zset' || value.type === 'hash') && value.textCount === 2 * value.size;
-  return new Set([...value.texts()].filter((_, at) => !hasPairs || at % 2 === 0));
+  const pairs = pairsOf(value);
+  return new Set(pairs.size === 0 ? value.texts() : pairs.keys());
 }
 
 /** Returns the key with its database, as in `0:jobs`. */
 export const nameOf = ({ database, key }: Pick<KeyChange, 'database' | 'key'>): string =>
   `${database}:${key}`;
+
+export const withoutDatabase = (name: string): string => name.slice(name.indexOf(':') + 1);

@@ -4,27 +4,24 @@
  * @module
  */
 
-import type { RecordedCall } from '../../../check/calls/recorded-call.js';
+import { plainCount } from '../../../base/text/count.js';
 import { wordText } from '../../../check/calls/word-text.js';
 import type { Value } from '../../../store/kv/values/value-types.js';
-import type { KeyChange } from './change.js';
+import { groupBy } from '../../search/grouping.js';
+import { type KeyChange, MAX_COMPARED, pairsChangedBy, sizeOf } from './change.js';
 import type { DataCommand, ProgramOperation } from './operation.js';
 import type { Replayed } from './replay.js';
 
 /** This many arguments are enough to recognise a command. */
 const MAX_WORDS = 6;
-/** Collections with more elements are not compared element by element. */
-const MAX_COMPARED = 10_000;
 
 /** Formats an operation as a user would type it. A transaction is shown as `MULTI … EXEC` around its commands. */
 export function commandText({ call, commands }: ProgramOperation): string {
+  const [name = '', ...args] = call.args;
+  if (commands.length === 0) return wordsText([name.toUpperCase(), ...args]);
   const texts = commands.map(dataCommandText);
-  return call.args[0]?.toLowerCase() === 'exec' ? `MULTI; ${texts.join('; ')}; EXEC` : texts.join('');
+  return name.toLowerCase() === 'exec' ? `MULTI; ${texts.join('; ')}; EXEC` : texts.join('');
 }
-
-/** Formats a call that is no operation, such as SUBSCRIBE or the command of a module. */
-export const callText = ({ args: [name = '', ...args] }: RecordedCall): string =>
-  wordsText([name.toUpperCase(), ...args]);
 
 function dataCommandText({ command, args, script }: DataCommand): string {
   const name = command.name.toUpperCase();
@@ -48,7 +45,8 @@ export function changesText({ changes, isDoubtful }: Replayed): string {
   return texts.join(', ');
 }
 
-function changeText({ key, before, after }: KeyChange): string {
+function changeText(change: KeyChange): string {
+  const { key, before, after } = change;
   const name = wordText(key);
   if (after === null)
     return `${name}${before === null ? '' : `, which contained ${valueText(before)},`} is gone`;
@@ -58,12 +56,12 @@ function changeText({ key, before, after }: KeyChange): string {
   }
   const again = elementAgain(before, after);
   if (again !== null) return `${name} contains ${again}`;
-  const part = partChanged(name, before, after);
-  if (part !== null) return part;
   if (before === null) return `${name} is new`;
-  const size = typeof before === 'string' ? 0 : before.size;
-  if (size === after.size) return `${name} has other contents`;
-  return `${name} has ${after.size} ${after.size === 1 ? 'element' : 'elements'} instead of ${size}`;
+  if (sizeOf(before) !== after.size)
+    return `${name} has ${plainCount(after.size, 'element')} instead of ${sizeOf(before)}`;
+  const [pair, other] = pairsChangedBy(change);
+  if (pair?.was === undefined || other !== undefined) return `${name} has other contents`;
+  return `${wordText(pair.part)} in ${name} is ${valueText(pair.is)} instead of ${valueText(pair.was)}`;
 }
 
 export function valueText(value: Value): string {
@@ -75,47 +73,9 @@ export function valueText(value: Value): string {
 function elementAgain(before: Value | null, after: Value): string | null {
   if (before === null || typeof before === 'string' || typeof after === 'string') return null;
   if (after.type !== 'list' || after.size !== before.size + 1 || after.size > MAX_COMPARED) return null;
-  const [was, is] = [countsOf(before.texts()), countsOf(after.texts())];
-  for (const [element, count] of is) {
-    const times = was.get(element) ?? 0;
-    if (count > times && times > 0) return `${wordText(element)} ${count === 2 ? 'twice' : `${count} times`}`;
-  }
+  const was = groupBy(before.texts(), String);
+  for (const [element, { length }] of groupBy(after.texts(), String))
+    if (length > (was.get(element)?.length ?? length))
+      return `${wordText(element)} ${length === 2 ? 'twice' : `${length} times`}`;
   return null;
-}
-
-/**
- * Describes a hash or sorted set in which exactly one field or member has a new value: `owes in ann is 58 instead of
- * 29`. Null for any other change.
- */
-function partChanged(name: string, before: Value | null, after: Value): string | null {
-  if (before === null || typeof before === 'string' || typeof after === 'string') return null;
-  if (before.type !== after.type || (after.type !== 'hash' && after.type !== 'zset')) return null;
-  // Fields with an expiry time have a third text, so the collection is not made of simple pairs.
-  const isPlain = [before, after].every(value => value.textCount === 2 * value.size);
-  if (!isPlain || after.size !== before.size || after.size > MAX_COMPARED) return null;
-  const was = pairsOf(before.texts());
-  const changed = [...pairsOf(after.texts())].filter(([part, value]) => was.get(part) !== value);
-  const [[part, value] = ['', ''], ...others] = changed;
-  const old = was.get(part);
-  if (others.length > 0 || old === undefined) return null;
-  return `${wordText(part)} in ${name} is ${valueText(value)} instead of ${valueText(old)}`;
-}
-
-function pairsOf(texts: Iterable<string>): ReadonlyMap<string, string> {
-  const pairs = new Map<string, string>();
-  let part: string | null = null;
-  for (const text of texts) {
-    if (part === null) part = text;
-    else {
-      pairs.set(part, text);
-      part = null;
-    }
-  }
-  return pairs;
-}
-
-function countsOf(elements: Iterable<string>): ReadonlyMap<string, number> {
-  const counts = new Map<string, number>();
-  for (const element of elements) counts.set(element, (counts.get(element) ?? 0) + 1);
-  return counts;
 }

@@ -5,22 +5,28 @@
  * @module
  */
 
-import { createHash } from 'node:crypto';
 import { type ClientFault, type ExpiryEvent, expiryOf } from '../../../check/calls/client-fault.js';
 import type { Finding } from '../../../check/calls/finding.js';
 import { actorOf, type RecordedCall, type RecordedEvent } from '../../../check/calls/recorded-call.js';
 import { isEmptyReply, isInteger } from '../../../check/calls/recorded-reply.js';
 import { wordText } from '../../../check/calls/word-text.js';
 import { storesIfMissing } from '../../search/plan-extra-orders.js';
+import { withoutDatabase } from './change.js';
 import { commandText } from './describe.js';
-import { isSingle, onlyCommand, operationsIn, type ProgramOperation } from './operation.js';
+import {
+  hashOf,
+  isSingle,
+  onlyCommand,
+  operationsIn,
+  type ProgramOperation,
+  scriptsIn,
+} from './operation.js';
 import { ProgramRecord, type RecordOptions } from './record.js';
-import { lastingKeys, replay, temporaryKeys, ttlAtEnd } from './replay.js';
+import { effectsOf, storeAfter, temporaryKeys } from './replay.js';
 
 /** The call at which a key has expired. */
 interface Expiry {
   readonly record: ProgramRecord;
-  readonly events: readonly RecordedEvent[];
   readonly operation: ProgramOperation;
   /** With its database, as in `0:session`. */
   readonly key: string;
@@ -30,7 +36,7 @@ interface Expiry {
 /** Returns, for each call, the first of its keys that had a TTL when the call came. */
 export function expiringKeysIn(events: readonly RecordedEvent[]): ReadonlyMap<RecordedEvent, string> {
   const found = [...temporaryKeys(operationsIn(events))];
-  return new Map(found.map(([{ call }, key]) => [call, key.slice(key.indexOf(':') + 1)]));
+  return new Map(found.map(([{ call }, key]) => [call, withoutDatabase(key)]));
 }
 
 /** Returns another command in the place of this call, for a replay. */
@@ -41,22 +47,17 @@ const instead = (call: RecordedCall, args: readonly string[]): readonly ProgramO
 function createdWithoutTtl({ record, operation, key, name }: Expiry): Finding | null {
   const { operations } = record;
   const at = operations.indexOf(operation);
-  const expired = [
-    ...operations.slice(0, at),
-    ...instead(operation.call, ['del', name]),
-    ...operations.slice(at),
-  ];
+  const expired = operations.toSpliced(at, 0, ...instead(operation.call, ['del', name]));
   const write = operations.slice(at).find(({ isWrite, keys }) => isWrite && keys.includes(key));
-  if (write === undefined || lastingKeys(expired, new Set([key])).size === 0) return null;
+  if (write === undefined || !storeAfter(expired).isLasting(key)) return null;
   // A program that has failed may have been about to set the TTL.
   if (!record.passesOwnChecks && write === operations.at(-1)) return null;
-  if (ttlAtEnd(operations, key) === -1) return null;
+  if (storeAfter(operations).ttlOf(key, 0) === -1) return null;
   const text = `${wordText(name)} never expires: its TTL ended just before ${commandText(operation)}, and ${write === operation ? 'this call' : commandText(write)} created it again without one`;
   const remedy =
     'Set the TTL together with every write that can create the key, in a script or with MULTI and EXEC';
-  return record.finding({ kind: 'never-expires', level: 'wrong', text, remedy }, [
-    ...new Set([write, operation]),
-  ]);
+  const calls = write === operation ? [write] : [write, operation];
+  return record.finding({ kind: 'never-expires', level: 'wrong', text, remedy }, calls);
 }
 
 /** A plain DEL has freed a lock that another client took after the expiry, and that this client too meant to free. */
@@ -98,28 +99,18 @@ end
 run()
 return real.sha1hex(real.call('dump', key) or '') .. ' ' .. real.call('pttl', key)`;
 
-function scriptOf({ events, operation }: Expiry): string | undefined {
-  const [name = '', given] = operation.call.args;
-  if (!/^evalsha/i.test(name)) return given;
-  return events
-    .flatMap(event =>
-      event.kind === 'call' && /^(eval|script)$/i.test(event.args[0] ?? '') ? event.args.slice(1, 3) : [],
-    )
-    .find(text => createHash('sha1').update(text, 'latin1').digest('hex') === given?.toLowerCase());
-}
-
 /**
  * In its last millisecond, a key of Redis has a PTTL of 0. No live call can be timed that exactly, so the script is replayed: with a TTL
  * of 1, with one of 0, and after the expiry. It must treat the key as one that lives, or as one that has ended, and not as both.
  */
-function renewedWindow(expiry: Expiry): Finding | null {
-  const { record, operation, name } = expiry;
-  const [script, only] = [scriptOf(expiry), onlyCommand(operation)];
+function renewedWindow({ record, operation, name }: Expiry): Finding | null {
+  const only = onlyCommand(operation);
+  const script = only?.cachedScript ?? scriptsIn(record.events).get(hashOf(operation.call) ?? '');
   if (script === undefined || only?.command.family !== 'scripting') return null;
   const before = record.operations.slice(0, record.operations.indexOf(operation));
   const [alive, edge, ended] = [1, 0, null].map(left => {
     const probe = instead(operation.call, ['eval', probeOf(script, left), ...only.args.slice(1), name]);
-    const [result] = replay([...before, ...probe], { effects: new Set(probe), reads: new Map() }).values();
+    const [result] = effectsOf([...before, ...probe], probe).values();
     const [value, ttlMs] = typeof result?.reply === 'string' ? result.reply.split(' ') : [];
     return { value, isRenewed: Number(ttlMs) > 0 && Number(ttlMs) !== MARKED_TTL_MS };
   });
@@ -155,6 +146,6 @@ export function expiryFindings(
     if (event === null || operation === undefined) return [];
     const key = event === 'takeover' ? operation.keys[0] : temporaryKeys(record.operations).get(operation);
     if (key === undefined) return [];
-    return HARMS[event]({ record, events, operation, key, name: key.slice(key.indexOf(':') + 1) }) ?? [];
+    return HARMS[event]({ record, operation, key, name: withoutDatabase(key) }) ?? [];
   });
 }

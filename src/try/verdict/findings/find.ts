@@ -7,20 +7,16 @@
 
 import type { Finding } from '../../../check/calls/finding.js';
 import type { RecordedEvent } from '../../../check/calls/recorded-call.js';
-import { isTaken } from './operation.js';
 import { claimedTwice } from './patterns/claimed-twice.js';
 import { halfDone } from './patterns/half-done.js';
-import { givenUp, unconfirmed } from './patterns/left-open.js';
+import { leftOpen } from './patterns/left-open.js';
 import { lockOvertime } from './patterns/locks.js';
 import { lostUpdates } from './patterns/lost-updates.js';
-import { isMoveWithLostReply, movedAndForgotten } from './patterns/moved.js';
 import { reconnectStorm } from './patterns/reconnects.js';
-import { repetitionsIn, sentTwice } from './patterns/sent-twice.js';
-import { readsElsewhere, staleReads } from './patterns/stale-reads.js';
-import { takenAndLost } from './patterns/taken.js';
-import { unknownSentTwice } from './patterns/unknown-commands.js';
+import { sentTwice, unknownSentTwice } from './patterns/sent-twice.js';
+import { staleReads } from './patterns/stale-reads.js';
+import { movedAndForgotten, takenAndLost } from './patterns/taken.js';
 import { ProgramRecord, type RecordOptions } from './record.js';
-import { replay } from './replay.js';
 import { settleUnknown } from './unknown-outcomes.js';
 
 /** A client cannot finish a move if it never received the element. The lost element is the one cause. */
@@ -33,27 +29,19 @@ export function findingsIn(
   options: RecordOptions = {},
 ): readonly Finding[] {
   const record = new ProgramRecord(settleUnknown(events), options);
-  const repetitions = repetitionsIn(record).filter(({ first }) => !isTaken(first));
-  const reads = readsElsewhere(record);
-  const taken = record.operations.filter(operation => isTaken(operation) || isMoveWithLostReply(operation));
-  const effects = new Set([...repetitions.flatMap(({ first, second }) => [first, second]), ...taken]);
-  // Most records contain nothing that needs a replay.
-  const replayed =
-    effects.size + reads.size === 0 ? new Map() : replay(record.operations, { effects, reads });
-  const lost = takenAndLost(record, replayed);
+  const lost = takenAndLost(record);
   const findings = [
-    ...sentTwice(record, repetitions, replayed),
+    ...sentTwice(record),
     ...lost,
-    ...movedAndForgotten(record, replayed),
-    ...staleReads(record, reads, replayed),
+    ...movedAndForgotten(record),
+    ...staleReads(record),
     ...lockOvertime(record),
     ...lostUpdates(record),
     ...claimedTwice(record),
     ...halfDone(record).filter(finding => !isExplainedBy(lost, finding)),
-    ...unconfirmed(record),
-    ...givenUp(record),
+    ...leftOpen(record),
     ...reconnectStorm(record),
-    ...unknownSentTwice(record, events),
+    ...unknownSentTwice(record),
   ];
   return findings.sort((a, b) => a.atMs - b.atMs);
 }

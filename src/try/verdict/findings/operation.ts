@@ -1,5 +1,6 @@
 /**
- * Converts recorded calls to operations. An operation is a single command or a whole transaction.
+ * Converts recorded calls to operations. An operation is a single command or a whole transaction. A request is an operation,
+ * or a call that concerns channels, scripts or modules.
  *
  * @module
  */
@@ -10,6 +11,8 @@ import { errorCodeOf } from '../../../check/calls/recorded-reply.js';
 import { commandNamed } from '../../../store/kv/commands/all-commands.js';
 import { type Command, keysOf } from '../../../store/kv/execution/command.js';
 import { hasTrait, type Stored, type Trait } from '../../../store/kv/execution/usage.js';
+import { memoized } from '../../search/grouping.js';
+import { isUnknown } from '../../search/unknown-command.js';
 import { keyFormOf } from './text-form.js';
 
 /** A command that reads or writes data. */
@@ -27,9 +30,12 @@ export interface DataCommand {
 export interface ProgramOperation {
   /** The recorded call. For a transaction, this is the call of EXEC, which has the outcome. */
   readonly call: RecordedCall;
+  /** Empty for a request that changes no key of this store. */
   readonly commands: readonly DataCommand[];
   /** Equal for operations that request the same. */
   readonly identity: string;
+  /** Equal for the same commands on the same keys, even if the ids in the keys or the other arguments differ. */
+  readonly shape: string;
   /** Keys with their database, as in `0:jobs`. */
   readonly keys: readonly string[];
   /** The script calls of a transaction that did not run, because the script was missing or the server was a replica. */
@@ -44,53 +50,54 @@ export interface ProgramOperation {
 /** The only error that leaves open whether the command was executed. */
 const UNKNOWN_ERROR = 'TIMEOUT';
 
-/**
- * Returns the operations in the order in which they began. Commands that do not concern data (PING, CLIENT, SUBSCRIBE
- * …) are omitted.
- */
-export function operationsIn(events: readonly RecordedEvent[]): readonly ProgramOperation[] {
+const OTHER_REQUESTS = /^(?:s?publish|[ps]?subscribe|watch|wait|script|function)$/i;
+
+/** Returns the requests in the order in which they began. Calls such as PING and CLIENT are omitted. */
+export const requestsIn = memoized((events: readonly RecordedEvent[]): readonly ProgramOperation[] => {
   const queued = new Map<number, RecordedCall[]>();
   const left = new Set(
     events.flatMap(event => (event.kind === 'closed' && event.by === 'client' ? [event.connection] : [])),
   );
   const scripts = new Map([...scriptsIn(events)].map(([hash, text]) => [hash, startOf(text)]));
-  const operationOf = (call: RecordedCall, calls: readonly RecordedCall[]): readonly ProgramOperation[] =>
-    operationIn(call, calls, left.has(call.connection), scripts);
-  return events.flatMap(event => {
-    if (event.kind !== 'call') return [];
-    const name = event.args[0]?.toLowerCase();
-    const waiting = queued.get(event.connection) ?? [];
-    if (event.outcome === 'queued') {
-      queued.set(event.connection, [...waiting, event]);
+  return events.flatMap(call => {
+    if (call.kind !== 'call') return [];
+    const name = call.args[0]?.toLowerCase() ?? '';
+    const waiting = queued.get(call.connection) ?? [];
+    if (call.outcome === 'queued') {
+      queued.set(call.connection, [...waiting, call]);
       return [];
     }
-    if (name === 'exec') return operationOf(event, waiting.splice(0));
-    if (name === 'multi' || name === 'discard') waiting.splice(0);
-    return operationOf(event, [event]);
-  });
-}
-
-function operationIn(
-  call: RecordedCall,
-  calls: readonly RecordedCall[],
-  isLeft: boolean,
-  scripts: ReadonlyMap<string, string>,
-): readonly ProgramOperation[] {
-  const commands = calls.flatMap(each => dataCommandOf(each, scripts));
-  if (commands.length === 0) return [];
-  return [
-    {
+    if (/^(multi|discard|exec)$/.test(name)) queued.delete(call.connection);
+    const calls = name === 'exec' ? waiting : [call];
+    const commands = calls.flatMap(each => dataCommandOf(each, scripts));
+    if (commands.length === 0 && !OTHER_REQUESTS.test(name) && !isUnknown(call)) return [];
+    const keys = [...new Set(commands.flatMap(keysIn))];
+    const names = commands.map(({ command }) => (command.family === 'scripting' ? 'eval' : command.name));
+    const words = commands.length === 0 ? [name, call.args[1] ?? ''] : [...names, ...keys];
+    return {
       call,
       commands,
       identity: JSON.stringify(calls.map(identityOf)),
-      keys: [...new Set(commands.flatMap(keysIn))],
+      shape: JSON.stringify(words.map(keyFormOf)),
+      keys,
       skipped: skippedIn(call, calls, commands),
       isWrite: commands.some(({ command }) => command.access === 'write'),
       isAnswered: call.reply !== null && errorCodeOf(call.reply) !== UNKNOWN_ERROR,
-      isAbandoned: isLeft && call.reply === null && call.fault === null,
-    },
-  ];
-}
+      isAbandoned: left.has(call.connection) && call.reply === null && call.fault === null,
+    };
+  });
+});
+
+export const operationsIn = memoized((events: readonly RecordedEvent[]): readonly ProgramOperation[] =>
+  requestsIn(events).filter(({ commands }) => commands.length > 0),
+);
+
+/** Returns the operations that have this one's identity or shape. */
+export const alikeIn = (
+  operations: readonly ProgramOperation[],
+  like: ProgramOperation,
+  field: 'identity' | 'shape' = 'shape',
+): readonly ProgramOperation[] => operations.filter(other => other[field] === like[field]);
 
 function skippedIn(
   { reply }: RecordedCall,
@@ -121,16 +128,20 @@ function identityOf(call: RecordedCall): unknown {
   const { args, lengths, database } = call;
   const name = args[0]?.toLowerCase();
   const hash = hashOf(call);
-  if (hash === null) return [database, name, args.slice(1), lengths.slice(1)];
+  if (hash === null || name === 'script') return [database, name, args.slice(1), lengths.slice(1)];
   return [database, 'evalsha', hash, args.slice(2), lengths.slice(2)];
 }
 
 /** Returns the hash of the script in a call. Null if there is no script, if its text was truncated, or for a placeholder of a hash. */
-export function hashOf({ args: [name = '', script = ''], lengths }: RecordedCall): string | null {
-  const word = name.toLowerCase();
-  if (word === 'evalsha') return script === '' ? null : script.toLowerCase();
-  return word === 'eval' && script.length === lengths[1] ? sha1(script) : null;
+export function hashOf(call: RecordedCall): string | null {
+  const [name = '', script = ''] = call.args;
+  if (/^evalsha$/i.test(name)) return script === '' ? null : script.toLowerCase();
+  const text = scriptIn(call);
+  return text !== undefined && text.length === call.lengths[call.args.indexOf(text)] ? sha1(text) : null;
 }
+
+const scriptIn = ({ args: [name = '', second = '', third] }: RecordedCall): string | undefined =>
+  /^eval$/i.test(name) ? second : /^script load$/i.test(`${name} ${second}`) ? third : undefined;
 
 const sha1 = (text: string): string => createHash('sha1').update(text, 'latin1').digest('hex');
 
@@ -139,15 +150,8 @@ const startOf = (script: string): string => script.replace(/^[\s\-[\]]+/, '').re
 
 /** Returns the scripts that clients have sent, by their hashes. */
 export function scriptsIn(events: readonly RecordedEvent[]): ReadonlyMap<string, string> {
-  const scripts = new Map<string, string>();
-  for (const event of events) {
-    if (event.kind !== 'call') continue;
-    const [name = '', second = '', third = ''] = event.args;
-    const isLoad = name.toLowerCase() === 'script' && second.toLowerCase() === 'load';
-    const text = isLoad ? third : name.toLowerCase() === 'eval' ? second : null;
-    if (text !== null) scripts.set(sha1(text), text);
-  }
-  return scripts;
+  const texts = new Set(events.flatMap(event => (event.kind === 'call' ? (scriptIn(event) ?? []) : [])));
+  return new Map([...texts].map(text => [sha1(text), text]));
 }
 
 const keysIn = ({ command, args, database }: DataCommand): readonly string[] =>
@@ -169,9 +173,22 @@ export function storedBy(operation: ProgramOperation): Stored | null {
   return only?.command.stores?.(only.args) ?? null;
 }
 
+export const isNamed = ({ call }: ProgramOperation, name: RegExp): boolean => name.test(call.args[0] ?? '');
+
+export const SUBSCRIBE = /^[ps]?subscribe$/i;
+
+export const waits = ({ commands }: ProgramOperation): boolean =>
+  commands.some(({ command }) => command.waiting !== undefined);
+
+export const isExecuted = ({ isWrite, call }: ProgramOperation): boolean =>
+  isWrite && call.outcome === 'done';
+
+export const shareKey = (one: ProgramOperation, other: ProgramOperation): boolean =>
+  one.keys.some(key => other.keys.includes(key));
+
 /** True if a write was executed but its client does not know this. */
-export const isLost = ({ call, isAnswered, isAbandoned, isWrite }: ProgramOperation): boolean =>
-  isWrite && call.outcome === 'done' && !isAnswered && !isAbandoned;
+export const isLost = (operation: ProgramOperation): boolean =>
+  isExecuted(operation) && !operation.isAnswered && !operation.isAbandoned;
 
 export const isDeletion = ({ commands }: ProgramOperation): boolean =>
   commands.every(({ command }) => hasTrait(command, 'deletes-key'));
@@ -183,17 +200,6 @@ export const isOverwrite = ({ commands }: ProgramOperation): boolean =>
 /** True if the operation makes stream entries pending. A second XREADGROUP returns other entries, so it does not repeat any work. */
 export const isDelivery = ({ commands }: ProgramOperation): boolean =>
   commands.every(({ command }) => hasTrait(command, 'delivers-entries'));
-
-/** True for GETDEL, the usual way to read a one-time secret. */
-export const isReadOnce = ({ commands }: ProgramOperation): boolean =>
-  commands.every(({ command }) => command.takes === true && command.family === 'string');
-
-/** Equal for the same commands on the same keys, even if the ids in the keys or the other arguments differ. */
-export const shapeOf = ({ commands, keys }: ProgramOperation): string =>
-  JSON.stringify([
-    commands.map(({ command }) => (command.family === 'scripting' ? command.family : command.name)),
-    keys.map(keyFormOf),
-  ]);
 
 /**
  * True if the operation removed data but the client received no reply. If the client sends the command again, it gets

@@ -22,7 +22,7 @@ import { NO_DEADLINE } from '../../../store/kv/store/entry.js';
 import type { Store } from '../../../store/kv/store/store.js';
 import { copyOf, type Value } from '../../../store/kv/values/value-types.js';
 import { isEqual, type KeyChange } from './change.js';
-import type { ProgramOperation } from './operation.js';
+import { isExecuted, type ProgramOperation, shareKey, waits } from './operation.js';
 
 export interface Replayed {
   /** Reply in the replay. For a transaction, this is a list with one reply per command. */
@@ -39,26 +39,36 @@ interface Before {
   readonly value: Value | null;
 }
 
-export interface Wanted {
-  /** Writes whose changes are needed. */
-  readonly effects: ReadonlySet<ProgramOperation>;
-  /** Reads whose replies are needed, each with the write after which it is replayed. */
-  readonly reads: ReadonlyMap<ProgramOperation, ProgramOperation>;
-}
+/** Number of writes whose effects a replay returns. Each one needs a copy of the keys that it changes. */
+export const MAX_WRITES = 500;
 
-/** @returns the result of each requested operation; operations that were not executed are missing */
-export function replay(
+/** Returns the effects of these writes, in the order of their execution. Writes that were not executed are missing. */
+export function effectsOf(
   operations: readonly ProgramOperation[],
-  { effects, reads }: Wanted,
+  writes: readonly ProgramOperation[],
 ): ReadonlyMap<ProgramOperation, Replayed> {
-  const store = new ReplayedStore();
   const results = new Map<ProgramOperation, Replayed>();
+  // Most records contain nothing that needs a replay.
+  if (writes.length === 0) return results;
+  const [store, wanted] = [new ReplayedStore(), new Set(writes.slice(0, MAX_WRITES))];
   for (const operation of inLogOrder(operations)) {
-    const replayed = store.execute(operation, effects.has(operation));
+    const replayed = store.execute(operation, wanted.has(operation));
     if (replayed !== null) results.set(operation, replayed);
-    for (const [read, write] of reads) if (write === operation) results.set(read, store.read(read));
   }
   return results;
+}
+
+/** Returns the store at the end of the record. @param visit called after each write */
+export function storeAfter(
+  operations: readonly ProgramOperation[],
+  visit?: (write: ProgramOperation, store: ReplayedStore) => void,
+): ReplayedStore {
+  const store = new ReplayedStore();
+  for (const operation of inLogOrder(operations)) {
+    store.execute(operation, false);
+    visit?.(operation, store);
+  }
+  return store;
 }
 
 /**
@@ -80,23 +90,6 @@ export function replayAtOnce(
   return store.execute(second, true, first.call.atMs);
 }
 
-/** Returns those of the keys that exist after the last operation and have no expiry time. */
-export function lastingKeys(
-  operations: readonly ProgramOperation[],
-  keys: ReadonlySet<string>,
-): ReadonlySet<string> {
-  const store = new ReplayedStore();
-  for (const operation of inLogOrder(operations)) store.execute(operation, false);
-  return new Set([...keys].filter(key => store.isLasting(key)));
-}
-
-/** Returns the reply of PTTL for a key after the last operation. */
-export function ttlAtEnd(operations: readonly ProgramOperation[], key: string): number {
-  const store = new ReplayedStore();
-  for (const operation of inLogOrder(operations)) store.execute(operation, false);
-  return store.ttlOf(key, 0);
-}
-
 /** Returns, for each operation, the first of its keys that had a TTL before it. */
 export function temporaryKeys(
   operations: readonly ProgramOperation[],
@@ -104,10 +97,9 @@ export function temporaryKeys(
   const store = new ReplayedStore();
   const found = new Map<ProgramOperation, string>();
   for (const operation of operations) {
-    const { keys, call, isWrite } = operation;
-    const key = keys.find(each => store.ttlOf(each, call.atMs) >= 0);
+    const key = operation.keys.find(each => store.ttlOf(each, operation.call.atMs) >= 0);
     if (key !== undefined) found.set(operation, key);
-    if (isWrite && call.outcome === 'done') store.execute(operation, false);
+    if (isExecuted(operation)) store.execute(operation, false);
   }
   return found;
 }
@@ -119,19 +111,12 @@ export interface KeptKey {
   readonly value: Value;
 }
 
-/** Returns all data at the end of the record. */
-export function dataAfter(operations: readonly ProgramOperation[]): readonly KeptKey[] {
-  const store = new ReplayedStore();
-  for (const operation of inLogOrder(operations)) store.execute(operation, false);
-  return store.keys();
-}
-
 /**
  * Sorts the executed writes by log index. Commands of several clients can share one log entry, which contains them in the
  * order of their arrival. A blocking command that had to wait has no log index. It was executed when it got its reply.
  */
 function inLogOrder(operations: readonly ProgramOperation[]): readonly ProgramOperation[] {
-  const executed = operations.filter(({ call, isWrite }) => isWrite && call.outcome === 'done');
+  const executed = operations.filter(isExecuted);
   const ends = new Map(executed.map((operation, at) => [operation, endMsOf(operation, executed, at)]));
   const endOf = (operation: ProgramOperation): number => ends.get(operation) ?? 0;
   let last = 0;
@@ -147,18 +132,13 @@ function inLogOrder(operations: readonly ProgramOperation[]): readonly ProgramOp
 }
 
 /** A blocking command whose reply was lost has no time of a reply. It ended right after the next write to one of its keys. */
-function endMsOf(
-  { call, keys, commands }: ProgramOperation,
-  executed: readonly ProgramOperation[],
-  at: number,
-): number {
+function endMsOf(write: ProgramOperation, executed: readonly ProgramOperation[], at: number): number {
+  const { call } = write;
   if (call.toldAtMs !== null || call.index !== undefined) return call.toldAtMs ?? call.atMs;
-  const waker = executed.find(
-    (other, place) =>
-      place > at && other.call.index !== undefined && other.keys.some(key => keys.includes(key)),
-  );
-  const isWoken = waker !== undefined && commands.some(({ command }) => command.waiting !== undefined);
-  return isWoken ? (waker.call.toldAtMs ?? waker.call.atMs) + 0.5 : call.atMs;
+  const wakes = (other: ProgramOperation, place: number): boolean =>
+    place > at && other.call.index !== undefined && shareKey(other, write);
+  const waker = waits(write) ? executed.find(wakes)?.call : undefined;
+  return waker === undefined ? call.atMs : (waker.toldAtMs ?? waker.atMs) + 0.5;
 }
 
 const EVAL = commandNamed('eval');
@@ -207,11 +187,10 @@ class ReplayedStore {
     databases.removeDue(Number.POSITIVE_INFINITY);
   }
 
-  read({ commands: [first], call, keys }: ProgramOperation): Replayed {
-    if (first === undefined) return { reply: null, changes: [], isDoubtful: true };
-    const { command, args, database } = first;
-    const reply = this.#machine.readWordsAt([command.name, ...args], call.atMs, database);
-    return { reply, changes: [], isDoubtful: keys.some(key => this.#doubtful.has(key)) };
+  /** Returns the reply that a read would get now. Undefined if its keys may have data from before the recording. */
+  read({ commands: [first], call, keys }: ProgramOperation): Reply | undefined {
+    if (first === undefined || keys.some(key => this.#doubtful.has(key))) return undefined;
+    return this.#machine.readWordsAt([first.command.name, ...first.args], call.atMs, first.database);
   }
 
   keys(): readonly KeptKey[] {
@@ -223,7 +202,7 @@ class ReplayedStore {
     );
   }
 
-  /** @param name key with its database, as in `0:jobs` */
+  /** Whether the key exists without a TTL. @param name key with its database, as in `0:jobs` */
   isLasting(name: string): boolean {
     return this.ttlOf(name, 0) === -1 && !this.#doubtful.has(name);
   }

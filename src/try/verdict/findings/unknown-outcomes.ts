@@ -9,7 +9,7 @@
 import type { RecordedEvent } from '../../../check/calls/recorded-call.js';
 import { isSameReply, recordedOver } from '../../../check/calls/recorded-reply.js';
 import { operationsIn, type ProgramOperation } from './operation.js';
-import { replay } from './replay.js';
+import { effectsOf } from './replay.js';
 
 /** Maximum number of commands to examine. Each one needs two replays. */
 const MAX_LISTED = 20;
@@ -38,7 +38,7 @@ function isExecuted(
   next: ProgramOperation,
 ): boolean {
   const fitsAfter = (before: readonly ProgramOperation[]): boolean => {
-    const reply = replay(before, { effects: new Set([next]), reads: new Map() }).get(next)?.reply;
+    const reply = effectsOf(before, [next]).get(next)?.reply;
     return reply !== undefined && isSameReply(next.call.reply, recordedOver(next.call.protocol, reply));
   };
   const done: ProgramOperation = { ...operation, call: { ...operation.call, outcome: 'done' } };

@@ -197,7 +197,7 @@ const TWINS: Record<string, readonly [Recording, Recording, (Recording | 'usual 
   'a signal': [
     popped('1').lost(10, 'lpop wake'),
     popped('2').lost(10, 'lpop wake'),
-    popped('1').call(10, 'lpop wake', { told: '"1"' }),
+    popped('1').call(10, 'lpop wake', { told: '"1"' }).call(12, 'smembers todo', { told: '[]' }),
   ],
   'a lock that only saves work': [expired('set page html'), expired('incr paid'), 'usual end'],
   'a read that may be stale': [stale().call(30, 'get k', { told: '"v"' }), stale()],
@@ -217,6 +217,21 @@ for (const { name } of DESIGNS.filter(({ doubt }) => doubt === undefined)) {
     assert.ok(accused.some(({ level, doubt }) => level === 'wrong' || doubt !== undefined));
   });
 }
+
+test('equal jobs are no signals, because their worker looks for no other work', () => {
+  const baseline = [popped('1').call(10, 'lpop wake', { told: '"1"' }).call(12, 'incr sent').events];
+  const pushedAgain = new Recording()
+    .call(0, 'rpush wake 1')
+    .lost(1, 'rpush wake 1')
+    .call(2, 'rpush wake 1')
+    .call(5, 'lpop wake', { told: '"1"' });
+  assert.equal(
+    [popped('1').lost(10, 'lpop wake'), pushedAgain].map(({ events }) =>
+      findingsIn(events, { baseline }).map(({ kind, excuse }) => [kind, excuse]),
+    ),
+    [[['taken-and-lost', undefined]], [['sent-twice', undefined]]],
+  );
+});
 
 test('a job is lost whichever key of BLPOP has held it', () => {
   for (const keys of ['mails urgent', 'urgent mails']) {

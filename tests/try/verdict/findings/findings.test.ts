@@ -9,7 +9,7 @@ import * as assert from 'uvu/assert';
 import { recordedReply } from '../../../../src/check/calls/recorded-reply.js';
 import { findingsIn } from '../../../../src/try/verdict/findings/find.js';
 import { operationsIn } from '../../../../src/try/verdict/findings/operation.js';
-import { dataAfter } from '../../../../src/try/verdict/findings/replay.js';
+import { storeAfter } from '../../../../src/try/verdict/findings/replay.js';
 import { BEGAN_AT_MS, Recording } from './recording.js';
 
 const FAULTS = new Map([[7, 'clients lose reply of next lpush']]);
@@ -320,7 +320,9 @@ test('what was taken out and reached nobody is lost, unless somebody puts it bac
   const woken = (...members: readonly string[]) =>
     members.reduce(
       (recording, member, at) =>
-        recording.call(at, 'bzpopmin q 5', { reply: ['q', member, { kind: 'double', value: 0 }] }),
+        recording
+          .call(at, 'bzpopmin q 5', { reply: ['q', member, { kind: 'double', value: 0 }] })
+          .call(at, 'llen jobs'),
       new Recording(),
     );
   assert.is(judge(waking, woken('0', '0'))[0]?.excuse, 'a signal');
@@ -338,7 +340,7 @@ test('a blocked pop whose reply is lost takes the element that was pushed while 
     });
   const isLoss = (recording: Recording): boolean =>
     findingsIn(blocked(recording), {}).some(({ kind }) => kind === 'taken-and-lost');
-  assert.equal(dataAfter(operationsIn(blocked(waiting()))), []);
+  assert.equal(storeAfter(operationsIn(blocked(waiting()))).keys(), []);
   assert.ok(isLoss(waiting()));
   assert.not.ok(isLoss(waiting().call(90, 'lpush jobs a', { connection: 2 })), 'the element was put back');
 });
@@ -562,6 +564,34 @@ test('two clients that both find nothing do the same work twice, unless the stor
   assert.equal(kindsOf('set paid:7 1', 'increx balance BYINT -30'), ['claimed-twice wrong']);
   assert.equal(kindsOf('set paid:7 1', 'set seen:7 1'), [], 'a second SET changes nothing');
   assert.equal(kinds(paying(true, 'set paid:7 1', 'rpush payments order-7')), [], 'no run without faults');
+  const always = paying(true, 'set paid:7 1', 'rpush payments order-7');
+  const [usual] = judge(always, always);
+  assert.equal(
+    [usual?.kind, usual?.doubt !== undefined],
+    ['claimed-twice', true],
+    'twice without faults too',
+  );
+});
+
+test('an update of a field is lost like that of a string, whichever command has read the field', () => {
+  const reads = {
+    'hget ann used': (used: number) => `"${used}"`,
+    'hmget ann plan used': (used: number) => `["free", "${used}"]`,
+    'hgetall ann': (used: number) => `["plan", "used", "used", "${used}"]`,
+  };
+  for (const [read, told] of Object.entries(reads)) {
+    const kindsWith = (field: string) =>
+      kinds(
+        new Recording()
+          .call(0, read, { told: told(0) })
+          .call(2, `hset ann ${field} 1`)
+          .call(4, read, { told: told(1) })
+          .call(6, read, { told: told(1), connection: 2 })
+          .call(8, `hset ann ${field} 2`, { connection: 2 })
+          .call(10, `hset ann ${field} 2`),
+      );
+    assert.equal([kindsWith('used'), kindsWith('other')], [['lost-update wrong'], []], read);
+  }
 });
 
 test('an update is also lost if both writes share a log entry, or a connection to another server', () => {

@@ -38,7 +38,8 @@ function replyWritten(text: string): Reply {
 }
 
 export class Recording {
-  readonly events: RecordedEvent[] = [];
+  /** A new array after each event, because the judge remembers what it has computed from an array. */
+  events: RecordedEvent[] = [];
   #index = 0;
 
   /** Adds a call. `line` contains words without quotes. The client receives `OK` after a millisecond unless `details` say otherwise. */
@@ -64,7 +65,7 @@ export class Recording {
       fault,
       ...(outcome === 'done' ? { index: details.sharesEntry ? this.#index : ++this.#index } : {}),
     };
-    this.events.push(call);
+    this.events = [...this.events, call];
     return this;
   }
 
@@ -76,14 +77,14 @@ export class Recording {
   opened(atMs: number, connection: number): this {
     const address = `127.0.0.1:${40_000 + connection}`;
     const about = { clientName: '', user: 'default', node: 0, address };
-    this.events.push({ kind: 'opened', atMs: BEGAN_AT_MS + atMs, connection, ...about });
+    this.events = [...this.events, { kind: 'opened', atMs: BEGAN_AT_MS + atMs, connection, ...about }];
     return this;
   }
 
   closed(atMs: number, connection: number, by: 'client' | 'fault' = 'fault'): this {
     const address = `127.0.0.1:${40_000 + connection}`;
     const about = { clientName: '', user: 'default', node: 0, address, by };
-    this.events.push({ kind: 'closed', atMs: BEGAN_AT_MS + atMs, connection, ...about });
+    this.events = [...this.events, { kind: 'closed', atMs: BEGAN_AT_MS + atMs, connection, ...about }];
     return this;
   }
 }

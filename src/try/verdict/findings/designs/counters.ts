@@ -3,9 +3,10 @@
  *
  * @module
  */
+import { hasTrait } from '../../../../store/kv/execution/usage.js';
 import { StreamValue } from '../../../../store/kv/values/stream/stream-value.js';
-import type { KeyChange } from '../change.js';
-import { isOverwrite } from '../operation.js';
+import { type KeyChange, nameOf, pairsOf } from '../change.js';
+import { type DataCommand, isOverwrite } from '../operation.js';
 import type { Repeated, Retry } from './suspect.js';
 
 /** Longest window of a limiter. A count that lasts longer is wanted for itself. */
@@ -41,7 +42,7 @@ function isCount(change: KeyChange, nowMs: number): boolean {
   const { after: value } = change;
   if (value === null || typeof value === 'string') return addsOne(change);
   const texts = [...value.texts()];
-  const seconds = texts.filter((_, at) => at % 2 === 1);
+  const seconds = [...pairsOf(value).values()];
   if (value.type === 'hash') return seconds.every(isNumber) && texts.some(text => isTime(text, nowMs));
   const times = value.type === 'zset' ? seconds : texts;
   return times.every(text => isTime(text, nowMs));
@@ -51,8 +52,10 @@ function isCount(change: KeyChange, nowMs: number): boolean {
 export const countsInExpiringKey = ({ record, retry: { operation, effect } }: Repeated): boolean =>
   !isOverwrite(operation) &&
   effect.changes.every(change => {
-    const { database, key, expiresInMs } = change;
-    const windowMs = expiresInMs ?? record.limitGivenTo(`${database}:${key}`);
+    const isExpire = ({ command, args: [key = ''], database }: DataCommand): boolean =>
+      hasTrait(command, 'sets-expiry') && nameOf({ database, key }) === nameOf(change);
+    const expire = record.operations.flatMap(({ commands }) => commands).find(isExpire);
+    const windowMs = change.expiresInMs ?? expire?.command.ttlMs?.(expire.args) ?? null;
     return windowMs !== null && windowMs <= DAY_MS && isCount(change, operation.call.atMs);
   });
 

@@ -8,7 +8,7 @@
  */
 import type { Finding, FindingKind } from '../../../../check/calls/finding.js';
 import { isMove } from '../change.js';
-import { isDeletion, isDelivery, isReadOnce, isTaken, storedBy } from '../operation.js';
+import { isDeletion, isDelivery, isTaken, shareKey, storedBy } from '../operation.js';
 import { isCache } from './cache.js';
 import { countsInExpiringKey, logsNewEvent, mayStepVersion, onlyKeepsBooks } from './counters.js';
 import { isDrawnForNames } from './id-counter.js';
@@ -40,7 +40,7 @@ export const DESIGNS: readonly Design[] = [
   {
     name: 'a counter of ids',
     excuses: ['sent-twice'],
-    matches: ({ record, operation, effect }) => isDrawnForNames(record, operation, effect?.reply ?? null),
+    matches: isDrawnForNames,
     allows: 'all data',
     advice:
       'The number in the lost reply stays unused, which is harmless unless the numbers must have no gaps',
@@ -116,7 +116,9 @@ export const DESIGNS: readonly Design[] = [
   {
     name: 'an element that the program does not miss',
     excuses: ['taken-and-lost'],
-    matches: ({ record, operation }) => isReadOnce(operation) || (isTaken(operation) && record.endsAsUsual),
+    // GETDEL is the usual way to read a one-time secret.
+    matches: ({ record, operation }) =>
+      isTaken(operation) && (record.endsAsUsual || operation.commands[0]?.command.family === 'string'),
     allows: 'its keys',
     doubt:
       'a lost reply has removed data that no client received. That is harmless for a signal or a one-time secret, and wrong for a job',
@@ -160,11 +162,8 @@ export const DESIGNS: readonly Design[] = [
     excuses: ['stale-read'],
     matches: ({ record, operation }) =>
       record.endsAsUsual ||
-      record.nextAfter(
-        operation,
-        ({ isAnswered, isWrite, keys }) =>
-          isAnswered && !isWrite && keys.some(key => operation.keys.includes(key)),
-      ) !== undefined,
+      record.nextAfter(operation, each => each.isAnswered && !each.isWrite && shareKey(each, operation)) !==
+        undefined,
     allows: 'nothing',
     advice: 'The program read the key again, or ended as it does without faults',
   },

@@ -4,9 +4,8 @@
  *
  * @module
  */
-import type { Reply } from '../../../../store/kv/replies/reply.js';
-import type { ProgramOperation } from '../operation.js';
-import type { ProgramRecord } from '../record.js';
+import { alikeIn, type ProgramOperation } from '../operation.js';
+import type { Suspect } from './suspect.js';
 
 /** A UUID or a hash contains small numbers by chance. */
 const RANDOM_ID = /[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}|(?=\d{0,31}[a-f])[0-9a-f]{16,}/gi;
@@ -18,53 +17,35 @@ type Mentions = ReadonlyMap<string, number>;
  * True if there is a position in later commands at which every number from a received reply is used, but not the number
  * from the lost reply. If the program counted existing things that have numbers themselves, it would also use the
  * number from the lost reply.
- *
- * @param lostReply reply of the first of the two executions, which the client did not receive
  */
-export function isDrawnForNames(
-  record: ProgramRecord,
-  { identity, call }: ProgramOperation,
-  lostReply: Reply,
-): boolean {
-  if (typeof lostReply !== 'number' && typeof lostReply !== 'bigint') return false;
-  const baseline = record.baselineOperations.filter(operations => drawnIn(operations, identity).length > 0);
-  const runs = [record.operations, ...baseline].map(operations => ({
-    drawn: drawnIn(operations, identity),
-    places: placesOf(operations, identity),
+export function isDrawnForNames({ record, operation, effect }: Suspect): boolean {
+  const lost = effect?.reply;
+  if (typeof lost !== 'number' && typeof lost !== 'bigint') return false;
+  const [here, ...usual] = [record.operations, ...record.usual].map(operations => ({
+    drawn: drawnIn(operations, operation),
+    places: placesOf(operations, operation.identity),
   }));
-  const [here] = runs;
   if (here === undefined || here.drawn.length === 0) return false;
   return [...here.places].some(
     ([place, mentions]) =>
-      (mentions.get(String(lostReply)) ?? 0) < call.atMs &&
-      runs.every(({ drawn, places }) => areAllIn(drawn, places.get(place))),
+      (mentions.get(String(lost)) ?? 0) < operation.call.atMs &&
+      [here, ...usual].every(({ drawn, places }) => areAllIn(drawn, places.get(place))),
   );
 }
 
-interface Draw {
-  readonly number: string;
-  readonly repliedAtMs: number;
-  /** True if the connection did not send any later command. */
-  readonly isLast: boolean;
-}
-
-function drawnIn(operations: readonly ProgramOperation[], identity: string): readonly Draw[] {
-  const last = new Map(operations.map(operation => [operation.call.connection, operation]));
-  return operations.flatMap(operation => {
-    const { atMs, connection, reply, toldAtMs } = operation.call;
-    if (operation.identity !== identity || !operation.isAnswered) return [];
-    const number = reply?.type === 'integer' ? String(reply.value) : '';
-    return [{ number, repliedAtMs: toldAtMs ?? atMs, isLast: last.get(connection) === operation }];
+/** `isLast`: the connection did not send any later command. */
+function drawnIn(operations: readonly ProgramOperation[], like: ProgramOperation) {
+  const last = new Map(operations.map(({ call }) => [call.connection, call]));
+  return alikeIn(operations, like, 'identity').flatMap(({ call, isAnswered }) => {
+    const number = call.reply?.type === 'integer' ? String(call.reply.value) : '';
+    const isLast = last.get(call.connection) === call;
+    return isAnswered ? { number, repliedAtMs: call.toldAtMs ?? call.atMs, isLast } : [];
   });
 }
 
-/**
- * True if the numbers are used at this position. The last reply on a connection may not have reached the client, so its
- * number may be unused.
- */
-function areAllIn(drawn: readonly Draw[], mentions: Mentions | undefined): boolean {
-  if (mentions === undefined) return false;
-  const unused = drawn.filter(({ number, repliedAtMs }) => (mentions.get(number) ?? 0) < repliedAtMs);
+/** True if the numbers are used at this position. The last reply on a connection may not have reached the client. */
+function areAllIn(drawn: ReturnType<typeof drawnIn>, mentions: Mentions | undefined): boolean {
+  const unused = drawn.filter(({ number, repliedAtMs }) => (mentions?.get(number) ?? 0) < repliedAtMs);
   return unused.length <= drawn.length / 2 && unused.every(({ isLast }) => isLast);
 }
 

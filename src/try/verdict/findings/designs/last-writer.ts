@@ -5,10 +5,10 @@
  * @module
  */
 import { isSameReply, recordedReply } from '../../../../check/calls/recorded-reply.js';
-import { isEqual } from '../change.js';
-import type { ProgramOperation } from '../operation.js';
+import { isEqual, nameOf } from '../change.js';
+import { type ProgramOperation, shareKey } from '../operation.js';
 import type { ProgramRecord } from '../record.js';
-import { dataAfter, replay } from '../replay.js';
+import { effectsOf, storeAfter } from '../replay.js';
 
 /** True if the first execution left no trace: no other write depended on it, and the retry alone leads to the same data. */
 export function isLikeLateCommand(
@@ -18,16 +18,25 @@ export function isLikeLateCommand(
 ): boolean {
   const [from, to] = [record.placeOf(first), record.placeOf(second)];
   const twice = record.operations.slice(0, to + 1);
-  const between = twice
-    .slice(from + 1, to)
-    .filter(({ isWrite, keys }) => isWrite && keys.some(key => first.keys.includes(key)));
+  const between = twice.slice(from + 1, to).filter(each => each.isWrite && shareKey(each, first));
   if (between.length === 0) return false;
   // A counter or a push adds up, and another client may have read the sum before it removed the key.
-  const alone = [...twice.slice(0, from + 1), second];
-  const repeated = replay(alone, { effects: new Set([second]), reads: new Map() }).get(second);
-  if (repeated?.changes.length !== 0) return false;
+  if (effectsOf([...twice.slice(0, from + 1), second], [second]).get(second)?.changes.length !== 0)
+    return false;
   const once = twice.filter(operation => operation !== first);
-  return haveSameReplies(between.filter(isConditional), twice, once) && haveSameData(twice, once);
+  const conditional = between.filter(isConditional);
+  const replies = effectsOf(once, conditional);
+  const hasSameReplies = [...effectsOf(twice, conditional)].every(([write, { reply }]) =>
+    isSameReply(recordedReply(reply), recordedReply(replies.get(write)?.reply ?? null)),
+  );
+  const values = new Map(
+    storeAfter(once)
+      .keys()
+      .map(kept => [nameOf(kept), kept.value]),
+  );
+  const data = storeAfter(twice).keys();
+  const hasSameData = data.every(kept => isEqual(kept.value, values.get(nameOf(kept)) ?? null));
+  return hasSameReplies && hasSameData && data.length === values.size;
 }
 
 /** True if the data decides what the write does or returns, as when a client takes a lock or an element. */
@@ -41,24 +50,3 @@ const isConditional = ({ commands }: ProgramOperation): boolean =>
       stored?.returnsOld === true
     );
   });
-
-function haveSameReplies(
-  wanted: readonly ProgramOperation[],
-  one: readonly ProgramOperation[],
-  other: readonly ProgramOperation[],
-): boolean {
-  const asked = { effects: new Set(wanted), reads: new Map() };
-  const others = replay(other, asked);
-  return [...replay(one, asked)].every(([operation, { reply }]) =>
-    isSameReply(recordedReply(reply), recordedReply(others.get(operation)?.reply ?? null)),
-  );
-}
-
-function haveSameData(one: readonly ProgramOperation[], other: readonly ProgramOperation[]): boolean {
-  const values = new Map(dataAfter(other).map(({ database, key, value }) => [`${database}:${key}`, value]));
-  const data = dataAfter(one);
-  return (
-    data.length === values.size &&
-    data.every(({ database, key, value }) => isEqual(value, values.get(`${database}:${key}`) ?? null))
-  );
-}

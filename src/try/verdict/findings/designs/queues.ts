@@ -7,13 +7,18 @@ import { isEmptyReply, isSameReply, recordedOver } from '../../../../check/calls
 import { keysOf } from '../../../../store/kv/execution/command.js';
 import { hasTrait } from '../../../../store/kv/execution/usage.js';
 import { type KeyChange, nameOf, removesElement, sizeOf } from '../change.js';
-import { type DataCommand, isDeletion, isTaken, type ProgramOperation } from '../operation.js';
+import {
+  alikeIn,
+  type DataCommand,
+  isDeletion,
+  isTaken,
+  type ProgramOperation,
+  shareKey,
+  storedBy,
+} from '../operation.js';
 import type { ProgramRecord } from '../record.js';
-import { replay } from '../replay.js';
+import { effectsOf } from '../replay.js';
 import type { Retry, Suspect } from './suspect.js';
-
-/** Number of writes to examine. A program takes its work in the same way again and again. */
-const MAX_WRITES = 200;
 
 /** True if the program removes elements from all these keys. The entries of a stream stay when a client has read them. */
 export function isConsumed({ operations }: ProgramRecord, changes: readonly KeyChange[]): boolean {
@@ -34,8 +39,9 @@ export function isConsumed({ operations }: ProgramRecord, changes: readonly KeyC
       (operation.keys.some(key => names.includes(key)) ||
         operation.commands.some(({ command }) => command.family === 'scripting')),
   );
-  const replayed = replay(operations, { effects: new Set(writes.slice(0, MAX_WRITES)), reads: new Map() });
-  const shrunk = [...replayed.values()].flatMap(effect => effect.changes.filter(removesElement).map(nameOf));
+  const shrunk = [...effectsOf(operations, writes).values()].flatMap(each =>
+    each.changes.filter(removesElement).map(nameOf),
+  );
   return names.every(name => streams.includes(name) || shrunk.includes(name));
 }
 
@@ -58,14 +64,16 @@ export const isRead = ({ operations }: ProgramRecord, change: KeyChange): boolea
       !isWrite && isAnswered && reply?.type !== 'integer' && keys.includes(nameOf(change)),
   );
 
-/** True if the element says nothing: the key only ever holds this one value, and the program takes it, more than once without faults. */
+/**
+ * True if the element says nothing: the key only ever holds this one value, the program takes it more than once without faults, and then
+ * looks for its work in another key. A program that does not look has equal jobs.
+ */
 export function isSignal({ record, operation, effect, retry }: Suspect): boolean {
-  const same = record.baselineOperations.map(operations =>
-    operations.filter(
-      ({ identity, call: { reply } }) => identity === operation.identity && (reply?.type ?? 'nil') !== 'nil',
-    ),
+  const same = record.usual.map(usual =>
+    alikeIn(usual, operation, 'identity').filter(({ call }) => (call.reply?.type ?? 'nil') !== 'nil'),
   );
-  if (!same.some(({ length }) => length > 1)) return false;
+  if (!same.some(({ length }) => length > 1) || !record.usual.some(usual => looksForWork(usual, operation)))
+    return false;
   if (isTaken(operation)) {
     const lost = recordedOver(operation.call.protocol, effect?.reply ?? null);
     return same.flat().every(({ call }) => isSameReply(call.reply, lost));
@@ -73,22 +81,26 @@ export function isSignal({ record, operation, effect, retry }: Suspect): boolean
   const holdsOneValue = ({ after }: KeyChange): boolean =>
     typeof after !== 'string' && after?.type === 'list' && new Set(after.texts()).size === 1;
   const { changes = [] } = retry?.effect ?? {};
-  return (
-    retry !== undefined &&
-    changes.length > 0 &&
-    isAddition(retry) &&
-    changes.every(holdsOneValue) &&
-    isConsumed(record, changes)
-  );
+  if (retry === undefined || changes.length === 0) return false;
+  return isAddition(retry) && changes.every(holdsOneValue) && isConsumed(record, changes);
+}
+
+function looksForWork(operations: readonly ProgramOperation[], signal: ProgramOperation): boolean {
+  const mayTake = ({ commands }: ProgramOperation): boolean =>
+    commands.some(
+      ({ command }) => command.takes || command.family === 'scripting' || hasTrait(command, 'moves-element'),
+    );
+  const at = operations.findIndex(each => shareKey(each, signal) && mayTake(each));
+  const later = operations.slice(at + 1).filter(({ keys }) => keys.some(key => !signal.keys.includes(key)));
+  return later.some(each => !each.isWrite || mayTake(each) || storedBy(each)?.condition !== undefined);
 }
 
 /** True if the program has later repeated a call on another key, and its reply said that the work was done. */
 export function isRecognised(record: ProgramRecord, { operation: retry }: Retry): boolean {
-  return record.operations.slice(record.placeOf(retry) + 1).some(first => {
-    const isWork = first.isAnswered && !first.keys.some(key => retry.keys.includes(key));
-    const { here, baseline } = isWork ? record.timesExecuted(first) : { here: 0, baseline: 0 };
-    // A write that finds its work done replies 0 or nil. A read finds the mark that was missing.
-    const isDone = (again: ProgramOperation): boolean => isEmptyReply(again.call.reply) === again.isWrite;
-    return here > (baseline ?? 0) && !isDone(first) && record.repetitionsOf(first).some(isDone);
-  });
+  // A write that finds its work done replies 0 or nil. A read finds the mark that was missing.
+  const isDone = (again: ProgramOperation): boolean => isEmptyReply(again.call.reply) === again.isWrite;
+  return record.operations
+    .slice(record.placeOf(retry) + 1)
+    .filter(first => first.isAnswered && !shareKey(first, retry) && !isDone(first))
+    .some(first => record.repetitionsOf(first).some(isDone) && record.isExtra(first, 'identity'));
 }

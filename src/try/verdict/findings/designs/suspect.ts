@@ -15,8 +15,8 @@ export interface Retry {
 export interface Suspect {
   readonly record: ProgramRecord;
   readonly operation: ProgramOperation;
-  readonly effect?: Replayed;
-  readonly retry?: Retry;
+  readonly effect?: Replayed | undefined;
+  readonly retry?: Retry | undefined;
   /** For a lock: what its holder wrote after it had expired. */
   readonly lateWrites?: readonly ProgramOperation[];
 }

@@ -2,8 +2,8 @@
  * Finds work that was done twice because two clients looked for the same key, both found nothing, and both went on.
  *
  * Clients fill a cache in the same way, and do no harm. So a key only counts if it holds a mark such as `1` or `done`,
- * and if both clients also sent the same other write, which changed the data both times, and which every run without
- * faults executes exactly once.
+ * and if both clients also sent the same other write, which changed the data both times. That is a bug if a run without
+ * faults executes the write once. If the clients overlap in each of those runs too, only the author knows.
  *
  * @module
  */
@@ -12,16 +12,20 @@ import type { Finding } from '../../../../check/calls/finding.js';
 import { actorOf } from '../../../../check/calls/recorded-call.js';
 import { isEmptyReply } from '../../../../check/calls/recorded-reply.js';
 import { hasTrait } from '../../../../store/kv/execution/usage.js';
+import { groupBy } from '../../../search/grouping.js';
 import { commandText } from '../describe.js';
-import { onlyCommand, type ProgramOperation, storedBy } from '../operation.js';
+import { isExecuted, onlyCommand, type ProgramOperation, shareKey, storedBy } from '../operation.js';
 import type { ProgramRecord } from '../record.js';
-import { replay } from '../replay.js';
+import { effectsOf } from '../replay.js';
 
 /** A client that found nothing in a key, and wrote the key afterwards. */
 interface Claim {
   readonly read: ProgramOperation;
   readonly write: ProgramOperation;
 }
+
+const ALWAYS_TWICE =
+  'two clients found no mark and did the same work, also in each run without faults. That is harmless if each client is meant to do it, and wrong if the mark should prevent that';
 
 /** A mark says only that something was done. Any other text may be the content of a cache. */
 const MARK = /^(?:1|[a-z][a-z _-]{1,20})$/i;
@@ -45,20 +49,20 @@ function claims(operation: ProgramOperation): boolean {
   return operation.call.outcome === 'done' && (stored.value === null || MARK.test(stored.value));
 }
 
-function claimsIn(operations: readonly ProgramOperation[]): ReadonlyMap<string, readonly Claim[]> {
-  const claimed = new Map<string, Claim[]>();
+/** Returns, for each place, the first two claims that were made at once. */
+function doubleClaimsIn(operations: readonly ProgramOperation[]): readonly (readonly [Claim, Claim])[] {
   const reads = new Map<string, ProgramOperation>();
-  for (const operation of operations) {
-    const place = placeOf(operation);
-    const asked = `${actorOf(operation.call)} ${place}`;
-    if (findsNothing(operation)) reads.set(asked, operation);
-    else if (claims(operation)) {
-      const read = reads.get(asked);
-      reads.delete(asked);
-      if (read !== undefined) claimed.set(place, [...(claimed.get(place) ?? []), { read, write: operation }]);
-    }
-  }
-  return claimed;
+  const claimed = operations.flatMap(write => {
+    const asked = `${actorOf(write.call)} ${placeOf(write)}`;
+    if (findsNothing(write)) reads.set(asked, write);
+    const read = claims(write) ? reads.get(asked) : undefined;
+    return read !== undefined && reads.delete(asked) ? { read, write } : [];
+  });
+  return [...groupBy(claimed, ({ write }) => placeOf(write)).values()].flatMap(own => {
+    const one = own.find(each => own.some(other => isAtOnce(each, other)));
+    const other = one && own.find(each => isAtOnce(one, each));
+    return one && other ? [[one, other] as const] : [];
+  });
 }
 
 /** True if the other client looked before the first one had written. */
@@ -79,48 +83,30 @@ function workFor(record: ProgramRecord, { read, write }: Claim): readonly Progra
   const next = own.findIndex((operation, place) => place > own.indexOf(write) && !operation.isWrite);
   return own
     .slice(own.indexOf(read), next === -1 ? undefined : next)
-    .filter(
-      ({ call, isWrite, keys }) =>
-        isWrite && call.outcome === 'done' && !keys.some(key => write.keys.includes(key)),
-    );
+    .filter(each => isExecuted(each) && !shareKey(each, write) && !countsOne(each));
 }
 
-/** Returns a write that both clients sent after they had found nothing. */
-function doneTwice(record: ProgramRecord, one: Claim, other: Claim): readonly ProgramOperation[] | null {
-  const others = new Map(workFor(record, other).map(operation => [operation.identity, operation]));
-  for (const first of workFor(record, one)) {
-    const second = others.get(first.identity);
-    const { here, baseline } = record.timesExecuted(first);
-    if (second === undefined || baseline !== 1 || here < 2 || countsOne(first)) continue;
-    const effects = replay(record.operations, { effects: new Set([first, second]), reads: new Map() });
-    const hasChanged = [first, second].every(each => (effects.get(each)?.changes.length ?? 0) > 0);
-    if (hasChanged) return [first, second];
-  }
-  return null;
-}
-
-/** Returns at most one finding for each key. Without a run that had no faults, nothing is known about the usual work. */
+/** Without a run that had no faults, nothing is known about the usual work. */
 export const claimedTwice = (record: ProgramRecord): readonly Finding[] =>
-  record.hasBaseline
-    ? [...claimsIn(record.operations).values()].flatMap(claimed => {
-        for (const [place, one] of claimed.entries()) {
-          const other = claimed.slice(place + 1).find(each => isAtOnce(one, each));
-          const [first, second] = (other && doneTwice(record, one, other)) ?? [];
-          if (other === undefined || first === undefined || second === undefined) continue;
-          const text =
-            `${commandText(one.read)} told two clients ${record.momentOf(one.read.call)} that there is nothing, both went on, ` +
-            `and ${commandText(first)} was executed twice`;
-          const remedy =
-            'Let the store decide who is the first, with SET … NX or the reply of SADD, before the work begins';
-          return [
-            record.finding({ kind: 'claimed-twice', level: 'wrong', text, remedy }, [
-              one.read,
-              other.read,
-              first,
-              second,
-            ]),
-          ];
-        }
-        return [];
-      })
-    : [];
+  (record.usual.length === 0 ? [] : doubleClaimsIn(record.operations)).flatMap(([one, other]) => {
+    const isUsual = record.usual.every(usual =>
+      doubleClaimsIn(usual).some(([{ read }]) => read.shape === one.read.shape),
+    );
+    const others = new Map(workFor(record, other).map(operation => [operation.identity, operation]));
+    for (const first of workFor(record, one)) {
+      const second = others.get(first.identity);
+      const isOnce = record.timesExecuted(first).usual.includes(1);
+      if (second === undefined || !(isOnce || isUsual)) continue;
+      if ([...effectsOf(record.operations, [first, second]).values()].some(each => each.changes.length === 0))
+        continue;
+      const text =
+        `${commandText(one.read)} told two clients ${record.momentOf(one.read.call)} that there is nothing, both went on, ` +
+        `and ${commandText(first)} was executed twice`;
+      const remedy =
+        'Let the store decide who is the first, with SET … NX or the reply of SADD, before the work begins';
+      const about = { kind: 'claimed-twice', level: 'wrong', text, remedy } as const;
+      const calls = [one.read, other.read, first, second];
+      return record.finding(isOnce ? about : { ...about, doubt: ALWAYS_TWICE }, calls);
+    }
+    return [];
+  });

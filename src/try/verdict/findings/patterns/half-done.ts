@@ -8,12 +8,13 @@ import type { Finding } from '../../../../check/calls/finding.js';
 import type { RecordedCall, RecordedEvent } from '../../../../check/calls/recorded-call.js';
 import { wordText } from '../../../../check/calls/word-text.js';
 import { hasTrait } from '../../../../store/kv/execution/usage.js';
+import { memoized } from '../../../search/grouping.js';
 import { isTestFile } from '../../../search/own-calls.js';
-import { type KeyChange, membersChangedBy, nameOf } from '../change.js';
+import { type KeyChange, membersChangedBy, nameOf, typeOf, withoutDatabase } from '../change.js';
 import { commandText } from '../describe.js';
-import { isDeletion, isOverwrite, operationsIn, type ProgramOperation, shapeOf } from '../operation.js';
+import { isDeletion, isExecuted, isOverwrite, operationsIn, type ProgramOperation } from '../operation.js';
 import type { ProgramRecord } from '../record.js';
-import { lastingKeys, replay } from '../replay.js';
+import { effectsOf, MAX_WRITES, storeAfter } from '../replay.js';
 
 export const ONE_STEP =
   'Set the value and its TTL in one step: with SET … EX, with MULTI and EXEC, or with a script';
@@ -21,23 +22,11 @@ const ATOMIC = 'Send both writes in one step, with MULTI and EXEC or with a scri
 const INDEX =
   'a record and its index entry are written separately. That is harmless if readers skip the missing half, and wrong if they rely on it';
 
-/** Number of writes to examine. Each one needs a copy of the keys that it changes. */
-const MAX_WRITES = 500;
 /** The second write of a pair is among this many writes after the first. */
 const REACH = 3;
 
 /** `adds` and `removes` concern elements, `sets` and `clears` fields of hashes, and `creates` and `deletes` keys. */
-type Effect =
-  | 'lasts'
-  | 'expires'
-  | 'adds'
-  | 'removes'
-  | 'sets'
-  | 'clears'
-  | 'creates'
-  | 'deletes'
-  | 'raises'
-  | 'lowers';
+type Effect = keyof ReturnType<typeof stepOf>['effects'];
 
 interface Rule {
   readonly first: Effect;
@@ -84,19 +73,13 @@ const RULES: readonly Rule[] = [
   ]),
 ];
 
-interface Step {
-  readonly operation: ProgramOperation;
-  /** The keys, elements or amounts of each effect. */
-  readonly effects: Readonly<Record<Effect, readonly string[]>>;
-}
-
 /** An index names a record by its key, or by a part of its key after the first. */
 const idsOf = ({ key }: KeyChange): readonly string[] => [key, ...key.split(/[:/]/).slice(1)];
 
-const isHash = ({ before, after }: KeyChange): boolean =>
-  [before, after].some(value => typeof value !== 'string' && value?.type === 'hash');
+const isHash = ({ before, after }: KeyChange): boolean => [before, after].map(typeOf).includes('hash');
 
-function stepOf(operation: ProgramOperation, changes: readonly KeyChange[]): Step {
+/** Returns the keys, elements or amounts of each effect. */
+function stepOf(operation: ProgramOperation, changes: readonly KeyChange[]) {
   const { commands, keys } = operation;
   const members = changes.filter(change => !isHash(change)).map(membersChangedBy);
   const fields = isDeletion(operation) ? [] : changes.filter(isHash).map(membersChangedBy);
@@ -117,12 +100,9 @@ function stepOf(operation: ProgramOperation, changes: readonly KeyChange[]): Ste
   return { operation, effects };
 }
 
-const isExecuted = ({ isWrite, call }: ProgramOperation): boolean => isWrite && call.outcome === 'done';
-
-function stepsOf(all: readonly ProgramOperation[], writes: readonly ProgramOperation[]): readonly Step[] {
-  const wanted = writes.slice(0, MAX_WRITES);
-  const replayed = replay(all, { effects: new Set(wanted), reads: new Map() });
-  return wanted.map(write => stepOf(write, replayed.get(write)?.changes ?? []));
+function stepsOf(all: readonly ProgramOperation[], writes: readonly ProgramOperation[]) {
+  const replayed = effectsOf(all, writes);
+  return writes.slice(0, MAX_WRITES).map(write => stepOf(write, replayed.get(write)?.changes ?? []));
 }
 
 const stackOf = ({ source, callers = [] }: RecordedCall): readonly string[] =>
@@ -143,7 +123,7 @@ function belongTogether(first: RecordedCall, second: RecordedCall): boolean {
 }
 
 /** Two writes of one operation, which a run without faults sends separately. */
-export interface WritePair {
+interface WritePair {
   readonly rule: Rule;
   readonly first: ProgramOperation;
   readonly second: ProgramOperation;
@@ -151,18 +131,15 @@ export interface WritePair {
   readonly source: string | undefined;
 }
 
-const known = new WeakMap<readonly RecordedEvent[], readonly WritePair[]>();
-
 /** Returns the first pair of each rule and place. */
-export function writePairsIn(events: readonly RecordedEvent[]): readonly WritePair[] {
-  const cached = known.get(events);
-  if (cached !== undefined) return cached;
+export const writePairsIn = memoized((events: readonly RecordedEvent[]): readonly WritePair[] => {
   const all = operationsIn(events);
   const writes = all.filter(each => isExecuted(each) && each.call.isFixture !== true);
   const steps = stepsOf(all, writes);
-  const limited = new Set(steps.flatMap(({ effects }) => effects.expires));
+  const limited = steps.flatMap(({ effects }) => effects.expires);
   // The program itself may remove a TTL again.
-  const kept = limited.size === 0 ? limited : lastingKeys(all, limited);
+  const end = storeAfter(limited.length === 0 ? [] : all);
+  const kept = new Set(limited.filter(key => end.isLasting(key)));
   const pairs = new Map<string, WritePair>();
   for (const [at, { operation: first, effects }] of steps.entries()) {
     const next = steps
@@ -181,18 +158,17 @@ export function writePairsIn(events: readonly RecordedEvent[]): readonly WritePa
       )?.operation;
       if (second === undefined) continue;
       const source = lineOf(first.call, second.call);
-      const id = `${rule.first} ${source ?? shapeOf(first)}`;
+      const id = `${rule.first} ${source ?? first.shape}`;
       if (!pairs.has(id)) pairs.set(id, { rule, first, second, source });
       break;
     }
   }
-  known.set(events, [...pairs.values()]);
   return [...pairs.values()];
-}
+});
 
 const isFirstOf = ({ first, source }: WritePair, write: ProgramOperation): boolean =>
   source === undefined
-    ? shapeOf(first) === shapeOf(write)
+    ? first.shape === write.shape
     : first.call.source === write.call.source && stackOf(write.call).includes(source);
 
 export function halfDone(record: ProgramRecord): readonly Finding[] {
@@ -219,9 +195,9 @@ export function halfDone(record: ProgramRecord): readonly Finding[] {
       // A record has several ids, and its index uses one of them.
       if (open.length === 0 || (rule.doubt !== undefined && open.length < effects[rule.first].length))
         return [];
-      const [subject] = isTtl ? lastingKeys(operations, new Set(open)) : open;
+      const subject = open.find(each => !isTtl || storeAfter(operations).isLasting(each));
       if (subject === undefined) return [];
-      const name = wordText(isTtl ? subject.slice(subject.indexOf(':') + 1) : subject);
+      const name = wordText(isTtl ? withoutDatabase(subject) : subject);
       const missing = second.commands.map(({ command }) => command.name.toUpperCase()).join(' and ');
       const where = source === undefined ? '' : ` at ${lineOf(second.call, first.call)}`;
       const text = `${commandText(operation)} was executed, but the ${missing}${where} was not${record.faultOf(failed.call)}: ${rule.harm(name)}`;

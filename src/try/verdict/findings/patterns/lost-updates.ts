@@ -10,13 +10,21 @@
 
 import type { Finding } from '../../../../check/calls/finding.js';
 import { actorOf } from '../../../../check/calls/recorded-call.js';
-import { isSameReply, recordedReply } from '../../../../check/calls/recorded-reply.js';
+import {
+  isSameReply,
+  leavesOf,
+  type RecordedReply,
+  recordedReply,
+} from '../../../../check/calls/recorded-reply.js';
+import { groupBy } from '../../../search/grouping.js';
 import { commandText } from '../describe.js';
-import { isSingle, type ProgramOperation, storedBy } from '../operation.js';
+import { isExecuted, isSingle, type ProgramOperation, storedBy } from '../operation.js';
 import type { ProgramRecord } from '../record.js';
 
 /** A read, and the write that the same client based on it. */
 interface Step {
+  /** The key, and for a hash the field. */
+  readonly place: string;
   readonly read: ProgramOperation;
   readonly write: ProgramOperation;
   /** Value at the time of the read. Null: the key did not exist. Undefined: the value is unknown. */
@@ -24,62 +32,48 @@ interface Step {
   readonly after: string;
 }
 
-/** A step, and the write of another client between the step's read and write. */
-interface Loss extends Step {
-  readonly other: ProgramOperation;
-}
-
 const MIN_STEPS = 3;
 
-/** Returns the text that the operation writes. Null if it does not write a text, or only under a condition. */
-function textWritten(operation: ProgramOperation): string | null {
-  const stored = isSingle(operation, 'replaces-string') ? storedBy(operation) : null;
-  return operation.call.outcome === 'done' && stored?.condition === undefined
-    ? (stored?.value ?? null)
-    : null;
+/** Returns the texts that the operation writes without a condition, by their field. The field of a string is null. */
+function textsWritten(operation: ProgramOperation): readonly (readonly [string | null, string])[] {
+  const [name = '', , ...words] = isExecuted(operation) ? operation.call.args : [];
+  if (/^hm?set$/i.test(name))
+    return words.flatMap((field, at) => (at % 2 === 0 ? [[field, words[at + 1] ?? ''] as const] : []));
+  const stored = name !== '' && isSingle(operation, 'replaces-string') ? storedBy(operation) : null;
+  return stored?.value == null || stored.condition !== undefined ? [] : [[null, stored.value]];
 }
 
-const isRead = (operation: ProgramOperation): boolean =>
-  isSingle(operation, 'reads-string') && operation.call.reply !== null;
+/** Returns the part of the reply that has this field. Undefined if the operation does not read it. */
+function replyFor(read: ProgramOperation, field: string | null): RecordedReply | undefined {
+  const [[name = '', , ...fields], items] = [read.call.args, leavesOf(read.call.reply)];
+  if (field === null) return isSingle(read, 'reads-string') ? items[0] : undefined;
+  if (/^hm?get$/i.test(name)) return items[fields.indexOf(field)];
+  const at = items.findIndex((item, place) => place % 2 === 0 && isSameReply(item, recordedReply(field)));
+  return /^hgetall$/i.test(name) && at !== -1 ? items[at + 1] : undefined;
+}
 
-/**
- * Returns the value that a read found. Null: the key did not exist. Undefined: the value is unknown. `last` is the
- * latest write to the key before the read. It is used to complete a truncated reply.
- */
-function textRead(
-  { call: { reply, atMs } }: ProgramOperation,
-  last: ProgramOperation | undefined,
-): string | null | undefined {
-  if (reply === null || reply.type === 'nil') return null;
-  if (reply.type !== 'string') return undefined;
+/** A text that the record has cut is completed from the text that was last written to its place. */
+function textRead(reply: RecordedReply, last: string | undefined): Step['before'] {
+  if (reply.type !== 'string') return reply.type === 'nil' ? null : undefined;
   if (reply.isCut !== true) return reply.value;
-  const text = last === undefined ? null : textWritten(last);
-  const isOver = (last?.call.toldAtMs ?? Number.POSITIVE_INFINITY) <= atMs;
-  return text !== null && isOver && isSameReply(reply, recordedReply(text)) ? text : undefined;
+  return last !== undefined && isSameReply(reply, recordedReply(last)) ? last : undefined;
 }
 
-/** Collects the steps of each key. */
-function stepsIn(operations: readonly ProgramOperation[]): ReadonlyMap<string, readonly Step[]> {
-  const steps = new Map<string, Step[]>();
-  const reads = new Map<string, Pick<Step, 'read' | 'before'>>();
-  const lastWrites = new Map<string, ProgramOperation>();
-  for (const operation of operations) {
-    const after = textWritten(operation);
-    for (const key of operation.keys) {
-      const place = `${actorOf(operation.call)} ${key}`;
-      const read = reads.get(place);
-      reads.delete(place);
-      if (isRead(operation)) {
-        reads.set(place, { read: operation, before: textRead(operation, lastWrites.get(key)) });
-      }
-      if (operation.isWrite) lastWrites.set(key, operation);
-      if (after === null || read === undefined) continue;
-      const known = steps.get(key) ?? [];
-      steps.set(key, known);
-      known.push({ ...read, write: operation, after });
-    }
-  }
-  return steps;
+function stepsIn(operations: readonly ProgramOperation[]): readonly Step[] {
+  /** The last operation of each client on each key, and the last text of the key at that time. */
+  const previous = new Map<string, readonly [ProgramOperation, string | undefined]>();
+  const lastTexts = new Map<string, string | undefined>();
+  return operations.flatMap(write => {
+    const [[key = ''], texts] = [write.keys, textsWritten(write)];
+    const [read, last] = previous.get(`${actorOf(write.call)} ${key}`) ?? [];
+    for (const each of write.keys)
+      previous.set(`${actorOf(write.call)} ${each}`, [write, lastTexts.get(each)]);
+    if (write.isWrite) lastTexts.set(key, texts[0]?.[1]);
+    return texts.flatMap(([field, after]) => {
+      const reply = read && replyFor(read, field);
+      return reply ? { place: `${key} ${field}`, read, write, before: textRead(reply, last), after } : [];
+    });
+  });
 }
 
 /** True if the program always adds the same amount. If the key does not exist, the program starts from 0. */
@@ -125,43 +119,39 @@ function isBefore(first: ProgramOperation, second: ProgramOperation, record: Pro
     : (one.toldAtMs ?? Number.POSITIVE_INFINITY) <= other.atMs;
 }
 
-function lossesIn(steps: readonly Step[], record: ProgramRecord): readonly Loss[] {
-  return steps.flatMap(step => {
-    const other = steps.find(
-      ({ write }) =>
-        actorOf(write.call) !== actorOf(step.write.call) &&
-        write.call.atMs >= (step.read.call.toldAtMs ?? Number.POSITIVE_INFINITY) &&
-        isBefore(write, step.write, record),
-    )?.write;
-    return other === undefined ? [] : [{ ...step, other }];
-  });
-}
+/** Whether the other client has written between the read and the write of this step. */
+const isBetween = ({ write }: Step, step: Step, record: ProgramRecord): boolean =>
+  actorOf(write.call) !== actorOf(step.write.call) &&
+  write.call.atMs >= (step.read.call.toldAtMs ?? Number.POSITIVE_INFINITY) &&
+  isBefore(write, step.write, record);
 
 /** True if no later write contains what the other client had added. */
-function isGone({ before, write, other }: Loss, steps: readonly Step[], record: ProgramRecord): boolean {
-  const known = wordsOf(before ?? '');
-  const added = [...wordsOf(textWritten(other) ?? '')].filter(word => !known.has(word));
+function isGone(
+  other: Step,
+  { before, write }: Step,
+  steps: readonly Step[],
+  record: ProgramRecord,
+): boolean {
   const later = steps.filter(step => step.write === write || isBefore(write, step.write, record));
-  const kept = later.map(({ after }) => wordsOf(after));
-  return added.some(word => kept.every(words => !words.has(word)));
+  const kept = [before ?? '', ...later.map(({ after }) => after)].map(wordsOf);
+  return [...wordsOf(other.after)].some(word => kept.every(words => !words.has(word)));
 }
 
-/** Returns one finding per key, about the first lost update. */
+/** Returns one finding for each key or field, about its first lost update. */
 export const lostUpdates = (record: ProgramRecord): readonly Finding[] =>
-  [...stepsIn(record.operations).values()].flatMap(steps => {
-    const lost = isCounted(steps)
-      ? lossesIn(steps, record)
-      : isCollected(steps)
-        ? lossesIn(steps, record).filter(loss => isGone(loss, steps, record))
-        : [];
-    const [first] = lost;
-    if (first === undefined) return [];
-    const { read, write, other } = first;
+  [...groupBy(stepsIn(record.operations), ({ place }) => place).values()].flatMap(steps => {
+    const counts = isCounted(steps);
+    const lost = (counts || isCollected(steps) ? steps : []).flatMap(step => {
+      const other = steps.find(each => isBetween(each, step, record));
+      return other && (counts || isGone(other, step, steps, record)) ? { ...step, other: other.write } : [];
+    });
+    if (lost[0] === undefined) return [];
+    const { read, write, other } = lost[0];
     const more = lost.length === 1 ? '' : `. This happened ${lost.length} times`;
     const text =
       `${commandText(write)} ${record.momentOf(write.call)} was based on the reply to ${commandText(read)}, ` +
       `but another client had sent ${commandText(other)} in between: its change is lost${more}`;
-    const remedy = isCounted(steps)
+    const remedy = counts
       ? 'Count with INCRBY or a script, or write in a transaction that watches the key'
       : 'Use a list, set or hash instead of a text, or write in a transaction that watches the key';
     return [record.finding({ kind: 'lost-update', level: 'wrong', text, remedy }, [read, other, write])];

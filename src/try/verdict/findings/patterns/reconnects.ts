@@ -4,8 +4,8 @@
  * @module
  */
 
+import { plainCount } from '../../../../base/text/count.js';
 import type { Finding } from '../../../../check/calls/finding.js';
-import type { RecordedConnection } from '../../../../check/calls/recorded-call.js';
 import { retryProfileOf } from '../client-library.js';
 import type { ProgramRecord } from '../record.js';
 
@@ -22,37 +22,19 @@ export function reconnectStorm(record: ProgramRecord): readonly Finding[] {
   const useful = new Set(
     record.operations.flatMap(({ call, isAnswered }) => (isAnswered ? [call.connection] : [])),
   );
-  const storm = stormIn(record.connections, useful);
-  if (storm === null) return [];
-  const { first, attempts, open } = storm;
-  const text =
-    `The program connected ${attempts} times within a second for ${open} ${open === 1 ? 'connection' : 'connections'}, ` +
-    `beginning ${record.momentOf(first)}`;
-  const remedy = `Increase the delay between attempts, with a random part, so that a restarted store is not overloaded: ${retryProfileOf(record.libraryOf(first)).reconnects}`;
-  const finding = record.finding({ kind: 'reconnect-storm', level: 'risk', text, remedy }, []);
-  return [{ ...finding, atMs: record.since(first) }];
-}
-
-interface Storm {
-  readonly first: RecordedConnection;
-  readonly attempts: number;
-  /** Maximum number of simultaneous connections. A connection pool connects as often as it has connections. */
-  readonly open: number;
-}
-
-/** @param useful connections with at least one reply; they do not count as failed attempts */
-function stormIn(events: readonly RecordedConnection[], useful: ReadonlySet<number>): Storm | null {
-  let open = 0;
-  let max = 1;
-  const opened: RecordedConnection[] = [];
-  for (const event of events) {
-    open = Math.max(0, open + (event.kind === 'opened' ? 1 : -1));
+  // A pool connects as often as it has connections, so the largest number of simultaneous connections counts.
+  let [open, max] = [0, 1];
+  for (const { kind } of record.connections) {
+    open = Math.max(0, open + (kind === 'opened' ? 1 : -1));
     max = Math.max(max, open);
-    if (event.kind === 'opened' && !useful.has(event.connection)) opened.push(event);
   }
-  for (const [at, first] of opened.entries()) {
-    const attempts = opened.slice(at).filter(({ atMs }) => atMs < first.atMs + WINDOW_MS).length;
-    if (attempts > MAX_ATTEMPTS * max) return { first, attempts, open: max };
+  const failed = record.connections.filter(each => each.kind === 'opened' && !useful.has(each.connection));
+  for (const [at, first] of failed.entries()) {
+    const { length } = failed.slice(at).filter(({ atMs }) => atMs < first.atMs + WINDOW_MS);
+    if (length <= MAX_ATTEMPTS * max) continue;
+    const text = `The program connected ${length} times within a second for ${plainCount(max, 'connection')}, beginning ${record.momentOf(first)}`;
+    const remedy = `Increase the delay between attempts, with a random part, so that a restarted store is not overloaded: ${retryProfileOf(record.libraryOf(first)).reconnects}`;
+    return [{ kind: 'reconnect-storm', level: 'risk', text, remedy, atMs: record.since(first), calls: [] }];
   }
-  return null;
+  return [];
 }

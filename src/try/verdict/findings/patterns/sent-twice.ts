@@ -9,17 +9,23 @@
  */
 
 import type { Finding } from '../../../../check/calls/finding.js';
+import { isUnknown } from '../../../search/unknown-command.js';
 import { sendsAgain } from '../client-library.js';
-import { changesText, commandText } from '../describe.js';
+import { changesText } from '../describe.js';
 import { designOf, weightOf } from '../designs/designs.js';
-import { isDeletion, isDelivery, isLost, isOverwrite, type ProgramOperation } from '../operation.js';
+import {
+  alikeIn,
+  isDeletion,
+  isDelivery,
+  isLost,
+  isOverwrite,
+  isTaken,
+  type ProgramOperation,
+  requestsIn,
+  shareKey,
+} from '../operation.js';
 import type { ProgramRecord } from '../record.js';
-import { type Replayed, replayAtOnce } from '../replay.js';
-
-interface Repetition {
-  readonly first: ProgramOperation;
-  readonly second: ProgramOperation;
-}
+import { effectsOf, replayAtOnce } from '../replay.js';
 
 /** Maximum number of repetitions to examine. Each one needs a replay, and more findings would not help the user. */
 const MAX_LOOKS = 50;
@@ -27,24 +33,35 @@ const MAX_LOOKS = 50;
 export const PENDING_ADVICE =
   'Read the pending entries, with XREADGROUP and the id 0 or with XAUTOCLAIM: the entries of the lost reply are among them';
 
-/** Finds each operation that was executed without a reply, together with its next execution by the same client. */
-export const repetitionsIn = (record: ProgramRecord): readonly Repetition[] =>
-  record.operations.filter(isLost).flatMap(first => {
-    const second = record
-      .repetitionsOf(first)
-      .find(({ call }) => call.outcome === 'done' && record.isSameClient(first.call, call));
-    return second === undefined ? [] : [{ first, second }];
-  });
+/** Returns the next execution of the same request by the same client. */
+const retryOf = (record: ProgramRecord, first: ProgramOperation, later = record.repetitionsOf(first)) =>
+  later.find(({ call }) => call.outcome === 'done' && record.isSameClient(first.call, call));
 
-/** @param effects effects of both operations of each repetition */
-export function sentTwice(
-  record: ProgramRecord,
-  repetitions: readonly Repetition[],
-  effects: ReadonlyMap<ProgramOperation, Replayed>,
-): readonly Finding[] {
+const twiceText = (record: ProgramRecord, first: ProgramOperation, { call }: ProgramOperation): string =>
+  `${record.lostText(first)}. The program sent it again ${Math.round(call.atMs - first.call.atMs)} ms later`;
+
+/** Only another server has these commands, such as those of a module. Their effect is unknown, so the finding says only what is certain. */
+export function unknownSentTwice(record: ProgramRecord): readonly Finding[] {
+  const unknown = requestsIn(record.events).filter(({ call }) => isUnknown(call));
+  return unknown.flatMap((first, at) => {
+    if (first.call.reply !== null || first.call.fault === null) return [];
+    const second = retryOf(record, first, alikeIn(unknown.slice(at + 1), first, 'identity'));
+    if (second === undefined) return [];
+    const text = twiceText(record, first, second);
+    const remedy = 'Make sure that a retry is harmless, because the effect of this command is unknown here';
+    return [record.finding({ kind: 'sent-twice', level: 'risk', text, remedy }, [first, second])];
+  });
+}
+
+export function sentTwice(record: ProgramRecord): readonly Finding[] {
+  const repetitions = record.operations.flatMap(first => {
+    const second = isLost(first) && !isTaken(first) ? retryOf(record, first) : undefined;
+    return second === undefined ? [] : [[first, second] as const];
+  });
+  const effects = effectsOf(record.operations, repetitions.flat());
   const replied = new Map<string, number>();
   let looks = 0;
-  return repetitions.flatMap(({ first, second }) => {
+  return repetitions.flatMap(([first, second]) => {
     const [once, twice] = [effects.get(first), effects.get(second)];
     if (once === undefined || twice === undefined || once.changes.length * twice.changes.length === 0)
       return [];
@@ -54,10 +71,8 @@ export function sentTwice(
     if (origin === 'another event' || looks++ >= MAX_LOOKS) return [];
     if (replayAtOnce(record.operations, first, second)?.changes.length === 0) return [];
     replied.set(first.identity, known + 1);
-    const gapMs = Math.round(second.call.atMs - first.call.atMs);
-    const text =
-      `${commandText(first)} was executed ${record.momentOf(first.call)}, but the client got no reply${record.faultOf(first.call)}. ` +
-      `The program sent it again ${gapMs} ms later${origin === 'unclear' ? ', perhaps for another event' : ''}: ${changesText(twice)}`;
+    const harm = changesText(twice);
+    const text = `${twiceText(record, first, second)}${origin === 'unclear' ? ', perhaps for another event' : ''}: ${harm}`;
     const retry = { operation: second, effect: twice };
     const design = designOf('sent-twice', { record, operation: first, effect: once, retry });
     const weight = weightOf(design, cureOf(first));
@@ -66,12 +81,7 @@ export function sentTwice(
     // If the retry may belong to another event, only control runs can prove the mistake.
     const proven =
       origin === 'unclear' && weight.excuse === undefined ? ({ level: 'risk' } as const) : weight;
-    return [
-      record.finding({ kind: 'sent-twice', text, harm: changesText(twice), ...proven, remedy }, [
-        first,
-        second,
-      ]),
-    ];
+    return [record.finding({ kind: 'sent-twice', text, harm, ...proven, remedy }, [first, second])];
   });
 }
 
@@ -86,12 +96,14 @@ type Origin = 'same event' | 'another event' | 'unclear';
 
 /** @param known number of repetitions of the same operation that have already been reported */
 function originOf(record: ProgramRecord, operation: ProgramOperation, known: number): Origin {
-  const { here, baseline } = record.timesExecuted(operation);
-  if (baseline === null) return 'unclear';
+  const { here, usual } = record.timesExecuted(operation);
+  const [baseline = 0] = usual;
+  if (usual.some(count => count !== baseline)) return 'unclear';
   if (baseline > 0) return here - known > baseline ? 'same event' : 'another event';
   // The program also repeats this operation after a reply.
-  const isUsual = record.timesAnswered(operation) > 1;
-  return !isUsual && (record.hasBaseline || hasContent(operation)) ? 'same event' : 'unclear';
+  const isUsual =
+    alikeIn(record.operations, operation, 'identity').filter(each => each.isAnswered).length > 1;
+  return !isUsual && (usual.length > 0 || hasContent(operation)) ? 'same event' : 'unclear';
 }
 
 /**
@@ -103,9 +115,9 @@ const hasContent = ({ commands }: ProgramOperation): boolean =>
 
 /** True if a client has later read the pending entries of the same stream. */
 const isLookedFor = (record: ProgramRecord, delivery: ProgramOperation): boolean =>
-  record.nextAfter(
-    delivery,
-    ({ commands, keys }) =>
-      commands.some(({ command, args }) => command.readsPending?.(args) === true) &&
-      keys.some(key => delivery.keys.includes(key)),
-  ) !== undefined;
+  record.operations
+    .slice(record.placeOf(delivery) + 1)
+    .some(
+      each =>
+        shareKey(each, delivery) && each.commands.some(({ command, args }) => command.readsPending?.(args)),
+    );
