@@ -47,6 +47,7 @@ export const strike = (name: string, rank: number, effect: ClientEffect, call: P
 });
 
 type Strike = ReturnType<typeof strike>;
+type Strikes = (site: SiteCalls) => readonly Strike[];
 
 interface SiteCalls {
   readonly first: ProgramCall;
@@ -79,7 +80,7 @@ const onConnectionOf = (call: ProgramCall) => (other: ProgramCall) =>
 const LOST_REPLY = { kind: 'break', at: 'before' } as const;
 
 /** The calls of a site that each kind of fault strikes. Orders, expiries and the life of a connection depend on other sites, and have planners of their own. */
-const STRIKES: Partial<Record<FaultKind, (site: SiteCalls) => readonly Strike[]>> = {
+const STRIKES: Partial<Record<FaultKind, Strikes>> = {
   reply: ({ first, executed, run }) => {
     const packet = executed.slice(0, MAX_LOOKS).find(call => beginsPacket(call, run.calls));
     return [
@@ -140,7 +141,7 @@ const STRIKES: Partial<Record<FaultKind, (site: SiteCalls) => readonly Strike[]>
       isStoreWrite(first) && !blocks(first) ? executed.find(call => isReadAtReplica(call, run)) : undefined;
     return [promising('replica', read)];
   },
-};
+} satisfies Record<Exclude<FaultKind, 'order' | 'expire' | 'outage' | 'loading'>, Strikes>;
 
 /** Returns the step for a strike; none if the site has no such call. */
 export function planStrike(

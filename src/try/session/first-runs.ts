@@ -49,7 +49,8 @@ export async function firstRuns(
   if (hasFailed(plain) || signal.aborted) return { baseline };
   const again = await first.run(WITHOUT_FAULTS);
   if (!hasFailed(again)) return { baseline: again, failed: baseline };
-  for (const runner of runners) runner.usesHooks = false;
+  // Without the hooks, no single test can be repeated.
+  for (const runner of runners) [runner.usesHooks, runner.tests] = [false, []];
   printError(
     'the program fails with the hook that finds source lines, and passes without it, so try goes on as with --no-source-lines',
   );

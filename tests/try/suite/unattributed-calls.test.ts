@@ -43,4 +43,20 @@ for (const [name, [title, call, command]] of Object.entries(COMMANDS)) {
     ));
 }
 
+test('a suite that passes only without the hook gets its faults with the whole command', () => {
+  const files = {
+    'shop.js': "exports.add = redis => redis.rpush('jobs', 'a');",
+    'shop.test.js': `const redis = new (require('ioredis'))(process.env.REDIS_URL).on('error', () => {});
+require('node:test')('adds', () => require('./shop.js').add(redis).finally(() => redis.disconnect()));
+process.on('exit', () => { if (/hook/.test(process.env.NODE_OPTIONS)) process.exitCode = 1; });`,
+  };
+  return inProject(files, async project => {
+    const { suite, findings } = await project.try(
+      '--nodes 1 --faults reply --runs 1',
+      '"$NODE" shop.test.js',
+    );
+    assert.equal([suite, findings[0]?.kind], [null, 'sent-twice']);
+  });
+});
+
 test.run();
