@@ -63,14 +63,10 @@ export const stepsLeft = ({ faults, orders }: Coverage): number =>
   faults.planned - faults.tried + orders.planned - orders.tried;
 
 /** Example: `14 call sites, 61 of 61 faults tried, 9 of 9 orders. Not tried: crash, rollback.` */
-export function coverageText({
-  sites,
-  faults,
-  orders,
-  combinations,
-  notTried,
-  knowsRequests,
-}: Coverage): string {
+export const coverageText = (coverage: Coverage): string => coverageSentences(coverage).join(' ');
+
+export function coverageSentences(coverage: Coverage): readonly string[] {
+  const { sites, faults, orders, combinations, notTried, knowsRequests } = coverage;
   const missed = ({ missed: count }: StepCounts, what: string): string =>
     count === 0 ? '' : ` (${count} ${what})`;
   const parts = [
@@ -85,7 +81,7 @@ export function coverageText({
     `${parts.join(', ')}.`,
     ...(notTried.length === 0 ? [] : [`Not tried: ${notTried.join(', ')}.`]),
     ...(knowsRequests || notTried.includes('order') ? [] : ['Races on one connection were not searched.']),
-  ].join(' ');
+  ];
 }
 
 /** Example: `41 calls: 30 at struck sites, 11 made by tests and fixtures.` */

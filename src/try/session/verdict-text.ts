@@ -7,7 +7,7 @@
 import { plainCount } from '../../base/text/count.js';
 import { shellCommand } from '../../base/text/shell.js';
 import type { Finding } from '../../check/calls/finding.js';
-import { coverageText, ledgerText, partialText, stepsLeft } from '../search/coverage.js';
+import { coverageSentences, ledgerText, partialText, stepsLeft } from '../search/coverage.js';
 import { leftOutText, racesText, roughly } from './suite-text.js';
 import { acceptedText, COLUMNS, findingsSummary, fitted, folded } from './summary-text.js';
 import type { TryFinding, TryResult } from './try-result.js';
@@ -127,7 +127,7 @@ function coveredText({
   const eachMs = runs === 0 ? baseline.elapsedMs : elapsedMs / (runs + 1);
   const rest = `  ${plainCount(left, 'run')} left, about ${roughly(left * eachMs)} more${calledOff ? '' : `: use --runs ${runs + left} or more`}`;
   return [
-    `  ${coverageText(coverage)}`,
+    ...coverageSentences(coverage).map(sentence => `  ${sentence}`),
     `  ${ledgerText(coverage)}`,
     ...(left === 0 || failure !== null ? [] : [rest]),
     ...racesText(coverage),
