@@ -594,6 +594,16 @@ test('an update of a field is lost like that of a string, whichever command has 
   }
 });
 
+test('an update of a score is lost too', () => {
+  const recording = new Recording()
+    .call(0, 'zscore board ann', { told: '(nil)' })
+    .call(2, 'zadd board 5.0 ann')
+    .call(4, 'zscore board ann', { told: '"5"' })
+    .call(6, 'zscore board ann', { told: '"5"', connection: 2 })
+    .call(8, 'zadd board 10.0 ann', { connection: 2 });
+  assert.equal(kinds(recording.call(10, 'zadd board 10.0 ann')), ['lost-update wrong']);
+});
+
 test('an update is also lost if both writes share a log entry, or a connection to another server', () => {
   const depositing = (change: (at: number) => object): Recording => {
     const recording = new Recording();

@@ -34,9 +34,10 @@ interface Step {
 
 const MIN_STEPS = 3;
 
-/** Returns the texts that the operation writes without a condition, by their field. The field of a string is null. */
+/** Returns the texts that the operation writes without a condition, by their field or member. The field of a string is null. */
 function textsWritten(operation: ProgramOperation): readonly (readonly [string | null, string])[] {
   const [name = '', , ...words] = isExecuted(operation) ? operation.call.args : [];
+  if (/^zadd$/i.test(name) && words.length === 2) return [[words[1] ?? '', String(Number(words[0]))]];
   if (/^hm?set$/i.test(name))
     return words.flatMap((field, at) => (at % 2 === 0 ? [[field, words[at + 1] ?? ''] as const] : []));
   const stored = name !== '' && isSingle(operation, 'replaces-string') ? storedBy(operation) : null;
@@ -47,14 +48,14 @@ function textsWritten(operation: ProgramOperation): readonly (readonly [string |
 function replyFor(read: ProgramOperation, field: string | null): RecordedReply | undefined {
   const [[name = '', , ...fields], items] = [read.call.args, leavesOf(read.call.reply)];
   if (field === null) return isSingle(read, 'reads-string') ? items[0] : undefined;
-  if (/^hm?get$/i.test(name)) return items[fields.indexOf(field)];
+  if (/^(hm?get|zscore)$/i.test(name)) return items[fields.indexOf(field)];
   const at = items.findIndex((item, place) => place % 2 === 0 && isSameReply(item, recordedReply(field)));
   return /^hgetall$/i.test(name) && at !== -1 ? items[at + 1] : undefined;
 }
 
 /** A text that the record has cut is completed from the text that was last written to its place. */
 function textRead(reply: RecordedReply, last: string | undefined): Step['before'] {
-  if (reply.type !== 'string') return reply.type === 'nil' ? null : undefined;
+  if (reply.type !== 'string' && reply.type !== 'double') return reply.type === 'nil' ? null : undefined;
   if (reply.isCut !== true) return reply.value;
   return last !== undefined && isSameReply(reply, recordedReply(last)) ? last : undefined;
 }
