@@ -294,7 +294,11 @@ function watchLoaded(modules) {
   for (const path of Object.keys(modules)) if (isClientFile(path)) wrapClient(path, modules[path]?.exports);
   return {
     arm: calls.arm,
-    noteFailure: errors.noteFailure,
+    /** @param {unknown} error */
+    noteFailure(error) {
+      errors.noteFailure(error);
+      errors.noteUnsettled();
+    },
     takeNotes: () => notes.splice(0),
     stop() {
       calls.arm([]);

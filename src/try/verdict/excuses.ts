@@ -133,7 +133,10 @@ export function unseenError({ run, givenUp, broken }: FailedRun, seen: Finding):
     };
   const isQuoted = rejected.some(({ error }) => error && end.output.includes(error));
   // A listener may have logged the error, so a quote does not explain a failed assertion.
-  const isHidden = isFailedAssertion(end) ? !isWaiting : rejected.length > 0 && !isQuoted;
+  const isHidden =
+    rejected.length > 0
+      ? isFailedAssertion(end) || !isQuoted
+      : isFailedAssertion(end) && unsettled.length === 0;
   const calls = givenUp === undefined ? run.events : [givenUp.call];
   if (!isHidden || calls.some(call => call.kind === 'call' && call.precedesHttpError === true)) return null;
   const text = `${name} failed, and the program did not pass its error on: ${exitText(end)}`;

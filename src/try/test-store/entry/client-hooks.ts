@@ -11,7 +11,7 @@ import { entryFile } from './store-thread.js';
 export interface ClientHooks {
   /** Ends the holds of the last run, and sets those of the next. */
   arm(holds: readonly HookHold[]): void;
-  /** Notes the call whose error the function has thrown, if there is one. */
+  /** Notes the call whose error the function has thrown, and the calls that still wait. */
   noteFailure(error: unknown): void;
   takeNotes(): readonly HookNote[];
   stop(): void;
