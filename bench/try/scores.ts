@@ -105,15 +105,19 @@ const twins: Score = async (targets, [count = '1000', first = '0']) => {
   const runners = processRunners();
   say(`twins: one pair in ${PROCESS_SHARE} runs in processes, in turn with: ${runners.join('; ')}`);
   const all = Array.from({ length: Number(count) }, (_, at) => {
-    const runner = at % PROCESS_SHARE === 0 ? runners[(at / PROCESS_SHARE) % runners.length] : undefined;
-    return twinsOf(Number(first) + at, runner ?? 'explore');
+    const seed = Number(first) + at;
+    const runner = seed % PROCESS_SHARE === 0 ? runners[(seed / PROCESS_SHARE) % runners.length] : undefined;
+    return twinsOf(seed, runner ?? 'explore');
   });
   const pairs: JudgedTwins[] = [];
   for await (const pair of judgeTwins(all))
     if (pairs.push(pair) % 100 === 0) say(`twins: ${pairs.length} pairs`);
   const { passed, accused, varying, undecided } = brokenRules(pairs);
   for (const pair of new Set([...passed, ...accused, ...varying])) say(pairText(pair));
-  for (const change of new Set(undecided.map(pair => pair.change))) say(`undecided if correct: ${change}`);
+  const rows = pairs.map(
+    ({ change, verdicts }) => `${change}: correct ${verdicts.correct}, wrong ${verdicts.wrong}`,
+  );
+  for (const row of new Set(rows)) say(`${row} (${rows.filter(each => each === row).length} pairs)`);
   for (const [measure, broken] of [
     ['wrong twins that pass', passed],
     ['correct twins that fail', accused],
