@@ -110,8 +110,8 @@ async function measure(columns: number, rows: number, forMs: number) {
   };
 }
 
-/** Returns the growth of the heap in MiB a minute during the second half of the time. The first ten minutes fill the past that `[` shows. */
-async function measureHeap(forMs: number): Promise<number> {
+/** Returns the median size of the heap in MiB for each quarter of the time. The first ten minutes fill the past that `[` shows. */
+async function measureHeap(forMs: number): Promise<readonly number[]> {
   const folder = mkdtempSync(join(tmpdir(), 'raftkv-heap-'));
   const [probe, sizes] = [join(folder, 'probe.cjs'), join(folder, 'sizes')];
   writeFileSync(
@@ -133,13 +133,15 @@ async function measureHeap(forMs: number): Promise<number> {
   rmSync(folder, { recursive: true, force: true });
   const quarter = (at: number): number =>
     spreadOf(bytes.slice((at * bytes.length) / 4, ((at + 1) * bytes.length) / 4)).median;
-  return (quarter(3) - quarter(2)) / 2 ** 20 / (forMs / 4 / 60_000);
+  return [0, 1, 2, 3].map(at => quarter(at) / 2 ** 20);
 }
 
 export async function benchScreen(flags: BenchFlags): Promise<void> {
   const results: Awaited<ReturnType<typeof measure>>[] = [];
   for (const [columns, rows, forMs] of SCREENS) results.push(await measure(columns, rows, forMs));
-  const heapGrowth = flags.secondsGiven ? await measureHeap(flags.durationMs) : null;
+  const heapMiB = flags.secondsGiven ? await measureHeap(flags.durationMs) : [];
+  const [, , third, last = 0] = heapMiB;
+  const heapGrowth = third === undefined ? null : (last - third) / (flags.durationMs / 4 / 60_000);
   const { percent = 0, residentMiB = 0 } = results[0] ?? {};
   const leaderMs = spreadOf(results.map(one => one.leaderMs)).median;
   const rows: readonly (readonly [what: string, measured: string, wanted: string, isMet: boolean])[] = [
@@ -179,8 +181,8 @@ export async function benchScreen(flags: BenchFlags): Promise<void> {
       ? []
       : [
           [
-            'growth of the heap',
-            `${heapGrowth.toFixed(2)} MiB a minute`,
+            'heap in each quarter of the time, and its last growth',
+            `${heapMiB.map(one => one.toFixed(1)).join(', ')} MiB; ${heapGrowth.toFixed(2)} MiB a minute`,
             `≤ ${MAX_MIB_PER_MINUTE}`,
             heapGrowth <= MAX_MIB_PER_MINUTE,
           ] as const,
@@ -192,6 +194,6 @@ export async function benchScreen(flags: BenchFlags): Promise<void> {
     ...rows.map(([what, measured, wanted]) => `| ${what} | ${measured} | ${wanted} |`),
   ];
   process.stdout.write(flags.json ? `${JSON.stringify(results)}\n` : `${lines.join('\n')}\n`);
-  say(`kept in ${keepResult('screen', { results, heapGrowth })}`);
+  say(`kept in ${keepResult('screen', { results, heapMiB })}`);
   if (rows.some(([, , , isMet]) => !isMet)) process.exitCode = 1;
 }

@@ -104,6 +104,11 @@ test('in the tour, the messages panel lists every message of its link', () => {
   assert.is(shownMessages({ ...overview(), tour: {} as TourView, messages }).length, 1);
 });
 
+test('a long command leaves room for its reply, in the events and in the result line', () => {
+  const user = new User({}, overview()).type(`:set a ${'x'.repeat(200)}`).press('enter');
+  assert.is(user.answered({ kind: 'done', text: 'OK' }).screen().match(/✓ OK/g)?.length, 2, user.screen());
+});
+
 test('a typed write passes four stages, and waits in the second until it has a reply', () => {
   const sent = send(overview(), ['set greeting bye'], NOW_MS).state;
   const stagesOf = (state: State) =>

@@ -1,7 +1,7 @@
 import { Box } from 'ink';
 import { useAppState, useTheme } from '../hooks/use-app-state.js';
 import { Spans } from '../ink-workarounds/spans.js';
-import { type Row, rowWidth, span } from '../pictures/rows.js';
+import { beforeReply, type Row, rowWidth, span } from '../pictures/rows.js';
 import type { Toast } from '../state/state.js';
 import type { Glyphs } from '../theme/theme.js';
 
@@ -9,7 +9,11 @@ import type { Glyphs } from '../theme/theme.js';
 function toastRow({ kind, line, text, shortText = text }: Toast, glyphs: Glyphs, room: number): Row {
   const command = line === '' ? [] : [span(`${line} `, 'bold'), span(`${glyphs.arrow} `, 'dim')];
   if (kind === 'note') return [...command, span(text, 'dim')];
-  if (kind === 'good') return [...command, span(`${glyphs.ok} ${text}`, 'good')];
+  const done = span(`${glyphs.ok} ${text}`, 'good');
+  if (kind === 'good')
+    return line === ''
+      ? [done]
+      : beforeReply(span(line, 'bold'), [span(` ${glyphs.arrow} `, 'dim'), done], room);
   const row = [...command, span(`${glyphs.failed} ${text}`, 'bad')];
   return rowWidth(row) <= room ? row : [span(`${glyphs.failed} ${shortText}`, 'bad')];
 }

@@ -9,7 +9,7 @@ import { useAppState, useTheme } from '../hooks/use-app-state.js';
 import { usePanel } from '../hooks/use-panel.js';
 import { Spans } from '../ink-workarounds/spans.js';
 import { windowStart } from '../layout/window-start.js';
-import { type Row, span } from '../pictures/rows.js';
+import { beforeReply, type Row, span } from '../pictures/rows.js';
 import { type EventLine, type EventLineKind, kindName, selectLines } from '../state/event-lines.js';
 import type { Glyphs, StyleName } from '../theme/theme.js';
 
@@ -34,15 +34,22 @@ const HOURS_WIDTH = 42;
 const EXACT_WIDTH = 60;
 const KINDS_WIDTH = 90;
 const KIND_WIDTH = 11;
-/** Cells for the selection, the node, the mark of the outcome, and the gaps. */
-const MARKS_WIDTH = 10;
+/** Cells for the selection and the node, and for the mark of an outcome with its gaps. */
+const NODE_WIDTH = 6;
+const MARK_WIDTH = 4;
 
 /** More of a reply than this never fits into a row. */
 const MAX_ANSWER_LENGTH = 2_000;
 
 /** If the row is too short, the reply is shown without its position in the log and its latency. */
-function outcomeOf({ kind, outcome, answer, reply }: EventLine, glyphs: Glyphs, room: number): Row {
-  const text = (answer.length > room ? (reply?.lines[0] ?? answer) : answer).slice(0, MAX_ANSWER_LENGTH);
+function outcomeOf(
+  { kind, text: command, outcome, answer, reply }: EventLine,
+  glyphs: Glyphs,
+  room: number,
+): Row {
+  const text = (
+    command.length + answer.length + MARK_WIDTH > room ? (reply?.lines[0] ?? answer) : answer
+  ).slice(0, MAX_ANSWER_LENGTH);
   if (outcome === 'done') return [span(`  ${glyphs.ok} ${text}`, 'good')];
   if (outcome === 'failed') return [span(`  ${glyphs.failed} ${text}`, 'bad')];
   return kind === 'you' ? [span(` ${glyphs.starting}`, 'dim')] : [];
@@ -59,7 +66,7 @@ const EventRow = memo(function EventRow({ line, width, isSelected, isOfSelectedN
   const { glyphs } = useTheme();
   const { kind, node } = line;
   const time = clockTime(line.atMs).slice(width < HOURS_WIDTH ? 3 : 0, width >= EXACT_WIDTH ? undefined : 8);
-  const room = width - time.length - line.text.length - MARKS_WIDTH - (width >= KINDS_WIDTH ? KIND_WIDTH : 0);
+  const room = width - time.length - NODE_WIDTH - (width >= KINDS_WIDTH ? KIND_WIDTH : 0);
   return (
     <>
       <SelectionMark isSelected={isSelected} />
@@ -74,7 +81,7 @@ const EventRow = memo(function EventRow({ line, width, isSelected, isOfSelectedN
           {kindName(kind)}
         </Cell>
       )}
-      <Spans row={[span(line.text, KIND_STYLES[kind]), ...outcomeOf(line, glyphs, room)]} />
+      <Spans row={beforeReply(span(line.text, KIND_STYLES[kind]), outcomeOf(line, glyphs, room), room)} />
     </>
   );
 });

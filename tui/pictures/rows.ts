@@ -46,6 +46,15 @@ export function fitRow(row: Row, width: number): Row {
   return kept;
 }
 
+/** A long command keeps at least this many cells. */
+const MIN_COMMAND_WIDTH = 16;
+
+/** Shortens a long command so that its reply stays in view. */
+export const beforeReply = (command: Span, reply: Row, width: number): Row => [
+  ...fitRow([command], Math.max(MIN_COMMAND_WIDTH, width - rowWidth(reply))),
+  ...reply,
+];
+
 /** Joins neighbouring spans with the same style, which are faster to draw as one. */
 export function mergeSpans(spans: Row): Row {
   const merged: Span[] = [];
