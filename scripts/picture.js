@@ -137,6 +137,8 @@ function lookOf({ color = INK, background = '', bold = false, underline = false,
   return [ground, ink, bold ? 'b' : '', underline ? 'u' : ''].join(' ');
 }
 
+const PLAIN = lookOf({});
+
 const escaped = text => text.replaceAll('&', '&amp;').replaceAll('<', '&lt;').replaceAll('>', '&gt;');
 
 /** Groups neighbouring cells of the same style. Each group keeps its position, whatever the width of the font. */
@@ -144,7 +146,9 @@ function runsOf(cells) {
   const runs = [];
   for (const [column, { text, look }] of cells.entries()) {
     const last = runs.at(-1);
-    if (last?.look === look) {
+    // An empty cell has no colour of its own, and fewer groups make the file smaller.
+    const isGap = text === ' ' && look === PLAIN && /^ .*[^u]$/.test(last?.look ?? '');
+    if (last?.look === look || isGap) {
       last.text += text;
       last.width++;
     } else runs.push({ column, text, look, width: 1 });
@@ -174,9 +178,10 @@ class Picture {
         if (shown === '') return under;
         const lead = shown.length - shown.trimStart().length;
         const left = x + lead * CELL.width;
-        const length = textWidth(shown.trimStart()) * CELL.width;
+        const cellCount = textWidth(shown.trimStart());
+        const length = cellCount === 1 ? '' : ` textLength="${cellCount * CELL.width}"`;
         const name = this.className(ink, bold !== '', underline !== '');
-        return `${under}<text x="${left}" textLength="${length}" class="${name}">${escaped(shown.trimStart())}</text>`;
+        return `${under}<text x="${left}"${length} class="${name}">${escaped(shown.trimStart())}</text>`;
       })
       .join('');
   }
@@ -213,14 +218,16 @@ function svgOf(events, size) {
   const picture = new Picture();
   const rules = [];
   const rows = strips.map((strip, row) => {
-    const contents = strip.map(({ cells }, at) => {
+    const states = [...new Map(strip.map(({ key, cells }) => [key, cells]))];
+    const placeOf = key => states.findIndex(([other]) => other === key);
+    const contents = states.map(([, cells], at) => {
       const content = picture.row(cells);
       return at === 0 || content === '' ? content : `<g transform="translate(${at * width})">${content}</g>`;
     });
     if (strip.length > 1) {
       const steps = strip.map(
-        ({ seconds: since }, at) =>
-          `${Number(((100 * since) / seconds).toFixed(2))}%{transform:translateX(${-at * width}px)}`,
+        ({ seconds: since, key }) =>
+          `${Number(((100 * since) / seconds).toFixed(2))}%{transform:translateX(${-placeOf(key) * width}px)}`,
       );
       rules.push(
         `@keyframes r${row}{${steps.join('')}}.r${row}{animation:r${row} ${seconds.toFixed(1)}s step-end infinite}`,
