@@ -63,7 +63,8 @@ function startProgram(columns: number, rows: number, limitMs: number, nodeOption
     });
     const sentMs = performance.now();
     child.stdin.write(input);
-    await Promise.race([shown, closed]);
+    if ((await Promise.race([shown, closed])) !== undefined)
+      throw new Error(`the screen never showed ${mark}`);
     return performance.now() - sentMs;
   };
   const stop = async (): Promise<void> => {
@@ -85,7 +86,7 @@ async function measure(columns: number, rows: number, forMs: number) {
   await delay(Math.max(0, forMs - leaderMs - WRITE_MS));
   const restingFrames = await frameRate();
   const { cpuSeconds, residentBytes } = usageOf([programUnder(child.pid ?? 0)]);
-  await timeUntil(/slow replay/, ':set greeting hello\r');
+  await timeUntil(/replay/, ':set greeting hello\r');
   const framesPerSecond = await frameRate();
   const keysMs: number[] = [];
   for (let key = 0; key < KEYS; key++) {
