@@ -11,6 +11,7 @@ import { MAX_EVENT_LINES } from './state/event-lines.js';
 import { THEME_CHOICES } from './state/look.js';
 import { MAX_LINE } from './state/prompt/line-editor.js';
 import { MAX_SAMPLES, STEP_MS } from './state/samples.js';
+import { MAX_RUNNING } from './state/send.js';
 import { digitOf, PANEL_TITLES, PANELS, type PanelId } from './state/state.js';
 
 const KEPT_SECONDS = (MAX_SAMPLES * STEP_MS) / 1000;
@@ -64,7 +65,7 @@ export function manual(frame: string): string {
 ${frame.trimEnd()}
 \`\`\`
 
-The ring shows each node's value of the last key that you wrote; here n3 is cut off. A mark stands for all messages of its link. A typed write is replayed slowly. Keys compares the size and the first 60 bytes of each value: \`≠\` differs, \`?\` is unknown.
+The ring shows each node's value of the last key that you wrote; here n3 is cut off. With six or more nodes, the leader stands in the middle. A mark stands for all messages of its link. A typed write is replayed slowly. Keys compares the size and the first 60 bytes of each value: \`≠\` differs, \`?\` is unknown.
 
 \`V\` switches to dense tables and back, and the program remembers the choice. The header says \`writable\`, or \`NO WRITES\` and why. A line below the panels names the active faults.
 
@@ -78,7 +79,7 @@ With \`--trace\` the tour uses your cluster, so that the trace contains it.
 
 \`:\` opens the command line. It accepts [Redis commands](commands.md) and the [command language](chaos.md). A Redis command goes to the leader, \`n2> GET a\` to node 2. Blocking commands do not wait. For \`MULTI\` and \`SUBSCRIBE\`, use \`redis-cli\`. Tab completes commands, keys and file names.
 
-A slow command becomes a job, and other commands run meanwhile. Only pasted lines wait for each other. A line over ${grouped(MAX_LINE)} characters is refused. The terminal UI adds these commands:
+A slow command becomes a job, and other commands run meanwhile. Only pasted lines wait for each other, at most ${grouped(MAX_RUNNING)}. A line over ${grouped(MAX_LINE)} characters is refused. The terminal UI adds these commands:
 
 ${localChapter()}
 
@@ -89,7 +90,7 @@ ${localChapter()}
 - \`--connect HOST:PORT\`: shows a running cluster; add \`--readonly\` to change nothing.
 - \`--no-gateway\`: opens no TCP port, which \`:load\`, tests and the key browser need.
 - \`--node PROGRAM\`: runs [your own node](../learn/own-node.md).
-- \`--exec 'A; B'\`: runs commands, also \`:tour\` and \`:scene\`, and exits with 1 at the first failure.
+- \`--exec 'A; B'\`: runs commands, also \`:test\`, \`:tour\` and \`:scene\`, and exits with 1 at the first failure.
 - \`--plain\`: prints and reads lines of text, for screen readers.
 - \`--no-color\`, \`--ascii\`: for simple terminals.
 
@@ -99,7 +100,7 @@ Without a terminal, the program prints status lines. [Exit codes](cli.md) are th
 
 On a new cluster in memory, a light load reads and writes one key in database 15. A checker tests whether its replies, and those to your own commands, are linearizable. If they are not, the view freezes and shows the operations that prove the error.
 
-\`--idle\` turns this load off, as do \`--data\`, \`--connect\`, \`--readonly\`, \`--trace\`, \`--exec\`, \`--script\`, \`--node\` and \`--no-gateway\`. \`:load\` starts a checked load on any cluster.
+\`--idle\` turns this load off, as do \`--data\`, \`--connect\`, \`--readonly\`, \`--trace\`, \`--exec\`, \`--script\`, \`--node\` and \`--no-gateway\`. \`:load\` starts a checked load on any cluster, with temporary \`~live:\` keys.
 
 ## What happened to my write?
 

@@ -19,7 +19,7 @@ interface InputHost {
 
 /** A key that arrives alone after this pause was pressed by hand. The pieces of a paste follow each other faster. */
 const BY_HAND_MS = 20;
-/** This many characters at once are a paste, also if the terminal does not mark pastes. */
+/** This many characters at once are a paste, also if the terminal does not mark pastes. A held key that moves the selection is none. */
 const PASTED_CHARACTERS = 1_000;
 
 const textIn = (event: InputEvent): string =>
@@ -53,7 +53,7 @@ export class SessionInput {
     const isByHand = events.length === 1 && events[0]?.kind !== 'paste' && now() - this.#lastMs >= BY_HAND_MS;
     this.#quiet.heard();
     if (isByHand) this.#endLines();
-    const isPaste = events.filter(event => textIn(event) !== '').length >= PASTED_CHARACTERS;
+    const isPaste = events.filter(event => /[^hjkl]/.test(textIn(event))).length >= PASTED_CHARACTERS;
     this.#wasPasted = isPaste || events.some(({ kind }) => kind === 'paste');
     // Text for the command line is inserted in one step. One step for each character would take minutes for a large paste.
     let text = '';
@@ -62,7 +62,8 @@ export class SessionInput {
       text = '';
     };
     for (const event of events) {
-      const character = textIn(event);
+      // In a paste, Tab must not complete a word.
+      const character = isPaste && event.kind === 'bytes' && event.bytes === '\t' ? '\t' : textIn(event);
       const isText = text !== '' || state().mode.kind === 'prompt' || (isPaste && character !== ':');
       if (character !== '' && isText && events.length > 1 && this.#ink !== null) text += character;
       else {

@@ -109,6 +109,25 @@ test('a long command leaves room for its reply, in the events and in the result 
   assert.is(user.answered({ kind: 'done', text: 'OK' }).screen().match(/✓ OK/g)?.length, 2, user.screen());
 });
 
+test('the ring shows values with accents and wide characters as they are', () => {
+  const value = Buffer.from('é東😀').toString('latin1');
+  const replicas = {
+    keys: [{ key: 'a', values: Array(5).fill(value) }],
+    total: 1,
+    isRead: Array(5).fill(true),
+    reference: 2,
+  };
+  const lines = screenLines({ ...overview(), replicas });
+  assertFits(lines, 80);
+  assert.is(
+    lines
+      .filter(line => line.startsWith('┃'))
+      .join()
+      .match(/é東😀/g)?.length,
+    5,
+  );
+});
+
 test('a typed write passes four stages, and waits in the second until it has a reply', () => {
   const sent = send(overview(), ['set greeting bye'], NOW_MS).state;
   const stagesOf = (state: State) =>

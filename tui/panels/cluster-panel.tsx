@@ -13,6 +13,7 @@ import { stageOf } from '../state/write-replay.js';
 import { NodesPanel } from './nodes-panel.js';
 
 const MAX_KEY_LENGTH = 20;
+const WIDE_NOTE_WIDTH = 60;
 
 /** The nodes: a ring in the overview, and a table if the user filters or sorts them, or if the ring has no room. */
 export function ClusterPanel() {
@@ -31,7 +32,9 @@ export function ClusterPanel() {
   return (
     <Panel
       about={key === undefined ? '' : `and their value of ${storedText(key.slice(0, MAX_KEY_LENGTH))}`}
-      note={stageOf(state) !== null && span('slow replay', 'accent')}
+      note={
+        stageOf(state) !== null && span(size.width < WIDE_NOTE_WIDTH ? 'replay' : 'slow replay', 'accent')
+      }
     >
       <Clickable click={click} height={size.height} flexDirection="column">
         <Picture rows={ring.rows} />

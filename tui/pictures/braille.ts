@@ -4,6 +4,7 @@
  * @module
  */
 
+import { clustersOf, textWidth } from '../../src/base/display/clusters.js';
 import type { StyleName } from '../theme/theme.js';
 import type { Row } from './rows.js';
 
@@ -69,10 +70,12 @@ export class Braille {
 
   /** Writes text instead of dots, starting at the character that contains the given dot. */
   write({ x, y }: Dot, text: string, style: StyleName): void {
-    for (const [at, character] of [...text].entries()) {
+    let at = 0;
+    for (const cluster of clustersOf(text)) {
       const cell = this.#cellAt(x + at * DOTS_ACROSS, y);
-      if (cell === null) continue;
-      this.#texts[cell] = character;
+      at += cluster.width;
+      if (cell === null || x + (at - 1) * DOTS_ACROSS >= this.width) continue;
+      this.#texts[cell] = cluster.text;
       this.#styles[cell] = style;
     }
   }
@@ -100,6 +103,8 @@ export class Braille {
         // A space has no visible style, and fewer spans are drawn faster.
         if (last !== undefined && (last.style === style || text === ' ')) last.text += text;
         else spans.push({ text, style });
+        // A wide character covers the next cell.
+        if (text !== ' ') cell += Math.max(0, textWidth(text) - 1);
       }
       return spans;
     });

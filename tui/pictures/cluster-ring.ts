@@ -3,8 +3,9 @@
  *
  * @module
  */
+import { textWidth } from '../../src/base/display/clusters.js';
 import { compact } from '../../src/base/display/format.js';
-import { asciiText, fit, storedText } from '../../src/base/display/text.js';
+import { fit, storedText } from '../../src/base/display/text.js';
 import type { ClusterStatus, NodeStatus } from '../../src/cluster/status/status.js';
 import { nodeFaults } from '../../src/explain/view/faults.js';
 import type { Size } from '../layout/frame-size.js';
@@ -16,7 +17,7 @@ import { Braille, type Dot } from './braille.js';
 import { boxOf, cellOf, pathBetween, startOf } from './label-box.js';
 import { nodeLook, timerLeft } from './node-look.js';
 import { drawFlight, flightTextRows, type Places, placesOf } from './ring.js';
-import { type Row, rowWidth, type Span, span, type View } from './rows.js';
+import { fitRow, type Row, rowWidth, type Span, span, type View } from './rows.js';
 import { bar } from './sparkline.js';
 import { drawTraffic, drawWrite, type Ring } from './traffic.js';
 
@@ -60,7 +61,7 @@ function valueSpan({ state }: View, node: number, width: number): Span | null {
   if (!isRead && !isPlayed) return null;
   const value = isPlayed ? write?.before[node] : shown?.values[node];
   const standing = isRead && phase.kind !== 'silent' ? standingOf(replicas, shown, node) : 'unknown';
-  const text = value === undefined ? '?' : value === null ? '(none)' : asciiText(storedText(value)) || '""';
+  const text = value === undefined ? '?' : value === null ? '(none)' : storedText(value) || '""';
   const style = isPlayed || standing === 'unknown' ? 'dim' : standing === 'same' ? 'accent' : 'warning';
   const mark = !isPlayed && standing === 'differs' ? 'old ' : '';
   return span(fit((width > 7 ? mark : mark && '!') + text, width - 1).trimEnd(), style);
@@ -109,7 +110,7 @@ function labelRows(
     height > 2
       ? [...(value === null ? [] : [value]), ...(condition.text === '' ? [] : [condition])]
       : [value ?? role];
-  return [title, ...rest.map(one => [{ ...one, text: one.text.slice(0, width) }])].slice(0, height);
+  return [title, ...rest.map(one => fitRow([one], width))].slice(0, height);
 }
 
 /** Empties the cells around all labels first, so that no line or mark touches a text. */
@@ -122,7 +123,7 @@ function drawLabels(canvas: Braille, places: Places, labels: ReadonlyMap<number,
     let column = 0;
     for (const { text, style } of row) {
       canvas.write({ x: x + 2 * column, y }, text, style);
-      column += text.length;
+      column += textWidth(text);
     }
   }
 }

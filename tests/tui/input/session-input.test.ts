@@ -74,6 +74,12 @@ test('a long line is taken whole or refused in few steps, also without the colon
   }
 });
 
+test('a long paste keeps its tabs, and a held key is no paste', () => {
+  const line = `put a "${'p\t'.repeat(1_500)}"`;
+  assert.equal(play(`:${line}\r`).sent, [line]);
+  assert.equal(play('j'.repeat(2_000), 'x').sent, ['kill 4']);
+});
+
 test('the events say how many lines of a paste were not run', () => {
   const lines = Array.from({ length: MAX_RUNNING + 25 }, (_, at) => `put a ${at}`);
   const { sent, state } = play(`${lines.join('\r')}\r`, '2');
