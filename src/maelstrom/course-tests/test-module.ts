@@ -47,8 +47,8 @@ function withHooks(source: string, isOfTester: boolean): string {
     );
   if (isOfTester)
     text = text
-      .replace(/^(\s*)(?=[\w.]+ :?= Make\((\w+, \w+, [\w.[\]]+, \w+)\))/gm, '$1raftkv.Started($2); ')
-      .replace(/\*Network\) DeleteServer\([^)]*\) \{/, '$& raftkv.BeforeCrash();')
+      .replace(/^(\s*)(?=[\w.]+ :?= Make\((\w+, \w+, [^,\n]+, \w+)\))/gm, '$1raftkv.Started($2); ')
+      .replace(/\*Network\) DeleteServer\((\w+) [^)]*\) \{/, '$& raftkv.Crash($1);')
       .replace(/\bfor (\w+) := range applyCh \{/g, '$& raftkv.Applied(applyCh, $1);');
   if (CALL.test(text)) {
     const isKnown = REQUEST.test(text) && HANDLER.test(text) && text.includes('type reqMsg struct {');

@@ -19,6 +19,7 @@ type TestEvent = { readonly atMs: number; readonly from: number } & (
   | { readonly kind: 'started'; readonly persisted: readonly string[] }
   /** An entry appears in a message for the first time. In all messages, `value` stands for its command. */
   | { readonly kind: 'entry'; readonly value: number; readonly index: number; readonly command: string }
+  | { readonly kind: 'crashed' }
   | { readonly kind: 'applied'; readonly index: number; readonly command: string }
   | { readonly kind: 'delivered' | 'returned'; readonly id: number }
   | {
@@ -41,6 +42,7 @@ class TestTraffic {
   readonly #writes = new Map<string, SceneCall[]>();
   /** The nodes whose last message was a request other than for a vote. */
   readonly #leaders = new Set<string>();
+  readonly #running = new Set<string>();
   #now: Moment = { order: 0, atMs: 0 };
 
   get now(): Moment {
@@ -53,6 +55,9 @@ class TestTraffic {
     switch (event.kind) {
       case 'started':
         this.#start(node, event.persisted);
+        return;
+      case 'crashed':
+        this.#crash(node);
         return;
       case 'entry': {
         const { value, index, command } = event;
@@ -77,16 +82,16 @@ class TestTraffic {
   }
 
   #start(node: string, persisted: readonly string[]): void {
-    if (this.nodes.has(node)) {
-      // The tester cuts a crashed node off, but lets it run. What it tried to send since then never happened.
-      const own = [...this.sent].filter(([, { from }]) => from === node);
-      const last = own.findLastIndex(([, { deliveries }]) => deliveries.length > 0);
-      for (const [key] of own.slice(last + 1)) this.sent.delete(key);
-      this.events.push({ ...this.#now, order: this.#now.order - 1, node, kind: 'killed' });
-    }
+    this.#crash(node);
     this.nodes.add(node);
-    this.#leaders.delete(node);
+    this.#running.add(node);
     this.events.push({ ...this.#now, node, kind: 'started', persisted });
+  }
+
+  #crash(node: string): void {
+    this.#leaders.delete(node);
+    if (this.#running.delete(node))
+      this.events.push({ ...this.#now, order: this.#now.order - 1, node, kind: 'killed' });
   }
 
   #apply(node: string, [write, other]: readonly SceneCall[]): void {
@@ -102,6 +107,8 @@ class TestTraffic {
   #send({ kind, id, method, sender, ...event }: Extract<TestEvent, { kind: 'request' | 'reply' }>): void {
     const isReply = kind === 'reply';
     const [from, to] = isReply ? [idOf(event.to), idOf(event.from)] : [idOf(event.from), idOf(event.to)];
+    // The network drops the reply of a crashed node.
+    if (!this.#running.has(from) || (isReply && !this.sent.has(`request ${id}`))) return;
     const body = {
       ...event.body,
       ...(isReply ? { type: `${method}Reply`, in_reply_to: id } : { type: method, msg_id: id }),
@@ -123,13 +130,15 @@ class TestTraffic {
 }
 
 /** A long test has hundreds of elections. */
-const STORY_LINES = 8;
+const STORY_LINES = 12;
 
-/** Tells the last elections and restarts before this order. */
+/** Tells the last elections, crashes and restarts before this order. */
 function storyOf(recording: SceneRecording, before: number): readonly StoryLine[] {
-  const restarts = recording.events
-    .filter(({ kind }) => kind === 'killed')
-    .map(({ order, atMs, node }) => ({ order, atMs, text: `${node}: killed and started again` }));
+  const restarts = recording.events.slice(recording.nodes.length).map(({ order, atMs, node, kind }) => ({
+    order,
+    atMs,
+    text: `${node} ${kind === 'killed' ? 'crashes' : 'restarts'}`,
+  }));
   const elections = new Reading(recording).leaderships.map(({ order, atMs, node, term }) => ({
     ...{ order, atMs },
     text: `${node} leads${inTerm(term)}`,
@@ -157,6 +166,8 @@ export function failureOf(
   // A crash can cut the last line short.
   for (const line of lines) if (line.endsWith('}')) traffic.add(JSON.parse(line) as TestEvent);
   const messages = [...traffic.sent.values()];
+  // The tester stops all nodes at the end.
+  const events = traffic.events.filter(({ order }) => order < (messages.at(-1)?.order ?? 0));
   // The first request of all asks for a vote. Only a leader sends the first request of another kind that is not about votes.
   const requests = messages.filter(({ kind }) => !kind.endsWith('(reply)'));
   const first = requests.find(({ kind }) => kind !== requests[0]?.kind && !/vote/i.test(kind));
@@ -171,7 +182,7 @@ export function failureOf(
     node: messages.at(-1)?.to ?? '',
   };
   const recording: SceneRecording = {
-    ...{ nodes: [...traffic.nodes], messages, events: traffic.events, calls: traffic.clients.calls },
+    ...{ nodes: [...traffic.nodes], messages, events, calls: traffic.clients.calls },
     ...{ story: [], termField: null, hasFiles: true, usesServices: false },
     protocol: {
       leader: first?.from ?? '',

@@ -35,6 +35,10 @@ class Run {
     this.#add({ kind: 'started', from, persisted });
   }
 
+  crash(from: number): void {
+    this.#add({ kind: 'crashed', from });
+  }
+
   elect(from: number, term: number, voters: readonly number[], [lastLogIndex, lastLogTerm]: Entry): void {
     for (const to of voters)
       this.#call(from, to, 'RequestVote', { term, lastLogIndex, lastLogTerm }, { term, voteGranted: true });
@@ -134,6 +138,20 @@ test('the persisted bytes tell a voter that lost an entry at a restart from one 
     return failureIn(run).diagnosis.rule;
   };
   assert.equal([['101', '102'], ['101', '102', '103'], []].map(ruleWith), ['store-log', 'up-to-date', null]);
+});
+
+test('the figure shows a crashed leader as down, but not the nodes that the tester stops at the end', () => {
+  const run = new Run();
+  run.crash(0);
+  run.elect(1, 2, [2, 3], [2, 1]);
+  run.append(1, 2, [2, 3], [2, 1], []);
+  run.crash(1);
+  assert.equal(
+    framesOf(failureIn(run))
+      .at(-1)
+      ?.view.nodes.map(({ role }) => role),
+    ['down', 'leader', 'follower', 'follower', 'follower'],
+  );
 });
 
 test.run();

@@ -180,7 +180,7 @@ export const RULES = {
     'forgets its log',
     'figure 2',
     'rule=ack-before-sync',
-    'a node stores an entry on disk before it confirms the entry',
+    'a node stores an entry on disk before it confirms the entry, and a leader before it counts its own copy',
   ),
   'restore-state': rule(
     'loses its state at a restart',

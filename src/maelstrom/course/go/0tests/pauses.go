@@ -27,8 +27,8 @@ func BeforeLock() { pause(64, 2*time.Millisecond) }
 // BeforeSend is called before the Raft sends on a channel.
 func BeforeSend() { pause(8, 16*time.Millisecond) }
 
-// BeforeCrash ends all pauses. The testers assume that a node does nothing between its last look at killed() and its restart.
-func BeforeCrash() {
+// endPauses is called before a crash. The testers assume that a node does nothing between its last look at killed() and its restart.
+func endPauses() {
 	calmUntil = time.Now().Add(time.Hour)
 	for paused > 0 {
 		time.Sleep(time.Millisecond)

@@ -8,6 +8,7 @@ import (
 
 	crypto "crypto/rand"
 	"encoding/json"
+	"fmt"
 	"math/rand"
 	"os"
 	"reflect"
@@ -98,6 +99,16 @@ func Started(ends interface{}, me int, persister, applyCh interface{}) {
 	record("started", fields{"from": me, "persisted": persistedIn(persister)})
 }
 
+// Crash notes that the tester removes a server from the network. Its name is its number, or ends with that.
+func Crash(server interface{}) {
+	endPauses()
+	name := fmt.Sprint(server)
+	if me, err := strconv.Atoi(name[len(strings.TrimRight(name, "0123456789")):]); err == nil {
+		starts[me]++
+		record("crashed", fields{"from": me})
+	}
+}
+
 // Call is one RPC. Its methods accept nil.
 type Call struct {
 	link
@@ -106,8 +117,11 @@ type Call struct {
 }
 
 func (c *Call) record(kind string, value interface{}, sender func() string) {
-	// The tester lets a crashed node run on without a network.
-	if room <= 0 || c == nil || c.start != starts[c.from] {
+	if room <= 0 || c == nil {
+		return
+	}
+	// The tester lets a crashed node run on without a network. Only its earlier requests can still arrive.
+	if c.start != starts[c.from] && (kind == "request" || kind == "returned") {
 		return
 	}
 	event := fields{"id": c.id, "from": c.from, "to": c.to, "method": c.method}
