@@ -59,7 +59,12 @@ function startProgram(columns: number, rows: number, limitMs: number, nodeOption
   /** Sends input, and returns the milliseconds until the output matches. */
   const timeUntil = async (mark: RegExp, input = ''): Promise<number> => {
     const shown = new Promise<void>(resolve => {
-      onOutput = text => void (mark.test(text) && resolve());
+      // A frame arrives in pieces, which may end within the mark.
+      let before = '';
+      onOutput = text => {
+        if (mark.test(before + text)) resolve();
+        before = text;
+      };
     });
     const sentMs = performance.now();
     child.stdin.write(input);
