@@ -119,7 +119,7 @@ class Queue {
     let said = '';
     for (const stream of [child.stdout, child.stderr]) {
       stream.on('data', (text: Buffer) => {
-        said = (said + text).slice(-3000);
+        said = (said + text).slice(-1000);
       });
     }
     this.#children.add(child);

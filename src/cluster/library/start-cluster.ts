@@ -22,6 +22,7 @@ import type { ClusterStatus } from '../status/status.js';
 import { Subscriptions } from '../status/subscriptions.js';
 import { demandRoom } from '../threads/memory-plan.js';
 import { LONGEST_TIMER_MS } from '../time/real-time.js';
+import { awaitLoaded } from './await-loaded.js';
 import { Cluster } from './cluster.js';
 import { type ClusterOptions, notify, resolveOptions } from './cluster-options.js';
 import { RuntimeProcess } from './runtime-process.js';
@@ -162,26 +163,5 @@ async function awaitFirstLeader(cluster: Cluster, timeoutMs: number, replayed = 
     );
     if (crashes.length === 0) throw error;
     throw new ControlError('timeout', [error.message, ...crashes, 'see raftkv repair'].join('; '));
-  }
-}
-
-/** Time without progress after which a host starts although its nodes are still loading. */
-const LOADING_STALL_MS = 2_000;
-
-/** Waits while the nodes of this host catch up, so that a rolling restart stops the next host only when this one can take its place. */
-async function awaitLoaded(cluster: Cluster, self: string): Promise<void> {
-  const loading = ({ nodes }: ClusterStatus) =>
-    nodes.filter(({ host, phase }) => host === self && phase === 'loading');
-  const progress = (status: ClusterStatus): string =>
-    loading(status)
-      .map(({ raft }) => raft?.applied)
-      .join();
-  try {
-    for (let status = await cluster.status(); loading(status).length > 0; ) {
-      const before = progress(status);
-      status = await cluster.waitFor(next => progress(next) !== before, { timeoutMs: LOADING_STALL_MS });
-    }
-  } catch (error) {
-    if (!(error instanceof ControlError) || error.code !== 'timeout') throw error;
   }
 }

@@ -1,0 +1,39 @@
+/**
+ * Tests how long a host that starts waits for its loading node.
+ *
+ * @module
+ */
+import { test } from 'uvu';
+import * as assert from 'uvu/assert';
+import { awaitLoaded } from '../../../src/cluster/library/await-loaded.js';
+import { ControlError } from '../../../src/cluster/rpc/control-error.js';
+import type { ClusterStatus } from '../../../src/cluster/status/status.js';
+
+/** Returns the time that the host waits for a node whose applied index stands still for `stallMs`. */
+async function waitedMs(stallMs: number, active: boolean, state = 'ok'): Promise<number> {
+  let nowMs = 0;
+  const status = async (): Promise<ClusterStatus> => {
+    const leader = { node: 0, host: 'other', phase: 'serving', raft: { progress: [{ node: 1, active }] } };
+    const phase = nowMs < stallMs ? 'loading' : 'serving';
+    const own = { node: 1, host: 'self', phase, health: { state }, raft: { applied: 7 } };
+    return { leader: 0, nodes: [leader, own] } as unknown as ClusterStatus;
+  };
+  const waitFor: Parameters<typeof awaitLoaded>[0]['waitFor'] = async (holds, options) => {
+    const next = await status();
+    if (holds(next)) return next;
+    nowMs += options?.timeoutMs ?? 0;
+    throw new ControlError('timeout', 'no progress');
+  };
+  await awaitLoaded({ status, waitFor }, 'self');
+  return nowMs;
+}
+
+test('a host is not ready while its node executes a long entry or receives a snapshot, for up to a minute', async () => {
+  assert.equal([await waitedMs(20_000, true), await waitedMs(600_000, true)], [20_000, 60_000]);
+});
+
+test('a host does not wait for a node that cannot catch up', async () => {
+  assert.equal([await waitedMs(20_000, false), await waitedMs(20_000, true, 'disk-full')], [2000, 2000]);
+});
+
+test.run();
