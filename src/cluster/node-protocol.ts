@@ -95,7 +95,7 @@ export type ActionInNode =
 export interface NodeApi extends NodeLifecycle, NodeClients {
   perform(action: ActionInNode): unknown;
   /** Takes no new work from clients, and waits up to `limitMs` for the work in flight. Resolves with the number of unfinished pops. */
-  drain(limitMs: number): Promise<number>;
+  drain(limitMs: number, graceMs: number): Promise<number>;
   /** The speed of time between the nodes has changed. */
   paceChanged(): void;
   /** The clocks of a majority were set, so all earlier measurements of them are invalid. */

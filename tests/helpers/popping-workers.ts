@@ -18,10 +18,12 @@ interface Address {
 /**
  * Asserts that each job is with a worker or in the list after `stop`, and that no worker gets an error reply.
  * @param stop ends the nodes of the workers, and returns a node that runs
+ * @param recordsJobs whether a job counts only after the worker's next command, as in Celery
  */
 export async function assertNoJobLost(
   nodes: readonly Address[],
   stop: () => Promise<Address | undefined>,
+  recordsJobs = false,
 ): Promise<void> {
   const clients: Redis[] = [];
   const connect = (node: Address | undefined): Redis => {
@@ -34,7 +36,11 @@ export async function assertNoJobLost(
     await connect(nodes[0]).rpush('jobs', ...Array.from({ length: JOBS }, (_, job) => job));
     let received = 0;
     const work = async (client: Redis): Promise<never> => {
-      for (;;) if ((await client.brpop('jobs', 0)) !== null) received++;
+      for (;;) {
+        await client.brpop('jobs', 0);
+        if (recordsJobs) await client.echo('taken');
+        received++;
+      }
     };
     const ends = Array.from({ length: WORKERS }, (_, at) =>
       work(connect(nodes[at % nodes.length])).catch((error: Error) => error.name),

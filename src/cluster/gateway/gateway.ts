@@ -159,11 +159,17 @@ export class Gateway {
   /**
    * Takes no new connections or commands, and closes each connection after its last reply. Resolves when these replies are sent and each element
    * without a client is put back, or after `limitMs`.
+   * @param graceMs time after the last pop in which other commands still run. Celery and RQ record a popped job with their next commands.
    * @returns the number of pops and returns of elements that are still in flight
    */
-  async drain(limitMs: number): Promise<number> {
+  async drain(limitMs: number, graceMs: number): Promise<number> {
     const endMs = performance.now() + limitMs;
     const { waiting } = this.#services;
+    if (graceMs > 0 && waiting.hold()) {
+      while (!this.#isClosed && waiting.underWay > 0 && performance.now() < endMs - 2 * graceMs)
+        await delay(DRAIN_POLL_MS);
+      await delay(graceMs);
+    }
     this.#listener.stopAccepting();
     for (const connection of this.#connections.values()) connection.drain();
     waiting.drain();

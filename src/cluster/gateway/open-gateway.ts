@@ -55,7 +55,7 @@ export const openGateway: OpenNodeGateway = async context => {
     counters: () => gateway.counters(),
     clients: gateway.clients,
     hold: isHeld => gateway.hold(isHeld),
-    drain: limitMs => gateway.drain(limitMs),
+    drain: (limitMs, graceMs) => gateway.drain(limitMs, graceMs),
     reopen: () => gateway.reopen(),
     close: () => gateway.close(),
   };

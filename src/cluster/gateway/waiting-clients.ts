@@ -65,6 +65,12 @@ export class WaitingClients implements ChangeObserver {
     return this.#sum(({ underWay }) => underWay);
   }
 
+  /** Begins no further pop until `drain`. Returns false if no client has ever used a blocking command. */
+  hold(): boolean {
+    for (const room of this.#rooms.values()) room.isHeld = true;
+    return this.#rooms.size > 0;
+  }
+
   drain(isDraining = true): void {
     for (const room of this.#rooms.values()) room.drain(isDraining);
   }

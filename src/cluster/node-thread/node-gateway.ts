@@ -20,7 +20,7 @@ export interface NodeGateway {
   /** While true, clients can connect, but the node neither reads their commands nor replies. */
   hold(isHeld: boolean): void;
   /** Takes no new work, and waits up to `limitMs` for the work in flight. Resolves with the number of unfinished pops. */
-  drain(limitMs: number): Promise<number>;
+  drain(limitMs: number, graceMs: number): Promise<number>;
   /** Takes work again after `drain`. */
   reopen(): Promise<void>;
   /** Closes the port and all connections immediately. */

@@ -223,7 +223,7 @@ export class NodeHost {
         clients: gateway.clients,
         control: request => this.#control(request),
         setAddresses: addresses => this.#setAddresses(addresses),
-        drain: limitMs => this.#drain(gateway, limitMs),
+        drain: (limitMs, graceMs) => this.#drain(gateway, limitMs, graceMs),
         stop: () => this.#stop(),
       }),
     );
@@ -511,7 +511,7 @@ export class NodeHost {
     });
   }
 
-  #drain(gateway: NodeGateway, limitMs: number): Promise<number> {
+  #drain(gateway: NodeGateway, limitMs: number, graceMs: number): Promise<number> {
     const setPhase = (isDraining: boolean): void => {
       this.#driver.drain(isDraining);
       this.#report();
@@ -525,7 +525,7 @@ export class NodeHost {
       );
     }, limitMs + DRAINED_LIMIT_MS).unref();
     setPhase(true);
-    return gateway.drain(limitMs);
+    return gateway.drain(limitMs, graceMs);
   }
 
   async #stop(): Promise<void> {

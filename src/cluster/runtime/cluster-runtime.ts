@@ -32,7 +32,7 @@ import { ClusterTrace } from './cluster-trace.js';
 import { ClusterView } from './cluster-view.js';
 import { type ClusterSignal, NodeLauncher } from './node-launcher.js';
 import type { OtherHosts, Placement } from './placement.js';
-import { DRAIN_LIMIT_MS, DRAIN_ROUNDS, timeLimitOf } from './request-time-limit.js';
+import { DRAIN_GRACE_MS, DRAIN_LIMIT_MS, DRAIN_ROUNDS, timeLimitOf } from './request-time-limit.js';
 import type { Roster } from './roster.js';
 import { TimeControl } from './time-control.js';
 
@@ -209,7 +209,8 @@ export class ClusterRuntime {
       this.#others === null && this.view.leader() === null ? DRAIN_LIMIT_MS / 10 : DRAIN_LIMIT_MS;
     for (let round = 0; round < DRAIN_ROUNDS && this.supervisor.describe(node).state === 'up'; round++) {
       const { rpc } = this.supervisor.running(node);
-      const pops = await rpc.call('drain', [0.9 * limitMs], limitMs).catch(() => null);
+      const graceMs = this.#others !== null && round === 0 ? DRAIN_GRACE_MS : 0;
+      const pops = await rpc.call('drain', [0.9 * limitMs, graceMs], limitMs).catch(() => null);
       if (pops === 0 || this.#others === null) return;
       // A pop may have taken its element, so the node waits while the other hosts can elect a leader.
       const { nodes, quorum } = this.status();

@@ -168,10 +168,13 @@ test('a node is added on the host that is named, and another moves there', async
     return added?.host === SERVERS[1] && added.state === 'up';
   });
   const { nodes: before } = await at(1).status();
-  await assertNoJobLost(before.slice(2, 3), () =>
-    at(1)
-      .removeNode(2)
-      .then(() => before[1]),
+  await assertNoJobLost(
+    before.slice(2, 3),
+    () =>
+      at(1)
+        .removeNode(2)
+        .then(() => before[1]),
+    true,
   );
   await everywhere('node 2 to be gone', ({ nodes }) => nodes[2]?.state === 'removed');
   await at(0).addNode(2, SERVERS[0]);

@@ -75,6 +75,8 @@ export class WaitingRoom implements ChangeObserver {
   #size = 0;
   #learning = 0;
   #isDraining = false;
+  /** While true, no further pop begins. The clients wait until they are dismissed. */
+  isHeld = false;
 
   constructor(store: WaitingStore) {
     this.#store = store;
@@ -144,6 +146,7 @@ export class WaitingRoom implements ChangeObserver {
   /** Dismisses the clients. A client whose pop may be in a log first gets the result of that pop. */
   drain(isDraining = true): void {
     this.#isDraining = isDraining;
+    this.isHeld = false;
     if (!isDraining) return;
     for (const waiter of new Set([...this.#byKey.values()].flatMap(waiters => [...waiters]))) {
       if (waiter.state === 'parked' || waiter.withdraw()) this.#finish(waiter, DISMISSED);
@@ -237,7 +240,7 @@ export class WaitingRoom implements ChangeObserver {
 
   /** Sends commands for as many clients as there are elements, starting with the client that has waited longest. */
   #serve(key: string): void {
-    const isBusy = this.#rounds.has(key);
+    const isBusy = this.#rounds.has(key) || this.isHeld;
     let sent = 0;
     for (const waiter of this.#byKey.get(key) ?? []) {
       const { request, state } = waiter;
@@ -262,6 +265,7 @@ export class WaitingRoom implements ChangeObserver {
   }
 
   #ask(waiter: Waiter, args: readonly string[], why: 'new' | 'changed', done = nothing): void {
+    if (this.isHeld) return;
     waiter.state = 'asking';
     if (waiter.isLate) this.#endSoon(waiter);
     waiter.withdraw = this.#once.call(waiter.request.command, args, reply => {
