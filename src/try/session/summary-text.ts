@@ -5,6 +5,7 @@
  */
 import { plainCount } from '../../base/text/count.js';
 import { printableLine } from '../../base/text/printable.js';
+import { hideSecrets } from '../../base/text/secrets.js';
 import { KIND_TITLES, PASSED_ON_TITLE } from '../verdict/titles.js';
 import type { TryFinding, TryResult } from './try-result.js';
 
@@ -14,15 +15,16 @@ const FINDING_LINES = 24;
 const MAX_PLACES = 10;
 const MAX_LISTED = 3;
 
-/** Cuts the middle, because the end of a key or a path has its meaning. */
+/** Cuts the middle, because the end of a key or a path has its meaning. The filter of the output would miss a cut secret. */
 export function fitted(text: string, width = COLUMNS): string {
-  const line = printableLine(text);
+  const line = printableLine(hideSecrets(text));
   const start = Math.floor(width / 3);
   return line.length <= width ? line : `${line.slice(0, start)}…${line.slice(start + 1 - width)}`;
 }
 
 /** Breaks a line that is too long between its words. */
-export function folded(line: string): readonly string[] {
+export function folded(text: string): readonly string[] {
+  const line = hideSecrets(text);
   if (line.length <= COLUMNS) return [line];
   const indent = /^ */.exec(line)?.[0] ?? '';
   const width = COLUMNS - indent.length - 2;
