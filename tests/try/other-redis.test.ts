@@ -84,7 +84,7 @@ for (const [file, [program, codeFor]] of Object.entries(IN_CODE)) {
         const errors = await new Promise<string>(resolve => {
           execFile(
             process.execPath,
-            [RAFTKV, 'try', ...options, '--', program, file],
+            [RAFTKV, 'try', ...options, '--program-uses-url', '--', program, file],
             { cwd },
             (failure, _, stderr) => resolve(failure === null ? '' : stderr),
           );

@@ -117,10 +117,14 @@ export const gradeCommand = (): Command =>
       return interruptible(signal => grade(directory, flags, signal));
     });
 
-const classIn = async (directory: string, report: string, scratch: string): Promise<ClassFolder> => {
+const classIn = async (
+  directory: string,
+  { report, build, run }: Flags,
+  scratch: string,
+): Promise<ClassFolder> => {
   let found: ClassFolder;
   try {
-    found = await readClassFolder(directory, report, scratch);
+    found = await readClassFolder(directory, report, scratch, [build, run].join(' '));
   } catch (error) {
     throw new UnusableFile(`${directory}: ${messageOf(error)}`);
   }
@@ -209,12 +213,10 @@ const grade = async (directory: string, flags: GradeFlags, signal: AbortSignal):
   const tell = (text: string): void => (flags.json ? undefined : printError(printableLine(text)));
   const scratch = mkdtempSync(join(tmpdir(), 'raftkv-class-'));
   const watchdog = new Watchdog(scratch);
-  const { handIns, skipped } = await classIn(directory, flags.report, scratch).catch(
-    async (error: unknown) => {
-      await watchdog.end();
-      throw error;
-    },
-  );
+  const { handIns, skipped } = await classIn(directory, flags, scratch).catch(async (error: unknown) => {
+    await watchdog.end();
+    throw error;
+  });
   const options = optionsOf(flags, task);
   makeDirectory(options.report);
   const grades = new Map<HandIn, Grade>();

@@ -137,7 +137,9 @@ const defaultFile = (from: StoreEnd, to: StoreEnd): string => {
 
 const functionsText = ({ libraries, librariesLeft }: MigrationResult): string => {
   const copied = libraries.length === 0 ? '' : `\nfunction libraries in both stores: ${libraries.join(', ')}`;
-  return librariesLeft === null ? copied : `${copied}\nfunction libraries were not copied: ${librariesLeft}`;
+  return librariesLeft === null
+    ? copied
+    : `${copied}\nwarning: function libraries were not copied: ${librariesLeft}`;
 };
 
 const leftBehind = (databases: readonly number[]): string =>

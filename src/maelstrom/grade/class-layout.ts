@@ -15,14 +15,17 @@ export interface StudentFile {
   readonly student: string;
   /** The name that the student gave the file. Empty for a folder. */
   readonly file: string;
+  /** The name without the number that Canvas adds to a second upload: `main.py` for `main-1.py`. The student may also have typed that number. */
+  readonly unnumbered: string;
 }
 
 /** Returns null if no platform has made this name. */
 export function studentFileOf(name: string): StudentFile | null {
   const groups = OF_STUDENT.map(form => form.exec(name)?.groups).find(Boolean);
-  return groups === undefined
-    ? null
-    : { student: `${groups.name}${groups.id ?? ''}`, file: groups.file ?? '' };
+  if (groups === undefined) return null;
+  const { name: student, id, file = '' } = groups;
+  const unnumbered = id === undefined ? file : file.replace(/-\d+(?=(?:\.\w+)?$)/, '');
+  return { student: `${student}${id ?? ''}`, file, unnumbered };
 }
 
 /** The folder into which `gh classroom clone` or Classroom Assistant puts the repositories. */

@@ -4,7 +4,7 @@
  * @module
  */
 import { isUtf8 } from 'node:buffer';
-import { cpSync, lstatSync, mkdtempSync, readdirSync, statSync } from 'node:fs';
+import { cpSync, lstatSync, mkdtempSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { join, resolve, sep } from 'node:path';
 import { isOfClass, studentFileOf } from './class-layout.js';
 import { Budget, isArchive, pathsInZip, UNPACKED_CLASS, unpack } from './unpack.js';
@@ -115,22 +115,37 @@ async function opened(entry: Entry, isAlone: boolean, scratch: string): Promise<
     : [entry];
 }
 
+const MAX_SEARCHED_BYTES = 2 ** 20;
+
+/** Returns the name that the student gave the file. A number stays in it if the student's files or the lecturer's commands use that name. */
+function ownNameOf(name: string, siblings: readonly Entry[], commands: string): string {
+  const { file = name, unnumbered = name } = studentFileOf(name) ?? {};
+  if (unnumbered === file) return file;
+  const stem = file.replace(/\.\w+$/, '');
+  const isNamed = ({ path }: Entry): boolean =>
+    lstatSync(path).isFile() &&
+    statSync(path).size <= MAX_SEARCHED_BYTES &&
+    readFileSync(path).includes(stem);
+  const isAmbiguous = siblings.filter(each => studentFileOf(each.name)?.unnumbered === unnumbered).length > 1;
+  return isAmbiguous || commands.includes(stem) || siblings.some(isNamed) ? file : unnumbered;
+}
+
 /** Puts the files that a platform has listed one by one for the same student into a folder, under the names that the student gave them. */
-function byStudent(entries: readonly Entry[], scratch: string): readonly Entry[] {
+function byStudent(entries: readonly Entry[], scratch: string, commands: string): readonly Entry[] {
   const groups = new Map<string | Entry, Entry[]>();
   for (const entry of entries) {
     const key = (isUtf8(entry.path) && !isFolder(entry.path) && studentFileOf(entry.name)?.student) || entry;
     groups.set(key, [...(groups.get(key) ?? []), entry]);
   }
   return [...groups].flatMap(([student, files]) => {
-    if (typeof student !== 'string' || files.length === 1) return files;
+    if (typeof student !== 'string') return files;
     const [folder, nameOf] = [
       mkdtempSync(join(scratch, 'student-')),
       uniqueNames(['', '.', '..'], name => name),
     ];
     for (const { name, path } of files)
-      cpSync(path.toString(), join(folder, nameOf(studentFileOf(name)?.file ?? name)));
-    return [{ name: student, path: Buffer.from(folder) }];
+      cpSync(path.toString(), join(folder, nameOf(ownNameOf(name, files, commands))));
+    return [{ name: (files.length === 1 && files[0]?.name) || student, path: Buffer.from(folder) }];
   });
 }
 
@@ -138,9 +153,15 @@ function byStudent(entries: readonly Entry[], scratch: string): readonly Entry[]
  * @param given a folder, or the archive of a class
  * @param reports the folder of the reports, which is no hand-in
  * @param scratch a folder for unpacked downloads
+ * @param commands the commands that will build and run each program
  * @throws NotTestable if the archive of a class cannot be unpacked
  */
-export async function readClassFolder(given: string, reports: string, scratch: string): Promise<ClassFolder> {
+export async function readClassFolder(
+  given: string,
+  reports: string,
+  scratch: string,
+  commands = '',
+): Promise<ClassFolder> {
   const isPacked = statSync(given).isFile() && isArchive(given);
   const listed = isPacked ? unwrapped(await unpacked(given, scratch)) : entriesIn(resolve(given));
   const isSkipped = ({ name, path }: Entry): boolean =>
@@ -156,6 +177,7 @@ export async function readClassFolder(given: string, reports: string, scratch: s
     handIns: byStudent(
       entries.filter(entry => !isSkipped(entry)),
       scratch,
+      commands,
     ).map(({ name, path }) => ({
       ...{ name: nameOf(name), path },
       report: reportOf(Buffer.from(name).toString('utf8', 0, MAX_REPORT_BYTES)),

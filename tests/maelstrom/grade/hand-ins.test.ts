@@ -3,6 +3,7 @@ import {
   existsSync,
   mkdirSync,
   mkdtempSync,
+  readdirSync,
   readFileSync,
   rmSync,
   symlinkSync,
@@ -298,6 +299,30 @@ for (const [platform, [files, rows]] of Object.entries(DOWNLOADS)) {
     }
   });
 }
+
+test('the files of a Canvas download get the names that their student gave them', async () => {
+  const folder = writeFiles(newFolder(), {
+    'ada_4711_90210_main.py': '',
+    'bob_4712_90211_main-1.py': 'import helper',
+    'bob_4712_90212_helper-2.py': '',
+    'cy_4713_90213_main.js': "require('./part-1')",
+    'cy_4713_90214_part-1.js': '',
+    'di_4714_90215_step-1.py': '',
+    'di_4714_90216_step-2.py': '',
+    'ed_4715_90217_lab-3.py': '',
+  });
+  const { handIns } = await readClassFolder(folder, 'grades', newFolder(), 'python3 lab-3.py');
+  assert.equal(
+    handIns.map(({ path }) => readdirSync(path).sort()),
+    [
+      ['main.py'],
+      ['helper.py', 'main.py'],
+      ['main.js', 'part-1.js'],
+      ['step-1.py', 'step-2.py'],
+      ['lab-3.py'],
+    ],
+  );
+});
 
 test('the folders and repositories of one student are no class', async () => {
   const files = [

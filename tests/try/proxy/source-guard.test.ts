@@ -1,7 +1,7 @@
 /** Tests when `try --from` sees a way from the program to the source. */
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { type ProgramSettings, wayToSource } from '../../../src/try/proxy/source/source-guard.js';
@@ -14,6 +14,18 @@ writeFileSync(
   'REDIS_URL=redis://localhost:7001\nQUEUE=redis://localhost:7002/1\n',
 );
 writeFileSync(join(folder, '.env.example'), 'QUEUE=redis://localhost:7003\n');
+for (const [file, text] of Object.entries({
+  'test/a.mjs': "const redis = new Redis(7010, 'localhost');",
+  'test/b.py': "Redis(host='localhost', port=7011)",
+  'main.go': 'redis.NewClient(&redis.Options{Addr: "127.0.0.1:7012"})',
+  'config.js': 'module.exports = { port: 7013 };\n// redis://localhost:7014\nconst timeout = 7015;',
+  'package.json': '{ "scripts": { "chaos": "raftkv try --from redis://localhost:7016 -- npm test" } }',
+  'node_modules/x/index.js': "connect('localhost:7017')",
+  'README.md': 'redis://localhost:7018',
+})) {
+  mkdirSync(dirname(join(folder, file)), { recursive: true });
+  writeFileSync(join(folder, file), text);
+}
 
 const FAR = '192.0.2.1';
 const CASES: readonly (readonly [
@@ -36,6 +48,8 @@ const CASES: readonly (readonly [
   [false, '127.0.0.1', 7001],
   [true, '127.0.0.1', 7002],
   [false, '127.0.0.1', 7003],
+  ...[7010, 7011, 7012, 7013].map(port => [true, '127.0.0.1', port] as const),
+  ...[7014, 7015, 7016, 7017, 7018].map(port => [false, '127.0.0.1', port] as const),
 ];
 
 test('only the default port, or an address that try does not replace, leads to the source', async () => {

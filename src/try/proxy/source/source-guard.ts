@@ -1,20 +1,26 @@
 /**
- * Keeps the program away from the server of `--from`. `try` does not start a program that may connect to that server. An address
- * in code cannot be seen beforehand, so the hooks end a Node.js or Python process that connects all the same.
+ * Keeps the program away from the server of `--from`. `try` does not start a program that may connect to that server. A program
+ * may compute the address, so the hooks end a Node.js or Python process that connects all the same.
  *
  * @module
  */
-import { readdirSync, readFileSync } from 'node:fs';
+
+import { type Dirent, readdirSync, readFileSync } from 'node:fs';
 import { connect } from 'node:net';
 import { networkInterfaces } from 'node:os';
+import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type HostPort, printHostPort } from '../../../base/addresses/host-port.js';
 import { isLoopback, isWildcard, listenAddresses } from '../../../base/addresses/listen-addresses.js';
+import { printableLine } from '../../../base/text/printable.js';
 import type { GuardedSource } from '../../hook-notes.js';
 
 /** Default port of Redis clients. */
 export const REDIS_PORT = 6379;
 const MAX_FILE_CHARACTERS = 2 ** 20;
+const MAX_ENTRIES = 20_000;
+const CODE_FILE = /\.(?:[cm]?[jt]sx?|py|rb|go|java|kt|php|rs|cs|exs?|sh)$|^package\.json$/;
+const NOT_OWN_CODE = /^(?:\.|(?:node_modules|vendor|venv|site-packages|target)$)/;
 const LOOK_EVERY_MS = 300;
 
 export interface ProgramSettings {
@@ -54,6 +60,39 @@ function variablesInFiles(folder: string): readonly (readonly [string, string, s
     );
 }
 
+/** Yields the code below a folder, nearest files first. */
+function* codeFilesIn(root: string): Generator<string> {
+  const folders = [''];
+  let left = MAX_ENTRIES;
+  for (const folder of folders) {
+    for (const entry of entriesOrNone(join(root, folder))) {
+      if (left-- === 0) return;
+      if (entry.isDirectory() && !NOT_OWN_CODE.test(entry.name)) folders.push(join(folder, entry.name));
+      else if (entry.isFile() && CODE_FILE.test(entry.name)) yield join(folder, entry.name);
+    }
+  }
+}
+
+function entriesOrNone(folder: string): readonly Dirent[] {
+  try {
+    return readdirSync(folder, { withFileTypes: true });
+  } catch {
+    return [];
+  }
+}
+
+/** Returns `file:line` of the first line of code that names the server. A comment or the command of `try` itself does not count. */
+function lineNaming(root: string, clue: string, names: (text: string) => boolean): string | null {
+  for (const file of codeFilesIn(root)) {
+    const text = readOrEmpty(join(root, file));
+    const at = (text.includes(clue) ? text.split('\n') : []).findIndex(
+      line => line.includes(clue) && !/^\s*(?:#|\/\/|\/?\*)|--from\b/.test(line) && names(line),
+    );
+    if (at !== -1) return printableLine(`${file}:${at + 1}`);
+  }
+  return null;
+}
+
 /** The program cannot read such a file either. */
 function readOrEmpty(path: string): string {
   try {
@@ -72,7 +111,7 @@ export async function wayToSource(source: HostPort, program: ProgramSettings): P
   const port =
     source.port === REDIS_PORT ? `(?:\\]?:${REDIS_PORT}\\b|(?![\\w.:-]))` : `\\]?:${source.port}\\b`;
   const address = new RegExp(`(?<![\\w.-])${ofHost}${port}`, 'i');
-  const portOption = new RegExp(`(?:-p|port)[ =]["']?${source.port}\\b`, 'i');
+  const portOption = new RegExp(`(?:-p[ =]|port["']?[ =:]+|redis\\w*\\()["']?${source.port}\\b`, 'i');
   const names = (text: string): boolean =>
     (address.test(text) && (source.port !== REDIS_PORT || /redis|valkey|cache|broker|:6379/i.test(text))) ||
     (isLocal && portOption.test(text));
@@ -88,7 +127,9 @@ export async function wayToSource(source: HostPort, program: ProgramSettings): P
       ([each, , value]) =>
         !/^(?:RAFTKV_|npm_|_$)/.test(each) && names(`${each.split(' ')[0]}=${value.trim()}`),
     ) ?? [];
-  return place === undefined ? null : `the variable ${place} names that server`;
+  if (place !== undefined) return `the variable ${place} names that server`;
+  const line = lineNaming(program.folder, isLocal ? String(source.port) : source.host, names);
+  return line === null ? null : `${line} names that server`;
 }
 
 export const dangerText = (source: HostPort, way: string): string =>
