@@ -119,7 +119,7 @@ export const gradeCommand = (): Command =>
 
 const classIn = async (
   directory: string,
-  { report, build, run }: Flags,
+  { report, build, run }: GradeFlags,
   scratch: string,
 ): Promise<ClassFolder> => {
   let found: ClassFolder;
