@@ -10,6 +10,7 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
+import { freePorts } from '../helpers/free-ports.js';
 import { hasProgram, RAFTKV } from '../helpers/serve.js';
 import { hasTmux, TmuxTerminal } from '../tui/tmux-terminal.js';
 
@@ -118,6 +119,10 @@ for (const page of ['README.md', FIRST_STEPS]) {
   assert.ok(page.includes(`\n${OPEN_UI}\n`) && readPage('README.md').includes(`\n${OPEN_UI}\n`));
   assert.is(kill, 'K');
   const folder = newClone();
+  // Another program may have the ports of the shipped config, and these steps name no port.
+  rmSync(join(folder, 'config.txt'));
+  const config = readPage('config.txt').replace(/^port_start: .*/m, `port_start: ${await freePorts(11)}`);
+  writeFileSync(join(folder, 'config.txt'), config);
   const terminal = new TmuxTerminal(120, 40, {
     PATH: `${folder}:${process.env.PATH}`,
     XDG_CONFIG_HOME: folder,

@@ -30,9 +30,9 @@ test('a client without an error listener fails inside a test runner, and passes 
 const VM_POOL = 'vitest, vmThreads';
 
 (processRunners().includes(VM_POOL) ? test : test.skip)(
-  'the hook sees a client in a vm pool of Vitest',
+  'the hook sees a client in a vm pool of Vitest, and a retry of the test hides no half-done write',
   async () => {
-    assert.equal(await brokenBy([twinsOf(12, VM_POOL)]), []);
+    assert.equal(await brokenBy([twinsOf(12, VM_POOL), twinsOf(975, VM_POOL)]), []);
   },
 );
 

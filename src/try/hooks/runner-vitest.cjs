@@ -7,6 +7,7 @@
 'use strict';
 const Module = require('node:module');
 const { fileURLToPath } = require('node:url');
+const vm = require('node:vm');
 const link = require('./test-link.cjs');
 
 const NAME = 'raftkv-try-vitest';
@@ -24,6 +25,19 @@ function patched(url, loaded, name) {
   const isRunner = ['runTest(', 'startTests(', 'getFn('].every(each => source.includes(`function ${each}`));
   const line = `[runTest, startTests] = globalThis[Symbol.for('${name}')]?.(runTest, startTests, getFn, import.meta.url) ?? [runTest, startTests];`;
   return isRunner ? { ...loaded, source: `${source}\n;${line}\n` } : loaded;
+}
+
+/** The vm pools load the runner into a context of their own, past the loaders. @param {Function} wrap */
+function patchInContexts(wrap) {
+  if (vm.SourceTextModule === undefined) return;
+  vm.SourceTextModule = new Proxy(vm.SourceTextModule, {
+    construct(SourceTextModule, [text, options], target) {
+      const { source } = patched(String(options?.identifier), { source: text }, NAME);
+      if (source === text) return Reflect.construct(SourceTextModule, [text, options], target);
+      Object.defineProperty(options.context ?? {}, Symbol.for(NAME), { value: wrap, configurable: true });
+      return Reflect.construct(SourceTextModule, [source, { ...options, cachedData: undefined }], target);
+    },
+  });
 }
 
 /** @param {any} task @returns {string[]} */
@@ -106,6 +120,7 @@ function watchVitest(isWanted, newest) {
     },
   ];
   Object.defineProperty(globalThis, Symbol.for(NAME), { value: wrap, configurable: true });
+  patchInContexts(wrap);
   const { register, registerHooks } = /** @type {any} */ (Module);
   if (registerHooks !== undefined) {
     const load = (/** @type {string} */ url, /** @type {unknown} */ context, /** @type {Function} */ next) =>
