@@ -139,7 +139,12 @@ test('no command prints the password of a redis.conf or the values of an append-
     'append-only file': fileOf('appendonly.aof', AOF),
   };
   for (const [name, file] of Object.entries(files)) {
-    for (const args of [['serve'], ['serve', '--memory', '--matrix'], ['check'], ['inspect']]) {
+    for (const args of [
+      ['serve'],
+      ['serve', '--memory', '--port', 'auto', '--matrix'],
+      ['check'],
+      ['inspect'],
+    ]) {
       const { code, stdout, stderr } = raftkv([...args, file]);
       assert.ok(code === 1 || code === 2, args.join(' '));
       assert.match(stderr, name);
