@@ -112,8 +112,10 @@ test('a read at a node in the middle of a long entry sees all of it: others have
   cluster.execute(leader, ['set', 'k', 'old']);
   cluster.converge();
   cluster.slow = slow;
-  const long = ['eval', 'for i = 1, 1200000 do end', '0'];
+  // Together they stay below `LONG_WORK_STEPS`, so that the SET is not deferred to another entry.
+  const long = ['eval', 'for i = 1, 150000 do end', '0'];
   cluster.execute(leader, ...Array.from({ length: 12 }, () => long), ['set', 'k', 'new']);
+  assert.is(cluster.get(leader, 'k'), 'new');
   cluster.until(() => cluster.driver(slow).isWithinEntry, 'the slow node to begin with the entry');
   assert.is(cluster.get(slow, 'k'), 'new');
 });
