@@ -92,7 +92,7 @@ export interface RecordedConnection extends OnConnection {
   readonly address: string;
   /** Side that closed the connection. */
   readonly by?: 'client' | 'node' | 'fault';
-  /** An error that the server sent before any command, as Redis does when it has no free connection. */
+  /** An error that the server sent before it received a command, as Redis does when it has no free connection. */
   readonly refusal?: string;
 }
 

@@ -46,9 +46,9 @@ export class ProxyConnection implements RegisteredConnection {
   /** Whether the proxy closes the connection after the replies that are already written. */
   #isEnding = false;
   #isClosed = false;
-  #hasSent = false;
-  /** The error that the server sent before the client's first command. */
-  #refusal: string | undefined;
+  #hasReceived = false;
+  /** Whether the server has refused the connection. The record then has its end already. */
+  #isRefused = false;
   #endedBy: 'client' | 'node' | 'fault' = 'client';
   /** Null while there are no faults and no recording. */
   #watch: ConnectionWatch | null = null;
@@ -140,7 +140,6 @@ export class ProxyConnection implements RegisteredConnection {
   }
 
   #receive(bytes: Buffer): void {
-    this.#hasSent = true;
     if (this.#isEnding || this.#watch?.isLost === true) return;
     this.state.lastCommandAtMs = Date.now();
     this.#requests.receive(bytes);
@@ -207,10 +206,21 @@ export class ProxyConnection implements RegisteredConnection {
   }
 
   #receiveReplies(bytes: Buffer): void {
-    if (!this.#hasSent) this.#refusal ??= /^-(.*)\r\n/.exec(bytes.toString('latin1'))?.[1];
+    if (!this.#hasReceived && this.#awaited.isEmpty) this.#recordRefusal(bytes);
+    this.#hasReceived = true;
     this.#replies.receive(bytes);
     const mayGoOn = !this.#requests.isEmpty || this.#hasLeft;
     if (mayGoOn || this.#watch !== null) this.#advance();
+  }
+
+  /** Records an error that no command has asked for, before the client receives it. The program may exit at once after that error. */
+  #recordRefusal(bytes: Buffer): void {
+    const { calls } = this.#services;
+    const refusal = /^-(.*)\r\n/.exec(bytes.toString('latin1'))?.[1];
+    if (refusal === undefined || !calls.isOn) return;
+    this.#isRefused = true;
+    calls.connection('closed', this.state, 'node', refusal);
+    calls.flush();
   }
 
   #deliver(bytes: Buffer): void {
@@ -274,9 +284,9 @@ export class ProxyConnection implements RegisteredConnection {
     this.#isClosed = true;
     this.#output.close();
     const { calls, order } = this.#services;
-    if (calls.isOn && this.#watch?.hasRecordedEnd !== true) {
+    if (calls.isOn && !this.#isRefused && this.#watch?.hasRecordedEnd !== true) {
       const by = this.#watch?.hasEnded === true ? 'fault' : this.#endedBy;
-      calls.connection('closed', this.state, by, this.#refusal);
+      calls.connection('closed', this.state, by);
     }
     order.release(this.#requests);
     if (this.state.isWaiting) this.#watch?.drop('unknown');
