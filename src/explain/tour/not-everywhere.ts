@@ -5,7 +5,7 @@
  */
 import { nodeNames } from '../../base/display/format.js';
 import type { Claim } from './claims.js';
-import { followersOf, leaderOf, membersOf, raftOf, type Scene } from './stage.js';
+import { followersOf, membersOf, type Scene } from './stage.js';
 
 export const NOT_EVERYWHERE: Scene = {
   name: 'not-everywhere',
@@ -50,11 +50,12 @@ export const NOT_EVERYWHERE: Scene = {
           `${nodeNames(dead)} ${dead.length === 1 ? 'is' : 'are'} down; ${nodeNames(alive)} are exactly a majority. A client writes.`,
         result: () => `The client got its OK. Only ${nodeNames(alive)} have entry ${written}.`,
         act: async () => {
+          const before = await stage.status();
           await stage.run('put tour:majority enough');
+          // The reports of the nodes can be older than the reply.
+          await stage.until(`commit > ${before.commit}`);
           for (const node of alive) await stage.until(`value of tour:majority at ${node} is enough`);
-          const status = await stage.status();
-          written = raftOf(status, leaderOf(status)).lastIndex;
-          await stage.until(`commit >= ${written}`);
+          written = (await stage.status()).commit;
         },
       },
       {

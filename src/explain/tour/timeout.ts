@@ -30,6 +30,7 @@ export const TIMEOUT: Scene = {
           old = leaderOf(status);
           const { lastIndex } = raftOf(status, old);
           index = lastIndex + 1;
+          await stage.forbidElections();
           await stage.run(`filter * ${old} AppendEntriesReply`);
           reported = stage.ask(`via ${old} put tour:order placed`);
           for (const { node } of membersOf(status)) await stage.until(`last of ${node} > ${lastIndex}`);
