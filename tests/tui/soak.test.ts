@@ -23,7 +23,8 @@ const FILLING_REPORTS = 400;
 const EVENTS_A_FRAME = 4;
 /** The widths of all texts repeat after this many frames, but the texts do not. */
 const PERIOD = 20;
-const MEASURED_FRAMES = 5 * PERIOD;
+const MEASURED_FRAMES = 3 * PERIOD;
+const MEASUREMENTS = 3;
 
 /** Lets a busy cluster report: every figure is new, and there are new events. */
 function afterReport(state: State, frame: number): State {
@@ -98,15 +99,19 @@ test('frames leave no objects, texts or handles behind', async () => {
     process.stdout.write('.');
     return { handles: await handleCount(), values: liveValues() };
   };
-  const before = await valuesAfter(2 * PERIOD);
-  const after = await valuesAfter(MEASURED_FRAMES);
+  const added = { values: [] as number[], handles: [] as number[] };
+  let before = await valuesAfter(2 * PERIOD);
+  while (added.values.length < MEASUREMENTS) {
+    const after = await valuesAfter(MEASURED_FRAMES);
+    added.values.push(after.values - before.values);
+    added.handles.push(after.handles - before.handles);
+    before = after;
+  }
   unmount();
-  const added = after.values - before.values;
-  process.stdout.write(`  ${MEASURED_FRAMES} frames leave ${added} more values
-`);
-  // A few values come from code that runs for the first time. A leak leaves at least one for each frame.
-  assert.ok(added < MEASURED_FRAMES, `${added} values`);
-  assert.ok(after.handles <= before.handles, 'handles');
+  process.stdout.write(`  each ${MEASURED_FRAMES} frames leave ${added.values.join(', ')} more values\n`);
+  // Code that runs for the first time, or a frame in progress, raises one measurement. A leak raises all, by at least one for each frame.
+  assert.ok(Math.min(...added.values) < MEASURED_FRAMES, `${added.values} values`);
+  assert.ok(Math.min(...added.handles) <= 0, `${added.handles} handles`);
 });
 
 const isPossible = process.platform === 'linux' && hasTmux();
