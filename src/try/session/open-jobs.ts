@@ -53,6 +53,7 @@ async function sourceOf(
         inherited: process.env,
         own: environmentOf([], flags.env),
         folder: process.cwd(),
+        warn: printError,
       });
   const promise = 'If the program takes its address only from REDIS_URL or --env, add --program-uses-url';
   if (way !== null && !(process.stdin.isTTY && process.stderr.isTTY)) {

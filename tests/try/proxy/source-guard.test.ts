@@ -22,6 +22,11 @@ for (const [file, text] of Object.entries({
   'package.json': '{ "scripts": { "chaos": "raftkv try --from redis://localhost:7016 -- npm test" } }',
   'node_modules/x/index.js': "connect('localhost:7017')",
   'README.md': 'redis://localhost:7018',
+  'docker-compose.test.yml': 'command: redis-server --port 7019',
+  'config/cable.yml': 'url: redis://localhost:7020/1',
+  'settings.toml': '[cache]\nport = 7021',
+  'src/application.properties': 'spring.data.redis.port=7022',
+  'bundle.js': `${'x();\n'.repeat(2 ** 18)}connect('localhost:7023')`,
 })) {
   mkdirSync(dirname(join(folder, file)), { recursive: true });
   writeFileSync(join(folder, file), text);
@@ -48,19 +53,35 @@ const CASES: readonly (readonly [
   [false, '127.0.0.1', 7001],
   [true, '127.0.0.1', 7002],
   [false, '127.0.0.1', 7003],
-  ...[7010, 7011, 7012, 7013].map(port => [true, '127.0.0.1', port] as const),
-  ...[7014, 7015, 7016, 7017, 7018].map(port => [false, '127.0.0.1', port] as const),
+  ...[7010, 7011, 7012, 7013, 7020, 7021, 7022, 7023].map(port => [true, '127.0.0.1', port] as const),
+  ...[7014, 7015, 7016, 7017, 7018, 7019].map(port => [false, '127.0.0.1', port] as const),
 ];
+
+const PROGRAM = {
+  words: ['npm', 'test'],
+  inherited: {},
+  own: { REDIS_URL: '' },
+  folder,
+  warn: assert.unreachable,
+};
 
 test('only the default port, or an address that try does not replace, leads to the source', async () => {
   for (const [isDangerous, host, port, settings] of CASES) {
-    const program = { words: ['npm', 'test'], inherited: {}, own: { REDIS_URL: '' }, folder, ...settings };
+    const program = { ...PROGRAM, ...settings };
     assert.is(
       (await wayToSource({ host, port }, program)) !== null,
       isDangerous,
       JSON.stringify([host, port, settings]),
     );
   }
+});
+
+test('a search that ends at its limit warns that it has not read all files', async () => {
+  const warnings: string[] = [];
+  const program = { ...PROGRAM, maxEntries: 3, warn: (text: string) => void warnings.push(text) };
+  assert.is(await wayToSource({ host: '127.0.0.1', port: 7010 }, program), null);
+  assert.is(warnings.length, 1);
+  assert.match(warnings.join(), 'only the first 3 files');
 });
 
 test.run();

@@ -17,9 +17,11 @@ import type { GuardedSource } from '../../hook-notes.js';
 
 /** Default port of Redis clients. */
 export const REDIS_PORT = 6379;
-const MAX_FILE_CHARACTERS = 2 ** 20;
 const MAX_ENTRIES = 20_000;
-const CODE_FILE = /\.(?:[cm]?[jt]sx?|py|rb|go|java|kt|php|rs|cs|exs?|sh)$|^package\.json$/;
+const CODE_FILE =
+  /\.(?:[cm]?[jt]sx?|py|rb|go|java|kt|php|rs|cs|exs?|sh|ya?ml|toml|ini|properties)$|^package\.json$/;
+/** Such a file starts the server, and is not read by the program. */
+const COMPOSE_FILE = /^(?:docker-)?compose\b.*\.ya?ml$/;
 const NOT_OWN_CODE = /^(?:\.|(?:node_modules|vendor|venv|site-packages|target)$)/;
 const LOOK_EVERY_MS = 300;
 
@@ -30,6 +32,10 @@ export interface ProgramSettings {
   /** The variables that `try` sets. They take precedence over inherited ones and over those in files. */
   readonly own: Readonly<Record<string, string>>;
   readonly folder: string;
+  /** Is called if the search has not read all code of the folder. */
+  readonly warn: (text: string) => void;
+  /** Number of files and folders after which the search ends. */
+  readonly maxEntries?: number;
 }
 
 const ownAddresses = (): readonly string[] =>
@@ -60,15 +66,20 @@ function variablesInFiles(folder: string): readonly (readonly [string, string, s
     );
 }
 
-/** Yields the code below a folder, nearest files first. */
-function* codeFilesIn(root: string): Generator<string> {
+/** Yields the code and the settings below the program's folder, nearest files first. */
+function* codeFilesIn({ folder: root, warn, maxEntries = MAX_ENTRIES }: ProgramSettings): Generator<string> {
   const folders = [''];
-  let left = MAX_ENTRIES;
+  let left = maxEntries;
   for (const folder of folders) {
     for (const entry of entriesOrNone(join(root, folder))) {
-      if (left-- === 0) return;
+      if (left-- === 0) {
+        return warn(
+          `try searched only the first ${maxEntries} files for the address of --from. If a later file names that server, the program may write to it`,
+        );
+      }
       if (entry.isDirectory() && !NOT_OWN_CODE.test(entry.name)) folders.push(join(folder, entry.name));
-      else if (entry.isFile() && CODE_FILE.test(entry.name)) yield join(folder, entry.name);
+      else if (entry.isFile() && CODE_FILE.test(entry.name) && !COMPOSE_FILE.test(entry.name))
+        yield join(folder, entry.name);
     }
   }
 }
@@ -82,9 +93,9 @@ function entriesOrNone(folder: string): readonly Dirent[] {
 }
 
 /** Returns `file:line` of the first line of code that names the server. A comment or the command of `try` itself does not count. */
-function lineNaming(root: string, clue: string, names: (text: string) => boolean): string | null {
-  for (const file of codeFilesIn(root)) {
-    const text = readOrEmpty(join(root, file));
+function lineNaming(program: ProgramSettings, clue: string, names: (text: string) => boolean): string | null {
+  for (const file of codeFilesIn(program)) {
+    const text = readOrEmpty(join(program.folder, file));
     const at = (text.includes(clue) ? text.split('\n') : []).findIndex(
       line => line.includes(clue) && !/^\s*(?:#|\/\/|\/?\*)|--from\b/.test(line) && names(line),
     );
@@ -96,7 +107,7 @@ function lineNaming(root: string, clue: string, names: (text: string) => boolean
 /** The program cannot read such a file either. */
 function readOrEmpty(path: string): string {
   try {
-    return readFileSync(path, 'latin1').slice(0, MAX_FILE_CHARACTERS);
+    return readFileSync(path, 'latin1');
   } catch {
     return '';
   }
@@ -128,7 +139,7 @@ export async function wayToSource(source: HostPort, program: ProgramSettings): P
         !/^(?:RAFTKV_|npm_|_$)/.test(each) && names(`${each.split(' ')[0]}=${value.trim()}`),
     ) ?? [];
   if (place !== undefined) return `the variable ${place} names that server`;
-  const line = lineNaming(program.folder, isLocal ? String(source.port) : source.host, names);
+  const line = lineNaming(program, isLocal ? String(source.port) : source.host, names);
   return line === null ? null : `${line} names that server`;
 }
 
