@@ -46,6 +46,15 @@ export interface GradeOptions extends RunLimits {
 const MAIN = fileURLToPath(new URL('../../cli/main.js', import.meta.url));
 const MAX_REASON = 400;
 
+/** Says what `grade` has decided for the student: the names of files, and which program ran. */
+function choiceOf({ renamed = [] }: HandIn, note?: string): Pick<Grade, 'choice'> {
+  const notes = renamed.map(
+    ({ from, to }) => `read ${from} as ${to}, because Canvas numbers a second upload`,
+  );
+  if (note !== undefined) notes.push(note);
+  return notes.length === 0 ? {} : { choice: notes.join('; ') };
+}
+
 /**
  * Never throws: what goes wrong with one hand-in is its result.
  *
@@ -59,6 +68,7 @@ export async function gradeOne(handIn: HandIn, options: GradeOptions, earlier?: 
     page: null,
     ...notTested(reason),
     why,
+    ...choiceOf(handIn),
   });
   if (options.signal.aborted) return earlier ?? untested('the grading was interrupted', 'no verdict');
   const scratch = mkdtempSync(join(options.scratch, 'hand-in-'));
@@ -74,7 +84,7 @@ export async function gradeOne(handIn: HandIn, options: GradeOptions, earlier?: 
     const shown = judgement.outcome === 'failed' || first === undefined ? page : first.page;
     const hasPage = shown !== null && existsSync(join(options.report, shown));
     const why = judgement.outcome === 'not tested' ? { why: judgement.why ?? 'no verdict' } : {};
-    const choice = chosen.note === undefined ? {} : { choice: chosen.note };
+    const choice = choiceOf(handIn, chosen.note);
     return { ...{ name, file: chosen.file, page: hasPage ? shown : null }, ...judgement, ...why, ...choice };
   } catch (error) {
     if (error instanceof NotTestable) return untested(error.message, error.why);

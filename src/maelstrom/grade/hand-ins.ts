@@ -16,6 +16,8 @@ export interface HandIn {
   readonly path: Buffer;
   /** Name of its folder among the reports. */
   readonly report: string;
+  /** The files whose number was taken for that of a second upload to Canvas, and was dropped. */
+  readonly renamed?: readonly { readonly from: string; readonly to: string }[];
 }
 
 export interface ClassFolder {
@@ -51,7 +53,7 @@ function uniqueNames(reserved: readonly string[], keyOf: (name: string) => strin
   };
 }
 
-type Entry = Pick<HandIn, 'name' | 'path'>;
+type Entry = Omit<HandIn, 'report'>;
 
 const entriesIn = (folder: Buffer | string): readonly Entry[] =>
   readdirSync(folder, { encoding: 'buffer' })
@@ -143,9 +145,12 @@ function byStudent(entries: readonly Entry[], scratch: string, commands: string)
       mkdtempSync(join(scratch, 'student-')),
       uniqueNames(['', '.', '..'], name => name),
     ];
-    for (const { name, path } of files)
-      cpSync(path.toString(), join(folder, nameOf(ownNameOf(name, files, commands))));
-    return [{ name: (files.length === 1 && files[0]?.name) || student, path: Buffer.from(folder) }];
+    const renamed = files.flatMap(({ name, path }) => {
+      const [from, to] = [studentFileOf(name)?.file ?? name, ownNameOf(name, files, commands)];
+      cpSync(path.toString(), join(folder, nameOf(to)));
+      return from === to ? [] : [{ from, to }];
+    });
+    return [{ name: (files.length === 1 && files[0]?.name) || student, path: Buffer.from(folder), renamed }];
   });
 }
 
@@ -178,8 +183,8 @@ export async function readClassFolder(
       entries.filter(entry => !isSkipped(entry)),
       scratch,
       commands,
-    ).map(({ name, path }) => ({
-      ...{ name: nameOf(name), path },
+    ).map(({ name, ...rest }) => ({
+      ...{ name: nameOf(name), ...rest },
       report: reportOf(Buffer.from(name).toString('utf8', 0, MAX_REPORT_BYTES)),
     })),
   };

@@ -322,6 +322,10 @@ test('the files of a Canvas download get the names that their student gave them'
       ['lab-3.py'],
     ],
   );
+  assert.equal(
+    handIns.map(({ renamed }) => renamed?.map(({ from }) => from)),
+    [[], ['main-1.py', 'helper-2.py'], [], [], []],
+  );
 });
 
 test('the folders and repositories of one student are no class', async () => {
