@@ -6,10 +6,13 @@
 import { spawn } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import type { LoadOptions, LoadResult } from './load.js';
+import type { JobsOptions, JobsResult } from './loads/bullmq-jobs.js';
 import { usageOf } from './process-usage.js';
 
 const RESP_PROGRAM = fileURLToPath(new URL('./load.js', import.meta.url));
+const JOBS_PROGRAM = fileURLToPath(new URL('./loads/bullmq-jobs.js', import.meta.url));
 const START_WITHIN_MS = 20_000;
+const JOBS_WITHIN_MS = 600_000;
 
 export interface MeasuredLoad extends LoadResult {
   /** CPU time of the store's processes per operation, without that of the load generator. */
@@ -29,6 +32,16 @@ export async function measureLoad(
   const result = await runLoad(options, program);
   const used = usageOf(pids).cpuSeconds - before.cpuSeconds;
   return { ...result, cpuMicroseconds: (used * 1e6) / Math.max(1, result.allOperations) };
+}
+
+/** The figures that every kind of load has. */
+export type Run = Pick<MeasuredLoad, 'perSecond' | 'cpuMicroseconds'>;
+
+/** Runs jobs through BullMQ. @param pids process IDs of the store */
+export async function measureJobs(pids: readonly number[], options: JobsOptions): Promise<Run> {
+  const before = usageOf(pids).cpuSeconds;
+  const { perSecond } = (await runProgram(JOBS_PROGRAM, options, JOBS_WITHIN_MS)) as JobsResult;
+  return { perSecond, cpuMicroseconds: ((usageOf(pids).cpuSeconds - before) * 1e6) / options.jobs };
 }
 
 async function runLoad(options: LoadOptions, program: string): Promise<LoadResult> {

@@ -8,12 +8,20 @@
  */
 import { join, resolve } from 'node:path';
 import { buildEarlier, commitBefore, NoEarlierBuild } from '../earlier-build.js';
-import type { BenchFlags, LoadKind } from '../flags.js';
+import type { BenchFlags } from '../flags.js';
 import { keepResult, say } from '../results.js';
 import { THIS_BUILD } from '../serve.js';
-import { type Comparison, compareInTurn, plotsOf, showComparison } from '../statistics/comparison.js';
+import {
+  type ComparedLoad,
+  type Comparison,
+  compareInTurn,
+  plotsOf,
+  showComparison,
+} from '../statistics/comparison.js';
 
 const NODES = 3;
+/** With this word, jobs of BullMQ take the place of the usual loads. */
+const BULLMQ = 'bullmq';
 
 /** Compares this build with the earlier commit in `flags.names`, or with the build in the output folder `flags.build`. */
 export async function benchCompare(flags: BenchFlags): Promise<void> {
@@ -22,7 +30,7 @@ export async function benchCompare(flags: BenchFlags): Promise<void> {
     return;
   }
   try {
-    const reference = flags.names[0] ?? commitBefore();
+    const reference = flags.names.find(name => name !== BULLMQ) ?? commitBefore();
     const startedAt = performance.now();
     const earlier = buildEarlier(reference);
     say(`built ${earlier.commit} in ${((performance.now() - startedAt) / 1000).toFixed(0)} s`);
@@ -39,8 +47,9 @@ export async function benchCompare(flags: BenchFlags): Promise<void> {
 
 async function compareWith(folder: string, flags: BenchFlags): Promise<void> {
   const program = join(folder, 'src/cli/main.js');
-  const first = await trial(program, flags.loads, flags);
-  const suspects = flags.loads.filter((_, i) => isSlower(first[i]));
+  const loads: readonly ComparedLoad[] = flags.names.includes(BULLMQ) ? [BULLMQ] : flags.loads;
+  const first = await trial(program, loads, flags);
+  const suspects = loads.filter((_, i) => isSlower(first[i]));
   const confirmed: Comparison[] = [];
   if (suspects.length > 0) {
     say('a loss: tried again with fresh processes');
@@ -60,7 +69,7 @@ const isSlower = (row: Comparison | undefined): boolean =>
 
 function trial(
   program: string,
-  loads: readonly LoadKind[],
+  loads: readonly ComparedLoad[],
   flags: BenchFlags,
 ): Promise<readonly Comparison[]> {
   const ours = { nodes: NODES, durable: true, portStart: flags.port, program: THIS_BUILD };

@@ -6,38 +6,28 @@
  * @module
  */
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { leaderPort } from '../cluster-leader.js';
 import type { BenchFlags } from '../flags.js';
 import type { LoadOptions } from '../load.js';
-import type { JobsOptions, JobsResult } from '../loads/bullmq-jobs.js';
 import { describeMachine } from '../machine.js';
-import { usageOf } from '../process-usage.js';
 import { writeIntoReadme } from '../readme.js';
 import { keepResult, say } from '../results.js';
-import { DEFAULT_LOAD, measureLoad, runProgram, warmUp } from '../run-load.js';
+import { DEFAULT_LOAD, measureJobs, measureLoad, type Run, warmUp } from '../run-load.js';
 import { serve } from '../serve.js';
 import { showSpread, spreadOf, thousands } from '../statistics/spread.js';
 import { versionOf } from './peer.js';
 import { startRedis, startReplicatedRedis } from './redis-server.js';
 
-const JOBS_PROGRAM = fileURLToPath(new URL('../loads/bullmq-jobs.js', import.meta.url));
 const REDIS_PORT_OFFSET = 20;
 const ROUNDS = 3;
 const ROUND_MS = 1_500;
 const FIRST_JOBS = 10_000;
 const JOBS = 5_000;
-const JOBS_WITHIN_MS = 600_000;
 
 interface Store {
   readonly isRedis: boolean;
   readonly pids: readonly number[];
   readonly port: number;
-}
-
-interface Run {
-  readonly perSecond: number;
-  readonly cpuMicroseconds: number;
 }
 
 interface Work {
@@ -49,12 +39,8 @@ interface Work {
   readonly run: (store: Store, isFirst: boolean, flags: BenchFlags) => Promise<Run>;
 }
 
-async function runJobs({ pids, port }: Store, isFirst: boolean): Promise<Run> {
-  const options: JobsOptions = { port, jobs: isFirst ? FIRST_JOBS : JOBS };
-  const before = usageOf(pids).cpuSeconds;
-  const { perSecond } = (await runProgram(JOBS_PROGRAM, options, JOBS_WITHIN_MS)) as JobsResult;
-  return { perSecond, cpuMicroseconds: ((usageOf(pids).cpuSeconds - before) * 1e6) / options.jobs };
-}
+const runJobs = ({ pids, port }: Store, isFirst: boolean): Promise<Run> =>
+  measureJobs(pids, { port, jobs: isFirst ? FIRST_JOBS : JOBS });
 
 const sets =
   (valueBytes: number, keys: number): Work['run'] =>

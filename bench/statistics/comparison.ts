@@ -8,7 +8,7 @@
 import { leaderPort } from '../cluster-leader.js';
 import type { BenchFlags, LoadKind } from '../flags.js';
 import { say } from '../results.js';
-import { DEFAULT_LOAD, type MeasuredLoad, measureLoad } from '../run-load.js';
+import { DEFAULT_LOAD, measureJobs, measureLoad, type Run } from '../run-load.js';
 import { type Served, type ServeOptions, serve } from '../serve.js';
 import type { Plot } from './plots.js';
 import { judge, type Verdict } from './regression.js';
@@ -19,6 +19,10 @@ const MEASURE_MS = 800;
 const WARM_UP_MS = 300;
 /** Duration of a load on both stores at once before the measurement starts. Each thread compiles its code in this time. */
 const COMPILE_MS = 2_000;
+/** A run of BullMQ has a fixed number of jobs, which take about the wanted time. */
+const JOBS_PER_MS = 3;
+
+export type ComparedLoad = LoadKind | 'bullmq';
 
 export interface Comparison {
   readonly load: string;
@@ -26,17 +30,17 @@ export interface Comparison {
   readonly cpu: Verdict;
   /** Comparison of the wall time per operation. */
   readonly time: Verdict;
-  readonly ours: readonly MeasuredLoad[];
-  readonly other: readonly MeasuredLoad[];
+  readonly ours: readonly Run[];
+  readonly other: readonly Run[];
 }
 
-type Run = (load: LoadKind, durationMs: number) => Promise<MeasuredLoad>;
+type Runner = (load: ComparedLoad, durationMs: number) => Promise<Run>;
 
 /** Starts both stores and compares them. The first measurement is that of `other`. */
 export async function compareInTurn(
   ours: ServeOptions,
   other: ServeOptions,
-  loads: readonly LoadKind[],
+  loads: readonly ComparedLoad[],
   flags: BenchFlags,
 ): Promise<readonly Comparison[]> {
   const servedOurs = await serve(ours);
@@ -53,17 +57,20 @@ export async function compareInTurn(
 }
 
 const runner =
-  (served: Served, { connections }: BenchFlags): Run =>
-  async ([command, pipeline], durationMs) => {
-    const ports = [await leaderPort(served.ports)];
-    const load = { ...DEFAULT_LOAD, ports, command, pipeline, connections, durationMs };
+  (served: Served, { connections }: BenchFlags): Runner =>
+  async (kind, durationMs) => {
+    const port = await leaderPort(served.ports);
+    if (kind === 'bullmq')
+      return measureJobs([served.pid], { port, jobs: Math.ceil(durationMs * JOBS_PER_MS) });
+    const [command, pipeline] = kind;
+    const load = { ...DEFAULT_LOAD, ports: [port], command, pipeline, connections, durationMs };
     return measureLoad([served.pid], { ...load, warmupMs: WARM_UP_MS });
   };
 
 async function alternate(
-  runOurs: Run,
-  runOther: Run,
-  loads: readonly LoadKind[],
+  runOurs: Runner,
+  runOther: Runner,
+  loads: readonly ComparedLoad[],
   flags: BenchFlags,
 ): Promise<readonly Comparison[]> {
   const pairs = flags.roundsGiven ? flags.rounds : PAIRS;
@@ -71,26 +78,22 @@ async function alternate(
   const rows: Comparison[] = [];
   for (const load of loads) {
     await Promise.all([runOurs(load, COMPILE_MS), runOther(load, COMPILE_MS)]);
-    const ours: MeasuredLoad[] = [];
-    const other: MeasuredLoad[] = [await runOther(load, durationMs)];
+    const ours: Run[] = [];
+    const other: Run[] = [await runOther(load, durationMs)];
     for (let pair = 0; pair < pairs; pair++) {
       ours.push(await runOurs(load, durationMs));
       other.push(await runOther(load, durationMs));
     }
-    const row = compare(`${load[0]} pipeline ${load[1]}`, ours, other, flags.lossAllowed);
+    const name = load === 'bullmq' ? 'BullMQ jobs' : `${load[0]} pipeline ${load[1]}`;
+    const row = compare(name, ours, other, flags.lossAllowed);
     rows.push(row);
     say(showComparison(row));
   }
   return rows;
 }
 
-function compare(
-  load: string,
-  ours: readonly MeasuredLoad[],
-  other: readonly MeasuredLoad[],
-  lossAllowed: number,
-): Comparison {
-  const judged = (figure: (load: MeasuredLoad) => number): Verdict =>
+function compare(load: string, ours: readonly Run[], other: readonly Run[], lossAllowed: number): Comparison {
+  const judged = (figure: (load: Run) => number): Verdict =>
     judge({ ours: ours.map(figure), other: other.map(figure) }, lossAllowed);
   return {
     load,
@@ -113,7 +116,7 @@ export const plotsOf = (rows: readonly Comparison[], names: readonly [string, st
   }));
 
 export function showComparison({ load, cpu, time, ours, other }: Comparison): string {
-  const micros = (loads: readonly MeasuredLoad[]): string =>
+  const micros = (loads: readonly Run[]): string =>
     spreadOf(loads.map(({ cpuMicroseconds }) => cpuMicroseconds)).median.toFixed(1);
   const one = (name: string, { ratio, interval, noise, verdict }: Verdict): string => {
     const sure =
