@@ -109,7 +109,7 @@ test('frames leave no objects, texts or handles behind', async () => {
   }
   unmount();
   process.stdout.write(`  each ${MEASURED_FRAMES} frames leave ${added.values.join(', ')} more values\n`);
-  // Code that runs for the first time, or a frame in progress, raises one measurement. A leak raises all, by at least one for each frame.
+  // V8 adds about a hundred values once, and frees others later. A leak of a few values for each frame raises all measurements.
   assert.ok(Math.min(...added.values) < MEASURED_FRAMES, `${added.values} values`);
   assert.ok(Math.min(...added.handles) <= 0, `${added.handles} handles`);
 });

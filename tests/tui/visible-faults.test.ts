@@ -99,6 +99,8 @@ async function screenWith(picture: RegExp): Promise<string> {
 }
 
 const HEALTHY = /5\/5 up │ writable .* ● LIVE/;
+/** After the repair of a disk, the screen shows the fault until the node's next report. */
+const WITHOUT_FAULTS = new RegExp(`^(?![^]*fault)[^]*${HEALTHY.source}`);
 
 test('every command that injects a fault has a picture here', () => {
   const faults = COMMAND_NAMES.filter(name => {
@@ -120,9 +122,7 @@ for (const [line, picture] of Object.values(PICTURES).flatMap(shown =>
   typeof shown === 'string' ? [] : shown,
 )) {
   test(`the screen names the fault of: ${line}`, async () => {
-    const before = await screenWith(HEALTHY);
-    assert.not.match(before, picture);
-    assert.not.match(before, 'fault');
+    assert.not.match(await screenWith(WITHOUT_FAULTS), picture);
     await run(line);
     try {
       await screenWith(picture);
