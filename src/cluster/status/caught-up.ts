@@ -5,6 +5,7 @@
  *
  * @module
  */
+import { lastInheritedIndex } from './conditions.js';
 import type { ClusterStatus, NodeStatus } from './status.js';
 
 /**
@@ -26,7 +27,7 @@ export class CaughtUp {
       this.#atMs = status.atMs;
       this.#commit = status.commit;
     }
-    const commit = this.#commit;
+    const commit = Math.max(this.#commit, lastInheritedIndex(status));
     if (status.atMs - this.#atMs < WAIT_TIMEOUT_MS || status.leader === null) return null;
     const up = status.nodes.filter(({ state }) => state === 'up');
     const isThere = ({ raft }: NodeStatus): boolean =>

@@ -18,6 +18,18 @@ export function isConverged(status: ClusterStatus): boolean {
 }
 
 /**
+ * Returns the last entry that the leader has from earlier terms, or 0. An earlier leader may have acknowledged this entry, although no
+ * running node reports it as committed yet. Returns 0 too if the leader has no entry of its own term, because it then commits nothing.
+ */
+export function lastInheritedIndex({ leader, nodes }: ClusterStatus): number {
+  const raft = nodes.find(({ node }) => node === leader)?.raft;
+  if (raft === null || raft === undefined || raft.tailTerms.at(-1) !== raft.term) return 0;
+  const { term, lastIndex, tailTerms, olderTerms = [] } = raft;
+  const olderStart = olderTerms.at(-1) === term ? olderTerms.at(-2) : undefined;
+  return (olderStart ?? lastIndex - tailTerms.length + 1 + tailTerms.indexOf(term)) - 1;
+}
+
+/**
  * A status consists of the nodes' last reports, which can all be older than the caller's last write. Returns a condition that holds once
  * a report shows the index that the nodes have named when asked.
  */

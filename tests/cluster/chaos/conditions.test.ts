@@ -39,7 +39,7 @@ interface Setup {
   readonly applied?: Readonly<Record<number, number>>;
   readonly hashes?: Readonly<Record<number, string>>;
   readonly hashedIndexes?: Readonly<Record<number, number>>;
-  readonly rafts?: Readonly<Record<number, { readonly leader: number }>>;
+  readonly rafts?: Readonly<Record<number, FakeControl['rafts'][number]>>;
   readonly answer?: Partial<KvResult>;
   /** State that a node's own program reports, under any key. */
   readonly own?: unknown;
@@ -64,6 +64,13 @@ const NO_LEADER: Setup = { leader: null };
 const ODD_HASH: Setup = { hashes: { 2: 'bb' } };
 const ODD_HASH_SEEN = 'at index 1: node 0 has aa, node 1 has aa, node 2 has bb, node 3 has aa, node 4 has aa';
 
+/** The leader of term 2 has this log. All nodes report entry 1 as the last committed one. */
+const elected = (tailTerms: number[], lastIndex = tailTerms.length, olderTerms: number[] = []): Setup => ({
+  term: 2,
+  rafts: { 0: { term: 2, lastIndex, tailTerms, olderTerms } },
+});
+const INHERITED_SEEN = 'commit 1; the new leader has not yet committed entry 2';
+
 /** Each condition with a cluster that meets it, a cluster that does not, and the observation in the error message. */
 const CASES: readonly (readonly [condition: string, holds: Setup, fails: Setup, seen: string])[] = [
   ['leader', LEADER_2, NO_LEADER, 'no leader, term 1'],
@@ -85,6 +92,8 @@ const CASES: readonly (readonly [condition: string, holds: Setup, fails: Setup, 
   ['converged', CALM, { applied: { 2: 0 } }, 'commit 1; node 2 applied 0, leader 0'],
   ['converged', { states: { 2: 'down' }, applied: { 2: 0 } }, NO_LEADER, 'no leader, term 1'],
   ['converged', CALM, { rafts: { 1: { leader: 3 } } }, 'commit 1; node 1 applied 1, leader 3'],
+  ['converged', elected([1, 2]), elected([1, 1, 2]), INHERITED_SEEN],
+  ['converged', elected([1, 1]), elected([2], 3, [1, 1]), INHERITED_SEEN],
   ['converged', CALM, ODD_HASH, ODD_HASH_SEEN],
   ['converged', CALM, { hashedIndexes: { 3: 0 } }, 'the state of node 3 is hashed up to index 0'],
   ['state hashes equal', { ...ODD_HASH, hashedIndexes: { 2: 0 } }, ODD_HASH, ODD_HASH_SEEN],

@@ -42,4 +42,19 @@ test('it never holds for a node in another state', () => {
   assert.is(watch.look(busy(5_000, 400, ['aa', 'bb', 'aa'])), null);
 });
 
+test('it waits for the entries that a new leader has from earlier terms', () => {
+  const elected = (atMs: number, first: number): ClusterStatus => {
+    const status = busy(atMs, first);
+    const log = { term: 2, lastIndex: 400, tailTerms: [2, 2], olderTerms: [1, 1, 311, 2] };
+    return {
+      ...status,
+      nodes: status.nodes.map(node => ({ ...node, raft: node.raft && { ...node.raft, ...log } })),
+    };
+  };
+  const watch = new CaughtUp();
+  watch.look(busy(0, 300));
+  assert.is(watch.look(elected(5_000, 309)), null);
+  assert.is(watch.look(elected(5_050, 310)), 256);
+});
+
 test.run();

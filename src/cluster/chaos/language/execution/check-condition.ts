@@ -7,6 +7,7 @@
 import { messageOf } from '../../../../base/text/errors.js';
 import type { KvResult } from '../../../actions/action.js';
 import { ControlError } from '../../../rpc/control-error.js';
+import { lastInheritedIndex } from '../../../status/conditions.js';
 import type { ClusterStatus, NodeStatus } from '../../../status/status.js';
 import { type Condition, compare, type Measure, ROLE_WORDS } from '../condition.js';
 import { quoteBytes } from '../quote.js';
@@ -142,6 +143,12 @@ const converged = (status: ClusterStatus): Observation => {
   const up = status.nodes.filter(node => node.state === 'up');
   if (status.leader === null) return { holds: false, seen: leaderSeen(status) };
   const commit = Math.max(...up.map(node => node.raft?.commit ?? 0));
+  const inherited = lastInheritedIndex(status);
+  if (commit < inherited)
+    return {
+      holds: false,
+      seen: `commit ${commit}; the new leader has not yet committed entry ${inherited}`,
+    };
   const behind = up.filter(node => {
     const { raft } = node;
     return raft === null || raft.applied !== commit || raft.leader !== status.leader;
