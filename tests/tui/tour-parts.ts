@@ -224,10 +224,10 @@ export async function play(cluster: Cluster, scenes: readonly Scene[]): Promise<
   });
   const reports = await tour.play();
   await Promise.all(looks);
-  for (const { name, ok, text } of reports) assert.ok(ok, `${name}: ${text}`);
   assert.equal(
     reports.map(({ name, ok, text }) => ({ name, ok, text })),
     scenes.map(({ name, end }) => ({ name, ok: true, text: end })),
+    reports.flatMap(({ name, ok, text }) => (ok ? [] : `${name}: ${text}`)).join('; '),
   );
   return said;
 }
