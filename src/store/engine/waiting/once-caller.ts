@@ -83,6 +83,12 @@ export class OnceCaller {
     return () => this.#withdraw(call);
   }
 
+  /** Opens the session ahead of the first command, which can then go into the log without delay. */
+  prepare(): void {
+    if (!this.#isHeld && this.#underWay.size === 0 && this.canHold) this.#session = null;
+    if (this.#session === null && !this.#isOpening) this.#open(RETRY_MS);
+  }
+
   #withdraw(call: PendingCall): boolean {
     const position = this.#queued.indexOf(call);
     if (call.isExposed || (position < 0 && call.cancelRetry === null)) return false;
@@ -99,11 +105,8 @@ export class OnceCaller {
 
   #advance(): void {
     if (this.#queued.length === 0) return;
-    if (!this.#isHeld && this.#underWay.size === 0 && this.canHold) this.#session = null;
-    if (this.#session === null) {
-      if (!this.#isOpening) this.#open(RETRY_MS);
-      return;
-    }
+    this.prepare();
+    if (this.#session === null) return;
     const [oldest = this.#sequence + 1] = this.#underWay;
     const last = oldest + MAX_UNDER_WAY;
     while (this.#sequence + 1 < last) {

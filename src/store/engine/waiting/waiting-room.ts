@@ -131,6 +131,8 @@ export class WaitingRoom implements ChangeObserver {
     // The first command covers all keys, so that the client gets an error if one of them has the wrong type.
     else if (isNew) this.#ask(waiter, request.args, 'new');
     else {
+      // The pop must be in the log before the pusher's next command, which may delete the key.
+      this.#once.prepare();
       for (const { command, args } of request.waiting.atOnce?.(request.args, words =>
         this.#store.look(words),
       ) ?? [])
