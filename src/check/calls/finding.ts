@@ -24,6 +24,7 @@ import type { RecordedCall } from './recorded-call.js';
  * - `unconfirmed`: a write was executed, but the program never found out whether it was.
  * - `given-up`: a write was certainly not executed, and no client retried it.
  * - `reconnect-storm`: a program reconnected again and again without a delay.
+ * - `retry-storm`: a program sent a rejected command again and again without a delay.
  *
  * The other kinds explain why a program failed under a fault, so only `raftkv try` and `explore` find them:
  * - `never-reloaded`: a script call got `NOSCRIPT`, and the program never loaded the script again.
@@ -68,6 +69,7 @@ export const FINDING_KINDS = [
   'flaky',
   'half-done',
   'process-died',
+  'retry-storm',
 ] as const;
 
 export type FindingKind = (typeof FINDING_KINDS)[number];
@@ -120,4 +122,6 @@ export interface FindingCall {
   readonly told: string | null;
   /** `file:line` of the call in the program, if it is known. */
   readonly source?: string;
+  /** `package/file:line`, if a library has made the call and no line of the program has led to it. */
+  readonly libraryLine?: string;
 }

@@ -66,6 +66,8 @@ export interface RecordedCall extends OnConnection {
   readonly source?: string;
   /** The lines of the program that have led to `source`, the innermost first. */
   readonly callers?: readonly string[];
+  /** `package/file:line`, if a library has made the call and no line of the program has led to it. */
+  readonly libraryLine?: string;
   /** The request, task or thread that made the call, such as `request 2 (POST /pay)`. Only a hook knows it. */
   readonly request?: string;
   readonly origin?: CallOrigin;

@@ -70,10 +70,11 @@ function slowRunText(run: SlowRun, baselineMs: number): string {
     ({ reply }) => reply === null,
   );
   const last = waiting.toSorted((a, b) => a.atMs - b.atMs).at(-1) ?? calls.at(-1);
+  const source = last?.source ?? last?.libraryLine;
   const call =
     last === undefined
       ? 'the program has sent no command'
-      : `last call, ${seconds(nowMs - last.atMs)} ago: ${last.args.slice(0, SHOWN_WORDS).map(wordText).join(' ')}${last.source === undefined ? '' : ` at ${last.source}`}${last.reply === null ? ', without a reply' : ''}`;
+      : `last call, ${seconds(nowMs - last.atMs)} ago: ${last.args.slice(0, SHOWN_WORDS).map(wordText).join(' ')}${source === undefined ? '' : ` at ${source}`}${last.reply === null ? ', without a reply' : ''}`;
   return [
     `possible hang: the program has run for ${seconds(elapsedMs)}; without faults it takes ${seconds(baselineMs)}`,
     ...faults.map(line => `  fault: ${line}`),

@@ -47,7 +47,8 @@ const listed = (title: string, places: readonly string[], max = MAX_LISTED): rea
   places.length === 0 ? [] : [fitted(`  ${title}:`), ...cut(places, max)];
 
 function placeText({ calls, aim, site }: TryFinding): string {
-  const { names: [name] = [], keys: [key = ''] = [], source } = calls[0] ?? aim ?? {};
+  const { names: [name] = [], keys: [key = ''] = [], source: own } = calls[0] ?? aim ?? {};
+  const source = own ?? calls[0]?.libraryLine;
   const call =
     name === undefined
       ? source === undefined

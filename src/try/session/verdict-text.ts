@@ -37,7 +37,9 @@ export function fullText(finding: TryFinding, output = ''): string {
     findingText(finding),
     ...(test === undefined ? [] : [`  in the test ${test}`]),
     ...new Set(
-      calls.slice(0, MAX_CALLS).flatMap(({ source }) => (source === undefined ? [] : `  at ${source}`)),
+      calls
+        .slice(0, MAX_CALLS)
+        .flatMap(({ libraryLine, source = libraryLine }) => (source === undefined ? [] : `  at ${source}`)),
     ),
     ...(race.length === 0 ? [] : ['', 'Two clients raced:', indented(race.join('\n'))]),
   ];

@@ -23,6 +23,7 @@ export const KIND_TITLES: Readonly<Record<FindingKind, string>> = {
   unconfirmed: 'a write was executed, and the program never found out',
   'given-up': 'a call was not executed, and never retried',
   'reconnect-storm': 'the program reconnected without a pause',
+  'retry-storm': 'the program repeated a rejected call without a pause',
   'never-reloaded': 'the program never loaded the script again',
   'never-resubscribed': 'the program never subscribed again',
   'never-reconnected': 'the program never reconnected to the primary',

@@ -12,9 +12,9 @@ import { halfDone } from './patterns/half-done.js';
 import { leftOpen } from './patterns/left-open.js';
 import { lockOvertime } from './patterns/locks.js';
 import { lostUpdates } from './patterns/lost-updates.js';
-import { reconnectStorm } from './patterns/reconnects.js';
 import { sentTwice, unknownSentTwice } from './patterns/sent-twice.js';
 import { staleReads } from './patterns/stale-reads.js';
+import { reconnectStorm, retryStorms } from './patterns/storms.js';
 import { movedAndForgotten, takenAndLost } from './patterns/taken.js';
 import { ProgramRecord, type RecordOptions } from './record.js';
 import { settleUnknown } from './unknown-outcomes.js';
@@ -41,6 +41,7 @@ export function findingsIn(
     ...halfDone(record).filter(finding => !isExplainedBy(lost, finding)),
     ...leftOpen(record),
     ...reconnectStorm(record),
+    ...retryStorms(record),
     ...unknownSentTwice(record),
   ];
   return findings.sort((a, b) => a.atMs - b.atMs);

@@ -711,6 +711,19 @@ test('many attempts to connect are a storm only when each connection makes many'
   assert.equal(kinds(pool), []);
 });
 
+test('a worker that repeats its rejected call without a pause is wrong, and a loop that may end is a risk', () => {
+  const rejected = (line: string, everyMs: number, tookMs = 1) => {
+    const recording = new Recording();
+    const refusal = { outcome: 'refused', fault: 7, told: '(error) LOADING wait', tookMs } as const;
+    for (let n = 0; n < 80; n++) recording.call(n * everyMs, line, refusal);
+    return kinds(recording.call(2000, line, { told: '(nil)' }));
+  };
+  assert.equal(rejected('brpoplpush jobs mine 0', 2), ['retry-storm wrong']);
+  assert.equal(rejected('get price', 2), ['retry-storm risk']);
+  assert.equal(rejected('brpoplpush jobs mine 0', 10), [], 'with a pause');
+  assert.equal(rejected('get price', 1, 100), [], 'calls that were sent together');
+});
+
 test('who connects for each command makes no storm', () => {
   const recording = new Recording();
   for (let n = 1; n <= 30; n++)
