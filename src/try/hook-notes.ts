@@ -62,7 +62,12 @@ type ErrorNote =
   | { readonly unsettled: NotedCall; readonly isStranded: boolean }
   | { readonly failedWith: NotedCall }
   | { readonly isStuck: boolean }
-  | { readonly uncaught: string; readonly isErrorEvent: boolean; readonly client?: NotedLine };
+  | {
+      readonly uncaught: string;
+      readonly isErrorEvent: boolean;
+      readonly isHeldBack?: boolean;
+      readonly client?: NotedLine;
+    };
 
 /** The process has sent an HTTP response. */
 interface ResponseNote {
@@ -78,6 +83,7 @@ export interface CallNote {
   readonly file?: string;
   readonly line?: number;
   readonly callers?: readonly { readonly file: string; readonly line: number }[];
+  readonly libraryLine?: string;
   /** Hash of the script that the call runs. */
   readonly script?: string | null;
   readonly process: string;
@@ -229,6 +235,7 @@ export function withNotes(
       ...(note.callers?.length
         ? { callers: note.callers.map(each => `${near(each.file)}:${each.line}`) }
         : {}),
+      ...(note.libraryLine === undefined ? {} : { libraryLine: printableLine(note.libraryLine) }),
       ...(note.isFixture ? { isFixture: true } : {}),
       ...(beforeAny.has(note) ? { precedesHttpResponse: true } : {}),
       ...(beforeErrors.has(note) ? { precedesHttpError: true } : {}),

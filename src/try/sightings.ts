@@ -31,6 +31,8 @@ export interface Sightings {
   readonly uncaught: readonly {
     readonly text: string;
     readonly isErrorEvent: boolean;
+    /** Whether the hook has dropped the event, so that the test went on as with a listener. */
+    readonly isHeldBack?: boolean;
     readonly client: string | null;
   }[];
 }
@@ -59,7 +61,12 @@ export function sightingsIn(notes: readonly HookNote[]): { readonly sightings?: 
       failedWith: notes.flatMap(note => ('failedWith' in note ? seenCall(note.failedWith) : []))[0] ?? null,
       uncaught: notes.flatMap(note =>
         'uncaught' in note
-          ? { text: note.uncaught, isErrorEvent: note.isErrorEvent, client: sourceOf(note.client) }
+          ? {
+              text: note.uncaught,
+              isErrorEvent: note.isErrorEvent,
+              isHeldBack: note.isHeldBack === true,
+              client: sourceOf(note.client),
+            }
           : [],
       ),
     },

@@ -4,7 +4,7 @@
  * @module
  */
 import { spawnSync } from 'node:child_process';
-import { mkdtempSync, realpathSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, realpathSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { suite } from 'uvu';
@@ -45,6 +45,23 @@ test('ioredis with automatic pipelines and node-redis, in an ES module', async (
     'process.exit(0);',
   ]);
   assert.equal(sites, ['SET a :3', 'MULTI INCR b … :5']);
+});
+
+test('a call that no line of the program has led to gets the line of its library', async () => {
+  const library = join(folder, 'app/node_modules/limiter');
+  mkdirSync(library, { recursive: true });
+  const lines = [
+    "const redis = new (require('ioredis'))(process.env.REDIS_URL).on('error', () => {});",
+    "redis.once('ready', () => redis.lpush('jobs', 'a').then(() => redis.disconnect()));",
+  ];
+  writeFileSync(join(library, 'index.js'), lines.join('\n'));
+  writeFileSync(join(folder, 'app/main.cjs'), "require('limiter');");
+  const { findings } = await tryResult({
+    program: [process.execPath, join(folder, 'app/main.cjs')],
+    flags: ['--nodes', '1', '--faults', 'reply', '--runs', '1'],
+  });
+  const { source, libraryLine } = findings[0]?.calls[0] ?? {};
+  assert.equal([source, libraryLine], [undefined, 'limiter/index.js:2']);
 });
 
 (hasRunners() ? test : test.skip)(

@@ -19,7 +19,7 @@ const holds = require('./holds.cjs');
  * @property {import('./contexts.cjs').Call} call
  * @property {import('./contexts.cjs').Context} context in which the program made the call
  * @property {readonly string[]} words
- * @property {Pick<CallNote, 'file' | 'line' | 'script' | 'sibling' | 'isFixture'>} about
+ * @property {Pick<CallNote, 'file' | 'line' | 'libraryLine' | 'script' | 'sibling' | 'isFixture'>} about
  */
 
 /** `../match-notes.ts` has the same limits. */
@@ -32,6 +32,7 @@ const MAX_CALLERS = 8;
 /** Only this many of the last calls are examined for one that is stuck. */
 const MAX_RECENT = 64;
 const FRAME = /(?:\(|at (?:async )?)((?:file:\/\/)?\/.*):(\d+):\d+\)?$/;
+const CLIENT_PACKAGE = /^(ioredis|iovalkey|redis|@redis|redis-errors|standard-as-callback)\//;
 const PROCESS = threadId === 0 ? String(process.pid) : `${process.pid}-${threadId}`;
 
 const state = {
@@ -39,6 +40,8 @@ const state = {
   write: () => {},
   /** Whether the set-up or the clean-up of a test runs. */
   isFixture: false,
+  /** Whether `try` repeats single tests. */
+  isInSuite: false,
   tracesLeft: MAX_TRACES,
 };
 let count = 0;
@@ -50,7 +53,7 @@ let recent = [];
 /** The line that has handed the running task to a pool. */
 let waitingLine = {};
 
-/** Returns the innermost line of the program's own code, and the lines that have led to it. */
+/** Returns the innermost line of the program's own code, and the lines that have led to it. Without one, returns the line of a library. */
 function sourceLine() {
   if (state.tracesLeft-- <= 0) return {};
   const { stackTraceLimit } = Error;
@@ -58,11 +61,16 @@ function sourceLine() {
   const { stack } = new Error();
   Error.stackTraceLimit = stackTraceLimit;
   const lines = [];
+  let libraryLine;
   for (const frame of String(stack).split('\n').slice(1)) {
     const [, place, line] = FRAME.exec(frame) ?? [];
-    if (place === undefined || place.startsWith(__dirname) || place.includes('/node_modules/')) continue;
-    lines.push({ file: place.startsWith('file:') ? fileURLToPath(place) : place, line: Number(line) });
+    if (place === undefined || place.startsWith(__dirname)) continue;
+    const inPackage = /.*\/node_modules\/(.*)/.exec(place)?.[1];
+    if (inPackage === undefined)
+      lines.push({ file: place.startsWith('file:') ? fileURLToPath(place) : place, line: Number(line) });
+    else if (!CLIENT_PACKAGE.test(inPackage)) libraryLine ??= `${inPackage}:${line}`;
   }
+  if (lines.length === 0 && libraryLine !== undefined) return { libraryLine };
   return lines.length < 2 ? { ...lines[0] } : { ...lines[0], callers: lines.slice(1, 1 + MAX_CALLERS) };
 }
 

@@ -103,10 +103,11 @@ function wrapClosing(prototype, names) {
 
 /** @param {any} prototype of a client that throws if nobody listens to `error` */
 function wrapErrorEvent(prototype) {
-  wrap(prototype, 'emit', (client, args, original) => {
-    if (args[0] === 'error') errors.noteErrorEvent(client, args[1]);
-    return original(...args);
-  });
+  wrap(
+    prototype,
+    'emit',
+    (client, args, original) => errors.holdsBackEvent(client, args[0], args[1]) || original(...args),
+  );
 }
 
 /** @type {Parameters<typeof wrap>[2]} */

@@ -19,6 +19,8 @@ const MIN_QUOTE_LENGTH = 10;
 let rejected = [];
 /** @type {WeakMap<object, { file?: string, line?: number }>} */
 const clientLines = new WeakMap();
+/** @type {WeakSet<object>} the clients that have been ready */
+const connected = new WeakSet();
 /** @type {unknown} */
 let lastErrorEvent;
 
@@ -57,15 +59,26 @@ function noteClient(client) {
   for (const each of [client, Object.getPrototypeOf(client)]) clientLines.set(each, line);
 }
 
-/** Call this before a client emits `error`. @param {import('node:events').EventEmitter} client @param {unknown} error */
-function noteErrorEvent(client, error) {
-  if (client.listenerCount('error') > 0) return;
+/**
+ * Call this before a client emits an event. Returns true if the client must not emit it: an `error` without a listener would end the
+ * runner, and hide all other findings of the test. A test may expect the error of a client that has never connected.
+ *
+ * @param {import('node:events').EventEmitter} client
+ * @param {unknown} name
+ * @param {unknown} error
+ */
+function holdsBackEvent(client, name, error) {
+  if (name === 'ready') connected.add(client);
+  if (name !== 'error' || client.listenerCount('error') > 0) return false;
+  const isHeldBack = calls.state.isInSuite && connected.has(client);
   lastErrorEvent = error;
   calls.state.write({
     uncaught: messageOf(error),
     isErrorEvent: true,
+    isHeldBack,
     client: clientLines.get(client) ?? {},
   });
+  return isHeldBack;
 }
 
 /** @param {boolean} isStranded whether the event loop is empty */
@@ -112,8 +125,8 @@ function forget() {
 module.exports = {
   callBehind,
   forget,
+  holdsBackEvent,
   noteClient,
-  noteErrorEvent,
   noteFailure,
   noteRejection,
   noteUnsettled,

@@ -27,6 +27,7 @@ calls.state.write = note => {
     // The call must work without its note.
   }
 };
+calls.state.isInSuite = plan.suite !== null;
 calls.arm(plan.holds);
 const source = join(__dirname, 'source.json');
 if (existsSync(source))

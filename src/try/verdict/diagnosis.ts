@@ -65,6 +65,10 @@ export function crashIn({ sightings }: Observation): Finding | null {
   };
 }
 
+/** Whether an `error` event without a listener was thrown. Any other failure of such a run may follow from it. */
+export const hasCrashed = ({ sightings }: Observation): boolean =>
+  sightings?.uncaught.some(({ isErrorEvent, isHeldBack }) => isErrorEvent && isHeldBack !== true) === true;
+
 export function diagnose(run: Observation, baselines: readonly Observation[]): Finding {
   const failed = new FailedRun(run, baselines);
   const dead =
@@ -126,7 +130,10 @@ export function neverReturned(failed: FailedRun, request: ProgramOperation | und
     : TIME_OUT;
   const remedy = isLast ? cure : 'Retry the call, or stop waiting for what depends on it';
   const text = `${sent}, ${what}: ${exitText(run.end)}`;
-  return record.finding({ kind: 'hang', level: 'wrong', text, remedy }, [request]);
+  const harm = isLast
+    ? `the call never returned: ${exitText(run.end)}`
+    : `the call failed and was not retried: ${exitText(run.end)}`;
+  return record.finding({ kind: 'hang', level: 'wrong', text, harm, remedy }, [request]);
 }
 
 /** A hang proves nothing if the run was stopped before its queue could recover a job. */

@@ -17,7 +17,7 @@ import {
   type Origin,
   patternsIn,
 } from './check-runs.js';
-import { crashIn, diagnose } from './diagnosis.js';
+import { crashIn, diagnose, hasCrashed } from './diagnosis.js';
 import { expiryExcuse } from './excuses.js';
 import type { Evidence } from './finding-list.js';
 import { operationsIn } from './findings/operation.js';
@@ -57,10 +57,8 @@ export class Examiner {
       return lost.length > 0;
     }
     const crash = crashIn(run);
-    if (crash !== null) {
-      runs.add(about, crash);
-      return true;
-    }
+    if (crash !== null) runs.add(about, crash);
+    if (hasCrashed(run)) return true;
     const patterns = yield* this.#addPatterns(about, isPlanned);
     const proven = patterns.filter(({ level }) => level === 'wrong');
     if (proven.length > 0 && !(yield* this.#hangsWithoutLoss(about, proven))) return true;

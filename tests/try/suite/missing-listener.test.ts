@@ -1,0 +1,35 @@
+/**
+ * Tests that a client without an `error` listener is a finding, and hides no other finding of its test.
+ *
+ * @module
+ */
+import { test } from 'uvu';
+import * as assert from 'uvu/assert';
+import { hasRunners } from '../../helpers/packed-project.js';
+import { inProject } from './project.js';
+
+const FILES = {
+  'queue.cjs': `exports.open = async () => {
+  const redis = await require('redis').createClient({ url: process.env.REDIS_URL }).connect();
+  const push = id => redis.lPush('jobs', id).catch(() => redis.lPush('jobs', id));
+  return { push, close: () => redis.isOpen && redis.destroy() };
+};`,
+  'queue.test.cjs': `require('node:test').test('queues a job', async t => {
+  const queue = await require('./queue.cjs').open();
+  t.after(queue.close);
+  await queue.push('a');
+});`,
+};
+
+(hasRunners() ? test : test.skip)('the test goes on as with a listener, and shows its second bug', () =>
+  inProject(FILES, async project => {
+    const { findings } = await project.try('--nodes 1 --faults reply', '"$NODE" --test queue.test.cjs');
+    const failures = findings.filter(({ status }) => status === 'fail');
+    assert.equal(
+      failures.map(({ kind, calls, aim }) => `${kind} ${(calls[0] ?? aim)?.source}`),
+      ['process-died queue.cjs:2', 'sent-twice queue.cjs:3'],
+    );
+  }),
+);
+
+test.run();
