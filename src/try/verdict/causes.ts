@@ -23,6 +23,8 @@ const RESTORE_STATE =
 const CONFIRM =
   'Confirm a write that must not be lost with WAIT 1, and check the reply: a store without a replica replies 0';
 const EXPIRY = 'A key with a TTL can end between any two calls';
+export const NOTICE_LOSS =
+  'Let a renewal fail if the lock is missing or has another token, and stop the work then';
 export const TIME_OUT = 'Give each call a timeout, and reconnect after it';
 export const MAKE_ATOMIC =
   'Make the calls that belong together atomic, with a script or with WATCH and MULTI';
@@ -72,7 +74,10 @@ const EVENTS: Readonly<Record<CallEvent, Cause>> = {
   },
   expire: { text: call => `A key of ${call} expired before the call was executed`, advice: EXPIRY },
   'last-moment': { text: call => `A key of ${call} had a TTL of 0`, advice: EXPIRY },
-  takeover: { text: call => `A lock expired, and another client took it before ${call}`, advice: EXPIRY },
+  takeover: {
+    text: call => `A lock expired, and another client took it before ${call}`,
+    advice: NOTICE_LOSS,
+  },
   rollback: { text: call => `A failover lost ${call} after it was acknowledged`, advice: CONFIRM },
   'rollback-batch': {
     text: call =>

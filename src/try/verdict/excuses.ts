@@ -7,10 +7,10 @@
 import { expiryOf } from '../../check/calls/client-fault.js';
 import type { Finding } from '../../check/calls/finding.js';
 import { actorOf } from '../../check/calls/recorded-call.js';
-import { isEmptyReply } from '../../check/calls/recorded-reply.js';
+import { isEmptyReply, leavesOf } from '../../check/calls/recorded-reply.js';
 import { printDuration } from '../../cluster/chaos/language/argument-reader.js';
 import { callsIn, hasSeveralActors } from '../search/calls.js';
-import { SETTLE_CALLS } from './causes.js';
+import { NOTICE_LOSS, SETTLE_CALLS } from './causes.js';
 import type { Case, CheckRuns } from './check-runs.js';
 import { exitText, isFailedAssertion } from './exit-text.js';
 import { FailedRun } from './failed-calls.js';
@@ -35,6 +35,14 @@ function excused({ record, run }: FailedRun, read: ProgramOperation): Finding {
   return record.finding({ kind: 'check-failed', level: 'risk', text, ...about }, [read]);
 }
 
+/** A script or a transaction returns its count in a list. */
+function hasOtherNumbers(failed: FailedRun, request: ProgramOperation): boolean {
+  const [own, usual] = [request.call, failed.counterpartOf(request)].map(call =>
+    leavesOf(call?.reply ?? null).map(leaf => (leaf.type === 'integer' ? leaf.value : leaf.type)),
+  );
+  return request.call.reply?.type === 'array' && String(own) !== String(usual);
+}
+
 /** Returns what the expiry of a key means for a run that has failed. Null if the record shows no call that has met an expired key. */
 export function expiryExcuse({ run, unit }: Case, baselines: readonly Observation[]): Finding | null {
   const failed = new FailedRun(run, baselines);
@@ -46,7 +54,10 @@ export function expiryExcuse({ run, unit }: Case, baselines: readonly Observatio
   const at = struck === undefined ? 0 : onKey.indexOf(struck);
   const owner = onKey.slice(0, at).findLast(({ isWrite, call }) => isWrite && !isEmptyReply(call.reply));
   const later = onKey.slice(at);
-  const read = later.find(request => failed.isUnusual(request));
+  // The struck call has met the expired key, also if its reply is too long for the record to show that.
+  const read = later.find(
+    each => (each === struck && !each.isWrite) || failed.isUnusual(each) || hasOtherNumbers(failed, each),
+  );
   if (read === undefined) return null;
   // Requests tell the clients apart only if these share a connection.
   const clientOf = ({ call }: ProgramOperation) =>
@@ -56,8 +67,13 @@ export function expiryExcuse({ run, unit }: Case, baselines: readonly Observatio
   if (own === undefined || !read.isWrite || failed.isUnusual(own) || own === read)
     return excused(failed, read);
   const text = `${commandText(read)} took an expired key, but ${commandText(own)} of its owner got its usual reply: ${exitText(run.end)}`;
-  const remedy = 'Let a renewal fail if the lock is missing or has another token, and stop the work then';
-  const about = { kind: 'lock-overtime', level: 'wrong', doubt: UNNOTICED, text, remedy } as const;
+  const about = {
+    kind: 'lock-overtime',
+    level: 'wrong',
+    doubt: UNNOTICED,
+    text,
+    remedy: NOTICE_LOSS,
+  } as const;
   return record.finding(about, [own, read]);
 }
 

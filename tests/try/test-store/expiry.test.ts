@@ -41,6 +41,21 @@ test('a session that ends between two calls is listed as excused if the test mis
   assert.equal(found, ['risk check-failed']);
 });
 
+test('an ended key is excused if it is one of many in a read, or if a script returns its count in a list', async () => {
+  const keys = Array.from({ length: 12 }, (_, at) => `session:${at}`);
+  const many = await findingsOf(async () => {
+    await redis.mset(keys.flatMap(key => [key, 'ann']));
+    await redis.expire('session:11', MONTH_S);
+    assert.is((await redis.mget(keys)).filter(Boolean).length, 12);
+  });
+  const hit = "local n = redis.call('incr', KEYS[1]) redis.call('expire', KEYS[1], 60, 'NX') return {n, 3}";
+  const counted = await findingsOf(async () => {
+    await redis.eval(hit, 1, 'rate');
+    assert.equal(await redis.eval(hit, 1, 'rate'), [2, 3]);
+  });
+  assert.equal([many, counted], [['risk check-failed'], ['risk check-failed']]);
+});
+
 test('a write that brings an ended session back without its TTL fails, unless the program drops the TTL anyway', async () => {
   const after = (write: () => Promise<unknown>) => async () => {
     await redis.multi().hset('session', 'user', 'ann').expire('session', MONTH_S).exec();
