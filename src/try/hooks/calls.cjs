@@ -53,6 +53,21 @@ let recent = [];
 /** The line that has handed the running task to a pool. */
 let waitingLine = {};
 
+/** Returns the lines of the program's own code in a stack trace, and the innermost line of a library. @param {string} stack */
+function linesIn(stack) {
+  const lines = [];
+  let libraryLine;
+  for (const frame of stack.split('\n').slice(1)) {
+    const [, place, line] = FRAME.exec(frame) ?? [];
+    if (place === undefined || place.startsWith(__dirname)) continue;
+    const inPackage = /.*\/node_modules\/(.*)/.exec(place)?.[1];
+    if (inPackage === undefined)
+      lines.push({ file: place.startsWith('file:') ? fileURLToPath(place) : place, line: Number(line) });
+    else if (!CLIENT_PACKAGE.test(inPackage)) libraryLine = libraryLine ?? `${inPackage}:${line}`;
+  }
+  return { lines, libraryLine };
+}
+
 /** Returns the innermost line of the program's own code, and the lines that have led to it. Without one, returns the line of a library. */
 function sourceLine() {
   if (state.tracesLeft-- <= 0) return {};
@@ -60,16 +75,7 @@ function sourceLine() {
   Error.stackTraceLimit = MAX_FRAMES;
   const { stack } = new Error();
   Error.stackTraceLimit = stackTraceLimit;
-  const lines = [];
-  let libraryLine;
-  for (const frame of String(stack).split('\n').slice(1)) {
-    const [, place, line] = FRAME.exec(frame) ?? [];
-    if (place === undefined || place.startsWith(__dirname)) continue;
-    const inPackage = /.*\/node_modules\/(.*)/.exec(place)?.[1];
-    if (inPackage === undefined)
-      lines.push({ file: place.startsWith('file:') ? fileURLToPath(place) : place, line: Number(line) });
-    else if (!CLIENT_PACKAGE.test(inPackage)) libraryLine ??= `${inPackage}:${line}`;
-  }
+  const { lines, libraryLine } = linesIn(String(stack));
   if (lines.length === 0 && libraryLine !== undefined) return { libraryLine };
   return lines.length < 2 ? { ...lines[0] } : { ...lines[0], callers: lines.slice(1, 1 + MAX_CALLERS) };
 }
@@ -219,6 +225,7 @@ module.exports = {
   awaitedCall,
   bindTask,
   isHeld,
+  linesIn,
   make,
   notedCall,
   noteResponse,

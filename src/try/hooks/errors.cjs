@@ -5,6 +5,7 @@
  * @module
  */
 'use strict';
+const { readFileSync } = require('node:fs');
 const calls = require('./calls.cjs');
 
 /** @typedef {import('../hook-notes.js').NotedCall} NotedCall */
@@ -14,6 +15,9 @@ const MAX_CAUSES = 16;
 const MAX_TEXT_LENGTH = 300;
 /** A shorter message may occur in another one by chance. */
 const MIN_QUOTE_LENGTH = 10;
+/** An assertion whose subject is the first argument of a callback, as in `assert(!err)` and `expect(error).to.be.null`. */
+const NO_ERROR =
+  /\b(assert|expect|should|t|test)\b[\w.]*\(\s*!?(err|error)\d?\s*([),]|===?\s*(null|undefined))/;
 
 /** @type {{ error: any, call: NotedCall }[]} the latest first */
 let rejected = [];
@@ -34,6 +38,16 @@ function noteRejection(made, error) {
   calls.state.write({ rejected: call });
 }
 
+/** Whether this is a failed `assert(!err)`. Its error holds nothing of `err`, so only its line shows that a callback got an error. @param {any} thrown */
+function assertsNoError(thrown) {
+  const [{ file = '', line = 0 } = {}] = calls.linesIn(String(thrown?.stack)).lines;
+  try {
+    return rejected.length > 0 && NO_ERROR.test(readFileSync(file, 'utf8').split('\n')[line - 1] ?? '');
+  } catch {
+    return false;
+  }
+}
+
 /** Returns the call whose error this is, wraps or quotes. @param {unknown} thrown @returns {NotedCall | undefined} */
 function callBehind(thrown) {
   /** @type {Set<any>} */
@@ -47,7 +61,8 @@ function callBehind(thrown) {
   const isQuoted = (/** @type {string} */ text) =>
     text.length >= MIN_QUOTE_LENGTH && texts.some(each => each.includes(text));
   const same = rejected.filter(({ error }) => errors.has(error));
-  const found = same.length > 0 ? same : rejected.filter(({ call }) => isQuoted(call.error ?? ''));
+  const quoted = rejected.filter(({ call }) => isQuoted(call.error ?? ''));
+  const found = [same, quoted].find(each => each.length > 0) ?? (assertsNoError(thrown) ? rejected : []);
   // A client gives one error to all calls that wait, including those of its own handshake.
   return (found.find(({ call }) => call.file !== undefined) ?? found[0])?.call;
 }

@@ -6,7 +6,8 @@
 import { plainCount } from '../../base/text/count.js';
 import { printableLine } from '../../base/text/printable.js';
 import { hideSecrets } from '../../base/text/secrets.js';
-import { KIND_TITLES, PASSED_ON_TITLE } from '../verdict/titles.js';
+import { causeOf } from '../verdict/acceptance.js';
+import { KIND_TITLES, LOST_REPLY_TITLE, PASSED_ON_TITLE } from '../verdict/titles.js';
 import type { TryFinding, TryResult } from './try-result.js';
 
 export const COLUMNS = 100;
@@ -46,7 +47,7 @@ function cut(places: readonly string[], max: number): readonly string[] {
 const listed = (title: string, places: readonly string[], max = MAX_LISTED): readonly string[] =>
   places.length === 0 ? [] : [fitted(`  ${title}:`), ...cut(places, max)];
 
-function placeText({ calls, aim, site }: TryFinding): string {
+export function placeText({ calls, aim, site }: TryFinding): string {
   const { names: [name] = [], keys: [key = ''] = [], source: own } = calls[0] ?? aim ?? {};
   const source = own ?? calls[0]?.libraryLine;
   const call =
@@ -62,7 +63,10 @@ function placeText({ calls, aim, site }: TryFinding): string {
 function causesText(findings: readonly TryFinding[]): readonly string[] {
   const causes = new Map<string, TryFinding[]>();
   for (const finding of findings) {
-    const title = `${finding.status === 'fail' ? '✗' : '?'} ${KIND_TITLES[finding.kind]}`;
+    const isSame = ({ status, kind }: TryFinding): boolean =>
+      status === finding.status && causeOf(kind) === causeOf(finding.kind);
+    const isMixed = findings.some(other => isSame(other) && other.kind !== finding.kind);
+    const title = `${finding.status === 'fail' ? '✗' : '?'} ${isMixed ? LOST_REPLY_TITLE : KIND_TITLES[finding.kind]}`;
     causes.set(title, [...(causes.get(title) ?? []), finding]);
   }
   const lines: string[] = [];
@@ -99,14 +103,18 @@ export function findingsSummary({ findings, failedSites, verdict }: TryResult): 
 }
 
 export function acceptedText({ findings, acceptedFile, coverage }: TryResult): readonly string[] {
-  const { length } = findings.filter(({ status }) => status === 'accepted');
-  const lines = length === 0 ? [] : [`  accepted: ${plainCount(length, 'finding')}`];
+  const accepted = findings.filter(({ status }) => status === 'accepted');
+  const lines = accepted.length === 0 ? [] : [`  accepted: ${plainCount(accepted.length, 'finding')}`];
   if (acceptedFile === null) return lines;
   const { path, unused, gone, added } = acceptedFile;
   if (added !== null)
     return [
       ...lines,
-      `  ${path}: ${plainCount(added, 'new finding')} accepted; commit this file`,
+      ...cut(
+        accepted.map(each => `${each.kind}: ${placeText(each)}`),
+        MAX_PLACES,
+      ),
+      `  ${path}: ${plainCount(added, 'new finding')} accepted${added + gone.length === 0 ? '' : '; commit this file'}`,
       ...listed('removed, because they no longer occur', gone, gone.length),
     ];
   const untried = coverage === null ? [] : unused.filter(entry => !gone.includes(entry));

@@ -8,11 +8,14 @@ import { plainCount } from '../../base/text/count.js';
 import { shellCommand } from '../../base/text/shell.js';
 import type { Finding } from '../../check/calls/finding.js';
 import { coverageSentences, ledgerText, partialText, stepsLeft } from '../search/coverage.js';
+import { groupBy } from '../search/grouping.js';
+import { sourceOf } from '../verdict/acceptance.js';
 import { leftOutText, racesText, roughly } from './suite-text.js';
-import { acceptedText, COLUMNS, findingsSummary, fitted, folded } from './summary-text.js';
+import { acceptedText, COLUMNS, findingsSummary, fitted, folded, placeText } from './summary-text.js';
 import type { TryFinding, TryResult } from './try-result.js';
 
 const MAX_RISKS = 10;
+const MAX_PLACES = 3;
 const MAX_CALLS = 3;
 const MAX_COMMANDS = 5;
 const MAX_OUTPUT_LINES = 40;
@@ -47,19 +50,25 @@ export function fullText(finding: TryFinding, output = ''): string {
 }
 
 /** For a finding whose cause and advice were printed before. */
-export const shortText = (finding: TryFinding): string => `${markOf(finding)} ${finding.text}.\n`;
+export function shortText(finding: TryFinding): string {
+  const source = sourceOf(finding) ?? finding.calls[0]?.libraryLine;
+  return `${markOf(finding)} ${finding.text}.\n${source === undefined ? '' : `  at ${source}\n`}`;
+}
+
+/** Returns the first risk of a kind in full, and the places of the others. */
+function risksText([first, ...others]: readonly TryFinding[]): string {
+  const places = others.slice(0, MAX_PLACES).map(other => `${fitted(`  also: ${placeText(other)}`)}\n`);
+  const more = others.length > MAX_PLACES ? `  … and ${others.length - MAX_PLACES} more like this\n` : '';
+  return first === undefined ? '' : `${fullText(first)}${places.join('')}${more}\n`;
+}
 
 /** Returns what was not printed during the search: the risks, and the output and the race of a program that fails without faults. */
 export function restText({ findings, output, seed, race }: TryResult): string {
-  const groups = new Map<string, TryFinding[]>();
-  for (const finding of findings.filter(({ status }) => status === 'risk')) {
-    const id = [finding.kind, finding.calls[0]?.names[0], finding.remedy].join(' ');
-    groups.set(id, [...(groups.get(id) ?? []), finding]);
-  }
-  const risks = [...groups.values()].slice(0, MAX_RISKS).flatMap(([first, ...others]) => {
-    const more = others.length === 0 ? '' : `  … and ${others.length} more like this\n`;
-    return first === undefined ? [] : [`${fullText(first)}${more}\n`];
-  });
+  const groups = groupBy(
+    findings.filter(({ status }) => status === 'risk'),
+    ({ kind, excuse }) => `${kind} ${excuse}`,
+  );
+  const risks = [...groups.values()].slice(0, MAX_RISKS).map(risksText);
   const rest = groups.size > MAX_RISKS ? `… and ${groups.size - MAX_RISKS} more kinds of risks\n\n` : '';
   const raced =
     race.length === 0 ? '' : `Two clients raced, which may be the cause:\n${indented(race.join('\n'))}\n\n`;

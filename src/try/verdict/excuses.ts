@@ -155,7 +155,7 @@ export function unseenError({ run, givenUp, broken }: FailedRun, seen: Finding):
       : isFailedAssertion(end) && unsettled.length === 0;
   const calls = givenUp === undefined ? run.events : [givenUp.call];
   if (!isHidden || calls.some(call => call.kind === 'call' && call.precedesHttpError === true)) return null;
-  const text = `${name} failed, and the program did not pass its error on: ${exitText(end)}`;
+  const text = `${name} failed, and the program then failed without that error: ${exitText(end)}`;
   const remedy = 'Retry the call, or throw its error, also as the cause of another one';
   return { ...seen, kind: 'error-swallowed', doubt: CAUGHT, text, remedy };
 }

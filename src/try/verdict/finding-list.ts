@@ -71,6 +71,13 @@ function idOf({ acceptance, finding, status }: JudgedFinding): string {
   return source === undefined ? acceptanceText(acceptance) : `${cause} ${acceptance.command} ${source}`;
 }
 
+/** The record lacks a call at which its node was restarted. The site of the fault has its line. */
+function withPlace(finding: Finding, site: Site | null): Finding {
+  const { aim, calls } = finding;
+  if (aim === undefined || aim.names.length === 0 || calls.length > 0 || site?.source == null) return finding;
+  return { ...finding, aim: { source: site.source, ...aim } };
+}
+
 export class FindingList {
   readonly #rules: Rules;
   readonly #entries = new Map<string, JudgedFinding>();
@@ -115,7 +122,8 @@ export class FindingList {
 
   /** Returns the finding as it would be listed. */
   judge(evidence: Evidence): JudgedFinding {
-    const { finding, run, site } = evidence;
+    const { run, site } = evidence;
+    const finding = withPlace(evidence.finding, site);
     const isPassedOn = finding.kind === 'error-passed-on';
     const matching = this.#rules.accepted.filter(acceptance =>
       accepts(acceptance, finding, this.#rules.codeAt),
@@ -124,6 +132,7 @@ export class FindingList {
     for (const acceptance of matching) this.#used.add(acceptance);
     return {
       ...evidence,
+      finding,
       status: matching.length > 0 && (status === 'fail' || status === 'undecided') ? 'accepted' : status,
       symptom: isPassedOn ? 'error' : hasHung(run) ? 'hang' : 'wrong',
       acceptance: acceptanceFor(finding, this.#knownPattern(finding) ?? site?.key, this.#rules.codeAt),

@@ -48,8 +48,13 @@ function createdWithoutTtl({ record, operation, key, name }: Expiry): Finding | 
   const { operations } = record;
   const at = operations.indexOf(operation);
   const expired = operations.toSpliced(at, 0, ...instead(operation.call, ['del', name]));
-  const write = operations.slice(at).find(({ isWrite, keys }) => isWrite && keys.includes(key));
-  if (write === undefined || !storeAfter(expired).isLasting(key)) return null;
+  const makers: ProgramOperation[] = [];
+  const end = storeAfter(expired, (each, store) => {
+    if (!store.isLasting(key)) makers.length = 0;
+    else if (each.keys.includes(key)) makers.push(each);
+  });
+  const [write] = makers;
+  if (write === undefined || !end.isLasting(key)) return null;
   // A program that has failed may have been about to set the TTL.
   if (!record.passesOwnChecks && write === operations.at(-1)) return null;
   if (storeAfter(operations).ttlOf(key, 0) === -1) return null;
