@@ -245,7 +245,7 @@ export class Gateway {
     socket.setKeepAlive(keepAliveSeconds > 0, keepAliveSeconds * 1000);
     const address = `${socket.remoteAddress}:${socket.remotePort}`;
     if (this.#services.faults.refusesConnection({ name: '', address, user: null })) {
-      socket.destroy();
+      this.#services.faults.events.refuse(socket);
       this.#recordRefusal(address);
       return;
     }

@@ -159,7 +159,7 @@ export class ProxyServer {
       login === null ? userOf(target) : null,
     );
     if (faults.refusesConnection(session)) {
-      client.destroy();
+      faults.events.refuse(client);
       if (!calls.isOn) return;
       calls.connection('opened', session);
       calls.connection('closed', session, 'fault');

@@ -112,7 +112,10 @@ export class TestVisit {
         late = this.#watch(request, isDoubted, extraMs, limit.signal).catch(() => null);
         this.worker.reply({ kind: 'extra', holds: holdsIn(faults), skipsPauses, extraMs });
         await next();
-        return { ...endAfter(null), elapsedMs: performance.now() - startedAt };
+        const elapsedMs = performance.now() - startedAt;
+        // The test may end with the error of its call, before its client has tried to reconnect.
+        if (faults.some(isLongOutage)) await sleep(Math.max(0, RECONNECT_MS - elapsedMs));
+        return { ...endAfter(null), elapsedMs };
       });
       while (isBodyEnd(last)) {
         this.worker.reply(null);
@@ -228,6 +231,9 @@ function extraMsFor(faults: readonly ClientFault[]): number {
   const ms = Math.max(0, ...times);
   return ms < MIN_EXTRA_MS ? 0 : ms + BACKOFF_MS;
 }
+
+const isLongOutage = ({ effect }: ClientFault): boolean =>
+  effect.kind === 'cause' && effect.event === 'long-outage';
 
 const firstLine = (text: string): string => text.trim().split('\n')[0] ?? '';
 

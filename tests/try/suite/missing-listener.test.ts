@@ -32,4 +32,19 @@ const FILES = {
   }),
 );
 
+const QUIET_CLIENT = `const net = require('node:net');
+const connect = () => net.connect(process.env.REDIS_PORT).on('error', error => require('node:fs').appendFileSync('errors', error.code));
+exports.read = () => new Promise(done => {
+  const socket = connect().on('data', () => socket.removeAllListeners('close').end(done));
+  socket.on('close', () => { setTimeout(() => connect().resume().unref(), 100); done(); }).write('GET a\\r\\n');
+});`;
+
+test('a long outage resets the connection of a client that tries again after its test has ended', () => {
+  const tests = "require('node:test').test('reads', () => require('./client.cjs').read());";
+  return inProject({ 'client.cjs': QUIET_CLIENT, 'client.test.cjs': tests }, async project => {
+    await project.try('--nodes 1 --faults outage', '"$NODE" --test client.test.cjs');
+    assert.match(project.read('errors'), 'ECONNRESET');
+  });
+});
+
 test.run();

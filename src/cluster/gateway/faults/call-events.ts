@@ -7,6 +7,7 @@
  */
 
 import { createHash } from 'node:crypto';
+import type { Socket } from 'node:net';
 import {
   type CallEvent,
   type ClientFault,
@@ -81,6 +82,16 @@ export class CallEvents {
 
   get refusesConnections(): boolean {
     return this.#outage !== null && performance.now() < this.#outage.untilMs;
+  }
+
+  /** Closes a refused connection. A store that is down gives its client a socket error, so a long outage resets the connection. */
+  refuse(socket: Socket): void {
+    const { effect } = this.#outage?.fault ?? {};
+    const isDown = this.refusesConnections && effect?.kind === 'cause' && effect.event === 'long-outage';
+    // Only a plain TCP socket can send a reset.
+    const isTcp = socket.remoteFamily !== undefined && !('encrypted' in socket);
+    if (isDown && isTcp) socket.resetAndDestroy();
+    else socket.destroy();
   }
 
   /** Ends the effects of the faults that are no longer set. */
