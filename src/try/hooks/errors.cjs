@@ -21,7 +21,7 @@ const NO_ERROR =
 
 /** @type {{ error: any, call: NotedCall }[]} the latest first */
 let rejected = [];
-/** @type {WeakMap<object, { file?: string, line?: number }>} */
+/** @type {WeakMap<object, { file?: string, line?: number, libraryLine?: string }>} */
 const clientLines = new WeakMap();
 /** @type {WeakSet<object>} the clients that have been ready */
 const connected = new WeakSet();

@@ -46,6 +46,8 @@ class Hold:
         self.plan, self.held_count, self.awaited_count = plan, 0, 0
         self.held_at = self.overtaken_at = self.active_at = None
         self.overtakers = []
+        # Called after the reply to the held call.
+        self.afterwards = None
 
     def is_meant(self, words):
         is_match = matches(self.plan['call'], words)
@@ -117,7 +119,7 @@ def hold_for(notes):
     for hold in meant[:1]:
         hold.held_at = real.now()
         if hold.plan.get('startsTest'):
-            state.start_test()
+            hold.afterwards = state.start_test()
         return hold
 
 
@@ -196,6 +198,8 @@ def run_now(notes, call):
         raise
     finally:
         answered(notes)
+        if hold is not None and hold.afterwards is not None:
+            hold.afterwards()
 
 
 async def run_later(notes, call):

@@ -16,6 +16,7 @@ SILENCE_S = 1
 # The clean-up of a test waits at most this long for its second request.
 SECOND_REQUEST_S = 2
 NEWEST_PYTEST = 9
+RESUMABLE = inspect.CO_GENERATOR | inspect.CO_COROUTINE | inspect.CO_ASYNC_GENERATOR
 # Plug-ins that take part in running a test, and whose timers and counters begin anew with each repeat. With any other, each repeat gets a new process.
 KNOWN_PLUGINS = {'_pytest', 'flaky', 'pytest_asyncio', 'pytest_cov', 'pytest_django', 'pytest_rerunfailures', 'pytest_timeout', 'xdist'}
 # The hooks through which a test reports. An extra run reports to nobody.
@@ -107,6 +108,33 @@ class Pauses:
         self.sleep(seconds)
 
 
+def call_from(file):
+    """Returns a copy of the call that the code in this file is making now. It uses the same objects, and so the same random keys."""
+    callee = sys._getframe()
+    while callee.f_back is not None and callee.f_back.f_code.co_filename != file:
+        callee = callee.f_back
+    code = callee.f_code
+    if callee.f_back is None or code.co_flags & RESUMABLE or code.co_filename.startswith(calls.HERE):
+        return None
+    with contextlib.suppress(KeyError, AttributeError, TypeError):
+        names, rest, options, values = inspect.getargvalues(callee)
+        args = [values[name] for name in names[:code.co_argcount]] + list(values[rest] if rest else [])
+        named = dict({name: values[name] for name in names[code.co_argcount:]}, **(values[options] if options else {}))
+        cells = tuple(types.CellType(values[name]) for name in code.co_freevars)
+        return functools.partial(types.FunctionType(code, callee.f_globals, closure=cells), *args, **named)
+
+
+def start_request(request):
+    """Returns its thread. Its result does not count."""
+    def run():
+        with contextlib.suppress(BaseException):
+            request()
+
+    thread = threading.Thread(target=run, daemon=True)
+    thread.start()
+    return thread
+
+
 class Link:
     def __init__(self):
         self.socket, self.is_in_body, self.second_request = None, False, None
@@ -129,14 +157,13 @@ class Link:
             return None
 
     def start_again(self, item):
-        """Runs the body of the test as a second request. Its result does not count."""
-        def run():
-            with contextlib.suppress(BaseException):
-                item.obj(**{name: item.funcargs[name] for name in item._fixtureinfo.argnames})
-
-        if not inspect.iscoroutinefunction(getattr(item, 'obj', None)):
-            self.second_request = threading.Thread(target=run, daemon=True)
-            self.second_request.start()
+        """Starts a second request. Returns a function that runs a third alone, which shows what the second would have written after the first."""
+        if inspect.iscoroutinefunction(getattr(item, 'obj', None)):
+            return None
+        request = call_from(file_of(item)) or (lambda: item.obj(**{name: item.funcargs[name] for name in item._fixtureinfo.argnames}))
+        self.second_request = second = start_request(request)
+        # A second request that is not over waits for a mutex of the first.
+        return lambda: second.is_alive() or start_request(request).join(SECOND_REQUEST_S)
 
     @contextlib.contextmanager
     def body(self):

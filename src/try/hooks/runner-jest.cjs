@@ -51,7 +51,7 @@ function listenerFor(global, file, isWanted) {
       if (run.extraMs > 0) test.timeout = timeoutMs + run.extraMs;
       if (run.kind === 'skip') [test.mode, run] = ['skip', null];
     }
-    if (name === 'test_fn_start') run?.beginBody(() => test.fn.length === 0 && test.fn.call({}));
+    if (name === 'test_fn_start') run?.beginBody(() => link.callBody(test.fn, {}));
     if (name === 'test_fn_success' || name === 'test_fn_failure') await run?.endBody();
     if (name !== 'test_done' || run === null) return;
     // Jest keeps an error as a pair with the place of the test.

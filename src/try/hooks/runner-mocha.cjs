@@ -58,7 +58,7 @@ async function runExtra(original, run) {
     errors.push(...(await errorsOf(copyOf(hook))));
   };
   for (const hook of suites.flatMap(suite => suite._beforeEach)) if (errors.length === 0) await runHook(hook);
-  run.beginBody(() => test.fn.length === 0 && test.fn.call(test.ctx));
+  run.beginBody(() => link.callBody(test.fn, test.ctx));
   if (errors.length === 0) errors.push(...(await errorsOf(test, run.abandoned)));
   await run.endBody();
   test.state = errors.length === 0 ? 'passed' : 'failed';

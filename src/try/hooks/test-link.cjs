@@ -150,6 +150,20 @@ function textOf(error) {
 const isSocketError = error =>
   ['ECONNREFUSED', 'ECONNRESET', 'EPIPE'].includes((error?.context ?? error)?.code);
 
+/** Runs the body of a test as another request. Its result does not count. @param {(() => unknown) | undefined} body */
+const runAgain = body =>
+  new Promise(resolve => {
+    setTimeout(() => {
+      contexts.enter(contexts.EMPTY);
+      new Promise(end => end(body?.())).then(resolve, resolve);
+    }, 0);
+    setTimeout(resolve, SECOND_REQUEST_MS).unref();
+  });
+
+/** Calls the body of a test that ends with its promise or with a callback. @param {Function} body @param {unknown} self */
+const callBody = (body, self) =>
+  body.length === 0 ? body.call(self) : new Promise(done => body.call(self, done));
+
 /** One run of a test, with its set-up and clean-up. */
 class TestRun {
   /** @param {TestOrder | null} order */
@@ -160,8 +174,8 @@ class TestRun {
     this.elapsedMs = 0;
     this.isBodyOver = false;
     this.isAbandoned = false;
-    /** @type {Promise<unknown> | null} */
-    this.secondRequest = null;
+    /** @type {(() => Promise<unknown>) | null} */
+    this.furtherRequests = null;
     /** @type {Promise<Error>} resolves if `try` gives up waiting for the body */
     this.abandoned = new Promise(resolve => {
       abandon = () => {
@@ -181,16 +195,12 @@ class TestRun {
     calls.state.isFixture = true;
   }
 
-  /** @param {() => unknown} [body] runs the body of the test as a second request. Its result does not count */
+  /** @param {() => unknown} [body] of the test, for a second request */
   beginBody(body) {
     holds.test.start = () => {
-      this.secondRequest = new Promise(resolve => {
-        setTimeout(() => {
-          contexts.enter(contexts.EMPTY);
-          new Promise(end => end(body?.())).then(resolve, resolve);
-        }, 0);
-        setTimeout(resolve, SECOND_REQUEST_MS).unref();
-      });
+      const second = runAgain(body);
+      // A third request runs alone. It shows what the second would have written after the first.
+      this.furtherRequests = () => second.then(() => runAgain(body));
     };
     calls.state.isFixture = false;
     this.beganAtMs = now();
@@ -199,7 +209,7 @@ class TestRun {
   async endBody() {
     if (this.isBodyOver) return;
     this.isBodyOver = true;
-    if (this.secondRequest !== null) await this.secondRequest;
+    if (this.furtherRequests !== null) await this.furtherRequests();
     const { setTimeout: own } = this.global;
     this.hasFakeTimers = this.global === globalThis ? own !== setTimeout : 'clock' in own || 'mock' in own;
     this.elapsedMs = this.beganAtMs === 0 ? 0 : now() - this.beganAtMs;
@@ -304,6 +314,7 @@ function alone(runTest) {
 module.exports = {
   alone,
   begin,
+  callBody,
   checkVersion,
   endTurn,
   INSIDE,

@@ -12,16 +12,21 @@ import { clientAddress } from './plan-orders.js';
 import { faultLine, type PlannedFault, RANK } from './planned-fault.js';
 import type { Site } from './sites.js';
 
-const READS = /^(get|getex|mget|hget|hmget|hgetall|zscore|lindex)$/;
-const REPLACES = /^(set|setex|psetex|mset|hset|hmset|zadd|lset)$/;
+const READS = /^(get|getex|mget|hget|hmget|hgetall|zscore|lindex|exists|hexists|sismember)$/;
+const LOOK_UPS = /^(h?exists|sismember)$/;
+const REPLACES = /^(set|setex|psetex|mset|hset|hmset|zadd|lset|sadd)$/;
 
 /** A test with random keys, or one that resets its data, may keep its copy from racing. So this many tests get a second request. */
 const TESTS = 3;
 
 const fileOf = ({ event }: ProgramCall): string | undefined => event.source?.replace(/:\d+$/, '');
 
-/** Returns the writes. A read that found nothing does not count, because that is how a cache is filled. */
-export function rewritesIn(calls: readonly ProgramCall[]): readonly ProgramCall[] {
+/**
+ * Returns the writes.
+ *
+ * @param hasMisses whether a read that found nothing counts. A count or a claim begins like that, but so does each entry of a cache
+ */
+export function rewritesIn(calls: readonly ProgramCall[], hasMisses = false): readonly ProgramCall[] {
   const reads = new Map<string, ProgramCall>();
   /** The key that guards each request. */
   const guards = new Map<string, string | undefined>();
@@ -32,7 +37,8 @@ export function rewritesIn(calls: readonly ProgramCall[]): readonly ProgramCall[
     const [read, isGuarded] = [reads.get(place), guards.has(actor)];
     if (isWatch(call) || takesLock(call)) guards.set(actor, keys[0]);
     else if (call.isWrite && keys.includes(guards.get(actor) ?? '')) guards.delete(actor);
-    if (READS.test(main.name) && !call.isWrite && !isEmptyReply(event.reply)) reads.set(place, call);
+    const counts = isEmptyReply(event.reply) ? hasMisses : !LOOK_UPS.test(main.name);
+    if (READS.test(main.name) && !call.isWrite && counts) reads.set(place, call);
     else if (call.isWrite) reads.delete(place);
     const replaces = REPLACES.test(main.name) && !storesIfMissing(event.args);
     return replaces && !isGuarded && read !== undefined && fileOf(read) === fileOf(call);
@@ -44,12 +50,25 @@ export function planSecondRequests(
   run: SeenRun,
   sites: ReadonlyMap<ProgramCall, Site>,
 ): readonly PlannedFault[] {
-  const lasts = new Map(rewritesIn([...sites.keys()]).map(call => [sites.get(call), call]));
+  const hits = rewritesIn([...sites.keys()]);
+  const lasts = new Map(
+    [...rewritesIn([...sites.keys()], true), ...hits].map(call => [sites.get(call), call]),
+  );
   return [...lasts].flatMap(([site, call]): readonly PlannedFault[] => {
     const address = clientAddress(call, run);
     if (site === undefined || address === null) return [];
     const line = faultLine({ kind: 'cause', event: 'second-request' }, address);
-    const aim = JSON.stringify([site.id, 'second request']);
-    return [{ aim, tests: TESTS, kind: 'order', site, rank: RANK.promising, line, isAlone: true }];
+    const aim = JSON.stringify([site.id, 'second request', hits.includes(call)]);
+    return [
+      {
+        aim,
+        tests: hits.includes(call) ? TESTS : 1,
+        kind: 'order',
+        site,
+        rank: RANK.promising,
+        line,
+        isAlone: true,
+      },
+    ];
   });
 }

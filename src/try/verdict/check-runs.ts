@@ -3,13 +3,13 @@
  *
  * @module
  */
-import { expiryOf } from '../../check/calls/client-fault.js';
+import { expiryOf, startsSecondRequest } from '../../check/calls/client-fault.js';
 import type { Finding } from '../../check/calls/finding.js';
 import { scheduleOf } from '../schedule.js';
 import { flakyFinding } from './diagnosis.js';
 import type { Evidence, FindingList, JudgedFinding } from './finding-list.js';
 import { expiryFindings } from './findings/expiry.js';
-import { findingsIn } from './findings/find.js';
+import { findingsIn, racesIn } from './findings/find.js';
 import { KnownScripts } from './known-scripts.js';
 import { hasFailed, type Observation, type RunFaults, type Runs, struckIn } from './run.js';
 
@@ -34,7 +34,8 @@ export function patternsIn(run: Observation, baselines: readonly Observation[], 
   if (run.injections.some(expiryOf)) return expiryFindings(run.events, struckIn(run), about);
   // The record does not explain the data if a fault has changed keys, or if the program has run twice.
   if (!run.isRecordComplete) return [];
-  return findingsIn(run.events, { ...about, baseline: baselines.map(({ events }) => events), endsAsUsual });
+  const options = { ...about, baseline: baselines.map(({ events }) => events), endsAsUsual };
+  return (run.injections.some(startsSecondRequest) ? racesIn : findingsIn)(run.events, options);
 }
 
 export class CheckRuns {

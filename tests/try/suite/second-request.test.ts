@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
@@ -72,5 +73,53 @@ for (const [name, runner, quota, kinds] of QUOTAS) {
     }),
   );
 }
+
+const ONCE = `const redis = new (require('ioredis').Redis)(process.env.REDIS_URL).on('error', () => {});
+it('uses', done => void require('./quota.js').use(redis).then(() => done()));
+after(() => redis.disconnect());`;
+const FLAG = "exports.use = async redis => (await redis.get('seen')) ?? redis.set('seen', 1);";
+
+for (const [name, quota, kinds] of [
+  ['a count that a test with a callback uses once loses an update', STRING + UNGUARDED, ['lost-update']],
+  ['a flag that three requests set loses nothing', FLAG, []],
+] as const)
+  (existsSync(programFile('mocha')) ? test : test.skip)(name, () =>
+    inProject({ 'quota.js': quota, 'a.test.js': ONCE }, async project => {
+      const command = `"$NODE" ${programFile('mocha/bin/mocha.js')} a.test.js`;
+      const { findings, coverage } = await project.try('--nodes 1 --faults order', command);
+      assert.equal(
+        [findings.map(({ kind }) => kind), coverage?.orders],
+        [kinds, { planned: 1, tried: 1, missed: 0 }],
+      );
+    }),
+  );
+
+const PYTHON = '/usr/bin/python3';
+const hasPytest = spawnSync(PYTHON, ['-c', 'import pytest, redis']).status === 0;
+const tally = (guard: string): string => `import contextlib, os, pickle, threading, uuid, redis
+class Tally:
+    def __init__(self):
+        self.redis, self.key, self.guard = redis.from_url(os.environ['REDIS_URL']), uuid.uuid4().hex, ${guard}
+    def add(self, word, *, count=1):
+        with self.guard:
+            old = self.redis.hget(self.key, word)
+            self.redis.hset(self.key, word, pickle.dumps((pickle.loads(old) if old else 0) + count))
+`;
+
+for (const [name, guard, kinds] of [
+  [
+    'pytest repeats the call of the test, which has its random key',
+    'contextlib.nullcontext()',
+    ['lost-update'],
+  ],
+  ['a call behind a lock of threading is not accused', 'threading.Lock()', []],
+] as const)
+  (hasPytest ? test : test.skip)(name, () => {
+    const tests = "from tally import Tally\ndef test_add():\n    Tally().add('a', count=2)\n";
+    return inProject({ 'tally.py': tally(guard), 'test_tally.py': tests }, async project => {
+      const { findings, coverage } = await project.try('--nodes 1 --faults order', `${PYTHON} -m pytest`);
+      assert.equal([findings.map(({ kind }) => kind), coverage?.orders.tried], [kinds, 1]);
+    });
+  });
 
 test.run();

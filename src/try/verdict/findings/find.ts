@@ -7,7 +7,7 @@
 
 import type { Finding } from '../../../check/calls/finding.js';
 import type { RecordedEvent } from '../../../check/calls/recorded-call.js';
-import { claimedTwice } from './patterns/claimed-twice.js';
+import { claimedTwice, lockedTwice } from './patterns/claimed-twice.js';
 import { halfDone } from './patterns/half-done.js';
 import { leftOpen } from './patterns/left-open.js';
 import { lockOvertime } from './patterns/locks.js';
@@ -45,4 +45,11 @@ export function findingsIn(
     ...unknownSentTwice(record),
   ];
   return findings.sort((a, b) => a.atMs - b.atMs);
+}
+
+/** Returns the findings of a run in which repeats of one request have raced. */
+export function racesIn(events: readonly RecordedEvent[], options: RecordOptions): readonly Finding[] {
+  const record = new ProgramRecord(events, options);
+  const locks = lockedTwice(record);
+  return [...lostUpdates(record, true), ...(locks.length > 0 ? locks : claimedTwice(record))];
 }

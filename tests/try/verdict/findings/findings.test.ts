@@ -7,7 +7,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { recordedReply } from '../../../../src/check/calls/recorded-reply.js';
-import { findingsIn } from '../../../../src/try/verdict/findings/find.js';
+import { findingsIn, racesIn } from '../../../../src/try/verdict/findings/find.js';
 import { operationsIn } from '../../../../src/try/verdict/findings/operation.js';
 import { storeAfter } from '../../../../src/try/verdict/findings/replay.js';
 import { BEGAN_AT_MS, Recording } from './recording.js';
@@ -685,6 +685,99 @@ test('two lines of a test are two operations, so the first leaves nothing half d
     [kindsWith(1), kindsWith(2)],
     [['never-expires wrong', 'unconfirmed risk'], ['unconfirmed risk']],
   );
+});
+
+/** Returns the findings of an operation whose last write is refused. */
+function withLastRefused(
+  fixture: readonly string[],
+  writes: readonly string[],
+  afterwards = '',
+): readonly string[] {
+  const recorded = (isStruck: boolean): Recording => {
+    const recording = new Recording();
+    const refusal = { outcome: 'refused', fault: 7, told: '(error) READONLY replica' } as const;
+    for (const [at, line] of [...fixture, ...writes].entries()) {
+      const isLast = at === fixture.length + writes.length - 1;
+      recording.call(
+        at,
+        line,
+        isStruck && isLast ? refusal : { told: /^(rename|set) /.test(line) ? 'OK' : '(integer) 1' },
+      );
+      Object.assign(
+        recording.events[at] ?? {},
+        at < fixture.length ? { isFixture: true } : { source: `a.js:${at}` },
+      );
+    }
+    return isStruck || afterwards === '' ? recording : recording.call(50, afterwards, { told: '(nil)' });
+  };
+  return kinds(recorded(true), recorded(false)).filter(kind => !kind.startsWith('given-up'));
+}
+
+test('a relation that is stored in both directions is half done in one', () => {
+  assert.equal(withLastRefused([], ['sadd roles@ann admin', 'sadd users@admin bob']), ['half-done risk']);
+  const both = ['sadd following:ann bob', 'sadd followers:bob ann'];
+  assert.equal(withLastRefused(both, ['srem following:ann bob', 'srem followers:bob ann']), [
+    'half-done risk',
+  ]);
+  assert.equal(withLastRefused(['sadd a:ann x', 'sadd b:bob x'], ['sadd a:ann bob', 'sadd b:bob ann']), [
+    'half-done risk',
+  ]);
+  assert.equal(withLastRefused(['sadd a:ann x', 'sadd b:bob x'], ['sadd a:ann bob', 'sadd b:bob cy']), []);
+});
+
+test('DEL and RENAME begin no move', () => {
+  assert.equal(withLastRefused(['sadd a x'], ['srem a x', 'sadd b x']), ['half-done wrong']);
+  assert.equal(withLastRefused(['sadd a x'], ['del a', 'sadd b x']), []);
+  assert.equal(
+    withLastRefused(['hset draft x 1', 'hset live x 0'], ['rename draft live', 'hset next x 2']),
+    [],
+  );
+});
+
+test('a TTL counts as unwanted if the program removes it, and not if a script creates the key anew', () => {
+  const writes = ['sadd locks x', 'expire locks 60'];
+  const anew = "eval redis.call('del',KEYS[1]);redis.call('sadd',KEYS[1],1) 1 locks";
+  assert.equal(withLastRefused([], writes, anew), ['never-expires wrong']);
+});
+
+test('repeats of one request lose an update only if each would change the value further', () => {
+  const raced = (
+    read: string,
+    write: (value: string) => string[],
+    old: string | null,
+    next: string,
+    third: string,
+  ) => {
+    const recording = new Recording();
+    const store = (atMs: number, value: string, connection: number): void => {
+      const lines = write(value);
+      for (const [at, line] of lines.entries())
+        recording.call(atMs, line, { connection, outcome: at < lines.length - 1 ? 'queued' : 'done' });
+    };
+    recording.call(0, read, { reply: old }).call(10, read, { reply: old, connection: 2 });
+    store(20, next, 2);
+    store(30, next, 1);
+    recording.call(40, read, { reply: next, connection: 3 });
+    store(50, third, 3);
+    return racesIn(recording.events, {}).map(({ kind }) => kind);
+  };
+  const set = (value: string) => [`set k ${value}`];
+  const inMulti = (value: string) => [`hset k f ${value}`, 'exec'];
+  assert.equal(raced('get k', set, null, '1', '2'), ['lost-update']);
+  assert.equal(raced('hget k f', inMulti, 'a', 'ab', 'abb'), ['lost-update']);
+  assert.equal(raced('get k', set, null, '1', '1'), [], 'a flag');
+  assert.equal(raced('get k', set, 'old', 'at:1700000000', 'at:1700000001'), [], 'a timestamp');
+});
+
+test('a lock that two requests take after a look at it is undecided, and a cache is not', () => {
+  const raced = (end: string) => {
+    const recording = new Recording();
+    for (const [at, line] of ['exists busy', 'set busy 1 px 900', end].entries())
+      for (const connection of [1, 2])
+        recording.call(10 * at + connection, line, { connection, told: at === 0 ? '(integer) 0' : 'OK' });
+    return racesIn(recording.events, {}).map(({ kind, doubt }) => [kind, doubt !== undefined]);
+  };
+  assert.equal([raced('del busy'), raced('get busy')], [[['claimed-twice', true]], []]);
 });
 
 test('a node that may be behind is told apart from one that was', () => {

@@ -14,9 +14,17 @@ import { isEmptyReply } from '../../../../check/calls/recorded-reply.js';
 import { hasTrait } from '../../../../store/kv/execution/usage.js';
 import { groupBy } from '../../../search/grouping.js';
 import { commandText } from '../describe.js';
-import { isExecuted, onlyCommand, type ProgramOperation, shareKey, storedBy } from '../operation.js';
+import {
+  isDeletion,
+  isExecuted,
+  onlyCommand,
+  type ProgramOperation,
+  shareKey,
+  storedBy,
+} from '../operation.js';
 import type { ProgramRecord } from '../record.js';
 import { effectsOf } from '../replay.js';
+import { belongTogether } from './half-done.js';
 
 /** A client that found nothing in a key, and wrote the key afterwards. */
 interface Claim {
@@ -85,6 +93,27 @@ function workFor(record: ProgramRecord, { read, write }: Claim): readonly Progra
     .slice(own.indexOf(read), next === -1 ? undefined : next)
     .filter(each => isExecuted(each) && !shareKey(each, write) && !countsOne(each));
 }
+
+const SHARED_LOCK =
+  'two requests held the same lock. That is harmless if the lock only saves work, and wrong if it protects data';
+
+/** Finds a lock that two requests took: both found no key, both stored it, and both deleted it after their work. */
+export const lockedTwice = (record: ProgramRecord): readonly Finding[] =>
+  doubleClaimsIn(record.operations).flatMap(([one, other]) => {
+    const releases = ({ write }: Claim): boolean => {
+      const next = record.nextAfter(
+        write,
+        each => actorOf(each.call) === actorOf(write.call) && shareKey(each, write),
+      );
+      return next !== undefined && isDeletion(next) && belongTogether(write.call, next.call);
+    };
+    if (!releases(one) || !releases(other)) return [];
+    const harm = 'two requests found the lock free, and both took it';
+    const text = `${commandText(one.read)} and ${commandText(one.write)} are two calls: ${harm}`;
+    const remedy = 'Take the lock in one call, with SET … NX';
+    const about = { kind: 'claimed-twice', level: 'wrong', doubt: SHARED_LOCK, text, harm, remedy } as const;
+    return record.finding(about, [one.read, other.read, one.write, other.write]);
+  });
 
 /** Without a run that had no faults, nothing is known about the usual work. */
 export const claimedTwice = (record: ProgramRecord): readonly Finding[] =>

@@ -12,9 +12,18 @@ import { memoized } from '../../../search/grouping.js';
 import { isTestFile } from '../../../search/own-calls.js';
 import { type KeyChange, membersChangedBy, nameOf, typeOf, withoutDatabase } from '../change.js';
 import { commandText } from '../describe.js';
-import { isDeletion, isExecuted, isOverwrite, operationsIn, type ProgramOperation } from '../operation.js';
+import {
+  isDeletion,
+  isExecuted,
+  isNamed,
+  isOverwrite,
+  isSingle,
+  operationsIn,
+  type ProgramOperation,
+  shareKey,
+} from '../operation.js';
 import type { ProgramRecord } from '../record.js';
-import { effectsOf, MAX_WRITES, storeAfter } from '../replay.js';
+import { effectsOf, MAX_WRITES, storeAfter, temporaryKeys } from '../replay.js';
 
 export const ONE_STEP =
   'Set the value and its TTL in one step: with SET … EX, with MULTI and EXEC, or with a script';
@@ -25,7 +34,10 @@ const INDEX =
 /** The second write of a pair is among this many writes after the first. */
 const REACH = 3;
 
-/** `adds` and `removes` concern elements, `sets` and `clears` fields of hashes, and `creates` and `deletes` keys. */
+/**
+ * `adds` and `removes` concern elements, `sets` and `clears` fields of hashes, and `creates` and `deletes` keys. `links` and `unlinks`
+ * concern an element together with the id in its key, and `linksBack` and `unlinksBack` the same pair in the other direction.
+ */
 type Effect = keyof ReturnType<typeof stepOf>['effects'];
 
 interface Rule {
@@ -71,20 +83,32 @@ const RULES: readonly Rule[] = [
     index(ends, 'removes', makes, 'is still in the index, but has no record'),
     index('removes', ends, 'adds', 'still exists, but its index lacks it'),
   ]),
+  index('links', 'linksBack', 'unlinks', 'is stored in only one direction'),
+  index('unlinks', 'unlinksBack', 'links', 'is removed in only one direction'),
 ];
 
 /** An index names a record by its key, or by a part of its key after the first. */
-const idsOf = ({ key }: KeyChange): readonly string[] => [key, ...key.split(/[:/]/).slice(1)];
+const idsOf = ({ key }: KeyChange): readonly string[] => [key, ...key.split(/[:/@]/).slice(1)];
 
 const isHash = ({ before, after }: KeyChange): boolean => [before, after].map(typeOf).includes('hash');
 
 /** Returns the keys, elements or amounts of each effect. */
-function stepOf(operation: ProgramOperation, changes: readonly KeyChange[]) {
+function stepOf(operation: ProgramOperation, all: readonly KeyChange[]) {
+  // RENAME completes its move by itself, also if the destination had the same elements.
+  const changes = isNamed(operation, /^rename/i) ? [] : all;
   const { commands, keys } = operation;
-  const members = changes.filter(change => !isHash(change)).map(membersChangedBy);
-  const fields = isDeletion(operation) ? [] : changes.filter(isHash).map(membersChangedBy);
+  // A program that deletes a whole key does not take its elements.
+  const edits = isDeletion(operation) ? [] : changes;
+  const collections = edits.filter(change => !isHash(change));
+  const [members, fields] = [collections.map(membersChangedBy), edits.filter(isHash).map(membersChangedBy)];
   const amounts = commands.flatMap(({ command, args }) => command.increment?.(args) ?? []);
   const lasting = changes.filter(({ after, expiresInMs }) => after !== null && expiresInMs === null);
+  const pairsOf = (side: 'came' | 'left') =>
+    collections.flatMap((change, at) => {
+      const [, ...ids] = idsOf(change);
+      return (members[at]?.[side] ?? []).flatMap(member => ids.map(id => [id, member]));
+    });
+  const [linked, unlinked] = [pairsOf('came'), pairsOf('left')];
   const effects = {
     lasts: lasting.filter(({ before }) => before === null || isOverwrite(operation)).map(nameOf),
     expires: commands.some(({ command }) => hasTrait(command, 'sets-expiry')) ? keys : [],
@@ -94,6 +118,10 @@ function stepOf(operation: ProgramOperation, changes: readonly KeyChange[]) {
     clears: fields.flatMap(({ left }) => left),
     creates: lasting.filter(({ before }) => before === null).flatMap(idsOf),
     deletes: changes.filter(({ after }) => after === null).flatMap(idsOf),
+    links: linked.map(pair => pair.join('-')),
+    linksBack: linked.map(pair => pair.toReversed().join('-')),
+    unlinks: unlinked.map(pair => pair.join('-')),
+    unlinksBack: unlinked.map(pair => pair.toReversed().join('-')),
     raises: amounts.filter(amount => amount > 0).map(String),
     lowers: amounts.filter(amount => amount < 0).map(amount => String(-amount)),
   };
@@ -116,7 +144,7 @@ function lineOf(call: RecordedCall, other: RecordedCall): string | undefined {
 }
 
 /** Whether one operation of the program has made both calls, and not a test with one line after the other. */
-function belongTogether(first: RecordedCall, second: RecordedCall): boolean {
+export function belongTogether(first: RecordedCall, second: RecordedCall): boolean {
   const [one, other] = [first, second].map(call => stackOf(call).find(isTestFile));
   const isSameActor = (first.request ?? first.connection) === (second.request ?? second.connection);
   return isSameActor && (other === undefined ? !isTestFile(first.source ?? '') : one === other);
@@ -131,15 +159,25 @@ interface WritePair {
   readonly source: string | undefined;
 }
 
+/** Returns the keys whose TTL the program itself removes again, with PERSIST or a new value. A key that it creates anew does not count. */
+function keptKeysIn(all: readonly ProgramOperation[], limited: ReadonlySet<string>): ReadonlySet<string> {
+  const [expiring, kept] = [new Set<string>(), new Set<string>()];
+  const end = storeAfter(limited.size === 0 ? [] : all, (write, store) => {
+    const isScript = write.commands.some(({ command }) => command.family === 'scripting');
+    for (const key of write.keys.filter(each => limited.has(each))) {
+      if (expiring.delete(key) && store.isLasting(key) && !isScript) kept.add(key);
+      if (store.ttlOf(key, 0) >= 0) expiring.add(key);
+    }
+  });
+  return new Set([...kept].filter(key => end.isLasting(key)));
+}
+
 /** Returns the first pair of each rule and place. */
 export const writePairsIn = memoized((events: readonly RecordedEvent[]): readonly WritePair[] => {
   const all = operationsIn(events);
   const writes = all.filter(each => isExecuted(each) && each.call.isFixture !== true);
   const steps = stepsOf(all, writes);
-  const limited = steps.flatMap(({ effects }) => effects.expires);
-  // The program itself may remove a TTL again.
-  const end = storeAfter(limited.length === 0 ? [] : all);
-  const kept = new Set(limited.filter(key => end.isLasting(key)));
+  const kept = keptKeysIn(all, new Set(steps.flatMap(({ effects }) => effects.expires)));
   const pairs = new Map<string, WritePair>();
   for (const [at, { operation: first, effects }] of steps.entries()) {
     const next = steps
@@ -165,6 +203,23 @@ export const writePairsIn = memoized((events: readonly RecordedEvent[]): readonl
   }
   return [...pairs.values()];
 });
+
+/**
+ * Returns the writes that renew their key's TTL with a second call, and that found the key with a TTL. The operation has not looked at the
+ * key before, so it makes the same two calls for a new key.
+ */
+export function renewalsIn(events: readonly RecordedEvent[]): readonly Omit<WritePair, 'rule'>[] {
+  const all = operationsIn(events).filter(({ call }) => call.isFixture !== true);
+  const expiring = temporaryKeys(operationsIn(events));
+  return all.flatMap((first, at) => {
+    const isOwn = (other: ProgramOperation): boolean =>
+      shareKey(other, first) && belongTogether(first.call, other.call);
+    const [previous, second] = [all.slice(Math.max(0, at - REACH), at), all[at + 1]];
+    if (second === undefined || !expiring.has(first) || !isExecuted(first) || previous.some(isOwn)) return [];
+    const isRenewal = isOwn(second) && isSingle(second, 'sets-expiry') && first.commands.length === 1;
+    return isRenewal ? { first, second, source: lineOf(first.call, second.call) } : [];
+  });
+}
 
 const isFirstOf = ({ first, source }: WritePair, write: ProgramOperation): boolean =>
   source === undefined

@@ -3,7 +3,8 @@
  * of another client.
  *
  * A program can also read and rewrite a cache entry, a session or a timestamp, and loses nothing. So a value only
- * counts if the program always adds the same amount to its numbers, or if it always keeps all words and adds some.
+ * counts if the program always adds the same amount to its numbers, if it always keeps all words and adds some, or if
+ * a repeat of the same request shows that each one changes the value further.
  *
  * @module
  */
@@ -11,14 +12,16 @@
 import type { Finding } from '../../../../check/calls/finding.js';
 import { actorOf } from '../../../../check/calls/recorded-call.js';
 import {
+  isEmptyReply,
   isSameReply,
   leavesOf,
   type RecordedReply,
   recordedReply,
 } from '../../../../check/calls/recorded-reply.js';
+import { hasTrait } from '../../../../store/kv/execution/usage.js';
 import { groupBy } from '../../../search/grouping.js';
 import { commandText } from '../describe.js';
-import { isExecuted, isSingle, type ProgramOperation, storedBy } from '../operation.js';
+import { isExecuted, isSingle, type ProgramOperation } from '../operation.js';
 import type { ProgramRecord } from '../record.js';
 
 /** A read, and the write that the same client based on it. */
@@ -33,15 +36,21 @@ interface Step {
 }
 
 const MIN_STEPS = 3;
+/** A program may read several fields, one by one, before it writes them. */
+const MAX_READS = 16;
 
 /** Returns the texts that the operation writes without a condition, by their field or member. The field of a string is null. */
 function textsWritten(operation: ProgramOperation): readonly (readonly [string | null, string])[] {
-  const [name = '', , ...words] = isExecuted(operation) ? operation.call.args : [];
-  if (/^zadd$/i.test(name) && words.length === 2) return [[words[1] ?? '', String(Number(words[0]))]];
-  if (/^hm?set$/i.test(name))
-    return words.flatMap((field, at) => (at % 2 === 0 ? [[field, words[at + 1] ?? ''] as const] : []));
-  const stored = name !== '' && isSingle(operation, 'replaces-string') ? storedBy(operation) : null;
-  return stored?.value == null || stored.condition !== undefined ? [] : [[null, stored.value]];
+  const own = isExecuted(operation) && operation.call.reply?.type !== 'nil' ? operation.commands : [];
+  return own.flatMap(({ command, args, database }): readonly (readonly [string | null, string])[] => {
+    const [key, ...words] = args;
+    if (`${database}:${key}` !== operation.keys[0]) return [];
+    if (command.name === 'zadd' && words.length === 2) return [[words[1] ?? '', String(Number(words[0]))]];
+    if (/^hm?set$/.test(command.name))
+      return words.flatMap((field, at) => (at % 2 === 0 ? [[field, words[at + 1] ?? ''] as const] : []));
+    const stored = hasTrait(command, 'replaces-string') ? command.stores?.(args) : null;
+    return stored?.value == null || stored.condition !== undefined ? [] : [[null, stored.value]];
+  });
 }
 
 /** Returns the part of the reply that has this field. Undefined if the operation does not read it. */
@@ -50,7 +59,8 @@ function replyFor(read: ProgramOperation, field: string | null): RecordedReply |
   if (field === null) return isSingle(read, 'reads-string') ? items[0] : undefined;
   if (/^(hm?get|zscore)$/i.test(name)) return items[fields.indexOf(field)];
   const at = items.findIndex((item, place) => place % 2 === 0 && isSameReply(item, recordedReply(field)));
-  return /^hgetall$/i.test(name) && at !== -1 ? items[at + 1] : undefined;
+  if (!/^hgetall$/i.test(name)) return undefined;
+  return at !== -1 ? items[at + 1] : isEmptyReply(read.call.reply) ? { type: 'nil' } : undefined;
 }
 
 /** A text that the record has cut is completed from the text that was last written to its place. */
@@ -61,16 +71,19 @@ function textRead(reply: RecordedReply, last: string | undefined): Step['before'
 }
 
 function stepsIn(operations: readonly ProgramOperation[]): readonly Step[] {
-  /** The last operation of each client on each key, and the last text of the key at that time. */
-  const previous = new Map<string, readonly [ProgramOperation, string | undefined]>();
+  /** The reads of each client since its last write to each key, the latest first, with the last text of the key at that time. */
+  const reads = new Map<string, readonly (readonly [ProgramOperation, string | undefined])[]>();
   const lastTexts = new Map<string, string | undefined>();
   return operations.flatMap(write => {
-    const [[key = ''], texts] = [write.keys, textsWritten(write)];
-    const [read, last] = previous.get(`${actorOf(write.call)} ${key}`) ?? [];
-    for (const each of write.keys)
-      previous.set(`${actorOf(write.call)} ${each}`, [write, lastTexts.get(each)]);
+    const [[key = ''], texts, actor] = [write.keys, textsWritten(write), actorOf(write.call)];
+    const own = reads.get(`${actor} ${key}`) ?? [];
+    for (const each of write.keys) {
+      const earlier = write.isWrite ? [] : (reads.get(`${actor} ${each}`) ?? []).slice(0, MAX_READS);
+      reads.set(`${actor} ${each}`, [[write, lastTexts.get(each)], ...earlier]);
+    }
     if (write.isWrite) lastTexts.set(key, texts[0]?.[1]);
     return texts.flatMap(([field, after]) => {
+      const [read, last] = own.find(([each]) => replyFor(each, field) !== undefined) ?? [];
       const reply = read && replyFor(read, field);
       return reply ? { place: `${key} ${field}`, read, write, before: textRead(reply, last), after } : [];
     });
@@ -103,6 +116,27 @@ function isCollected(steps: readonly Step[]): boolean {
       return words.size > kept.size && [...kept].every(word => words.has(word));
     })
   );
+}
+
+const TIME = /\d{10,}(\.\d+)?|\d\d:\d\d:\d\d(\.\d+)?/g;
+
+/**
+ * True if three steps in a row come from three requests: two have read the same value and written the same, and the third has made something
+ * else of that. Two requests in a row would then have left another value than the two that raced.
+ */
+function isRepeated(steps: readonly Step[]): boolean {
+  const plain = (text: Step['before']) => (typeof text === 'string' ? text.replace(TIME, '#') : text);
+  const isOnly = ({ write }: Step): boolean =>
+    steps.filter(other => actorOf(other.write.call) === actorOf(write.call)).length === 1;
+  return steps.some((second, at) => {
+    const [first, third] = [steps[at + 1], steps[at + 2]];
+    if (first === undefined || third === undefined || !isOnly(second) || !isOnly(third)) return false;
+    const isAlike =
+      first.before !== undefined &&
+      first.before === second.before &&
+      plain(first.after) === plain(second.after);
+    return isAlike && third.before === first.after && plain(third.after) !== plain(first.after);
+  });
 }
 
 /**
@@ -138,10 +172,16 @@ function isGone(
   return [...wordsOf(other.after)].some(word => kept.every(words => !words.has(word)));
 }
 
-/** Returns one finding for each key or field, about its first lost update. */
-export const lostUpdates = (record: ProgramRecord): readonly Finding[] =>
+/**
+ * Returns one finding for each key or field, about its first lost update.
+ *
+ * @param hasRepeats whether the further requests are repeats of one. Repeats that all find no key may only set a flag
+ */
+export const lostUpdates = (record: ProgramRecord, hasRepeats = false): readonly Finding[] =>
   [...groupBy(stepsIn(record.operations), ({ place }) => place).values()].flatMap(steps => {
-    const counts = isCounted(steps);
+    const counts = hasRepeats
+      ? isRepeated(steps) || (isCounted(steps) && steps.some(({ before }) => typeof before === 'string'))
+      : isCounted(steps);
     const lost = (counts || isCollected(steps) ? steps : []).flatMap(step => {
       const other = steps.find(each => isBetween(each, step, record));
       return other && (counts || isGone(other, step, steps, record)) ? { ...step, other: other.write } : [];
@@ -155,7 +195,10 @@ export const lostUpdates = (record: ProgramRecord): readonly Finding[] =>
     const remedy = counts
       ? 'Count with INCRBY or a script, or write in a transaction that watches the key'
       : 'Use a list, set or hash instead of a text, or write in a transaction that watches the key';
-    return [record.finding({ kind: 'lost-update', level: 'wrong', text, remedy }, [read, other, write])];
+    const harm = `the write${write.call.source === undefined ? '' : ` at ${write.call.source}`} overwrote what another client had written since this read`;
+    return [
+      record.finding({ kind: 'lost-update', level: 'wrong', text, harm, remedy }, [read, other, write]),
+    ];
   });
 
 const WORD = /[^\s,;:{}[\]"']+/g;
