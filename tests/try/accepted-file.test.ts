@@ -46,7 +46,9 @@ function tryWith(lines: readonly string[], flags: readonly string[] = [], env = 
 const [AUDIT, CHARGE] = ["await redis.rpush('audit', 'login');", "await redis.incrby('owes', 5);"];
 
 test('a committed file makes the job green, survives moved lines, and lets a new finding fail', () => {
-  assert.is(tryWith([AUDIT], ['--accept-all']).status, 0);
+  const first = tryWith([AUDIT], ['--accept-all']);
+  assert.is(first.status, 0);
+  assert.match(first.text, '    sent-twice: RPUSH audit at shop.cjs:3\n');
   assert.match(
     readFileSync(FILE, 'utf8'),
     /^(#.*\n)+sent-twice:rpush in shop\.cjs at `await redis\.rpush\('audit', 'login'\)`\n$/,

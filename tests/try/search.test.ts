@@ -196,6 +196,17 @@ test('a kind of fault loses one rank for every eight runs', () => {
   assert.equal(verbs.slice(0, 17), [...Array(8).fill('hold'), ...Array(8).fill('cause'), 'hold']);
 });
 
+test('a first round gets only the promising steps, and leaves the others for later', () => {
+  const { events } = new Recording().call(0, 'get a', { told: '"1"' }).call(5, 'incr b');
+  const search = new Search(['reply', 'delay'], events);
+  const lines = [0, 0, undefined].map(rank => search.next(rank)?.lines[0]);
+  assert.equal(lines, [
+    'clients break before reply of next incr',
+    undefined,
+    'clients break before reply of next get',
+  ]);
+});
+
 test('another client writes between a write whose reply was lost and its retry', () => {
   const baseline = new Recording().call(0, 'del lock');
   const search = new Search(['reply', 'order'], baseline.events);

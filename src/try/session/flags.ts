@@ -10,6 +10,8 @@ import type { Acceptance } from '../verdict/acceptance.js';
 /** If the search needs fewer runs, random combinations of faults fill up to this number. */
 export const USUAL_RUNS = 20;
 export const USUAL_MINUTES = 5;
+/** `--accept-all` searches longer, because a finding that only a later, faster search reaches would fail that job. */
+const ACCEPT_MINUTES = 15;
 export const ACCEPTED_FILE = 'raftkv-accepted.txt';
 
 export interface TryFlags extends TargetFlags, SpawnFlags, SourceFlags {
@@ -50,3 +52,7 @@ export interface TryFlags extends TargetFlags, SpawnFlags, SourceFlags {
   /** Whether a hook in the program notes the source line of each call. */
   readonly sourceLines: boolean;
 }
+
+/** Returns the time limit of a search. Null if `--runs` replaces it. */
+export const minutesOf = ({ runs, acceptAll }: Pick<TryFlags, 'runs' | 'acceptAll'>): number | null =>
+  runs !== undefined ? null : acceptAll === true ? ACCEPT_MINUTES : USUAL_MINUTES;

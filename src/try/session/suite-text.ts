@@ -7,7 +7,6 @@ import { plainCount } from '../../base/text/count.js';
 import { printableLine } from '../../base/text/printable.js';
 import type { Coverage } from '../search/coverage.js';
 import type { SuiteSummary, TestCost } from '../suite/suite-search.js';
-import { USUAL_MINUTES } from './flags.js';
 
 const MAX_LEFT_OUT = 10;
 /** A shorter search needs no warning. */
@@ -54,13 +53,13 @@ export function leftOutText(suite: SuiteSummary | null): readonly string[] {
   return lines.length === 0 ? [] : [`  ${plainCount(leftOut.length, 'test')} left out:`, ...lines, ...rest];
 }
 
-/** Returns null if the search is short. @param isLimited whether it ends after the usual time */
-export function costText(runs: number, runMs: number, jobs: number, isLimited: boolean): string | null {
+/** Returns null if the search is short. @param minutes its time limit */
+export function costText(runs: number, runMs: number, jobs: number, minutes: number | null): string | null {
   const totalMs = (runs * runMs) / jobs;
   if (totalMs < LONG_SEARCH_MS) return null;
-  const isCut = isLimited && totalMs > USUAL_MINUTES * 60_000;
+  const isCut = minutes !== null && totalMs > minutes * 60_000;
   return [
-    `the search repeats the whole command: ${plainCount(runs, 'run')} of ${(runMs / 1000).toFixed(1)} s, about ${Math.round(totalMs / 60_000)} minutes${isCut ? `; it stops after ${USUAL_MINUTES}, unless you set --runs` : ''}`,
+    `the search repeats the whole command: ${plainCount(runs, 'run')} of ${(runMs / 1000).toFixed(1)} s, about ${Math.round(totalMs / 60_000)} minutes${isCut ? `; it stops after ${minutes}, unless you set --runs` : ''}`,
     '  to narrow it, run fewer tests, or choose faults with --faults; --jobs 2 does two runs at a time',
   ].join('\n');
 }

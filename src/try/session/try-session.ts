@@ -27,7 +27,7 @@ import { codeReader, entryText, isRefuted, readAccepted, updateAccepted } from '
 import { profilesIn } from './command-profile.js';
 import { FindingOutput, isOpen } from './finding-output.js';
 import { firstRuns } from './first-runs.js';
-import { ACCEPTED_FILE, type TryFlags, USUAL_MINUTES, USUAL_RUNS } from './flags.js';
+import { ACCEPTED_FILE, minutesOf, type TryFlags, USUAL_RUNS } from './flags.js';
 import { interruptibly } from './interruptible.js';
 import type { TestEnvironment } from './open-environment.js';
 import { ProgramRunner } from './program-runner.js';
@@ -109,6 +109,7 @@ export class TrySession {
       isStrict: flags.strict === true,
       bails: flags.bail === true,
       hasServer: flags.serve !== undefined,
+      mayExpire: flags.faults.includes('expire') && flags.target === undefined,
       seed: flags.seed,
       runs: flags.runs,
       minRuns: flags.runs ?? USUAL_RUNS,
@@ -215,7 +216,7 @@ export class TrySession {
         print(planText(suite.summary, stepsLeft(suite.coverage), suite.expectedMs / this.#runners.length));
       const cost = slowTestText(suite.costliest);
       if (cost !== null) printError(cost);
-      if (flags.runs === undefined) this.#endMs = performance.now() + USUAL_MINUTES * 60_000;
+      this.#endMs = performance.now() + (minutesOf(flags) ?? Number.POSITIVE_INFINITY) * 60_000;
       await suite.search(judge);
       const rest = suite.planRest();
       if (rest !== null && rest.steps.size > 0 && !judge.isOver && !this.#signal.aborted) {
@@ -244,10 +245,10 @@ export class TrySession {
     );
     if (search === null) return;
     const runs = Math.min(flags.runs ?? Number.POSITIVE_INFINITY, stepsLeft(search.coverage));
-    const cost = costText(runs, baseline.end.elapsedMs, this.#runners.length, flags.runs === undefined);
+    const cost = costText(runs, baseline.end.elapsedMs, this.#runners.length, minutesOf(flags));
     if (cost !== null) printError(cost);
     this.#search = search;
-    if (flags.runs === undefined) this.#endMs = performance.now() + USUAL_MINUTES * 60_000;
+    this.#endMs = performance.now() + (minutesOf(flags) ?? Number.POSITIVE_INFINITY) * 60_000;
     await this.#searchWhole(search);
     if (flags.runs === 1) return;
     if (flags.faults.includes('delay'))

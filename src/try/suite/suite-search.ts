@@ -13,6 +13,7 @@ import type { FaultKind } from '../search/fault-kinds.js';
 import { Ledger } from '../search/ledger.js';
 import { ownCallTest } from '../search/own-calls.js';
 import { handshakeIn } from '../search/plan-connections.js';
+import { RANK } from '../search/planned-fault.js';
 import { Search, type SuiteScope } from '../search/search.js';
 import { type Site, Sites } from '../search/sites.js';
 import type { Trial } from '../trial.js';
@@ -66,6 +67,7 @@ const SILENCE_MS = 10_000;
 const COSTLY_MS = 60_000;
 /** A run needs about this much beyond its test: for the data, for clients that reconnect, and for the checks of a failure. */
 const RUN_OVERHEAD_MS = 300;
+const LONG_SEARCH_MS = 90_000;
 const BASELINE: RunRequest = { purpose: 'baseline', schedule: [], seed: 0 };
 
 const runsLeft = ({ steps }: Search): number =>
@@ -257,23 +259,39 @@ export class SuiteSearch {
       .flatMap(({ name }) => (owners.has(name) ? name : []));
   }
 
-  /** Runs the search of each test. */
+  /** Runs the search of each test. A long search may not reach its end, so all its tests get their promising faults first. */
   async search(judge: Judge): Promise<void> {
     const names = this.#struckTests;
     const costly = this.#costs.flatMap(cost => (totalMs(cost) >= COSTLY_MS ? cost.test : []));
     const cheap = names.filter(name => !costly.includes(name));
-    const searchTest = async (name: string): Promise<void> => {
-      const baseline = await this.#baseline(name, judge);
-      const surveyed = this.#options.tests.find(each => each.name === name);
-      if (baseline === null || surveyed === undefined) return;
-      const search = this.#plan(surveyed, baseline.events, baseline.beganAtMs + baseline.end.elapsedMs);
-      const isDone = (await this.#drive(judge.search(this.#withLateCombinations(search)), name)) !== null;
+    /** Null for a test that is left out. */
+    const begun = new Map<string, Search | null>();
+    const searchTest = async (name: string, isWhole: boolean): Promise<void> => {
+      const search = begun.has(name) ? begun.get(name) : await this.#begin(name, judge);
+      begun.set(name, search ?? null);
+      if (search == null) return;
+      const isDone = (await this.#drive(judge.search(this.#planOf(search, isWhole)), name)) !== null;
+      if (!isDone) begun.set(name, null);
       if (!isDone && runsLeft(search) > 0) this.#leaveOut(name, 'did not pass again after a fault');
-      if (isDone && name === names.at(-1) && this.#options.kinds.includes('delay'))
+      if (isDone && isWhole && name === names.at(-1) && this.#options.kinds.includes('delay'))
         await this.#drive(judge.probeLateReplies(name), name);
     };
-    await this.#forEach(cheap, searchTest);
-    if (!this.#options.signal.aborted && !this.#options.isOver()) await this.#forEach(costly, searchTest);
+    const promising = this.expectedMs < LONG_SEARCH_MS ? [] : names.filter(name => this.#isPromising(name));
+    for (const tests of [promising, cheap, costly])
+      if (!this.#options.signal.aborted && !this.#options.isOver())
+        await this.#forEach(tests, name => searchTest(name, tests !== promising));
+  }
+
+  #isPromising(name: string): boolean {
+    return [...(this.#searches.get(name)?.steps.keys() ?? [])].some(({ rank }) => rank <= RANK.promising);
+  }
+
+  /** Returns the search of a test, planned on a new run without faults. Null if the test is left out. */
+  async #begin(name: string, judge: Judge): Promise<Search | null> {
+    const baseline = await this.#baseline(name, judge);
+    const surveyed = this.#options.tests.find(each => each.name === name);
+    if (baseline === null || surveyed === undefined) return null;
+    return this.#plan(surveyed, baseline.events, baseline.beganAtMs + baseline.end.elapsedMs);
   }
 
   /** Gives the faults of the user's script to the cheapest test that `only` names. */
@@ -285,9 +303,9 @@ export class SuiteSearch {
   }
 
   /** Random combinations only fill up a short search, so they wait until no test has a step left. */
-  #withLateCombinations(search: Search): Plan {
+  #planOf(search: Search, isWhole: boolean): Plan {
     return {
-      next: () => search.next(),
+      next: () => (isWhole ? search.next() : search.next(RANK.promising)),
       report: (attempt, result) => search.report(attempt, result),
       combination: seed => (stepsLeft(this.coverage) === 0 ? search.combination(seed) : null),
     };
