@@ -5,7 +5,8 @@
  * @module
  */
 import type { RecordedEvent } from '../../check/calls/recorded-call.js';
-import { isMove, type KeyChange, movesIn, nameOf, typeOf } from './findings/change.js';
+import { isMove, type KeyChange, movesIn, nameOf, pairsOf, typeOf } from './findings/change.js';
+import { isSoon } from './findings/designs/lease.js';
 import { isExecuted, isLost, operationsIn, type ProgramOperation } from './findings/operation.js';
 import { effectsOf } from './findings/replay.js';
 import { settleUnknown } from './findings/unknown-outcomes.js';
@@ -54,4 +55,23 @@ export function lockedJobIn(events: readonly RecordedEvent[]) {
       ),
     )
     .at(-1);
+}
+
+/** A program that has read a key this often since a write polls it. */
+const MIN_POLLS = 3;
+
+/** Returns a sorted set that the program still polls, and in which it has left a job that is due after the end of the run. */
+export function polledDeadlineIn(events: readonly RecordedEvent[], endMs: number): string | undefined {
+  const lasts = new Map<string, readonly [ProgramOperation, KeyChange]>();
+  for (const [write, { changes }] of changesOf(events, isExecuted))
+    for (const change of changes) lasts.set(nameOf(change), [write, change]);
+  const operations = operationsIn(events);
+  const isPolled = ([{ call: write }, change]: readonly [ProgramOperation, KeyChange]): boolean =>
+    operations.filter(({ call, keys }) => call.atMs > write.atMs && keys.includes(nameOf(change))).length >=
+    MIN_POLLS;
+  const isDueLater = ({ after }: KeyChange): boolean =>
+    typeOf(after) === 'zset' && [...pairsOf(after).values()].some(score => isSoon(Number(score), endMs));
+  return [...lasts.values()].find(
+    last => last[0].call.isFixture !== true && isDueLater(last[1]) && isPolled(last),
+  )?.[1].key;
 }

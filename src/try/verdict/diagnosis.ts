@@ -12,7 +12,7 @@ import { overlapsIn } from '../search/overlap.js';
 import { isTestFile } from '../search/own-calls.js';
 import { conflictsOf, previousOf, racedCallIn } from '../search/race.js';
 import { awaitedText, causeOf, MAKE_ATOMIC, SETTLE_CALLS, struckCallOf, TIME_OUT } from './causes.js';
-import { lockedJobIn } from './claimed-jobs.js';
+import { lockedJobIn, polledDeadlineIn } from './claimed-jobs.js';
 import { exitText } from './exit-text.js';
 import { FailedRun } from './failed-calls.js';
 import { ALSO_WITHOUT } from './finding-list.js';
@@ -32,6 +32,8 @@ const PASSED_ON = 'That is right if the caller can retry. To hide the fault from
 
 /** A fault costs time, so a run that was stopped before this multiple of its usual time may only have been slow. */
 const MIN_HANG_FACTOR = 2;
+/** A run that has had this long has had its chance to recover. The timeout of a test is usually shorter. */
+const RECOVERY_MS = 100_000;
 const TIGHT_LIMIT =
   'the time limit is less than twice the time without faults, so the program may only have been slow: raise the limit';
 
@@ -138,6 +140,13 @@ export function neverReturned(failed: FailedRun, request: ProgramOperation | und
 
 /** A hang proves nothing if the run was stopped before its queue could recover a job. */
 function withLockedJob({ run, endMs }: FailedRun, hang: Finding): Finding {
+  const polled = run.end.elapsedMs < RECOVERY_MS ? polledDeadlineIn(run.events, endMs) : undefined;
+  if (polled !== undefined)
+    return {
+      ...hang,
+      doubt: `a job in ${wordText(polled)} is due after the end of the run, and the program still polls that key, so it may recover later`,
+      remedy: 'Give the test a longer timeout, or let its queue take jobs back sooner',
+    };
   const job = lockedJobIn(run.events);
   if (job === undefined || job.dueAtMs <= endMs) return hang;
   const doubt = `a lost reply left a job under the lock ${wordText(job.lock)} for ${job.lockMs / 1000} s, and the run was stopped before a queue would put the job back`;

@@ -6,6 +6,8 @@
 import { expiryOf, startsSecondRequest } from '../../check/calls/client-fault.js';
 import type { Finding } from '../../check/calls/finding.js';
 import { linesOf, scheduleOf } from '../schedule.js';
+import { cause } from '../search/plan-faults.js';
+import { faultLine } from '../search/planned-fault.js';
 import { replayFaults } from '../search/replay.js';
 import { acceptanceFor, accepts } from './acceptance.js';
 import { blameFailure } from './blame.js';
@@ -21,7 +23,7 @@ import { crashIn, diagnose, hasCrashed } from './diagnosis.js';
 import { expiryExcuse } from './excuses.js';
 import type { Evidence } from './finding-list.js';
 import { operationsIn } from './findings/operation.js';
-import { writePairsIn } from './findings/patterns/half-done.js';
+import { renewalsIn, writePairsIn } from './findings/patterns/half-done.js';
 import { checkLateReply, lateSuspectIn, probesFor } from './late-replies.js';
 import { faultAt, LostWrite, placesOf } from './lost-replies.js';
 import { otherDataIn } from './other-data.js';
@@ -52,7 +54,7 @@ export class Examiner {
     const { run } = about;
     if (run.injections.some(startsSecondRequest)) {
       // A test does not expect to run twice at once, so only the record counts.
-      const lost = patternsIn(run, yield* runs.baselines(about)).filter(({ kind }) => kind === 'lost-update');
+      const lost = patternsIn(run, yield* runs.baselines(about));
       for (const finding of lost) runs.add(about, finding);
       return lost.length > 0;
     }
@@ -73,17 +75,25 @@ export class Examiner {
     return yield* compareWithUsual(runs, about, other => this.examine(other, false));
   }
 
-  /** Refuses the second of two writes that belong together. A client that resends its calls would never stop between them. */
-  *probeWritePairs(origin: Origin, isOver: () => boolean): Runs<void> {
+  /**
+   * Refuses the second of two writes that belong together. A client that resends its calls would never stop between them.
+   *
+   * @param mayExpire whether a key may be ended, so that a write which renews its TTL creates it anew
+   */
+  *probeWritePairs(origin: Origin, isOver: () => boolean, mayExpire: boolean): Runs<void> {
     const runs = this.#runs;
     if (!runs.mayCompare(['pairs', origin.unit], 1)) return;
     const { events = [] } = (yield* runs.baselines(origin)).at(-1) ?? {};
     const places = placesOf(operationsIn(events));
-    for (const { first, second, source } of writePairsIn(events)) {
-      const place = places.get(second);
-      const id = ['pair', source ?? first.shape, second.call.args[0]];
-      if (place === undefined || isOver() || !runs.mayCompare(id, 1)) continue;
-      const schedule = faultAt('error READONLY', place);
+    const renewals = mayExpire ? renewalsIn(events) : [];
+    for (const pair of [...writePairsIn(events), ...renewals]) {
+      const { first, second, source } = pair;
+      const [start, place] = [places.get(first), places.get(second)];
+      const id = ['pair', source ?? first.shape, second.call.args[0], renewals.includes(pair)];
+      if (start === undefined || place === undefined || isOver() || !runs.mayCompare(id, 1)) continue;
+      const address = { pattern: { name: start.command, key: null }, place: start.place };
+      const expiry = renewals.includes(pair) ? [faultLine(cause('expire'), address)] : [];
+      const schedule = [...scheduleOf(expiry), ...faultAt('error READONLY', place)];
       const run = yield* runs.run(origin, schedule);
       for (const finding of patternsIn(run, runs.known(origin)))
         if (HALF_DONE.includes(finding.kind)) runs.add({ ...origin, run, schedule, site: null }, finding);

@@ -4,12 +4,16 @@
  *
  * @module
  */
+import { printableLine } from '../../base/text/printable.js';
 import { expiryOf } from '../../check/calls/client-fault.js';
 import type { Finding } from '../../check/calls/finding.js';
 import { actorOf } from '../../check/calls/recorded-call.js';
 import { isEmptyReply, leavesOf } from '../../check/calls/recorded-reply.js';
 import { printDuration } from '../../cluster/chaos/language/argument-reader.js';
-import { callsIn, hasSeveralActors } from '../search/calls.js';
+import { scheduleOf } from '../schedule.js';
+import { callsIn, hasSeveralActors, isSameActor } from '../search/calls.js';
+import { clientAddress, heldAddress } from '../search/plan-orders.js';
+import { faultLine } from '../search/planned-fault.js';
 import { NOTICE_LOSS, SETTLE_CALLS } from './causes.js';
 import type { Case, CheckRuns } from './check-runs.js';
 import { exitText, isFailedAssertion } from './exit-text.js';
@@ -27,6 +31,8 @@ const CAUGHT =
   'a call failed, and the program then failed with another error. That is right if the code reported the error in its result, and wrong if the code hid it';
 const UNSETTLED =
   'the program failed while a call had neither a reply nor an error. That is right after a timeout of its own, and wrong if the client has forgotten the call';
+const WHO_IS_FIRST =
+  'the test fails if another client is first. That is harmless if only the test relies on this order, and wrong if the program must wait for the call';
 const MIN_CONTROL_MS = 20;
 
 function excused({ record, run }: FailedRun, read: ProgramOperation): Finding {
@@ -104,8 +110,47 @@ function hasOtherLastingData(failed: FailedRun): boolean {
   return failed.served.some(each => failed.isUnusual(each) && !each.call.args.some(arg => expiring.has(arg)));
 }
 
+/**
+ * Excuses a test that has failed under a hold, if it fails with the same error when the whole request begins later. No call
+ * of the request is held in its middle then, so the test relies on the clock or on who is first.
+ */
+function* lateStartExcuse(runs: CheckRuns, about: Case, seen: Finding): Runs<Finding | null> {
+  const { run } = about;
+  const calls = callsIn(run.events);
+  const held = calls.find(({ event }) => event.held !== undefined);
+  const first = held && calls.find(call => isSameActor(call, held) && call.event.isFixture !== true);
+  if (held === undefined) return null;
+  const why = {
+    excuse: 'a check that fails whenever one request starts late',
+    remedy: 'The check relies on the clock, or on which request is first: wait for a condition instead',
+  };
+  const finding = { ...seen, ...why, level: 'risk' } as const;
+  // The program may also have forgotten to wait for its first call.
+  if (first === undefined || first === held)
+    return seen.kind === 'race' ? { ...seen, doubt: WHO_IS_FIRST } : finding;
+  // The gateway would hold the other requests of the connection too.
+  const isShared = calls.some(
+    call =>
+      call.event.connection === held.event.connection &&
+      call.event.isFixture !== true &&
+      !isSameActor(call, held),
+  );
+  const address = isShared ? clientAddress(first, run) : heldAddress(first, calls);
+  if (address === null) return null;
+  const withinMs = Math.max(MIN_CONTROL_MS, Math.ceil(2 * (held.event.held?.forMs ?? 0)));
+  const where = isShared ? ({ inClient: true } as const) : {};
+  const line = faultLine({ kind: 'hold', until: null, withinMs, ...where }, address);
+  const control = yield* runs.run(about, scheduleOf([line]));
+  const isAlike = hasFailed(control) && control.missed.length === 0 && control.end.output === run.end.output;
+  return isAlike ? finding : null;
+}
+
 /** Excuses a failed check if the program also fails when the same time passes with all its connections intact. */
 export function* sameTimeExcuse(runs: CheckRuns, about: Case, seen: Finding): Runs<Finding | null> {
+  const { injections } = about.run;
+  const isOrder = injections.length > 0 && injections.every(({ effect }) => effect.kind === 'hold');
+  if (isOrder && about.unit !== undefined && (seen.kind === 'race' || seen.kind === 'check-failed'))
+    return yield* lateStartExcuse(runs, about, seen);
   const failed = new FailedRun(about.run, runs.known(about));
   if (seen.kind !== 'check-failed' || !hasUsualOrder(failed)) return null;
   // A client that has stopped waiting may have taken the late reply for another.
@@ -126,9 +171,17 @@ export function* sameTimeExcuse(runs: CheckRuns, about: Case, seen: Finding): Ru
   const place = back && placesOf(operations).get(lost ?? back);
   if (place === undefined || back === undefined || broken === undefined) return null;
   const lostMs = Math.max(MIN_CONTROL_MS, Math.ceil(back.call.atMs - broken.atMs));
-  const control = yield* runs.run(about, faultAt(`delay ${printDuration(lostMs)}`, place));
-  const isAlike = hasFailed(control) && !hasHung(control) && control.missed.length === 0;
-  return isAlike && hasUsualOrder(new FailedRun(control, failed.baselines)) ? finding : null;
+  const pause = printDuration(lostMs);
+  // A call that was sent again has also run later, and may have read a shorter TTL.
+  const address = { pattern: { name: place.command, key: null }, place: place.place };
+  const late = scheduleOf([faultLine({ kind: 'hold', until: null, withinMs: lostMs }, address)]);
+  const hasTtl = expiringKeysIn(about.run.events).size > 0;
+  for (const schedule of [faultAt(`delay ${pause}`, place), ...(hasTtl ? [late] : [])]) {
+    const control = yield* runs.run(about, schedule);
+    const isAlike = hasFailed(control) && !hasHung(control) && control.missed.length === 0;
+    if (isAlike && hasUsualOrder(new FailedRun(control, failed.baselines))) return finding;
+  }
+  return null;
 }
 
 /** Returns another finding for an error that seems passed on, if the hooks saw that no error came, or that another one ended the program. */
@@ -155,7 +208,11 @@ export function unseenError({ run, givenUp, broken }: FailedRun, seen: Finding):
       : isFailedAssertion(end) && unsettled.length === 0;
   const calls = givenUp === undefined ? run.events : [givenUp.call];
   if (!isHidden || calls.some(call => call.kind === 'call' && call.precedesHttpError === true)) return null;
-  const text = `${name} failed, and the program then failed without that error: ${exitText(end)}`;
+  // A test runner catches such an error, and may print others after it.
+  const [thrown] = sightings.uncaught.filter(({ isErrorEvent }) => !isErrorEvent);
+  const harm =
+    thrown === undefined ? exitText(end) : `an uncaught error followed: ${printableLine(thrown.text)}`;
+  const text = `${name} failed, and the program then failed without that error: ${harm}`;
   const remedy = 'Retry the call, or throw its error, also as the cause of another one';
-  return { ...seen, kind: 'error-swallowed', doubt: CAUGHT, text, remedy };
+  return { ...seen, kind: 'error-swallowed', doubt: CAUGHT, text, harm, remedy };
 }

@@ -28,6 +28,8 @@ export interface JudgeOptions extends Rules {
   readonly bails?: boolean;
   /** Whether the program is a server with a script that sends it requests. */
   readonly hasServer?: boolean;
+  /** Whether the user has chosen the fault `expire`, and the store allows it. */
+  readonly mayExpire?: boolean;
   /** Seed of the first run under faults. */
   readonly seed?: number;
   /** Maximum number of runs under faults. Checks do not count. */
@@ -120,7 +122,7 @@ export class Judge {
           hasFailed && this.#list.all.some(entry => entry.seed === request.seed && isUnsteady(entry)),
       });
       if (STOPPING_FAULTS.includes(attempt.step?.kind ?? ''))
-        yield* this.#examiner.probeWritePairs(request, () => this.isOver);
+        yield* this.#examiner.probeWritePairs(request, () => this.isOver, this.#options.mayExpire === true);
     }
   }
 

@@ -6,7 +6,7 @@
 
 import { plainCount } from '../../base/text/count.js';
 import type { Finding, FindingKind } from '../../check/calls/finding.js';
-import { errorCodeOf, leavesOf } from '../../check/calls/recorded-reply.js';
+import { errorCodeOf, isInteger, leavesOf } from '../../check/calls/recorded-reply.js';
 import { hasTrait } from '../../store/kv/execution/usage.js';
 import { globMatcher } from '../../store/kv/glob.js';
 import { exitText } from './exit-text.js';
@@ -178,7 +178,8 @@ function brokenSubscriptions(failed: FailedRun) {
     const missed = failed.served.filter(
       each =>
         isNamed(each, /^s?publish$/i) &&
-        isInGap(each.call.toldAtMs ?? each.call.atMs) &&
+        // The reply may come after the new subscription. It counts the receivers.
+        isInGap(isInteger(each.call.reply, 0) ? each.call.atMs : (each.call.toldAtMs ?? each.call.atMs)) &&
         isMeant(each.call.args[1]),
     );
     return hasLeft ? [] : [{ subscription, brokeAtMs, again, missed }];

@@ -69,6 +69,33 @@ test('a write that brings an ended session back without its TTL fails, unless th
   );
 });
 
+test('the write that creates an ended key gets the blame, and not an earlier one that only removes', async () => {
+  const body = async (): Promise<void> => {
+    await redis.multi().zadd('locks', 1, 'a').expire('locks', MONTH_S).exec();
+    await redis.zrem('locks', 'b');
+    await redis.zadd('locks', 2, 'b');
+  };
+  const { findings } = await server
+    .explore(body, { faults: ['expire'] })
+    .catch((error: ExploreError) => error.coverage);
+  assert.equal(
+    findings.map(({ calls }) => calls[0]?.names[0]),
+    ['zadd'],
+  );
+});
+
+test('a write and its separate EXPIRE fail, also if the test has given the key a TTL before', async () => {
+  const after = (write: () => Promise<unknown>) => async () => {
+    await redis.multi().sadd('seen', 'old').expire('seen', MONTH_S).exec();
+    for (let count = 0; count < 3; count++) await redis.get('other');
+    await write();
+  };
+  const split = after(() => redis.sadd('seen', 'a').then(() => redis.expire('seen', MONTH_S)));
+  const atomic = after(() => redis.multi().sadd('seen', 'a').expire('seen', MONTH_S).exec());
+  assert.is((await findingsOf(split, ['reply', 'expire']))[0], 'fail never-expires');
+  assert.not.ok((await findingsOf(atomic, ['reply', 'expire'])).some(each => each.startsWith('fail')));
+});
+
 test('a script fails if it renews a window at a TTL of 0 with the old count', async () => {
   const hits = (isNew: string) => async () => {
     const script = `local n = redis.call('incr', KEYS[1]) if redis.call('PTTL', KEYS[1]) ${isNew} then redis.call('pexpire', KEYS[1], 60000) end return n`;

@@ -27,7 +27,8 @@ const readsClock = new WeakSet<Program>();
 
 function observe(program: Program, lines: readonly string[]): Observation {
   // The judge's control run with a short delay only lets time pass, which these programs do not notice.
-  const isPause = !readsClock.has(program) && /^clients delay \d\dms/.test(lines[0] ?? '');
+  const isPause =
+    !readsClock.has(program) && /^clients (delay|hold next \w+ within) \d\dms/.test(lines[0] ?? '');
   const [{ events }, end] = program(isPause ? '' : lines.join('; '));
   // `Recording.lost` marks its calls with the fault 7.
   const injections = lines.flatMap((line, at) => {
@@ -436,6 +437,24 @@ test('a test that misses a key because its TTL ran out during the fault shows no
   assert.equal(kindsOf('set code 7 px 100', undefined), ['fail check-failed']);
 });
 
+test('a short hang is undecided while the program polls a job that is due later', () => {
+  const kindsOf = (dueMs: number, elapsedMs: number): readonly string[] =>
+    judged(
+      faults => {
+        const recording = get(faults).call(100, `zadd locked ${BEGAN_AT_MS + dueMs} job`, ONE);
+        if (faults === '') return [recording];
+        for (const atMs of [1000, 2000, 3000])
+          recording.call(atMs, 'zrangebyscore locked 0 1', { told: '[]' });
+        return [recording, { ...HUNG, elapsedMs }];
+      },
+      [LOST_GET],
+    ).kinds;
+  assert.equal(
+    [kindsOf(60_000, 30_000), kindsOf(10_000, 30_000), kindsOf(600_000, 120_000)],
+    [['undecided hang'], ['fail hang'], ['fail hang']],
+  );
+});
+
 test('a hang is undecided if the time limit leaves the program hardly more than its usual time', () => {
   const program: Program = faults => [get(faults), faults === '' ? { elapsedMs: 100_000 } : HUNG];
   assert.equal(judged(program, [LOST_GET]).kinds, ['undecided hang']);
@@ -495,7 +514,7 @@ test('a subscriber that never subscribes again is told from one that only misses
       faults => {
         const recording = new Recording().call(0, 'subscribe news', { connection: 2 });
         if (faults === '') return [recording.call(10, 'publish news x', ONE)];
-        recording.closed(10, 2).call(10, 'publish news x', { told: '(integer) 0' }).opened(60, 3);
+        recording.closed(10, 2).call(10, 'publish news x', { told: '(integer) 0', tookMs: 70 }).opened(60, 3);
         return [isBack ? recording.call(61, 'subscribe news', { connection: 3 }) : recording, FAILED];
       },
       ['cause break-others at next publish'],

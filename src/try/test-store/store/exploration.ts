@@ -105,6 +105,7 @@ export class Exploration {
       accepted,
       isStrict: spec.strict,
       bails: spec.bail,
+      mayExpire: this.#kinds.includes('expire') && store.login !== null,
       runs: spec.runs ?? undefined,
       isOver: () => this.#isDisturbed,
     });

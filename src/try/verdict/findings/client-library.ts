@@ -58,6 +58,9 @@ const RETRY_PROFILES: Readonly<Record<string, CommandProfiles>> = {
   'redis-py': {
     sendsAgain:
       'redis-py retries commands that got no reply as often as its option retry allows. By default, Redis() retries three times in 6.0.0 and ten times in 8.1.0, and from_url() never; before 6.0.0, retry needs retry_on_error too',
+    // Source: Pipeline._disconnect_raise_reset and Redis.transaction of 4.3.4
+    sendsTransactionsAgain:
+      'redis-py raises WatchError if the connection breaks under WATCH, and transaction() then runs its function again (4.3.4). Its option retry repeats transactions too',
     afterRefusal: 'redis-py retries a rejected command only if its option retry includes the error',
     reconnects: 'the backoff in the option retry of redis-py',
   },
@@ -71,7 +74,9 @@ const OTHERS: CommandProfiles = {
 
 /** Describes who retries this operation if it gets no reply. */
 export function sendsAgain(library: ClientLibrary | null, { call }: ProgramOperation): string {
-  const profiles = retryProfileOf(library);
+  // Before version 5, redis-py does not send its name.
+  const isPython = /\.py:\d+$/.test(call.source ?? '');
+  const profiles = retryProfileOf(library ?? (isPython ? { name: 'redis-py', version: '' } : null));
   const isTransaction = call.args[0]?.toLowerCase() === 'exec';
   return (isTransaction ? profiles.sendsTransactionsAgain : undefined) ?? profiles.sendsAgain;
 }

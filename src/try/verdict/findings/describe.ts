@@ -14,12 +14,14 @@ import type { Replayed } from './replay.js';
 
 /** This many arguments are enough to recognise a command. */
 const MAX_WORDS = 6;
+const MAX_COMMANDS = 3;
 
 /** Formats an operation as a user would type it. A transaction is shown as `MULTI … EXEC` around its commands. */
 export function commandText({ call, commands }: ProgramOperation): string {
   const [name = '', ...args] = call.args;
   if (commands.length === 0) return wordsText([name.toUpperCase(), ...args]);
-  const texts = commands.map(dataCommandText);
+  const texts = commands.slice(0, MAX_COMMANDS).map(dataCommandText);
+  if (commands.length > MAX_COMMANDS) texts.push('…');
   return name.toLowerCase() === 'exec' ? `MULTI; ${texts.join('; ')}; EXEC` : texts.join('');
 }
 

@@ -58,7 +58,12 @@ function createdWithoutTtl({ record, operation, key, name }: Expiry): Finding | 
   // A program that has failed may have been about to set the TTL.
   if (!record.passesOwnChecks && write === operations.at(-1)) return null;
   if (storeAfter(operations).ttlOf(key, 0) === -1) return null;
-  const text = `${wordText(name)} never expires: its TTL ended just before ${commandText(operation)}, and ${write === operation ? 'this call' : commandText(write)} created it again without one`;
+  const renewal = record.nextAfter(
+    write,
+    each => each.call.outcome === 'refused' && isSingle(each, 'sets-expiry'),
+  );
+  const refusal = renewal === undefined ? '' : `. Then ${commandText(renewal)} failed`;
+  const text = `${wordText(name)} never expires: its TTL ended just before ${commandText(operation)}, and ${write === operation ? 'this call' : commandText(write)} created it again without one${refusal}`;
   const remedy =
     'Set the TTL together with every write that can create the key, in a script or with MULTI and EXEC';
   const calls = write === operation ? [write] : [write, operation];

@@ -18,5 +18,5 @@ export const isLease = ({ call }: ProgramOperation, changes: readonly KeyChange[
   });
 
 /** Programs count time in milliseconds or in seconds. */
-const isSoon = (time: number, nowMs: number): boolean =>
+export const isSoon = (time: number, nowMs: number): boolean =>
   [time, time * 1_000].some(ms => ms > nowMs && ms < nowMs + DAY_MS);

@@ -1,0 +1,77 @@
+/**
+ * Tests that a failed test is blamed on the program only if its error, or a control run, does not explain it.
+ *
+ * @module
+ */
+import { suite } from 'uvu';
+import * as assert from 'uvu/assert';
+import { hasRunners } from '../../helpers/packed-project.js';
+import { inProject } from './project.js';
+
+const test = suite('controls');
+const withRunners = hasRunners() ? test : test.skip;
+
+const HEAD = `const assert = require('node:assert'), { test, after } = require('node:test'), shop = require('./shop.js');
+const { setTimeout: sleep } = require('node:timers/promises');
+const open = () => new (require('ioredis'))(process.env.REDIS_URL, { maxRetriesPerRequest: RETRIES }).on('error', () => {});
+const [redis, rival] = [open(), open()];
+after(() => [redis, rival].forEach(client => client.disconnect()));`;
+
+/** Returns the verdict, and the kinds of the findings that decide it or are excused. */
+async function judged(
+  faults: string,
+  library: string,
+  tests: string,
+  retries = 20,
+): Promise<readonly string[]> {
+  let result: readonly string[] = [];
+  const files = {
+    'shop.js': library,
+    'shop.test.js': `${HEAD.replace('RETRIES', String(retries))}\n${tests}`,
+  };
+  await inProject(files, async project => {
+    const { verdict, findings } = await project.try(`--nodes 1 ${faults}`, '"$NODE" shop.test.js');
+    const listed = findings.filter(({ status, excuse }) => status !== 'risk' || excuse !== undefined);
+    result = [verdict, ...new Set(listed.map(({ kind, excuse }) => excuse ?? kind))];
+  });
+  return result;
+}
+
+withRunners(
+  'a callback that fails assert(!err) has got the error, and one that checks the value has not',
+  async () => {
+    const tests = `test('reads', (t, done) => shop.price(redis, (err, price) => {
+  try {
+    assert(!err);
+    assert.equal(price, null);
+    done();
+  } catch (failure) { done(failure); }
+}));`;
+    const passesOn = "exports.price = (redis, done) => void redis.get('price', done);";
+    const hides =
+      "exports.price = (redis, done) => void redis.get('price', (err, price) => done(null, err ? 0 : price));";
+    assert.equal(await judged('--faults reply --runs 1', passesOn, tests, 0), ['pass']);
+    assert.equal(await judged('--faults reply --runs 1', hides, tests, 0), ['undecided', 'error-swallowed']);
+  },
+);
+
+const SEATS = `exports.take = async (redis, name) => { await redis.get('notice'); return redis.set('seat', name, 'NX'); };
+exports.takeBadly = async (redis, name) => ((await redis.get('seat')) === null ? redis.set('seat', name) : null);`;
+const racing = (take: string): string => `test('the first wins', async () => {
+  await Promise.all([redis.ping(), rival.ping()]);
+  const replies = await Promise.all([shop.${take}(redis, 'ann'), sleep(300).then(() => shop.${take}(rival, 'bob'))]);
+  assert.equal(replies.map(String).join(), 'OK,null');
+});`;
+
+withRunners(
+  'a test that only relies on who is first is excused, and a real race in the same test is not',
+  async () => {
+    assert.equal(await judged('--faults order', SEATS, racing('take')), [
+      'pass',
+      'a check that fails whenever one request starts late',
+    ]);
+    assert.is((await judged('--faults order', SEATS, racing('takeBadly')))[0], 'fail');
+  },
+);
+
+test.run();
