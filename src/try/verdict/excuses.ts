@@ -188,6 +188,8 @@ export function* sameTimeExcuse(runs: CheckRuns, about: Case, seen: Finding): Ru
 export function unseenError({ run, givenUp, broken }: FailedRun, seen: Finding): Finding | null {
   const { sightings, end } = run;
   if (sightings?.failedWith !== null || (givenUp === undefined && broken.size === 0)) return null;
+  // The error of the socket has reached the test, as an `error` event.
+  if (end.hasSocketError === true) return null;
   const { rejected, unsettled } = sightings;
   const name = givenUp === undefined ? 'A call' : commandText(givenUp);
   const isWaiting = rejected.length === 0 && unsettled.some(({ id }) => id === givenUp?.call.origin?.id);

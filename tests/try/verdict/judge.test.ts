@@ -1076,6 +1076,9 @@ test('an error was passed on only if it has reached the caller', () => {
     'passed-on error-passed-on',
   ]);
   assert.equal(kindsSeeing({ output }, { rejected: [call] }, true), ['undecided error-swallowed']);
+  assert.equal(kindsSeeing({ output: 'Error: write EPIPE', hasSocketError: true }, { rejected: [call] }), [
+    'passed-on error-passed-on',
+  ]);
   const caught = (printed: string) => kindsSeeing({ output: printed }, { rejected: [call] }).join();
   assert.equal([output, `Socket closed\n${output}`, 'wrong total', 'Error: Socket closed'].map(caught), [
     'undecided error-swallowed',
