@@ -75,10 +75,8 @@ function causesText(findings: readonly TryFinding[]): readonly string[] {
     const details = [harm, ...(doubt === undefined ? [] : [doubt]), `fix: ${remedy}`].flatMap(wrapped);
     const places = group.map(placeText);
     const room = FINDING_LINES - lines.length - details.length - (causes.size - at) - 1;
-    if (room < 1)
-      lines.push(
-        fitted(`  ${title}: ${places[0]}${places.length > 1 ? `, and ${places.length - 1} more` : ''}`),
-      );
+    const [head, more] = [`  ${title}: `, places.length > 1 ? `, and ${places.length - 1} more` : ''];
+    if (room < 1) lines.push(head + fitted(places[0] ?? '', COLUMNS - head.length - more.length) + more);
     else lines.push(...listed(title, places, Math.min(room, MAX_PLACES)), ...details);
   }
   return lines;

@@ -282,8 +282,11 @@ export class SuiteSearch {
         await this.#forEach(tests, name => searchTest(name, tests !== promising));
   }
 
+  /** Whether the test has promising steps, and these alone are not costly. */
   #isPromising(name: string): boolean {
-    return [...(this.#searches.get(name)?.steps.keys() ?? [])].some(({ rank }) => rank <= RANK.promising);
+    const steps = [...(this.#searches.get(name)?.steps.keys() ?? [])];
+    const { length } = steps.filter(({ rank }) => rank <= RANK.promising);
+    return length > 0 && length * (this.#chosen.get(name)?.test.elapsedMs ?? 0) < COSTLY_MS;
   }
 
   /** Returns the search of a test, planned on a new run without faults. Null if the test is left out. */

@@ -33,6 +33,8 @@ const UNSETTLED =
   'the program failed while a call had neither a reply nor an error. That is right after a timeout of its own, and wrong if the client has forgotten the call';
 const WHO_IS_FIRST =
   'the test fails if another client is first. That is harmless if only the test relies on this order, and wrong if the program must wait for the call';
+const ONLY_SLOW =
+  'the test fails if one call is slow. That is harmless if the test waits by the clock, and wrong if the program relies on that time';
 const MIN_CONTROL_MS = 20;
 
 function excused({ record, run }: FailedRun, read: ProgramOperation): Finding {
@@ -142,7 +144,9 @@ function* lateStartExcuse(runs: CheckRuns, about: Case, seen: Finding): Runs<Fin
   const line = faultLine({ kind: 'hold', until: null, withinMs, ...where }, address);
   const control = yield* runs.run(about, scheduleOf([line]));
   const isAlike = hasFailed(control) && control.missed.length === 0 && control.end.output === run.end.output;
-  return isAlike ? finding : null;
+  if (isAlike) return finding;
+  // No other client went first, so only time has passed.
+  return seen.kind === 'check-failed' && !held.event.held?.isOvertaken ? { ...seen, doubt: ONLY_SLOW } : null;
 }
 
 /** Excuses a failed check if the program also fails when the same time passes with all its connections intact. */
@@ -172,9 +176,13 @@ export function* sameTimeExcuse(runs: CheckRuns, about: Case, seen: Finding): Ru
   if (place === undefined || back === undefined || broken === undefined) return null;
   const lostMs = Math.max(MIN_CONTROL_MS, Math.ceil(back.call.atMs - broken.atMs));
   const pause = printDuration(lostMs);
+  // A restart of a node begins before its connections close.
+  const extraMs = Math.ceil(about.run.end.elapsedMs - (failed.baselines.at(-1)?.end.elapsedMs ?? 0));
   // A call that was sent again has also run later, and may have read a shorter TTL.
   const address = { pattern: { name: place.command, key: null }, place: place.place };
-  const late = scheduleOf([faultLine({ kind: 'hold', until: null, withinMs: lostMs }, address)]);
+  const late = scheduleOf([
+    faultLine({ kind: 'hold', until: null, withinMs: Math.max(lostMs, extraMs) }, address),
+  ]);
   const hasTtl = expiringKeysIn(about.run.events).size > 0;
   for (const schedule of [faultAt(`delay ${pause}`, place), ...(hasTtl ? [late] : [])]) {
     const control = yield* runs.run(about, schedule);

@@ -173,14 +173,15 @@ function brokenSubscriptions(failed: FailedRun) {
       channels.some(channel =>
         isNamed(subscription, /^psub/i) ? globMatcher(channel)(name) : name === channel,
       );
-    // The times of a fault's call and of the connections that it breaks may be in different milliseconds.
-    const isInGap = (ms: number): boolean => ms >= brokeAtMs - 1 && ms <= (again?.call.atMs ?? ms);
+    const isInGap = ({ call: { atMs: sentAtMs, toldAtMs, reply } }: ProgramOperation): boolean => {
+      const endMs = toldAtMs ?? sentAtMs;
+      // The reply may come after the new subscription. It counts the receivers.
+      const startMs = isInteger(reply, 0) ? sentAtMs : endMs;
+      // The times of a fault's call and of the connections that it breaks may be in different milliseconds.
+      return endMs >= brokeAtMs - 1 && startMs <= (again?.call.atMs ?? startMs);
+    };
     const missed = failed.served.filter(
-      each =>
-        isNamed(each, /^s?publish$/i) &&
-        // The reply may come after the new subscription. It counts the receivers.
-        isInGap(isInteger(each.call.reply, 0) ? each.call.atMs : (each.call.toldAtMs ?? each.call.atMs)) &&
-        isMeant(each.call.args[1]),
+      each => isNamed(each, /^s?publish$/i) && isInGap(each) && isMeant(each.call.args[1]),
     );
     return hasLeft ? [] : [{ subscription, brokeAtMs, again, missed }];
   });

@@ -7,7 +7,7 @@ import type { FindingKind } from '../../check/calls/finding.js';
 
 export const PASSED_ON_TITLE = 'the program passed the error on after a fault at';
 /** For findings of several kinds that all follow from a lost reply. */
-export const LOST_REPLY_TITLE = 'a lost reply, or the retry after it, changed the data or a result';
+export const LOST_REPLY_TITLE = 'a lost reply or its retry changed the data or a result';
 
 export const KIND_TITLES: Readonly<Record<FindingKind, string>> = {
   'sent-twice': 'a retry took effect twice',

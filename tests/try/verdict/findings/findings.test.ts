@@ -725,7 +725,8 @@ test('a relation that is stored in both directions is half done in one', () => {
   assert.equal(withLastRefused(['sadd a:ann x', 'sadd b:bob x'], ['sadd a:ann bob', 'sadd b:bob cy']), []);
 });
 
-test('DEL and RENAME begin no move', () => {
+test('DEL and RENAME begin no move, and a whole move ends none', () => {
+  assert.equal(withLastRefused(['sadd a x', 'sadd b x'], ['srem a x', 'smove b c x']), []);
   assert.equal(withLastRefused(['sadd a x'], ['srem a x', 'sadd b x']), ['half-done wrong']);
   assert.equal(withLastRefused(['sadd a x'], ['del a', 'sadd b x']), []);
   assert.equal(
