@@ -192,7 +192,9 @@ export const writePairsIn = memoized((events: readonly RecordedEvent[]): readonl
       const second = next.find(
         step =>
           // A step that moves the element by itself is another operation.
-          step.effects[rule.second].some(each => open.has(each) && !step.effects[rule.first].includes(each)) &&
+          step.effects[rule.second].some(
+            each => open.has(each) && !step.effects[rule.first].includes(each),
+          ) &&
           (rule.first === 'lasts' || step.operation.keys.join() !== first.keys.join()),
       )?.operation;
       if (second === undefined) continue;
