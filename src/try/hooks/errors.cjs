@@ -15,9 +15,13 @@ const MAX_CAUSES = 16;
 const MAX_TEXT_LENGTH = 300;
 /** A shorter message may occur in another one by chance. */
 const MIN_QUOTE_LENGTH = 10;
-/** An assertion whose subject is the first argument of a callback, as in `assert(!err)` and `expect(error).to.be.null`. */
-const NO_ERROR =
-  /\b(assert|expect|should|t|test)\b[\w.]*\(\s*!?(err|error)\d?\s*([),]|===?\s*(null|undefined))/;
+/** The assertions that a callback got no error. One that expects an error fails if the program has hidden it, so it must not match. */
+const NO_ERROR = [
+  /\b(assert|ok|t)\(\s*(!err(or)?\b|err(or)?\s*===?\s*(null|undefined))/,
+  /\b(ifError|notOk|falsy|isNull|isUndefined|not\.exist|t\.error)\(\s*err(or)?\s*[),]/,
+  /\.(equal|strictEqual|is)\(\s*err(or)?\s*,\s*(null|undefined)\b/,
+  /\bexpect\(\s*err(or)?\s*\)\.(toBe(Null|Undefined|Falsy)|to\.be\.(null|undefined)|(to\.not|not\.to)\.exist)/,
+];
 
 /** @type {{ error: any, call: NotedCall }[]} the latest first */
 let rejected = [];
@@ -42,7 +46,8 @@ function noteRejection(made, error) {
 function assertsNoError(thrown) {
   const [{ file = '', line = 0 } = {}] = calls.linesIn(String(thrown?.stack)).lines;
   try {
-    return rejected.length > 0 && NO_ERROR.test(readFileSync(file, 'utf8').split('\n')[line - 1] ?? '');
+    const code = rejected.length === 0 ? '' : (readFileSync(file, 'utf8').split('\n')[line - 1] ?? '');
+    return NO_ERROR.some(form => form.test(code));
   } catch {
     return false;
   }

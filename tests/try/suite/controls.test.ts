@@ -55,6 +55,18 @@ withRunners(
   },
 );
 
+withRunners('a test that expects an error and gets none has not seen the error of its call', async () => {
+  const tests = `test('rejects', (t, done) => shop.price(redis, err => {
+  try {
+    assert(err);
+    done();
+  } catch (failure) { done(failure); }
+}));`;
+  const hides =
+    "exports.price = (redis, done) => void redis.get('price', err => done(err ? null : 'no price'));";
+  assert.equal(await judged('--faults reply --runs 1', hides, tests, 0), ['undecided', 'error-swallowed']);
+});
+
 const SEATS = `exports.take = async (redis, name) => { await redis.get('notice'); return redis.set('seat', name, 'NX'); };
 exports.takeBadly = async (redis, name) => ((await redis.get('seat')) === null ? redis.set('seat', name) : null);`;
 const racing = (take: string): string => `test('the first wins', async () => {
