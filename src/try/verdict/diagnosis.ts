@@ -33,7 +33,7 @@ const PASSED_ON = 'That is right if the caller can retry. To hide the fault from
 /** A fault costs time, so a run that was stopped before this multiple of its usual time may only have been slow. */
 const MIN_HANG_FACTOR = 2;
 /** A run that has had this long has had its chance to recover. The timeout of a test is usually shorter. */
-const RECOVERY_MS = 100_000;
+const LONG_RUN_MS = 100_000;
 const TIGHT_LIMIT =
   'the time limit is less than twice the time without faults, so the program may only have been slow: raise the limit';
 
@@ -140,7 +140,7 @@ export function neverReturned(failed: FailedRun, request: ProgramOperation | und
 
 /** A hang proves nothing if the run was stopped before its queue could recover a job. */
 function withLockedJob({ run, endMs }: FailedRun, hang: Finding): Finding {
-  const polled = run.end.elapsedMs < RECOVERY_MS ? polledDeadlineIn(run.events, endMs) : undefined;
+  const polled = run.end.elapsedMs < LONG_RUN_MS ? polledDeadlineIn(run.events, endMs) : undefined;
   if (polled !== undefined)
     return {
       ...hang,

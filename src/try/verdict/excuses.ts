@@ -129,7 +129,7 @@ function* lateStartExcuse(runs: CheckRuns, about: Case, seen: Finding): Runs<Fin
   const finding = { ...seen, ...why, level: 'risk' } as const;
   // The program may also have forgotten to wait for its first call.
   if (first === undefined || first === held)
-    return seen.kind === 'race' ? { ...seen, doubt: WHO_IS_FIRST } : finding;
+    return { ...seen, doubt: seen.kind === 'race' ? WHO_IS_FIRST : ONLY_SLOW };
   // The gateway would hold the other requests of the connection too.
   const isShared = calls.some(
     call =>

@@ -437,6 +437,18 @@ test('a test that misses a key because its TTL ran out during the fault shows no
   assert.equal(kindsOf('set code 7 px 100', undefined), ['fail check-failed']);
 });
 
+test('a test whose first call is only slow is undecided, because no control run can excuse it', () => {
+  const program: Program = faults => {
+    const recording = get('');
+    const held = { fault: 7, forMs: 300, isOvertaken: false, overtakers: 0 };
+    if (faults !== '') Object.assign(recording.events[0] ?? {}, { held });
+    return [recording, faults === '' ? {} : FAILED];
+  };
+  const judge = new Judge({ accepted: [], isStrict: false });
+  execute(judge.replay(scheduleOf(['clients hold next get within 300ms']), 1, 'reads'), program);
+  assert.is(judge.verdict().verdict, 'undecided');
+});
+
 test('a short hang is undecided while the program polls a job that is due later', () => {
   const kindsOf = (dueMs: number, elapsedMs: number): readonly string[] =>
     judged(

@@ -67,7 +67,7 @@ function createdWithoutTtl({ record, operation, key, name }: Expiry): Finding | 
   const remedy =
     'Set the TTL together with every write that can create the key, in a script or with MULTI and EXEC';
   const calls = write === operation ? [write] : [write, operation];
-  return record.finding({ kind: 'never-expires', level: 'wrong', text, remedy }, calls);
+  return record.finding({ kind: 'never-expires', level: 'wrong', text, harm: text, remedy }, calls);
 }
 
 /** A plain DEL has freed a lock that another client took after the expiry, and that this client too meant to free. */
