@@ -90,7 +90,7 @@ export class CallEvents {
     const isDown = this.refusesConnections && effect?.kind === 'cause' && effect.event === 'long-outage';
     // Only a plain TCP socket can send a reset.
     const isTcp = socket.remoteFamily !== undefined && !('encrypted' in socket);
-    if (isDown && isTcp) socket.resetAndDestroy();
+    if (isDown && isTcp) socket.on('error', () => socket.destroy()).resetAndDestroy();
     else socket.destroy();
   }
 
