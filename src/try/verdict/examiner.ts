@@ -159,7 +159,7 @@ export class Examiner {
   *#hasCrossedReply(about: Case): Runs<boolean> {
     const runs = this.#runs;
     const delayMs = longestDelayMs(about.run);
-    const place = delayMs === 0 ? null : lateSuspectIn(about.run, yield* runs.baselines(about));
+    const place = delayMs === 0 ? null : yield* lateSuspectIn(runs, about);
     if (place === null || !runs.mayCompare(['late reply'])) return false;
     const proof = yield* checkLateReply(runs, about, place, delayMs);
     if (proof?.finding.level !== 'wrong') return false;

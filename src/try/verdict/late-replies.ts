@@ -13,8 +13,8 @@ import type { Finding } from '../../check/calls/finding.js';
 import { isSameReply } from '../../check/calls/recorded-reply.js';
 import { printDuration } from '../../cluster/chaos/language/argument-reader.js';
 import type { FaultSchedule } from '../schedule.js';
-import { memoized } from '../search/grouping.js';
-import { BASELINE_RUNS, type CheckRuns, type Origin } from './check-runs.js';
+import { groupBy, memoized } from '../search/grouping.js';
+import { BASELINE_RUNS, type Case, type CheckRuns, type Origin } from './check-runs.js';
 import { exitText } from './exit-text.js';
 import { MIN_WAIT_MS } from './failed-calls.js';
 import type { Evidence } from './finding-list.js';
@@ -41,6 +41,9 @@ const CONTROL_MARGIN_MS = 1_000;
 const REMEDY =
   'Close the connection when a call is cancelled or times out; the asyncio client of redis-py 4.4.2 keeps it open, and that of 7.4.0 closes it';
 
+const NO_CONTROL =
+  'the reply of one call stood in the place of another, but no control run could withhold that reply. The program may have the text from elsewhere';
+
 const repliesOf = memoized((observed: Observation) => new UsedReplies(observed));
 
 /** Returns calls whose replies are worth a delay: the program uses the reply, and that of a later call on the connection. */
@@ -62,9 +65,25 @@ export function probesFor(baseline: Observation): readonly CallPlace[] {
 /** `0:address:ann` and `0:address:bob` belong to the same family of keys. */
 const familyOf = (key: string): string => formOf(key.replace(/^(\d+:.+:)[^:]*$/s, '$1'));
 
+/** A stalled machine can make a reply late in a run without faults too. If two such runs differ, a third one outvotes that run. */
+function* steadyBaselines(runs: CheckRuns, origin: Origin): Runs<readonly Observation[]> {
+  const agreeingIn = (all: readonly Observation[]) =>
+    [
+      ...groupBy(all, run =>
+        repliesOf(run)
+          .uses.map(({ text }) => text)
+          .join('\n'),
+      ).values(),
+    ].find(({ length }) => length >= BASELINE_RUNS);
+  const agreeing = agreeingIn(yield* runs.baselines(origin, BASELINE_RUNS));
+  return agreeing ?? agreeingIn(yield* runs.baselines(origin, BASELINE_RUNS + 1)) ?? runs.known(origin);
+}
+
 /** Returns the call whose reply seems to have reached another call in this run. */
-export function lateSuspectIn(observed: Observation, baseline: readonly Observation[]): CallPlace | null {
-  const replies = repliesOf(observed);
+export function* lateSuspectIn(runs: CheckRuns, about: Case): Runs<CallPlace | null> {
+  const [replies, late] = [repliesOf(about.run), waitIn(about.run, longestDelayMs(about.run))];
+  const isSuspect = replies.readings.some(({ operation }) => operation === late?.late);
+  const baseline = yield* isSuspect ? steadyBaselines(runs, about) : runs.baselines(about);
   const crossing = crossingIn(replies, baseline.map(repliesOf));
   return (crossing && placesOf(replies.record.operations).get(crossing.source.operation)) ?? null;
 }
@@ -149,24 +168,26 @@ export function* checkLateReply(
   }
   const first = yield* runLate(knownDelayMs ?? PROBE_DELAY_MS);
   if (first === null) return null;
-  const usual = yield* runs.baselines(origin);
+  const usual = yield* steadyBaselines(runs, origin);
   // After a long delay the program may have ended, or a pool may have noticed the reply on an idle connection.
   const needsFit = hasGivenUp(first) && (knownDelayMs === undefined || crossingOf(first, usual) === null);
   const last =
     (needsFit ? yield* runLate(10 * Math.ceil((first.waitedMs * DELAY_PER_WAIT) / 10)) : null) ?? first;
   const crossed = [last, first].find(run => crossingOf(run, usual) !== null);
   const found: (readonly [LateRun, Crossing])[] = [];
+  const crossingMs = crossed?.delayMs ?? knownDelayMs;
   let count = 0;
-  while (crossed !== undefined && found.length < RUNS_WITH && count - found.length <= MAX_MISSES) {
-    const run = count++ === 0 ? crossed : yield* runLate(crossed.delayMs);
-    const crossing = run && crossingOf(run, yield* runs.baselines(origin, BASELINE_RUNS));
+  while (crossingMs !== undefined && found.length < RUNS_WITH && count - found.length <= MAX_MISSES) {
+    const run = count++ === 0 ? (crossed ?? first) : yield* runLate(crossingMs);
+    const crossing = run && crossingOf(run, usual);
     if (run !== null && crossing !== null) found.push([run, crossing]);
   }
   const proof = found[RUNS_WITH - 1];
   const control = proof && (yield* runWithoutReply(runs, origin, suspect, proof[0]));
-  const isProven = control && found.every(([, { use }]) => !control.has(use.text));
+  const isProven = proof !== undefined && found.every(([, { use }]) => control?.has(use.text) !== true);
   const { observed: run, delayMs } = isProven ? proof[0] : last;
-  const finding = isProven ? findingOf(...proof) : lateRiskIn(run);
+  const doubt = control === null ? { doubt: NO_CONTROL } : {};
+  const finding = isProven ? { ...findingOf(...proof), ...doubt } : lateRiskIn(run);
   const again = isProven ? { failed: RUNS_WITH, runs: count } : { failed: 1, runs: 1 };
   return finding && { finding, run, schedule: delayAt(suspect, delayMs), again };
 }

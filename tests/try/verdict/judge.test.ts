@@ -32,7 +32,7 @@ function observe(program: Program, lines: readonly string[]): Observation {
   const [{ events }, end] = program(isPause ? '' : lines.join('; '));
   // `Recording.lost` marks its calls with the fault 7.
   const injections = lines.flatMap((line, at) => {
-    const action = parse(line);
+    const action = line.startsWith('at ') ? null : parse(line);
     return action?.kind === 'clients-fault' ? [{ ...action, clients: {}, id: 7 + at, setAtMs: 0 }] : [];
   });
   return {
@@ -975,6 +975,38 @@ test('a job that a retry moves is no lost write, so another result is only undec
   const move = retrying('rpoplpush jobs active', '"a"', '"b"', ['lpush jobs a b']);
   const { kinds } = judged(printing(move, 'b first', 'a first'), ['break before reply of next rpoplpush']);
   assert.equal(kinds, ['undecided sent-twice', 'risk taken-and-lost']);
+});
+
+/** Prints three addresses. Each call has the reply of the one before it if the first reply is late. */
+function pages(stalledRuns: readonly number[], hasControl = true): Program {
+  let runs = 0;
+  return faults => {
+    const delayMs = Number(/delay (\d+)ms/.exec(faults)?.[1] ?? 0);
+    const isStalled = stalledRuns.includes(runs++);
+    const isWithheld = faults.includes('break');
+    const users = ['ann', 'bob', 'cem'];
+    const recording = new Recording();
+    for (const [at, user] of users.entries()) {
+      const isStruck = at === 0 && faults !== '' && (hasControl || !isWithheld);
+      const atMs = at === 0 || faults === '' ? at : 500 + at;
+      recording.call(atMs, `get ${user}`, { told: `"${user}@shop"`, ...(isStruck ? { fault: 7 } : {}) });
+    }
+    // A stalled baseline lags by one call. A stalled run under the fault has not timed out.
+    const lag = isWithheld ? users.length : Number(delayMs > 0 !== isStalled);
+    const lines = users.map((user, at) => `${user}: ${at < lag ? 'later' : `${users[at - lag]}@shop`}`);
+    return [recording, { output: lines.join('\n') }];
+  };
+}
+
+test('a late reply that reaches another call is found, whichever other run a stalled machine spoils', () => {
+  for (const stalled of [[], [0], [2], [3], [4], [3, 4]]) {
+    const { kinds } = judged(pages(stalled), ['delay 750ms of next get']);
+    assert.equal([stalled, kinds], [stalled, ['fail crossed-reply']]);
+  }
+});
+
+test('a late reply that reaches another call is undecided if no control run succeeds', () => {
+  assert.equal(judged(pages([], false), ['delay 750ms of next get']).kinds, ['undecided crossed-reply']);
 });
 
 test('an empty text in a late reply gets a verdict', () => {
