@@ -43,6 +43,8 @@ const LAST_LINES = 20;
 const MAX_PARTS = 200;
 const LONGEST_LINE = 120;
 const MIN_START = 5;
+/** Test runners end a line with its duration, some only if a test was slow. Each fault costs time. */
+const DURATION = / \(\d+(\.\d+)? ?(ms|s|m)\)$/gm;
 
 /** Equal for the facts of different runs that describe the same property. */
 const idOf = ({ subject }: Pick<Fact, 'subject'>): string => JSON.stringify(subject);
@@ -63,7 +65,10 @@ export function keyFormIn({ subject }: Fact): string | null {
 
 export const outcomeOf = memoized(({ end, events }: Pick<Observation, 'end' | 'events'>): RunResult => {
   const isLong = end.output.length > LONG_OUTPUT;
-  const all = end.output.split(/\r?\n/).filter(line => line.trim() !== '');
+  const all = end.output
+    .replace(DURATION, '')
+    .split(/\r?\n/)
+    .filter(line => line.trim() !== '');
   const lines = isLong ? all.slice(-LAST_LINES) : all;
   const kept = events.length > MAX_EVENTS ? [] : storeAfter(operationsIn(settleUnknown(events))).keys();
   const facts = [

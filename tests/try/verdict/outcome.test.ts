@@ -31,6 +31,12 @@ test('a line counts only if all runs without faults agree on it', () => {
   assert.not(endsAsUsual(ended('done\n9 jobs'), [ended('done\n10 jobs'), ended('done\n10 jobs')]));
 });
 
+test('the duration that a test runner prints is no result, and another number in brackets is one', () => {
+  const usual = [ended('✔ sends\n2 passing (9ms)'), ended('✔ sends\n2 passing (9ms)')];
+  assert.ok(endsAsUsual(ended('✔ sends (61ms)\n2 passing (1s)'), usual));
+  assert.not(endsAsUsual(ended('sent (3 mails)'), [ended('sent (2 mails)'), ended('sent (2 mails)')]));
+});
+
 test('keys with random ids are counted, in whatever alphabet the ids are', () => {
   const usual = [ended('', 'set order:x7kq 1'), ended('', 'set order:9_Zt 1')];
   assert.match(
