@@ -806,16 +806,17 @@ test('many attempts to connect are a storm only when each connection makes many'
 });
 
 test('a worker that repeats its rejected call without a pause is wrong, and a loop that may end is a risk', () => {
-  const rejected = (line: string, everyMs: number, tookMs = 1) => {
+  const rejected = (line: string, everyMs: number, tookMs = 1, calls = 300) => {
     const recording = new Recording();
     const refusal = { outcome: 'refused', fault: 7, told: '(error) LOADING wait', tookMs } as const;
-    for (let n = 0; n < 80; n++) recording.call(n * everyMs, line, refusal);
-    return kinds(recording.call(2000, line, { told: '(nil)' }));
+    for (let n = 0; n < calls; n++) recording.call(n * everyMs, line, refusal);
+    return kinds(recording.call(4000, line, { told: '(nil)' }));
   };
   assert.equal(rejected('brpoplpush jobs mine 0', 2), ['retry-storm wrong']);
   assert.equal(rejected('get price', 2), ['retry-storm risk']);
+  assert.equal(rejected('brpoplpush jobs mine 0', 2, 1, 80), ['retry-storm risk'], 'the loop has ended');
   assert.equal(rejected('brpoplpush jobs mine 0', 10), [], 'with a pause');
-  assert.equal(rejected('get price', 1, 100), [], 'calls that were sent together');
+  assert.equal(rejected('get price', 1, 400), [], 'calls that were sent together');
 });
 
 test('who connects for each command makes no storm', () => {

@@ -19,10 +19,12 @@ const WINDOW_MS = 1_000;
 const MAX_ATTEMPTS = 10;
 /** A client that pauses for 5 ms cannot repeat a call this often in this time. */
 const BURST = { calls: 50, ms: 250 } as const;
+/** Half of the time for which the fault `loading` rejects calls. */
+const ENDLESS_MS = 500;
 
 /**
- * Finds a call that was rejected and sent again without a pause. A worker repeats its blocking call for as long as it lives, so its loop
- * has no end. Any other loop may have one.
+ * Finds a call that was rejected and sent again without a pause. That fails the job if a worker has kept it up with its blocking call.
+ * Any other loop may have an end.
  */
 export function retryStorms(record: ProgramRecord): readonly Finding[] {
   const rejected = record.operations.filter(({ call }) => call.outcome === 'refused' && call.fault !== null);
@@ -40,7 +42,8 @@ export function retryStorms(record: ProgramRecord): readonly Finding[] {
     const text = `${commandText(first)} was rejected ${record.momentOf(first.call)}${record.faultOf(first.call)}: ${harm}`;
     const remedy =
       'Wait after an error, and double the pause each time, so that the loop does not overload a store that restarts';
-    const level = waits(first) ? 'wrong' : 'risk';
+    const lastedMs = (attempts.at(-1)?.call.atMs ?? 0) - first.call.atMs;
+    const level = waits(first) && lastedMs >= ENDLESS_MS ? 'wrong' : 'risk';
     return record.finding({ kind: 'retry-storm', level, text, harm, remedy }, [first]);
   });
 }
