@@ -18,7 +18,13 @@ import {
   GENERAL_FAULTS,
   USUAL_FAULTS,
 } from '../../try/search/fault-kinds.js';
-import { ACCEPTED_FILE, type TryFlags, USUAL_MINUTES, USUAL_RUNS } from '../../try/session/flags.js';
+import {
+  ACCEPT_MINUTES,
+  ACCEPTED_FILE,
+  type TryFlags,
+  USUAL_MINUTES,
+  USUAL_RUNS,
+} from '../../try/session/flags.js';
 import { USUAL_LIMIT_S } from '../../try/time-limits.js';
 import { type Acceptance, acceptanceOf } from '../../try/verdict/acceptance.js';
 import { configOf, namesIn, wholeNumber } from '../arguments.js';
@@ -45,7 +51,7 @@ const plainCommand = (): Command =>
     .argument('<command...>', 'program to test, with its arguments, such as: raftkv try -- npm test')
     .option(
       '--runs <count>',
-      `maximum number of runs, each with new faults (default: one for each call site and fault, at least ${USUAL_RUNS}, within ${USUAL_MINUTES} minutes; with --script: 1)`,
+      `maximum number of runs, each with new faults (default: one for each call site and fault, at least ${USUAL_RUNS}, within ${USUAL_MINUTES} minutes, or ${ACCEPT_MINUTES} with --accept-all; with --script: 1)`,
       wholeNumber(1, 1e6),
     )
     .option(

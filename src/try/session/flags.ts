@@ -11,7 +11,7 @@ import type { Acceptance } from '../verdict/acceptance.js';
 export const USUAL_RUNS = 20;
 export const USUAL_MINUTES = 5;
 /** `--accept-all` searches longer, because a finding that only a later, faster search reaches would fail that job. */
-const ACCEPT_MINUTES = 15;
+export const ACCEPT_MINUTES = 15;
 export const ACCEPTED_FILE = 'raftkv-accepted.txt';
 
 export interface TryFlags extends TargetFlags, SpawnFlags, SourceFlags {
