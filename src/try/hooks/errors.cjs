@@ -11,7 +11,7 @@ const calls = require('./calls.cjs');
 /** @typedef {import('../hook-notes.js').NotedCall} NotedCall */
 
 const MAX_REJECTED = 64;
-const MAX_CAUSES = 16;
+const MAX_CAUSES = 64;
 const MAX_TEXT_LENGTH = 300;
 /** A shorter message may occur in another one by chance. */
 const MIN_QUOTE_LENGTH = 10;
@@ -53,15 +53,26 @@ function assertsNoError(thrown) {
   }
 }
 
-/** Returns the call whose error this is, wraps or quotes. @param {unknown} thrown @returns {NotedCall | undefined} */
+/** Whether this is an error, a list or a plain object of any realm. An instance of another class may be a client that remembers its last error. @param {any} value */
+const mayHoldError = value =>
+  typeof value === 'object' &&
+  value !== null &&
+  (Array.isArray(value) ||
+    Object.getPrototypeOf(Object.getPrototypeOf(value) ?? {}) === null ||
+    typeof value.stack === 'string');
+
+/** Returns the thrown value and what it holds, under whatever name. @param {unknown} thrown @returns {ReadonlySet<any>} */
+function partsOf(thrown) {
+  const parts = new Set([thrown]);
+  for (const part of parts)
+    for (const { value } of Object.values(Object.getOwnPropertyDescriptors(Object(part))))
+      if (parts.size < MAX_CAUSES && mayHoldError(value)) parts.add(value);
+  return parts;
+}
+
+/** Returns the call whose error this is, holds or quotes. @param {unknown} thrown @returns {NotedCall | undefined} */
 function callBehind(thrown) {
-  /** @type {Set<any>} */
-  const errors = new Set([thrown]);
-  for (const error of errors) {
-    const inner = [error?.cause, error?.originalError, error?.actual, error?.errors, error?.previousErrors];
-    if (errors.size < MAX_CAUSES)
-      for (const each of inner.flat()) if (each instanceof Object || each?.message) errors.add(each);
-  }
+  const errors = partsOf(thrown);
   const texts = [...errors].map(error => String(error?.message ?? (typeof error === 'string' ? error : '')));
   const isQuoted = (/** @type {string} */ text) =>
     text.length >= MIN_QUOTE_LENGTH && texts.some(each => each.includes(text));

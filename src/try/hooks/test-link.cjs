@@ -217,7 +217,7 @@ class TestRun {
     callErrors.noteUnsettled();
     calls.arm([]);
     calls.state.isFixture = true;
-    await ask({ kind: 'body-end' });
+    await ask({ kind: 'body-end', hasStuckCall: this.hasStuckCall });
   }
 
   /**
@@ -227,9 +227,11 @@ class TestRun {
   async end(errors, timeoutMs) {
     await this.endBody();
     calls.state.isFixture = false;
+    const failedWith = (errors.length > 0 && callErrors.callBehind(errors[0])) || null;
     // A timer may fire a little early.
-    const hasTimedOut =
-      errors.length > 0 && (this.isAbandoned || (timeoutMs > 0 && this.elapsedMs >= timeoutMs - 2));
+    const isLate = this.isAbandoned || (timeoutMs > 0 && this.elapsedMs >= timeoutMs - 2);
+    // A runner may wait on after an uncaught error, which would have ended the process.
+    const hasTimedOut = errors.length > 0 && isLate && failedWith === null;
     const error = errors.length === 0 ? null : textOf(errors[0]);
     // The program does not hang if the test has stopped the timer with which its client reconnects.
     const isFrozen = hasTimedOut && this.hasFakeTimers;
@@ -240,7 +242,7 @@ class TestRun {
       hasStuckCall: this.hasStuckCall,
       hasFakeTimers: this.hasFakeTimers,
       hasSocketError: isSocketError(errors[0]),
-      failedWith: (errors.length > 0 && callErrors.callBehind(errors[0])) || null,
+      failedWith,
     });
   }
 }

@@ -46,7 +46,10 @@ export interface TestEnd {
   readonly pausedMs?: number;
 }
 
-export type RunnerMessage = TestBegin | { readonly kind: 'body-end' } | TestEnd;
+export type RunnerMessage =
+  | TestBegin
+  | { readonly kind: 'body-end'; readonly hasStuckCall?: boolean }
+  | TestEnd;
 
 export interface TestOrder {
   /**

@@ -117,14 +117,16 @@ export class TestVisit {
         if (faults.some(isLongOutage)) await sleep(Math.max(0, RECONNECT_MS - elapsedMs));
         return { ...endAfter(null), elapsedMs };
       });
-      while (isBodyEnd(last)) {
+      const wasStuck = bodyEndOf(last)?.hasStuckCall === true;
+      while (bodyEndOf(last) !== null) {
         this.worker.reply(null);
         await next();
       }
       const end = {
         ...endAfter(last),
         elapsedMs: trial.end.elapsedMs,
-        hasStuckCall: hungOnCall(last),
+        // The clean-up of a test may wait for the same client.
+        hasStuckCall: hungOnCall(last) || (wasStuck && last === 'late'),
         hasSocketError: endOf(last)?.hasSocketError === true,
       };
       const hasFaults = request.schedule.length > 0;
@@ -237,8 +239,8 @@ const isLongOutage = ({ effect }: ClientFault): boolean =>
 
 const firstLine = (text: string): string => text.trim().split('\n')[0] ?? '';
 
-const isBodyEnd = (message: RunnerMessage | 'late' | null): boolean =>
-  message !== 'late' && message?.kind === 'body-end';
+const bodyEndOf = (message: RunnerMessage | 'late' | null) =>
+  message !== 'late' && message?.kind === 'body-end' ? message : null;
 
 const endOf = (message: RunnerMessage | 'late' | null): TestEnd | null =>
   message !== 'late' && message?.kind === 'end' ? message : null;

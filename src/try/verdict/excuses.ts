@@ -12,6 +12,7 @@ import { isEmptyReply, leavesOf } from '../../check/calls/recorded-reply.js';
 import { printDuration } from '../../cluster/chaos/language/argument-reader.js';
 import { scheduleOf } from '../schedule.js';
 import { callsIn, hasSeveralActors, isSameActor } from '../search/calls.js';
+import { takesLock } from '../search/plan-extra-orders.js';
 import { clientAddress, heldAddress } from '../search/plan-orders.js';
 import { faultLine } from '../search/planned-fault.js';
 import { NOTICE_LOSS, SETTLE_CALLS } from './causes.js';
@@ -127,6 +128,8 @@ function* lateStartExcuse(runs: CheckRuns, about: Case, seen: Finding): Runs<Fin
     remedy: 'The check relies on the clock, or on which request is first: wait for a condition instead',
   };
   const finding = { ...seen, ...why, level: 'risk' } as const;
+  // A lock lets either request go first.
+  if (first === held && takesLock(held) && seen.kind === 'race') return finding;
   // The program may also have forgotten to wait for its first call.
   if (first === undefined || first === held)
     return { ...seen, doubt: seen.kind === 'race' ? WHO_IS_FIRST : ONLY_SLOW };

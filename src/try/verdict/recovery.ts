@@ -53,6 +53,17 @@ function hasLingered({ run, baselines, endMs }: FailedRun, sinceMs: number): boo
   return hasHung(run) || Math.min(endMs - sinceMs, workMsOf(run) - usualMs) >= LINGER_MS;
 }
 
+const BEFORE_SCRIPT = /^(multi|exec|script load|client|hello|select)\b/i;
+
+/** A pipeline of redis-py sends SCRIPT EXISTS before each use of a script, so its next use loads the script. */
+function isCheckedEachTime({ events }: Observation, { call }: ProgramOperation): boolean {
+  const before = events
+    .slice(0, events.indexOf(call))
+    .flatMap(each => (each.kind === 'call' && each.outcome === 'done' ? each.args.slice(0, 2).join(' ') : []))
+    .findLast(words => !BEFORE_SCRIPT.test(words));
+  return /\.py:\d+$/.test(call.source ?? '') && /^script exists$/i.test(before ?? '');
+}
+
 export function neverReloaded(failed: FailedRun): Finding | null {
   const isLoaded = ({ call: missing }: ProgramOperation): boolean =>
     failed.run.events.some(call => {
@@ -73,7 +84,11 @@ export function neverReloaded(failed: FailedRun): Finding | null {
     );
   // The text of the script may have been lost with the connection.
   const last = withError(failed.run, 'NOSCRIPT').findLast(
-    request => !failed.broken.has(request.call.connection) && !isLoaded(request) && !isUsual(request),
+    request =>
+      !failed.broken.has(request.call.connection) &&
+      !isLoaded(request) &&
+      !isUsual(request) &&
+      !isCheckedEachTime(failed.run, request),
   );
   if (last === undefined) return null;
   const same = refusalsIn(failed.run, last);

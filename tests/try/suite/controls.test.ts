@@ -67,7 +67,19 @@ withRunners('a test that expects an error and gets none has not seen the error o
   assert.equal(await judged('--faults reply --runs 1', hides, tests, 0), ['undecided', 'error-swallowed']);
 });
 
+withRunners('an error may hold that of its call under any name, but not inside a client', async () => {
+  const tests = "test('reads', () => shop.price(redis));";
+  const wraps = (holder: string): string => `class Client { constructor(error) { this.last = error; } }
+exports.price = redis => redis.get('price').catch(error => {
+  throw Object.assign(new Error('no price'), { details: ${holder} });
+});`;
+  const flags = '--faults reply --runs 1';
+  assert.equal(await judged(flags, wraps('[{ ok: false, reason: error }]'), tests, 0), ['pass']);
+  assert.equal(await judged(flags, wraps('new Client(error)'), tests, 0), ['undecided', 'error-swallowed']);
+});
+
 const SEATS = `exports.take = async (redis, name) => { await redis.get('notice'); return redis.set('seat', name, 'NX'); };
+exports.lock = (redis, name) => redis.set('seat', name, 'NX');
 exports.takeBadly = async (redis, name) => ((await redis.get('seat')) === null ? redis.set('seat', name) : null);`;
 const racing = (take: string): string => `test('the first wins', async () => {
   await Promise.all([redis.ping(), rival.ping()]);
@@ -82,6 +94,7 @@ withRunners(
       'pass',
       'a check that fails whenever one request starts late',
     ]);
+    assert.is((await judged('--faults order', SEATS, racing('lock')))[0], 'pass');
     assert.is((await judged('--faults order', SEATS, racing('takeBadly')))[0], 'fail');
   },
 );
