@@ -54,6 +54,13 @@ test('writes come before reads, and a transaction can lose all its replies', () 
   ]);
 });
 
+test('a read also loses a reply that has data, because a program may take the error for a miss', () => {
+  const recording = new Recording();
+  for (const [at, told] of ['(nil)', '"7"', '(nil)', '(nil)', '(nil)'].entries())
+    recording.call(10 * at, 'get a', { told });
+  assert.ok(linesFor(['reply'], recording).includes('clients break before reply of 2nd get'));
+});
+
 test('only calls of different connections that conflict on a key are ordered', () => {
   const other = { connection: 2 };
   const recording = new Recording().call(0, 'get a').call(10, 'get a', other).call(20, 'set b 1', other);

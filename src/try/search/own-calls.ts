@@ -17,6 +17,13 @@ export function isTestFile(source: string): boolean {
   return TEST_FILE.test(file.startsWith('/') ? file.slice(file.lastIndexOf('/')) : file);
 }
 
+/** Returns the lines of the program that have led to the call, the innermost first. */
+export const stackOf = ({ source, callers = [] }: RecordedCall): readonly string[] =>
+  source === undefined ? [] : [source, ...callers];
+
+/** Returns the line of a test that has started the operation of this call. */
+export const testLineOf = (call: RecordedCall): string | undefined => stackOf(call).find(isTestFile);
+
 /** @param testFiles the files that a runner has run, relative to the working directory like the source lines */
 function isOfTest({ isFixture, source }: RecordedCall, testFiles?: ReadonlySet<string>): boolean {
   const file = source?.replace(/:\d+$/, '') ?? '';

@@ -28,7 +28,7 @@ export interface SeenRun {
 export const DELAY_MS = 500;
 const DELAY_STEP_MS = 10;
 /** The program is connected to node 0. Each site gets one of these lines, in turn. */
-const NODE_LINES = ['try restart 0', 'try transfer follower', 'try restart leader'] as const;
+export const NODE_LINES: readonly string[] = ['try restart 0', 'try transfer follower', 'try restart leader'];
 
 /** Only a test that waits for a message notices its loss, and the record does not show which test does. So this many tests lose it. */
 const MESSAGE_TESTS = 4;
@@ -86,7 +86,8 @@ const STRIKES: Partial<Record<FaultKind, Strikes>> = {
     return [
       ...spread(executed, LOST_REPLY, first.isWrite ? RANK.promising : RANK.usual),
       strike('packet', RANK.promising, { kind: 'lose-packet' }, packet),
-      ...(first.isWrite ? otherPaths(executed, LOST_REPLY) : []),
+      // A program that takes an error for a miss shows that only at a read which finds something.
+      ...otherPaths(executed, LOST_REPLY).filter(({ name }) => first.isWrite || name === 'filled'),
     ];
   },
   connect: ({ first, own, run }) => [

@@ -6,6 +6,7 @@
 import { actorOf } from '../../check/calls/recorded-call.js';
 import { isEmptyReply } from '../../check/calls/recorded-reply.js';
 import { isWatch, type ProgramCall } from './calls.js';
+import { testLineOf } from './own-calls.js';
 import { storesIfMissing, takesLock } from './plan-extra-orders.js';
 import type { SeenRun } from './plan-faults.js';
 import { clientAddress } from './plan-orders.js';
@@ -20,6 +21,12 @@ const REPLACES = /^(set|setex|psetex|mset|hset|hmset|zadd|lset|sadd)$/;
 const TESTS = 3;
 
 const fileOf = ({ event }: ProgramCall): string | undefined => event.source?.replace(/:\d+$/, '');
+
+/** A test that reads with one line and writes with the next shows nothing about the program, unless the test is the program. */
+function isOneOperation(read: ProgramCall, write: ProgramCall): boolean {
+  const lines = new Set([read, write].flatMap(({ event }) => testLineOf(event) ?? []));
+  return fileOf(read) === fileOf(write) && (lines.size < 2 || lines.has(write.event.source ?? ''));
+}
 
 /**
  * Returns the writes.
@@ -41,7 +48,7 @@ export function rewritesIn(calls: readonly ProgramCall[], hasMisses = false): re
     if (READS.test(main.name) && !call.isWrite && counts) reads.set(place, call);
     else if (call.isWrite) reads.delete(place);
     const replaces = REPLACES.test(main.name) && !storesIfMissing(event.args);
-    return replaces && !isGuarded && read !== undefined && fileOf(read) === fileOf(call);
+    return replaces && !isGuarded && read !== undefined && isOneOperation(read, call);
   });
 }
 

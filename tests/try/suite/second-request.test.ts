@@ -52,6 +52,12 @@ const QUOTAS = [
     [],
   ],
   ['an unguarded count in a hash loses an update', 'node', HASH + UNGUARDED, ['lost-update']],
+  [
+    'XX does not guard a count',
+    'node',
+    counting("get('used')", "set('used', used, ...(used > 1 ? ['XX', 'KEEPTTL'] : []))") + UNGUARDED,
+    ['lost-update'],
+  ],
   ['Vitest runs the second request', 'vitest', STRING + UNGUARDED, ['lost-update']],
   ['AVA runs the second request', 'ava', STRING + UNGUARDED, ['lost-update']],
 ] as const;
@@ -93,6 +99,24 @@ for (const [name, quota, kinds] of [
       );
     }),
   );
+
+test('a read and a write that two lines of a test start are no race of the program', () => {
+  const files = {
+    'quota.js': "exports.read = redis => redis.get('used'); exports.write = redis => redis.set('used', 1);",
+    'a.test.js': `${CLIENT}
+const quota = require('./quota.js'), { test, after } = require('node:test');
+after(() => redis.disconnect());
+test('stores', async () => {
+  await quota.write(redis);
+  await quota.read(redis);
+  await quota.write(redis);
+});`,
+  };
+  return inProject(files, async project => {
+    const { coverage } = await project.try('--nodes 1 --faults order,reply --runs 1', '"$NODE" a.test.js');
+    assert.equal([coverage?.orders.planned, coverage?.untestedRaces], [0, []]);
+  });
+});
 
 const PYTHON = '/usr/bin/python3';
 const hasPytest = spawnSync(PYTHON, ['-c', 'import pytest, redis']).status === 0;

@@ -36,6 +36,14 @@ export function membersChangedBy({ before, after }: KeyChange): Record<'left' | 
   return { left: [...was].filter(each => !is.has(each)), came: [...is].filter(each => !was.has(each)) };
 }
 
+/** Returns the values that the fields of a hash have lost, and those that they have got. */
+export function valuesChangedBy({ before, after }: KeyChange): Record<'left' | 'came', readonly string[]> {
+  const [was, is] = [pairsOf(before), pairsOf(after)];
+  const onlyIn = (own: typeof was, other: typeof was) =>
+    [...own].flatMap(([field, value]) => (other.get(field) === value ? [] : value));
+  return { left: onlyIn(was, is), came: onlyIn(is, was) };
+}
+
 /** Returns the elements that have moved from one collection to another. */
 export function movesIn(changes: readonly KeyChange[]) {
   const differences = changes.map(change => {

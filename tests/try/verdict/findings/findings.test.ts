@@ -9,6 +9,7 @@ import * as assert from 'uvu/assert';
 import { recordedReply } from '../../../../src/check/calls/recorded-reply.js';
 import { findingsIn, racesIn } from '../../../../src/try/verdict/findings/find.js';
 import { operationsIn } from '../../../../src/try/verdict/findings/operation.js';
+import { writePairsIn } from '../../../../src/try/verdict/findings/patterns/half-done.js';
 import { storeAfter } from '../../../../src/try/verdict/findings/replay.js';
 import { BEGAN_AT_MS, Recording } from './recording.js';
 
@@ -687,6 +688,24 @@ test('two lines of a test are two operations, so the first leaves nothing half d
   );
 });
 
+test('half-done writes are at the line that sends both, although an await has shortened the second stack', () => {
+  const stacks = [
+    ['lib/store.js:9', 'lib/session.js:6', 'test/a.js:1'],
+    ['lib/store.js:9', 'lib/app.js:4', 'test/a.js:1'],
+  ];
+  const located = ({ events }: Recording) =>
+    events.map((event, at) => ({
+      ...event,
+      source: stacks[at]?.[0] ?? '',
+      callers: stacks[at]?.slice(1) ?? [],
+    }));
+  const calm = new Recording().call(10, 'set code 7').call(11, 'expire code 60', { told: '(integer) 1' });
+  assert.equal(
+    writePairsIn(located(calm)).map(({ source }) => source),
+    ['lib/store.js:9'],
+  );
+});
+
 /** Returns the findings of an operation whose last write is refused. */
 function withLastRefused(
   fixture: readonly string[],
@@ -723,6 +742,13 @@ test('a relation that is stored in both directions is half done in one', () => {
     'half-done risk',
   ]);
   assert.equal(withLastRefused(['sadd a:ann x', 'sadd b:bob x'], ['sadd a:ann bob', 'sadd b:bob cy']), []);
+});
+
+test('a field and the index of its value are half done without each other', () => {
+  const user = ['hset user:{7} name ann city rome', 'sadd city:{rome} 7 8'];
+  assert.equal(withLastRefused(user, ['hdel user:{7} city', 'srem city:{rome} 7']), ['half-done risk']);
+  assert.equal(withLastRefused(user, ['hset user:{7} city oslo', 'sadd city:{oslo} 7']), ['half-done risk']);
+  assert.equal(withLastRefused(user, ['hset user:{7} city oslo', 'sadd seen 7']), []);
 });
 
 test('DEL and RENAME begin no move, and a whole move ends none', () => {

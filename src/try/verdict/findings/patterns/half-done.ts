@@ -9,8 +9,16 @@ import type { RecordedCall, RecordedEvent } from '../../../../check/calls/record
 import { wordText } from '../../../../check/calls/word-text.js';
 import { hasTrait } from '../../../../store/kv/execution/usage.js';
 import { memoized } from '../../../search/grouping.js';
-import { isTestFile } from '../../../search/own-calls.js';
-import { type KeyChange, membersChangedBy, nameOf, typeOf, withoutDatabase } from '../change.js';
+import { isTestFile, stackOf, testLineOf } from '../../../search/own-calls.js';
+import { fileOf } from '../../acceptance.js';
+import {
+  type KeyChange,
+  membersChangedBy,
+  nameOf,
+  typeOf,
+  valuesChangedBy,
+  withoutDatabase,
+} from '../change.js';
 import { commandText } from '../describe.js';
 import {
   isDeletion,
@@ -36,7 +44,7 @@ const REACH = 3;
 
 /**
  * `adds` and `removes` concern elements, `sets` and `clears` fields of hashes, and `creates` and `deletes` keys. `links` and `unlinks`
- * concern an element together with the id in its key, and `linksBack` and `unlinksBack` the same pair in the other direction.
+ * concern an element or the value of a field, together with the id in its key, and `linksBack` and `unlinksBack` the same pair in the other direction.
  */
 type Effect = keyof ReturnType<typeof stepOf>['effects'];
 
@@ -88,7 +96,13 @@ const RULES: readonly Rule[] = [
 ];
 
 /** An index names a record by its key, or by a part of its key after the first. */
-const idsOf = ({ key }: KeyChange): readonly string[] => [key, ...key.split(/[:/@]/).slice(1)];
+const idsOf = ({ key }: KeyChange): readonly string[] => [
+  key,
+  ...key
+    .split(/[:/@{}]+/)
+    .slice(1)
+    .filter(Boolean),
+];
 
 const isHash = ({ before, after }: KeyChange): boolean => [before, after].map(typeOf).includes('hash');
 
@@ -104,9 +118,11 @@ function stepOf(operation: ProgramOperation, all: readonly KeyChange[]) {
   const amounts = commands.flatMap(({ command, args }) => command.increment?.(args) ?? []);
   const lasting = changes.filter(({ after, expiresInMs }) => after !== null && expiresInMs === null);
   const pairsOf = (side: 'came' | 'left') =>
-    collections.flatMap((change, at) => {
+    edits.flatMap(change => {
       const [, ...ids] = idsOf(change);
-      return (members[at]?.[side] ?? []).flatMap(member => ids.map(id => [id, member]));
+      return (isHash(change) ? valuesChangedBy : membersChangedBy)(change)[side].flatMap(part =>
+        ids.map(id => [id, part]),
+      );
     });
   const [linked, unlinked] = [pairsOf('came'), pairsOf('left')];
   const effects = {
@@ -133,19 +149,21 @@ function stepsOf(all: readonly ProgramOperation[], writes: readonly ProgramOpera
   return writes.slice(0, MAX_WRITES).map(write => stepOf(write, replayed.get(write)?.changes ?? []));
 }
 
-const stackOf = ({ source, callers = [] }: RecordedCall): readonly string[] =>
-  source === undefined ? [] : [source, ...callers];
-
 /** Returns the line of a call in the function that makes both calls. A wrapper of one command is not the place of the bug. */
 function lineOf(call: RecordedCall, other: RecordedCall): string | undefined {
   const [own, others] = [stackOf(call), stackOf(other)];
   const shared = own.findIndex((line, at) => at > 0 && others.includes(line, 1));
-  return own[Math.max(0, shared - 1)];
+  // After an `await`, a stack lacks the callers that only return the promise. So the lines next to the shared one may be of two functions.
+  const files = others.slice(0, others.indexOf(own[shared] ?? '', 1)).map(fileOf);
+  return (
+    own.slice(0, Math.max(0, shared)).findLast(line => files.includes(fileOf(line))) ??
+    own[Math.max(0, shared - 1)]
+  );
 }
 
 /** Whether one operation of the program has made both calls, and not a test with one line after the other. */
 export function belongTogether(first: RecordedCall, second: RecordedCall): boolean {
-  const [one, other] = [first, second].map(call => stackOf(call).find(isTestFile));
+  const [one, other] = [first, second].map(testLineOf);
   const isSameActor = (first.request ?? first.connection) === (second.request ?? second.connection);
   return isSameActor && (other === undefined ? !isTestFile(first.source ?? '') : one === other);
 }

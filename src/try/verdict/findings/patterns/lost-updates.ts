@@ -49,7 +49,9 @@ function textsWritten(operation: ProgramOperation): readonly (readonly [string |
     if (/^hm?set$/.test(command.name))
       return words.flatMap((field, at) => (at % 2 === 0 ? [[field, words[at + 1] ?? ''] as const] : []));
     const stored = hasTrait(command, 'replaces-string') ? command.stores?.(args) : null;
-    return stored?.value == null || stored.condition !== undefined ? [] : [[null, stored.value]];
+    // XX does not compare the value, so it guards against no other writer.
+    const isGuarded = stored?.condition !== undefined && !words.slice(1).some(word => /^xx$/i.test(word));
+    return stored?.value == null || isGuarded ? [] : [[null, stored.value]];
   });
 }
 
