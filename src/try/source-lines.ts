@@ -22,7 +22,14 @@ import { shippedFile } from '../base/config/load-config.js';
 import { OperationFailed } from '../base/console/cli-error.js';
 import type { ClientFault } from '../check/calls/client-fault.js';
 import type { RecordedEvent } from '../check/calls/recorded-call.js';
-import { type GuardedSource, type HookNote, type HookPlan, holdsIn, withNotes } from './hook-notes.js';
+import {
+  type GuardedSource,
+  type HookNote,
+  type HookPlan,
+  holdsIn,
+  withNotes,
+  wrappersIn,
+} from './hook-notes.js';
 import { sightingsIn } from './sightings.js';
 import type { Observation } from './verdict/run.js';
 
@@ -35,6 +42,8 @@ export class SourceLines {
   readonly #remove = (): void => rmSync(this.folder, { recursive: true, force: true });
   /** The number of calls in the notes that `annotate` read last. */
   notedCalls = 0;
+  /** The first run with calls decides, so that a call has the same place in each run. */
+  #wrappers: ReadonlySet<string> | undefined;
   #plan: HookPlan = { holds: [], suite: null };
 
   constructor(source?: GuardedSource) {
@@ -82,7 +91,8 @@ export class SourceLines {
     const notes = text.split('\n').flatMap(noteIn);
     if (notes.some(note => 'reachedSource' in note)) throw new OperationFailed(REACHED_SOURCE);
     this.notedCalls = notes.filter(note => 'words' in note).length;
-    return { events: withNotes(events, notes), ...sightingsIn(notes) };
+    if (this.notedCalls > 0) this.#wrappers ??= wrappersIn(notes);
+    return { events: withNotes(events, notes, this.#wrappers), ...sightingsIn(notes) };
   }
 
   close(): void {

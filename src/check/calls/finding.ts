@@ -124,4 +124,6 @@ export interface FindingCall {
   readonly source?: string;
   /** `package/file:line`, if a library has made the call and no line of the program has led to it. */
   readonly libraryLine?: string;
+  /** The line that has sent the call for `source`, if that line also sends other scripts. */
+  readonly wrapper?: string;
 }

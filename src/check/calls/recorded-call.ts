@@ -68,6 +68,8 @@ export interface RecordedCall extends OnConnection {
   readonly callers?: readonly string[];
   /** `package/file:line`, if a library has made the call and no line of the program has led to it. */
   readonly libraryLine?: string;
+  /** The line that has sent the call for `source`, if that line also sends other scripts. */
+  readonly wrapper?: string;
   /** The request, task or thread that made the call, such as `request 2 (POST /pay)`. Only a hook knows it. */
   readonly request?: string;
   readonly origin?: CallOrigin;

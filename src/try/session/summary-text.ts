@@ -6,6 +6,7 @@
 import { plainCount } from '../../base/text/count.js';
 import { printableLine } from '../../base/text/printable.js';
 import { hideSecrets } from '../../base/text/secrets.js';
+import { groupBy } from '../search/grouping.js';
 import { causeOf } from '../verdict/acceptance.js';
 import { KIND_TITLES, LOST_REPLY_TITLE, PASSED_ON_TITLE } from '../verdict/titles.js';
 import type { TryFinding, TryResult } from './try-result.js';
@@ -15,6 +16,8 @@ export const COLUMNS = 100;
 const FINDING_LINES = 24;
 const MAX_PLACES = 10;
 const MAX_LISTED = 3;
+/** These kinds name no cause. Their advice tells their causes apart. */
+const SYMPTOMS: readonly TryFinding['kind'][] = ['hang', 'check-failed'];
 
 /** Cuts the middle, because the end of a key or a path has its meaning. The filter of the output would miss a cut secret. */
 export function fitted(text: string, width = COLUMNS): string {
@@ -61,17 +64,19 @@ export function placeText({ calls, aim, site }: TryFinding): string {
 
 /** One cause is one finding with all its lines. */
 function causesText(findings: readonly TryFinding[]): readonly string[] {
-  const causes = new Map<string, TryFinding[]>();
-  for (const finding of findings) {
+  const titleOf = (finding: TryFinding): string => {
     const isSame = ({ status, kind }: TryFinding): boolean =>
       status === finding.status && causeOf(kind) === causeOf(finding.kind);
     const isMixed = findings.some(other => isSame(other) && other.kind !== finding.kind);
-    const title = `${finding.status === 'fail' ? '✗' : '?'} ${isMixed ? LOST_REPLY_TITLE : KIND_TITLES[finding.kind]}`;
-    causes.set(title, [...(causes.get(title) ?? []), finding]);
-  }
+    return `${finding.status === 'fail' ? '✗' : '?'} ${isMixed ? LOST_REPLY_TITLE : KIND_TITLES[finding.kind]}`;
+  };
+  const causes = groupBy(
+    findings,
+    each => `${titleOf(each)} ${SYMPTOMS.includes(each.kind) ? each.remedy : ''}`,
+  );
   const lines: string[] = [];
-  for (const [at, [title, group]] of [...causes].entries()) {
-    const { harm = '', remedy = '', doubt } = group[0] ?? {};
+  for (const [at, group] of [...causes.values()].entries()) {
+    const [title, { harm = '', remedy, doubt }] = [titleOf(group[0]), group[0]];
     const details = [harm, ...(doubt === undefined ? [] : [doubt]), `fix: ${remedy}`].flatMap(wrapped);
     const places = group.map(placeText);
     const room = FINDING_LINES - lines.length - details.length - (causes.size - at) - 1;

@@ -97,8 +97,12 @@ export function accepts(
 ): boolean {
   const { names = [], keys = [], source } = finding.calls[0] ?? finding.aim ?? {};
   if (command !== null && !names.map(plainName).includes(plainName(command))) return false;
-  if (source !== undefined && file !== undefined && fileOf(source) !== file) return false;
+  // An entry may be from a time when the wrapper sent only one script.
+  const lines = [source, finding.calls[0]?.wrapper].flatMap(line =>
+    line !== undefined && fileOf(line) === (file ?? fileOf(line)) ? line : [],
+  );
+  if (source !== undefined && lines.length === 0) return false;
   if (code !== undefined)
-    return causeOf(kind) === causeOf(finding.kind) && source !== undefined && codeAt?.(source) === code;
+    return causeOf(kind) === causeOf(finding.kind) && lines.some(line => codeAt?.(line) === code);
   return kind === finding.kind && (key === null || keys.some(each => matchesKey(key, each)));
 }

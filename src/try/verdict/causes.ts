@@ -8,6 +8,7 @@ import type { CallEvent, ClientEffect, ClientFault } from '../../check/calls/cli
 import type { RecordedEvent } from '../../check/calls/recorded-call.js';
 import { errorCodeOf } from '../../check/calls/recorded-reply.js';
 import { callsIn, callsMatching, type ProgramCall } from '../search/calls.js';
+import { NODE_LINES } from '../search/plan-faults.js';
 import { callText } from '../search/race.js';
 
 export interface Cause {
@@ -29,6 +30,8 @@ export const TIME_OUT = 'Give each call a timeout, and reconnect after it';
 export const MAKE_ATOMIC =
   'Make the calls that belong together atomic, with a script or with WATCH and MULTI';
 export const SETTLE_CALLS = 'When a connection breaks, reject or resend every call that waits on it';
+export const DROPPED_CALL =
+  'The client library has reconnected and dropped the call, as ioredis does before 5.3.1: upgrade the client, or give each call a timeout';
 const RETRY = 'Retry the command after a pause: it was not executed';
 export const CHECK_OUTCOME = 'After a lost reply, check whether the command was executed';
 
@@ -103,8 +106,10 @@ export function causeOf(effect: ClientEffect): Cause {
         advice:
           'Other clients, messages and TTLs go on while a reply is on its way: listen before you ask, and make a read and its write atomic',
       };
-    case 'run':
-      return { text: call => `«${effect.line}» came before ${call}`, advice: RESTORE_STATE };
+    case 'run': {
+      const what = NODE_LINES.includes(effect.line) ? 'A restart or a failover' : `«${effect.line}»`;
+      return { text: call => `${what} came before ${call}`, advice: RESTORE_STATE };
+    }
     case 'break':
     case 'lose-packet':
       return { text: call => `The connection broke before the reply to ${call}`, advice: CHECK_OUTCOME };

@@ -11,7 +11,15 @@ import { callsIn, type ProgramCall } from '../search/calls.js';
 import { overlapsIn } from '../search/overlap.js';
 import { isTestFile } from '../search/own-calls.js';
 import { conflictsOf, previousOf, racedCallIn } from '../search/race.js';
-import { awaitedText, causeOf, MAKE_ATOMIC, SETTLE_CALLS, struckCallOf, TIME_OUT } from './causes.js';
+import {
+  awaitedText,
+  causeOf,
+  DROPPED_CALL,
+  MAKE_ATOMIC,
+  SETTLE_CALLS,
+  struckCallOf,
+  TIME_OUT,
+} from './causes.js';
 import { lockedJobIn, polledDeadlineIn } from './claimed-jobs.js';
 import { exitText } from './exit-text.js';
 import { FailedRun } from './failed-calls.js';
@@ -127,9 +135,12 @@ export function neverReturned(failed: FailedRun, request: ProgramOperation | und
   const what = isLast
     ? `got no reply${record.faultOf(call)}, and this call never returned`
     : `failed${record.faultOf(call)}, and the program did not retry it`;
-  const cure = failed.broken.has(call.connection)
-    ? `${SETTLE_CALLS}. If the program has seen the error, close its clients`
-    : TIME_OUT;
+  const isDropped =
+    run.end.hasStuckCall === true && run.sightings?.unsettled.some(({ id }) => id === call.origin?.id);
+  const settle = isDropped
+    ? DROPPED_CALL
+    : `${SETTLE_CALLS}. If the program has seen the error, close its clients`;
+  const cure = failed.broken.has(call.connection) ? settle : TIME_OUT;
   const remedy = isLast ? cure : 'Retry the call, or stop waiting for what depends on it';
   const text = `${sent}, ${what}: ${exitText(run.end)}`;
   const harm = isLast

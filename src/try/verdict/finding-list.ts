@@ -15,6 +15,7 @@ import {
   causeOf,
   sourceOf,
 } from './acceptance.js';
+import { DROPPED_CALL } from './causes.js';
 import { hasHung, type Observation, type RunFaults } from './run.js';
 import { HARMS, STATUSES, type Status, type Symptom } from './status.js';
 
@@ -58,6 +59,9 @@ export const ALSO_WITHOUT = 'the program also fails without faults';
 export const isUnsteady = ({ finding: { doubt } }: JudgedFinding): boolean =>
   doubt === NOT_AGAIN || doubt === NOT_ALWAYS;
 
+/** This bug is in the client library, so each line of the program can show it. */
+const isDroppedCall = ({ remedy }: Finding): boolean => remedy === DROPPED_CALL;
+
 const rankOf = ({ status }: JudgedFinding): number => STATUSES.indexOf(status);
 
 const worstFirst = (a: JudgedFinding, b: JudgedFinding): number =>
@@ -84,6 +88,7 @@ export class FindingList {
   /** The units that have failed in a run without faults. */
   readonly #flaky = new Set<string | undefined>();
   readonly #used = new Set<Acceptance>();
+  #acceptsDroppedCalls = false;
 
   constructor(rules: Rules) {
     this.#rules = rules;
@@ -130,13 +135,21 @@ export class FindingList {
     );
     const status = this.#statusOf(finding);
     for (const acceptance of matching) this.#used.add(acceptance);
+    if (matching.length > 0 && isDroppedCall(finding)) this.#acceptDroppedCalls();
+    const isAccepted = matching.length > 0 || (this.#acceptsDroppedCalls && isDroppedCall(finding));
     return {
       ...evidence,
       finding,
-      status: matching.length > 0 && (status === 'fail' || status === 'undecided') ? 'accepted' : status,
+      status: isAccepted && (status === 'fail' || status === 'undecided') ? 'accepted' : status,
       symptom: isPassedOn ? 'error' : hasHung(run) ? 'hang' : 'wrong',
       acceptance: acceptanceFor(finding, this.#knownPattern(finding) ?? site?.key, this.#rules.codeAt),
     };
+  }
+
+  #acceptDroppedCalls(): void {
+    this.#acceptsDroppedCalls = true;
+    for (const entry of this.#entries.values())
+      if (isDroppedCall(entry.finding)) this.set({ ...entry, status: 'accepted' });
   }
 
   /** Returns the pattern of keys under which the list has this finding. A run without a site may show it again. */

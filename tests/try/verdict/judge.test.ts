@@ -371,6 +371,25 @@ test('a hang names the call that never returned', () => {
   assert.match(first?.text ?? '', /^GET price, .* this call never returned: .* within 120 s/);
 });
 
+test('accepting a call that the client library has dropped accepts each such call, and no other hang', () => {
+  const program: Program = faults => {
+    const name = faults.split(' ').at(-1) ?? '';
+    if (faults === '') return [get('').call(60, 'llen price', ONE).call(70, 'ttl price', ONE)];
+    const recording = new Recording().lost(50, `${name} price`).closed(50, 1);
+    Object.assign(recording.events[0] ?? {}, { origin: { process: '1', id: '1.1', after: [] } });
+    const unsettled = name === 'ttl' ? [] : [{ id: '1.1', words: [name], source: null }];
+    const sightings = { rejected: [], unsettled, failedWith: null, uncaught: [] };
+    return [recording, { ...HUNG, hasStuckCall: true, sightings }];
+  };
+  const faults = ['get', 'llen', 'ttl'].map(name => `break before reply of next ${name}`);
+  const openWith = (entry: string) =>
+    judged(program, faults, accepted(entry)).findings.flatMap(({ status, acceptance }) =>
+      status === 'fail' ? acceptance.command : [],
+    );
+  assert.equal(['hang:get', 'hang:llen', 'hang:ttl'].map(openWith), [['ttl'], ['ttl'], ['get', 'llen']]);
+  assert.match(judged(program, faults).first?.remedy ?? '', 'upgrade the client');
+});
+
 test('only the first hang on a stuck call is repeated, and each other hang', () => {
   const repeatsOf = (hasStuckCall: boolean, options = {}) => {
     const program: Program = faults => {

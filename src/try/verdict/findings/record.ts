@@ -143,7 +143,7 @@ export class ProgramRecord {
     if (this.#lines.size === 0) this.#lines = new Map(this.events.map((event, at) => [event, at + 1]));
     const calls = subjects.map((subject): FindingCall => {
       const { call, commands, keys } = subject;
-      const { node, connection, clientName, outcome, reply, told, source, libraryLine } = call;
+      const { node, connection, clientName, outcome, reply, told, source, libraryLine, wrapper } = call;
       // The first argument is the channel of a Pub/Sub command, and the key of most commands of modules.
       const [name = '', ...args] = call.args;
       const shown = commands.length === 0 ? args.slice(0, 1) : keys.map(withoutDatabase);
@@ -161,6 +161,7 @@ export class ProgramRecord {
         told,
         ...(source === undefined ? {} : { source }),
         ...(libraryLine === undefined ? {} : { libraryLine }),
+        ...(wrapper === undefined ? {} : { wrapper }),
       };
     });
     return { ...about, atMs: calls[0]?.atMs ?? 0, calls };

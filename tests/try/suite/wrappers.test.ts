@@ -1,0 +1,40 @@
+/**
+ * Tests that a line which sends several scripts is not the place of their findings.
+ *
+ * @module
+ */
+import { test } from 'uvu';
+import * as assert from 'uvu/assert';
+import { inProject } from './project.js';
+
+const BOTH = {
+  'shop.js': `const run = (redis, script) => redis.eval(script, 0);
+exports.charge = redis => run(redis, "redis.call('decrby', 'balance', 30)");
+exports.mail = redis => run(redis, "redis.call('rpush', 'mails', 'hello')");`,
+  'main.js': `const redis = new (require('ioredis'))(process.env.REDIS_URL).on('error', () => {});
+const shop = require('./shop.js');
+(async () => { await shop.charge(redis); await shop.mail(redis); redis.disconnect(); })();`,
+};
+const FLAGS = '--nodes 1 --faults reply --runs 2';
+
+test('each script of a wrapper has its own finding, and accepting one leaves the other open', () => {
+  const accepted =
+    "sent-twice:eval in shop.js at `exports.charge = redis => run(redis, 'redis.call('decrby', 'balance', 30)')`";
+  return inProject({ ...BOTH, 'raftkv-accepted.txt': accepted }, async project => {
+    const { findings } = await project.try(FLAGS, '"$NODE" main.js');
+    assert.equal(
+      findings.map(({ status, calls }) => `${status} ${calls[0]?.source}`),
+      ['fail shop.js:3', 'accepted shop.js:2'],
+    );
+  });
+});
+
+test('an entry that names the wrapper still accepts its findings', () => {
+  const accepted = 'sent-twice:eval in shop.js at `const run = (redis, script) => redis.eval(script, 0)`';
+  return inProject({ ...BOTH, 'raftkv-accepted.txt': accepted }, async project => {
+    const { verdict, findings } = await project.try(FLAGS, '"$NODE" main.js');
+    assert.equal([verdict, findings.length], ['pass', 2]);
+  });
+});
+
+test.run();
