@@ -171,7 +171,7 @@ function requestsIn(notes: readonly CallNote[]): ReadonlyMap<string, string> {
 }
 
 /** Returns the calls after which their process has sent an HTTP response with this status or a higher one. */
-function beforeResponses(notes: readonly HookNote[], minStatus: number): ReadonlySet<HookNote> {
+export function beforeResponses(notes: readonly HookNote[], minStatus: number): ReadonlySet<HookNote> {
   /** The requests with a later response, by process. Undefined stands for all requests. */
   const later = new Map<string, Set<string | undefined>>();
   const calls = new Set<HookNote>();

@@ -4,7 +4,7 @@
  * @module
  */
 import { printableLine } from '../base/text/printable.js';
-import { type HookNote, type NotedCall, type NotedLine, nearPath } from './hook-notes.js';
+import { beforeResponses, type HookNote, type NotedCall, type NotedLine, nearPath } from './hook-notes.js';
 
 /** A call as the program made it. The record lacks it if the client never sent it. */
 export interface SeenCall {
@@ -14,6 +14,8 @@ export interface SeenCall {
   /** `file:line` */
   readonly source: string | null;
   readonly error?: string;
+  /** Whether its process has sent an HTTP error afterwards. Only for a rejected call. */
+  readonly precedesHttpError?: boolean;
 }
 
 export interface Sightings {
@@ -50,9 +52,19 @@ export const seenCall = ({ id, words, error, ...line }: NotedCall): SeenCall => 
 /** Returns nothing if no hook has seen a client. */
 export function sightingsIn(notes: readonly HookNote[]): { readonly sightings?: Sightings } {
   if (notes.every(note => 'httpStatus' in note)) return {};
+  const beforeErrors = new Set(
+    [...beforeResponses(notes, 400)].flatMap(note => ('id' in note ? note.id : [])),
+  );
   return {
     sightings: {
-      rejected: notes.flatMap(note => ('rejected' in note ? seenCall(note.rejected) : [])),
+      rejected: notes.flatMap(note =>
+        'rejected' in note
+          ? {
+              ...seenCall(note.rejected),
+              ...(beforeErrors.has(note.rejected.id) ? { precedesHttpError: true } : {}),
+            }
+          : [],
+      ),
       unsettled: notes.flatMap(note => ('unsettled' in note ? seenCall(note.unsettled) : [])),
       hasStrandedCall: notes.some(
         note => 'unsettled' in note && note.isStranded && note.unsettled.file !== undefined,

@@ -166,6 +166,15 @@ def call_behind(error):
     return (same + quoted + [None])[0]
 
 
+def call_caught_in(file):
+    """Returns the call whose error has come up to the code in this file, although another file has made the call."""
+    for error, call in state.rejected:
+        outermost = getattr(error.__traceback__, 'tb_frame', None)
+        if outermost is not None and outermost.f_code.co_filename == file != call.get('file'):
+            return call
+    return None
+
+
 def watch_uncaught(owner, error_of):
     original = getattr(owner, 'excepthook', None)
 

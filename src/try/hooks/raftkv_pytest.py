@@ -315,7 +315,9 @@ def wrap(config):
         with link.body() if is_body else contextlib.nullcontext():
             result = execute(manager, hook, methods, arguments, *rest)
         if name == 'pytest_runtest_makereport' and result is not None and result.failed:
-            run.failures.append((error_of(result), calls.call_behind(getattr(arguments['call'].excinfo, 'value', None))))
+            call = calls.call_behind(getattr(arguments['call'].excinfo, 'value', None))
+            # A test may catch the error, or leave it in a task, and fail a check afterwards.
+            run.failures.append((error_of(result), call or calls.call_caught_in(file_of(arguments['item']))))
         return result
 
     if call_method is not None:

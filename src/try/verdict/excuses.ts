@@ -11,11 +11,12 @@ import { actorOf } from '../../check/calls/recorded-call.js';
 import { isEmptyReply, leavesOf } from '../../check/calls/recorded-reply.js';
 import { printDuration } from '../../cluster/chaos/language/argument-reader.js';
 import { scheduleOf } from '../schedule.js';
-import { callsIn, hasSeveralActors, isSameActor } from '../search/calls.js';
+import { callsIn, hasSeveralActors, isSameActor, type ProgramCall } from '../search/calls.js';
+import { testLineOf } from '../search/own-calls.js';
 import { takesLock } from '../search/plan-extra-orders.js';
 import { clientAddress, heldAddress } from '../search/plan-orders.js';
 import { faultLine } from '../search/planned-fault.js';
-import { NOTICE_LOSS, SETTLE_CALLS } from './causes.js';
+import { NOTICE_LOSS, SETTLE_CALLS, struckCallOf } from './causes.js';
 import type { Case, CheckRuns } from './check-runs.js';
 import { exitText, isFailedAssertion } from './exit-text.js';
 import { FailedRun } from './failed-calls.js';
@@ -72,9 +73,12 @@ export function expiryExcuse({ run, unit }: Case, baselines: readonly Observatio
   const clientOf = ({ call }: ProgramOperation) =>
     read.call.connection === owner?.call.connection ? actorOf(call) : call.connection;
   const own = owner && later.find(each => clientOf(each) === clientOf(owner));
+  // A rival takes a lock with the call with which the owner has taken it.
+  const isTaking =
+    read.isWrite &&
+    onKey.slice(0, at).some(({ call, shape }) => (call.source ?? shape) === (read.call.source ?? read.shape));
   // Another client has taken the key, and the next reply to its owner does not show that.
-  if (own === undefined || !read.isWrite || failed.isUnusual(own) || own === read)
-    return excused(failed, read);
+  if (own === undefined || !isTaking || failed.isUnusual(own) || own === read) return excused(failed, read);
   const text = `${commandText(read)} took an expired key, but ${commandText(own)} of its owner got its usual reply: ${exitText(run.end)}`;
   const about = {
     kind: 'lock-overtime',
@@ -113,25 +117,47 @@ function hasOtherLastingData(failed: FailedRun): boolean {
   return failed.served.some(each => failed.isUnusual(each) && !each.call.args.some(arg => expiring.has(arg)));
 }
 
+/** Returns the first call of the operation that a line of the test has started; without such a line, that of the request. */
+function firstOfOperation(held: ProgramCall, calls: readonly ProgramCall[]): ProgramCall {
+  const own = calls
+    .slice(0, calls.indexOf(held) + 1)
+    .filter(call => isSameActor(call, held) && call.event.isFixture !== true);
+  const lines = own.map(({ event }) => testLineOf(event));
+  const line = lines.findLast(each => each !== undefined);
+  const earlier = lines.findLastIndex(each => each !== undefined && each !== line);
+  return own[line === undefined ? 0 : lines.indexOf(line, earlier + 1)] ?? held;
+}
+
+/** Whether the program may have forgotten to wait for the call: it needs no reply, and its code has made a further call before the reply. */
+function mayBeForgotten(call: ProgramCall, calls: readonly ProgramCall[]): boolean {
+  const { toldAtMs, origin } = call.event;
+  const isEarly = ({ event }: ProgramCall): boolean =>
+    event.atMs < (toldAtMs ?? Number.POSITIVE_INFINITY) &&
+    event.origin?.after.includes(origin?.id ?? '') === true;
+  return call.isWrite && !takesLock(call) && calls.some(isEarly);
+}
+
 /**
- * Excuses a test that has failed under a hold, if it fails with the same error when the whole request begins later. No call
- * of the request is held in its middle then, so the test relies on the clock or on who is first.
+ * An operation may begin at any time. So a test that has failed under a hold is excused if it fails with the same error when the whole
+ * operation begins later. The test then relies on the clock or on who is first.
  */
 function* lateStartExcuse(runs: CheckRuns, about: Case, seen: Finding): Runs<Finding | null> {
   const { run } = about;
-  const calls = callsIn(run.events);
-  const held = calls.find(({ event }) => event.held !== undefined);
-  const first = held && calls.find(call => isSameActor(call, held) && call.event.isFixture !== true);
+  const recorded = callsIn(run.events);
+  const sent = recorded.find(({ event }) => event.held !== undefined);
+  // The record lacks a call that was still held when the test ended.
+  const calls = sent === undefined ? callsIn(runs.known(about).at(-1)?.events ?? []) : recorded;
+  const held = sent ?? run.injections.flatMap(fault => struckCallOf(fault, calls) ?? [])[0];
   if (held === undefined) return null;
   const why = {
     excuse: 'a check that fails whenever one request starts late',
     remedy: 'The check relies on the clock, or on which request is first: wait for a condition instead',
   };
   const finding = { ...seen, ...why, level: 'risk' } as const;
-  // A lock lets either request go first.
-  if (first === held && takesLock(held) && seen.kind === 'race') return finding;
-  // The program may also have forgotten to wait for its first call.
-  if (first === undefined || first === held)
+  const first = firstOfOperation(held, calls);
+  // The hold is its own control run if the test has started the operation.
+  if (first === held && testLineOf(held.event) !== undefined && !mayBeForgotten(held, calls)) return finding;
+  if (first === held || sent === undefined)
     return { ...seen, doubt: seen.kind === 'race' ? WHO_IS_FIRST : ONLY_SLOW };
   // The gateway would hold the other requests of the connection too.
   const isShared = calls.some(
@@ -220,7 +246,10 @@ export function unseenError({ run, givenUp, broken }: FailedRun, seen: Finding):
       ? isFailedAssertion(end) || !isQuoted
       : isFailedAssertion(end) && unsettled.length === 0;
   const calls = givenUp === undefined ? run.events : [givenUp.call];
-  if (!isHidden || calls.some(call => call.kind === 'call' && call.precedesHttpError === true)) return null;
+  const hasHttpError =
+    calls.some(call => call.kind === 'call' && call.precedesHttpError === true) ||
+    rejected.some(({ precedesHttpError }) => precedesHttpError);
+  if (!isHidden || hasHttpError) return null;
   // A test runner catches such an error, and may print others after it.
   const [thrown] = sightings.uncaught.filter(({ isErrorEvent }) => !isErrorEvent);
   const harm =

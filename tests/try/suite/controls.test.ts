@@ -99,4 +99,27 @@ withRunners(
   },
 );
 
+withRunners(
+  'a slow first call is excused if the test has started it, and undecided if the program has not waited for it',
+  async () => {
+    const library = `exports.save = redis => redis.set('seat', 'ann');
+exports.saveLater = redis => void redis.set('seat', 'ann');
+exports.load = redis => redis.get('seat');`;
+    const test = (save: string): string => `test('loads', async () => {
+  await Promise.all([redis.ping(), rival.ping()]);
+  ${save};
+  await sleep(100);
+  assert.equal(await shop.load(rival), 'ann');
+});`;
+    assert.equal(await judged('--faults order', library, test('setTimeout(() => shop.save(redis))')), [
+      'pass',
+      'a check that fails whenever one request starts late',
+    ]);
+    assert.not.equal(
+      (await judged('--faults order', library, test('await shop.saveLater(redis)')))[0],
+      'pass',
+    );
+  },
+);
+
 test.run();

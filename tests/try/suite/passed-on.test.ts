@@ -53,6 +53,31 @@ def price():
   },
 );
 
+withPytest(
+  'an error that a test of pytest catches has been passed on, and one that the program catches has not',
+  async () => {
+    const kindsWith = (library: string) =>
+      kindsOf(
+        {
+          ...pytestOf(library),
+          'test_shop.py': `import shop
+def test_price():
+    try: price = shop.price()
+    except Exception: price = 0
+    assert price is None`,
+        },
+        '--faults reply --runs 1',
+        `${PYTHON} -m pytest -q`,
+      );
+    const passesOn = "def price():\n    return client.get('price')";
+    const hides = "def price():\n    try: return client.get('price')\n    except redis.RedisError: return 0";
+    assert.equal(await Promise.all([passesOn, hides].map(kindsWith)), [
+      ['error-passed-on'],
+      ['error-swallowed'],
+    ]);
+  },
+);
+
 withPytest('pytest as a whole command notes the call whose error has failed its first test', async () => {
   const closed = `redis://127.0.0.1:${await freePort()}`;
   const failedWith = async (library: string) => {

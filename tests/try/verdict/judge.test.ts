@@ -1139,6 +1139,9 @@ test('an error was passed on only if it has reached the caller', () => {
     'passed-on error-passed-on',
   ]);
   assert.equal(kindsSeeing({ output }, { rejected: [call] }, true), ['undecided error-swallowed']);
+  assert.equal(kindsSeeing({ output }, { rejected: [{ ...call, precedesHttpError: true }] }), [
+    'passed-on error-passed-on',
+  ]);
   assert.equal(kindsSeeing({ output: 'Error: write EPIPE', hasSocketError: true }, { rejected: [call] }), [
     'passed-on error-passed-on',
   ]);
