@@ -80,6 +80,30 @@ const PAIRS: readonly Pair[] = [
     causes: ['never-expires'],
     faults: 'crash',
   },
+  { name: 'ratelimiter-ttl', program: 'three-requests.cjs', fault: /expire/, causes: ['never-expires'] },
+  {
+    name: 'ioredis-multi',
+    program: 'transactions.cjs',
+    fault: /break before repl/,
+    causes: ['hang'],
+    command: /^MULTI/,
+    others: ['hang'],
+  },
+  { name: 'node-redis-handshake', program: 'retried-calls.cjs', fault: /outage|select/, causes: ['hang'] },
+  {
+    name: 'bee-queue-loop',
+    program: 'two-jobs.cjs',
+    fault: /loading/,
+    causes: ['retry-storm'],
+    others: ['hang', 'unconfirmed'],
+  },
+  { name: 'bullmq-idle', program: 'idle-worker.cjs', fault: /long-outage/, causes: ['worker-stopped'] },
+  {
+    name: 'semaphore-refresh',
+    program: 'refreshed-lock.cjs',
+    fault: /takeover|expire/,
+    causes: ['check-failed', 'lock-overtime'],
+  },
 ];
 
 export interface PairScore {
@@ -109,15 +133,17 @@ export async function scorePairs(wanted: readonly string[]): Promise<readonly Pa
   const scores: PairScore[] = [];
   for (const pair of PAIRS.filter(({ name }) => wanted.length === 0 || wanted.includes(name))) {
     const [before, after] = await Promise.all([failuresOf(pair, 'before'), failuresOf(pair, 'after')]);
-    const hits = before.filter(({ faults }) => faults.some(line => pair.fault.test(line)));
+    const isHit = ({ faults }: TryFinding): boolean => faults.some(line => pair.fault.test(line));
+    const isBug = (each: TryFinding): boolean =>
+      isHit(each) && pair.causes.includes(each.kind) && pair.command?.test(each.text) !== false;
     scores.push({
       name: pair.name,
       needsOption: pair.faults !== undefined,
-      isFound: hits.length > 0,
-      isExplained: hits.some(
-        ({ kind, text }) => pair.causes.includes(kind) && pair.command?.test(text) !== false,
+      isFound: before.some(isHit),
+      isExplained: before.some(isBug),
+      accusations: after.flatMap(each =>
+        pair.others?.includes(each.kind) === true && !isBug(each) ? [] : each.text,
       ),
-      accusations: after.flatMap(({ kind, text }) => (pair.others?.includes(kind) === true ? [] : text)),
     });
   }
   return scores;
