@@ -95,7 +95,7 @@ const PAIRS: readonly Pair[] = [
     program: 'two-jobs.cjs',
     fault: /loading/,
     causes: ['retry-storm'],
-    others: ['hang', 'unconfirmed'],
+    others: ['hang', 'unconfirmed', 'process-died'],
   },
   { name: 'bullmq-idle', program: 'idle-worker.cjs', fault: /long-outage/, causes: ['worker-stopped'] },
   {

@@ -59,7 +59,15 @@ export function expiryExcuse({ run, unit }: Case, baselines: readonly Observatio
   const fault = struckIn(run).find(expiryOf);
   if (fault === undefined) return unit === undefined ? null : missedByTest(failed);
   const { served, record } = failed;
-  const struck = served.find(({ call }) => call.held?.fault === fault.id);
+  const held = failed.requests.find(({ call }) => call.held?.fault === fault.id);
+  // After NOSCRIPT, the call that follows with the text of the script meets the key.
+  const struck =
+    held && [held, ...failed.after(held)].find(each => served.includes(each) && shareKey(each, held));
+  // Only the reply to this call can tell the owner that another client has its lock.
+  if (held !== undefined && expiryOf(fault) === 'takeover')
+    return struck?.isAnswered === true && !failed.isUnusual(struck) && !hasOtherNumbers(failed, struck)
+      ? null
+      : excused(failed, held);
   const onKey = served.filter(each => struck !== undefined && shareKey(each, struck));
   const at = struck === undefined ? 0 : onKey.indexOf(struck);
   const owner = onKey.slice(0, at).findLast(({ isWrite, call }) => isWrite && !isEmptyReply(call.reply));

@@ -468,6 +468,24 @@ test('a test whose first call is only slow is undecided, because no control run 
   assert.is(judge.verdict().verdict, 'undecided');
 });
 
+test('an owner whose lock is taken over fails only if its renewal has told it nothing, also after NOSCRIPT', () => {
+  const missing = { outcome: 'refused', told: '(error) NOSCRIPT No matching script' } as const;
+  const kindsWith = (told: string | null) =>
+    judged(
+      faults => {
+        const recording = new Recording().call(0, 'set lock ann px 900 nx');
+        if (faults !== '') recording.call(10, 'set lock bob px 900 nx', { connection: 2 });
+        recording.call(20, 'evalsha abc 1 lock ann', missing);
+        if (faults !== '')
+          Object.assign(recording.events.at(-1) ?? {}, { held: { fault: 7, forMs: 15, isOvertaken: true } });
+        const reply = faults === '' ? ONE.told : told;
+        return [recording.call(30, 'eval renew 1 lock ann', { told: reply }), faults === '' ? {} : FAILED];
+      },
+      ['cause takeover at next evalsha'],
+    ).verdict;
+  assert.equal([ONE.told, '(integer) 0', null].map(kindsWith), ['fail', 'pass', 'pass']);
+});
+
 test('a short hang is undecided while the program polls a job that is due later', () => {
   const kindsOf = (dueMs: number, elapsedMs: number): readonly string[] =>
     judged(
