@@ -12,8 +12,8 @@ import { isEmptyReply, leavesOf } from '../../check/calls/recorded-reply.js';
 import { printDuration } from '../../cluster/chaos/language/argument-reader.js';
 import { scheduleOf } from '../schedule.js';
 import { callsIn, hasSeveralActors, isSameActor, type ProgramCall } from '../search/calls.js';
-import { testLineOf } from '../search/own-calls.js';
-import { takesLock } from '../search/plan-extra-orders.js';
+import { isTestFile, stackOf, testLineOf } from '../search/own-calls.js';
+import { storesIfMissing, takesLock } from '../search/plan-extra-orders.js';
 import { clientAddress, heldAddress } from '../search/plan-orders.js';
 import { faultLine } from '../search/planned-fault.js';
 import { NOTICE_LOSS, SETTLE_CALLS, struckCallOf } from './causes.js';
@@ -81,9 +81,11 @@ export function expiryExcuse({ run, unit }: Case, baselines: readonly Observatio
   const clientOf = ({ call }: ProgramOperation) =>
     read.call.connection === owner?.call.connection ? actorOf(call) : call.connection;
   const own = owner && later.find(each => clientOf(each) === clientOf(owner));
-  // A rival takes a lock with the call with which the owner has taken it.
+  // A rival takes a lock with NX or a script, and with the same line as its owner.
   const isTaking =
-    read.isWrite &&
+    read.commands.some(
+      ({ command, args }) => command.family === 'scripting' || storesIfMissing([command.name, ...args]),
+    ) &&
     onKey.slice(0, at).some(({ call, shape }) => (call.source ?? shape) === (read.call.source ?? read.shape));
   // Another client has taken the key, and the next reply to its owner does not show that.
   if (own === undefined || !isTaking || failed.isUnusual(own) || own === read) return excused(failed, read);
@@ -130,7 +132,8 @@ function firstOfOperation(held: ProgramCall, calls: readonly ProgramCall[]): Pro
   const own = calls
     .slice(0, calls.indexOf(held) + 1)
     .filter(call => isSameActor(call, held) && call.event.isFixture !== true);
-  const lines = own.map(({ event }) => testLineOf(event));
+  // The innermost line may be that of a helper, which all operations of the test share.
+  const lines = own.map(({ event }) => stackOf(event).findLast(isTestFile));
   const line = lines.findLast(each => each !== undefined);
   const earlier = lines.findLastIndex(each => each !== undefined && each !== line);
   return own[line === undefined ? 0 : lines.indexOf(line, earlier + 1)] ?? held;

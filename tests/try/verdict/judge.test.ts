@@ -486,6 +486,20 @@ test('an owner whose lock is taken over fails only if its renewal has told it no
   assert.equal([ONE.told, '(integer) 0', null].map(kindsWith), ['fail', 'pass', 'pass']);
 });
 
+test('only NX or a script takes an expired key from its owner', () => {
+  const kindsWith = (take: string) =>
+    judged(
+      faults => {
+        const recording = new Recording().call(0, take, ONE);
+        recording.call(10, take, { connection: 2, told: `(integer) ${Number(faults !== '')}` });
+        if (faults !== '') Object.assign(recording.events.at(-1) ?? {}, { held: { fault: 7, forMs: 0 } });
+        return [recording.call(20, 'expire lock 9', ONE), faults === '' ? {} : FAILED];
+      },
+      [`cause expire at 2nd ${take.split(' ')[0]}`],
+    ).verdict;
+  assert.equal(['setnx lock 1', 'sadd lock 1'].map(kindsWith), ['undecided', 'pass']);
+});
+
 test('a short hang is undecided while the program polls a job that is due later', () => {
   const kindsOf = (dueMs: number, elapsedMs: number): readonly string[] =>
     judged(
