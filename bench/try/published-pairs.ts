@@ -27,6 +27,8 @@ interface Pair {
   readonly others?: readonly FindingKind[];
   /** Only if the default faults cannot show the bug. */
   readonly faults?: string;
+  /** Set if a correct program has the same calls, so that the finding is UNDECIDED. */
+  readonly isDoubted?: true;
 }
 
 const PAIRS: readonly Pair[] = [
@@ -103,6 +105,7 @@ const PAIRS: readonly Pair[] = [
     program: 'refreshed-lock.cjs',
     fault: /takeover|expire/,
     causes: ['check-failed', 'lock-overtime'],
+    isDoubted: true,
   },
 ];
 
@@ -115,10 +118,15 @@ export interface PairScore {
   readonly accusations: readonly string[];
 }
 
-async function failuresOf({ name, program, faults }: Pair, release: string): Promise<readonly TryFinding[]> {
+async function failuresOf(
+  { name, program, faults, isDoubted }: Pair,
+  release: string,
+): Promise<readonly TryFinding[]> {
   const options = faults === undefined ? [] : ['--faults', faults];
   const { result, ms } = await runTry([join(FOLDER, program), `${name}-${release}`], options);
-  const failures = result.findings.filter(({ status }) => status === 'fail');
+  const failures = result.findings.filter(
+    ({ status }) => status === 'fail' || (isDoubted === true && status === 'undecided'),
+  );
   say(`${name}-${release}: ${result.verdict}, ${result.runs} runs, ${(ms / 1000).toFixed(0)} s`);
   for (const { kind, faults: lines } of failures) say(`  ${kind}: ${lines.join('; ')}`);
   return failures;
