@@ -167,7 +167,10 @@ function* lateStartExcuse(runs: CheckRuns, about: Case, seen: Finding): Runs<Fin
   const finding = { ...seen, ...why, level: 'risk' } as const;
   const first = firstOfOperation(held, calls);
   // The hold is its own control run if the test has started the operation.
-  if (first === held && testLineOf(held.event) !== undefined && !mayBeForgotten(held, calls)) return finding;
+  const isLateStart = first === held && testLineOf(held.event) !== undefined && !mayBeForgotten(held, calls);
+  // An operation that gets its lock late may go on with what it has checked before, outside the store.
+  const hasLockedLate = takesLock(held) && !isEmptyReply(held.event.reply);
+  if (isLateStart && !hasLockedLate) return finding;
   if (first === held || sent === undefined)
     return { ...seen, doubt: seen.kind === 'race' ? WHO_IS_FIRST : ONLY_SLOW };
   // The gateway would hold the other requests of the connection too.

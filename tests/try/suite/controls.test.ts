@@ -122,4 +122,20 @@ exports.load = redis => redis.get('seat');`;
   },
 );
 
+withRunners('an operation that checks before it takes its lock is not excused', async () => {
+  const library = `exports.payments = 0;
+exports.pay = async redis => {
+  if (exports.payments > 0 || !(await redis.set('lock', 1, 'PX', 60000, 'NX'))) return;
+  exports.payments++;
+  await redis.del('lock');
+};`;
+  const tests = `test('pays once', async () => {
+  shop.payments = 0;
+  await Promise.all([redis.ping(), rival.ping()]);
+  await Promise.all([shop.pay(redis), sleep(100).then(() => shop.pay(rival))]);
+  assert.equal(shop.payments, 1);
+});`;
+  assert.is.not((await judged('--faults order', library, tests))[0], 'pass');
+});
+
 test.run();
