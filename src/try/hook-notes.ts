@@ -8,8 +8,6 @@ import { printableLine } from '../base/text/printable.js';
 import { type ClientFault, type CommandPattern, isInClient } from '../check/calls/client-fault.js';
 import type { CallHold, RecordedCall, RecordedEvent } from '../check/calls/recorded-call.js';
 import { matchNotes, notedWords } from './match-notes.js';
-import { groupBy } from './search/grouping.js';
-import { isTestFile } from './search/own-calls.js';
 
 /** Matches a call by its name, and by any of its first arguments, because a hook does not know which of them are keys. */
 export interface HookPattern {
@@ -197,23 +195,11 @@ export function nearPath(file: string): string {
   return near.startsWith('..') || isAbsolute(near) ? file : near;
 }
 
-/** Returns the lines that send several scripts. Such a line is a wrapper, and the place of each call is its caller. */
-export function wrappersIn(notes: readonly HookNote[]): ReadonlySet<string> {
-  const scripts = notes.filter(note => 'words' in note).filter(({ script }) => script != null);
-  return new Set(
-    [...groupBy(scripts, lineOf)].flatMap(([line, own]) =>
-      own.some(({ script }) => script !== own[0]?.script) ? line : [],
-    ),
-  );
-}
-
-const lineOf = ({ file, line }: NotedLine): string => `${file}:${line}`;
-
 /** Adds to the calls of a run what the hooks have noted about them. */
 export function withNotes(
   events: readonly RecordedEvent[],
   all: readonly HookNote[],
-  wrappers: ReadonlySet<string> = new Set(),
+  hasWrapper: (note: CallNote) => boolean = () => false,
 ): readonly RecordedEvent[] {
   const notes = all.filter(note => 'words' in note);
   const [beforeAny, beforeErrors] = [beforeResponses(all, 200), beforeResponses(all, 400)];
@@ -235,7 +221,7 @@ export function withNotes(
     const stack = [note, ...(note.callers ?? [])].flatMap(({ file, line }) =>
       file === undefined ? [] : printableLine(`${near(file)}:${line}`),
     );
-    const isWrapped = wrappers.has(lineOf(note)) && stack[1] !== undefined && !isTestFile(stack[1]);
+    const isWrapped = hasWrapper(note);
     const [source, ...callers] = stack.slice(Number(isWrapped));
     const isSetUp = /^(hello|auth|client|info|select|ping|quit)$/i.test(event.args[0] ?? '');
     if (!isSetUp && !numbers.has(requests.get(id))) numbers.set(requests.get(id), numbers.size + 1);
