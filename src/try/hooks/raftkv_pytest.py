@@ -225,17 +225,17 @@ def has_timeout(item):
     return hasattr(options, 'timeout') and bool(options.timeout or item.config.getini('timeout') or os.environ.get('PYTEST_TIMEOUT') or item.get_closest_marker('timeout'))
 
 
-def watch_first_failure(config):
-    """In a run of the whole command, notes the call whose error has failed the first test."""
+def watch_failures(config):
+    """In a run of the whole command, notes the first failed call if each failed test has ended with the error of a call."""
     execute, failures = config.PytestPluginManager._hookexec, []
 
     def execute_hook(manager, hook, methods, arguments, *rest):
         __tracebackhide__ = True
-        result = execute(manager, hook, methods, arguments, *rest)
-        if getattr(hook, 'name', hook) == 'pytest_runtest_makereport' and result is not None and result.failed and not failures:
+        name, result = getattr(hook, 'name', hook), execute(manager, hook, methods, arguments, *rest)
+        if name == 'pytest_runtest_makereport' and result is not None and result.failed:
             failures.append(calls.call_behind(getattr(arguments['call'].excinfo, 'value', None)))
-            if failures[0] is not None:
-                calls.write_note({'failedWith': failures[0]})
+        if name == 'pytest_sessionfinish' and failures and all(failures):
+            calls.write_note({'failedWith': failures[0]})
         return result
 
     config.PytestPluginManager._hookexec = execute_hook
@@ -246,7 +246,7 @@ def wrap(config):
     if INSIDE in os.environ:
         return
     if calls.PLAN['suite'] is None or not os.access(calls.HERE, os.W_OK):
-        return watch_first_failure(config)
+        return watch_failures(config)
     link, execute = Link(), config.PytestPluginManager._hookexec
     time.sleep = pauses = Pauses(time.sleep)
     call_method = getattr(unittest.TestCase, '_callTestMethod', None)

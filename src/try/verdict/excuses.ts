@@ -16,6 +16,7 @@ import { isTestFile, stackOf, testLineOf } from '../search/own-calls.js';
 import { storesIfMissing, takesLock } from '../search/plan-extra-orders.js';
 import { clientAddress, heldAddress } from '../search/plan-orders.js';
 import { faultLine } from '../search/planned-fault.js';
+import { scriptOf } from '../search/sites.js';
 import { NOTICE_LOSS, SETTLE_CALLS, struckCallOf } from './causes.js';
 import type { Case, CheckRuns } from './check-runs.js';
 import { exitText, isFailedAssertion } from './exit-text.js';
@@ -139,13 +140,21 @@ function firstOfOperation(held: ProgramCall, calls: readonly ProgramCall[]): Pro
   return own[line === undefined ? 0 : lines.indexOf(line, earlier + 1)] ?? held;
 }
 
-/** Whether the program may have forgotten to wait for the call: it needs no reply, and its code has made a further call before the reply. */
+/** Whether the call is a write after which its code has gone on without waiting for the reply. */
 function mayBeForgotten(call: ProgramCall, calls: readonly ProgramCall[]): boolean {
-  const { toldAtMs, origin } = call.event;
-  const isEarly = ({ event }: ProgramCall): boolean =>
-    event.atMs < (toldAtMs ?? Number.POSITIVE_INFINITY) &&
-    event.origin?.after.includes(origin?.id ?? '') === true;
-  return call.isWrite && !takesLock(call) && calls.some(isEarly);
+  const { id = '' } = call.event.origin ?? {};
+  const hasNotWaited = ({ event: { origin } }: ProgramCall): boolean =>
+    origin?.after.includes(id) === true && origin.awaited !== id;
+  return call.isWrite && !takesLock(call) && calls.some(hasNotWaited);
+}
+
+/** Whether the call may have got a lock: with NX, or with a script that another request sends from the same line. */
+function mayHaveLocked(call: ProgramCall, calls: readonly ProgramCall[]): boolean {
+  const isRival = (other: ProgramCall): boolean =>
+    !isSameActor(other, call) && other.event.source === call.event.source;
+  return (
+    !isEmptyReply(call.event.reply) && (takesLock(call) || (scriptOf(call) !== '' && calls.some(isRival)))
+  );
 }
 
 /**
@@ -169,8 +178,7 @@ function* lateStartExcuse(runs: CheckRuns, about: Case, seen: Finding): Runs<Fin
   // The hold is its own control run if the test has started the operation.
   const isLateStart = first === held && testLineOf(held.event) !== undefined && !mayBeForgotten(held, calls);
   // An operation that gets its lock late may go on with what it has checked before, outside the store.
-  const hasLockedLate = takesLock(held) && !isEmptyReply(held.event.reply);
-  if (isLateStart && !hasLockedLate) return finding;
+  if (isLateStart && !mayHaveLocked(held, calls)) return finding;
   if (first === held || sent === undefined)
     return { ...seen, doubt: seen.kind === 'race' ? WHO_IS_FIRST : ONLY_SLOW };
   // The gateway would hold the other requests of the connection too.

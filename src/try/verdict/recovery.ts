@@ -55,13 +55,17 @@ function hasLingered({ run, baselines, endMs }: FailedRun, sinceMs: number): boo
 
 const BEFORE_SCRIPT = /^(multi|exec|script load|client|hello|select)\b/i;
 
-/** A pipeline of redis-py sends SCRIPT EXISTS before each use of a script, so its next use loads the script. */
+/** A transaction of redis-py sends SCRIPT EXISTS before each use of a script, so its next use loads the script. */
 function isCheckedEachTime({ events }: Observation, { call }: ProgramOperation): boolean {
   const before = events
     .slice(0, events.indexOf(call))
     .flatMap(each => (each.kind === 'call' && each.outcome === 'done' ? each.args.slice(0, 2).join(' ') : []))
     .findLast(words => !BEFORE_SCRIPT.test(words));
-  return /\.py:\d+$/.test(call.source ?? '') && /^script exists$/i.test(before ?? '');
+  return (
+    /^exec$/i.test(call.args[0] ?? '') &&
+    /\.py:\d+$/.test(call.source ?? '') &&
+    /^script exists$/i.test(before ?? '')
+  );
 }
 
 export function neverReloaded(failed: FailedRun): Finding | null {

@@ -27,6 +27,8 @@ async function judged(
   let result: readonly string[] = [];
   const files = {
     'shop.js': library,
+    'late-set.chaos': 'nodes 1\nclients hold next set until del within 10s\n',
+    'late-eval.chaos': 'nodes 1\nclients hold next eval until del within 10s\n',
     'shop.test.js': `${HEAD.replace('RETRIES', String(retries))}\n${tests}`,
   };
   await inProject(files, async project => {
@@ -115,27 +117,34 @@ exports.load = redis => redis.get('seat');`;
       'pass',
       'a check that fails whenever one request starts late',
     ]);
-    assert.not.equal(
-      (await judged('--faults order', library, test('await shop.saveLater(redis)')))[0],
-      'pass',
-    );
+    assert.equal(await judged('--faults order', library, test('await shop.saveLater(redis)')), [
+      'undecided',
+      'race',
+    ]);
   },
 );
 
-withRunners('an operation that checks before it takes its lock is not excused', async () => {
-  const library = `exports.payments = 0;
+for (const [name, take] of [
+  ['set', "redis.set('lock', 1, 'PX', 60000, 'NX')"],
+  ['eval', `redis.eval("return redis.call('set', KEYS[1], 1, 'PX', 60000, 'NX')", 1, 'lock')`],
+])
+  withRunners(`an operation that checks before it takes its lock with ${name} is not excused`, async () => {
+    const library = `exports.payments = 0;
 exports.pay = async redis => {
-  if (exports.payments > 0 || !(await redis.set('lock', 1, 'PX', 60000, 'NX'))) return;
+  if (exports.payments > 0 || !(await ${take})) return;
   exports.payments++;
   await redis.del('lock');
 };`;
-  const tests = `test('pays once', async () => {
+    const tests = `test('pays once', async () => {
   shop.payments = 0;
   await Promise.all([redis.ping(), rival.ping()]);
   await Promise.all([shop.pay(redis), sleep(100).then(() => shop.pay(rival))]);
   assert.equal(shop.payments, 1);
 });`;
-  assert.is.not((await judged('--faults order', library, tests))[0], 'pass');
-});
+    assert.equal(await judged(`--script late-${name}.chaos --test pays`, library, tests), [
+      'undecided',
+      'race',
+    ]);
+  });
 
 test.run();

@@ -78,23 +78,38 @@ def test_price():
   },
 );
 
-withPytest('pytest as a whole command notes the call whose error has failed its first test', async () => {
-  const closed = `redis://127.0.0.1:${await freePort()}`;
-  const failedWith = async (library: string) => {
-    const sources = new SourceLines();
-    const variables = Object.entries(sources.preloadedIn({ REDIS_URL: closed }));
-    const words = ['env', ...variables.map(pair => pair.join('=')), PYTHON, '-m', 'pytest', '-q'];
-    await inProject(pytestOf(library), async project =>
-      assert.match(await project.shell(shellCommand(words)), '1 failed'),
-    );
-    const { sightings } = sources.annotate([]);
-    sources.close();
-    return sightings?.failedWith?.words;
-  };
-  assert.equal(await failedWith("def price():\n    return client.get('price')"), ['GET', 'price']);
-  const hides = "def price():\n    try: return client.get('price')\n    except redis.RedisError: pass";
-  assert.is(await failedWith(hides), undefined);
+withPytest('a program that looks for its script only at its start never loads it again', async () => {
+  const library = `client = redis.from_url(os.environ['REDIS_URL'], retry_on_error=[redis.ConnectionError], retry=redis.retry.Retry(redis.backoff.NoBackoff(), 3))
+sha = client.script_load('return 7')
+assert client.script_exists(sha)
+print(client.evalsha(sha, 0))`;
+  assert.equal(await kindsOf(pytestOf(library), '--faults noscript --runs 1', `${PYTHON} shop.py`), [
+    'never-reloaded',
+  ]);
 });
+
+withPytest(
+  'pytest as a whole command notes a call only if the errors of calls explain all failed tests',
+  async () => {
+    const closed = `redis://127.0.0.1:${await freePort()}`;
+    const failedWith = async (library: string, more = {}) => {
+      const sources = new SourceLines();
+      const variables = Object.entries(sources.preloadedIn({ REDIS_URL: closed }));
+      const words = ['env', ...variables.map(pair => pair.join('=')), PYTHON, '-m', 'pytest', '-q'];
+      await inProject({ ...pytestOf(library), ...more }, async project =>
+        assert.match(await project.shell(shellCommand(words)), ' failed'),
+      );
+      const { sightings } = sources.annotate([]);
+      sources.close();
+      return sightings?.failedWith?.words;
+    };
+    assert.equal(await failedWith("def price():\n    return client.get('price')"), ['GET', 'price']);
+    const later = { 'test_total.py': 'def test_total():\n    assert 1 == 2' };
+    assert.is(await failedWith("def price():\n    return client.get('price')", later), undefined);
+    const hides = "def price():\n    try: return client.get('price')\n    except redis.RedisError: pass";
+    assert.is(await failedWith(hides), undefined);
+  },
+);
 
 (existsSync(programFile('jest')) ? test : test.skip)(
   'a test that waits on after an uncaught error of its call has not hung',

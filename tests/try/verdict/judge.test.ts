@@ -500,6 +500,29 @@ test('only NX or a script takes an expired key from its owner', () => {
   assert.equal(['setnx lock 1', 'sadd lock 1'].map(kindsWith), ['undecided', 'pass']);
 });
 
+test('a write that is still held when its test fails is excused only if the program waits for it', () => {
+  const verdictWith = (awaited: object) => {
+    const program: Program = faults => {
+      const recording = new Recording();
+      const about = {
+        source: 'shop.js:1',
+        callers: ['shop.test.js:2'],
+        origin: { process: '1', id: '1.1', after: [] },
+      };
+      if (faults === '') Object.assign(recording.call(0, 'set seat ann').events[0] ?? {}, about);
+      recording.call(100, 'get seat', { connection: 2, told: faults === '' ? '"ann"' : '(nil)' });
+      Object.assign(recording.events.at(-1) ?? {}, {
+        origin: { process: '1', id: '1.2', after: ['1.1'], ...awaited },
+      });
+      return [recording, faults === '' ? {} : FAILED];
+    };
+    const judge = new Judge({ accepted: [], isStrict: false });
+    execute(judge.replay(scheduleOf(['clients hold next set within 500ms']), 1, 'saves'), program);
+    return judge.verdict().verdict;
+  };
+  assert.equal([{ awaited: '1.1' }, {}].map(verdictWith), ['pass', 'undecided']);
+});
+
 test('a short hang is undecided while the program polls a job that is due later', () => {
   const kindsOf = (dueMs: number, elapsedMs: number): readonly string[] =>
     judged(
