@@ -43,8 +43,8 @@ const LAST_LINES = 20;
 const MAX_PARTS = 200;
 const LONGEST_LINE = 120;
 const MIN_START = 5;
-/** Test runners end a line with its duration, some only if a test was slow. Each fault costs time. */
-const DURATION = / \(\d+(\.\d+)? ?(ms|s|m)\)$/gm;
+/** Test runners print a duration after a passed test and after their total. Mocha does so only for slow tests. */
+const DURATION = /^( *(?:[✔✓√] .*|\d+ passing)) \(\d+(\.\d+)? ?(ms|s|m)\)$/gm;
 
 /** Equal for the facts of different runs that describe the same property. */
 const idOf = ({ subject }: Pick<Fact, 'subject'>): string => JSON.stringify(subject);
@@ -66,7 +66,7 @@ export function keyFormIn({ subject }: Fact): string | null {
 export const outcomeOf = memoized(({ end, events }: Pick<Observation, 'end' | 'events'>): RunResult => {
   const isLong = end.output.length > LONG_OUTPUT;
   const all = end.output
-    .replace(DURATION, '')
+    .replace(DURATION, '$1')
     .split(/\r?\n/)
     .filter(line => line.trim() !== '');
   const lines = isLong ? all.slice(-LAST_LINES) : all;

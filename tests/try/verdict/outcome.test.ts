@@ -34,6 +34,7 @@ test('a line counts only if all runs without faults agree on it', () => {
 test('the duration that a test runner prints is no result, and another number in brackets is one', () => {
   const usual = [ended('✔ sends\n2 passing (9ms)'), ended('✔ sends\n2 passing (9ms)')];
   assert.ok(endsAsUsual(ended('✔ sends (61ms)\n2 passing (1s)'), usual));
+  assert.not(endsAsUsual(ended('locked (60s)'), [ended('locked (30s)'), ended('locked (30s)')]));
   assert.not(endsAsUsual(ended('sent (3 mails)'), [ended('sent (2 mails)'), ended('sent (2 mails)')]));
 });
 
