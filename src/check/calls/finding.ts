@@ -86,6 +86,8 @@ export interface Finding {
    * verdict is undecided then.
    */
   readonly doubt?: string;
+  /** Whether the client library has dropped a call. Each line of the program can show this one bug. */
+  readonly isDroppedCall?: boolean;
   /** Set for a risk that a known design excuses: the name of this design, such as `a cache`. */
   readonly excuse?: string;
   /** The calls, the time and the fault, in one sentence. */

@@ -30,8 +30,6 @@ export const TIME_OUT = 'Give each call a timeout, and reconnect after it';
 export const MAKE_ATOMIC =
   'Make the calls that belong together atomic, with a script or with WATCH and MULTI';
 export const SETTLE_CALLS = 'When a connection breaks, reject or resend every call that waits on it';
-export const DROPPED_CALL =
-  'The client library has reconnected and dropped the call, as ioredis does before 5.3.1: upgrade the client, or give each call a timeout';
 const RETRY = 'Retry the command after a pause: it was not executed';
 export const CHECK_OUTCOME = 'After a lost reply, check whether the command was executed';
 

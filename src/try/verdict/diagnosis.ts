@@ -11,15 +11,7 @@ import { callsIn, type ProgramCall } from '../search/calls.js';
 import { overlapsIn } from '../search/overlap.js';
 import { isTestFile } from '../search/own-calls.js';
 import { conflictsOf, previousOf, racedCallIn } from '../search/race.js';
-import {
-  awaitedText,
-  causeOf,
-  DROPPED_CALL,
-  MAKE_ATOMIC,
-  SETTLE_CALLS,
-  struckCallOf,
-  TIME_OUT,
-} from './causes.js';
+import { awaitedText, causeOf, MAKE_ATOMIC, SETTLE_CALLS, struckCallOf, TIME_OUT } from './causes.js';
 import { lockedJobIn, polledDeadlineIn } from './claimed-jobs.js';
 import { exitText } from './exit-text.js';
 import { FailedRun } from './failed-calls.js';
@@ -37,6 +29,8 @@ import {
 import { hasHung, type Observation, struckIn } from './run.js';
 
 const PASSED_ON = 'That is right if the caller can retry. To hide the fault from the caller, retry the call';
+const DROPPED_CALL =
+  'The client library has reconnected and dropped the call, as ioredis does before 5.3.1: upgrade the client, or give each call a timeout';
 
 /** A fault costs time, so a run that was stopped before this multiple of its usual time may only have been slow. */
 const MIN_HANG_FACTOR = 2;
@@ -146,7 +140,8 @@ export function neverReturned(failed: FailedRun, request: ProgramOperation | und
   const harm = isLast
     ? `the call never returned: ${exitText(run.end)}`
     : `the call failed and was not retried: ${exitText(run.end)}`;
-  return record.finding({ kind: 'hang', level: 'wrong', text, harm, remedy }, [request]);
+  const cause = isDropped && isLast && failed.broken.has(call.connection) ? { isDroppedCall: true } : {};
+  return record.finding({ kind: 'hang', level: 'wrong', text, harm, remedy, ...cause }, [request]);
 }
 
 /** A hang proves nothing if the run was stopped before its queue could recover a job. */

@@ -15,7 +15,6 @@ import {
   causeOf,
   sourceOf,
 } from './acceptance.js';
-import { DROPPED_CALL } from './causes.js';
 import { hasHung, type Observation, type RunFaults } from './run.js';
 import { HARMS, STATUSES, type Status, type Symptom } from './status.js';
 
@@ -58,9 +57,6 @@ export const ALSO_WITHOUT = 'the program also fails without faults';
 /** Whether the program has also passed with the faults of this finding. */
 export const isUnsteady = ({ finding: { doubt } }: JudgedFinding): boolean =>
   doubt === NOT_AGAIN || doubt === NOT_ALWAYS;
-
-/** This bug is in the client library, so each line of the program can show it. */
-const isDroppedCall = ({ remedy }: Finding): boolean => remedy === DROPPED_CALL;
 
 const rankOf = ({ status }: JudgedFinding): number => STATUSES.indexOf(status);
 
@@ -135,8 +131,8 @@ export class FindingList {
     );
     const status = this.#statusOf(finding);
     for (const acceptance of matching) this.#used.add(acceptance);
-    if (matching.length > 0 && isDroppedCall(finding)) this.#acceptDroppedCalls();
-    const isAccepted = matching.length > 0 || (this.#acceptsDroppedCalls && isDroppedCall(finding));
+    if (matching.length > 0 && finding.isDroppedCall === true) this.#acceptDroppedCalls();
+    const isAccepted = matching.length > 0 || (this.#acceptsDroppedCalls && finding.isDroppedCall === true);
     return {
       ...evidence,
       finding,
@@ -149,7 +145,7 @@ export class FindingList {
   #acceptDroppedCalls(): void {
     this.#acceptsDroppedCalls = true;
     for (const entry of this.#entries.values())
-      if (isDroppedCall(entry.finding)) this.set({ ...entry, status: 'accepted' });
+      if (entry.finding.isDroppedCall === true) this.set({ ...entry, status: 'accepted' });
   }
 
   /** Returns the pattern of keys under which the list has this finding. A run without a site may show it again. */

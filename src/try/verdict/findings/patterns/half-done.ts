@@ -44,7 +44,8 @@ const REACH = 3;
 
 /**
  * `adds` and `removes` concern elements, `sets` and `clears` fields of hashes, and `creates` and `deletes` keys. `links` and `unlinks`
- * concern an element or the value of a field, together with the id in its key, and `linksBack` and `unlinksBack` the same pair in the other direction.
+ * concern an element or the value of a field, together with the id in its key. `linksBack` and `unlinksBack` concern the same pair in
+ * the other direction.
  */
 type Effect = keyof ReturnType<typeof stepOf>['effects'];
 

@@ -5,6 +5,7 @@
  */
 
 import { plainCount } from '../../../../base/text/count.js';
+import { EVENT_MS } from '../../../../check/calls/client-fault.js';
 import type { Finding } from '../../../../check/calls/finding.js';
 import { actorOf } from '../../../../check/calls/recorded-call.js';
 import { errorCodeOf } from '../../../../check/calls/recorded-reply.js';
@@ -19,12 +20,12 @@ const WINDOW_MS = 1_000;
 const MAX_ATTEMPTS = 10;
 /** A client that pauses for 5 ms cannot repeat a call this often in this time. */
 const BURST = { calls: 50, ms: 250 } as const;
-/** Half of the time for which the fault `loading` rejects calls. */
-const ENDLESS_MS = 500;
+/** A loop that lasts for half of the fault `loading` counts as endless. */
+const ENDLESS_MS = (EVENT_MS.loading ?? 0) / 2;
 
 /**
- * Finds a call that was rejected and sent again without a pause. That fails the job if a worker has kept it up with its blocking call.
- * Any other loop may have an end.
+ * Finds a call that was rejected and sent again without a pause. The job fails if a worker repeats its blocking call endlessly.
+ * Any other loop is a risk.
  */
 export function retryStorms(record: ProgramRecord): readonly Finding[] {
   const rejected = record.operations.filter(({ call }) => call.outcome === 'refused' && call.fault !== null);
