@@ -27,8 +27,8 @@ async function judged(
   let result: readonly string[] = [];
   const files = {
     'shop.js': library,
-    'late-set.chaos': 'nodes 1\nclients hold next set until del within 10s\n',
-    'late-eval.chaos': 'nodes 1\nclients hold next eval until del within 10s\n',
+    'late-set.chaos': 'nodes 1\nclients hold request at next set until del within 10s\n',
+    'late-eval.chaos': 'nodes 1\nclients hold request at next eval until del within 10s\n',
     'shop.test.js': `${HEAD.replace('RETRIES', String(retries))}\n${tests}`,
   };
   await inProject(files, async project => {
@@ -138,7 +138,7 @@ exports.pay = async redis => {
     const tests = `test('pays once', async () => {
   shop.payments = 0;
   await Promise.all([redis.ping(), rival.ping()]);
-  await Promise.all([shop.pay(redis), sleep(100).then(() => shop.pay(rival))]);
+  await Promise.all([sleep(100).then(() => shop.pay(rival)), shop.pay(redis)]);
   assert.equal(shop.payments, 1);
 });`;
     assert.equal(await judged(`--script late-${name}.chaos --test pays`, library, tests), [
