@@ -3,10 +3,19 @@
  *
  * @module
  */
+import { setImmediate as nextTurn } from 'node:timers/promises';
 import { runInNewContext } from 'node:vm';
 
-/** Returns null if Ctrl-C has ended the work. The handlers of the signal have been called then. */
-export function interruptibly<Result>(work: () => Result): Result | null {
+/**
+ * Returns null if Ctrl-C has come before the work or during it. The handlers of the signal have been called then.
+ *
+ * @param signal aborted by one of these handlers
+ */
+export async function interruptibly<Result>(work: () => Result, signal: AbortSignal): Promise<Result | null> {
+  // `breakOnSigint` removes the handlers, which drops a signal that waits for them. The event loop polls for signals between two turns.
+  await nextTurn();
+  await nextTurn();
+  if (signal.aborted) return null;
   try {
     return runInNewContext('work()', { work }, { breakOnSigint: true }) as Result;
   } catch (error) {

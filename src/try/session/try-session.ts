@@ -142,7 +142,7 @@ export class TrySession {
     if (refusal !== null) throw new OperationFailed(refusedText(refusal, this.#command));
     const unhooked = this.#runners[0].usesHooks ? unhookedIn(callsIn(baseline.events)).length : 0;
     if (unhooked > 0 && !this.#flags.quiet) printError(unhookedText(unhooked));
-    this.#suite = this.#interruptibly(baseline, () => this.#suiteIn(baseline));
+    this.#suite = await this.#interruptibly(baseline, () => this.#suiteIn(baseline));
     this.#signal.throwIfAborted();
     if (this.#suite !== null) {
       if (!this.#flags.json) print(baselineText({ calm }));
@@ -200,6 +200,7 @@ export class TrySession {
       limitMs: flags.timeLimit === undefined ? undefined : 1000 * flags.timeLimit,
       signal: this.#signal,
       isOver: () => this.#judge.isOver,
+      compute: (run, work) => this.#interruptibly(run, work),
       onRun: (request, trial) => {
         if (request.purpose === 'search') this.#last = { trial, seed: request.seed };
         if (request.purpose === 'search') this.#showProgress(request);
@@ -234,7 +235,7 @@ export class TrySession {
   async #investigate(baseline: Trial): Promise<void> {
     const [judge, flags, { script }] = [this.#judge, this.#flags, this.#environment];
     if (script !== null) return this.#drive(judge.replay('script', script.seed ?? flags.seed));
-    const search = this.#interruptibly(
+    const search = await this.#interruptibly(
       baseline,
       () =>
         new Search(flags.faults, baseline.events, {
@@ -272,17 +273,21 @@ export class TrySession {
   }
 
   /** Returns null if Ctrl-C has ended the work on the record of this run. */
-  #interruptibly<Result>({ events }: Observation, work: () => Result): Result | null {
+  async #interruptibly<Result>({ events }: Observation, work: () => Result): Promise<Result | null> {
     // Node.js removes the handlers of SIGINT for a moment, which the keys of a shared server must not risk.
-    return events.length < LARGE_RECORD || this.#flags.target !== undefined ? work() : interruptibly(work);
+    return events.length < LARGE_RECORD || this.#flags.target !== undefined
+      ? work()
+      : interruptibly(work, this.#signal);
   }
 
   /** @param what the text of the progress line for runs that are no part of the search */
   async #drive(runs: Runs<void>, runner = this.#runners[0], what?: string): Promise<void> {
-    const resume = (run: Observation): IteratorResult<RunRequest, void> =>
-      this.#interruptibly(run, () => runs.next(run)) ?? { done: true, value: undefined };
     try {
-      await drive(runs, request => this.#execute(request, runner, what), resume);
+      await drive(
+        runs,
+        request => this.#execute(request, runner, what),
+        (run, work) => this.#interruptibly(run, work),
+      );
       await this.#output.flush();
     } catch (error) {
       this.#hasThrown = true;

@@ -19,7 +19,7 @@ import { type Site, Sites } from '../search/sites.js';
 import type { Trial } from '../trial.js';
 import { expiringKeysIn } from '../verdict/findings/expiry.js';
 import type { Judge, Plan } from '../verdict/judge.js';
-import { drive, hasFailed, type RunRequest, type Runs } from '../verdict/run.js';
+import { type Compute, drive, hasFailed, type RunRequest, type Runs } from '../verdict/run.js';
 import { scriptsIn } from './first-data.js';
 import { SuiteRunner } from './suite-runner.js';
 import type { SuiteStore } from './suite-store.js';
@@ -39,6 +39,7 @@ export interface SuiteOptions {
   readonly limitMs: number | undefined;
   readonly signal: AbortSignal;
   readonly isOver: () => boolean;
+  readonly compute: Compute;
   /** Called after each run. The next one does not wait for it. */
   readonly onRun: (request: RunRequest, trial: Trial) => Promise<void>;
 }
@@ -294,7 +295,8 @@ export class SuiteSearch {
     const baseline = await this.#baseline(name, judge);
     const surveyed = this.#options.tests.find(each => each.name === name);
     if (baseline === null || surveyed === undefined) return null;
-    return this.#plan(surveyed, baseline.events, baseline.beganAtMs + baseline.end.elapsedMs);
+    const endedAtMs = baseline.beganAtMs + baseline.end.elapsedMs;
+    return this.#options.compute(baseline, () => this.#plan(surveyed, baseline.events, endedAtMs));
   }
 
   /** Gives the faults of the user's script to the cheapest test that `only` names. */
@@ -322,7 +324,11 @@ export class SuiteSearch {
   }
 
   #drive(runs: Runs<void>, name: string): Promise<unknown> {
-    return drive(runs, request => this.#run(name, request, request.purpose === 'search'));
+    return drive(
+      runs,
+      request => this.#run(name, request, request.purpose === 'search'),
+      this.#options.compute,
+    );
   }
 
   async #run(name: string, request: RunRequest, isOptional: boolean): Promise<Trial | null> {

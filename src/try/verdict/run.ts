@@ -69,19 +69,21 @@ export interface Observation {
 
 export type Runs<Result> = Generator<RunRequest, Result, Observation>;
 
-/** Executes the runs. Returns null if `execute` does so, because it was interrupted. */
+/** Does the work on the record of a run. Returns null if the work was interrupted. */
+export type Compute = <Result>(run: Observation, work: () => Result) => Promise<Result | null>;
+
+/** Executes the runs. Returns null if `execute` or `compute` does so, because it was interrupted. */
 export async function drive<Result>(
   runs: Runs<Result>,
   execute: (request: RunRequest) => Promise<Observation | null>,
-  resume = (run: Observation): IteratorResult<RunRequest, Result> => runs.next(run),
+  compute: Compute = async (_, work) => work(),
 ): Promise<Result | null> {
-  let next = runs.next();
-  while (!next.done) {
-    const run = await execute(next.value);
-    if (run === null) return null;
-    next = resume(run);
+  let next: IteratorResult<RunRequest, Result> | null = runs.next();
+  while (next !== null && !next.done) {
+    const run: Observation | null = await execute(next.value);
+    next = run === null ? null : await compute(run, () => runs.next(run));
   }
-  return next.value;
+  return next === null ? null : next.value;
 }
 
 export const hasHung = ({ end }: Observation): boolean => end.how === 'limit';
