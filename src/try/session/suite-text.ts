@@ -5,7 +5,6 @@
  */
 import { plainCount } from '../../base/text/count.js';
 import { printableLine } from '../../base/text/printable.js';
-import type { Coverage } from '../search/coverage.js';
 import type { SuiteSummary, TestCost } from '../suite/suite-search.js';
 
 const MAX_LEFT_OUT = 10;
@@ -28,29 +27,14 @@ export const unhookedText = (calls: number): string =>
     '  the client is bundled, or is not ioredis, node-redis or redis-py',
   ].join('\n');
 
-/** Returns the lines of the verdict about the races that no test has allowed. */
-export function racesText({ untestedRaces: races }: Coverage): readonly string[] {
-  const lines = races
-    .slice(0, MAX_LEFT_OUT)
-    .map(({ site, source }) => printableLine(`    ${site}${source === null ? '' : ` at ${source}`}`));
-  const rest = races.length > MAX_LEFT_OUT ? [`    … and ${races.length - MAX_LEFT_OUT} more`] : [];
-  return races.length === 0
-    ? []
-    : [
-        '  untested races: these writes follow an unguarded read. Test two requests at once:',
-        ...lines,
-        ...rest,
-      ];
-}
-
-/** Returns the lines of the verdict about the tests that got no faults. */
-export function leftOutText(suite: SuiteSummary | null): readonly string[] {
+/** Says why tests got no faults. */
+export function leftOutText(suite: SuiteSummary | null): string {
   const { leftOut = [] } = suite ?? {};
   const lines = leftOut
     .slice(0, MAX_LEFT_OUT)
-    .map(({ test, reason }) => printableLine(`    ${test}: ${reason}`));
-  const rest = leftOut.length > MAX_LEFT_OUT ? [`    … and ${leftOut.length - MAX_LEFT_OUT} more`] : [];
-  return lines.length === 0 ? [] : [`  ${plainCount(leftOut.length, 'test')} left out:`, ...lines, ...rest];
+    .map(({ test, reason }) => printableLine(`  ${test}: ${reason}`));
+  const rest = leftOut.length > MAX_LEFT_OUT ? [`  … and ${leftOut.length - MAX_LEFT_OUT} more`] : [];
+  return lines.length === 0 ? '' : ['These tests got no faults:', ...lines, ...rest, '\n'].join('\n');
 }
 
 /** Returns null if the search is short. @param minutes its time limit */

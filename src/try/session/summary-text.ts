@@ -12,10 +12,9 @@ import { KIND_TITLES, LOST_REPLY_TITLE, PASSED_ON_TITLE } from '../verdict/title
 import type { TryFinding, TryResult } from './try-result.js';
 
 export const COLUMNS = 100;
-/** Number of lines for the findings that fail the job. A cause that does not fit gets one line. */
-const FINDING_LINES = 24;
+export const ROWS = 40;
 const MAX_PLACES = 10;
-const MAX_LISTED = 3;
+const MIN_ITEM_WIDTH = 30;
 /** These kinds name no cause. Their advice tells their causes apart. */
 const SYMPTOMS: readonly TryFinding['kind'][] = ['hang', 'check-failed'];
 
@@ -47,8 +46,37 @@ function cut(places: readonly string[], max: number): readonly string[] {
   return shown.map(line => fitted(`    ${line}`));
 }
 
-const listed = (title: string, places: readonly string[], max = MAX_LISTED): readonly string[] =>
-  places.length === 0 ? [] : [fitted(`  ${title}:`), ...cut(places, max)];
+/** A part of the summary. */
+interface Section {
+  readonly title: string;
+  readonly items: readonly string[];
+  /** Lines below the items. */
+  readonly details?: readonly string[];
+}
+
+/** Returns at most `room` lines, and at least one. */
+function sectionText({ title, items, details = [] }: Section, room: number): readonly string[] {
+  const free = Math.min(room - 1 - details.length, MAX_PLACES + 1);
+  if (free >= Math.min(items.length, 2))
+    return [fitted(`  ${title}:`), ...cut(items, items.length > free ? free - 1 : free), ...details];
+  const [head, more] = [`  ${title}: `, items.length > 1 ? `, and ${items.length - 1} more` : ''];
+  const width = COLUMNS - head.length - more.length;
+  return [
+    width < MIN_ITEM_WIDTH ? fitted(`${head}${items.length}`) : head + fitted(items[0] ?? '', width) + more,
+  ];
+}
+
+/** Gives the room to the sections in their order, but leaves a line for each later one. */
+function sectionsText(all: readonly Section[], room: number): readonly string[] {
+  const sections = all.filter(({ items }) => items.length > 0);
+  const shown = sections.length > room ? sections.slice(0, Math.max(1, room - 1)) : sections;
+  const rest =
+    shown === sections ? [] : [`  … and ${sections.length - shown.length} more in --json or --report`];
+  const lines: string[] = [];
+  for (const [at, section] of shown.entries())
+    lines.push(...sectionText(section, room - lines.length - rest.length - (shown.length - at - 1)));
+  return [...lines, ...rest];
+}
 
 export function placeText({ calls, aim, site }: TryFinding): string {
   const { names: [name] = [], keys: [key = ''] = [], source: own } = calls[0] ?? aim ?? {};
@@ -63,7 +91,7 @@ export function placeText({ calls, aim, site }: TryFinding): string {
 }
 
 /** One cause is one finding with all its lines. */
-function causesText(findings: readonly TryFinding[]): readonly string[] {
+function causesIn(findings: readonly TryFinding[]): readonly Section[] {
   const titleOf = (finding: TryFinding): string => {
     const isSame = ({ status, kind }: TryFinding): boolean =>
       status === finding.status && causeOf(kind) === causeOf(finding.kind);
@@ -74,56 +102,68 @@ function causesText(findings: readonly TryFinding[]): readonly string[] {
     findings,
     each => `${titleOf(each)} ${SYMPTOMS.includes(each.kind) ? each.remedy : ''}`,
   );
-  const lines: string[] = [];
-  for (const [at, group] of [...causes.values()].entries()) {
-    const [title, { harm = '', remedy, doubt }] = [titleOf(group[0]), group[0]];
+  return [...causes.values()].map(group => {
+    const { harm = '', remedy, doubt } = group[0];
     const details = [harm, ...(doubt === undefined ? [] : [doubt]), `fix: ${remedy}`].flatMap(wrapped);
-    const places = group.map(placeText);
-    const room = FINDING_LINES - lines.length - details.length - (causes.size - at) - 1;
-    const [head, more] = [`  ${title}: `, places.length > 1 ? `, and ${places.length - 1} more` : ''];
-    if (room < 1) lines.push(head + fitted(places[0] ?? '', COLUMNS - head.length - more.length) + more);
-    else lines.push(...listed(title, places, Math.min(room, MAX_PLACES)), ...details);
-  }
-  return lines;
+    return { title: titleOf(group[0]), items: group.map(placeText), details };
+  });
 }
 
-export function findingsSummary({ findings, failedSites, verdict }: TryResult): readonly string[] {
-  const open = findings.filter(({ status }) => status === 'fail' || status === 'undecided');
-  const isStrict = open.some(({ kind }) => kind === 'error-passed-on');
-  const passedOn = failedSites
-    .filter(({ symptom }) => symptom === 'error' && !isStrict)
-    .map(({ site, source }) => `${site}${source === null ? '' : ` at ${source}`}`);
-  const excused = findings.flatMap(each =>
-    each.status === 'risk' && each.excuse !== undefined ? `${placeText(each)}: ${each.excuse}` : [],
-  );
-  const isPass = verdict === 'pass';
-  const max = isPass ? MAX_PLACES : MAX_LISTED;
+const siteText = ({ site, source }: Pick<TryResult['failedSites'][number], 'site' | 'source'>): string =>
+  `${site}${source === null ? '' : ` at ${source}`}`;
+
+/** What the search has not tested, and what it does not count as a failure. */
+function notesIn({ findings, failedSites, verdict, coverage, suite }: TryResult): readonly Section[] {
+  const { leftOut = [] } = suite ?? {};
+  const isStrict = findings.some(({ kind, status }) => kind === 'error-passed-on' && status === 'fail');
   return [
-    ...causesText(open),
-    ...listed('excused', excused, max),
-    ...listed(`${PASSED_ON_TITLE}${isPass ? ' (--strict makes that a failure)' : ''}`, passedOn, max),
+    {
+      title: 'untested races (a write follows an unguarded read; test two requests at once)',
+      items: coverage?.untestedRaces.map(siteText) ?? [],
+    },
+    { title: `${plainCount(leftOut.length, 'test')} left out`, items: leftOut.map(({ test }) => test) },
+    {
+      title: 'excused',
+      items: findings.flatMap(each =>
+        each.status === 'risk' && each.excuse !== undefined ? `${placeText(each)}: ${each.excuse}` : [],
+      ),
+    },
+    {
+      title: `${PASSED_ON_TITLE}${verdict === 'pass' ? ' (--strict makes that a failure)' : ''}`,
+      items: failedSites.filter(({ symptom }) => symptom === 'error' && !isStrict).map(siteText),
+    },
   ];
 }
 
-export function acceptedText({ findings, acceptedFile, coverage }: TryResult): readonly string[] {
-  const accepted = findings.filter(({ status }) => status === 'accepted');
-  const lines = accepted.length === 0 ? [] : [`  accepted: ${plainCount(accepted.length, 'finding')}`];
-  if (acceptedFile === null) return lines;
+function acceptedIn({ findings, acceptedFile, coverage }: TryResult): readonly Section[] {
+  if (acceptedFile === null) return [];
   const { path, unused, gone, added } = acceptedFile;
+  const accepted = findings.filter(({ status }) => status === 'accepted');
   if (added !== null)
-    return [
-      ...lines,
-      ...cut(
-        accepted.map(each => `${each.kind}: ${placeText(each)}`),
-        MAX_PLACES,
-      ),
-      `  ${path}: ${plainCount(added, 'new finding')} accepted${added + gone.length === 0 ? '' : '; commit this file'}`,
-      ...listed('removed, because they no longer occur', gone, gone.length),
-    ];
-  const untried = coverage === null ? [] : unused.filter(entry => !gone.includes(entry));
+    return [{ title: 'accepted findings', items: accepted.map(each => `${each.kind}: ${placeText(each)}`) }];
   return [
-    ...lines,
-    ...listed(`these entries of ${path} no longer occur; --accept-all removes them`, gone),
-    ...listed(`these entries of ${path} did not occur in the runs so far`, untried),
+    { title: `these entries of ${path} no longer occur; --accept-all removes them`, items: gone },
+    {
+      title: `these entries of ${path} did not occur in the runs so far`,
+      items: coverage === null ? [] : unused.filter(entry => !gone.includes(entry)),
+    },
+  ];
+}
+
+/** Returns the findings that fail the job, and then all else, in `room` lines. */
+export function findingsSummary(result: TryResult, room: number): readonly string[] {
+  const open = result.findings.filter(({ status }) => status === 'fail' || status === 'undecided');
+  return sectionsText([...causesIn(open), ...notesIn(result), ...acceptedIn(result)], room);
+}
+
+/** The list of removed entries is complete, because it is their last trace. */
+export function acceptedText({ findings, acceptedFile }: TryResult): readonly string[] {
+  const { length } = findings.filter(({ status }) => status === 'accepted');
+  if (acceptedFile?.added == null)
+    return length === 0 ? [] : [`  accepted: ${plainCount(length, 'finding')}`];
+  const { path, gone, added } = acceptedFile;
+  return [
+    `  ${path}: ${plainCount(added, 'new finding')} accepted${added + gone.length === 0 ? '' : '; commit this file'}`,
+    ...(gone.length === 0 ? [] : ['  removed, because they no longer occur:', ...cut(gone, gone.length)]),
   ];
 }

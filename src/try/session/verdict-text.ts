@@ -10,8 +10,8 @@ import type { Finding } from '../../check/calls/finding.js';
 import { coverageSentences, ledgerText, partialText, stepsLeft } from '../search/coverage.js';
 import { groupBy } from '../search/grouping.js';
 import { sourceOf } from '../verdict/acceptance.js';
-import { leftOutText, racesText, roughly } from './suite-text.js';
-import { acceptedText, COLUMNS, findingsSummary, fitted, folded, placeText } from './summary-text.js';
+import { leftOutText, roughly } from './suite-text.js';
+import { acceptedText, COLUMNS, findingsSummary, fitted, folded, placeText, ROWS } from './summary-text.js';
 import type { TryFinding, TryResult } from './try-result.js';
 
 const MAX_RISKS = 10;
@@ -19,6 +19,8 @@ const MAX_PLACES = 3;
 const MAX_CALLS = 3;
 const MAX_COMMANDS = 5;
 const MAX_OUTPUT_LINES = 40;
+/** A long script or list of removed entries must not displace the findings. */
+const MIN_FINDING_ROWS = 20;
 
 const seconds = (ms: number): string => `${(ms / 1000).toFixed(1)} s`;
 const indented = (text: string): string => text.replace(/^(?=.)/gm, '  ');
@@ -35,9 +37,10 @@ const outputText = (output: string): string =>
 
 /** Returns the finding with its calls, followed by an empty line. */
 export function fullText(finding: TryFinding, output = ''): string {
-  const { race, calls, test } = finding;
+  const { race, calls, test, doubt } = finding;
   const lines = [
     findingText(finding),
+    ...(doubt === undefined ? [] : [`  Undecided: ${doubt}.`]),
     ...(test === undefined ? [] : [`  in the test ${test}`]),
     ...new Set(
       calls
@@ -62,8 +65,8 @@ function risksText([first, ...others]: readonly TryFinding[]): string {
   return first === undefined ? '' : `${fullText(first)}${places.join('')}${more}\n`;
 }
 
-/** Returns what was not printed during the search: the risks, and the output and the race of a program that fails without faults. */
-export function restText({ findings, output, seed, race }: TryResult): string {
+/** Returns what was not printed during the search: the risks, the tests that were left out, and the output and the race of a program that fails without faults. */
+export function restText({ findings, output, seed, race, suite }: TryResult): string {
   const groups = groupBy(
     findings.filter(({ status }) => status === 'risk'),
     ({ kind, excuse }) => `${kind} ${excuse}`,
@@ -72,7 +75,7 @@ export function restText({ findings, output, seed, race }: TryResult): string {
   const rest = groups.size > MAX_RISKS ? `… and ${groups.size - MAX_RISKS} more kinds of risks\n\n` : '';
   const raced =
     race.length === 0 ? '' : `Two clients raced, which may be the cause:\n${indented(race.join('\n'))}\n\n`;
-  return `${seed === null ? `${outputText(output)}${raced}` : ''}${risks.join('')}${rest}`;
+  return `${seed === null ? `${outputText(output)}${raced}` : ''}${risks.join('')}${rest}${leftOutText(suite)}`;
 }
 
 /** Returns all that `try` prints. */
@@ -93,18 +96,19 @@ export function verdictText(result: TryResult): string {
   const verdict = isOpen ? 'INTERRUPTED, no failure so far:' : result.verdict.toUpperCase();
   const partial = result.coverage && partialText(result.coverage);
   const figures = `${about}, ${seconds(elapsedMs)}`;
-  const room = COLUMNS - `${verdict} : ${figures}${partial ? '; partial,  ' : '  '}`.length;
+  const width = COLUMNS - `${verdict} : ${figures}${partial ? '; partial,  ' : '  '}`.length;
   const lines = [
-    `${verdict} ${fitted(result.command, room)}: ${figures}${partial ? `; ${partial}` : ''}`,
+    `${verdict} ${fitted(result.command, width)}: ${figures}${partial ? `; ${partial}` : ''}`,
     ...coveredText(result),
   ];
   if (calledOff && !isOpen) lines.push('  interrupted: this covers the runs so far');
   if (doubt !== null && !isOpen && !findings.some(each => each.doubt === doubt)) lines.push(`  ${doubt}`);
   for (const line of result.missed) lines.push(`  never struck: ${line}`);
   if (failure !== null && !findings.some(({ text }) => text === failure)) lines.push(`  ${failure}`);
-  lines.push(...leftOutText(result.suite), ...findingsSummary(result), ...acceptedText(result));
-  const summary = lines.flatMap(folded);
-  return [...summary, ...(ok || isOpen ? [] : nextSteps(result))].join('\n');
+  const head = lines.flatMap(folded);
+  const foot = [...acceptedText(result).flatMap(folded), ...(ok || isOpen ? [] : nextSteps(result))];
+  const room = Math.max(MIN_FINDING_ROWS, ROWS - head.length - foot.length);
+  return [...head, ...findingsSummary(result, room), ...foot].join('\n');
 }
 
 /** These lines are commands. A line break would spoil them, so they may be longer than the others. */
@@ -132,16 +136,21 @@ function coveredText({
   runs,
   elapsedMs,
   calm: baseline,
+  suite,
 }: TryResult): readonly string[] {
   if (coverage === null) return [];
   const left = stepsLeft(coverage);
-  const eachMs = runs === 0 ? baseline.elapsedMs : elapsedMs / (runs + 1);
+  // A suite runs once without faults, and at most once more around the repeats of its tests.
+  const testMs = Math.max(
+    baseline.elapsedMs / (suite?.tests ?? 1),
+    (elapsedMs - 2 * baseline.elapsedMs) / Math.max(1, runs),
+  );
+  const eachMs = suite === null ? elapsedMs / (runs + 1) : testMs;
   const rest = `  ${plainCount(left, 'run')} left, about ${roughly(left * eachMs)} more${calledOff ? '' : `: use --runs ${runs + left} or more`}`;
   return [
     ...coverageSentences(coverage).map(sentence => `  ${sentence}`),
     `  ${ledgerText(coverage)}`,
     ...(left === 0 || failure !== null ? [] : [rest]),
-    ...racesText(coverage),
   ];
 }
 
