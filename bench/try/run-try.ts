@@ -1,5 +1,5 @@
 /**
- * Runs `raftkv try` on a Node.js program, in a folder of its own.
+ * Runs `raftkv try`, and returns its result as data.
  *
  * @module
  */
@@ -10,13 +10,44 @@ import { fileURLToPath } from 'node:url';
 import type { TryResult } from '../../src/try/session/try-result.js';
 import { scratchFolder } from '../scratch.js';
 
-const RAFTKV = fileURLToPath(new URL('../../src/cli/main.js', import.meta.url));
+export const RAFTKV = fileURLToPath(new URL('../../src/cli/main.js', import.meta.url));
+
+interface Setting {
+  readonly folder: string;
+  readonly env?: Readonly<Record<string, string>>;
+  /** The search is interrupted after this time. Default: never. */
+  readonly limitMs?: number;
+}
+
+interface TimedResult {
+  readonly result: TryResult;
+  /** The time from the start of the command to its end. */
+  readonly ms: number;
+}
+
+export async function tryCommand(
+  command: readonly string[],
+  options: readonly string[],
+  { folder, env, limitMs = 0 }: Setting,
+): Promise<TimedResult> {
+  const words = [RAFTKV, 'try', '--json', '--quiet', ...options, '--', ...command];
+  const startedAt = performance.now();
+  const child = spawn(process.execPath, words, {
+    cwd: folder,
+    env: { ...process.env, ...env },
+    timeout: limitMs,
+  });
+  const [output, errors] = await Promise.all([text(child.stdout), text(child.stderr), once(child, 'exit')]);
+  const ms = performance.now() - startedAt;
+  if (!output.startsWith('{')) throw new Error(`raftkv try -- ${command.join(' ')}: ${errors}`);
+  const result = JSON.parse(output) as TryResult;
+  if (result.verdict === 'fail' && result.seed === null)
+    throw new Error(`${command.join(' ')} fails without faults: ${result.failure}`);
+  return { result, ms };
+}
 
 /**
- * Returns the result, and the time from the start of the command to its end.
- *
- * @param program its file and its arguments
- * @param limitMs the search is interrupted after this time; 0: never
+ * @param program a file for Node.js, and its arguments
  * @param cwd default: an empty folder
  */
 export async function runTry(
@@ -24,28 +55,12 @@ export async function runTry(
   options: readonly string[],
   limitMs = 0,
   cwd?: string,
-): Promise<{ result: TryResult; ms: number }> {
-  const folder = scratchFolder('try');
-  const words = [
-    RAFTKV,
-    'try',
-    '--json',
-    '--quiet',
-    '--shorten',
-    '0',
-    ...options,
-    '--',
-    process.execPath,
-    ...program,
-  ];
-  const startedAt = performance.now();
-  const child = spawn(process.execPath, words, { cwd: cwd ?? folder.path, timeout: limitMs });
-  const [output, errors] = await Promise.all([text(child.stdout), text(child.stderr), once(child, 'exit')]);
-  const ms = performance.now() - startedAt;
-  folder.remove();
-  if (!output.startsWith('{')) throw new Error(`raftkv try -- node ${program.join(' ')}: ${errors}`);
-  const result = JSON.parse(output) as TryResult;
-  if (result.verdict === 'fail' && result.seed === null)
-    throw new Error(`${program.join(' ')} fails without faults: ${result.failure}`);
-  return { result, ms };
+): Promise<TimedResult> {
+  const scratch = scratchFolder('try');
+  const setting = { folder: cwd ?? scratch.path, limitMs };
+  try {
+    return await tryCommand([process.execPath, ...program], ['--shorten', '0', ...options], setting);
+  } finally {
+    scratch.remove();
+  }
 }

@@ -5,13 +5,15 @@
  */
 import { spawn, spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { join, resolve } from 'node:path';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
 import { say } from '../results.js';
 import { scratchFolder } from '../scratch.js';
 import { spreadOf } from '../statistics/spread.js';
 import type { Targets } from '../targets.js';
+import { measureLargeSuites } from './large-suites.js';
+import { type ProjectScore, STEPS, scoreProject } from './projects.js';
 import { scorePairs } from './published-pairs.js';
 import { runTry } from './run-try.js';
 import { twinsOf } from './twins/generate.js';
@@ -23,18 +25,19 @@ type Score = (targets: Targets, wanted: readonly string[]) => Promise<void>;
 const PROGRAMS = fileURLToPath(new URL('../../../bench/try/programs', import.meta.url));
 const WRITE_ROUNDS = 9;
 
+/** @param goal the share of the items that should count */
 function addCount<Item>(
   targets: Targets,
   measure: string,
   items: readonly Item[],
   counts: (item: Item) => boolean,
-  goal: 'all' | 'none',
+  goal: 'all' | 'none' | number,
 ): void {
   const { length: value } = items.filter(counts);
   const bound =
-    goal === 'all'
-      ? ({ better: 'higher', goal: items.length } as const)
-      : ({ better: 'lower', goal: 0 } as const);
+    goal === 'none'
+      ? ({ better: 'lower', goal: 0 } as const)
+      : ({ better: 'higher', goal: Math.ceil(items.length * (goal === 'all' ? 1 : goal)) } as const);
   if (items.length > 0)
     targets.add({ measure, value, shown: `${value} of ${items.length}`, floor: null, ...bound });
 }
@@ -51,6 +54,34 @@ const published: Score = async (targets, wanted) => {
     pairs,
     ({ accusations }) => accusations.length > 0,
     'none',
+  );
+};
+
+/** Takes the folders of the projects, and the steps if not all are wanted. */
+const projects: Score = async (targets, words) => {
+  const steps: readonly string[] = STEPS.filter(step => words.includes(step));
+  const scores: ProjectScore[] = [];
+  for (const folder of words.filter(word => !steps.includes(word)))
+    scores.push(
+      await scoreProject(resolve(process.env.INIT_CWD ?? '', folder), steps.length > 0 ? steps : STEPS),
+    );
+  const labels = scores.flatMap(score => score.labels);
+  addCount(targets, 'findings that are worth a fix', labels, label => label === 'worth a fix', 0.5);
+  addCount(targets, 'false findings', labels, label => label === 'false', 'none');
+  addCount(targets, 'findings without a label', labels, label => label === undefined, 'none');
+  addCount(
+    targets,
+    'changes found on their line',
+    scores.flatMap(score => score.changes),
+    ({ isFound }) => isFound,
+    0.8,
+  );
+  addCount(
+    targets,
+    'green repeats',
+    scores.flatMap(score => score.repeats),
+    ({ isGreen }) => isGreen,
+    'all',
   );
 };
 
@@ -127,4 +158,6 @@ const twins: Score = async (targets, [count = '1000', first = '0']) => {
     addCount(targets, measure, pairs, pair => broken.includes(pair), 'none');
 };
 
-export const SCORES: ReadonlyMap<string, Score> = new Map(Object.entries({ published, twins, web, writes }));
+export const SCORES: ReadonlyMap<string, Score> = new Map(
+  Object.entries({ published, projects, twins, web, writes, large: measureLargeSuites }),
+);

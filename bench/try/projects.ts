@@ -1,0 +1,111 @@
+/**
+ * Scores `raftkv try`, with its default options, on the test suites of other projects. Each project is an installed checkout with a file
+ * `trial.json`; bench/README.md describes it.
+ *
+ * @module
+ */
+import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { basename, join } from 'node:path';
+import { isOpen } from '../../src/try/session/finding-output.js';
+import { placeText } from '../../src/try/session/summary-text.js';
+import type { TryFinding, TryResult } from '../../src/try/session/try-result.js';
+import { verdictText } from '../../src/try/session/verdict-text.js';
+import { fileOf, sourceOf } from '../../src/try/verdict/acceptance.js';
+import { say } from '../results.js';
+import { tryCommand } from './run-try.js';
+
+export const STEPS = ['first', 'changes', 'repeats'] as const;
+const REPEATS = 3;
+const RESULTS = 'trial-results';
+
+type Label = 'worth a fix' | 'unimportant' | 'false';
+
+/** Replaces a text that occurs once in the file. The suite still passes without faults. */
+interface Change {
+  readonly kind: string;
+  readonly file: string;
+  readonly from: string;
+  readonly to: string;
+}
+
+interface Project {
+  readonly command: readonly string[];
+  readonly env?: Readonly<Record<string, string>>;
+  readonly changes?: readonly Change[];
+  /** What the source shows about each finding, by its kind and its `file:line`. */
+  readonly labels?: Readonly<Record<string, Label>>;
+}
+
+export interface ProjectScore {
+  /** One for each finding of the first search that fails the job. */
+  readonly labels: readonly (Label | undefined)[];
+  readonly changes: readonly { readonly isFound: boolean }[];
+  readonly repeats: readonly { readonly isGreen: boolean }[];
+}
+
+const nameOf = (finding: TryFinding): string => `${finding.kind} ${sourceOf(finding) ?? placeText(finding)}`;
+
+/** Returns a test for findings that name a changed line. */
+function isWithin({ file, from, to }: Change, original: string): (finding: TryFinding) => boolean {
+  const first = original.slice(0, original.indexOf(from)).split('\n').length;
+  const last = first + to.trimEnd().split('\n').length - 1;
+  return ({ calls, aim }) =>
+    [...calls, aim].some(call => {
+      const { source = '' } = call ?? {};
+      const line = Number(source.slice(file.length + 1));
+      return fileOf(source) === file && line >= first && line <= last;
+    });
+}
+
+export async function scoreProject(folder: string, steps: readonly string[]): Promise<ProjectScore> {
+  const project = JSON.parse(readFileSync(join(folder, 'trial.json'), 'utf8')) as Project;
+  const accepted = join(RESULTS, 'accepted.txt');
+  mkdirSync(join(folder, RESULTS), { recursive: true });
+
+  async function search(name: string, ...options: readonly string[]): Promise<TryResult> {
+    const files = ['--accepted', accepted, '--save', join(RESULTS, `${name}.chaos`)];
+    const { result, ms } = await tryCommand(project.command, [...files, ...options], { ...project, folder });
+    writeFileSync(join(folder, RESULTS, `${name}.json`), JSON.stringify(result, null, 1));
+    writeFileSync(join(folder, RESULTS, `${name}.txt`), `${verdictText(result)}\n`);
+    const open = result.findings.filter(isOpen).map(each => `\n  ${each.status}: ${nameOf(each)}`);
+    const figures = `${result.runs} runs, ${(ms / 1000).toFixed(0)} s`;
+    say(`${basename(folder)}, ${name}: ${result.verdict}, ${figures}${open.join('')}`);
+    return result;
+  }
+
+  async function acceptAll(): Promise<ProjectScore['labels']> {
+    rmSync(join(folder, accepted), { force: true });
+    const { findings } = await search('first', '--accept-all');
+    const names = findings.filter(({ status }) => status === 'accepted').map(nameOf);
+    for (const name of names) say(`  ${project.labels?.[name] ?? 'no label'}: ${name}`);
+    return names.map(name => project.labels?.[name]);
+  }
+
+  async function isFound(change: Change, name: string): Promise<boolean> {
+    const path = join(folder, change.file);
+    const original = readFileSync(path, 'utf8');
+    const parts = original.split(change.from);
+    if (parts.length !== 2) throw new Error(`${path}: the text of ${name} occurs ${parts.length - 1} times`);
+    const restore = (): void => writeFileSync(path, original);
+    process.once('exit', restore);
+    writeFileSync(path, parts.join(change.to));
+    try {
+      const { findings } = await search(name);
+      const isHit = findings.filter(isOpen).some(isWithin(change, original));
+      say(`  ${isHit ? 'found' : 'missed'}: ${change.kind}`);
+      return isHit;
+    } finally {
+      restore();
+      process.off('exit', restore);
+    }
+  }
+
+  const labels = steps.includes('first') ? await acceptAll() : [];
+  const changes: { isFound: boolean }[] = [];
+  for (const [at, change] of (steps.includes('changes') ? (project.changes ?? []) : []).entries())
+    changes.push({ isFound: await isFound(change, `change-${at + 1}`) });
+  const repeats: { isGreen: boolean }[] = [];
+  while (steps.includes('repeats') && repeats.length < REPEATS)
+    repeats.push({ isGreen: (await search(`repeat-${repeats.length + 1}`)).ok });
+  return { labels, changes, repeats };
+}
