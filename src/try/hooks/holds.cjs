@@ -49,6 +49,9 @@ function matches(pattern, [name = '', ...args]) {
 /** The adapter of a test runner sets `start`, which runs the body of the current test once more. */
 const test = { start() {} };
 
+/** @type {WeakMap<object, Outgoing>} the last call of each client */
+const lastOf = new WeakMap();
+
 class Hold {
   /** @param {HookHold} plan */
   constructor(plan) {
@@ -72,7 +75,8 @@ class Hold {
 
   /** @param {Outgoing} outgoing */
   isAhead({ after, joinsBatch, client }) {
-    if (joinsBatch && this.waiting[this.waiting.length - 1]?.client === client) return true;
+    // A batch waits or goes as a whole. Otherwise a held call could end up inside the transaction of another request.
+    if (joinsBatch) return this.waiting.some(each => each === lastOf.get(client));
     return this.waiting.some(({ call }) => after.includes(call));
   }
 
@@ -134,6 +138,7 @@ function isHeld(outgoing) {
   for (const hold of holds) if (hold.waiting[0]?.interval?._destroyed === true) hold.release();
   const [meant] = holds.filter(hold => hold.isMeant(outgoing));
   const ahead = holds.find(hold => hold.isAhead(outgoing));
+  lastOf.set(outgoing.client, outgoing);
   if (ahead !== undefined) ahead.waiting.push(outgoing);
   else if (meant !== undefined) meant.begin(outgoing);
   else for (const hold of holds) hold.sent(outgoing);

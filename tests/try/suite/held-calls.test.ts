@@ -41,4 +41,21 @@ test('a held call gets its reply before the program closes its client', () =>
     assert.equal([verdict, exitCode], ['pass', 0]);
   }));
 
+const TRANSACTION = `const redis = new (require('ioredis').Redis)(process.env.REDIS_URL).on('error', () => {});
+redis.get('alive').then(() => {
+  setTimeout(() => redis.set('alive', 2), 1);
+  setTimeout(async () => {
+    await redis.multi({ pipeline: false });
+    await redis.del('other');
+    process.exitCode = (await redis.exec()).length - 1;
+    await redis.quit();
+  }, 50);
+});`;
+
+test('a held call never ends up inside the transaction of another request', () =>
+  inProject({ 'a.js': TRANSACTION, 'hold.chaos': holdOf('next') }, async project => {
+    const { verdict, exitCode } = await project.try('--nodes 1 --script hold.chaos', 'node a.js');
+    assert.equal([verdict, exitCode], ['pass', 0]);
+  }));
+
 test.run();
