@@ -55,6 +55,15 @@ export interface NotedCall extends NotedLine {
   readonly id: string;
   readonly words: readonly string[];
   readonly error?: string;
+  readonly isConnected?: boolean;
+}
+
+/** A line that was running when a promise was made. */
+export interface PromiseLine extends NotedLine {
+  /** Whether the line drops the result of its call. */
+  readonly isStatement: boolean;
+  /** Whether the line is in the file of the running test. */
+  readonly isTest: boolean;
 }
 
 type ErrorNote =
@@ -62,6 +71,8 @@ type ErrorNote =
   | { readonly unsettled: NotedCall; readonly isStranded: boolean }
   | { readonly failedWith: NotedCall }
   | { readonly isStuck: boolean }
+  | { readonly unhandled: NotedCall; readonly madeAt: readonly PromiseLine[] }
+  | { readonly closedEarly: NotedLine }
   | {
       readonly uncaught: string;
       readonly isErrorEvent: boolean;

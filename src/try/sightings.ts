@@ -4,7 +4,15 @@
  * @module
  */
 import { printableLine } from '../base/text/printable.js';
-import { beforeResponses, type HookNote, type NotedCall, type NotedLine, nearPath } from './hook-notes.js';
+import {
+  beforeResponses,
+  type HookNote,
+  type NotedCall,
+  type NotedLine,
+  nearPath,
+  type PromiseLine,
+} from './hook-notes.js';
+import { isTestFile } from './search/own-calls.js';
 
 /** A call as the program made it. The record lacks it if the client never sent it. */
 export interface SeenCall {
@@ -16,6 +24,8 @@ export interface SeenCall {
   readonly error?: string;
   /** Whether its process has sent an HTTP error afterwards. Only for a rejected call. */
   readonly precedesHttpError?: boolean;
+  /** Whether its client of ioredis or node-redis 3 was connected. Only for an unsettled call. */
+  readonly isConnected?: boolean;
 }
 
 export interface Sightings {
@@ -27,6 +37,10 @@ export interface Sightings {
   readonly hasStrandedCall?: boolean;
   /** Whether a process still runs, but has nothing left that could end its wait for a call. */
   readonly isStuck?: boolean;
+  /** The calls whose errors nobody could catch, because the line `source` of the program has dropped their promise. */
+  readonly floating?: readonly { readonly call: SeenCall; readonly source: string }[];
+  /** Set if a client was closed while it reconnected. `source`: the line that closed it; null if a library did. */
+  readonly closedEarly?: { readonly source: string | null };
   /** The call whose error has failed the test or ended a process, also as the cause of another error or quoted in it. */
   readonly failedWith: SeenCall | null;
   /** `isErrorEvent`: a client has emitted `error` without a listener. `client`: the line that made this client. */
@@ -42,12 +56,20 @@ export interface Sightings {
 const sourceOf = ({ file, line }: NotedLine = {}): string | null =>
   file === undefined ? null : printableLine(`${nearPath(file)}:${line}`);
 
-export const seenCall = ({ id, words, error, ...line }: NotedCall): SeenCall => ({
+export const seenCall = ({ id, words, error, isConnected, ...line }: NotedCall): SeenCall => ({
   id,
   words,
   source: sourceOf(line),
   ...(error === undefined ? {} : { error }),
+  ...(isConnected === undefined ? {} : { isConnected }),
 });
+
+/** Returns null if a test may have received the promise. @param lines the innermost first */
+function dropperIn(lines: readonly PromiseLine[]): string | null {
+  const test = lines.findIndex(line => line.isTest || isTestFile(sourceOf(line) ?? ''));
+  const own = test === -1 ? lines : lines.slice(0, test);
+  return sourceOf(own.find(({ isStatement }) => isStatement) ?? (test === -1 ? own.at(-1) : undefined));
+}
 
 /** Returns nothing if no hook has seen a client. */
 export function sightingsIn(notes: readonly HookNote[]): { readonly sightings?: Sightings } {
@@ -55,8 +77,10 @@ export function sightingsIn(notes: readonly HookNote[]): { readonly sightings?: 
   const beforeErrors = new Set(
     [...beforeResponses(notes, 400)].flatMap(note => ('id' in note ? note.id : [])),
   );
+  const closing = notes.find(note => 'closedEarly' in note);
   return {
     sightings: {
+      ...(closing === undefined ? {} : { closedEarly: { source: sourceOf(closing.closedEarly) } }),
       rejected: notes.flatMap(note =>
         'rejected' in note
           ? {
@@ -66,6 +90,10 @@ export function sightingsIn(notes: readonly HookNote[]): { readonly sightings?: 
           : [],
       ),
       unsettled: notes.flatMap(note => ('unsettled' in note ? seenCall(note.unsettled) : [])),
+      floating: notes.flatMap(note => {
+        const source = 'unhandled' in note ? dropperIn(note.madeAt) : null;
+        return 'unhandled' in note && source !== null ? { call: seenCall(note.unhandled), source } : [];
+      }),
       hasStrandedCall: notes.some(
         note => 'unsettled' in note && note.isStranded && note.unsettled.file !== undefined,
       ),

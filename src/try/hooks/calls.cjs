@@ -204,11 +204,12 @@ function arm(plans) {
   recent = [];
 }
 
-/** Returns the first call of this run that has no reply, although its client of ioredis or node-redis 3 is connected. */
+/** @param {any} client of ioredis or node-redis 3 */
+const isConnected = client => client.status === 'ready' || client.ready === true;
+
+/** Returns the first call of this run that has no reply, although its client is connected. */
 const awaitedCall = () =>
-  recent.find(
-    ({ made, client }) => !made.call.isAnswered && (client.status === 'ready' || client.ready === true),
-  )?.made.call;
+  recent.find(({ made, client }) => !made.call.isAnswered && isConnected(client))?.made.call;
 
 /** @param {MadeCall} made @returns {import('../hook-notes.js').NotedCall} */
 const notedCall = ({ call, words, about: { file, line } }) => ({
@@ -218,7 +219,9 @@ const notedCall = ({ call, words, about: { file, line } }) => ({
 });
 
 const unsettledCalls = () =>
-  contexts.isFollowing() ? recent.flatMap(({ made }) => (made.call.isAnswered ? [] : notedCall(made))) : [];
+  (contexts.isFollowing() ? recent : []).flatMap(({ made, client }) =>
+    made.call.isAnswered ? [] : { ...notedCall(made), isConnected: isConnected(client) },
+  );
 
 module.exports = {
   arm,

@@ -98,7 +98,10 @@ function queueInNodeRedis(queue, batch, chain, add) {
 /** @param {any} prototype of a client @param {readonly string[]} names of the methods that close it without waiting */
 function wrapClosing(prototype, names) {
   for (const name of names)
-    wrap(prototype, name, (_client, args, original) => holds.closeAfterHolds(() => original(...args)));
+    wrap(prototype, name, (client, args, original) => {
+      errors.noteClosing(client);
+      return holds.closeAfterHolds(() => original(...args));
+    });
 }
 
 /** @param {any} prototype of a client that throws if nobody listens to `error` */

@@ -15,6 +15,9 @@ const MAX_CAUSES = 64;
 const MAX_TEXT_LENGTH = 300;
 /** A shorter message may occur in another one by chance. */
 const MIN_QUOTE_LENGTH = 10;
+/** The classes of the client libraries, also as a bundler renames them. A class of the program may have `Redis` in its name too. */
+const CLIENT_CLASS =
+  /event on _?(Class|Commander|Redis(Client(Pool)?|Cluster|Sentinel|Socket)?)[$\d]* instance/;
 /** The assertions that a callback got no error. One that expects an error fails if the program has hidden it, so it must not match. */
 const NO_ERROR = [
   /\b(assert|ok|t)\(\s*(!err(or)?\b|err(or)?\s*===?\s*(null|undefined))/,
@@ -112,6 +115,11 @@ function holdsBackEvent(client, name, error) {
   return isHeldBack;
 }
 
+/** Call this where a client of ioredis is closed. Between two attempts to connect, it then neither settles its calls nor emits `end`. @param {any} client */
+function noteClosing(client) {
+  if (client.status === 'reconnecting') calls.state.write({ closedEarly: calls.sourceLine() });
+}
+
 /** @param {boolean} isStranded whether the event loop is empty */
 function noteUnsettled(isStranded = false) {
   for (const unsettled of calls.unsettledCalls()) calls.state.write({ unsettled, isStranded });
@@ -131,7 +139,7 @@ function noteFailure(error) {
  */
 function isEventOfClient(error) {
   const mark = Object.getOwnPropertySymbols(Object(error)).find(each => /kEnhanceStack/.test(String(each)));
-  return mark !== undefined && /event on (Class|\w*Redis\w*|Commander) instance/.test(error[mark]());
+  return mark !== undefined && CLIENT_CLASS.test(error[mark]());
 }
 
 /** Watches the end of the process. No listener changes how the process ends. */
@@ -158,6 +166,7 @@ module.exports = {
   forget,
   holdsBackEvent,
   noteClient,
+  noteClosing,
   noteFailure,
   noteRejection,
   noteUnsettled,

@@ -34,6 +34,7 @@ if (existsSync(source))
   require('./source-guard.cjs').guardSource(JSON.parse(readFileSync(source, 'utf8')), calls.state.write);
 require('./errors.cjs').watchProcess();
 
+if (plan.suite !== null) require('./floating-promises.cjs').watchPromises();
 const wrapRunner = plan.suite === null ? null : require('./runners.cjs').watchRunners(plan.suite);
 
 // The loader of Node.js. Its method `load` is not documented, and so has no type.

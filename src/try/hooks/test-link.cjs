@@ -12,6 +12,7 @@ const { setTimeout } = require('node:timers');
 const { stripVTControlCharacters = String } = require('node:util');
 const calls = require('./calls.cjs');
 const contexts = require('./contexts.cjs');
+const { traceTest } = require('./floating-promises.cjs');
 const holds = require('./holds.cjs');
 const callErrors = require('./errors.cjs');
 
@@ -104,6 +105,12 @@ let abandon = () => {};
 /** @type {{ call?: object | undefined, count: number, atMs: number }} */
 let probed = { count: 0, atMs: 0 };
 
+/** Some runners cannot end the body of a test, so this may be the last that `try` hears of the run. */
+function giveUp() {
+  callErrors.noteUnsettled();
+  abandon();
+}
+
 function probe() {
   if (now() - probed.atMs < MIN_PROBE_GAP_MS) return;
   const call = calls.awaitedCall();
@@ -118,7 +125,7 @@ function open() {
     const lines = (text + chunk).split('\n');
     text = lines.pop() ?? '';
     for (const reply of lines.map(line => parse(line))) {
-      if (reply === 'abandon') abandon();
+      if (reply === 'abandon') giveUp();
       else if (reply === 'probe') probe();
       else waiting.shift()?.(reply);
     }
@@ -166,8 +173,8 @@ const callBody = (body, self) =>
 
 /** One run of a test, with its set-up and clean-up. */
 class TestRun {
-  /** @param {TestOrder | null} order */
-  constructor(order) {
+  /** @param {TestOrder | null} order @param {string} file */
+  constructor(order, file) {
     /** `own`: the runner reports the result. `extra`: it must drop the result, and ask again. */
     this.kind = order?.kind ?? 'own';
     this.beganAtMs = 0;
@@ -191,6 +198,7 @@ class TestRun {
     this.extraMs = order?.extraMs ?? 0;
     if (this.kind === 'skip') return;
     callErrors.forget();
+    traceTest(this.kind === 'extra' ? file : null);
     calls.arm(order?.holds ?? []);
     calls.state.isFixture = true;
   }
@@ -209,6 +217,7 @@ class TestRun {
   async endBody() {
     if (this.isBodyOver) return;
     this.isBodyOver = true;
+    traceTest(null);
     if (this.furtherRequests !== null) await this.furtherRequests();
     const { setTimeout: own } = this.global;
     this.hasFakeTimers = this.global === globalThis ? own !== setTimeout : 'clock' in own || 'mock' in own;
@@ -300,6 +309,7 @@ async function begin(test, file, titles, timeoutMs) {
       isRepeatable: runner.isKnown,
       hasFixedTimeout: runner.hasFixedTimeouts && timeoutMs > 0,
     }),
+    file,
   );
 }
 

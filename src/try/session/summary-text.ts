@@ -16,7 +16,7 @@ export const ROWS = 40;
 const MAX_PLACES = 10;
 const MIN_ITEM_WIDTH = 30;
 /** These kinds name no cause. Their advice tells their causes apart. */
-const SYMPTOMS: readonly TryFinding['kind'][] = ['hang', 'check-failed'];
+const SYMPTOMS: readonly TryFinding['kind'][] = ['hang', 'check-failed', 'process-died'];
 
 /** Cuts the middle, because the end of a key or a path has its meaning. The filter of the output would miss a cut secret. */
 export function fitted(text: string, width = COLUMNS): string {
@@ -85,7 +85,7 @@ export function placeText({ calls, aim, site }: TryFinding): string {
     name === undefined
       ? source === undefined
         ? (site ?? 'the program')
-        : 'the client'
+        : 'the code'
       : `${name.toUpperCase()} ${fitted(key, 40)}`;
   return `${call.trimEnd()}${source === undefined ? '' : ` at ${source}`}`;
 }

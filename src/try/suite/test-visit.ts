@@ -53,6 +53,7 @@ const MAX_LEAKED = 30;
 const MIN_EXTRA_MS = 1_000;
 /** After a long outage, a client may wait this long before its next attempt. */
 const BACKOFF_MS = 5_000;
+const MAX_ERROR_TEXT = 160;
 const DIED = 'the process of the test ended';
 
 export class TestVisit {
@@ -94,7 +95,7 @@ export class TestVisit {
 
   /** The worker waits for its order. When this resolves, it waits for the reply to its last message. */
   async run(request: RunRequest, { isDoubted, skipsPauses }: RunOptions): Promise<Trial> {
-    const { store, scripts, seen } = this.#options;
+    const { store, scripts, seen, limitMs } = this.#options;
     if (this.runs === 0 && store.login !== null) this.#snapshot = await takeSnapshot(store.login);
     const before = await this.prepare();
     this.runs++;
@@ -108,7 +109,7 @@ export class TestVisit {
     try {
       const trial = await store.observe(request, async faults => {
         const startedAt = performance.now();
-        const extraMs = extraMsFor(faults);
+        const extraMs = extraMsFor(faults) + (limitMs === undefined ? (request.extraMs ?? 0) : 0);
         late = this.#watch(request, isDoubted, extraMs, limit.signal).catch(() => null);
         this.worker.reply({ kind: 'extra', holds: holdsIn(faults), skipsPauses, extraMs });
         await next();
@@ -261,8 +262,10 @@ function endAfter(
   if (message === 'late') return failed('limit', 'the test did not end in time');
   if (message?.kind !== 'end') return failed('exited', DIED);
   if (message.error === null) return { how: 'exited', exitCode: 0, output: '', leftProcesses: false };
-  const line = firstLine(message.error);
-  return message.hasTimedOut
-    ? failed('limit', `the test timed out (${line})`)
-    : { ...failed('exited', `the test failed with ${line}`), output: message.error };
+  // The first sentence of a timeout has its duration, and the later lines of an assertion have its values.
+  if (message.hasTimedOut)
+    return failed('limit', `the test timed out (${firstLine(message.error).split('. ')[0]})`);
+  const line = message.error.trim().replace(/\s+/g, ' ');
+  const text = line.length > MAX_ERROR_TEXT ? `${line.slice(0, MAX_ERROR_TEXT)}…` : line;
+  return { ...failed('exited', `the test failed with ${text}`), output: message.error };
 }

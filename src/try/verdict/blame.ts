@@ -5,11 +5,11 @@
  */
 import type { Finding } from '../../check/calls/finding.js';
 import { BASELINE_RUNS, type Case, type CheckRuns, FIRST_ROUNDS, isWeighty } from './check-runs.js';
-import { diagnose, STAYS_DEAD } from './diagnosis.js';
-import { sameTimeExcuse, unseenError } from './excuses.js';
+import { confirm } from './confirm.js';
+import { diagnose, isPassedOn, STAYS_DEAD } from './diagnosis.js';
+import { closingExcuse, sameTimeExcuse, unseenError } from './excuses.js';
 import { exitText } from './exit-text.js';
 import { FailedRun, failedElsewhere } from './failed-calls.js';
-import { type Evidence, isUnsteady, NOT_AGAIN, NOT_ALWAYS } from './finding-list.js';
 import { lateRiskIn } from './late-replies.js';
 import { LostWrite } from './lost-replies.js';
 import {
@@ -23,11 +23,7 @@ import {
 } from './run.js';
 import { IgnoredError } from './swallowed-errors.js';
 
-/** The record of such a failure shows no cause. If its repeat shows an error that was passed on, the first record has only hidden it. */
-const BY_RESULT: readonly Finding['kind'][] = ['check-failed', 'race'];
 const UNCHECKED = 'the program failed once, and the runs ended before this was checked';
-
-const isPassedOn = ({ kind }: Finding): boolean => kind === 'error-passed-on';
 
 /** @param schedules the faults that may repeat the run, the most reliable first */
 export function* blameFailure(runs: CheckRuns, about: Case, schedules: readonly RunFaults[]): Runs<void> {
@@ -40,7 +36,7 @@ export function* blameFailure(runs: CheckRuns, about: Case, schedules: readonly 
   const pending = list.judge({ ...about, finding: { ...seen, doubt: UNCHECKED }, again: null });
   if (!isPassedOn(seen) && !list.covers(pending)) list.set(pending);
   const isDead = STAYS_DEAD.includes(seen.kind);
-  const isProven = isProvenHang(runs, about.run, seen);
+  const isProven = isProvenHang(runs, seen);
   const finding = isDead || isProven ? seen : yield* causeOf(runs, about, seen);
   const schedule = schedules[0] ?? about.schedule;
   const evidence = { ...about, finding, schedule, again: null, needsControl: !isDead };
@@ -57,16 +53,20 @@ export function* blameFailure(runs: CheckRuns, about: Case, schedules: readonly 
 /** Returns the first cause that a control run supports, or else what the record shows. */
 function* causeOf(runs: CheckRuns, about: Case, seen: Finding): Runs<Finding> {
   if (!isPassedOn(seen))
-    return (yield* sameTimeExcuse(runs, about, seen)) ?? (yield* blameLostReply(runs, about, seen));
+    return (
+      closingExcuse(about, seen) ??
+      (yield* sameTimeExcuse(runs, about, seen)) ??
+      (yield* blameLostReply(runs, about, seen))
+    );
   const cause = (yield* blameIgnoredError(runs, about)) ?? (yield* blameLostReply(runs, about, seen));
   return cause === seen ? (unseenError(new FailedRun(about.run, runs.known(about)), seen) ?? seen) : cause;
 }
 
-/** A stuck call is the doing of the client library. Once such a hang has repeated, the others need no repeat, which costs a process. */
-function isProvenHang({ list }: CheckRuns, run: Observation, seen: Finding): boolean {
-  const isStuck = ({ end }: Observation, { kind, doubt }: Finding): boolean =>
-    end.hasStuckCall === true && kind === 'hang' && doubt === undefined;
-  return isStuck(run, seen) && list.all.some(each => each.again !== null && isStuck(each.run, each.finding));
+/** A dropped call is the doing of the client library. Once such a hang has repeated, the others need no repeat, which costs a process. */
+function isProvenHang({ list }: CheckRuns, seen: Finding): boolean {
+  const isStuck = ({ isDroppedCall, doubt }: Finding): boolean =>
+    isDroppedCall === true && doubt === undefined;
+  return isStuck(seen) && list.all.some(each => each.again !== null && isStuck(each.finding));
 }
 
 /** A program that fails if its write is lost, and passes if only the reply is lost, has ignored the error. */
@@ -107,29 +107,4 @@ function* blameLostReply(runs: CheckRuns, about: Case, seen: Finding): Runs<Find
     return isPassedOn(cause) && !isPassedOn(seen) && !hasHung(run) ? { ...cause, calls: seen.calls } : seen;
   }
   return finding;
-}
-
-/** Repeats the failure, and runs the program without faults in between. */
-function* confirm(runs: CheckRuns, evidence: Evidence, schedules: readonly RunFaults[]): Runs<Evidence> {
-  const { finding, needsControl } = evidence;
-  const hung = hungIn(evidence.run);
-  const isFirst = runs.controlsOf(evidence) < FIRST_ROUNDS || runs.list.all.some(isUnsteady);
-  const rounds = isFirst && hung === undefined ? FIRST_ROUNDS : 1;
-  let doubt = NOT_AGAIN;
-  for (const schedule of schedules) {
-    for (let failed = 1; ; failed++) {
-      const run = yield* runs.run(evidence, schedule, hung);
-      if (!hasFailed(run)) break;
-      const cause = diagnose(run, runs.known(evidence));
-      if (isPassedOn(cause) && BY_RESULT.includes(finding.kind)) return { ...evidence, finding: cause, run };
-      // A client that stays dead may outlive the run, and then fails without faults too.
-      const hasPassed = yield* runs.passesControl(evidence, needsControl !== true);
-      // One repeat is enough if its record shows the same cause.
-      const isShown = STAYS_DEAD.includes(cause.kind) && cause.kind === finding.kind;
-      if (failed === rounds || !hasPassed || isShown)
-        return { ...evidence, schedule, again: { failed, runs: failed } };
-      doubt = NOT_ALWAYS;
-    }
-  }
-  return { ...evidence, finding: { ...finding, doubt } };
 }

@@ -106,8 +106,8 @@ export class CheckRuns {
   }
 
   /** @param hung an earlier run that has hung, so that this one need not wait as long */
-  *run({ seed, unit }: Origin, schedule: RunFaults, hung?: Observation): Runs<Observation> {
-    return this.#scripts.complete(yield { purpose: 'check', schedule, seed, unit, hung });
+  *run({ seed, unit }: Origin, schedule: RunFaults, hung?: Observation, extraMs = 0): Runs<Observation> {
+    return this.#scripts.complete(yield { purpose: 'check', schedule, seed, unit, hung, extraMs });
   }
 
   /** Uses up one comparison. Returns false if none is left. */

@@ -7,11 +7,20 @@
 import { textOfBytes } from '../../base/stored-text.js';
 import type { Finding, FindingKind } from '../../check/calls/finding.js';
 import { wordText } from '../../check/calls/word-text.js';
+import { notedWords } from '../match-notes.js';
 import { callsIn, type ProgramCall } from '../search/calls.js';
 import { overlapsIn } from '../search/overlap.js';
-import { isTestFile } from '../search/own-calls.js';
 import { conflictsOf, previousOf, racedCallIn } from '../search/race.js';
-import { awaitedText, causeOf, MAKE_ATOMIC, SETTLE_CALLS, struckCallOf, TIME_OUT } from './causes.js';
+import type { SeenCall } from '../sightings.js';
+import {
+  awaitedText,
+  CHECK_OUTCOME,
+  causeOf,
+  MAKE_ATOMIC,
+  SETTLE_CALLS,
+  struckCallOf,
+  TIME_OUT,
+} from './causes.js';
 import { lockedJobIn, polledDeadlineIn } from './claimed-jobs.js';
 import { exitText } from './exit-text.js';
 import { FailedRun } from './failed-calls.js';
@@ -30,7 +39,11 @@ import { hasHung, type Observation, struckIn } from './run.js';
 
 const PASSED_ON = 'That is right if the caller can retry. To hide the fault from the caller, retry the call';
 const DROPPED_CALL =
-  'The client library has reconnected and dropped the call, as ioredis does before 5.3.1: upgrade the client, or give each call a timeout';
+  'Upgrade the client, or give each call a timeout. The client has reconnected and dropped the call, as ioredis before 5.3.1 does if a proxy closes its next connection too';
+const READ_AGAIN =
+  'After a lost reply, repeat the read from the same position (for XREAD, an id instead of $), and restore WATCH and SELECT';
+const STOP_WAITING =
+  'Retry the call, or pass its error to whoever waits for the operation. A program that ends after the error must close its clients';
 
 /** A fault costs time, so a run that was stopped before this multiple of its usual time may only have been slow. */
 const MIN_HANG_FACTOR = 2;
@@ -47,31 +60,10 @@ export const STAYS_DEAD: readonly FindingKind[] = [
   'worker-stopped',
 ];
 
+export const isPassedOn = ({ kind }: Finding): boolean => kind === 'error-passed-on';
+
 /** Node.js exits with this status if its top-level `await` waits for something that can no longer happen. */
 const UNSETTLED_AWAIT = 13;
-
-/** Returns a finding if a client has emitted `error` without a listener. That ends a process, although a test runner may survive it. */
-export function crashIn({ sightings }: Observation): Finding | null {
-  const crashes = sightings?.uncaught.filter(({ isErrorEvent }) => isErrorEvent) ?? [];
-  const crash = crashes.find(({ client }) => !isTestFile(client ?? '')) ?? crashes[0];
-  if (crash === undefined) return null;
-  const { client, text } = crash;
-  const isOfTest = isTestFile(client ?? '');
-  return {
-    kind: 'process-died',
-    ...(isOfTest ? { level: 'risk', excuse: 'a client that a test has made' } : { level: 'wrong' }),
-    text: `The client${client === null ? '' : ` made at ${client}`} has no 'error' listener, so a broken connection ends its process: ${text}`,
-    harm: "the client has no 'error' listener",
-    remedy: "Add client.on('error', …) where the client is made, also after duplicate()",
-    atMs: 0,
-    calls: [],
-    aim: { names: [], keys: [], ...(client === null ? {} : { source: client }) },
-  };
-}
-
-/** Whether an `error` event without a listener was thrown. Any other failure of such a run may follow from it. */
-export const hasCrashed = ({ sightings }: Observation): boolean =>
-  sightings?.uncaught.some(({ isErrorEvent, isHeldBack }) => isErrorEvent && isHeldBack !== true) === true;
 
 export function diagnose(run: Observation, baselines: readonly Observation[]): Finding {
   const failed = new FailedRun(run, baselines);
@@ -125,23 +117,41 @@ export function neverReturned(failed: FailedRun, request: ProgramOperation | und
   const { record, run } = failed;
   const { call } = request;
   const sent = `${commandText(request)}, sent ${record.momentOf(call)}`;
-  const isLast = call.reply === null && (waits(request) || failed.after(request).length === 0);
-  const what = isLast
-    ? `got no reply${record.faultOf(call)}, and this call never returned`
-    : `failed${record.faultOf(call)}, and the program did not retry it`;
-  const isDropped =
-    run.end.hasStuckCall === true && run.sightings?.unsettled.some(({ id }) => id === call.origin?.id);
-  const settle = isDropped
-    ? DROPPED_CALL
-    : `${SETTLE_CALLS}. If the program has seen the error, close its clients`;
-  const cure = failed.broken.has(call.connection) ? settle : TIME_OUT;
-  const remedy = isLast ? cure : 'Retry the call, or stop waiting for what depends on it';
-  const text = `${sent}, ${what}: ${exitText(run.end)}`;
-  const harm = isLast
-    ? `the call never returned: ${exitText(run.end)}`
-    : `the call failed and was not retried: ${exitText(run.end)}`;
-  const cause = isDropped && isLast && failed.broken.has(call.connection) ? { isDroppedCall: true } : {};
-  return record.finding({ kind: 'hang', level: 'wrong', text, harm, remedy, ...cause }, [request]);
+  const { rejected = [], unsettled = [] } = run.sightings ?? {};
+  const isOwn = ({ id }: SeenCall): boolean => id === call.origin?.id;
+  // After NOSCRIPT, ioredis makes a call of its own with the text of the script.
+  const isResent = ({ words }: SeenCall): boolean =>
+    /^eval/i.test(call.args[0] ?? '') &&
+    /^eval/i.test(words[0] ?? '') &&
+    words[3] === notedWords(call.args)[3];
+  const waiting = unsettled.find(isOwn) ?? unsettled.find(isResent);
+  const mayWait =
+    waiting !== undefined ||
+    (!rejected.some(isOwn) && (waits(request) || failed.after(request).length === 0));
+  const hang = (what: string, harm: string, remedy: string): Finding => {
+    const [text, end] = [`${sent}, ${what}`, exitText(run.end)];
+    const about = { text: `${text}: ${end}`, harm: `${harm}: ${end}`, remedy };
+    return record.finding({ kind: 'hang', level: 'wrong', ...about }, [request]);
+  };
+  if (call.reply !== null || !mayWait)
+    return hang(
+      `failed${record.faultOf(call)}, and the program did not retry it`,
+      'the call failed and was not retried',
+      STOP_WAITING,
+    );
+  const stuck = (remedy: string): Finding =>
+    hang(
+      `got no reply${record.faultOf(call)}, and this call never returned`,
+      'the call never returned',
+      remedy,
+    );
+  if (!failed.broken.has(call.connection)) return stuck(TIME_OUT);
+  if (waiting?.isConnected === true) return { ...stuck(DROPPED_CALL), isDroppedCall: true };
+  return stuck(
+    waiting === undefined
+      ? `${SETTLE_CALLS}. If the program has seen the error, close its clients`
+      : SETTLE_CALLS,
+  );
 }
 
 /** A hang proves nothing if the run was stopped before its queue could recover a job. */
@@ -204,7 +214,10 @@ function unexplained(failed: FailedRun): Finding {
     ? `Another client went first while ${name} was on its way`
     : (cause?.text(name ?? '') ?? 'The faults of the script struck');
   const kind = hasHung(run) ? 'hang' : held === undefined ? 'check-failed' : 'race';
-  const remedy = cause?.advice ?? 'Retry calls that fail while the store has no leader';
+  const isLostRead = cause?.advice === CHECK_OUTCOME && subjects[0]?.isWrite === false;
+  const remedy = isLostRead
+    ? READ_AGAIN
+    : (cause?.advice ?? 'Retry calls that fail while the store has no leader');
   const finding = record.finding(
     { kind, level: 'wrong', text: `${what}: ${exitText(run.end)}`, remedy },
     subjects,

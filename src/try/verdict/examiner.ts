@@ -19,7 +19,8 @@ import {
   type Origin,
   patternsIn,
 } from './check-runs.js';
-import { crashIn, diagnose, hasCrashed } from './diagnosis.js';
+import { crashesIn, hasCrashed } from './crashes.js';
+import { diagnose } from './diagnosis.js';
 import { expiryExcuse } from './excuses.js';
 import type { Evidence } from './finding-list.js';
 import { operationsIn } from './findings/operation.js';
@@ -58,8 +59,7 @@ export class Examiner {
       for (const finding of lost) runs.add(about, finding);
       return lost.length > 0;
     }
-    const crash = crashIn(run);
-    if (crash !== null) runs.add(about, crash);
+    for (const crash of crashesIn(run)) runs.add(about, crash);
     if (hasCrashed(run)) return true;
     const patterns = yield* this.#addPatterns(about, isPlanned);
     const proven = patterns.filter(({ level }) => level === 'wrong');
@@ -118,7 +118,7 @@ export class Examiner {
     const isSame = (other?: Finding | null): boolean =>
       other != null && accepts(acceptanceFor(finding), other);
     if (finding.kind === 'other-data') return isSame(otherDataIn(run, baselines)?.finding);
-    if (needsControl === undefined) return [crashIn(run), ...patterns].some(isSame);
+    if (needsControl === undefined) return [...crashesIn(run), ...patterns].some(isSame);
     if (!hasFailed(run) || patterns.some(other => other.level === 'wrong' && !isSame(other))) return false;
     const ignored = IgnoredError.in(run, baselines, this.#runs.hasServer);
     return [diagnose(run, baselines), LostWrite.in(run, baselines)?.finding(''), ignored?.finding()].some(

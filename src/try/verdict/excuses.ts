@@ -11,7 +11,7 @@ import { actorOf } from '../../check/calls/recorded-call.js';
 import { isEmptyReply, leavesOf } from '../../check/calls/recorded-reply.js';
 import { printDuration } from '../../cluster/chaos/language/argument-reader.js';
 import { scheduleOf } from '../schedule.js';
-import { callsIn, hasSeveralActors, isSameActor, type ProgramCall } from '../search/calls.js';
+import { callsIn, hasSeveralActors, isPubSub, isSameActor, type ProgramCall } from '../search/calls.js';
 import { isTestFile, stackOf, testLineOf } from '../search/own-calls.js';
 import { storesIfMissing, takesLock } from '../search/plan-extra-orders.js';
 import { clientAddress, heldAddress } from '../search/plan-orders.js';
@@ -23,7 +23,15 @@ import { exitText, isFailedAssertion } from './exit-text.js';
 import { FailedRun } from './failed-calls.js';
 import { commandText } from './findings/describe.js';
 import { expiringKeysIn } from './findings/expiry.js';
-import { isNamed, type ProgramOperation, SUBSCRIBE, shareKey, waits } from './findings/operation.js';
+import {
+  isNamed,
+  operationsIn,
+  type ProgramOperation,
+  SUBSCRIBE,
+  shareKey,
+  waits,
+} from './findings/operation.js';
+import { afterExpiry } from './findings/replay.js';
 import { lateRiskIn } from './late-replies.js';
 import { faultAt, placesOf } from './lost-replies.js';
 import { hasFailed, hasHung, longestDelayMs, type Observation, type Runs, struckIn } from './run.js';
@@ -101,18 +109,17 @@ export function expiryExcuse({ run, unit }: Case, baselines: readonly Observatio
   return record.finding(about, [own, read]);
 }
 
-/** Tests often use a TTL of a few milliseconds, which ends while a fault lasts. */
+/** Tests often use a TTL of a few milliseconds, which ends while a fault lasts. The fault `expire` judges what the program does then. */
 function missedByTest(failed: FailedRun): Finding | null {
   const [{ run, served, givenUp }, baseline] = [failed, failed.baselines.at(-1)];
   if (baseline === undefined || hasHung(run) || !run.isRecordComplete || givenUp !== undefined) return null;
-  const read = served.find(each => !each.isWrite && failed.isUnusual(each));
-  const same = read && failed.counterpartOf(read);
-  // A client that has reconnected without its SELECT misses the key too.
-  if (!read || same?.database !== read.call.database || hasSeveralActors(callsIn(baseline.events)))
-    return null;
-  return isEmptyReply(read.call.reply) && expiringKeysIn(baseline.events).has(same)
-    ? excused(failed, read)
-    : null;
+  const late = new Set([...afterExpiry(operationsIn(run.events))].map(({ call }) => call));
+  const first = served.find(
+    each => failed.isUnusual(each) || (late.has(each.call) && hasOtherNumbers(failed, each)),
+  );
+  const same = first && failed.counterpartOf(first);
+  const hadKey = same !== undefined && expiringKeysIn(baseline.events).has(same);
+  return first !== undefined && hadKey && late.has(first.call) ? excused(failed, first) : null;
 }
 
 /** Whether the program has made its usual calls in their usual order, and has waited for no message. Only the time differs then. */
@@ -122,6 +129,24 @@ function hasUsualOrder({ served, usual, run }: FailedRun): boolean {
     served.every(({ shape }, at) => shape === same[at]?.shape);
   return run.isRecordComplete && !served.some(isListening) && usual.some(isUsual);
 }
+
+/** Whether no other request made a call, and no message was sent, while a reply was late. */
+function hasWaitedAlone({ run }: FailedRun): boolean {
+  const [calls, delayMs] = [callsIn(run.events), longestDelayMs(run)];
+  const late = calls.find(({ event }) => event.fault !== null);
+  if (late === undefined || delayMs === 0 || (late.isWrite && isPubSub(late))) return false;
+  const isDuring = ({ event }: ProgramCall): boolean => event.atMs < late.event.atMs + delayMs;
+  return calls
+    .slice(calls.indexOf(late) + 1)
+    .filter(isDuring)
+    .every(call => isSameActor(call, late));
+}
+
+/** Addresses, ids and times differ in each run. */
+const withoutIds = ({ end }: Observation): string => end.output.replace(/(0x)?[\da-f-]{8,}/gi, '');
+
+const failsAlike = (control: Observation, run: Observation): boolean =>
+  hasFailed(control) && withoutIds(control) === withoutIds(run);
 
 function hasOtherLastingData(failed: FailedRun): boolean {
   const expiring = new Set(expiringKeysIn(failed.run.events).values());
@@ -194,7 +219,7 @@ function* lateStartExcuse(runs: CheckRuns, about: Case, seen: Finding): Runs<Fin
   const where = isShared ? ({ inClient: true } as const) : {};
   const line = faultLine({ kind: 'hold', until: null, withinMs, ...where }, address);
   const control = yield* runs.run(about, scheduleOf([line]));
-  const isAlike = hasFailed(control) && control.missed.length === 0 && control.end.output === run.end.output;
+  const isAlike = control.missed.length === 0 && failsAlike(control, run);
   if (isAlike) return finding;
   // No other client went first, so only time has passed.
   return seen.kind === 'check-failed' && !held.event.held?.isOvertaken ? { ...seen, doubt: ONLY_SLOW } : null;
@@ -207,11 +232,17 @@ export function* sameTimeExcuse(runs: CheckRuns, about: Case, seen: Finding): Ru
   if (isOrder && about.unit !== undefined && (seen.kind === 'race' || seen.kind === 'check-failed'))
     return yield* lateStartExcuse(runs, about, seen);
   const failed = new FailedRun(about.run, runs.known(about));
-  if (seen.kind !== 'check-failed' || !hasUsualOrder(failed)) return null;
+  const isTest = about.unit !== undefined;
+  const isCheck =
+    seen.kind === 'check-failed' || (isTest && seen.kind === 'missed-message' && !hasHung(about.run));
+  // A test that waits by the clock may make other calls after any pause.
+  const mayDiffer = isTest && (failed.broken.size > 0 || hasWaitedAlone(failed));
+  if (!isCheck || !(mayDiffer || hasUsualOrder(failed))) return null;
   // A client that has stopped waiting may have taken the late reply for another.
   if (longestDelayMs(about.run) > 0 && lateRiskIn(about.run) !== null) return null;
   // Another client may have done something else in that time.
-  if (hasSeveralActors(callsIn(about.run.events)) && hasOtherLastingData(failed)) return null;
+  const isShared = hasSeveralActors(callsIn(about.run.events)) && hasOtherLastingData(failed);
+  if (isShared && !mayDiffer) return null;
   const why = {
     excuse: 'a check that fails whenever time passes',
     remedy: 'The check reads the clock: give it a margin',
@@ -235,12 +266,25 @@ export function* sameTimeExcuse(runs: CheckRuns, about: Case, seen: Finding): Ru
     faultLine({ kind: 'hold', until: null, withinMs: Math.max(lostMs, extraMs) }, address),
   ]);
   const hasTtl = expiringKeysIn(about.run.events).size > 0;
-  for (const schedule of [faultAt(`delay ${pause}`, place), ...(hasTtl ? [late] : [])]) {
+  for (const schedule of [faultAt(`delay ${pause}`, place), ...(hasTtl || isTest ? [late] : [])]) {
     const control = yield* runs.run(about, schedule);
     const isAlike = hasFailed(control) && !hasHung(control) && control.missed.length === 0;
-    if (isAlike && hasUsualOrder(new FailedRun(control, failed.baselines))) return finding;
+    const isUsual =
+      !isShared && hasUsualOrder(failed) && hasUsualOrder(new FailedRun(control, failed.baselines));
+    if (isAlike && (isUsual || (isTest && failsAlike(control, about.run)))) return finding;
   }
   return null;
+}
+
+/** A test that closes a reconnecting client waits in vain for its end, whatever the program does. */
+export function closingExcuse({ run, unit }: Case, seen: Finding): Finding | null {
+  const { source } = run.sightings?.closedEarly ?? {};
+  if (source === undefined || seen.kind !== 'hang' || seen.isDroppedCall === true) return null;
+  const remedy = `${source ?? 'A library'} has closed a client while it reconnected. ioredis then neither emits 'end' nor settles its calls: do not wait for them`;
+  const isOfTest = unit !== undefined && (source === null || isTestFile(source));
+  return isOfTest
+    ? { ...seen, level: 'risk', excuse: 'a client that a test has closed too early', remedy }
+    : { ...seen, remedy };
 }
 
 /** Returns another finding for an error that seems passed on, if the hooks saw that no error came, or that another one ended the program. */

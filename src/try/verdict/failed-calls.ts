@@ -106,9 +106,10 @@ export class FailedRun {
     return reply?.type === 'integer' ? !isSameReply(reply, same) : isEmptyReply(reply) !== isEmptyReply(same);
   }
 
-  /** Returns the first call that has failed and that the program did not make up for. */
+  /** Returns the first call that has failed and that the program did not make up for. A blocking call comes last, because any break ends it. */
   get givenUp(): ProgramOperation | undefined {
-    return this.lost.find(request => !this.#isMadeUp(request));
+    const isGivenUp = (request: ProgramOperation): boolean => !this.#isMadeUp(request);
+    return this.lost.find(each => !waits(each) && isGivenUp(each)) ?? this.lost.find(isGivenUp);
   }
 
   /** The next test may send the same words as a retry would, so the retry must also bring the number of results up to the usual one. */

@@ -52,11 +52,12 @@ export interface Rules {
 
 export const NOT_AGAIN = 'the program failed once, but not again with the same faults';
 export const NOT_ALWAYS = 'the program failed several times, but not always with the same faults';
+export const ONLY_ONCE = 'a test that failed only once with these faults';
 export const ALSO_WITHOUT = 'the program also fails without faults';
 
 /** Whether the program has also passed with the faults of this finding. */
-export const isUnsteady = ({ finding: { doubt } }: JudgedFinding): boolean =>
-  doubt === NOT_AGAIN || doubt === NOT_ALWAYS;
+export const isUnsteady = ({ finding: { doubt, excuse } }: JudgedFinding): boolean =>
+  doubt === NOT_AGAIN || doubt === NOT_ALWAYS || excuse === ONLY_ONCE;
 
 const rankOf = ({ status }: JudgedFinding): number => STATUSES.indexOf(status);
 

@@ -25,6 +25,8 @@ export interface RunRequest {
   readonly attempt?: Attempt;
   /** An earlier run that has reached its time limit. The executor may then use a shorter limit. */
   readonly hung?: Observation | undefined;
+  /** A test gets this much more time than its own timeout allows, if its runner and the user's time limit permit that. */
+  readonly extraMs?: number;
   /** The executor may stop this run as soon as it is slow. The judge then asks for it again later. */
   readonly mayPostpone?: boolean;
   /** The same run, which was postponed. The executor may return it if it has had its whole time limit. */

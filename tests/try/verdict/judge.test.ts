@@ -7,69 +7,24 @@ import { createHash } from 'node:crypto';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { RecordedCall } from '../../../src/check/calls/recorded-call.js';
-import { parse } from '../../../src/cluster/chaos/language/parse.js';
 import { linesOf, scheduleOf } from '../../../src/try/schedule.js';
 import type { Sightings } from '../../../src/try/sightings.js';
 import { type Acceptance, acceptanceOf } from '../../../src/try/verdict/acceptance.js';
 import { Judge, type JudgeOptions, type Plan } from '../../../src/try/verdict/judge.js';
 import type { Observation, RunEnd, Runs } from '../../../src/try/verdict/run.js';
 import { BEGAN_AT_MS, Recording } from './findings/recording.js';
-
-type Ran = readonly [record: Recording, end?: Partial<RunEnd & Pick<Observation, 'missed' | 'sightings'>>];
-/** Gets the lines of its faults, joined; an empty text for a run without faults. */
-type Program = (faults: string) => Ran;
-
-const FAILED = { exitCode: 1 };
-const HUNG = { how: 'limit', elapsedMs: 120_000 } as const;
-const ONE = { told: '(integer) 1' };
-
-const readsClock = new WeakSet<Program>();
-
-function observe(program: Program, lines: readonly string[]): Observation {
-  // The judge's control run with a short delay only lets time pass, which these programs do not notice.
-  const isPause =
-    !readsClock.has(program) && /^clients (delay|hold next \w+ within) \d\dms/.test(lines[0] ?? '');
-  const [{ events }, end] = program(isPause ? '' : lines.join('; '));
-  // `Recording.lost` marks its calls with the fault 7.
-  const injections = lines.flatMap((line, at) => {
-    const action = line.startsWith('at ') ? null : parse(line);
-    return action?.kind === 'clients-fault' ? [{ ...action, clients: {}, id: 7 + at, setAtMs: 0 }] : [];
-  });
-  return {
-    end: { how: 'exited', exitCode: 0, elapsedMs: 200, output: '', ...end },
-    events,
-    faults: new Map(lines.map((line, at) => [7 + at, line])),
-    injections,
-    missed: end?.missed ?? [],
-    ...(end?.sightings === undefined ? {} : { sightings: end.sightings }),
-    isRecordComplete: true,
-    beganAtMs: BEGAN_AT_MS,
-  };
-}
-
-/** Returns the number of runs. */
-function execute(runs: Runs<unknown>, program: Program): number {
-  let count = 0;
-  for (let next = runs.next(); !next.done; count++) {
-    const { schedule } = next.value;
-    next = runs.next(observe(program, schedule === 'script' ? [] : linesOf(schedule)));
-  }
-  return count;
-}
-
-function planOf(faults: readonly (string | readonly string[])[]): Plan {
-  const left = faults.map(each => ({ lines: [each].flat().map(line => `clients ${line}`), step: null }));
-  return { next: () => left.shift() ?? null, report: () => {} };
-}
-
-function judged(program: Program, faults: Parameters<typeof planOf>[0], options: Partial<JudgeOptions> = {}) {
-  const judge = new Judge({ accepted: [], isStrict: false, ...options });
-  judge.addBaseline(observe(program, []));
-  const runs = execute(judge.search(planOf(faults)), program);
-  const verdict = judge.verdict();
-  const kinds = verdict.findings.map(({ status, finding }) => `${status} ${finding.kind}`);
-  return { ...verdict, judge, runs, kinds, first: verdict.findings[0]?.finding };
-}
+import {
+  execute,
+  FAILED,
+  HUNG,
+  judged,
+  ONE,
+  observe,
+  type Program,
+  planOf,
+  type Ran,
+  readsClock,
+} from './programs.js';
 
 const accepted = (...texts: readonly string[]): { accepted: Acceptance[] } => ({
   accepted: texts.flatMap(text => acceptanceOf(text) ?? []),
@@ -371,34 +326,35 @@ test('a hang names the call that never returned', () => {
   assert.match(first?.text ?? '', /^GET price, .* this call never returned: .* within 120 s/);
 });
 
-test('accepting a call that the client library has dropped accepts each such call, and no other hang', () => {
-  const program: Program = faults => {
+/** Hangs at the call that its fault names. */
+const dropping =
+  (isDropped: (name: string) => boolean): Program =>
+  faults => {
     const name = faults.split(' ').at(-1) ?? '';
     if (faults === '') return [get('').call(60, 'llen price', ONE).call(70, 'ttl price', ONE)];
     const recording = new Recording().lost(50, `${name} price`).closed(50, 1);
     Object.assign(recording.events[0] ?? {}, { origin: { process: '1', id: '1.1', after: [] } });
-    const unsettled = name === 'ttl' ? [] : [{ id: '1.1', words: [name], source: null }];
+    const unsettled = [{ id: '1.1', words: [name], source: null, isConnected: isDropped(name) }];
     const sightings = { rejected: [], unsettled, failedWith: null, uncaught: [] };
-    return [recording, { ...HUNG, hasStuckCall: true, sightings }];
+    return [recording, { ...HUNG, sightings }];
   };
+
+test('accepting a call that the client library has dropped accepts each such call, and no other hang', () => {
+  const program = dropping(name => name !== 'ttl');
   const faults = ['get', 'llen', 'ttl'].map(name => `break before reply of next ${name}`);
   const openWith = (entry: string) =>
     judged(program, faults, accepted(entry)).findings.flatMap(({ status, acceptance }) =>
       status === 'fail' ? acceptance.command : [],
     );
   assert.equal(['hang:get', 'hang:llen', 'hang:ttl'].map(openWith), [['ttl'], ['ttl'], ['get', 'llen']]);
-  assert.match(judged(program, faults).first?.remedy ?? '', 'upgrade the client');
+  assert.match(judged(program, faults).first?.remedy ?? '', 'Upgrade the client');
 });
 
-test('only the first hang on a stuck call is repeated, and each other hang', () => {
-  const repeatsOf = (hasStuckCall: boolean, options = {}) => {
-    const program: Program = faults => {
-      const name = faults.split(' ').at(-1);
-      if (faults === '') return [get('').call(60, 'llen price', ONE)];
-      return [new Recording().lost(50, `${name} price`).closed(50, 1), { ...HUNG, hasStuckCall }];
-    };
+test('only the first hang on a dropped call is repeated, and each other hang', () => {
+  const repeatsOf = (isDropped: boolean, options = {}) => {
+    const program = dropping(() => isDropped);
     const { kinds, findings } = judged(program, [LOST_GET, 'break before reply of next llen'], options);
-    assert.is(kinds[0], 'fail hang');
+    assert.is(kinds[0], 'accepted' in options ? 'accepted hang' : 'fail hang');
     return findings.map(({ again }) => again?.runs ?? 0);
   };
   assert.equal(
@@ -408,11 +364,7 @@ test('only the first hang on a stuck call is repeated, and each other hang', () 
       [1, 1],
     ],
   );
-  assert.equal(
-    repeatsOf(true, accepted('hang:get')),
-    [1, 0],
-    'an accepted hang was not repeated, so it proves nothing',
-  );
+  assert.equal(repeatsOf(true, accepted('hang:get')), [0, 0], 'one entry accepts all dropped calls');
 });
 
 test('a call that the restart of its node has kept out of the record was passed on', () => {

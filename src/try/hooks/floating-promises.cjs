@@ -1,0 +1,94 @@
+/**
+ * Notes where a promise was made whose rejection nobody handles. Outside a test runner, such a rejection ends the process.
+ * `../sightings.ts` decides whether the program or a test has dropped the promise.
+ *
+ * @module
+ */
+'use strict';
+const { readFileSync } = require('node:fs');
+const { promiseHooks } = require('node:v8');
+const calls = require('./calls.cjs');
+const { callBehind } = require('./errors.cjs');
+
+/** In each run, only this many promises get a stack trace, because that takes time. */
+const MAX_TRACES = 10000;
+const MAX_FRAMES = 30;
+const CALL =
+  /^(?:void )?(?!(?:if|for|while|switch|return|await|yield|async|function|catch)\b)[\w$.#?![\]]+\(/;
+const METHOD_HEAD = /^[\w$#]+\([^()]*\)(?::[^=]*)? ?\{$/;
+const CONTINUED = /(?:[(,=[?:]|=>|&&|\|\|)$/;
+
+/** @type {WeakMap<object, { stack?: string }>} */
+const origins = new WeakMap();
+let tracesLeft = 0;
+let testFile = '';
+let hasOwnHandler = false;
+
+/** Whether the line begins a call whose result the program does not use. @param {{ file: string, line: number }} place */
+function isStatement({ file, line }) {
+  try {
+    const [code = '', ...above] = readFileSync(file, 'utf8')
+      .split('\n')
+      .slice(0, line)
+      .map(text => text.replace(/(^|\s)\/\/.*/, '').trim())
+      .reverse();
+    return CALL.test(code) && !METHOD_HEAD.test(code) && !CONTINUED.test(above.find(Boolean) ?? '');
+  } catch {
+    return false;
+  }
+}
+
+/** @param {unknown} reason @param {object} promise */
+function noteUnhandled(reason, promise) {
+  const call = callBehind(reason);
+  // A function that awaits the caller cannot have received the promise.
+  const [stack = ''] = String(origins.get(promise)?.stack).split(/\n\s+at async /);
+  if (call === undefined || hasOwnHandler) return;
+  const { lines } = calls.linesIn(stack);
+  const madeAt = lines.map(each => ({
+    ...each,
+    isStatement: isStatement(each),
+    isTest: each.file === testFile,
+  }));
+  calls.state.write({ unhandled: call, madeAt });
+}
+
+/** @param {object} promise */
+function trace(promise) {
+  if (tracesLeft <= 0) return;
+  tracesLeft--;
+  const [origin, { stackTraceLimit }] = [{}, Error];
+  Error.stackTraceLimit = MAX_FRAMES;
+  Error.captureStackTrace(origin);
+  Error.stackTraceLimit = stackTraceLimit;
+  origins.set(promise, origin);
+}
+
+/** Call this before the program loads. Runners replace the listeners of the process, so this wraps `emit`. */
+function watchPromises() {
+  if (promiseHooks === undefined) return;
+  promiseHooks.onInit(trace);
+  const emitter = /** @type {import('node:events').EventEmitter} */ (process);
+  const { emit } = emitter;
+  emitter.emit = function (name, ...args) {
+    if (name === 'unhandledRejection') noteUnhandled(args[0], args[1]);
+    if (name === 'newListener' && args[0] === 'unhandledRejection')
+      hasOwnHandler = hasOwnHandler || isCalledByProgram();
+    return emit.call(this, name, ...args);
+  };
+}
+
+/** A runner adds its listener while a test file calls it, so only the direct caller of `process.on` counts. */
+function isCalledByProgram() {
+  const [, ...frames] = String(new Error().stack).split('\n');
+  const caller = frames.find(frame => !frame.includes(__dirname) && !frame.includes('node:events'));
+  return calls.linesIn(`\n${caller}`).lines.length > 0;
+}
+
+/** @param {string | null} file of the test whose body begins; null: no promise is traced from now on */
+function traceTest(file) {
+  tracesLeft = file === null ? 0 : MAX_TRACES;
+  testFile = file ?? testFile;
+}
+
+module.exports = { traceTest, watchPromises };

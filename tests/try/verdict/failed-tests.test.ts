@@ -1,0 +1,159 @@
+/**
+ * Draws tests that fail under a fault, together with the truth about them. The judge must excuse exactly those whose program is right.
+ *
+ * @module
+ */
+import { test } from 'uvu';
+import * as assert from 'uvu/assert';
+import { scheduleOf } from '../../../src/try/schedule.js';
+import { Judge } from '../../../src/try/verdict/judge.js';
+import { fc } from '../../helpers/properties.js';
+import { Recording } from './findings/recording.js';
+import { execute, FAILED, type Program } from './programs.js';
+
+const LOST_SET = 'clients break before reply of next set';
+const NOTHING_SEEN = { rejected: [], unsettled: [], failedWith: null, uncaught: [] };
+
+/** Returns the verdict, and that of `--strict`. No excuse may hide a failure from the latter, or from the list. */
+function verdictOf(makeProgram: () => Program, fault: string, unit: string | undefined): string {
+  const [usual, strict] = [false, true].map(isStrict => {
+    const judge = new Judge({ accepted: [], isStrict });
+    execute(judge.replay(scheduleOf([fault]), 1, unit), makeProgram());
+    return judge.verdict();
+  });
+  assert.is.not(strict?.verdict, 'pass');
+  assert.ok(usual?.verdict !== 'pass' || usual.findings.some(({ finding }) => finding.excuse !== undefined));
+  return usual?.verdict ?? '';
+}
+
+/** Sends SET, again if its reply is lost. */
+const setting = (faults: string): Recording =>
+  faults === ''
+    ? new Recording().call(0, 'set a 1')
+    : new Recording().lost(0, 'set a 1').closed(0, 1).opened(30, 2).call(40, 'set a 1', { connection: 2 });
+
+test('a test that times out hangs only if 10 s more do not end it', () => {
+  const recovery = fc.oneof(fc.integer({ min: 1, max: 10_000 }), fc.constant(Number.POSITIVE_INFINITY));
+  fc.assert(
+    fc.property(
+      fc.integer({ min: 100, max: 30_000 }),
+      recovery,
+      fc.boolean(),
+      (timeoutMs, moreMs, passes) => {
+        const program: Program = (faults, extraMs = 0) => {
+          if (faults === '') return [setting(''), { elapsedMs: 10 }];
+          return moreMs > extraMs
+            ? [setting(faults), { how: 'limit', elapsedMs: timeoutMs + extraMs }]
+            : [setting(faults), { elapsedMs: timeoutMs + moreMs, exitCode: Number(!passes) }];
+        };
+        const expected = !Number.isFinite(moreMs) ? 'fail' : passes ? 'pass' : 'undecided';
+        assert.is(
+          verdictOf(() => program, LOST_SET, 'test'),
+          expected,
+        );
+      },
+    ),
+  );
+});
+
+test('a failed test is excused only if it passes four repeats, and a whole program never is', () => {
+  const repeats = fc.array(fc.boolean(), { minLength: 4, maxLength: 4 });
+  fc.assert(
+    fc.property(repeats, fc.boolean(), fc.boolean(), (failures, isTest, doFaultsStrike) => {
+      const makeProgram = (): Program => {
+        const left = [true, ...failures];
+        return faults => {
+          // The control runs with another fault pass.
+          if (faults !== LOST_SET) return [setting('')];
+          const isFirst = left.length > failures.length;
+          const end = (left.shift() ?? failures.includes(true)) ? FAILED : {};
+          return [setting(faults), { ...end, missed: isFirst || doFaultsStrike ? [] : [faults] }];
+        };
+      };
+      const isExcused = isTest && doFaultsStrike && !failures.includes(true);
+      assert.is(verdictOf(makeProgram, LOST_SET, isTest ? 'test' : undefined) === 'pass', isExcused);
+    }),
+  );
+});
+
+test('a test that gets another reply is excused only if a TTL has run out before that call', () => {
+  const probe = fc.constantFrom(
+    ['get lock', '"ann"', '(nil)'],
+    ['set lock bob nx', '(nil)', 'OK'],
+    ['exists lock', '(integer) 1', '(integer) 0'],
+  );
+  const ms = fc.integer({ min: 2, max: 90 }).map(tens => 10 * tens);
+  fc.assert(
+    fc.property(
+      probe,
+      ms,
+      ms,
+      fc.integer({ min: 1, max: 2 }),
+      ([line, usual, other], ttlMs, lateMs, connection) => {
+        const program: Program = faults => {
+          const recording = new Recording().call(0, 'subscribe freed', { connection: 3 });
+          recording.call(0, `set lock ann px ${ttlMs}`, faults === '' ? {} : { fault: 7 });
+          if (faults === '') return [recording.call(5, line, { connection, told: usual })];
+          return [recording.call(lateMs + 5, line, { connection, told: other }), FAILED];
+        };
+        const verdict = verdictOf(() => program, `clients delay ${lateMs + 100}ms of next set`, 'test');
+        assert.is(verdict === 'pass', ttlMs <= lateMs);
+      },
+    ),
+  );
+});
+
+test('a test that makes other calls after a late reply is excused only if nobody else has made a call meanwhile', () => {
+  fc.assert(
+    fc.property(fc.integer({ min: 1, max: 1000 }), rivalMs => {
+      const program: Program = faults => {
+        const recording = new Recording().call(0, 'set a 1', faults === '' ? {} : { fault: 7 });
+        recording.call(faults === '' ? 1 : rivalMs, 'set b 1', { connection: 2 });
+        return faults === '' ? [recording] : [recording.call(1001, 'lpush due job'), FAILED];
+      };
+      assert.is(
+        verdictOf(() => program, 'clients delay 500ms of next set', 'test') === 'pass',
+        rivalMs >= 500,
+      );
+    }),
+  );
+});
+
+test('a test that makes other calls after a reconnect is excused only if a pause alone gives the same error', () => {
+  const verdictIf = (errorAfterPause: string): string => {
+    const program: Program = faults => {
+      if (faults === '') return [setting('')];
+      const recording = setting(faults === LOST_SET ? faults : '').call(60, 'lpush due job', {
+        connection: 2,
+      });
+      const output = faults === LOST_SET ? '2 runs of <Task at 0x7f01a2b3c4>' : errorAfterPause;
+      return [recording, { ...FAILED, output }];
+    };
+    return verdictOf(() => program, LOST_SET, 'test');
+  };
+  assert.equal(['2 runs of <Task at 0x7f99ffee00>', '3 runs of <Task at 0x7f01a2b3c4>'].map(verdictIf), [
+    'pass',
+    'fail',
+  ]);
+});
+
+test('a hang after a client was closed too early is excused unless the program has closed it', () => {
+  const verdictIf = (source: string | null, unit: string | undefined): string => {
+    const sightings = { ...NOTHING_SEEN, closedEarly: { source } };
+    const hung = new Recording().lost(0, 'set a 1').closed(0, 1);
+    const program: Program = faults =>
+      faults === '' ? [setting('')] : [hung, { how: 'limit', elapsedMs: 20_000, sightings }];
+    return verdictOf(() => program, LOST_SET, unit);
+  };
+  assert.equal(
+    [
+      verdictIf('test/a.js:9', 'test'),
+      verdictIf(null, 'test'),
+      verdictIf('src/a.js:9', 'test'),
+      verdictIf(null, undefined),
+    ],
+    ['pass', 'pass', 'fail', 'fail'],
+  );
+});
+
+test.run();
