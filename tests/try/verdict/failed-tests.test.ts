@@ -9,7 +9,7 @@ import { scheduleOf } from '../../../src/try/schedule.js';
 import { Judge } from '../../../src/try/verdict/judge.js';
 import { fc } from '../../helpers/properties.js';
 import { Recording } from './findings/recording.js';
-import { execute, FAILED, type Program } from './programs.js';
+import { execute, FAILED, type Program, readsClock } from './programs.js';
 
 const LOST_SET = 'clients break before reply of next set';
 const NOTHING_SEEN = { rejected: [], unsettled: [], failedWith: null, uncaught: [] };
@@ -129,6 +129,7 @@ test('a test that makes other calls after a reconnect is excused only if a pause
       const output = faults === LOST_SET ? '2 runs of <Task at 0x7f01a2b3c4>' : errorAfterPause;
       return [recording, { ...FAILED, output }];
     };
+    readsClock.add(program);
     return verdictOf(() => program, LOST_SET, 'test');
   };
   assert.equal(['2 runs of <Task at 0x7f99ffee00>', '3 runs of <Task at 0x7f01a2b3c4>'].map(verdictIf), [

@@ -10,8 +10,8 @@ import type { RecordedCall } from '../../../src/check/calls/recorded-call.js';
 import { linesOf, scheduleOf } from '../../../src/try/schedule.js';
 import type { Sightings } from '../../../src/try/sightings.js';
 import { type Acceptance, acceptanceOf } from '../../../src/try/verdict/acceptance.js';
-import { Judge, type JudgeOptions, type Plan } from '../../../src/try/verdict/judge.js';
-import type { Observation, RunEnd, Runs } from '../../../src/try/verdict/run.js';
+import { Judge, type Plan } from '../../../src/try/verdict/judge.js';
+import type { RunEnd } from '../../../src/try/verdict/run.js';
 import { BEGAN_AT_MS, Recording } from './findings/recording.js';
 import {
   execute,
