@@ -7,7 +7,7 @@
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { isOpen } from '../../src/try/session/finding-output.js';
-import { placeText } from '../../src/try/session/summary-text.js';
+import { byCause, placeText } from '../../src/try/session/summary-text.js';
 import type { TryFinding, TryResult } from '../../src/try/session/try-result.js';
 import { verdictText } from '../../src/try/session/verdict-text.js';
 import { fileOf, sourceOf } from '../../src/try/verdict/acceptance.js';
@@ -26,6 +26,8 @@ interface Change {
   readonly file: string;
   readonly from: string;
   readonly to: string;
+  /** The line of the file that a finding should name, if that is no changed line. */
+  readonly line?: number;
 }
 
 interface Project {
@@ -37,8 +39,8 @@ interface Project {
 }
 
 export interface ProjectScore {
-  /** One for each finding of the first search that fails the job. */
-  readonly labels: readonly (Label | undefined)[];
+  /** The findings of the first search that fail the job: for each cause, the labels of its lines. */
+  readonly labels: readonly (readonly (Label | undefined)[])[];
   readonly changes: readonly { readonly isFound: boolean }[];
   readonly repeats: readonly { readonly isGreen: boolean }[];
 }
@@ -46,14 +48,19 @@ export interface ProjectScore {
 const nameOf = (finding: TryFinding): string => `${finding.kind} ${sourceOf(finding) ?? placeText(finding)}`;
 
 /** Returns a test for findings that name a changed line. */
-function isWithin({ file, from, to }: Change, original: string): (finding: TryFinding) => boolean {
+function isWithin(
+  { file, from, to, line: named }: Change,
+  original: string,
+): (finding: TryFinding) => boolean {
   const first = original.slice(0, original.indexOf(from)).split('\n').length;
   const last = first + to.trimEnd().split('\n').length - 1;
-  return ({ calls, aim }) =>
+  // A client that drops its calls does so on any line.
+  return ({ calls, aim, isDroppedCall }) =>
+    isDroppedCall !== true &&
     [...calls, aim].some(call => {
       const { source = '' } = call ?? {};
       const line = Number(source.slice(file.length + 1));
-      return fileOf(source) === file && line >= first && line <= last;
+      return fileOf(source) === file && (line === named || (line >= first && line <= last));
     });
 }
 
@@ -76,9 +83,12 @@ export async function scoreProject(folder: string, steps: readonly string[]): Pr
   async function acceptAll(): Promise<ProjectScore['labels']> {
     rmSync(join(folder, accepted), { force: true });
     const { findings } = await search('first', '--accept-all');
-    const names = findings.filter(({ status }) => status === 'accepted').map(nameOf);
-    for (const name of names) say(`  ${project.labels?.[name] ?? 'no label'}: ${name}`);
-    return names.map(name => project.labels?.[name]);
+    const causes = byCause(findings.filter(({ status }) => status === 'accepted')).map(lines =>
+      lines.map(nameOf),
+    );
+    for (const names of causes)
+      say(`  ${names.map(name => `${name}: ${project.labels?.[name] ?? 'no label'}`).join('\n    ')}`);
+    return causes.map(names => names.map(name => project.labels?.[name]));
   }
 
   async function isFound(change: Change, name: string): Promise<boolean> {

@@ -65,10 +65,18 @@ const projects: Score = async (targets, words) => {
     scores.push(
       await scoreProject(resolve(process.env.INIT_CWD ?? '', folder), steps.length > 0 ? steps : STEPS),
     );
-  const labels = scores.flatMap(score => score.labels);
-  addCount(targets, 'findings that are worth a fix', labels, label => label === 'worth a fix', 0.5);
-  addCount(targets, 'false findings', labels, label => label === 'false', 'none');
-  addCount(targets, 'findings without a label', labels, label => label === undefined, 'none');
+  const causes = scores.flatMap(score => score.labels);
+  const labels = causes.flat();
+  addCount(
+    targets,
+    'causes with a line that is worth a fix',
+    causes,
+    lines => lines.includes('worth a fix'),
+    0.5,
+  );
+  addCount(targets, 'lines that are worth a fix', labels, label => label === 'worth a fix', 0.5);
+  addCount(targets, 'false lines', labels, label => label === 'false', 'none');
+  addCount(targets, 'lines without a label', labels, label => label === undefined, 'none');
   addCount(
     targets,
     'changes found on their line',

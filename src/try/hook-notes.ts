@@ -77,6 +77,7 @@ type ErrorNote =
       readonly uncaught: string;
       readonly isErrorEvent: boolean;
       readonly isHeldBack?: boolean;
+      readonly isOfSocket?: boolean;
       readonly client?: NotedLine;
     };
 

@@ -49,6 +49,7 @@ export interface Sightings {
     readonly isErrorEvent: boolean;
     /** Whether the hook has dropped the event, so that the test went on as with a listener. */
     readonly isHeldBack?: boolean;
+    readonly isOfSocket?: boolean;
     readonly client: string | null;
   }[];
 }
@@ -105,6 +106,7 @@ export function sightingsIn(notes: readonly HookNote[]): { readonly sightings?: 
               text: note.uncaught,
               isErrorEvent: note.isErrorEvent,
               isHeldBack: note.isHeldBack === true,
+              isOfSocket: note.isOfSocket === true,
               client: sourceOf(note.client),
             }
           : [],

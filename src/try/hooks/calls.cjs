@@ -29,7 +29,7 @@ const WORD_BYTES = 80;
 const MAX_TRACES = 20000;
 const MAX_FRAMES = 50;
 const MAX_CALLERS = 8;
-/** Only this many of the last calls are examined for one that is stuck. */
+/** Only this many calls are examined for one that is stuck. */
 const MAX_RECENT = 64;
 const FRAME = /(?:\(|at (?:async )?)((?:file:\/\/)?\/.*):(\d+):\d+\)?$/;
 const CLIENT_PACKAGE = /^(ioredis|iovalkey|redis|@redis|redis-errors|standard-as-callback)\//;
@@ -137,6 +137,16 @@ function bindTask(task) {
 /** @param {{ id: number }} callOrRequest */
 const idOf = ({ id }) => `${PROCESS}.${id}`;
 
+/** The handshakes of many clients must not displace a call of the program that still waits. @param {MadeCall} made @param {object} client */
+function remember(made, client) {
+  if (recent.push({ made, client }) <= MAX_RECENT) return;
+  const spare = [
+    recent.findIndex(each => each.made.call.isAnswered),
+    recent.findIndex(each => each.made.about.file === undefined),
+  ].find(at => at !== -1);
+  recent.splice(spare ?? 0, 1);
+}
+
 /** @type {WeakSet<object>} the clients that have sent MULTI, but not yet EXEC */
 const inTransaction = new WeakSet();
 
@@ -156,7 +166,7 @@ function isHeld(made, client, isInPipeline, send) {
   if (/^(exec|discard)$/i.test(words[0] ?? '')) inTransaction.delete(client);
   /** @param {CallNote['held']} [held] */
   const note = held => {
-    if (recent.push({ made, client }) > MAX_RECENT) recent.shift();
+    remember(made, client);
     state.write({
       ...about,
       words,

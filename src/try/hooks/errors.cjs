@@ -117,7 +117,10 @@ function holdsBackEvent(client, name, error) {
 
 /** Call this where a client of ioredis is closed. Between two attempts to connect, it then neither settles its calls nor emits `end`. @param {any} client */
 function noteClosing(client) {
-  if (client.status === 'reconnecting') calls.state.write({ closedEarly: calls.sourceLine() });
+  if (client.status !== 'reconnecting') return;
+  /** @type {{ file?: string, line?: number, libraryLine?: string }} */
+  const closedEarly = calls.sourceLine();
+  calls.state.write({ closedEarly });
 }
 
 /** @param {boolean} isStranded whether the event loop is empty */
@@ -142,6 +145,10 @@ function isEventOfClient(error) {
   return mark !== undefined && CLIENT_CLASS.test(error[mark]());
 }
 
+/** An `error` event without a listener has its error as `context`. @param {any} error */
+const isSocketError = error =>
+  ['ECONNREFUSED', 'ECONNRESET', 'EPIPE'].includes((error?.context ?? error)?.code);
+
 /** Watches the end of the process. No listener changes how the process ends. */
 function watchProcess() {
   let isIdle = false;
@@ -151,7 +158,11 @@ function watchProcess() {
   process.on('exit', () => noteUnsettled(isIdle));
   process.on('uncaughtExceptionMonitor', error => {
     if (error === lastErrorEvent) return;
-    calls.state.write({ uncaught: messageOf(error), isErrorEvent: isEventOfClient(error) });
+    calls.state.write({
+      uncaught: messageOf(error),
+      isErrorEvent: isEventOfClient(error),
+      isOfSocket: isSocketError(error),
+    });
     noteFailure(error);
   });
 }
@@ -165,6 +176,7 @@ module.exports = {
   callBehind,
   forget,
   holdsBackEvent,
+  isSocketError,
   noteClient,
   noteClosing,
   noteFailure,

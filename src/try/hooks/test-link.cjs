@@ -153,10 +153,6 @@ function textOf(error) {
   return stripVTControlCharacters(parts.filter(Boolean).join(': ')).slice(0, MAX_ERROR_LENGTH);
 }
 
-/** An `error` event without a listener has its error as `context`. @param {any} error */
-const isSocketError = error =>
-  ['ECONNREFUSED', 'ECONNRESET', 'EPIPE'].includes((error?.context ?? error)?.code);
-
 /** Runs the body of a test as another request. Its result does not count. @param {(() => unknown) | undefined} body */
 const runAgain = body =>
   new Promise(resolve => {
@@ -250,7 +246,7 @@ class TestRun {
       hasTimedOut: hasTimedOut && !isFrozen,
       hasStuckCall: this.hasStuckCall,
       hasFakeTimers: this.hasFakeTimers,
-      hasSocketError: isSocketError(errors[0]),
+      hasSocketError: callErrors.isSocketError(errors[0]),
       failedWith,
     });
   }

@@ -91,21 +91,22 @@ export function placeText({ calls, aim, site }: TryFinding): string {
 }
 
 /** One cause is one finding with all its lines. */
-function causesIn(findings: readonly TryFinding[]): readonly Section[] {
-  const titleOf = (finding: TryFinding): string => {
-    const isSame = ({ status, kind }: TryFinding): boolean =>
-      status === finding.status && causeOf(kind) === causeOf(finding.kind);
-    const isMixed = findings.some(other => isSame(other) && other.kind !== finding.kind);
-    return `${finding.status === 'fail' ? '✗' : '?'} ${isMixed ? LOST_REPLY_TITLE : KIND_TITLES[finding.kind]}`;
-  };
-  const causes = groupBy(
+export const byCause = (
+  findings: readonly TryFinding[],
+): readonly (readonly [TryFinding, ...TryFinding[]])[] => [
+  ...groupBy(
     findings,
-    each => `${titleOf(each)} ${SYMPTOMS.includes(each.kind) ? each.remedy : ''}`,
-  );
-  return [...causes.values()].map(group => {
-    const { harm = '', remedy, doubt } = group[0];
+    ({ kind, doubt, remedy }) =>
+      `${doubt === undefined} ${causeOf(kind)} ${SYMPTOMS.includes(kind) ? remedy : ''}`,
+  ).values(),
+];
+
+function causesIn(findings: readonly TryFinding[]): readonly Section[] {
+  return byCause(findings).map(group => {
+    const { kind, status, harm = '', remedy, doubt } = group[0];
+    const title = group.some(other => other.kind !== kind) ? LOST_REPLY_TITLE : KIND_TITLES[kind];
     const details = [harm, ...(doubt === undefined ? [] : [doubt]), `fix: ${remedy}`].flatMap(wrapped);
-    return { title: titleOf(group[0]), items: group.map(placeText), details };
+    return { title: `${status === 'fail' ? '✗' : '?'} ${title}`, items: group.map(placeText), details };
   });
 }
 

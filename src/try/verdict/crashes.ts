@@ -20,7 +20,7 @@ function floatingPromises(run: Observation): readonly Finding[] {
   return (canFail && closedEarly === undefined ? floating : []).map(({ call, source }) => ({
     kind: 'process-died',
     level: 'wrong',
-    text: `${printableLine(call.words[0]?.toUpperCase() ?? '')} failed, and nothing handles the rejection of the promise at ${source}, so Node.js ends the process: ${printableLine(call.error ?? '')}`,
+    text: `A call failed, and nothing handles the rejection of the promise at ${source}, so Node.js ends the process: ${printableLine(call.error ?? '')}`,
     harm: 'a call failed, and the unhandled rejection ends the process',
     remedy: 'Await the promise, or give it a .catch()',
     atMs: 0,

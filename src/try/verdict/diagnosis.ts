@@ -7,7 +7,7 @@
 import { textOfBytes } from '../../base/stored-text.js';
 import type { Finding, FindingKind } from '../../check/calls/finding.js';
 import { wordText } from '../../check/calls/word-text.js';
-import { notedWords } from '../match-notes.js';
+import { commandNamed } from '../../store/kv/commands/all-commands.js';
 import { callsIn, type ProgramCall } from '../search/calls.js';
 import { overlapsIn } from '../search/overlap.js';
 import { conflictsOf, previousOf, racedCallIn } from '../search/race.js';
@@ -119,12 +119,10 @@ export function neverReturned(failed: FailedRun, request: ProgramOperation | und
   const sent = `${commandText(request)}, sent ${record.momentOf(call)}`;
   const { rejected = [], unsettled = [] } = run.sightings ?? {};
   const isOwn = ({ id }: SeenCall): boolean => id === call.origin?.id;
-  // After NOSCRIPT, ioredis makes a call of its own with the text of the script.
-  const isResent = ({ words }: SeenCall): boolean =>
-    /^eval/i.test(call.args[0] ?? '') &&
-    /^eval/i.test(words[0] ?? '') &&
-    words[3] === notedWords(call.args)[3];
-  const waiting = unsettled.find(isOwn) ?? unsettled.find(isResent);
+  // The record may have a call that the client has made itself: EVAL after NOSCRIPT, or one that it dropped in an earlier run.
+  const isDropped = ({ isConnected, words: [name = ''] }: SeenCall): boolean =>
+    isConnected === true && commandNamed(name)?.waiting === undefined;
+  const waiting = unsettled.find(isOwn) ?? unsettled.find(isDropped);
   const mayWait =
     waiting !== undefined ||
     (!rejected.some(isOwn) && (waits(request) || failed.after(request).length === 0));

@@ -6,8 +6,6 @@
 import { expiryOf, startsSecondRequest } from '../../check/calls/client-fault.js';
 import type { Finding } from '../../check/calls/finding.js';
 import { linesOf, scheduleOf } from '../schedule.js';
-import { cause } from '../search/plan-faults.js';
-import { faultLine } from '../search/planned-fault.js';
 import { replayFaults } from '../search/replay.js';
 import { acceptanceFor, accepts } from './acceptance.js';
 import { blameFailure } from './blame.js';
@@ -23,10 +21,8 @@ import { crashesIn, hasCrashed } from './crashes.js';
 import { diagnose } from './diagnosis.js';
 import { expiryExcuse } from './excuses.js';
 import type { Evidence } from './finding-list.js';
-import { operationsIn } from './findings/operation.js';
-import { renewalsIn, writePairsIn } from './findings/patterns/half-done.js';
 import { checkLateReply, lateSuspectIn, probesFor } from './late-replies.js';
-import { faultAt, LostWrite, placesOf } from './lost-replies.js';
+import { LostWrite } from './lost-replies.js';
 import { otherDataIn } from './other-data.js';
 import { compareWithUsual } from './other-result.js';
 import { differencesOf, differenceText, endsAsUsual, outcomeOf, type RunResult } from './outcome.js';
@@ -35,7 +31,6 @@ import { IgnoredError } from './swallowed-errors.js';
 
 /** These risks only say that a call was not retried. In a run that has failed, the diagnosis says more. */
 const LEFT_OPEN: readonly Finding['kind'][] = ['given-up', 'unconfirmed'];
-const HALF_DONE: readonly Finding['kind'][] = ['never-expires', 'half-done'];
 
 export class Examiner {
   readonly #runs: CheckRuns;
@@ -73,31 +68,6 @@ export class Examiner {
     }
     if (patterns.some(isWeighty) || run.injections.some(expiryOf)) return false;
     return yield* compareWithUsual(runs, about, other => this.examine(other, false));
-  }
-
-  /**
-   * Refuses the second of two writes that belong together. A client that resends its calls would never stop between them.
-   *
-   * @param mayExpire whether a key may be ended, so that a write which renews its TTL creates it anew
-   */
-  *probeWritePairs(origin: Origin, isOver: () => boolean, mayExpire: boolean): Runs<void> {
-    const runs = this.#runs;
-    if (!runs.mayCompare(['pairs', origin.unit], 1)) return;
-    const { events = [] } = (yield* runs.baselines(origin)).at(-1) ?? {};
-    const places = placesOf(operationsIn(events));
-    const renewals = mayExpire ? renewalsIn(events) : [];
-    for (const pair of [...writePairsIn(events), ...renewals]) {
-      const { first, second, source } = pair;
-      const [start, place] = [places.get(first), places.get(second)];
-      const id = ['pair', source ?? first.shape, second.call.args[0], renewals.includes(pair)];
-      if (start === undefined || place === undefined || isOver() || !runs.mayCompare(id, 1)) continue;
-      const address = { pattern: { name: start.command, key: null }, place: start.place };
-      const expiry = renewals.includes(pair) ? [faultLine(cause('expire'), address)] : [];
-      const schedule = [...scheduleOf(expiry), ...faultAt('error READONLY', place)];
-      const run = yield* runs.run(origin, schedule);
-      for (const finding of patternsIn(run, runs.known(origin)))
-        if (HALF_DONE.includes(finding.kind)) runs.add({ ...origin, run, schedule, site: null }, finding);
-    }
   }
 
   *probeLateReplies(origin: Origin, isOver: () => boolean): Runs<void> {

@@ -34,7 +34,7 @@ import {
 import { afterExpiry } from './findings/replay.js';
 import { lateRiskIn } from './late-replies.js';
 import { faultAt, placesOf } from './lost-replies.js';
-import { hasFailed, hasHung, longestDelayMs, type Observation, type Runs, struckIn } from './run.js';
+import { hasFailed, hasHung, hungIn, longestDelayMs, type Observation, type Runs, struckIn } from './run.js';
 
 const UNNOTICED =
   'a key expired, and its owner went on as if it had not. That is harmless if the TTL is longer than any pause, and wrong for a lock that must notice its loss';
@@ -112,7 +112,9 @@ export function expiryExcuse({ run, unit }: Case, baselines: readonly Observatio
 /** Tests often use a TTL of a few milliseconds, which ends while a fault lasts. The fault `expire` judges what the program does then. */
 function missedByTest(failed: FailedRun): Finding | null {
   const [{ run, served, givenUp }, baseline] = [failed, failed.baselines.at(-1)];
-  if (baseline === undefined || hasHung(run) || !run.isRecordComplete || givenUp !== undefined) return null;
+  // The fault `expire` changes nothing if its key has expired by itself.
+  const isComplete = run.isRecordComplete || struckIn(run).length === 0;
+  if (baseline === undefined || hasHung(run) || !isComplete || givenUp !== undefined) return null;
   const late = new Set([...afterExpiry(operationsIn(run.events))].map(({ call }) => call));
   const first = served.find(
     each => failed.isUnusual(each) || (late.has(each.call) && hasOtherNumbers(failed, each)),
@@ -205,7 +207,10 @@ function* lateStartExcuse(runs: CheckRuns, about: Case, seen: Finding): Runs<Fin
   // An operation that gets its lock late may go on with what it has checked before, outside the store.
   if (isLateStart && !mayHaveLocked(held, calls)) return finding;
   if (first === held || sent === undefined)
-    return { ...seen, doubt: seen.kind === 'race' ? WHO_IS_FIRST : ONLY_SLOW };
+    return {
+      ...seen,
+      doubt: seen.kind === 'race' || held.event.held?.isOvertaken ? WHO_IS_FIRST : ONLY_SLOW,
+    };
   // The gateway would hold the other requests of the connection too.
   const isShared = calls.some(
     call =>
@@ -218,7 +223,7 @@ function* lateStartExcuse(runs: CheckRuns, about: Case, seen: Finding): Runs<Fin
   const withinMs = Math.max(MIN_CONTROL_MS, Math.ceil(2 * (held.event.held?.forMs ?? 0)));
   const where = isShared ? ({ inClient: true } as const) : {};
   const line = faultLine({ kind: 'hold', until: null, withinMs, ...where }, address);
-  const control = yield* runs.run(about, scheduleOf([line]));
+  const control = yield* runs.run(about, scheduleOf([line]), hungIn(run));
   const isAlike = control.missed.length === 0 && failsAlike(control, run);
   if (isAlike) return finding;
   // No other client went first, so only time has passed.
@@ -229,7 +234,7 @@ function* lateStartExcuse(runs: CheckRuns, about: Case, seen: Finding): Runs<Fin
 export function* sameTimeExcuse(runs: CheckRuns, about: Case, seen: Finding): Runs<Finding | null> {
   const { injections } = about.run;
   const isOrder = injections.length > 0 && injections.every(({ effect }) => effect.kind === 'hold');
-  if (isOrder && about.unit !== undefined && (seen.kind === 'race' || seen.kind === 'check-failed'))
+  if (isOrder && about.unit !== undefined && ['race', 'check-failed', 'hang'].includes(seen.kind))
     return yield* lateStartExcuse(runs, about, seen);
   const failed = new FailedRun(about.run, runs.known(about));
   const isTest = about.unit !== undefined;
@@ -292,7 +297,7 @@ export function unseenError({ run, givenUp, broken }: FailedRun, seen: Finding):
   const { sightings, end } = run;
   if (sightings?.failedWith !== null || (givenUp === undefined && broken.size === 0)) return null;
   // The error of the socket has reached the test, as an `error` event.
-  if (end.hasSocketError === true) return null;
+  if (end.hasSocketError === true || sightings.uncaught.some(({ isOfSocket }) => isOfSocket)) return null;
   const { rejected, unsettled } = sightings;
   const name = givenUp === undefined ? 'A call' : commandText(givenUp);
   const isWaiting = rejected.length === 0 && unsettled.some(({ id }) => id === givenUp?.call.origin?.id);

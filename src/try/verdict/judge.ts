@@ -13,6 +13,7 @@ import { type Case, CheckRuns } from './check-runs.js';
 import { diagnose } from './diagnosis.js';
 import { Examiner } from './examiner.js';
 import { FindingList, isUnsteady, type JudgedFinding, type Rules } from './finding-list.js';
+import { probeRefusals } from './refusals.js';
 import { hasHung, type Observation, type RunRequest, type Runs, struckIn } from './run.js';
 
 /** Chooses the faults of the runs. `Search` is one. */
@@ -122,7 +123,7 @@ export class Judge {
           hasFailed && this.#list.all.some(entry => entry.seed === request.seed && isUnsteady(entry)),
       });
       if (STOPPING_FAULTS.includes(attempt.step?.kind ?? ''))
-        yield* this.#examiner.probeWritePairs(request, () => this.isOver, this.#options.mayExpire === true);
+        yield* probeRefusals(this.#checks, request, () => this.isOver, this.#options.mayExpire === true);
     }
   }
 

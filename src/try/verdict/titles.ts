@@ -19,7 +19,7 @@ export const KIND_TITLES: Readonly<Record<FindingKind, string>> = {
   'crossed-reply': 'a call got the late reply of another',
   'never-expires': 'a key never expires',
   'half-done': 'a failed operation left its writes half done',
-  'process-died': 'a broken connection ended the process',
+  'process-died': 'an error that nothing handles ends the process',
   'window-renewed': 'a new window began with the old count',
   'stale-read': 'a read did not see an earlier write',
   unconfirmed: 'a write was executed, and the program never found out',

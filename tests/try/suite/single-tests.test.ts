@@ -43,7 +43,8 @@ for (const name of ${JSON.stringify(names)})
       [verdict, coverage?.faults, about?.leftOut],
       ['pass', { planned: 6, tried: 6, missed: 0 }, []],
     );
-    assert.ok(project.read('loads').length <= 5, project.read('loads'));
+    // Alone, each of the six tests would need four processes.
+    assert.ok(project.read('loads').length <= 12, project.read('loads'));
   });
 });
 
@@ -52,6 +53,16 @@ test('a call that the program makes only once in a process gets its fault in a n
     "let isKnown; exports.add = async redis => { isKnown ??= await redis.rpush('jobs', 'a'); };";
   return inProject(projectWith(library, "test('adds', () => shop.add(redis));"), async project => {
     assert.equal(openFindings(await project.try(REPLIES, COMMAND)), ['fail sent-twice shop.test.js > adds']);
+  });
+});
+
+test('a dropped call is named, however many calls come after it', () => {
+  const tests = `const other = redis.duplicate();
+after(() => other.disconnect());
+test('marks', { timeout: 3000 }, () => Promise.all([shop.mark(redis), ...Array.from({ length: 100 }, (_, at) => new Promise(done => setTimeout(done, at)).then(() => other.ping()))]));`;
+  return inProject(projectWith(TWO_WRITES, tests, LOSES_CALLS), async project => {
+    const [first] = (await project.try(`${REPLIES} --runs 1`, COMMAND)).findings;
+    assert.equal([first?.kind, first?.isDroppedCall], ['hang', true]);
   });
 });
 

@@ -1,0 +1,94 @@
+/**
+ * Refuses single writes with an error. A client that resends its calls hides a broken connection from the program, so no other usual fault
+ * shows what the program does after a failed write.
+ *
+ * @module
+ */
+import type { Finding } from '../../check/calls/finding.js';
+import type { RecordedEvent } from '../../check/calls/recorded-call.js';
+import { scheduleOf } from '../schedule.js';
+import { isTestFile } from '../search/own-calls.js';
+import { cause } from '../search/plan-faults.js';
+import { faultLine } from '../search/planned-fault.js';
+import { type CheckRuns, type Origin, patternsIn } from './check-runs.js';
+import { crashesIn } from './crashes.js';
+import { isFailedAssertion } from './exit-text.js';
+import { isExecuted, operationsIn, shareKey, waits } from './findings/operation.js';
+import { renewalsIn, writePairsIn } from './findings/patterns/half-done.js';
+import { faultAt, placesOf } from './lost-replies.js';
+import type { Observation, Runs } from './run.js';
+import { IgnoredError } from './swallowed-errors.js';
+
+const HALF_DONE: readonly Finding['kind'][] = ['never-expires', 'half-done'];
+const REFUSAL = 'error READONLY';
+/** Number of later operations among which a read of a written key is looked for. */
+const LOOKS = 50;
+
+/** @param mayExpire whether a key may be ended, so that a write which renews its TTL creates it anew */
+export function* probeRefusals(
+  runs: CheckRuns,
+  origin: Origin,
+  isOver: () => boolean,
+  mayExpire: boolean,
+): Runs<void> {
+  if (!runs.mayCompare(['refusals', origin.unit], 1)) return;
+  const { events = [] } = (yield* runs.baselines(origin)).at(-1) ?? {};
+  yield* refuseSecondWrites(runs, origin, events, isOver, mayExpire);
+  if (origin.unit !== undefined) yield* refuseEachLine(runs, origin, events, isOver);
+}
+
+/** Refuses the second of two writes that belong together. */
+function* refuseSecondWrites(
+  runs: CheckRuns,
+  origin: Origin,
+  events: readonly RecordedEvent[],
+  isOver: () => boolean,
+  mayExpire: boolean,
+): Runs<void> {
+  const places = placesOf(operationsIn(events));
+  const renewals = mayExpire ? renewalsIn(events) : [];
+  for (const pair of [...writePairsIn(events), ...renewals]) {
+    const { first, second, source } = pair;
+    const [start, place] = [places.get(first), places.get(second)];
+    const id = ['pair', source ?? first.shape, second.call.args[0], renewals.includes(pair)];
+    if (start === undefined || place === undefined || isOver() || !runs.mayCompare(id, 1)) continue;
+    const address = { pattern: { name: start.command, key: null }, place: start.place };
+    const expiry = renewals.includes(pair) ? [faultLine(cause('expire'), address)] : [];
+    const schedule = [...scheduleOf(expiry), ...faultAt(REFUSAL, place)];
+    const run = yield* runs.run(origin, schedule);
+    for (const finding of patternsIn(run, runs.known(origin)))
+      if (HALF_DONE.includes(finding.kind)) runs.add({ ...origin, run, schedule, site: null }, finding);
+  }
+}
+
+/** Whether a test has gone on after the error, and has then missed the write. */
+const hasMissedWrite = ({ end, sightings }: Observation): boolean =>
+  isFailedAssertion(end) && sightings?.failedWith === null && sightings.rejected.length > 0;
+
+/** Refuses one write of each line of the program. A test that never reads the key cannot show a hidden error, so a test that does gets a run too. */
+function* refuseEachLine(
+  runs: CheckRuns,
+  origin: Origin,
+  events: readonly RecordedEvent[],
+  isOver: () => boolean,
+): Runs<void> {
+  const operations = operationsIn(events);
+  const places = placesOf(operations);
+  for (const [at, write] of operations.entries()) {
+    const [{ source, isFixture }, place] = [write.call, places.get(write)];
+    if (source === undefined || isFixture === true || isTestFile(source) || place === undefined) continue;
+    if (!isExecuted(write) || waits(write) || isOver()) continue;
+    const isRead = operations
+      .slice(at + 1, at + 1 + LOOKS)
+      .some(each => !each.isWrite && shareKey(each, write));
+    if (!runs.mayCompare(['refusal', source, isRead], 1)) continue;
+    const schedule = faultAt(REFUSAL, place);
+    const run = yield* runs.run(origin, schedule);
+    const about = { ...origin, run, schedule, site: null };
+    const crashes = crashesIn(run);
+    for (const crash of crashes) runs.add(about, crash);
+    if (crashes.length > 0 || !hasMissedWrite(run)) continue;
+    const ignored = IgnoredError.in(run, runs.known(origin), runs.hasServer)?.finding(true);
+    if (ignored != null) runs.add(about, ignored);
+  }
+}

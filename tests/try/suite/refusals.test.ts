@@ -1,0 +1,41 @@
+/**
+ * Tests what a refused write shows in a program whose client resends each call after a broken connection.
+ *
+ * @module
+ */
+import { test } from 'uvu';
+import * as assert from 'uvu/assert';
+import { hasRunners } from '../../helpers/packed-project.js';
+import { inProject } from './project.js';
+
+const LIBRARY = `exports.throws = redis => redis.sadd('throws', 'ann');
+exports.hides = redis => redis.sadd('hides', 'ann').catch(() => {});
+exports.retries = redis => redis.sadd('retries', 'ann').catch(() => redis.sadd('retries', 'ann'));
+exports.forgets = redis => {
+  redis.sadd('forgets', 'ann');
+};`;
+
+const TESTS = `const assert = require('node:assert'), { test, after } = require('node:test'), shop = require('./shop.js');
+const redis = new (require('ioredis'))(process.env.REDIS_URL).on('error', () => {});
+after(() => redis.disconnect());
+for (const [name, add] of Object.entries(shop))
+  test(name, async () => {
+    await add(redis);
+    await redis.ping();
+    assert.equal(await redis.scard(name), 1);
+  });`;
+
+(hasRunners() ? test : test.skip)(
+  'a write whose error is hidden or unhandled is a finding, and one that throws or retries is not',
+  () =>
+    inProject({ 'shop.js': LIBRARY, 'shop.test.js': TESTS }, async project => {
+      const { findings } = await project.try('--nodes 1 --faults reply --runs 4', '"$NODE" shop.test.js');
+      const open = findings.filter(({ status }) => status !== 'risk');
+      assert.equal(
+        open.map(({ status, kind, calls, aim }) => `${status} ${kind} ${(calls[0] ?? aim)?.source}`),
+        ['fail process-died shop.js:5', 'undecided error-swallowed shop.js:2'],
+      );
+    }),
+);
+
+test.run();
