@@ -14,7 +14,7 @@ after(() => {
 const features = Object.entries(FEATURES);
 for (let number = 0; number < Number(process.env.TESTS); number++) {
   const [name, use] = features[number % features.length];
-  test(`${name} ${number}`, async () => {
+  void test(`${name} ${number}`, async () => {
     for (let round = 0; round < Number(process.env.ROUNDS); round++)
       assert.equal(await use(redis, `${name}:${number}:${round}`), 'ann');
   });

@@ -77,7 +77,7 @@ const promising = (event: CallEvent, call?: ProgramCall) =>
   strike('first', RANK.promising, cause(event), call);
 const onConnectionOf = (call: ProgramCall) => (other: ProgramCall) =>
   other.event.connection === call.event.connection;
-const LOST_REPLY = { kind: 'break', at: 'before' } as const;
+export const LOST_REPLY = { kind: 'break', at: 'before' } as const;
 
 /** The calls of a site that each kind of fault strikes. Orders, expiries and the life of a connection depend on other sites, and have planners of their own. */
 const STRIKES: Partial<Record<FaultKind, Strikes>> = {
@@ -195,7 +195,7 @@ function delayMsOf({ event }: ProgramCall, { calls, hasShortDelays }: SeenRun): 
 }
 
 /** False for a call that was refused, and for a blocking command that found nothing. */
-const hasResult = (call: ProgramCall): boolean =>
+export const hasResult = (call: ProgramCall): boolean =>
   call.event.outcome === 'done' && !(blocks(call) && (call.event.reply?.type ?? 'nil') === 'nil');
 
 /** A program often takes another path after its first call, and after another kind of reply. */

@@ -17,6 +17,8 @@ export interface PlannedFault {
   readonly id?: string;
   /** What the step tests, without its position in one run. Of the tests of a suite, only one gets the steps with this aim. */
   readonly aim: string;
+  /** Set if another step may have the same line. That step then serves both aims. */
+  readonly isShareable?: true;
   /** Number of tests that get this aim, if more than one does. */
   readonly tests?: number;
   readonly kind: FaultKind;

@@ -13,6 +13,7 @@ import { DATA_FAULTS, FAULT_KINDS, type FaultKind } from './fault-kinds.js';
 import { groupBy } from './grouping.js';
 import { Ledger } from './ledger.js';
 import { ownCallTest } from './own-calls.js';
+import { planCallers } from './plan-callers.js';
 import { planConnections } from './plan-connections.js';
 import { planExpiries, planTakeover } from './plan-expiries.js';
 import { planAroundRetry, planLateLocks } from './plan-extra-orders.js';
@@ -110,7 +111,9 @@ export class Search {
   readonly #running = new Set<PlannedFault>();
   readonly #runs = new Map<FaultKind, number>();
   readonly #planned = new Set<Site>();
+  /** The steps that were planned, and those of them that no other test has. */
   readonly #lines = new Set<string>();
+  readonly #ownLines = new Set<string>();
   /** Runs that have survived an order, with the calls of each site. */
   readonly #leads: { readonly run: SeenRun; readonly calls: ReadonlyMap<Site, readonly ProgramCall[]> }[] =
     [];
@@ -134,6 +137,7 @@ export class Search {
     if (options.suite?.unit !== undefined) this.#add(planSecondRequests(run, sites));
     this.#planExpiries(run, sites);
     this.#planSites(run, sites);
+    if (options.suite?.unit !== undefined) this.#add(planCallers(run, sites));
     const life = planConnections(run, sites, options.suite?.handshake);
     this.#add(life.filter(({ kind }) => kind !== 'connect' || options.keepsHandshakes !== true));
   }
@@ -291,9 +295,14 @@ export class Search {
     const { size } = this.#results;
     for (const step of steps) {
       const id = step.id ?? [...(step.before ?? []), step.line].join('\n');
-      if (!this.#kinds.includes(step.kind) || this.#lines.has(id)) continue;
+      if (!this.#kinds.includes(step.kind)) continue;
+      // A step that runs anyway also serves the aim of this one, so that no other test has to.
+      if (this.#ownLines.has(id) && step.isShareable === true) this.#claims(step);
+      if (this.#ownLines.has(id) || (this.#lines.has(id) && step.isShareable !== true)) continue;
       this.#lines.add(id);
-      if (this.#claims(step)) this.#results.set(step, 'left');
+      if (!this.#claims(step)) continue;
+      this.#ownLines.add(id);
+      this.#results.set(step, 'left');
     }
     return this.#results.size - size;
   }

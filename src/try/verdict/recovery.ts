@@ -222,13 +222,20 @@ export function missedMessage(failed: FailedRun): Finding | null {
   const {
     subscription,
     again,
-    missed: [message] = [],
+    missed = [],
   } = brokenSubscriptions(failed).find(each => each.missed.length > 0) ?? {};
-  if (message === undefined || subscription === undefined) return null;
+  // A subscriber may also have lost its connection before it subscribed.
+  const isUnheard = (each: ProgramOperation): boolean =>
+    isNamed(each, /^s?publish$/i) &&
+    isInteger(each.call.reply, 0) &&
+    failed.counterpartOf(each) !== undefined &&
+    failed.isUnusual(each);
+  const message = missed[0] ?? (failed.broken.size > 0 ? failed.served.find(isUnheard) : undefined);
+  if (message === undefined) return null;
   const text = `${commandText(message)} was sent ${failed.record.momentOf(message.call)}, while the connection of its subscriber was broken, so the message was lost`;
   const remedy =
     'Pub/Sub keeps no messages: read the state again after a reconnect, or use a stream or a list';
-  return found(failed, 'missed-message', text, remedy, [message, subscription, ...(again ? [again] : [])]);
+  return found(failed, 'missed-message', text, remedy, [message, subscription ?? [], again ?? []].flat());
 }
 
 /** The process was killed between a write and its EXPIRE, and the restarted program has left the key without a TTL. */

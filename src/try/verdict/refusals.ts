@@ -8,6 +8,7 @@ import type { Finding } from '../../check/calls/finding.js';
 import type { RecordedEvent } from '../../check/calls/recorded-call.js';
 import { scheduleOf } from '../schedule.js';
 import { isTestFile } from '../search/own-calls.js';
+import { callerOf } from '../search/plan-callers.js';
 import { cause } from '../search/plan-faults.js';
 import { faultLine } from '../search/planned-fault.js';
 import { type CheckRuns, type Origin, patternsIn } from './check-runs.js';
@@ -65,7 +66,7 @@ function* refuseSecondWrites(
 const hasMissedWrite = ({ end, sightings }: Observation): boolean =>
   isFailedAssertion(end) && sightings?.failedWith === null && sightings.rejected.length > 0;
 
-/** Refuses one write of each line of the program. A test that never reads the key cannot show a hidden error, so a test that does gets a run too. */
+/** Refuses one write of each line of the program, for each of its callers. A test that never reads the key cannot show a hidden error, so a test that does gets a run too. */
 function* refuseEachLine(
   runs: CheckRuns,
   origin: Origin,
@@ -81,7 +82,7 @@ function* refuseEachLine(
     const isRead = operations
       .slice(at + 1, at + 1 + LOOKS)
       .some(each => !each.isWrite && shareKey(each, write));
-    if (!runs.mayCompare(['refusal', source, isRead], 1)) continue;
+    if (!runs.mayCompare(['refusal', source, callerOf(write.call), isRead], 1)) continue;
     const schedule = faultAt(REFUSAL, place);
     const run = yield* runs.run(origin, schedule);
     const about = { ...origin, run, schedule, site: null };

@@ -38,4 +38,30 @@ for (const [name, add] of Object.entries(shop))
     }),
 );
 
+const SHARED = `const add = (redis, key) => redis.sadd(key, 'ann');
+exports.throws = redis => add(redis, 'throws');
+exports.hides = redis => add(redis, 'hides').catch(() => {});`;
+
+(hasRunners() ? test : test.skip)('each caller of a shared line gets a failed call', () =>
+  inProject(
+    {
+      'shop.js': SHARED,
+      'shop.test.js': TESTS.replace(
+        'await add(redis);',
+        "if (name === 'hides') await new Promise(done => setTimeout(done, 300));\n$&",
+      ),
+    },
+    async project => {
+      const { findings, coverage } = await project.try(
+        '--nodes 1 --faults reply --runs 9',
+        '"$NODE" shop.test.js',
+      );
+      assert.equal(
+        [coverage?.faults.planned, findings[0]?.kind, findings[0]?.test],
+        [2, 'error-swallowed', 'shop.test.js > hides'],
+      );
+    },
+  ),
+);
+
 test.run();

@@ -9,7 +9,7 @@ import { scheduleOf } from '../../../src/try/schedule.js';
 import { Judge } from '../../../src/try/verdict/judge.js';
 import { fc } from '../../helpers/properties.js';
 import { Recording } from './findings/recording.js';
-import { execute, FAILED, type Program, readsClock } from './programs.js';
+import { execute, FAILED, HUNG, judged, type Program, readsClock } from './programs.js';
 
 const LOST_SET = 'clients break before reply of next set';
 const NOTHING_SEEN = { rejected: [], unsettled: [], failedWith: null, uncaught: [] };
@@ -136,6 +136,18 @@ test('a test that makes other calls after a reconnect is excused only if a pause
     'pass',
     'fail',
   ]);
+});
+
+test('a message that nobody has received after a break is named as the cause', () => {
+  const program: Program = faults =>
+    faults === ''
+      ? [
+          setting('')
+            .call(1, 'subscribe news', { connection: 3 })
+            .call(50, 'publish news a', { told: '(integer) 1' }),
+        ]
+      : [setting(faults).call(50, 'publish news a', { connection: 2, told: '(integer) 0' }), HUNG];
+  assert.equal(judged(program, ['break before reply of next set']).kinds, ['fail missed-message']);
 });
 
 test('a hang after a client was closed too early is excused unless the program has closed it', () => {
