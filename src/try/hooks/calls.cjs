@@ -33,6 +33,7 @@ const MAX_CALLERS = 8;
 const MAX_RECENT = 64;
 const FRAME = /(?:\(|at (?:async )?)((?:file:\/\/)?\/.*):(\d+):\d+\)?$/;
 const CLIENT_PACKAGE = /^(ioredis|iovalkey|redis|@redis|redis-errors|standard-as-callback)\//;
+const HANDSHAKE = /^(hello|auth|client|info|select)$/i;
 const PROCESS = threadId === 0 ? String(process.pid) : `${process.pid}-${threadId}`;
 
 const state = {
@@ -214,12 +215,17 @@ function arm(plans) {
   recent = [];
 }
 
-/** @param {any} client of ioredis or node-redis 3 */
-const isConnected = client => client.status === 'ready' || client.ready === true;
+/**
+ * Whether a call has no reply, although its client of ioredis or node-redis 3 is connected. A client may forget the calls of a broken
+ * handshake, and nobody waits for these.
+ *
+ * @param {{ made: MadeCall, client: any }} sent
+ */
+const isAwaited = ({ made: { call, words }, client }) =>
+  !call.isAnswered && (client.status === 'ready' || client.ready === true) && !HANDSHAKE.test(words[0] ?? '');
 
-/** Returns the first call of this run that has no reply, although its client is connected. */
-const awaitedCall = () =>
-  recent.find(({ made, client }) => !made.call.isAnswered && isConnected(client))?.made.call;
+/** Returns the first such call of this run. */
+const awaitedCall = () => recent.find(isAwaited)?.made.call;
 
 /** @param {MadeCall} made @returns {import('../hook-notes.js').NotedCall} */
 const notedCall = ({ call, words, about: { file, line } }) => ({
@@ -229,8 +235,8 @@ const notedCall = ({ call, words, about: { file, line } }) => ({
 });
 
 const unsettledCalls = () =>
-  (contexts.isFollowing() ? recent : []).flatMap(({ made, client }) =>
-    made.call.isAnswered ? [] : { ...notedCall(made), isConnected: isConnected(client) },
+  (contexts.isFollowing() ? recent : []).flatMap(each =>
+    each.made.call.isAnswered ? [] : { ...notedCall(each.made), isConnected: isAwaited(each) },
   );
 
 module.exports = {

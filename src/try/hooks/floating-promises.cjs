@@ -8,15 +8,12 @@
 const { readFileSync } = require('node:fs');
 const { promiseHooks } = require('node:v8');
 const calls = require('./calls.cjs');
+const { isResultDropped } = require('./dropped-result.cjs');
 const { callBehind } = require('./errors.cjs');
 
 /** In each run, only this many promises get a stack trace, because that takes time. */
 const MAX_TRACES = 10000;
 const MAX_FRAMES = 30;
-const CALL =
-  /^(?:void )?(?!(?:if|for|while|switch|return|await|yield|async|function|catch)\b)[\w$.#?![\]]+\(/;
-const METHOD_HEAD = /^[\w$#]+\([^()]*\)(?::[^=]*)? ?\{$/;
-const CONTINUED = /(?:[(,=[?:]|=>|&&|\|\|)$/;
 
 /** @type {WeakMap<object, { stack?: string }>} */
 const origins = new WeakMap();
@@ -24,33 +21,27 @@ let tracesLeft = 0;
 let testFile = '';
 let hasOwnHandler = false;
 
-/** Whether the line begins a call whose result the program does not use. @param {{ file: string, line: number }} place */
-function isStatement({ file, line }) {
-  try {
-    const [code = '', ...above] = readFileSync(file, 'utf8')
-      .split('\n')
-      .slice(0, line)
-      .map(text => text.replace(/(^|\s)\/\/.*/, '').trim())
-      .reverse();
-    return CALL.test(code) && !METHOD_HEAD.test(code) && !CONTINUED.test(above.find(Boolean) ?? '');
-  } catch {
-    return false;
-  }
+/** Returns nothing for a frame outside the program. @param {string} frame @returns {import('../hook-notes.js').PromiseLine[]} */
+function lineOf(frame) {
+  const column = Number(/:(\d+)\)?$/.exec(frame)?.[1]);
+  return calls.linesIn(`\n${frame}`).lines.map(({ file, line }) => {
+    let source = '';
+    try {
+      source = readFileSync(file, 'utf8');
+    } catch {
+      // The code has no file, so nothing shows that it drops the promise.
+    }
+    return { file, line, isStatement: isResultDropped(source, line, column), isTest: file === testFile };
+  });
 }
 
 /** @param {unknown} reason @param {object} promise */
 function noteUnhandled(reason, promise) {
   const call = callBehind(reason);
+  if (call === undefined || hasOwnHandler) return;
   // A function that awaits the caller cannot have received the promise.
   const [stack = ''] = String(origins.get(promise)?.stack).split(/\n\s+at async /);
-  if (call === undefined || hasOwnHandler) return;
-  const { lines } = calls.linesIn(stack);
-  const madeAt = lines.map(each => ({
-    ...each,
-    isStatement: isStatement(each),
-    isTest: each.file === testFile,
-  }));
-  calls.state.write({ unhandled: call, madeAt });
+  calls.state.write({ unhandled: call, madeAt: stack.split('\n').slice(1).flatMap(lineOf) });
 }
 
 /** @param {object} promise */

@@ -66,16 +66,23 @@ function sectionText({ title, items, details = [] }: Section, room: number): rea
   ];
 }
 
-/** Gives the room to the sections in their order, but leaves a line for each later one. */
+/** Gives each section one line, and the rest of the room to the sections in their order. */
 function sectionsText(all: readonly Section[], room: number): readonly string[] {
   const sections = all.filter(({ items }) => items.length > 0);
   const shown = sections.length > room ? sections.slice(0, Math.max(1, room - 1)) : sections;
   const rest =
     shown === sections ? [] : [`  … and ${sections.length - shown.length} more in --json or --report`];
-  const lines: string[] = [];
-  for (const [at, section] of shown.entries())
-    lines.push(...sectionText(section, room - lines.length - rest.length - (shown.length - at - 1)));
-  return [...lines, ...rest];
+  const texts = shown.map(section => sectionText(section, 1));
+  let free = room - rest.length - texts.length;
+  // Each section gets its details before any gets a third item.
+  for (const maxItems of [2, MAX_PLACES + 1])
+    for (const [at, section] of shown.entries()) {
+      const used = texts[at]?.length ?? 0;
+      const text = sectionText(section, Math.min(used + free, 1 + maxItems + (section.details?.length ?? 0)));
+      free -= text.length - used;
+      texts[at] = text;
+    }
+  return [...texts.flat(), ...rest];
 }
 
 export function placeText({ calls, aim, site }: TryFinding): string {

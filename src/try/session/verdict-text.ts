@@ -23,13 +23,14 @@ const MAX_OUTPUT_LINES = 40;
 const MIN_FINDING_ROWS = 20;
 
 const seconds = (ms: number): string => `${(ms / 1000).toFixed(1)} s`;
+const sentence = (text: string): string => (text.endsWith('.') ? text : `${text}.`);
 const indented = (text: string): string => text.replace(/^(?=.)/gm, '  ');
 const markOf = ({ level, doubt }: Finding): string =>
   doubt !== undefined ? '?' : level === 'wrong' ? '✗' : '!';
 
 export function findingText(finding: Finding): string {
   const { text, remedy, excuse } = finding;
-  return `${markOf(finding)} ${text}.\n  ${excuse === undefined ? '' : `Excused as ${excuse}. `}${remedy}.`;
+  return `${markOf(finding)} ${sentence(text)}\n  ${excuse === undefined ? '' : `Excused as ${excuse}. `}${remedy}.`;
 }
 
 const outputText = (output: string): string =>
@@ -55,7 +56,7 @@ export function fullText(finding: TryFinding, output = ''): string {
 /** For a finding whose cause and advice were printed before. */
 export function shortText(finding: TryFinding): string {
   const source = sourceOf(finding) ?? finding.calls[0]?.libraryLine;
-  return `${markOf(finding)} ${finding.text}.\n${source === undefined ? '' : `  at ${source}\n`}`;
+  return `${markOf(finding)} ${sentence(finding.text)}\n${source === undefined ? '' : `  at ${source}\n`}`;
 }
 
 /** Returns the first risk of a kind in full, and the places of the others. */

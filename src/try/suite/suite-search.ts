@@ -273,6 +273,7 @@ export class SuiteSearch {
       if (search == null) return;
       const isDone = (await this.#drive(judge.search(this.#planOf(search, isWhole)), name)) !== null;
       if (!isDone) begun.set(name, null);
+      if (!isDone && !this.#options.signal.aborted) judge.leaveOut(name);
       if (!isDone && runsLeft(search) > 0) this.#leaveOut(name, 'did not pass again after a fault');
       if (isDone && isWhole && name === names.at(-1) && this.#options.kinds.includes('delay'))
         await this.#drive(judge.probeLateReplies(name), name);

@@ -135,7 +135,10 @@ export class TestVisit {
       this.#stuckBy =
         hasFaults && hungOnCall(last) ? JSON.stringify(trial.injections.map(({ effect }) => effect)) : null;
       seen.hasStuckCall ||= this.#stuckBy !== null;
-      this.isLost = last === null || last === 'late' || seen.lastingFaults.has(this.#stuckBy ?? '');
+      // The body of a test that has timed out may still go on, and fail a later run. One that waits for a stuck call cannot.
+      const mayGoOn = hasFaults && endOf(last)?.hasTimedOut === true && !hungOnCall(last);
+      this.isLost =
+        last === null || last === 'late' || mayGoOn || seen.lastingFaults.has(this.#stuckBy ?? '');
       if (end.exitCode === 0 && this.#last?.how === 'exited')
         this.#harmless.add(firstLine(this.#last.output));
       this.#last = end;

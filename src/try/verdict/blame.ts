@@ -10,6 +10,7 @@ import { diagnose, isPassedOn, STAYS_DEAD } from './diagnosis.js';
 import { closingExcuse, sameTimeExcuse, unseenError } from './excuses.js';
 import { exitText } from './exit-text.js';
 import { FailedRun, failedElsewhere } from './failed-calls.js';
+import { UNCHECKED } from './finding-list.js';
 import { lateRiskIn } from './late-replies.js';
 import { LostWrite } from './lost-replies.js';
 import {
@@ -22,8 +23,6 @@ import {
   type Runs,
 } from './run.js';
 import { IgnoredError } from './swallowed-errors.js';
-
-const UNCHECKED = 'the program failed once, and the runs ended before this was checked';
 
 /** @param schedules the faults that may repeat the run, the most reliable first */
 export function* blameFailure(runs: CheckRuns, about: Case, schedules: readonly RunFaults[]): Runs<void> {

@@ -16,7 +16,8 @@ const BY_RESULT: readonly Finding['kind'][] = ['check-failed', 'race'];
 const PATIENCE_MS = 11_000;
 /** Any suite has tests that fail now and then. One that passes this often with the same faults is not accused. */
 const PASSES_TO_EXCUSE = 4;
-const FAILS_LATER = 'the test ends after its own timeout, and then fails a check, which may read the clock';
+const FAILS_LATER =
+  'the test ends after its own timeout, and then fails. That is harmless if its check reads the clock, and wrong otherwise';
 
 /** Returns what a test shows that has ended with more time than its timeout allows. */
 function afterTimeout(runs: CheckRuns, evidence: Evidence, run: Observation): Finding {

@@ -115,6 +115,11 @@ export class FailedRun {
   /** The next test may send the same words as a retry would, so the retry must also bring the number of results up to the usual one. */
   #isMadeUp(failed: ProgramOperation): boolean {
     const later = this.after(failed);
+    const { origin } = failed.call;
+    const isRejected = this.run.sightings?.rejected.some(({ id }) => id === origin?.id) ?? true;
+    // The client has sent the same call again, and the program has seen no error.
+    if (origin !== undefined && !isRejected && later.some(({ call }) => call.origin?.id === origin.id))
+      return true;
     // Many clients load a script only after NOSCRIPT, also without faults.
     if (errorCodeOf(failed.call.reply) === 'NOSCRIPT' && alikeIn(later, failed).length > 0) return true;
     const hasSameWords = [later, ...this.usual].some(each => alikeIn(each, failed, 'identity').length > 0);

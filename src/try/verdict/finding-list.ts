@@ -52,6 +52,7 @@ export interface Rules {
 
 export const NOT_AGAIN = 'the program failed once, but not again with the same faults';
 export const NOT_ALWAYS = 'the program failed several times, but not always with the same faults';
+export const UNCHECKED = 'the program failed once, and the runs ended before this was checked';
 export const ONLY_ONCE = 'a test that failed only once with these faults';
 export const ALSO_WITHOUT = 'the program also fails without faults';
 
@@ -184,6 +185,17 @@ export class FindingList {
 
   delete(entry: JudgedFinding): void {
     if (this.#entries.get(idOf(entry)) === entry) this.#entries.delete(idOf(entry));
+  }
+
+  /** Excuses the unchecked failure of a test that has then failed without faults, in a new process too. */
+  leaveOut(unit: string): void {
+    for (const entry of this.#entries.values()) {
+      const { doubt, ...finding } = entry.finding;
+      if (entry.unit !== unit || doubt !== UNCHECKED) continue;
+      this.delete(entry);
+      const excuse = 'a test that also fails without faults';
+      this.add(this.judge({ ...entry, finding: { ...finding, level: 'risk', excuse } }));
+    }
   }
 
   /** Withdraws the failures of this unit that rest only on its own result. */

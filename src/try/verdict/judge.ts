@@ -102,6 +102,11 @@ export class Judge {
     this.#checks.addBaseline(run, unit);
   }
 
+  /** Call this for a test that does not pass again without faults. */
+  leaveOut(unit: string): void {
+    if (!this.isOver) this.#list.leaveOut(unit);
+  }
+
   /** Runs the attempts of the plan. Several searches may share a plan, one for each job. */
   *search(plan: Plan): Runs<void> {
     for (let next = this.#next(plan); next !== undefined; next = this.#next(plan)) {

@@ -35,7 +35,7 @@ export const KIND_TITLES: Readonly<Record<FindingKind, string>> = {
   hang: 'the program hung',
   'check-failed': 'a check of the program failed',
   'other-data': 'the data differs after a retry',
-  'error-swallowed': 'the program ignored the error of a call',
+  'error-swallowed': 'the program caught the error of a call, and did not pass it on',
   'error-passed-on': 'the program passed the error on',
   flaky: 'the program also fails without faults',
 };

@@ -66,6 +66,35 @@ test('marks', { timeout: 3000 }, () => Promise.all([shop.mark(redis), ...Array.f
   });
 });
 
+test('the body of a test that has timed out cannot fail a later run', () => {
+  const library = `exports.mark = async redis => {
+  if (await redis.set('mark', 1).catch(() => null)) return;
+  await new Promise(done => setTimeout(done, 6000));
+  require('node:fs').appendFileSync('late', '.');
+};`;
+  const tests = "test('marks', { timeout: 1000 }, () => shop.mark(redis));";
+  return inProject(projectWith(library, tests, '{ maxRetriesPerRequest: 0 }'), async project => {
+    const { verdict, findings } = await project.try(`${REPLIES} --runs 1`, COMMAND);
+    // Only the repeat with more time comes to the end.
+    assert.equal([verdict, project.read('late')], ['pass', '.']);
+    assert.match(findings[0]?.excuse ?? '', 'later than its timeout');
+  });
+});
+
+test('the calls of a broken handshake are not taken for dropped calls', () => {
+  const library = `exports.mark = async redis => {
+  await redis.set('mark', 1);
+  if (redis.hasBroken) await new Promise(done => setTimeout(done, 2500));
+};`;
+  const tests = `redis.on('close', () => { redis.hasBroken = true; });
+test('marks', { timeout: 2000 }, () => shop.mark(redis));`;
+  const files = { ...projectWith(library, tests), 'a.chaos': 'nodes 1\nclients cause outage at next set\n' };
+  return inProject(files, async project => {
+    const { findings } = await project.try('--script a.chaos --test marks', COMMAND);
+    assert.match(findings[0]?.excuse ?? '', 'later than its timeout');
+  });
+});
+
 test('a client that gives up after a fault does not fail the later tests', () => {
   const tests = "test('marks', () => shop.mark(redis)); test('adds', () => shop.add(redis));";
   return inProject(projectWith(TWO_WRITES, tests, '{ retryStrategy: null }'), async project => {

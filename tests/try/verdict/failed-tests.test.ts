@@ -6,10 +6,11 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { scheduleOf } from '../../../src/try/schedule.js';
+import type { SeenCall } from '../../../src/try/sightings.js';
 import { Judge } from '../../../src/try/verdict/judge.js';
 import { fc } from '../../helpers/properties.js';
 import { Recording } from './findings/recording.js';
-import { execute, FAILED, HUNG, judged, type Program, readsClock } from './programs.js';
+import { execute, FAILED, HUNG, judged, observe, type Program, readsClock } from './programs.js';
 
 const LOST_SET = 'clients break before reply of next set';
 const NOTHING_SEEN = { rejected: [], unsettled: [], failedWith: null, uncaught: [] };
@@ -148,6 +149,38 @@ test('a message that nobody has received after a break is named as the cause', (
         ]
       : [setting(faults).call(50, 'publish news a', { connection: 2, told: '(integer) 0' }), HUNG];
   assert.equal(judged(program, ['break before reply of next set']).kinds, ['fail missed-message']);
+});
+
+test('a failure that could not be checked is excused once its test is left out', () => {
+  const judge = new Judge({ accepted: [], isStrict: false });
+  const program: Program = faults => [setting(faults), faults === '' ? {} : FAILED];
+  judge.addBaseline(observe(program, []), 'test');
+  judge
+    .examine({ purpose: 'search', schedule: [], seed: 1, unit: 'test' }, observe(program, [LOST_SET]))
+    .next();
+  const verdicts = ['other', 'test'].map(unit => {
+    judge.leaveOut(unit);
+    return judge.verdict().verdict;
+  });
+  assert.equal(verdicts, ['undecided', 'pass']);
+});
+
+test('a call that its client has sent again has not failed, although the test ends early', () => {
+  const origin = { process: '1', id: '1.1', after: [], joinsBatch: false };
+  const kindsIf = (rejected: readonly SeenCall[]) =>
+    judged(
+      faults => {
+        if (faults === '') return [setting('').call(50, 'set a 1')];
+        const recording = setting(faults);
+        for (const event of recording.events) Object.assign(event, { origin });
+        return [recording, { ...FAILED, output: 'Socket closed', sightings: { ...NOTHING_SEEN, rejected } }];
+      },
+      ['break before reply of next set'],
+    ).kinds.filter(kind => kind.includes('passed-on')).length;
+  assert.equal(
+    [kindsIf([]), kindsIf([{ id: '1.1', words: ['set'], source: null, error: 'Socket closed' }])],
+    [0, 1],
+  );
 });
 
 test('a hang after a client was closed too early is excused unless the program has closed it', () => {
