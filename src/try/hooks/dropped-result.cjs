@@ -6,7 +6,7 @@
 'use strict';
 
 const TEXTS_AND_COMMENTS =
-  /\/\/.*|\/\*[^]*?\*\/|'(?:\\.|[^'\\\n])*'|"(?:\\.|[^"\\\n])*"|`(?:\\[^]|[^`\\])*`/g;
+  /\/\/.*|\/\*[\s\S]*?\*\/|'(?:\\.|[^'\\\n])*'|"(?:\\.|[^"\\\n])*"|`(?:\\[\s\S]|[^`\\])*`/g;
 const TOKENS = /[\w$#]+|&&|\?\.|=>|\n|\S/g;
 const CALL = /^(?!(?:async|function|if|for|while|switch|catch|return|await|yield)\b)[\w$#.?!]+(?:<[^(]*>)?\(/;
 const WORD = /^[\w$#]/;

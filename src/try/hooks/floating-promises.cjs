@@ -14,6 +14,7 @@ const { callBehind } = require('./errors.cjs');
 /** In each run, only this many promises get a stack trace, because that takes time. */
 const MAX_TRACES = 10000;
 const MAX_FRAMES = 30;
+const RETHROW = /\bif ?\((err(?:or)?)\)[\s{]*throw \1\b/;
 
 /** @type {WeakMap<object, { stack?: string }>} */
 const origins = new WeakMap();
@@ -21,24 +22,38 @@ let tracesLeft = 0;
 let testFile = '';
 let hasOwnHandler = false;
 
+/** Empty for code that has no file. @param {string} file */
+function sourceOf(file) {
+  try {
+    return readFileSync(file, 'utf8');
+  } catch {
+    return '';
+  }
+}
+
+/** A callback of a test may run inside a promise of the program, and reject it. @param {any} reason */
+const mayBeOfTest = reason =>
+  /Assert/.test(String(reason?.name)) ||
+  calls.linesIn(String(reason?.stack)).lines[0]?.file === testFile ||
+  RETHROW.test(sourceOf(testFile));
+
 /** Returns nothing for a frame outside the program. @param {string} frame @returns {import('../hook-notes.js').PromiseLine[]} */
 function lineOf(frame) {
   const column = Number(/:(\d+)\)?$/.exec(frame)?.[1]);
   return calls.linesIn(`\n${frame}`).lines.map(({ file, line }) => {
-    let source = '';
-    try {
-      source = readFileSync(file, 'utf8');
-    } catch {
-      // The code has no file, so nothing shows that it drops the promise.
-    }
-    return { file, line, isStatement: isResultDropped(source, line, column), isTest: file === testFile };
+    return {
+      file,
+      line,
+      isStatement: isResultDropped(sourceOf(file), line, column),
+      isTest: file === testFile,
+    };
   });
 }
 
 /** @param {unknown} reason @param {object} promise */
 function noteUnhandled(reason, promise) {
   const call = callBehind(reason);
-  if (call === undefined || hasOwnHandler) return;
+  if (call === undefined || hasOwnHandler || mayBeOfTest(reason)) return;
   // A function that awaits the caller cannot have received the promise.
   const [stack = ''] = String(origins.get(promise)?.stack).split(/\n\s+at async /);
   calls.state.write({ unhandled: call, madeAt: stack.split('\n').slice(1).flatMap(lineOf) });

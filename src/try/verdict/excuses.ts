@@ -11,7 +11,7 @@ import { actorOf } from '../../check/calls/recorded-call.js';
 import { isEmptyReply, leavesOf } from '../../check/calls/recorded-reply.js';
 import { printDuration } from '../../cluster/chaos/language/argument-reader.js';
 import { scheduleOf } from '../schedule.js';
-import { callsIn, hasSeveralActors, isPubSub, isSameActor, type ProgramCall } from '../search/calls.js';
+import { callsIn, hasSeveralActors, isSameActor, type ProgramCall } from '../search/calls.js';
 import { isTestFile, stackOf, testLineOf } from '../search/own-calls.js';
 import { storesIfMissing, takesLock } from '../search/plan-extra-orders.js';
 import { clientAddress, heldAddress } from '../search/plan-orders.js';
@@ -132,18 +132,6 @@ function hasUsualOrder({ served, usual, run }: FailedRun): boolean {
   return run.isRecordComplete && !served.some(isListening) && usual.some(isUsual);
 }
 
-/** Whether no other request made a call, and no message was sent, while a reply was late. */
-function hasWaitedAlone({ run }: FailedRun): boolean {
-  const [calls, delayMs] = [callsIn(run.events), longestDelayMs(run)];
-  const late = calls.find(({ event }) => event.fault !== null);
-  if (late === undefined || delayMs === 0 || (late.isWrite && isPubSub(late))) return false;
-  const isDuring = ({ event }: ProgramCall): boolean => event.atMs < late.event.atMs + delayMs;
-  return calls
-    .slice(calls.indexOf(late) + 1)
-    .filter(isDuring)
-    .every(call => isSameActor(call, late));
-}
-
 /** Addresses, ids and times differ in each run. */
 const withoutIds = ({ end }: Observation): string => end.output.replace(/(0x)?[\da-f-]{8,}/gi, '');
 
@@ -240,14 +228,13 @@ export function* sameTimeExcuse(runs: CheckRuns, about: Case, seen: Finding): Ru
   const isTest = about.unit !== undefined;
   const isCheck =
     seen.kind === 'check-failed' || (isTest && seen.kind === 'missed-message' && !hasHung(about.run));
-  // A test that waits by the clock may make other calls after any pause.
-  const mayDiffer = isTest && (failed.broken.size > 0 || hasWaitedAlone(failed));
-  if (!isCheck || !(mayDiffer || hasUsualOrder(failed))) return null;
+  // A test that waits by the clock may make other calls after any pause. The fault `order` and the patterns find its races.
+  if (!isCheck || !(isTest || hasUsualOrder(failed))) return null;
   // A client that has stopped waiting may have taken the late reply for another.
   if (longestDelayMs(about.run) > 0 && lateRiskIn(about.run) !== null) return null;
   // Another client may have done something else in that time.
   const isShared = hasSeveralActors(callsIn(about.run.events)) && hasOtherLastingData(failed);
-  if (isShared && !mayDiffer) return null;
+  if (isShared && !isTest) return null;
   const why = {
     excuse: 'a check that fails whenever time passes',
     remedy: 'The check reads the clock: give it a margin',
@@ -325,7 +312,11 @@ export function unseenError({ run, givenUp, broken }: FailedRun, seen: Finding):
   const [thrown] = sightings.uncaught.filter(({ isErrorEvent }) => !isErrorEvent);
   const harm =
     thrown === undefined ? exitText(end) : `an uncaught error followed: ${printableLine(thrown.text)}`;
-  const text = `${name} failed, and the program then failed without that error: ${harm}`;
+  const hasNoError = givenUp === undefined && rejected.length === 0;
+  const what = hasNoError
+    ? 'A connection broke, and the program failed although no call gave it an error'
+    : `${name} failed, and the program then failed without that error`;
+  const text = `${what}: ${harm}`;
   const remedy = 'Retry the call, or throw its error, also as the cause of another one';
   return { ...seen, kind: 'error-swallowed', doubt: CAUGHT, text, harm, remedy };
 }

@@ -207,6 +207,13 @@ function brokenSubscriptions(failed: FailedRun) {
 }
 
 export function neverResubscribed(failed: FailedRun): Finding | null {
+  // The record lacks a subscription that was still held when the run ended.
+  if (
+    failed.run.injections.some(
+      ({ effect, commands }) => effect.kind === 'hold' && SUBSCRIBE.test(commands?.name ?? ''),
+    )
+  )
+    return null;
   const opened = failed.record.connections.filter(({ kind }) => kind === 'opened');
   for (const { subscription, brokeAtMs, again, missed } of brokenSubscriptions(failed)) {
     const areAllBack = opened.filter(({ atMs }) => atMs >= brokeAtMs).length >= failed.broken.size;

@@ -31,11 +31,14 @@ const FORMS = [
   ],
 ] as const;
 
+const HEAD = `const assert = require('node:assert');
+const { test, after } = require('node:test'), shop = require('./shop.js');
+const redis = new (require('ioredis'))(process.env.REDIS_URL, { maxRetriesPerRequest: 0 }).on('error', () => {});
+after(() => redis.disconnect());`;
+
 async function crashesWith(prelude: string): Promise<readonly string[]> {
   const library = `${FORMS.map(([, code]) => code).join('\n')}\n${prelude}`;
-  const tests = `const { test, after } = require('node:test'), shop = require('./shop.js');
-const redis = new (require('ioredis'))(process.env.REDIS_URL, { maxRetriesPerRequest: 0 }).on('error', () => {});
-after(() => redis.disconnect());
+  const tests = `${HEAD}
 ${FORMS.map(([name, , call]) => `test('${name}', async () => { ${call}; await new Promise(done => setTimeout(done, 150)); });`).join('\n')}`;
   let lines: readonly string[] = [];
   await inProject({ 'shop.js': library, 'shop.test.js': tests }, async project => {
@@ -61,5 +64,23 @@ withRunners(
 withRunners('a program that handles all rejections does not crash', async () => {
   assert.equal(await crashesWith("process.on('unhandledRejection', () => {});"), []);
 });
+
+for (const check of ['assert.ifError(err)', 'if (err) throw err'])
+  withRunners(
+    `a callback of a test that rejects a promise of the program with ${check} shows no crash`,
+    () => {
+      const files = {
+        'shop.js': "exports.save = (redis, done) => {\n  redis.set('a', 1).then(() => done(), done);\n};",
+        'shop.test.js': `${HEAD}\ntest('saves', (t, done) => shop.save(redis, err => { ${check}; done(); }));`,
+      };
+      return inProject(files, async project => {
+        const { findings } = await project.try('--nodes 1 --faults reply --runs 1', '"$NODE" shop.test.js');
+        assert.equal(
+          findings.filter(({ kind }) => kind === 'process-died'),
+          [],
+        );
+      });
+    },
+  );
 
 test.run();

@@ -89,35 +89,30 @@ test('a test that gets another reply is excused only if a TTL has run out before
       probe,
       ms,
       ms,
-      fc.integer({ min: 1, max: 2 }),
+      fc.integer({ min: 2, max: 3 }),
       ([line, usual, other], ttlMs, lateMs, connection) => {
         const program: Program = faults => {
-          const recording = new Recording().call(0, 'subscribe freed', { connection: 3 });
-          recording.call(0, `set lock ann px ${ttlMs}`, faults === '' ? {} : { fault: 7 });
-          if (faults === '') return [recording.call(5, line, { connection, told: usual })];
-          return [recording.call(lateMs + 5, line, { connection, told: other }), FAILED];
+          const recording = setting(faults).call(50, `set lock ann px ${ttlMs}`, { connection: 2 });
+          if (faults === '') return [recording.call(55, line, { connection, told: usual })];
+          return [recording.call(lateMs + 55, line, { connection, told: other }), FAILED];
         };
-        const verdict = verdictOf(() => program, `clients delay ${lateMs + 100}ms of next set`, 'test');
+        const verdict = verdictOf(() => program, LOST_SET, 'test');
         assert.is(verdict === 'pass', ttlMs <= lateMs);
       },
     ),
   );
 });
 
-test('a test that makes other calls after a late reply is excused only if nobody else has made a call meanwhile', () => {
-  fc.assert(
-    fc.property(fc.integer({ min: 1, max: 1000 }), rivalMs => {
-      const program: Program = faults => {
-        const recording = new Recording().call(0, 'set a 1', faults === '' ? {} : { fault: 7 });
-        recording.call(faults === '' ? 1 : rivalMs, 'set b 1', { connection: 2 });
-        return faults === '' ? [recording] : [recording.call(1001, 'lpush due job'), FAILED];
-      };
-      assert.is(
-        verdictOf(() => program, 'clients delay 500ms of next set', 'test') === 'pass',
-        rivalMs >= 500,
-      );
-    }),
+test('a late reply alone accuses a whole program that then makes other calls, but no test', () => {
+  const program: Program = faults => {
+    const recording = new Recording().call(0, 'set a 1', faults === '' ? {} : { fault: 7 });
+    recording.call(1, 'set b 1', { connection: 2 });
+    return faults === '' ? [recording] : [recording.call(501, 'lpush due job'), FAILED];
+  };
+  const verdicts = ['test', undefined].map(unit =>
+    verdictOf(() => program, 'clients delay 500ms of next set', unit),
   );
+  assert.equal(verdicts, ['pass', 'fail']);
 });
 
 test('a test that makes other calls after a reconnect is excused only if a pause alone gives the same error', () => {
