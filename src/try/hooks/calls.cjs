@@ -32,7 +32,7 @@ const MAX_CALLERS = 8;
 /** Only this many calls are examined for one that is stuck. */
 const MAX_RECENT = 64;
 const FRAME = /(?:\(|at (?:async )?)((?:file:\/\/)?\/.*):(\d+):\d+\)?$/;
-const CLIENT_PACKAGE = /^(ioredis|iovalkey|redis|@redis|redis-errors|standard-as-callback)\//;
+const CLIENT_PACKAGE = /^(ioredis|iovalkey|redis|@redis|@node-redis|redis-errors|standard-as-callback)\//;
 const HANDSHAKE = /^(hello|auth|client|info|select)$/i;
 const PROCESS = threadId === 0 ? String(process.pid) : `${process.pid}-${threadId}`;
 

@@ -174,7 +174,7 @@ const CLIENT_FILES = [
     },
   },
   {
-    file: /\/@redis\/client\/dist\/lib\/client\/index\.js$/,
+    file: /\/@(node-)?redis\/client\/dist\/lib\/client\/index\.js$/,
     wrap: ({ default: Client }) => {
       wrap(Client, 'create', makeClient);
       wrap(Client.prototype, 'duplicate', makeClient);
@@ -191,7 +191,7 @@ const CLIENT_FILES = [
       }),
   },
   {
-    file: /\/@redis\/client\/dist\/lib\/client\/commands-queue\.js$/,
+    file: /\/@(node-)?redis\/client\/dist\/lib\/client\/commands-queue\.js$/,
     wrap: ({ default: { prototype } }) => {
       wrap(
         prototype,
@@ -207,7 +207,7 @@ const CLIENT_FILES = [
     },
   },
   {
-    file: /\/@redis\/client\/dist\/lib\/client\/socket\.js$/,
+    file: /\/@(node-)?redis\/client\/dist\/lib\/client\/socket\.js$/,
     wrap: ({ default: { prototype } }) => {
       const original = Object.getOwnPropertyDescriptor(prototype, 'isOpen');
       if (original === undefined) return;

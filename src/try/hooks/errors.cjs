@@ -61,7 +61,7 @@ const mayHoldError = value =>
   typeof value === 'object' &&
   value !== null &&
   (Array.isArray(value) ||
-    Object.getPrototypeOf(Object.getPrototypeOf(value) ?? {}) === null ||
+    Object.getPrototypeOf(Object.getPrototypeOf(value) ?? Object.prototype) === null ||
     typeof value.stack === 'string');
 
 /** Returns the thrown value and what it holds, under whatever name. @param {unknown} thrown @returns {ReadonlySet<any>} */

@@ -14,7 +14,7 @@ const { callBehind } = require('./errors.cjs');
 /** In each run, only this many promises get a stack trace, because that takes time. */
 const MAX_TRACES = 10000;
 const MAX_FRAMES = 30;
-const RETHROW = /\bif ?\((err(?:or)?)\)[\s{]*throw \1\b/;
+const RETHROW = /\bthrow e(rr(or)?)?\b/;
 
 /** @type {WeakMap<object, { stack?: string }>} */
 const origins = new WeakMap();

@@ -58,7 +58,12 @@ function* causeOf(runs: CheckRuns, about: Case, seen: Finding): Runs<Finding> {
       (yield* blameLostReply(runs, about, seen))
     );
   const cause = (yield* blameIgnoredError(runs, about)) ?? (yield* blameLostReply(runs, about, seen));
-  return cause === seen ? (unseenError(new FailedRun(about.run, runs.known(about)), seen) ?? seen) : cause;
+  const unseen = cause === seen ? unseenError(new FailedRun(about.run, runs.known(about)), seen) : null;
+  if (unseen === null) return cause;
+  // A test with a deadline of its own fails after any pause, whatever became of the error.
+  const check = { ...seen, kind: 'check-failed', text: unseen.text } as const;
+  const isNew = about.unit !== undefined && runs.isNew(about, unseen);
+  return (isNew ? yield* sameTimeExcuse(runs, about, check) : null) ?? unseen;
 }
 
 /** A dropped call is the doing of the client library. Once such a hang has repeated, the others need no repeat, which costs a process. */

@@ -241,7 +241,8 @@ export function* sameTimeExcuse(runs: CheckRuns, about: Case, seen: Finding): Ru
   };
   const finding = { ...seen, ...why, level: 'risk' } as const;
   // A late reply is its own control run.
-  if (failed.broken.size === 0) return longestDelayMs(about.run) > 0 ? finding : null;
+  if (failed.broken.size === 0)
+    return longestDelayMs(about.run) > 0 && failed.givenUp === undefined ? finding : null;
   const [broken] = failed.broken.values();
   const { operations } = failed.record;
   const lost = operations.find(({ call }) => failed.isFailed(call));
@@ -262,7 +263,10 @@ export function* sameTimeExcuse(runs: CheckRuns, about: Case, seen: Finding): Ru
     const control = yield* runs.run(about, schedule);
     const isAlike = hasFailed(control) && !hasHung(control) && control.missed.length === 0;
     const isUsual =
-      !isShared && hasUsualOrder(failed) && hasUsualOrder(new FailedRun(control, failed.baselines));
+      failed.givenUp === undefined &&
+      !isShared &&
+      hasUsualOrder(failed) &&
+      hasUsualOrder(new FailedRun(control, failed.baselines));
     if (isAlike && (isUsual || (isTest && failsAlike(control, about.run)))) return finding;
   }
   return null;

@@ -77,6 +77,8 @@ exports.price = redis => redis.get('price').catch(error => {
 });`;
   const flags = '--faults reply --runs 1';
   assert.equal(await judged(flags, wraps('[{ ok: false, reason: error }]'), tests, 0), ['pass']);
+  // Vitest copies errors into such objects, and an error reply of node-redis has no stack.
+  assert.equal(await judged(flags, wraps('{ __proto__: null, message: error.message }'), tests, 0), ['pass']);
   assert.equal(await judged(flags, wraps('new Client(error)'), tests, 0), ['undecided', 'error-swallowed']);
 });
 

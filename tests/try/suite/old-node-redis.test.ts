@@ -1,5 +1,5 @@
 /**
- * Tests the hook for node-redis before version 2.6, with a stand-in for its method `send_command`.
+ * Tests the hook for old versions of node-redis, with stand-ins for their methods.
  *
  * @module
  */
@@ -36,6 +36,22 @@ test('a call is noted once, also if the library sends it again, and its callback
       ['get a', 'get b'],
     );
     assert.equal(replies, ['value of a', 'value of b']);
+  } finally {
+    watch.stop();
+  }
+});
+
+test('the calls of node-redis 4.0, whose package has another scope, are noted', () => {
+  class Queue {
+    addCommand(_words: readonly string[]): Promise<string> {
+      return Promise.resolve('OK');
+    }
+  }
+  const path = '/app/node_modules/@node-redis/client/dist/lib/client/commands-queue.js';
+  const watch = watchLoaded({ [path]: { exports: { default: Queue } } });
+  try {
+    void new Queue().addCommand(['GET', 'a']);
+    assert.equal(watch.takeNotes()[0]?.words, ['GET', 'a']);
   } finally {
     watch.stop();
   }

@@ -178,6 +178,25 @@ test('a call that its client has sent again has not failed, although the test en
   );
 });
 
+test('a caught error is not blamed for the failure of a test that fails alike after a pause', () => {
+  const verdictIf = (failsAfterPause: boolean): string => {
+    const rejected = [{ id: '1', words: ['set'], source: null, error: 'Socket closed' }];
+    const end = { ...FAILED, output: 'AssertionError: not within 100 ms' };
+    const lost = new Recording()
+      .lost(0, 'set a 1')
+      .closed(0, 1)
+      .opened(30, 2)
+      .call(40, 'get b', { connection: 2 });
+    const program: Program = faults => {
+      if (faults === LOST_SET) return [lost, { ...end, sightings: { ...NOTHING_SEEN, rejected } }];
+      return [setting('').call(5, 'get b'), failsAfterPause && faults.includes('delay') ? end : {}];
+    };
+    readsClock.add(program);
+    return verdictOf(() => program, LOST_SET, 'test');
+  };
+  assert.equal([true, false].map(verdictIf), ['pass', 'undecided']);
+});
+
 test('a hang after a client was closed too early is excused unless the program has closed it', () => {
   const verdictIf = (source: string | null, unit: string | undefined): string => {
     const sightings = { ...NOTHING_SEEN, closedEarly: { source } };
