@@ -4,7 +4,7 @@
  * @module
  */
 
-import { type ChildProcessByStdio, spawn } from 'node:child_process';
+import { type ChildProcess, type ChildProcessByStdio, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
@@ -33,16 +33,19 @@ function start(folder: string): ChildProcessByStdio<null, Readable, null> {
 }
 
 /** Returns when the suite has written the file `ended`. */
-async function endOfSuite(folder: string): Promise<void> {
+async function endOfSuite(folder: string, child: ChildProcess): Promise<void> {
   const path = join(folder, 'ended');
   rmSync(path, { force: true });
-  while (!existsSync(path)) await sleep(10);
+  while (!existsSync(path)) {
+    if ((child.exitCode ?? child.signalCode) !== null) throw new Error('raftkv try ended before the suite');
+    await sleep(10);
+  }
 }
 
 /** Returns the time from the end of the suite to the first output, which is the plan. */
 async function planningMs(folder: string): Promise<number> {
   const child = start(folder);
-  await endOfSuite(folder);
+  await endOfSuite(folder, child);
   const startedAt = performance.now();
   await once(child.stdout, 'data');
   const ms = performance.now() - startedAt;
@@ -54,7 +57,7 @@ async function planningMs(folder: string): Promise<number> {
 /** Returns the time from Ctrl-C to the end of the process. @param afterMs counts from the end of the suite */
 async function answerMs(folder: string, afterMs: number): Promise<number> {
   const child = start(folder);
-  await endOfSuite(folder);
+  await endOfSuite(folder, child);
   await sleep(afterMs);
   const startedAt = performance.now();
   child.kill('SIGINT');

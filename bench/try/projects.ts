@@ -16,6 +16,7 @@ import { tryCommand } from './run-try.js';
 
 export const STEPS = ['first', 'changes', 'repeats'] as const;
 const REPEATS = 3;
+const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
 const RESULTS = 'trial-results';
 
 type Label = 'worth a fix' | 'unimportant' | 'false';
@@ -97,7 +98,10 @@ export async function scoreProject(folder: string, steps: readonly string[]): Pr
     const parts = original.split(change.from);
     if (parts.length !== 2) throw new Error(`${path}: the text of ${name} occurs ${parts.length - 1} times`);
     const restore = (): void => writeFileSync(path, original);
+    // A signal would end the process without its `exit` event, and leave the planted bug in the project.
+    const stop = (): void => process.exit(1);
     process.once('exit', restore);
+    for (const signal of SIGNALS) process.once(signal, stop);
     writeFileSync(path, parts.join(change.to));
     try {
       const { findings } = await search(name);
@@ -107,6 +111,7 @@ export async function scoreProject(folder: string, steps: readonly string[]): Pr
     } finally {
       restore();
       process.off('exit', restore);
+      for (const signal of SIGNALS) process.off(signal, stop);
     }
   }
 
