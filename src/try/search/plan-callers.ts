@@ -10,7 +10,7 @@ import { hasResult, LOST_REPLY, planStrike, type SeenRun, strike } from './plan-
 import { type PlannedFault, RANK } from './planned-fault.js';
 import type { Site } from './sites.js';
 
-/** Returns the line of the program that has called the site. `test`: a test did. `nobody`: no function awaits the call's own. */
+/** Returns the line of the program that has called the site. `test`: a test did. `nobody`: the stack has no caller. */
 export function callerOf({ callers: [caller] = [] }: RecordedCall): string {
   return caller === undefined ? 'nobody' : isTestFile(caller) ? 'test' : caller;
 }

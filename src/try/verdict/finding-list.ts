@@ -193,7 +193,7 @@ export class FindingList {
       const { doubt, ...finding } = entry.finding;
       if (entry.unit !== unit || doubt !== UNCHECKED) continue;
       this.delete(entry);
-      const excuse = 'a test that also fails without faults';
+      const excuse = 'a test that did not pass again without faults';
       this.add(this.judge({ ...entry, finding: { ...finding, level: 'risk', excuse } }));
     }
   }
