@@ -13,8 +13,10 @@ import {
 } from '../../store/engine/waiting/waiting-store.js';
 import { AppliedState } from '../../store/kv/applied-state.js';
 import type { Command, Waiting } from '../../store/kv/execution/command.js';
+import { hasTrait } from '../../store/kv/execution/usage.js';
 import { error, isErrorReply, type Reply } from '../../store/kv/replies/reply.js';
 import type { Batches } from './batching/batches.js';
+import type { Segment } from './batching/segment.js';
 import { type RecordOutcome, submitRecord } from './batching/submit-record.js';
 import type { ClientState } from './client-state.js';
 import type { KeyWatch } from './key-watch.js';
@@ -75,6 +77,16 @@ export class WaitingClients extends BlockedClients {
         },
       );
     });
+  }
+
+  /** Call this right after a connection has submitted a segment. Clients of this node can then get its elements in the same batch. */
+  submitted({ hasWrite, commands, args, grouped, database }: Segment): void {
+    if (!hasWrite || !this.hasLoggedWaits) return;
+    const notice = (command: Command | null, words: readonly string[] = []): void => {
+      if (command !== null && hasTrait(command, 'adds-elements')) this.pushed(database, words[1] ?? '');
+    };
+    for (const [at, command] of commands.entries()) notice(command, args[at]);
+    for (const each of grouped) notice(each.command, each.args);
   }
 }
 

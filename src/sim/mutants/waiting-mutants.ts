@@ -96,7 +96,7 @@ export const WAITING_MUTANTS: readonly Mutant[] = [
         'putBack',
         original =>
           function (wait) {
-            return wait.result?.isClaimed === true && original.call(this, wait);
+            return wait.result?.state === 'claimed' && original.call(this, wait);
           },
       ),
   },

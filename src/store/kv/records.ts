@@ -14,7 +14,7 @@ import type { ByteReader } from './bytes/byte-reader.js';
 import { commandOfOpcode } from './commands/all-commands.js';
 import { SELECT } from './commands/databases.js';
 import { KEY_COMMANDS } from './commands/keys.js';
-import { OPCODE_PREPARE, WAIT_OPCODES } from './commands/log-commands.js';
+import { isWaitOpcode, OPCODE_PREPARE } from './commands/log-commands.js';
 import { NO_SESSION, RESULT_FORGOTTEN } from './commands/raft-commands.js';
 import { COUNTER_COMMANDS } from './commands/strings/counters.js';
 import { STRING_COMMANDS } from './commands/strings/strings.js';
@@ -155,8 +155,7 @@ export class Records {
       reader.skipTexts();
       return OK;
     }
-    if (opcode >= WAIT_OPCODES.wait && opcode <= WAIT_OPCODES.release)
-      return this.#state.waiters.execute(opcode, reader.texts());
+    if (isWaitOpcode(opcode)) return this.#state.waiters.execute(opcode, reader.texts());
     const command = commandOfOpcode(opcode);
     if (command === undefined) throw newerEntry(this.#state.lastApplied, `holds command number ${opcode}`);
     if (reader.textCount > LONG_ELEMENTS) return this.#beginLater(command, reader, isInGroup);

@@ -79,6 +79,89 @@ test(
   }),
 );
 
+for (const fault of ['kill', 'isolate']) {
+  test(
+    `no low job overtakes a high job that is reserved for an idle worker, after "${fault}" of its node`,
+    inCluster(async ({ cluster, leader, follower, other, connect }) => {
+      void (await connect(follower)).brpop('high', 'low', 0).catch(() => {});
+      await sleep(100);
+      await cluster.execute(`${fault} ${follower}`);
+      await (await connect(leader)).multi().lpush('high', 1, 2).lpush('low', 3, 4).exec();
+      const worker = await connect(other);
+      const jobs: unknown[] = [];
+      // The timeout ends before the reserved job returns.
+      for (let job = 0; job < 4; job++) jobs.push((await worker.brpop('high', 'low', 1.5))?.join(' '));
+      assert.deepEqual(jobs, ['high 2', 'high 1', 'low 3', 'low 4']);
+    }),
+  );
+}
+
+test(
+  'a push and the claim of a client at the same node share one log entry',
+  inCluster(async ({ cluster, follower, connect }) => {
+    const producer = await connect(follower);
+    for (const push of [
+      () => producer.rpush('jobs', 'job'),
+      () => producer.multi().rpush('jobs', 'job').exec(),
+    ]) {
+      const popped = (await connect(follower)).blpop('jobs', 0);
+      await sleep(100);
+      const before = (await cluster.put('mark', '')).index ?? 0;
+      await push();
+      assert.deepEqual(await popped, ['jobs', 'job']);
+      assert.equal((await cluster.put('mark', '')).index, before + 2);
+    }
+  }),
+);
+
+test(
+  'a push at a node that hears nothing lets no idle client there swallow an acknowledged job',
+  inCluster(async ({ cluster, leader, follower, other, connect }) => {
+    void (await connect(follower)).blpop('jobs', 0).catch(() => {});
+    const unheard = await connect(follower);
+    await sleep(100);
+    for (const from of [leader, other]) await cluster.execute(`edit ${from} ${follower} 1`);
+    const worker = await connect(leader);
+    await worker.rpush('jobs', 'acknowledged');
+    unheard.rpush('jobs', 'unknown').catch(() => {});
+    await sleep(100);
+    await cluster.kill(follower);
+    await sleep(3000);
+    assert.deepEqual(await worker.lrange('jobs', 0, -1), ['acknowledged', 'unknown']);
+  }),
+);
+
+test(
+  'a client gets the element of a push at its node whose outcome was unknown, or the element returns',
+  inCluster(async ({ cluster, leader, follower, other, connect }) => {
+    const patient = (await connect(follower)).blpop('first', 0);
+    const impatient = (await connect(follower)).blpop('second', 1).catch(String);
+    const producer = await connect(follower);
+    await sleep(100);
+    for (const from of [leader, other]) await cluster.execute(`edit ${from} ${follower} 1`);
+    await producer.pipeline().rpush('first', 1).rpush('second', 2).exec();
+    assert.match(String(await impatient), /TIMEOUT outcome unknown/);
+    await cluster.heal();
+    assert.deepEqual(await patient, ['first', '1']);
+    assert.deepEqual(await producer.blpop('first', 'second', 60), ['second', '2']);
+  }),
+);
+
+test(
+  'a refused push at its node does not disturb a waiting client',
+  inCluster(async ({ cluster, leader, follower, connect }) => {
+    const popped = (await connect(follower)).blpop('jobs', 0);
+    const producer = await connect(follower);
+    await sleep(100);
+    await cluster.execute(`isolate ${follower}`);
+    await sleep(10_000);
+    await assert.rejects(producer.rpush('jobs', 'refused'), /CLUSTERDOWN/);
+    await cluster.heal();
+    await (await connect(leader)).rpush('jobs', 'job');
+    assert.deepEqual(await popped, ['jobs', 'job']);
+  }),
+);
+
 test(
   'an idle client at a dead node does not swallow the short-lived signal of a lock',
   inCluster(async ({ cluster, leader, follower, other, connect }) => {

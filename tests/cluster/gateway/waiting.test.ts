@@ -92,9 +92,7 @@ testInMemory('what was taken for a client who has left meanwhile is put back whe
   await blocked(1);
   engine.mode = { kind: 'hold' };
   giver.command('RPUSH', 'jobs', '1', '2');
-  await until('the push is on its way', () => engine.heldCount === 1);
-  engine.release();
-  await until('the pop is on its way', () => engine.heldCount === 1);
+  await until('the push and the claim are on their way', () => engine.heldCount === 1);
   gone.close();
   await blocked(0);
   engine.release();
@@ -188,9 +186,7 @@ testInMemory('members of sorted sets are waited for, and put back with their sco
   await blocked(1);
   engine.mode = { kind: 'hold' };
   giver.command('ZADD', 'z', 'inf', 'c');
-  await until('the member is on its way', () => engine.heldCount === 1);
-  engine.release();
-  await until('the pop is on its way', () => engine.heldCount === 1);
+  await until('the member and the claim are on their way', () => engine.heldCount === 1);
   gone.close();
   await blocked(0);
   engine.release();

@@ -435,6 +435,7 @@ export class Connection implements Client, Submitter {
       segment.clear();
     } else if (this.#batches.submit(this)) {
       this.#activity = 'executing';
+      this.#services.waiting.submitted(segment);
     } else {
       this.#watch?.settled(OVERLOADED, 0, this.#willNotify);
       this.#answerAll(failureReply(OVERLOADED));

@@ -95,6 +95,12 @@ export class BlockedClients implements ChangeObserver {
     };
   }
 
+  /** Call this right after the node has submitted a command that adds elements to a key. */
+  pushed(database: number, key: string): void {
+    const store = this.#databases.get(database)?.store;
+    if (store !== undefined) this.#logged?.pushed(store, key);
+  }
+
   /** Begins no further pop until `drain`. Returns false if no client has ever used a blocking command. */
   hold(): boolean {
     if (this.#phase === 'open') this.#setPhase('held');

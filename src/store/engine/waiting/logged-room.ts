@@ -46,6 +46,8 @@ interface Waiter {
   inLog: 'absent' | 'unknown' | 'present';
   /** Whether the state machine has news for this wait, which a claim fetches. */
   isWoken: boolean;
+  /** Whether the state machine holds back a result. The wait then outlasts its timeout, because a nil reply would be wrong. */
+  isPostponed: boolean;
   /** Whether the state machine may count an element as delivered to this client. Only `log.leave` then returns the element. */
   mayHaveTaken: boolean;
   isSending: boolean;
@@ -101,6 +103,7 @@ export class LoggedRoom implements WaitListener {
       answer,
       inLog: 'absent',
       isWoken: false,
+      isPostponed: false,
       mayHaveTaken: false,
       isSending: false,
       failures: 0,
@@ -120,7 +123,8 @@ export class LoggedRoom implements WaitListener {
     if (this.#expectsElement(waiter)) this.#advance(waiter);
     else this.#timeouts.begin(request.timeoutMs, () => this.#advance(waiter));
     return {
-      isSettled: () => waiter.failures > 0 || (waiter.inLog === 'present' && !waiter.isWoken),
+      isSettled: () =>
+        waiter.failures > 0 || (waiter.inLog === 'present' && !waiter.isWoken && !waiter.isPostponed),
       leave: () => this.#finish(waiter, null),
       unblock: withError => this.#unblock(waiter, withError ? UNBLOCKED : NULL_ARRAY),
     };
@@ -130,6 +134,16 @@ export class LoggedRoom implements WaitListener {
   drain(isDraining: boolean): void {
     this.#isDraining = isDraining;
     for (const waiter of this.#waiters.values()) this.#advance(waiter);
+  }
+
+  /**
+   * Call this right after the node has submitted a push. The first client of the key then accepts the element in the same batch, which saves the
+   * round of its claim. If the element goes to another client, the record has no effect.
+   */
+  pushed(store: WaitingStore, key: string): void {
+    const waiter = this.#idle.get(store)?.of(key).values().next().value;
+    if (waiter === undefined || waiter.isSending || waiter.cancelRetry !== null) return;
+    this.#send(waiter, 'accept');
   }
 
   woken(id: number): void {
@@ -158,8 +172,9 @@ export class LoggedRoom implements WaitListener {
     else if (waiter.cancelRetry !== null) return;
     else if (answer === null) this.#send(waiter, 'leave');
     else if (inLog !== 'present') this.#send(waiter, 'wait');
-    else if (waiter.isWoken || mayHaveTaken) this.#send(waiter, 'claim');
-    else if (lastReply !== null) this.#send(waiter, 'timeout');
+    else if (waiter.isWoken) this.#send(waiter, 'claim');
+    else if (mayHaveTaken) this.#send(waiter, 'accept');
+    else if (lastReply !== null && !waiter.isPostponed) this.#send(waiter, 'timeout');
   }
 
   /**
@@ -193,7 +208,7 @@ export class LoggedRoom implements WaitListener {
       words.push(claims ? '1' : '0', String(request.timeoutMs), String(request.command.opcode));
     const mayBeHeld = waiter.inLog === 'absent' && !claims && this.#isBehindOthers(waiter);
     waiter.isSending = true;
-    waiter.mayHaveTaken ||= claims;
+    waiter.mayHaveTaken ||= claims || verb === 'accept';
     if (verb === 'claim') waiter.isWoken = false;
     const args = verb === 'wait' ? words.concat(request.args) : words;
     this.#submit(store, verb, args, mayBeHeld ? 'with-next' : 'now', result => {
@@ -205,7 +220,9 @@ export class LoggedRoom implements WaitListener {
       if (verb === 'claim') waiter.isWoken = true;
       if (result.kind !== 'unknown') waiter.mayHaveTaken = mayHaveTaken;
       else if (waiter.inLog === 'absent') waiter.inLog = 'unknown';
-      this.#failed(waiter, result);
+      const isHarmless = verb === 'accept' && !waiter.mayHaveTaken && result.kind !== 'ended';
+      if (isHarmless) this.#advance(waiter);
+      else this.#failed(waiter, result);
     });
   }
 
@@ -236,6 +253,7 @@ export class LoggedRoom implements WaitListener {
     waiter.inLog = 'present';
     waiter.failures = 0;
     waiter.mayHaveTaken = status.kind === 'taken';
+    waiter.isPostponed = status.kind === 'postponed';
     if (status.kind === 'gone' || verb === 'leave') {
       this.#forget(waiter);
       if (waiter.sharesTimeout) this.#timeouts.gather();

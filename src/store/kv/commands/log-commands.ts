@@ -17,9 +17,19 @@ export const OPCODE_PREPARE = 501;
 export const OPCODE_HOLD = 900;
 
 /** Records of blocked clients, which `waiters/waiters.ts` executes. `waiters/wait-records.ts` describes their arguments. */
-export const WAIT_OPCODES = { wait: 901, claim: 902, timeout: 903, leave: 904, release: 905 } as const;
+export const WAIT_OPCODES = {
+  wait: 901,
+  claim: 902,
+  timeout: 903,
+  leave: 904,
+  release: 905,
+  accept: 907,
+} as const;
 /** Publishes a message in the order of the log: `channel message isShard [sender number]`. */
 export const OPCODE_PUBLISH = 906;
+
+export const isWaitOpcode = (opcode: number): boolean =>
+  opcode >= WAIT_OPCODES.wait && opcode <= WAIT_OPCODES.accept && opcode !== OPCODE_PUBLISH;
 
 function publish(
   context: Context,

@@ -1,6 +1,6 @@
 /**
- * The part of a command's row that says what programs use the command for. `raftkv try` reads it to judge recorded calls. It has no effect on
- * how the store executes a command.
+ * The part of a command's row that says what programs use the command for. `raftkv try` reads it to judge recorded calls. The gateway reads
+ * it to notice a push. It has no effect on the result of a command.
  *
  * @module
  */

@@ -12,7 +12,7 @@ import { type CollectionValue, typeOf } from '../values/value-types.js';
 import type { Gaps } from './gaps.js';
 import { NEVER } from './key-gaps.js';
 import type { Reservations } from './reservations.js';
-import type { Room, Wait } from './wait.js';
+import { isUnclaimed, type Room, type Wait } from './wait.js';
 import { type WaitQueue, WaitQueues } from './wait-queues.js';
 
 export interface DispatcherParts {
@@ -36,6 +36,8 @@ export class Dispatcher implements WaitedKeys {
   readonly #passedOver = new WaitQueues();
   /** Queues whose key has changed, in the order of the changes. Empty between two records. */
   readonly #ready = new Set<WaitQueue>();
+  /** Whether an element has returned to its key during this record. */
+  #hasReturned = false;
   #size = 0;
   /** No key of a passed-over client expires before this log time. */
   #rescueMs = 0;
@@ -57,8 +59,9 @@ export class Dispatcher implements WaitedKeys {
     return !this.#gaps.isEmpty;
   }
 
+  /** Whether `serve` may have work to do. */
   get hasReady(): boolean {
-    return this.#ready.size > 0;
+    return this.#ready.size > 0 || this.#hasReturned || this.#reservations.postponed.length > 0;
   }
 
   isWaiting(database: number, key: string): boolean {
@@ -112,10 +115,11 @@ export class Dispatcher implements WaitedKeys {
     room.silentSinceMs = this.#context.nowMs;
     const waits = [...room.waits.values()];
     for (const wait of waits) {
+      if (wait.result?.state === 'postponed') this.#onWoken(wait);
       if (wait.result === null) this.#active.remove(wait);
       else this.#reservations.endTimeLimit(wait);
     }
-    this.#returnElements(waits.filter(({ result }) => result?.isClaimed === false));
+    this.#returnElements(waits.filter(isUnclaimed));
     this.#passedOver.insert(waits.filter(({ result }) => result === null));
   }
 
@@ -191,10 +195,37 @@ export class Dispatcher implements WaitedKeys {
 
   /** Serves the clients of all changed keys. A served BLMOVE changes a further key, whose clients follow. */
   serve(): void {
+    this.#serveReady();
+    if (this.#hasReturned) {
+      this.#hasReturned = false;
+      for (const wait of [...this.#reservations.postponed]) this.#exchange(wait);
+    }
+    for (let wait = this.#reservations.admitFirst(); wait !== null; wait = this.#reservations.admitFirst()) {
+      this.#onChange();
+      this.#onWoken(wait);
+    }
+  }
+
+  #serveReady(): void {
     for (const queue of this.#ready) {
       this.#ready.delete(queue);
       this.#serveQueue(queue);
     }
+  }
+
+  /** Gives a client with a postponed result an element of a higher key instead, if there is one. */
+  #exchange(wait: Wait): void {
+    const context = this.#context;
+    context.select(wait.database);
+    const higher = this.#reservations.higherKeys(wait).filter(key => this.#isReady(wait, key));
+    if (higher.length === 0 || !this.#reservations.putBack(wait)) return;
+    this.#onChange();
+    context.select(wait.database);
+    if (!this.#reservations.reserve(wait, wait.waiting.forKeys(wait.args, higher)))
+      this.#active.insert([wait]);
+    this.#onWoken(wait);
+    context.keepAlive();
+    this.#serveReady();
   }
 
   #serveQueue(queue: WaitQueue): void {
@@ -238,7 +269,7 @@ export class Dispatcher implements WaitedKeys {
   #returnElements(waits: readonly Wait[]): void {
     for (const wait of waits) this.#passOnExpired(wait);
     for (const wait of waits.toReversed()) {
-      this.#reservations.putBack(wait);
+      if (this.#reservations.putBack(wait)) this.#hasReturned = true;
       this.#context.keepAlive();
     }
   }

@@ -87,6 +87,8 @@ export class KeyGaps implements Saveable {
 
   /** Returns the runs of the `count` items from `start` on. The gaps between these items separate the runs. */
   runsOf(start: number, count: number): readonly Run[] {
+    const isOneRun = !this.gaps.hasBetween(start + 1, start + count);
+    if (isOneRun && this.movers.size === 0) return [{ first: 0, count, movedItems: NO_RUN.movedItems }];
     const ends = [
       ...this.gaps.between(start + 1, start + count).map(({ position }) => position),
       start + count,
@@ -167,6 +169,7 @@ export class KeyGaps implements Saveable {
 
   /** Moves the gaps from `start` (included) to `end` (not included) to `start`. */
   #joinGaps(start: number, end: number): void {
+    if (!this.gaps.hasBetween(start + 1, end)) return;
     const [first, ...others] = this.gaps.between(start, end);
     if (first === undefined) return;
     this.gaps.remove(start, end);

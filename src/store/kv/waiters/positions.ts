@@ -59,10 +59,16 @@ export class Positions<Value> {
     return values.map((value, index) => ({ position: this.#positionAt(first + index), value }));
   }
 
+  /** Whether `between` would return a value. */
+  hasBetween(start: number, end: number): boolean {
+    return this.#positionAt(this.#indexFrom(start)) < end;
+  }
+
   /** Removes the values that `between` returns. */
   remove(start: number, end: number): void {
     const first = this.#indexFrom(start);
     const count = this.#indexFrom(end) - first;
+    if (count === 0) return;
     this.#offsets.splice(first, count);
     this.#values.splice(first, count);
   }

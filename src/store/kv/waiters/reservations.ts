@@ -2,14 +2,18 @@
  * The results of blocked clients. A result is only reserved until the client's node claims it, and its elements can return to their keys until
  * the node releases it.
  *
+ * A result is postponed while an earlier key of its command has an unclaimed element. That element may return, and `BRPOP high low` would then
+ * have delivered from `low` first.
+ *
  * @module
  */
 import type { Context } from '../execution/command.js';
 import { executeAlive } from '../execution/execute-alive.js';
 import { WAITERS_LEVEL } from '../level.js';
 import { isErrorReply, type Reply } from '../replies/reply.js';
+import { ArrivalOrder } from './arrival-order.js';
 import type { Gaps } from './gaps.js';
-import { NEVER } from './key-gaps.js';
+import { type Gap, NEVER } from './key-gaps.js';
 import type { Room, Wait } from './wait.js';
 
 /** Log time within which a node must claim a result. A new leader grants this time anew. */
@@ -20,8 +24,11 @@ const dueOf = (wait: Wait): number => wait.result?.dueMs ?? NEVER;
 export class Reservations {
   readonly #context: Context;
   readonly #gaps: Gaps;
-  /** Waits with a result that is not claimed yet, the earliest `dueMs` first. */
-  readonly #unclaimed = new Set<Wait>();
+  /** The waits whose claim is due, by their ordinal. The earliest `dueMs` comes first. */
+  readonly #due = new Map<number, Wait>();
+  /** The waits with a postponed result. */
+  readonly #postponed = new ArrivalOrder();
+  #batch = 0;
 
   constructor(context: Context, gaps: Gaps) {
     this.#context = context;
@@ -30,13 +37,28 @@ export class Reservations {
 
   /** Log time at which the next claim is overdue, or null. */
   get nextDueMs(): number | null {
-    return this.#unclaimed.values().next().value?.result?.dueMs ?? null;
+    return this.#due.values().next().value?.result?.dueMs ?? null;
   }
 
-  /** Adds the waits of a snapshot. */
+  /** The waits with a postponed result, in the order of their arrival. */
+  get postponed(): readonly Wait[] {
+    return this.#postponed.waits;
+  }
+
+  /** Adds the waits of a snapshot, in the order of their arrival. */
   load(waits: readonly Wait[]): void {
-    const unclaimed = waits.filter(wait => dueOf(wait) !== NEVER);
-    for (const wait of unclaimed.sort((one, other) => dueOf(one) - dueOf(other))) this.#unclaimed.add(wait);
+    const due = waits.filter(wait => dueOf(wait) !== NEVER);
+    for (const wait of due.sort((one, other) => dueOf(one) - dueOf(other))) this.#due.set(wait.ordinal, wait);
+    for (const wait of waits) if (wait.result?.state === 'postponed') this.#postponed.add(wait);
+  }
+
+  beginBatch(): void {
+    this.#batch++;
+  }
+
+  /** Whether the present batch has reserved a result for the wait. */
+  isOfThisBatch(wait: Wait | undefined): boolean {
+    return wait?.result?.batch === this.#batch;
   }
 
   /** Executes the command of a wait in the selected database, and reserves its result. Returns false if there was nothing to take. */
@@ -48,9 +70,40 @@ export class Reservations {
     if (isNothing || isErrorReply(reply)) this.#gaps.close(ordinal);
     else if (destination !== undefined) this.#gaps.moved(ordinal, destination.key, destination.end);
     if (isNothing) return false;
-    wait.result = { reply, isClaimed: false, dueMs: NEVER };
-    if (wait.room.silentSinceMs === null) this.#awaitClaim(wait);
+    wait.result = { reply, state: 'reserved', dueMs: NEVER, batch: this.#batch };
+    if (wait.room.silentSinceMs !== null) return true;
+    if (this.#mustPostpone(wait)) {
+      wait.result.state = 'postponed';
+      this.#postponed.add(wait);
+    } else {
+      this.#awaitClaim(wait);
+    }
     return true;
+  }
+
+  /** Returns the keys that come before the key of the result in the command. A read of several streams has no order of keys. */
+  higherKeys({ keys, ordinal, waiting }: Wait): readonly string[] {
+    const taken = keys.length > 1 && waiting.type !== 'stream' ? this.#gaps.of(ordinal)[0] : undefined;
+    return taken === undefined ? [] : keys.slice(0, keys.indexOf(taken.owner.key));
+  }
+
+  /** Only earlier clients count. So two results never wait for each other, and later clients cannot prolong the wait. */
+  #mustPostpone(wait: Wait): boolean {
+    const keys = this.higherKeys(wait);
+    if (keys.length === 0) return false;
+    const store = this.#context.databases.at(wait.database);
+    const mayReturn = ({ ordinal }: Gap): boolean =>
+      ordinal < wait.ordinal && (this.#due.has(ordinal) || this.#postponed.has(ordinal));
+    return keys.some(key => this.#gaps.has(store, key, mayReturn));
+  }
+
+  /** Lets the node claim the first postponed result, if nothing can return before it any more. Returns its wait, or null. */
+  admitFirst(): Wait | null {
+    const [wait] = this.#postponed.waits;
+    if (wait === undefined || this.#mustPostpone(wait)) return null;
+    this.endTimeLimit(wait);
+    this.#awaitClaim(wait);
+    return wait;
   }
 
   #execute({ command }: Wait, args: readonly string[]): Reply {
@@ -69,18 +122,18 @@ export class Reservations {
   #awaitClaim(wait: Wait): void {
     if (wait.result === null) return;
     wait.result.dueMs = this.#context.nowMs + CLAIM_MS;
-    this.#unclaimed.add(wait);
+    this.#due.set(wait.ordinal, wait);
   }
 
   /** Grants the time for all claims anew. */
   renew(): void {
-    for (const wait of this.#unclaimed) this.#awaitClaim(wait);
+    for (const wait of this.#due.values()) this.#awaitClaim(wait);
   }
 
   /** Returns the nodes that have not claimed a result in time. */
   overdueRooms(): ReadonlySet<Room> {
     const rooms = new Set<Room>();
-    for (const wait of this.#unclaimed) {
+    for (const wait of this.#due.values()) {
       if (dueOf(wait) > this.#context.nowMs) break;
       rooms.add(wait.room);
     }
@@ -88,14 +141,21 @@ export class Reservations {
   }
 
   /** Lets a result stay with its client, however late the claim comes. */
-  endTimeLimit(wait: Wait): void {
-    if (wait.result !== null) wait.result.dueMs = NEVER;
-    this.#unclaimed.delete(wait);
+  endTimeLimit({ result, ordinal }: Wait): void {
+    if (result === null) return;
+    if (result.state === 'postponed') {
+      result.state = 'reserved';
+      this.#postponed.delete(ordinal);
+    }
+    result.dueMs = NEVER;
+    this.#due.delete(ordinal);
   }
 
+  /** Has no effect on a postponed result. */
   claim(wait: Wait): void {
-    if (wait.result !== null) wait.result.isClaimed = true;
+    if (wait.result?.state !== 'reserved') return;
     this.endTimeLimit(wait);
+    wait.result.state = 'claimed';
   }
 
   /** Returns the elements of a result to their keys, and drops the result. Returns false, and changes nothing, if they cannot return. */
@@ -125,7 +185,7 @@ export class Reservations {
 
   drop(wait: Wait): void {
     this.#gaps.close(wait.ordinal);
-    this.#unclaimed.delete(wait);
+    this.endTimeLimit(wait);
     wait.result = null;
   }
 }

@@ -4,6 +4,7 @@
  * ```
  * log.wait     floor released id mayTake timeoutMs opcode args…   executes the command, or lets the client wait
  * log.claim    floor released id                                  confirms that the client is there, and returns its result
+ * log.accept   floor released id                                  like log.claim, but only for a result that this batch has reserved
  * log.timeout  floor released id                                  removes the client unless it has a result
  * log.leave    floor released id                                  removes the client, and returns its elements to their key
  * log.release  floor released
@@ -19,11 +20,12 @@ import { isArrayReply, type Reply } from '../replies/reply.js';
 /**
  * - `waiting`: the client waits.
  * - `reserved`: the command has run, but the result returns to its key unless the node claims it.
+ * - `postponed`: like `reserved`, but the node cannot claim the result until the state wakes the wait.
  * - `taken`: the result belongs to the client.
  * - `gone`: the state has no such wait, and holds no element for it.
  */
 export type WaitStatus =
-  | { readonly kind: 'waiting' | 'reserved' | 'gone' }
+  | { readonly kind: 'waiting' | 'reserved' | 'postponed' | 'gone' }
   | { readonly kind: 'taken'; readonly reply: Reply };
 
 export const statusReply = (status: WaitStatus): Reply =>
@@ -31,7 +33,7 @@ export const statusReply = (status: WaitStatus): Reply =>
 
 export function statusOf(reply: Reply): WaitStatus {
   if (isArrayReply(reply)) return { kind: 'taken', reply: reply[1] ?? null };
-  return { kind: reply === 'waiting' || reply === 'reserved' ? reply : 'gone' };
+  return { kind: reply === 'waiting' || reply === 'reserved' || reply === 'postponed' ? reply : 'gone' };
 }
 
 /** Tells a node about its own waits while its replica applies the log. The listener must not use the replica before the call has returned. */

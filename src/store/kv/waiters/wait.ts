@@ -22,10 +22,16 @@ export interface Room {
 
 export interface WaitResult {
   readonly reply: Reply;
-  /** Whether the node has confirmed that the client is there. */
-  isClaimed: boolean;
-  /** Log time at which the node counts as silent. Infinite if the result stays with the client in any case. */
+  /**
+   * - `postponed`: the node cannot claim the result yet, because an element of a higher priority may still return.
+   * - `reserved`: the node can claim the result.
+   * - `claimed`: the node has confirmed that the client is there.
+   */
+  state: 'postponed' | 'reserved' | 'claimed';
+  /** Log time at which the node counts as silent. Infinite unless the state awaits a claim. */
   dueMs: number;
+  /** This replica's number of the batch that has reserved the result. Snapshots omit it, because it matters only during that batch. */
+  readonly batch: number | null;
 }
 
 export interface Wait {
@@ -48,3 +54,6 @@ export interface Wait {
   /** Null while the client waits. */
   result: WaitResult | null;
 }
+
+/** Whether a wait has a result that its node has not claimed. */
+export const isUnclaimed = ({ result }: Wait): boolean => result !== null && result.state !== 'claimed';

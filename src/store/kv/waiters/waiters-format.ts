@@ -5,7 +5,7 @@
  * waiters = f64 term, f64 last ordinal, u32 count, count × room, gaps (`gaps-format.ts`)
  * room    = u32 origin, f64 epoch, f64 floor, f64 silentSinceMs (-1: not silent), u32 count, count × f64 used id, u32 count, count × wait
  * wait    = f64 id, ordinal, sinceMs, untilMs, sequence, u16 database, u16 opcode, texts args, u8 has a result, result?
- * result  = reply, u8 isClaimed, f64 dueMs
+ * result  = reply, u8 state (0: reserved, 1: claimed, 2: postponed), f64 dueMs
  * ```
  *
  * @module
@@ -28,6 +28,7 @@ export interface StoredWaiters {
 }
 
 const NOT_SILENT = -1;
+const RESULT_STATES: readonly WaitResult['state'][] = ['reserved', 'claimed', 'postponed'];
 
 export function writeWaiters(out: ByteWriter, { term, lastOrdinal, rooms, gaps }: StoredWaiters): void {
   out.f64(term);
@@ -60,7 +61,7 @@ function writeWait(out: ByteWriter, wait: Wait): void {
   out.u8(result === null ? 0 : 1);
   if (result === null) return;
   writeReply(out, result.reply);
-  out.u8(result.isClaimed ? 1 : 0);
+  out.u8(RESULT_STATES.indexOf(result.state));
   out.f64(result.dueMs);
 }
 
@@ -128,7 +129,8 @@ function readWait(input: ByteReader, room: Room): Wait {
 
 function readResult(input: ByteReader): WaitResult {
   const reply = readReply(input);
-  const isClaimed = input.u8() === 1;
+  const state = RESULT_STATES[input.u8()];
+  if (state === undefined) throw new RangeError('the result of a blocked client has an unknown state');
   const dueMs = input.f64();
-  return { reply, isClaimed, dueMs };
+  return { reply, state, dueMs, batch: null };
 }

@@ -18,7 +18,7 @@ import { Dispatcher } from './dispatcher.js';
 import { Gaps } from './gaps.js';
 import { NEVER } from './key-gaps.js';
 import { Reservations } from './reservations.js';
-import type { Room, Wait } from './wait.js';
+import { isUnclaimed, type Room, type Wait } from './wait.js';
 import { statusReply, type WaitListener, type WaitStatus } from './wait-records.js';
 import { readWaiters, writeWaiters } from './waiters-format.js';
 
@@ -100,7 +100,9 @@ export class Waiters {
       this.#reservations.renew();
     }
     if (this.dispatcher.size === 0) return;
-    for (const room of [...this.#reservations.overdueRooms()].sort(byOrigin)) this.dispatcher.silence(room);
+    if ((this.nextDeadlineMs ?? NEVER) <= nowMs) {
+      for (const room of [...this.#reservations.overdueRooms()].sort(byOrigin)) this.dispatcher.silence(room);
+    }
     for (const room of this.#rooms.values()) {
       if (room.silentSinceMs !== null && room.silentSinceMs + SILENCE_MS <= nowMs) this.#dropSilent(room);
     }
@@ -118,6 +120,7 @@ export class Waiters {
   /** Call this before the records of a batch. A batch from a new start of a node shows that the clients of the earlier start are gone. */
   beginBatch(header: BatchHeader): void {
     this.#batch = header;
+    this.#reservations.beginBatch();
     const room = this.#rooms.get(header.origin % NODES);
     if (room !== undefined && header.sequence > 0 && compareStarts(room, header) < 0) this.#close(room);
   }
@@ -133,10 +136,7 @@ export class Waiters {
   #close(room: Room): void {
     this.#hash = null;
     const waits = [...room.waits.values()];
-    this.dispatcher.dismiss(
-      waits,
-      waits.filter(({ result }) => result?.isClaimed === false),
-    );
+    this.dispatcher.dismiss(waits, waits.filter(isUnclaimed));
     this.#rooms.delete(room.origin % NODES);
     // A snapshot without rooms does not store this number.
     if (this.isUnused) this.#lastOrdinal = 0;
@@ -155,6 +155,8 @@ export class Waiters {
     raiseFloor(room, Number(words[WORD.floor]));
     if (released !== '') for (const each of released.split(' ')) this.#release(room.waits.get(Number(each)));
     if (opcode === WAIT_OPCODES.leave) this.#leave(room.waits.get(id));
+    // A node that ends its silence may get an older element now, which `log.accept` must not claim.
+    const accepts = opcode === WAIT_OPCODES.accept && this.#reservations.isOfThisBatch(room.waits.get(id));
     this.dispatcher.resume(room);
     if (opcode === WAIT_OPCODES.release) return OK;
     const isNew = opcode === WAIT_OPCODES.wait && id > room.floor && !room.used.has(id);
@@ -171,7 +173,7 @@ export class Waiters {
     const claims =
       opcode === WAIT_OPCODES.claim || (opcode === WAIT_OPCODES.wait && words[WORD.claims] === '1');
     const isHarmless = isNew && wait.result !== null && isErrorReply(wait.result.reply);
-    if (isLatest && (claims || isHarmless)) this.#reservations.claim(wait);
+    if (isLatest && (claims || accepts || isHarmless)) this.#reservations.claim(wait);
     return statusReply(statusOfWait(wait));
   }
 
@@ -215,7 +217,7 @@ export class Waiters {
   }
 
   #release(wait: Wait | undefined): void {
-    if (wait?.result?.isClaimed === true) this.dispatcher.remove(wait);
+    if (wait?.result?.state === 'claimed') this.dispatcher.remove(wait);
   }
 
   // ── snapshots ───────────────────────────────────────────────────────────────────────────────────────────────
@@ -257,5 +259,5 @@ function raiseFloor(room: Room, floor: number): void {
 
 function statusOfWait({ result }: Wait): WaitStatus {
   if (result === null) return { kind: 'waiting' };
-  return result.isClaimed ? { kind: 'taken', reply: result.reply } : { kind: 'reserved' };
+  return result.state === 'claimed' ? { kind: 'taken', reply: result.reply } : { kind: result.state };
 }

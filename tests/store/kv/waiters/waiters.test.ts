@@ -150,6 +150,20 @@ test('a node that does not claim loses its elements to the next client, and keep
   assert.equal(replica.send('claim', 1), taken('q', 'b'));
 });
 
+test('a node accepts only an element that the same batch has reserved', () => {
+  const replica = new WaitingReplica();
+  replica.wait(1, 'BLPOP q 0', { node: OTHER_NODE });
+  for (const id of [1, 2]) replica.wait(id, 'BLPOP q 0');
+  assert.is(replica.doAndAccept('RPUSH q a', 1), 'waiting');
+  assert.equal(replica.doAndAccept('RPUSH q b', 1), taken('q', 'b'));
+  assert.equal(replica.send('accept', 1), taken('q', 'b'), 'a retry learns the outcome');
+  replica.do('RPUSH q c');
+  assert.is(replica.doAndAccept('RPUSH q d', 2), 'reserved');
+  replica.tick(CLAIM_MS);
+  assert.is(replica.list('q'), 'a,c,d');
+  assert.is(replica.doAndAccept('RPUSH q e', 2), 'reserved');
+});
+
 test('a new leader grants the time for a claim anew', () => {
   const replica = new WaitingReplica();
   const { machine } = replica;
@@ -373,6 +387,7 @@ test('a replica that restarts from snapshots, and one with an observer, keep the
     const wait = (): string =>
       random.pick([
         `BLPOP ${key()} ${key()} 0`,
+        'BLPOP a b c 0',
         `BRPOP ${key()} 0`,
         `BLMOVE ${key()} ${key()} LEFT RIGHT 0`,
         `BLMPOP 0 1 ${key()} RIGHT COUNT 3`,
@@ -390,6 +405,7 @@ test('a replica that restarts from snapshots, and one with an observer, keep the
           timeoutMs: random.pick([0, 0, 1500]),
         }),
       () => replica.send(random.pick(['claim', 'leave', 'timeout']), recentId(), node()),
+      () => replica.doAndAccept(write(), recentId(), node()),
       () => replica.release([recentId()], lastId - 6, node()),
       () => replica.do(write()),
       () => {

@@ -7,7 +7,7 @@ import { stampTime } from '../../../../src/store/kv/batch/batch.js';
 import { commandNamed } from '../../../../src/store/kv/commands/all-commands.js';
 import { WAIT_OPCODES } from '../../../../src/store/kv/commands/log-commands.js';
 import type { Reply } from '../../../../src/store/kv/replies/reply.js';
-import { Replica } from '../replica.js';
+import { appendWords, Replica } from '../replica.js';
 
 /** The raft id of `Replica.run` is 1. */
 export const NODE = 2;
@@ -33,8 +33,14 @@ export class WaitingReplica extends Replica {
     return this.record(node, WAIT_OPCODES.wait, ['0', '', String(id), ...words]);
   }
 
-  send(verb: 'claim' | 'timeout' | 'leave', id: number, node = NODE): Reply {
+  send(verb: 'claim' | 'accept' | 'timeout' | 'leave', id: number, node = NODE): Reply {
     return this.record(node, WAIT_OPCODES[verb], ['0', '', String(id)]);
+  }
+
+  /** Runs a line, and `log.accept` in the same batch. Returns the reply of the latter. */
+  doAndAccept(line: string, id: number, node = NODE): Reply {
+    appendWords(this.builder, line.split(' '));
+    return this.send('accept', id, node);
   }
 
   release(ids: readonly number[], floor = 0, node = NODE): void {
@@ -46,6 +52,6 @@ export class WaitingReplica extends Replica {
     this.builder.append(opcode, args);
     const data = this.builder.finish(node, this.epochs.get(node) ?? 1, ++this.#sequence);
     stampTime(data, this.nowMs);
-    return this.apply(data).replies[0] ?? null;
+    return this.apply(data).replies.at(-1) ?? null;
   }
 }

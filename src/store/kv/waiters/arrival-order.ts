@@ -1,0 +1,38 @@
+/**
+ * A set of waits, sorted by their arrival.
+ *
+ * @module
+ */
+import type { Wait } from './wait.js';
+
+export class ArrivalOrder {
+  readonly #waits: Wait[] = [];
+
+  get waits(): readonly Wait[] {
+    return this.#waits;
+  }
+
+  has(ordinal: number): boolean {
+    return this.#waits[this.#indexFrom(ordinal)]?.ordinal === ordinal;
+  }
+
+  add(wait: Wait): void {
+    this.#waits.splice(this.#indexFrom(wait.ordinal), 0, wait);
+  }
+
+  delete(ordinal: number): void {
+    if (this.has(ordinal)) this.#waits.splice(this.#indexFrom(ordinal), 1);
+  }
+
+  /** Returns the index of the first wait with this ordinal or a greater one. */
+  #indexFrom(ordinal: number): number {
+    let low = 0;
+    let high = this.#waits.length;
+    while (low < high) {
+      const middle = (low + high) >>> 1;
+      if ((this.#waits[middle]?.ordinal ?? ordinal) < ordinal) low = middle + 1;
+      else high = middle;
+    }
+    return low;
+  }
+}
