@@ -122,14 +122,36 @@ const RESENDS: LoadSuite = {
 function jobsOf(
   name: string,
   jobsPerMs: number,
-  measure: (pid: number, port: number, jobs: number) => Promise<Run>,
-): LoadSuite {
-  const run: QueueLoad['run'] = async ({ pid }, port, durationMs) => {
+  measure: (served: Served, leaderPort: number, jobs: number) => Promise<Run>,
+): QueueLoad {
+  const run: QueueLoad['run'] = async (served, port, durationMs) => {
     const jobs = Math.ceil(durationMs * jobsPerMs);
-    return { ...(await measure(pid, port, jobs)), operations: jobs };
+    return { ...(await measure(served, port, jobs)), operations: jobs };
   };
-  return { cluster: THREE_DURABLE, loads: [{ name, run, isSlow: true }], judged: 'speed' };
+  return { name, run, isSlow: true };
 }
+
+const followerPort = ({ ports }: Served, leaderPort: number): number =>
+  ports.find(port => port !== leaderPort) ?? leaderPort;
+
+const BULLMQ: LoadSuite = {
+  cluster: THREE_DURABLE,
+  loads: [jobsOf('BullMQ jobs', 3, ({ pid }, port, jobs) => measureJobs([pid], { port, jobs }))],
+  judged: 'speed',
+};
+
+const SIDEKIQ: LoadSuite = {
+  cluster: THREE_DURABLE,
+  loads: [
+    jobsOf('Sidekiq jobs', 2, ({ pid }, port, jobs) =>
+      measureSidekiq(pid, { producer: port, worker: port }, jobs),
+    ),
+    jobsOf('Sidekiq jobs from a follower', 2, (served, port, jobs) =>
+      measureSidekiq(served.pid, { producer: followerPort(served, port), worker: port }, jobs),
+    ),
+  ],
+  judged: 'speed',
+};
 
 const WAKE_UPS: LoadSuite = {
   cluster: THREE_DURABLE,
@@ -140,12 +162,8 @@ const WAKE_UPS: LoadSuite = {
     },
     {
       name: 'from a push to its waiter at a follower',
-      run: ({ pid, ports }, port, durationMs) =>
-        measureWakeUps(
-          pid,
-          { producer: port, worker: ports.find(each => each !== port) ?? port },
-          durationMs,
-        ),
+      run: (served, port, durationMs) =>
+        measureWakeUps(served.pid, { producer: port, worker: followerPort(served, port) }, durationMs),
     },
   ],
   judged: 'time',
@@ -165,8 +183,8 @@ const IDLE: LoadSuite = {
 
 /** The suites that a word after `compare` selects. */
 export const NAMED_SUITES: ReadonlyMap<string, LoadSuite> = new Map([
-  ['bullmq', jobsOf('BullMQ jobs', 3, (pid, port, jobs) => measureJobs([pid], { port, jobs }))],
-  ['sidekiq', jobsOf('Sidekiq jobs', 2, measureSidekiq)],
+  ['bullmq', BULLMQ],
+  ['sidekiq', SIDEKIQ],
   ['wake-ups', WAKE_UPS],
   ['idle-workers', IDLE],
   ['followers', FOLLOWERS],

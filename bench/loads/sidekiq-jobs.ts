@@ -12,6 +12,11 @@ import { usageOf } from '../process-usage.js';
 import type { Run } from '../run-load.js';
 import { scratchFolder } from '../scratch.js';
 
+export interface QueuePorts {
+  readonly producer: number;
+  readonly worker: number;
+}
+
 const JOBS_WITHIN_MS = 600_000;
 
 /** Prints the jobs per second in its last line. */
@@ -20,6 +25,7 @@ Sidekiq.logger.level = Logger::ERROR
 Redis.silence_deprecations = true if Redis.respond_to?(:silence_deprecations=)
 JOBS = Integer(ENV['JOBS'])
 DONE = Queue.new
+PRODUCER = Sidekiq::RedisConnection.create(url: ENV['PRODUCER_URL'])
 class Note
   include Sidekiq::Worker
   def perform = DONE << true
@@ -32,7 +38,7 @@ Sidekiq.configure_server do |config|
       DONE.pop
       started = now
       (JOBS / 2 - 1).times { DONE.pop }
-      (JOBS - JOBS / 2).times { Note.perform_async }
+      Sidekiq::Client.via(PRODUCER) { (JOBS - JOBS / 2).times { Note.perform_async } }
       (JOBS - JOBS / 2).times { DONE.pop }
       puts JOBS / (now - started)
       STDOUT.flush
@@ -42,12 +48,17 @@ Sidekiq.configure_server do |config|
 end`;
 
 /** @param pid process ID of the store */
-export async function measureSidekiq(pid: number, port: number, jobs: number): Promise<Run> {
+export async function measureSidekiq(pid: number, ports: QueuePorts, jobs: number): Promise<Run> {
   const scratch = scratchFolder('sidekiq');
   try {
     const program = join(scratch.path, 'jobs.rb');
     writeFileSync(program, PROGRAM);
-    const env = { ...process.env, JOBS: String(jobs), REDIS_URL: `redis://127.0.0.1:${port}` };
+    const env = {
+      ...process.env,
+      JOBS: String(jobs),
+      REDIS_URL: `redis://127.0.0.1:${ports.worker}`,
+      PRODUCER_URL: `redis://127.0.0.1:${ports.producer}`,
+    };
     const before = usageOf([pid]).cpuSeconds;
     const { stdout } = await promisify(execFile)('sidekiq', ['-r', program, '-c', '10'], {
       env,
