@@ -97,6 +97,24 @@ for (const fault of ['kill', 'isolate']) {
 }
 
 test(
+  'a worker that waits for a reserved high job gets no nil although an election prolongs the wait',
+  inCluster(
+    async ({ cluster, leader, follower, other, connect }) => {
+      void (await connect(follower)).brpop('high', 'low', 0).catch(() => {});
+      await sleep(100);
+      await cluster.kill(follower);
+      const worker = await connect(other);
+      await worker.multi().lpush('high', 1).lpush('low', 2).exec();
+      const popped = worker.brpop('high', 'low', 0.1);
+      await sleep(1500);
+      await cluster.kill(leader);
+      assert.deepEqual(await popped, ['high', '1']);
+    },
+    { nodes: 5 },
+  ),
+);
+
+test(
   'a push and the claim of a client at the same node share one log entry',
   inCluster(async ({ cluster, follower, connect }) => {
     const producer = await connect(follower);

@@ -288,10 +288,16 @@ export class LoggedRoom implements WaitListener {
   #timeIsUp(waiter: Waiter, lastReply: Reply): void {
     if (waiter.answer === null) return;
     waiter.lastReply = lastReply;
-    waiter.cancelTimer = this.#store.later(graceMs(this.#store), () =>
-      this.#finish(waiter, waiter.mayHaveTaken ? MAY_HAVE_TAKEN : waiter.lastReply),
-    );
+    waiter.cancelTimer = this.#store.later(graceMs(this.#store), () => this.#graceIsOver(waiter));
     this.#advance(waiter);
+  }
+
+  /** A postponed client waits on as long as a majority confirms the postponement. */
+  #graceIsOver(waiter: Waiter): void {
+    const { isPostponed, mayHaveTaken, lastReply } = waiter;
+    waiter.isPostponed = false;
+    if (isPostponed) this.#timeIsUp(waiter, lastReply);
+    else this.#finish(waiter, mayHaveTaken ? MAY_HAVE_TAKEN : lastReply);
   }
 
   #unblock(waiter: Waiter, reply: Reply): boolean {

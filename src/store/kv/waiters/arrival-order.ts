@@ -8,20 +8,22 @@ import type { Wait } from './wait.js';
 export class ArrivalOrder {
   readonly #waits: Wait[] = [];
 
-  get waits(): readonly Wait[] {
-    return this.#waits;
+  get first(): Wait | undefined {
+    return this.#waits[0];
   }
 
-  has(ordinal: number): boolean {
-    return this.#waits[this.#indexFrom(ordinal)]?.ordinal === ordinal;
+  /** Returns the first wait with a greater ordinal. */
+  after(ordinal: number): Wait | undefined {
+    return this.#waits[this.#indexFrom(ordinal + 1)];
   }
 
   add(wait: Wait): void {
     this.#waits.splice(this.#indexFrom(wait.ordinal), 0, wait);
   }
 
-  delete(ordinal: number): void {
-    if (this.has(ordinal)) this.#waits.splice(this.#indexFrom(ordinal), 1);
+  /** The wait must be in the set. */
+  delete(wait: Wait): void {
+    this.#waits.splice(this.#indexFrom(wait.ordinal), 1);
   }
 
   /** Returns the index of the first wait with this ordinal or a greater one. */

@@ -10,7 +10,8 @@ import type { NumberedDatabase, WaitedKeys } from '../store/waited-keys.js';
 import type { ListEnd } from '../values/list-edit.js';
 import { type CollectionValue, typeOf } from '../values/value-types.js';
 import type { Gaps } from './gaps.js';
-import { NEVER } from './key-gaps.js';
+import { type KeyGaps, NEVER } from './key-gaps.js';
+import type { Priorities } from './priorities.js';
 import type { Reservations } from './reservations.js';
 import { isUnclaimed, type Room, type Wait } from './wait.js';
 import { type WaitQueue, WaitQueues } from './wait-queues.js';
@@ -19,6 +20,7 @@ export interface DispatcherParts {
   readonly context: Context;
   readonly gaps: Gaps;
   readonly reservations: Reservations;
+  readonly priorities: Priorities;
   /** Called when the dispatcher has changed a wait or a gap. */
   readonly onChange: () => void;
   /** Called when a wait has got a result, or was removed because of its timeout. */
@@ -29,6 +31,7 @@ export class Dispatcher implements WaitedKeys {
   readonly #context: Context;
   readonly #gaps: Gaps;
   readonly #reservations: Reservations;
+  readonly #priorities: Priorities;
   readonly #onChange: () => void;
   readonly #onWoken: (wait: Wait) => void;
   /** The waiting clients of nodes that answer, and those of silent nodes. */
@@ -36,16 +39,17 @@ export class Dispatcher implements WaitedKeys {
   readonly #passedOver = new WaitQueues();
   /** Queues whose key has changed, in the order of the changes. Empty between two records. */
   readonly #ready = new Set<WaitQueue>();
-  /** Whether an element has returned to its key during this record. */
-  #hasReturned = false;
+  /** Keys to which elements have returned. Empty between two records. */
+  readonly #refilled = new Set<KeyGaps>();
   #size = 0;
   /** No key of a passed-over client expires before this log time. */
   #rescueMs = 0;
 
-  constructor({ context, gaps, reservations, onChange, onWoken }: DispatcherParts) {
+  constructor({ context, gaps, reservations, priorities, onChange, onWoken }: DispatcherParts) {
     this.#context = context;
     this.#gaps = gaps;
     this.#reservations = reservations;
+    this.#priorities = priorities;
     this.#onChange = onChange;
     this.#onWoken = onWoken;
   }
@@ -61,7 +65,7 @@ export class Dispatcher implements WaitedKeys {
 
   /** Whether `serve` may have work to do. */
   get hasReady(): boolean {
-    return this.#ready.size > 0 || this.#hasReturned || this.#reservations.postponed.length > 0;
+    return this.#ready.size > 0 || this.#refilled.size > 0 || this.#priorities.hasChanged;
   }
 
   isWaiting(database: number, key: string): boolean {
@@ -129,6 +133,7 @@ export class Dispatcher implements WaitedKeys {
     const waits = [...room.waits.values()].filter(({ result }) => result === null);
     for (const wait of waits) this.#passedOver.remove(wait);
     room.silentSinceMs = null;
+    this.#reservations.expectOlderElements();
     for (const queue of this.#active.insert(waits)) this.#ready.add(queue);
     this.serve();
   }
@@ -195,43 +200,59 @@ export class Dispatcher implements WaitedKeys {
 
   /** Serves the clients of all changed keys. A served BLMOVE changes a further key, whose clients follow. */
   serve(): void {
-    this.#serveReady();
-    if (this.#hasReturned) {
-      this.#hasReturned = false;
-      for (const wait of [...this.#reservations.postponed]) this.#exchange(wait);
+    for (const refilled of this.#refilled) {
+      this.#refilled.delete(refilled);
+      this.#offerToPostponed(refilled.store.database, refilled.key);
     }
-    for (let wait = this.#reservations.admitFirst(); wait !== null; wait = this.#reservations.admitFirst()) {
-      this.#onChange();
-      this.#onWoken(wait);
-    }
-  }
-
-  #serveReady(): void {
     for (const queue of this.#ready) {
       this.#ready.delete(queue);
       this.#serveQueue(queue);
     }
+    if (this.#priorities.hasChanged) this.#admitPostponed();
   }
 
-  /** Gives a client with a postponed result an element of a higher key instead, if there is one. */
+  #admitPostponed(): void {
+    for (const wait of this.#priorities.admit()) {
+      this.#onChange();
+      this.#reservations.awaitClaim(wait);
+      this.#onWoken(wait);
+      this.#context.keepAlive();
+    }
+  }
+
+  /** Gives returned elements to the clients whose results were postponed because of them. These clients keep their places in the queue. */
+  #offerToPostponed(database: number, key: string): void {
+    const store = this.#context.databases.at(database);
+    let wait = this.#priorities.nextPostponed(database, key, 0);
+    while (wait !== undefined) {
+      const queue = this.#active.get(database, key);
+      if (queue !== undefined) this.#serveQueue(queue, wait.ordinal);
+      if (store.peek(key) === undefined) return;
+      this.#exchange(wait);
+      wait = this.#priorities.nextPostponed(database, key, wait.ordinal);
+    }
+  }
+
+  /** Replaces a postponed result with an element of a higher key. The client keeps a result that cannot return. */
   #exchange(wait: Wait): void {
     const context = this.#context;
     context.select(wait.database);
-    const higher = this.#reservations.higherKeys(wait).filter(key => this.#isReady(wait, key));
-    if (higher.length === 0 || !this.#reservations.putBack(wait)) return;
+    const higher = this.#priorities.higherKeys(wait).filter(key => this.#isReady(wait, key));
+    if (higher.length === 0 || !this.#putBack(wait)) return;
     this.#onChange();
     context.select(wait.database);
-    if (!this.#reservations.reserve(wait, wait.waiting.forKeys(wait.args, higher)))
-      this.#active.insert([wait]);
+    const isServed = this.#reservations.reserve(wait, wait.waiting.forKeys(wait.args, higher));
+    if (!isServed) this.#active.insert([wait]);
     this.#onWoken(wait);
     context.keepAlive();
-    this.#serveReady();
   }
 
-  #serveQueue(queue: WaitQueue): void {
+  /** @param endOrdinal only clients that arrived before this one are served */
+  #serveQueue(queue: WaitQueue, endOrdinal = Number.POSITIVE_INFINITY): void {
     const context = this.#context;
     const { database, key } = queue;
     for (const wait of queue.waits) {
+      if (wait.ordinal >= endOrdinal) return;
       context.select(database);
       if (!this.#isReady(wait, key)) {
         if (queue.consumers === 0 && context.store.peek(key) === undefined) return;
@@ -267,11 +288,19 @@ export class Dispatcher implements WaitedKeys {
 
   /** The last element returns first. Each one then goes to the end of its list, and need not pass the ones that have returned before it. */
   #returnElements(waits: readonly Wait[]): void {
+    this.#reservations.expectOlderElements();
     for (const wait of waits) this.#passOnExpired(wait);
     for (const wait of waits.toReversed()) {
-      if (this.#reservations.putBack(wait)) this.#hasReturned = true;
+      this.#putBack(wait);
       this.#context.keepAlive();
     }
+  }
+
+  #putBack(wait: Wait): boolean {
+    const [gap] = this.#gaps.of(wait.ordinal);
+    if (gap === undefined || !this.#reservations.putBack(wait)) return false;
+    this.#refilled.add(gap.owner);
+    return true;
   }
 
   /**

@@ -63,12 +63,6 @@ export class Gaps {
     return this.#byWait.get(ordinal) ?? [];
   }
 
-  /** Whether a key has a gap that matches. */
-  has(store: NumberedDatabase, key: string, matches: (gap: Gap) => boolean): boolean {
-    const owner = this.#byStore.get(store)?.get(key);
-    return owner?.gaps.values.some(neighbours => neighbours.some(matches)) === true;
-  }
-
   /** Runs the command of a wait. The elements that it takes from `keys` leave gaps. */
   take<Result>(ordinal: number, keys: readonly string[], execute: () => Result): Result {
     this.#taking = { ordinal, keys };

@@ -2,18 +2,15 @@
  * The results of blocked clients. A result is only reserved until the client's node claims it, and its elements can return to their keys until
  * the node releases it.
  *
- * A result is postponed while an earlier key of its command has an unclaimed element. That element may return, and `BRPOP high low` would then
- * have delivered from `low` first.
- *
  * @module
  */
 import type { Context } from '../execution/command.js';
 import { executeAlive } from '../execution/execute-alive.js';
 import { WAITERS_LEVEL } from '../level.js';
 import { isErrorReply, type Reply } from '../replies/reply.js';
-import { ArrivalOrder } from './arrival-order.js';
 import type { Gaps } from './gaps.js';
-import { type Gap, NEVER } from './key-gaps.js';
+import { NEVER } from './key-gaps.js';
+import type { Priorities } from './priorities.js';
 import type { Room, Wait } from './wait.js';
 
 /** Log time within which a node must claim a result. A new leader grants this time anew. */
@@ -24,15 +21,17 @@ const dueOf = (wait: Wait): number => wait.result?.dueMs ?? NEVER;
 export class Reservations {
   readonly #context: Context;
   readonly #gaps: Gaps;
-  /** The waits whose claim is due, by their ordinal. The earliest `dueMs` comes first. */
-  readonly #due = new Map<number, Wait>();
-  /** The waits with a postponed result. */
-  readonly #postponed = new ArrivalOrder();
-  #batch = 0;
+  readonly #priorities: Priorities;
+  /** The waits whose claim is due, the earliest `dueMs` first. */
+  readonly #due = new Set<Wait>();
+  #batches = 0;
+  /** Number of the present batch, as long as its results can only come from its own writes. */
+  #batch: number | null = null;
 
-  constructor(context: Context, gaps: Gaps) {
+  constructor(context: Context, gaps: Gaps, priorities: Priorities) {
     this.#context = context;
     this.#gaps = gaps;
+    this.#priorities = priorities;
   }
 
   /** Log time at which the next claim is overdue, or null. */
@@ -40,25 +39,29 @@ export class Reservations {
     return this.#due.values().next().value?.result?.dueMs ?? null;
   }
 
-  /** The waits with a postponed result, in the order of their arrival. */
-  get postponed(): readonly Wait[] {
-    return this.#postponed.waits;
-  }
-
-  /** Adds the waits of a snapshot, in the order of their arrival. */
+  /** Adds the waits of a snapshot. */
   load(waits: readonly Wait[]): void {
     const due = waits.filter(wait => dueOf(wait) !== NEVER);
-    for (const wait of due.sort((one, other) => dueOf(one) - dueOf(other))) this.#due.set(wait.ordinal, wait);
-    for (const wait of waits) if (wait.result?.state === 'postponed') this.#postponed.add(wait);
+    for (const wait of due.sort((one, other) => dueOf(one) - dueOf(other))) this.#due.add(wait);
+    for (const wait of waits) {
+      const key = this.#keyOf(wait);
+      const isAwaited = this.#due.has(wait) || wait.result?.state === 'postponed';
+      if (isAwaited && key !== null) this.#priorities.add(wait, key);
+    }
   }
 
   beginBatch(): void {
-    this.#batch++;
+    this.#batch = ++this.#batches;
   }
 
-  /** Whether the present batch has reserved a result for the wait. */
-  isOfThisBatch(wait: Wait | undefined): boolean {
-    return wait?.result?.batch === this.#batch;
+  /** Call this when clients may get elements that earlier batches have pushed. */
+  expectOlderElements(): void {
+    this.#batch = null;
+  }
+
+  /** Whether a write of the present batch has given the wait its result. */
+  isOfThisBatch({ result }: Wait): boolean {
+    return this.#batch !== null && result?.batch === this.#batch;
   }
 
   /** Executes the command of a wait in the selected database, and reserves its result. Returns false if there was nothing to take. */
@@ -72,38 +75,16 @@ export class Reservations {
     if (isNothing) return false;
     wait.result = { reply, state: 'reserved', dueMs: NEVER, batch: this.#batch };
     if (wait.room.silentSinceMs !== null) return true;
-    if (this.#mustPostpone(wait)) {
-      wait.result.state = 'postponed';
-      this.#postponed.add(wait);
-    } else {
-      this.#awaitClaim(wait);
-    }
+    const key = this.#keyOf(wait);
+    if (key !== null && this.#priorities.mustPostpone(wait, key)) wait.result.state = 'postponed';
+    else this.awaitClaim(wait);
+    if (key !== null) this.#priorities.add(wait, key);
     return true;
   }
 
-  /** Returns the keys that come before the key of the result in the command. A read of several streams has no order of keys. */
-  higherKeys({ keys, ordinal, waiting }: Wait): readonly string[] {
-    const taken = keys.length > 1 && waiting.type !== 'stream' ? this.#gaps.of(ordinal)[0] : undefined;
-    return taken === undefined ? [] : keys.slice(0, keys.indexOf(taken.owner.key));
-  }
-
-  /** Only earlier clients count. So two results never wait for each other, and later clients cannot prolong the wait. */
-  #mustPostpone(wait: Wait): boolean {
-    const keys = this.higherKeys(wait);
-    if (keys.length === 0) return false;
-    const store = this.#context.databases.at(wait.database);
-    const mayReturn = ({ ordinal }: Gap): boolean =>
-      ordinal < wait.ordinal && (this.#due.has(ordinal) || this.#postponed.has(ordinal));
-    return keys.some(key => this.#gaps.has(store, key, mayReturn));
-  }
-
-  /** Lets the node claim the first postponed result, if nothing can return before it any more. Returns its wait, or null. */
-  admitFirst(): Wait | null {
-    const [wait] = this.#postponed.waits;
-    if (wait === undefined || this.#mustPostpone(wait)) return null;
-    this.endTimeLimit(wait);
-    this.#awaitClaim(wait);
-    return wait;
+  /** Returns the key from which a wait has taken. Null for an error, and for streams, because their keys have no order. */
+  #keyOf({ ordinal, waiting }: Wait): string | null {
+    return waiting.type === 'stream' ? null : (this.#gaps.of(ordinal)[0]?.owner.key ?? null);
   }
 
   #execute({ command }: Wait, args: readonly string[]): Reply {
@@ -119,21 +100,23 @@ export class Reservations {
     return reply;
   }
 
-  #awaitClaim(wait: Wait): void {
+  /** Lets the node claim an unclaimed result, and starts the time for that. */
+  awaitClaim(wait: Wait): void {
     if (wait.result === null) return;
+    wait.result.state = 'reserved';
     wait.result.dueMs = this.#context.nowMs + CLAIM_MS;
-    this.#due.set(wait.ordinal, wait);
+    this.#due.add(wait);
   }
 
   /** Grants the time for all claims anew. */
   renew(): void {
-    for (const wait of this.#due.values()) this.#awaitClaim(wait);
+    for (const wait of this.#due) this.awaitClaim(wait);
   }
 
   /** Returns the nodes that have not claimed a result in time. */
   overdueRooms(): ReadonlySet<Room> {
     const rooms = new Set<Room>();
-    for (const wait of this.#due.values()) {
+    for (const wait of this.#due) {
       if (dueOf(wait) > this.#context.nowMs) break;
       rooms.add(wait.room);
     }
@@ -141,14 +124,13 @@ export class Reservations {
   }
 
   /** Lets a result stay with its client, however late the claim comes. */
-  endTimeLimit({ result, ordinal }: Wait): void {
+  endTimeLimit(wait: Wait): void {
+    const { result } = wait;
     if (result === null) return;
-    if (result.state === 'postponed') {
-      result.state = 'reserved';
-      this.#postponed.delete(ordinal);
-    }
+    if (result.state === 'postponed') result.state = 'reserved';
     result.dueMs = NEVER;
-    this.#due.delete(ordinal);
+    this.#due.delete(wait);
+    this.#priorities.remove(wait);
   }
 
   /** Has no effect on a postponed result. */

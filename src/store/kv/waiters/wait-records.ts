@@ -4,7 +4,7 @@
  * ```
  * log.wait     floor released id mayTake timeoutMs opcode args…   executes the command, or lets the client wait
  * log.claim    floor released id                                  confirms that the client is there, and returns its result
- * log.accept   floor released id                                  like log.claim, but only for a result that this batch has reserved
+ * log.accept   floor released id                                  like log.claim, but only for an element that this batch has pushed
  * log.timeout  floor released id                                  removes the client unless it has a result
  * log.leave    floor released id                                  removes the client, and returns its elements to their key
  * log.release  floor released

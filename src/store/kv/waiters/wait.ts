@@ -30,7 +30,7 @@ export interface WaitResult {
   state: 'postponed' | 'reserved' | 'claimed';
   /** Log time at which the node counts as silent. Infinite unless the state awaits a claim. */
   dueMs: number;
-  /** This replica's number of the batch that has reserved the result. Snapshots omit it, because it matters only during that batch. */
+  /** This replica's number of the batch that has pushed the element, if known. Snapshots omit it, because it matters only during that batch. */
   readonly batch: number | null;
 }
 

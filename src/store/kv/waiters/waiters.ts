@@ -17,6 +17,7 @@ import { hashBytes } from '../values/content-hash.js';
 import { Dispatcher } from './dispatcher.js';
 import { Gaps } from './gaps.js';
 import { NEVER } from './key-gaps.js';
+import { Priorities } from './priorities.js';
 import { Reservations } from './reservations.js';
 import { isUnclaimed, type Room, type Wait } from './wait.js';
 import { statusReply, type WaitListener, type WaitStatus } from './wait-records.js';
@@ -56,11 +57,13 @@ export class Waiters {
   constructor(context: Context) {
     this.#context = context;
     this.#gaps = new Gaps(context);
-    this.#reservations = new Reservations(context, this.#gaps);
+    const priorities = new Priorities();
+    this.#reservations = new Reservations(context, this.#gaps, priorities);
     this.dispatcher = new Dispatcher({
       context,
       gaps: this.#gaps,
       reservations: this.#reservations,
+      priorities,
       onChange: () => {
         this.#hash = null;
       },
@@ -155,8 +158,6 @@ export class Waiters {
     raiseFloor(room, Number(words[WORD.floor]));
     if (released !== '') for (const each of released.split(' ')) this.#release(room.waits.get(Number(each)));
     if (opcode === WAIT_OPCODES.leave) this.#leave(room.waits.get(id));
-    // A node that ends its silence may get an older element now, which `log.accept` must not claim.
-    const accepts = opcode === WAIT_OPCODES.accept && this.#reservations.isOfThisBatch(room.waits.get(id));
     this.dispatcher.resume(room);
     if (opcode === WAIT_OPCODES.release) return OK;
     const isNew = opcode === WAIT_OPCODES.wait && id > room.floor && !room.used.has(id);
@@ -172,6 +173,7 @@ export class Waiters {
     }
     const claims =
       opcode === WAIT_OPCODES.claim || (opcode === WAIT_OPCODES.wait && words[WORD.claims] === '1');
+    const accepts = opcode === WAIT_OPCODES.accept && this.#reservations.isOfThisBatch(wait);
     const isHarmless = isNew && wait.result !== null && isErrorReply(wait.result.reply);
     if (isLatest && (claims || accepts || isHarmless)) this.#reservations.claim(wait);
     return statusReply(statusOfWait(wait));

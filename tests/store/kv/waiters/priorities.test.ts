@@ -57,6 +57,27 @@ test('a client keeps its element when the element of the first key cannot return
   assert.equal(replica.send('claim', 1), taken('low', 'l1'));
 });
 
+test('a postponed client keeps its place among the clients that wait for the returned elements', () => {
+  const replica = new WaitingReplica();
+  for (const id of [1, 2]) replica.wait(id, 'BLPOP high 0', { node: OTHER_NODE });
+  replica.wait(1, 'BLPOP high 0');
+  replica.wait(2, 'BLPOP high low 0');
+  replica.wait(3, 'BLPOP high 0');
+  replica.do('RPUSH high a b');
+  replica.do('RPUSH low l');
+  replica.tick(CLAIM_MS);
+  const replies = [1, 2, 3].map(id => replica.send('claim', id));
+  assert.equal(replies, [taken('high', 'a'), taken('high', 'b'), 'waiting']);
+});
+
+test('a postponed client delays no client of other keys', () => {
+  const replica = behindReservedElement();
+  for (const id of [2, 3]) replica.wait(id, 'BLPOP x y 0');
+  replica.do('RPUSH x 1');
+  replica.do('RPUSH y 2');
+  assert.equal([replica.send('claim', 2), replica.send('claim', 3)], [taken('x', '1'), taken('y', '2')]);
+});
+
 test('a postponed element returns too if its node dies', () => {
   const replica = behindReservedElement();
   replica.send('claim', 1, OTHER_NODE);

@@ -6,6 +6,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { encodeTimeTick } from '../../../../src/store/kv/batch/batch.js';
+import { WAIT_OPCODES } from '../../../../src/store/kv/commands/log-commands.js';
 import { ListValue } from '../../../../src/store/kv/values/list-value.js';
 import { CLAIM_MS } from '../../../../src/store/kv/waiters/reservations.js';
 import { SILENCE_MS } from '../../../../src/store/kv/waiters/waiters.js';
@@ -162,6 +163,15 @@ test('a node accepts only an element that the same batch has reserved', () => {
   replica.tick(CLAIM_MS);
   assert.is(replica.list('q'), 'a,c,d');
   assert.is(replica.doAndAccept('RPUSH q e', 2), 'reserved');
+});
+
+test('a node accepts no older element that it gets because the same batch ends its silence', () => {
+  const replica = new WaitingReplica();
+  replica.wait(1, 'BLPOP q 0');
+  replica.do('RPUSH q older');
+  replica.tick(CLAIM_MS);
+  replica.builder.append(WAIT_OPCODES.release, ['0', '']);
+  assert.is(replica.doAndAccept('RPUSH q new', 1), 'reserved');
 });
 
 test('a new leader grants the time for a claim anew', () => {
