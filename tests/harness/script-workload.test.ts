@@ -7,7 +7,9 @@ import { existsSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
+import { ScriptWorkload } from '../../src/harness/script-workload.js';
 import { type Cluster, startCluster } from '../../src/index.js';
+import { portOf } from '../cluster/cluster-helpers.js';
 
 const test = suite('workload of a script');
 
@@ -36,6 +38,22 @@ const done = async (line: string): Promise<{ readonly text: string; readonly dat
 };
 
 const callsIn = (text: string): number => Number(/^(?:all of )?(\d+)/.exec(text)?.[1]);
+
+test('a workload waits for clients whose threads start slowly', async () => {
+  const sleep = encodeURIComponent('Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 2500)');
+  const nodes = [{ host: '127.0.0.1', port: await portOf(cluster, 0) }];
+  const { NODE_OPTIONS = '' } = process.env;
+  process.env.NODE_OPTIONS = `${NODE_OPTIONS} --import data:text/javascript,${sleep}`;
+  const workload = new ScriptWorkload({ nodes, seed: 1, access: { password: PASSWORD } });
+  try {
+    await workload.start({ workloads: ['register'], clients: 1, rate: null, readShare: 0.5 });
+    const { ok, failed, unknown } = await workload.stop();
+    assert.ok(ok + failed + unknown > 0);
+  } finally {
+    process.env.NODE_OPTIONS = NODE_OPTIONS;
+    await workload.close();
+  }
+});
 
 test('it is judged while it runs, goes on, and ends with the cluster', async () => {
   const started = await done('workload all clients 3 reads 0.4');

@@ -21,6 +21,14 @@ test.after(() => browser.close());
 
 const LEADS = `/leads in term/.test(document.getElementById('state').textContent)`;
 
+/** Counts the changes of the page's clock during five frames. */
+const WRITES_OF_THE_CLOCK = `(async () => {
+  let writes = 0;
+  new MutationObserver(() => writes++).observe(document.getElementById('clock'), { childList: true });
+  for (let frame = 0; frame < 5; frame++) await new Promise(requestAnimationFrame);
+  return writes;
+})()`;
+
 /** Opens the lab and pauses it. A running cluster could pass through a state before the test has looked at it. */
 async function pausedWithLeader(): Promise<Page> {
   const page = await browser.page();
@@ -37,6 +45,8 @@ async function clickAndRest(page: Page, selector: string): Promise<void> {
 
 test('a killed leader is replaced; one step back it leads again; the events are those of Node.js', async () => {
   const page = await pausedWithLeader();
+  // The click on the pause button may still cause one picture.
+  assert.ok((await page.evaluate<number>(WRITES_OF_THE_CLOCK)) <= 1, 'a paused run is not drawn again');
   const [, old = ''] = /★ (n\d)/.exec(await textOf(page, 'state')) ?? [];
   await page.click(`[data-node="${old.slice(1)}"]`);
   await clickAndRest(page, '#inspector button:text-is("Kill")');
