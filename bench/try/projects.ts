@@ -16,7 +16,8 @@ import { tryCommand } from './run-try.js';
 
 export const STEPS = ['first', 'changes', 'repeats'] as const;
 const REPEATS = 3;
-const CHANGE_SECONDS = 120;
+/** The repeats get the same time as the changes, so that they show what a search of the unchanged project finds. */
+const SHORT_SEARCH = ['--search-time', '120'];
 const SIGNALS = ['SIGINT', 'SIGTERM', 'SIGHUP'] as const;
 const RESULTS = 'trial-results';
 
@@ -42,9 +43,14 @@ interface Project {
   readonly labels?: Readonly<Record<string, Label>>;
 }
 
+interface LabelledLine {
+  readonly isProof: boolean;
+  readonly label: Label | undefined;
+}
+
 export interface ProjectScore {
-  /** The findings of the first search that fail the job: for each cause, the labels of its lines. */
-  readonly labels: readonly (readonly (Label | undefined)[])[];
+  /** The proofs and risks of the first search: for each cause, its lines. */
+  readonly causes: readonly (readonly LabelledLine[])[];
   readonly changes: readonly { readonly isFound: boolean }[];
   readonly repeats: readonly { readonly isGreen: boolean }[];
 }
@@ -84,15 +90,17 @@ export async function scoreProject(folder: string, steps: readonly string[]): Pr
     return result;
   }
 
-  async function acceptAll(): Promise<ProjectScore['labels']> {
+  async function acceptAll(): Promise<ProjectScore['causes']> {
     rmSync(join(folder, accepted), { force: true });
     const { findings } = await search('first', '--accept-all');
-    const causes = byCause(findings.filter(({ status }) => status === 'accepted')).map(lines =>
-      lines.map(nameOf),
+    const causes = byCause(findings.filter(({ status }) => status === 'accepted'));
+    const labelOf = (finding: TryFinding): Label | undefined => project.labels?.[nameOf(finding)];
+    const lineText = (finding: TryFinding): string =>
+      `${nameOf(finding)} (${finding.evidence}): ${labelOf(finding) ?? 'no label'}`;
+    for (const lines of causes) say(`  ${lines.map(lineText).join('\n    ')}`);
+    return causes.map(lines =>
+      lines.map(each => ({ isProof: each.evidence === 'proof', label: labelOf(each) })),
     );
-    for (const names of causes)
-      say(`  ${names.map(name => `${name}: ${project.labels?.[name] ?? 'no label'}`).join('\n    ')}`);
-    return causes.map(names => names.map(name => project.labels?.[name]));
   }
 
   async function isFound(change: Change, name: string): Promise<boolean> {
@@ -107,7 +115,7 @@ export async function scoreProject(folder: string, steps: readonly string[]): Pr
     for (const signal of SIGNALS) process.once(signal, stop);
     writeFileSync(path, parts.join(change.to));
     try {
-      const { findings } = await search(name, '--search-time', String(CHANGE_SECONDS));
+      const { findings } = await search(name, ...SHORT_SEARCH, '--bail');
       const isHit = findings.filter(failsJob).some(isWithin(change, original));
       say(`  ${isHit ? 'found' : 'missed'}: ${change.kind}`);
       return isHit;
@@ -118,12 +126,12 @@ export async function scoreProject(folder: string, steps: readonly string[]): Pr
     }
   }
 
-  const labels = steps.includes('first') ? await acceptAll() : [];
+  const causes = steps.includes('first') ? await acceptAll() : [];
   const changes: { isFound: boolean }[] = [];
   for (const [at, change] of (steps.includes('changes') ? (project.changes ?? []) : []).entries())
     changes.push({ isFound: await isFound(change, `change-${at + 1}`) });
   const repeats: { isGreen: boolean }[] = [];
   while (steps.includes('repeats') && repeats.length < REPEATS)
-    repeats.push({ isGreen: (await search(`repeat-${repeats.length + 1}`)).ok });
-  return { labels, changes, repeats };
+    repeats.push({ isGreen: (await search(`repeat-${repeats.length + 1}`, ...SHORT_SEARCH)).ok });
+  return { causes, changes, repeats };
 }

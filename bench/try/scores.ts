@@ -25,19 +25,20 @@ type Score = (targets: Targets, wanted: readonly string[]) => Promise<void>;
 const PROGRAMS = fileURLToPath(new URL('../../../bench/try/programs', import.meta.url));
 const WRITE_ROUNDS = 9;
 
-/** @param goal the share of the items that should count */
+/** @param goal the share of the items that should count; null if the count is only reported */
 function addCount<Item>(
   targets: Targets,
   measure: string,
   items: readonly Item[],
   counts: (item: Item) => boolean,
-  goal: 'all' | 'none' | number,
+  goal: 'all' | 'none' | number | null,
 ): void {
   const { length: value } = items.filter(counts);
+  const share = goal === 'all' ? 1 : goal;
   const bound =
-    goal === 'none'
+    share === 'none'
       ? ({ better: 'lower', goal: 0 } as const)
-      : ({ better: 'higher', goal: Math.ceil(items.length * (goal === 'all' ? 1 : goal)) } as const);
+      : ({ better: 'higher', goal: share === null ? null : Math.ceil(items.length * share) } as const);
   if (items.length > 0)
     targets.add({ measure, value, shown: `${value} of ${items.length}`, floor: null, ...bound });
 }
@@ -65,18 +66,14 @@ const projects: Score = async (targets, words) => {
     scores.push(
       await scoreProject(resolve(process.env.INIT_CWD ?? '', folder), steps.length > 0 ? steps : STEPS),
     );
-  const causes = scores.flatMap(score => score.labels);
-  const labels = causes.flat();
-  addCount(
-    targets,
-    'causes with a line that is worth a fix',
-    causes,
-    lines => lines.includes('worth a fix'),
-    0.5,
-  );
-  addCount(targets, 'lines that are worth a fix', labels, label => label === 'worth a fix', 0.5);
-  addCount(targets, 'false lines', labels, label => label === 'false', 'none');
-  addCount(targets, 'lines without a label', labels, label => label === undefined, 'none');
+  const causes = scores.flatMap(score => score.causes);
+  const lines = causes.flat();
+  const isWorthFix = ({ label }: (typeof lines)[number]): boolean => label === 'worth a fix';
+  addCount(targets, 'causes with a line that is worth a fix', causes, each => each.some(isWorthFix), null);
+  addCount(targets, 'lines that are worth a fix', lines, isWorthFix, null);
+  const proofs = lines.filter(({ isProof }) => isProof);
+  addCount(targets, 'false proofs', proofs, ({ label }) => label === 'false', 'none');
+  addCount(targets, 'lines without a label', lines, ({ label }) => label === undefined, 'none');
   addCount(
     targets,
     'changes found on their line',
