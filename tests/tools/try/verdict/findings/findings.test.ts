@@ -83,6 +83,21 @@ test('what has expired may be stored again, unless somebody deleted it meanwhile
   assert.equal(kinds(deleted.call(30, 'set page text PX 40')), ['sent-twice risk']);
 });
 
+test('a client that frees its lock after a lost reply, and then asks again, has not taken it twice', () => {
+  const free = 'eval return(redis.call("get",KEYS[1])==ARGV[1]and(redis.call("del",KEYS[1]))) 1 lock token';
+  const retriedAfter = (release: string, connection: number): readonly string[] =>
+    kinds(
+      new Recording()
+        .lost(10, 'set lock token PX 1000 NX')
+        .closed(10, 1)
+        .opened(12, 2)
+        .call(20, release, { connection, told: '(integer) 1' })
+        .call(90, 'set lock token PX 1000 NX', { connection: 2 }),
+    );
+  assert.equal([retriedAfter(free, 2), retriedAfter('del lock', 2)], [[], []]);
+  assert.equal(retriedAfter('del lock', 5), ['sent-twice risk']);
+});
+
 test('what only time changed was not done twice: a window that slides, a mark that expired', () => {
   const again = (script: string, gapMs: number, told = '(integer) 1') =>
     new Recording()
@@ -1033,6 +1048,21 @@ test('commands of two clients in one log entry are replayed in the order of thei
     .opened(150, 3)
     .call(160, 'del lock', { connection: 3, told: '(integer) 1' });
   assert.match(judge(recording)[0]?.text ?? '', /: lock, which contained cem, is gone$/);
+});
+
+test('an element that is taken, noted in a hash and given back makes one pair: the note completes its move', () => {
+  const { events } = new Recording()
+    .call(0, 'rpush free seat1')
+    .call(1, 'lpop free', { told: '"seat1"' })
+    .call(2, 'hset taken seat1 now')
+    .call(3, 'eval redis.call("hdel",KEYS[1],ARGV[1])redis.call("lpush",KEYS[2],ARGV[1]) 2 taken free seat1');
+  const located = events.map((event, at) =>
+    at === 0 ? { ...event, isFixture: true as const } : { ...event, source: `pool.js:${at}` },
+  );
+  assert.equal(
+    writePairsIn(located).map(({ first, second }) => [first.call.args[0], second.call.args[0]]),
+    [['lpop', 'hset']],
+  );
 });
 
 test.run();

@@ -14,7 +14,7 @@ import { commandText } from '../describe.js';
 import { alikeIn, isDeletion, isExecuted, isLost, isNamed, type ProgramOperation } from '../operation.js';
 import type { ProgramRecord } from '../record.js';
 import { MAX_WRITES, storeAfter } from '../replay.js';
-import { stepsOf, type WriteStep } from './write-effects.js';
+import { stepsOf, undoneBy, type WriteStep } from './write-effects.js';
 import {
   belongTogether,
   isSameRequest,
@@ -119,7 +119,7 @@ function isOpen(
     const begins = isFirstOf(pair, write) && effects[pairing.first].includes(subject);
     // An amount that the client has sent twice is a finding of its own.
     if (begins && !(pairing.kind === 'transfer' && isSentTwice(record, write))) open.push(write);
-    if (!effects[pairing.second].includes(subject) && !effects[pairing.undo].includes(subject)) continue;
+    if (!effects[pairing.second].includes(subject) && !undoneBy(effects, pairing).includes(subject)) continue;
     const own = open.findLastIndex(each => isSameRequest(each.call, write.call));
     if (pairing.kind === 'ttl') open.length = 0;
     else open.splice(own === -1 ? open.length - 1 : own, 1);

@@ -9,6 +9,7 @@
  */
 
 import type { Finding } from '../../../../../src/harness/calls/finding.js';
+import { actorOf } from '../../../../../src/harness/calls/recorded-call.js';
 import { isUnknown } from '../../../search/unknown-command.js';
 import { sendsAgain } from '../client-library.js';
 import { changesText } from '../describe.js';
@@ -23,6 +24,7 @@ import {
   type ProgramOperation,
   requestsIn,
   shareKey,
+  storedBy,
 } from '../operation.js';
 import type { ProgramRecord } from '../record.js';
 import { effectsOf, replayAtOnce } from '../replay.js';
@@ -66,6 +68,7 @@ export function sentTwice(record: ProgramRecord): readonly Finding[] {
     if (once === undefined || twice === undefined || once.changes.length * twice.changes.length === 0)
       return [];
     if (isDelivery(first) && isLookedFor(record, first)) return [];
+    if (twice.changes.every(({ before }) => before === null) && isTakenBack(record, first, second)) return [];
     const known = replied.get(first.identity) ?? 0;
     const origin = originOf(record, first, known);
     if (origin === 'another event' || looks++ >= MAX_LOOKS) return [];
@@ -112,6 +115,19 @@ function originOf(record: ProgramRecord, operation: ProgramOperation, known: num
  */
 const hasContent = ({ commands }: ProgramOperation): boolean =>
   commands.some(({ args, command }) => args.length > 1 && command.family !== 'generic');
+
+/** Whether the client has itself removed the value that it may have stored, before it stored the value again. Redlock does that. */
+function isTakenBack(record: ProgramRecord, first: ProgramOperation, second: ProgramOperation): boolean {
+  const value = storedBy(first)?.value;
+  if (value == null) return false;
+  const removes = (write: ProgramOperation): boolean =>
+    (isDeletion(write) && !isTaken(write)) ||
+    write.commands.some(({ command, args }) => command.family === 'scripting' && args.includes(value));
+  return record.operations
+    .slice(record.placeOf(first) + 1, record.placeOf(second))
+    .filter(each => each.isAnswered && shareKey(each, first) && actorOf(each.call) === actorOf(second.call))
+    .some(removes);
+}
 
 /** True if a client has later read the pending entries of the same stream. */
 const isLookedFor = (record: ProgramRecord, delivery: ProgramOperation): boolean =>

@@ -43,8 +43,8 @@ export interface Pairing {
   readonly kind: 'ttl' | 'move' | 'transfer' | 'index';
   readonly first: Effect;
   readonly second: Effect;
-  /** The effect that takes the first one back. */
-  readonly undo: Effect;
+  /** The effects after which the first one needs no second: they take it back, or put its element into another key. */
+  readonly undos: readonly Effect[];
   /** What the first effect alone means for its key, element or amount. */
   readonly harm: string;
 }
@@ -55,11 +55,17 @@ const pairing =
     kind,
     first,
     second,
-    undo,
+    undos: [undo],
     harm,
   });
 
-const move = pairing('move');
+const move = (first: Effect, second: Effect): Pairing => ({
+  kind: 'move',
+  first,
+  second,
+  undos: ['adds', 'sets'],
+  harm: 'is in neither key',
+});
 const transfer = pairing('transfer');
 const index = pairing('index');
 
@@ -72,10 +78,10 @@ const RECORDS_AND_INDEXES = [
 
 export const PAIRINGS: readonly Pairing[] = [
   pairing('ttl')('lasts', 'expires', 'expires', 'never expires'),
-  move('removes', 'adds', 'adds', 'is in neither key'),
-  move('removes', 'sets', 'adds', 'is in neither key'),
-  move('clears', 'adds', 'sets', 'is in neither key'),
-  move('clears', 'sets', 'sets', 'is in neither key'),
+  move('removes', 'adds'),
+  move('removes', 'sets'),
+  move('clears', 'adds'),
+  move('clears', 'sets'),
   transfer('lowers', 'raises', 'raises', 'was taken and never added'),
   transfer('raises', 'lowers', 'lowers', 'was added and never taken'),
   ...RECORDS_AND_INDEXES.flatMap(([makes, ends, lists, unlists]) => [
@@ -87,6 +93,10 @@ export const PAIRINGS: readonly Pairing[] = [
   index('links', 'linksBack', 'unlinks', 'is stored in only one direction'),
   index('unlinks', 'unlinksBack', 'links', 'is removed in only one direction'),
 ];
+
+/** Returns the keys, elements or amounts whose first write needs no second one after a write with these effects. */
+export const undoneBy = (effects: WriteEffects, { undos }: Pairing): readonly string[] =>
+  undos.flatMap(undo => effects[undo]);
 
 export interface WriteStep {
   readonly write: ProgramOperation;

@@ -9,7 +9,7 @@ import { stackOf } from '../../../search/own-calls.js';
 import { fileOf } from '../../acceptance.js';
 import { isExecuted, isSingle, operationsIn, type ProgramOperation, shareKey } from '../operation.js';
 import { storeAfter, temporaryKeys } from '../replay.js';
-import { PAIRINGS, type Pairing, stepsOf, type WriteStep } from './write-effects.js';
+import { PAIRINGS, type Pairing, stepsOf, undoneBy, type WriteStep } from './write-effects.js';
 
 /** Two writes of one operation, which a run without faults sends separately. */
 export interface SeparateWrites {
@@ -92,11 +92,12 @@ function completionOf(
   );
   for (const step of open.size === 0 ? [] : rest) {
     const isElsewhere = pairing.kind === 'ttl' || step.write.keys.join() !== first.keys.join();
-    // A write that moves the element by itself is another operation.
-    const completes = (subject: string): boolean =>
-      open.has(subject) && !step.effects[pairing.first].includes(subject);
+    const undone = undoneBy(step.effects, pairing);
+    // A write that moves the element by itself is another operation. So is one that turns a record into an element, or back.
+    const moved = [...step.effects[pairing.first], ...(pairing.kind === 'index' ? undone : [])];
+    const completes = (subject: string): boolean => open.has(subject) && !moved.includes(subject);
     if (isElsewhere && step.effects[pairing.second].some(completes)) return step;
-    for (const subject of step.effects[pairing.undo]) open.delete(subject);
+    for (const subject of undone) open.delete(subject);
   }
   return undefined;
 }
@@ -162,7 +163,9 @@ export function renewalsIn(events: readonly RecordedEvent[]): readonly SeparateW
     const first = history[firstAt];
     if (first === undefined || !expiring.has(first) || !isExecuted(first) || first.commands.length > 1)
       return [];
-    if (history.slice(0, firstAt).some(isOwn)) return [];
+    // An earlier write that has created the key, or has given it the TTL, is no look at it.
+    const isLook = (other: ProgramOperation): boolean => !other.isWrite || expiring.has(other);
+    if (history.slice(0, firstAt).some(other => isOwn(other) && isLook(other))) return [];
     return [{ first, second, source: lineOf(first.call, second.call) }];
   });
 }
