@@ -44,9 +44,14 @@ export interface NotedLine {
   readonly line?: number;
 }
 
-/** `testFile`: a runner has come to a test of this file. `compiled`: a source map has led from this line to `original`. */
 type FileNote =
+  /** A runner has come to a test of this file. */
   | { readonly testFile: string }
+  /** This file has called `explore`, directly or through a helper. */
+  | { readonly exploringFile: string }
+  /** A process has loaded this test library. It may report no files. */
+  | { readonly testLibrary: string }
+  /** A source map has led from the line `compiled` to `original`. */
   | { readonly compiled: Required<NotedLine>; readonly original: Required<NotedLine> };
 
 /** Whether the file holds tests or their helpers. */
@@ -61,8 +66,15 @@ export interface NotedCall extends NotedLine {
 
 /** A line that was running when a promise was made. */
 export interface PromiseLine extends NotedLine {
-  /** Whether the line drops the result of its call. */
-  readonly isStatement: boolean;
+  readonly column?: number;
+  /** Whether the source shows that the line drops the result of its call. */
+  readonly isStatement?: boolean;
+}
+
+/** The line `by` has waited for a promise, with `await`, `then` or `catch`. */
+export interface NotedWait {
+  readonly by: NotedLine;
+  readonly madeAt: readonly PromiseLine[];
 }
 
 type ErrorNote =
@@ -70,9 +82,12 @@ type ErrorNote =
   | { readonly unsettled: NotedCall; readonly isStranded: boolean }
   | { readonly failedWith: NotedCall }
   | { readonly isStuck: boolean }
+  /** A process that has made calls has exited. It was not idle if the program has called `process.exit`. */
+  | { readonly isIdleAtExit: boolean }
   | {
       readonly unhandled: NotedCall;
       readonly madeAt: readonly PromiseLine[];
+      readonly waits: readonly NotedWait[];
       readonly thrownAt?: NotedLine | undefined;
     }
   | { readonly received: NotedCall; readonly by: NotedLine }

@@ -9,6 +9,7 @@ import {
   type IsTestFile,
   type NotedCall,
   type NotedLine,
+  type NotedWait,
   type PromiseLine,
   sourceTextOf,
 } from './hook-notes.js';
@@ -27,6 +28,15 @@ export interface SeenCall {
   readonly isConnected?: boolean;
 }
 
+/** Nothing has handled the error of a call, because its promise was dropped. */
+export interface FloatingPromise {
+  readonly call: SeenCall;
+  /** The line of the program that has dropped the promise, or that may have returned it to a test. */
+  readonly source: string;
+  /** Whether a test has ignored the result of the program, and this promise may be that result. */
+  readonly mayBeOfTest: boolean;
+}
+
 export interface HookReport {
   /** The calls that gave their caller an error. */
   readonly rejected: readonly SeenCall[];
@@ -34,10 +44,11 @@ export interface HookReport {
   readonly unsettled: readonly SeenCall[];
   /** Whether a process has ended because nothing was left that could settle a call of the program. */
   readonly hasStrandedCall?: boolean;
+  /** Whether the processes that have made calls have all ended with `process.exit`. */
+  readonly hasCalledExit?: boolean;
   /** Whether a process still runs, but has nothing left that could end its wait for a call. */
   readonly isStuck?: boolean;
-  /** The calls whose errors nobody could catch, because the line `source` of the program has dropped their promise. */
-  readonly floating?: readonly { readonly call: SeenCall; readonly source: string }[];
+  readonly floating?: readonly FloatingPromise[];
   /** The calls of the program whose errors a line of a test has received, whatever the test then did with them. */
   readonly passedToTest?: readonly SeenCall[];
   /** The lines of the program that have received the error of a call, as `file:line`. */
@@ -77,19 +88,42 @@ export const seenCall = ({ id, words, error, isConnected, ...line }: NotedCall):
 
 type IsOfTest = (line: NotedLine | undefined) => boolean;
 
-/** Returns null if a test may have received the promise. @param lines the innermost first */
-function dropperIn(lines: readonly PromiseLine[], isOfTest: IsOfTest): string | null {
+const stackText = (lines: readonly PromiseLine[]): string =>
+  lines.map(({ file, line, column }) => `${file}:${line}:${column}`).join('\n');
+
+/** Returns the part of a stack that begins with the innermost line of a test. */
+function testPartOf(lines: readonly PromiseLine[], isOfTest: IsOfTest): readonly PromiseLine[] {
   const test = lines.findIndex(isOfTest);
-  const own = test === -1 ? lines : lines.slice(0, test);
-  return sourceOf(own.find(({ isStatement }) => isStatement) ?? (test === -1 ? own.at(-1) : undefined));
+  return test === -1 ? [] : lines.slice(test);
+}
+
+/** Whether the call in which the promise was made has given the test another promise, for which the test has waited. */
+function hasReturnedOther(
+  madeAt: readonly PromiseLine[],
+  waits: readonly NotedWait[],
+  isOfTest: IsOfTest,
+): boolean {
+  const caller = stackText(testPartOf(madeAt, isOfTest));
+  const results = waits.filter(
+    wait => isOfTest(wait.by) && stackText(testPartOf(wait.madeAt, isOfTest)) === caller,
+  );
+  // A test may collect several results of one line, and wait for them in turn.
+  return results.length > 0 && results.every(wait => stackText(wait.madeAt) !== stackText(madeAt));
 }
 
 /** A callback of a test may run inside a promise of the program, and reject it. That is no crash of the program. */
-const floatingIn = (notes: readonly HookNote[], isOfTest: IsOfTest): NonNullable<HookReport['floating']> =>
+const floatingIn = (notes: readonly HookNote[], isOfTest: IsOfTest): readonly FloatingPromise[] =>
   notes.flatMap(note => {
     if (!('unhandled' in note) || isOfTest(note.thrownAt)) return [];
-    const source = dropperIn(note.madeAt, isOfTest);
-    return source === null ? [] : { call: seenCall(note.unhandled), source };
+    const { madeAt, waits } = note;
+    const own = madeAt.slice(0, madeAt.length - testPartOf(madeAt, isOfTest).length);
+    const statement = own.find(({ isStatement }) => isStatement);
+    const source = sourceOf(statement ?? own.at(-1));
+    if (source === null) return [];
+    const isCalledByTest = own.length < madeAt.length;
+    const mayBeOfTest =
+      isCalledByTest && !hasReturnedOther(madeAt, waits, isOfTest) && statement === undefined;
+    return { call: seenCall(note.unhandled), source, mayBeOfTest };
   });
 
 const uncaughtIn = (notes: readonly HookNote[], isOfTest: IsOfTest): HookReport['uncaught'] =>
@@ -120,16 +154,19 @@ function rejectedIn(notes: readonly HookNote[]): readonly SeenCall[] {
   });
 }
 
+const NOTES_WITHOUT_CLIENT = ['httpStatus', 'testFile', 'exploringFile', 'testLibrary'] as const;
+
 /** Returns nothing if no hook has seen a client. */
 export function hookReportIn(
   notes: readonly HookNote[],
   isTestFile: IsTestFile,
 ): { readonly hookReport?: HookReport } {
-  if (notes.every(note => 'httpStatus' in note || 'testFile' in note)) return {};
+  if (notes.every(note => NOTES_WITHOUT_CLIENT.some(field => field in note))) return {};
   const isOfTest: IsOfTest = line => line?.file !== undefined && isTestFile(line.file);
   const closing = notes.find(note => 'closedEarly' in note)?.closedEarly;
   const received = notes.filter(note => 'received' in note);
   const unsettled = notes.filter(note => 'unsettled' in note);
+  const exits = notes.filter(note => 'isIdleAtExit' in note);
   const failure = notes.find(note => 'failedWith' in note)?.failedWith;
   return {
     hookReport: {
@@ -143,6 +180,7 @@ export function hookReportIn(
       receivers: received.flatMap(({ by }) => (isOfTest(by) ? [] : (sourceOf(by) ?? []))),
       loggedByListeners: notes.flatMap(note => ('logged' in note ? note.logged : [])),
       hasStrandedCall: unsettled.some(note => note.isStranded && note.unsettled.file !== undefined),
+      hasCalledExit: exits.length > 0 && exits.every(note => !note.isIdleAtExit),
       isStuck: notes.findLast(note => 'isStuck' in note)?.isStuck === true,
       failedWith: failure === undefined ? null : seenCall(failure),
       uncaught: uncaughtIn(notes, isOfTest),

@@ -24,6 +24,13 @@ const hasTestName: IsTestFile = file => {
 
 const isPytestPlugin = (path: string): boolean => /(^|\/)conftest\.py$/.test(path);
 
+/** Whether the file is one of these tests, or their helper. */
+function isTestCode(path: string, tests: readonly string[]): boolean {
+  const hasTests = (folder: string): boolean =>
+    dirname(folder) === '.' || tests.some(test => test.startsWith(`${folder}/`));
+  return tests.includes(path) || isPytestPlugin(path) || testFoldersOf(path).some(hasTests);
+}
+
 /** Returns the files on the stack of a call, the innermost first. */
 const stackOf = ({ file, callers = [] }: CallNote): readonly string[] =>
   file === undefined ? [] : [file, ...callers.map(caller => caller.file)];
@@ -38,7 +45,12 @@ function testsOnStack(stack: readonly string[]): readonly string[] {
 export class SourceFiles {
   /** The files whose tests a runner has run, relative to the working directory. */
   readonly #testFiles = new Set<string>();
-  /** The files on the stacks of the first run with calls, and those of them that have acted as tests. They count if no runner reports its files. */
+  /** The files that have called `explore`. */
+  readonly #exploringFiles = new Set<string>();
+  #hasTestLibrary = false;
+  /** The files that have made a call in the first run with calls. */
+  readonly #callingFiles = new Set<string>();
+  /** The files on the stacks of that run, and those of them that have acted as tests. They count if a test library reports no files. */
   readonly #stackFiles = new Set<string>();
   readonly #actingTests = new Set<string>();
   /** The source files of each compiled file. */
@@ -51,6 +63,8 @@ export class SourceFiles {
     if (this.#stackFiles.size === 0) this.#learnStacks(notes.filter(note => 'words' in note));
     for (const note of notes) {
       if ('testFile' in note) this.#testFiles.add(nearPath(note.testFile));
+      if ('exploringFile' in note) this.#exploringFiles.add(nearPath(note.exploringFile));
+      if ('testLibrary' in note) this.#hasTestLibrary = true;
       if (!('compiled' in note)) continue;
       const { compiled, original } = note;
       const sources = this.#sourcesOf.get(nearPath(compiled.file)) ?? new Set();
@@ -63,15 +77,16 @@ export class SourceFiles {
   #learnStacks(calls: readonly CallNote[]): void {
     const stacks = new Map(calls.map(stackOf).map(stack => [stack.join('\n'), stack]));
     for (const stack of stacks.values()) {
+      for (const file of stack.slice(0, 1)) this.#callingFiles.add(nearPath(file));
       for (const file of stack) this.#stackFiles.add(nearPath(file));
       for (const file of testsOnStack(stack)) this.#actingTests.add(nearPath(file));
     }
   }
 
   /**
-   * A file is test code if its runner has run tests from it. So are the helpers: the other files of a folder such as `test`, if that folder
-   * has such a file or lies in the working directory. The name of a file counts only if no runner has reported any, and
-   * the stacks of the calls do not contradict it.
+   * A file is test code if its runner has run tests from it, or if it has called `explore`. So are the helpers: the other files of a folder
+   * such as `test`, if that folder has such a file or lies in the working directory. A plain program has no test code. The name of a file
+   * counts only under a test library that reports no files, and only if the stacks of the calls do not contradict it.
    */
   readonly isTest: IsTestFile = file => {
     const answer = this.#answers.get(file) ?? this.#isTest(file);
@@ -81,14 +96,19 @@ export class SourceFiles {
 
   #isTest(file: string): boolean {
     const path = nearPath(file);
-    const hasRunner = this.#testFiles.size > 0;
-    if (!hasRunner && !this.#stackFiles.has(path)) return hasTestName(file);
-    const tests = hasRunner
-      ? [...this.#testFiles].flatMap(test => [test, ...this.#sourcesOfTest(test)])
-      : [...this.#actingTests];
-    const hasTests = (folder: string): boolean =>
-      dirname(folder) === '.' || tests.some(test => test.startsWith(`${folder}/`));
-    return tests.includes(path) || isPytestPlugin(path) || testFoldersOf(path).some(hasTests);
+    if (this.#testFiles.size > 0)
+      return isTestCode(
+        path,
+        [...this.#testFiles].flatMap(test => [test, ...this.#sourcesOfTest(test)]),
+      );
+    if (this.#exploringFiles.size > 0) {
+      const tests = [...this.#exploringFiles];
+      // A test that makes all calls itself is the program.
+      const hasProgram = [...this.#callingFiles].some(each => !isTestCode(each, tests));
+      return hasProgram && isTestCode(path, tests);
+    }
+    if (!this.#hasTestLibrary) return false;
+    return this.#stackFiles.has(path) ? isTestCode(path, [...this.#actingTests]) : hasTestName(file);
   }
 
   /** A bundle has the tests and the program in one file, so only their names tell its sources apart. */

@@ -26,10 +26,34 @@ test('the runner says which files are tests, and the name of another file does n
   assert.equal(testsAmong([...tests, ...program], files), tests);
 });
 
+test('a plain program has no test code, whatever its files are called', () => {
+  const files = new SourceFiles();
+  files.learn([callFrom('shop.js', 'a.test.js'), callFrom('test/load.js')]);
+  assert.equal(testsAmong(['a.test.js', 'test/load.js', 'test.js', 'test_a.py'], files), []);
+});
+
+test('a file that calls explore is a test, unless it makes all calls itself', () => {
+  for (const name of ['check.js', 'a.test.js']) {
+    const testsWith = (...calls: readonly HookNote[]): readonly string[] => {
+      const files = new SourceFiles();
+      files.learn([{ exploringFile: resolve(name) }, ...calls]);
+      return testsAmong([name, 'api.spec.js', 'test/helper.js'], files);
+    };
+    assert.equal(testsWith(callFrom(name), callFrom('api.spec.js')), [name, 'test/helper.js']);
+    assert.equal(testsWith(callFrom(name), callFrom('test/helper.js', name)), []);
+  }
+});
+
+function underTape(): SourceFiles {
+  const files = new SourceFiles();
+  files.learn([{ testLibrary: 'tape' }]);
+  return files;
+}
+
 test('without a known runner, only the default names of runners count', () => {
   const tests = ['a.test.js', 'src/a.spec.ts', 'test_a.py', 'test/helper.js'];
   const program = ['main.js', 'lib/ab-test.js', 'lib/contest.js', '/home/test/lib/a.js'];
-  assert.equal(testsAmong([...tests, ...program], new SourceFiles()), tests);
+  assert.equal(testsAmong([...tests, ...program], underTape()), tests);
 });
 
 /** @param stack the innermost file first */
@@ -48,7 +72,7 @@ test('without a known runner, a file that is only called is program code, whatev
       'lib/spec/parse.js',
       'test_mode.py',
     ]) {
-      const files = new SourceFiles();
+      const files = underTape();
       files.learn([callFrom(name, caller), callFrom(caller)]);
       assert.equal(testsAmong([name], files), [], `${name} from ${caller}`);
       // A retry in a timer has no caller.
@@ -58,7 +82,7 @@ test('without a known runner, a file that is only called is program code, whatev
 });
 
 test('without a known runner, tests and their helpers stay test code, also if a script or the program calls them', () => {
-  const files = new SourceFiles();
+  const files = underTape();
   files.learn([
     callFrom('shop.js', 'src/a.test.js', 'run-tests.js'),
     callFrom('src/a.test.js', 'shop.js'),

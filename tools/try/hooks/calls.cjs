@@ -239,6 +239,8 @@ function arm(plans) {
 const isAwaited = ({ made: { call, words }, client }) =>
   !call.isAnswered && (client.status === 'ready' || client.ready === true) && !HANDSHAKE.test(words[0] ?? '');
 
+const hasCalls = () => count > 0;
+
 /** Returns the first such call of this run. */
 const awaitedCall = () => recent.find(isAwaited)?.made.call;
 
@@ -258,6 +260,7 @@ module.exports = {
   arm,
   awaitedCall,
   bindTask,
+  hasCalls,
   isClientFrame,
   isHeld,
   lineIn,

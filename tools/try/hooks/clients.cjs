@@ -314,6 +314,10 @@ function watchLoaded(modules) {
   for (const path of Object.keys(modules)) if (isClientFile(path)) wrapClient(path, modules[path]?.exports);
   return {
     arm: calls.arm,
+    /** @param {string} stack */
+    noteCallers(stack) {
+      for (const { file } of calls.linesIn(stack).lines) notes.push({ exploringFile: file });
+    },
     /** @param {unknown} error */
     noteFailure(error) {
       if (errors.isAssertion(error))

@@ -194,7 +194,10 @@ function watchProcess() {
   process.on('beforeExit', () => {
     isIdle = true;
   });
-  process.on('exit', () => noteUnsettled(isIdle));
+  process.on('exit', () => {
+    noteUnsettled(isIdle);
+    if (calls.hasCalls()) calls.state.write({ isIdleAtExit: isIdle });
+  });
   process.on('uncaughtExceptionMonitor', error => {
     if (error === lastErrorEvent) return;
     calls.state.write({

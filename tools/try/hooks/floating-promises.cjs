@@ -16,6 +16,7 @@ const { throwerOf, watchThrows } = require('./throws.cjs');
 const MAX_TRACES = 10000;
 const MAX_FRAMES = 30;
 const { then } = Promise.prototype;
+const { stringify } = JSON;
 const noop = () => {};
 /** TypeScript and Babel may compile an async function to a generator, and put the helper that runs it into the program's file. */
 const AWAITER_FRAMES = /\n\s+at (Generator\.(next|throw) .*\n.*|(\S+\.)?(__awaiter|_next) .*)/g;
@@ -24,6 +25,8 @@ const AWAITER_FRAMES = /\n\s+at (Generator\.(next|throw) .*\n.*|(\S+\.)?(__await
 const origins = new WeakMap();
 /** @type {[promise: object, origin: { stack?: string }][]} the promises for which somebody waits, and where */
 let awaited = [];
+/** @type {typeof awaited} those of the last test. A call that it has left behind may fail after its end */
+let awaitedBefore = [];
 let tracesLeft = 0;
 let isTracingTest = false;
 let hasOwnHandler = false;
@@ -37,22 +40,42 @@ function sourceOf(file) {
   }
 }
 
-/** Returns nothing for a frame outside the program. @param {string} frame @returns {import('../hook-notes.js').PromiseLine[]} */
-function lineOf(frame) {
-  const own = calls.lineIn(frame);
-  return own === undefined
-    ? []
-    : [{ ...own, isStatement: isResultDropped(sourceOf(own.file), own.line, own.column) }];
+/** Returns the lines of the program that were running, the innermost first. @param {{ stack?: string } | undefined} origin */
+function linesAt(origin) {
+  // A function that awaits the caller cannot have received the promise.
+  const [stack = ''] = String(origin?.stack).split(/\n\s+at async /);
+  return calls.linesIn(stack.replace(AWAITER_FRAMES, '')).lines;
+}
+
+/**
+ * Returns the promises for which somebody waits, and which were made below the same outermost line.
+ *
+ * @param {ReturnType<typeof linesAt>} madeAt
+ * @returns {import('../hook-notes.js').NotedWait[]}
+ */
+function waitsBeside(madeAt) {
+  const outermost = madeAt[madeAt.length - 1];
+  if (outermost === undefined) return [];
+  const waits = new Map();
+  for (const [promise, origin] of [...awaitedBefore, ...awaited]) {
+    const lines = linesAt(origins.get(promise));
+    if (!lines.some(({ file, line }) => file === outermost.file && line === outermost.line)) continue;
+    const [by] = linesAt(origin);
+    if (by !== undefined) waits.set(stringify([by, lines]), { by, madeAt: lines });
+  }
+  return [...waits.values()];
 }
 
 /** @param {unknown} reason @param {object} promise */
 function noteUnhandled(reason, promise) {
   const call = callBehind(reason);
   if (call === undefined || hasOwnHandler) return;
-  // A function that awaits the caller cannot have received the promise.
-  const [stack = ''] = String(origins.get(promise)?.stack).split(/\n\s+at async /);
-  const frames = stack.replace(AWAITER_FRAMES, '').split('\n').slice(1);
-  calls.state.write({ unhandled: call, madeAt: frames.flatMap(lineOf), thrownAt: throwerOf(reason) });
+  const lines = linesAt(origins.get(promise));
+  const madeAt = lines.map(own => ({
+    ...own,
+    isStatement: isResultDropped(sourceOf(own.file), own.line, own.column),
+  }));
+  calls.state.write({ unhandled: call, madeAt, waits: waitsBeside(lines), thrownAt: throwerOf(reason) });
 }
 
 /** Notes each line that has got the error of a call from `await`, `then` or `catch`. These promises are handled, so one more handler changes nothing. */
@@ -64,7 +87,8 @@ async function noteReceivers() {
     const [line] = calls.linesIn(stack).lines;
     if (received !== undefined && line !== undefined) calls.state.write({ received, by: line });
   };
-  for (const [promise, origin] of awaited.splice(0))
+  awaitedBefore = awaited.splice(0);
+  for (const [promise, origin] of awaitedBefore)
     try {
       if (hasRejections()) then.call(promise, noop, reason => note(reason, origin)).catch(noop);
     } catch {
@@ -112,7 +136,9 @@ function isCalledByProgram() {
 function traceTest(isTraced) {
   isTracingTest = isTraced;
   tracesLeft = isTraced ? MAX_TRACES : 0;
-  if (isTraced) awaited = [];
+  if (!isTraced) return;
+  awaited = [];
+  awaitedBefore = [];
 }
 
 module.exports = { noteReceivers, traceTest, watchPromises };

@@ -14,6 +14,7 @@ const { join } = require('node:path');
 const vm = require('node:vm');
 const calls = require('./calls.cjs');
 const { isClientFile, wrapClient } = require('./clients.cjs');
+const { noteTestLibrary } = require('./test-libraries.cjs');
 const { enableSourceMaps, loadWithMap } = require('./source-maps.cjs');
 const { watchStuckCalls } = require('./stuck-calls.cjs');
 
@@ -32,6 +33,7 @@ calls.state.isInSuite = plan.suite !== null;
 calls.arm(plan.holds);
 require('./errors.cjs').watchProcess();
 enableSourceMaps();
+noteTestLibrary(process.argv[1] ?? '');
 
 if (plan.suite !== null) require('./floating-promises.cjs').watchPromises();
 const wrapRunner = plan.suite === null ? null : require('./runners.cjs').watchRunners(plan.suite);
@@ -42,6 +44,7 @@ const { load } = loader;
 loader.load = function (...args) {
   const result = loadWithMap(args[0], () => load.apply(this, args));
   wrapClient(args[0], this.exports);
+  noteTestLibrary(args[0]);
   if (plan.suite === null && isClientFile(args[0])) watchStuckCalls();
   wrapRunner?.(args[0], this);
   return result;

@@ -187,6 +187,18 @@ def note_receivers(test_file):
             write_note({'received': call, 'by': {'file': test_file, 'line': outermost.tb_lineno}})
 
 
+def note_test_library(runner, name, library):
+    """Notes when this method of a test runner is called. test-libraries.cjs does the same for Node.js."""
+    original = getattr(runner, name)
+
+    @functools.wraps(original)
+    def run(*args, **options):
+        write_note({'testLibrary': library})
+        return original(*args, **options)
+
+    setattr(runner, name, run)
+
+
 def watch_uncaught(owner, error_of):
     original = getattr(owner, 'excepthook', None)
 

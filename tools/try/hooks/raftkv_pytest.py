@@ -247,6 +247,7 @@ def wrap(config):
     """Repeats the outermost hook of a test, so that each repeat has its own timers, and no plug-in can replace the adapter."""
     if INSIDE in os.environ:
         return
+    calls.write_note({'testLibrary': 'pytest'})
     if calls.PLAN['suite'] is None or not os.access(calls.HERE, os.W_OK):
         return watch_failures(config)
     link, execute = Link(), config.PytestPluginManager._hookexec

@@ -16,11 +16,15 @@ def _install():
         import raftkv_pytest
         raftkv_pytest.wrap(module)
 
+    def wrap_unittest(module):
+        import raftkv_calls
+        raftkv_calls.note_test_library(module.TextTestRunner, 'run', 'unittest')
+
     def wrap_server(module):
         import raftkv_calls
         raftkv_calls.wrap_responses(module)
 
-    wrappers = {'redis.client': wrap_client, 'redis.asyncio.client': wrap_client, '_pytest.config': wrap_runner}
+    wrappers = {'redis.client': wrap_client, 'redis.asyncio.client': wrap_client, '_pytest.config': wrap_runner, 'unittest.runner': wrap_unittest}
     for name in ('http.server', 'wsgiref.handlers', 'werkzeug.wrappers.response', 'django.core.handlers.base', 'starlette.responses', 'aiohttp.web_response'):
         wrappers[name] = wrap_server
 

@@ -19,9 +19,8 @@ function floatingPromises(run: ObservedRun): readonly Ruling[] {
   );
   // The call has then failed because its client was closed, and not because of the fault.
   if (!canFailCall || closedEarly !== undefined) return [];
-  return floating.map(({ call, source }) => ({
-    rule: 'process-died',
-    finding: {
+  return floating.map(({ call, source, mayBeOfTest }): Ruling => {
+    const finding = {
       kind: 'process-died',
       level: 'wrong',
       text: `A call failed, and nothing handles the rejection of the promise at ${source}, so Node.js ends the process: ${printableLine(call.error ?? '')}`,
@@ -30,8 +29,10 @@ function floatingPromises(run: ObservedRun): readonly Ruling[] {
       atMs: 0,
       calls: [],
       aim: { names: [], keys: [], source },
-    },
-  }));
+    } as const;
+    if (!mayBeOfTest) return { rule: 'process-died', finding };
+    return { rule: 'harmless', finding: { ...finding, excuse: 'a promise that a test may have dropped' } };
+  });
 }
 
 /** Returns a finding if a client has emitted `error` without a listener, or to one that throws. */

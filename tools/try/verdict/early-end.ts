@@ -22,14 +22,33 @@ import { hasFailed, type ObservedRun, type Runs, recordOf } from './run.js';
 const REMEDY =
   'Retry the call, or end with its error. If the program waits for an event of its client, make sure that the event can still come';
 
-const EXITS_UNFINISHED = 'the program also exits during a call without faults, so it may not need this one';
+const LEFT_TO_LIBRARY =
+  'only writes that a library makes by itself are missing, and the program may not need them';
 
-/** A write whose outcome is unknown may have been executed. A cache can do without its writes. */
-function countWrites(run: ObservedRun, isCacheKey: (key: string) => boolean): number {
-  const counts = (write: ProgramOperation): boolean =>
-    (isExecuted(write) || (write.isWrite && write.call.outcome === 'unknown')) &&
-    !write.keys.every(isCacheKey);
-  return operationsIn(settleUnknown(run.events)).filter(counts).length;
+type WriteFilter = (write: ProgramOperation) => boolean;
+
+/** A write whose outcome is unknown may have been executed. */
+function countWrites(run: ObservedRun, counts: WriteFilter): number {
+  const isMade = (write: ProgramOperation): boolean =>
+    isExecuted(write) || (write.isWrite && write.call.outcome === 'unknown');
+  return operationsIn(settleUnknown(run.events)).filter(isMade).filter(counts).length;
+}
+
+const countUsualWrites = (baselines: readonly ObservedRun[], counts: WriteFilter): number =>
+  Math.min(...baselines.map(each => countWrites(each, counts)));
+
+/** A cache can do without its writes. */
+function neededWritesOf(baseline: ObservedRun): WriteFilter {
+  const record = recordOf(baseline);
+  const keys = new Set(record.operations.flatMap(each => (each.isWrite ? each.keys : [])));
+  const cacheKeys = new Set([...keys].filter(key => isCache(record, key)));
+  return write => !write.keys.every(key => cacheKeys.has(key));
+}
+
+/** Whether every missing write is one that a library makes by itself: its stack has a line of the library, and none of the program. */
+function lacksOnlyLibraryWrites({ run, baselines }: FailedRun, isNeeded: WriteFilter): boolean {
+  const isAskedFor: WriteFilter = write => isNeeded(write) && write.call.libraryLine === undefined;
+  return countWrites(run, isAskedFor) >= countUsualWrites(baselines, isAskedFor);
 }
 
 /** Whether the program has sent an HTTP error, or has printed a line that it never prints without faults. The words do not matter. */
@@ -42,21 +61,16 @@ function hasReportedError({ run, baselines }: FailedRun): boolean {
   return !hasUsualLines({ ...outcome, lines }, baselines.map(outcomeOf));
 }
 
-function unfinishedWork(failed: FailedRun): Finding | null {
+function unfinishedWork(failed: FailedRun, isNeeded: WriteFilter): Finding | null {
   const { run, baselines, record, served, lost, broken } = failed;
-  const [baseline] = baselines;
   const hasFailedCall = lost.length > 0 || broken.size > 0;
-  if (baseline === undefined || !hasFailedCall || !run.isRecordComplete) return null;
+  if (!hasFailedCall || !run.isRecordComplete) return null;
   // A function that has sent its last call and returned has come to its end. A process may wait in vain after that call has failed.
   if (includesLastCall(run.end.hasReturned === true ? failed.requests : served, failed)) return null;
   // Another reply is a reason to do less, for example if another client has the lock.
   if (served.some(each => failed.counterpartOf(each) !== undefined && failed.isUnusual(each))) return null;
-  const usualRecord = recordOf(baseline);
-  const keys = new Set(usualRecord.operations.flatMap(each => (each.isWrite ? each.keys : [])));
-  const cacheKeys = new Set([...keys].filter(key => isCache(usualRecord, key)));
-  const isCacheKey = (key: string): boolean => cacheKeys.has(key);
-  const writes = countWrites(run, isCacheKey);
-  const usualWrites = Math.min(...baselines.map(each => countWrites(each, isCacheKey)));
+  const writes = countWrites(run, isNeeded);
+  const usualWrites = countUsualWrites(baselines, isNeeded);
   if (writes >= usualWrites || hasReportedError(failed)) return null;
   const last = failed.givenUp ?? failed.requests.at(-1);
   const harm = `the program ended without an error after ${writes} of its ${plainCount(usualWrites, 'write')}`;
@@ -71,7 +85,8 @@ function unfinishedWork(failed: FailedRun): Finding | null {
 
 /** Returns null if the program has done its work, or has reported an error. */
 export function ruleOnEarlyEnd(run: ObservedRun, baselines: readonly ObservedRun[]): Ruling | null {
-  if (hasFailed(run) || run.end.how !== 'exited' || baselines.length === 0) return null;
+  const [baseline] = baselines;
+  if (hasFailed(run) || run.end.how !== 'exited' || baseline === undefined) return null;
   const failed = new FailedRun(run, baselines);
   const { givenUp } = failed;
   const waitsForCall = run.hookReport?.unsettled.some(({ id }) => id === givenUp?.call.origin?.id) === true;
@@ -81,13 +96,12 @@ export function ruleOnEarlyEnd(run: ObservedRun, baselines: readonly ObservedRun
     const finding = neverReturned(failed, givenUp)?.finding;
     if (finding !== undefined) return { rule: 'call-never-settled', finding };
   }
-  const finding = unfinishedWork(failed);
+  const isNeeded = neededWritesOf(baseline);
+  const finding = unfinishedWork(failed, isNeeded);
   if (finding === null) return null;
-  // A program may exit as soon as it has its result, while a library still has calls to make. No error has then ended it.
-  const hasSeenError = run.hookReport?.rejected.length !== 0;
-  const hasLeftCall = waitsForCall && run.hookReport?.hasStrandedCall !== true && !hasSeenError;
-  if (hasLeftCall && usuallyWaits)
-    return { rule: 'tolerable-state', finding: { ...finding, doubt: EXITS_UNFINISHED } };
+  // A program may exit as soon as it has its result, while a library still has calls to make.
+  if (run.hookReport?.hasCalledExit === true && lacksOnlyLibraryWrites(failed, isNeeded))
+    return { rule: 'tolerable-state', finding: { ...finding, doubt: LEFT_TO_LIBRARY } };
   return { rule: 'ended-early', finding };
 }
 

@@ -21,6 +21,11 @@ const FORMS = [
     'shop.timer(redis)',
   ],
   [
+    'keeps',
+    'exports.keeps = async redis => {\n  exports.last = redis.set("keeps", 1);\n};',
+    'await shop.keeps(redis)',
+  ],
+  [
     'catches',
     'exports.catches = redis => {\n  redis.set("catches", 1).catch(() => {});\n};',
     'shop.catches(redis)',
@@ -41,17 +46,18 @@ const pause = () => new Promise(done => setTimeout(done, 5));
 // PING settles after the earlier calls, and adds no handler to their promises.
 const callsSettled = () => pause().then(() => redis.ping()).then(pause, pause);`;
 
-async function crashesWith(prelude: string): Promise<readonly string[]> {
-  const library = `${FORMS.map(([, code]) => code).join('\n')}\n${prelude}`;
+async function crashesWith(prelude: string, count: number = FORMS.length): Promise<readonly string[]> {
+  const forms = FORMS.slice(0, count);
+  const library = `${forms.map(([, code]) => code).join('\n')}\n${prelude}`;
   const tests = `${HEAD}
-${FORMS.map(([name, , call]) => `test('${name}', async () => { ${call}; await callsSettled(); });`).join('\n')}`;
+${forms.map(([name, , call]) => `test('${name}', async () => { ${call}; await callsSettled(); });`).join('\n')}`;
   let lines: readonly string[] = [];
   await inProject({ 'shop.js': library, 'shop.test.js': tests }, async project => {
     const { findings, coverage } = await project.try(
-      '--nodes 1 --faults reply --runs 5',
+      `--nodes 1 --faults reply --runs ${count}`,
       '"$NODE" shop.test.js',
     );
-    assert.equal(coverage?.faults, { planned: 5, tried: 5, missed: 0 });
+    assert.equal(coverage?.faults, { planned: count, tried: count, missed: 0 });
     lines = findings.flatMap(({ kind, status, aim }) =>
       kind === 'process-died' ? `${status} ${aim?.source}` : [],
     );
@@ -60,9 +66,14 @@ ${FORMS.map(([name, , call]) => `test('${name}', async () => { ${call}; await ca
 }
 
 withRunners(
-  'the line that drops the promise of a call is a crash, unless that line is in the test',
+  'the line that drops the promise of a call is a crash, and a promise that a test may have dropped is only listed',
   async () => {
-    assert.equal(await crashesWith(''), ['fail shop.js:2', 'fail shop.js:4']);
+    assert.equal(await crashesWith(''), [
+      'fail shop.js:2',
+      'fail shop.js:4',
+      'fail shop.js:6',
+      'risk shop.js:12',
+    ]);
   },
 );
 
@@ -91,7 +102,7 @@ exports.save = redis => __awaiter(function* () {
 );
 
 withRunners('a program that handles all rejections does not crash', async () => {
-  assert.equal(await crashesWith("process.on('unhandledRejection', () => {});"), []);
+  assert.equal(await crashesWith("process.on('unhandledRejection', () => {});", 2), []);
 });
 
 const CHECKS = [

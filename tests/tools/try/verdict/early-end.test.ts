@@ -58,22 +58,29 @@ test('a program that makes up for the call, or that is asked to stop, has not en
   );
 });
 
-test('a program that always exits during a call gets a risk, unless an error or an empty event loop has ended it', () => {
+test('a program that calls process.exit gets a risk only if all missing writes are those of a library', () => {
   const call = { id: '1.1', words: ['sadd'], source: null };
   const origin = { process: '1', id: call.id, after: [], joinsBatch: false };
   const waiting = { ...NOTHING_SEEN, unsettled: [call] };
-  const rulesOf = (usual: HookReport, underFault: HookReport): readonly string[] => {
-    const lost = stopped();
-    lost.events = lost.events.map(event => (event.kind === 'call' ? { ...event, origin } : event));
+  const exited = { ...waiting, hasCalledExit: true };
+  const ofLibrary = { libraryLine: 'queue/worker.js:7' };
+  const rulesOf = (place: object, hookReport: HookReport): readonly string[] => {
+    const placed = (recording: Recording): Recording => {
+      recording.events = recording.events.map(event =>
+        event.kind === 'call' ? { ...event, ...place, origin } : event,
+      );
+      return recording;
+    };
     const program: Program = faults =>
-      faults === '' ? [saving(NAMES), { hookReport: usual }] : [lost, { hookReport: underFault }];
+      faults === '' ? [placed(saving(NAMES)), { hookReport: exited }] : [placed(stopped()), { hookReport }];
     const { findings } = judged(program, [FAULT]);
     return findings.flatMap(({ rule, finding }) => (finding.kind === 'ended-early' ? rule : []));
   };
-  assert.equal(rulesOf(waiting, waiting), ['tolerable-state']);
-  assert.equal(rulesOf(NOTHING_SEEN, waiting), ['ended-early']);
-  assert.equal(rulesOf(waiting, { ...waiting, rejected: [call] }), ['ended-early']);
-  assert.equal(rulesOf(waiting, { ...waiting, hasStrandedCall: true }), ['ended-early']);
+  assert.equal(rulesOf(ofLibrary, exited), ['tolerable-state']);
+  assert.equal(rulesOf(ofLibrary, { ...exited, unsettled: [], rejected: [call] }), ['tolerable-state']);
+  assert.equal(rulesOf({ source: 'save.js:3' }, exited), ['ended-early']);
+  assert.equal(rulesOf({}, exited), ['ended-early']);
+  assert.equal(rulesOf(ofLibrary, waiting), ['ended-early']);
 });
 
 test('an early end that does not repeat is undecided', () => {

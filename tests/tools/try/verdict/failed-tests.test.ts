@@ -136,7 +136,8 @@ test('a hang after a client was closed too early is a proof only at a line of th
 });
 
 test('an unhandled rejection is a crash, unless its client was closed or the fault cannot fail a call', () => {
-  const floating = [{ call: { ...SET_CALL, error: 'Connection is closed' }, source: 'shop.js:5' }];
+  const call = { ...SET_CALL, error: 'Connection is closed' };
+  const floating = [{ call, source: 'shop.js:5', mayBeOfTest: false }];
   const rulesWith = (report: Partial<HookReport>, fault = LOST_SET) =>
     judgedTest(
       faults => [setting(''), faults === '' ? {} : { hookReport: { ...NOTHING_SEEN, floating, ...report } }],

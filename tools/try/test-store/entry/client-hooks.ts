@@ -11,6 +11,8 @@ import { entryFile } from './store-thread.js';
 export interface ClientHooks {
   /** Ends the holds of the last run, and sets those of the next. */
   arm(holds: readonly HookHold[]): void;
+  /** Notes the files on the stack that has called `explore`. They are the test. */
+  noteCallers(stack: string): void;
   /** Notes the call whose error the function has thrown, and the calls that still wait. */
   noteFailure(error: unknown): void;
   takeNotes(): readonly HookNote[];

@@ -86,10 +86,12 @@ function probeTimers(): () => boolean {
 const isTexts = (value: unknown): boolean =>
   value === null || (Array.isArray(value) && value.every(item => typeof item === 'string'));
 
+/** @param callers the stack trace of the test's call */
 export async function explore(
   thread: StoreThread,
   body: () => unknown,
   options: ExploreOptions,
+  callers: string,
 ): Promise<ExploreCoverage> {
   const { faults = null, runs = null, schedule = null, accept = [], timeoutMs = USUAL_TIMEOUT_MS } = options;
   const { strict = false, bail = false } = options;
@@ -120,6 +122,7 @@ export async function explore(
     while (state.kind === 'run') {
       const number = ++run;
       hooks?.takeNotes();
+      hooks?.noteCallers(callers);
       hooks?.arm(state.holds);
       const ended = (async (): Promise<BodyEnd> => {
         try {

@@ -188,8 +188,10 @@ export class RedisServer {
       );
     }
     this.#isExploring = true;
+    const callers = { stack: '' };
+    Error.captureStackTrace(callers, RedisServer.prototype.explore);
     try {
-      return await explore(this.#thread, body, options);
+      return await explore(this.#thread, body, options, String(callers.stack));
     } finally {
       this.#isExploring = false;
     }
