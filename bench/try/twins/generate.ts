@@ -118,10 +118,10 @@ export const FAMILIES = {
   'SET … EX is split': {
     body: (write, isWrong) => {
       const [key] = write.drawn.keys;
-      const split = [write.call('SET', key, 'open'), write.call('EXPIRE', key, '600')];
-      return isWrong ? split : [write.call('SET', key, 'open', 'EX', '600')];
+      const split = [write.call('SET', key, 'active'), write.call('EXPIRE', key, '600')];
+      return isWrong ? split : [write.call('SET', key, 'active', 'EX', '600')];
     },
-    result: ({ drawn }) => [['GET', drawn.keys[0]], 'open'],
+    result: ({ drawn }) => [['GET', drawn.keys[0]], 'active'],
     holds: expiresOrIsMissing,
   },
   'no MULTI around a write and its EXPIRE': {
@@ -243,8 +243,8 @@ export const FAMILIES = {
     client: 'node-redis',
   },
   'no error listener': {
-    body: write => [write.retried('SET', write.drawn.keys[0], 'open')],
-    result: ({ drawn }) => [['GET', drawn.keys[0]], 'open'],
+    body: write => [write.retried('SET', write.drawn.keys[0], 'active')],
+    result: ({ drawn }) => [['GET', drawn.keys[0]], 'active'],
     holds: async () => true,
     client: 'node-redis',
   },
