@@ -12,7 +12,7 @@ import { MUTANTS, mutantNamed } from '../../src/sim/mutants/mutants.js';
 import { drawPlan } from '../../src/sim/plan/draw-plan.js';
 import { simulateWith } from '../../src/sim/simulate-with.js';
 import { simulate } from '../../src/sim/simulation.js';
-import { isLong } from '../helpers/long-form.js';
+import { inLongForm, isLong } from '../helpers/long-form.js';
 
 /** Enough seeds to find each of these mutants, and few enough for a test. */
 const SEEDS = 24;
@@ -99,15 +99,21 @@ test('the table has a seed for every mutant', () => {
   );
 });
 
-if (isLong) {
-  for (const [name, seed] of ROWS) {
-    test(`seed ${seed} detects ${name}, and passes without it`, () => {
-      const mutant = mutantNamed(name) ?? null;
-      const plan = drawPlan(seed, { allFaults: true, ...mutant?.plan });
-      assert.is(simulate(plan).violation, null, `${name}: seed ${seed} fails without the mutant`);
-      assert.ok(simulateWith(mutant, plan).violation, `${name}: seed ${seed} does not detect it`);
-    });
-  }
+/** The short form tries these seeds too, because no mutant of `FAST` breaks the same part. */
+const ALWAYS_TRIED = new Set([
+  'accept-older-term',
+  'damage-ends-the-log',
+  'dead-waiter-keeps-job',
+  'result-of-pop-dropped',
+  'snapshot-renamed-before-sync',
+  'sync-error-ignored',
+]);
+
+for (const [name, seed] of ROWS.filter(([each]) => isLong || ALWAYS_TRIED.has(each))) {
+  const mutant = mutantNamed(name) ?? null;
+  const plan = drawPlan(seed, { allFaults: true, ...mutant?.plan });
+  test(`seed ${seed} detects ${name}`, () => assert.ok(simulateWith(mutant, plan).violation));
+  inLongForm(test)(`seed ${seed} passes without ${name}`, () => assert.is(simulate(plan).violation, null));
 }
 
 test.run();

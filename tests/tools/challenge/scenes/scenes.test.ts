@@ -59,9 +59,13 @@ test('each scene has a planted bug', () => {
   );
 });
 
+/** The diagnosis of a stall has rules of its own, so the short form always tries these bugs. */
+const STALLING_BUGS = ['keeps its vote', 'is silent after its second win', 'never goes back'].map(plantedBug);
+
 run('each planted bug fails its scene under its own rule, with the decisive messages', async () => {
   const wrong: string[] = [];
-  await sideBySide(casesOf(PLANTED_BUGS, 6), 2, async ([bug, scene, rule]) => {
+  const bugs = new Set([...casesOf(PLANTED_BUGS, 6), ...STALLING_BUGS]);
+  await sideBySide([...bugs], 2, async ([bug, scene, rule]) => {
     const results = await playBug(bug, scene);
     const [finding] = challengeResultOf(results).findings;
     const count = finding?.messages.length ?? 0;
