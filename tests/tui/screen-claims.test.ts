@@ -13,10 +13,10 @@ import { Random } from '../../src/base/random.js';
 import type { Followed } from '../../src/cluster/common/actions/followed.js';
 import type { Cluster } from '../../src/index.js';
 import { isLong } from '../helpers/long-form.js';
-import { withVirtualCluster } from '../helpers/virtual/cluster.js';
+import { GIVEN_SEED, withVirtualCluster } from '../helpers/virtual/cluster.js';
 import { LiveScreen } from './live-screen.js';
 
-const SEED = Number(process.env.TEST_SEED) || 96;
+const SEED = GIVEN_SEED ?? 96;
 const test = suite(`claims of the screen (seed ${SEED})`);
 
 /** Elections are slow, so that an isolated node still forwards a write to its leader. */
@@ -301,7 +301,8 @@ test('each step is true while the user drops messages and kills nodes between th
   onStage(5, async stage => {
     const { cluster, screen, random, nodes } = stage;
     await stopTime(screen);
-    for (let round = 0; round < (isLong ? 4 : 2); round++) {
+    // In the third round of the default seed, the last message in flight goes to a dead node.
+    for (let round = 0; round < (isLong ? 4 : 3); round++) {
       const word = `v${round}`;
       const origin = random.below(nodes.length);
       screen.run(`n${origin}> set name ${word}`);

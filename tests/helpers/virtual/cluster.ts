@@ -27,13 +27,15 @@ if (clusterSetTimeout !== setTimeout)
 const DEFAULT_SEED = 7;
 const CALL_TIMEOUT_MS = 120_000;
 
-function chosenSeed(): number {
+function givenSeed(): number | undefined {
   const given = process.env.TEST_SEED;
-  if (given === 'random') return Math.floor(Math.random() * 2 ** 31);
-  return Number(given ?? DEFAULT_SEED);
+  if (given === undefined) return undefined;
+  return given === 'random' ? Math.floor(Math.random() * 2 ** 31) : Number(given);
 }
 
-const SEED = chosenSeed();
+/** The seed that `TEST_SEED` has chosen. Without one, a test may use a seed of its own. */
+export const GIVEN_SEED = givenSeed();
+const SEED = GIVEN_SEED ?? DEFAULT_SEED;
 
 /** Does what the runtime's thread does, but in this thread. */
 function hostHere(spec: RuntimeSpec, subscriptions: Subscriptions): ConstructorParameters<typeof Cluster>[0] {
@@ -85,7 +87,8 @@ export async function withVirtualCluster<Result>(
       return use(cluster);
     });
   } catch (error) {
-    process.stdout.write(`repeat this failure with TEST_SEED=${SEED}\n`);
+    const setting = GIVEN_SEED === undefined ? 'without TEST_SEED' : `with TEST_SEED=${GIVEN_SEED}`;
+    process.stdout.write(`repeat this failure ${setting}\n`);
     throw error;
   } finally {
     await inVirtualTime(() => cluster.stop());

@@ -212,7 +212,7 @@ export class Follower {
     else await observer.ask(queryFor);
     if (recording.isOver) return;
     recording.update(observer.moment, otherwise);
-    if (story.isComplete && recording.inFlight.length === 0) this.#end(recording);
+    if (story.isComplete && !recording.hasUntoldInFlight) this.#end(recording);
   }
 
   /** Works until the recording has a step after the given one. */

@@ -113,6 +113,11 @@ export class Recording {
     return withoutRepetitions(messages);
   }
 
+  /** Whether a message is in flight that no step has reported as lost. A leader repeats its messages to a dead node for ever. */
+  get hasUntoldInFlight(): boolean {
+    return this.inFlight.some(message => this.#isUntold({ ...message, fate: 'lost' }));
+  }
+
   /** Notes a message that the router has seen. Returns true if the message may lead to a new step. */
   add(from: number, to: number, packed: PackedMessage, fate: Passage['fate']): boolean {
     this.#isIncomplete ||= this.#passages.length >= MAX_PASSAGES || this.#bytes > MAX_BYTES;
