@@ -12,7 +12,7 @@ import { connect, plain } from '../../src/base/client/index.js';
 import type { Cluster } from '../../src/cluster/library/cluster.js';
 import { startCluster } from '../../src/cluster/library/start-cluster.js';
 import { freePorts } from '../helpers/free-ports.js';
-import { isLong } from '../helpers/long-form.js';
+import { inLongForm } from '../helpers/long-form.js';
 import { assertNoJobLost } from '../helpers/popping-workers.js';
 import { eventually } from '../helpers/serve.js';
 import { STABLE_ELECTIONS } from '../helpers/stable-elections.js';
@@ -50,31 +50,30 @@ test('each job is with a worker or in the list after the removal of their node',
   }
 });
 
-if (isLong) {
-  test('a node whose removal cannot be completed serves again', async () => {
-    const cluster = await startCluster(OPTIONS);
-    try {
-      const nodes = await servingNodes(cluster);
-      const { leader } = await cluster.waitFor(status => status.leader !== null);
-      const [dead, leaving] = nodes.filter(({ node }) => node !== leader);
-      assert.ok(dead && leaving);
-      await cluster.kill(dead.node);
-      // The leader stays, but no majority can store the change.
-      await cluster.execute(`disk ${leaving.node} full`);
-      const removal = cluster.removeNode(leaving.node).catch(() => {});
-      for (const phase of ['draining', 'serving']) {
-        await eventually(phase, 90_000, async () =>
-          (await cluster.status()).nodes[leaving.node]?.phase === phase ? true : undefined,
-        );
-      }
-      const connection = await connect({ host: leaving.host, port: leaving.port, timeoutMs: 30_000 });
-      assert.is(plain(await connection.command(['ECHO', 'again'])), 'again');
-      connection.close();
-      await removal;
-    } finally {
-      await cluster.stop();
+inLongForm(test)('a node whose removal cannot be completed serves again', async () => {
+  const cluster = await startCluster(OPTIONS);
+  try {
+    const nodes = await servingNodes(cluster);
+    const { leader } = await cluster.waitFor(status => status.leader !== null);
+    const [dead, leaving] = nodes.filter(({ node }) => node !== leader);
+    assert.ok(dead && leaving);
+    await cluster.kill(dead.node);
+    // The leader stays, but no majority can store the change.
+    await cluster.execute(`disk ${leaving.node} full`);
+    // Without `force`, the leader would refuse the removal before the node drains.
+    const removal = cluster.execute(`remove ${leaving.node} force`);
+    for (const phase of ['draining', 'serving']) {
+      await eventually(phase, 90_000, async () =>
+        (await cluster.status()).nodes[leaving.node]?.phase === phase ? true : undefined,
+      );
     }
-  });
-}
+    const connection = await connect({ host: leaving.host, port: leaving.port, timeoutMs: 30_000 });
+    assert.is(plain(await connection.command(['ECHO', 'again'])), 'again');
+    connection.close();
+    assert.is((await removal).kind, 'failed');
+  } finally {
+    await cluster.stop();
+  }
+});
 
 test.run();

@@ -41,7 +41,7 @@ const KINDS: readonly (readonly [kind: string, command: string, failure: RegExp]
 ];
 
 /** These programs check nothing, and a correct design has the same calls. */
-const UNDECIDED = ['mark', 'events'];
+const RISKS = ['mark', 'events'];
 /** These careful versions skip a duplicate in memory, so their calls are those of the mistake. */
 const DOUBTED_TWINS = ['events'];
 
@@ -54,19 +54,22 @@ for (const [kind, command, failure] of casesOf(KINDS, 2)) {
 
   test(`${kind}: the mistake is found by its result`, () => {
     const { code, stdout, stderr } = run();
-    assert.is(code, 1, stdout + stderr);
+    const isRisk = RISKS.includes(kind);
+    assert.is(code, isRisk ? 0 : 1, stdout + stderr);
     const { verdict, findings } = JSON.parse(stdout);
     assert.match(findings[0].text, failure);
-    assert.is(verdict, UNDECIDED.includes(kind) ? 'undecided' : 'fail');
+    assert.equal([verdict, findings[0].evidence], isRisk ? ['pass', 'risk'] : ['fail', 'proof']);
   });
 
   test(`${kind}: the careful twin is not accused`, () => {
     const { code, stdout, stderr } = run('careful');
-    const isDoubted = DOUBTED_TWINS.includes(kind);
-    assert.is(code, isDoubted ? 1 : 0, stdout + stderr);
+    assert.is(code, 0, stdout + stderr);
     const { verdict, findings } = JSON.parse(stdout);
-    assert.is(verdict, isDoubted ? 'undecided' : 'pass');
-    if (isDoubted) assert.not.match(findings[0].text, 'printed');
+    assert.is(verdict, 'pass');
+    if (DOUBTED_TWINS.includes(kind)) {
+      assert.is(findings[0].evidence, 'risk');
+      assert.not.match(findings[0].text, 'printed');
+    }
   });
 }
 

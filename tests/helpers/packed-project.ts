@@ -62,6 +62,8 @@ export class PackedProject {
     if (isLong) packInto(home, this.#folder);
     else copyInto(home);
     this.write('package.json', '{ "name": "tried", "private": true }');
+    // Without this file, tsx and webpack would follow the `paths` of this repository to the declarations.
+    this.write('tsconfig.json', '{}');
     symlinkSync(join(PROGRAMS, 'vitest'), this.at('node_modules/vitest'));
     for (const [path, text] of manualFiles()) this.write(path, text);
   }

@@ -57,8 +57,6 @@ function tryAll(tried: PackedProject): void {
 
   test('TypeScript 5.0 knows the types, whatever the rules; tsx runs them', () => {
     tried.write('typed/main.ts', TYPED);
-    // Or tsx would follow the `paths` of this repository to the declarations.
-    tried.write('typed/tsconfig.json', '{}');
     for (const [module, resolution] of casesOf(RULES, 1)) {
       const rules = ['--module', module, '--moduleResolution', resolution];
       const flags = [
