@@ -101,7 +101,7 @@ const MODES: Readonly<Record<string, (flags: BenchFlags) => Promise<void>>> = {
 };
 
 const USUAL_LOADS = 'set:1,set:16,get:1,get:16';
-/** Few loads, because the regression guard of CI has only one minute. */
+/** Few loads, because the regression guard has only one minute. */
 const GUARD_LOADS = 'set:1,set:16,get:1';
 
 const OPTIONS = {

@@ -1,8 +1,9 @@
 /**
- * Compares this build with an earlier one, in turns within one run. This shows the effect of a change, and is the regression guard of CI.
+ * Compares this build with an earlier one, in turns within one run. This shows the effect of a change, and is the regression guard of
+ * `.ci/long`.
  *
- * A slower result fails the run only if a second trial with new processes confirms it. If the machine is too busy for a verdict, the run
- * does not fail.
+ * A slower result fails the run only if a second trial with new processes confirms it. The last line counts the loads. A load without a
+ * verdict counts as skipped.
  *
  * @module
  */
@@ -13,6 +14,7 @@ import { type LoadSuite, NAMED_SUITES, usualSuite } from '../loads/compared-load
 import { keepResult, say } from '../results.js';
 import { THIS_BUILD } from '../serve.js';
 import { type Comparison, compareInTurn, plotsOf, showComparison } from '../statistics/comparison.js';
+import { type Outcome, outcomeOf, type Verdict } from '../statistics/regression.js';
 
 /** Compares this build with the earlier commit in `flags.names`, or with the build in the output folder `flags.build`. */
 export async function benchCompare(flags: BenchFlags): Promise<void> {
@@ -33,6 +35,7 @@ export async function benchCompare(flags: BenchFlags): Promise<void> {
   } catch (error) {
     if (!(error instanceof NoEarlierBuild)) throw error;
     process.stdout.write(`nothing to compare with: ${error.message}\n`);
+    sayTotals(['skipped']);
   }
 }
 
@@ -41,24 +44,36 @@ async function compareWith(folder: string, flags: BenchFlags): Promise<void> {
   const named = [...NAMED_SUITES].find(([name]) => flags.names.includes(name));
   const suite = named?.[1] ?? usualSuite(flags);
   const first = await trial(program, suite, flags);
-  const suspects = suite.loads.filter((_, i) => isWorse(first[i], suite));
-  const confirmed: Comparison[] = [];
+  const suspects = first.filter(row => verdictsOf(row, suite).includes('slower')).map(({ load }) => load);
+  let again: readonly Comparison[] = [];
   if (suspects.length > 0) {
     say('a loss: tried again with fresh processes');
-    const again = await trial(program, { ...suite, loads: suspects }, flags);
-    confirmed.push(...again.filter(row => isWorse(row, suite)));
+    const loads = suite.loads.filter(({ name }) => suspects.includes(name));
+    again = await trial(program, { ...suite, loads }, flags);
   }
   process.stdout.write(
     flags.json ? `${JSON.stringify(first)}\n` : `${first.map(showComparison).join('\n')}\n`,
   );
   say(`kept in ${keepResult('compare', first, plotsOf(first, ['this build', 'the one before']))}`);
-  for (const row of confirmed) process.stdout.write(`worse, twice: ${showComparison(row)}\n`);
-  if (confirmed.length > 0) process.exitCode = 1;
+  const outcomes: Outcome[] = [];
+  for (const row of first) {
+    const last = again.find(({ load }) => load === row.load) ?? row;
+    const outcome = outcomeOf(verdictsOf(row, suite), verdictsOf(last, suite));
+    if (outcome === 'failed') process.stdout.write(`worse, twice: ${showComparison(last)}\n`);
+    outcomes.push(outcome);
+  }
+  sayTotals(outcomes);
+  if (outcomes.includes('failed')) process.exitCode = 1;
 }
 
-function isWorse(row: Comparison | undefined, { judged }: LoadSuite): boolean {
-  const verdicts = judged === 'speed' ? [row?.cpu, row?.time] : [row?.[judged]];
-  return verdicts.some(figure => figure?.verdict === 'slower');
+function verdictsOf(row: Comparison, { judged }: LoadSuite): readonly Verdict['verdict'][] {
+  const figures = judged === 'speed' ? [row.cpu, row.time] : [row[judged]];
+  return figures.map(({ verdict }) => verdict);
+}
+
+function sayTotals(outcomes: readonly Outcome[]): void {
+  const count = (outcome: Outcome): number => outcomes.filter(each => each === outcome).length;
+  say(`${count('passed')} passed, ${count('failed')} failed, ${count('skipped')} skipped`);
 }
 
 function trial(

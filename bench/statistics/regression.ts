@@ -70,6 +70,22 @@ export function judge({ ours, other }: Alternation, lossAllowed = LOSS_ALLOWED):
   return { verdict: isSlower ? 'slower' : 'fine', ratio, interval, noise };
 }
 
+export type Outcome = 'passed' | 'failed' | 'skipped';
+
+/**
+ * Decides how a load counts. It passes only if every figure was fine, and fails only if a second trial confirms the slowdown.
+ *
+ * @param first verdicts of the first trial
+ * @param last verdicts of the second trial, or of the first one if it found no slowdown
+ */
+export function outcomeOf(
+  first: readonly Verdict['verdict'][],
+  last: readonly Verdict['verdict'][],
+): Outcome {
+  if (first.includes('slower') && last.includes('slower')) return 'failed';
+  return first.every(verdict => verdict === 'fine') ? 'passed' : 'skipped';
+}
+
 const mean = (one: number, other: number): number => (one + other) / 2;
 
 const difference = (one: number, other: number): number => Math.max(one, other) / Math.min(one, other) - 1;

@@ -5,7 +5,7 @@
  */
 import * as assert from 'node:assert/strict';
 import { suite } from 'uvu';
-import { judge, medianInterval } from '../../bench/statistics/regression.js';
+import { judge, medianInterval, outcomeOf } from '../../bench/statistics/regression.js';
 
 const guard = suite('regression guard');
 
@@ -56,6 +56,13 @@ guard('the interval of a median leaves out the ends of many values', () => {
 
 guard('a gain is fine', () => {
   assert.equal(judge({ ours: [50, 51, 52, 50], other: [100, 100, 101, 100, 99] }).verdict, 'fine');
+});
+
+guard('a load passes only with proof, and fails only if two trials agree', () => {
+  assert.equal(outcomeOf(['fine', 'fine'], ['fine', 'fine']), 'passed');
+  assert.equal(outcomeOf(['fine', 'too-noisy'], ['fine', 'too-noisy']), 'skipped');
+  assert.equal(outcomeOf(['fine', 'slower'], ['fine', 'fine']), 'skipped');
+  assert.equal(outcomeOf(['fine', 'slower'], ['slower', 'too-noisy']), 'failed');
 });
 
 guard.run();
