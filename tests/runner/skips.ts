@@ -6,17 +6,24 @@
  */
 import type { Result } from './result.js';
 
-/** The files that may skip tests on a machine with all programs, each with the reason. */
+/** What a machine may lack although CI has installed all programs: the files, each with the reason that it prints after "skipped: ". */
 const MAY_SKIP: Readonly<Record<string, string>> = {
-  'e2e/deployment/hosts.test.js': 'needs network namespaces, which a container may lack',
-  'e2e/deployment/small-container.test.js': 'needs control groups for memory, which a container may lack',
+  // A container may lack these.
+  'e2e/deployment/hosts.test.js': 'needs network namespaces',
+  'e2e/deployment/small-container.test.js': 'needs root and control groups for memory',
+  // Neither Debian nor conda-forge has this library.
+  'tools/try/proxy/same-findings.test.js': 'needs walrus',
 };
 
 export const FORBIDDEN_SKIP = 'skipped a test, but is not listed in tests/runner/skips.ts';
 
-/** Returns the result as a failure if its file skipped something and is not on the list. */
+/** Returns the result as a failure if its file skipped something for a reason that is not on the list. */
 export function forbidSkips(result: Result): Result {
-  const hasSkipped = result.skipped > 0 || /^skipped: /m.test(result.output);
-  if (!hasSkipped || result.verdict !== '' || result.file in MAY_SKIP) return result;
+  const reasons = result.output.match(/(?<=^skipped: ).*/gm) ?? [];
+  const hasSkipped = result.skipped > 0 || reasons.length > 0;
+  const listed = MAY_SKIP[result.file];
+  const isListed =
+    listed !== undefined && reasons.length > 0 && reasons.every(each => each.startsWith(listed));
+  if (!hasSkipped || isListed || result.verdict !== '') return result;
   return { ...result, failed: 1, verdict: FORBIDDEN_SKIP };
 }

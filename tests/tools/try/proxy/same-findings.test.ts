@@ -71,6 +71,8 @@ interface Program {
   readonly folder: string;
   readonly fault: string;
   readonly bugs: string | undefined;
+  /** What the program needs besides its interpreter. */
+  readonly library?: string;
   readonly interpreter: () => string | undefined;
 }
 
@@ -82,7 +84,8 @@ const PROGRAMS: readonly Program[] = [
     folder: 'programs',
     interpreter: () => process.execPath,
   })),
-  ...FOUND.map(([, file, fault, module]) => ({
+  ...FOUND.map(([library, file, fault, module]) => ({
+    library,
     file,
     fault,
     bugs: FOUND_BUGS[file],
@@ -155,7 +158,8 @@ for (const group of groupsOfCases(process.env.RAFTKV_PROGRAMS?.split(','))) {
   const cases = group.flatMap(each => {
     const interpreter = each.program.interpreter();
     if (interpreter !== undefined) return [{ ...each, interpreter }];
-    test.skip(`${nameOf(each)}: its library is not installed`, () => {});
+    process.stdout.write(`skipped: needs ${each.program.library}\n`);
+    test.skip(nameOf(each), () => {});
     return [];
   });
   if (cases.length === 0) continue;
