@@ -4,7 +4,7 @@ import * as assert from 'uvu/assert';
 import { COMMAND_TABLE } from '../../../src/cluster/gateway/commands/lookup.js';
 import type { Act, Experiment } from '../../../tools/lab/experiment/experiment.js';
 import { Projector } from '../../../tools/lab/session/lab-view.js';
-import { triesOf } from '../../helpers/long-form.js';
+import { isLong } from '../../helpers/long-form.js';
 import { fc } from '../../helpers/properties.js';
 import { play } from './sessions.js';
 
@@ -246,7 +246,7 @@ test('with all rules on, no mix of typed commands and faults makes the verdict r
       assert.is(session.blame?.sentence ?? session.violation?.message ?? null, null);
       judged += session.verdict.operations;
     }),
-    { numRuns: triesOf(150), endOnFailure: true, includeErrorInReport: true },
+    { numRuns: isLong ? 150 : 25, endOnFailure: true, includeErrorInReport: true },
   );
   assert.ok(judged > 100, `only ${judged} calls were judged`);
 });
