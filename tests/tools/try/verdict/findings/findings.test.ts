@@ -792,6 +792,15 @@ test('a TTL counts as unwanted if the program removes it, and not if a script cr
   assert.equal(withLastRefused([], writes, anew), ['never-expires wrong']);
 });
 
+test('a queued job that gets its TTL from its worker is only a risk, but the result of that worker is not', () => {
+  const job = ['hset job:7 state queued', 'rpush jobs 7', 'lpop jobs', 'expire job:7 60'];
+  assert.ok(withLastRefused([], job).includes('never-expires risk'));
+  const result = ['lpop jobs', 'hset result:7 state done', 'expire result:7 60'];
+  assert.ok(withLastRefused(['rpush jobs 7'], result).includes('never-expires wrong'));
+  const otherJob = ['hset job:7 state queued', 'lpop jobs', 'expire job:7 60'];
+  assert.ok(withLastRefused(['rpush jobs 8'], otherJob).includes('never-expires wrong'));
+});
+
 test('repeats of one request lose an update only if each would change the value further', () => {
   const raced = (
     read: string,

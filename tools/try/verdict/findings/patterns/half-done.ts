@@ -31,6 +31,8 @@ const INDEX =
   'a record and its index entry are written separately. That is harmless if readers skip the missing half, and wrong if they rely on it';
 const TWO_COUNTERS =
   'one counter changed by 1, and the opposite change of another counter was not made. That is harmless if the two are unrelated, and wrong if their sum must stay the same';
+const QUEUED =
+  'the key gets its TTL only after its id has left a queue. That is harmless if the key must stay until its job is done, and wrong if no worker will take the job';
 
 /** A first write of a pair, in an operation that a failed call has stopped. */
 interface Stop {
@@ -130,14 +132,20 @@ function isOpen(
 const isSentTwice = (record: ProgramRecord, write: ProgramOperation): boolean =>
   isLost(write) && record.repetitionsOf(write).some(isExecuted) && record.isExtra(write, 'identity');
 
+/** Returns why a correct design may have these two writes. */
+function doubtOf({ pairing, mayBeUnrelated, isHandedOver }: WritePair): string | undefined {
+  if (pairing.kind === 'index') return INDEX;
+  if (pairing.kind === 'ttl' && isHandedOver) return QUEUED;
+  return mayBeUnrelated ? TWO_COUNTERS : undefined;
+}
+
 function findingOf(record: ProgramRecord, { pair, first, failed }: Stop, subject: string): Finding {
   const { pairing, second, source } = pair;
   const isTtl = pairing.kind === 'ttl';
   const harm = `${wordText(isTtl ? withoutDatabase(subject) : subject)} ${pairing.harm}`;
   const names = second.commands.map(({ command }) => command.name.toUpperCase()).join(' and ');
   const missing = `the ${names}${source === undefined ? '' : ` at ${lineOf(second.call, pair.first.call)}`}`;
-  const countersDoubt = pair.mayBeUnrelated ? TWO_COUNTERS : undefined;
-  const doubt = pairing.kind === 'index' ? INDEX : countersDoubt;
+  const doubt = doubtOf(pair);
   const finding = record.finding(
     {
       kind: isTtl ? 'never-expires' : 'half-done',

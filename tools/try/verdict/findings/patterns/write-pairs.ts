@@ -23,6 +23,8 @@ export interface WritePair extends SeparateWrites {
   readonly pairing: Pairing;
   /** Set if the two writes may also be unrelated: both count by 1, and the operation writes something else between them. */
   readonly mayBeUnrelated: boolean;
+  /** Set if the id of the first write's key is taken from a queue before the second write, so that a consumer makes the second. */
+  readonly isHandedOver: boolean;
   /** All first writes of this place that got their second write. */
   readonly completedCalls: Set<RecordedCall>;
 }
@@ -126,6 +128,9 @@ export const writePairsIn = memoized((events: readonly RecordedEvent[]): readonl
       const countsByOne = isTransfer && step.effects[pairing.first].every(amount => amount === '1');
       const mayBeUnrelated =
         countsByOne && second !== candidates.find(each => each.write.shape !== first.shape);
+      const isHandedOver = rest
+        .slice(0, rest.indexOf(second))
+        .some(({ effects }) => effects.removes.some(element => step.effects.creates.includes(element)));
       const source = lineOf(first.call, second.write.call);
       const id = `${pairing.first} ${source ?? first.shape}`;
       if (!pairs.has(id))
@@ -135,6 +140,7 @@ export const writePairsIn = memoized((events: readonly RecordedEvent[]): readonl
           second: second.write,
           source,
           mayBeUnrelated,
+          isHandedOver,
           completedCalls: new Set(),
         });
       pairs.get(id)?.completedCalls.add(first.call);
