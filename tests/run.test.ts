@@ -64,6 +64,7 @@ async function run(
   files: Readonly<Record<string, string>>,
   timeoutMs = 60_000,
   args: readonly string[] = [],
+  seed = '',
 ): Promise<Run> {
   // The folder is inside this project, so that uvu is found.
   const project = mkdtempSync(join(import.meta.dirname, '../tried-'));
@@ -82,13 +83,20 @@ async function run(
     writeFileSync(join(directory, 'package.json'), '{"type":"module"}');
     for (const [name, text] of Object.entries(files)) writeFileSync(join(directory, `${name}.test.js`), text);
     const child = spawn(process.execPath, [join(directory, 'run.js'), ...args], {
-      env: { ...process.env, RAFTKV_LONG_TESTS: undefined, TEST_FILE_TIMEOUT_MS: String(timeoutMs) },
-      stdio: ['ignore', 'pipe', 'inherit'],
+      env: {
+        ...process.env,
+        RAFTKV_LONG_TESTS: undefined,
+        TEST_FILE_TIMEOUT_MS: String(timeoutMs),
+        TEST_SEED: seed,
+      },
+      stdio: ['ignore', 'pipe', 'pipe'],
     });
     let output = '';
-    child.stdout.setEncoding('utf8').on('data', (text: string) => {
-      output += text;
-    });
+    for (const stream of [child.stdout, child.stderr]) {
+      stream.setEncoding('utf8').on('data', (text: string) => {
+        output += text;
+      });
+    }
     const code = await new Promise<number | null>(resolve => child.on('close', resolve));
     return { code, output, lastLine: output.trimEnd().split('\n').at(-1) ?? '', times: readTimes(directory) };
   } finally {
@@ -165,6 +173,30 @@ test('with --no-skips, a skipped test fails the run', async () => {
   assert.equal((await run(files)).code, 0);
   const strict = await run(files, 60_000, ['--no-skips']);
   assert.deepEqual([strict.code, strict.lastLine], [1, '2 passed, 2 failed, 1 skipped']);
+});
+
+test('a filter may be the path of a source file, and a filter without a file is refused', async () => {
+  const files = { one: summary(1, 1), other: summary(5, 5) };
+  assert.equal((await run(files, 60_000, ['tests/one.test.ts'])).lastLine, '1 passed, 0 failed, 0 skipped');
+  const { code, lastLine } = await run(files, 60_000, ['one', 'ohter']);
+  assert.deepEqual([code, lastLine], [2, 'no test file has "ohter" in its path']);
+});
+
+test('a random seed is drawn once, so that the second run of a failed file has it too', async () => {
+  const remembers = `
+    import { existsSync, writeFileSync } from 'node:fs';
+    const mark = import.meta.dirname + '/seed-' + Number(process.env.TEST_SEED);
+    const isFirst = !existsSync(import.meta.dirname + '/ran');
+    if (isFirst) for (const file of [mark, import.meta.dirname + '/ran']) writeFileSync(file, '');
+    if (existsSync(mark) && !mark.endsWith('NaN')) { ${FAILS} } else { ${summary(1, 1)} }`;
+  const { output } = await run({ remembers }, 60_000, [], 'random');
+  assert.match(output, /^this run has TEST_SEED=\d+$.*also fails alone/ms);
+  assert.match((await run({ remembers }, 60_000, [], 'abc')).lastLine, /^TEST_SEED: .* found "abc"$/);
+});
+
+test('a file that leaves a timer open is told so', async () => {
+  const leaks = `${summary(1, 1)} setInterval(() => {}, 1_000);`;
+  assert.match((await run({ leaks }, 3_000)).output, /its tests had ended, so it has left a timer/);
 });
 
 test('--slow runs only the slow tier', async () => {

@@ -16,6 +16,7 @@
  * @module
  */
 import { execFileSync } from 'node:child_process';
+import { randomInt } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { join, sep } from 'node:path';
 import { parseArgs } from 'node:util';
@@ -35,13 +36,35 @@ const { values: flags, positionals: filters } = parseArgs({
   options: { all: { type: 'boolean' }, slow: { type: 'boolean' }, 'no-skips': { type: 'boolean' } },
 });
 const isAll = flags.all === true;
-const timeoutMs = Number(process.env.TEST_FILE_TIMEOUT_MS ?? (isAll || flags.slow ? 300_000 : 120_000));
+const timeoutMs = Number(process.env.TEST_FILE_TIMEOUT_MS) || (isAll || flags.slow ? 300_000 : 120_000);
 const root = import.meta.dirname;
 const project = join(root, '../..');
 const slow = readSlowTests(project);
 
+/** A filter may also be the path of a source file, as a shell completes it. */
+function matches(file: string, filter: string): boolean {
+  const path = filter.replaceAll(sep, '/');
+  return file.includes(path.replace(/^(\.\/)?tests\//, '').replace(/\.tsx?$/, '.js'));
+}
+
+function refuse(message: string): never {
+  process.stderr.write(`${message}\n`);
+  process.exit(2);
+}
+
+/** Gives all files the same seed, so that the second run of a failed file repeats the first. */
+function settleSeed(): void {
+  const given = process.env.TEST_SEED ?? '';
+  if (given === '') delete process.env.TEST_SEED;
+  else if (given === 'random') {
+    process.env.TEST_SEED = String(randomInt(1, 2 ** 31));
+    process.stdout.write(`this run has TEST_SEED=${process.env.TEST_SEED}\n`);
+  } else if (!/^-?\d+$/.test(given))
+    refuse(`TEST_SEED: expected a whole number or "random", found "${given}"`);
+}
+
 function isChosen(file: string): boolean {
-  if (filters.length > 0) return filters.some(filter => file.includes(filter.replaceAll(sep, '/')));
+  if (filters.length > 0) return filters.some(filter => matches(file, filter));
   if (isAll) return true;
   if (isLongOnly(file)) return false;
   return flags.slow ? slow.has(file) : !slow.has(file);
@@ -102,6 +125,9 @@ function installLibraries(): void {
 
 async function main(): Promise<void> {
   const files = testFilesIn(root).filter(isChosen);
+  const mistyped = filters.find(filter => !files.some(file => matches(file, filter)));
+  if (mistyped !== undefined) refuse(`no test file has "${mistyped}" in its path`);
+  settleSeed();
   if (files.some(file => slow.has(file))) installLibraries();
   const results = await runAll(files);
   recordTimes(root, isAll ? 'long' : 'short', results);
@@ -117,6 +143,7 @@ async function main(): Promise<void> {
   const passed = sum(result => result.passed);
   const failed = sum(result => result.failed);
   const skipped = sum(result => result.skipped);
+  if (passed + failed === 0) process.stdout.write('failed: no test has run\n');
   process.stdout.write(`${passed} passed, ${failed} failed, ${skipped} skipped\n`);
   process.exitCode = failed > 0 || passed === 0 ? 1 : 0;
 }

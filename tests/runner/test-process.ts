@@ -26,6 +26,12 @@ function end(child: ChildProcess): void {
   }
 }
 
+function timeoutText(output: string, timeoutMs: number): string {
+  const hasEnded = /^\s*Total:\s+\d+$/m.test(output);
+  const leak = '; its tests had ended, so it has left a timer, socket, thread or process open';
+  return `killed after ${timeoutMs} ms without a word${hasEnded ? leak : ''}`;
+}
+
 export function endAll(): void {
   for (const child of running) end(child);
 }
@@ -98,7 +104,7 @@ export function runInProcess(
       clearTimeout(timer);
       end(child);
       running.delete(child);
-      finish(timedOut ? `killed after ${timeoutMs} ms without a word` : code === 0 ? '' : `exit ${code}`);
+      finish(timedOut ? timeoutText(output, timeoutMs) : code === 0 ? '' : `exit ${code}`);
       resolve();
     });
   });

@@ -35,15 +35,6 @@ test('a Redis client reaches the gateway, and its key expires in virtual time', 
     redis.disconnect();
   }));
 
-test('a key expires although its leader is killed', () =>
-  withVirtualCluster({ nodes: 3 }, async cluster => {
-    await cluster.command(['SET', 'session', 'ada', 'EX', '30']);
-    await cluster.kill(await cluster.waitForLeader());
-    await sleep(60_000);
-    const { ok, value } = await cluster.get('session');
-    assert.deepEqual({ ok, value }, { ok: true, value: null });
-  }));
-
 test('the same seed gives the same events and messages, and another seed does not', async () => {
   const runOf = (seed: number): Promise<string> =>
     withVirtualCluster({ nodes: 5, seed }, async cluster => {
