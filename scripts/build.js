@@ -28,6 +28,8 @@ import { bundleTestEntry, transpile } from './transpile.js';
 const SOURCES = ['src', 'tools', 'workers', 'tui', 'tests', 'bench', join('scripts', 'generate')];
 /** A change to any of these files causes a complete build. */
 const SETTINGS = ['tsconfig.json', 'package-lock.json', 'scripts'];
+/** The linters are installed here, which changes nothing that is built. */
+const LINTERS = join('scripts', 'checks');
 /** Folders whose files are only part of bundles, or belong to another project. */
 const NO_MODULES = [
   join('tools', 'try', 'test-store', 'entry'),
@@ -56,7 +58,7 @@ const timeOf = path => statSync(path, { throwIfNoEntry: false })?.mtimeMs ?? 0;
 
 /** Returns `path` with all files and folders below it. The modification time of a folder changes when a file is added or removed. */
 function everythingIn(path) {
-  if (path.endsWith('node_modules')) return [];
+  if (path.endsWith('node_modules') || path === LINTERS) return [];
   if (!statSync(path).isDirectory()) return [path];
   return [path, ...readdirSync(path).flatMap(name => everythingIn(join(path, name)))];
 }

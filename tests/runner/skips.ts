@@ -10,7 +10,7 @@ import type { Result } from './result.js';
 const MAY_SKIP: Readonly<Record<string, string>> = {
   // A container may lack these.
   'e2e/deployment/hosts.test.js': 'needs network namespaces',
-  'e2e/deployment/small-container.test.js': 'needs root and control groups for memory',
+  'e2e/deployment/small-container.long.test.js': 'needs root and control groups for memory',
   // Neither Debian nor conda-forge has this library.
   'tools/try/proxy/same-findings.test.js': 'needs walrus',
 };
