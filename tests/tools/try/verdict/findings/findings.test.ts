@@ -797,6 +797,8 @@ test('a queued job that gets its TTL from its worker is only a risk, but the res
   assert.ok(withLastRefused([], job).includes('never-expires risk'));
   const result = ['lpop jobs', 'hset result:7 state done', 'expire result:7 60'];
   assert.ok(withLastRefused(['rpush jobs 7'], result).includes('never-expires wrong'));
+  const session = ['hset session:7 user ann', 'srem pending 7', 'expire session:7 60'];
+  assert.ok(withLastRefused(['sadd pending 7'], session).includes('never-expires wrong'));
   const otherJob = ['hset job:7 state queued', 'lpop jobs', 'expire job:7 60'];
   assert.ok(withLastRefused(['rpush jobs 8'], otherJob).includes('never-expires wrong'));
 });

@@ -104,6 +104,10 @@ function completionOf(
   return undefined;
 }
 
+/** Whether a later write takes the id of a new key from a queue. A write that names the id, such as SREM, has not learned it there. */
+const takesIdOf = ({ effects: { creates } }: WriteStep, { write, effects }: WriteStep): boolean =>
+  effects.removes.some(id => creates.includes(id) && !write.commands.some(({ args }) => args.includes(id)));
+
 /** Returns the first pair of each pairing and place. */
 export const writePairsIn = memoized((events: readonly RecordedEvent[]): readonly WritePair[] => {
   const all = operationsIn(events);
@@ -128,9 +132,7 @@ export const writePairsIn = memoized((events: readonly RecordedEvent[]): readonl
       const countsByOne = isTransfer && step.effects[pairing.first].every(amount => amount === '1');
       const mayBeUnrelated =
         countsByOne && second !== candidates.find(each => each.write.shape !== first.shape);
-      const isHandedOver = rest
-        .slice(0, rest.indexOf(second))
-        .some(({ effects }) => effects.removes.some(element => step.effects.creates.includes(element)));
+      const isHandedOver = rest.slice(0, rest.indexOf(second)).some(each => takesIdOf(step, each));
       const source = lineOf(first.call, second.write.call);
       const id = `${pairing.first} ${source ?? first.shape}`;
       if (!pairs.has(id))
