@@ -16,7 +16,7 @@ import { measureLargeSuites } from './large-suites.js';
 import { type ProjectScore, STEPS, scoreProject } from './projects.js';
 import { scorePairs } from './published-pairs.js';
 import { runTry } from './run-try.js';
-import { twinsOf } from './twins/generate.js';
+import { FAMILIES, twinsOf } from './twins/generate.js';
 import { brokenRules, type JudgedTwins, judgeTwins, pairText, processRunners } from './twins/judge-twins.js';
 
 /** @param wanted names of programs; all if it is empty */
@@ -144,11 +144,16 @@ const twins: Score = async (targets, [count = '1000', first = '0', share = Strin
     const seed = Number(first) + at;
     const turn = seed / Number(share);
     const runner = Number.isInteger(turn) ? runners[Math.floor(turn / 2) % runners.length] : undefined;
-    return runner === undefined ? twinsOf(seed, 'explore') : twinsOf(seed, runner, turn % 2 === 0);
+    // The changes take turns, so each round of them has the hook or lacks it.
+    const hasHook = Math.floor(turn / Object.keys(FAMILIES).length) % 2 === 0;
+    return runner === undefined ? twinsOf(seed, 'explore') : twinsOf(seed, runner, hasHook);
   });
   const pairs: JudgedTwins[] = [];
-  for await (const pair of judgeTwins(all))
-    if (pairs.push(pair) % 100 === 0) say(`twins: ${pairs.length} pairs`);
+  for await (const pair of judgeTwins(all)) {
+    pairs.push(pair);
+    if (pair.variation.runner !== 'explore') say(`twins: ${pairText(pair)}`);
+    else if (pairs.length % 100 === 0) say(`twins: ${pairs.length} pairs`);
+  }
   const { passed, accused, varying, undecided } = brokenRules(pairs);
   for (const pair of new Set([...passed, ...accused, ...varying])) say(pairText(pair));
   const rows = pairs.map(

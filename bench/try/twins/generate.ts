@@ -59,6 +59,8 @@ interface Family {
   readonly client?: Client;
   /** Set if only two requests at once show the bug. `try` starts the second one as a copy of a test. */
   readonly needsRace?: true;
+  /** Set if the wrong twin mishandles the error of this command. Without the hook, `try` can only list the failure that follows. */
+  readonly failedCall?: string;
 }
 
 /** Writes calls as the code of one client. A word that begins with `$` is a variable. */
@@ -245,12 +247,14 @@ export const FAMILIES = {
     result: ({ drawn }) => [['GET', drawn.keys[0]], '100'],
     holds: async (_read, _variation, error) => !(error instanceof AssertionError),
     client: 'node-redis',
+    failedCall: 'get',
   },
   'no error listener': {
     body: write => [write.retried('SET', write.drawn.keys[0], 'active')],
     result: ({ drawn }) => [['GET', drawn.keys[0]], 'active'],
     holds: async () => true,
     client: 'node-redis',
+    failedCall: 'set',
   },
   'a lock is taken with EXISTS and SET': {
     body: (write, isWrong) => {
@@ -269,6 +273,8 @@ export const FAMILIES = {
 } as const satisfies Record<string, Family>;
 
 export const needsRace = (change: Change): boolean => 'needsRace' in FAMILIES[change];
+
+export const failedCallOf = (change: Change): string | undefined => (FAMILIES[change] as Family).failedCall;
 
 export const isSuite = (runner: Runner): boolean => !['explore', 'script', 'bundle'].includes(runner);
 

@@ -14,10 +14,10 @@ import type { TryResult } from '../../../tools/try/session/try-result.js';
 import type { RuleFields } from '../../../tools/try/verdict/rules.js';
 import { scratchFolder } from '../../scratch.js';
 import { runTry } from '../run-try.js';
-import { isSuite, needsRace, type Runner, type Twins } from './generate.js';
+import { failedCallOf, isSuite, needsRace, type Runner, type Twins } from './generate.js';
 import { isWrong, type TwinModule } from './independent-check.js';
 
-/** `listed`: a pass with a risk, a failed test or an untested race. */
+/** `listed`: a pass with a risk, a failed test, an untested race, or a failure after the call whose error the twin mishandles. */
 type Verdict = TryResult['verdict'] | 'listed';
 type Server = Awaited<ReturnType<typeof startRedis>>;
 
@@ -164,7 +164,10 @@ const main = async () => {
   const words = [...program, ...(hasPlugIn ? way.plugIn[0] : []), ...way.words];
   const { verdict, findings, coverage } = (await runTry(words, options, 0, folder)).result;
   if (verdict !== 'pass') return verdict;
-  return needsRace(change) && coverage?.untestedRaces.length ? 'listed' : passWith(findings);
+  if (needsRace(change) && coverage?.untestedRaces.length) return 'listed';
+  const failedCalls = findings.flatMap(({ rule, calls }) => (rule === 'call-failed' ? calls : []));
+  const isErrorListed = !hasHook && failedCalls.some(({ names }) => names[0] === failedCallOf(change));
+  return isErrorListed ? 'listed' : passWith(findings);
 }
 
 /** @throws Error if the independent check disagrees with the generator */

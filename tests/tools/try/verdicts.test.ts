@@ -9,6 +9,7 @@ import { join, resolve } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { annotationsOf } from '../../../tools/try/session/annotations.js';
+import { wholeText } from '../../../tools/try/session/verdict-text.js';
 import { freePorts } from '../../helpers/free-ports.js';
 import { casesOf, inLongForm } from '../../helpers/long-form.js';
 import { tryResult } from '../../helpers/try-result.js';
@@ -74,6 +75,24 @@ test('the search goes on after an error that reached the caller, and names the s
     annotationsOf(result)[0] ?? '',
     /^::error file=\S*deployed\.mjs,line=\d+,title=raftkv try::INCR visits/,
   );
+});
+
+test('without the hook, a failure after a failed call is a finding, and does not count as passed on', async () => {
+  const flags = [...QUICK, '--faults', 'reply', '--no-source-lines'];
+  const result = await tryResult({ program: program('plain'), flags });
+  assert.is(result.verdict, 'pass');
+  assert.equal(result.findings.map(({ site, rule, evidence }) => `${site}: ${rule} ${evidence}`).sort(), [
+    'GET title: call-failed observation',
+    'SET title: call-failed observation',
+  ]);
+  assert.equal(
+    result.failedSites.map(({ symptom, isUnseen }) => `${symptom} ${isUnseen}`),
+    ['error true', 'error true'],
+  );
+  const text = wholeText(result);
+  assert.match(text, '0 risks, 2 observations');
+  assert.match(text, 'try cannot tell whether');
+  assert.not.match(text, 'the program passed the error on');
 });
 
 test('errors that the program only passes on are listed in a pass, and a failure with --strict', async () => {

@@ -8,6 +8,7 @@ import { isAbsolute, relative, resolve } from 'node:path';
 import { LISTED } from '../verdict/status.js';
 import { PASSED_ON_TITLE } from '../verdict/titles.js';
 import type { TryResult } from './try-result.js';
+import { passedOnSites } from './try-result.js';
 
 const escaped = (text: string, special: RegExp): string => text.replace(special, encodeURIComponent);
 
@@ -50,8 +51,8 @@ export function annotationsOf(result: TryResult, root?: string): readonly string
       .flatMap(({ status, calls, aim, text }) =>
         annotation(status === LISTED ? 'warning' : 'error', (calls[0] ?? aim)?.source, text),
       ),
-    ...result.failedSites
-      .filter(({ symptom }) => symptom === 'error')
-      .flatMap(({ site, source }) => annotation('warning', source, `${PASSED_ON_TITLE} ${site}`)),
+    ...passedOnSites(result).flatMap(({ site, source }) =>
+      annotation('warning', source, `${PASSED_ON_TITLE} ${site}`),
+    ),
   ];
 }

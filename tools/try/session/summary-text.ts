@@ -12,6 +12,7 @@ import type { Level, RuleFields } from '../verdict/rules.js';
 import { failsJob, LISTED } from '../verdict/status.js';
 import { KIND_TITLES, LOST_REPLY_TITLE, PASSED_ON_TITLE } from '../verdict/titles.js';
 import type { TryFinding, TryResult } from './try-result.js';
+import { passedOnSites } from './try-result.js';
 
 export const COLUMNS = 100;
 export const ROWS = 40;
@@ -127,10 +128,12 @@ const siteText = ({ site, source }: Pick<TryResult['failedSites'][number], 'site
   `${site}${source === null ? '' : ` at ${source}`}`;
 
 /** What the search has not tested, and what it does not count as a failure. */
-function notesIn({ findings, failedSites, verdict, coverage, suite }: TryResult): readonly Section[] {
+function notesIn(result: TryResult): readonly Section[] {
+  const { findings, verdict, coverage, suite } = result;
   const { leftOut = [] } = suite ?? {};
   const isStrict = findings.some(({ kind, status }) => kind === 'error-passed-on' && status === 'fail');
   const listed = findings.filter(({ status }) => status === LISTED);
+  const afterFailedCall = listed.filter(({ rule }) => rule === 'call-failed');
   return [
     {
       title: '! risks (they fail the job with --strict, or if a file of accepted findings lacks them)',
@@ -146,7 +149,11 @@ function notesIn({ findings, failedSites, verdict, coverage, suite }: TryResult)
     },
     {
       title: '· the program failed with another error after a failed call',
-      items: listed.filter(({ rule }) => rule === 'call-failed').map(placeText),
+      items: afterFailedCall.filter(({ kind }) => kind !== 'error-passed-on').map(placeText),
+    },
+    {
+      title: '· the program failed after a failed call (without the hook, check that it reports the error)',
+      items: afterFailedCall.filter(({ kind }) => kind === 'error-passed-on').map(placeText),
     },
     {
       title: 'untested races (a write follows an unguarded read; test two requests at once)',
@@ -161,7 +168,7 @@ function notesIn({ findings, failedSites, verdict, coverage, suite }: TryResult)
     },
     {
       title: `${PASSED_ON_TITLE}${verdict === 'pass' ? ' (--strict makes that a failure)' : ''}`,
-      items: failedSites.filter(({ symptom }) => symptom === 'error' && !isStrict).map(siteText),
+      items: isStrict ? [] : passedOnSites(result).map(siteText),
     },
   ];
 }

@@ -16,6 +16,7 @@ import type { Verdict } from '../verdict/judge.js';
 import type { RuleFields } from '../verdict/rules.js';
 import { firedFaultsIn, hasFailed } from '../verdict/run.js';
 import { failsJob, type Status, type Symptom } from '../verdict/status.js';
+import { isUnseenError } from '../verdict/unseen-errors.js';
 import type { TracedCall } from './call-lives.js';
 import type { CommandProfile } from './command-profile.js';
 
@@ -45,6 +46,8 @@ interface FailedSite {
   readonly source: string | null;
   readonly symptom: Symptom;
   readonly faults: readonly string[];
+  /** Set if the hook has not seen what the program did with the error. `findings` then lists the failure too. */
+  readonly isUnseen?: true;
 }
 
 export interface TryResult {
@@ -176,16 +179,23 @@ export function resultOf({
   };
 }
 
+/** Returns the sites at which the program has passed the error on, as far as that is certain. */
+export const passedOnSites = ({ failedSites }: TryResult): readonly FailedSite[] =>
+  failedSites.filter(({ symptom, isUnseen }) => symptom === 'error' && isUnseen !== true);
+
 /** Returns each symptom once for each site, in the order of the runs. */
 function sitesOf(findings: readonly JudgedFinding[]): readonly FailedSite[] {
   const sites = findings
     .filter(({ status }) => status === 'fail' || status === 'passed-on')
     .sort((a, b) => a.seed - b.seed)
-    .flatMap(({ site, symptom, schedule, run, finding: { calls } }): readonly FailedSite[] => {
+    .flatMap((entry): readonly FailedSite[] => {
+      const { site, symptom, schedule, run } = entry;
+      const { calls } = entry.finding;
       const label = site?.label ?? calls[0]?.command;
       const source = site === null ? (calls[0]?.source ?? null) : site.source;
       const faults = schedule === 'script' ? [...run.faults.values()] : linesOf(schedule);
-      return label === undefined ? [] : [{ site: label, source, symptom, faults }];
+      if (label === undefined) return [];
+      return [{ site: label, source, symptom, faults, ...(isUnseenError(entry) && { isUnseen: true }) }];
     });
   const idOf = ({ site, source, symptom }: FailedSite): string => JSON.stringify([site, source, symptom]);
   return sites.filter((site, at) => sites.findIndex(other => idOf(other) === idOf(site)) === at);

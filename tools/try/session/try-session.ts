@@ -34,6 +34,7 @@ import {
   type Runs,
 } from '../verdict/run.js';
 import { failsJob } from '../verdict/status.js';
+import { listedIn } from '../verdict/unseen-errors.js';
 import { codeReader, entryText, isRefuted, readAccepted, updateAccepted } from './accepted-file.js';
 import { profilesIn } from './command-profile.js';
 import { FindingOutput } from './finding-output.js';
@@ -405,7 +406,7 @@ export class TrySession {
       : verdict.findings;
     const [first] = judged.filter(failsJob);
     if (first !== undefined) this.#output.putFirst(first);
-    const listed = judged.filter(({ status }) => status !== 'passed-on');
+    const listed = listedIn(judged);
     const findings = [];
     for (const entry of listed) findings.push(await this.#output.describe(entry));
     const shown = this.#broken?.trial ?? listed[0]?.run ?? this.#last?.trial ?? baseline;

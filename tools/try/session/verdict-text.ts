@@ -25,6 +25,7 @@ import {
   ROWS,
 } from './summary-text.js';
 import type { TryFinding, TryResult } from './try-result.js';
+import { passedOnSites } from './try-result.js';
 
 const MAX_RISKS = 10;
 const MAX_PLACES = 3;
@@ -132,11 +133,10 @@ export function verdictText(result: TryResult): string {
 }
 
 /** Example: `; 1 risk, 3 observations`. Empty if the search has listed neither. */
-function listedCounts({ findings, failedSites }: TryResult): string {
-  const listed = findings.filter(({ status }) => status === LISTED);
+function listedCounts(result: TryResult): string {
+  const listed = result.findings.filter(({ status }) => status === LISTED);
   const risks = listed.filter(({ evidence }) => evidence === 'risk').length;
-  const passedOn = failedSites.filter(({ symptom }) => symptom === 'error').length;
-  const observations = listed.length - risks + passedOn;
+  const observations = listed.length - risks + passedOnSites(result).length;
   if (risks + observations === 0) return '';
   return `; ${plainCount(risks, 'risk')}, ${plainCount(observations, 'observation')}`;
 }

@@ -18,6 +18,7 @@ import type { ObservedRun } from '../verdict/run.js';
 import { KIND_TITLES } from '../verdict/titles.js';
 import { placeIn, sourceOf } from './annotations.js';
 import type { TryResult } from './try-result.js';
+import { passedOnSites } from './try-result.js';
 import { wholeText } from './verdict-text.js';
 
 /** @param runs the run that the page shows, followed by those of the second and later findings */
@@ -26,7 +27,7 @@ export function writeReport(directory: string, result: TryResult, runs: readonly
   const page = tryPage({
     ...result,
     findings: result.findings.map(finding => ({ ...finding, title: KIND_TITLES[finding.kind] })),
-    passedOn: result.failedSites.filter(({ symptom }) => symptom === 'error'),
+    passedOn: passedOnSites(result),
     grid: result.coverage === null ? null : gridOf(result.coverage),
     circumstances: runMetadataOf(new Date(shown?.beganAtMs ?? Date.now()), {
       nodes: String(result.nodes),

@@ -137,7 +137,8 @@ export const flakyFinding = ({ end }: ObservedRun): Finding => ({
 
 function passedOn({ record, run }: FailedRun, request: ProgramOperation, how: string): Finding {
   const { call } = request;
-  const text = `${commandText(request)} ${how} ${record.momentOf(call)}${record.faultOf(call)}, and the program passed the error on: ${exitText(run.end)}`;
+  const reaction = run.hookReport === undefined ? 'did not retry it' : 'passed the error on';
+  const text = `${commandText(request)} ${how} ${record.momentOf(call)}${record.faultOf(call)}, and the program ${reaction}: ${exitText(run.end)}`;
   return record.finding({ kind: 'error-passed-on', text, remedy: PASSED_ON }, [request]);
 }
 
