@@ -134,4 +134,130 @@ test('a skipped probe proves loss, for a limited number of resends', () => {
   assert.is(resends, 64);
 });
 
+const NEVER = Number.POSITIVE_INFINITY;
+const exchange = (sent: number, answered: number) => ({ sent, answered });
+
+test('the timeout is the smoothed round trip plus four deviations', () => {
+  const sender = new Sender();
+  sender.exchange(8);
+  // Mean 8 and deviation 4. A sample of 16 makes them 9 and 5, and a sample of 1 then makes them 8 and 5.75.
+  assert.equal([sender.exchange(16), sender.exchange(1), sender.exchange(32)], [[], [], [31]]);
+  const first = new Sender();
+  first.exchange(8);
+  assert.equal(first.exchange(25), [24]);
+});
+
+test('doublings stay until a round trip without a resend is measured, and resends under loss add none', () => {
+  const sender = senderAfter(0.5);
+  assert.equal([sender.exchange(3), sender.exchange(5), sender.exchange(0.5)], [[2], [4], []]);
+  sender.isLossy = true;
+  assert.equal(sender.exchange(2.5), [1, 1]);
+  sender.isLossy = false;
+  assert.equal(sender.exchange(3), [2]);
+});
+
+test('no timeout exceeds the limit, however long the round trip is', () => {
+  assert.equal(senderAfter(1000).exchange(1000), [600]);
+});
+
+test('a timer is idle only if nothing waits and it has seen the last change', () => {
+  const timer = new ResendTimer(LIMITS);
+  assert.equal([timer.isIdle(exchange(0, 0)), timer.dueMs], [true, NEVER]);
+  timer.isDue(0, exchange(2, 1), false);
+  assert.equal([exchange(2, 1), exchange(2, 2), exchange(1, 1)].map(one => timer.isIdle(one)), [false, false, false]);
+  timer.isDue(0, exchange(2, 2), false);
+  assert.ok(timer.isIdle(exchange(2, 2)));
+});
+
+test('a reply restarts the timeout, and a further message does not', () => {
+  const timer = new ResendTimer(LIMITS);
+  timer.isDue(0, exchange(2, 0), false);
+  timer.isDue(3, exchange(3, 0), false);
+  assert.is(timer.dueMs, 10);
+  timer.isDue(4, exchange(3, 1), false);
+  assert.is(timer.dueMs, 14);
+});
+
+test('a timer measures one message at a time, from the turn in which the message left', () => {
+  const timer = new ResendTimer(LIMITS);
+  timer.isDue(0, exchange(1, 0), false);
+  timer.isDue(3, exchange(2, 0), false);
+  timer.isDue(4, exchange(2, 1), false);
+  assert.is(timer.dueMs, 4 + 12);
+  timer.isDue(5, exchange(2, 1), false);
+  timer.isDue(6, exchange(2, 2), false);
+  timer.isDue(100, exchange(3, 2), false);
+  assert.is(timer.dueMs, 100 + 12, 'message 2 is no sample');
+});
+
+test('a message that was taken back is no sample', () => {
+  const timer = new ResendTimer(LIMITS);
+  timer.isDue(0, exchange(5, 0), false);
+  timer.isDue(1, exchange(2, 2), false);
+  timer.isDue(2, exchange(5, 5), false);
+  timer.isDue(100, exchange(6, 5), false);
+  assert.is(timer.dueMs, 110);
+});
+
+/** Returns a timer that has resent its only message `count` times, and the time of the last resend. */
+function afterResends(count: number, isLossy: boolean): readonly [ResendTimer, number] {
+  const timer = new ResendTimer(LIMITS);
+  let nowMs = 0;
+  timer.isDue(nowMs, exchange(2, 0), isLossy);
+  for (let resend = 0; resend < count; resend++) {
+    nowMs = timer.dueMs;
+    assert.ok(timer.isDue(nowMs, exchange(2, 0), isLossy));
+  }
+  return [timer, nowMs];
+}
+
+test('a new leader stops the timer and gets the shortest timeout again', () => {
+  for (const [isLossy, timeoutMs] of [[false, 10], [true, 1]] as const) {
+    const [timer, nowMs] = afterResends(12, isLossy);
+    timer.reset();
+    assert.is(timer.dueMs, NEVER);
+    timer.isDue(nowMs, exchange(2, 0), isLossy);
+    assert.is(timer.dueMs, nowMs + timeoutMs);
+  }
+});
+
+test('a reply, or a loss that is found, starts the count of resends again', () => {
+  const [answered, answeredMs] = afterResends(12, true);
+  answered.isDue(answeredMs, exchange(2, 1), true);
+  assert.is(answered.dueMs, answeredMs + 1);
+  const [lossy, foundMs] = afterResends(12, false);
+  lossy.lossFound(foundMs, 4);
+  assert.is(lossy.dueMs, foundMs + 5);
+});
+
+test('a loss that is found starts no timer and delays no resend', () => {
+  const timer = new ResendTimer(LIMITS);
+  timer.lossFound(0, 4);
+  assert.is(timer.dueMs, NEVER);
+  timer.isDue(0, exchange(1, 0), false);
+  timer.lossFound(9, 4);
+  assert.is(timer.dueMs, 10);
+});
+
+test('the shortest round trip counts for 32 samples', () => {
+  const timeoutAfter = (samplesMs: readonly number[]): number => {
+    const timer = new ResendTimer(LIMITS);
+    for (const sampleMs of samplesMs) timer.lossFound(0, sampleMs);
+    timer.isDue(0, exchange(1, 0), true);
+    return timer.dueMs;
+  };
+  const slow = Array.from({ length: 30 }, () => 40);
+  assert.equal([[4, 8, ...slow], [4, 8, ...slow, 40], [40, 4]].map(timeoutAfter), [5, 10, 5]);
+});
+
+test('a probe replaces the round trips only if it is more than three times as slow', () => {
+  for (const [estimateMs, timeoutMs] of [[12, 5], [16, 20]] as const) {
+    const timer = new ResendTimer(LIMITS);
+    timer.lossFound(0, 4);
+    timer.probed(estimateMs);
+    timer.isDue(0, exchange(1, 0), true);
+    assert.is(timer.dueMs, timeoutMs);
+  }
+});
+
 test.run();

@@ -248,4 +248,111 @@ test('after the clocks were set, a leader forgets its readings and asks again', 
   assert.is(follower.queries(), '');
 });
 
+test('the only voter knows log time as soon as it leads, beats or asks anew', () => {
+  for (const event of ['lead', 'beat', 'askAnew'] as const) {
+    const { clock, queries } = setUp('leader', [1]);
+    clock[event]();
+    assert.equal([clock.isKnown, queries()], [true, ''], event);
+  }
+});
+
+test('a new leader uses no reading of its earlier leadership', () => {
+  const { clock, answer } = setUp('leader', [1, 2, 3, 4]);
+  answer(2);
+  clock.lead();
+  answer(3);
+  assert.not.ok(clock.isKnown);
+  answer(2);
+  assert.ok(clock.isKnown);
+});
+
+test('a leader that knows log time keeps it while no majority agrees', () => {
+  const { clock, time, raft, ask, beatAfter, trueMs } = setUp('follower');
+  ask(0);
+  raft.role = 'leader';
+  clock.lead();
+  time.offsetMs = -60_000;
+  beatAfter(700);
+  assert.equal([clock.nowMs, clock.unixMs, clock.ownUnixMs], [trueMs(), trueMs(), trueMs() - 60_000]);
+});
+
+test('a beat without log time does not count as a report of it', () => {
+  const { clock, answer, beatAfter } = setUp('leader');
+  clock.lead();
+  beatAfter(10);
+  answer(2);
+  clock.lead();
+  assert.not.ok(clock.isKnown);
+});
+
+test('a query without log time has no Unix time either, and does not count as unanswered', () => {
+  const { clock, machine, sent, answer, queries, beatAfter } = setUp('leader', [1, 2, 3]);
+  machine.aheadMs = 4000;
+  clock.lead();
+  assert.equal(sent[0], { type: 'ClockQuery', from: 1, to: 2, term: 2, askedMs: 5000, logTimeMs: 0, unixMs: 0 });
+  for (let beat = 0; beat < 3; beat++) beatAfter(10);
+  queries();
+  answer(2);
+  beatAfter(1000);
+  assert.is(queries(), '2+ 3+');
+});
+
+test('messages carry whole milliseconds, and a clock before 1970 reads as 0', () => {
+  const { clock, time, sent, ask } = setUp('leader', [1, 2]);
+  time.monotonicMs = 5000.75;
+  clock.lead();
+  ask(0);
+  time.offsetMs = -2 * UNIX_MS;
+  ask(0);
+  assert.equal(
+    sent.map(({ askedMs, unixMs }) => [askedMs, unixMs]),
+    [[5000, 0], [7, UNIX_MS + 5000], [7, 0]],
+  );
+});
+
+test('a timely query starts the count of delayed queries again', () => {
+  const { clock, ask, trueMs } = setUp('follower');
+  for (const offsetMs of [0, -600, -600, -600, 0, -600, -600, -600]) ask(offsetMs);
+  assert.is(clock.nowMs, trueMs());
+});
+
+test('a slow reply allows an earlier clock, but no later one', () => {
+  for (const [offsetMs, expectedMs] of [[-400, -49], [-601, -250], [-602, null], [500, 250], [501, null]] as const) {
+    const { clock, answer, trueMs } = setUp('leader');
+    answer(2, offsetMs, 100);
+    assert.is(clock.isKnown ? clock.unixMs - trueMs() : null, expectedMs, String(offsetMs));
+  }
+});
+
+test('a leader prefers its own clock, and then the time so far, to any other time that a majority allows', () => {
+  const { clock, time, machine, answer, beatAfter, trueMs } = setUp('leader');
+  machine.aheadMs = 4000;
+  for (const peer of [2, 3]) answer(peer);
+  for (const offsetMs of [100, 60_000, -60_000]) {
+    time.offsetMs = offsetMs;
+    beatAfter(0);
+    assert.equal([clock.unixMs, clock.aheadMs], [trueMs() + 100, 4000], String(offsetMs));
+  }
+});
+
+test('log time follows a change of the clocks by half a second at most', () => {
+  for (const [offsetMs, movedMs, aheadMs] of [[400, 400, 0], [600, -400, -1000], [-2300, -300, 2000]] as const) {
+    const { clock, time, beatAfter, trueMs } = setUp('leader', [1]);
+    clock.lead();
+    time.offsetMs = offsetMs;
+    beatAfter(0);
+    assert.equal([clock.nowMs, clock.aheadMs], [trueMs() + movedMs, aheadMs]);
+  }
+});
+
+test('half of the voters are no majority that has answered, and the earliest clock may be the own one', () => {
+  const { clock, answer, beatAfter, trueMs } = setUp('leader', [1, 2, 3, 4]);
+  clock.lead();
+  answer(2, 30_000);
+  beatAfter(600);
+  assert.not.ok(clock.isKnown);
+  beatAfter(1);
+  assert.equal([clock.isKnown, clock.unixMs], [true, trueMs()]);
+});
+
 test.run();

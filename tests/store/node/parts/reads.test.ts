@@ -69,4 +69,38 @@ test('a node that stops takes each read once, also one under a lease', () => {
   assert.equal([idsOf(reads.takeAll()).toSorted(), reads.takeAll(), reads.count], [[1, 2, 3, 4, 5], [], 0]);
 });
 
+test('a read under a lease belongs to no context, and holds back no answered one', () => {
+  const reads = new Reads({ contextsInFlight: 2 }, 'n:');
+  assert.equal([reads.exchange, reads.needsContext], [{ sent: 0, answered: 0 }, false]);
+  reads.addConfirmed(read(9), 20);
+  assert.equal([reads.exchange, reads.progressOf(9)], [{ sent: 0, answered: 0 }, { state: 'confirmed', index: 20 }]);
+  for (const id of [1, 2]) {
+    reads.add(read(id));
+    reads.startContext(0);
+  }
+  assert.equal(reads.exchange, { sent: 2, answered: 0 });
+  assert.is(reads.confirmed('n:1', 7), 0);
+  assert.equal(reads.exchange, { sent: 2, answered: 0 });
+  assert.equal([reads.needsMoreThan(7), reads.needsMoreThan(20)], [true, false]);
+  assert.equal([idsOf(reads.takeRunnable(7)), reads.exchange], [[1], { sent: 2, answered: 1 }]);
+  assert.equal([idsOf(reads.takeRunnable(20)), reads.takeRunnable(20), reads.count], [[9], [], 1]);
+});
+
+test('reads that share a context are found, and expire, one by one', () => {
+  const reads = new Reads({ contextsInFlight: 1 }, 'n:');
+  for (const id of [1, 2, 3]) reads.add(read(id));
+  reads.startContext(0);
+  assert.equal(reads.progressOf(2), { state: 'asked', contexts: ['n:1'] });
+  assert.equal([idsOf(reads.tick(1)), reads.unconfirmed, reads.progressOf(1)], [[1], 'n:1', null]);
+  reads.confirmed('n:1', 5);
+  assert.equal(reads.progressOf(2), { state: 'confirmed', index: 5 });
+  assert.equal([idsOf(reads.tick(2)), idsOf(reads.takeRunnable(5)), reads.count], [[2], [3], 0]);
+});
+
+test('a confirmation serves no later context', () => {
+  const reads = fourReads();
+  assert.equal([reads.confirmed('n:2', 7), reads.unconfirmed, reads.needsContext], [20, 'n:3', true]);
+  assert.equal(idsOf(reads.takeRunnable(99)), [1, 2]);
+});
+
 test.run();

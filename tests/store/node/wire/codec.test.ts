@@ -12,7 +12,8 @@ import { Outbox } from '../../../../src/store/node/outbox.js';
 import { nodeIndex, raftIdOf } from '../../../../src/store/node/peer-id.js';
 import { ByteWriter } from '../../../../src/store/node/wire/byte-writer.js';
 import { decodeMessage, encodeMessage, kindNumber } from '../../../../src/store/node/wire/codec.js';
-import { bodyBytes, MESSAGE_KINDS } from '../../../../src/store/node/wire/frame.js';
+import { bodyBytes, MESSAGE_KINDS, type MessageKind } from '../../../../src/store/node/wire/frame.js';
+import { MessageFrame, plainBytes } from '../../../../src/store/node/wire/message-frame.js';
 import type { NodeMessage } from '../../../../src/store/node/wire/messages.js';
 import { raftId } from '../../../../src/store/raft/types/ids.js';
 import { fc } from '../../../helpers/properties.js';
@@ -240,6 +241,53 @@ test('messages to a former identity or from a false sender are dropped', () => {
   outbox.add({ ...heartbeat, from: raftIdOf(nodeIndex(2)) });
   outbox.flush();
   assert.is(dropped, 2);
+});
+
+const ROUTE = { from: raftId(1), to: raftId(2), term: 3 };
+const HEARTBEAT = { type: 'Heartbeat', ...ROUTE, commit: 4, readSequence: 5 } as const;
+
+test('a kind of message or of entry that this version does not know is refused', () => {
+  assert.throws(() => kindNumber('Gossip' as MessageKind), /unknown kind/);
+  assert.throws(() => decodeMessage(MESSAGE_KINDS.length, encoded({ type: 'TimeoutNow', ...ROUTE })), /unknown kind/);
+  const bytes = encoded({
+    type: 'Propose',
+    ...ROUTE,
+    entries: [{ index: 0, term: 0, type: 'normal', data: new Uint8Array(0) }],
+  });
+  const typeOffset = 16 + 4;
+  bytes[typeOffset] = 3;
+  assert.throws(() => decodeMessage(kindNumber('Propose'), bytes), /unknown entry type/);
+});
+
+test('a chunk may end with its snapshot, but not after it', () => {
+  const confState = { voters: [], outgoing: [], learners: [], learnersNext: [], autoLeave: false };
+  const fields = { transfer: 1, snapshot: { index: 1, term: 1, confState }, checksum: 0, offset: 7 };
+  const decoded = (totalBytes: number): NodeMessage =>
+    decodeMessage(
+      kindNumber('SnapshotChunk'),
+      encoded({ type: 'SnapshotChunk', ...ROUTE, ...fields, bytes: new Uint8Array(3), totalBytes }),
+    );
+  assert.is(decoded(10).type, 'SnapshotChunk');
+  assert.throws(() => decoded(9), /beyond the end/);
+});
+
+test('only the messages of reads and writes travel without encoding, and their size is that of their bytes', () => {
+  const plain = /^(AppendEntries|Heartbeat|ReadIndex)(Reply)?$|^Propose$/;
+  fc.assert(
+    fc.property(message, given => {
+      assert.is(plainBytes(given), plain.test(given.type) ? encoded(given).length : null);
+    }),
+    { numRuns: 200 },
+  );
+  assert.is(plainBytes({ ...HEARTBEAT, quiet: true }), null);
+});
+
+test('a frame in shared memory encodes its messages once', () => {
+  const frame = new MessageFrame(nodeIndex(0), nodeIndex(1));
+  for (let count = 0; count < 2; count++) frame.add(HEARTBEAT, 32);
+  const { from, to, kinds, ends, bytes, body } = frame;
+  assert.equal({ from, to, kinds, ends, bytes }, { from: 0, to: 1, kinds: [6, 6], ends: [32, 64], bytes: 64 });
+  assert.is(frame.body, body);
 });
 
 test.run();
