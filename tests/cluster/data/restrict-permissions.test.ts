@@ -1,0 +1,66 @@
+/** @module Tests which modes change when other users lose their access, and what the message says. */
+import * as assert from 'node:assert/strict';
+import fs from 'node:fs';
+import { join } from 'node:path';
+import { suite } from 'uvu';
+import { restrictPermissions } from '../../../src/cluster/data/restrict-permissions.js';
+import { runOnPosix } from '../../helpers/needs-posix.js';
+import { errorWith, failCalls, folderForEach, patch } from './patches.js';
+
+const test = suite('restricted permissions');
+const folder = folderForEach(test);
+const modeOf = (path: string): number => fs.statSync(path).mode & 0o777;
+
+function fileWith(mode: number, ...names: readonly string[]): string {
+  const path = join(folder.path, ...names);
+  fs.writeFileSync(path, '');
+  fs.chmodSync(path, mode);
+  return path;
+}
+
+test('a file loses the rights of the group and of others, and keeps those of its owner', () => {
+  const file = fileWith(0o541, 'trace');
+  assert.equal(restrictPermissions(file), `${file} was open to other users (541): now it is its owner's only`);
+  assert.equal(modeOf(file), 0o500);
+  assert.equal(restrictPermissions(file), null);
+});
+
+test('the message counts the open files and folders at any depth of a private directory', () => {
+  fs.mkdirSync(join(folder.path, 'sub'));
+  fs.chmodSync(join(folder.path, 'sub'), 0o750);
+  const paths = [join(folder.path, 'sub'), fileWith(0o604, 'sub', 'open'), fileWith(0o600, 'private')];
+  assert.equal(
+    restrictPermissions(folder.path),
+    `2 files in ${folder.path} were open to other users: now they are their owner's only`,
+  );
+  assert.deepEqual(paths.map(modeOf), [0o700, 0o600, 0o600]);
+});
+
+test('the message names both an open directory and its open files', () => {
+  fs.chmodSync(folder.path, 0o755);
+  for (const name of ['a', 'b']) fileWith(0o644, name);
+  assert.match(restrictPermissions(folder.path) ?? '', /\(755\): now it is its owner's only, and so are 2 files in it$/);
+});
+
+test('a link in the directory changes nothing behind it', () => {
+  const data = join(folder.path, 'data');
+  fs.mkdirSync(data, { mode: 0o700 });
+  const outside = fileWith(0o644, 'outside');
+  fs.symlinkSync(outside, join(data, 'file'));
+  fs.symlinkSync(folder.path, join(data, 'folder'));
+  assert.deepEqual([restrictPermissions(data), modeOf(outside)], [null, 0o644]);
+});
+
+test('there is no message if this user may not change the modes', () => {
+  const file = fileWith(0o644, 'trace');
+  failCalls(fs, 'chmodSync', errorWith('EPERM'));
+  assert.equal(restrictPermissions(file), null);
+});
+
+test('nothing changes on Windows', () => {
+  const file = fileWith(0o644, 'trace');
+  patch(process, 'platform', 'win32');
+  assert.deepEqual([restrictPermissions(file), modeOf(file)], [null, 0o644]);
+});
+
+runOnPosix(test, 'it needs the file modes of POSIX');
