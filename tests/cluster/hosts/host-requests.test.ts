@@ -78,4 +78,18 @@ test('an edit of the config names a new address only if the hosts do not have it
   assert.equal([...editedNames([...'abc'], [...'abc'], [...'abd'])], []);
 });
 
+test('a request counts only from the host that the list has at that address, and for a listed node', () => {
+  const reversed = { ...LIST, hosts: LIST.hosts.map(host => ({ ...host, id: 2 - host.id })) };
+  const requests = [{ node: 0, after: 0 }];
+  assert.is(withRequests(LIST, [from('a', { requests, hosts: reversed })]), LIST);
+  assert.is(withRequests(LIST, [from('a', { requests: [{ node: 7, after: 0 }] })]), LIST);
+  assert.is(listedNode(withRequests(LIST, [from('a', { requests }), EMPTY_B]), 0)?.incarnation, 1);
+});
+
+test('a host that has moved gets its incarnation at the new address', () => {
+  const asking = { ...EMPTY_B, host: 'y', moves: [{ id: 1, from: 'b', to: 'y' }] };
+  const { host, incarnation } = listedNode(withRequests(LIST, [asking]), 1) ?? {};
+  assert.equal([host, incarnation], ['y', 1]);
+});
+
 test.run();

@@ -2,6 +2,7 @@
 import * as assert from 'node:assert/strict';
 import { test } from 'uvu';
 import { ControlError } from '../../../src/cluster/common/rpc/control-error.js';
+import { HostClients } from '../../../src/cluster/hosts/host-clients.js';
 import { HostsControl } from '../../../src/cluster/hosts/hosts-control.js';
 import { Calls, stub } from '../../helpers/stubs.js';
 
@@ -104,6 +105,61 @@ test('a command whose host does not reply has an unknown outcome, but any other 
 
 test('the applied index is the highest one that any host tells', async () => {
   assert.equal(await setUp().control.appliedIndex(), 7);
+});
+
+test('an action without a node runs here, and so do the status, the matrix and notes', () => {
+  const calls = new Calls();
+  const local = { ...calls.methods('note'), perform: () => 'done', status: () => 'all', matrix: () => 'links' };
+  const control = new HostsControl(stub(local), stub({}), stub({}));
+  control.note(stub({ toString: () => 'detail' }), 2);
+  assert.deepEqual(
+    [control.perform(stub({ kind: 'pause-all' })), control.status(), control.matrix(), calls.take()],
+    ['done', 'all', 'links', 'note detail 2'],
+  );
+  assert.ok(control.clients instanceof HostClients);
+});
+
+test('a change of the hosts waits for its turn', async () => {
+  const turns: (() => Promise<unknown>)[] = [];
+  const local = { inTurn: async (work: () => Promise<unknown>) => void turns.push(work) };
+  const control = new HostsControl(stub(local), stub({ roster: { residences: [] } }), stub({ isDismissed: true }));
+  await control.perform({ kind: 'hosts', add: 'd', remove: null, force: false });
+  assert.equal(turns.length, 1);
+  await assert.rejects(async () => turns[0]?.(), /was removed: ask another host/);
+});
+
+test('another host gets the arguments of a command, and its result or its failure returns', async () => {
+  const { control, group, state } = setUp();
+  const action = { kind: 'kv', node: 2, args: ['get', 'x'] } as const;
+  state.failure = Object.assign(new Error('of another kind'), { code: 'timeout' });
+  await assert.rejects(control.perform(action), /of another kind/);
+  state.failure = new ControlError('timeout', 'no reply');
+  const startMs = performance.now();
+  const { elapsedMs, ...result } = await control.perform(action);
+  assert.deepEqual(result, { ok: false, unknown: true, text: 'no reply', value: null, index: null, term: null });
+  assert.ok(elapsedMs >= 0 && elapsedMs <= performance.now() - startMs);
+  Object.assign(group, { performThere: async (sent: unknown) => sent });
+  assert.deepEqual(await control.perform(action), action);
+});
+
+test('a node returns to its host even if others have fewer members, and stays here if no host is reached', async () => {
+  const { group, perform } = setUp();
+  assert.equal(await perform('add', { node: 0 }), 'here add');
+  group.isReached = () => false;
+  assert.equal(await perform('add', { node: 9 }), 'here add');
+});
+
+test('removed nodes do not count when a new node gets its host', async () => {
+  const { group, perform } = setUp();
+  assert.equal(await perform('add', { node: 9 }), 'c add 9');
+  group.list.hosts.reverse();
+  assert.equal(await perform('add', { node: 9 }), 'c add 9');
+});
+
+test('the applied index of this host counts too', async () => {
+  const { control, group } = setUp();
+  group.reached = ['c'];
+  assert.equal(await control.appliedIndex(), 5);
 });
 
 test.run();
