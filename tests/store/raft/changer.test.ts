@@ -165,4 +165,45 @@ changer('without voters nothing can become joint', () => {
   assert.throws(() => enterJoint(empty, [], false, context), /zero-voter/);
 });
 
+const operations = (...pairs: readonly [kind: ConfChange['operations'][number]['kind'], id: number][]) =>
+  pairs.map(([kind, id]) => ({ kind, id: raftId(id) }));
+
+changer('a simple change adds or removes one voter at most, and any number of learners', () => {
+  const codeFor = (steps: ConfChange['operations']) =>
+    codeOf(() => changeSimply(restore(confState([1, 2, 3])), steps, context));
+  assert.is(codeFor(operations(['remove', 3], ['add-learner', 4], ['add-learner', 5])), undefined);
+  for (const steps of [
+    operations(['remove', 2], ['remove', 3]),
+    operations(['add-voter', 4], ['add-voter', 5]),
+    operations(['remove', 3], ['add-voter', 4]),
+  ])
+    assert.is(codeFor(steps), 'invalid-conf-change');
+});
+
+changer('an update, and an operation without a member, change nothing', () => {
+  const steps = operations(['update', 2], ['add-voter', 0]);
+  assert.equal(changeSimply(restore(confState([1, 2])), steps, context).configuration, confState([1, 2]));
+});
+
+changer('the last operation on a member decides what it becomes', () => {
+  for (const [kind, voters] of [['add-voter', [1, 2, 3]], ['remove', [1]]] as const) {
+    const steps = operations(['add-learner', 2], [kind, 2], [kind, 3]);
+    const joint = enterJoint(restore(confState([1, 2], [3])), steps, false, context);
+    assert.equal(joint.configuration, confState(voters, [], [1, 2]));
+    assert.equal([...leaveJoint(joint, context).progress.keys()], voters);
+  }
+});
+
+changer('in joint consensus only leaving is possible, and only there', () => {
+  const joint = restore(confState([1, 2], [], [1, 3]));
+  assert.throws(() => changeSimply(joint, [], context), /in joint config/);
+  assert.throws(() => enterJoint(joint, [], false, context), /already joint/);
+  assert.throws(() => leaveJoint(restore(confState([1])), context), /non-joint/);
+});
+
+changer('in an empty log, replication to a newcomer begins at index 1', () => {
+  const { progress } = restoreMembership(confState([1]), { ...context, lastIndex: 0 });
+  assert.is(progress.get(raftId(1))?.next, 1);
+});
+
 changer.run();

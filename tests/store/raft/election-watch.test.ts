@@ -42,4 +42,27 @@ watch('a largest timeout below the smallest is refused', () => {
   assert.throws(() => resolveOptions({ ...base, electionTicksMax: 29 }), { code: 'invalid-option' });
 });
 
+watch('the ticks count from the last draw or the last message of a leader', () => {
+  const elections = new ElectionWatch(3, () => 0.999, 5);
+  assert.equal(elections.timeoutTicks, 3);
+  elections.tick();
+  elections.tick();
+  elections.heard(false);
+  assert.equal(elections.elapsedTicks, 2);
+  elections.heard(true);
+  assert.equal(elections.elapsedTicks, 0);
+  elections.tick();
+  elections.draw();
+  assert.deepEqual([elections.elapsedTicks, elections.timeoutTicks], [0, 5]);
+});
+
+watch('a change of role forgets the votes and the call of the leader', () => {
+  const elections = new ElectionWatch(3, () => 0, 5);
+  elections.granted(raftId(2));
+  assert.deepEqual([[...elections.votesGranted], elections.isCalled], [[2], false]);
+  elections.isCalled = true;
+  elections.roleChanged();
+  assert.deepEqual([[...elections.votesGranted], elections.isCalled], [[], false]);
+});
+
 watch.run();

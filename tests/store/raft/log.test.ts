@@ -317,4 +317,26 @@ log('appends, Readys and delayed acknowledgements of replaced entries never lose
   );
 });
 
+log('application pauses exactly when the limit is handed out, also if no entry waits yet', () => {
+  for (const [limit, goesOn] of [[SIZE, false], [SIZE + 1, true]] as const) {
+    const { log: one } = build({ stable: [1, 1], maxApplyingBytes: limit });
+    one.commitTo(1);
+    one.acceptApplying(one.committedToApply());
+    one.commitTo(2);
+    assert.is(one.hasCommittedToApply, goesOn);
+  }
+});
+
+log('the stable entries that the limit has cut are not followed by an unstable one that would fit', () => {
+  const { log: one, storage } = build({ stable: [1, 1], unstable: [1] });
+  storage.append([entry(2, 1, 'x'.repeat(100))]);
+  assert.equal(indexes(one.entries(1, 4, 3 * SIZE)), [1]);
+});
+
+log('entries that the storage still has behind a replaced one have no term', () => {
+  const { log: one } = build({ stable: [1, 1, 1] });
+  one.append([entry(2, 2)]);
+  assert.equal([1, 2, 3].map(index => one.term(index)), [1, 2, undefined]);
+});
+
 log.run();

@@ -60,4 +60,11 @@ test('never more than planned, than passed, or than since the leader was heard',
   }
 });
 
+test('a plan within the grace counts completely, also if a message has arrived', () => {
+  assert.equal(
+    [1, GRACE, GRACE + 1].map(ticks => take(ticks, ticks, { hasHeard: true })),
+    [1, GRACE, GRACE],
+  );
+});
+
 test.run();

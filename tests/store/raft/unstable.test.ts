@@ -139,4 +139,28 @@ unstable('a newer snapshot is handed out also while an older one is being stored
   assert.is(one.snapshot, newer);
 });
 
+unstable('the tail never changes the array of a message', () => {
+  const one = new Unstable(5);
+  const given = [entry(5, 1), entry(6, 1)];
+  one.truncateAndAppend(given);
+  one.truncateAndAppend([entry(6, 2)]);
+  assert.equal(given, [entry(5, 1), entry(6, 1)]);
+});
+
+unstable('a snapshot discards the entries, and is handed out only after it has arrived', () => {
+  const one = tail(3);
+  assert.is(one.snapshotInProgress, false);
+  one.restore({ index: 20, term: 4, confState: confState([1]) });
+  assert.is(one.isEmpty, true);
+  one.acceptInProgress();
+  one.stableSnapshotTo(20);
+  assert.is(one.snapshotInProgress, false);
+});
+
+unstable('a stored entry is not handed out, and the entries behind it keep their places', () => {
+  const one = tail(0);
+  one.stableTo(5, 1);
+  assert.equal([marks(one), one.next()], [[6, 6, 8], [entry(6, 1), entry(7, 1)]]);
+});
+
 unstable.run();

@@ -1,0 +1,142 @@
+/** @module Tests whom a leader asks to confirm a read, for how long its lease holds, and what it reports about reads. */
+import { test } from 'uvu';
+import * as assert from 'uvu/assert';
+import { NONE, raftId } from '../../../../src/store/raft/index.js';
+import { askMore, confirmReads, readIndex, releaseDeferredReads } from '../../../../src/store/raft/reads.js';
+import { broadcastHeartbeat } from '../../../../src/store/raft/replication.js';
+import { heartbeatReply, type NodeOptions } from '../single-node.js';
+import { type Bench, leading } from './bench.js';
+
+const BOTH = ['2: Heartbeat', '3: Heartbeat'];
+
+function read(bench: Bench, context: string, from = 1): readonly string[] {
+  readIndex(bench.state, { from: raftId(from), context });
+  return bench.sent();
+}
+
+/** A leader in tick 100 that defers member 3. */
+function thrifty(options: NodeOptions = {}): Bench {
+  const bench = leading(options);
+  bench.set(3, { isDeferred: true });
+  bench.state.now = 100;
+  return bench;
+}
+
+test('a lease is two ticks and a tenth shorter than the election timeout, from the newest confirmed round', () => {
+  for (const [now, answers] of [[110 + 25, 1], [110 + 26, 0]] as const) {
+    const bench = leading({ readOnly: 'lease-based', electionTicks: 30 });
+    const { state } = bench;
+    for (const tick of [100, 110, 120]) {
+      state.now = tick;
+      broadcastHeartbeat(state);
+    }
+    confirmReads(state, heartbeatReply(2, 1, 2));
+    state.now = now;
+    read(bench, 'r');
+    assert.is(state.readStates.length, answers);
+  }
+});
+
+test('heartbeats ask for an echo until their newest round is confirmed', () => {
+  const { state } = leading({ readOnly: 'lease-based' });
+  for (let round = 0; round < 2; round++) broadcastHeartbeat(state);
+  const positions = [0, 1, 2].map(echo => {
+    confirmReads(state, heartbeatReply(2, 1, echo));
+    return state.reads.heartbeatPosition;
+  });
+  assert.equal(positions, [2, 2, 0]);
+});
+
+test('an older echo does not take back a newer one, and an echo of nothing confirms no later read', () => {
+  const bench = leading({ voters: [1, 2, 3, 4, 5] });
+  confirmReads(bench.state, heartbeatReply(4, 1, 9));
+  for (const context of ['a', 'b']) read(bench, context);
+  for (const echo of [2, 1]) confirmReads(bench.state, heartbeatReply(2, 1, echo));
+  assert.equal(bench.state.readStates, []);
+  confirmReads(bench.state, heartbeatReply(3, 1, 2));
+  assert.equal(bench.decisions, ['a', 'b'].map(context => ({ kind: 'read-confirmed', context })));
+});
+
+test('a confirmed read is not reported to a witness that does not watch requests', () => {
+  const bench = leading();
+  bench.state.witness = { ...bench.state.witness, watchesRequests: false };
+  read(bench, 'r', NONE);
+  confirmReads(bench.state, heartbeatReply(2, 1, 1));
+  assert.equal([bench.decisions, bench.state.readStates, bench.sent()], [[], [{ index: 1, context: 'r' }], []]);
+});
+
+test('the only voter asks nobody, unless it is leaving joint consensus', () => {
+  for (const [outgoing, sent] of [[[], []], [[1, 2, 3], BOTH]] as const) {
+    const bench = leading({ voters: [1], outgoing, learners: outgoing.length > 0 ? [] : [2] });
+    assert.equal([read(bench, 'r'), bench.state.readStates.length], [sent, sent.length > 0 ? 0 : 1]);
+  }
+});
+
+test('reads that waited for the first commit are reported, and share one round of heartbeats if they need one', () => {
+  for (const [options, sent] of [[{}, BOTH], [{ voters: [1], learners: [2] }, []]] as const) {
+    const bench = leading({ log: [1, 2], commit: 1, ...options });
+    assert.equal([read(bench, 'a'), read(bench, 'b')], [[], []]);
+    assert.equal(bench.decisions, ['a', 'b'].map(context => ({ kind: 'read-deferred', context, term: 2 })));
+    bench.state.log.commitTo(2);
+    for (let commit = 0; commit < 2; commit++) releaseDeferredReads(bench.state);
+    assert.equal(bench.sent(), sent);
+  }
+});
+
+test('a node that repeats its newest request makes the leader ask everyone, and gets one answer', () => {
+  for (const [repeatBytes, context, from, isRepeat] of [
+    [100, 'b', 2, true],
+    [100, 'a', 2, false],
+    [100, 'b', 3, false],
+    [0, 'b', 2, false],
+  ] as const) {
+    const bench = thrifty({ repeatBytes });
+    read(bench, 'a', 2);
+    read(bench, 'b', 2);
+    read(bench, 'c');
+    assert.equal(read(bench, context, from), isRepeat ? BOTH : ['2: Heartbeat']);
+    confirmReads(bench.state, heartbeatReply(2, 1, 9));
+    assert.is(bench.sent().length, isRepeat ? 2 : 3);
+  }
+});
+
+test('a leader asks everyone once, when its oldest read has waited for more than a batch of ticks', () => {
+  const bench = thrifty({ batchTicks: 3 });
+  read(bench, 'a');
+  bench.state.now = 102;
+  read(bench, 'b');
+  const asked = [103, 104, 200].map(now => {
+    bench.state.now = now;
+    askMore(bench.state);
+    return bench.sent();
+  });
+  assert.equal(asked, [[], BOTH, []]);
+});
+
+test('the wait for a bare majority starts again with each confirmed read, and ends with the last', () => {
+  const bench = thrifty();
+  for (const context of ['a', 'b']) read(bench, context);
+  bench.state.now = 101;
+  const since = [0, 1, 2].map(echo => {
+    confirmReads(bench.state, heartbeatReply(2, 1, echo));
+    return bench.state.reads.thriftySince;
+  });
+  assert.equal(since, [100, 101, null]);
+});
+
+test('a leader that has asked everyone does not wait for a bare majority', () => {
+  const bench = leading();
+  for (const context of ['a', 'b']) read(bench, context);
+  confirmReads(bench.state, heartbeatReply(2, 1, 1));
+  assert.is(bench.state.reads.thriftySince, null);
+});
+
+test('a leader asks nobody more if no read waits', () => {
+  const bench = thrifty();
+  const { reads } = bench.state;
+  reads.thriftySince = 0;
+  askMore(bench.state);
+  assert.equal([bench.sent(), reads.asksEveryone, reads.thriftySince], [[], false, null]);
+});
+
+test.run();
