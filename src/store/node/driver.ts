@@ -94,7 +94,7 @@ export class NodeDriver {
     return this.#lifecycle === 'running' && this.#parts.mailbox.putMessage(message);
   }
 
-  /** Handles a quiet heartbeat, like `Raft.hearLeader`. It takes effect at once, before any later ticks. */
+  /** Handles a quiet heartbeat, like `Raft.onLeaderContact`. It takes effect at once, before any later ticks. */
   onLeaderContact(leader: RaftId, term: number): boolean {
     if (this.#lifecycle !== 'running' || !this.#parts.raft.onLeaderContact(leader, term)) return false;
     this.#parts.watch.heard(true);

@@ -25,6 +25,8 @@ interface Incoming {
   chunk: SnapshotChunk;
   touchedTick: number;
   finishing: boolean;
+  /** Result of the sync. It belongs to the transfer, so that a discarded or replaced snapshot is never installed. */
+  finished: { readonly error: Error | null } | null;
 }
 
 /** `offset`: reply with this offset. `wait`: do not reply yet. `refused`: the snapshot cannot be used. */
@@ -37,7 +39,6 @@ export class SnapshotInbox {
   readonly #wake: () => void;
   readonly #abandonTicks: number;
   #incoming: Incoming | null = null;
-  #finished: { readonly incoming: Incoming; readonly error: Error | null } | null = null;
   /** Snapshot that was passed to the core or is being installed. No other chunks are accepted meanwhile. */
   #installing: ReceivedSnapshot | null = null;
 
@@ -72,7 +73,7 @@ export class SnapshotInbox {
     incoming.finishing = true;
     receiver.finish(error => {
       if (this.#incoming !== incoming) return;
-      this.#finished = { incoming, error };
+      incoming.finished = { error };
       this.#wake();
     });
     return { kind: 'wait' };
@@ -80,10 +81,9 @@ export class SnapshotInbox {
 
   /** Returns the last snapshot once, when it is complete or has turned out to be damaged. */
   takeFinished(): ReceivedSnapshot | 'idle' | { readonly refused: SnapshotChunk; readonly error: Error } {
-    const finished = this.#finished;
+    if (this.#incoming === null) return 'idle';
+    const { chunk, receiver, restorer, finished } = this.#incoming;
     if (finished === null) return 'idle';
-    this.#finished = null;
-    const { chunk, receiver, restorer } = finished.incoming;
     if (finished.error !== null) {
       this.abandon();
       return { refused: chunk, error: finished.error };
@@ -129,7 +129,7 @@ export class SnapshotInbox {
     const receiver = this.#storage.receiveSnapshot({ snapshot, dataBytes, dataChecksum });
     if (this.#incoming?.receiver === receiver) return this.#incoming;
     const restorer = new Restorer();
-    this.#incoming = { receiver, restorer, chunk, touchedTick: nowTick, finishing: false };
+    this.#incoming = { receiver, restorer, chunk, touchedTick: nowTick, finishing: false, finished: null };
     return this.#incoming;
   }
 }

@@ -60,7 +60,7 @@ export interface Heartbeat extends Envelope {
   readonly readSequence: number;
   /**
    * Marks a heartbeat that reports only that the leader is alive. Its receiver has the whole log and has replied since the last quorum
-   * check. The transport may therefore call `Raft.hearLeader` on the receiver instead of delivering the message. The flag is not sent over
+   * check. The transport may therefore call `Raft.onLeaderContact` on the receiver instead of delivering the message. The flag is not sent over
    * the network.
    */
   readonly quiet?: true;

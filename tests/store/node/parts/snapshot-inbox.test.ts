@@ -111,6 +111,22 @@ test('the late sync of a discarded snapshot is ignored', () => {
   assert.equal([calls.take(), inbox.takeFinished()], ['abort', 'idle']);
 });
 
+test('a synced snapshot is not installed if it is discarded or replaced before the node takes it', () => {
+  const { inbox, chunk, sync, totalBytes } = setUp();
+  inbox.take(chunk(), 0);
+  sync();
+  inbox.abandon();
+  assert.is(inbox.takeFinished(), 'idle');
+  inbox.take(chunk(), 0);
+  sync();
+  inbox.take(chunk(0, 10, { snapshot: snapshotAt(6) }), 0);
+  assert.is(inbox.takeFinished(), 'idle');
+  inbox.take(chunk(10, totalBytes, { snapshot: snapshotAt(6) }), 0);
+  sync();
+  inbox.takeFinished();
+  assert.is(inbox.installing?.chunk.snapshot.index, 6);
+});
+
 test('another snapshot starts with an empty state', () => {
   const { inbox, chunk, sync, totalBytes } = setUp();
   inbox.take(chunk(0, 30), 0);
