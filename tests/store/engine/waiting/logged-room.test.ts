@@ -1,8 +1,10 @@
 /** @module Tests the states of a wait at its node: which record follows each result, and what the client is told. */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
+import { ENDED, ENDED_EXPOSED } from '../../../../src/store/engine/waiting/blocked-request.js';
 import { LoggedRoom } from '../../../../src/store/engine/waiting/logged-room.js';
 import type { SubmitResult } from '../../../../src/store/engine/waiting/waiting-store.js';
+import type { Reply } from '../../../../src/store/kv/replies/reply.js';
 import { REFUSED, REJECTED, replied, requestOf, ScriptedStore, STOPPED, UNKNOWN } from './scripted-store.js';
 
 const RESULTS: Readonly<Record<string, SubmitResult>> = {
@@ -29,6 +31,7 @@ function run(events: string) {
     snapshot: () => room.allWoken(),
     pushed: () => room.pushed(store, 'q'),
     drain: () => room.drain(true),
+    resume: () => room.drain(false),
     leaves: () => place.leave(),
     unblock: () => place.unblock(true),
   };
@@ -110,6 +113,49 @@ const CASES: readonly (readonly [string, string])[] = [
   ['full unblock waiting gone', 'UNBLOCKED over'],
   ['full 500 unblock waiting gone', 'UNBLOCKED over'],
   ['full unblock 500 waiting gone', 'UNBLOCKED over'],
+  ['full unblock 1999', 'wait-claiming unresolved'],
+  ['full unblock 2000', 'wait-claiming unresolved TIMEOUT'],
+  ['full 500 1000 unblock 1000', 'wait-claiming unresolved TIMEOUT'],
+  ['waiting 500 unblock', 'timeout UNBLOCKED'],
+  ['waiting leaves waiting', 'over'],
+  ['waiting leaves taken', 'over'],
+  ['waiting leaves refused', ''],
+  ['waiting leaves rejected 100', 'leave'],
+  ['waiting leaves stopped', 'over'],
+  ['waiting leaves leaves gone', 'over'],
+  ['waiting woken rejected', 'READONLY'],
+  ['waiting woken rejected 100', 'leave READONLY'],
+  ['waiting woken stopped', 'CLUSTERDOWN over'],
+  ['waiting woken postponed', ''],
+  ['waiting woken woken postponed', 'claim unresolved'],
+  ['waiting 500 refused 100', 'timeout'],
+  ['waiting 500 unknown 100', 'timeout'],
+  ['waiting 500 woken refused 100', 'claim unresolved'],
+  ['waiting 500 refused woken 99', ''],
+  ['waiting 500 refused woken 100', 'claim unresolved'],
+  ['waiting pushed taken', 'job over'],
+  ['waiting pushed waiting pushed', 'accept unresolved'],
+  ['waiting pushed rejected', ''],
+  ['waiting pushed stopped', 'CLUSTERDOWN over'],
+  ['waiting pushed 500 refused', 'timeout'],
+  ['waiting pushed unknown 100 rejected', 'unresolved TIMEOUT'],
+  ['waiting pushed unknown leaves 100', 'leave unresolved'],
+  ['waiting woken postponed pushed', ''],
+  ['refused pushed', ''],
+  ['unknown', ''],
+  ['unknown 100', 'wait'],
+  ['unknown drain', 'CLUSTERDOWN'],
+  ['refused drain', 'CLUSTERDOWN over'],
+  ['drain', 'wait CLUSTERDOWN'],
+  ['drain waiting', 'leave CLUSTERDOWN'],
+  ['full drain refused', 'CLUSTERDOWN over'],
+  ['waiting drain gone', 'CLUSTERDOWN over'],
+  ['waiting resume', ''],
+  ['full drain resume waiting', ''],
+  ['full taken woken snapshot', 'job over'],
+  ['waiting woken leaves waiting', 'leave'],
+  ['postponed 2500 postponed woken taken', 'job over'],
+  ['postponed 2500 gone', 'nil over'],
 ];
 
 for (const [events, expected] of CASES) {
@@ -176,6 +222,281 @@ test('a first record may wait for the next batch only if earlier clients wait fo
     room.enter(requestOf(line), store, store.answer);
     assert.is(store.open[0]?.urgency, urgency, line);
   }
+});
+
+const WAITING = replied('waiting');
+const TAKEN = replied(['taken', 'job']);
+const GONE = replied('gone');
+const BLPOP = requestOf('BLPOP q 0').command.opcode;
+
+function emptyRoom() {
+  const store = new ScriptedStore();
+  const room = new LoggedRoom(store);
+  const enter = (line = 'BLPOP q 0', timeoutMs = 0, database = store) =>
+    room.enter(requestOf(line, timeoutMs), database, store.answer);
+  const fill = (key = 'q', count = 1, type = 'list') => store.supplies.set(key, { type, count });
+  return { store, room, enter, fill };
+}
+
+test('the first record has the timeout and the command, and later records only the id', () => {
+  const { store, room, enter } = emptyRoom();
+  enter('BLPOP a b 7', 7000);
+  assert.equal(store.open[0]?.words, ['log.wait', '0', '', '1', '0', '7000', `${BLPOP}`, 'a', 'b', '7']);
+  assert.equal(store.open[0]?.reported, store.open[0]?.words.slice(1));
+  store.settle(WAITING);
+  room.woken(1);
+  assert.equal(store.lines, [], 'the replica is still applying the log');
+  store.pass(0);
+  assert.equal([store.open[0]?.words, store.open[0]?.urgency], [['log.claim', '1', '', '1'], 'now']);
+});
+
+test('the first record claims only if this replica has an element of the right type at one of the keys', () => {
+  for (const [key, count, type, claims] of [
+    ['a', 1, 'list', '1'],
+    ['b', 1, 'list', '1'],
+    ['b', 0, 'list', '0'],
+    ['b', 1, 'zset', '0'],
+    ['c', 1, 'list', '0'],
+  ] as const) {
+    const { store, enter, fill } = emptyRoom();
+    fill(key, count, type);
+    enter('BLPOP a b 0');
+    assert.is(store.open[0]?.words[4], claims, `${key} ${count} ${type}`);
+  }
+});
+
+test('a retry that claims a new element makes the pop unresolved', () => {
+  const { store, room, enter, fill } = emptyRoom();
+  enter();
+  store.settle(UNKNOWN);
+  fill();
+  store.pass(100);
+  store.settle(UNKNOWN);
+  assert.equal(room.undelivered, [1]);
+});
+
+test('only the pops that may have taken an element are unresolved', () => {
+  const { room, enter, fill } = emptyRoom();
+  fill('full');
+  for (const key of ['empty', 'full', 'empty']) enter(`BLPOP ${key} 0`);
+  assert.equal([room.size, room.undelivered, room.unresolved], [3, [2], ['BLPOP full']]);
+});
+
+test('the pause between retries doubles, and begins anew after a reply', () => {
+  const { store, room, enter } = emptyRoom();
+  enter();
+  for (const pauseMs of [100, 200, 400]) {
+    store.settle(REFUSED);
+    assert.equal(store.timers, [pauseMs]);
+    store.pass(pauseMs);
+  }
+  store.settle(WAITING);
+  room.woken(1);
+  store.pass(0);
+  store.settle(REFUSED);
+  assert.equal(store.timers, [100]);
+});
+
+test('a wait that is over leaves no timer and no record', () => {
+  for (const events of [
+    'refused leaves',
+    'waiting leaves gone',
+    'waiting 500 gone',
+    'full rejected',
+    'full stopped',
+    'full unblock waiting gone',
+    'full 500 unblock waiting gone',
+    'postponed 2500 gone',
+  ]) {
+    const { store, room, place } = run(events);
+    assert.equal([store.timers, store.lines, room.size], [[], [], 0], events);
+    assert.equal([place.isSettled(), place.unblock(true)], [true, false], events);
+  }
+});
+
+test('a client without a timeout has no timer', () => {
+  const { store, enter } = emptyRoom();
+  enter();
+  assert.equal(store.timers, []);
+});
+
+test('CLIENT UNBLOCK replaces the timeout of an unresolved pop with the further time', () => {
+  const { store, place } = run('full');
+  assert.is(place.unblock(false), true);
+  assert.equal(store.timers, [2000]);
+  store.settle(WAITING);
+  store.settle(GONE);
+  assert.equal(store.answers, ['nil']);
+});
+
+test('a stop tells a client whether it may have taken an element', () => {
+  for (const [first, expected] of [
+    [REFUSED, ENDED],
+    [UNKNOWN, ENDED_EXPOSED],
+  ] as const) {
+    const { store, room, fill } = emptyRoom();
+    const replies: Reply[] = [];
+    fill();
+    room.enter(requestOf('BLPOP q 0'), store, reply => replies.push(reply));
+    store.settle(first);
+    store.pass(100);
+    store.settle(STOPPED);
+    assert.equal(replies, [expected]);
+  }
+});
+
+test('a client is not settled from its news until it has asked for that news', () => {
+  assert.not.ok(run('woken').place.isSettled());
+  assert.not.ok(run('waiting woken woken').place.isSettled());
+  assert.ok(run('waiting 500').place.isSettled());
+  const { room, place } = run('waiting');
+  room.woken(1);
+  assert.not.ok(place.isSettled());
+});
+
+test('a push lets only the first idle client of that key and database accept', () => {
+  const { store, room, enter } = emptyRoom();
+  const other = new ScriptedStore();
+  enter('BLPOP q 0', 0, other);
+  other.settle(WAITING);
+  for (const line of ['BLPOP x 0', 'BLPOP y q 0', 'BLPOP q 0']) {
+    enter(line);
+    store.settle(WAITING);
+  }
+  room.pushed(new ScriptedStore(), 'q');
+  room.pushed(store, 'unknown');
+  assert.equal(store.lines, []);
+  room.pushed(store, 'q');
+  assert.equal([store.lines, other.lines], [['log.accept 4  3'], []]);
+  store.settle(TAKEN);
+  room.pushed(store, 'q');
+  assert.equal(store.lines, ['log.accept 4 3 4']);
+});
+
+test('a client with news is no longer the first idle client of its key', () => {
+  const { store, room, enter } = emptyRoom();
+  for (const _ of [1, 2]) {
+    enter();
+    store.settle(WAITING);
+  }
+  room.woken(1);
+  room.pushed(store, 'q');
+  assert.equal(store.lines, ['log.accept 2  2']);
+});
+
+test('a snapshot lets every client ask for its result, and news for an unknown wait does nothing', () => {
+  const { store, room, enter } = emptyRoom();
+  for (const _ of [1, 2]) {
+    enter();
+    store.settle(WAITING);
+  }
+  room.woken(3);
+  assert.equal(store.timers, []);
+  room.allWoken();
+  store.pass(0);
+  assert.equal(store.lines, ['log.claim 2  1', 'log.claim 2  2']);
+});
+
+test('a first record that claims, or that a log may hold, does not wait for the next batch', () => {
+  const { store, enter, fill } = emptyRoom();
+  enter();
+  store.settle(WAITING);
+  enter();
+  store.settle(UNKNOWN);
+  store.pass(100);
+  fill();
+  enter();
+  assert.equal(
+    store.open.map(({ urgency }) => urgency),
+    ['now', 'now'],
+  );
+});
+
+test('the floor passes a wait that has ended without a reply', () => {
+  const { store, enter } = emptyRoom();
+  const place = enter();
+  store.settle(REFUSED);
+  place.leave();
+  enter();
+  assert.is(store.open[0]?.words[1], '1');
+});
+
+test('the results of one second share one release, and the next second has its own', () => {
+  const { store, enter, fill } = emptyRoom();
+  fill();
+  for (const _ of [1, 2, 3]) enter();
+  for (const _ of [1, 2]) store.settle(TAKEN);
+  assert.equal(store.timers, [1000]);
+  store.pass(1000);
+  assert.equal([store.open[1]?.words, store.open[1]?.urgency], [['log.release', '2', '1 2'], 'now']);
+  store.settle(replied('OK'), 1);
+  assert.equal(store.timers, []);
+  store.settle(TAKEN);
+  store.pass(1000);
+  assert.equal(store.lines, ['log.release 3 3']);
+});
+
+test('a release is repeated after each failure, unless the node has stopped', () => {
+  for (const [result, lines] of [
+    [REFUSED, ['log.release 1 1']],
+    [UNKNOWN, ['log.release 1 1']],
+    [REJECTED, ['log.release 1 1']],
+    [STOPPED, []],
+  ] as const) {
+    const { store } = run('full taken 1000');
+    store.settle(result);
+    store.pass(1000);
+    assert.equal(store.lines, lines, result.kind);
+  }
+});
+
+/** Lets some workers wait with a timeout of one second, until that timeout has ended. */
+function overdueWorkers(count: number, status = WAITING) {
+  const parts = emptyRoom();
+  for (let worker = 0; worker < count; worker++) {
+    parts.enter('BLPOP q 1', 1000);
+    parts.store.settle(status);
+  }
+  parts.store.pass(1000);
+  return parts;
+}
+
+test('after a shared timeout, the next idle waits begin together, but a pop of an element begins at once', () => {
+  const { store, enter, fill } = overdueWorkers(2);
+  for (const _ of [1, 2]) store.settle(GONE);
+  enter('BLPOP q 1', 1000);
+  fill('full');
+  enter('BLPOP full 1', 1000);
+  const ids = () => store.open.map(({ words }) => words[3]);
+  store.pass(9);
+  assert.equal(ids(), ['4']);
+  store.pass(1);
+  assert.equal(ids(), ['4', '3']);
+});
+
+test('a timeout stays shared while its result is postponed', () => {
+  const { store, enter } = overdueWorkers(2, replied('postponed'));
+  store.pass(2000);
+  for (const _ of [1, 2]) store.settle(GONE);
+  enter('BLPOP q 1', 1000);
+  assert.equal(store.lines, []);
+});
+
+test('after a timeout of its own or CLIENT UNBLOCK, the next wait begins at once', () => {
+  const single = overdueWorkers(1);
+  single.store.settle(GONE);
+  single.enter('BLPOP q 1', 1000);
+  const { store, room } = run('full unblock waiting gone');
+  room.enter(requestOf('BLPOP q 1', 1000), store, store.answer);
+  assert.equal([single.store.open.length, store.open.length], [1, 1]);
+});
+
+test('a client that leaves while it is being gathered sends no record', () => {
+  const { store, room, enter } = overdueWorkers(2);
+  for (const _ of [1, 2]) store.settle(GONE);
+  enter('BLPOP q 1', 1000).leave();
+  store.pass(10);
+  assert.equal([store.lines, room.size], [[], 0]);
 });
 
 test.run();

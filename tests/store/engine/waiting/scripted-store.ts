@@ -41,6 +41,8 @@ export class ScriptedStore implements WaitingStore {
   /** The records without a result, oldest first. */
   readonly open: {
     readonly words: readonly string[];
+    /** The words for the report of slow commands. */
+    readonly reported: unknown;
     readonly urgency: Urgency;
     readonly done: (result: SubmitResult) => void;
   }[] = [];
@@ -49,7 +51,15 @@ export class ScriptedStore implements WaitingStore {
   readonly supplies = new Map<string, Supply>();
   reachedLevel = 9;
   lastingRefusal: ErrorReply | null = null;
+  /** Answers `look`. */
+  read: (words: readonly string[]) => Reply = () => null;
+  /** The commands that `look` has got, as lines. */
+  readonly looks: string[] = [];
+  /** If true, a catch-up stays in `catchUps` until the test ends it. */
+  isLagging = false;
+  readonly catchUps: ((isCaughtUp: boolean) => void)[] = [];
   readonly #queue = new EventQueue();
+  readonly #timers = new Set<{ readonly dueMs: number }>();
 
   readonly answer = (reply: Reply): void => {
     if (isErrorReply(reply)) this.answers.push(reply.text.split(' ')[0] ?? '');
@@ -59,6 +69,18 @@ export class ScriptedStore implements WaitingStore {
   /** The open records as lines. A command in a session begins with `SESSION.SEQUENCE`. */
   get lines(): readonly string[] {
     return this.open.map(({ words }) => words.join(' '));
+  }
+
+  /** The milliseconds until each running timer fires, in ascending order. */
+  get timers(): readonly number[] {
+    return [...this.#timers].map(({ dueMs }) => dueMs - this.nowMs()).sort((one, other) => one - other);
+  }
+
+  /** Ends the oldest open catch-up. */
+  endCatchUp(isCaughtUp = true): void {
+    const done = this.catchUps.shift();
+    assert.ok(done, 'a catch-up is open');
+    done(isCaughtUp);
   }
 
   /** Gives the oldest open record its result. */
@@ -76,7 +98,7 @@ export class ScriptedStore implements WaitingStore {
 
   submit(
     encode: (builder: BatchBuilder) => void,
-    _words: unknown,
+    reported: unknown,
     done: (result: SubmitResult) => void,
     urgency: Urgency = 'now',
   ): void {
@@ -87,19 +109,21 @@ export class ScriptedStore implements WaitingStore {
         void words.push(commandOfOpcode(opcode)?.name ?? '', ...args),
     };
     encode(builder as unknown as BatchBuilder);
-    this.open.push({ words, urgency, done });
+    this.open.push({ words, reported, urgency, done });
   }
 
   supply(key: string): Supply | null {
     return this.supplies.get(key) ?? null;
   }
 
-  look(): Reply {
-    return null;
+  look(words: readonly string[]): Reply {
+    this.looks.push(words.join(' '));
+    return this.read(words);
   }
 
   catchUp(done: (isCaughtUp: boolean) => void): void {
-    this.soon(() => done(true));
+    if (this.isLagging) this.catchUps.push(done);
+    else this.soon(() => done(true));
   }
 
   refusal(): ErrorReply | null {
@@ -119,10 +143,9 @@ export class ScriptedStore implements WaitingStore {
   }
 
   later(delayMs: number, action: () => void): () => void {
-    let isCancelled = false;
-    this.#queue.after(delayMs, () => isCancelled || action());
-    return () => {
-      isCancelled = true;
-    };
+    const timer = { dueMs: this.nowMs() + delayMs };
+    this.#timers.add(timer);
+    this.#queue.after(delayMs, () => this.#timers.delete(timer) && action());
+    return () => void this.#timers.delete(timer);
   }
 }
