@@ -30,6 +30,8 @@ interface PendingCall {
   readonly command: Command;
   readonly args: readonly string[];
   readonly done: (reply: Reply) => void;
+  /** Session and sequence number of the last attempt. */
+  session: number | null;
   sequence: number;
   attempts: number;
   /** Whether an earlier attempt may have been executed. */
@@ -48,8 +50,8 @@ export class OnceCaller {
   #seenBytes = 0;
   #sequence = 0;
   readonly #queued: PendingCall[] = [];
-  /** Calls in flight by their sequence numbers, in ascending order. */
-  readonly #underWay = new Map<number, PendingCall>();
+  /** Calls in flight, oldest first. Some may belong to a lost session, whose sequence numbers the next session uses again. */
+  readonly #underWay = new Set<PendingCall>();
 
   constructor(store: WaitingStore) {
     this.#store = store;
@@ -62,7 +64,7 @@ export class OnceCaller {
 
   /** Names and keys of the calls without a known reply. */
   get pending(): readonly string[] {
-    const calls = [...this.#underWay.values(), ...this.#queued];
+    const calls = [...this.#underWay, ...this.#queued];
     return calls.map(({ command, args }) => [command.name.toUpperCase(), ...keysOf(command, args)].join(' '));
   }
 
@@ -81,6 +83,7 @@ export class OnceCaller {
       command,
       args,
       done,
+      session: null,
       sequence: 0,
       attempts: 0,
       isExposed: false,
@@ -100,7 +103,7 @@ export class OnceCaller {
   #withdraw(call: PendingCall): boolean {
     const position = this.#queued.indexOf(call);
     if (call.isExposed || (position < 0 && call.cancelRetry === null)) return false;
-    if (position < 0) this.#underWay.delete(call.sequence);
+    if (position < 0) this.#underWay.delete(call);
     else this.#queued.splice(position, 1);
     call.cancelRetry?.();
     call.cancelRetry = null;
@@ -115,16 +118,22 @@ export class OnceCaller {
     if (this.#queued.length === 0) return;
     this.prepare();
     if (this.#session === null) return;
-    const [oldest = this.#sequence + 1] = this.#underWay.keys();
-    const last = oldest + MAX_UNDER_WAY;
+    const last = this.#oldestSequence() + MAX_UNDER_WAY;
     while (this.#sequence + 1 < last) {
       const call = this.#queued.shift();
       if (call === undefined) return;
       this.#sequence += 1;
+      call.session = this.#session;
       call.sequence = this.#sequence;
-      this.#underWay.set(call.sequence, call);
+      this.#underWay.add(call);
       this.#submit(call, this.#session);
     }
+  }
+
+  /** Returns the lowest sequence number of the present session whose reply is not known. */
+  #oldestSequence(): number {
+    for (const call of this.#underWay) if (call.session === this.#session) return call.sequence;
+    return this.#sequence + 1;
   }
 
   #open(failures: number): void {
@@ -190,7 +199,7 @@ export class OnceCaller {
 
   /** Handles a lost session. This attempt was not executed, but it is no longer possible to find out whether an earlier one was. */
   #sessionLost(call: PendingCall, session: number): void {
-    this.#underWay.delete(call.sequence);
+    this.#underWay.delete(call);
     if (this.#session === session) this.#session = null;
     if (call.isExposed) {
       this.#finish(call, OUTCOME_UNKNOWN);
@@ -201,7 +210,7 @@ export class OnceCaller {
   }
 
   #finish(call: PendingCall, reply: Reply): void {
-    this.#underWay.delete(call.sequence);
+    this.#underWay.delete(call);
     this.#seenBytes += replySize(reply);
     if (this.#seenBytes >= RELEASE_BYTES) this.#release(call.sequence);
     call.done(reply);
@@ -210,7 +219,7 @@ export class OnceCaller {
 
   /** Releases the results that this node has seen, unless an earlier call is in flight. If this fails, the next release covers them. */
   #release(seen: number): void {
-    const [oldest = this.#sequence + 1] = this.#underWay.keys();
+    const oldest = this.#oldestSequence();
     if (!this.#isHeld || this.#session === null || oldest < seen) return;
     this.#seenBytes = 0;
     const args = [String(this.#session), String(oldest - 1)];

@@ -128,6 +128,19 @@ test('the withdrawal of the oldest command makes room for a queued one', () => {
   assert.is(store.lines.at(-1), `7.${limit + 1} blpop last 0`);
 });
 
+test('a command of a lost session stays pending beside the one that has its number in the next session', () => {
+  const { store, once, call } = inFlight(['a', 'b']);
+  store.settle(NO_SESSION);
+  call('c');
+  store.settle(replied(8), 1);
+  assert.equal(store.lines, ['7.2 blpop b 0', '8.1 blpop a 0', '8.2 blpop c 0']);
+  assert.equal(once.pending, ['BLPOP b', 'BLPOP a', 'BLPOP c']);
+  store.settle(NO_SESSION);
+  assert.equal(once.pending, ['BLPOP a', 'BLPOP c', 'BLPOP b']);
+  store.settle(resultOfSize(RELEASE_BYTES));
+  assert.equal(store.lines, ['8.2 blpop c 0', '8.3 blpop b 0', 'log.hold 8 1']);
+});
+
 test('a command of a lost session is the first one in the next session', () => {
   const { store, once, call } = inFlight(['a', 'b']);
   store.settle(NO_SESSION);
