@@ -6,7 +6,10 @@ import {
   decodeIdentity,
   encodeIdentity,
   type HostIdentity,
+  hasSamePorts,
+  hostIdOf,
   layoutOf,
+  newestLevelOfHost,
   refusalOf,
 } from '../../../src/cluster/hosts/identity.js';
 import { followNodes, unrunNodes } from '../../../src/cluster/hosts/listed-nodes.js';
@@ -107,6 +110,90 @@ test('a greeting with any field of a wrong type is garbage', () => {
   ];
   for (const text of ['', 'null', '7', ...wrong.map(fields => JSON.stringify({ ...whole, ...fields }))])
     assert.throws(() => decodeIdentity(Buffer.from(text)), /not that of a host/, text);
+});
+
+/** Returns the decision of host a about a greeting of b. */
+const verdictOf = (heard: Partial<HostIdentity>, own: Partial<HostIdentity>, formerClusterId: string | null = null) =>
+  refusalOf(identityOf('b', heard), {
+    own: identityOf('a', own),
+    formerClusterId,
+    peers: ['b', 'c'],
+    instanceOf: () => null,
+  })?.code ?? 'accepted';
+
+test('a layout names the servers, the nodes and the first port, and only the last two decide about the ports', () => {
+  assert.is(layoutOf(['a', 'b'], 2, 5001), 'a,b × 2 from port 5001');
+  const layouts = [layoutOf([], 1, 5001), layoutOf(NAMES, 2, 5001), layoutOf(NAMES, 1, 5002)];
+  assert.equal(
+    layouts.map(layout => hasSamePorts(identityOf('a'), identityOf('b', { layout }))),
+    [true, false, false],
+  );
+});
+
+test('the id of a host follows its moves, and is unknown without a list or outside it', () => {
+  const hosts = listOf(1, [4, 5, 6]);
+  const moved = identityOf('d', { hosts, moves: [{ id: 5, from: 'b', to: 'd' }] });
+  assert.equal([hostIdOf(moved), hostIdOf(moved, 'c'), hostIdOf(moved, 'b')], [5, 6, undefined]);
+  assert.equal([hostIdOf(identityOf('b', { hosts })), hostIdOf(identityOf('b'))], [5, undefined]);
+});
+
+test('a host that names no level supports only the first', () => {
+  assert.equal([identityOf('b'), identityOf('b', { newestLevel: 7 })].map(newestLevelOfHost), [1, 7]);
+});
+
+test('only a host without data refuses its former cluster', () => {
+  assert.is(verdictOf({}, {}, 'one'), 'accepted');
+  assert.is(verdictOf({}, { clusterId: '' }, 'one'), 'wrong-cluster');
+  assert.is(verdictOf({ clusterId: '' }, { clusterId: '' }), 'accepted');
+});
+
+test('the servers count only while both hosts take their list from the config, and the ports always', () => {
+  const layout = layoutOf(['b', 'a'], 1, 5001);
+  assert.is(verdictOf({ layout, hosts: listOf(0) }, { hosts: listOf(0) }), 'other-config');
+  assert.is(verdictOf({ layout, hosts: listOf(1) }, {}), 'accepted');
+  assert.is(verdictOf({ layout }, { layout: layoutOf([], 1, 5001) }), 'accepted');
+  const otherPort = layoutOf(NAMES, 1, 5002);
+  assert.is(verdictOf({ layout: otherPort, hosts: listOf(1) }, {}), 'other-config');
+  const known = { own: identityOf('a'), peers: ['b'], instanceOf: () => null };
+  assert.match(refusalOf(identityOf('b', { layout: otherPort }), known)?.message ?? '', 'its config says');
+});
+
+test('only a newer list of the same cluster shows that a host was removed', () => {
+  const old = { hosts: listOf(1) };
+  const withoutB = { hosts: listOf(2, [0, 3, 2]) };
+  assert.is(verdictOf(old, { ...withoutB, clusterId: '', heardOf: 'one' }), 'host-removed');
+  assert.is(verdictOf(old, { ...withoutB, clusterId: '', heardOf: 'two' }), 'accepted');
+  assert.is(verdictOf(old, { ...withoutB, clusterId: '' }), 'accepted');
+  assert.is(verdictOf({ ...old, clusterId: '' }, { ...withoutB, clusterId: '' }), 'accepted');
+  assert.is(verdictOf({ hosts: listOf(3) }, withoutB), 'accepted');
+  assert.is(verdictOf({}, withoutB), 'accepted');
+  assert.is(verdictOf(old, {}), 'accepted');
+});
+
+test('a host with data must have the id that the list gives to its address', () => {
+  const own = { hosts: listOf(2, [0, 1, 2], '') };
+  assert.is(verdictOf({ hosts: listOf(2) }, own), 'accepted');
+  assert.is(verdictOf({ hosts: listOf(2, [0, 2, 1]) }, own), 'host-claimed');
+  assert.is(verdictOf({ hosts: listOf(2, [0, 2, 1]), clusterId: '' }, own), 'accepted');
+});
+
+test('a conflict about a node is found behind records without one', () => {
+  const on = (host: string, node: number) => ({ node, host, incarnation: 0, isRemoved: false, hasStarted: true });
+  const own = { residences: [on('a', 0), { ...on('a', 1), isRemoved: true }, on('c', 2)] };
+  const harmless = [on('b', 9), on('a', 0), on('b', 1)];
+  assert.is(verdictOf({ residences: [...harmless, on('c', 2)] }, own), 'accepted');
+  assert.is(verdictOf({ residences: [...harmless, on('b', 2)] }, own), 'node-claimed');
+});
+
+test('a greeting may lack its lists, but one wrong item spoils a list', () => {
+  const record = { node: 1, host: 'b', incarnation: 0, isRemoved: false, hasStarted: true };
+  const move = { id: 1, from: 'b', to: 'd' };
+  for (const identity of [identityOf('b'), identityOf('b', { residences: [record], moves: [move] })])
+    assert.equal(decodeIdentity(encodeIdentity(identity)), identity);
+  for (const fields of [{ residences: [record, {}] }, { moves: [move, {}] }]) {
+    const bytes = Buffer.from(JSON.stringify({ ...identityOf('b'), ...fields }));
+    assert.throws(() => decodeIdentity(bytes), /not that of a host/);
+  }
 });
 
 /** The host `self` has no data. */

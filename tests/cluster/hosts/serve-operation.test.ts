@@ -1,0 +1,74 @@
+/** @module Tests the operations that a host serves for other hosts. */
+import { test } from 'uvu';
+import * as assert from 'uvu/assert';
+import { askOperationOf, type Serving, serveOperation } from '../../../src/cluster/hosts/serve-operation.js';
+import { stub } from '../../helpers/stubs.js';
+
+const NEWER_REQUESTS = ['check-removal', 'hand-over', 'check-host-removal', 'hosts'];
+const EVENTS = Array.from({ length: 1_500 }, (_, number) => number);
+
+/** Returns a method whose result is its name and its arguments. */
+const echo = (name: string) => (...args: readonly unknown[]) => Promise.resolve([name, ...args]);
+
+/** Only node 2 lives on this host. */
+const SERVING = stub<Serving>({
+  runtime: {
+    clients: {
+      status: echo('status'),
+      disconnect: echo('disconnect'),
+      record: echo('record'),
+      calls: () => Promise.resolve(EVENTS),
+    },
+    roster: { isLocal: (node: number) => node === 2 },
+    appliedIndex: echo('appliedIndex'),
+    drain: echo('drain'),
+    ask: echo('ask'),
+  },
+  control: { perform: echo('perform') },
+});
+
+const serve = (operation: string, ...args: readonly unknown[]): Promise<unknown> =>
+  serveOperation(SERVING, operation, args).catch(({ code }: { code: string }) => code);
+
+test('operations on clients and on the whole host need no node', async () => {
+  assert.equal(await serve('clients'), ['status']);
+  assert.equal(await serve('clients-disconnect', { name: 'shop' }), ['disconnect', { name: 'shop' }]);
+  assert.equal(await serve('clients-record'), ['record']);
+  assert.equal(await serve('applied-index'), ['appliedIndex']);
+});
+
+test('the calls of clients come in pages of 1,000', async () => {
+  assert.equal(await serve('clients-calls', 10), EVENTS.slice(10, 1_010));
+  assert.equal(await serve('clients-calls', 1_010), EVENTS.slice(1_010));
+});
+
+test('a node that is added need not live here yet', async () => {
+  assert.equal(await serve('add', 5), ['perform', { kind: 'add', node: 5, host: null }]);
+});
+
+test('actions, requests and a drain reach a node of this host', async () => {
+  assert.equal(await serve('kv', 2, ['GET', 'k']), ['perform', { kind: 'kv', node: 2, args: ['GET', 'k'] }]);
+  assert.equal(await serve('drain', 2), ['drain', [2]]);
+  for (const operation of ['ask', ...NEWER_REQUESTS]) {
+    assert.equal(await serve(operation, 2, { kind: 'any' }), ['ask', 2, { kind: 'any' }]);
+  }
+});
+
+test('a node of another host is rejected, also if an action names a local node inside', async () => {
+  for (const operation of ['kill', 'drain', 'ask', 'hosts']) assert.is(await serve(operation, 1), 'bad-node');
+  assert.is(await serve('perform', 1, { kind: 'kill', node: 2 }), 'bad-node');
+  assert.equal(await serve('perform', 2, { kind: 'kill', node: 1 }), ['perform', { kind: 'kill', node: 2 }]);
+});
+
+test('an unknown operation is unsupported, whichever node it names', async () => {
+  for (const operation of ['fly', 'constructor']) {
+    assert.equal([await serve(operation, 1), await serve(operation, 2)], ['unsupported', 'unsupported']);
+  }
+});
+
+test('newer requests are operations of their own, so that an older host rejects them', () => {
+  assert.equal(NEWER_REQUESTS.map(kind => askOperationOf(stub({ kind }))), NEWER_REQUESTS);
+  assert.is(askOperationOf(stub({ kind: 'campaign' })), 'ask');
+});
+
+test.run();
