@@ -46,4 +46,10 @@ test('the check value of CRC-32', () => {
   assert.is(checksumOfRange(digits, 0, 9), 0xcbf43926);
 });
 
+test('every length up to and beyond that of the native code has the checksum of its bytes', () => {
+  const bytes = Uint8Array.from({ length: 260 }, (_, at) => at * 37 + 11);
+  for (let end = 5; end <= 255; end++)
+    assert.is(checksumOfRange(bytes, 5, end, 0xf00d_cafe), checksum(bytes.subarray(5, end), 0xf00d_cafe));
+});
+
 test.run();

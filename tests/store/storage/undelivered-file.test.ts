@@ -5,6 +5,8 @@ import type { RaftId } from '../../../src/store/raft/types/ids.js';
 import { MemoryDisk } from '../../../src/store/storage/disk/memory-disk.js';
 import type { RecoveryReport } from '../../../src/store/storage/storage-error.js';
 import { UndeliveredFile } from '../../../src/store/storage/undelivered-file.js';
+import { codesAndPlaces, thrownBy } from './stored-files.js';
+import { diskFull, TracedDisk } from './traced-disk.js';
 
 const OWNER = { clusterId: 'test', raftId: 2 as RaftId };
 const LIST = { epoch: 5, waits: [7, 9] };
@@ -59,6 +61,35 @@ test('a list with any changed byte returns nothing, and is reported', () => {
     assert.is(found, null);
     assert.match(said, 'their elements may be lost');
   }
+});
+
+test('the report names the file', () => {
+  const reports: RecoveryReport[] = [];
+  assert.is(new UndeliveredFile(diskWithList(), OWNER, LIST.epoch, reports).found, null);
+  assert.equal(codesAndPlaces(reports), [{ code: 'undelivered-rejected', file: 'undelivered' }]);
+});
+
+test('a list is durable before it gets its name, and its removal is durable', () => {
+  const disk = new TracedDisk();
+  const file = new UndeliveredFile(disk, OWNER, LIST.epoch, []);
+  file.write(LIST);
+  file.remove();
+  assert.equal(disk.take().split('; ').slice(2), [
+    'syncNow undelivered.tmp',
+    'close undelivered.tmp',
+    'rename undelivered.tmp undelivered',
+    'syncDirectory',
+    'remove undelivered',
+    'syncDirectory',
+  ]);
+});
+
+test('a list that cannot be written is closed, and does not get its name', () => {
+  const disk = new TracedDisk();
+  const error = diskFull();
+  disk.failAt('write', error);
+  assert.is(thrownBy(() => new UndeliveredFile(disk, OWNER, LIST.epoch, []).write(LIST)), error);
+  assert.equal([disk.names, disk.openNames], [['undelivered.tmp'], []]);
 });
 
 test.run();
