@@ -120,6 +120,63 @@ test('any other error is final, and so is a full disk with later writes behind i
   }
 });
 
+test('a commit index that has joined a write, or that a newer one replaces, is not written again', () => {
+  const { pipeline, calls, push } = setUp();
+  push(hard(1, 0, 1));
+  push(hard(1, 0, 2));
+  assert.is(push({ ...hard(1, 0, 3), entries: [entry(1)] }), 'write 1 commit 3');
+  pipeline.writeCommit();
+  assert.is(calls.take(), '');
+});
+
+test('work without a hard state is written even if it is empty, and term and vote stay known', () => {
+  const { push } = setUp();
+  assert.equal(
+    [push({}), push(hard(1, 0, 1)), push({}), push(hard(1, 0, 2))],
+    ['write 0 commit undefined', 'write 0 commit 1', 'write 0 commit undefined', ''],
+  );
+});
+
+test('a retry writes nothing unless the disk was full', () => {
+  const { pipeline, calls } = setUp();
+  pipeline.push(work(hard(1, 0, 1)));
+  pipeline.retry();
+  assert.is(calls.take(), '');
+});
+
+test('durable work is returned once and in order, and an idle pipeline does not stall', () => {
+  const { pipeline, writes, push } = setUp();
+  for (const term of [1, 2]) push(hard(term, 0, 0));
+  for (const done of writes) done(null);
+  assert.equal(pipeline.takeDurable(3), [work(hard(1, 0, 0)), work(hard(2, 0, 0))]);
+  assert.equal(
+    [pipeline.takeDurable(4), pipeline.hasDurable, pipeline.isWriting, pipeline.stalledTicks(50)],
+    [[], false, false, 0],
+  );
+});
+
+test('a pipeline stalls while one piece of work is on the disk and another waits', () => {
+  const { pipeline, push } = setUp();
+  push(hard(1, 0, 0));
+  pipeline.push(work(hard(2, 0, 0)));
+  assert.is(pipeline.stalledTicks(6), 6);
+});
+
+test('a disk that turns out to be full later wakes the node, which then reports it and keeps the bytes', () => {
+  const { pipeline, disk, writes, calls, push } = setUp();
+  disk.isAwaited = false;
+  push({ entries: [entry(1)] });
+  writes[0]?.(failure('disk-full'));
+  pipeline.pump();
+  assert.equal([calls.take(), pipeline.unstoredBytes, pipeline.hasDurable], ['wake; full true', 10, false]);
+});
+
+test('a write without batches needs only the first format', () => {
+  const { disk, push } = setUp();
+  push({ entries: [entry(9, 'conf-change')] });
+  assert.is(disk.format, 1);
+});
+
 /** A follower with the raft id 1 whose core has these messages, one in each Ready. */
 function coreLoop(messages: object[], durable: StorageAppend[] = []) {
   const calls = new Calls();

@@ -1,7 +1,7 @@
 /** @module Tests when nodes compare their hashes, and what they conclude. */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { Checkpoints, StateHashes } from '../../../../src/store/node/checkpoints.js';
+import { Checkpoints, StateHashes, usualHash } from '../../../../src/store/node/checkpoints.js';
 import type { ControlResult } from '../../../../src/store/node/control.js';
 import type { StateHash } from '../../../../src/store/node/wire/messages.js';
 import { Calls, id, membership, stub } from '../../../helpers/stubs.js';
@@ -17,16 +17,27 @@ function setUp(role: 'leader' | 'follower', voters = [1, 2, 3]) {
     lastIndex: 5,
     configuration: membership(voters),
   };
+  const messages: StateHash[] = [];
+  const traced = new Calls();
+  const comparisons: unknown[] = [];
   const machine = { lastApplied: 5, level: 9, isWithinEntry: false, hash: () => 'a' };
   const checkpoints = new Checkpoints(
     stub({
       raft,
       machine,
       phases: {
-        compared: ({ isDifferent }: { isDifferent: boolean }) => isDifferent && calls.add('differs'),
+        compared: (comparison: { isDifferent: boolean }) => {
+          comparisons.push(comparison);
+          if (comparison.isDifferent) calls.add('differs');
+        },
       },
-      tracer: { hash: () => {} },
-      outbox: { add: ({ to, index, hash }: StateHash) => calls.add(`${hash || 'ask'} ${index} to ${to}`) },
+      tracer: traced.methods('hash'),
+      outbox: {
+        add: (message: StateHash) => {
+          messages.push(message);
+          calls.add(`${message.hash || 'ask'} ${message.index} to ${message.to}`);
+        },
+      },
       host: {
         event: ({ index, nodes }: { index: number; nodes: number[] }) => calls.add(`alarm ${index} ${nodes}`),
       },
@@ -44,6 +55,9 @@ function setUp(role: 'leader' | 'follower', voters = [1, 2, 3]) {
     raft,
     machine,
     calls,
+    messages,
+    traced,
+    comparisons,
     receive: (from: number, index: number, hash: string) => checkpoints.receive(stub({ from, index, hash })),
     request: () =>
       checkpoints.request((result: ControlResult) =>
@@ -192,6 +206,147 @@ test('a leader starts an audit when a follower asks for one', () => {
   const { calls, receive } = setUp('leader', [1, 2]);
   receive(2, 3, '');
   assert.is(calls.take(), 'ask 5 to 2; a 5 to 2');
+});
+
+test('the usual hash is the one that is more frequent than all others, wherever it stands', () => {
+  for (const [hashes, usual] of [
+    ['', null],
+    ['a', 'a'],
+    ['ab', null],
+    ['abb', 'b'],
+    ['aab', 'a'],
+    ['abcc', 'c'],
+    ['cabab', null],
+    ['aabbbcc', 'b'],
+  ] as const)
+    assert.is(usualHash(hashes), usual, hashes);
+});
+
+test('a single hash is no comparison, and two are', () => {
+  const hashes = new StateHashes<number>();
+  for (const _ of [1, 2]) assert.equal(hashes.add(8, 1, 'a', 1), []);
+  assert.is(hashes.resultOf(1), undefined);
+  assert.equal(hashes.add(8, 2, 'a', 2), []);
+  assert.equal(hashes.resultOf(1), { index: 8, isDifferent: false });
+});
+
+test('a late hash does not close the newest index', () => {
+  const hashes = new StateHashes<number>();
+  for (const member of [1, 2]) hashes.add(16, member, 'a');
+  hashes.add(8, 3, 'a');
+  hashes.add(16, 4, 'a');
+  assert.is(hashes.resultOf(1), undefined);
+});
+
+test('a slower member decides a tie at the same index', () => {
+  const hashes = new StateHashes<number>();
+  hashes.add(8, 1, 'a');
+  assert.equal(hashes.add(8, 2, 'b', 2), [1, 2]);
+  assert.equal(hashes.add(8, 3, 'a', 2), []);
+  assert.equal(
+    [hashes.resultOf(1), hashes.resultOf(2)],
+    [
+      { index: 8, isDifferent: false },
+      { index: 8, isDifferent: true },
+    ],
+  );
+});
+
+test('a member that was equal at its last comparison is news when it differs', () => {
+  const hashes = new StateHashes<number>();
+  for (const member of [1, 2, 3]) hashes.add(8, member, 'a', 3);
+  for (const member of [1, 2]) hashes.add(16, member, 'a', 3);
+  assert.equal(hashes.add(16, 3, 'b', 3), [3]);
+});
+
+test('a new node has no checkpoint, no audit and no outvoted peer', () => {
+  const { checkpoints } = setUp('leader');
+  const { recent, audited, comparison, isAwaited } = checkpoints;
+  assert.equal(
+    [recent, audited, comparison, isAwaited, checkpoints.isOutvoted(id(2))],
+    [[], null, undefined, false, false],
+  );
+});
+
+test('checkpoints, requests and audits carry the sender and its term, and checkpoints are traced', () => {
+  const { checkpoints, messages, traced, receive, request, apply } = setUp('follower', [1, 2]);
+  apply(8);
+  request();
+  receive(2, 9, '');
+  apply(9);
+  const envelope = { type: 'StateHash', from: 1, to: 2, term: 2 };
+  assert.equal(messages, [
+    { ...envelope, index: 8, hash: 'a' },
+    { ...envelope, index: 8, hash: '' },
+    { ...envelope, index: 9, hash: 'a' },
+  ]);
+  assert.equal(
+    [traced.take(), checkpoints.recent, checkpoints.audited],
+    ['hash 8 a', [{ index: 8, hash: 'a' }], { index: 9, hash: 'a' }],
+  );
+});
+
+test('the phase hears of each comparison of this node once, and of no comparison among others', () => {
+  const { checkpoints, calls, comparisons, receive, apply } = setUp('leader');
+  for (const from of [2, 3]) receive(from, 4, 'a');
+  apply(8);
+  assert.equal(comparisons, []);
+  for (const from of [2, 3]) receive(from, 8, 'a');
+  receive(2, 4, 'a');
+  const equal = { index: 8, isDifferent: false };
+  assert.equal([comparisons, checkpoints.comparison, calls.take()], [[equal], equal, '']);
+});
+
+test('a follower waits for the last 32 audits that its leader has named', () => {
+  const { calls, receive, apply } = setUp('follower', [1, 2]);
+  for (let index = 9; index <= 41; index++) receive(2, index, '');
+  for (const index of [9, 10]) apply(index);
+  assert.is(calls.take(), 'a 10 to 2');
+});
+
+test('an audit ends the wait for its index and for earlier ones, but not for later ones', () => {
+  const { calls, receive, apply } = setUp('follower', [1, 2]);
+  for (const index of [6, 7, 9]) receive(2, index, '');
+  for (const index of [7, 7, 6, 9]) apply(index);
+  assert.is(calls.take(), 'a 7 to 2; a 9 to 2');
+});
+
+test('a follower repeats no request below level 6', () => {
+  const { checkpoints, raft, machine, calls, request } = setUp('leader', [1, 2]);
+  machine.level = 5;
+  request();
+  calls.take();
+  Object.assign(raft, { role: 'follower', leader: 2 });
+  checkpoints.tick(50);
+  assert.equal([calls.take(), checkpoints.isAwaited], ['', true]);
+});
+
+test('a tie refuses a requested audit exactly one election timeout after the request', () => {
+  const { checkpoints, calls, receive, request } = setUp('leader', [1, 2]);
+  checkpoints.tick(100);
+  request();
+  for (const [tick, isAwaited] of [
+    [119, true],
+    [120, false],
+  ] as const) {
+    checkpoints.tick(tick);
+    receive(2, 5, 'b');
+    assert.equal([checkpoints.isAwaited, calls.take().includes('refused')], [isAwaited, !isAwaited]);
+  }
+});
+
+test('a comparison of an earlier state does not end a requested audit, and one of a later state does', () => {
+  const { checkpoints, calls, receive, request, apply } = setUp('follower', [1, 2]);
+  receive(2, 5, '');
+  apply(6);
+  request();
+  receive(2, 5, 'a');
+  assert.equal([checkpoints.comparison?.index, checkpoints.isAwaited], [5, true]);
+  receive(2, 7, '');
+  apply(7);
+  calls.take();
+  receive(2, 7, 'a');
+  assert.equal([calls.take(), checkpoints.isAwaited], ['ok 7', false]);
 });
 
 test.run();

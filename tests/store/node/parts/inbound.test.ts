@@ -2,6 +2,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { eachMessage, Inbound } from '../../../../src/store/node/inbound.js';
+import { NodeError } from '../../../../src/store/node/node-error.js';
 import { Outbox } from '../../../../src/store/node/outbox.js';
 import { nodeIndex } from '../../../../src/store/node/peer-id.js';
 import type { Frame } from '../../../../src/store/node/wire/frame.js';
@@ -43,7 +44,7 @@ function setUp(role: string) {
     inbound.takeMessage(stub({ type, from: 2, to: 1, term: 2, entries: [], ...fields }));
     return calls.take();
   };
-  return { inbound, raft, machine, pipeline, logClock, watch, calls, take };
+  return { inbound, parts, raft, machine, pipeline, logClock, watch, calls, take };
 }
 
 test('each message reaches its part, and only those that are not routine count as a change', () => {
@@ -176,5 +177,121 @@ for (const sharesMemory of [false, true]) {
     assert.equal(counts, [2, 2]);
   });
 }
+
+test('replies reach the core on every node, and entries do while the disk keeps up', () => {
+  const { inbound, take } = setUp('follower');
+  assert.equal(
+    [take('AppendEntriesReply'), take('ReadIndexReply'), take('AppendEntries', { entries: [{}] })],
+    ['core', 'core', 'heard true; core'],
+  );
+  assert.is(inbound.stirs, 3);
+});
+
+test('a vote is an event with the number of the voter, and a notice of removal names the membership', () => {
+  const said: unknown[] = [];
+  const candidate = setUp('candidate');
+  Object.assign(candidate.parts.host, { event: (event: unknown) => said.push(event) });
+  candidate.take('RequestVoteReply', { from: 259 });
+  const leader = setUp('leader');
+  Object.assign(leader.parts.outbox, { add: (message: unknown) => said.push(message) });
+  assert.is(leader.take('RequestVote', { from: 4, term: 9 }), '');
+  assert.equal(said, [
+    { code: 'vote', voter: 2, term: 2 },
+    { type: 'Removed', from: 1, to: 4, term: 2, index: 4 },
+  ]);
+});
+
+test('a node without a gateway ignores published messages, and does not count them as dropped', () => {
+  const { inbound, parts, take } = setUp('follower');
+  Object.assign(parts.host, { gatewayMessage: undefined });
+  assert.equal([take('Publish'), inbound.dropped], ['', 0]);
+});
+
+test('a leader that knows the time passes the deadlines of keys before a read, but not before a transfer', () => {
+  const { inbound, calls, take } = setUp('leader');
+  assert.equal(
+    [take('ReadIndex'), take('TransferLeader')],
+    ['placer.passDeadlines; core', 'forfeitLease; core'],
+  );
+  inbound.releaseReads();
+  assert.is(calls.take(), '');
+});
+
+test('early reads wait until the time is known, and are dropped if the node no longer leads then', () => {
+  for (const [role, released] of [
+    ['leader', 'placer.passDeadlines; core'],
+    ['follower', ''],
+  ] as const) {
+    const { inbound, raft, logClock, calls, take } = setUp('leader');
+    logClock.isKnown = false;
+    take('ReadIndex');
+    raft.role = 'follower';
+    inbound.releaseReads();
+    raft.role = role;
+    logClock.isKnown = true;
+    inbound.releaseReads();
+    assert.is(calls.take(), released);
+  }
+});
+
+test('the messages that frames lose add up', () => {
+  const { inbound, calls } = setUp('follower');
+  for (const frame of framesOf([{}, { to: 257 }, { from: 3 }], false))
+    for (const _ of [1, 2]) inbound.take(frame);
+  assert.equal([calls.take(), inbound.dropped], ['core; core', 4]);
+});
+
+test('a forwarded request without a sender is dropped', () => {
+  const [frame] = framesOf([{ type: 'ReadIndex', from: 0, context: 'c' }], true);
+  assert.ok(frame);
+  assert.is(
+    eachMessage(frame, id(1), () => assert.unreachable()),
+    1,
+  );
+});
+
+test('a malformed message is dropped alone, and a bug in the decoder is not hidden', () => {
+  const [frame] = framesOf([{ term: 1 }, { term: 2 }], false);
+  assert.ok(frame);
+  const [kind = 0] = frame.kinds;
+  const [size = 0] = frame.ends;
+  const taken = (fields: object): string => {
+    const terms: number[] = [];
+    const dropped = eachMessage({ ...frame, ...fields }, id(1), ({ term }) => terms.push(term));
+    return `took ${terms}, dropped ${dropped}`;
+  };
+  assert.is(taken({}), 'took 1,2, dropped 0');
+  assert.is(taken({ kinds: [200, kind] }), 'took 2, dropped 1');
+  assert.is(taken({ ends: [size, 2 * size + 1] }), 'took 1, dropped 1');
+  assert.is(taken({ ends: [size, 2 * size - 1] }), 'took 1, dropped 1');
+  assert.is(taken({ ends: [size] }), 'took 1, dropped 1');
+  assert.is(taken({ ends: [-size, 0] }), 'took , dropped 2');
+  const lookalike = Object.assign(new Error('lookalike'), { code: 'malformed-message' });
+  for (const error of [lookalike, new NodeError('core-failed', 'broken')]) {
+    const subarray = () => {
+      throw error;
+    };
+    assert.throws(
+      () => taken({ body: { length: 2 * size, subarray } }),
+      (thrown: unknown) => thrown === error,
+    );
+  }
+});
+
+test('a frame in shared memory passes on the messages themselves', () => {
+  const [frame] = framesOf([{ type: 'HeartbeatReply', readSequence: 0, mark: 'not encoded' }], true);
+  assert.ok(frame);
+  const marks: unknown[] = [];
+  eachMessage(frame, id(1), message => marks.push(Reflect.get(message, 'mark')));
+  assert.equal(marks, ['not encoded']);
+});
+
+test('a frame in shared memory drops messages for another identity and from another sender', () => {
+  const reply = { type: 'HeartbeatReply', readSequence: 0 };
+  const [frame] = framesOf([{ ...reply, to: 257 }, { ...reply, from: 3 }, { ...reply, term: 7 }], true);
+  assert.ok(frame);
+  const terms: number[] = [];
+  assert.equal([eachMessage(frame, id(1), ({ term }) => terms.push(term)), terms], [2, [7]]);
+});
 
 test.run();

@@ -3,7 +3,8 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { readHeader } from '../../../../src/store/kv/batch/batch.js';
 import { BatchBuilder } from '../../../../src/store/kv/batch/batch-builder.js';
-import { partOf } from '../../../../src/store/kv/batch/batch-parts.js';
+import { PART, partOf } from '../../../../src/store/kv/batch/batch-parts.js';
+import { parityOf } from '../../../../src/store/kv/fresh-stamps.js';
 import { Placer } from '../../../../src/store/node/placer.js';
 import { AppendedBatches } from '../../../../src/store/node/requests/appended-batches.js';
 import { type Arrival, LargeBatches } from '../../../../src/store/node/requests/large-batches.js';
@@ -33,6 +34,8 @@ function nameOf({ data }: Entry): string {
 function setUp(largeBytes = LARGE_BYTES) {
   const calls = new Calls();
   const log: Entry[] = [];
+  /** The last message to the core, and the last one to a peer. */
+  const last = { stepped: {}, sent: {} };
   const raft = {
     id: 1,
     role: 'leader',
@@ -40,9 +43,15 @@ function setUp(largeBytes = LARGE_BYTES) {
     term: 2,
     lastIndex: 0,
     isDropping: false,
+    /** Errors for the next steps. */
+    errors: [] as Error[],
     configuration: membership([1, 2, 3]),
     ...calls.methods('awaitsCommit', 'resendTo', 'readsFrom'),
-    step: ({ entries }: { entries: Entry[] }) => {
+    step: (message: { entries: Entry[] }) => {
+      const { entries } = message;
+      const error = raft.errors.shift();
+      if (error !== undefined) throw error;
+      last.stepped = message;
       if (raft.isDropping) throw new RaftError('proposal-dropped', 'dropped');
       calls.add('append', ...entries.map(nameOf));
       for (const entry of entries) log.push({ ...entry, index: ++raft.lastIndex, term: raft.term });
@@ -66,8 +75,10 @@ function setUp(largeBytes = LARGE_BYTES) {
     () => {},
   );
   const outbox = {
-    add: (message: { type: string; to: number; sequence?: number; entries?: Entry[] }) =>
-      calls.add(message.type, 'to', message.to, ...(message.entries?.map(nameOf) ?? [message.sequence])),
+    add: (message: { type: string; to: number; sequence?: number; entries?: Entry[] }) => {
+      last.sent = message;
+      calls.add(message.type, 'to', message.to, ...(message.entries?.map(nameOf) ?? [message.sequence]));
+    },
   };
   const placer = new Placer(
     stub({ raft, proposals, outbox, logClock, machine, applier, pipeline, largeBytes }),
@@ -79,7 +90,9 @@ function setUp(largeBytes = LARGE_BYTES) {
     logClock,
     pipeline,
     applier,
+    proposals,
     log,
+    last,
     calls,
     own: (sequence: number, bytes = 1) => proposals.add(sequence, sequence, batchOf(1, sequence, bytes), 0),
     arrive: (from: number, sequence: number, bytes = 1) =>
@@ -296,6 +309,388 @@ test('a read waits for an entry whose time has passed the deadline of an expired
   assert.is(read(), 'append tick; readsFrom 2');
   raft.role = 'follower';
   assert.is(read(), '');
+});
+
+const dropped = () => new RaftError('proposal-dropped');
+/** Returns the size of the value with which a batch has exactly this many bytes. */
+const valueFor = (batchBytes: number): number => batchBytes - batchOf(1, 1, 0).length;
+
+test('a batch of a later level is ignored, but a bug while its header is read is not hidden', () => {
+  const { placer, turn } = setUp();
+  placer.arrive(stub({ from: 2, entries: [{ type: 'normal', data: batchOf(2, 1, 1).fill(200, 0, 1) }] }));
+  assert.is(turn(), '');
+  assert.throws(
+    () => placer.arrive(stub({ from: 2, entries: [{ type: 'normal', data: { length: 48 } }] })),
+    (error: unknown) => error instanceof TypeError,
+  );
+});
+
+test('proposals and refusals name their sender and their batch, and carry no term', () => {
+  const { raft, proposals, last, arrive, turn } = setUp();
+  const proposal = (to: number, data: Uint8Array) => ({
+    type: 'Propose',
+    from: 1,
+    to,
+    term: 0,
+    entries: [{ index: 0, term: 0, type: 'normal', data }],
+  });
+  const [first, second] = [batchOf(1, 1, 1), batchOf(1, 2, 1)];
+  proposals.add(1, 1, first, 0);
+  turn();
+  assert.equal(last.stepped, proposal(1, first));
+  Object.assign(raft, { role: 'follower', leader: 3 });
+  proposals.add(2, 2, second, 0);
+  turn();
+  assert.equal(last.sent, proposal(3, second));
+  arrive(2, 7);
+  turn();
+  assert.equal(last.sent, { type: 'ProposeRefused', from: 1, to: 2, term: 0, epoch: 1, sequence: 7 });
+});
+
+test('an error of the core other than a dropped proposal is not hidden', () => {
+  const lookalike = Object.assign(new Error('lookalike'), { code: 'proposal-dropped' });
+  for (const error of [new RaftError('invariant-violated'), lookalike]) {
+    const { raft, own, turn } = setUp();
+    raft.errors.push(error);
+    own(1);
+    assert.throws(turn, (thrown: unknown) => thrown === error);
+  }
+});
+
+test('only the leader of its term queues a postponed batch, and the next turn is then due', () => {
+  for (const [role, term, isQueued] of [
+    ['leader', 2, true],
+    ['leader', 1, false],
+    ['follower', 2, false],
+  ] as const) {
+    const { placer, raft } = setUp();
+    raft.role = role;
+    assert.equal([placer.isWaiting, placer.hasWork], [false, false]);
+    placer.postponed(stub({ term, data: batchOf(2, 1, 1) }));
+    assert.equal([placer.isWaiting, placer.hasWork], [isQueued, isQueued]);
+  }
+});
+
+test('a postponed batch returns as a copy with the new parity and time', () => {
+  const { placer, machine, logClock, log, own, turn } = setUp();
+  own(1);
+  turn();
+  Object.assign(machine, { parity: 1, lastApplied: 1 });
+  logClock.nowMs = 1500;
+  placer.postponed(stub(log[0] ?? {}));
+  turn();
+  assert.equal(
+    log.map(({ data }) => [parityOf(data), readHeader(data).timeMs]),
+    [
+      [0, 1000],
+      [1, 1500],
+    ],
+  );
+  assert.equal([placer.isWaiting, turn()], [false, '']);
+});
+
+test('postponed batches wait while the disk is behind, and are forgotten with the leadership', () => {
+  const { placer, raft, pipeline, turn } = setUp();
+  placer.postponed(stub({ term: 2, data: batchOf(2, 1, 1) }));
+  pipeline.isBehind = true;
+  assert.equal([turn(), placer.isWaiting], ['', true]);
+  Object.assign(raft, { role: 'follower', leader: 2 });
+  assert.equal([turn(), placer.isWaiting], ['', false]);
+});
+
+test('a leader replays only while it has not applied its own term and has entries to apply', () => {
+  for (const [lastTerm, hasWork, isWorking] of [
+    [1, true, true],
+    [1, false, false],
+    [2, true, false],
+  ] as const) {
+    const { placer, machine, applier } = setUp();
+    machine.lastTerm = lastTerm;
+    applier.hasWork = hasWork;
+    assert.is(placer.isWorking, isWorking);
+  }
+});
+
+test('a leader waits for its batches with the old parity only until it has applied them', () => {
+  const { placer, machine, own, turn } = setUp();
+  own(1);
+  turn();
+  assert.is(placer.isWorking, false);
+  machine.parity = 1;
+  assert.is(placer.isWorking, true);
+  machine.lastApplied = 1;
+  assert.is(placer.isWorking, false);
+});
+
+test('a follower forwards its batches also within a long entry and without the time', () => {
+  const { raft, machine, logClock, own, turn } = setUp();
+  Object.assign(raft, { role: 'follower', leader: 2 });
+  machine.isWithinEntry = true;
+  logClock.isKnown = false;
+  own(1);
+  assert.is(turn(), 'Propose to 2 1.1');
+});
+
+test('forwarded batches wait for the time and for long work, and are not refused', () => {
+  const { machine, logClock, arrive, turn } = setUp();
+  arrive(2, 1);
+  logClock.isKnown = false;
+  assert.is(turn(), '');
+  logClock.isKnown = true;
+  machine.isWithinEntry = true;
+  assert.is(turn(), '');
+  machine.isWithinEntry = false;
+  assert.equal([turn(), turn()], ['append 2.1; awaitsCommit 2', '']);
+});
+
+test('nothing waits for long work after the waiting batches have ended', () => {
+  const { placer, machine, proposals, own, turn } = setUp();
+  machine.isWithinEntry = true;
+  own(1);
+  turn();
+  proposals.abandon('stopping', 'the node stops');
+  assert.equal([turn(), placer.isWaiting], ['', false]);
+});
+
+test('a batch for a former leader is placed again as a copy, as soon as the new term is applied', () => {
+  const { raft, machine, proposals, log, turn } = setUp();
+  const data = batchOf(1, 1, 1);
+  proposals.add(1, 1, data, 0);
+  turn();
+  assert.is(log[0]?.data, data);
+  raft.term = 3;
+  proposals.leaderChanged(id(1), 3, 50);
+  assert.is(turn(), '');
+  machine.lastTerm = 3;
+  assert.is(turn(), 'append 1.1');
+  assert.is.not(log[1]?.data, data);
+});
+
+test('a jump of Unix time enters the log before the batches of a turn, but an idle turn writes nothing', () => {
+  const { logClock, own, turn } = setUp();
+  logClock.aheadMs = 2000;
+  assert.is(turn(), '');
+  own(1);
+  assert.is(turn(), 'append clock; append 1.1');
+});
+
+test('from level 2 on, each difference to Unix time is recorded until the state has it', () => {
+  const { placer, raft, machine, logClock, calls } = setUp();
+  const beat = (): string => {
+    placer.tickLogTime();
+    return calls.take();
+  };
+  logClock.aheadMs = 2000;
+  machine.level = 1;
+  assert.is(beat(), '');
+  machine.level = 2;
+  assert.equal([beat(), beat()], ['append clock', '']);
+  logClock.aheadMs = 3000;
+  assert.equal([beat(), beat()], ['append clock', '']);
+  machine.lastApplied = raft.lastIndex;
+  assert.is(beat(), 'append clock');
+  Object.assign(machine, { lastApplied: raft.lastIndex, aheadMs: 3000 });
+  assert.is(beat(), '');
+});
+
+test('only the entry that raises the level has the new level, and a leader raises nothing unless it is allowed to', () => {
+  const { placer, machine, log } = setUp();
+  machine.level = 1;
+  placer.raiseLevel();
+  machine.level = 7;
+  placer.allowedLevel = 8;
+  machine.expiryMs = 1000;
+  placer.tickLogTime();
+  placer.raiseLevel();
+  assert.equal(
+    log.map(({ data }) => readHeader(data).level),
+    [7, 8],
+  );
+});
+
+test('a leader writes the next entry for expired keys when it has applied the last one', () => {
+  const { placer, machine, calls } = setUp();
+  machine.expiryMs = 900;
+  placer.tickLogTime();
+  machine.lastApplied = 1;
+  placer.tickLogTime();
+  assert.is(calls.take(), 'append tick; append tick');
+});
+
+test('a read needs no entry of its own if a batch has passed the deadline, and none without the time', () => {
+  const { placer, raft, machine, logClock, calls, own, turn } = setUp();
+  const read = (): string => {
+    placer.passDeadlines();
+    return calls.take();
+  };
+  own(1);
+  turn();
+  machine.expiryMs = 999;
+  assert.is(read(), 'readsFrom 1');
+  machine.expiryMs = 1001;
+  Object.assign(logClock, { nowMs: 1002, isKnown: false });
+  assert.is(read(), '');
+  logClock.isKnown = true;
+  raft.errors.push(dropped());
+  assert.equal([read(), read()], ['', 'append tick; readsFrom 2']);
+});
+
+test('a batch of exactly the limit is small, and one more byte makes it large', () => {
+  const { own, arrive, turn } = setUp();
+  own(1, valueFor(LARGE_BYTES));
+  arrive(2, 1, valueFor(LARGE_BYTES));
+  assert.equal([turn(), turn()], ['append 1.1; append 2.1; awaitsCommit 2', '']);
+  own(2, valueFor(LARGE_BYTES + 1));
+  assert.equal([turn(), turn(), turn()], ['append part', 'append part', '']);
+});
+
+test('the parts of a batch have all its bytes, and only the last one can be postponed', () => {
+  const { placer, machine, log, arrive, turn } = setUp();
+  machine.parity = 1;
+  arrive(2, 1, valueFor(3 * LARGE_BYTES));
+  assert.equal(
+    [turn(), placer.hasWork, turn(), turn(), placer.hasWork, turn()],
+    ['append part', true, 'append part', 'append part; awaitsCommit 2', false, ''],
+  );
+  assert.equal(
+    log.map(({ data }) => [partOf(data), parityOf(data)]),
+    [
+      [PART.first, null],
+      [PART.next, null],
+      [PART.last, 1],
+    ],
+  );
+  assert.equal(
+    log.flatMap(({ data }) => [...data.subarray(48)]),
+    [...batchOf(2, 1, valueFor(3 * LARGE_BYTES))],
+  );
+});
+
+test('from level 2 on, four parts may be ahead', () => {
+  const { machine, own, turn } = setUp();
+  machine.level = 2;
+  own(1, 10 * LARGE_BYTES);
+  assert.equal(Array.from({ length: 5 }, turn), [...Array(4).fill('append part'), '']);
+});
+
+test('a turn is due for a waiting large batch only on a leader that knows the time and whose disk keeps up', () => {
+  const { placer, raft, machine, logClock, pipeline, arrive, turn } = setUp();
+  machine.level = 1;
+  for (const from of [2, 3]) arrive(from, 1, 1000);
+  turn();
+  assert.is(placer.hasWork, false);
+  machine.lastApplied = 1;
+  for (const [part, name, value] of [
+    [raft, 'role', 'follower'],
+    [logClock, 'isKnown', false],
+    [pipeline, 'isFull', true],
+  ] as const) {
+    assert.is(placer.hasWork, true);
+    const before: unknown = Reflect.get(part, name);
+    Reflect.set(part, name, value);
+    assert.is(placer.hasWork, false, name);
+    Reflect.set(part, name, before);
+  }
+  assert.is(turn(), 'append 3.1; awaitsCommit 3');
+});
+
+test('a large batch or a part that the log has dropped waits for the next tick, and causes no further turn', () => {
+  for (const level of [1, 9]) {
+    const { placer, raft, machine, own, turn } = setUp();
+    machine.level = level;
+    raft.errors.push(dropped());
+    own(1, 1000);
+    assert.equal([turn(), placer.hasWork], ['', false]);
+    assert.is(turn(), level === 1 ? 'append 1.1' : 'append part');
+    raft.errors.push(dropped());
+    assert.equal([turn(), placer.hasWork], ['', false]);
+    if (level === 9) assert.equal([turn(), placer.hasWork], ['append part', true]);
+  }
+});
+
+test('large batches wait while the disk of the leader is behind, and go on afterwards', () => {
+  const { raft, machine, pipeline, arrive, turn } = setUp();
+  for (const from of [2, 3]) arrive(from, 1, LARGE_BYTES);
+  turn();
+  pipeline.isBehind = true;
+  assert.is(turn(), '');
+  pipeline.isBehind = false;
+  assert.is(turn(), 'append part; awaitsCommit 2');
+  machine.lastApplied = raft.lastIndex;
+  assert.equal([turn(), turn()], ['append part', 'append part; awaitsCommit 3']);
+});
+
+test('a node that has stopped leading forgets the batch that was entering', () => {
+  const { placer, raft, arrive, turn } = setUp();
+  arrive(2, 1, 1000);
+  turn();
+  Object.assign(raft, { role: 'follower', leader: 2 });
+  turn();
+  Object.assign(raft, { role: 'leader', leader: 1, term: 3 });
+  assert.is(placer.hasWork, false);
+});
+
+test('own and forwarded large batches take turns, and a copy of an appended one is ignored', () => {
+  const { raft, machine, own, arrive, turn } = setUp();
+  const next = (): string => {
+    machine.lastApplied = raft.lastIndex;
+    return turn().split(';')[0] ?? '';
+  };
+  machine.level = 1;
+  for (const sequence of [1, 2]) {
+    own(sequence, 1000);
+    arrive(2, sequence, 1000);
+  }
+  assert.equal(Array.from({ length: 4 }, next), ['append 2.1', 'append 1.1', 'append 2.2', 'append 1.2']);
+  arrive(2, 2, 1000);
+  assert.is(next(), '');
+});
+
+test('no large batch begins while a postponed batch waits, but one that has begun goes on', () => {
+  const { placer, raft, arrive, turn } = setUp();
+  const postpone = (): void => {
+    placer.postponed(stub({ term: 2, data: batchOf(3, 1, 1) }));
+    raft.errors.push(dropped());
+  };
+  postpone();
+  arrive(2, 1, 1000);
+  assert.equal([turn(), placer.hasWork], ['', false]);
+  assert.is(turn(), 'append 3.1; awaitsCommit 2; awaitsCommit 3; append part');
+  postpone();
+  assert.is(turn(), 'append part');
+});
+
+test('the next large batch waits until a postponed last part is applied', () => {
+  const { placer, raft, machine, log, own, turn } = setUp();
+  own(1, LARGE_BYTES);
+  for (const _ of [1, 2]) turn();
+  machine.lastApplied = raft.lastIndex;
+  placer.postponed(stub({ term: 2, data: batchOf(3, 1, 1) }));
+  placer.postponed(stub(log[1] ?? {}));
+  own(2, LARGE_BYTES);
+  assert.equal([turn(), turn()], ['append 3.1 part; awaitsCommit 2; awaitsCommit 3', '']);
+  machine.lastApplied = raft.lastIndex;
+  assert.is(turn(), 'append part');
+});
+
+test('a step or a message is filled up to exactly a mebibyte', () => {
+  const half = 2 ** 19;
+  for (const [role, step] of [
+    ['leader', 'append'],
+    ['follower', 'Propose to 2'],
+  ] as const) {
+    const { raft, own, turn } = setUp(2 ** 22);
+    Object.assign(raft, { role, leader: role === 'leader' ? 1 : 2 });
+    for (const [at, bytes] of [half, half, half, half + 1].entries()) own(at + 1, valueFor(bytes));
+    assert.equal([turn(), turn()], [`${step} 1.1 1.2; ${step} 1.3; ${step} 1.4`, '']);
+  }
+});
+
+test('own batches keep their order if the log drops the first step', () => {
+  const { raft, own, turn } = setUp(2 ** 22);
+  for (const sequence of [1, 2]) own(sequence, 2 ** 19);
+  raft.errors.push(dropped());
+  assert.equal([turn(), turn()], ['', 'append 1.1; append 1.2']);
 });
 
 const arrival = (from: number, epoch: number, sequence: number): Arrival => ({

@@ -3,6 +3,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { Ticker } from '../../../../src/store/node/ticker.js';
 import { Calls, membership, stub } from '../../../helpers/stubs.js';
+import { CallRecorder } from './call-recorder.js';
 
 interface Peer {
   readonly match: number;
@@ -109,6 +110,114 @@ test('the deadlines of requests stand still within a long entry, and as long aga
   ticker.awaitSlowerPeers(39);
   ticker.awaitSlowerPeers(0);
   assert.is(run(10).length, 3);
+});
+
+/** Node 1 with neighbours that record every call. The next tick is the third, and the fourth is a heartbeat. */
+function recorded(role: string, leader: number, voters = [1, 2, 3]) {
+  const calls = new CallRecorder();
+  const progress = [2, 1, 3].map(id => ({ id, recentActive: true, match: id === 1 ? 10 : 10 + id }));
+  const pipeline = {
+    isFull: false,
+    ...calls.part('pipeline', 'retry', 'writeCommit'),
+    stalledTicks: (tick: number) => {
+      calls.add('pipeline.stalledTicks', tick);
+      return 0;
+    },
+  };
+  const phases = { differs: false };
+  const ticker = new Ticker(
+    stub({
+      clock: { tick: 2 },
+      options: { tickMs: 10, heartbeatTicks: 4, electionTicks: 20 },
+      machine: { isWithinEntry: false, lastApplied: 7 },
+      raft: {
+        id: 1,
+        role,
+        leader,
+        status: () => ({ configuration: membership(voters), progress }),
+        ...calls.part('raft', 'tick', 'transferLeadership'),
+      },
+      pipeline,
+      phases,
+      host: calls.part('host', 'event'),
+      watch: calls.part('watch', 'tick'),
+      proposals: calls.part('proposals', 'tick'),
+      reads: calls.part('reads', 'tick', 'forfeitLease'),
+      transfer: calls.part('transfer', 'tick'),
+      snapshots: calls.part('snapshots', 'tick'),
+      checkpoints: calls.part('checkpoints', 'tick', 'beat'),
+      membership: calls.part('membership', 'tick'),
+      logClock: calls.part('logClock', 'beat'),
+      placer: calls.part('placer', 'raiseLevel', 'tickLogTime'),
+      handOver: { isPending: false, start: (excluded: unknown) => calls.add('handOver.start', excluded) },
+    }),
+  );
+  const tick = () => {
+    ticker.tick();
+    return calls.take();
+  };
+  return { pipeline, phases, progress, tick };
+}
+
+const everyTick = (tick: number, refusal = 'overloaded') => [
+  ['raft.tick'],
+  ['watch.tick'],
+  ['proposals.tick', tick, 1, refusal],
+  ['reads.tick', tick],
+  ['transfer.tick', tick],
+  ['snapshots.tick', tick],
+  ['checkpoints.tick', tick],
+];
+const DISK_BEAT = [['pipeline.retry'], ['pipeline.writeCommit'], ['pipeline.stalledTicks', 4]];
+
+test('each tick reaches all parts that count time, and a write without a leader expires for that reason', () => {
+  assert.equal(recorded('follower', 2).tick(), everyTick(3));
+  assert.equal(recorded('follower', 0).tick(), everyTick(3, 'no-leader'));
+});
+
+test('at each heartbeat every node looks after its disk, and the leader also after the cluster', () => {
+  const [follower, leader] = [recorded('follower', 2), recorded('leader', 1)];
+  for (const node of [follower, leader]) node.tick();
+  assert.equal(follower.tick(), [...everyTick(4), ...DISK_BEAT]);
+  assert.equal(leader.tick(), [
+    ...everyTick(4),
+    ...DISK_BEAT,
+    ['membership.tick', 4, 7],
+    ['logClock.beat'],
+    ['placer.raiseLevel'],
+    ['placer.tickLogTime'],
+    ['checkpoints.beat', 4],
+  ]);
+});
+
+test('a transfer because of the disk is an event, and a handover because of wrong data excludes nobody', () => {
+  const full = recorded('leader', 1);
+  full.pipeline.isFull = true;
+  full.tick();
+  assert.equal(full.tick().slice(-3), [
+    ['host.event', { code: 'disk-transfer', to: 2 }],
+    ['reads.forfeitLease'],
+    ['raft.transferLeadership', 3],
+  ]);
+  const wrong = recorded('leader', 1);
+  wrong.phases.differs = true;
+  wrong.tick();
+  assert.equal(wrong.tick().at(-1), ['handOver.start', []]);
+});
+
+test('half of the voters are too few for a transfer, and a leader without progress of its own has stored nothing', () => {
+  const even = recorded('leader', 1, [1, 2, 3, 4]);
+  const removed = recorded('leader', 1, [2, 3]);
+  removed.progress.splice(1, 1);
+  const lastCalls = [even, removed].map(({ pipeline, tick }) => {
+    pipeline.isFull = true;
+    tick();
+    return tick().at(-1);
+  });
+  assert.equal(lastCalls, [
+    ['checkpoints.beat', 4],
+    ['raft.transferLeadership', 3],
+  ]);
 });
 
 test.run();
