@@ -277,8 +277,17 @@ async function assertStepIsTrue(stage: Stage, screen: string, word: string): Pro
   assert.equal(marked(screen, '✓').filter(isRunning), applied, screen);
   assert.is(screen.includes('✓ stored by a majority'), marked(screen, '◆✓').length >= quorum, screen);
   assert.is(screen.includes('✓ committed'), committed.length > 0, screen);
-  const [, copies] = /\((\d+) of \d+ needed copies/.exec(newestStep(screen)) ?? [];
-  if (copies !== undefined) assert.is(Number(copies), marked(screen, '◆✓').length, screen);
+  const [, index, copies] = /entry (\d+)[^.]* \((\d+) of \d+ needed copies/.exec(newestStep(screen)) ?? [];
+  if (copies === undefined) return;
+  // After a failover, a step may count the copies of the new leader's empty entry, which has no marks.
+  const indexes = await Promise.all(logs.map(node => indexWith(cluster, node, word)));
+  const hasEntry = async (node: number): Promise<boolean> =>
+    (await debug<readonly { index: number }[]>(cluster, 'log', node))?.some(
+      entry => entry.index === Number(index),
+    ) === true;
+  const isOfWrite = indexes.length === 0 || indexes.includes(Number(index));
+  const holders = isOfWrite ? marked(screen, '◆✓') : await nodesWhere(running, hasEntry);
+  assert.is(Number(copies), holders.length, screen);
 }
 
 test('a write to ten nodes takes about ten steps, each of which is true, and it waits as long as time stands still', () =>
