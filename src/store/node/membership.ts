@@ -53,7 +53,6 @@ interface PendingChange {
   readonly deadlineTick: number;
   /** Log index of the proposal. 0 if it is not proposed. */
   index: number;
-  term: number;
 }
 
 export class Membership {
@@ -89,7 +88,7 @@ export class Membership {
     const id = raftIdOf(node, incarnation);
     const operations = (configuration: ConfState): readonly ConfChangeOperation[] | null =>
       membersOf(configuration).has(id) ? null : [{ kind: 'add-learner', id }];
-    this.#enqueue({ operations, done, deadlineTick, index: 0, term: 0 });
+    this.#enqueue({ operations, done, deadlineTick, index: 0 });
   }
 
   /**
@@ -106,14 +105,14 @@ export class Membership {
   ): void {
     const operations = (now: ConfState): readonly ConfChangeOperation[] | null =>
       this.#removals(idsOfNode(now, node), list);
-    const change = { operations, list, done, deadlineTick, index: 0, term: 0 };
+    const change = { operations, list, done, deadlineTick, index: 0 };
     if (list !== undefined && idsOfNode(this.#raft.configuration, node).length === 0) this.#enqueue(change);
     else this.#enqueueRemoval(node, rollCall, change);
   }
 
   /** Fails as `remove` would, and changes nothing. */
   checkRemoval(node: NodeIndex, rollCall: RollCall, deadlineTick: number, done: ControlDone): void {
-    this.#enqueueRemoval(node, rollCall, { operations: () => null, done, deadlineTick, index: 0, term: 0 });
+    this.#enqueueRemoval(node, rollCall, { operations: () => null, done, deadlineTick, index: 0 });
   }
 
   /** Fails if no majority of the voters works without the nodes of the host. Changes nothing. */
@@ -131,7 +130,6 @@ export class Membership {
       done,
       deadlineTick: deadlineTick + rollCall.timeoutTicks,
       index: 0,
-      term: 0,
     });
   }
 
@@ -139,7 +137,7 @@ export class Membership {
     const isLeaving = (id: RaftId): boolean => leaving.includes(nodeOf(id));
     const operations = (now: ConfState): readonly ConfChangeOperation[] | null =>
       this.#removals(now.learners.filter(isLeaving), list);
-    this.#enqueue({ operations, list, leaving, done, deadlineTick, index: 0, term: 0 });
+    this.#enqueue({ operations, list, leaving, done, deadlineTick, index: 0 });
   }
 
   #removals(ids: readonly RaftId[], list: HostList | undefined): readonly ConfChangeOperation[] | null {
@@ -300,7 +298,6 @@ export class Membership {
     try {
       this.#raft.proposeConfChange(confChange);
       change.index = this.#raft.lastIndex;
-      change.term = this.#raft.term;
     } catch (error) {
       // The proposal was dropped. The next turn retries it.
       if (!(error instanceof RaftError) || error.code !== 'proposal-dropped') throw error;
@@ -321,7 +318,7 @@ export class Membership {
       const operations = (now: ConfState): readonly ConfChangeOperation[] | null =>
         now.learners.includes(id) ? promotion(now, id) : null;
       const deadlineTick = nowTick + 1000;
-      this.#enqueue({ operations, done: () => {}, deadlineTick, index: 0, term: 0 });
+      this.#enqueue({ operations, done: () => {}, deadlineTick, index: 0 });
       return;
     }
   }

@@ -106,13 +106,6 @@ export class RecordEncoder {
     return this.#buffer.subarray(0, this.#length);
   }
 
-  /** Adds bytes that are not a record, such as the header of a new segment. */
-  raw(bytes: Uint8Array): void {
-    this.#reserve(bytes.length);
-    this.#buffer.set(bytes, this.#length);
-    this.#length += bytes.length;
-  }
-
   entry(entry: Entry): void {
     const payload = this.#payload(ENTRY_HEAD_BYTES + entry.data.length);
     setUint53(this.#view, payload, entry.term);

@@ -26,10 +26,6 @@ export class SegmentFiles {
     this.#headers = [...headers];
   }
 
-  get headers(): readonly SegmentHeader[] {
-    return this.#headers;
-  }
-
   add(header: SegmentHeader): void {
     this.#headers.push(header);
   }

@@ -2,7 +2,11 @@
 import * as assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { test } from 'uvu';
-import { currentListOf, encodeClusterFile, parseClusterFile } from '../../../src/cluster/data/cluster-file.js';
+import {
+  currentListOf,
+  encodeClusterFile,
+  parseClusterFile,
+} from '../../../src/cluster/data/cluster-file.js';
 import { FIRST_LEVEL, NEWEST_LEVEL } from '../../../src/store/kv/level.js';
 import { listOf, record, residence } from './host-lists.js';
 
@@ -18,7 +22,10 @@ const FULL = {
   servers: ['a', 'b'],
   elsewhere: [residence(1, 'b')],
 };
-const DAMAGED = { code: 'cluster-file-damaged', message: /put that file back.* raftkv backup FILE --data data / };
+const DAMAGED = {
+  code: 'cluster-file-damaged',
+  message: /put that file back.* raftkv backup FILE --data data /,
+};
 
 const parseWith = (changes: object) => () => parseClusterFile(JSON.stringify({ ...FULL, ...changes }), FILE);
 

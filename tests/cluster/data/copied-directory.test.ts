@@ -65,7 +65,10 @@ test('a host may not move while a server runs at its old address', async () => {
 test('a copy of a running host may not move, whatever runs at the old address', async () => {
   const calls = answerWith('error');
   addLockOfOriginal();
-  await assert.rejects(startWith('x', 'b'), { code: 'wrong-host', message: /it was copied while that host ran/ });
+  await assert.rejects(startWith('x', 'b'), {
+    code: 'wrong-host',
+    message: /it was copied while that host ran/,
+  });
   assert.equal(calls.take(), '');
 });
 

@@ -4,13 +4,24 @@ import { existsSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { suite } from 'uvu';
 import { DataDirectory } from '../../../src/cluster/data/data-directory.js';
-import { type ExaminedNode, examineNode, examineWithHashes } from '../../../src/cluster/data/diagnose-node.js';
+import {
+  type ExaminedNode,
+  examineNode,
+  examineWithHashes,
+} from '../../../src/cluster/data/diagnose-node.js';
 import { explain } from '../../../src/store/storage/explain.js';
 import { NodeStorage } from '../../../src/store/storage/node-storage.js';
 import { membership } from '../../helpers/stubs.js';
 import { record } from './host-lists.js';
 import { failCalls, folderForEach } from './patches.js';
-import { countOpenStorages, damage, setting, snapshotAfter, storeHashes, writeNode } from './stopped-nodes.js';
+import {
+  countOpenStorages,
+  damage,
+  setting,
+  snapshotAfter,
+  storeHashes,
+  writeNode,
+} from './stopped-nodes.js';
 
 const test = suite('the diagnosis of a node');
 const folder = folderForEach(test);
@@ -37,7 +48,10 @@ test('a node without files is unused before its first start, and missing after i
       diagnosis: { ...NO_PROBLEM, condition: 'unused', message: 'it has no data yet' },
       membership: null,
     });
-    assert.match(assertProblem(examineNode(directory, STARTED), 'missing', null), /is empty or gone: Everything/);
+    assert.match(
+      assertProblem(examineNode(directory, STARTED), 'missing', null),
+      /is empty or gone: Everything/,
+    );
   }
 });
 
@@ -102,7 +116,10 @@ test('a whole node with other hashes differs, but damage comes first', async () 
   await storeHashes(directory, 1, {}, 7);
   const examined = examineWithHashes(directory, STARTED);
   assert.deepEqual(examined.membership?.configurations, [membership([1, 2])]);
-  assert.match(assertProblem({ ...examined, membership: null }, 'differs', 'state-differs'), /at entry 7: The files/);
+  assert.match(
+    assertProblem({ ...examined, membership: null }, 'differs', 'state-differs'),
+    /at entry 7: The files/,
+  );
   damage(directory, 1);
   assertProblem(examineWithHashes(directory, STARTED), 'refused', 'meta-damaged');
 });

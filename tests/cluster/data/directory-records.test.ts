@@ -14,7 +14,12 @@ import { folderForEach } from './patches.js';
 const test = suite('the records of a data directory');
 const folder = folderForEach(test);
 
-const BASE: ClusterFile = { format: 8, clusterId: 'c', founders: 3, nodes: [record(0), record(1), record(2)] };
+const BASE: ClusterFile = {
+  format: 8,
+  clusterId: 'c',
+  founders: 3,
+  nodes: [record(0), record(1), record(2)],
+};
 /** Host a of the hosts a, b and c. */
 const HOST: ClusterFile = {
   ...BASE,
@@ -105,14 +110,18 @@ test('an intact directory opens without a change, up to the allowed level', () =
 });
 
 test('a directory opens only for its host, and the refusal says what to do', () => {
-  const open = (content: ClusterFile, host: string) => () => DataDirectory.open(filesWith(content).files, 3, host);
+  const open = (content: ClusterFile, host: string) => () =>
+    DataDirectory.open(filesWith(content).files, 3, host);
   assert.equal(open(HOST, 'a')().host, 'a');
   assert.throws(open(HOST, ''), {
     code: 'wrong-host',
     message: /of host a, not of a cluster of one host: start it with --host a$/,
   });
   assert.throws(open(BASE, 'a'), /of a cluster of one host, not of host a: start it with only this host/);
-  assert.throws(open(HOST, 'b'), /of host a, not of host b; if the host has a new address: raftkv readdress .* a=b$/);
+  assert.throws(
+    open(HOST, 'b'),
+    /of host a, not of host b; if the host has a new address: raftkv readdress .* a=b$/,
+  );
 });
 
 test('a removed host stores the remaining hosts, forgets its moves, and never opens again', () => {
@@ -120,11 +129,17 @@ test('a removed host stores the remaining hosts, forgets its moves, and never op
   const { directory, files } = existing({ ...HOST, hosts: listOf('a', 'b', 'c'), moves });
   directory.markHostRemoved(listOf('b', 'c'));
   assert.deepEqual(files.read(), { ...HOST, isHostRemoved: true, hosts: listOf('b', 'c'), moves: [] });
-  assert.throws(() => DataDirectory.open(files, 3, 'a'), { code: 'host-removed', message: /^host a was removed/ });
+  assert.throws(() => DataDirectory.open(files, 3, 'a'), {
+    code: 'host-removed',
+    message: /^host a was removed/,
+  });
 });
 
 test('the text for a removed host names its data only if it has any', () => {
-  assert.match(removedText('a', 'folder'), /cluster, and the data in folder is out of date\. .* raftkv hosts add a,/);
+  assert.match(
+    removedText('a', 'folder'),
+    /cluster, and the data in folder is out of date\. .* raftkv hosts add a,/,
+  );
   assert.match(removedText('a', null), /from its cluster\. To use/);
 });
 
@@ -159,7 +174,10 @@ test('removed nodes do not count for the majority, here or elsewhere', () => {
     { ...HOST, nodes: [lost, record(2, REMOVED)], elsewhere: [residence(1, 'b')] },
   ]) {
     const { files, calls } = filesWith(content, [0]);
-    assert.throws(() => DataDirectory.open(files, 3, 'a'), { code: 'majority-lost', message: /of node-0 is gone/ });
+    assert.throws(() => DataDirectory.open(files, 3, 'a'), {
+      code: 'majority-lost',
+      message: /of node-0 is gone/,
+    });
     assert.equal(calls.take(), '');
   }
 });

@@ -36,7 +36,9 @@ const edited = (before: string, servers: string, current = before) =>
   Object.fromEntries(editedNames(before.split(''), servers.split(''), current.split('')));
 
 const newNames = (more: Partial<ClusterFile>, servers: string) =>
-  Object.fromEntries(newNamesIn(DataDirectory.existing(store({ ...HOST, ...more })), configWith(...servers.split(''))));
+  Object.fromEntries(
+    newNamesIn(DataDirectory.existing(store({ ...HOST, ...more })), configWith(...servers.split(''))),
+  );
 
 test('a new name at the place of a host is its new address', () => {
   assert.deepEqual(edited('abc', 'xbz'), { a: 'x', c: 'z' });
@@ -106,7 +108,8 @@ test('the stored hosts are those of the cluster file, or without one those of st
 });
 
 test('a host has grown if it is the only server of the config and has a list of hosts', () => {
-  for (const path of [null, undefined, folder.path]) assert.equal(grownHostOf(path, configWith('a')), undefined);
+  for (const path of [null, undefined, folder.path])
+    assert.equal(grownHostOf(path, configWith('a')), undefined);
   assert.equal(grownHostOf(store(HOST), configWith('a')), undefined);
   const path = store({ ...HOST, hosts: listOf('a', 'b') });
   assert.equal(grownHostOf(path, configWith('a')), 'a');

@@ -112,7 +112,10 @@ export class ImitatedSystem {
   }
 
   #pathOf(address: string): string {
-    return address.replace(/^\/proc\/self\/fd\/(\d+)/, (_, number) => this.descriptors.get(Number(number)) ?? '');
+    return address.replace(
+      /^\/proc\/self\/fd\/(\d+)/,
+      (_, number) => this.descriptors.get(Number(number)) ?? '',
+    );
   }
 
   #connect(address: string): EventEmitter {

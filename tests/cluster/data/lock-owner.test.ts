@@ -296,9 +296,11 @@ test('a lock is of this directory after a reboot, and if an earlier version has 
 });
 
 test('the name of an owner says where it runs', async () => {
-  const names = [await ownerAt(), await ownerAt(CONTAINER), await ownerAt({ ...REBOOTED, ...CONTAINER })].flatMap(
-    owner => [nameOf(owner, folder.path), nameOf({ ...owner, pid: process.pid }, folder.path)],
-  );
+  const names = [
+    await ownerAt(),
+    await ownerAt(CONTAINER),
+    await ownerAt({ ...REBOOTED, ...CONTAINER }),
+  ].flatMap(owner => [nameOf(owner, folder.path), nameOf({ ...owner, pid: process.pid }, folder.path)]);
   assert.deepEqual(names, [
     `process ${PID}`,
     'this process',

@@ -37,7 +37,8 @@ test('only a member of this directory can be repaired', () => {
 
 test('a whole node and an unused node need no repair, whatever their peers are like', async () => {
   (await clusterOf({}, null)).addNode(2);
-  for (const node of [0, 2]) assert.equal(objectionTo(node), `nothing-to-repair: node ${node} starts as it is`);
+  for (const node of [0, 2])
+    assert.equal(objectionTo(node), `nothing-to-repair: node ${node} starts as it is`);
   assert.throws(() => rebuildNode(folder.path, 0), { name: 'RepairError', code: 'nothing-to-repair' });
   assert.equal(readdirSync(folder.path).length, 4);
 });
@@ -96,7 +97,12 @@ test('in joint consensus the outgoing voters need a majority too', async () => {
 });
 
 test('without an intact peer the voters are the recorded members of all hosts', () => {
-  const residences = [residence(0, 'a'), residence(1, 'b'), residence(2, 'b', { isRemoved: true }), residence(3, 'c')];
+  const residences = [
+    residence(0, 'a'),
+    residence(1, 'b'),
+    residence(2, 'b', { isRemoved: true }),
+    residence(3, 'c'),
+  ];
   damage(DataDirectory.found(folder.path, { clusterId: 'c', founders: 4, host: 'a' }, residences), 0);
   const { voters, quorum, peers } = planRepair(folder.path, 0);
   assert.deepEqual([voters, quorum, peers], [[0, 1, 3], 2, []]);
@@ -124,7 +130,10 @@ test('an entry that crashes the node forbids a rebuild, and the advice is to ski
   ImitatedThread.latest.crash(new Error('bug'), { index: 2 });
   const { diagnosis, objection, voters } = await plan;
   const { node, condition, code, message, explanation } = diagnosis;
-  assert.deepEqual([node, condition, code, explanation?.rebuildHelps], [0, 'refused', 'entry-crashes', false]);
+  assert.deepEqual(
+    [node, condition, code, explanation?.rebuildHelps],
+    [0, 'refused', 'entry-crashes', false],
+  );
   assert.match(message, /^entry 2 cannot be applied: bug/);
   assert.match(explanation?.advice ?? '', /--data .*raftkv-\S+ --skip-entry 2$/);
   assert.deepEqual([objection?.code, voters], ['no-rebuild', [0]]);

@@ -23,7 +23,11 @@ let directory: DataDirectory;
 let intervals: ReadonlySet<Interval>;
 test.before.each(async () => {
   directory = DataDirectory.open(folder.path, 3);
-  await writeNode(directory, 1, { log: [setting('a'), setting('b'), setting('a', 'new')], term: 4, commit: 1 });
+  await writeNode(directory, 1, {
+    log: [setting('a'), setting('b'), setting('a', 'new')],
+    term: 4,
+    commit: 1,
+  });
   ImitatedThread.install();
   intervals = patchIntervals();
   patch(os, 'totalmem', () => MEMORY_MB * MIB);

@@ -24,7 +24,13 @@ test('a listed node has not started yet', () => {
 test('the node and the incarnation of a residence fit into a Raft id', () => {
   assert.equal(isResidence(residence(0, 'a')), true);
   assert.equal(isResidence(residence(254, 'a', { incarnation: 2 ** 23 - 1 })), true);
-  for (const wrong of [{ node: 255 }, { node: -1 }, { node: 0.5 }, { incarnation: 2 ** 23 }, { incarnation: -1 }])
+  for (const wrong of [
+    { node: 255 },
+    { node: -1 },
+    { node: 0.5 },
+    { incarnation: 2 ** 23 },
+    { incarnation: -1 },
+  ])
     assert.equal(isResidence(residence(0, 'a', wrong)), false, JSON.stringify(wrong));
 });
 

@@ -20,7 +20,10 @@ function fileWith(mode: number, ...names: readonly string[]): string {
 
 test('a file loses the rights of the group and of others, and keeps those of its owner', () => {
   const file = fileWith(0o541, 'trace');
-  assert.equal(restrictPermissions(file), `${file} was open to other users (541): now it is its owner's only`);
+  assert.equal(
+    restrictPermissions(file),
+    `${file} was open to other users (541): now it is its owner's only`,
+  );
   assert.equal(modeOf(file), 0o500);
   assert.equal(restrictPermissions(file), null);
 });
@@ -39,7 +42,10 @@ test('the message counts the open files and folders at any depth of a private di
 test('the message names both an open directory and its open files', () => {
   fs.chmodSync(folder.path, 0o755);
   for (const name of ['a', 'b']) fileWith(0o644, name);
-  assert.match(restrictPermissions(folder.path) ?? '', /\(755\): now it is its owner's only, and so are 2 files in it$/);
+  assert.match(
+    restrictPermissions(folder.path) ?? '',
+    /\(755\): now it is its owner's only, and so are 2 files in it$/,
+  );
 });
 
 test('a link in the directory changes nothing behind it', () => {

@@ -35,7 +35,11 @@ function choice(options: ReplayOptions) {
 }
 
 test('the log with the latest term wins over a longer log, at any position', async () => {
-  const { clusterId, level } = await clusterOf({ log: LOG }, { log: [setting('z')], term: 2 }, { log: WRONG });
+  const { clusterId, level } = await clusterOf(
+    { log: LOG },
+    { log: [setting('z')], term: 2 },
+    { log: WRONG },
+  );
   const { machine, ...facts } = storedState(folder.path);
   assert.deepEqual(facts, {
     clusterId,
@@ -73,7 +77,10 @@ test('a log that leads to another hash is passed over, and the last compared ind
   await storeHashes(await clusterOf({ log: WRONG }, { log: LOG }), 1, { 1: hashAt(1), 2: hashAt(2) });
   const open = countOpenStorages();
   assert.deepEqual(choice(CHECKED), { node: 1, checkedIndex: 2, differentNodes: [0], wholeVoters: 1 });
-  assert.throws(() => choice({ ...CHECKED, node: 0 }), { code: 'state-differs', message: /\(node 0 at entry 2\)$/ });
+  assert.throws(() => choice({ ...CHECKED, node: 0 }), {
+    code: 'state-differs',
+    message: /\(node 0 at entry 2\)$/,
+  });
   assert.equal(open.count, 0);
 });
 

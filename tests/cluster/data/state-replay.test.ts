@@ -15,14 +15,22 @@ import { UNDELIVERED_FILE } from '../../../src/store/storage/undelivered-file.js
 import { membership } from '../../helpers/stubs.js';
 import { record } from './host-lists.js';
 import { beforeCall, folderForEach, patch } from './patches.js';
-import { countOpenStorages, machineAfter, type NodeFiles, setting, snapshotAfter, writeNode } from './stopped-nodes.js';
+import {
+  countOpenStorages,
+  machineAfter,
+  type NodeFiles,
+  setting,
+  snapshotAfter,
+  writeNode,
+} from './stopped-nodes.js';
 
 const test = suite('the replay of a log');
 const folder = folderForEach(test);
 
 const store = (files: NodeFiles): Promise<void> => writeNode(DataDirectory.open(folder.path, 1), 0, files);
 const opcodeOf = (name: string): number => commandNamed(name)?.opcode ?? 0;
-const keysIn = (machine: StateMachine): string => ['a', 'b', 'c', 'd'].filter(key => machine.versionOf(key) > 0).join('');
+const keysIn = (machine: StateMachine): string =>
+  ['a', 'b', 'c', 'd'].filter(key => machine.versionOf(key) > 0).join('');
 
 function stamped(key: string, parity: Parity): Uint8Array {
   const batch = setting(key);
@@ -64,7 +72,10 @@ test('the log continues the snapshot, and only entries after the snapshot can be
   assert.equal(keysIn(storedState(folder.path).machine), 'abc');
   assert.equal(keysIn(storedState(folder.path, { skip: [3] }).machine), 'ab');
   const open = countOpenStorages();
-  assert.throws(() => storedState(folder.path, { skip: [3, 2] }), { code: 'no-such-entry', message: /^entry 2 / });
+  assert.throws(() => storedState(folder.path, { skip: [3, 2] }), {
+    code: 'no-such-entry',
+    message: /^entry 2 /,
+  });
   assert.equal(open.count, 0);
 });
 
@@ -77,7 +88,9 @@ test('a batch with the other parity is postponed, except after a skipped entry',
   await store({ log: [stamped('a', 1), setting('b'), stamped('c', 1), setting('d')] });
   assert.equal(keysIn(storedState(folder.path).machine), 'bd');
   const parities: (Parity | null)[] = [];
-  beforeCall(StateMachine.prototype, 'apply', (_index, _term, data) => parities.push(parityOf(data as Uint8Array)));
+  beforeCall(StateMachine.prototype, 'apply', (_index, _term, data) =>
+    parities.push(parityOf(data as Uint8Array)),
+  );
   assert.equal(keysIn(storedState(folder.path, { skip: [2] }).machine), 'cd');
   assert.deepEqual(parities, [1, null, 0, null]);
 });

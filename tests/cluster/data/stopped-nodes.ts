@@ -56,7 +56,11 @@ export function snapshotAfter(log: readonly Uint8Array[]): { index: number; data
   return { index: log.length, data: Buffer.concat(parts) };
 }
 
-export async function writeNode(directory: DataDirectory, node: number, files: NodeFiles = {}): Promise<void> {
+export async function writeNode(
+  directory: DataDirectory,
+  node: number,
+  files: NodeFiles = {},
+): Promise<void> {
   const founders = membership(Array.from({ length: directory.founders }, (_, at) => at + 1));
   const { log = [], term = 1, commit = 0, members = founders, snapshot, undelivered } = files;
   const record = directory.nodes.find(each => each.node === node);
@@ -77,9 +81,16 @@ export async function writeNode(directory: DataDirectory, node: number, files: N
     }),
   );
   if (entries.length > 0)
-    assert.equal(await new Promise(done => storage.append(entries, { term, vote: NONE, commit }, done)), null);
+    assert.equal(
+      await new Promise(done => storage.append(entries, { term, vote: NONE, commit }, done)),
+      null,
+    );
   if (snapshot !== undefined) {
-    const writer = storage.snapshotWriter({ index: snapshot.index, term, confState: snapshot.members ?? members });
+    const writer = storage.snapshotWriter({
+      index: snapshot.index,
+      term,
+      confState: snapshot.members ?? members,
+    });
     writer.write(snapshot.data);
     assert.equal(await new Promise(done => storage.commitSnapshot(writer, done)), null);
   }

@@ -62,7 +62,10 @@ test('the search for the parts ends at the first part', async () => {
 
 test('each command is one line with its name in capitals and at most 200 characters of each argument', () => {
   const commands = [['set', 'k', VALUE], ['ping']];
-  assert.deepEqual(entryLines({ index: 1, commands }), [`SET k ${'x'.repeat(200)}… (300 characters)`, 'PING']);
+  assert.deepEqual(entryLines({ index: 1, commands }), [
+    `SET k ${'x'.repeat(200)}… (300 characters)`,
+    'PING',
+  ]);
   assert.deepEqual(entryLines({ index: 1, commands: [] }), []);
 });
 

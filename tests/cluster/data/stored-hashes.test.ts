@@ -4,7 +4,11 @@ import { mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'n
 import { join } from 'node:path';
 import { suite } from 'uvu';
 import { DataDirectory } from '../../../src/cluster/data/data-directory.js';
-import { hashEvidence, readStoredHashes, writeStoredHashes } from '../../../src/cluster/data/stored-hashes.js';
+import {
+  hashEvidence,
+  readStoredHashes,
+  writeStoredHashes,
+} from '../../../src/cluster/data/stored-hashes.js';
 import { needsPosix } from '../../helpers/needs-posix.js';
 import { folderForEach } from './patches.js';
 import { storeHashes } from './stopped-nodes.js';

@@ -40,7 +40,13 @@ test('an empty log has the first members', async () => {
 });
 
 test('a committed change replaces the members, and each later change adds a possible membership', async () => {
-  const log = [change('add-voter', 2), change('add-voter', 3), change('add-voter', 4), setting('a'), change('remove', 2)];
+  const log = [
+    change('add-voter', 2),
+    change('add-voter', 3),
+    change('add-voter', 4),
+    setting('a'),
+    change('remove', 2),
+  ];
   const stored = await membershipOf({ log, term: 3, commit: 2 });
   assert.deepEqual(votersIn(stored), ['1,2,3', '1,2,3,4', '1,3,4']);
   assert.deepEqual([stored.lastTerm, stored.lastIndex], [3, 5]);

@@ -28,7 +28,12 @@ function store(folder: string, hosts: HostList | null, name = 'cluster.json'): v
   writeFileSync(join(folder, name), encodeClusterFile(content));
 }
 
-const startAt = (dataDirectory: string | null, self: string, servers = HOSTS, more = {}): Promise<void> =>
+const startAt = (
+  dataDirectory: string | null,
+  self: string,
+  servers: readonly string[] = HOSTS,
+  more = {},
+): Promise<void> =>
   confirmNewAddress(stub({ config: configOf(servers), dataDirectory }), { ...OPEN_LINKS, self, ...more });
 
 test(
@@ -75,7 +80,11 @@ const specOf = (
   growth: Partial<GrowthSpec> = {},
   more: Partial<ClusterConfig> = {},
 ): RuntimeSpec =>
-  stub({ config: configOf([A], more), dataDirectory, growth: { isExpected: false, configFile: null, ...growth } });
+  stub({
+    config: configOf([A], more),
+    dataDirectory,
+    growth: { isExpected: false, configFile: null, ...growth },
+  });
 
 /** Writes a config file whose secret is in another file. */
 function writeSettings(folder: string) {
@@ -130,7 +139,8 @@ test(
   'a single host listens for members if it has its name, a secret or start-empty',
   onMemoryNetwork(async network => {
     const { folder, listened, dialled } = network;
-    const linksWith = (growth: Partial<GrowthSpec>) => network.afterLoading(linksToMembers(specOf(folder, growth)));
+    const linksWith = (growth: Partial<GrowthSpec>) =>
+      network.afterLoading(linksToMembers(specOf(folder, growth)));
     assert.equal(await linksWith({ isExpected: true }), null);
     assert.equal(await linksWith({ secret: SECRET }), null);
     writeFileSync(join(folder, 'start-empty'), '{"clusterId": "one"}');
@@ -165,7 +175,8 @@ test(
   onMemoryNetwork(async ({ folder }) => {
     writeFileSync(join(folder, 'heard-of-cluster'), 'one\n');
     await withSecretInEnvironment(async () => {
-      const secretOf = async (growth: Partial<GrowthSpec>) => (await linksToMembers(specOf(folder, growth)))?.secret;
+      const secretOf = async (growth: Partial<GrowthSpec>) =>
+        (await linksToMembers(specOf(folder, growth)))?.secret;
       assert.equal(await secretOf({}), null);
       assert.equal(await secretOf({ secret: SECRET }), SECRET);
       assert.equal(await secretOf({ configFile: join(folder, 'missing') }), 'of the environment');

@@ -3,8 +3,8 @@ import * as assert from 'node:assert/strict';
 import { test } from 'uvu';
 import type { HostChange } from '../../../src/cluster/common/actions/action.js';
 import { ControlError } from '../../../src/cluster/common/rpc/control-error.js';
-import { changeHosts } from '../../../src/cluster/hosts/change-hosts.js';
 import { withNames } from '../../../src/cluster/data/host-moves.js';
+import { changeHosts } from '../../../src/cluster/hosts/change-hosts.js';
 import { withNodes } from '../../../src/cluster/hosts/next-host-list.js';
 import { Roster } from '../../../src/cluster/runtime/roster.js';
 import { type HostList, namesOf } from '../../../src/store/kv/host-list.js';
@@ -31,7 +31,13 @@ interface Request {
 function setUp(list = LIST, level = 9) {
   const calls = new Calls();
   const requests: Request[] = [];
-  const roster = new Roster({ config: configOf('abcd'), founders: 5, directory: null, self: 'a', residences: RESIDENCES });
+  const roster = new Roster({
+    config: configOf('abcd'),
+    founders: 5,
+    directory: null,
+    self: 'a',
+    residences: RESIDENCES,
+  });
   const state = { leader: 0, down: [] as number[], onStep: (_step: string): void => {} };
   const step = (...words: readonly unknown[]): void => {
     calls.add(...words);
@@ -107,8 +113,14 @@ test('a removal is checked as a whole, moves the leader away, and then removes o
     calls.take(),
     'check-host-removal; hand-over 1 3; check-removal 1; drain 1; remove 1; check-removal 3; drain 3; remove 3; commit; flush',
   );
-  assert.deepEqual(requests[0], { kind: 'check-host-removal', leaving: { host: 'b', residences: RESIDENCES } });
-  assert.deepEqual([namesOf(list).join(''), requests.at(-1)], ['acd', { kind: 'hosts', list, leaving: [1, 3] }]);
+  assert.deepEqual(requests[0], {
+    kind: 'check-host-removal',
+    leaving: { host: 'b', residences: RESIDENCES },
+  });
+  assert.deepEqual(
+    [namesOf(list).join(''), requests.at(-1)],
+    ['acd', { kind: 'hosts', list, leaving: [1, 3] }],
+  );
 });
 
 test('a forced removal has no checks, and begins with the nodes that are down', async () => {
@@ -160,7 +172,8 @@ test('a failure names the nodes that this command has removed before it', async 
   const { change, failAt, roster } = setUp();
   const refusal = new ControlError('refused', 'no majority');
   failAt('remove 3', refusal);
-  const message = /^these nodes of b are removed: 1, but then: no majority\. The host may still be in the list/;
+  const message =
+    /^these nodes of b are removed: 1, but then: no majority\. The host may still be in the list/;
   await assert.rejects(change(FORCED), { code: 'refused', message });
   await assert.rejects(change(FORCED), refusal);
   const other = setUp();
@@ -237,7 +250,10 @@ test('a host with a new address hands over and drains, and keeps its nodes', asy
 test('a running host gets a new address only if the others are a majority, or with force', async () => {
   const { change, calls, state, group } = setUp();
   state.down = [4];
-  await assert.rejects(change(READDRESS), { code: 'refused', message: /^b would stop, but a majority is 3 voters/ });
+  await assert.rejects(change(READDRESS), {
+    code: 'refused',
+    message: /^b would stop, but a majority is 3 voters/,
+  });
   await change({ ...READDRESS, force: true });
   assert.equal(calls.take(), 'drain 1 3; commit; flush');
   group.isReached = () => false;

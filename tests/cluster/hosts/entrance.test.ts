@@ -93,7 +93,10 @@ test('a host takes only the list of a member that has it at its present address'
   assert.equal(offer(emptyGreeting('b', { hosts })), false);
   assert.equal(offer(greeting('b', { hosts, clusterId: 'left' })), false);
   assert.equal(offer(greeting('b', { hosts: nodeList('xbc') })), false);
-  assert.equal(offer(greeting('b', { hosts: nodeList('xbc'), moves: [{ id: 0, from: 'x', to: 'a' }] })), true);
+  assert.equal(
+    offer(greeting('b', { hosts: nodeList('xbc'), moves: [{ id: 0, from: 'x', to: 'a' }] })),
+    true,
+  );
 });
 
 test('within one cluster, only a higher version replaces the list', () => {
@@ -111,7 +114,10 @@ test('the list of another cluster counts if the first cluster is gone, or if --j
     if (isFirstConnected) connect(first);
     return offer(greeting(from, { clusterId: 'two', hosts: plainList('abc') }));
   };
-  assert.deepEqual([takesOther('d', true), takesOther('c', true), takesOther('d', false)], [false, true, true]);
+  assert.deepEqual(
+    [takesOther('d', true), takesOther('c', true), takesOther('d', false)],
+    [false, true, true],
+  );
 });
 
 test('the config of another host does not replace the own one', () => {

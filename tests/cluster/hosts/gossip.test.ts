@@ -22,7 +22,10 @@ const record = (node: number, host: string, fields: Partial<Residence> = {}): Re
 });
 
 /** Each host has the node with the number of its id. */
-const listOf = (version: number, hosts: readonly (readonly [id: number, name: string, incarnation?: number])[]) =>
+const listOf = (
+  version: number,
+  hosts: readonly (readonly [id: number, name: string, incarnation?: number])[],
+) =>
   ({
     version,
     founders: 2,
@@ -71,8 +74,14 @@ test('within an incarnation, a start and a removal are never forgotten', () => {
 });
 
 test('the records of a greeting get the addresses that this host has for the same ids', () => {
-  const list = listOf(1, [[0, 'a'], [1, 'b']]);
-  const hosts = listOf(1, [[0, 'a'], [1, 'old-b']]);
+  const list = listOf(1, [
+    [0, 'a'],
+    [1, 'b'],
+  ]);
+  const hosts = listOf(1, [
+    [0, 'a'],
+    [1, 'old-b'],
+  ]);
   const residences = [record(0, 'a'), record(1, 'old-b', { hasStarted: true })];
   const translated = [record(0, 'a'), record(1, 'b', { hasStarted: true })];
   assert.equal(residencesIn(stub({ residences, hosts }), list), translated);
@@ -80,7 +89,10 @@ test('the records of a greeting get the addresses that this host has for the sam
 });
 
 test('a record of an unlisted host counts only as a removal, and only if no listed host has its address', () => {
-  const list = listOf(1, [[0, 'a'], [1, 'b']]);
+  const list = listOf(1, [
+    [0, 'a'],
+    [1, 'b'],
+  ]);
   const gone = record(2, 'gone', { isRemoved: true });
   const residences = [gone, record(3, 'gone'), record(1, 'b', { isRemoved: true }), record(4, 'b')];
   assert.equal(residencesIn(stub({ residences, hosts: listOf(1, [[0, 'a']]) }), list), [gone]);
@@ -106,7 +118,11 @@ test('a roster takes the new nodes and the news about known ones, and nothing el
 test('a list enters the nodes of added hosts, and removes the nodes of former hosts once', () => {
   const removed = { isRemoved: true };
   const { roster, changed } = rosterOf(record(0, 'a'), record(2, 'left'), record(3, 'left', removed));
-  const hosts = [[0, 'a'], [1, 'founder'], [4, 'added', 1]] as const;
+  const hosts = [
+    [0, 'a'],
+    [1, 'founder'],
+    [4, 'added', 1],
+  ] as const;
   followHosts(roster, listOf(0, hosts));
   assert.equal(changed, [], 'the list of the config changes nothing');
   followHosts(roster, listOf(1, hosts));

@@ -42,7 +42,8 @@ function setUp({ level = 9, isExpected = false } = {}, more: Partial<ClusterConf
     leader: () => 0,
     spreadAddresses: () => {},
     connectTo: () => calls.add('connect'),
-    ask: async (_node: number, { list }: { list: { hosts: unknown[] } }) => calls.add('hosts', list.hosts.length),
+    ask: async (_node: number, { list }: { list: { hosts: unknown[] } }) =>
+      calls.add('hosts', list.hosts.length),
   };
   const control = new GrowingControl({
     growth: { isExpected, configFile: null, secret: null },
@@ -51,7 +52,7 @@ function setUp({ level = 9, isExpected = false } = {}, more: Partial<ClusterConf
     local: stub(local),
     notify: () => {},
   });
-  const add = (host: string, change: Partial<HostChange> = {}) =>
+  const add = async (host: string, change: Partial<HostChange> = {}) =>
     control.perform({ kind: 'hosts', add: host, remove: null, force: false, ...change });
   return { control, calls, add };
 }
@@ -90,7 +91,10 @@ test(
     await assert.rejects(setUp().add(B, { remove: A, keepsData: true }), /runs at any address/);
     await assert.rejects(setUp().add(A), /is a host of the cluster already/);
     await assert.rejects(setUp({ level: 8 }).add(B), { code: 'unsupported', message: /needs level 9/ });
-    await assert.rejects(setUp({}, { servers: ['0.0.0.0'] }).add('192.0.2.1'), /cannot connect to 0\.0\.0\.0/);
+    await assert.rejects(
+      setUp({}, { servers: ['0.0.0.0'] }).add('192.0.2.1'),
+      /cannot connect to 0\.0\.0\.0/,
+    );
     await assert.rejects(setUp({}, { reads: 'lease' }).add(B), /its leases assume/);
     assert.deepEqual(listened, []);
   }),
@@ -109,7 +113,10 @@ test(
   onMemoryNetwork(async network => {
     const other = await new OtherHost(A, []).open();
     const { control, calls, add } = setUp();
-    await assert.rejects(network.afterLoading(add(B)), { code: 'refused', message: /^127\.0\.1\.1 cannot open its links: .* in use/ });
+    await assert.rejects(network.afterLoading(add(B)), {
+      code: 'refused',
+      message: /^127\.0\.1\.1 cannot open its links: .* in use/,
+    });
     assert.deepEqual([control.group, calls.take()], [null, '']);
     await other.links.close();
     assert.deepEqual(namesOf(await network.afterLoading(add(B))), [A, B]);

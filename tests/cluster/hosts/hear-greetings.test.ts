@@ -39,57 +39,75 @@ async function settle(): Promise<void> {
   await nextTurn();
 }
 
-test('a host probes the asked hosts as one without data and without a list', inMemory(async (_, network) => {
-  await hear();
-  const dials = network.takeDials();
-  assert.equal(network.server.asked, { host: B, port: PORT });
-  assert.equal(dials.map(({ options }) => options), [A, C].map(host => ({ host, port: PORT })));
-  const end = pickUp(dials[0]);
-  end.say(end.preface);
-  const { version, oldest } = decodePreface(end.heardPreface, { newest: 9, oldest: 1 });
-  assert.equal([version, oldest], [8, 1]);
-  assert.equal(identityIn(end.take()[0]), {
-    host: B,
-    instance: 'before the start',
-    clusterId: '',
-    learnsFromRefusal: true,
-    newestLevel: 8,
-    layout: LAYOUT,
-    residences: [],
-    isProbe: true,
-  });
-}));
+test(
+  'a host probes the asked hosts as one without data and without a list',
+  inMemory(async (_, network) => {
+    await hear();
+    const dials = network.takeDials();
+    assert.equal(network.server.asked, { host: B, port: PORT });
+    assert.equal(
+      dials.map(({ options }) => options),
+      [A, C].map(host => ({ host, port: PORT })),
+    );
+    const end = pickUp(dials[0]);
+    end.say(end.preface);
+    const { version, oldest } = decodePreface(end.heardPreface, { newest: 9, oldest: 1 });
+    assert.equal([version, oldest], [8, 1]);
+    assert.equal(identityIn(end.take()[0]), {
+      host: B,
+      instance: 'before the start',
+      clusterId: '',
+      learnsFromRefusal: true,
+      newestLevel: 8,
+      layout: LAYOUT,
+      residences: [],
+      isProbe: true,
+    });
+  }),
+);
 
-test('a host accepts no link, and gives its port back when the time is over', inMemory(async (clock, network) => {
-  clock.tick(5_000);
-  const state = await hear({ acceptedSecrets: ['the next secret, as long'] });
-  const visitor = network.visit().greet(identityOf(A, { layout: LAYOUT }), 'the next secret, as long');
-  assert.is(visitor.takeRefusal(), 'unknown-host');
-  await clock.tickAsync(99);
-  await settle();
-  assert.equal([state, network.server.isListening], [{ heard: [A], isOver: false }, true]);
-  await clock.tickAsync(1);
-  await settle();
-  assert.equal([state.isOver, network.server.isListening], [true, false]);
-}));
+test(
+  'a host accepts no link, and gives its port back when the time is over',
+  inMemory(async (clock, network) => {
+    clock.tick(5_000);
+    const state = await hear({ acceptedSecrets: ['the next secret, as long'] });
+    const visitor = network.visit().greet(identityOf(A, { layout: LAYOUT }), 'the next secret, as long');
+    assert.is(visitor.takeRefusal(), 'unknown-host');
+    await clock.tickAsync(99);
+    await settle();
+    assert.equal([state, network.server.isListening], [{ heard: [A], isOver: false }, true]);
+    await clock.tickAsync(1);
+    await settle();
+    assert.equal([state.isOver, network.server.isListening], [true, false]);
+  }),
+);
 
-test('one sufficient greeting ends the hearing, whatever follows it', inMemory(async (clock, network) => {
-  const state = await hear();
-  for (const host of [A, C, A]) network.visit().greet(identityOf(host));
-  await clock.tickAsync(20);
-  await settle();
-  assert.equal([state, network.server.isListening], [{ heard: [A, C], isOver: true }, false]);
-}));
+test(
+  'one sufficient greeting ends the hearing, whatever follows it',
+  inMemory(async (clock, network) => {
+    const state = await hear();
+    for (const host of [A, C, A]) network.visit().greet(identityOf(host));
+    await clock.tickAsync(20);
+    await settle();
+    assert.equal([state, network.server.isListening], [{ heard: [A, C], isOver: true }, false]);
+  }),
+);
 
-test('the hearing ends at once if the port is taken', inMemory(async (_, network) => {
-  network.listenFailures.set(B, new Error('in use'));
-  assert.equal([await hear(), network.takeDials()], [{ heard: [], isOver: true }, []]);
-}));
+test(
+  'the hearing ends at once if the port is taken',
+  inMemory(async (_, network) => {
+    network.listenFailures.set(B, new Error('in use'));
+    assert.equal([await hear(), network.takeDials()], [{ heard: [], isOver: true }, []]);
+  }),
+);
 
-test('without a secret, a host neither asks nor listens outside loopback', inMemory(async (_, network) => {
-  const outside = '192.0.2.1';
-  const states = [await hear({ secret: null }, [outside]), await hear({ secret: null, self: outside })];
-  assert.equal([states.map(({ isOver }) => isOver), network.servers], [[true, true], []]);
-}));
+test(
+  'without a secret, a host neither asks nor listens outside loopback',
+  inMemory(async (_, network) => {
+    const outside = '192.0.2.1';
+    const states = [await hear({ secret: null }, [outside]), await hear({ secret: null, self: outside })];
+    assert.equal([states.map(({ isOver }) => isOver), network.servers], [[true, true], []]);
+  }),
+);
 
 test.run();

@@ -72,7 +72,10 @@ test('an address has left if the list lacks it, or has another host there', () =
   const { cluster, calls, connected } = member(nodeList('abcd'), { servers: 'abcd' });
   for (const name of 'bcd') cluster.receive(greeting(name));
   const list = withoutHost(nodeList('abcd', 2), 'b');
-  cluster.receiveList({ ...list, hosts: list.hosts.map(host => (host.id === 2 ? { ...host, id: 9 } : host)) });
+  cluster.receiveList({
+    ...list,
+    hosts: list.hosts.map(host => (host.id === 2 ? { ...host, id: 9 } : host)),
+  });
   assert.deepEqual([calls.take(), connected()], ['list without b without c', ['d']]);
 });
 

@@ -241,7 +241,10 @@ test(
 test(
   'the links use the given times',
   onMemoryNetwork(async ({ dialled }) => {
-    await joined(9, { servers: [A, B], links: { times: { greetingMs: 50, keepAliveMs: 20, silenceMs: 50 } } });
+    await joined(9, {
+      servers: [A, B],
+      links: { times: { greetingMs: 50, keepAliveMs: 20, silenceMs: 50 } },
+    });
     await sleep(200);
     assert.ok(dialled.length > 3, 'the silent link was opened again');
   }),
@@ -307,7 +310,10 @@ test(
   onMemoryNetwork(async network => {
     const { group, b, runtime } = await running();
     await sleep(100);
-    assert.deepEqual(b.notices.map(({ kind }) => kind), ['report']);
+    assert.deepEqual(
+      b.notices.map(({ kind }) => kind),
+      ['report'],
+    );
     let looks = 0;
     const look = (): null => {
       looks++;
@@ -540,7 +546,12 @@ test(
     assert.equal(await group.ask(1, { kind: 'snapshot' }), 7);
     assert.deepEqual(await group.drain(1), [], 'an older version reports no pops');
     await group.flushNotices();
-    assert.deepEqual(b.calls, [['kill', 1], ['ask', 1, { kind: 'snapshot' }], ['drain', 1], ['applied-index']]);
+    assert.deepEqual(b.calls, [
+      ['kill', 1],
+      ['ask', 1, { kind: 'snapshot' }],
+      ['drain', 1],
+      ['applied-index'],
+    ]);
     await assert.rejects(group.drain(2), { code: 'node-down' });
   }),
 );

@@ -96,38 +96,47 @@ test('no frame counts as sent while a lane is missing', () => {
   assert.equal([peer.sendFrame(frameOf([APPEND])), peer.lostFrames], [false, 1]);
 });
 
-test('calls, answers and notices use the urgent lane', inMemory(async clock => {
-  const { peer, calls } = setUp();
-  const result = peer.call('echo', [7], 100);
-  peer.answer({ id: 5, ok: true });
-  peer.notify(Buffer.from('news'));
-  assert.equal(calls.take().split('; '), [
-    'urgent call {"id":1,"operation":"echo","args":[7]}',
-    'urgent answer {"id":5,"ok":true}',
-    'urgent notice news',
-  ]);
-  peer.settle({ id: 1, ok: true, value: 'done' });
-  clock.tick(100);
-  assert.is(await result, 'done');
-}));
+test(
+  'calls, answers and notices use the urgent lane',
+  inMemory(async clock => {
+    const { peer, calls } = setUp();
+    const result = peer.call('echo', [7], 100);
+    peer.answer({ id: 5, ok: true });
+    peer.notify(Buffer.from('news'));
+    assert.equal(calls.take().split('; '), [
+      'urgent call {"id":1,"operation":"echo","args":[7]}',
+      'urgent answer {"id":5,"ok":true}',
+      'urgent notice news',
+    ]);
+    peer.settle({ id: 1, ok: true, value: 'done' });
+    clock.tick(100);
+    assert.is(await result, 'done');
+  }),
+);
 
-test('a link that is not up sends no call, answer or notice', inMemory(async clock => {
-  const { peer, calls } = setUp(['urgent', 'log']);
-  const code = codeOf(peer.call('echo', [], 100));
-  peer.answer({ id: 5, ok: true });
-  peer.notify(Buffer.from('news'));
-  clock.tick(100);
-  assert.equal([await code, calls.take()], ['node-down', '']);
-}));
+test(
+  'a link that is not up sends no call, answer or notice',
+  inMemory(async clock => {
+    const { peer, calls } = setUp(['urgent', 'log']);
+    const code = codeOf(peer.call('echo', [], 100));
+    peer.answer({ id: 5, ok: true });
+    peer.notify(Buffer.from('news'));
+    clock.tick(100);
+    assert.equal([await code, calls.take()], ['node-down', '']);
+  }),
+);
 
-test('a call fails at once on a full link, and ends with the link', inMemory(async clock => {
-  const { peer, full } = setUp();
-  const waiting = codeOf(peer.call('echo', [], 100));
-  full.add('urgent');
-  const unsent = codeOf(peer.call('echo', [], 100));
-  peer.close();
-  assert.is(clock.countTimers(), 0);
-  assert.equal([await waiting, await unsent], ['timeout', 'node-down']);
-}));
+test(
+  'a call fails at once on a full link, and ends with the link',
+  inMemory(async clock => {
+    const { peer, full } = setUp();
+    const waiting = codeOf(peer.call('echo', [], 100));
+    full.add('urgent');
+    const unsent = codeOf(peer.call('echo', [], 100));
+    peer.close();
+    assert.is(clock.countTimers(), 0);
+    assert.equal([await waiting, await unsent], ['timeout', 'node-down']);
+  }),
+);
 
 test.run();

@@ -45,7 +45,10 @@ test('a host with a cluster says nothing any more', () =>
   }));
 
 test('a dismissed host tells whether it was removed or has moved', () => {
-  assert.match(dismissalText({ kind: 'removed' }, 'a', 'data'), /^host a was removed .* data in data is out of date/);
+  assert.match(
+    dismissalText({ kind: 'removed' }, 'a', 'data'),
+    /^host a was removed .* data in data is out of date/,
+  );
   assert.match(dismissalText({ kind: 'moved', to: 'x' }, 'a', 'data'), /^host a has the new address x/);
 });
 

@@ -109,7 +109,12 @@ test('the applied index is the highest one that any host tells', async () => {
 
 test('an action without a node runs here, and so do the status, the matrix and notes', () => {
   const calls = new Calls();
-  const local = { ...calls.methods('note'), perform: () => 'done', status: () => 'all', matrix: () => 'links' };
+  const local = {
+    ...calls.methods('note'),
+    perform: () => 'done',
+    status: () => 'all',
+    matrix: () => 'links',
+  };
   const control = new HostsControl(stub(local), stub({}), stub({}));
   control.note(stub({ toString: () => 'detail' }), 2);
   assert.deepEqual(
@@ -122,7 +127,11 @@ test('an action without a node runs here, and so do the status, the matrix and n
 test('a change of the hosts waits for its turn', async () => {
   const turns: (() => Promise<unknown>)[] = [];
   const local = { inTurn: async (work: () => Promise<unknown>) => void turns.push(work) };
-  const control = new HostsControl(stub(local), stub({ roster: { residences: [] } }), stub({ isDismissed: true }));
+  const control = new HostsControl(
+    stub(local),
+    stub({ roster: { residences: [] } }),
+    stub({ isDismissed: true }),
+  );
   await control.perform({ kind: 'hosts', add: 'd', remove: null, force: false });
   assert.equal(turns.length, 1);
   await assert.rejects(async () => turns[0]?.(), /was removed: ask another host/);
@@ -132,11 +141,18 @@ test('another host gets the arguments of a command, and its result or its failur
   const { control, group, state } = setUp();
   const action = { kind: 'kv', node: 2, args: ['get', 'x'] } as const;
   state.failure = Object.assign(new Error('of another kind'), { code: 'timeout' });
-  await assert.rejects(control.perform(action), /of another kind/);
+  await assert.rejects(async () => control.perform(action), /of another kind/);
   state.failure = new ControlError('timeout', 'no reply');
   const startMs = performance.now();
   const { elapsedMs, ...result } = await control.perform(action);
-  assert.deepEqual(result, { ok: false, unknown: true, text: 'no reply', value: null, index: null, term: null });
+  assert.deepEqual(result, {
+    ok: false,
+    unknown: true,
+    text: 'no reply',
+    value: null,
+    index: null,
+    term: null,
+  });
   assert.ok(elapsedMs >= 0 && elapsedMs <= performance.now() - startMs);
   Object.assign(group, { performThere: async (sent: unknown) => sent });
   assert.deepEqual(await control.perform(action), action);

@@ -113,7 +113,11 @@ test('a greeting with any field of a wrong type is garbage', () => {
 });
 
 /** Returns the decision of host a about a greeting of b. */
-const verdictOf = (heard: Partial<HostIdentity>, own: Partial<HostIdentity>, formerClusterId: string | null = null) =>
+const verdictOf = (
+  heard: Partial<HostIdentity>,
+  own: Partial<HostIdentity>,
+  formerClusterId: string | null = null,
+) =>
   refusalOf(identityOf('b', heard), {
     own: identityOf('a', own),
     formerClusterId,
@@ -178,7 +182,13 @@ test('a host with data must have the id that the list gives to its address', () 
 });
 
 test('a conflict about a node is found behind records without one', () => {
-  const on = (host: string, node: number) => ({ node, host, incarnation: 0, isRemoved: false, hasStarted: true });
+  const on = (host: string, node: number) => ({
+    node,
+    host,
+    incarnation: 0,
+    isRemoved: false,
+    hasStarted: true,
+  });
   const own = { residences: [on('a', 0), { ...on('a', 1), isRemoved: true }, on('c', 2)] };
   const harmless = [on('b', 9), on('a', 0), on('b', 1)];
   assert.is(verdictOf({ residences: [...harmless, on('c', 2)] }, own), 'accepted');

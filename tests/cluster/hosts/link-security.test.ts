@@ -25,7 +25,8 @@ test.after(() => rmSync(folder, { recursive: true }));
 
 const SECRET = 'sixteen bytes...';
 const OUTSIDE = 'host.example';
-const pem = (label: string, body: string): string => `-----BEGIN ${label}-----\n${body}\n-----END ${label}-----\n`;
+const pem = (label: string, body: string): string =>
+  `-----BEGIN ${label}-----\n${body}\n-----END ${label}-----\n`;
 /** These texts have the form of PEM, but OpenSSL cannot parse them. */
 const TLS = { cert: pem('CERTIFICATE', 'own'), key: pem('PRIVATE KEY', 'key'), ca: pem('CERTIFICATE', 'ca') };
 
@@ -56,7 +57,11 @@ test('each secret needs 16 bytes', () => {
 });
 
 test('only links between loopback addresses may be unprotected', () => {
-  assert.equal(linkSecurity(null, null, [A, 'localhost']), { secret: Buffer.alloc(0), acceptedSecrets: [], tls: null });
+  assert.equal(linkSecurity(null, null, [A, 'localhost']), {
+    secret: Buffer.alloc(0),
+    acceptedSecrets: [],
+    tls: null,
+  });
   assert.is(outcomeOf(null, null, [A, OUTSIDE]), 'unprotected');
   assert.is(outcomeOf(null, null, [OUTSIDE], [SECRET]), 'unprotected');
   assert.equal(linkSecurity(SECRET, null, [OUTSIDE], [`${SECRET}2`]), {
@@ -81,24 +86,33 @@ test('missing or unreadable certificates stop the start', () => {
   assert.is(outcomeOf(SECRET, { ...FILES, caFile: join(folder, 'missing') }, [A]), 'bad-certificate');
 });
 
-test('a dialer with TLS shows its certificate, and sends a server name unless it dials an address', inMemory((_, network) => {
-  dial(null, A, 7000);
-  dial(TLS, A, 7000);
-  dial(TLS, 'localhost', 7000);
-  const secure = { port: 7000, ...TLS, minVersion: 'TLSv1.2' };
-  assert.equal(network.takeDials().map(({ options, socket }) => [socket instanceof MemoryTlsSocket, options]), [
-    [false, { host: A, port: 7000 }],
-    [true, { host: A, ...secure }],
-    [true, { host: 'localhost', servername: 'localhost', ...secure }],
-  ]);
-}));
+test(
+  'a dialer with TLS shows its certificate, and sends a server name unless it dials an address',
+  inMemory((_, network) => {
+    dial(null, A, 7000);
+    dial(TLS, A, 7000);
+    dial(TLS, 'localhost', 7000);
+    const secure = { port: 7000, ...TLS, minVersion: 'TLSv1.2' };
+    assert.equal(
+      network.takeDials().map(({ options, socket }) => [socket instanceof MemoryTlsSocket, options]),
+      [
+        [false, { host: A, port: 7000 }],
+        [true, { host: A, ...secure }],
+        [true, { host: 'localhost', servername: 'localhost', ...secure }],
+      ],
+    );
+  }),
+);
 
-test('the certificate of an encrypted link must name the claimed host', inMemory(() => {
-  const socket = Object.assign(new MemoryTlsSocket(), { certified: A });
-  assert.is(certificateRefusal(stub(socket), A), null);
-  assert.is(certificateRefusal(stub(socket), B)?.code, 'wrong-certificate');
-  assert.is(certificateRefusal(stub(new MemorySocket()), B), null);
-}));
+test(
+  'the certificate of an encrypted link must name the claimed host',
+  inMemory(() => {
+    const socket = Object.assign(new MemoryTlsSocket(), { certified: A });
+    assert.is(certificateRefusal(stub(socket), A), null);
+    assert.is(certificateRefusal(stub(socket), B)?.code, 'wrong-certificate');
+    assert.is(certificateRefusal(stub(new MemorySocket()), B), null);
+  }),
+);
 
 test('an attempt fails because of the network, or else because of the certificate', () => {
   for (const [fields, expected] of [
@@ -122,7 +136,9 @@ test('a proof is the HMAC of the role, both prefaces and the identity, and nothi
       dialerPreface: Buffer.from('first,'),
       listenerPreface: Buffer.from('second,'),
     };
-    const proof = createHmac('sha256', SECRET).update(`raftkv host link, ${role}\nfirst,second,identity`).digest();
+    const proof = createHmac('sha256', SECRET)
+      .update(`raftkv host link, ${role}\nfirst,second,identity`)
+      .digest();
     assert.equal(proofOf(context, identity), proof);
     const passes = [proof, proof.subarray(1), Buffer.alloc(32)].map(each => isProof(context, identity, each));
     assert.equal(passes, [true, false, false]);

@@ -38,7 +38,9 @@ test('a list that says nothing new leaves all records alone', () => {
 
 test('a new node, and a new host, incarnation or removal of a node, is recorded', () => {
   for (const change of [{ host: 'c' }, { incarnation: 2 }, { isRemoved: true }])
-    assert.deepEqual(placedBy(changeNode(LIST, 1, change)), [resident(1, 'b', { ...change, hasStarted: false })]);
+    assert.deepEqual(placedBy(changeNode(LIST, 1, change)), [
+      resident(1, 'b', { ...change, hasStarted: false }),
+    ]);
   assert.deepEqual(placedBy(nodeList('abcd')), [resident(3, 'd', { hasStarted: false })]);
 });
 
@@ -46,7 +48,9 @@ test('a list ends a node of this host, but does not begin one', () => {
   assert.deepEqual(placedBy(changeNode(LIST, 0, { incarnation: 1 })), []);
   assert.deepEqual(placedBy(changeNode(LIST, 1, { host: 'a' })), []);
   for (const change of [{ host: 'c' }, { isRemoved: true }])
-    assert.deepEqual(placedBy(changeNode(LIST, 0, change)), [resident(0, 'a', { ...change, hasStarted: false })]);
+    assert.deepEqual(placedBy(changeNode(LIST, 0, change)), [
+      resident(0, 'a', { ...change, hasStarted: false }),
+    ]);
 });
 
 test('a member of this host is unrun unless the host has the data of its incarnation', () => {

@@ -120,15 +120,18 @@ timedTest('a change is computed again on the list that has come first', async ()
   assert.deepEqual(cluster.list, changeNode(nodeList('abcd', 3), 1, { isRemoved: true }));
 });
 
-timedTest('an outdated change is tried every 50 ms for 15 s, and any other failure ends it at once', async () => {
-  const { nodes, cluster, requests, failWith } = setUp();
-  failWith(new ControlError('refused', 'no majority'));
-  await assert.rejects(nodes.remove(1, false), { code: 'refused' });
-  assert.equal(requests.splice(0).length, 1);
-  failWith(OUTDATED, () => assert.ok(requests.length < 400));
-  await assert.rejects(nodes.remove(1, false), { code: 'outdated' });
-  assert.deepEqual([requests.length, cluster.list], [15_000 / 50 + 2, LIST]);
-});
+timedTest(
+  'an outdated change is tried every 50 ms for 15 s, and any other failure ends it at once',
+  async () => {
+    const { nodes, cluster, requests, failWith } = setUp();
+    failWith(new ControlError('refused', 'no majority'));
+    await assert.rejects(nodes.remove(1, false), { code: 'refused' });
+    assert.equal(requests.splice(0).length, 1);
+    failWith(OUTDATED, () => assert.ok(requests.length < 400));
+    await assert.rejects(nodes.remove(1, false), { code: 'outdated' });
+    assert.deepEqual([requests.length, cluster.list], [15_000 / 50 + 2, LIST]);
+  },
+);
 
 timedTest('a host that was dismissed waits for no further reply', async () => {
   const { nodes, cluster, requests, failWith } = setUp();
@@ -169,18 +172,22 @@ timedTest('the former incarnation of a granted node stops first', async () => {
   assert.equal(calls.take(), 'turn; stop 0; start 0 as 1; repair; addresses');
 });
 
-timedTest('a node does not start if the host closes or the grant ends while the former one stops', async () => {
-  const [closing, outrun] = [setUp(GRANTED), setUp(GRANTED)];
-  closing.state.onStop = () => closing.nodes.close();
-  outrun.state.leader = null;
-  outrun.state.onStop = () => outrun.cluster.receiveList(changeNode(nodeList('abc', 3), 0, { incarnation: 2 }));
-  for (const { nodes, runtime, calls } of [closing, outrun]) {
-    runtime.supervisor.nodes = [0];
-    nodes.follow();
-    await sleep(250);
-    assert.equal(calls.take(), 'turn; stop 0');
-  }
-});
+timedTest(
+  'a node does not start if the host closes or the grant ends while the former one stops',
+  async () => {
+    const [closing, outrun] = [setUp(GRANTED), setUp(GRANTED)];
+    closing.state.onStop = () => closing.nodes.close();
+    outrun.state.leader = null;
+    outrun.state.onStop = () =>
+      outrun.cluster.receiveList(changeNode(nodeList('abc', 3), 0, { incarnation: 2 }));
+    for (const { nodes, runtime, calls } of [closing, outrun]) {
+      runtime.supervisor.nodes = [0];
+      nodes.follow();
+      await sleep(250);
+      assert.equal(calls.take(), 'turn; stop 0');
+    }
+  },
+);
 
 timedTest('after a failure the host waits 500 ms, and reports each lasting problem once', async () => {
   const { nodes, requests, said, failWith } = setUp(nodeList('abc', 0));

@@ -129,23 +129,24 @@ class MemoryNetwork {
 }
 
 /** Returns a test that runs on a new network. No timer outlives it. */
-export const onMemoryNetwork = (work: (network: MemoryNetwork) => Promise<void>) => async (): Promise<void> => {
-  const network = new MemoryNetwork();
-  const { connect, createServer } = net;
-  Object.assign(net, {
-    connect: network.connect.bind(network),
-    createServer: network.createServer.bind(network),
-  });
-  syncBuiltinESMExports();
-  try {
-    await inVirtualTime(() => work(network));
-  } finally {
-    resetTime();
-    network.end();
-    Object.assign(net, { connect, createServer });
+export const onMemoryNetwork =
+  (work: (network: MemoryNetwork) => Promise<void>) => async (): Promise<void> => {
+    const network = new MemoryNetwork();
+    const { connect, createServer } = net;
+    Object.assign(net, {
+      connect: network.connect.bind(network),
+      createServer: network.createServer.bind(network),
+    });
     syncBuiltinESMExports();
-  }
-};
+    try {
+      await inVirtualTime(() => work(network));
+    } finally {
+      resetTime();
+      network.end();
+      Object.assign(net, { connect, createServer });
+      syncBuiltinESMExports();
+    }
+  };
 
 export const reportOf = (messages: number) => ({ nodes: [], routed: { messages, dropped: 0 }, events: [] });
 

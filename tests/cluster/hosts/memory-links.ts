@@ -178,7 +178,11 @@ class MemoryServer extends EventEmitter {
   isListening = false;
   maxConnections = 0;
 
-  constructor(accept: MemoryServer['accept'], tlsOptions: object | null, failures: ReadonlyMap<string, Error>) {
+  constructor(
+    accept: MemoryServer['accept'],
+    tlsOptions: object | null,
+    failures: ReadonlyMap<string, Error>,
+  ) {
     super();
     this.accept = accept;
     this.tlsOptions = tlsOptions;

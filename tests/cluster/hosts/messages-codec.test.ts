@@ -71,22 +71,27 @@ test('entries and unknown kinds use the log lane, chunks the bulk lane, and all 
 test('a frame for one lane is passed on as it is', () => {
   for (const kind of [APPEND, HEARTBEAT, CHUNK]) {
     const frame = frameOf([kind, kind], [1, 2], [11, 12]);
-    assert.equal(split(frame).map(([, part]) => part === frame), [true]);
+    assert.equal(
+      split(frame).map(([, part]) => part === frame),
+      [true],
+    );
   }
 });
 
 test('a mixed frame is split into one frame for each lane that it uses', () => {
   const parts = split(frameOf([CHUNK, HEARTBEAT, CHUNK], [1, 3, 4], [11, 12, 13, 14]));
-  assert.equal(parts.map(([lane, part]) => [lane, decodeMessages(payloadOf(part))]), [
-    ['urgent', frameOf([HEARTBEAT], [2], [12, 13])],
-    ['bulk', frameOf([CHUNK, CHUNK], [1, 2], [11, 14])],
-  ]);
+  assert.equal(
+    parts.map(([lane, part]) => [lane, decodeMessages(payloadOf(part))]),
+    [
+      ['urgent', frameOf([HEARTBEAT], [2], [12, 13])],
+      ['bulk', frameOf([CHUNK, CHUNK], [1, 2], [11, 14])],
+    ],
+  );
   const lanes = split(frameOf([HEARTBEAT, CHUNK, APPEND], [1, 2, 3], [11, 12, 13]));
-  assert.equal(lanes.map(([lane, { kinds }]) => `${lane} ${kinds.join()}`), [
-    `urgent ${HEARTBEAT}`,
-    `log ${APPEND}`,
-    `bulk ${CHUNK}`,
-  ]);
+  assert.equal(
+    lanes.map(([lane, { kinds }]) => `${lane} ${kinds.join()}`),
+    [`urgent ${HEARTBEAT}`, `log ${APPEND}`, `bulk ${CHUNK}`],
+  );
 });
 
 test.run();

@@ -63,7 +63,9 @@ test('a listed node names a run only if the cluster began at level 9', () => {
   const listed = { node: 1, host: 'b', incarnation: 3, isRemoved: true };
   const records = [{ ...listed, hasStarted: true }];
   assert.equal(withNodes(FIRST, records), { ...FIRST, nodes: [listed] });
-  assert.equal(withNodes(FIRST, records, host => `run of ${host}`).nodes, [{ ...listed, instance: 'run of b' }]);
+  assert.equal(withNodes(FIRST, records, host => `run of ${host}`).nodes, [
+    { ...listed, instance: 'run of b' },
+  ]);
 });
 
 test('the request for a list names its removed nodes', () => {

@@ -61,15 +61,18 @@ timedTest('the reports of a node within one round go out as one, with all their 
   assert.deepEqual(await sentWithin(300), [{ nodes, routed, events: [] }]);
 });
 
-timedTest('a new role, leader or term goes out after 10 ms, and any other report with the next round', async () => {
-  const { runtime, sentWithin } = setUp();
-  const reportsSoon = async (raft: object): Promise<number> => {
-    runtime.onReport(0, { raft, writeLatency: null });
-    return (await sentWithin(11)).length;
-  };
-  assert.deepEqual([await reportsSoon(FOLLOWER), await reportsSoon(FOLLOWER)], [1, 0]);
-  assert.equal(await reportsSoon({ ...FOLLOWER, term: 3 }), 1);
-});
+timedTest(
+  'a new role, leader or term goes out after 10 ms, and any other report with the next round',
+  async () => {
+    const { runtime, sentWithin } = setUp();
+    const reportsSoon = async (raft: object): Promise<number> => {
+      runtime.onReport(0, { raft, writeLatency: null });
+      return (await sentWithin(11)).length;
+    };
+    assert.deepEqual([await reportsSoon(FOLLOWER), await reportsSoon(FOLLOWER)], [1, 0]);
+    assert.equal(await reportsSoon({ ...FOLLOWER, term: 3 }), 1);
+  },
+);
 
 timedTest('events go out together 10 ms after the first one, and only the last 200', async () => {
   const { runtime, sentWithin } = setUp();

@@ -25,8 +25,10 @@ function setUp() {
     hosts: () => ({ version: 0, founders: 3, hosts: [] }),
     residences: [residence(1, 'b'), residence(2, 'c')],
   });
-  const taking = (verb: string) => (node: number, { writeLatency }: { writeLatency: Uint32Array }) =>
-    calls.add(verb, node, writeLatency[3]);
+  const taking =
+    (verb: string) =>
+    (node: number, { writeLatency }: { writeLatency: Uint32Array }) =>
+      calls.add(verb, node, writeLatency[3]);
   const board = stub<StatusBoard>({
     adopt: taking('adopt'),
     report: taking('report'),
@@ -67,7 +69,10 @@ test('a node is starting until its host reports it, and always has the port of t
   const { remote, receive } = setUp();
   assert.equal(remote.facts(1, reached), unreported(1, 'b'));
   assert.is(receive('b', { nodes: [{ facts: { ...running(1, 'b'), port: 1 } }] }), '');
-  assert.equal(remote.facts(1, host => host === 'b'), running(1, 'b'));
+  assert.equal(
+    remote.facts(1, host => host === 'b'),
+    running(1, 'b'),
+  );
   assert.is(receive('b', reportOf(1, 'b')), 'adopt 1 9', 'facts alone are no first report');
 });
 
@@ -93,25 +98,31 @@ test('the totals and events of a host reach the board', () => {
   assert.equal(totals, [[30, 4, 'b']]);
 });
 
-test('the nodes of a lost host are down since the loss, and starting when it returns', inMemory(clock => {
-  const { remote, receive } = setUp();
-  const down = { ...running(1, 'b'), state: 'down', lastError: 'host b is not reached' };
-  receive('b', reportOf(1, 'b'));
-  receive('c', reportOf(2, 'c'));
-  assert.equal(remote.facts(1, unreached), down);
-  clock.tick(700);
-  remote.lose('b');
-  assert.equal(remote.facts(1, unreached), { ...down, sinceMs: 700 });
-  assert.equal(remote.facts(1, reached), { ...running(1, 'b'), state: 'starting' });
-  assert.equal(remote.facts(2, reached), running(2, 'c'));
-}));
+test(
+  'the nodes of a lost host are down since the loss, and starting when it returns',
+  inMemory(clock => {
+    const { remote, receive } = setUp();
+    const down = { ...running(1, 'b'), state: 'down', lastError: 'host b is not reached' };
+    receive('b', reportOf(1, 'b'));
+    receive('c', reportOf(2, 'c'));
+    assert.equal(remote.facts(1, unreached), down);
+    clock.tick(700);
+    remote.lose('b');
+    assert.equal(remote.facts(1, unreached), { ...down, sinceMs: 700 });
+    assert.equal(remote.facts(1, reached), { ...running(1, 'b'), state: 'starting' });
+    assert.equal(remote.facts(2, reached), running(2, 'c'));
+  }),
+);
 
-test('a node without a report is starting since the last loss of its host', inMemory(clock => {
-  const { remote } = setUp();
-  clock.tick(700);
-  remote.lose('b');
-  assert.equal(remote.facts(1, reached), { ...unreported(1, 'b'), sinceMs: 700 });
-}));
+test(
+  'a node without a report is starting since the last loss of its host',
+  inMemory(clock => {
+    const { remote } = setUp();
+    clock.tick(700);
+    remote.lose('b');
+    assert.equal(remote.facts(1, reached), { ...unreported(1, 'b'), sinceMs: 700 });
+  }),
+);
 
 test('a node that has moved loses the facts from its former host', () => {
   const { roster, remote, receive } = setUp();
@@ -135,7 +146,11 @@ test('a link is perfect and unused until the host of its sender reports it', () 
   receive('b', {});
   assert.is(remote.link(1, 2), own);
   const counters = { sent: 0, delivered: 0, dropped: 0, delayed: 0, duplicated: 0, bytes: 0 };
-  for (const [from, to] of [[2, 1], [1, 0], [7, 1]] as const) {
+  for (const [from, to] of [
+    [2, 1],
+    [1, 0],
+    [7, 1],
+  ] as const) {
     assert.equal(remote.link(from, to), { from, to, faults: PERFECT_LINK, counters });
   }
 });

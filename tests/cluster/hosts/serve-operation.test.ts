@@ -8,7 +8,10 @@ const NEWER_REQUESTS = ['check-removal', 'hand-over', 'check-host-removal', 'hos
 const EVENTS = Array.from({ length: 1_500 }, (_, number) => number);
 
 /** Returns a method whose result is its name and its arguments. */
-const echo = (name: string) => (...args: readonly unknown[]) => Promise.resolve([name, ...args]);
+const echo =
+  (name: string) =>
+  (...args: readonly unknown[]) =>
+    Promise.resolve([name, ...args]);
 
 /** Only node 2 lives on this host. */
 const SERVING = stub<Serving>({
@@ -67,7 +70,10 @@ test('an unknown operation is unsupported, whichever node it names', async () =>
 });
 
 test('newer requests are operations of their own, so that an older host rejects them', () => {
-  assert.equal(NEWER_REQUESTS.map(kind => askOperationOf(stub({ kind }))), NEWER_REQUESTS);
+  assert.equal(
+    NEWER_REQUESTS.map(kind => askOperationOf(stub({ kind }))),
+    NEWER_REQUESTS,
+  );
   assert.is(askOperationOf(stub({ kind: 'campaign' })), 'ask');
 });
 

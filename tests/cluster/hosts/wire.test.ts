@@ -43,7 +43,10 @@ test('a preface with a wrong magic or an unknown lane is garbage', () => {
   for (const at of [0, 3, 8]) {
     const bytes = encodePreface({ version: 7, oldest: 5, lane: 'log', nonce: NONCE });
     bytes[at] = 3;
-    assert.is(outcomeOf(() => decodePreface(bytes, OWN)), 'garbage');
+    assert.is(
+      outcomeOf(() => decodePreface(bytes, OWN)),
+      'garbage',
+    );
   }
 });
 

@@ -44,7 +44,9 @@ test('each kind of decision names nodes by their numbers', () => {
     { kind: 'stepped-down', reason: { why: 'no-majority' } },
     { kind: 'withdrew', from: one },
     ...['leader-outdated', 'append-rejected', 'truncated'].map(kind => ({ kind, leader: one })),
-    ...['pre-vote-won', 'defeated', 'commit-withheld', 'read-deferred', 'read-confirmed'].map(kind => ({ kind })),
+    ...['pre-vote-won', 'defeated', 'commit-withheld', 'read-deferred', 'read-confirmed'].map(kind => ({
+      kind,
+    })),
   ];
   const log = new DecisionLog(1);
   for (const decision of decisionsWith(2, 259)) log.decided(stub(decision));
@@ -68,7 +70,10 @@ test('the reason of the last step-down belongs only to its term', () => {
   assert.equal(log.stepDownIn(2), { term: 2 });
   log.decided({ kind: 'stepped-down', term: 2, reason: { why: 'no-majority' } });
   log.decided(commit(1));
-  assert.equal([log.stepDownIn(2), log.stepDownIn(3)], [{ term: 2, reason: { why: 'no-majority' } }, { term: 3 }]);
+  assert.equal(
+    [log.stepDownIn(2), log.stepDownIn(3)],
+    [{ term: 2, reason: { why: 'no-majority' } }, { term: 3 }],
+  );
 });
 
 test('the newest refusal of each candidate is kept, and reported from its term on', () => {

@@ -180,7 +180,10 @@ test('only the bytes of a batch that has never left may be changed in place', ()
 
 test('a batch gets one timeout more for each 4 MiB', () => {
   const mebibytes = 4 * 1024 * 1024;
-  for (const [bytes, deadlineTick] of [[mebibytes - 1, 107], [mebibytes, 207]] as const) {
+  for (const [bytes, deadlineTick] of [
+    [mebibytes - 1, 107],
+    [mebibytes, 207],
+  ] as const) {
     const { proposals, outcomes } = fixture(0);
     proposals.add(1, 1, new Uint8Array(bytes), 7);
     proposals.tick(deadlineTick - 1, SELF, 'no-leader');
@@ -200,7 +203,12 @@ test('ticks that passed before a batch arrived do not count for it, and an exten
     proposals.tick(tick, SELF, 'no-leader');
     return [outcomes.splice(0).map(({ id }) => id), sequences(proposals, tick)];
   });
-  assert.equal(expired, [[[], [1, 2, 3]], [[101, 102], [3]], [[], [3]], [[103], []]]);
+  assert.equal(expired, [
+    [[], [1, 2, 3]],
+    [[101, 102], [3]],
+    [[], [3]],
+    [[103], []],
+  ]);
 });
 
 test('a hold lets only the named batch leave, also from beyond the window', () => {
@@ -235,18 +243,28 @@ test('news about a batch that has ended changes nothing', () => {
 test('a resend skips large batches and those of another leader, and ends at the first that does not fit', () => {
   for (const [sizes, resent] of [
     [[25], [25]],
-    [[26, 10, 15], [10, 15]],
+    [
+      [26, 10, 15],
+      [10, 15],
+    ],
     [[10, 16, 1], [10]],
   ] as const) {
     const { proposals } = fixture(0);
     for (const [at, size] of sizes.entries()) proposals.add(at, at + 1, new Uint8Array(size), 0);
     placeAll(proposals);
-    assert.equal([proposals.toResend(LEADER).map(({ length }) => length), proposals.toResend(SELF)], [resent, []]);
+    assert.equal(
+      [proposals.toResend(LEADER).map(({ length }) => length), proposals.toResend(SELF)],
+      [resent, []],
+    );
   }
 });
 
 test('ticks retry no small batch, none in the own log, and none that waits already', () => {
-  for (const [bytes, at, due] of [[26, LEADER, [1]], [25, LEADER, []], [26, SELF, []]] as const) {
+  for (const [bytes, at, due] of [
+    [26, LEADER, [1]],
+    [25, LEADER, []],
+    [26, SELF, []],
+  ] as const) {
     const { proposals } = fixture(1, bytes);
     placeAll(proposals, at);
     for (const tick of [10, 11]) proposals.tick(tick, SELF, 'no-leader');
@@ -275,7 +293,11 @@ test('a large batch that the leader has refused waits for its own tick', () => {
 });
 
 test('a batch leaves again only if its leader or its term has changed', () => {
-  for (const [leader, term, due] of [[LEADER, 1, [3, 2]], [LEADER, 2, [3, 2, 1]], [SELF, 1, [3, 2, 1]]] as const) {
+  for (const [leader, term, due] of [
+    [LEADER, 1, [3, 2]],
+    [LEADER, 2, [3, 2, 1]],
+    [SELF, 1, [3, 2, 1]],
+  ] as const) {
     const { proposals } = inEachState();
     proposals.leaderChanged(leader, term, 5);
     assert.equal([sequences(proposals, 4), sequences(proposals, 5)], [[3, 2], due]);

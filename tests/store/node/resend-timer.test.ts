@@ -164,7 +164,10 @@ test('a timer is idle only if nothing waits and it has seen the last change', ()
   const timer = new ResendTimer(LIMITS);
   assert.equal([timer.isIdle(exchange(0, 0)), timer.dueMs], [true, NEVER]);
   timer.isDue(0, exchange(2, 1), false);
-  assert.equal([exchange(2, 1), exchange(2, 2), exchange(1, 1)].map(one => timer.isIdle(one)), [false, false, false]);
+  assert.equal(
+    [exchange(2, 1), exchange(2, 2), exchange(1, 1)].map(one => timer.isIdle(one)),
+    [false, false, false],
+  );
   timer.isDue(0, exchange(2, 2), false);
   assert.ok(timer.isIdle(exchange(2, 2)));
 });
@@ -212,7 +215,10 @@ function afterResends(count: number, isLossy: boolean): readonly [ResendTimer, n
 }
 
 test('a new leader stops the timer and gets the shortest timeout again', () => {
-  for (const [isLossy, timeoutMs] of [[false, 10], [true, 1]] as const) {
+  for (const [isLossy, timeoutMs] of [
+    [false, 10],
+    [true, 1],
+  ] as const) {
     const [timer, nowMs] = afterResends(12, isLossy);
     timer.reset();
     assert.is(timer.dueMs, NEVER);
@@ -247,11 +253,21 @@ test('the shortest round trip counts for 32 samples', () => {
     return timer.dueMs;
   };
   const slow = Array.from({ length: 30 }, () => 40);
-  assert.equal([[4, 8, ...slow], [4, 8, ...slow, 40], [40, 4]].map(timeoutAfter), [5, 10, 5]);
+  assert.equal(
+    [
+      [4, 8, ...slow],
+      [4, 8, ...slow, 40],
+      [40, 4],
+    ].map(timeoutAfter),
+    [5, 10, 5],
+  );
 });
 
 test('a probe replaces the round trips only if it is more than three times as slow', () => {
-  for (const [estimateMs, timeoutMs] of [[12, 5], [16, 20]] as const) {
+  for (const [estimateMs, timeoutMs] of [
+    [12, 5],
+    [16, 20],
+  ] as const) {
     const timer = new ResendTimer(LIMITS);
     timer.lossFound(0, 4);
     timer.probed(estimateMs);

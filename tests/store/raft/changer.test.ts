@@ -186,7 +186,10 @@ changer('an update, and an operation without a member, change nothing', () => {
 });
 
 changer('the last operation on a member decides what it becomes', () => {
-  for (const [kind, voters] of [['add-voter', [1, 2, 3]], ['remove', [1]]] as const) {
+  for (const [kind, voters] of [
+    ['add-voter', [1, 2, 3]],
+    ['remove', [1]],
+  ] as const) {
     const steps = operations(['add-learner', 2], [kind, 2], [kind, 3]);
     const joint = enterJoint(restore(confState([1, 2], [3])), steps, false, context);
     assert.equal(joint.configuration, confState(voters, [], [1, 2]));

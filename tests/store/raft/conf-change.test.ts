@@ -109,20 +109,31 @@ codec('any bytes are decoded or refused, never anything else', () => {
 codec('the bytes are those of protobuf, and an empty context takes none', () => {
   const operations = [{ kind: 'add-learner', id: raftId(128) }] as const;
   const bytes = [0x08, 2, 0x12, 5, 0x08, 3, 0x10, 0x80, 1];
-  const encoded = (context: Uint8Array) => [...encodeConfChange({ transition: 'explicit', operations, context })];
+  const encoded = (context: Uint8Array) => [
+    ...encodeConfChange({ transition: 'explicit', operations, context }),
+  ];
   assert.equal([encoded(EMPTY_DATA), encoded(Uint8Array.of(7))], [bytes, [...bytes, 0x1a, 1, 7]]);
-  assert.equal([...encodeSimpleConfChange({ kind: 'remove', id: raftId(128 * 128) })], [0x10, 1, 0x18, 0x80, 0x80, 1]);
+  assert.equal(
+    [...encodeSimpleConfChange({ kind: 'remove', id: raftId(128 * 128) })],
+    [0x10, 1, 0x18, 0x80, 0x80, 1],
+  );
   assert.equal(decodeConfChange({ type: 'conf-change-v2', data: Uint8Array.from(bytes) }), {
     transition: 'explicit',
     operations,
   });
 });
 
-codec('a context that is cut short and an unknown field are malformed, although the rest could be read', () => {
-  for (const bytes of [[0x1a, 2, 7], [0x22, 0], [0x20], [0x12, 1, 0x18]]) {
-    const data = Uint8Array.from(bytes);
-    assert.is(codeOf(() => decodeConfChange({ type: 'conf-change-v2', data })), 'malformed-conf-change');
-  }
-});
+codec(
+  'a context that is cut short and an unknown field are malformed, although the rest could be read',
+  () => {
+    for (const bytes of [[0x1a, 2, 7], [0x22, 0], [0x20], [0x12, 1, 0x18]]) {
+      const data = Uint8Array.from(bytes);
+      assert.is(
+        codeOf(() => decodeConfChange({ type: 'conf-change-v2', data })),
+        'malformed-conf-change',
+      );
+    }
+  },
+);
 
 codec.run();

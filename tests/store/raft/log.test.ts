@@ -318,7 +318,10 @@ log('appends, Readys and delayed acknowledgements of replaced entries never lose
 });
 
 log('application pauses exactly when the limit is handed out, also if no entry waits yet', () => {
-  for (const [limit, goesOn] of [[SIZE, false], [SIZE + 1, true]] as const) {
+  for (const [limit, goesOn] of [
+    [SIZE, false],
+    [SIZE + 1, true],
+  ] as const) {
     const { log: one } = build({ stable: [1, 1], maxApplyingBytes: limit });
     one.commitTo(1);
     one.acceptApplying(one.committedToApply());
@@ -336,7 +339,10 @@ log('the stable entries that the limit has cut are not followed by an unstable o
 log('entries that the storage still has behind a replaced one have no term', () => {
   const { log: one } = build({ stable: [1, 1, 1] });
   one.append([entry(2, 2)]);
-  assert.equal([1, 2, 3].map(index => one.term(index)), [1, 2, undefined]);
+  assert.equal(
+    [1, 2, 3].map(index => one.term(index)),
+    [1, 2, undefined],
+  );
 });
 
 log.run();

@@ -160,7 +160,13 @@ unstable('a snapshot discards the entries, and is handed out only after it has a
 unstable('a stored entry is not handed out, and the entries behind it keep their places', () => {
   const one = tail(0);
   one.stableTo(5, 1);
-  assert.equal([marks(one), one.next()], [[6, 6, 8], [entry(6, 1), entry(7, 1)]]);
+  assert.equal(
+    [marks(one), one.next()],
+    [
+      [6, 6, 8],
+      [entry(6, 1), entry(7, 1)],
+    ],
+  );
 });
 
 unstable.run();

@@ -85,7 +85,10 @@ function fill(cache: EntryCache, from: number, to: number): EntryCache {
 }
 
 /** Returns the cached indexes up to 20, and the counted bytes. */
-const contentOf = (cache: EntryCache): unknown[] => [present(cache, 20).map(({ index }) => index), cache.bytes];
+const contentOf = (cache: EntryCache): unknown[] => [
+  present(cache, 20).map(({ index }) => index),
+  cache.bytes,
+];
 
 test('the cache may be exactly full', () => {
   assert.equal(contentOf(fill(new EntryCache(1500), 1, 5)), [[3, 4, 5], 1500]);
@@ -94,7 +97,8 @@ test('the cache may be exactly full', () => {
 });
 
 test('the newest entries may exactly reach both limits for large entries', () => {
-  const contentWith = (entries: number, bytes: number) => contentOf(fill(new EntryCache(0, { entries, bytes }), 1, 5));
+  const contentWith = (entries: number, bytes: number) =>
+    contentOf(fill(new EntryCache(0, { entries, bytes }), 1, 5));
   assert.equal(contentWith(3, 1500), [[3, 4, 5], 1500]);
   assert.equal(contentWith(2, 1500), [[4, 5], 1000]);
   assert.equal(contentWith(3, 1499), [[4, 5], 1000]);
@@ -102,8 +106,12 @@ test('the newest entries may exactly reach both limits for large entries', () =>
 
 test('a read ends at its end, with the cache, or with the last entry that fits, but not before the first', () => {
   const cache = fill(new EntryCache(2000), 1, 6);
-  const read = (from: number, to: number, maxBytes: number) => cache.read(from, to, maxBytes).map(({ index }) => index);
-  assert.equal([read(3, 5, 1000), read(5, 9, 1000), read(2, 9, 1000), read(3, 3, 1000)], [[3, 4], [5, 6], [], []]);
+  const read = (from: number, to: number, maxBytes: number) =>
+    cache.read(from, to, maxBytes).map(({ index }) => index);
+  assert.equal(
+    [read(3, 5, 1000), read(5, 9, 1000), read(2, 9, 1000), read(3, 3, 1000)],
+    [[3, 4], [5, 6], [], []],
+  );
   assert.equal([read(3, 7, 0), read(3, 7, 199), read(3, 7, 200)], [[3], [3], [3, 4]]);
 });
 

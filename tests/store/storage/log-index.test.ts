@@ -78,7 +78,10 @@ test('an entry replaces those from its index on, together with their terms', () 
   ] as const) {
     const index = indexOfFour();
     index.add(at, term, 9, 8, 7);
-    assert.equal([termsOf(index), index.position(at)], [[5, terms], { sequence: 9, offset: 8, dataLength: 7 }]);
+    assert.equal(
+      [termsOf(index), index.position(at)],
+      [[5, terms], { sequence: 9, offset: 8, dataLength: 7 }],
+    );
   }
 });
 

@@ -83,7 +83,7 @@ test('a marker is stored as index and term', () => {
 
 test('each record is chained to the one before it, and nothing of an earlier batch shows', () => {
   const encoder = begun();
-  encoder.raw(new Uint8Array(200).fill(0xff));
+  encoder.entry(entry(1, 1, '~'.repeat(200)));
   begun(encoder);
   assert.equal([encoder.length, encoder.chain], [0, CHAIN]);
   encoder.marker({ index: 1, term: 2 });
@@ -98,30 +98,33 @@ test('a batch of any size keeps what was added before its buffer grew', () => {
   for (const dataBytes of [4000, 4010, 4050, 4090, 20_000]) {
     const large = entry(2, 1, 'x'.repeat(dataBytes));
     const encoder = begun();
-    encoder.raw(ascii('8 bytes.'));
+    encoder.marker({ index: 1, term: 1 });
     encoder.entry(large);
-    encoder.raw(large.data);
-    const record = recordOf(1, joined(u64(1), u64(2), large.data));
-    assert.is(Buffer.compare(encoder.take(), joined(ascii('8 bytes.'), record, large.data)), 0, `${dataBytes}`);
+    const first = recordOf(5, joined(u64(1), u64(1)));
+    const second = recordOf(1, joined(u64(1), u64(2), large.data), headChecksumOf(first));
+    assert.is(Buffer.compare(encoder.take(), joined(first, second)), 0, `${dataBytes}`);
   }
 });
+
+/** Returns an entry whose record has this size. */
+const entryOfRecord = (bytes: number) => entry(1, 1, 'x'.repeat(bytes - 48));
 
 test('the buffer doubles when it is too small', () => {
   const encoder = begun();
   const capacityAfter = (length: number): number => {
-    encoder.raw(new Uint8Array(length));
+    encoder.entry(entryOfRecord(length));
     return encoder.take().buffer.byteLength;
   };
-  assert.equal([4096, 1, 100].map(capacityAfter), [4096, 8192, 8192]);
+  assert.equal([4096, 48, 104].map(capacityAfter), [4096, 8192, 8192]);
 });
 
 test('a buffer of more than 4 MiB is not kept for the next batch', () => {
   const capacityAfter = (length: number): number => {
     const encoder = begun();
-    encoder.raw(new Uint8Array(length));
+    encoder.entry(entryOfRecord(length));
     return begun(encoder).take().buffer.byteLength;
   };
-  assert.equal([4 << 20, (4 << 20) + 1].map(capacityAfter), [4 << 20, 4096]);
+  assert.equal([4 << 20, (4 << 20) + 8].map(capacityAfter), [4 << 20, 4096]);
 });
 
 test('a cursor has the fields of the record that it has read', () => {

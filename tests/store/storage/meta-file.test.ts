@@ -60,21 +60,31 @@ test('a new file that cannot be written is closed, and does not get its name', (
   const disk = new TracedDisk();
   const error = diskFull();
   disk.failAt('write', error);
-  assert.is(thrownBy(() => MetaFile.create(disk, META)), error);
+  assert.is(
+    thrownBy(() => MetaFile.create(disk, META)),
+    error,
+  );
   assert.equal([disk.names, disk.openNames], [['meta.tmp'], []]);
 });
 
 test('the data may fill a slot, but not exceed it', () => {
   const spareBytes = 4096 - JSON.stringify({ version: 1, ...META, clusterId: '' }).length - 10;
-  const create = (length: number) => MetaFile.create(new TracedDisk(), { ...META, clusterId: 'x'.repeat(length) });
+  const create = (length: number) =>
+    MetaFile.create(new TracedDisk(), { ...META, clusterId: 'x'.repeat(length) });
   assert.is(create(spareBytes).meta.clusterId.length, spareBytes);
   assert.throws(() => create(spareBytes + 1), /too large/);
 });
 
 test('the slot with more starts counts, then the one with the later segment, and the other is overwritten', () => {
   for (const [newer, older] of [
-    [{ starts: 3, segment: 1 }, { starts: 2, segment: 5 }],
-    [{ starts: 2, segment: 6 }, { starts: 2, segment: 5 }],
+    [
+      { starts: 3, segment: 1 },
+      { starts: 2, segment: 5 },
+    ],
+    [
+      { starts: 2, segment: 6 },
+      { starts: 2, segment: 5 },
+    ],
     [{ starts: 2, segment: 1 }, { starts: 2 }],
   ] as const) {
     for (const [first, second, olderSlot] of [
@@ -100,7 +110,10 @@ test('a failed update changes nothing, and the next one takes the same slot', ()
   const { disk, file, update } = setUp(slotOf(), slotOf());
   const error = diskFull();
   disk.failAt('write', error);
-  assert.is(thrownBy(() => update(2)), error);
+  assert.is(
+    thrownBy(() => update(2)),
+    error,
+  );
   assert.equal([file.meta, disk.openNames, disk.takeChanges()], [META, [], 'write meta 0+4096']);
   assert.is(update(2), durableWrite(0));
 });
@@ -121,11 +134,17 @@ test('a damaged slot counts as one more start, and is repaired before the intact
 });
 
 test('two damaged slots are refused', () => {
-  assert.equal(refusalOf(() => setUp(DAMAGED, DAMAGED)), { code: 'meta-damaged', file: 'meta' });
+  assert.equal(
+    refusalOf(() => setUp(DAMAGED, DAMAGED)),
+    { code: 'meta-damaged', file: 'meta' },
+  );
 });
 
 test('an intact slot of another version is refused', () => {
-  assert.equal(refusalOf(() => setUp(slotOf(), slotOf({ version: 2 }))), { code: 'format-unknown', file: 'meta' });
+  assert.equal(
+    refusalOf(() => setUp(slotOf(), slotOf({ version: 2 }))),
+    { code: 'format-unknown', file: 'meta' },
+  );
 });
 
 test.run();

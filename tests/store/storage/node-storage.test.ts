@@ -22,7 +22,11 @@ function setUp(options: Partial<StorageOptions> = {}) {
     return disk.takeChanges().replace(/^.*write snapshot-own\.tmp \S+ /, '');
   };
   const receive = (index: number, term: number) => {
-    const offer = { snapshot: snapshotOf(index, term), dataBytes: STATE.length, dataChecksum: checksum(STATE) };
+    const offer = {
+      snapshot: snapshotOf(index, term),
+      dataBytes: STATE.length,
+      dataChecksum: checksum(STATE),
+    };
     const receiver = storage.receiveSnapshot(offer);
     receiver.write(0, STATE);
     receiver.finish(disk.done());
@@ -73,10 +77,19 @@ test('exactly the entries from the first to the last can be read', () => {
   const { storage } = setUp();
   takeSnapshot(storage, 3, STATE);
   storage.compact(3, 0);
-  assert.equal([storage.firstIndex(), storage.lastIndex(), storage.term(3), storage.term(2)], [4, 9, 1, undefined]);
+  assert.equal(
+    [storage.firstIndex(), storage.lastIndex(), storage.term(3), storage.term(2)],
+    [4, 9, 1, undefined],
+  );
   assert.equal(storage.entries(4, 10, 100), entriesOf(4, 9, 1));
-  assert.equal(refusalOf(() => storage.entries(3, 10, 100)), { code: 'log-compacted', index: 3 });
-  assert.equal(refusalOf(() => storage.entries(4, 11, 100)), { code: 'log-unavailable', index: 10 });
+  assert.equal(
+    refusalOf(() => storage.entries(3, 10, 100)),
+    { code: 'log-compacted', index: 3 },
+  );
+  assert.equal(
+    refusalOf(() => storage.entries(4, 11, 100)),
+    { code: 'log-unavailable', index: 10 },
+  );
 });
 
 test('compaction keeps what the snapshot lacks, and a tail within both limits', () => {
@@ -86,10 +99,22 @@ test('compaction keeps what the snapshot lacks, and a tail within both limits', 
     storage.compact(index, keepEntries, keepBytes);
     return storage.firstIndex();
   };
-  assert.equal([5, 7, 9].map(index => firstAfter(index, 0)), [6, 8, 8]);
-  assert.equal([1, 6, 7, 100].map(keepEntries => firstAfter(7, keepEntries)), [7, 2, 1, 1]);
-  assert.equal([2, 3].map(keepEntries => firstAfter(9, keepEntries)), [8, 7]);
-  assert.equal([0, 11, 12, 41, 42].map(keepBytes => firstAfter(7, 100, keepBytes)), [8, 7, 6, 2, 1]);
+  assert.equal(
+    [5, 7, 9].map(index => firstAfter(index, 0)),
+    [6, 8, 8],
+  );
+  assert.equal(
+    [1, 6, 7, 100].map(keepEntries => firstAfter(7, keepEntries)),
+    [7, 2, 1, 1],
+  );
+  assert.equal(
+    [2, 3].map(keepEntries => firstAfter(9, keepEntries)),
+    [8, 7],
+  );
+  assert.equal(
+    [0, 11, 12, 41, 42].map(keepBytes => firstAfter(7, 100, keepBytes)),
+    [8, 7, 6, 2, 1],
+  );
   assert.is(firstAfter(7, 1, 12), 7);
 });
 
@@ -123,7 +148,8 @@ test('a snapshot is durable before it is named, and in the log before older ones
 test('a snapshot that is not newer than the newest is dropped without an error', () => {
   const { storage, commit } = setUp();
   commit(4);
-  for (const index of [3, 4]) assert.is(commit(index), 'sync snapshot-own.tmp; remove snapshot-own.tmp; done ok');
+  for (const index of [3, 4])
+    assert.is(commit(index), 'sync snapshot-own.tmp; remove snapshot-own.tmp; done ok');
   assert.equal(storage.snapshot(), snapshotOf(4, 1));
 });
 
@@ -154,7 +180,10 @@ test('a received snapshot restarts the log, in one batch with the entries and th
   const steps = 'rename snapshot-received.tmp snap20; syncDirectory; write wal1 560+152; sync wal1; done ok';
   assert.is(disk.takeChanges(), steps);
   for (const each of [storage, openStorage(disk)])
-    assert.equal([each.firstIndex(), each.lastIndex(), each.term(20), each.snapshot()], [21, 21, 2, snapshotOf(20, 2)]);
+    assert.equal(
+      [each.firstIndex(), each.lastIndex(), each.term(20), each.snapshot()],
+      [21, 21, 2, snapshotOf(20, 2)],
+    );
   assert.equal(openStorage(disk).initialState(), { hardState: hardState(3, 2, 20), confState: MEMBERS });
 });
 
@@ -174,7 +203,10 @@ test('the installation of an incomplete snapshot throws, and changes nothing', (
   const { disk, storage } = setUp();
   const receiver = storage.receiveSnapshot({ snapshot: snapshotOf(20, 2), dataBytes: 5, dataChecksum: 0 });
   disk.take();
-  assert.is(codeOf(() => storage.installSnapshot(receiver, [], null, disk.done())), 'snapshot-misuse');
+  assert.is(
+    codeOf(() => storage.installSnapshot(receiver, [], null, disk.done())),
+    'snapshot-misuse',
+  );
   assert.equal([disk.take(), storage.snapshot()], ['', null]);
 });
 
@@ -182,7 +214,10 @@ test('the storage shows the failure of its log', () => {
   const { disk, storage } = setUp();
   const error = diskBroken();
   disk.failAt('write', error);
-  assert.is(thrownBy(() => storage.append([], hardState(1, 0, 0), disk.done())), null);
+  assert.is(
+    thrownBy(() => storage.append([], hardState(1, 0, 0), disk.done())),
+    null,
+  );
   assert.is(storage.failure, error);
 });
 

@@ -53,14 +53,20 @@ const metaOf = (disk: TracedDisk) => MetaFile.read(disk.memory)?.meta;
 
 test('a cluster id that no file can hold is refused before anything is written', () => {
   const disk = new TracedDisk();
-  assert.equal(refusalOf(() => open(disk, { clusterId: 'a b' })), { code: 'wrong-cluster' });
+  assert.equal(
+    refusalOf(() => open(disk, { clusterId: 'a b' })),
+    { code: 'wrong-cluster' },
+  );
   assert.is(disk.take(), '');
 });
 
 test('a new directory gets a durable first segment, and then its meta file', () => {
   const disk = new TracedDisk();
   const { recovery, log, snapshots, undelivered } = open(disk, { node: 2, incarnation: 3 });
-  assert.match(disk.take(), /^create wal1 log; write wal1 0\+128; syncDirectory; syncNow wal1; create meta\.tmp/);
+  assert.match(
+    disk.take(),
+    /^create wal1 log; write wal1 0\+128; syncDirectory; syncNow wal1; create meta\.tmp/,
+  );
   assert.equal(readWholeFile(disk.memory, segmentName(1)), buildSegment({}).bytes);
   const meta = { ...OWNER, node: 2, incarnation: 3, starts: 1, initialMembers: FOUNDERS, segment: 1 };
   assert.equal(metaOf(disk), meta);
@@ -74,7 +80,10 @@ test('a new directory gets a durable first segment, and then its meta file', () 
     lastIndex: 0,
     reports: [],
   });
-  assert.equal([log.hardState, log.index.term(0), snapshots.newest, undelivered.found], [null, 0, null, null]);
+  assert.equal(
+    [log.hardState, log.index.term(0), snapshots.newest, undelivered.found],
+    [null, 0, null, null],
+  );
 });
 
 test('the log of a new directory can read its first segment back', () => {
@@ -96,7 +105,10 @@ test('what a crash left of a first start is removed, and other files stay', () =
 test('a segment with more than a header is refused without a meta file, and stays', () => {
   const disk = new TracedDisk();
   putFile(disk.memory, segmentName(3), new Uint8Array(129));
-  assert.equal(refusalOf(() => open(disk)), { code: 'meta-missing', file: segmentName(3) });
+  assert.equal(
+    refusalOf(() => open(disk)),
+    { code: 'meta-missing', file: segmentName(3) },
+  );
   assert.equal([disk.takeChanges(), disk.openNames], ['', []]);
 });
 
@@ -149,14 +161,20 @@ test('a start notes the newest segment, which the next start then demands', () =
   open(disk);
   assert.is(metaOf(disk)?.segment, 3);
   disk.remove(segmentName(3));
-  assert.equal(refusalOf(() => open(disk)), { code: 'log-gap', file: segmentName(3) });
+  assert.equal(
+    refusalOf(() => open(disk)),
+    { code: 'log-gap', file: segmentName(3) },
+  );
 });
 
 test('a start that cannot be counted fails, and leaves no file open', () => {
   const disk = directoryWith([{}]);
   const error = diskFull();
   disk.failAt('write meta', error);
-  assert.is(thrownBy(() => open(disk)), error);
+  assert.is(
+    thrownBy(() => open(disk)),
+    error,
+  );
   assert.equal(disk.openNames, []);
 });
 
@@ -185,13 +203,21 @@ test('the undelivered pops of the last start are found, but none in a new direct
 
 test('a snapshot lets a start remove compacted segments before a hole', () => {
   const disk = directoryWith([{}, { ...COMPACTED, sequence: 3 }], snapshotOf(4, 2));
-  assert.equal(codesAndPlaces(open(disk).recovery.reports), [{ code: 'leftover-removed', file: segmentName(1) }]);
+  assert.equal(codesAndPlaces(open(disk).recovery.reports), [
+    { code: 'leftover-removed', file: segmentName(1) },
+  ]);
 });
 
 test('a log that begins after the snapshot is refused with the first missing entry', () => {
   const [without, older] = [directoryWith([COMPACTED]), directoryWith([COMPACTED], snapshotOf(3, 2))];
-  assert.equal(refusalOf(() => open(without)), { code: 'log-gap', index: 1 });
-  assert.equal(refusalOf(() => open(older)), { code: 'log-gap', index: 4 });
+  assert.equal(
+    refusalOf(() => open(without)),
+    { code: 'log-gap', index: 1 },
+  );
+  assert.equal(
+    refusalOf(() => open(older)),
+    { code: 'log-gap', index: 4 },
+  );
   assert.throws(() => open(without), /begins at 5 but there is no snapshot/);
   assert.throws(() => open(older), /begins at 5 but the newest snapshot ends at 3/);
   assert.equal([older.openNames, metaOf(older)?.starts], [[], 4]);
@@ -199,10 +225,16 @@ test('a log that begins after the snapshot is refused with the first missing ent
 
 test('the refusal says if the snapshot that the log needs is missing or damaged', () => {
   const plans = [{ ...COMPACTED, records: [{ index: 4, term: 2 }] }];
-  assert.equal(refusalOf(() => open(directoryWith(plans))), { code: 'snapshot-missing', index: 1 });
+  assert.equal(
+    refusalOf(() => open(directoryWith(plans))),
+    { code: 'snapshot-missing', index: 1 },
+  );
   const disk = directoryWith(plans, snapshotOf(2, 1), snapshotOf(4, 2));
   flipInFile(disk.memory, snapshotName(4), 20);
-  assert.equal(refusalOf(() => open(disk)), { code: 'snapshot-damaged', file: snapshotName(4), index: 3 });
+  assert.equal(
+    refusalOf(() => open(disk)),
+    { code: 'snapshot-damaged', file: snapshotName(4), index: 3 },
+  );
   assert.equal(disk.names, ['meta', 'snap2', 'snap4', 'wal1']);
 });
 
@@ -227,7 +259,9 @@ test('a log that does not know the term before its first entry begins after the 
 
 test('the log or the snapshot must reach the commit index', () => {
   const refusalWith = (commit: number, ...snapshots: readonly Snapshot[]): object | null =>
-    refusalOf(() => open(directoryWith([{ records: [...entriesOf(1, 3, 1), hardState(1, 0, commit)] }], ...snapshots)));
+    refusalOf(() =>
+      open(directoryWith([{ records: [...entriesOf(1, 3, 1), hardState(1, 0, commit)] }], ...snapshots)),
+    );
   assert.equal([refusalWith(3), refusalWith(4)], [null, { code: 'log-gap', index: 4 }]);
   const ahead = snapshotOf(8, 1);
   assert.equal([refusalWith(8, ahead), refusalWith(9, ahead)], [null, { code: 'log-gap', index: 9 }]);
@@ -256,7 +290,10 @@ test('a start fails if the restart cannot be stored', () => {
   const disk = directoryWith([COMPACTED], snapshotOf(9, 2));
   const error = diskFull();
   disk.failAt('write wal1', error);
-  assert.is(thrownBy(() => open(disk)), error);
+  assert.is(
+    thrownBy(() => open(disk)),
+    error,
+  );
 });
 
 test('a log without entries and without a hard state has none after a start', () => {

@@ -44,19 +44,34 @@ test('recovery finds all entries, the last hard state and the last marker, in se
   const { disk, segments, reports, recover } = setUp(
     { records: [entry(1, 1, 'a'), hardState(1, 1, 0)] },
     { firstIndex: 2, records: [{ index: 1, term: 1 }, entry(2, 2, 'ten bytes!'), hardState(3, 2, 1)] },
-    { firstIndex: 3, records: [{ index: 2, term: 2 }, { ...entry(3, 3, ''), type: 'conf-change-v2' }] },
+    {
+      firstIndex: 3,
+      records: [
+        { index: 2, term: 2 },
+        { ...entry(3, 3, ''), type: 'conf-change-v2' },
+      ],
+    },
   );
   putFile(disk.memory, 'meta', new Uint8Array(1));
   const { index, headers, active, ...rest } = recover({ segment: 3 });
   assert.equal(rest, { hardState: hardState(3, 2, 1), marker: { index: 2, term: 2 } });
   assert.equal([index.first, index.last, [0, 1, 2, 3].map(at => index.term(at))], [1, 3, [0, 1, 2, 3]]);
-  assert.equal([1, 2, 3].map(at => index.position(at)), [
-    { sequence: 1, offset: 128, dataLength: 1 },
-    { sequence: 2, offset: 176, dataLength: 10 },
-    { sequence: 3, offset: 176, dataLength: 0 },
-  ]);
-  assert.equal(headers, segments.map(({ header }) => header));
-  assert.equal([active.header, active.position, active.chain], [segments[2]?.header, 224, segments[2]?.chain]);
+  assert.equal(
+    [1, 2, 3].map(at => index.position(at)),
+    [
+      { sequence: 1, offset: 128, dataLength: 1 },
+      { sequence: 2, offset: 176, dataLength: 10 },
+      { sequence: 3, offset: 176, dataLength: 0 },
+    ],
+  );
+  assert.equal(
+    headers,
+    segments.map(({ header }) => header),
+  );
+  assert.equal(
+    [active.header, active.position, active.chain],
+    [segments[2]?.header, 224, segments[2]?.chain],
+  );
   assert.equal([reports, disk.takeChanges(), disk.openNames], [[], 'syncNow wal3', ['wal3']]);
 });
 
@@ -67,7 +82,10 @@ test('a log without records has no hard state and no marker, and begins where it
 });
 
 test('a directory without segments has lost its log', () => {
-  assert.equal(refusalOf(() => setUp().recover({ segment: 1 })), { code: 'log-gap' });
+  assert.equal(
+    refusalOf(() => setUp().recover({ segment: 1 })),
+    { code: 'log-gap' },
+  );
 });
 
 test('a later entry replaces the entries from its index on', () => {
@@ -174,7 +192,10 @@ test('a segment without a header is damage if it was noted, is the only one, or 
 });
 
 test('a whole header with a wrong checksum or of another segment is damage, also in the newest segment', () => {
-  for (const bytes of [flipped(buildSegment({ sequence: 2 }).bytes, 30), buildSegment({ sequence: 3 }).bytes]) {
+  for (const bytes of [
+    flipped(buildSegment({ sequence: 2 }).bytes, 30),
+    buildSegment({ sequence: 3 }).bytes,
+  ]) {
     const { disk, recover } = setUp(FIRST);
     putFile(disk.memory, segmentName(2), bytes);
     assert.equal(refusalOf(recover), { code: 'log-damaged', file: segmentName(2), offset: 0 });

@@ -15,7 +15,13 @@ test('a line with its checksum is read, whatever follows', () => {
 });
 
 test('a line without its whole checksum is none', () => {
-  for (const text of ['', '123456789', '123456789\ncbf43926', '123456789\ncbf43927\n', '123456780\ncbf43926\n'])
+  for (const text of [
+    '',
+    '123456789',
+    '123456789\ncbf43926',
+    '123456789\ncbf43927\n',
+    '123456780\ncbf43926\n',
+  ])
     assert.is(unsealedLine(ascii(text)), null, text);
 });
 

@@ -49,7 +49,10 @@ test('each segment takes its own read, and only the last one stays open', () => 
 test('one read takes at most 1 MiB', () => {
   const readsWith = (dataBytes: number): string => {
     const { disk, read } = setUp({ records: [entry(1, 1, 'a'), entry(2, 1, 'x'.repeat(dataBytes))] });
-    assert.equal(read(1, 3).map(({ data }) => data.length), [1, dataBytes]);
+    assert.equal(
+      read(1, 3).map(({ data }) => data.length),
+      [1, dataBytes],
+    );
     return disk.take();
   };
   const mebibyte = 1 << 20;
@@ -59,37 +62,57 @@ test('one read takes at most 1 MiB', () => {
 
 test('the data of the entries fits into the limit, except for the first entry', () => {
   const { read } = setUp(...THREE_SEGMENTS);
-  assert.equal([0, 11, 12, 17, 18, 36].map(maxBytes => read(1, 7, maxBytes).length), [1, 1, 2, 2, 3, 6]);
+  assert.equal(
+    [0, 11, 12, 17, 18, 36].map(maxBytes => read(1, 7, maxBytes).length),
+    [1, 1, 2, 2, 3, 6],
+  );
 });
 
 test('an entry that the log does not have is unavailable', () => {
   const { read } = setUp({ records: entriesOf(1, 2, 1) });
-  assert.equal(refusalOf(() => read(1, 4)), { code: 'log-unavailable', index: 3 });
+  assert.equal(
+    refusalOf(() => read(1, 4)),
+    { code: 'log-unavailable', index: 3 },
+  );
 });
 
 test('a damaged entry is refused with its file, offset and index', () => {
   const { disk, read } = setUp(...THREE_SEGMENTS);
   flipInFile(disk.memory, segmentName(2), 176 + 41);
-  assert.equal(refusalOf(() => read(1, 7)), { code: 'log-damaged', file: segmentName(2), offset: 176, index: 4 });
-  assert.equal(refusalOf(() => read(4, 5)), { code: 'log-damaged', file: segmentName(2), offset: 176, index: 4 });
+  assert.equal(
+    refusalOf(() => read(1, 7)),
+    { code: 'log-damaged', file: segmentName(2), offset: 176, index: 4 },
+  );
+  assert.equal(
+    refusalOf(() => read(4, 5)),
+    { code: 'log-damaged', file: segmentName(2), offset: 176, index: 4 },
+  );
 });
 
 test('an intact record of another entry is refused', () => {
   const { index, read } = setUp({ records: entriesOf(1, 3, 1) });
   index.add(3, 1, 1, 128, 6);
-  assert.equal(refusalOf(() => read(2, 4)), { code: 'log-damaged', file: segmentName(1), offset: 128, index: 3 });
+  assert.equal(
+    refusalOf(() => read(2, 4)),
+    { code: 'log-damaged', file: segmentName(1), offset: 128, index: 3 },
+  );
 });
 
 test('a segment is removed durably once all its entries are compacted, the oldest first and the newest never', () => {
-  const removalsUpTo = (last: number): unknown[] => {
+  const removalsUpTo = (...lasts: readonly number[]): readonly string[] => {
     const { disk, index, files } = setUp(...THREE_SEGMENTS);
-    files.removeUpTo(index, last);
-    return [disk.take(), files.headers.map(({ sequence }) => sequence)];
+    return lasts.map(last => {
+      files.removeUpTo(index, last);
+      return disk.take();
+    });
   };
-  assert.equal(removalsUpTo(1), ['', [1, 2, 3]]);
-  assert.equal(removalsUpTo(2), ['remove wal1; syncDirectory', [2, 3]]);
-  assert.equal(removalsUpTo(3), ['remove wal1; syncDirectory', [2, 3]]);
-  assert.equal(removalsUpTo(6), ['remove wal1; remove wal2; syncDirectory', [3]]);
+  assert.equal(removalsUpTo(1, 2, 3, 6), [
+    '',
+    'remove wal1; syncDirectory',
+    '',
+    'remove wal2; syncDirectory',
+  ]);
+  assert.equal(removalsUpTo(6, 9), ['remove wal1; remove wal2; syncDirectory', '']);
 });
 
 test('a segment is closed before it is removed', () => {

@@ -13,7 +13,8 @@ function segmentOf(ends: readonly number[], synced = 0): Uint8Array {
   return buildSegment({ records, synced }).bytes;
 }
 
-const zeroed = (bytes: Uint8Array, start: number, end: number): Uint8Array => bytes.slice().fill(0, start, end);
+const zeroed = (bytes: Uint8Array, start: number, end: number): Uint8Array =>
+  bytes.slice().fill(0, start, end);
 
 function verdictOn(bytes: Uint8Array): string {
   const { outcome, end, reason } = scanRecords(bytes, salt, () => {});
@@ -33,20 +34,30 @@ test('a segment without records ends after its header, with the chain of the hea
 
 test('each record is visited in order, and zeros after the last one are no problem', () => {
   const bytes = segmentOf([176, 400]);
-  const expected = { outcome: 'clean', end: 400, chain: chainAfter(bytes, 176), reason: '', visited: [128, 176] };
-  for (const zeros of [0, 1, 24, 1000]) assert.equal(scan(shifted(joined(bytes, new Uint8Array(zeros)))), expected);
+  const expected = {
+    outcome: 'clean',
+    end: 400,
+    chain: chainAfter(bytes, 176),
+    reason: '',
+    visited: [128, 176],
+  };
+  for (const zeros of [0, 1, 24, 1000])
+    assert.equal(scan(shifted(joined(bytes, new Uint8Array(zeros)))), expected);
 });
 
 test('a file that ends within a record is torn', () => {
   const bytes = segmentOf([176, 400]);
   const torn = { outcome: 'torn', end: 176, chain: chainAfter(bytes, 128), visited: [128] };
-  for (const size of [177, 179, 199]) assert.equal(scan(bytes.slice(0, size)), { ...torn, reason: 'short-head' });
-  for (const size of [200, 399]) assert.equal(scan(bytes.slice(0, size)), { ...torn, reason: 'short-payload' });
+  for (const size of [177, 179, 199])
+    assert.equal(scan(bytes.slice(0, size)), { ...torn, reason: 'short-head' });
+  for (const size of [200, 399])
+    assert.equal(scan(bytes.slice(0, size)), { ...torn, reason: 'short-payload' });
 });
 
 test('a whole record with a wrong bit is damaged, also if zeros follow it', () => {
   const bytes = joined(segmentOf([176, 400]), new Uint8Array(1000));
-  for (const position of [176, 179, 190]) assert.is(verdictOn(flipped(bytes, position)), 'damaged 176 bad-head');
+  for (const position of [176, 179, 190])
+    assert.is(verdictOn(flipped(bytes, position)), 'damaged 176 bad-head');
   assert.is(verdictOn(flipped(bytes, 300)), 'damaged 176 bad-payload');
 });
 
@@ -79,7 +90,8 @@ test('a payload is torn if a whole sector of it is zero', () => {
 });
 
 test('a record that looks torn is damaged if a later record says that it was durable', () => {
-  const verdictWith = (synced: number): string => verdictOn(zeroed(segmentOf([176, 400, 448], synced), 176, 400));
+  const verdictWith = (synced: number): string =>
+    verdictOn(zeroed(segmentOf([176, 400, 448], synced), 176, 400));
   assert.is(verdictWith(176), 'torn 176 bad-head');
   assert.is(verdictWith(177), 'damaged 176 bad-head');
 });
@@ -96,7 +108,13 @@ test('a record out of order is torn, unless a record says that its place was dur
   ] as const) {
     const bytes = segmentOf([176, 224, 272], synced);
     const found = scan(joined(bytes.subarray(0, 176), bytes.subarray(224)));
-    assert.equal(found, { outcome, end: 176, chain: chainAfter(bytes, 128), reason: 'broken-chain', visited: [128] });
+    assert.equal(found, {
+      outcome,
+      end: 176,
+      chain: chainAfter(bytes, 128),
+      reason: 'broken-chain',
+      visited: [128],
+    });
   }
 });
 

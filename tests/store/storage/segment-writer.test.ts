@@ -56,7 +56,10 @@ test('many zeros are written in pieces of 256 KiB', () => {
 
 test('a write of 128 KiB or more gets no zeros ahead', () => {
   assert.is(setUp().write(128 * KIB, 10), `write log 100+${128 * KIB}`);
-  assert.is(setUp().write(128 * KIB - 1, 10), `write log 100+${128 * KIB - 1}; write log ${128 * KIB + 99}+10`);
+  assert.is(
+    setUp().write(128 * KIB - 1, 10),
+    `write log 100+${128 * KIB - 1}; write log ${128 * KIB + 99}+10`,
+  );
 });
 
 test('after a large write, the zeros ahead begin at 16 KiB and double up to their limit', () => {
@@ -99,7 +102,10 @@ test('a failed write is removed durably, together with the zeros ahead', () => {
   const { disk, write, state } = setUp(500);
   const error = diskFull();
   disk.failAt('write', error);
-  assert.is(thrownBy(() => write(50)), error);
+  assert.is(
+    thrownBy(() => write(50)),
+    error,
+  );
   assert.is(disk.take(), 'write log 100+50; truncate log 100; syncNow log');
   assert.equal(state(), [100, 7, 100]);
   assert.is(write(50, 10), 'write log 100+50; write log 150+10');
@@ -110,7 +116,11 @@ test('a failed write that cannot be removed is final', () => {
     const { disk, write } = setUp();
     disk.failAt('write', diskFull());
     disk.failAt(step, diskFull());
-    assert.is(codeOf(() => write(50)), 'disk-io', step);
+    assert.is(
+      codeOf(() => write(50)),
+      'disk-io',
+      step,
+    );
   }
 });
 

@@ -22,7 +22,8 @@ const SNAPSHOT = snapshotOf(5, 2);
 const STATE = stateBytes(2 * BLOCK_BYTES + 5);
 const MISUSE = { code: 'snapshot-misuse', file: 'tmp' };
 
-const writerOn = (disk: TracedDisk): SnapshotFileWriter => new SnapshotFileWriter(disk, OWNER, SNAPSHOT, 'tmp');
+const writerOn = (disk: TracedDisk): SnapshotFileWriter =>
+  new SnapshotFileWriter(disk, OWNER, SNAPSHOT, 'tmp');
 
 function setUp() {
   const disk = new TracedDisk();
@@ -54,7 +55,10 @@ test('a file whose header cannot be written is closed and removed', () => {
   const disk = new TracedDisk();
   const error = diskFull();
   disk.failAt('write', error);
-  assert.is(thrownBy(() => writerOn(disk)), error);
+  assert.is(
+    thrownBy(() => writerOn(disk)),
+    error,
+  );
   assert.equal([disk.names, disk.openNames], [[], []]);
 });
 
@@ -123,7 +127,10 @@ test('a failed sync fails later writes and the end, whatever the last sync repor
     disk.holdsSyncs = true;
     writeBlocks(16);
     disk.endSync(error);
-    assert.is(thrownBy(() => writer.write(ascii('a'))), error);
+    assert.is(
+      thrownBy(() => writer.write(ascii('a'))),
+      error,
+    );
     finish();
     disk.endSync(lastResult);
     assert.equal([disk.take(), writer.finished], ['done disk-io', false]);
@@ -159,7 +166,10 @@ test('an error at the end of the file goes to the callback as an error of the di
 test('a file takes nothing after its end, and gets no name before it is durable', () => {
   const { disk, writer, finish } = setUp();
   disk.holdsSyncs = true;
-  assert.equal(refusalOf(() => writer.publish('final')), MISUSE);
+  assert.equal(
+    refusalOf(() => writer.publish('final')),
+    MISUSE,
+  );
   finish();
   for (const call of [() => writer.write(ascii('a')), finish, () => writer.publish('final')])
     assert.equal(refusalOf(call), MISUSE);
@@ -181,7 +191,10 @@ test('a file that could not be renamed can be published later', () => {
   const error = diskFull();
   finish();
   disk.failAt('rename', error);
-  assert.is(thrownBy(() => writer.publish('final')), error);
+  assert.is(
+    thrownBy(() => writer.publish('final')),
+    error,
+  );
   writer.publish('final');
   assert.equal(disk.names, ['final']);
 });
@@ -191,7 +204,10 @@ test('an aborted file is closed and removed once', () => {
   writer.abort();
   writer.abort();
   assert.equal([disk.take(), flags()], ['close tmp; remove tmp', { finished: false, aborted: true }]);
-  assert.equal(refusalOf(() => writer.write(ascii('a'))), MISUSE);
+  assert.equal(
+    refusalOf(() => writer.write(ascii('a'))),
+    MISUSE,
+  );
 });
 
 test('a file that is aborted during its last sync stays aborted', () => {

@@ -12,7 +12,18 @@ import {
   snapshotName,
 } from '../../../src/store/storage/snapshot-format.js';
 import { MEMBERS } from './fixture.js';
-import { ascii, flipped, joined, OWNER, refusalOf, sealed, shifted, snapshotOf, u32, u64 } from './stored-files.js';
+import {
+  ascii,
+  flipped,
+  joined,
+  OWNER,
+  refusalOf,
+  sealed,
+  shifted,
+  snapshotOf,
+  u32,
+  u64,
+} from './stored-files.js';
 
 const SNAPSHOT = snapshotOf(2 ** 40 + 1, 2 ** 33 + 2);
 const FOOTER = { dataBytes: 2 ** 32 + 5, lastBlockChecksum: 0xf1f2_f3f4, dataChecksum: 0xe1e2_e3e4 };
@@ -68,7 +79,8 @@ test('a short header, a header with a wrong bit, and the header of another kind 
 });
 
 test('a header takes at most 64 KiB', () => {
-  const headerOf = (size: number) => sealed(headerBody({ members: JSON.stringify(MEMBERS).padEnd(size - 88) }));
+  const headerOf = (size: number) =>
+    sealed(headerBody({ members: JSON.stringify(MEMBERS).padEnd(size - 88) }));
   assert.is(decode(headerOf(65_536))?.dataStart, 65_536);
   assert.is(decode(headerOf(65_537)), null);
 });

@@ -48,7 +48,10 @@ function withFooter(state: Uint8Array, change: Partial<SnapshotFooter>): Uint8Ar
 test('a reader describes its snapshot from the two ends of the file', () => {
   const disk = diskWith(FILE);
   const reader = SnapshotReader.open(disk, 'snap', OWNER);
-  assert.equal([reader.snapshot, reader.dataBytes, reader.dataChecksum], [SNAPSHOT, STATE.length, checksum(STATE)]);
+  assert.equal(
+    [reader.snapshot, reader.dataBytes, reader.dataChecksum],
+    [SNAPSHOT, STATE.length, checksum(STATE)],
+  );
   assert.is(disk.take(), `open snap bulk; read snap 0+65536; read snap ${FILE.length - 24}+24`);
   reader.close();
   assert.is(disk.take(), 'close snap');
@@ -56,7 +59,10 @@ test('a reader describes its snapshot from the two ends of the file', () => {
 
 test('the file of another node is refused and closed, unless any owner is welcome', () => {
   const disk = diskWith(buildSnapshot(SNAPSHOT, new Uint8Array(1), { ...OWNER, raftId: id(7) }));
-  assert.equal(refusalOf(() => SnapshotReader.open(disk, 'snap', OWNER)), { code: 'wrong-node', file: 'snap' });
+  assert.equal(
+    refusalOf(() => SnapshotReader.open(disk, 'snap', OWNER)),
+    { code: 'wrong-node', file: 'snap' },
+  );
   assert.equal(disk.openNames, []);
   const { owner } = SnapshotReader.open(disk, 'snap', null);
   assert.equal([owner.clusterId, owner.raftId], [OWNER.clusterId, 7]);
@@ -83,7 +89,15 @@ test('a file with a wrong header, footer or size is refused and closed', () => {
 
 test('any range of the state can be read, and ends with the state', () => {
   const reader = readerOf(FILE);
-  for (const offset of [0, 1, BLOCK_BYTES - 1, BLOCK_BYTES, 2 * BLOCK_BYTES + 7, STATE.length, STATE.length + 9]) {
+  for (const offset of [
+    0,
+    1,
+    BLOCK_BYTES - 1,
+    BLOCK_BYTES,
+    2 * BLOCK_BYTES + 7,
+    STATE.length,
+    STATE.length + 9,
+  ]) {
     for (const length of [0, 1, 2, BLOCK_BYTES, STATE.length]) {
       const difference = Buffer.compare(reader.read(offset, length), STATE.subarray(offset, offset + length));
       assert.is(difference, 0, `${offset}+${length}`);
@@ -99,15 +113,24 @@ test('a block is read once, together with the checksum before it', () => {
     reader.read(offset, length);
     return disk.take();
   };
-  assert.is(readsFor(BLOCK_BYTES, 5), `read snap ${startOfBlock(1) - 4}+4; read snap ${startOfBlock(1)}+65540`);
+  assert.is(
+    readsFor(BLOCK_BYTES, 5),
+    `read snap ${startOfBlock(1) - 4}+4; read snap ${startOfBlock(1)}+65540`,
+  );
   assert.is(readsFor(0, BLOCK_BYTES), `read snap ${HEADER}+65540`);
   assert.is(readsFor(10, 10), '');
-  assert.is(readsFor(2 * BLOCK_BYTES, 5), `read snap ${startOfBlock(2) - 4}+4; read snap ${startOfBlock(2)}+104`);
+  assert.is(
+    readsFor(2 * BLOCK_BYTES, 5),
+    `read snap ${startOfBlock(2) - 4}+4; read snap ${startOfBlock(2)}+104`,
+  );
 });
 
 test('an intact file of any size passes the check', () => {
   for (const size of [0, 1, BLOCK_BYTES, BLOCK_BYTES + 1, 2 * BLOCK_BYTES])
-    assert.is(refusalOf(() => readerOf(buildSnapshot(SNAPSHOT, STATE.subarray(0, size))).verify()), null);
+    assert.is(
+      refusalOf(() => readerOf(buildSnapshot(SNAPSHOT, STATE.subarray(0, size))).verify()),
+      null,
+    );
 });
 
 test('a damaged block is refused with its offset each time, and the other blocks stay readable', () => {
@@ -118,10 +141,16 @@ test('a damaged block is refused with its offset each time, and the other blocks
   ] as const) {
     const reader = readerOf(flipped(FILE, startOfBlock(damaged) + 50));
     const readFrom = (number: number): Uint8Array => reader.read(number * BLOCK_BYTES, 60);
-    assert.equal(refusalOf(() => reader.verify()), damageAt(startOfBlock(damaged)));
+    assert.equal(
+      refusalOf(() => reader.verify()),
+      damageAt(startOfBlock(damaged)),
+    );
     for (let round = 0; round < 2; round++) {
       assert.equal(readFrom(intact), STATE.slice(intact * BLOCK_BYTES, intact * BLOCK_BYTES + 60));
-      assert.equal(refusalOf(() => readFrom(damaged)), damageAt(startOfBlock(damaged)));
+      assert.equal(
+        refusalOf(() => readFrom(damaged)),
+        damageAt(startOfBlock(damaged)),
+      );
     }
   }
 });
@@ -130,12 +159,18 @@ test('the last block must be the one that the footer names', () => {
   for (const size of [BLOCK_BYTES + 1, 2 * BLOCK_BYTES]) {
     const reader = readerOf(withFooter(STATE.subarray(0, size), { lastBlockChecksum: 1 }));
     assert.is(reader.read(0, BLOCK_BYTES).length, BLOCK_BYTES);
-    assert.equal(refusalOf(() => reader.read(BLOCK_BYTES, 1)), damageAt(startOfBlock(1)));
+    assert.equal(
+      refusalOf(() => reader.read(BLOCK_BYTES, 1)),
+      damageAt(startOfBlock(1)),
+    );
   }
 });
 
 test('the check compares the whole state with the checksum in the footer', () => {
-  assert.equal(refusalOf(() => readerOf(withFooter(STATE, { dataChecksum: 1 })).verify()), damageAt(0));
+  assert.equal(
+    refusalOf(() => readerOf(withFooter(STATE, { dataChecksum: 1 })).verify()),
+    damageAt(0),
+  );
 });
 
 test.run();

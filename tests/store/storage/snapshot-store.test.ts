@@ -147,7 +147,10 @@ test('an older snapshot that the disk cannot remove stays until the next time', 
   assert.equal(disk.names, ['meta', 'snap3', 'snap5']);
   const bug = new TypeError('bug');
   disk.failAt('remove', bug);
-  assert.is(thrownBy(() => store.removeOlder()), bug);
+  assert.is(
+    thrownBy(() => store.removeOlder()),
+    bug,
+  );
   store.removeOlder();
   assert.equal(disk.names, ['meta', 'snap5']);
 });

@@ -88,7 +88,10 @@ test('a list that cannot be written is closed, and does not get its name', () =>
   const disk = new TracedDisk();
   const error = diskFull();
   disk.failAt('write', error);
-  assert.is(thrownBy(() => new UndeliveredFile(disk, OWNER, LIST.epoch, []).write(LIST)), error);
+  assert.is(
+    thrownBy(() => new UndeliveredFile(disk, OWNER, LIST.epoch, []).write(LIST)),
+    error,
+  );
   assert.equal([disk.names, disk.openNames], [['undelivered.tmp'], []]);
 });
 

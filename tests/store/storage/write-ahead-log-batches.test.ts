@@ -60,7 +60,10 @@ test('a batch is one write and one sync: marker, entries, hard state', () => {
 test('a record says how much of its segment was durable before it', () => {
   const { append, bytesOf } = setUp();
   for (const index of [1, 2]) append({ entries: entriesOf(index, index, 1) });
-  assert.equal([128, 176].map(start => Buffer.from(bytesOf(1)).readUInt32LE(start + 12)), [0, 176]);
+  assert.equal(
+    [128, 176].map(start => Buffer.from(bytesOf(1)).readUInt32LE(start + 12)),
+    [0, 176],
+  );
 });
 
 test('an empty batch does not touch the disk, not even if the segment is full', () => {
@@ -105,7 +108,10 @@ test('entries may begin anywhere from the first entry to the one after the last'
 test('a batch with a hole is refused before anything is written', () => {
   const { disk, log, append } = setUp();
   const entries = [entry(1, 1, 'a'), entry(2, 1, 'b'), entry(4, 1, 'd')];
-  assert.equal(refusalOf(() => append({ entries })), { code: 'log-gap', index: 4 });
+  assert.equal(
+    refusalOf(() => append({ entries })),
+    { code: 'log-gap', index: 4 },
+  );
   assert.equal([disk.take(), log.index.last, log.failure], ['', 0, null]);
 });
 
@@ -203,7 +209,13 @@ test('a segment that was begun for a failed restart takes a hard state, but no e
   assert.match(append({ marker: { index: 9, term: 2 } }), /done disk-full$/);
   assert.is(append({ hardState: hardState(2, 0, 0) }), 'write wal2 128+56; sync wal2; done ok');
   append({ entries: entriesOf(3, 3, 2) });
-  assert.equal([headOf(2), headOf(3)], [[4, 10, 2], [4, 3, 1]]);
+  assert.equal(
+    [headOf(2), headOf(3)],
+    [
+      [4, 10, 2],
+      [4, 3, 1],
+    ],
+  );
 });
 
 test('only a later format begins a new segment, and only with the next batch', () => {
@@ -214,7 +226,13 @@ test('only a later format begins a new segment, and only with the next batch', (
   log.demandFormat(5);
   assert.equal([log.format, disk.take()], [5, '']);
   for (const index of [2, 3]) append({ entries: entriesOf(index, index, 1) });
-  assert.equal([disk.names, headOf(2)], [['wal1', 'wal2'], [5, 2, 1]]);
+  assert.equal(
+    [disk.names, headOf(2)],
+    [
+      ['wal1', 'wal2'],
+      [5, 2, 1],
+    ],
+  );
 });
 
 test('a segment that cannot be begun is closed and removed durably, and the batch can be repeated', () => {
@@ -279,7 +297,10 @@ test('a marker drops the cached entries only if it restarts the log', () => {
   append({ marker: { index: 2, term: 1 } });
   assert.equal([log.read(1, 5, 100), disk.take()], [entriesOf(1, 4, 1), '']);
   append({ marker: { index: 2, term: 2 } });
-  assert.equal(refusalOf(() => log.read(3, 4, 100)), { code: 'log-unavailable', index: 3 });
+  assert.equal(
+    refusalOf(() => log.read(3, 4, 100)),
+    { code: 'log-unavailable', index: 3 },
+  );
 });
 
 test('compaction drops entries from the index, the cache and the disk, at most up to the last one', () => {
@@ -287,7 +308,10 @@ test('compaction drops entries from the index, the cache and the disk, at most u
   for (const from of [1, 3, 5]) append({ entries: entriesOf(from, from + 1, 1) });
   log.compact(3);
   assert.equal([log.index.first, disk.names], [4, ['wal2', 'wal3']]);
-  assert.equal(refusalOf(() => log.read(3, 4, 100)), { code: 'log-unavailable', index: 3 });
+  assert.equal(
+    refusalOf(() => log.read(3, 4, 100)),
+    { code: 'log-unavailable', index: 3 },
+  );
   log.compact(99);
   assert.equal([log.index.first, log.index.last, disk.names], [7, 6, ['wal3']]);
 });
@@ -334,7 +358,10 @@ test('a segment of an unknown format is not created, and an error of the disk is
   assert.equal([refusal, disk.take()], [{ code: 'format-unknown', file: segmentName(1) }, '']);
   const error = diskFull();
   disk.failAt('write', error);
-  assert.is(thrownBy(() => createSegment(disk, FIRST_SEGMENT)), error);
+  assert.is(
+    thrownBy(() => createSegment(disk, FIRST_SEGMENT)),
+    error,
+  );
 });
 
 test.run();

@@ -27,7 +27,10 @@ test('a key is forgotten with its last client, and a second removal changes noth
   const clients = both();
   for (const _ of [1, 2]) {
     clients.delete(SECOND);
-    assert.equal([[...clients.keys()], [...clients.of('b')], [...clients.all]], [['a', 'b'], [FIRST], [FIRST]]);
+    assert.equal(
+      [[...clients.keys()], [...clients.of('b')], [...clients.all]],
+      [['a', 'b'], [FIRST], [FIRST]],
+    );
   }
 });
 

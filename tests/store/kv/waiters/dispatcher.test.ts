@@ -207,7 +207,12 @@ test('silence returns the unclaimed elements that can return, and ends all time 
   parts.run('DEL deleted');
   assert.equal(parts.newsOf(() => dispatcher.silence(room)).woken, []);
   parts.write('RPUSH empty e; RPUSH deleted new');
-  assert.equal([claimed, ...others].map(resultOf), ['claimed q,a', 'waiting', 'reserved deleted,d', 'waiting']);
+  assert.equal([claimed, ...others].map(resultOf), [
+    'claimed q,a',
+    'waiting',
+    'reserved deleted,d',
+    'waiting',
+  ]);
   assert.equal([parts.list('q'), room.silentSinceMs, reservations.nextDueMs], ['b', NOW_MS, null]);
   assert.equal([dispatcher.isWaiting(0, 'q'), dispatcher.isWaiting(0, 'deleted')], [true, false]);
   const news = parts.newsOf(() => dispatcher.resume(room));
@@ -347,7 +352,12 @@ test('expired elements go to the clients of their type, keep their deadline, and
   const waits = ['BZPOPMIN', 'BLPOP', 'BLPOP'].map(name => parts.begin(`${name} signal 0`));
   parts.pass(100);
   assert.equal(parts.newsOf(() => parts.dispatcher.silence(holder.room)).woken, [3, 4]);
-  assert.equal([holder, ...waits].map(resultOf), ['waiting', 'waiting', 'reserved signal,a', 'reserved signal,b']);
+  assert.equal([holder, ...waits].map(resultOf), [
+    'waiting',
+    'waiting',
+    'reserved signal,a',
+    'reserved signal,b',
+  ]);
   const deadlines = [3, 4].flatMap(ordinal => parts.gaps.of(ordinal).map(({ deadlineMs }) => deadlineMs));
   assert.equal([deadlines, parts.run('EXISTS signal')], [[DEADLINE_MS, DEADLINE_MS], 0]);
 });

@@ -50,10 +50,7 @@ test('items on both sides of an earlier gap leave one gap for each side', () => 
   parts.begin('BLMPOP 0 1 q LEFT COUNT 3');
   const runs = gaps.of(2).map(({ run }) => `${run.first}+${run.count}`);
   const ordinals = gaps.keys()[0]?.gaps.values.map(neighbours => neighbours.map(({ ordinal }) => ordinal));
-  assert.equal(
-    [runs, ordinals],
-    [['0+2', '2+1'], [[2, 1, 2]]],
-  );
+  assert.equal([runs, ordinals], [['0+2', '2+1'], [[2, 1, 2]]]);
 });
 
 test('the keys are sorted by database and then by name, and are forgotten with their last gap', () => {
@@ -233,7 +230,10 @@ test('a return leaves the deadlines of the other gaps alone, and later edits are
   parts.run('RPUSH q b');
   parts.begin('BLPOP q 0');
   parts.leave(wait);
-  assert.equal([parts.run('PTTL q'), gaps.of(2)[0]?.deadlineMs, gaps.of(2).map(placeOf)], [100, NEVER, ['q@1']]);
+  assert.equal(
+    [parts.run('PTTL q'), gaps.of(2)[0]?.deadlineMs, gaps.of(2).map(placeOf)],
+    [100, NEVER, ['q@1']],
+  );
   parts.run('LPUSH q front');
   assert.equal([gaps.of(2)[0]?.deadlineMs, gaps.of(2).map(placeOf)], [NEVER, ['q@2']]);
 });

@@ -37,7 +37,9 @@ function threePlaces() {
 /** Returns the places as `ORDINALS@POSITION`, first the gaps and then the moved items. */
 const placesOf = ({ gaps, movedItems }: KeyGaps): string =>
   [
-    ...gaps.entries().map(({ position, value }) => `${value.map(({ ordinal }) => ordinal).join()}@${position}`),
+    ...gaps
+      .entries()
+      .map(({ position, value }) => `${value.map(({ ordinal }) => ordinal).join()}@${position}`),
     '|',
     ...movedItems.entries().map(({ position, value }) => `${value}@${position}`),
   ].join(' ');
@@ -76,7 +78,10 @@ test('a key is unused without gaps and movers', () => {
   const [withGap, withMover] = [setUp(), setUp()];
   withGap.owner.open(withGap.gapOf(1), 0);
   withMover.owner.movers.add(1);
-  assert.equal([setUp().owner.isUnused, withGap.owner.isUnused, withMover.owner.isUnused], [true, false, false]);
+  assert.equal(
+    [setUp().owner.isUnused, withGap.owner.isUnused, withMover.owner.isUnused],
+    [true, false, false],
+  );
 });
 
 test('only the gaps between taken items separate their runs', () => {

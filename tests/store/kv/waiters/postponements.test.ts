@@ -56,7 +56,10 @@ test('only a postponed wait prefers the keys in front of its own', () => {
   const next = (database: number, key: string, ordinal: number) =>
     priorities.nextPostponed(database, key, ordinal)?.ordinal ?? null;
   assert.equal([next(0, 'a', 0), next(0, 'a', 2), next(0, 'a', 4), next(0, 'b', 0)], [2, 4, null, 2]);
-  assert.equal([next(0, 'first', 0), next(0, 'c', 0), next(0, 'd', 0), next(1, 'a', 0)], [null, null, null, null]);
+  assert.equal(
+    [next(0, 'first', 0), next(0, 'c', 0), next(0, 'd', 0), next(1, 'a', 0)],
+    [null, null, null, null],
+  );
 });
 
 test('a postponement ends when the last earlier holder of any higher key is gone', () => {

@@ -20,7 +20,10 @@ test('a result is reserved for 2 s, and holds back lower priorities until its cl
   assert.is(reservations.nextDueMs, null);
   const wait = parts.begin('BLPOP empty q 0');
   assert.equal(wait.result, { reply: ['q', 'a'], state: 'reserved', dueMs: NOW_MS + 2000, batch: null });
-  assert.equal([reservations.nextDueMs, priorities.keyOf(wait), isUnclaimed(wait)], [NOW_MS + 2000, 'q', true]);
+  assert.equal(
+    [reservations.nextDueMs, priorities.keyOf(wait), isUnclaimed(wait)],
+    [NOW_MS + 2000, 'q', true],
+  );
   reservations.claim(wait);
   assert.equal(wait.result, { reply: ['q', 'a'], state: 'claimed', dueMs: NEVER, batch: null });
   assert.equal([reservations.nextDueMs, priorities.keyOf(wait), isUnclaimed(wait)], [null, null, false]);

@@ -39,7 +39,10 @@ test('a search returns the matching queues of all databases, by their oldest cli
 
 test('a queue counts its consumers, and is forgotten with its last wait', () => {
   const queues = new WaitQueues();
-  const consumerOf = (ordinal: number): Wait => ({ ...waitFor(ordinal, 'a'), waiting: stub({ type: 'stream' }) });
+  const consumerOf = (ordinal: number): Wait => ({
+    ...waitFor(ordinal, 'a'),
+    waiting: stub({ type: 'stream' }),
+  });
   const waits = [consumerOf(1), waitFor(2, 'a'), consumerOf(3)];
   for (const wait of waits) queues.append(wait);
   for (const stranger of [consumerOf(4), waitFor(5, 'b'), { ...waitFor(6, 'a'), database: 1 }])

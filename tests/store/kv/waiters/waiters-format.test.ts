@@ -102,7 +102,12 @@ for (const [code, state] of ['reserved', 'claimed', 'postponed'].entries()) {
   test(`a ${state} result has the code ${code}, and is written as it was read`, () => {
     const bytes = bytesOf({ state: code });
     const stored = read(bytes);
-    assert.equal(stored.rooms[0]?.waits.get(11)?.result, { reply: ['a', 'job'], state, dueMs: 2100, batch: null });
+    assert.equal(stored.rooms[0]?.waits.get(11)?.result, {
+      reply: ['a', 'job'],
+      state,
+      dueMs: 2100,
+      batch: null,
+    });
     const out = new ByteWriter(1024, 1024);
     writeWaiters(out, stored);
     assert.is(out.copy().toString('hex'), bytes.toString('hex'));

@@ -16,7 +16,11 @@ test('a leader recognises each batch of a whole window, from sequence 0 on', () 
 });
 
 test('the same number is another batch if its origin, its epoch or the term differs', () => {
-  for (const [other, term] of [[batch(5, 3), 1], [batch(5, 2, 2), 1], [batch(5), 2]] as const) {
+  for (const [other, term] of [
+    [batch(5, 3), 1],
+    [batch(5, 2, 2), 1],
+    [batch(5), 2],
+  ] as const) {
     const appended = new AppendedBatches();
     appended.add(batch(5), 1);
     assert.equal([appended.add(other, term), appended.add(other, term)], [true, false]);

@@ -151,7 +151,10 @@ test('an installed snapshot sets the membership and restarts the counts', () => 
   applier.run(ALL);
   applier.installed(membership([4]), 9);
   const { configuration, membershipIndex, bytesSinceSnapshot, stepsSinceSnapshot } = applier;
-  assert.equal([configuration, membershipIndex, bytesSinceSnapshot, stepsSinceSnapshot], [membership([4]), 9, 0, 0]);
+  assert.equal(
+    [configuration, membershipIndex, bytesSinceSnapshot, stepsSinceSnapshot],
+    [membership([4]), 9, 0, 0],
+  );
 });
 
 test('only batches of this start of this node get their replies, and a duplicate has none', () => {

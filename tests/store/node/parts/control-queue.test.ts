@@ -29,7 +29,8 @@ function setUp(role = 'leader') {
     }),
   );
   const done = calls.done();
-  const nameOf = (value: unknown) => (value === done ? 'done' : value instanceof RollCall ? 'roll call' : value);
+  const nameOf = (value: unknown) =>
+    value === done ? 'done' : value instanceof RollCall ? 'roll call' : value;
   /** Returns the calls of the next turn before the work of the handover, with which each turn ends. */
   const work = () => {
     queue.work();
@@ -50,7 +51,10 @@ const FOR_THE_LEADER = [
   [{ kind: 'remove', node: 1, list }, ['membership.remove', 1, 'roll call', 160, 'done', list]],
   [{ kind: 'remove', node: 1, force: true }, ['membership.remove', 1, null, 160, 'done', undefined]],
   [{ kind: 'check-removal', node: 1 }, ['membership.checkRemoval', 1, 'roll call', 160, 'done']],
-  [{ kind: 'check-host-removal', leaving: 'b' }, ['membership.checkHostRemoval', 'b', 'roll call', 160, 'done']],
+  [
+    { kind: 'check-host-removal', leaving: 'b' },
+    ['membership.checkHostRemoval', 'b', 'roll call', 160, 'done'],
+  ],
   [{ kind: 'hosts', list, leaving: [2] }, ['membership.setHosts', list, [2], 160, 'done']],
   [{ kind: 'hand-over', excluded: [2] }, ['handOver.start', [2], 'done']],
   [{ kind: 'transfer', to: 0 }, ['done', 'ok', 7]],
@@ -86,7 +90,10 @@ test('at most 256 requests wait, and the others are refused in the next turn', (
   const { queue, calls, done, work } = setUp();
   for (let count = 0; count < 512; count++) queue.put({ kind: 'snapshot' }, done);
   assert.equal(calls.take(), []);
-  assert.equal(work(), [...Array(256).fill(['done', 'refused']), ...Array(256).fill(['snapshots.request', 'done'])]);
+  assert.equal(work(), [
+    ...Array(256).fill(['done', 'refused']),
+    ...Array(256).fill(['snapshots.request', 'done']),
+  ]);
   queue.put({ kind: 'audit' }, done);
   assert.is(work().length, 1);
 });

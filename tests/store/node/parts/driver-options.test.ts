@@ -1,12 +1,23 @@
 /** @module Tests the defaults and the limits of the settings of a driver. */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { commonVoteDelayTicks, type DriverOptions, resolveOptions } from '../../../../src/store/node/driver-options.js';
+import {
+  commonVoteDelayTicks,
+  type DriverOptions,
+  resolveOptions,
+} from '../../../../src/store/node/driver-options.js';
 import { NodeError } from '../../../../src/store/node/node-error.js';
 import { nodeIndex } from '../../../../src/store/node/peer-id.js';
 import { id } from '../../../helpers/stubs.js';
 
-const REQUIRED = { node: nodeIndex(0), raftId: id(1), epoch: 1, tickMs: 10, electionTicks: 10, heartbeatTicks: 4 };
+const REQUIRED = {
+  node: nodeIndex(0),
+  raftId: id(1),
+  epoch: 1,
+  tickMs: 10,
+  electionTicks: 10,
+  heartbeatTicks: 4,
+};
 const resolved = (more: Partial<DriverOptions> = {}) => resolveOptions({ ...REQUIRED, ...more });
 const KIB = 2 ** 10;
 const MIB = 2 ** 20;

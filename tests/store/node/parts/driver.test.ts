@@ -44,9 +44,29 @@ const test = suite('driver');
 const calls = new CallRecorder();
 test.after.each(() => calls.restore());
 
-const REQUIRED = { node: nodeIndex(0), raftId: id(1), epoch: 3, tickMs: 10, electionTicks: 20, heartbeatTicks: 4 };
-const EMPTY_FRAME: Frame = { from: nodeIndex(1), to: nodeIndex(0), kinds: [], ends: [], body: new Uint8Array() };
-const HEARTBEAT: NodeMessage = { type: 'Heartbeat', from: id(2), to: id(1), term: 2, commit: 0, readSequence: 0 };
+const REQUIRED = {
+  node: nodeIndex(0),
+  raftId: id(1),
+  epoch: 3,
+  tickMs: 10,
+  electionTicks: 20,
+  heartbeatTicks: 4,
+};
+const EMPTY_FRAME: Frame = {
+  from: nodeIndex(1),
+  to: nodeIndex(0),
+  kinds: [],
+  ends: [],
+  body: new Uint8Array(),
+};
+const HEARTBEAT: NodeMessage = {
+  type: 'Heartbeat',
+  from: id(2),
+  to: id(1),
+  term: 2,
+  commit: 0,
+  readSequence: 0,
+};
 
 /** Node 0 in its third start, with a memory disk. Its election timeout is always 20 ticks. */
 function setUp(options: Partial<DriverOptions> = {}, { voters = [1, 2, 3], undelivered = false } = {}) {
@@ -260,7 +280,9 @@ test('batches are numbered from 1 within the start, and have the level of the cl
   for (const batchId of [50, 40]) submit(batchId);
   driver.read(60, [], 'stale');
   settle();
-  const headers = sent.flatMap(each => (each.type === 'Propose' ? each.entries : [])).map(({ data }) => readHeader(data));
+  const headers = sent
+    .flatMap(each => (each.type === 'Propose' ? each.entries : []))
+    .map(({ data }) => readHeader(data));
   assert.equal(
     headers.map(({ origin, epoch, sequence, level }) => [origin, epoch, sequence, level]),
     [1, 2].map(sequence => [1, 3, sequence, 7]),
@@ -285,7 +307,9 @@ test('writes are refused while the disk has a problem or is full, but reads go o
   Object.assign(host, { diskProblem: () => 'the directory is gone' });
   submit(1);
   driver.turn();
-  assert.equal(outcomes.splice(0), [{ kind: 'refused', id: 1, code: 'read-only', message: 'the directory is gone' }]);
+  assert.equal(outcomes.splice(0), [
+    { kind: 'refused', id: 1, code: 'read-only', message: 'the directory is gone' },
+  ]);
   Object.assign(host, { diskProblem: () => null });
   assert.is(driver.isReadOnly, false);
   calls.replace(AppendPipeline.prototype, 'isFull', true);
@@ -319,7 +343,13 @@ test('a leader executes writes and reads, and reports its state', () => {
   settle();
   assert.equal(
     outcomes,
-    [OK, 'value', null].map((reply, at) => ({ kind: 'done', id: at + 1, replies: [reply], index: 2, term: 1 })),
+    [OK, 'value', null].map((reply, at) => ({
+      kind: 'done',
+      id: at + 1,
+      replies: [reply],
+      index: 2,
+      term: 1,
+    })),
   );
   assert.equal([driver.look(['get', 'key']), driver.look(['get', 'key'], 1)], ['value', null]);
   const { node, role, leader, term, level, lastIndex, appliedIndex, appliedTerm, isWithinEntry } = driver;
@@ -329,7 +359,10 @@ test('a leader executes writes and reads, and reports its state', () => {
   );
   assert.equal([driver.configuration.voters, driver.stateHash], [[1], machine.hash()]);
   assert.equal([driver.logTimeMs, driver.unixMs], [1_000_005, 1_000_005]);
-  assert.equal([driver.audited, driver.comparison, driver.progressMark], [null, undefined, '1 leader 1 1 2 2 2 0']);
+  assert.equal(
+    [driver.audited, driver.comparison, driver.progressMark],
+    [null, undefined, '1 leader 1 1 2 2 2 0'],
+  );
   assert.equal([driver.debug('lastApplied'), driver.observe({}).lastEntry], [2, { index: 2, term: 1 }]);
 });
 
@@ -446,7 +479,10 @@ test('a stopped node stores its undelivered waits', () => {
   const { driver, storage } = setUp();
   calls.watch('file', storage.undelivered, 'write');
   driver.stop();
-  assert.equal([driver.keepUndelivered([5]), calls.take()], [true, [['file.write', { epoch: 3, waits: [5] }]]]);
+  assert.equal(
+    [driver.keepUndelivered([5]), calls.take()],
+    [true, [['file.write', { epoch: 3, waits: [5] }]]],
+  );
 });
 
 test('a removed node ends and tells its host once', () => {
@@ -454,7 +490,10 @@ test('a removed node ends and tells its host once', () => {
   watchTheEnd();
   driver.receiveMessage({ type: 'Removed', from: id(2), to: id(1), term: 2, index: 5 });
   for (const _ of [1, 2]) driver.turn();
-  assert.equal([calls.takeNames(), driver.isRunning], [[...ABANDONED, 'snapshots.close', 'host.removed'], false]);
+  assert.equal(
+    [calls.takeNames(), driver.isRunning],
+    [[...ABANDONED, 'snapshots.close', 'host.removed'], false],
+  );
 });
 
 test('after an error, clients get their outcomes before the host hears of the fault, and no file is touched', () => {

@@ -11,7 +11,11 @@ const bytes = Uint8Array.of(7);
 function setUp() {
   const sent: unknown[] = [];
   const raft = { id: 1, configuration: membership([1, 2], { learners: [259] }) };
-  const messages = new GatewayMessages(stub(raft), stub({ add: (message: unknown) => sent.push(message) }), 3);
+  const messages = new GatewayMessages(
+    stub(raft),
+    stub({ add: (message: unknown) => sent.push(message) }),
+    3,
+  );
   const receive = (from: number, epoch: number, number: number, type = 'Publish') =>
     messages.receive(stub({ type, from, epoch, number, bytes }));
   return { messages, sent, receive };

@@ -73,7 +73,11 @@ test('a roll call appends one entry, names the members that have stored it, and 
 test('nobody has answered a roll call whose entry was dropped, and other errors are not hidden', () => {
   const { rollCall, raft } = setUp();
   const lookalike = Object.assign(new Error('lookalike'), { code: 'proposal-dropped' });
-  raft.errors.push(new RaftError('invariant-violated', 'broken'), lookalike, new RaftError('proposal-dropped'));
+  raft.errors.push(
+    new RaftError('invariant-violated', 'broken'),
+    lookalike,
+    new RaftError('proposal-dropped'),
+  );
   assert.throws(() => rollCall.poll(), /broken/);
   assert.throws(() => rollCall.poll(), /lookalike/);
   assert.equal([rollCall.poll(), rollCall.poll()], [[], [1]]);
@@ -86,7 +90,11 @@ test('the successor is another voter that answers, is not excluded, and has the 
   raft.working = [1, 2, 5, 6];
   assert.equal([work(), handOver.isPending], [[], true]);
   raft.working.push(4);
-  assert.equal(work(), [['transfer.start', 4, 140, done], ['reads.forfeitLease'], ['raft.transferLeadership', 4]]);
+  assert.equal(work(), [
+    ['transfer.start', 4, 140, done],
+    ['reads.forfeitLease'],
+    ['raft.transferLeadership', 4],
+  ]);
   assert.equal([handOver.isPending, work()], [false, []]);
 });
 

@@ -21,7 +21,8 @@ const member = (node: number, incarnation = 0) => raftIdOf(nodeIndex(node), inca
 
 test('a list must be consistent in itself, and one without nodes fits all members', () => {
   assert.is(hostListProblem(WITHOUT_NODES, [member(7)]), null);
-  for (const list of [WITHOUT_NODES, LIST]) assert.is(hostListProblem({ ...list, hosts: [] }, []), 'it has no host');
+  for (const list of [WITHOUT_NODES, LIST])
+    assert.is(hostListProblem({ ...list, hosts: [] }, []), 'it has no host');
 });
 
 test('each member is a listed node, under the listed incarnation or an earlier one', () => {

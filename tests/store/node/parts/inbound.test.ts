@@ -288,7 +288,14 @@ test('a frame in shared memory passes on the messages themselves', () => {
 
 test('a frame in shared memory drops messages for another identity and from another sender', () => {
   const reply = { type: 'HeartbeatReply', readSequence: 0 };
-  const [frame] = framesOf([{ ...reply, to: 257 }, { ...reply, from: 3 }, { ...reply, term: 7 }], true);
+  const [frame] = framesOf(
+    [
+      { ...reply, to: 257 },
+      { ...reply, from: 3 },
+      { ...reply, term: 7 },
+    ],
+    true,
+  );
   assert.ok(frame);
   const terms: number[] = [];
   assert.equal([eachMessage(frame, id(1), ({ term }) => terms.push(term)), terms], [2, [7]]);

@@ -12,7 +12,14 @@ function setUp(leader: number, heartbeatMs = 40) {
   const progress = [9, 5, 8].map((match, at) => ({ id: at + 1, match }));
   const keepAlive = new KeepAlive(
     stub({
-      raft: { id: 1, term: 2, leader, commitIndex: 7, takeCatchUp: () => ['entries'], status: () => ({ progress }) },
+      raft: {
+        id: 1,
+        term: 2,
+        leader,
+        commitIndex: 7,
+        takeCatchUp: () => ['entries'],
+        status: () => ({ progress }),
+      },
       outbox: calls.part('outbox', 'add', 'flush'),
       host: { monotonicMs: () => time.nowMs },
       heartbeatMs,
@@ -59,7 +66,10 @@ test('a leader sends entries and heartbeats, a follower a reply, and none of the
   };
   const envelope = { from: 1, term: 2, readSequence: 0 };
   assert.equal(sentWith(0), [['outbox.flush']]);
-  assert.equal(sentWith(3), [['outbox.add', { type: 'HeartbeatReply', ...envelope, to: 3 }], ['outbox.flush']]);
+  assert.equal(sentWith(3), [
+    ['outbox.add', { type: 'HeartbeatReply', ...envelope, to: 3 }],
+    ['outbox.flush'],
+  ]);
   assert.equal(sentWith(1), [
     ['outbox.add', 'entries'],
     ['outbox.add', { type: 'Heartbeat', ...envelope, to: 2, commit: 5 }],

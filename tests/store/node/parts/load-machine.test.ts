@@ -37,7 +37,10 @@ test('without a snapshot, the state is empty and has the level of the cluster', 
 test('a snapshot is read a mebibyte at a time, not beyond its end, and closed', () => {
   const { hash, data } = replicaWith(2 * MIB - (replicaWith(1000).data.length - 1000));
   const storage = storageWith(data);
-  assert.equal([data.length, loadMachine(stub(storage)).hash(), storage.calls], [2 * MIB, hash, [0, MIB, 'close']]);
+  assert.equal(
+    [data.length, loadMachine(stub(storage)).hash(), storage.calls],
+    [2 * MIB, hash, [0, MIB, 'close']],
+  );
 });
 
 test('a snapshot that ends too early is refused, and closed', () => {

@@ -289,7 +289,15 @@ test('a query without log time has no Unix time either, and does not count as un
   const { clock, machine, sent, answer, queries, beatAfter } = setUp('leader', [1, 2, 3]);
   machine.aheadMs = 4000;
   clock.lead();
-  assert.equal(sent[0], { type: 'ClockQuery', from: 1, to: 2, term: 2, askedMs: 5000, logTimeMs: 0, unixMs: 0 });
+  assert.equal(sent[0], {
+    type: 'ClockQuery',
+    from: 1,
+    to: 2,
+    term: 2,
+    askedMs: 5000,
+    logTimeMs: 0,
+    unixMs: 0,
+  });
   for (let beat = 0; beat < 3; beat++) beatAfter(10);
   queries();
   answer(2);
@@ -306,7 +314,11 @@ test('messages carry whole milliseconds, and a clock before 1970 reads as 0', ()
   ask(0);
   assert.equal(
     sent.map(({ askedMs, unixMs }) => [askedMs, unixMs]),
-    [[5000, 0], [7, UNIX_MS + 5000], [7, 0]],
+    [
+      [5000, 0],
+      [7, UNIX_MS + 5000],
+      [7, 0],
+    ],
   );
 });
 
@@ -317,7 +329,13 @@ test('a timely query starts the count of delayed queries again', () => {
 });
 
 test('a slow reply allows an earlier clock, but no later one', () => {
-  for (const [offsetMs, expectedMs] of [[-400, -49], [-601, -250], [-602, null], [500, 250], [501, null]] as const) {
+  for (const [offsetMs, expectedMs] of [
+    [-400, -49],
+    [-601, -250],
+    [-602, null],
+    [500, 250],
+    [501, null],
+  ] as const) {
     const { clock, answer, trueMs } = setUp('leader');
     answer(2, offsetMs, 100);
     assert.is(clock.isKnown ? clock.unixMs - trueMs() : null, expectedMs, String(offsetMs));
@@ -336,7 +354,11 @@ test('a leader prefers its own clock, and then the time so far, to any other tim
 });
 
 test('log time follows a change of the clocks by half a second at most', () => {
-  for (const [offsetMs, movedMs, aheadMs] of [[400, 400, 0], [600, -400, -1000], [-2300, -300, 2000]] as const) {
+  for (const [offsetMs, movedMs, aheadMs] of [
+    [400, 400, 0],
+    [600, -400, -1000],
+    [-2300, -300, 2000],
+  ] as const) {
     const { clock, time, beatAfter, trueMs } = setUp('leader', [1]);
     clock.lead();
     time.offsetMs = offsetMs;

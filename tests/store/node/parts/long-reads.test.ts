@@ -24,7 +24,10 @@ test('a turn runs two steps, and the reads take turns', () => {
   assert.equal(reads.work(), []);
   for (const [id, name] of ['a', 'b', 'c'].entries())
     reads.add({ id, replies: [command(calls, name, 9)], index: 1, term: 1 });
-  assert.equal([reads.work(), calls.take(), reads.work(), calls.take(), reads.count], [[], 'a; b', [], 'c; a', 3]);
+  assert.equal(
+    [reads.work(), calls.take(), reads.work(), calls.take(), reads.count],
+    [[], 'a; b', [], 'c; a', 3],
+  );
 });
 
 test('a read is done when all its commands are, with the replies in their places', () => {

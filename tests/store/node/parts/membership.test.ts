@@ -143,7 +143,11 @@ test('a dropped proposal is repeated in the next turn, and other errors are not 
   const { raft, add, turn } = setUp();
   add(3);
   const lookalike = Object.assign(new Error('lookalike'), { code: 'proposal-dropped' });
-  raft.errors.push(new RaftError('invariant-violated', 'broken'), lookalike, new RaftError('proposal-dropped'));
+  raft.errors.push(
+    new RaftError('invariant-violated', 'broken'),
+    lookalike,
+    new RaftError('proposal-dropped'),
+  );
   assert.throws(turn, /broken/);
   assert.throws(turn, /lookalike/);
   assert.equal([turn(), turn()], ['', 'add-learner 4']);

@@ -21,7 +21,14 @@ const test = suite('parts of a node');
 const calls = new CallRecorder();
 test.after.each(() => calls.restore());
 
-const REQUIRED = { node: nodeIndex(0), raftId: id(1), epoch: 3, tickMs: 10, electionTicks: 20, heartbeatTicks: 4 };
+const REQUIRED = {
+  node: nodeIndex(0),
+  raftId: id(1),
+  epoch: 3,
+  tickMs: 10,
+  electionTicks: 20,
+  heartbeatTicks: 4,
+};
 
 const newStorage = (disk = new MemoryDisk()) => openStorage(disk, { initialMembers: membership([1, 2, 3]) });
 
@@ -71,7 +78,10 @@ test('thrifty replication needs lazy commit notices and the quorum check', () =>
     [{ lazyCommitNotice: false }, [0, true]],
     [{ checkQuorum: false }, [0, false]],
   ] as const)
-    assert.equal(coreSettings({ ...options, limits: { thriftyBytes: 77 } }, 'thriftyBytes', 'spareAnswers'), settings);
+    assert.equal(
+      coreSettings({ ...options, limits: { thriftyBytes: 77 } }, 'thriftyBytes', 'spareAnswers'),
+      settings,
+    );
 });
 
 test('the trace starts with what the disk has', () => {
@@ -121,7 +131,11 @@ test('each applied entry reaches the checkpoints, after a check of the state if 
 
 test('an applied membership change reaches the membership', () => {
   const parts = setUp();
-  apply(parts, encodeConfChange({ transition: 'auto', operations: [{ kind: 'remove', id: id(1) }] }), 'conf-change-v2');
+  apply(
+    parts,
+    encodeConfChange({ transition: 'auto', operations: [{ kind: 'remove', id: id(1) }] }),
+    'conf-change-v2',
+  );
   assert.is(parts.membership.hasLeft, true);
 });
 
@@ -166,7 +180,10 @@ test('a full disk is an event with its cause, and refuses the waiting writes unt
     pipeline.pump();
     assert.equal(calls.take(), [
       ['host.event', { code: 'disk-full', cause }],
-      ['finish', { kind: 'refused', id: 7, code: 'read-only', message: cause ?? 'the disk of this node is full' }],
+      [
+        'finish',
+        { kind: 'refused', id: 7, code: 'read-only', message: cause ?? 'the disk of this node is full' },
+      ],
     ]);
     calls.restore();
     proposals.add(8, 2, new Uint8Array(), 0);

@@ -22,7 +22,10 @@ test('a lease lasts 80 % of the time in which voters reject candidates, only in 
 });
 
 /** Node 1, in its third start, has applied entry 5. */
-function setUp(role: 'leader' | 'follower', { isLoaded = true, leaseReads = true, mixedConfigs = false } = {}) {
+function setUp(
+  role: 'leader' | 'follower',
+  { isLoaded = true, leaseReads = true, mixedConfigs = false } = {},
+) {
   const calls = new Calls();
   const outcomes: Outcome[] = [];
   const time = { nowMs: 0 };
@@ -298,7 +301,10 @@ test('a long read goes on in later turns, also during a transaction, and names t
 test('a node that stops refuses its long reads', () => {
   const { reads, outcomes } = withLongRead();
   reads.abandon('stopping', 'why');
-  assert.equal([outcomes, reads.waiting], [[{ kind: 'refused', id: 7, code: 'stopping', message: 'why' }], 0]);
+  assert.equal(
+    [outcomes, reads.waiting],
+    [[{ kind: 'refused', id: 7, code: 'stopping', message: 'why' }], 0],
+  );
 });
 
 test('a deadline counts from the arrival, can be extended, and its refusal tells the reason', () => {

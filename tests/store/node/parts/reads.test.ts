@@ -73,7 +73,13 @@ test('a read under a lease belongs to no context, and holds back no answered one
   const reads = new Reads({ contextsInFlight: 2 }, 'n:');
   assert.equal([reads.exchange, reads.needsContext], [{ sent: 0, answered: 0 }, false]);
   reads.addConfirmed(read(9), 20);
-  assert.equal([reads.exchange, reads.progressOf(9)], [{ sent: 0, answered: 0 }, { state: 'confirmed', index: 20 }]);
+  assert.equal(
+    [reads.exchange, reads.progressOf(9)],
+    [
+      { sent: 0, answered: 0 },
+      { state: 'confirmed', index: 20 },
+    ],
+  );
   for (const id of [1, 2]) {
     reads.add(read(id));
     reads.startContext(0);

@@ -4,7 +4,10 @@ import * as assert from 'uvu/assert';
 import { isMajority, noMajorityText } from '../../../../src/store/node/remaining-majority.js';
 
 test('a majority is more than half', () => {
-  assert.equal([isMajority(2, 3), isMajority(2, 4), isMajority(3, 4), isMajority(1, 3)], [true, false, true, false]);
+  assert.equal(
+    [isMajority(2, 3), isMajority(2, 4), isMajority(3, 4), isMajority(1, 3)],
+    [true, false, true, false],
+  );
 });
 
 test('the refusal for a node names the counts, the silent nodes, and the command that overrides it', () => {

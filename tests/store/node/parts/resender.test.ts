@@ -192,7 +192,11 @@ test('a node that waits for nothing does not read the clock', () => {
 });
 
 test('nothing is sent again, and no peer is probed, before a timeout ends', () => {
-  for (const [role, leader] of [['leader', 1], ['follower', 2], ['candidate', 0]] as const) {
+  for (const [role, leader] of [
+    ['leader', 1],
+    ['follower', 2],
+    ['candidate', 0],
+  ] as const) {
     const { resender, raft, proposals, reads, time, calls, probes } = setUp(role, leader);
     raft.lastIndex = 1;
     proposals.exchange = WAITING;
@@ -214,18 +218,29 @@ test('resent writes also ask for the commit index, and a late read alone causes 
 });
 
 test('a probe is a clock query without a time, and the timers run on the paced clock', () => {
-  const clocks = { pacedMs: () => node.time.nowMs, keysMs: () => 77, monotonicMs: () => 5, addedTravelMs: undefined };
+  const clocks = {
+    pacedMs: () => node.time.nowMs,
+    keysMs: () => 77,
+    monotonicMs: () => 5,
+    addedTravelMs: undefined,
+  };
   const node: ReturnType<typeof setUp> = setUp('leader', 1, 0, clocks);
   node.raft.lastIndex = 1;
   assert.is(node.nextResend()[0], 10);
   const probe = { type: 'ClockQuery', from: 1, term: 2, askedMs: 77, logTimeMs: 0, unixMs: 0 };
-  assert.equal(node.probes, [{ ...probe, to: 2 }, { ...probe, to: 3 }]);
+  assert.equal(node.probes, [
+    { ...probe, to: 2 },
+    { ...probe, to: 3 },
+  ]);
 });
 
 test('timeouts double up to one election timeout, and a slow link gets four at most', () => {
   const { resender, raft, time, nextResend } = setUp('leader', 1);
   raft.lastIndex = 1;
-  assert.equal(Array.from({ length: 7 }, () => nextResend()[0]), [10, 20, 40, 80, 160, 200, 200]);
+  assert.equal(
+    Array.from({ length: 7 }, () => nextResend()[0]),
+    [10, 20, 40, 80, 160, 200, 200],
+  );
   time.nowMs += 5000;
   raft.commitIndex = 1;
   resender.resendIfDue();
@@ -295,7 +310,10 @@ test('a follower sends three probes again when 64 resends have shown no further 
 });
 
 test('a candidate sends no writes again, and remembers a loss for four election timeouts', () => {
-  for (const [ageMs, pauseMs] of [[800, 5], [801, NEVER]] as const) {
+  for (const [ageMs, pauseMs] of [
+    [800, 5],
+    [801, NEVER],
+  ] as const) {
     const { resender, raft, time, calls } = lossyFollower({ addedTravelMs: undefined });
     Object.assign(raft, { role: 'candidate', leader: 0 });
     time.nowMs += ageMs;

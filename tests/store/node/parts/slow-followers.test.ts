@@ -11,7 +11,15 @@ function receiving(): (tick: number, match: number, member?: number) => number {
   const slow = new SlowFollowers(10);
   slow.receives(id(2), 20, 100);
   return (tick, match, member = 2) => {
-    slow.tick(tick, () => stub({ progress: [{ id: 1, match: 50 }, { id: member, match }], lastIndex: 50 }));
+    slow.tick(tick, () =>
+      stub({
+        progress: [
+          { id: 1, match: 50 },
+          { id: member, match },
+        ],
+        lastIndex: 50,
+      }),
+    );
     return slow.neededAfter;
   };
 }

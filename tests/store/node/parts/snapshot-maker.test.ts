@@ -121,7 +121,11 @@ test('a disk that syncs at once completes the snapshot in the same turn', () => 
 });
 
 test('a request needs no new snapshot if the stored one has the applied state, or if nothing is applied', () => {
-  for (const [stored, lastApplied, said] of [[{ index: 5 }, 5, 'ok 5'], [null, 0, 'ok 0'], [{ index: 4 }, 5, '']] as const) {
+  for (const [stored, lastApplied, said] of [
+    [{ index: 5 }, 5, 'ok 5'],
+    [null, 0, 'ok 0'],
+    [{ index: 4 }, 5, ''],
+  ] as const) {
     const { maker, machine, disk, calls, request } = setUp();
     disk.stored = stored;
     machine.lastApplied = lastApplied;

@@ -25,7 +25,10 @@ function setUp() {
   /** Returns the ranges of bytes that leave now. */
   const pump = (): string => {
     sender.pump();
-    return chunks.splice(0).map(({ offset, bytes }) => `${offset}-${offset + bytes.length}`).join(' ');
+    return chunks
+      .splice(0)
+      .map(({ offset, bytes }) => `${offset}-${offset + bytes.length}`)
+      .join(' ');
   };
   const reply = (offset: number, tick = 100): string => sender.reply(stub({ transfer: 7, offset }), tick);
   return { sender, calls, chunks, pump, reply };
@@ -52,7 +55,10 @@ test('a chunk ends with the window, and the transfer is complete only with the l
 });
 
 test('a gap at the first byte, or after the first byte, is repaired at once', () => {
-  for (const [offset, again] of [[0, '0-10 10-20'], [1, '1-11 11-21']] as const) {
+  for (const [offset, again] of [
+    [0, '0-10 10-20'],
+    [1, '1-11 11-21'],
+  ] as const) {
     const { pump, reply } = setUp();
     pump();
     if (offset > 0) reply(offset);
@@ -67,7 +73,14 @@ test('both time limits count from the start of the transfer, and a reply without
   pump();
   assert.equal(
     [104, 105, 109, 110, 111, 112].map(tick => [sender.tick(tick), pump()]),
-    [[true, ''], [true, '0-10 10-20'], [true, ''], [true, '0-10 10-20'], [true, ''], [false, '']],
+    [
+      [true, ''],
+      [true, '0-10 10-20'],
+      [true, ''],
+      [true, '0-10 10-20'],
+      [true, ''],
+      [false, ''],
+    ],
   );
 });
 

@@ -447,7 +447,10 @@ test('a snapshot that has not arrived cannot be installed', () => {
 });
 
 test('an error of the disk or the storage refuses the snapshot and discards its start, and a bug is not hidden', () => {
-  for (const error of [new DiskError('disk-io', 'file', 'failed'), new StorageError('storage-faulty', 'failed')]) {
+  for (const error of [
+    new DiskError('disk-io', 'file', 'failed'),
+    new StorageError('storage-faulty', 'failed'),
+  ]) {
     const { snapshots, storage, replies, calls, chunk, reply } = receiving();
     const second = { ...chunk, offset: 32, bytes: chunk.bytes.subarray(32, 64) };
     const failWith = (thrown: Error) =>

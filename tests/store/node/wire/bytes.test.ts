@@ -4,7 +4,8 @@ import * as assert from 'uvu/assert';
 import { ByteReader } from '../../../../src/store/node/wire/byte-reader.js';
 import { ByteWriter } from '../../../../src/store/node/wire/byte-writer.js';
 
-const readerOf = (...bytes: readonly number[]): ByteReader => new ByteReader(Uint8Array.of(9, ...bytes).subarray(1));
+const readerOf = (...bytes: readonly number[]): ByteReader =>
+  new ByteReader(Uint8Array.of(9, ...bytes).subarray(1));
 
 test('numbers are little-endian, and bytes and texts follow their length', () => {
   const layout = [7, 1, 2, 0, 0, 3, 0, 0, 0, 4, 0, 0, 0, 2, 0, 0, 0, 5, 6, 2, 0, 0, 0, 97, 255];
@@ -55,7 +56,11 @@ test('each kind of value survives when the buffer grows under it', () => {
 });
 
 test('later writes do not change taken bytes, and from 64 KiB on the writer hands over its buffer', () => {
-  for (const [length, isCopy] of [[10, true], [65_535, true], [65_536, false]] as const) {
+  for (const [length, isCopy] of [
+    [10, true],
+    [65_535, true],
+    [65_536, false],
+  ] as const) {
     const writer = new ByteWriter();
     writer.bytes(new Uint8Array(length - 4).fill(1));
     const taken = writer.take();
@@ -63,12 +68,18 @@ test('later writes do not change taken bytes, and from 64 KiB on the writer hand
     writer.u32(0x0505_0505);
     writer.u8(6);
     assert.equal([...writer.take()], [5, 5, 5, 5, 6]);
-    assert.equal([taken.length, before.equals(taken), taken.buffer.byteLength === length], [length, true, isCopy]);
+    assert.equal(
+      [taken.length, before.equals(taken), taken.buffer.byteLength === length],
+      [length, true, isCopy],
+    );
   }
 });
 
 test('a buffer grows only when it is too small, and then at least doubles', () => {
-  for (const [more, capacity] of [[4096, 104_096], [4097, 208_192]] as const) {
+  for (const [more, capacity] of [
+    [4096, 104_096],
+    [4097, 208_192],
+  ] as const) {
     const writer = new ByteWriter();
     writer.bytes(new Uint8Array(100_000 - 4));
     writer.reserve(more);

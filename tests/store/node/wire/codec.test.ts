@@ -248,7 +248,10 @@ const HEARTBEAT = { type: 'Heartbeat', ...ROUTE, commit: 4, readSequence: 5 } as
 
 test('a kind of message or of entry that this version does not know is refused', () => {
   assert.throws(() => kindNumber('Gossip' as MessageKind), /unknown kind/);
-  assert.throws(() => decodeMessage(MESSAGE_KINDS.length, encoded({ type: 'TimeoutNow', ...ROUTE })), /unknown kind/);
+  assert.throws(
+    () => decodeMessage(MESSAGE_KINDS.length, encoded({ type: 'TimeoutNow', ...ROUTE })),
+    /unknown kind/,
+  );
   const bytes = encoded({
     type: 'Propose',
     ...ROUTE,
@@ -286,7 +289,10 @@ test('a frame in shared memory encodes its messages once', () => {
   const frame = new MessageFrame(nodeIndex(0), nodeIndex(1));
   for (let count = 0; count < 2; count++) frame.add(HEARTBEAT, 32);
   const { from, to, kinds, ends, bytes, body } = frame;
-  assert.equal({ from, to, kinds, ends, bytes }, { from: 0, to: 1, kinds: [6, 6], ends: [32, 64], bytes: 64 });
+  assert.equal(
+    { from, to, kinds, ends, bytes },
+    { from: 0, to: 1, kinds: [6, 6], ends: [32, 64], bytes: 64 },
+  );
   assert.is(frame.body, body);
 });
 

@@ -1,7 +1,13 @@
 /** @module Tests when a leader sends messages only to announce its commit index, and to whom. */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { awaitCommit, mustNotifyCommit, notifiesCommitOnTick, notifyCommit, notifyCommitOnTick } from '../../../../src/store/raft/commit-notice.js';
+import {
+  awaitCommit,
+  mustNotifyCommit,
+  notifiesCommitOnTick,
+  notifyCommit,
+  notifyCommitOnTick,
+} from '../../../../src/store/raft/commit-notice.js';
 import { raftId } from '../../../../src/store/raft/index.js';
 import { type Bench, leading } from './bench.js';
 
@@ -33,7 +39,10 @@ test('entries in flight put the notice off, except during a membership change', 
   const bench = owing(false);
   bench.append('a');
   notifyCommitOnTick(bench.state);
-  assert.equal([mustNotifyCommit(bench.state), notifiesCommitOnTick(bench.state), bench.sent()], [false, false, []]);
+  assert.equal(
+    [mustNotifyCommit(bench.state), notifiesCommitOnTick(bench.state), bench.sent()],
+    [false, false, []],
+  );
   bench.state.pendingConfIndex = 3;
   assert.ok(mustNotifyCommit(bench.state));
 });
@@ -47,7 +56,8 @@ test('a notice to all settles the debt, and a notice to the waiting members does
     [false, {}, BOTH],
   ] as const) {
     const bench = owing(isLazy);
-    const state = Object.assign(bench.state, fields);
+    const { state } = bench;
+    Object.assign(state, fields);
     state.awaitingCommit.add(raftId(3));
     notifyCommit(state);
     assert.equal([bench.sent(), state.owesCommitNotice, state.awaitingCommit.size], [sent, sent !== BOTH, 0]);

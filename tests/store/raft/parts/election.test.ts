@@ -1,10 +1,23 @@
 /** @module Tests when a node campaigns, whom it asks, and which reason it gives for each decision of an election. */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { answerVote, endElectionTimeout, resendVoteRequests, startElection } from '../../../../src/store/raft/election.js';
+import {
+  answerVote,
+  endElectionTimeout,
+  resendVoteRequests,
+  startElection,
+} from '../../../../src/store/raft/election.js';
 import { type Entry, type Message, raftId } from '../../../../src/store/raft/index.js';
 import { stepMessage } from '../../../../src/store/raft/step.js';
-import { append, entry, heartbeat, type NodeOptions, snapshotMessage, voteReply, voteRequest } from '../single-node.js';
+import {
+  append,
+  entry,
+  heartbeat,
+  type NodeOptions,
+  snapshotMessage,
+  voteReply,
+  voteRequest,
+} from '../single-node.js';
 import { Bench, leading } from './bench.js';
 
 const changeAt = (index: number): Entry => ({ ...entry(index, 1), type: 'conf-change-v2' });
@@ -120,7 +133,9 @@ test('a voter gives the reason for each refusal, and stays silent in a lease and
       const { state, decisions } = new Bench({ log: [1, 3], ...options });
       state.leader = raftId(leader);
       stepMessage(state, voteRequest(3, term, [9, 1], type));
-      assert.equal(decisions, [{ kind: 'vote-refused', candidate: 3, term, isPreVote: type === 'PreVote', reason }]);
+      assert.equal(decisions, [
+        { kind: 'vote-refused', candidate: 3, term, isPreVote: type === 'PreVote', reason },
+      ]);
       assert.equal([state.takeAfterAppend().length, state.term], [replies, 3]);
     }
   }

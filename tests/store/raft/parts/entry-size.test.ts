@@ -1,7 +1,14 @@
 /** @module Tests that the core counts the size of an entry as protobuf would encode it. */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { entriesBytes, entryBytes, payloadBytes, prefixWithin, REFUSED_CHANGE_DATA, varintBytes } from '../../../../src/store/raft/log/entry-size.js';
+import {
+  entriesBytes,
+  entryBytes,
+  payloadBytes,
+  prefixWithin,
+  REFUSED_CHANGE_DATA,
+  varintBytes,
+} from '../../../../src/store/raft/log/entry-size.js';
 import { entry } from '../single-node.js';
 
 test('a number takes one byte for each seven bits', () => {
@@ -23,7 +30,10 @@ test('an entry has a tag and a value for its term and index, and for its type an
 test('a prefix may fill its limit exactly, and has one entry at least', () => {
   const entries = [entry(1, 1, 'abc'), entry(2, 1), entry(3, 1, 'd')];
   assert.equal([entriesBytes(entries), payloadBytes(entries), prefixWithin([], 9)], [20, 4, 0]);
-  assert.equal([0, 12, 13, 19, 20].map(limit => prefixWithin(entries, limit)), [1, 1, 2, 2, 3]);
+  assert.equal(
+    [0, 12, 13, 19, 20].map(limit => prefixWithin(entries, limit)),
+    [1, 1, 2, 2, 3],
+  );
 });
 
 test.run();

@@ -11,7 +11,12 @@ const accepted = (term: number, index: number) => [appendReply(1, term, index, r
 
 test('repeated committed entries hide neither the new entries nor the commit index of their message', () => {
   const entries = [entry(2, 2), entry(3, 2), entry(4, 3), entry(5, 3)];
-  for (const [repeatBytes, count, index] of [[100, 4, 5], [100, 2, 3], [100, 1, 3], [0, 4, 3]] as const) {
+  for (const [repeatBytes, count, index] of [
+    [100, 4, 5],
+    [100, 2, 3],
+    [100, 1, 3],
+    [0, 4, 3],
+  ] as const) {
     const { state, decisions } = new Bench({ log: [1, 2, 2], term: 3, repeatBytes });
     stepMessage(state, append(2, 3, [1, 1], entries.slice(0, count), 9));
     assert.equal(state.takeAfterAppend(), accepted(3, index));
@@ -20,16 +25,36 @@ test('repeated committed entries hide neither the new entries nor the commit ind
 });
 
 test('a follower reports the first entry that it loses, and nothing if it loses none', () => {
-  const truncated = { kind: 'truncated', leader: 2, own: { index: 3, term: 1 }, replacement: { index: 3, term: 2 } };
-  for (const [terms, decided] of [[[1, 2, 2], [truncated]], [[1, 1, 2], []], [[1], []]] as const) {
+  const truncated = {
+    kind: 'truncated',
+    leader: 2,
+    own: { index: 3, term: 1 },
+    replacement: { index: 3, term: 2 },
+  };
+  for (const [terms, decided] of [
+    [[1, 2, 2], [truncated]],
+    [[1, 1, 2], []],
+    [[1], []],
+  ] as const) {
     const { state, decisions } = new Bench({ log: [1, 1, 1], commit: 1, term: 2 });
-    stepMessage(state, append(2, 2, [1, 1], terms.map((term, at) => entry(at + 2, term))));
+    stepMessage(
+      state,
+      append(
+        2,
+        2,
+        [1, 1],
+        terms.map((term, at) => entry(at + 2, term)),
+      ),
+    );
     assert.equal([decisions, state.takeAfterAppend()], [decided, accepted(2, 1 + terms.length)]);
   }
 });
 
 test('a follower that rejects entries reports what it has in the place of the previous one', () => {
-  for (const [index, ownTerm, hintIndex] of [[2, 1, 2], [5, null, 3]] as const) {
+  for (const [index, ownTerm, hintIndex] of [
+    [2, 1, 2],
+    [5, null, 3],
+  ] as const) {
     const { state, decisions } = new Bench({ log: [1, 1, 1], commit: 1, term: 2 });
     stepMessage(state, append(2, 2, [index, 2], [entry(index + 1, 2)]));
     assert.equal(decisions, [{ kind: 'append-rejected', leader: 2, previous: { index, term: 2 }, ownTerm }]);
@@ -85,12 +110,18 @@ test('a node without a leader drops a proposal', () => {
   for (const role of ['follower', 'pre-candidate', 'candidate'] as const) {
     const state = Object.assign(new Bench().state, { role });
     const proposal = { type: 'Propose', from: state.id, to: state.id, term: 0, entries: [] } as const;
-    assert.is(codeOf(() => stepMessage(state, proposal)), 'proposal-dropped');
+    assert.is(
+      codeOf(() => stepMessage(state, proposal)),
+      'proposal-dropped',
+    );
   }
 });
 
 test('the timer starts again with a pre-vote, and runs on at a node that should not lead', () => {
-  for (const [mayCampaign, role, elapsed] of [[true, 'pre-candidate', 0], [false, 'follower', 15]] as const) {
+  for (const [mayCampaign, role, elapsed] of [
+    [true, 'pre-candidate', 0],
+    [false, 'follower', 15],
+  ] as const) {
     const state = Object.assign(new Bench().state, { mayCampaign, electionElapsed: 14 });
     tickElection(state);
     assert.equal([state.role, state.electionElapsed], [role, elapsed]);

@@ -29,7 +29,11 @@ test('a leader spares as many voters as a majority can do without, and only vote
     const bench = leading({ voters: FIVE, spareAnswers: true, ...options });
     for (const id of silent) bench.set(id, { recentActive: false, isSpared: spared.includes(id) });
     stepLeader(bench.state, local('CheckQuorum'));
-    assert.equal([bench.those('isSpared'), bench.those('recentActive')], [expected, [1]], JSON.stringify(options));
+    assert.equal(
+      [bench.those('isSpared'), bench.those('recentActive')],
+      [expected, [1]],
+      JSON.stringify(options),
+    );
   }
 });
 
@@ -45,11 +49,18 @@ test('a leader without a majority reports that, and sends no further heartbeat',
 test('a leader reports the node from which it has learned of a newer term', () => {
   const { state, decisions } = leading();
   stepMessage(state, heartbeat(3, 4));
-  assert.equal(decisions, [{ kind: 'stepped-down', term: 1, reason: { why: 'newer-term', term: 4, from: 3 } }]);
+  assert.equal(decisions, [
+    { kind: 'stepped-down', term: 1, reason: { why: 'newer-term', term: 4, from: 3 } },
+  ]);
 });
 
 test('only half way to the next check does a missing reply of another member end the sparing', () => {
-  for (const [electionElapsed, silent, spared] of [[4, 3, []], [4, 1, [2]], [3, 3, [2]], [5, 3, [2]]] as const) {
+  for (const [electionElapsed, silent, spared] of [
+    [4, 3, []],
+    [4, 1, [2]],
+    [3, 3, [2]],
+    [5, 3, [2]],
+  ] as const) {
     const bench = leading({ electionTicks: 11 });
     bench.set(2, { recentActive: false, isSpared: true });
     bench.set(silent, { recentActive: false });
@@ -66,7 +77,10 @@ test('heartbeats leave at their interval, and a requested one is no quorum check
     return bench.sent().length;
   });
   stepLeader(bench.state, local('Beat'));
-  assert.equal([counts, bench.sent().length, bench.those('recentActive')], [[0, 0, 2, 0, 0, 2], 2, [1, 2, 3]]);
+  assert.equal(
+    [counts, bench.sent().length, bench.those('recentActive')],
+    [[0, 0, 2, 0, 0, 2], 2, [1, 2, 3]],
+  );
 });
 
 test('each reply shows that its sender is alive', () => {
@@ -90,7 +104,14 @@ test('an unreachable member keeps its probe or its snapshot, and no transfer sta
 
 test('a leader reports each commit once, with the voters that have the entry', () => {
   const bench = leading({ voters: FIVE, learners: [6], log: [1, 1, 1, 1], commit: 1 });
-  for (const [id, match] of [[1, 4], [2, 2], [3, 3], [5, 3], [6, 4]] as const) bench.set(id, { match });
+  for (const [id, match] of [
+    [1, 4],
+    [2, 2],
+    [3, 3],
+    [5, 3],
+    [6, 4],
+  ] as const)
+    bench.set(id, { match });
   assert.equal([advanceCommit(bench.state), advanceCommit(bench.state)], [true, false]);
   assert.equal(bench.decisions, [
     { kind: 'committed', entry: { index: 3, term: 1 }, previousCommit: 1, acknowledgedBy: [1, 3, 5] },
@@ -109,7 +130,10 @@ test('a leader reports that it withholds the commit of an older entry, but only 
 });
 
 test('a deferred commit notice is owed only if other members exist, and missing entries leave at once', () => {
-  for (const [voters, owes, sent] of [[[1], false, []], [[1, 2, 3], true, ['3: after 1 [2]']]] as const) {
+  for (const [voters, owes, sent] of [
+    [[1], false, []],
+    [[1, 2, 3], true, ['3: after 1 [2]']],
+  ] as const) {
     const bench = leading({ voters, deferCommitNotice: true, log: [1, 1], commit: 1 });
     for (const id of voters.slice(0, 2)) bench.set(id, { match: 2, next: 3 });
     advanceCommit(bench.state);
@@ -145,7 +169,11 @@ test('a leader sends itself no entries when its disk acknowledges some', () => {
 });
 
 test('an old acknowledgement ends no probe and causes no message', () => {
-  for (const [state, index] of [['probe', 1], ['replicate', 2], ['snapshot', 2]] as const) {
+  for (const [state, index] of [
+    ['probe', 1],
+    ['replicate', 2],
+    ['snapshot', 2],
+  ] as const) {
     const bench = leading({ log: [1, 1] });
     bench.append('a');
     bench.set(2, { state });

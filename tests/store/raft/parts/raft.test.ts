@@ -5,21 +5,47 @@ import { decodeConfChange, type Message, type Role, raftId } from '../../../../s
 import { assert as check } from '../../../../src/store/raft/types/assert.js';
 import type { Decision } from '../../../../src/store/raft/types/decision.js';
 import { change } from '../group.js';
-import { appendReply, codeOf, confState, heartbeat, heartbeatReply, ofType, SingleNode } from '../single-node.js';
+import {
+  appendReply,
+  codeOf,
+  confState,
+  heartbeat,
+  heartbeatReply,
+  ofType,
+  SingleNode,
+} from '../single-node.js';
 import { inRole, leader } from '../standing-nodes.js';
 
-const routes = (messages: readonly Message[]): readonly string[] => messages.map(({ to, type }) => `${to}: ${type}`);
+const routes = (messages: readonly Message[]): readonly string[] =>
+  messages.map(({ to, type }) => `${to}: ${type}`);
 
 test('a core starts with what its storage has', () => {
-  const { core } = new SingleNode({ snapshot: { index: 3, term: 1 }, log: [2, 2, 3], term: 4, vote: 2, commit: 5, applied: 4 });
+  const { core } = new SingleNode({
+    snapshot: { index: 3, term: 1 },
+    log: [2, 2, 3],
+    term: 4,
+    vote: 2,
+    commit: 5,
+    applied: 4,
+  });
   assert.equal([core.term, core.status().vote, core.commitIndex, core.appliedIndex], [4, 2, 5, 4]);
-  assert.equal([core.firstIndex, core.lastIndex, core.termAt(6), core.termAt(7), core.campaigns], [4, 6, 3, undefined, 0]);
+  assert.equal(
+    [core.firstIndex, core.lastIndex, core.termAt(6), core.termAt(7), core.campaigns],
+    [4, 6, 3, undefined, 0],
+  );
   assert.is(core.ticksUntilDue, 15);
 });
 
 test('a check finds a log that is ahead of its term, or whose terms decrease', () => {
-  for (const [log, term, code] of [[[1, 2], 2, undefined], [[1, 2], 1, 'invariant-violated'], [[2, 1], 2, 'invariant-violated']] as const)
-    assert.is(codeOf(() => new SingleNode({ log, term }).core.verify()), code);
+  for (const [log, term, code] of [
+    [[1, 2], 2, undefined],
+    [[1, 2], 1, 'invariant-violated'],
+    [[2, 1], 2, 'invariant-violated'],
+  ] as const)
+    assert.is(
+      codeOf(() => new SingleNode({ log, term }).core.verify()),
+      code,
+    );
 });
 
 test('a leader is next due at a heartbeat or a quorum check, whichever comes first', () => {
@@ -33,7 +59,10 @@ test('a leader is next due at a heartbeat or a quorum check, whichever comes fir
 });
 
 test('an owed commit notice is due with the next batch of ticks, unless a heartbeat comes first', () => {
-  for (const [batchTicks, due] of [[3, 2], [9, 4]] as const) {
+  for (const [batchTicks, due] of [
+    [3, 2],
+    [9, 4],
+  ] as const) {
     const node = leader({ heartbeatTicks: 5, batchTicks, deferCommitNotice: true, lazyCommitNotice: true });
     node.tick(1);
     node.propose('a');
@@ -79,7 +108,13 @@ test('the read point of a leader only rises, and reads are answered at it', () =
 
 test('a node that does not lead ignores the hints for a leader', () => {
   for (const role of ['follower', 'candidate'] satisfies Role[]) {
-    const { core } = inRole(role, { log: [1, 1], commit: 1, repeatBytes: 100, deferCommitNotice: true, lazyCommitNotice: true });
+    const { core } = inRole(role, {
+      log: [1, 1],
+      commit: 1,
+      repeatBytes: 100,
+      deferCommitNotice: true,
+      lazyCommitNotice: true,
+    });
     core.readsFrom(2);
     core.resend();
     core.resendTo(raftId(2));
@@ -101,7 +136,13 @@ test('a catch-up takes the messages with the commit index, and leaves other mess
   node.propose('a');
   node.core.readIndex('r');
   node.core.step(appendReply(2, 1, 2));
-  assert.equal(node.core.takeCatchUp().map(({ to, commit }) => [to, commit]), [[2, 2], [3, 2]]);
+  assert.equal(
+    node.core.takeCatchUp().map(({ to, commit }) => [to, commit]),
+    [
+      [2, 2],
+      [3, 2],
+    ],
+  );
   assert.equal(routes(node.flush()), ['2: Heartbeat', '3: Heartbeat']);
 });
 
@@ -117,7 +158,10 @@ test('a change in the older format is proposed with its own type', () => {
   const node = inRole('follower');
   node.core.proposeSimpleConfChange({ kind: 'remove', id: raftId(3) });
   const entries = ofType(node.flush(), 'Propose').flatMap(proposal => proposal.entries);
-  assert.equal(entries.map(one => [one.type, decodeConfChange(one)]), [['conf-change', change('remove', 3)]]);
+  assert.equal(
+    entries.map(one => [one.type, decodeConfChange(one)]),
+    [['conf-change', change('remove', 3)]],
+  );
 });
 
 test('a change in the first entry after a snapshot is applied, and one in the snapshot is skipped', () => {
@@ -131,7 +175,10 @@ test('advance hides no violated invariant', () => {
   node.core.campaign();
   node.core.ready();
   node.core.witness = { watchesRequests: false, decided: () => check(false, 'the witness is broken') };
-  assert.is(codeOf(() => node.core.advance()), 'invariant-violated');
+  assert.is(
+    codeOf(() => node.core.advance()),
+    'invariant-violated',
+  );
 });
 
 test.run();

@@ -23,7 +23,10 @@ function thrifty(options: NodeOptions = {}): Bench {
 }
 
 test('a lease is two ticks and a tenth shorter than the election timeout, from the newest confirmed round', () => {
-  for (const [now, answers] of [[110 + 25, 1], [110 + 26, 0]] as const) {
+  for (const [now, answers] of [
+    [110 + 25, 1],
+    [110 + 26, 0],
+  ] as const) {
     const bench = leading({ readOnly: 'lease-based', electionTicks: 30 });
     const { state } = bench;
     for (const tick of [100, 110, 120]) {
@@ -54,7 +57,10 @@ test('an older echo does not take back a newer one, and an echo of nothing confi
   for (const echo of [2, 1]) confirmReads(bench.state, heartbeatReply(2, 1, echo));
   assert.equal(bench.state.readStates, []);
   confirmReads(bench.state, heartbeatReply(3, 1, 2));
-  assert.equal(bench.decisions, ['a', 'b'].map(context => ({ kind: 'read-confirmed', context })));
+  assert.equal(
+    bench.decisions,
+    ['a', 'b'].map(context => ({ kind: 'read-confirmed', context })),
+  );
 });
 
 test('a confirmed read is not reported to a witness that does not watch requests', () => {
@@ -62,21 +68,33 @@ test('a confirmed read is not reported to a witness that does not watch requests
   bench.state.witness = { ...bench.state.witness, watchesRequests: false };
   read(bench, 'r', NONE);
   confirmReads(bench.state, heartbeatReply(2, 1, 1));
-  assert.equal([bench.decisions, bench.state.readStates, bench.sent()], [[], [{ index: 1, context: 'r' }], []]);
+  assert.equal(
+    [bench.decisions, bench.state.readStates, bench.sent()],
+    [[], [{ index: 1, context: 'r' }], []],
+  );
 });
 
 test('the only voter asks nobody, unless it is leaving joint consensus', () => {
-  for (const [outgoing, sent] of [[[], []], [[1, 2, 3], BOTH]] as const) {
+  for (const [outgoing, sent] of [
+    [[], []],
+    [[1, 2, 3], BOTH],
+  ] as const) {
     const bench = leading({ voters: [1], outgoing, learners: outgoing.length > 0 ? [] : [2] });
     assert.equal([read(bench, 'r'), bench.state.readStates.length], [sent, sent.length > 0 ? 0 : 1]);
   }
 });
 
 test('reads that waited for the first commit are reported, and share one round of heartbeats if they need one', () => {
-  for (const [options, sent] of [[{}, BOTH], [{ voters: [1], learners: [2] }, []]] as const) {
+  for (const [options, sent] of [
+    [{}, BOTH],
+    [{ voters: [1], learners: [2] }, []],
+  ] as const) {
     const bench = leading({ log: [1, 2], commit: 1, ...options });
     assert.equal([read(bench, 'a'), read(bench, 'b')], [[], []]);
-    assert.equal(bench.decisions, ['a', 'b'].map(context => ({ kind: 'read-deferred', context, term: 2 })));
+    assert.equal(
+      bench.decisions,
+      ['a', 'b'].map(context => ({ kind: 'read-deferred', context, term: 2 })),
+    );
     bench.state.log.commitTo(2);
     for (let commit = 0; commit < 2; commit++) releaseDeferredReads(bench.state);
     assert.equal(bench.sent(), sent);

@@ -27,13 +27,29 @@ const WORK: readonly [name: string, cause: (state: RaftState) => unknown, expect
   ['an entry', ({ log }) => log.append([entry(3, 1)]), { entries: [entry(3, 1)], mustSync: true }],
   ['a term', state => Object.assign(state, { term: 2 }), { hardState: hard(2, 0, 1), mustSync: true }],
   ['a vote', state => Object.assign(state, { vote: 2 }), { hardState: hard(1, 2, 1), mustSync: true }],
-  ['a commit index', ({ log }) => Object.assign(log, { committed: 2, applying: 2 }), { hardState: hard(1, 0, 2) }],
-  ['a role', state => Object.assign(state, { role: 'pre-candidate' }), { softState: { leader: raftId(0), role: 'pre-candidate' } }],
-  ['a leader', state => Object.assign(state, { leader: 2 }), { softState: { leader: raftId(2), role: 'follower' } }],
+  [
+    'a commit index',
+    ({ log }) => Object.assign(log, { committed: 2, applying: 2 }),
+    { hardState: hard(1, 0, 2) },
+  ],
+  [
+    'a role',
+    state => Object.assign(state, { role: 'pre-candidate' }),
+    { softState: { leader: raftId(0), role: 'pre-candidate' } },
+  ],
+  [
+    'a leader',
+    state => Object.assign(state, { leader: 2 }),
+    { softState: { leader: raftId(2), role: 'follower' } },
+  ],
   ['a read', state => state.readStates.push(READ), { readStates: [READ] }],
   ['a message', state => state.send(REPLY), { messages: [REPLY] }],
   ['a reply that waits for the disk', state => state.sendAfterAppend(REPLY), { messages: [REPLY] }],
-  ['an entry to apply', ({ log }) => Object.assign(log, { applying: 0, applied: 0 }), { committedEntries: [entry(1, 1)] }],
+  [
+    'an entry to apply',
+    ({ log }) => Object.assign(log, { applying: 0, applied: 0 }),
+    { committedEntries: [entry(1, 1)] },
+  ],
   ['a snapshot', ({ log }) => log.restore(SNAPSHOT), { snapshot: SNAPSHOT }],
 ];
 
@@ -58,15 +74,36 @@ test('a commit notice makes a Ready only if it is due', () => {
     const readies = new ReadyBuilder(bench.state);
     bench.set(2, { sentCommit: 0 });
     bench.state.owesCommitNotice = true;
-    assert.equal([readies.hasReady, readies.take().messages.length], lazyCommitNotice ? [false, 0] : [true, 1]);
+    assert.equal(
+      [readies.hasReady, readies.take().messages.length],
+      lazyCommitNotice ? [false, 0] : [true, 1],
+    );
   }
 });
 
-const APPEND = { type: 'StorageAppend', from: 1, to: APPEND_THREAD, term: 0, entries: [], hardState: null, snapshot: null };
-const APPENDED = { type: 'StorageAppendReply', from: APPEND_THREAD, to: 1, term: 1, index: 0, logTerm: 0, snapshot: null };
+const APPEND = {
+  type: 'StorageAppend',
+  from: 1,
+  to: APPEND_THREAD,
+  term: 0,
+  entries: [],
+  hardState: null,
+  snapshot: null,
+};
+const APPENDED = {
+  type: 'StorageAppendReply',
+  from: APPEND_THREAD,
+  to: 1,
+  term: 1,
+  index: 0,
+  logTerm: 0,
+  snapshot: null,
+};
 const APPLIED = { type: 'StorageApplyReply', from: APPLY_THREAD, to: 1, term: 0, entries: [entry(1, 1)] };
 
-const STORAGE_WORK: Readonly<Record<string, { readonly responses: readonly object[]; readonly [field: string]: unknown }>> = {
+const STORAGE_WORK: Readonly<
+  Record<string, { readonly responses: readonly object[]; readonly [field: string]: unknown }>
+> = {
   'an entry': { ...APPEND, entries: [entry(3, 1)], responses: [{ ...APPENDED, index: 3, logTerm: 1 }] },
   'a term': { ...APPEND, term: 2, hardState: hard(2, 0, 1), responses: [] },
   'a snapshot': { ...APPEND, snapshot: SNAPSHOT, responses: [{ ...APPENDED, snapshot: SNAPSHOT }] },

@@ -2,7 +2,15 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { entryBytes, RaftError, raftId } from '../../../../src/store/raft/index.js';
-import { broadcastCommitted, broadcastHeartbeat, broadcastMissing, replicate, resend, resendOnRequest, sendAppend } from '../../../../src/store/raft/replication.js';
+import {
+  broadcastCommitted,
+  broadcastHeartbeat,
+  broadcastMissing,
+  replicate,
+  resend,
+  resendOnRequest,
+  sendAppend,
+} from '../../../../src/store/raft/replication.js';
 import { entry, type NodeOptions } from '../single-node.js';
 import { type Bench, leading } from './bench.js';
 
@@ -74,7 +82,10 @@ test('an empty message leaves only if the caller allows it', () => {
   const full = inFlight({ maxInflightMessages: 1 });
   full.append('c');
   full.set(2, { flowPaused: false });
-  assert.equal([sendTo2(full, false), sendTo2(full), sendTo2(full)], [[false], [true, '2: after 3 []'], [false]]);
+  assert.equal(
+    [sendTo2(full, false), sendTo2(full), sendTo2(full)],
+    [[false], [true, '2: after 3 []'], [false]],
+  );
 });
 
 test('a member behind the log gets a snapshot if it has replied and a snapshot exists', () => {
@@ -110,7 +121,10 @@ test('a resend counts as unanswered, and a member gets 32 at most', () => {
   bench.set(2, { unanswered: 31 });
   bench.set(3, { unanswered: 32 });
   resend(bench.state);
-  assert.equal([bench.sent(), [1, 2, 3].map(id => bench.member(id).unanswered)], [['2: after 1 [2,3]'], [0, 32, 32]]);
+  assert.equal(
+    [bench.sent(), [1, 2, 3].map(id => bench.member(id).unanswered)],
+    [['2: after 1 [2,3]'], [0, 32, 32]],
+  );
 });
 
 test('a resend skips members that have the next entry or receive a snapshot, and needs an uncommitted entry', () => {
@@ -126,7 +140,10 @@ test('a resend skips members that have the next entry or receive a snapshot, and
 });
 
 test('a resend ends the deferral only if a member of the chosen majority has left one unanswered', () => {
-  for (const [silent, deferred] of [[2, []], [3, [3]]] as const) {
+  for (const [silent, deferred] of [
+    [2, []],
+    [3, [3]],
+  ] as const) {
     const bench = inFlight();
     bench.set(3, { isDeferred: true });
     bench.set(silent, { unanswered: 1 });
@@ -136,7 +153,12 @@ test('a resend ends the deferral only if a member of the chosen majority has lef
 });
 
 test('only another member can request a resend, and its request counts as a reply', () => {
-  for (const [id, repeatBytes, sent] of [[2, 100, ['2: after 1 [2,3]']], [2, 0, []], [1, 100, []], [9, 100, []]] as const) {
+  for (const [id, repeatBytes, sent] of [
+    [2, 100, ['2: after 1 [2,3]']],
+    [2, 0, []],
+    [1, 100, []],
+    [9, 100, []],
+  ] as const) {
     const bench = inFlight({ repeatBytes });
     bench.set(2, { unanswered: 5 });
     resendOnRequest(bench.state, raftId(id));
@@ -156,7 +178,10 @@ test('a resend also brings the entries that were never sent, in a message of the
 });
 
 test('a resend to a probed member is one probe, also if that has no entries', () => {
-  for (const [next, sent] of [[3, '2: after 2 [3]'], [4, '2: after 3 []']] as const) {
+  for (const [next, sent] of [
+    [3, '2: after 2 [3]'],
+    [4, '2: after 3 []'],
+  ] as const) {
     const bench = inFlight();
     bench.set(2, { state: 'probe', next, flowPaused: true });
     resendOnRequest(bench.state, raftId(2));

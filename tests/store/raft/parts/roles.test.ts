@@ -12,12 +12,20 @@ import { Bench, leading } from './bench.js';
 const draftOf = (one: ConfChange) => ({ type: 'conf-change-v2', data: encodeConfChange(one) }) as const;
 
 test('a former leader keeps nothing of its leadership, and keeps its vote only within the term', () => {
-  for (const [term, vote] of [[1, 1], [2, 0]] as const) {
+  for (const [term, vote] of [
+    [1, 1],
+    [2, 0],
+  ] as const) {
     const bench = leading({ vote: 1, log: [1, 1] });
     const { state } = bench;
     const { reads, tracker, awaitingCommit } = state;
     Object.assign(state, { electionElapsed: 3, heartbeatElapsed: 1, electionTimeout: 99, transferee: 3 });
-    Object.assign(state, { leaseGivenUp: true, pendingConfIndex: 2, uncommittedBytes: 9, owesCommitNotice: true });
+    Object.assign(state, {
+      leaseGivenUp: true,
+      pendingConfIndex: 2,
+      uncommittedBytes: 9,
+      owesCommitNotice: true,
+    });
     Object.assign(reads, { floor: 2, thriftySince: 5, asksEveryone: true, confirmedAt: 5 });
     reads.beat(5, state.id);
     awaitingCommit.add(raftId(2));
@@ -32,7 +40,14 @@ test('a former leader keeps nothing of its leadership, and keeps its vote only w
     assert.equal([reads.confirmedAt, reads.heartbeatPosition], [Number.NEGATIVE_INFINITY, 0]);
     assert.equal([reads.ackedIndex(state.id), tracker.grantedVotes], [undefined, []]);
     assert.equal([bench.those('isSpared'), bench.those('isDeferred')], [[], []]);
-    assert.equal(tracker.members.map(({ match, next }) => [match, next]), [[2, 3], [0, 3], [0, 3]]);
+    assert.equal(
+      tracker.members.map(({ match, next }) => [match, next]),
+      [
+        [2, 3],
+        [0, 3],
+        [0, 3],
+      ],
+    );
   }
 });
 
@@ -74,7 +89,10 @@ test('a membership change is pending at its own index, and a dropped one is not 
   const { state } = leading({ maxUncommittedBytes: 4 });
   const drafts = [entry(0, 0, 'a'), draftOf(change('add-voter', 4)), entry(0, 0, 'b')];
   state.uncommittedBytes = 1;
-  assert.equal([codeOf(() => proposeAsLeader(state, drafts)), state.pendingConfIndex], ['proposal-dropped', 0]);
+  assert.equal(
+    [codeOf(() => proposeAsLeader(state, drafts)), state.pendingConfIndex],
+    ['proposal-dropped', 0],
+  );
   state.uncommittedBytes = 0;
   proposeAsLeader(state, drafts);
   assert.equal([state.pendingConfIndex, state.takeAfterAppend()], [3, [appendReply(1, 1, 4)]]);
@@ -83,7 +101,10 @@ test('a membership change is pending at its own index, and a dropped one is not 
 test('only an empty change may follow in joint consensus, and only there', () => {
   const { state } = leading();
   proposeAsLeader(state, [draftOf({ transition: 'explicit', operations: [] })]);
-  assert.equal(state.log.unstable.next().map(({ type }) => type), ['normal']);
+  assert.equal(
+    state.log.unstable.next().map(({ type }) => type),
+    ['normal'],
+  );
 });
 
 /** A leader in a joint consensus that ends by itself. */
@@ -94,8 +115,13 @@ function joint(): Bench {
 }
 
 test('only a leader proposes to leave joint consensus, and only when no change is pending', () => {
-  for (const [fields, lastIndex] of [[{ pendingConfIndex: 1 }, 2], [{ pendingConfIndex: 2 }, 1], [{ role: 'follower' }, 1]] as const) {
-    const state = Object.assign(joint().state, fields);
+  for (const [fields, lastIndex] of [
+    [{ pendingConfIndex: 1 }, 2],
+    [{ pendingConfIndex: 2 }, 1],
+    [{ role: 'follower' }, 1],
+  ] as const) {
+    const { state } = joint();
+    Object.assign(state, fields);
     leaveJointIfDue(state);
     assert.is(state.log.lastIndex, lastIndex);
   }
@@ -104,7 +130,10 @@ test('only a leader proposes to leave joint consensus, and only when no change i
 test('a leader that leaves joint consensus hides no violated invariant', () => {
   const { state } = joint();
   state.log.committed = 9;
-  assert.is(codeOf(() => leaveJointIfDue(state)), 'invariant-violated');
+  assert.is(
+    codeOf(() => leaveJointIfDue(state)),
+    'invariant-violated',
+  );
 });
 
 test.run();

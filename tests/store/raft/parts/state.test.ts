@@ -16,9 +16,15 @@ const SNAPSHOT = { index: 9, term: 1, confState: confState([1, 2, 3]) };
 
 test('a sound state passes, also with a snapshot that is not stored yet', () => {
   const { state } = sound();
-  assert.is(codeOf(() => state.verify()), undefined);
+  assert.is(
+    codeOf(() => state.verify()),
+    undefined,
+  );
   state.log.restore(SNAPSHOT);
-  assert.is(codeOf(() => state.verify()), undefined);
+  assert.is(
+    codeOf(() => state.verify()),
+    undefined,
+  );
 });
 
 const CONTRADICTIONS: readonly [found: RegExp, cause: (bench: Bench) => unknown][] = [
@@ -47,7 +53,10 @@ test('the terms are checked from the applied entry on, and progress only at a le
   state.log.appliedTo(4, 0);
   bench.set(3, { next: 3 });
   Object.assign(state, { role: 'follower', leader: 2 });
-  assert.is(codeOf(() => state.verify()), undefined);
+  assert.is(
+    codeOf(() => state.verify()),
+    undefined,
+  );
 });
 
 test.run();

@@ -1,20 +1,49 @@
 /** @module Tests which messages change the term of a node, and what the reports of its storage change. */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { APPEND_THREAD, APPLY_THREAD, entriesBytes, type Message, NONE, raftId } from '../../../../src/store/raft/index.js';
+import {
+  APPEND_THREAD,
+  APPLY_THREAD,
+  entriesBytes,
+  type Message,
+  NONE,
+  raftId,
+} from '../../../../src/store/raft/index.js';
 import { RaftLog } from '../../../../src/store/raft/log/log.js';
 import { checkOrigin, stepMessage } from '../../../../src/store/raft/step.js';
 import { stub } from '../../../helpers/stubs.js';
-import { appendReply, codeOf, confState, entry, heartbeatReply, snapshotMessage, voteReply, voteRequest } from '../single-node.js';
+import {
+  appendReply,
+  codeOf,
+  confState,
+  entry,
+  heartbeatReply,
+  snapshotMessage,
+  voteReply,
+  voteRequest,
+} from '../single-node.js';
 import { Bench, leading } from './bench.js';
 
 test('storage messages come only from the own threads, and replies only from members', () => {
   const { state } = new Bench();
-  const codeFor = (type: Message['type'], from: number) => codeOf(() => checkOrigin(state, stub({ type, from })));
+  const codeFor = (type: Message['type'], from: number) =>
+    codeOf(() => checkOrigin(state, stub({ type, from })));
   for (const type of ['StorageAppend', 'StorageAppendReply', 'StorageApply', 'StorageApplyReply'] as const)
-    assert.equal([2, APPEND_THREAD, APPLY_THREAD].map(from => codeFor(type, from)), ['local-message', undefined, undefined]);
-  for (const type of ['AppendEntriesReply', 'RequestVoteReply', 'PreVoteReply', 'HeartbeatReply', 'ReadIndexReply'] as const)
-    assert.equal([2, 9].map(from => codeFor(type, from)), [undefined, 'peer-not-found']);
+    assert.equal(
+      [2, APPEND_THREAD, APPLY_THREAD].map(from => codeFor(type, from)),
+      ['local-message', undefined, undefined],
+    );
+  for (const type of [
+    'AppendEntriesReply',
+    'RequestVoteReply',
+    'PreVoteReply',
+    'HeartbeatReply',
+    'ReadIndexReply',
+  ] as const)
+    assert.equal(
+      [2, 9].map(from => codeFor(type, from)),
+      [undefined, 'peer-not-found'],
+    );
 });
 
 test('a higher term is adopted, except from a pre-vote and from its grant, and only a leader is followed', () => {
@@ -34,7 +63,14 @@ test('a higher term is adopted, except from a pre-vote and from its grant, and o
 
 test('a message of a higher term is handled after the term is adopted', () => {
   const { state } = new Bench();
-  stepMessage(state, { type: 'ReadIndexReply', from: raftId(2), to: state.id, term: 5, index: 7, context: 'r' });
+  stepMessage(state, {
+    type: 'ReadIndexReply',
+    from: raftId(2),
+    to: state.id,
+    term: 5,
+    index: 7,
+    context: 'r',
+  });
   assert.equal([state.readStates, state.role], [[{ index: 7, context: 'r' }], 'follower']);
 });
 
@@ -42,7 +78,10 @@ test('a vote request, a snapshot and a reply of an older term have no effect', (
   for (const message of [voteRequest(2, 1, [9, 4]), snapshotMessage(2, 1, [9, 1]), appendReply(2, 1, 1)]) {
     const { state, decisions } = new Bench({ term: 5 });
     stepMessage(state, message);
-    assert.equal([state.hasMessages, state.vote, state.leader, state.log.lastIndex, decisions], [false, NONE, NONE, 1, []]);
+    assert.equal(
+      [state.hasMessages, state.vote, state.leader, state.log.lastIndex, decisions],
+      [false, NONE, NONE, 1, []],
+    );
   }
 });
 
@@ -65,7 +104,15 @@ test('entries that are applied after a snapshot has passed them do not take the 
   const snapshot = { index: 9, term: 1, confState: confState([1, 2, 3]) };
   const to = state.id;
   state.log.restore(snapshot);
-  stepMessage(state, { type: 'StorageAppendReply', from: APPEND_THREAD, to, term: 1, index: 0, logTerm: 0, snapshot });
+  stepMessage(state, {
+    type: 'StorageAppendReply',
+    from: APPEND_THREAD,
+    to,
+    term: 1,
+    index: 0,
+    logTerm: 0,
+    snapshot,
+  });
   stepMessage(state, { type: 'StorageApplyReply', from: APPLY_THREAD, to, term: 0, entries: [entry(1, 1)] });
   assert.equal([state.log.applied, state.log.unstable.snapshot], [9, null]);
 });

@@ -1,7 +1,12 @@
 /** @module Tests which members a leader defers, and when their entries leave. */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { chooseDeferred, endThrift, hasDeferredEntries, sendDeferred } from '../../../../src/store/raft/thrift.js';
+import {
+  chooseDeferred,
+  endThrift,
+  hasDeferredEntries,
+  sendDeferred,
+} from '../../../../src/store/raft/thrift.js';
 import type { Progress } from '../../../../src/store/raft/tracker/progress.js';
 import type { NodeOptions } from '../single-node.js';
 import { leading } from './bench.js';
@@ -59,7 +64,10 @@ test('entries wait for a tick only at a deferred member that lacks them and is n
 });
 
 test('a tick and the end of thrift send entries only to deferred members, and the deferral outlasts a tick', () => {
-  for (const [send, deferred] of [[sendDeferred, [3]], [endThrift, []]] as const) {
+  for (const [send, deferred] of [
+    [sendDeferred, [3]],
+    [endThrift, []],
+  ] as const) {
     const bench = leading();
     bench.append('a');
     bench.set(3, { isDeferred: true });

@@ -22,7 +22,10 @@ test('a whole file is read and closed, also after an error', () => {
   assert.equal([readWholeFile(disk, 'a'), disk.take()], [ascii('abc'), 'open a log; read a 0+3; close a']);
   const error = diskBroken();
   disk.failAt('read', error);
-  assert.is(thrownBy(() => readWholeFile(disk, 'a')), error);
+  assert.is(
+    thrownBy(() => readWholeFile(disk, 'a')),
+    error,
+  );
   assert.equal(disk.openNames, []);
 });
 
@@ -41,7 +44,10 @@ test('a forwarding file passes each call and each result on', () => {
   file.sync(disk.done());
   file.syncNow();
   file.close();
-  assert.is(disk.take(), 'create a log; write a 1+6; truncate a 5; read a 2+4; sync a; done ok; syncNow a; close a');
+  assert.is(
+    disk.take(),
+    'create a log; write a 1+6; truncate a 5; read a 2+4; sync a; done ok; syncNow a; close a',
+  );
 });
 
 test.run();

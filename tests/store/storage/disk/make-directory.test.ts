@@ -28,7 +28,10 @@ test('each missing directory is created with the mode, from the root down', () =
   const top = parse(root).root;
   const made: unknown[] = [];
   const system = { statSync: () => undefined, mkdirSync: (...args: readonly unknown[]) => made.push(args) };
-  assert.is(withFs(system, () => makeDirectory(join(top, 'a'), 0o750)), top);
+  assert.is(
+    withFs(system, () => makeDirectory(join(top, 'a'), 0o750)),
+    top,
+  );
   assert.equal(made, [
     [top, { mode: 0o750 }],
     [join(top, 'a'), { mode: 0o750 }],
@@ -37,11 +40,16 @@ test('each missing directory is created with the mode, from the root down', () =
 
 test('a file in the place of the directory is an error', () => {
   writeFileSync(join(root, 'file'), '');
-  assert.is(codeOf(() => makeDirectory(join(root, 'file'))), 'EEXIST');
+  assert.is(
+    codeOf(() => makeDirectory(join(root, 'file'))),
+    'EEXIST',
+  );
 });
 
 test('a directory that cannot be created is an error', () => {
-  const error = withFs({ mkdirSync: failing('EROFS') }, () => codeOf(() => makeDirectory(join(root, 'never'))));
+  const error = withFs({ mkdirSync: failing('EROFS') }, () =>
+    codeOf(() => makeDirectory(join(root, 'never'))),
+  );
   assert.is(error, 'EROFS');
 });
 
@@ -51,7 +59,10 @@ test('a directory that another process has just created is no error', () => {
     create(path);
     throw systemError('EEXIST');
   };
-  assert.is(withFs({ mkdirSync: tooLate }, () => makeDirectory(join(root, 'raced'))), join(root, 'raced'));
+  assert.is(
+    withFs({ mkdirSync: tooLate }, () => makeDirectory(join(root, 'raced'))),
+    join(root, 'raced'),
+  );
 });
 
 /** Syncs a directory whose descriptor is 7. Returns the code of the error, and the calls of the system. */

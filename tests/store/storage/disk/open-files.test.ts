@@ -128,14 +128,20 @@ scenario(
   'win32',
 );
 
-scenario('a large file shrinks by 8 MiB at a time, with pauses that keep no program alive', (system, after, timers) => {
-  system.put('a', 24 * MIB);
-  assert.is(system.remove('a'), 'open a r+ 600; unlink a; truncate 1 16');
-  assert.equal([after(100), system.endCall(), after(4), after(1)], ['', '', '', 'truncate 1 8']);
-  assert.equal([system.endCall(), after(5)], ['', 'close 1']);
-  assert.equal([system.endCall(), after(100)], ['', '']);
-  assert.equal(timers.map(timer => timer.hasRef()), [false, false]);
-});
+scenario(
+  'a large file shrinks by 8 MiB at a time, with pauses that keep no program alive',
+  (system, after, timers) => {
+    system.put('a', 24 * MIB);
+    assert.is(system.remove('a'), 'open a r+ 600; unlink a; truncate 1 16');
+    assert.equal([after(100), system.endCall(), after(4), after(1)], ['', '', '', 'truncate 1 8']);
+    assert.equal([system.endCall(), after(5)], ['', 'close 1']);
+    assert.equal([system.endCall(), after(100)], ['', '']);
+    assert.equal(
+      timers.map(timer => timer.hasRef()),
+      [false, false],
+    );
+  },
+);
 
 scenario('a file that cannot be truncated is closed', system => {
   system.put('a', 24 * MIB);
@@ -164,40 +170,52 @@ scenario('a removed file stays whole until its last reader has closed it', syste
   assert.equal([system.calls.take(), system.endCall()], ['closeSync 1; close 3', '']);
 });
 
-scenario('readers of other files do not delay a removed file, also with the same number on another device', system => {
-  system.put('a', 2 * MIB, { ino: 7 });
-  system.put('neighbour', 2 * MIB, { ino: 8 });
-  system.put('elsewhere', 2 * MIB, { ino: 7, dev: -2 });
-  const readers = ['neighbour', 'elsewhere'].map(path => new OpenFile(path, 'r+'));
-  assert.match(system.remove('a'), /unlink a; close 3$/);
-  system.endCall();
-  for (const reader of readers) reader.close();
-});
+scenario(
+  'readers of other files do not delay a removed file, also with the same number on another device',
+  system => {
+    system.put('a', 2 * MIB, { ino: 7 });
+    system.put('neighbour', 2 * MIB, { ino: 8 });
+    system.put('elsewhere', 2 * MIB, { ino: 7, dev: -2 });
+    const readers = ['neighbour', 'elsewhere'].map(path => new OpenFile(path, 'r+'));
+    assert.match(system.remove('a'), /unlink a; close 3$/);
+    system.endCall();
+    for (const reader of readers) reader.close();
+  },
+);
 
 scenario('a file with another name is not truncated', system => {
   system.put('a', 20 * MIB, { nlink: 2 });
   assert.is(system.remove('a'), 'open a r+ 600; unlink a; closeSync 1');
 });
 
-scenario('a file that another program has deleted is not truncated, also if a removed file had its number', system => {
-  system.put('old', 2 * MIB, { ino: 7 });
-  system.remove('old');
-  system.endCall();
-  system.put('a', 20 * MIB, { ino: 7 });
-  const file = new OpenFile('a', 'r+');
-  system.unlink('a');
-  file.close();
-  assert.is(system.calls.take(), 'open a r+ 600; unlink a; closeSync 2');
-});
+scenario(
+  'a file that another program has deleted is not truncated, also if a removed file had its number',
+  system => {
+    system.put('old', 2 * MIB, { ino: 7 });
+    system.remove('old');
+    system.endCall();
+    system.put('a', 20 * MIB, { ino: 7 });
+    const file = new OpenFile('a', 'r+');
+    system.unlink('a');
+    file.close();
+    assert.is(system.calls.take(), 'open a r+ 600; unlink a; closeSync 2');
+  },
+);
 
 scenario('a failed removal is passed on, and leaves the file whole and closed', system => {
   system.put('a', 20 * MIB);
-  assert.is(codeOf(() => OpenFile.remove('a', failing('EPERM'))), 'EPERM');
+  assert.is(
+    codeOf(() => OpenFile.remove('a', failing('EPERM'))),
+    'EPERM',
+  );
   assert.is(system.calls.take(), 'open a r+ 600; closeSync 1');
 });
 
 scenario('the unlink decides about a file that cannot be examined', () => {
-  assert.is(codeOf(() => OpenFile.remove('absent', failing('EROFS'))), 'EROFS');
+  assert.is(
+    codeOf(() => OpenFile.remove('absent', failing('EROFS'))),
+    'EROFS',
+  );
 });
 
 test.run();

@@ -15,7 +15,10 @@ export const failing = (code: string) => (): never => {
 
 /** Runs `action` while `target` has other members. */
 export function withMembers<Result>(target: object, members: object, action: () => Result): Result {
-  const originals = Object.keys(members).map(name => ({ name, old: Object.getOwnPropertyDescriptor(target, name) }));
+  const originals = Object.keys(members).map(name => ({
+    name,
+    old: Object.getOwnPropertyDescriptor(target, name),
+  }));
   for (const [name, value] of Object.entries(members)) Object.defineProperty(target, name, { value });
   syncBuiltinESMExports();
   try {
@@ -27,7 +30,11 @@ export function withMembers<Result>(target: object, members: object, action: () 
 }
 
 /** Runs `action` while `node:fs` has other functions. */
-export const withFs = <Result>(functions: object, action: () => Result): Result => withMembers(fs, functions, action);
+export const withFs = <Result>(functions: object, action: () => Result): Result =>
+  withMembers(fs, functions, action);
 
-export const onPlatform = <Result>(platform: NodeJS.Platform, functions: object, action: () => Result): Result =>
-  withMembers(process, { platform }, () => withFs(functions, action));
+export const onPlatform = <Result>(
+  platform: NodeJS.Platform,
+  functions: object,
+  action: () => Result,
+): Result => withMembers(process, { platform }, () => withFs(functions, action));

@@ -83,8 +83,14 @@ function withSyncs(action: (syncs: Syncs) => void): void {
 
 test('the name of each new directory is made durable in its parent', () => {
   const path = join(root, 'a', 'b');
-  assert.equal(syncedBy(() => new RealDisk(path)), [join(root, 'a'), root]);
-  assert.equal(syncedBy(() => new RealDisk(path)), []);
+  assert.equal(
+    syncedBy(() => new RealDisk(path)),
+    [join(root, 'a'), root],
+  );
+  assert.equal(
+    syncedBy(() => new RealDisk(path)),
+    [],
+  );
 });
 
 test('only the owner may enter a new directory', () => {
@@ -105,13 +111,19 @@ test('the list has only files, sorted by name', () => {
   mkdirSync(join(root, 'directory'));
   assert.equal(disk.list(), ['a', 'b', 'c']);
   const unsorted = ['b', 'c', 'a'].map(name => ({ name, isFile: () => true }));
-  assert.equal(withFs({ readdirSync: () => unsorted }, () => disk.list()), ['a', 'b', 'c']);
+  assert.equal(
+    withFs({ readdirSync: () => unsorted }, () => disk.list()),
+    ['a', 'b', 'c'],
+  );
 });
 
 test('on Windows, removed files are not listed, and the next start unlinks them', () => {
   const disk = new RealDisk(root);
   for (const name of ['a.removed', 'log']) writeFileSync(join(root, name), '');
-  assert.equal(onPlatform('win32', {}, () => disk.list()), ['log']);
+  assert.equal(
+    onPlatform('win32', {}, () => disk.list()),
+    ['log'],
+  );
   onPlatform('win32', {}, () => new RealDisk(root));
   assert.equal(readdirSync(root), ['log']);
 });
@@ -121,9 +133,15 @@ test('files are created, opened, truncated, renamed and removed in the directory
   const created = disk.create('a', 'log');
   created.write(ascii('abcdef'), 0);
   created.close();
-  assert.is(codeOf(() => disk.create('a', 'log')), 'already-exists');
+  assert.is(
+    codeOf(() => disk.create('a', 'log')),
+    'already-exists',
+  );
   disk.rename('a', 'b');
-  assert.is(codeOf(() => disk.open('a', 'log')), 'not-found');
+  assert.is(
+    codeOf(() => disk.open('a', 'log')),
+    'not-found',
+  );
   const opened = disk.open('b', 'log');
   opened.truncate(4);
   assert.equal([opened.name, opened.size()], ['b', 4]);
@@ -136,7 +154,13 @@ test('files are created, opened, truncated, renamed and removed in the directory
 test('a read or a write continues where the system has stopped', () => {
   const file = new RealDisk(root).create('a', 'log');
   const calls = new Calls();
-  type Transfer = (descriptor: number, bytes: Uint8Array, offset: number, length: number, at: number) => number;
+  type Transfer = (
+    descriptor: number,
+    bytes: Uint8Array,
+    offset: number,
+    length: number,
+    at: number,
+  ) => number;
   const byThrees =
     (transfer: Transfer): Transfer =>
     (descriptor, bytes, offset, length, at) => {
@@ -226,7 +250,12 @@ test('a closed file refuses each call, also while a sync keeps its descriptor op
     file.close();
     disk.syncMode = 'blocking';
     const bytes = new Uint8Array(1);
-    const calls = [() => file.size(), () => file.read(bytes, 0), () => file.write(bytes, 0), () => file.truncate(1)];
+    const calls = [
+      () => file.size(),
+      () => file.read(bytes, 0),
+      () => file.write(bytes, 0),
+      () => file.truncate(1),
+    ];
     for (const call of [...calls, () => sync(file), () => file.syncNow()]) assert.is(codeOf(call), 'disk-io');
     assert.equal([take(), end()], ['', 'close; done ok']);
   });

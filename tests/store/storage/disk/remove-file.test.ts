@@ -21,8 +21,14 @@ function callsOf(platform: NodeJS.Platform, action: () => void): string {
 }
 
 test('outside Windows, a file is only unlinked, and an error is passed on', () => {
-  assert.is(callsOf('linux', () => removeFile(PATH)), `unlinkSync ${PATH}`);
-  assert.is(onPlatform('linux', { unlinkSync: failing('EIO') }, () => codeOf(() => removeFile(PATH))), 'EIO');
+  assert.is(
+    callsOf('linux', () => removeFile(PATH)),
+    `unlinkSync ${PATH}`,
+  );
+  assert.is(
+    onPlatform('linux', { unlinkSync: failing('EIO') }, () => codeOf(() => removeFile(PATH))),
+    'EIO',
+  );
 });
 
 test('on Windows, a file gets a new unique name in its directory before it is unlinked', () => {
@@ -32,7 +38,8 @@ test('on Windows, a file gets a new unique name in its directory before it is un
 });
 
 test('on Windows, a file counts as removed once it is renamed', () => {
-  const errorWith = (system: object): string => onPlatform('win32', system, () => codeOf(() => removeFile(PATH)));
+  const errorWith = (system: object): string =>
+    onPlatform('win32', system, () => codeOf(() => removeFile(PATH)));
   assert.is(errorWith({ renameSync: () => {}, unlinkSync: failing('EBUSY') }), 'none');
   assert.is(errorWith({ renameSync: failing('ENOENT'), unlinkSync: () => {} }), 'ENOENT');
 });
@@ -45,8 +52,14 @@ test('only on Windows, a name that ends with .removed counts as gone', () => {
 
 test('only on Windows, a start unlinks the files that count as gone', () => {
   const unlinks = `unlinkSync ${join('node', 'a.removed')}; unlinkSync ${join('node', 'b.removed')}`;
-  assert.is(callsOf('win32', () => finishRemovals('node')), `readdirSync node; ${unlinks}`);
-  assert.is(callsOf('linux', () => finishRemovals('node')), '');
+  assert.is(
+    callsOf('win32', () => finishRemovals('node')),
+    `readdirSync node; ${unlinks}`,
+  );
+  assert.is(
+    callsOf('linux', () => finishRemovals('node')),
+    '',
+  );
 });
 
 test.run();

@@ -47,14 +47,23 @@ test('the owner learns of each change of a name, and the next thread finds the f
   disk.remove('b');
   disk.syncDirectory();
   assert.is(told.take(), 'put c 1; put b 2; put a 3; rename a d; rename d a; remove b');
-  assert.equal([disk.list(), nextDisk().list()], [['a', 'c'], ['a', 'c']]);
+  assert.equal(
+    [disk.list(), nextDisk().list()],
+    [
+      ['a', 'c'],
+      ['a', 'c'],
+    ],
+  );
   assert.equal(readWholeFile(nextDisk(), 'a'), ascii('in a'));
 });
 
 test('a call with a wrong name fails, and the owner learns nothing', () => {
   const { told, disk, bufferFor } = setUp();
   bufferFor('a');
-  assert.is(codeOf(() => disk.create('a', 'log')), 'already-exists');
+  assert.is(
+    codeOf(() => disk.create('a', 'log')),
+    'already-exists',
+  );
   for (const call of [() => disk.open('b', 'log'), () => disk.rename('b', 'a'), () => disk.remove('b')])
     assert.is(codeOf(call), 'not-found');
   assert.equal([told.take(), disk.list()], ['', ['a']]);
@@ -101,7 +110,10 @@ test('at most eight buffers are kept, and only for files of the same use', () =>
   for (const name of names) bufferFor(name, 'bulk');
   for (const name of names) disk.remove(name);
   assert.is(bufferFor('log'), 10);
-  assert.equal(names.map(name => bufferFor(name, 'bulk')).sort((a, b) => a - b), [1, 2, 3, 4, 5, 6, 7, 8, 11]);
+  assert.equal(
+    names.map(name => bufferFor(name, 'bulk')).sort((a, b) => a - b),
+    [1, 2, 3, 4, 5, 6, 7, 8, 11],
+  );
 });
 
 test('the buffer of a file that this thread has never opened is not used again', () => {
@@ -127,8 +139,14 @@ test('a file may have exactly the largest size, with any number of addresses at 
   for (const sizes of [SIZES, FEW_ADDRESSES, { ...SIZES, firstReserveBytes: 4096 * KIB }]) {
     const file = setUp(sizes).disk.create('a', 'log');
     file.write(ascii('x'), SIZES.fileBytesMax - 1);
-    assert.is(codeOf(() => file.write(ascii('x'), SIZES.fileBytesMax)), 'disk-full');
-    assert.is(codeOf(() => file.truncate(SIZES.fileBytesMax + 1)), 'disk-full');
+    assert.is(
+      codeOf(() => file.write(ascii('x'), SIZES.fileBytesMax)),
+      'disk-full',
+    );
+    assert.is(
+      codeOf(() => file.truncate(SIZES.fileBytesMax + 1)),
+      'disk-full',
+    );
     assert.is(file.size(), SIZES.fileBytesMax);
   }
 });
@@ -141,7 +159,12 @@ test('a file that outgrows its addresses moves to a buffer for twice its size, a
     file.truncate(size);
     return told.take();
   };
-  assert.equal([64 * KIB, 64 * KIB + 1, 128 * KIB + 2, 128 * KIB + 3].map(toldAt), ['', 'put a 3', '', 'put a 4']);
+  assert.equal([64 * KIB, 64 * KIB + 1, 128 * KIB + 2, 128 * KIB + 3].map(toldAt), [
+    '',
+    'put a 3',
+    '',
+    'put a 4',
+  ]);
 });
 
 test('all handles follow a file that has moved, and its new buffer is used again after the last of them', () => {
@@ -192,7 +215,12 @@ test('a read ends with its target or with the file', () => {
     const target = ascii('...');
     return [file.read(target, position), new TextDecoder().decode(target)];
   };
-  assert.equal([1, 3, 5, 6].map(readAt), [[3, 'bcd'], [2, 'de.'], [0, '...'], [0, '...']]);
+  assert.equal([1, 3, 5, 6].map(readAt), [
+    [3, 'bcd'],
+    [2, 'de.'],
+    [0, '...'],
+    [0, '...'],
+  ]);
 });
 
 test('a sync succeeds at once, and a closed file refuses each call', () => {
@@ -202,7 +230,12 @@ test('a sync succeeds at once, and a closed file refuses each call', () => {
   sync();
   file.close();
   const bytes = new Uint8Array(0);
-  const calls = [() => file.size(), () => file.read(bytes, 0), () => file.write(bytes, 0), () => file.truncate(1)];
+  const calls = [
+    () => file.size(),
+    () => file.read(bytes, 0),
+    () => file.write(bytes, 0),
+    () => file.truncate(1),
+  ];
   for (const call of [...calls, sync, () => file.syncNow()]) assert.is(codeOf(call), 'disk-io');
   assert.equal([file.name, results], ['a', [null]]);
 });
