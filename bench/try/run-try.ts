@@ -42,7 +42,7 @@ export async function tryCommand(
   if (!output.startsWith('{')) throw new Error(`raftkv try -- ${command.join(' ')}: ${errors}`);
   const result = JSON.parse(output) as TryResult;
   if (result.verdict === 'fail' && result.seed === null)
-    throw new Error(`${command.join(' ')} fails without faults: ${result.failure}`);
+    throw new Error(`${command.join(' ')} fails without faults: ${result.failure}\n${result.output}`);
   return { result, ms };
 }
 
