@@ -60,7 +60,7 @@ const jest = (folder: string): Way => ({
 
 const vitest = (folder: string, ...words: readonly string[]): Way => ({
   program: `${folder}/node_modules/vitest/vitest.mjs`,
-  words: ['--run', '--globals', '--testTimeout', '30000', ...words],
+  words: ['--run', TEST, '--globals', '--testTimeout', '30000', ...words],
   plugIn: [['--retry', '1', '--config', 'plug-in.mjs'], AROUND],
 });
 
