@@ -9,7 +9,7 @@ import { flakyFinding } from './diagnosis.js';
 import type { Evidence, FaultRun, FindingList, JudgedFinding } from './finding-list.js';
 import { expiryRulings } from './findings/expiry.js';
 import { racesIn, rulingsIn } from './findings/find.js';
-import type { CallErrors } from './findings/record.js';
+import type { CallErrors, RecordOptions } from './findings/record.js';
 import { KnownScripts } from './known-scripts.js';
 import { inconclusive, isProof, isProofOrRisk, type Ruling } from './rules.js';
 import { firedFaultsIn, hasFailed, type ObservedRun, type RunFaults, type Runs } from './run.js';
@@ -34,7 +34,7 @@ function callErrorsOf({ hookReport }: ObservedRun): CallErrors {
 export function patternsIn(
   run: ObservedRun,
   baselines: readonly ObservedRun[],
-  endsAsUsual = false,
+  known: Pick<RecordOptions, 'endsAsUsual' | 'isSuite'> = {},
 ): readonly Ruling[] {
   const passesOwnChecks = !hasFailed(run);
   if (run.injections.some(expiryOf))
@@ -42,7 +42,7 @@ export function patternsIn(
   // The record does not explain the data if a fault has changed keys, or if the program has run twice.
   if (!run.isRecordComplete) return [];
   const baseline = baselines.map(({ events }) => events);
-  const options = { ...run, passesOwnChecks, baseline, endsAsUsual, callErrors: callErrorsOf(run) };
+  const options = { ...run, ...known, passesOwnChecks, baseline, callErrors: callErrorsOf(run) };
   return (run.injections.some(startsSecondRequest) ? racesIn : rulingsIn)(run.events, options);
 }
 

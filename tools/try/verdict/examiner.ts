@@ -103,7 +103,7 @@ export class Examiner {
       other != null && accepts(acceptanceFor(finding), other);
     if (testsScriptReload(run)) return isSame(ruleOnScriptReload(run, baselines)?.finding);
     if (finding.kind === 'other-data') return isSame(otherDataIn(run, baselines)?.finding);
-    const visible = [...crashesIn(run), ...patternsIn(run, baselines)];
+    const visible = [...crashesIn(run), ...patternsIn(run, baselines, { isSuite: this.#runs.isSuite })];
     if (visible.some(other => other.rule === rule && isSame(other.finding))) return true;
     // The failure of the run belongs to another bug then.
     if (visible.some(other => isProof(other) && !isSame(other.finding))) return false;
@@ -123,11 +123,13 @@ export class Examiner {
   *#addPatterns(faultRun: FaultRun, isPlanned: boolean): Runs<readonly Ruling[]> {
     const runs = this.#runs;
     const { run } = faultRun;
-    let patterns = patternsIn(run, yield* runs.baselines(faultRun));
+    const { isSuite } = runs;
+    let patterns = patternsIn(run, yield* runs.baselines(faultRun), { isSuite });
     if (patterns.some(isProofOrRisk)) {
       const baselines = yield* runs.baselines(faultRun, BASELINE_RUNS);
       const usual = baselines.map(outcomeOf);
-      patterns = patternsIn(run, baselines, !hasFailed(run) && endsAsUsual(outcomeOf(run), usual));
+      const isUsual = !hasFailed(run) && endsAsUsual(outcomeOf(run), usual);
+      patterns = patternsIn(run, baselines, { isSuite, endsAsUsual: isUsual });
       if (!hasFailed(run)) patterns = patterns.map(each => withOtherOutput(each, outcomeOf(run), usual));
     }
     for (const ruling of patterns) {

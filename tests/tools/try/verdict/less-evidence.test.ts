@@ -46,6 +46,29 @@ const trimmed = (): Recording => pushed().call(1, 'lpop recent', { told: '"a"' }
 const lostPop = (): Recording => pushed().lost(1, 'lpop recent');
 const poppedAgain = (): Recording => lostPop().call(9, 'lpop recent', { told: '"b"' });
 
+test('without the hook, a repeated call of a suite may be the retry of a test, unless its library resends', () => {
+  const ofLibrary = (name: string): Recording => new Recording().call(0, `client setinfo lib-name ${name}`);
+  const once = (name: string): Recording => ofLibrary(name).call(1, 'rpush jobs a');
+  const twice = (name: string): Recording => ofLibrary(name).lost(1, 'rpush jobs a').call(9, 'rpush jobs a');
+  const rulesOf = (struck: Recording, calm: Recording, isSuite = true): string => {
+    const [run, baseline] = [observe(() => [struck], []), observe(() => [calm], [])];
+    return namesOf(patternsIn(run, [baseline], { isSuite })).join();
+  };
+  assert.equal(
+    [rulesOf(twice('node-redis'), once('node-redis')), rulesOf(poppedAgain(), trimmed())],
+    ['tolerable-state sent-twice', 'tolerable-state taken-and-lost'],
+  );
+  assert.equal(
+    [
+      rulesOf(twice('node-redis'), once('node-redis'), false),
+      rulesOf(hooked(twice('node-redis')), hooked(once('node-redis'))),
+      rulesOf(twice('go-redis(,go1.23)'), once('go-redis(,go1.23)')),
+      rulesOf(poppedAgain(), trimmed(), false),
+    ],
+    [...Array(3).fill('data-harmed sent-twice'), 'data-harmed taken-and-lost'],
+  );
+});
+
 test('a lost pop is a risk if the caller saw the error, and a proof if the client or the program took the next element', () => {
   const pop = { id: '1', words: ['lpop'], source: null };
   const rulesSeeing = (recording: Recording, seen: Partial<HookReport>): string =>

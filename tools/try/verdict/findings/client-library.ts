@@ -17,6 +17,8 @@ export interface ClientLibrary {
 interface CommandProfiles {
   /** Describes who retries a command that got no reply. */
   readonly sendsAgain: string;
+  /** True if the library, with its default settings, may resend such a command without an error. */
+  readonly resends?: true;
   /** The same for MULTI … EXEC, if it is different. */
   readonly sendsTransactionsAgain?: string;
   /** Describes who retries a command that was rejected. */
@@ -30,6 +32,7 @@ interface CommandProfiles {
 const RETRY_PROFILES: Readonly<Record<string, CommandProfiles>> = {
   // Source: built/Redis.js, redis/RedisOptions.js and redis/event_handler.js of 6.0.0
   ioredis: {
+    resends: true,
     sendsAgain:
       'ioredis retries commands that got no reply, unless autoResendUnfulfilledCommands is false (6.1.0 and later then reject them; in 6.0.0 their promises never settle)',
     // Source: abortIncompletePipelines
@@ -48,6 +51,7 @@ const RETRY_PROFILES: Readonly<Record<string, CommandProfiles>> = {
   },
   // Source: options.go and error.go of 9.22.0
   'go-redis': {
+    resends: true,
     sendsAgain:
       'go-redis retries commands that got no reply MaxRetries times; 0 means three times, and only -1 turns retries off (v9)',
     afterRefusal:
@@ -56,6 +60,7 @@ const RETRY_PROFILES: Readonly<Record<string, CommandProfiles>> = {
   },
   // Source: redis/client.py, connection.py and _defaults.py of 6.0.0 and 8.1.0
   'redis-py': {
+    resends: true,
     sendsAgain:
       'redis-py retries commands that got no reply as often as its option retry allows. By default, Redis() retries three times in 6.0.0 and ten times in 8.1.0, and from_url() never; before 6.0.0, retry needs retry_on_error too',
     // Source: Pipeline._disconnect_raise_reset and Redis.transaction of 4.3.4

@@ -30,6 +30,8 @@ export interface RecordOptions {
   readonly endsAsUsual?: boolean;
   /** True if the program ended without an error, whatever the data is. */
   readonly passesOwnChecks?: boolean;
+  /** True if the program is a whole test suite. */
+  readonly isSuite?: boolean;
   /** Absent if the calls come from no run of a program. Without a hook, both lists are empty. */
   readonly callErrors?: CallErrors;
 }
@@ -50,6 +52,7 @@ export class ProgramRecord {
   readonly baselineEvents: readonly (readonly RecordedEvent[])[];
   readonly endsAsUsual: boolean;
   readonly passesOwnChecks: boolean;
+  readonly isSuite: boolean;
   readonly callErrors: CallErrors | null;
   readonly events: readonly RecordedEvent[];
   /** Positions in the record, counted from 1. Empty until the first finding. */
@@ -70,6 +73,7 @@ export class ProgramRecord {
     this.usual = this.baselineEvents.map(operationsIn);
     this.endsAsUsual = options.endsAsUsual ?? false;
     this.passesOwnChecks = options.passesOwnChecks ?? false;
+    this.isSuite = options.isSuite ?? false;
     this.callErrors = options.callErrors ?? null;
     this.#beganAtMs = options.beganAtMs ?? events[0]?.atMs ?? 0;
     this.#faults = options.faults ?? new Map();

@@ -11,6 +11,7 @@ import type { FindingKind } from '../../../../../src/contract/calls/finding.js';
 import type { Finding } from '../../finding.js';
 import type { RuleName } from '../../rules.js';
 import { isMove } from '../change.js';
+import { retryProfileOf } from '../client-library.js';
 import { isDeletion, isDelivery, isTaken, shareKey, storedBy } from '../operation.js';
 import { isCache } from './cache.js';
 import { countsInExpiringKey, logsNewEvent, mayStepVersion, onlyKeepsBooks } from './counters.js';
@@ -168,6 +169,22 @@ export const DESIGNS: readonly Design[] = [
       'a retry took effect twice, but the program reads this key and its checks pass. That is harmless for a version number or a reader that skips duplicates, and wrong for a count or a list of orders',
     advice:
       'Check the value in the program, or make the retry harmless with a script that remembers the id of the event',
+  },
+  {
+    name: 'a test that its runner repeats',
+    excuses: ['sent-twice', 'taken-and-lost'],
+    // A library that resends hides the error, so the test does not fail.
+    matches: ({ record, operation }) =>
+      record.isSuite &&
+      operation.call.origin === undefined &&
+      retryProfileOf(record.libraryOf(operation.call)).resends !== true &&
+      record.repetitionsOf(operation).length > 0,
+    allows: 'its keys',
+    rule: 'tolerable-state',
+    doubt:
+      'without the hook, try cannot tell who has sent the call again. That is harmless if the runner has retried a failed test, and wrong if the program or its client has retried the call',
+    advice:
+      'Unless the runner retries tests, make the retry harmless with a script that remembers the id of the event',
   },
   {
     name: 'a lock that only saves work',
