@@ -523,6 +523,28 @@ test('a write after an unguarded read of its value is an untested race', () => {
   assert.equal([racesAfter('watch used', '"1"'), racesAfter('set lock 1 nx', '"1"')], [[], []]);
 });
 
+test('a claim stays an untested race although the program survives it, and an update does not', () => {
+  const racesAfterOrders = (read: string, before: string, after: string, hasFailed = false): number => {
+    const other = { connection: 2 };
+    const recording = new Recording().call(0, read, { told: before }).call(1, 'set name 5');
+    const { events } = recording.call(60, read, { ...other, told: after });
+    const search = new Search(['order'], events);
+    for (let attempt = search.next(); attempt; attempt = search.next())
+      search.report(attempt, { events, wasInjected: true, hasFailed });
+    assert.ok(search.coverage.orders.tried > 0);
+    return search.coverage.untestedRaces.length;
+  };
+  const claim = ['exists name', '(integer) 0', '(integer) 1'] as const;
+  assert.equal(
+    [
+      racesAfterOrders(...claim),
+      racesAfterOrders(...claim, true),
+      racesAfterOrders('get name', '"4"', '"5"'),
+    ],
+    [1, 0, 0],
+  );
+});
+
 test('a look and a claim, a read and a removal, or a count and an addition are an untested race', () => {
   const countOf = (read: string, told: string, write: string): number =>
     new Search(['order'], new Recording().call(0, read, { told }).call(1, write).events).coverage

@@ -12,7 +12,13 @@ export type NodeTestEvent = { readonly atMs: number; readonly from: number } & (
   /** An entry appears in a message for the first time. In all messages, `value` stands for its command. */
   | { readonly kind: 'entry'; readonly value: number; readonly index: number; readonly command: string }
   | { readonly kind: 'crashed' }
-  | { readonly kind: 'applied'; readonly index: number; readonly command: string }
+  /** `isIgnored`: `CommandValid` is false, so the tester takes the message for no command. */
+  | {
+      readonly kind: 'applied';
+      readonly index: number;
+      readonly command: string;
+      readonly isIgnored: boolean;
+    }
   /** `lost`: `Call` has returned false. */
   | { readonly kind: 'delivered' | 'returned' | 'lost'; readonly id: number }
   | {
@@ -59,6 +65,8 @@ export interface Rpc {
   handling: 'not delivered' | 'running' | 'agreed' | 'refused' | 'answered';
   /** What the caller saw. */
   call: 'open' | 'returned' | 'lost';
+  /** Absent while the call is open. */
+  endedAtMs?: number;
 }
 
 function handlingOf(reply: Json): Rpc['handling'] {
@@ -82,7 +90,10 @@ export function rpcsIn(events: readonly TestEvent[]): readonly Rpc[] {
     if (rpc === undefined) continue;
     if (event.kind === 'delivered') rpc.handling = 'running';
     else if (event.kind === 'reply') rpc.handling = handlingOf(event.body);
-    else if (event.kind === 'returned' || event.kind === 'lost') rpc.call = event.kind;
+    else if (event.kind === 'returned' || event.kind === 'lost') {
+      rpc.call = event.kind;
+      rpc.endedAtMs = event.atMs;
+    }
   }
   return [...rpcs.values()];
 }

@@ -50,7 +50,7 @@ class TestTraffic {
         return;
       }
       case 'applied':
-        this.#apply(node, this.#writes.get(`${event.index} ${event.command}`) ?? []);
+        if (!event.isIgnored) this.#apply(node, this.#writes.get(`${event.index} ${event.command}`) ?? []);
         return;
       case 'lost':
         return;

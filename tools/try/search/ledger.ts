@@ -7,7 +7,7 @@ import { isPubSub, type ProgramCall } from './calls.js';
 import { type CallState, type Coverage, STATES, type StepCounts, type StepResult } from './coverage.js';
 import type { FaultKind } from './fault-kinds.js';
 import type { PlannedFault } from './planned-fault.js';
-import { rewritesIn } from './rewrites.js';
+import { rewritesIn, updatesIn } from './rewrites.js';
 import type { Site } from './sites.js';
 
 /** The state of the calls of a site: that of the first result which one of its steps has. */
@@ -23,6 +23,7 @@ export class Ledger {
   readonly excluded = new Map<Site, CallState>();
   readonly #counts = new Map<Site | CallState, number>();
   readonly #rewrites: ReadonlySet<Site>;
+  readonly #updates: ReadonlySet<Site>;
   readonly #knowsRequests: boolean;
 
   /** @param sites those of the program's own calls. The others are made by tests */
@@ -33,6 +34,7 @@ export class Ledger {
     }
     const own = calls.filter(call => sites.has(call));
     this.#rewrites = new Set(rewritesIn(own).flatMap(call => sites.get(call) ?? []));
+    this.#updates = new Set(updatesIn(own).flatMap(call => sites.get(call) ?? []));
     this.#knowsRequests = own.length > 0 && unhookedIn(own).length === 0;
   }
 
@@ -65,11 +67,11 @@ export class Ledger {
     const calls = Object.fromEntries(STATES.map(state => [state, 0])) as Record<CallState, number>;
     for (const [entry, count] of this.#counts)
       calls[typeof entry === 'string' ? entry : stateOf(entry)] += count;
-    // After a second request, the checks of the test say nothing, so only a proof ends the doubt.
+    // A race that the program survives proves nothing, because its checks may not look at the harm. Only a lost update always shows.
+    const isDecided = ({ site, isAlone }: PlannedFault, result: StepResult): boolean =>
+      result === 'failed' || (result === 'survived' && !isAlone && this.#updates.has(site));
     const raced = new Set(
-      steps.flatMap(([{ kind, site, isAlone }, result]) =>
-        kind === 'order' && (result === 'failed' || (result === 'survived' && !isAlone)) ? site : [],
-      ),
+      steps.flatMap(([step, result]) => (step.kind === 'order' && isDecided(step, result) ? step.site : [])),
     );
     return {
       sites: [...rows].map(([{ label, source }, results]) => ({ site: label, source, results })),

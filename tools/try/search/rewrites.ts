@@ -84,6 +84,9 @@ export const rewritesIn = (calls: readonly ProgramCall[]): readonly ProgramCall[
   ...writesOf(LIMIT, calls),
 ];
 
+/** Returns those of them that replace a value. If such a race does harm, the record shows a lost update. */
+export const updatesIn = (calls: readonly ProgramCall[]): readonly ProgramCall[] => writesOf(UPDATE, calls);
+
 /** Lets a second copy of the test come between the read and the write. */
 export function planSecondRequests(
   run: SeenRun,

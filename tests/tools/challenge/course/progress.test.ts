@@ -42,8 +42,8 @@ class Run {
     return this.#call({ from: 0, to, method: 'AppendEntries' }, body, fate);
   }
 
-  apply(from: number, index = 1): this {
-    return this.wait(5).add({ kind: 'applied', from, index, command: '100' });
+  apply(from: number, index = 1, isIgnored = false): this {
+    return this.wait(5).add({ kind: 'applied', from, index, command: '100', isIgnored });
   }
 
   #call(link: object, body: object, fate: Fate): this {
@@ -101,6 +101,17 @@ test('a committed command names the nodes that did not apply it, and a wrong ind
   );
 });
 
+test('an ApplyMsg whose CommandValid is false does not count as applied', () => {
+  assert.is(
+    told(replicated().apply(0, 1, true).apply(1, 1, true))[5],
+    'applied: on no node. The tester ignored the ApplyMsg of n0, n1, because CommandValid was false.',
+  );
+  assert.is(
+    told(replicated().apply(0).apply(1, 1, true))[5],
+    'applied: on n0, but not on n1, n2. The last of them applied it 5 ms after Start. The tester ignored the ApplyMsg of n1, because CommandValid was false.',
+  );
+});
+
 test('a repeated Start counts from its first copy, and an earlier use of the same command does not count', () => {
   assert.is(told(replicated().start(2))[1], 'started: on n0, at index 1 in term 1.');
   assert.match(
@@ -123,6 +134,16 @@ test('a failed election says who asked whom, and which call was still open', () 
     'started: on no node. Start returned false in 1 call.',
     lines[0],
   ]);
+});
+
+test('a vote request from before the last 5 s belongs to its campaign, and tells how long it has blocked', () => {
+  const run = elected().wait(1_000);
+  const id = run.lines.length;
+  run.vote(2, 0, 3, 'open').wait(6_500).add({ kind: 'lost', from: 2, id }).vote(2, 1, 3, 'refused');
+  assert.is(
+    progressOf('expected one leader, got none', run.lines)[3],
+    '  n2 asked for votes in 1 term. In term 3 it asked n0, n1: the request did not reach n0, and the call at raft.go:7 blocked for 6500 ms; n1 refused. It sent no heartbeat.',
+  );
 });
 
 test('another complaint, or a recording that ends early, tells nothing', () => {

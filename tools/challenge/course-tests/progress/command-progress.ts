@@ -95,20 +95,27 @@ function committedText({ start, leader = 'the leader', requests }: Attempt): str
 
 function appliedText(starts: readonly StartCall[], start: StartCall, { events, nodes }: RecordedRun): string {
   if (!events.some(({ kind }) => kind === 'listens')) return 'not on enough nodes, as the test says';
-  const applied = events.flatMap(event =>
+  const messages = events.flatMap(event =>
     event.kind === 'applied' && event.command === start.command && event.atMs >= start.atMs ? [event] : [],
   );
-  const [first] = applied;
-  if (first === undefined) return 'on no node. No ApplyMsg with the command arrived on applyCh';
+  if (messages.length === 0) return 'on no node. No ApplyMsg with the command arrived on applyCh';
+  const applied = messages.filter(({ isIgnored }) => !isIgnored);
   const applying = [...new Set(applied.map(({ from }) => idOf(from)))];
+  const ignored = without([...new Set(messages.map(({ from }) => idOf(from)))], ...applying);
+  const invalid =
+    ignored.length === 0
+      ? ''
+      : `. The tester ignored the ApplyMsg of ${listed(ignored)}, because CommandValid was false`;
+  const [first] = applied;
+  if (first === undefined) return `on no node${invalid}`;
   const others = without(nodes, ...applying);
   const lastMs = applied.findLast(({ index }) => index === first.index)?.atMs ?? first.atMs;
   const where =
     others.length === 0 ? `${listed(applying)}` : `${listed(applying)}, but not on ${listed(others)}`;
   const when = `The last of them applied it ${Math.round(lastMs - start.atMs)} ms after Start`;
   return starts.some(({ index }) => index === first.index)
-    ? `on ${where}. ${when}`
-    : `on ${where}. Its CommandIndex is ${first.index}, but Start returned index ${start.index}`;
+    ? `on ${where}. ${when}${invalid}`
+    : `on ${where}. Its CommandIndex is ${first.index}, but Start returned index ${start.index}${invalid}`;
 }
 
 /** @param command as the events show it */

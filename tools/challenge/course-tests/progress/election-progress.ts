@@ -11,12 +11,17 @@ import { highestTerm, type RecordedRun } from './recorded-run.js';
 
 /** The course's tests look for a leader for about this long. */
 const WINDOW_S = 5;
+/** A call that takes this long outlasts an election timeout. */
+const LONG_CALL_MS = 1_000;
 
-function voteText({ to, atMs, handling, call, sender }: Rpc, endMs: number): string {
+function voteText({ to, atMs, endedAtMs, handling, call, sender }: Rpc, endMs: number): string {
   const open = `the call at ${sender} was still open after ${Math.round(endMs - atMs)} ms`;
   if (handling === 'running') return `the handler of ${to} did not return, and ${open}`;
-  if (handling === 'not delivered')
-    return `the request did not reach ${to}${call === 'open' ? `, and ${open}` : ''}`;
+  if (handling === 'not delivered') {
+    const waitedMs = Math.round((endedAtMs ?? atMs) - atMs);
+    const blocked = waitedMs < LONG_CALL_MS ? '' : `, and the call at ${sender} blocked for ${waitedMs} ms`;
+    return `the request did not reach ${to}${call === 'open' ? `, and ${open}` : blocked}`;
+  }
   const answer = `${to} ${{ agreed: 'granted its vote', refused: 'refused', answered: 'replied' }[handling]}`;
   if (call === 'returned') return answer;
   return `${answer}, but ${call === 'open' ? open : 'the reply was lost'}`;
@@ -24,7 +29,8 @@ function voteText({ to, atMs, handling, call, sender }: Rpc, endMs: number): str
 
 function campaignText(node: string, requests: readonly Rpc[], run: RecordedRun): string {
   const term = highestTerm(requests);
-  const ofTerm = requests.filter(request => (request.term ?? 0) === term);
+  // The campaign may have begun long before its last request.
+  const ofTerm = run.voteRequests.filter(request => request.from === node && (request.term ?? 0) === term);
   const lastByPeer = new Map(ofTerm.map(request => [request.to, request]));
   const asked = [...lastByPeer.values()].sort((one, other) => one.to.localeCompare(other.to));
   const notAsked = without(run.nodes, node, ...lastByPeer.keys());

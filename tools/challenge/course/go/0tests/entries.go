@@ -116,6 +116,6 @@ func Applied(applyCh, message interface{}) {
 	node, isKnown := appliers[reflect.ValueOf(applyCh).Pointer()]
 	shown := inspect.Fields(message)
 	if applied, hasCommand := shown["command"].(command); hasCommand && isKnown && node.start == starts[node.from] {
-		record("applied", fields{"from": node.from, "index": shown["commandIndex"], "command": commandText(applied.value)})
+		record("applied", fields{"from": node.from, "index": shown["commandIndex"], "command": commandText(applied.value), "isIgnored": shown["commandValid"] == false})
 	}
 }
