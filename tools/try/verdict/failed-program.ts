@@ -146,7 +146,9 @@ function* lostReply(runs: CheckRuns, faultRun: FaultRun, seen: Ruling): Runs<Rul
   const write = LostWrite.in(run, baselines, source => runs.list.hasRetryFindingAt(source));
   if (write === null || (hasFailedCall && !write.isVisible)) return null;
   const ruling = programFailed(write.finding(exitText(run.end)));
-  if (runs.isListed(faultRun, ruling)) return ruling;
+  // The record lists a lost element before any control run, so that entry does not explain a hang.
+  const mayHideHang = hasHung(run) && ruling.finding.kind === 'taken-and-lost';
+  if (!mayHideHang && runs.isListed(faultRun, ruling)) return ruling;
   const { withIt, control: withoutWrite } = write.schedules;
   // An outage does more than lose this reply. The reply is only to blame if its loss alone is enough.
   if (write.ownFault === undefined && !hasFailed(yield* runs.run(faultRun, withIt, hungIn(run)))) return null;

@@ -209,10 +209,10 @@ export class LostWrite {
       const remedy = `${recovery ?? cure}; ${sendsAgain(record.libraryOf(first.call), first)}`;
       return record.finding({ kind, text, harm, remedy }, again ? [first, again] : [first]);
     };
-    if (again === undefined)
-      return isTaken(first) && this.hasChangedData && recovery === null
-        ? found('taken-and-lost', 'The program continued without it', TAKEN_ADVICE)
-        : found('unconfirmed', 'The program continued without it', CHECK_OUTCOME);
+    // The same pop gets the next element, so it repeats nothing.
+    if (isTaken(first) && this.hasChangedData && recovery === null)
+      return found('taken-and-lost', 'The program continued without it', TAKEN_ADVICE);
+    if (again === undefined) return found('unconfirmed', 'The program continued without it', CHECK_OUTCOME);
     const isSame = again.identity === first.identity;
     const later = `${Math.round(again.call.atMs - first.call.atMs)} ms later`;
     if (isSame && retry?.effect.changes.length === 0) {

@@ -69,6 +69,28 @@ test('without the hook, a repeated call of a suite may be the retry of a test, u
   );
 });
 
+test('a worker that reads its queue before it waits again has lost a job, and a bounded list that does so may not have', () => {
+  const rulesOf = (pop: string): string => {
+    const struck = pushed().lost(1, pop).call(5, 'llen recent', { told: '(integer) 2' }).call(9, pop);
+    return rulesIn([struck, FAILED], pushed().call(1, pop)).join();
+  };
+  assert.equal(['brpop recent 1', 'rpop recent'].map(rulesOf), [
+    'data-harmed taken-and-lost',
+    'tolerable-state taken-and-lost',
+  ]);
+});
+
+test('a lost pop whose element was on its way to another key is one proof, although the caller saw the error', () => {
+  const moved = trimmed().call(2, 'rpush done a', ONE);
+  const atLines = (recording: Recording): Recording =>
+    withEach(hooked(recording), at => ({ source: `move.js:${at}` }));
+  const pop = { id: '1', words: ['lpop'], source: null };
+  const hookReport = { ...NOTHING_SEEN, rejected: [pop], failedWith: pop };
+  assert.equal(rulesIn([atLines(lostPop()), { ...FAILED, hookReport }], atLines(moved)), [
+    'data-harmed taken-and-lost',
+  ]);
+});
+
 test('a lost pop is a risk if the caller saw the error, and a proof if the client or the program took the next element', () => {
   const pop = { id: '1', words: ['lpop'], source: null };
   const rulesSeeing = (recording: Recording, seen: Partial<HookReport>): string =>

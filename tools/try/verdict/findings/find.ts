@@ -28,7 +28,8 @@ const isExplainedBy = (lost: readonly Ruling[], { finding }: Ruling): boolean =>
 /** Returns the findings with their rules, ordered by the time of their first call. */
 export function rulingsIn(events: readonly RecordedEvent[], options: RecordOptions = {}): readonly Ruling[] {
   const record = new ProgramRecord(settleUnknown(events), options);
-  const lost = takenAndLost(record);
+  const halves = halfDone(record);
+  const lost = takenAndLost(record, halves);
   const rulings = [
     ...sentTwice(record),
     ...lost,
@@ -37,7 +38,7 @@ export function rulingsIn(events: readonly RecordedEvent[], options: RecordOptio
     ...lockOvertime(record),
     ...lostUpdates(record),
     ...claimedTwice(record),
-    ...halfDone(record).filter(ruling => !isExplainedBy(lost, ruling)),
+    ...halves.filter(ruling => !isExplainedBy(lost, ruling)),
     ...leftOpen(record),
     ...reconnectStorm(record),
     ...retryStorms(record),

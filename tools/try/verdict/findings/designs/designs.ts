@@ -145,7 +145,8 @@ export const DESIGNS: readonly Design[] = [
   {
     name: 'an element that the program discards',
     excuses: ['taken-and-lost'],
-    matches: ({ record, operation }) => isTaken(operation) && hasCallerSeenError(record, operation),
+    matches: ({ record, operation, isHalfOfMove }) =>
+      isTaken(operation) && isHalfOfMove !== true && hasCallerSeenError(record, operation),
     allows: 'its keys',
     rule: 'tolerable-state',
     doubt:

@@ -15,6 +15,7 @@ import {
   type ProgramOperation,
   shareKey,
   storedBy,
+  waits,
 } from '../operation.js';
 import type { ProgramRecord } from '../record.js';
 import { effectsOf } from '../replay.js';
@@ -105,7 +106,12 @@ export function hasCallerSeenError(record: ProgramRecord, pop: ProgramOperation)
   if (callErrors === null) return false;
   if (origin !== undefined && !callErrors.rejected.includes(origin.id)) return false;
   if (precedesHttpError === true || callErrors.passedOn.includes(origin?.id ?? '')) return true;
-  const next = record.nextAfter(pop, each => shareKey(each, pop) && record.isSameClient(pop.call, each.call));
+  // A read may decide whether a bounded list needs another pop. A worker that reconnects may read its queue too, but then waits again.
+  const counts = (each: ProgramOperation): boolean => each.isWrite || !waits(pop);
+  const next = record.nextAfter(
+    pop,
+    each => counts(each) && shareKey(each, pop) && record.isSameClient(pop.call, each.call),
+  );
   return next?.identity !== pop.identity;
 }
 

@@ -17,6 +17,8 @@ export interface Suspect {
   readonly operation: ProgramOperation;
   readonly effect?: Replayed | undefined;
   readonly retry?: Retry | undefined;
+  /** For a pop: whether the program writes the element to another key in a run without faults. */
+  readonly isHalfOfMove?: boolean;
   /** For a lock: what its holder wrote after it had expired. */
   readonly lateWrites?: readonly ProgramOperation[];
 }

@@ -9,7 +9,7 @@ import { replyText } from '../../../../../src/contract/calls/reply-text.js';
 import { wordText } from '../../../../../src/contract/calls/word-text.js';
 import { hasTrait } from '../../../../../src/store/kv/execution/usage.js';
 import { isArrayReply, type Reply } from '../../../../../src/store/kv/replies/reply.js';
-import type { Ruling } from '../../rules.js';
+import { isProof, type Ruling } from '../../rules.js';
 import { designOf, weightOf } from '../designs/designs.js';
 import {
   type DataCommand,
@@ -26,13 +26,16 @@ import { effectsOf } from '../replay.js';
 export const TAKEN_ADVICE =
   'Move elements to a second list with LMOVE, or use a stream with a consumer group, and remove them when the work is done';
 
-export const takenAndLost = (record: ProgramRecord): readonly Ruling[] =>
+/** @param halfDone the writes of this record that lack their second half */
+export const takenAndLost = (record: ProgramRecord, halfDone: readonly Ruling[]): readonly Ruling[] =>
   [...effectsOf(record.operations, record.operations.filter(isTaken))].flatMap(([operation, effect]) => {
     if (effect.changes.length === 0 || isPutBack(record, operation, effect.reply)) return [];
     const harm = `${replyText(effect.reply)} was removed from the store, and no client received it`;
     const text = `${record.lostText(operation)}: ${harm}`;
+    const line = record.events.indexOf(operation.call) + 1;
+    const isHalfOfMove = halfDone.some(half => isProof(half) && half.finding.calls[0]?.line === line);
     const { rule, ...weight } = weightOf(
-      designOf('taken-and-lost', { record, operation, effect }),
+      designOf('taken-and-lost', { record, operation, effect, isHalfOfMove }),
       TAKEN_ADVICE,
     );
     return [record.ruling(rule, { kind: 'taken-and-lost', text, harm, ...weight }, [operation])];
