@@ -164,6 +164,8 @@ export async function openCluster(
       if (!isAlone || spec.dataDirectory !== null) await awaitServing(cluster, spec.hosts?.self ?? null);
       if (spec.hosts !== null) await awaitVote(cluster, spec.hosts.self);
     }
+    // The nodes go on for a while after `stop`, so the waits above may have succeeded.
+    options.signal?.throwIfAborted();
     isStarted = true;
     return cluster;
   } catch (error) {
