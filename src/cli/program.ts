@@ -32,12 +32,23 @@ const prepare = (command: Command): void => {
 export const runProgram = async (program: Command, argv: readonly string[]): Promise<number> => {
   prepare(program);
   try {
+    refuseHostOption(commandMeant(program, argv), argv);
     await program.parseAsync(argv);
     return Number(process.exitCode ?? EXIT_OK);
   } catch (error) {
     return report(error, program, argv);
   }
 };
+
+/** redis-cli takes its host from `-h`. Here, `client -h HOST put KEY VALUE` would print the help and exit with 0, as if it had stored the value. */
+function refuseHostOption(command: Command, argv: readonly string[]): void {
+  if (!command.options.some(({ long }) => long === '--connect')) return;
+  const own = argv.includes('--') ? argv.slice(0, argv.indexOf('--')) : argv;
+  if (!own.includes('-h')) return;
+  const [host, ...rest] = own.slice(own.indexOf('-h') + 1);
+  if (host === undefined || host.startsWith('-') || rest.length === 0) return;
+  throw new InvalidOperation('-h prints the help: to name a host, write --connect HOST:PORT');
+}
 
 const report = async (error: unknown, program: Command, argv: readonly string[]): Promise<number> => {
   if (error instanceof CommanderError && error.exitCode === 0) return EXIT_OK;

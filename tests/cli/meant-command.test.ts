@@ -41,6 +41,15 @@ test('a typographic dash and an option before its command are named', () => {
   );
 });
 
+test('the host option of redis-cli is refused, and -h still prints the help', () => {
+  const refused = raftkv('client', '-h', '127.0.0.1', 'put', 'k', 'v');
+  assert.equal([refused.code, refused.stdout], [2, '']);
+  assert.match(refused.stderr, /-h prints the help: to name a host, write --connect HOST:PORT/);
+  const help = raftkv('client', '-h', 'put');
+  assert.is(help.code, 0);
+  assert.match(help.stdout, /put KEY VALUE/);
+});
+
 test('an address is no config', () => {
   const { code, stderr } = raftkv('status', '127.0.0.1:7000');
   assert.is(code, 2);
