@@ -57,6 +57,9 @@ export const currentListOf = ({ hosts, moves = [] }: ClusterRecord): HostList | 
 
 export const encodeClusterFile = (content: ClusterFile): string => `${JSON.stringify(content, null, 2)}\n`;
 
+/** A record without `hasStarted` would let a node that has lost its disk return as the same member. */
+const isNodeRecord = (record: NodeRecord): boolean => isResidence({ ...record, host: '' });
+
 /** @throws DataDirectoryError */
 export function parseClusterFile(text: string, file: string): ClusterFile {
   let format: unknown;
@@ -68,7 +71,7 @@ export function parseClusterFile(text: string, file: string): ClusterFile {
       content.format <= NEWEST_LEVEL &&
       typeof content.clusterId === 'string' &&
       Number.isInteger(content.founders) &&
-      Array.isArray(content.nodes) &&
+      content.nodes.every(isNodeRecord) &&
       (content.hosts === undefined || isHostList(content.hosts)) &&
       (content.moves === undefined || content.moves.every(isHostMove)) &&
       (content.servers === undefined || Array.isArray(content.servers)) &&
