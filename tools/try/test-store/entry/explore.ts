@@ -12,7 +12,7 @@ import type { BodyEnd, ExploreCoverage, ExploreFailure } from './protocol.js';
 import type { StoreThread } from './store-thread.js';
 
 export interface ExploreOptions {
-  /** Kinds of fault; default `reply`, `connect`, `order`, `noscript`, and a `delay` that lasts only as long as the function runs. */
+  /** Kinds of fault; default `reply`, `connect`, `order`, `noscript`, `expire`, and a `delay` that lasts only as long as the function runs. */
   readonly faults?: readonly Exclude<FaultKind, 'crash'>[];
   /** Maximum number of runs under faults. Default: one for each fault and order. */
   readonly runs?: number;
