@@ -7,7 +7,7 @@
 import type { ClusterStatus } from '../../contract/status/status.js';
 import { ControlError } from '../common/rpc/control-error.js';
 import { LONGEST_TIMER_MS } from '../common/time/real-time.js';
-import { canServe } from '../control/status/can-serve.js';
+import { canServe, hasVote } from '../control/status/can-serve.js';
 import { leadingRaft, progressOf, STALL_LIMIT_MS } from '../runtime/catch-up.js';
 import type { Cluster } from './cluster.js';
 
@@ -71,16 +71,16 @@ export async function awaitServing(cluster: Pick<Cluster, 'waitFor'>, self: stri
 
 /** Waits until the leader has given the vote to the serving nodes of the host. It does so soon after they have caught up. */
 export async function awaitVote(cluster: Pick<Cluster, 'status' | 'waitFor'>, self: string): Promise<void> {
-  const hasVote = (status: ClusterStatus): boolean => {
+  const haveVotes = (status: ClusterStatus): boolean => {
     const own = status.nodes.filter(
       node => node.host === self && node.state === 'up' && node.health?.state === 'ok',
     );
     const raft = leadingRaft(status);
-    return own.every(({ node }) => raft?.voters.includes(node) === true && !raft.learners.includes(node));
+    return own.every(node => raft !== null && hasVote(raft, node));
   };
-  if (hasVote(await cluster.status())) return;
+  if (haveVotes(await cluster.status())) return;
   try {
-    await cluster.waitFor(hasVote, { timeoutMs: VOTE_LIMIT_MS });
+    await cluster.waitFor(haveVotes, { timeoutMs: VOTE_LIMIT_MS });
   } catch (error) {
     if (!(error instanceof ControlError) || error.code !== 'timeout') throw error;
   }

@@ -17,3 +17,15 @@ export function canServe(status: ClusterStatus, node: NodeStatus): boolean {
   if (leader === null || !isFit(node) || node.raft?.leader !== leader) return false;
   return hasReachableLeader(status) && !isCut(status, leader, node.node);
 }
+
+/**
+ * Whether the running incarnation of the node votes. A node that is both a voter and a learner has lost the data of its vote. The node may
+ * report that before the leader does.
+ *
+ * @param members the members as the leader reports them
+ */
+export const hasVote = (
+  members: Record<'voters' | 'learners', readonly number[]>,
+  { node, raft }: NodeStatus,
+): boolean =>
+  members.voters.includes(node) && !members.learners.includes(node) && raft?.learners.includes(node) !== true;

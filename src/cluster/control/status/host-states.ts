@@ -4,7 +4,7 @@
  * @module
  */
 import type { ClusterStatus, HostStatus, NodeStatus } from '../../../contract/status/status.js';
-import { canServe } from './can-serve.js';
+import { canServe, hasVote } from './can-serve.js';
 
 /**
  * - `added`: the host is in the list, but none of its nodes has joined.
@@ -60,8 +60,7 @@ export function hostRows(status: ClusterStatus): readonly HostRow[] {
       canServe: serving.length > 0,
       problem: serving.length > 0 ? '' : problemOf(status, host, own[0]),
       voters: host.nodes.filter(node => voters.includes(node)).length,
-      // A node that is a learner too has lost the data of its vote.
-      servingVoters: serving.filter(({ node }) => voters.includes(node) && !learners.includes(node)).length,
+      servingVoters: serving.filter(node => hasVote({ voters, learners }, node)).length,
     };
   });
 }
