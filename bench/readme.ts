@@ -26,10 +26,11 @@ const othersCores = watchOthers();
  * Replaces the text between `<!-- PLACE:begin -->` and `<!-- PLACE:end -->`. If the machine has been busy since this program started, the
  * page stays as it is, and the exit code is 1.
  *
+ * @param cores the cores that other programs have used
  * @throws Error if the marks are missing
  */
-export function writeIntoReadme(place: keyof typeof PAGES, text: string): void {
-  const busy = busyText(othersCores());
+export function writeIntoReadme(place: keyof typeof PAGES, text: string, cores = othersCores()): void {
+  const busy = busyText(cores);
   if (busy !== null) {
     say(`${PAGES[place]} is unchanged, because ${busy}`);
     process.exitCode = 1;

@@ -9,6 +9,7 @@ import { once } from 'node:events';
 import { appendFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { coresInUse } from '../busy-machine.js';
 import type { BenchFlags } from '../flags.js';
 import { describeMachine } from '../machine.js';
 import { writeIntoReadme } from '../readme.js';
@@ -35,19 +36,22 @@ async function run(folder: string, command: string, ...args: readonly string[]):
 export async function benchBuild(flags: BenchFlags): Promise<void> {
   const { path, remove } = scratchFolder('build');
   const steps: Step[] = [];
-  const add = (step: string, seconds: number, goal: number): void => {
+  // The process of esbuild outlives the build, so its time would count as that of another program. This mode samples the load between the steps.
+  let othersCores = 0;
+  const add = async (step: string, seconds: number, goal: number): Promise<void> => {
     steps.push({ step, seconds, goal });
     say(`${step}: ${seconds.toFixed(1)} s`);
+    if (flags.readme) othersCores = Math.max(othersCores, await coresInUse());
   };
   const build = join('scripts', 'build.js');
   try {
     await run(path, 'git', 'clone', '-q', ROOT, '.');
-    add('`npm ci`, with a warm cache', await run(path, 'npm', 'ci', '--prefer-offline'), 30);
+    await add('`npm ci`, with a warm cache', await run(path, 'npm', 'ci', '--prefer-offline'), 30);
     rmSync(join(path, 'dist'), { recursive: true });
-    add('build', await run(path, process.execPath, build), 8);
+    await add('build', await run(path, process.execPath, build), 8);
     appendFileSync(join(path, 'src', 'store', 'raft', 'raft.ts'), '// One more line.\n');
-    add('build after one changed line', await run(path, process.execPath, build), 3);
-    if (!flags.quick) add('`npm test`', await run(path, 'npm', 'test'), 180);
+    await add('build after one changed line', await run(path, process.execPath, build), 3);
+    if (!flags.quick) await add('`npm test`', await run(path, 'npm', 'test'), 180);
   } finally {
     remove();
   }
@@ -57,6 +61,6 @@ export async function benchBuild(flags: BenchFlags): Promise<void> {
   );
   const lines = ['| what | time | goal |', '|---|---|---|', ...rows];
   process.stdout.write(flags.json ? `${JSON.stringify(steps)}\n` : `${lines.join('\n')}\n`);
-  if (flags.readme) writeIntoReadme('build', [describeMachine(), '', ...lines].join('\n'));
+  if (flags.readme) writeIntoReadme('build', [describeMachine(), '', ...lines].join('\n'), othersCores);
   say(`kept in ${keepResult('build', steps)}`);
 }
