@@ -33,6 +33,7 @@ const RELEASES = [
   { commit: '409d913', level: 6, later: null, refusal: /newer version .* run that\n$/ },
   { commit: 'c380c25', level: 7, later: null, refusal: /newer version .* run that\n$/ },
   { commit: '42651a0', level: 8, later: null, refusal: /newer version .* run that\n$/ },
+  { commit: '4d31698', level: 9, later: null, refusal: /newer version .* run that\n$/ },
 ];
 const PORT = await freePorts(10);
 const HOSTS = ['127.0.0.1', '127.0.0.2', '127.0.0.3'];

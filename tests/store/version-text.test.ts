@@ -12,7 +12,13 @@ import { NEWEST_FORMAT } from '../../src/store/storage/segment-header.js';
 import { versionText } from '../../src/store/version-text.js';
 
 /** The highest level of each minor version from 0.3 on. A row never changes: a new level needs a new version. */
-const LEVEL_OF_VERSION: Readonly<Record<string, number>> = { '0.3': 6, '0.4': 7, '0.5': 8, '0.6': 9 };
+const LEVEL_OF_VERSION: Readonly<Record<string, number>> = {
+  '0.3': 6,
+  '0.4': 7,
+  '0.5': 8,
+  '0.6': 9,
+  '0.7': 10,
+};
 
 const minorVersion = programVersion().split('.').slice(0, 2).join('.');
 

@@ -13,7 +13,7 @@ import { type ErrorReply, error } from './replies/reply.js';
 
 export const FIRST_LEVEL = 1;
 /** Newest level that this build supports. */
-export const NEWEST_LEVEL = 9;
+export const NEWEST_LEVEL = 10;
 /** Level from which the time and the memory that a command may take are limited, and scripts leave no state behind. */
 export const BOUNDED_LEVEL = 5;
 /** Level from which a record that a limit stops is undone, and a full entry defers its remaining records. */

@@ -32,6 +32,7 @@ const RELEASES = [
   { commit: '409d913', level: 6 },
   { commit: 'c380c25', level: 7 },
   { commit: '42651a0', level: 8 },
+  { commit: '4d31698', level: 9 },
 ];
 const SEED = 7;
 const COMMANDS = triesOf(40_000);
