@@ -11,7 +11,7 @@ import { HistoryWriter } from '../history/history-file.js';
 import { type KeyDistribution, KeySpace } from '../workloads/key-space.js';
 import type { Draw, Workload, WorkloadCall } from '../workloads/workload.js';
 import { WORKLOADS, type WorkloadName } from '../workloads/workloads.js';
-import { outcomeOf } from './load-client.js';
+import { type LoadClient, outcomeOf } from './load-client.js';
 import { LoadCounters } from './load-counters.js';
 import { type Backlog, runOpenLoop } from './open-loop.js';
 import { type RecordedOperation, socketClient } from './socket-client.js';
@@ -58,20 +58,30 @@ export async function runLoad(task: LoadTask, connect?: ConnectInThread): Promis
   const writer = new HistoryWriter(task.historyPath);
   const counters = new LoadCounters(task.counters);
   try {
-    const clients = task.clientNumbers.map(number => runClient(number, task, writer, counters, connect));
-    return (await Promise.all(clients)).filter(backlog => backlog !== null);
+    const clients = task.clientNumbers.map(number => openClient(number, task, writer, counters, connect));
+    if (task.isOpenLoop && task.ratePerClient !== null)
+      return await runOnSchedule(clients, task.ratePerClient * clients.length, task, counters);
+    await Promise.all(clients.map(client => runAlone(client, task, counters)));
+    return [];
   } finally {
     writer.close();
   }
 }
 
-async function runClient(
+interface TaskClient {
+  readonly number: number;
+  readonly client: LoadClient;
+  /** Draws the next call. @param lateMs time since the call was due */
+  readonly next: (lateMs?: number) => WorkloadCall;
+}
+
+function openClient(
   number: number,
   task: LoadTask,
   writer: HistoryWriter,
   counters: LoadCounters,
   connect: ConnectInThread | undefined,
-): Promise<Backlog | null> {
+): TaskClient {
   const { zeroNs, clients, nodes, timeoutMs, phase, access, stale } = task;
   let hasFailed = false;
   let lateMs = 0;
@@ -94,26 +104,53 @@ async function runClient(
       hasFailed = operation.ok !== true;
     },
   });
-  const endsAt = performance.now() + task.durationMs;
-  const pace = new Pace(task.ratePerClient, new LoadRandom(task.seed ^ 0x5bd1e995, number));
   const nextCall = callsOf(number, task);
   // At a node that is cut off, each write waits for its timeout. Without a read after it, a short run could miss the stale data of that node.
   const readShareAfterFailure = stale && task.readShare > 0 ? 1 : task.readShare;
-  const next = (): WorkloadCall => nextCall(hasFailed ? readShareAfterFailure : task.readShare);
+  const next = (sinceDueMs = 0): WorkloadCall => {
+    lateMs = sinceDueMs;
+    return nextCall(hasFailed ? readShareAfterFailure : task.readShare);
+  };
   counters.countStartedClient();
-  if (task.isOpenLoop && task.ratePerClient !== null) {
-    return runOpenLoop({
-      callsPerSecond: task.ratePerClient,
+  return { number, client, next };
+}
+
+const paceOf = (rate: number | null, { seed }: LoadTask, client: number): Pace =>
+  new Pace(rate, new LoadRandom(seed ^ 0x5bd1e995, client));
+
+/** Runs an open loop, in which all clients of this thread share one schedule. */
+async function runOnSchedule(
+  clients: readonly TaskClient[],
+  callsPerSecond: number,
+  task: LoadTask,
+  counters: LoadCounters,
+): Promise<readonly Backlog[]> {
+  const pace = paceOf(callsPerSecond, task, clients[0]?.number ?? 0);
+  try {
+    const backlog = await runOpenLoop({
+      callsPerSecond,
       gapMs: () => pace.gapMs(),
-      endsAtMs: endsAt,
+      endsAtMs: performance.now() + task.durationMs,
       isStopped: () => counters.stopped,
-      call: leave =>
-        client.call(() => {
-          lateMs = leave();
-          return next();
-        }),
-    }).finally(() => client.close());
+      clients: clients.map(
+        ({ client, next }) =>
+          leave =>
+            client.call(() => next(leave())),
+      ),
+    });
+    return backlog === null ? [] : [backlog];
+  } finally {
+    for (const { client } of clients) client.close();
   }
+}
+
+async function runAlone(
+  { number, client, next }: TaskClient,
+  task: LoadTask,
+  counters: LoadCounters,
+): Promise<void> {
+  const endsAt = performance.now() + task.durationMs;
+  const pace = paceOf(task.ratePerClient, task, number);
   await client.run({
     isOver: () => performance.now() >= endsAt || counters.stopped,
     pauseMs: () => {
@@ -122,7 +159,6 @@ async function runClient(
     },
     next,
   });
-  return null;
 }
 
 /** Returns a function that creates the calls of one client. The client alternates between its workloads, and the seed determines the calls. */

@@ -60,6 +60,8 @@ export interface PhaseOptions {
 const DEFAULT_VALUE_BYTES = 16;
 /** Few threads by default: one core is enough for thousands of calls per second, and the cluster needs the others. */
 const DEFAULT_THREADS = 2;
+/** Only the clients of one thread share their due calls. So an open loop takes a further thread only for each this many calls a second. */
+const OPEN_LOOP_RATE_PER_THREAD = 2_000;
 /** Phases can run at the same time. */
 const MAX_PHASES_AT_ONCE = 4;
 /** Number of attempts to read a key at the end of the run. */
@@ -169,7 +171,11 @@ export class Load {
     };
     const pool = this.#pool;
     if (pool === null) return runLoad({ ...task, clientNumbers: numbers }, this.#options.connect);
-    const threads = Math.min(pool.options.maxThreads, clients);
+    const useful =
+      task.isOpenLoop && phase.rate !== undefined
+        ? Math.ceil(phase.rate / OPEN_LOOP_RATE_PER_THREAD)
+        : clients;
+    const threads = Math.min(pool.options.maxThreads, clients, useful);
     const backlogs = await Promise.all(
       Array.from({ length: threads }, (_, thread) =>
         pool.run({ ...task, clientNumbers: numbers.filter((__, at) => at % threads === thread) }),
