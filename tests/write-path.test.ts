@@ -44,7 +44,7 @@ const AROUND: ReadonlySet<string> = new Set([
   'src/store/storage/disk/faulty-disk.ts',
 ]);
 
-const TICKER = 'src/store/node/ticker.ts';
+const TICKER = 'src/store/node/loop/ticker.ts';
 
 /** Number of `SET` commands during which a file was noted. */
 const noted = new Map<string, number>();

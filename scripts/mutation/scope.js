@@ -29,7 +29,7 @@ const AREAS = [
 /** Modules of these areas that only describe a node, check it, or imitate a disk. */
 const GUARD_NO_DATA = [
   /^src\/store\/raft\/status\.js$/,
-  /^src\/store\/node\/(debug|driver-status|key-sample|observation|trace\/.*)\.js$/,
+  /^src\/store\/node\/(status|trace)\/.*\.js$/,
   /^src\/store\/storage\/(explain|inspect|disk\/(faulty|memory|dry-run)-disk)\.js$/,
   /^src\/cluster\/data\/(inspect-data|file-reasons|stored-size)\.js$/,
   /^src\/cluster\/hosts\/(refusal-log|host-report|fault-sync|fault-table|host-clients)\.js$/,

@@ -7,8 +7,8 @@
 import { NodeLoop } from '../cluster/node-worker/node-loop.js';
 import { LogClock } from '../store/node/clock/log-clock.js';
 import { NodeDriver } from '../store/node/driver.js';
-import { Proposals } from '../store/node/requests/proposals.js';
 import { Resender } from '../store/node/resend/resender.js';
+import { Proposals } from '../store/node/writes/proposals.js';
 import type { RaftConfig } from '../store/raft/config.js';
 import { refuseVote } from '../store/raft/election.js';
 import { RaftLog } from '../store/raft/log/log.js';

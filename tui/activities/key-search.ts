@@ -4,7 +4,7 @@
  * @module
  */
 import type { SearchProgress } from '../../src/explain/view/activity-views.js';
-import type { KeyFilter } from '../../src/store/node/key-sample.js';
+import type { KeyFilter } from '../../src/store/node/status/key-sample.js';
 import type { KeySources, Replica } from './key-sources.js';
 
 /** Maximum number of listed keys. The search counts further matches. */

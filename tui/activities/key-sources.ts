@@ -12,7 +12,7 @@ import type { ClusterHandle } from '../../src/cluster/control/handle.js';
 import { debugValueOf } from '../../src/cluster/control/old-texts.js';
 import type { ClusterStatus } from '../../src/contract/status/status.js';
 import { isForeign } from '../../src/explain/view/status-facts.js';
-import type { KeyFilter, KeyPage, KeyValues } from '../../src/store/node/key-sample.js';
+import type { KeyFilter, KeyPage, KeyValues } from '../../src/store/node/status/key-sample.js';
 import type { ReadValue } from '../state/replicas.js';
 
 /** Time after which a node counts as silent. */

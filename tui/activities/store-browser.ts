@@ -7,7 +7,7 @@ import { nodeNames } from '../../src/base/display/format.js';
 import { messageOf } from '../../src/base/text/errors.js';
 import type { ClusterStatus } from '../../src/contract/status/status.js';
 import type { StoredKey, StoreView } from '../../src/explain/view/activity-views.js';
-import type { KeyFilter } from '../../src/store/node/key-sample.js';
+import type { KeyFilter } from '../../src/store/node/status/key-sample.js';
 import { type Replicas, type ReplicatedKey, type Standing, standingOf } from '../state/replicas.js';
 import { keyReport } from './key-report.js';
 import { KeySearch } from './key-search.js';

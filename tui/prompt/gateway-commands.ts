@@ -10,7 +10,7 @@ import type { ClientAccess } from '../../src/base/config/client-access.js';
 import { quoteBytes } from '../../src/cluster/chaos/language/quote.js';
 import { parseQuietly } from '../../src/cluster/chaos/local-files.js';
 import type { ClusterHandle, CommandResult } from '../../src/cluster/control/handle.js';
-import type { DriverStatus } from '../../src/store/node/driver-status.js';
+import type { DriverStatus } from '../../src/store/node/status/driver-status.js';
 
 const TIMEOUT_MS = 10_000;
 

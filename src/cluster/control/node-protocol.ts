@@ -10,7 +10,7 @@ import type { EventDetail } from '../../contract/status/event-detail.js';
 import type { ClusterStatus } from '../../contract/status/status.js';
 import type { HostList } from '../../store/kv/host-list.js';
 import type { ControlRequest, ControlResult } from '../../store/node/control.js';
-import type { BatchIdentity, Observation, ObservationQuery } from '../../store/node/observation.js';
+import type { BatchIdentity, Observation, ObservationQuery } from '../../store/node/status/observation.js';
 import type { RaftId } from '../../store/raft/types/ids.js';
 import type { SharedFileChange, SharedFiles } from '../../store/storage/disk/shared-memory-disk.js';
 import type { ClusterAction, DiskFault } from '../common/actions/action.js';

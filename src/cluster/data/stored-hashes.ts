@@ -8,7 +8,7 @@ import { readFileSync } from 'node:fs';
 import { rename, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { hashText } from '../../store/kv/values/content-hash.js';
-import { type HashCheckpoint, usualHash } from '../../store/node/checkpoints.js';
+import { type HashCheckpoint, usualHash } from '../../store/node/apply/checkpoints.js';
 import type { DataDirectory } from './data-directory.js';
 
 const FILE = 'state-hashes';

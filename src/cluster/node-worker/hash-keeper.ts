@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { Comparison, HashCheckpoint } from '../../store/node/checkpoints.js';
+import type { Comparison, HashCheckpoint } from '../../store/node/apply/checkpoints.js';
 import { NO_HASHES, readStoredHashes, type StoredHashes, writeStoredHashes } from '../data/stored-hashes.js';
 
 const KEPT_HASHES = 16;

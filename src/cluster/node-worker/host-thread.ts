@@ -31,7 +31,7 @@ export function hostNode(
   const open = async (): Promise<void> => {
     drawHashKey();
     host = new NodeHost(place);
-    signals.on('message', () => host?.rouse());
+    signals.on('message', () => host?.wake());
     await host.open(openNodeGateway);
   };
   const opened = open().catch(error => place.fail(error));

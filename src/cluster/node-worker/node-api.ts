@@ -5,9 +5,9 @@
  */
 
 import type { ControlRequest, ControlResult } from '../../store/node/control.js';
-import { DEBUG_VARIABLES } from '../../store/node/debug.js';
 import type { NodeDriver } from '../../store/node/driver.js';
-import type { NewestRequests } from '../../store/node/observation.js';
+import { DEBUG_VARIABLES } from '../../store/node/status/debug.js';
+import type { NewestRequests } from '../../store/node/status/observation.js';
 import type { ActionKind } from '../common/actions/action.js';
 import { ControlError } from '../common/rpc/control-error.js';
 import { type Performers, performWith } from '../common/rpc/perform.js';

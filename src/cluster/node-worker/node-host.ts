@@ -80,9 +80,9 @@ export class NodeHost {
   readonly #addresses: NodeAddress[];
   #isOtherFull = false;
   #gateway: NodeGateway | null = null;
-  #cancelRousing: () => void = () => {};
+  #cancelWakeUp: () => void = () => {};
   #reopening: NodeJS.Timeout | undefined;
-  #isLetGo = false;
+  #isReleased = false;
   #hasEnded = false;
   #takeGatewayMessage: (message: GatewayMessage) => void = () => {};
   /** Leader and term that were last written to the node's shared flags. */
@@ -232,7 +232,7 @@ export class NodeHost {
       () => this.#loop.wake(),
     );
     this.#loop.start(this.#random.unit());
-    this.#rouseLater();
+    this.#wakeLater();
     const { voters } = this.#driver.configuration;
     // A single voter is its own majority, so there is no reason to wait for an election timeout.
     const self = raftIdOf(nodeIndex(this.#spec.node), this.#spec.incarnation);
@@ -276,16 +276,16 @@ export class NodeHost {
   async kill(): Promise<void> {
     this.#hasEnded = true;
     this.#disk.end();
-    this.#letGo();
+    this.#release();
     await this.#gateway?.close();
   }
 
   /** Releases everything except the disk and the port. */
-  #letGo(): void {
-    if (this.#isLetGo) return;
-    this.#isLetGo = true;
+  #release(): void {
+    if (this.#isReleased) return;
+    this.#isReleased = true;
     this.#loop.stop();
-    this.#cancelRousing();
+    this.#cancelWakeUp();
     clearTimeout(this.#reopening);
     this.#trace?.close();
     this.#cores?.release();
@@ -293,11 +293,11 @@ export class NodeHost {
     this.#forwarded.close();
   }
 
-  #rouseLater(): void {
-    this.#cancelRousing = this.#place.time.later(() => {
+  #wakeLater(): void {
+    this.#cancelWakeUp = this.#place.time.later(() => {
       this.#backups.closeIdle();
       this.#loop.wake();
-      this.#rouseLater();
+      this.#wakeLater();
     }, LONGEST_SLEEP_MS);
   }
 
@@ -308,7 +308,7 @@ export class NodeHost {
   }
 
   /** Wakes the node, so that it notices a pause, or because it has slept long enough. */
-  rouse(): void {
+  wake(): void {
     this.#loop.checkPause();
     this.#loop.wake();
   }
@@ -486,7 +486,7 @@ export class NodeHost {
     // A client that still waits loses its connection. Clients retry after that, but many give up after an error.
     const closed = this.#gateway?.close();
     driver.stop();
-    this.#letGo();
+    this.#release();
     await closed;
   }
 

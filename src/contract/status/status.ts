@@ -6,8 +6,8 @@
  */
 
 import type { Endpoint } from '../../base/config/cluster-config.js';
-import type { FollowerProgress, RaftStatus } from '../../store/node/driver-status.js';
 import type { NodePhase } from '../../store/node/phase.js';
+import type { FollowerProgress, RaftStatus } from '../../store/node/status/driver-status.js';
 import type { ClientFault } from '../calls/client-fault.js';
 import type { LinkFaults } from '../link-faults.js';
 import type { ClusterEventKind, LoggedEvent } from './event-detail.js';

@@ -4,9 +4,8 @@
  * @module
  */
 import { type HostList, listedNode } from '../../store/kv/host-list.js';
-import { hostListProblem } from '../../store/node/host-list-check.js';
-import { membersOf } from '../../store/node/membership.js';
-import { incarnationOf, nodeOf } from '../../store/node/peer-id.js';
+import { hostListProblem } from '../../store/node/membership/host-list-check.js';
+import { incarnationOf, membersOf, nodeOf } from '../../store/node/peer-id.js';
 import type { RaftId } from '../../store/raft/types/ids.js';
 import type { ConfState } from '../../store/raft/types/snapshot.js';
 

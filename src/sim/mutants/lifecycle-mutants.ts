@@ -7,7 +7,7 @@ import { BlockedClients } from '../../store/engine/waiting/blocked-clients.js';
 import { EntryBudget } from '../../store/kv/execution/entry-budget.js';
 import { SnapshotCheck } from '../../store/kv/snapshot/snapshot-restorer.js';
 import { StateMachine } from '../../store/kv/state-machine.js';
-import { Applier } from '../../store/node/applier.js';
+import { Applier } from '../../store/node/apply/applier.js';
 import { LogClock } from '../../store/node/clock/log-clock.js';
 import { Phases } from '../../store/node/phase.js';
 import { SimulatedWaitingStore } from '../clients/simulated-waiting-store.js';

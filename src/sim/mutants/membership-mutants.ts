@@ -4,9 +4,9 @@
  * @module
  */
 
-import { Applier } from '../../store/node/applier.js';
-import { Membership } from '../../store/node/membership.js';
-import { SnapshotMaker } from '../../store/node/snapshot-transfer/snapshot-maker.js';
+import { Applier } from '../../store/node/apply/applier.js';
+import { Membership } from '../../store/node/membership/membership.js';
+import { SnapshotMaker } from '../../store/node/snapshots/snapshot-maker.js';
 import { jointCommitted } from '../../store/raft/tracker/quorum.js';
 import { Tracker } from '../../store/raft/tracker/tracker.js';
 import type { ConfState } from '../../store/raft/types/snapshot.js';

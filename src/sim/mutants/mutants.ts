@@ -11,7 +11,7 @@ import { ScriptRunner } from '../../store/kv/scripts/script-runner.js';
 import { Sessions } from '../../store/kv/sessions.js';
 import { LuaTable } from '../../store/lua/value.js';
 import { LogClock } from '../../store/node/clock/log-clock.js';
-import { AppendedBatches } from '../../store/node/requests/appended-batches.js';
+import { AppendedBatches } from '../../store/node/writes/appended-batches.js';
 import { COMMIT_MUTANTS } from './commit-mutants.js';
 import { DURABILITY_MUTANTS } from './durability-mutants.js';
 import { ELECTION_MUTANTS } from './election-mutants.js';

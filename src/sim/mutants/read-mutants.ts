@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { Reads } from '../../store/node/requests/reads.js';
+import { Reads } from '../../store/node/reads/reads.js';
 import { Raft } from '../../store/raft/raft.js';
 import { ReadOnly } from '../../store/raft/read-only.js';
 import { RaftState } from '../../store/raft/state.js';

@@ -5,7 +5,13 @@
  */
 import type { HostList } from '../kv/host-list.js';
 import type { NodeIndex } from './peer-id.js';
-import type { LeavingHost } from './remaining-majority.js';
+
+/** A host that an operator wants to remove. */
+export interface LeavingHost {
+  readonly host: string;
+  /** Where each node of the cluster lives. */
+  readonly residences: readonly { readonly node: number; readonly host: string }[];
+}
 
 export type ControlRequest =
   | { readonly kind: 'snapshot' }

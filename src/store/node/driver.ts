@@ -19,21 +19,17 @@ import type { WaitListener } from '../kv/waiters/wait-records.js';
 import type { RaftId } from '../raft/types/ids.js';
 import type { Role } from '../raft/types/ready.js';
 import type { ConfState } from '../raft/types/snapshot.js';
-import type { Comparison, HashCheckpoint } from './checkpoints.js';
+import type { Comparison, HashCheckpoint } from './apply/checkpoints.js';
+import { KeepAlive } from './apply/keep-alive.js';
 import type { ControlDone, ControlRequest } from './control.js';
-import { ControlQueue } from './control-queue.js';
-import { CoreLoop } from './core-loop.js';
-import { describeVariable } from './debug.js';
 import { type DriverOptions, resolveOptions } from './driver-options.js';
-import { type DriverStatus, describeDriver } from './driver-status.js';
-import { EarlierWaits, GREETING } from './earlier-waits.js';
-import type { GatewayMessages } from './gateway-messages.js';
-import { Inbound } from './inbound.js';
-import { KeepAlive } from './keep-alive.js';
-import { Leadership } from './leadership.js';
+import { ControlQueue } from './loop/control-queue.js';
+import { CoreLoop } from './loop/core-loop.js';
+import { Inbound } from './loop/inbound.js';
+import { assembleParts, type DriverParts, type NodeParts } from './loop/node-parts.js';
+import { RoleChanges } from './loop/role-changes.js';
+import type { GatewayMessages } from './messages/gateway-messages.js';
 import { NodeError } from './node-error.js';
-import { assembleParts, type DriverParts, type NodeParts } from './node-parts.js';
-import { answerQuery, type NewestRequests, type Observation, type ObservationQuery } from './observation.js';
 import type { NodeIndex } from './peer-id.js';
 import { type Activity, DIFFERS, type NodePhase } from './phase.js';
 import {
@@ -44,18 +40,25 @@ import {
   refused,
   unknown,
 } from './requests/outcome.js';
-import { Ticker } from './ticker.js';
+import { describeVariable } from './status/debug.js';
+import { type DriverStatus, describeDriver } from './status/driver-status.js';
+import {
+  answerQuery,
+  type NewestRequests,
+  type Observation,
+  type ObservationQuery,
+} from './status/observation.js';
 import type { Frame } from './wire/frame.js';
 import type { NodeMessage } from './wire/messages.js';
+import { EarlierWaits, INTERNAL_BATCH } from './writes/earlier-waits.js';
 
 type Lifecycle = 'running' | 'stopped' | 'faulty' | 'removed';
 
 export class NodeDriver {
   readonly #parts: NodeParts;
-  readonly #leadership: Leadership;
+  readonly #roleChanges: RoleChanges;
   readonly #core: CoreLoop;
   readonly #inbound: Inbound;
-  readonly #ticker: Ticker;
   readonly #control: ControlQueue;
   readonly #keepAlive: KeepAlive;
   readonly #earlierWaits: EarlierWaits;
@@ -69,13 +72,12 @@ export class NodeDriver {
   /** @throws NodeError `invalid-option`, RaftError `invalid-config` */
   constructor(options: DriverOptions, given: DriverParts) {
     this.#parts = assembleParts(resolveOptions(options), given, outcome => this.#outcomes.push(outcome));
-    this.#leadership = new Leadership(this.#parts);
-    this.#core = new CoreLoop(this.#parts, this.#leadership);
+    this.#roleChanges = new RoleChanges(this.#parts);
+    this.#core = new CoreLoop(this.#parts, this.#roleChanges);
     this.#inbound = new Inbound(this.#parts, this.#core);
-    this.#ticker = new Ticker(this.#parts);
     this.#control = new ControlQueue(this.#parts);
     this.#earlierWaits = new EarlierWaits(this.#parts, (batch, level) =>
-      this.#propose(GREETING, batch, level),
+      this.#propose(INTERNAL_BATCH, batch, level),
     );
     const { heartbeatTicks, tickMs } = this.#parts.options;
     this.#keepAlive = new KeepAlive({ heartbeatMs: heartbeatTicks * tickMs, ...this.#parts });
@@ -84,14 +86,14 @@ export class NodeDriver {
     });
   }
 
-  /** Queues a frame. @returns false if the frame is lost, because the mailbox is full or the node has ended */
+  /** Queues a frame. @returns false if the frame is lost, because the input queue is full or the node has ended */
   receive(frame: Frame): boolean {
-    return this.#lifecycle === 'running' && this.#parts.mailbox.put(frame);
+    return this.#lifecycle === 'running' && this.#parts.inputs.put(frame);
   }
 
   /** Queues one message without encoding (`Host.sendMessage`). The message must not be changed afterwards. */
   receiveMessage(message: NodeMessage): boolean {
-    return this.#lifecycle === 'running' && this.#parts.mailbox.putMessage(message);
+    return this.#lifecycle === 'running' && this.#parts.inputs.putMessage(message);
   }
 
   /** Handles a quiet heartbeat, like `Raft.onLeaderContact`. It takes effect at once, before any later ticks. */
@@ -103,14 +105,14 @@ export class NodeDriver {
 
   /** Reports that `count` units of `tickMs` have passed. `count` may exceed 1 only within `quietTicks`. */
   tick(count = 1): void {
-    this.#parts.mailbox.tick(count);
+    this.#parts.inputs.tick(count);
   }
 
   /** Number of ticks that the host may report together, because nothing can happen before the last of them. */
   get quietTicks(): number {
-    const { raft, proposals, reads, snapshots, transfer, pipeline, placer, checkpoints } = this.#parts;
+    const { raft, proposals, reads, snapshots, transfer, pipeline, proposer, checkpoints } = this.#parts;
     const isBusy =
-      placer.isWaiting ||
+      proposer.isWaiting ||
       proposals.count > 0 ||
       reads.waiting > 0 ||
       snapshots.hasWork ||
@@ -260,7 +262,7 @@ export class NodeDriver {
    * it can join again.
    */
   allowLevel(level: number): void {
-    this.#parts.placer.allowedLevel = level;
+    this.#parts.proposer.allowedLevel = level;
   }
 
   get term(): number {
@@ -310,7 +312,7 @@ export class NodeDriver {
     const { raft, machine } = this.#parts;
     const { term, role, leader, commitIndex, lastIndex, firstIndex } = raft;
     const log = `${firstIndex} ${lastIndex} ${commitIndex} ${machine.lastApplied}`;
-    return `${term} ${role} ${leader} ${log} ${this.#inbound.stirs}`;
+    return `${term} ${role} ${leader} ${log} ${this.#inbound.nonRoutineCount}`;
   }
 
   /** Log time as of the last applied entry. */
@@ -349,26 +351,27 @@ export class NodeDriver {
   }
 
   #run(): void {
-    const { mailbox, raft, placer, membership, reads, snapshots, outbox, clock, resender } = this.#parts;
-    this.#ticker.awaitSlowerPeers(this.#keepAlive.workedMs);
+    const { inputs, raft, proposer, membership, reads, snapshots, outbox, clock, resender, ticker } =
+      this.#parts;
+    this.#parts.timeouts.awaitSlowerPeers(this.#keepAlive.workedMs, clock.tick);
     this.#keepAlive.turnBegins();
     this.#parts.applier.holdsLock = false;
     this.#core.storageDone();
-    let ticks = mailbox.takeTicks();
+    let ticks = inputs.takeTicks();
     this.#parts.proposals.beginTurn(ticks);
     reads.beginTurn(ticks);
     // The ticks that passed come before the messages. Only the tick at which a timeout ends comes after them, since a message may restart that
     // timeout.
-    if (mailbox.depth > 0) {
-      for (let due = raft.ticksUntilDue; due > 1 && ticks > 0; due--, ticks--) this.#ticker.tick();
+    if (inputs.depth > 0) {
+      for (let due = raft.ticksUntilDue; due > 1 && ticks > 0; due--, ticks--) ticker.tick();
     }
-    for (const frame of mailbox.takeFrames()) this.#inbound.take(frame);
-    for (const message of mailbox.takeMessages()) this.#inbound.takeMessage(message);
-    for (; ticks > 0; ticks--) this.#ticker.tick();
+    for (const frame of inputs.takeFrames()) this.#inbound.take(frame);
+    for (const message of inputs.takeMessages()) this.#inbound.takeMessage(message);
+    for (; ticks > 0; ticks--) ticker.tick();
     this.#control.work();
-    this.#leadership.notice();
+    this.#roleChanges.notice();
     this.#inbound.releaseReads();
-    placer.place(clock.tick);
+    proposer.propose(clock.tick);
     membership.propose();
     reads.ask();
     this.#core.run();
@@ -382,7 +385,7 @@ export class NodeDriver {
 
   #followPhase(): void {
     const { phases, machine } = this.#parts;
-    this.#earlierWaits.greetIfDue();
+    this.#earlierWaits.proposeIfDue();
     const mayReply = phases.allows('reply');
     const hasLostData = this.#mayReply && !mayReply;
     this.#mayReply = mayReply;
@@ -391,10 +394,10 @@ export class NodeDriver {
   }
 
   #hasMore(): boolean {
-    const { raft, applier, mailbox, pipeline, snapshots, placer, reads } = this.#parts;
-    const hasInput = raft.hasReady() || mailbox.depth > 0 || pipeline.hasDurable;
+    const { raft, applier, inputs, pipeline, snapshots, proposer, reads } = this.#parts;
+    const hasInput = raft.hasReady() || inputs.depth > 0 || pipeline.hasDurable;
     const isWorking = applier.hasWork || snapshots.hasWork || reads.hasWork;
-    return hasInput || isWorking || placer.hasWork;
+    return hasInput || isWorking || proposer.hasWork;
   }
 
   #refusalOfWrite(id: BatchId, bytes: number): Outcome | null {
@@ -424,7 +427,7 @@ export class NodeDriver {
       const outcomes = this.#outcomes;
       this.#outcomes = [];
       for (const outcome of outcomes) {
-        if (outcome.id === GREETING) {
+        if (outcome.id === INTERNAL_BATCH) {
           this.#earlierWaits.settle(outcome);
           continue;
         }

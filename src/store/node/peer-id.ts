@@ -7,6 +7,7 @@
  * @module
  */
 import { type RaftId, raftId } from '../raft/types/ids.js';
+import type { ConfState } from '../raft/types/snapshot.js';
 
 /** 0-based number of a node, below 255. It is the node's row and column in the matrix, and the node's port is `port_start` + node. */
 export type NodeIndex = number & { readonly __brand: 'NodeIndex' };
@@ -18,3 +19,8 @@ export const raftIdOf = (node: NodeIndex, incarnation = 0): RaftId => raftId((in
 export const incarnationOf = (id: RaftId): number => id >> 8;
 
 export const nodeOf = (id: RaftId): NodeIndex => nodeIndex((id & 0xff) - 1);
+
+export function membersOf(configuration: ConfState): ReadonlySet<RaftId> {
+  const { voters, outgoing, learners, learnersNext } = configuration;
+  return new Set([...voters, ...outgoing, ...learners, ...learnersNext]);
+}

@@ -1,8 +1,8 @@
 /** Tests which decisions a node keeps, and that it keeps the reasons of its commits only while somebody reads them. */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { DecisionLog } from '../../../src/store/node/decision-log.js';
 import { nodeIndex, raftIdOf } from '../../../src/store/node/peer-id.js';
+import { DecisionLog } from '../../../src/store/node/trace/decision-log.js';
 import { stub } from '../../helpers/stubs.js';
 
 const commit = (index: number) =>

@@ -10,7 +10,7 @@ import * as assert from 'uvu/assert';
 import { resolveOptions } from '../../../src/store/node/driver-options.js';
 import type { Host } from '../../../src/store/node/host.js';
 import { loadMachine } from '../../../src/store/node/load-machine.js';
-import { assembleParts } from '../../../src/store/node/node-parts.js';
+import { assembleParts } from '../../../src/store/node/loop/node-parts.js';
 import { nodeIndex, raftIdOf } from '../../../src/store/node/peer-id.js';
 import { SharedMemoryDisk } from '../../../src/store/storage/disk/shared-memory-disk.js';
 import { NodeStorage } from '../../../src/store/storage/node-storage.js';

@@ -6,7 +6,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { nodeIndex, raftIdOf } from '../../../src/store/node/peer-id.js';
-import { LargeBatches } from '../../../src/store/node/requests/large-batches.js';
+import { LargeBatches } from '../../../src/store/node/writes/large-batches.js';
 import { Cluster } from './cluster.js';
 
 const LARGE_BYTES = 10_000;

@@ -5,7 +5,7 @@
  */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { eachMessage } from '../../../src/store/node/inbound.js';
+import { eachMessage } from '../../../src/store/node/loop/inbound.js';
 import { nodeIndex, raftIdOf } from '../../../src/store/node/peer-id.js';
 import { Cluster } from './cluster.js';
 

@@ -5,7 +5,7 @@
  */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { StateHashes } from '../../../src/store/node/checkpoints.js';
+import { StateHashes } from '../../../src/store/node/apply/checkpoints.js';
 import { nodeIndex } from '../../../src/store/node/peer-id.js';
 import { Cluster } from './cluster.js';
 

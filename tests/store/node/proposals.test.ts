@@ -8,7 +8,7 @@ import * as assert from 'uvu/assert';
 import { resolveOptions } from '../../../src/store/node/driver-options.js';
 import { nodeIndex, raftIdOf } from '../../../src/store/node/peer-id.js';
 import type { Outcome } from '../../../src/store/node/requests/outcome.js';
-import { Proposals } from '../../../src/store/node/requests/proposals.js';
+import { Proposals } from '../../../src/store/node/writes/proposals.js';
 
 const SELF = raftIdOf(nodeIndex(0));
 const LEADER = raftIdOf(nodeIndex(1));
@@ -22,12 +22,12 @@ function fixture(count: number, bytes = 10): { readonly proposals: Proposals; re
 }
 
 const sequences = (proposals: Proposals, tick: number): readonly number[] =>
-  proposals.toPlace(tick).map(({ sequence }) => sequence);
+  proposals.toSend(tick).map(({ sequence }) => sequence);
 
 test('no more than the window leave; the next go when the oldest is answered', () => {
   const { proposals, outcomes } = fixture(6);
   assert.equal(sequences(proposals, 0), [1, 2, 3, 4]);
-  proposals.placed(proposals.toPlace(0), LEADER, 1, 0);
+  proposals.markSent(proposals.toSend(0), LEADER, 1, 0);
   assert.equal(sequences(proposals, 0), []);
   proposals.applied(2, [], 7, 1);
   assert.equal(sequences(proposals, 0), [], 'the oldest is still open');
@@ -41,7 +41,7 @@ test('a resend takes the oldest forwarded batches that are still open, up to the
   const { proposals } = fixture(4);
   const resent = (): readonly unknown[] => proposals.toResend(LEADER).map(data => data[0]);
   assert.equal(resent(), []);
-  proposals.placed(proposals.toPlace(0), LEADER, 1, 0);
+  proposals.markSent(proposals.toSend(0), LEADER, 1, 0);
   assert.equal(resent(), [1, 2]);
   proposals.applied(2, [], 7, 1);
   assert.equal([resent(), proposals.exchange], [[1, 3], { sent: 4, answered: 0 }]);
@@ -54,34 +54,34 @@ test('a large forwarded batch is sent again after a while, each time after twice
   const sentAt: number[] = [];
   for (let tick = 0; tick < 100; tick++) {
     proposals.tick(tick, SELF, 'no-leader');
-    const due = proposals.toPlace(tick);
+    const due = proposals.toSend(tick);
     if (due.length === 0) continue;
     sentAt.push(tick);
-    proposals.placed(due, LEADER, 1, tick);
+    proposals.markSent(due, LEADER, 1, tick);
   }
   assert.equal(sentAt, [0, 10, 30, 70]);
 });
 
 test('what this node appended itself waits while it leads, and goes out again under another leader', () => {
   const { proposals } = fixture(1);
-  proposals.placed(proposals.toPlace(0), SELF, 1, 0);
+  proposals.markSent(proposals.toSend(0), SELF, 1, 0);
   for (let tick = 1; tick < 60; tick++) proposals.tick(tick, SELF, 'no-leader');
   assert.equal(sequences(proposals, 60), []);
   proposals.leaderChanged(LEADER, 2, 64);
   assert.equal(sequences(proposals, 63), []);
   assert.equal(
-    proposals.toPlace(64).map(({ sequence, fresh }) => ({ sequence, fresh })),
+    proposals.toSend(64).map(({ sequence, fresh }) => ({ sequence, fresh })),
     [{ sequence: 1, fresh: false }],
   );
 });
 
 test('a batch for a former leader goes out as soon as an entry of the new term is applied', () => {
   const { proposals } = fixture(1);
-  proposals.placed(proposals.toPlace(0), SELF, 1, 0);
+  proposals.markSent(proposals.toSend(0), SELF, 1, 0);
   proposals.leaderChanged(LEADER, 2, 20);
   proposals.termApplied();
   assert.equal(sequences(proposals, 1), [1]);
-  proposals.placed(proposals.toPlace(1), LEADER, 2, 1);
+  proposals.markSent(proposals.toSend(1), LEADER, 2, 1);
   proposals.notAppended(1, LEADER, 1);
   proposals.termApplied();
   assert.equal(sequences(proposals, 1), [], 'a refused batch still waits for the next tick');
@@ -89,7 +89,7 @@ test('a batch for a former leader goes out as soon as an entry of the new term i
 
 test('a refusal of one copy lets the batch be tried again, but only by whom it was sent to', () => {
   const { proposals } = fixture(1);
-  proposals.placed(proposals.toPlace(0), LEADER, 1, 0);
+  proposals.markSent(proposals.toSend(0), LEADER, 1, 0);
   proposals.notAppended(1, SELF, 3);
   assert.equal(sequences(proposals, 5), []);
   proposals.notAppended(1, LEADER, 3);
@@ -99,9 +99,9 @@ test('a refusal of one copy lets the batch be tried again, but only by whom it w
 
 test('at the deadline: unknown when exposed, else refused with the reason', () => {
   const { proposals, outcomes } = fixture(2);
-  const [first] = proposals.toPlace(0);
+  const [first] = proposals.toSend(0);
   assert.ok(first !== undefined);
-  proposals.placed([first], LEADER, 1, 0);
+  proposals.markSent([first], LEADER, 1, 0);
   proposals.tick(100, SELF, 'no-leader');
   assert.equal(
     outcomes.map(({ kind, id }) => [kind, id]),
@@ -116,7 +116,7 @@ test('at the deadline: unknown when exposed, else refused with the reason', () =
 
 test('a batch that was applied while it waited for another try is not sent any more', () => {
   const { proposals, outcomes } = fixture(2);
-  proposals.placed(proposals.toPlace(0).slice(0, 1), LEADER, 1, 0);
+  proposals.markSent(proposals.toSend(0).slice(0, 1), LEADER, 1, 0);
   proposals.notAppended(1, LEADER, 3);
   proposals.applied(1, [], 5, 1);
   assert.is(outcomes[0]?.kind, 'done');
@@ -125,7 +125,7 @@ test('a batch that was applied while it waited for another try is not sent any m
 
 test('an applied duplicate or a snapshot leaves exposed batches unknown; unexposed ones wait on', () => {
   const { proposals, outcomes } = fixture(3);
-  proposals.placed(proposals.toPlace(0).slice(0, 2), LEADER, 1, 0);
+  proposals.markSent(proposals.toSend(0).slice(0, 2), LEADER, 1, 0);
   proposals.applied(1, null, 5, 1);
   proposals.superseded();
   assert.equal(
@@ -156,7 +156,7 @@ test('options that make no sense are refused by name', () => {
 });
 
 const placeAll = (proposals: Proposals, at = LEADER, tick = 0): void =>
-  proposals.placed(proposals.toPlace(tick), at, 1, tick);
+  proposals.markSent(proposals.toSend(tick), at, 1, tick);
 
 /** Takes the outcomes so far, as words such as `refused 101 stopping`. */
 const taken = (outcomes: Outcome[]): readonly string[] =>
@@ -165,14 +165,14 @@ const taken = (outcomes: Outcome[]): readonly string[] =>
 /** Batch 1 is at the leader, batch 2 was refused there and waits for a retry, and batch 3 has never left. */
 function inEachState(): ReturnType<typeof fixture> {
   const { proposals, outcomes } = fixture(3);
-  proposals.placed(proposals.toPlace(0).slice(0, 2), LEADER, 1, 0);
+  proposals.markSent(proposals.toSend(0).slice(0, 2), LEADER, 1, 0);
   proposals.notAppended(2, LEADER, 0);
   return { proposals, outcomes };
 }
 
 test('only the bytes of a batch that has never left may be changed in place', () => {
   const bytesOf = (sequence: number): Uint8Array => new Uint8Array(10).fill(sequence);
-  assert.equal(inEachState().proposals.toPlace(1), [
+  assert.equal(inEachState().proposals.toSend(1), [
     { sequence: 3, data: bytesOf(3), fresh: true },
     { sequence: 2, data: bytesOf(2), fresh: false },
   ]);
@@ -232,9 +232,9 @@ test('the exchange counts the newest batch that has left, and is complete when n
 
 test('news about a batch that has ended changes nothing', () => {
   const { proposals, outcomes } = fixture(2);
-  const placements = proposals.toPlace(0);
+  const batches = proposals.toSend(0);
   proposals.applied(1, [], 5, 1);
-  proposals.placed(placements, LEADER, 1, 0);
+  proposals.markSent(batches, LEADER, 1, 0);
   proposals.notAppended(1, LEADER, 0);
   proposals.applied(1, [], 6, 1);
   assert.equal([taken(outcomes), sequences(proposals, 9), proposals.bytes], [['done 101'], [], 10]);

@@ -5,7 +5,7 @@
  */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { Lease } from '../../../src/store/node/read-service.js';
+import { Lease } from '../../../src/store/node/reads/read-service.js';
 import { Cluster, ELECTION_TICKS, TICK_MS } from './cluster.js';
 
 /** A cluster with one node that runs only once in ten milliseconds, as if its scripts took that long. */

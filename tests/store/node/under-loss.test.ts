@@ -13,9 +13,9 @@ import { FIRST_FOREIGN_ID, Simulation } from '../../../src/sim/simulation.js';
 import { appendCommand } from '../../../src/store/kv/admission.js';
 import { BatchBuilder } from '../../../src/store/kv/batch/batch-builder.js';
 import { commandNamed } from '../../../src/store/kv/commands/all-commands.js';
-import { AppendedBatches } from '../../../src/store/node/requests/appended-batches.js';
 import type { Outcome } from '../../../src/store/node/requests/outcome.js';
 import { Resender } from '../../../src/store/node/resend/resender.js';
+import { AppendedBatches } from '../../../src/store/node/writes/appended-batches.js';
 import { Raft } from '../../../src/store/raft/raft.js';
 
 interface Trouble {

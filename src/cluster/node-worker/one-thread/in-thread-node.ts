@@ -62,7 +62,7 @@ export class InThreadNode implements RunningNode {
     this.#links = new DirectLinks(launch.forwarding, this.#flags, hooks.onFrame);
     this.mailbox = new Mailbox(frame => this.#links.put(frame), this.#flags);
     this.rpc = new DirectCalls(launch.name, launch.callTimeoutMs, time.later);
-    this.sleeper = { flags: this.#flags, wake: () => this.#host?.rouse() };
+    this.sleeper = { flags: this.#flags, wake: () => this.#host?.wake() };
     this.ready = new Promise((resolve, reject) => {
       this.#settleReady = { resolve, reject };
     });

@@ -6,8 +6,8 @@
 
 import { isPassable } from '../../../contract/link-faults.js';
 import type { ClusterStatus } from '../../../contract/status/status.js';
-import type { NodeDecision } from '../../../store/node/decision-log.js';
-import type { Observation, ObservationQuery } from '../../../store/node/observation.js';
+import type { Observation, ObservationQuery } from '../../../store/node/status/observation.js';
+import type { NodeDecision } from '../../../store/node/trace/decision-log.js';
 import type { Decided } from '../../common/reasons/fact.js';
 import type { Timers } from '../../common/time/cluster-time.js';
 import type { RunningNode } from '../../supervisor/running-node.js';

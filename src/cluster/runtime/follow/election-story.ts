@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { Observation, ObservationQuery } from '../../../store/node/observation.js';
+import type { Observation, ObservationQuery } from '../../../store/node/status/observation.js';
 import type { Milestone } from '../../common/actions/followed.js';
 import type { Fact, FollowedMessage, MessagePurpose } from '../../common/reasons/fact.js';
 import {

@@ -4,7 +4,7 @@
  *
  * @module
  */
-import type { ObservationQuery } from '../../../store/node/observation.js';
+import type { ObservationQuery } from '../../../store/node/status/observation.js';
 import type { Milestone } from '../../common/actions/followed.js';
 import type { Fact, FollowedMessage, MessagePurpose } from '../../common/reasons/fact.js';
 import {

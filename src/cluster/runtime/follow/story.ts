@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { Observation, ObservationQuery } from '../../../store/node/observation.js';
+import type { Observation, ObservationQuery } from '../../../store/node/status/observation.js';
 import type { NodeMessage } from '../../../store/node/wire/messages.js';
 import type { Decision } from '../../../store/raft/types/decision.js';
 import type { Milestone, WriteProgress } from '../../common/actions/followed.js';

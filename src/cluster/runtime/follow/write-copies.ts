@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { Observation } from '../../../store/node/observation.js';
+import type { Observation } from '../../../store/node/status/observation.js';
 import type { EntryPosition } from '../../../store/raft/types/decision.js';
 import type { WriteCopy, WriteProgress } from '../../common/actions/followed.js';
 import { type Moment, newestLeader } from './story.js';

@@ -4,7 +4,11 @@
  *
  * @module
  */
-import { type BatchIdentity, isBatch, type ObservationQuery } from '../../../store/node/observation.js';
+import {
+  type BatchIdentity,
+  isBatch,
+  type ObservationQuery,
+} from '../../../store/node/status/observation.js';
 import type { EntryPosition } from '../../../store/raft/types/decision.js';
 import type { Milestone, WriteProgress } from '../../common/actions/followed.js';
 import type { Fact, FollowedMessage, MessagePurpose } from '../../common/reasons/fact.js';

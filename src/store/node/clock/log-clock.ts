@@ -3,7 +3,7 @@
  *
  * Log time runs evenly, at the rate of a monotonic clock, whatever the wall clocks do. Only a cluster that starts again reads from the wall
  * clocks how much time has passed. The leader sends log time to the other nodes, so that the next leader can continue it. The difference
- * between log time and Unix time follows the clocks of a majority. The leader queries these clocks once a second, and `Placer` writes each
+ * between log time and Unix time follows the clocks of a majority. The leader queries these clocks once a second, and `Proposer` writes each
  * change into the log.
  *
  * @module
@@ -13,7 +13,7 @@ import type { Raft } from '../../raft/raft.js';
 import type { RaftId } from '../../raft/types/ids.js';
 import type { ResolvedOptions } from '../driver-options.js';
 import { type Host, keysMsOf } from '../host.js';
-import type { Outbox } from '../outbox.js';
+import type { Outbox } from '../messages/outbox.js';
 import type { ClockQuery, ClockReading } from '../wire/messages.js';
 
 /** Lower and upper bound of the difference between one clock and this node's monotonic clock, in ms. */

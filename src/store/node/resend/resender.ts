@@ -10,7 +10,7 @@
  * | a candidate | votes | the requests that have no reply |
  *
  * The leader appends a forwarded write only once. It answers a further copy, or an empty Propose, with the entries and the commit index that
- * the follower may have missed (`Placer.arrive`).
+ * the follower may have missed (`Proposer.arrive`).
  *
  * @module
  */
@@ -18,11 +18,11 @@ import type { Raft } from '../../raft/raft.js';
 import { NONE, type RaftId } from '../../raft/types/ids.js';
 import type { ResolvedOptions } from '../driver-options.js';
 import { type Host, keysMsOf } from '../host.js';
-import type { Outbox } from '../outbox.js';
-import type { Placer } from '../placer.js';
-import type { ReadService } from '../read-service.js';
-import type { Proposals } from '../requests/proposals.js';
+import type { Outbox } from '../messages/outbox.js';
+import type { ReadService } from '../reads/read-service.js';
 import type { ClockReading } from '../wire/messages.js';
+import type { Proposals } from '../writes/proposals.js';
+import type { Proposer } from '../writes/proposer.js';
 import { LossProbes } from './loss-probes.js';
 import { ResendTimer } from './resend-timer.js';
 import { VoteTimer } from './vote-timer.js';
@@ -40,7 +40,7 @@ export interface ResenderParts {
   readonly raft: Raft;
   readonly host: Pick<Host, 'monotonicMs' | 'keysMs' | 'pacedMs' | 'addedTravelMs'>;
   readonly outbox: Outbox;
-  readonly placer: Placer;
+  readonly proposer: Proposer;
   readonly proposals: Proposals;
   readonly reads: ReadService;
   readonly options: Pick<ResolvedOptions, 'electionTicks' | 'tickMs'>;
@@ -74,7 +74,7 @@ export class Resender {
 
   /** Call this at the end of each turn. The core's messages leave with the next turn. */
   resendIfDue(): void {
-    const { raft, placer, proposals, reads } = this.#parts;
+    const { raft, proposer, proposals, reads } = this.#parts;
     this.#noticeLeader();
     if (raft.leader === NONE) {
       this.#resendVoteRequestsIfDue();
@@ -95,8 +95,8 @@ export class Resender {
     const areReadsLate = this.#reads.isDue(nowMs, read, isLossy);
     if (areEntriesLate) raft.resend();
     if (areReadsLate) reads.resend();
-    if (areWritesLate) placer.resendForwarded();
-    else if (areReadsLate && !isLeader && reads.awaitsCommit) placer.askForCommit();
+    if (areWritesLate) proposer.resendForwarded();
+    else if (areReadsLate && !isLeader && reads.awaitsCommit) proposer.askForCommit();
     if (isWriteLate || areReadsLate) this.#probe();
   }
 

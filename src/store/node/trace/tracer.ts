@@ -8,7 +8,7 @@ import type { AppliedBatch } from '../../kv/applied-batch.js';
 import type { Entry } from '../../raft/types/entry.js';
 import { NONE, type RaftId } from '../../raft/types/ids.js';
 import type { HardState, Message, StorageAppend } from '../../raft/types/message.js';
-import type { DecisionLog } from '../decision-log.js';
+import type { DecisionLog } from './decision-log.js';
 import { entryHash, type Trace, type TraceEvent } from './trace.js';
 
 export class Tracer {

@@ -6,9 +6,9 @@
 
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { eachMessage } from '../../../../src/store/node/inbound.js';
+import { eachMessage } from '../../../../src/store/node/loop/inbound.js';
+import { Outbox } from '../../../../src/store/node/messages/outbox.js';
 import { NodeError } from '../../../../src/store/node/node-error.js';
-import { Outbox } from '../../../../src/store/node/outbox.js';
 import { nodeIndex, raftIdOf } from '../../../../src/store/node/peer-id.js';
 import { ByteWriter } from '../../../../src/store/node/wire/byte-writer.js';
 import { decodeMessage, encodeMessage, kindNumber } from '../../../../src/store/node/wire/codec.js';

@@ -1,0 +1,241 @@
+/**
+ * Splits frames from other nodes into messages, and passes each message to the core or to the responsible part of the driver.
+ *
+ * @module
+ */
+import type { RaftId } from '../../raft/types/ids.js';
+import { NodeError } from '../node-error.js';
+import { membersOf, nodeOf } from '../peer-id.js';
+import { decodeMessage } from '../wire/codec.js';
+import type { Frame } from '../wire/frame.js';
+import { MessageFrame } from '../wire/message-frame.js';
+import type { NodeMessage, Publish, PublishReply } from '../wire/messages.js';
+import type { CoreLoop } from './core-loop.js';
+import type { NodeParts } from './node-parts.js';
+
+/** Maximum number of reads that wait until the leader knows the time. Further reads are dropped, and their nodes retry. */
+const EARLY_READS_MAX = 4096;
+
+/** Messages that nodes exchange even when nothing happens. */
+const ROUTINE: ReadonlySet<NodeMessage['type']> = new Set([
+  'Heartbeat',
+  'HeartbeatReply',
+  'ClockQuery',
+  'ClockReading',
+  'Publish',
+  'PublishReply',
+  'StateHash',
+]);
+
+type Parts = Pick<
+  NodeParts,
+  | 'host'
+  | 'machine'
+  | 'options'
+  | 'clock'
+  | 'raft'
+  | 'outbox'
+  | 'watch'
+  | 'proposals'
+  | 'reads'
+  | 'applier'
+  | 'snapshots'
+  | 'pipeline'
+  | 'proposer'
+  | 'resender'
+  | 'logClock'
+  | 'membership'
+  | 'checkpoints'
+  | 'gatewayMessages'
+>;
+
+export class Inbound {
+  readonly #parts: Parts;
+  readonly #core: CoreLoop;
+  #earlyReads: (NodeMessage & { readonly type: 'ReadIndex' })[] = [];
+  /** Number of messages dropped because they were malformed, not for this member, or from a wrong sender. */
+  dropped = 0;
+  /** Number of messages that are not routine. While it stays the same, little has changed. */
+  nonRoutineCount = 0;
+
+  constructor(parts: Parts, core: CoreLoop) {
+    this.#parts = parts;
+    this.#core = core;
+  }
+
+  take(frame: Frame): void {
+    this.dropped += eachMessage(frame, this.#parts.raft.id, this.#receive);
+  }
+
+  takeMessage(message: NodeMessage): void {
+    if (message.to === this.#parts.raft.id) this.#receive(message);
+    else this.dropped += 1;
+  }
+
+  #granted({ type, from, term }: NodeMessage): void {
+    const { watch, raft, host } = this.#parts;
+    // A late pre-vote reply does not count as a vote.
+    const isVote = type === 'RequestVoteReply';
+    if (raft.role !== (isVote ? 'candidate' : 'pre-candidate') || (isVote && term !== raft.term)) return;
+    watch.granted(from);
+    if (isVote) host.event({ code: 'vote', voter: nodeOf(from), term });
+  }
+
+  readonly #receive = (message: NodeMessage): void => {
+    const { proposer, snapshots, checkpoints, membership, raft, watch, pipeline, logClock } = this.#parts;
+    if (!ROUTINE.has(message.type)) this.nonRoutineCount += 1;
+    switch (message.type) {
+      case 'Propose':
+        proposer.arrive(message);
+        return;
+      case 'ProposeRefused':
+        this.#notAppended(message);
+        return;
+      case 'SnapshotChunk':
+        snapshots.receiveChunk(message);
+        return;
+      case 'SnapshotChunkReply':
+        snapshots.receiveReply(message, this.#parts.clock.tick);
+        return;
+      case 'StateHash':
+        checkpoints.receive(message);
+        return;
+      case 'Removed':
+        membership.onRemovedNotice();
+        return;
+      case 'ClockQuery':
+        logClock.asked(message);
+        return;
+      case 'ClockReading':
+        logClock.answered(message);
+        this.#parts.resender.answered(message);
+        return;
+      case 'Publish':
+      case 'PublishReply':
+        this.#gatewayMessage(message);
+        return;
+      case 'InstallSnapshot':
+        // Only this node's own snapshot receiver creates this message, once all bytes have arrived.
+        this.dropped += 1;
+        return;
+      case 'ReadIndex':
+      case 'TransferLeader':
+        this.#forLeader(message);
+        return;
+      case 'RequestVote':
+      case 'PreVote':
+        if (this.#isFormerMember(message.from)) this.#notifyRemoved(message.from);
+        else this.#core.step(message);
+        return;
+      case 'AppendEntries':
+        // Drops the message; the leader retries. Otherwise the work that waits for the disk could grow without limit.
+        if (message.entries.length > 0 && pipeline.isBehind) return;
+        watch.heard(message.from === raft.leader);
+        this.#core.step(message);
+        return;
+      case 'Heartbeat':
+        watch.heard(message.from === raft.leader);
+        this.#core.step(message);
+        return;
+      case 'RequestVoteReply':
+      case 'PreVoteReply':
+        if (!message.reject) this.#granted(message);
+        this.#core.step(message);
+        return;
+      case 'AppendEntriesReply':
+      case 'HeartbeatReply':
+      case 'ReadIndexReply':
+        this.#core.step(message);
+        return;
+      case 'TimeoutNow':
+        watch.isCalled = true;
+        this.#core.step(message);
+        return;
+    }
+  };
+
+  #gatewayMessage(message: Publish | PublishReply): void {
+    const gatewayMessage = this.#parts.gatewayMessages.receive(message);
+    if (gatewayMessage === null) this.dropped += 1;
+    else this.#parts.host.gatewayMessage?.(gatewayMessage);
+  }
+
+  #notAppended(message: NodeMessage & { readonly type: 'ProposeRefused' }): void {
+    const { options, proposals, clock } = this.#parts;
+    if (message.epoch === options.epoch) proposals.notAppended(message.sequence, message.from, clock.tick);
+  }
+
+  /** These requests are never forwarded. Otherwise two nodes that take each other for the leader would forward them forever. */
+  #forLeader(message: NodeMessage & { readonly type: 'ReadIndex' | 'TransferLeader' }): void {
+    if (this.#parts.raft.role !== 'leader') return;
+    if (message.type === 'TransferLeader') this.#parts.reads.forfeitLease();
+    else if (!this.#parts.logClock.isKnown) {
+      if (this.#earlyReads.length < EARLY_READS_MAX) this.#earlyReads.push(message);
+      return;
+    } else this.#parts.proposer.passDeadlines();
+    this.#core.step(message);
+  }
+
+  /** Continues reads that arrived before this leader knew the time. */
+  releaseReads(): void {
+    if (this.#earlyReads.length === 0 || !this.#parts.logClock.isKnown) return;
+    const reads = this.#earlyReads;
+    this.#earlyReads = [];
+    for (const read of reads) this.#forLeader(read);
+  }
+
+  /**
+   * Returns whether `id` has been removed from the cluster. Only a leader that has applied an entry of its own term can be certain: it knows
+   * all memberships committed before, and raft ids are never reused.
+   */
+  #isFormerMember(id: RaftId): boolean {
+    const { raft, machine } = this.#parts;
+    const { role, term, configuration } = raft;
+    return role === 'leader' && machine.lastTerm === term && !membersOf(configuration).has(id);
+  }
+
+  #notifyRemoved(to: RaftId): void {
+    const { raft, outbox, applier } = this.#parts;
+    outbox.add({ type: 'Removed', from: raft.id, to, term: raft.term, index: applier.membershipIndex });
+  }
+}
+
+/**
+ * Calls `take` for each message of the frame to `self`.
+ * @returns the number of dropped messages: malformed, for another (earlier) identity of the node, or from a wrong sender
+ */
+export function eachMessage(frame: Frame, self: RaftId, take: (message: NodeMessage) => void): number {
+  let dropped = 0;
+  if (frame instanceof MessageFrame) {
+    for (const message of frame.messages) {
+      if (message.to === self && isFrom(frame, message)) take(message);
+      else dropped += 1;
+    }
+    return dropped;
+  }
+  let start = 0;
+  for (let i = 0; i < frame.kinds.length; i++) {
+    const end = frame.ends[i] ?? 0;
+    const message = decodeAt(frame, frame.kinds[i] ?? -1, start, end);
+    start = end;
+    if (message !== null && message.to === self && isFrom(frame, message)) take(message);
+    else dropped += 1;
+  }
+  return dropped;
+}
+
+function decodeAt(frame: Frame, kind: number, start: number, end: number): NodeMessage | null {
+  if (end < start || end > frame.body.length) return null;
+  try {
+    return decodeMessage(kind, frame.body.subarray(start, end));
+  } catch (error) {
+    if (error instanceof NodeError && error.code === 'malformed-message') return null;
+    throw error;
+  }
+}
+
+/** These two messages keep their first sender when a follower forwards them. */
+function isFrom(frame: Frame, message: NodeMessage): boolean {
+  if (message.type === 'TransferLeader' || message.type === 'ReadIndex') return message.from > 0;
+  return nodeOf(message.from) === frame.from;
+}

@@ -1,0 +1,254 @@
+/**
+ * Creates the parts of one node and connects them.
+ *
+ * @module
+ */
+
+import type { StateMachine } from '../../kv/state-machine.js';
+import { ElectionWatch } from '../../raft/election-watch.js';
+import { Raft } from '../../raft/raft.js';
+import { NONE } from '../../raft/types/ids.js';
+import type { NodeStorage } from '../../storage/node-storage.js';
+import { Applier } from '../apply/applier.js';
+import { Checkpoints } from '../apply/checkpoints.js';
+import { LogClock } from '../clock/log-clock.js';
+import type { ResolvedOptions } from '../driver-options.js';
+import { commonVoteDelayTicks } from '../driver-options.js';
+import type { Host } from '../host.js';
+import { HandOver, Transfer } from '../leadership/hand-over.js';
+import { LeaderHealth } from '../leadership/leader-health.js';
+import { Membership } from '../membership/membership.js';
+import { GatewayMessages } from '../messages/gateway-messages.js';
+import { Outbox } from '../messages/outbox.js';
+import { Phases } from '../phase.js';
+import { ReadService } from '../reads/read-service.js';
+import type { Outcome } from '../requests/outcome.js';
+import { Resender } from '../resend/resender.js';
+import { Snapshots } from '../snapshots/snapshots.js';
+import { DecisionLog } from '../trace/decision-log.js';
+import { Tracer } from '../trace/tracer.js';
+import { Proposals } from '../writes/proposals.js';
+import { Proposer } from '../writes/proposer.js';
+import { AppendPipeline } from './core-loop.js';
+import { InputQueue } from './input-queue.js';
+import { RequestTimeouts } from './request-timeouts.js';
+import { Ticker } from './ticker.js';
+
+export interface DriverParts {
+  readonly host: Host;
+  /** The open storage. No other component may use it. */
+  readonly storage: NodeStorage;
+  /** State of the newest snapshot in the storage (`loadMachine`), or an empty state. */
+  readonly machine: StateMachine;
+}
+
+export interface NodeParts extends DriverParts {
+  readonly options: ResolvedOptions;
+  /** Number of ticks since the start. */
+  readonly clock: { tick: number };
+  readonly raft: Raft;
+  readonly decisions: DecisionLog;
+  readonly phases: Phases;
+  readonly inputs: InputQueue;
+  readonly outbox: Outbox;
+  readonly tracer: Tracer;
+  readonly watch: ElectionWatch;
+  readonly proposals: Proposals;
+  readonly reads: ReadService;
+  readonly applier: Applier;
+  readonly snapshots: Snapshots;
+  readonly pipeline: AppendPipeline;
+  readonly proposer: Proposer;
+  readonly resender: Resender;
+  readonly logClock: LogClock;
+  readonly membership: Membership;
+  readonly checkpoints: Checkpoints;
+  readonly transfer: Transfer;
+  readonly handOver: HandOver;
+  readonly timeouts: RequestTimeouts;
+  readonly ticker: Ticker;
+  readonly gatewayMessages: GatewayMessages;
+}
+
+/** `finish` receives the outcome of each batch. */
+export function assembleParts(
+  options: ResolvedOptions,
+  given: DriverParts,
+  finish: (outcome: Outcome) => void,
+): NodeParts {
+  const { host, storage, machine } = given;
+  const { node, raftId, epoch, electionTicks, electionTicksMax, heartbeatTicks, limits } = options;
+  const watch = new ElectionWatch(electionTicks, () => host.random(), electionTicksMax);
+  const raft = createRaft(options, given, watch);
+  const decisions = new DecisionLog(epoch);
+  raft.witness = decisions;
+  const outbox = new Outbox(node, host);
+  const tracer = createTracer(given);
+  const phases = new Phases({ raft, host, options });
+  const checkpoints = new Checkpoints({ phases, raft, machine, outbox, host, tracer, options });
+  const { confState } = storage.initialState();
+  const membership = new Membership(raft, host, machine, confState);
+  const proposals = new Proposals(
+    {
+      inFlight: limits.proposalsInFlight,
+      timeoutTicks: limits.proposalTimeoutTicks,
+      largeBytes: limits.largeBatchBytes,
+      largeResendTicks: electionTicks,
+    },
+    finish,
+  );
+  const applier = new Applier(
+    {
+      raft,
+      machine,
+      proposals,
+      tracer,
+      self: raftId,
+      epoch,
+      membershipChanged: (configuration, index) => membership.changed(configuration, index),
+      applied: index => {
+        if (host.verifiesEntry?.(index) === true) {
+          raft.verify();
+          machine.verify();
+        }
+        checkpoints.applied(index);
+      },
+      postponed: entry => proposer.postponed(entry),
+      logTimeMs: () => logClock.nowMs,
+    },
+    confState,
+  );
+  const snapshots = new Snapshots({
+    phases,
+    checkpoints,
+    raft,
+    storage,
+    machine,
+    applier,
+    outbox,
+    tracer,
+    host,
+    options,
+  });
+  const pipeline = createPipeline(options, given, { raft, proposals, snapshots });
+  const logClock = new LogClock({ raft, machine, host, outbox, options });
+  const proposer = new Proposer({
+    raft,
+    proposals,
+    outbox,
+    logClock,
+    machine,
+    applier,
+    pipeline,
+    largeBytes: limits.largeBatchBytes,
+  });
+  const clock = { tick: 0 };
+  const reads = new ReadService({ phases, raft, machine, host, logClock, proposer, options, finish });
+  const transfer = new Transfer();
+  const handOver = new HandOver({ raft, clock, options, reads, checkpoints, transfer });
+  const health = new LeaderHealth({ raft, host, options, phases, pipeline, reads, handOver });
+  const timeouts = new RequestTimeouts({ raft, machine, proposals, reads, tickMs: options.tickMs });
+  const ticker = new Ticker(clock, raft, {
+    heartbeatTicks,
+    eachTick: [watch, timeouts, transfer, snapshots, checkpoints],
+    eachHeartbeat: [pipeline],
+    eachHeartbeatOfLeader: [membership, logClock, proposer, checkpoints, health],
+  });
+  // On Node.js 20, an object that begins with a spread has a hidden class of its own, so no code stays optimized for the next node.
+  return {
+    host,
+    storage,
+    machine,
+    options,
+    clock,
+    raft,
+    decisions,
+    phases,
+    inputs: new InputQueue(limits.mailboxFrames, heartbeatTicks),
+    outbox,
+    tracer,
+    watch,
+    proposals,
+    reads,
+    applier,
+    snapshots,
+    pipeline,
+    proposer,
+    resender: new Resender({ raft, host, outbox, proposer, proposals, reads, options }),
+    logClock,
+    membership,
+    checkpoints,
+    transfer,
+    handOver,
+    timeouts,
+    ticker,
+    gatewayMessages: new GatewayMessages(raft, outbox, epoch),
+  };
+}
+
+function createRaft(
+  {
+    raftId,
+    electionTicks,
+    heartbeatTicks,
+    batchTicks,
+    preVote,
+    checkQuorum,
+    concedes,
+    tickMs,
+    leaseReads,
+    mixedConfigs,
+    lazyCommitNotice,
+    limits,
+  }: ResolvedOptions,
+  { storage, machine }: DriverParts,
+  watch: ElectionWatch,
+): Raft {
+  const config = {
+    id: raftId,
+    electionTicks,
+    heartbeatTicks,
+    batchTicks,
+    preVote,
+    checkQuorum,
+    concedes,
+    drawElectionTimeout: () => watch.draw(),
+    votesAfterTicks: leaseReads ? electionTicks : mixedConfigs ? commonVoteDelayTicks(tickMs) : 0,
+    applied: machine.lastApplied,
+    maxSizePerMessageBytes: limits.messageBytes,
+    maxInflightMessages: limits.inflightMessages,
+    maxInflightBytes: limits.inflightBytes,
+    maxUncommittedBytes: limits.uncommittedBytes,
+    maxCommittedBytesPerReady: limits.unappliedBytes,
+    asyncStorageWrites: true,
+    deferCommitNotice: true,
+    lazyCommitNotice,
+    spareAnswers: checkQuorum,
+    repeatBytes: limits.repeatBytes,
+    // If clients read from followers, all followers must stay close to the leader, so thrifty replication is off.
+    thriftyBytes: lazyCommitNotice && checkQuorum ? limits.thriftyBytes : 0,
+  };
+  return new Raft(config, storage);
+}
+
+function createTracer({ host, storage }: DriverParts): Tracer {
+  const { hardState } = storage.initialState();
+  const start = hardState ?? { term: 0, vote: NONE, commit: 0 };
+  return new Tracer(host.trace, start, storage.lastIndex(), storage.snapshot()?.index ?? 0);
+}
+
+function createPipeline(
+  { limits }: ResolvedOptions,
+  { host, storage }: DriverParts,
+  { raft, proposals, snapshots }: Pick<NodeParts, 'raft' | 'proposals' | 'snapshots'>,
+): AppendPipeline {
+  return new AppendPipeline(storage, snapshots, limits.unstoredBytes, {
+    wake: () => host.wake(),
+    isAwaited: () => raft.countsOnOwnDisk,
+    full: full => {
+      host.event(full ? { code: 'disk-full', cause: host.diskProblem?.() ?? null } : { code: 'disk-free' });
+      if (full)
+        proposals.refuseUnexposed('read-only', host.diskProblem?.() ?? 'the disk of this node is full');
+    },
+  });
+}

@@ -1,0 +1,47 @@
+/**
+ * The rule for removing a voter: a majority of the remaining voters must work. Otherwise the cluster could commit nothing after the
+ * change, not even the change that adds the voter again.
+ *
+ * @module
+ */
+
+import type { LeavingHost } from '../control.js';
+
+export const isMajority = (working: number, voters: number): boolean => 2 * working > voters;
+
+export type Leaving = { readonly node: number } | LeavingHost;
+
+/** Returns the message for the operator. @param silent the nodes among the remaining voters that do not work */
+export function noMajorityText(leaving: Leaving, remaining: number, silent: readonly number[]): string {
+  const needed = Math.floor(remaining / 2) + 1;
+  const { removed, broken, force } =
+    'node' in leaving ? nodeWords(leaving.node, silent) : hostWords(leaving, silent);
+  return (
+    `without ${removed}, only ${remaining - silent.length} of ${remaining} voters would work, and a majority is ${needed}: ` +
+    `first repair or remove ${broken}, which did not store a new entry. \`${force}\` skips this check, and stops all writes`
+  );
+}
+
+const listed = (noun: string, names: readonly (number | string)[]): string =>
+  `${noun}${names.length === 1 ? '' : 's'} ${names.join(', ')}`;
+
+interface Words {
+  readonly removed: string;
+  readonly broken: string;
+  readonly force: string;
+}
+
+const nodeWords = (node: number, silent: readonly number[]): Words => ({
+  removed: `node ${node}`,
+  broken: listed('node', silent),
+  force: `remove ${node} force`,
+});
+
+function hostWords({ host, residences }: LeavingHost, silent: readonly number[]): Words {
+  const hosts = new Set(residences.filter(({ node }) => silent.includes(node)).map(each => each.host));
+  return {
+    removed: `host ${host}`,
+    broken: `${listed('host', [...hosts])} (${listed('node', silent)})`,
+    force: '--force',
+  };
+}

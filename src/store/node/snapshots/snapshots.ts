@@ -1,0 +1,380 @@
+/**
+ * Manages the snapshots of one node: creates, sends, receives and installs them.
+ *
+ * @module
+ */
+import type { StateMachine } from '../../kv/state-machine.js';
+import type { Raft } from '../../raft/raft.js';
+import type { Entry } from '../../raft/types/entry.js';
+import type { RaftId } from '../../raft/types/ids.js';
+import type { HardState, InstallSnapshot } from '../../raft/types/message.js';
+import type { Snapshot } from '../../raft/types/snapshot.js';
+import { DiskError } from '../../storage/disk/disk.js';
+import type { NodeStorage } from '../../storage/node-storage.js';
+import type { SnapshotReader } from '../../storage/snapshot-reader.js';
+import { StorageError } from '../../storage/storage-error.js';
+import type { Applier } from '../apply/applier.js';
+import type { Checkpoints } from '../apply/checkpoints.js';
+import type { ControlDone } from '../control.js';
+import type { ResolvedOptions } from '../driver-options.js';
+import type { Host } from '../host.js';
+import type { Outbox } from '../messages/outbox.js';
+import { membersOf, nodeOf } from '../peer-id.js';
+import { DIFFERS, type Phases } from '../phase.js';
+import type { Tracer } from '../trace/tracer.js';
+import type { SnapshotChunk, SnapshotChunkReply } from '../wire/messages.js';
+import { SlowFollowers } from './slow-followers.js';
+import { SnapshotInbox } from './snapshot-inbox.js';
+import { type LogTail, SnapshotMaker } from './snapshot-maker.js';
+import { SnapshotSender } from './snapshot-sender.js';
+
+const GIVE_UP_ELECTIONS = 6;
+const RETRY_ELECTIONS = 4;
+/** Amount by which the log must grow, as a share of a large state, before the state is written again. */
+const LOG_SHARE_OF_STATE = 1;
+
+/**
+ * The log is limited because a start replays it, and that takes time for each command rather than for each byte. So on a disk, the bytes of a
+ * command beyond this size count only in part. Otherwise large values would be written more often for snapshots than for the log.
+ */
+const COMMAND_BYTES = 256;
+const SHARE_OF_LARGE_COMMANDS = 1 / 4;
+
+/**
+ * A start also repeats the work of the log. A snapshot is due after `snapshotSteps` of work, plus many times the work of the snapshot itself,
+ * which is about one step for each byte of the state.
+ */
+const REPLAY_STEPS_A_BYTE = 32;
+
+export interface SnapshotParts {
+  readonly phases: Phases;
+  readonly checkpoints: Checkpoints;
+  readonly raft: Raft;
+  readonly storage: NodeStorage;
+  readonly machine: StateMachine;
+  readonly applier: Applier;
+  readonly outbox: Outbox;
+  readonly tracer: Tracer;
+  readonly host: Host;
+  readonly options: ResolvedOptions;
+}
+
+export class Snapshots {
+  readonly #parts: SnapshotParts;
+  readonly #senders = new Map<RaftId, SnapshotSender>();
+  readonly #slowFollowers: SlowFollowers;
+  readonly #inbox: SnapshotInbox;
+  readonly #maker: SnapshotMaker;
+  #transferCount = 0;
+  #sentCount = 0;
+  #isAccepted = false;
+  #nowTick = 0;
+  #notBeforeTick = 0;
+  #writesAtSnapshot = 0;
+  /** Last audit before a transfer. It counts until `untilTick` also for newer snapshots, which may follow faster than audits. */
+  #audited = { index: 0, untilTick: 0 };
+
+  constructor(parts: SnapshotParts) {
+    this.#parts = parts;
+    const { storage, machine, host, options, applier, tracer } = parts;
+    const { limits, electionTicks } = options;
+    this.#slowFollowers = new SlowFollowers(electionTicks * GIVE_UP_ELECTIONS);
+    this.#inbox = new SnapshotInbox(storage, electionTicks * GIVE_UP_ELECTIONS, () => host.wake());
+    this.#maker = new SnapshotMaker({
+      storage,
+      machine,
+      configuration: () => applier.configuration,
+      sliceBytes: limits.snapshotSliceBytes,
+      tail: index => this.#tail(index),
+      wake: () => host.wake(),
+      made: (index, hash) => {
+        tracer.snapshot(index, hash);
+        host.event({ code: 'snapshot-made', index });
+      },
+      failed: error => this.#creationFailed(error),
+      damaged: index => parts.phases.foundDamage(index),
+    });
+  }
+
+  /** Number of snapshots that are being sent to followers. */
+  get transfers(): number {
+    return this.#senders.size;
+  }
+
+  /** Number of snapshots that followers have received completely since the start. */
+  get sent(): number {
+    return this.#sentCount;
+  }
+
+  /** Number of bytes that `id` has confirmed of the snapshot that it receives. Undefined if there is no transfer. */
+  bytesSentTo(id: RaftId): number | undefined {
+    return this.#senders.get(id)?.acknowledged;
+  }
+
+  get hasWork(): boolean {
+    return this.#maker.hasWork;
+  }
+
+  request(done: ControlDone): void {
+    if (this.#inbox.installing !== null)
+      done({ ok: false, code: 'refused', message: 'a snapshot is being installed' });
+    else if (!this.#parts.phases.allows('copy')) done({ ok: false, code: 'refused', message: DIFFERS });
+    else this.#maker.request(done);
+  }
+
+  /** Continues all snapshot work by one slice. Call this in each turn. */
+  work(): void {
+    // All output of the core was taken. If the core did not pass the snapshot on, it does not need the snapshot.
+    const isIgnored = this.#inbox.installing !== null && !this.#isAccepted && !this.#parts.raft.hasReady();
+    if (isIgnored) this.#inbox.drop();
+    this.#finishReceived();
+    if (this.#isDue()) {
+      this.#parts.applier.snapshotTaken();
+      this.#writesAtSnapshot = this.#parts.applier.writes;
+      this.#maker.begin();
+    }
+    this.#maker.work();
+  }
+
+  // ── sending ─────────────────────────────────────────────────────────────────────────────────────────────────
+
+  /** Sends the newest snapshot to `message.to`, as the core requested. The message itself is not sent. */
+  send(message: InstallSnapshot, nowTick: number): void {
+    const { raft, options, outbox } = this.#parts;
+    this.#endSender(message.to);
+    if (!this.#parts.phases.allows('copy') || this.#awaitsAudit()) {
+      raft.reportSnapshot(message.to, false);
+      return;
+    }
+    const reader = this.#openNewest();
+    if (reader === null || !membersOf(reader.snapshot.confState).has(message.to)) {
+      // A member that joined after this snapshot would reject it. The node creates a newer snapshot, and the core requests it again later.
+      reader?.close();
+      this.#maker.begin();
+      raft.reportSnapshot(message.to, false);
+      return;
+    }
+    const { limits, heartbeatTicks, electionTicks } = options;
+    this.#transferCount += 1;
+    const transfer = options.epoch * 2 ** 24 + this.#transferCount;
+    const sender = new SnapshotSender(
+      { from: raft.id, to: message.to, term: raft.term, transfer },
+      reader,
+      {
+        chunkBytes: limits.snapshotChunkBytes,
+        chunksInFlight: limits.snapshotChunksInFlight,
+        resendTicks: heartbeatTicks * 2,
+        giveUpTicks: electionTicks * GIVE_UP_ELECTIONS,
+      },
+      nowTick,
+      chunk => outbox.add(chunk),
+    );
+    this.#senders.set(message.to, sender);
+    const { index } = reader.snapshot;
+    this.#slowFollowers.receives(message.to, index, nowTick);
+    this.#parts.host.event({ code: 'snapshot-sent', index, to: nodeOf(message.to) });
+    this.#pump(sender);
+  }
+
+  receiveReply(message: SnapshotChunkReply, nowTick: number): void {
+    const sender = this.#senders.get(message.from);
+    if (sender === undefined) return;
+    const result = sender.reply(message, nowTick);
+    if (result === 'going') this.#pump(sender);
+    else this.#finishSender(message.from, result === 'complete');
+  }
+
+  leaderChanged(): void {
+    if (this.#parts.raft.role === 'leader') return;
+    for (const to of [...this.#senders.keys()]) this.#endSender(to);
+  }
+
+  tick(nowTick: number): void {
+    this.#nowTick = nowTick;
+    this.#inbox.tick(nowTick);
+    for (const [to, sender] of this.#senders) {
+      this.#slowFollowers.receives(to, sender.index, nowTick);
+      if (this.#parts.phases.allows('copy') && sender.tick(nowTick)) this.#pump(sender);
+      else this.#finishSender(to, false);
+    }
+    this.#slowFollowers.tick(nowTick, () => this.#parts.raft.status());
+  }
+
+  close(): void {
+    for (const to of [...this.#senders.keys()]) this.#endSender(to);
+    this.#inbox.abandon();
+    this.#maker.abandon();
+  }
+
+  /** Has the newest snapshot audited, if two members besides this node and the receiver could outvote it. The core asks again later. */
+  #awaitsAudit(): boolean {
+    const { raft, storage, checkpoints, options } = this.#parts;
+    const index = storage.snapshot()?.index ?? 0;
+    const hasAudits = Number.isFinite(options.limits.auditTicks) && membersOf(raft.configuration).size > 3;
+    if (!hasAudits || index <= this.#audited.index || this.#nowTick < this.#audited.untilTick) return false;
+    if (!checkpoints.isAwaited)
+      checkpoints.request(() => {
+        this.#audited = { index, untilTick: this.#nowTick + options.electionTicks };
+      });
+    return true;
+  }
+
+  #openNewest(): SnapshotReader | null {
+    try {
+      return this.#parts.storage.openSnapshot();
+    } catch (error) {
+      this.#damaged(error);
+      return null;
+    }
+  }
+
+  #pump(sender: SnapshotSender): void {
+    try {
+      sender.pump();
+    } catch (error) {
+      this.#damaged(error);
+      this.#finishSender(sender.to, false);
+    }
+  }
+
+  /** Handles a snapshot that cannot be read: a new one replaces it. */
+  #damaged(error: unknown): void {
+    if (!(error instanceof StorageError && error.code === 'snapshot-damaged')) throw error;
+    this.#parts.host.event({ code: 'snapshot-damaged', error: error.message });
+    this.#maker.begin();
+  }
+
+  #finishSender(to: RaftId, ok: boolean): void {
+    if (ok) this.#sentCount++;
+    this.#endSender(to);
+    this.#parts.raft.reportSnapshot(to, ok);
+  }
+
+  #endSender(to: RaftId): void {
+    this.#senders.get(to)?.close();
+    this.#senders.delete(to);
+  }
+
+  // ── receiving ───────────────────────────────────────────────────────────────────────────────────────────────
+
+  receiveChunk(chunk: SnapshotChunk): void {
+    const { raft } = this.#parts;
+    if (chunk.term < raft.term || this.#inbox.installing !== null) return;
+    if (chunk.snapshot.index <= raft.commitIndex) {
+      this.#reply(chunk, chunk.totalBytes, false);
+      return;
+    }
+    try {
+      const result = this.#inbox.take(chunk, this.#nowTick);
+      if (result.kind === 'offset') this.#reply(chunk, result.offset, false);
+      else if (result.kind === 'refused') this.#reply(chunk, 0, true);
+    } catch (error) {
+      if (!(error instanceof DiskError || error instanceof StorageError)) throw error;
+      this.#receivingFailed(chunk, error);
+    }
+    this.#finishReceived();
+  }
+
+  /** Called when the core has accepted the received snapshot and `install` will follow. */
+  accepted(): void {
+    this.#isAccepted = true;
+  }
+
+  /** Installs a snapshot that the core has accepted. Called by the append pipeline. */
+  install(snapshot: Snapshot, entries: readonly Entry[], hardState: HardState | null, done: StoreDone): void {
+    const received = this.#inbox.installing;
+    if (received === null || received.chunk.snapshot.index !== snapshot.index) {
+      throw new StorageError('snapshot-missing', `the snapshot at index ${snapshot.index} is not here`);
+    }
+    this.#parts.storage.installSnapshot(received.receiver, entries, hardState, done);
+  }
+
+  /** Called when the snapshot is durable: restores the state machine from it. */
+  installed(snapshot: Snapshot): void {
+    const { machine, applier, tracer, host } = this.#parts;
+    const state = this.#inbox.installed(snapshot);
+    if (state === null) throw new StorageError('snapshot-missing', `no state for index ${snapshot.index}`);
+    this.#maker.abandon();
+    machine.restore(state);
+    this.#parts.phases.rebuilt();
+    applier.installed(snapshot.confState, snapshot.index);
+    tracer.install(snapshot.index, snapshot.term, machine.hash());
+    host.event({ code: 'snapshot-installed', index: snapshot.index });
+    this.#maker.replaced(snapshot.index);
+  }
+
+  #finishReceived(): void {
+    const finished = this.#inbox.takeFinished();
+    if (finished === 'idle') return;
+    if ('refused' in finished) {
+      this.#receivingFailed(finished.refused, finished.error);
+      return;
+    }
+    const { raft } = this.#parts;
+    const { chunk } = finished;
+    const { from, to, term, snapshot } = chunk;
+    this.#isAccepted = false;
+    raft.step({ type: 'InstallSnapshot', from, to, term, snapshot });
+    this.#reply(chunk, chunk.totalBytes, false);
+  }
+
+  #receivingFailed(chunk: SnapshotChunk, error: Error): void {
+    this.#inbox.abandon();
+    this.#parts.host.event({ code: 'snapshot-not-installed', error: error.message });
+    this.#reply(chunk, 0, true);
+  }
+
+  #reply(chunk: SnapshotChunk, offset: number, wasRefused: boolean): void {
+    const { raft, outbox } = this.#parts;
+    outbox.add({
+      type: 'SnapshotChunkReply',
+      from: raft.id,
+      to: chunk.from,
+      term: raft.term,
+      transfer: chunk.transfer,
+      offset,
+      refused: wasRefused,
+    });
+  }
+
+  // ── making ──────────────────────────────────────────────────────────────────────────────────────────────────
+
+  #isDue(): boolean {
+    const { applier, storage, machine, options } = this.#parts;
+    if (this.#maker.isBusy || this.#inbox.installing !== null || machine.isWithinEntry) return false;
+    // A node that differs keeps its last snapshot and its log, from which a start may restore the right data.
+    if (this.#nowTick < this.#notBeforeTick || !this.#parts.phases.allows('copy')) return false;
+    const steps = applier.stepsSinceSnapshot - options.limits.snapshotSteps;
+    if (steps > 0 && steps > REPLAY_STEPS_A_BYTE * machine.byteSize) return true;
+    const { snapshotLogBytes, snapshotLogEntries, largeStateBytes } = options.limits;
+    const entries = machine.lastApplied - (storage.snapshot()?.index ?? 0);
+    const bytes = applier.bytesSinceSnapshot;
+    const commandBytes = Math.min(bytes, COMMAND_BYTES * (applier.writes - this.#writesAtSnapshot));
+    // On a memory disk, every byte of the log takes memory.
+    const share = Number.isFinite(largeStateBytes) ? SHARE_OF_LARGE_COMMANDS : 1;
+    const weight = commandBytes + share * (bytes - commandBytes);
+    if (weight <= snapshotLogBytes && entries <= snapshotLogEntries) return false;
+    return bytes > (machine.byteSize - largeStateBytes) * LOG_SHARE_OF_STATE;
+  }
+
+  /** Returns how much of the log stays behind the snapshot at `index`. More log than the state's size would cost more than a new transfer. */
+  #tail(index: number): LogTail {
+    const { machine, options } = this.#parts;
+    const { logTailEntries, logTailBytes } = options.limits;
+    const needed = index - this.#slowFollowers.neededAfter;
+    if (needed <= 0) return { entries: logTailEntries, bytes: logTailBytes };
+    return { entries: Math.max(needed, logTailEntries), bytes: Math.max(machine.byteSize, logTailBytes) };
+  }
+
+  #creationFailed(error: Error): void {
+    this.#notBeforeTick = this.#nowTick + this.#parts.options.electionTicks * RETRY_ELECTIONS;
+    this.#parts.host.event({ code: 'snapshot-not-made', error: error.message });
+  }
+}
+
+/** Called when the storage has finished a piece of work. */
+export type StoreDone = (error: StoreError | null) => void;
+
+export interface StoreError extends Error {
+  readonly code: string;
+}

@@ -1,0 +1,198 @@
+/**
+ * Status of a node. `raft` has the format of the node reports in the status stream, in which nodes are 0-based indexes.
+ *
+ * @module
+ */
+
+import type { ProgressStatus } from '../../raft/status.js';
+import { NONE, type RaftId } from '../../raft/types/ids.js';
+import type { Role } from '../../raft/types/ready.js';
+import type { HashCheckpoint } from '../apply/checkpoints.js';
+import type { NodeParts } from '../loop/node-parts.js';
+import { nodeOf } from '../peer-id.js';
+import type { Refusal } from '../trace/decision-log.js';
+
+const TAIL_ENTRIES = 32;
+/** Maximum number of terms that are reported before the tail. Older ones are left out. */
+const OLDER_TERMS = 8;
+
+export interface FollowerProgress {
+  readonly node: number;
+  readonly state: 'probe' | 'replicate' | 'snapshot';
+  readonly match: number;
+  readonly next: number;
+  readonly inflight: number;
+  readonly active: boolean;
+  readonly learner: boolean;
+  /** Number of bytes that the member has confirmed of the snapshot that it receives. Absent if it receives none. */
+  readonly snapshotBytes?: number;
+}
+
+export interface RaftStatus {
+  /** Level of the cluster, as far as this node has applied the log. Nodes of the first level do not report it. */
+  readonly level?: number;
+  readonly role: Role;
+  readonly term: number;
+  /** Node that got this node's vote in `term`. Null if this node has not voted. */
+  readonly vote: number | null;
+  readonly leader: number | null;
+  readonly firstIndex: number;
+  readonly lastIndex: number;
+  readonly lastTerm: number;
+  readonly commit: number;
+  readonly applied: number;
+  readonly snapshotIndex: number;
+  readonly electionElapsedMs: number;
+  readonly electionTimeoutMs: number;
+  readonly voters: readonly number[];
+  readonly learners: readonly number[];
+  readonly joint: boolean;
+  /** Progress of the members. Empty except on the leader. */
+  readonly progress: readonly FollowerProgress[];
+  /** Terms of the last entries, oldest first. The last term belongs to `lastIndex`. */
+  readonly tailTerms: readonly number[];
+  /** Terms of the entries before `tailTerms`, as alternating first index and term. Absent if there are none, or they are unknown. */
+  readonly olderTerms?: readonly number[];
+  /** Nodes that voted for this candidate. */
+  readonly votesGranted: readonly number[];
+  /** The newest refusal for each candidate in this term or for the next one, with its reason. Absent if there is none. */
+  readonly refusals?: readonly Refusal[];
+  /** Hashes of the applied state at the last checkpoints, oldest first. All nodes hash their state at the same indexes. */
+  readonly checkpoints?: readonly HashCheckpoint[];
+}
+
+export interface DriverCounters {
+  readonly mailboxDepth: number;
+  /** Frames lost because the input queue was full. */
+  readonly framesLost: number;
+  /** Messages dropped because they were malformed or not for this member. */
+  readonly malformed: number;
+  readonly messagesSent: number;
+  /** Number of client batches without an outcome yet. */
+  readonly proposals: number;
+  readonly readsWaiting: number;
+  /** Numbers of client commands written and read since the start. */
+  readonly writes: number;
+  readonly reads: number;
+  /** Whether the disk is full, so that the node rejects writes. */
+  readonly readOnly: boolean;
+  readonly unstoredBytes: number;
+  readonly snapshotTransfers: number;
+  readonly snapshotsSent: number;
+}
+
+export interface DriverStatus extends DriverCounters {
+  readonly raft: RaftStatus;
+  /** Whether this member itself votes. False while only a former identity of the node does. */
+  readonly isVoter: boolean;
+  readonly keys: number;
+  readonly dataBytes: number;
+}
+
+/** `malformed` is the number of messages that the frame decoder dropped. */
+export function describeDriver(parts: NodeParts, malformed: number): DriverStatus {
+  const { machine, inputs, outbox, proposals, reads, applier, pipeline, snapshots } = parts;
+  const { id, configuration } = parts.raft.status();
+  return {
+    raft: describeRaft(parts),
+    isVoter: configuration.voters.includes(id),
+    keys: machine.keyCount,
+    dataBytes: machine.byteSize,
+    mailboxDepth: inputs.depth,
+    framesLost: inputs.overflowed,
+    malformed,
+    messagesSent: outbox.sent,
+    proposals: proposals.count,
+    readsWaiting: reads.waiting,
+    writes: applier.writes,
+    reads: reads.served,
+    readOnly: pipeline.isFull,
+    unstoredBytes: pipeline.unstoredBytes,
+    snapshotTransfers: snapshots.transfers,
+    snapshotsSent: snapshots.sent,
+  };
+}
+
+function describeRaft(parts: NodeParts): RaftStatus {
+  const { raft, storage, machine, watch, options, checkpoints, snapshots } = parts;
+  const { tickMs } = options;
+  const status = raft.status();
+  const { configuration } = status;
+  // The storage lacks the entries that wait for the disk, and still has those that they replace.
+  const termOf = (index: number): number => raft.termAt(index) ?? 0;
+  const tailTerms = termsOfTail(termOf, status.firstIndex, status.lastIndex);
+  const olderTerms = termStarts(termOf, status.firstIndex, status.lastIndex - tailTerms.length);
+  const refusals = parts.decisions.refusalsSince(status.term);
+  return {
+    level: machine.level,
+    role: status.role,
+    term: status.term,
+    vote: nodeOrNull(status.vote),
+    leader: nodeOrNull(status.leader),
+    firstIndex: status.firstIndex,
+    lastIndex: status.lastIndex,
+    lastTerm: termOf(status.lastIndex),
+    commit: status.commitIndex,
+    applied: machine.lastApplied,
+    snapshotIndex: storage.snapshot()?.index ?? 0,
+    electionElapsedMs: watch.elapsedTicks * tickMs,
+    electionTimeoutMs: watch.timeoutTicks * tickMs,
+    voters: nodesOf(configuration.voters),
+    learners: nodesOf([...configuration.learners, ...configuration.learnersNext]),
+    joint: configuration.outgoing.length > 0,
+    progress: status.progress.map(progress => describeFollower(progress, snapshots.bytesSentTo(progress.id))),
+    tailTerms,
+    ...(olderTerms.length === 0 ? {} : { olderTerms }),
+    votesGranted: nodesOf([...watch.votesGranted]),
+    ...(refusals.length === 0 ? {} : { refusals }),
+    checkpoints: checkpoints.recent,
+  };
+}
+
+function describeFollower(progress: ProgressStatus, snapshotBytes: number | undefined): FollowerProgress {
+  return {
+    node: nodeOf(progress.id),
+    state: progress.state,
+    match: progress.match,
+    next: progress.next,
+    inflight: progress.inflightMessages,
+    active: progress.recentActive || progress.isSpared,
+    learner: progress.isLearner,
+    ...(snapshotBytes === undefined ? {} : { snapshotBytes }),
+  };
+}
+
+type TermOf = (index: number) => number;
+
+function termsOfTail(termOf: TermOf, firstIndex: number, lastIndex: number): readonly number[] {
+  const terms: number[] = [];
+  for (let index = Math.max(firstIndex, lastIndex - TAIL_ENTRIES + 1); index <= lastIndex; index++) {
+    terms.push(termOf(index));
+  }
+  return terms;
+}
+
+/** Finds the first index of each of the last terms by binary search, because terms never decrease along a log. */
+function termStarts(termOf: TermOf, first: number, last: number): readonly number[] {
+  const starts: number[] = [];
+  for (let end = last; end >= first && starts.length < 2 * OLDER_TERMS; ) {
+    const term = termOf(end);
+    let [low, high] = [first, termOf(first) === term ? first : end];
+    while (low < high) {
+      const middle = Math.floor((low + high) / 2);
+      if (termOf(middle) < term) low = middle + 1;
+      else high = middle;
+    }
+    starts.unshift(low, term);
+    end = low - 1;
+  }
+  return starts;
+}
+
+function nodeOrNull(id: RaftId): number | null {
+  return id === NONE ? null : nodeOf(id);
+}
+
+function nodesOf(ids: readonly RaftId[]): readonly number[] {
+  return [...new Set(ids.map(id => nodeOf(id) as number))].sort((a, b) => a - b);
+}

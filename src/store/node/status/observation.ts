@@ -1,0 +1,102 @@
+/**
+ * What a node reports while a user follows a command or an election. Observing a node changes nothing that it does.
+ *
+ * @module
+ */
+import { BATCH_HEADER_BYTES, readHeader } from '../../kv/batch/batch.js';
+import { PART, partOf } from '../../kv/batch/batch-parts.js';
+import type { EntryPosition } from '../../raft/types/decision.js';
+import type { Role } from '../../raft/types/ready.js';
+import type { NodeStorage } from '../../storage/node-storage.js';
+import type { NodeParts } from '../loop/node-parts.js';
+import type { ReadProgress } from '../reads/reads.js';
+import type { DecisionMark, NodeDecision } from '../trace/decision-log.js';
+
+/** Identifies a batch in every message and every log. */
+export interface BatchIdentity {
+  readonly origin: number;
+  readonly epoch: number;
+  readonly sequence: number;
+}
+
+/** The newest requests that a node has accepted from its clients. */
+export interface NewestRequests {
+  readonly batch: BatchIdentity;
+  readonly readId: number;
+}
+
+export interface ObservationQuery {
+  /** The batch to look for, and the lowest index that it can have. */
+  readonly write?: { readonly batch: BatchIdentity; readonly fromIndex: number };
+  /** A read that this node has accepted. */
+  readonly readId?: number;
+  /** The newest decision that the observer knows. Absent: it wants none of the earlier decisions. */
+  readonly decisionsAfter?: DecisionMark | undefined;
+}
+
+export interface Observation {
+  /** Whether the node has handled all its input, and its disk has finished writing. */
+  readonly isIdle: boolean;
+  readonly role: Role;
+  readonly term: number;
+  readonly vote: number | null;
+  readonly leader: number | null;
+  readonly commit: number;
+  readonly applied: number;
+  readonly lastEntry: EntryPosition;
+  /** Leader: for each member, the highest index that the member has acknowledged. */
+  readonly progress: readonly { readonly node: number; readonly match: number }[];
+  /** The decisions after the one that the query names, oldest first, and the mark of the newest one. */
+  readonly decisions: readonly NodeDecision[];
+  readonly decisionMark: DecisionMark;
+  /** The other nodes whose votes or pre-votes this candidate has received. */
+  readonly votes: readonly number[];
+  /** The entries of this node's log that contain the batch. A batch that was sent again can be in several entries. */
+  readonly entries: readonly EntryPosition[];
+  /** Null: the node does not know the read, or has answered it. */
+  readonly read: ReadProgress | null;
+}
+
+/** Limits of the search for a batch. A batch enters the log soon after the index at which the search begins. */
+const MAX_SEARCHED_ENTRIES = 5_000;
+const MAX_SEARCHED_BYTES = 16 * 1024 * 1024;
+
+export function isBatch(data: Uint8Array, { origin, epoch, sequence }: BatchIdentity): boolean {
+  if (data.length < BATCH_HEADER_BYTES) return false;
+  const header = readHeader(data);
+  return header.origin === origin && header.epoch === epoch && header.sequence === sequence;
+}
+
+/** A large batch is split into parts. Its first part has its header, and its last part executes it. */
+function entriesWith(
+  storage: NodeStorage,
+  batch: BatchIdentity,
+  fromIndex: number,
+): readonly EntryPosition[] {
+  const from = Math.max(fromIndex, storage.firstIndex());
+  const end = Math.min(storage.lastIndex() + 1, from + MAX_SEARCHED_ENTRIES);
+  if (from >= end) return [];
+  const found: EntryPosition[] = [];
+  let isInParts = false;
+  for (const { type, data, index, term } of storage.entries(from, end, MAX_SEARCHED_BYTES)) {
+    if (type !== 'normal') continue;
+    const part = partOf(data);
+    if (part === PART.first) isInParts = isBatch(data.subarray(BATCH_HEADER_BYTES), batch);
+    const hasBatch = part === PART.none ? isBatch(data, batch) : part === PART.last && isInParts;
+    if (hasBatch) found.push({ index, term });
+  }
+  return found;
+}
+
+/** The parts of an observation that depend on the query. */
+export function answerQuery(
+  { storage, reads, decisions }: Pick<NodeParts, 'storage' | 'reads' | 'decisions'>,
+  { write, readId, decisionsAfter }: ObservationQuery,
+): Pick<Observation, 'entries' | 'read' | 'decisions' | 'decisionMark'> {
+  return {
+    decisions: decisions.read(decisionsAfter ?? decisions.mark),
+    decisionMark: decisions.mark,
+    entries: write === undefined ? [] : entriesWith(storage, write.batch, write.fromIndex),
+    read: readId === undefined ? null : reads.progressOf(readId),
+  };
+}

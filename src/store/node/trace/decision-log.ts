@@ -1,0 +1,112 @@
+/**
+ * Keeps the newest decisions of the Raft core, with the numbers of nodes instead of raft ids.
+ *
+ * @module
+ */
+import type {
+  Decision,
+  DecisionOf,
+  RefusalReason,
+  StepDownReason,
+  Witness,
+} from '../../raft/types/decision.js';
+import { nodeOf } from '../peer-id.js';
+
+const MAX_DECISIONS = 128;
+
+/** A decision that names nodes by their numbers. */
+export type NodeDecision = Decision<number>;
+export type Refusal = DecisionOf<'vote-refused', number>;
+
+/** Identifies a decision of one node. `epoch` counts the starts of the node, and `number` its decisions since the start. */
+export interface DecisionMark {
+  readonly epoch: number;
+  readonly number: number;
+}
+
+function refusalWithNodes(reason: RefusalReason): RefusalReason<number> {
+  if ('votedFor' in reason) return { ...reason, votedFor: nodeOf(reason.votedFor) };
+  return 'leader' in reason ? { ...reason, leader: nodeOf(reason.leader) } : reason;
+}
+
+function withNodes(decision: Decision): NodeDecision {
+  switch (decision.kind) {
+    case 'vote-refused':
+      return {
+        ...decision,
+        candidate: nodeOf(decision.candidate),
+        reason: refusalWithNodes(decision.reason),
+      };
+    case 'elected':
+      return { ...decision, votes: decision.votes.map(nodeOf) };
+    case 'stepped-down': {
+      const { reason } = decision;
+      return 'from' in reason ? { ...decision, reason: { ...reason, from: nodeOf(reason.from) } } : decision;
+    }
+    case 'withdrew':
+      return { ...decision, from: nodeOf(decision.from) };
+    case 'committed':
+      return { ...decision, acknowledgedBy: decision.acknowledgedBy.map(nodeOf) };
+    case 'leader-outdated':
+    case 'append-rejected':
+    case 'truncated':
+      return { ...decision, leader: nodeOf(decision.leader) };
+    case 'pre-vote-won':
+    case 'defeated':
+    case 'commit-withheld':
+    case 'read-deferred':
+    case 'read-confirmed':
+      return decision;
+  }
+}
+
+export class DecisionLog implements Witness {
+  watchesRequests = false;
+  #lastStepDown: DecisionOf<'stepped-down', number> | null = null;
+  readonly #epoch: number;
+  readonly #newest: NodeDecision[] = [];
+  #count = 0;
+  #countAtLastRead = 0;
+  readonly #refusals = new Map<number, Refusal>();
+
+  constructor(epoch: number) {
+    this.#epoch = epoch;
+  }
+
+  decided(given: Decision): void {
+    const decision = withNodes(given);
+    this.#count += 1;
+    if (this.#newest.push(decision) > MAX_DECISIONS) this.#newest.shift();
+    if (this.#count - this.#countAtLastRead >= MAX_DECISIONS) this.watchesRequests = false;
+    if (decision.kind === 'stepped-down') this.#lastStepDown = decision;
+    if (decision.kind === 'vote-refused') this.#refusals.set(decision.candidate, decision);
+  }
+
+  /** The mark of the newest decision. */
+  get mark(): DecisionMark {
+    return { epoch: this.#epoch, number: this.#count };
+  }
+
+  /**
+   * Returns the kept decisions after the marked one, oldest first. A mark from an earlier start precedes all of them.
+   *
+   * From now on, the log also keeps the decisions about each write and read, until it is full of decisions that nobody has read.
+   */
+  read({ epoch, number }: DecisionMark): readonly NodeDecision[] {
+    this.watchesRequests = true;
+    this.#countAtLastRead = this.#count;
+    const count = epoch === this.#epoch ? this.#count - number : this.#count;
+    return this.#newest.slice(Math.max(0, this.#newest.length - count));
+  }
+
+  /** Returns the term with the reason why this node has given up its leadership of that term. */
+  stepDownIn(term: number): { readonly term: number; readonly reason?: StepDownReason<number> } {
+    return this.#lastStepDown?.term === term ? { term, reason: this.#lastStepDown.reason } : { term };
+  }
+
+  /** Returns the newest refusal for each candidate that has asked for `term` or a later term. */
+  refusalsSince(term: number): readonly Refusal[] {
+    if (this.#refusals.size === 0) return [];
+    return [...this.#refusals.values()].filter(refusal => refusal.term >= term);
+  }
+}

@@ -1,0 +1,437 @@
+/**
+ * Brings batches into the leader's log: this node's own batches and those that other nodes have sent.
+ *
+ * The leader stamps each batch with log time (`LogClock`) and appends all batches of a turn in one step. It copies received bytes before it
+ * stamps them. A frame may have been duplicated on its way, and a copy that is already in a log must not change.
+ *
+ * A TTL starts at the stamp. So the leader stamps nothing while it executes long work, and appends a batch again that the replicas have
+ * postponed (`fresh-stamps.ts`).
+ *
+ * @module
+ */
+import { BATCH_HEADER_BYTES, encodeTimeTick, readHeader, stampTime } from '../../kv/batch/batch.js';
+import { encodePart, PART, PARTS_LEVEL, partOf } from '../../kv/batch/batch-parts.js';
+import { encodeClockRecord } from '../../kv/clock-record.js';
+import { OPCODE_CLOCK } from '../../kv/commands/log-commands.js';
+import { type Parity, stampParity } from '../../kv/fresh-stamps.js';
+import { KvError } from '../../kv/kv-error.js';
+import { FIRST_LEVEL, levelOfOpcode } from '../../kv/level.js';
+import type { StateMachine } from '../../kv/state-machine.js';
+import type { Raft } from '../../raft/raft.js';
+import { EMPTY_DATA, type Entry } from '../../raft/types/entry.js';
+import { RaftError } from '../../raft/types/errors.js';
+import { NONE, type RaftId } from '../../raft/types/ids.js';
+import type { Propose } from '../../raft/types/message.js';
+import type { LogClock } from '../clock/log-clock.js';
+import type { Outbox } from '../messages/outbox.js';
+import { AppendedBatches } from './appended-batches.js';
+import { type Arrival, LargeBatches } from './large-batches.js';
+import type { DueBatch, Proposals } from './proposals.js';
+
+/** Maximum size of one append step or one Propose message. */
+const STEP_BYTES_MAX = 1024 * 1024;
+
+/**
+ * Number of parts of a large batch that may be in the log and not yet applied. With more parts, small batches would wait longer. With fewer,
+ * the disks would be idle.
+ */
+const PARTS_AHEAD = 4;
+
+/** Position of an entry in the log. */
+interface Position {
+  readonly term: number;
+  readonly index: number;
+}
+
+/** A large batch of which some parts are in the log. */
+interface EnteringBatch {
+  readonly term: number;
+  readonly from: RaftId;
+  readonly data: Uint8Array;
+  /** Position in `data` at which the next part begins. */
+  readonly start: number;
+}
+
+type NextBatch = { readonly own: DueBatch } | { readonly arrival: Arrival };
+
+export interface ProposerParts {
+  readonly raft: Raft;
+  readonly proposals: Proposals;
+  readonly outbox: Outbox;
+  readonly logClock: LogClock;
+  readonly machine: StateMachine;
+  readonly applier: { readonly hasWork: boolean };
+  readonly pipeline: { readonly isFull: boolean; readonly isBehind: boolean };
+  /** Size above which a batch counts as large. Only one large batch at a time is in the log, in parts of this size. */
+  readonly largeBytes: number;
+}
+
+export class Proposer {
+  readonly #parts: ProposerParts;
+  #arrivals: Arrival[] = [];
+  readonly #appended = new AppendedBatches();
+  readonly #large = new LargeBatches();
+  /** Large batch that is entering the log at present. */
+  #entering: EnteringBatch | null = null;
+  /** The next part of this batch was not accepted. The next tick retries it. */
+  #isHeldBack = false;
+  /** Large batches, or parts of one, that were in the log and not yet applied at the last check. */
+  #largeInLog: Position[] = [];
+  #ownLargeWaits = false;
+  /** Batches of this leader's term that the replicas have postponed, oldest first. */
+  #postponed: Entry[] = [];
+  /** Whether batches have waited for long work in the last turn. */
+  #awaitsWork = false;
+  /** Last append of this node as leader, with its time stamp. */
+  #stamped = { term: 0, index: 0, timeMs: 0 };
+  /** Last entry that can be postponed. */
+  #ofClients: Position & { readonly parity: Parity } = { term: 0, index: 0, parity: 0 };
+  /** Last log record of the difference between log time and Unix time. */
+  #clockRecord = { term: 0, index: 0, aheadMs: 0 };
+  /** Last entry that raised the level. */
+  #raised: Position = { term: 0, index: 0 };
+  /** Level to which this node raises the cluster when it leads. */
+  allowedLevel = FIRST_LEVEL;
+
+  constructor(parts: ProposerParts) {
+    this.#parts = parts;
+  }
+
+  /** Queues batches from another node. Ignores entries that are not batches. A message without entries asks for the commit index. */
+  arrive(message: Propose): void {
+    if (message.entries.length === 0) this.#parts.raft.resendTo(message.from);
+    for (const { type, data } of message.entries) {
+      if (type !== 'normal' || data.length < BATCH_HEADER_BYTES) continue;
+      try {
+        const { epoch, sequence } = readHeader(data);
+        this.#arrivals.push({ from: message.from, epoch, sequence, data });
+      } catch (error) {
+        if (!(error instanceof KvError)) throw error;
+      }
+    }
+  }
+
+  /** Queues a postponed batch. After a change of the leader, the node of its clients sends it again. */
+  postponed(entry: Entry): void {
+    const { raft } = this.#parts;
+    if (raft.role !== 'leader' || entry.term !== raft.term) return;
+    this.#postponed.push(entry);
+    this.#awaitsWork = true;
+  }
+
+  /** Whether this node leads, and a batch that it stamps now would wait for a long entry or for the log of earlier terms. */
+  get isWorking(): boolean {
+    const { raft, machine } = this.#parts;
+    if (raft.role !== 'leader') return false;
+    const isReplaying = machine.lastTerm !== raft.term && this.#parts.applier.hasWork;
+    // Batches that will be postponed go first. Otherwise they could land behind new long work again and again.
+    const hasStale = this.#ofClients.parity !== machine.parity && this.#isUnderWay(this.#ofClients);
+    return machine.isWithinEntry || isReplaying || hasStale;
+  }
+
+  /** Whether batches wait that a later tick may release. */
+  get isWaiting(): boolean {
+    return this.#awaitsWork || this.#postponed.length > 0;
+  }
+
+  /** Called once per turn: appends all waiting batches to this node's log, sends them to the leader, or leaves them waiting. */
+  propose(nowTick: number): void {
+    const { raft, proposals, logClock, machine } = this.#parts;
+    const arrivals = this.#arrivals;
+    const isIdle = arrivals.length === 0 && proposals.count === 0 && this.#large.count === 0;
+    this.#awaitsWork = false;
+    if (isIdle && this.#entering === null && this.#postponed.length === 0) return;
+    this.#awaitsWork = this.isWorking;
+    if (this.#awaitsWork) return;
+    // This takes only a short time: the first replies to a new leader contain the time.
+    if (raft.role === 'leader' && !logClock.isKnown) return;
+    this.#arrivals = [];
+    if (machine.lastTerm === raft.term) proposals.termApplied();
+    const own = proposals.toSend(nowTick);
+    if (raft.role === 'leader' && !this.#isClosed()) {
+      this.#recordClock();
+      this.#appendPostponed();
+      this.#appendOwn(own.filter(this.#isSmall), nowTick);
+      this.#appendArrivals(this.#withoutCopies(arrivals.filter(this.#isSmall)));
+      for (const arrival of arrivals) if (!this.#isSmall(arrival)) this.#large.arrive(arrival, raft.term);
+      this.#appendLarge(
+        own.find(batch => !this.#isSmall(batch)),
+        nowTick,
+      );
+      return;
+    }
+    for (const arrival of arrivals) this.#refuse(arrival);
+    if (raft.role !== 'leader') {
+      this.#entering = null;
+      this.#postponed = [];
+      for (const arrival of this.#large.takeAll()) this.#refuse(arrival);
+    }
+    const { leader } = raft;
+    if (leader !== NONE && leader !== raft.id) this.#sendTo(leader, own, nowTick);
+  }
+
+  /** Follower: sends the batches again that the leader has not committed in time. If all of them are large, only asks for the commit index. */
+  resendForwarded(): void {
+    this.#forward(this.#parts.proposals.toResend(this.#parts.raft.leader));
+  }
+
+  /** Follower: asks the leader for the entries and the commit index that this node may have missed. Leaders before version 0.5 ignore this. */
+  askForCommit(): void {
+    this.#forward([]);
+  }
+
+  /** Whether batches wait that the next turn can append. */
+  get hasWork(): boolean {
+    const { raft, logClock } = this.#parts;
+    if (this.#awaitsWork) return !this.isWorking;
+    const waits =
+      this.#ownLargeWaits || this.#large.count > 0 || (this.#entering !== null && !this.#isHeldBack);
+    if (!waits || raft.role !== 'leader' || !logClock.isKnown) return false;
+    return !this.#isClosed() && this.#hasRoomForLarge();
+  }
+
+  /** Leader: called once per heartbeat interval. */
+  beat(): void {
+    this.#raiseLevel();
+    this.#tickLogTime();
+  }
+
+  /** Raises the level of the cluster with a log entry of the new level. */
+  #raiseLevel(): void {
+    const { raft, machine, logClock } = this.#parts;
+    if (machine.level >= this.allowedLevel || this.#isClosed() || !logClock.isKnown) return;
+    if (this.#isUnderWay(this.#raised)) return;
+    if (this.#tick(this.allowedLevel)) this.#raised = { term: raft.term, index: raft.lastIndex };
+  }
+
+  /** Advances log time, so that expired keys are removed even if no client reads or writes. */
+  #tickLogTime(): void {
+    const { machine, logClock } = this.#parts;
+    if (!logClock.isKnown || this.#isClosed()) return;
+    this.#recordClock();
+    const dueMs = machine.nextExpiryMs();
+    // If very many keys expire at once, each entry removes only some of them.
+    if (dueMs !== null && dueMs <= logClock.nowMs && !this.#isUnderWay(this.#stamped)) this.#tick();
+  }
+
+  /**
+   * Leader: called before each read. Keys that have expired by now must be gone for this read and all later ones. Replicas remove keys only
+   * according to the log, so an entry with the current time must come first.
+   */
+  passDeadlines(): void {
+    const { raft, machine, logClock } = this.#parts;
+    const dueMs = machine.nextExpiryMs();
+    if (dueMs === null || raft.role !== 'leader' || !logClock.isKnown || dueMs > logClock.nowMs) return;
+    const hasPassed = (): boolean => this.#stamped.term === raft.term && this.#stamped.timeMs >= dueMs;
+    if (!hasPassed() && !this.#isClosed()) this.#tick();
+    if (hasPassed()) raft.readsFrom(this.#stamped.index);
+  }
+
+  /** Returns whether the entry is in the log of this leader and not yet applied. */
+  #isUnderWay({ term, index }: Position): boolean {
+    const { raft, machine } = this.#parts;
+    return term === raft.term && index > machine.lastApplied;
+  }
+
+  #tick(level = this.#parts.machine.level): boolean {
+    return this.#append([encodeTimeTick(0, level)]);
+  }
+
+  /** Records the difference between log time and Unix time in the log if it has changed. */
+  #recordClock(): void {
+    const { raft, machine, logClock } = this.#parts;
+    const { aheadMs } = logClock;
+    if (machine.aheadMs === aheadMs || machine.level < levelOfOpcode(OPCODE_CLOCK)) return;
+    const last = this.#clockRecord;
+    if (last.aheadMs === aheadMs && this.#isUnderWay(last)) return;
+    if (this.#append([encodeClockRecord(aheadMs, machine.level)])) {
+      this.#clockRecord = { term: raft.term, index: raft.lastIndex, aheadMs };
+    }
+  }
+
+  /** Whether the disk accepts no more work at the moment. */
+  #isClosed(): boolean {
+    const { pipeline } = this.#parts;
+    return pipeline.isFull || pipeline.isBehind;
+  }
+
+  readonly #isSmall = ({ data }: { readonly data: Uint8Array }): boolean =>
+    data.length <= this.#parts.largeBytes;
+
+  /** @param own next large batch of this node */
+  #appendLarge(own: DueBatch | undefined, nowTick: number): void {
+    const { raft, machine } = this.#parts;
+    this.#ownLargeWaits = own !== undefined;
+    // Parts that were appended in another term are never completed.
+    if (this.#entering?.term !== raft.term) this.#entering = null;
+    if (!this.#hasRoomForLarge()) return;
+    if (this.#entering !== null) {
+      this.#isHeldBack = !this.#appendPart(this.#entering);
+      return;
+    }
+    const next = this.#large.take(own);
+    if (next === null) return;
+    const { lastIndex } = raft;
+    if (machine.level >= PARTS_LEVEL) this.#enter(next, nowTick);
+    else if ('own' in next) this.#appendOwn([next.own], nowTick);
+    else this.#appendArrivals([next.arrival]);
+    if (raft.lastIndex > lastIndex) {
+      if (machine.level < PARTS_LEVEL) this.#largeInLog.push({ term: raft.term, index: raft.lastIndex });
+      this.#large.appended('own' in next ? null : next.arrival);
+    }
+    // The next tick retries a batch that was not accepted.
+    else this.#ownLargeWaits = false;
+  }
+
+  /**
+   * Returns whether the log has room for the next large batch or part. A large batch waits until the previous one is applied, but its parts
+   * follow each other closely.
+   */
+  #hasRoomForLarge(): boolean {
+    // The first part of the next batch would discard the parts of a postponed one.
+    if (this.#entering === null && this.#postponed.length > 0) return false;
+    this.#largeInLog = this.#largeInLog.filter(position => this.#isUnderWay(position));
+    return this.#largeInLog.length < (this.#entering === null ? 1 : PARTS_AHEAD);
+  }
+
+  /** Appends the first part of a batch. If this fails, the batch stays as it was, or is rejected if another node sent it. */
+  #enter(next: NextBatch, nowTick: number): void {
+    const { raft, proposals } = this.#parts;
+    const isOwn = 'own' in next;
+    const { data } = isOwn ? next.own : next.arrival;
+    if (!this.#appendPart({ term: raft.term, from: isOwn ? raft.id : next.arrival.from, data, start: 0 })) {
+      if (!isOwn) this.#refuse(next.arrival);
+    } else if (isOwn) proposals.markSent([next.own], raft.id, raft.term, nowTick);
+  }
+
+  #appendPart(entering: EnteringBatch): boolean {
+    const { raft, largeBytes } = this.#parts;
+    const { data, from } = entering;
+    const part = encodePart(data, entering.start, largeBytes);
+    if (!(partOf(part) === PART.last ? this.#appendOfClients([part]) : this.#append([part]))) return false;
+    this.#largeInLog.push({ term: raft.term, index: raft.lastIndex });
+    const start = entering.start + largeBytes;
+    this.#entering = start < data.length ? { ...entering, start } : null;
+    // That node replies to its clients when it has applied the last part.
+    if (this.#entering === null && from !== raft.id) raft.awaitsCommit(from);
+    return true;
+  }
+
+  /** Keeps the batches if the log does not accept them. The next tick retries. */
+  #appendPostponed(): void {
+    if (this.#postponed.length === 0) return;
+    const { raft } = this.#parts;
+    const batches = this.#postponed
+      .filter(({ term }) => term === raft.term)
+      .map(({ data }) => Uint8Array.from(data));
+    if (batches.length > 0 && !this.#appendOfClients(batches)) return;
+    this.#postponed = [];
+    if (batches.some(data => partOf(data) === PART.last))
+      this.#largeInLog.push({ term: raft.term, index: raft.lastIndex });
+    // A part does not name the node that waits for it.
+    for (const member of raft.configuration.voters) if (member !== raft.id) raft.awaitsCommit(member);
+  }
+
+  #appendOwn(own: readonly DueBatch[], nowTick: number): void {
+    const { raft, proposals } = this.#parts;
+    for (const group of groupsOf(own)) {
+      // A batch that was sent earlier may be in a log with its first time stamp, so it is copied.
+      const batches = group.map(batch => (batch.fresh ? batch.data : batch.data.slice()));
+      if (!this.#appendOfClients(batches)) return;
+      proposals.markSent(group, raft.id, raft.term, nowTick);
+    }
+  }
+
+  /** Leaves out the batches that are already in the log. Their senders have resent them, so they may have missed entries or a commit. */
+  #withoutCopies(arrivals: readonly Arrival[]): readonly Arrival[] {
+    const { raft } = this.#parts;
+    const fresh: Arrival[] = [];
+    const waiting: RaftId[] = [];
+    for (const arrival of arrivals) {
+      if (this.#appended.add(arrival, raft.term)) fresh.push(arrival);
+      else if (!waiting.includes(arrival.from)) waiting.push(arrival.from);
+    }
+    for (const member of waiting) raft.resendTo(member);
+    return fresh;
+  }
+
+  #appendArrivals(arrivals: readonly Arrival[]): void {
+    for (const group of groupsOf(arrivals)) {
+      const isAppended = this.#appendOfClients(group.map(arrival => arrival.data.slice()));
+      for (const arrival of group) {
+        if (isAppended) {
+          // That node replies to its clients when it has applied the batch.
+          this.#parts.raft.awaitsCommit(arrival.from);
+        } else {
+          this.#appended.remove(arrival);
+          this.#refuse(arrival);
+        }
+      }
+    }
+  }
+
+  #appendOfClients(batches: readonly Uint8Array[]): boolean {
+    const { raft, machine } = this.#parts;
+    const { parity } = machine;
+    for (const data of batches) stampParity(data, parity);
+    if (!this.#append(batches)) return false;
+    this.#ofClients = { term: raft.term, index: raft.lastIndex, parity };
+    return true;
+  }
+
+  /** Stamps the batches and appends either all of them or none. */
+  #append(batches: readonly Uint8Array[]): boolean {
+    const { raft, logClock } = this.#parts;
+    const timeMs = Math.max(logClock.nowMs, this.#stamped.timeMs);
+    for (const data of batches) stampTime(data, timeMs);
+    const { id } = raft;
+    try {
+      raft.step({ type: 'Propose', from: id, to: id, term: 0, entries: batches.map(asEntry) });
+      this.#stamped = { term: raft.term, index: raft.lastIndex, timeMs };
+      return true;
+    } catch (error) {
+      if (error instanceof RaftError && error.code === 'proposal-dropped') return false;
+      throw error;
+    }
+  }
+
+  #sendTo(leader: RaftId, own: readonly DueBatch[], nowTick: number): void {
+    const { raft, proposals } = this.#parts;
+    for (const group of groupsOf(own)) {
+      this.#forward(group.map(batch => batch.data));
+      proposals.markSent(group, leader, raft.term, nowTick);
+    }
+  }
+
+  #forward(batches: readonly Uint8Array[]): void {
+    const { raft, outbox } = this.#parts;
+    outbox.add({ type: 'Propose', from: raft.id, to: raft.leader, term: 0, entries: batches.map(asEntry) });
+  }
+
+  #refuse({ from, epoch, sequence }: Arrival): void {
+    const { raft, outbox } = this.#parts;
+    outbox.add({ type: 'ProposeRefused', from: raft.id, to: from, term: 0, epoch, sequence });
+  }
+}
+
+function asEntry(data: Uint8Array): Entry {
+  return { index: 0, term: 0, type: 'normal', data: data.length === 0 ? EMPTY_DATA : data };
+}
+
+/** Divides the items into groups of about `STEP_BYTES_MAX`, in order. */
+function groupsOf<Item extends { readonly data: Uint8Array }>(items: readonly Item[]): readonly Item[][] {
+  const groups: Item[][] = [];
+  let group: Item[] = [];
+  let bytes = 0;
+  for (const item of items) {
+    if (group.length > 0 && bytes + item.data.length > STEP_BYTES_MAX) {
+      groups.push(group);
+      group = [];
+      bytes = 0;
+    }
+    group.push(item);
+    bytes += item.data.length;
+  }
+  if (group.length > 0) groups.push(group);
+  return groups;
+}
