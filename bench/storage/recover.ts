@@ -57,7 +57,7 @@ export function recover(directory: string): Recovery {
     {
       node: nodeIndex(0),
       raftId: SELF,
-      epoch: storage.recovery.starts,
+      epoch: storage.recovery.epoch,
       tickMs: 10,
       electionTicks: 100,
       heartbeatTicks: 10,

@@ -20,6 +20,7 @@ import { plainCount } from '../../base/text/count.js';
 import { messageOf } from '../../base/text/errors.js';
 import { THREADS } from '../../cluster/common/threads/threads.js';
 import { grownHostOf, storedHostsOf } from '../../cluster/data/host-names.js';
+import { needsRebuild } from '../../cluster/data/node-start.js';
 import type { Cluster } from '../../cluster/library/cluster.js';
 import type { ClusterOptions } from '../../cluster/library/cluster-options.js';
 import { unresolvedPopsText } from '../../cluster/runtime/unresolved-pops.js';
@@ -188,8 +189,10 @@ const serveConfig = async (config: ClusterConfig, file: string, flags: ServeFlag
     const unsubscribe = isEmbedded ? null : cluster.subscribe(onChange, CHANGES_EVERY_MS);
     const endpoints = etcdEndpointsOf(flags);
     if (endpoints !== null) print(`clients of etcd: ${endpoints}`);
-    for (const { node, state, lastError } of status.nodes) {
-      if (state === 'faulty') log(`node ${node} does not start: ${lastError}; see raftkv repair`);
+    for (const { node, state, lastError, lastErrorCode } of status.nodes) {
+      const isRebuilt = flags.host !== undefined && needsRebuild(lastErrorCode);
+      if (state === 'faulty' && !isRebuilt)
+        log(`node ${node} does not start: ${lastError}; see raftkv repair`);
     }
     const announce = (now: ClusterStatus): void => {
       const ready = readyLine(now, now.hosts === undefined ? flags : { ...flags, host }, startedAt);

@@ -15,6 +15,7 @@ import type { RaftId } from '../../store/raft/types/ids.js';
 import type { SharedFileChange, SharedFiles } from '../../store/storage/disk/shared-memory-disk.js';
 import type { ClusterAction, DiskFault } from '../common/actions/action.js';
 import type { MemoryPlan } from '../common/threads/memory-plan.js';
+import type { NodeStart } from '../data/node-start.js';
 import type { CallReport, NodeClients, SharedClientFault } from './clients/node-clients.js';
 import type { CommandResult } from './handle.js';
 import type { NodeReport } from './status/node-report.js';
@@ -85,6 +86,8 @@ export type NodeSignal =
   | { readonly kind: 'event'; readonly detail: EventDetail }
   /** Commands and replies of clients, while they are being recorded. */
   | { readonly kind: 'calls'; readonly reports: readonly CallReport[] }
+  /** The node has opened its files. It has not sent or received a message yet. */
+  | { readonly kind: 'opened'; readonly start: NodeStart }
   /** The gateway is open. If the configured port is 0, `port` is the port that the system has chosen. */
   | { readonly kind: 'listening'; readonly port: number }
   /** The node has applied another list of hosts. */

@@ -27,7 +27,7 @@ import {
   wayOut,
 } from './cluster-file.js';
 import { DataDirectoryError } from './data-directory-error.js';
-import { type DirectoryFiles, nodeDirectoryIn, RealFiles } from './directory-files.js';
+import { type AsideReason, type DirectoryFiles, nodeDirectoryIn, RealFiles } from './directory-files.js';
 import { type HostMove, type HostNames, movesBetween, withMoves, withNames } from './host-moves.js';
 import type { Residence } from './residence.js';
 
@@ -259,10 +259,10 @@ export class DataDirectory {
   }
 
   /** Records a node that joins as a new member. The files of its former incarnation are moved aside. @param incarnation default: the next one */
-  addNode(node: number, incarnation?: number): NodeRecord {
+  addNode(node: number, incarnation?: number, aside: AsideReason = 'removed'): NodeRecord {
     const known = [...this.nodes, ...this.elsewhere].find(record => record.node === node);
     const record = { ...founder(node), incarnation: incarnation ?? (known?.incarnation ?? -1) + 1 };
-    this.#files.setAside(node, 'removed');
+    this.#files.setAside(node, aside);
     this.#files.createNode(node);
     this.#replace(record);
     return record;

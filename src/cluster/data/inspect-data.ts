@@ -95,7 +95,8 @@ function readNode(path: string, record: NodeRecord | null, owner: StorageIdentit
       return { name, record, report, problem: record?.hasStarted === true ? 'its files are gone' : null };
     }
     // Inconsistencies between the files only show when they are opened together.
-    const problem = report.problems.length > 0 ? null : refusalOf(path, report, owner);
+    const mayStart = report.problems.every(text => text.startsWith('log-torn'));
+    const problem = mayStart ? refusalOf(path, report, owner) : null;
     return { name, record, report, problem };
   } catch (error) {
     if (!(error instanceof DiskError)) throw error;

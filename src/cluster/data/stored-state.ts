@@ -154,7 +154,7 @@ function returnUndelivered(machine: StateMachine, directory: DataDirectory, reco
   const { undelivered, recovery } = storage;
   storage.close();
   if (undelivered.found === null) return;
-  const batch = returnBatch(undelivered.found).finish(idOf(record), recovery.starts, 1, machine.level);
+  const batch = returnBatch(undelivered.found).finish(idOf(record), recovery.epoch, 1, machine.level);
   machine.apply(machine.lastApplied + 1, machine.lastTerm, batch);
 }
 

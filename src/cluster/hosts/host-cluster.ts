@@ -4,6 +4,7 @@
  *
  * @module
  */
+
 import { type ClusterConfig, nodeCountOf } from '../../base/config/cluster-config.js';
 import { type HostList, hostNamed, type ListedNode, namesOf } from '../../store/kv/host-list.js';
 import { FIRST_LEVEL, HOST_LIST_LEVEL, NODE_LIST_LEVEL } from '../../store/kv/level.js';
@@ -14,6 +15,7 @@ import { newNamesIn } from '../data/host-names.js';
 import { firstResidences } from '../data/residence.js';
 import { newestLevelOf } from '../runtime/placement.js';
 import { Roster } from '../runtime/roster.js';
+import { DiskWitness, type Refusal } from './disk-witness.js';
 import { EmptyHost, type Entrance } from './empty-host.js';
 import { followHosts, receiveResidences, residencesIn } from './gossip.js';
 import { withRequests } from './host-requests.js';
@@ -21,6 +23,7 @@ import type { HostSurroundings } from './host-surroundings.js';
 import { type HostIdentity, hasSamePorts, hostIdOf, layoutOf, newestLevelOfHost } from './identity.js';
 import { followNodes, unrunNodes } from './listed-nodes.js';
 import { configuredHosts, nextVersion, withNodes } from './next-host-list.js';
+import { awaitsRebuildText, rebuildText } from './rebuild-texts.js';
 import type { LinkVersions } from './wire.js';
 
 export interface HostClusterOptions {
@@ -56,6 +59,7 @@ export class HostCluster {
   readonly #lost = new Set<number>();
   /** Decides until the host has a cluster. */
   readonly #empty: EmptyHost;
+  #witness: DiskWitness | null = null;
   #founded: Founded | null = null;
   /** The newest committed list. It has no hosts until a joining host has heard one with its name. */
   #logged = NO_HOSTS;
@@ -74,6 +78,8 @@ export class HostCluster {
   onList: (left: readonly string[]) => void = () => {};
   /** Called when the identity has changed for another reason. */
   onIdentity: () => void = () => {};
+  /** Called when a node of this host must end at once, because its files cannot be trusted. */
+  onRefused: (node: number, refusal: Refusal) => void = () => {};
   /** Called at most once. */
   onDismissed: (dismissal: Dismissal) => void = () => {};
 
@@ -160,6 +166,28 @@ export class HostCluster {
     return this.#founded;
   }
 
+  /** Null if the cluster is not known yet. */
+  get witness(): DiskWitness | null {
+    if (this.#witness !== null || this.#founded === null) return this.#witness;
+    const { surroundings, say } = this.#options;
+    this.#witness = new DiskWitness(
+      this.#founded.clusterId,
+      surroundings.witnessFile ?? null,
+      (node, refusal) => {
+        this.onRefused(node, refusal);
+        say?.(awaitsRebuildText(node, this.#level));
+        this.onIdentity();
+      },
+    );
+    return this.#witness;
+  }
+
+  /** Whether the files of this node are damaged or out of date. The node then counts like one that has lost its files. */
+  isRefused(node: number): boolean {
+    const roster = this.#founded?.roster;
+    return roster?.has(node) === true && this.#witness?.isRefused(roster.raftId(node)) === true;
+  }
+
   get level(): number {
     return this.#level;
   }
@@ -203,6 +231,7 @@ export class HostCluster {
       host: self,
       instance: this.instance,
       learnsFromRefusal: true,
+      ...(this.witness === null ? {} : { disks: this.witness.testimony() }),
       clusterId: this.#founded?.clusterId ?? '',
       level: this.#level,
       newestLevel: newestLevelOf(config),
@@ -215,7 +244,9 @@ export class HostCluster {
   }
 
   get #unrun(): readonly ListedNode[] {
-    return unrunNodes(this.#founded?.roster ?? null, this.#list, this.#options.self, this.#lost);
+    const roster = this.#founded?.roster ?? null;
+    const refused = roster?.nodes.filter(node => this.isRefused(node)) ?? [];
+    return unrunNodes(roster, this.#list, this.#options.self, new Set([...this.#lost, ...refused]));
   }
 
   /** Nodes that the log has given to this run, and that have not begun yet. */
@@ -228,7 +259,9 @@ export class HostCluster {
     const listed = this.#unrun.find(each => each.node === node && each.instance === this.instance);
     if (listed === undefined || this.#dismissal !== null) return false;
     this.#lost.delete(node);
-    this.#founded?.roster.add(node, listed.incarnation);
+    const isRebuild = this.isRefused(node);
+    this.#founded?.roster.add(node, listed.incarnation, isRebuild ? 'damaged' : 'removed');
+    if (isRebuild) this.#options.say?.(rebuildText(node));
     return true;
   }
 
@@ -372,6 +405,8 @@ export class HostCluster {
       this.#tryToEnter();
       return;
     }
+    if (identity.disks !== undefined && identity.clusterId === this.#founded.clusterId)
+      this.witness?.hear(identity.host, identity.disks);
     // A host without data may know a newer list, which this host does not take from it.
     if (this.#logged.nodes === undefined && (identity.hosts?.version ?? 0) <= this.#logged.version)
       receiveResidences(this.#founded.roster, residencesIn(identity, this.#list));

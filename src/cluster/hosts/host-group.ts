@@ -21,6 +21,7 @@ import type { NodeList, OtherHosts, Placement } from '../runtime/placement.js';
 import { DRAIN_LIMIT_MS, DRAIN_ROUNDS, timeLimitOf } from '../runtime/request-time-limit.js';
 import type { RuntimeControl } from '../runtime/runtime-control.js';
 import type { RuntimeSpec, UnresolvedPop } from '../runtime/runtime-protocol.js';
+import type { DiskWitness } from './disk-witness.js';
 import { type FaultAnswer, FaultSync } from './fault-sync.js';
 import type { FaultTable } from './fault-table.js';
 import { type Dismissal, HostCluster } from './host-cluster.js';
@@ -143,6 +144,10 @@ export class HostGroup implements OtherHosts {
     return this.#cluster.dismissal !== null;
   }
 
+  get witness(): DiskWitness | null {
+    return this.#cluster.witness;
+  }
+
   get baseList(): HostList {
     return this.#cluster.baseList;
   }
@@ -214,7 +219,9 @@ export class HostGroup implements OtherHosts {
       send: async (host, table) =>
         (await this.#call(host, 'faults', [table], SYNC_TIMEOUT_MS)) as FaultAnswer,
     });
-    const publisher = new Publisher(runtime, report => this.#notify({ kind: 'report', report }));
+    const publisher = new Publisher(runtime, report =>
+      this.#notify({ kind: 'report', report, disks: this.witness?.testimony() }),
+    );
     const nodes = new LoggedNodes({
       self: this.#self,
       cluster: this.#cluster,
@@ -229,6 +236,7 @@ export class HostGroup implements OtherHosts {
       this.#notifyHost('host-removed', text);
     });
     roster.onChange = node => this.#onResidence(node);
+    this.#cluster.onRefused = (node, { message, code }) => void runtime.supervisor.fail(node, message, code);
     this.#cluster.onLevel = () => this.#onLevel();
     this.#cluster.rise();
     for (const node of roster.nodes) this.#route(node);
@@ -392,7 +400,7 @@ export class HostGroup implements OtherHosts {
     if (peer === null || !peer.isUp || record.isRemoved) router.detach(node);
     else
       router.attach(node, frame => {
-        const isSent = peer.sendFrame(frame);
+        const isSent = !this.#cluster.isRefused(frame.from) && peer.sendFrame(frame);
         if (isSent && frame.ids !== undefined) runtime.trace?.left(node, frame.ids);
         return isSent;
       });
@@ -429,6 +437,8 @@ export class HostGroup implements OtherHosts {
     const sender = roster.has(frame.from) ? roster.get(frame.from) : null;
     // Drop frames from or to a node that has moved. The sender may not know about the move yet.
     if (sender?.host !== host || !roster.has(frame.to) || !roster.isLocal(frame.to)) return;
+    // The thread of a refused node needs a moment to end.
+    if (this.#cluster.isRefused(frame.to)) return;
     if (!sender.record.hasStarted) roster.markStarted(frame.from);
     router.arrive(frame);
   }
@@ -454,6 +464,7 @@ export class HostGroup implements OtherHosts {
         void this.#running?.runtime.clients.spread();
         return;
       case 'report':
+        if (notice.disks !== undefined) this.witness?.hear(host, notice.disks);
         this.#receiveReport(host, notice.report);
         return;
       default:

@@ -3,6 +3,7 @@
  *
  * @module
  */
+import type { Testimony } from './disk-witness.js';
 import type { FaultTable } from './fault-table.js';
 import type { HostReport } from './host-report.js';
 import type { HostIdentity } from './identity.js';
@@ -11,7 +12,7 @@ import type { HostIdentity } from './identity.js';
 export type Notice =
   | { readonly kind: 'identity'; readonly identity: HostIdentity }
   | { readonly kind: 'faults'; readonly table: FaultTable }
-  | { readonly kind: 'report'; readonly report: HostReport };
+  | { readonly kind: 'report'; readonly report: HostReport; readonly disks?: Testimony | undefined };
 
 /** Reply to a call about a node: the result, and the status of the host's nodes after the call. */
 export interface NodeAnswer {

@@ -3,6 +3,7 @@
  *
  * @module
  */
+
 import { randomUUID } from 'node:crypto';
 import { type DirectoryFiles, RealFiles } from '../data/directory-files.js';
 import {
@@ -11,10 +12,13 @@ import {
   heardOfCluster,
   rememberCluster,
 } from '../data/empty-directory.js';
+import { type WitnessFile, witnessFileIn } from '../data/witness-file.js';
 
 export interface HostSurroundings {
   /** Null: the host keeps all data in memory. */
   readonly files: DirectoryFiles | null;
+  /** Without this file, the host remembers the disks of the nodes only while it runs. */
+  readonly witnessFile?: WitnessFile | null;
   /** Cluster that this host has left for a restored one, or null. */
   readonly former: FormerCluster | null;
   /** Cluster of which an earlier run without data has heard, or null. */
@@ -27,6 +31,7 @@ export interface HostSurroundings {
 /** @param directory null: the host keeps all data in memory */
 export const realSurroundings = (directory: string | null): HostSurroundings => ({
   files: directory === null ? null : new RealFiles(directory),
+  witnessFile: directory === null ? null : witnessFileIn(directory),
   former: directory === null ? null : formerClusterOf(directory),
   heardOf: directory === null ? null : heardOfCluster(directory),
   remember: clusterId => {

@@ -8,6 +8,7 @@ import { type HostList, hostNamed, isHostList } from '../../store/kv/host-list.j
 import { FIRST_LEVEL } from '../../store/kv/level.js';
 import { type HostMove, isHostMove, withMoves } from '../data/host-moves.js';
 import { isResidence, type Residence } from '../data/residence.js';
+import type { Testimony } from './disk-witness.js';
 import { LinkError } from './link-error.js';
 
 export interface IncarnationRequest {
@@ -39,6 +40,8 @@ export interface HostIdentity {
   readonly moves?: readonly HostMove[];
   /** The nodes for which this host asks the leader for a new incarnation. */
   readonly requests?: readonly IncarnationRequest[];
+  /** What the host knows about the disks of the nodes. Absent without a cluster, and in older versions. */
+  readonly disks?: Testimony;
   /** Id of a cluster that a host without data knows of. No cluster is founded with such a host. */
   readonly heardOf?: string;
   /** Set if the host wants the greeting of a listener that rejects it. Older versions would take that greeting for an open link. */

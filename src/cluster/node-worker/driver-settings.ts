@@ -70,7 +70,7 @@ const MAX_LOG_TAIL_ENTRIES = 5_000;
 /** Interval at which the nodes compare the hashes of their states. */
 const AUDIT_MS = 5_000;
 
-/** @param epoch number of starts of this node */
+/** @param epoch identity of this start of the node */
 export function driverSettings(
   {
     node,

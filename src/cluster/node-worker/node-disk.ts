@@ -4,6 +4,7 @@
  * @module
  */
 
+import { randomBytes } from 'node:crypto';
 import type { Random } from '../../base/random.js';
 import { addressSpaceLimit } from '../../base/system/address-space.js';
 import type { EventDetail } from '../../contract/status/event-detail.js';
@@ -21,7 +22,7 @@ import { FaultyDisk } from '../../store/storage/disk/faulty-disk.js';
 import type { SyncMode } from '../../store/storage/disk/real-disk.js';
 import { type SharedFileChange, SharedMemoryDisk } from '../../store/storage/disk/shared-memory-disk.js';
 import { NodeStorage } from '../../store/storage/node-storage.js';
-import { StorageError } from '../../store/storage/storage-error.js';
+import { describePlace, StorageError } from '../../store/storage/storage-error.js';
 import type { DiskFault } from '../common/actions/action.js';
 import { type ClusterTime, MACHINE_TIME } from '../common/time/cluster-time.js';
 import type { DiskSpec, NodeSpec } from '../control/node-protocol.js';
@@ -284,7 +285,9 @@ export function openNodeStorage(
     throw new StorageError('meta-missing', message);
   }
   const storage = NodeStorage.open(disk, {
-    ...(spec.disk.kind === 'memory' ? { segmentBytes: MEMORY_SEGMENT_BYTES } : {}),
+    ...(spec.disk.kind === 'memory'
+      ? { segmentBytes: MEMORY_SEGMENT_BYTES }
+      : { chance: randomBytes(4).readUInt32LE() / 2 ** 32 }),
     clusterId,
     format: level,
     node,
@@ -298,7 +301,13 @@ export function openNodeStorage(
       autoLeave: false,
     },
   });
-  for (const { code, message } of storage.recovery.reports)
-    report({ code: code === 'undelivered-rejected' ? 'pops-rejected' : 'recovery', message });
+  for (const { code, message, place } of storage.recovery.reports) {
+    if (code === 'undelivered-rejected') report({ code: 'pops-rejected', message });
+    else
+      report({
+        code: 'recovery',
+        message: message.includes(place.file ?? '') ? message : message + describePlace(place),
+      });
+  }
   return storage;
 }

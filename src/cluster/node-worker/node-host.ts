@@ -24,6 +24,7 @@ import { Pace, TRAVEL_SHARE } from '../common/time/pace.js';
 import { PassedTime } from '../common/time/passed-time.js';
 import { TraceFile } from '../common/trace-file.js';
 import type { NodeAddress, NodeApi, NodeSpec } from '../control/node-protocol.js';
+import { nodeStartOf } from '../data/node-start.js';
 import { DRAINED_LIMIT_MS } from '../runtime/request-time-limit.js';
 import { Backups } from './backups.js';
 import { type DataLimit, dataLimitOf } from './data-limit.js';
@@ -113,7 +114,7 @@ export class NodeHost {
       this.#trace?.close();
       throw error;
     }
-    const { starts } = this.#storage.recovery;
+    const { starts, epoch } = this.#storage.recovery;
     this.#random = new Random(deriveSeed(spec.seed, starts));
     this.#disk.setFault(spec.diskFault);
     const timing = nodeTiming(spec.config);
@@ -132,7 +133,7 @@ export class NodeHost {
     this.#hashes = new HashKeeper(spec.disk.kind === 'real' ? spec.disk.directory : null, mayWrite);
     const startPhase = this.#hashes.isOutvoted ? 'differs' : 'loading';
     this.#driver = new NodeDriver(
-      { startPhase, ...driverSettings(spec, timing, starts) },
+      { startPhase, ...driverSettings(spec, timing, epoch) },
       {
         host: this.#host(),
         storage: this.#storage,
@@ -209,6 +210,8 @@ export class NodeHost {
       await gateway.close();
       return;
     }
+    const self = raftIdOf(nodeIndex(this.#spec.node), this.#spec.incarnation);
+    this.#place.emit({ kind: 'opened', start: nodeStartOf(self, this.#storage.recovery) });
     this.#place.emit({ kind: 'listening', port: gateway.port });
     this.#place.serve(
       nodeApi({
@@ -235,7 +238,6 @@ export class NodeHost {
     this.#wakeLater();
     const { voters } = this.#driver.configuration;
     // A single voter is its own majority, so there is no reason to wait for an election timeout.
-    const self = raftIdOf(nodeIndex(this.#spec.node), this.#spec.incarnation);
     if (voters.length === 1 && voters[0] === self) void this.#control({ kind: 'campaign' });
     this.#place.emit({ kind: 'ready' });
     this.#loop.wake();

@@ -19,6 +19,7 @@ import type { CommandResult } from '../control/handle.js';
 import { LogTimes } from '../control/status/log-times.js';
 import type { NodeReport } from '../control/status/node-report.js';
 import { StatusBoard } from '../control/status/status-board.js';
+import { type NodeStart, needsRebuild } from '../data/node-start.js';
 import { DropSampler } from '../router/drop-sampler.js';
 import { createForwardingTable, ForwardingTable } from '../router/forwarding-table.js';
 import { Router } from '../router/router.js';
@@ -68,6 +69,8 @@ export class ClusterRuntime {
   onChange: (() => void) | null = null;
   #changeMark = '';
   readonly #logTimes = new LogTimes();
+  /** The last start of each node, for the time when a single host gets other hosts. */
+  readonly #starts = new Map<number, NodeStart>();
   #others: OtherHosts | null;
   readonly trace: ClusterTrace | null;
   readonly #sleeps: SleepWatch;
@@ -152,6 +155,8 @@ export class ClusterRuntime {
         if (event.kind === 'paused') this.trace?.node(node, 'pause');
         if (event.kind === 'resumed') this.trace?.node(node, 'resume');
         this.board.event(node, lifecycleDetail(event));
+        if (event.kind === 'faulty')
+          this.#others?.witness?.failed(this.roster.raftId(node), { code: event.code, message: event.error });
         this.spreadAddresses();
       },
     });
@@ -193,13 +198,14 @@ export class ClusterRuntime {
   /** Makes a running cluster of one host the first of several. */
   connectTo(others: OtherHosts): void {
     this.#others = others;
+    for (const start of this.#starts.values()) others.witness?.opened(start);
     this.follower?.dispose();
     this.follower = null;
   }
 
   /**
    * Starts all nodes. If some of them have unreliable disks, they stay down as faulty, as long as the other nodes are a
-   * majority.
+   * majority. With several hosts, damaged nodes wait for their rebuild.
    * @throws the first other error, after all nodes are stopped again
    */
   async start(): Promise<void> {
@@ -209,7 +215,9 @@ export class ClusterRuntime {
     const members = local.filter(node => isMember(node) && !this.roster.hasLost(node));
     for (const node of local) if (!isMember(node)) this.supervisor.enterRemoved(node);
     const starts = await Promise.allSettled(members.map(node => this.supervisor.start(node)));
-    const failed = members.filter((_, i) => starts[i]?.status === 'rejected');
+    const awaitsRebuild = (node: number): boolean =>
+      this.#others !== null && needsRebuild(this.supervisor.describe(node).lastErrorCode);
+    const failed = members.filter((node, i) => starts[i]?.status === 'rejected' && !awaitsRebuild(node));
     const isFaulty = (node: number): boolean => this.supervisor.describe(node).state === 'faulty';
     // With several hosts, this host has only some of the nodes, so one working node is enough.
     const weight = this.#others === null ? 2 : 1;
@@ -417,6 +425,7 @@ export class ClusterRuntime {
         this.board.report(node, signal.report);
         this.#logTimes.add(node, signal.report.raft, this.#time.wallMs());
         if (addressMarkOf(signal.report) !== before) this.spreadAddresses();
+        this.#others?.witness?.applied(node, signal.report.raft?.applied ?? 0);
         this.onReport(node, signal.report);
         this.#noticeChange();
         this.view.countRouted();
@@ -430,6 +439,10 @@ export class ClusterRuntime {
         return;
       case 'hosts':
         this.#others?.receiveList(signal.list);
+        return;
+      case 'opened':
+        this.#starts.set(node, signal.start);
+        this.#others?.witness?.opened(signal.start);
         return;
       case 'listening':
         this.#onListening(node, signal.port);

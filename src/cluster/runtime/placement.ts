@@ -9,8 +9,10 @@ import type { ClusterStatus, LinkStatus } from '../../contract/status/status.js'
 import type { HostList } from '../../store/kv/host-list.js';
 import { NEWEST_LEVEL } from '../../store/kv/level.js';
 import type { ControlRequest } from '../../store/node/control.js';
+import type { RaftId } from '../../store/raft/types/ids.js';
 import type { NodeFacts } from '../control/status/status-board.js';
 import { DataDirectory } from '../data/data-directory.js';
+import type { NodeStart } from '../data/node-start.js';
 import { Roster } from './roster.js';
 import type { RuntimeSpec, UnresolvedPop } from './runtime-protocol.js';
 
@@ -51,6 +53,8 @@ export interface OtherHosts {
   readonly heldBackBy: readonly string[];
   /** Null below level 9, where each host gives out the incarnations of its nodes. */
   readonly nodeList: NodeList | null;
+  /** Null until the cluster is known. */
+  readonly witness: NodeWitness | null;
   /** The hosts and their control ports, for the status. */
   describe(): Pick<ClusterStatus, 'hosts' | 'control'>;
   /** Receives a committed list of hosts from the log. */
@@ -63,6 +67,13 @@ export interface OtherHosts {
   ask(node: number, request: ControlRequest): Promise<number>;
   /** Lets a node finish its clients' work before its removal. Resolves with its unresolved pops. @throws ControlError */
   drain(node: number): Promise<readonly UnresolvedPop[]>;
+}
+
+/** Learns what happens to the nodes of this host, and decides whether their disks can be trusted. */
+export interface NodeWitness {
+  opened(start: NodeStart): void;
+  applied(node: number, index: number): void;
+  failed(id: RaftId, error: { readonly code: string | null; readonly message: string }): void;
 }
 
 /** Changes the nodes in the log's list of hosts. The roster has followed when a method resolves. All methods throw ControlError. */

@@ -20,6 +20,7 @@ import { ControlError } from '../common/rpc/control-error.js';
 import type { ClockFault, DiskSpec, NodeAddress } from '../control/node-protocol.js';
 import type { NodeRecord } from '../data/cluster-file.js';
 import type { DataDirectory } from '../data/data-directory.js';
+import type { AsideReason } from '../data/directory-files.js';
 import type { Residence } from '../data/residence.js';
 
 export interface RosterEntry {
@@ -141,9 +142,13 @@ export class Roster {
   }
 
   /** Adds a new node, or a former node as a new member, to this process. @param incarnation default: the next one */
-  add(node: number, incarnation = (this.#entries.get(node)?.record.incarnation ?? -1) + 1): void {
+  add(
+    node: number,
+    incarnation = (this.#entries.get(node)?.record.incarnation ?? -1) + 1,
+    aside?: AsideReason,
+  ): void {
     const record = { node, incarnation, hasStarted: false, isRemoved: false };
-    this.#directory?.addNode(node, incarnation);
+    this.#directory?.addNode(node, incarnation, aside);
     this.#enter(record, this.#self ?? this.#founderHost(node));
     this.onChange(node);
   }

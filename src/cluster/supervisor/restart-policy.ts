@@ -33,10 +33,13 @@ export const DEFAULT_RESTART_POLICY: RestartPolicy = {
 const FINAL_ERROR_CODES: ReadonlySet<string> = new Set([
   'access-denied',
   'batch-format',
+  'disk-outdated',
   'format-unknown',
+  'history-differs',
   'index-not-next',
   'log-damaged',
   'log-gap',
+  'log-short',
   'meta-damaged',
   'meta-missing',
   'snapshot-corrupt',

@@ -45,6 +45,8 @@ interface SupervisedNode<Process> {
   lastError: string | null;
   lastErrorCode?: string | null;
   process: Process | null;
+  /** Set while `fail` ends the process. It takes the place of the process's own exit. */
+  imposedExit?: NodeExit | null;
   cancelRestart: (() => void) | null;
   readonly history: RestartHistory;
 }
@@ -103,6 +105,14 @@ export class Supervisor<Process extends SupervisedProcess> {
       return;
     }
     if (record.process === null) throw notRunning(node, record);
+    await record.process.kill();
+  }
+
+  /** Ends a node as if it had crashed with this error. Does nothing if the node does not run. */
+  async fail(node: number, message: string, errorCode: string | null): Promise<void> {
+    const record = this.#nodes.get(node);
+    if (record?.process == null) return;
+    record.imposedExit = { reason: 'crashed', exitCode: 1, error: new Error(message), errorCode };
     await record.process.kill();
   }
 
@@ -178,7 +188,9 @@ export class Supervisor<Process extends SupervisedProcess> {
     record.state = 'starting';
     record.sinceMs = this.#options.now();
     let isServing = false;
-    const ended = process.ended.then(exit => this.#onEnd(node, record, exit, isServing || isRestart));
+    const ended = process.ended.then(exit =>
+      this.#onEnd(node, record, record.imposedExit ?? exit, isServing || isRestart),
+    );
     try {
       await process.ready;
     } catch (error) {
@@ -208,6 +220,7 @@ export class Supervisor<Process extends SupervisedProcess> {
 
   #onEnd(node: number, record: SupervisedNode<Process>, exit: NodeExit, mayRestart: boolean): void {
     record.process = null;
+    record.imposedExit = null;
     if (exit.reason !== 'crashed') {
       this.#change(node, record, 'down', { kind: exit.reason });
       return;

@@ -17,6 +17,8 @@ export type HostViolationKind =
   | 'incarnation-reused'
   /** A host has stopped a node or moved its files, and no committed entry says so. */
   | 'stopped-without-entry'
+  /** A host has refused files that nothing has damaged or reverted. */
+  | 'intact-disk-refused'
   | 'list-invalid'
   | 'write-lost'
   | 'no-progress';
@@ -40,6 +42,8 @@ export interface Member {
 export class HostChecks {
   /** The newest list that any node has applied. */
   committed: HostList | null = null;
+  /** The nodes whose files were damaged or reverted. */
+  readonly harmed = new Set<RaftId>();
   #clusterId: string | null = null;
   readonly #history = new Map<number, string>();
   readonly #begun = new Set<RaftId>();
@@ -54,6 +58,11 @@ export class HostChecks {
     if (this.#begun.has(id))
       throw new HostViolation('incarnation-reused', `${address} starts ${nameOf(id)} without its data`);
     this.#begun.add(id);
+  }
+
+  refused(id: RaftId | undefined, reason: string): void {
+    if (id !== undefined && !this.harmed.has(id))
+      throw new HostViolation('intact-disk-refused', `${nameOf(id)} is refused: ${reason}`);
   }
 
   applied({ id }: Member, index: number, term: number, hash: string): void {

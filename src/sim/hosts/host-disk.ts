@@ -3,6 +3,7 @@
  *
  * @module
  */
+
 import {
   CLUSTER_FILE,
   type ClusterFile,
@@ -10,6 +11,7 @@ import {
   parseClusterFile,
 } from '../../cluster/data/cluster-file.js';
 import type { DirectoryFiles } from '../../cluster/data/directory-files.js';
+import type { WitnessFile } from '../../cluster/data/witness-file.js';
 import { MemoryDisk } from '../../store/storage/disk/memory-disk.js';
 
 export class HostDisk implements DirectoryFiles {
@@ -18,6 +20,15 @@ export class HostDisk implements DirectoryFiles {
   heardOf: string | null = null;
   /** Called before the files of a node are moved aside. */
   onSetAside: (node: number) => void = () => {};
+  readonly witnessFile: WitnessFile = {
+    read: () => this.#witness,
+    write: (bytes, mustSync) => {
+      this.#witness = bytes;
+      if (mustSync) this.#syncedWitness = bytes;
+    },
+  };
+  #witness: Uint8Array = new Uint8Array(0);
+  #syncedWitness = this.#witness;
   #clusterFile: string | null = null;
   readonly #nodes = new Map<number, MemoryDisk>();
 
@@ -59,6 +70,7 @@ export class HostDisk implements DirectoryFiles {
 
   /** Loses all that the nodes have not synced. */
   losePower(): void {
+    this.#witness = this.#syncedWitness;
     for (const disk of this.#nodes.values()) disk.crash();
   }
 
@@ -66,6 +78,7 @@ export class HostDisk implements DirectoryFiles {
     const copy = new HostDisk();
     copy.#clusterFile = this.#clusterFile;
     for (const [node, disk] of this.#nodes) copyFiles(disk, copy.diskOf(node));
+    copy.witnessFile.write(this.#witness, true);
     return copy;
   }
 }

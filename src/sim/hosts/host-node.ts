@@ -33,6 +33,8 @@ export interface HostNodeParts {
   readonly random: Random;
   readonly checks: HostChecks;
   readonly send: (frame: Frame) => void;
+  readonly onApplied: (index: number) => void;
+  readonly onCrash: (error: Error) => void;
   readonly onList: (list: HostList) => void;
   readonly onOutcome: (outcome: Outcome) => void;
 }
@@ -41,6 +43,7 @@ export class HostNode {
   readonly member: Member;
   readonly driver: NodeDriver;
   readonly machine: StateMachine;
+  readonly storage: NodeStorage;
   /** The error at which the node has ended by itself. */
   crash: Error | null = null;
   readonly #parts: HostNodeParts;
@@ -69,11 +72,13 @@ export class HostNode {
       raftId,
       format: level,
       initialMembers,
+      chance: random.unit(),
     });
+    this.storage = storage;
     this.machine = loadMachine(storage, level);
     const times = { tickMs: TICK_MS, electionTicks: ELECTION_TICKS, heartbeatTicks: HEARTBEAT_TICKS };
     this.driver = new NodeDriver(
-      { ...times, node, raftId, epoch: storage.recovery.starts, limits: LIMITS, mixedConfigs: true },
+      { ...times, node, raftId, epoch: storage.recovery.epoch, limits: LIMITS, mixedConfigs: true },
       {
         storage,
         machine: this.machine,
@@ -92,6 +97,7 @@ export class HostNode {
           wake: () => this.wake(),
           fault: error => {
             this.crash = error;
+            queue.after(0, () => parts.onCrash(error));
           },
           removed: () => this.stop(),
         },
@@ -136,6 +142,7 @@ export class HostNode {
     const { hosts, lastApplied } = this.machine;
     if (lastApplied === this.#checkedIndex || this.crash !== null) return;
     this.#checkedIndex = lastApplied;
+    this.#parts.onApplied(lastApplied);
     this.#parts.checks.listed(hosts, this.driver.configuration);
     if (hosts !== null) this.#parts.onList(hosts);
   }

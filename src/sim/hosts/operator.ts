@@ -171,6 +171,7 @@ export class Operator {
     const room = this.#room;
     room.stop(machine);
     const copy = machine.disk.copy();
+    for (const { member } of machine.server?.nodes.values() ?? []) room.checks.harmed.add(member.id);
     if (room.random.chance(0.6)) this.loseDisk(machine);
     else this.settle();
     this.#withoutFaults(() => {
@@ -179,9 +180,7 @@ export class Operator {
       machine.disk = copy;
       room.start(machine);
       room.run(GREETINGS_MS / 2);
-      const hasCrashed = [...(machine.server?.nodes.values() ?? [])].some(({ crash }) => crash !== null);
-      if (hasCrashed) this.loseDisk(machine);
-      else this.settle();
+      this.settle();
     });
   }
 

@@ -4,7 +4,10 @@
  *
  * @module
  */
+
 import type { ClusterConfig } from '../../base/config/cluster-config.js';
+import { codeOf } from '../../base/text/errors.js';
+import { nodeStartOf } from '../../cluster/data/node-start.js';
 import { HostCluster } from '../../cluster/hosts/host-cluster.js';
 import { type HostIdentity, refusalOf } from '../../cluster/hosts/identity.js';
 import { listRequest } from '../../cluster/hosts/next-host-list.js';
@@ -14,6 +17,7 @@ import type { ControlRequest } from '../../store/node/control.js';
 import { incarnationOf, nodeOf } from '../../store/node/peer-id.js';
 import type { Outcome } from '../../store/node/requests/outcome.js';
 import type { Frame } from '../../store/node/wire/frame.js';
+import { StorageError } from '../../store/storage/storage-error.js';
 import type { EventQueue } from '../event-queue.js';
 import type { Random } from '../random.js';
 import type { HostChecks } from './host-checks.js';
@@ -45,6 +49,8 @@ export class SimulatedHost {
   readonly address: string;
   readonly cluster: HostCluster;
   readonly nodes = new Map<number, HostNode>();
+  /** The messages for the operator. */
+  readonly said: string[] = [];
   isRunning = true;
   readonly #world: HostWorld;
   readonly #start: HostStart;
@@ -60,8 +66,10 @@ export class SimulatedHost {
       self: address,
       config,
       isJoining: join !== null,
+      say: text => this.said.push(text),
       surroundings: {
         files: disk,
+        witnessFile: disk.witnessFile,
         former: null,
         heardOf: disk.heardOf,
         remember: clusterId => {
@@ -73,6 +81,12 @@ export class SimulatedHost {
     });
     this.cluster = cluster;
     cluster.onIdentity = () => this.#sendIdentity();
+    cluster.onRefused = (node, { message }) => {
+      this.said.push(message);
+      world.checks.refused(cluster.founded?.roster.raftId(node), message);
+      this.nodes.get(node)?.stop();
+      this.nodes.delete(node);
+    };
     cluster.onFounded = () => this.#attach();
     cluster.onLevel = () => this.#onLevel();
     cluster.onList = left => this.#onList(left);
@@ -132,6 +146,21 @@ export class SimulatedHost {
   }
 
   #startNode(roster: Roster, node: number): void {
+    const id = roster.raftId(node);
+    const onCrash = (error: Error): void => {
+      if (this.isRunning)
+        this.cluster.witness?.failed(id, { code: codeOf(error) ?? null, message: error.message });
+    };
+    try {
+      const { storage } = this.#openNode(roster, node, onCrash);
+      this.cluster.witness?.opened(nodeStartOf(id, storage.recovery));
+    } catch (error) {
+      if (!(error instanceof StorageError)) throw error;
+      onCrash(error);
+    }
+  }
+
+  #openNode(roster: Roster, node: number, onCrash: (error: Error) => void): HostNode {
     const { address, cluster } = this;
     const started = new HostNode({
       ...this.#world,
@@ -141,12 +170,15 @@ export class SimulatedHost {
       founders: roster.founders,
       disk: this.#start.disk.diskOf(node),
       send: frame => this.#send(roster, frame),
+      onCrash,
+      onApplied: index => cluster.witness?.applied(node, index),
       onList: list => cluster.receiveList(list),
       onOutcome: outcome => this.#world.onOutcome(outcome),
     });
     started.driver.allowLevel(cluster.level);
     this.nodes.set(node, started);
     roster.markStarted(node);
+    return started;
   }
 
   #end(node: number): void {
@@ -176,7 +208,15 @@ export class SimulatedHost {
       const mustJoin = isRunning && incarnation > 0 && driver.leader === 0;
       if (mustJoin) this.askLeader({ kind: 'add', node: nodeOf(member.id), incarnation });
     }
+    this.#testify();
     this.#later(LOOK_MS, () => this.#look());
+  }
+
+  #testify(): void {
+    const testimony = this.cluster.witness?.testimony();
+    if (testimony === undefined) return;
+    for (const other of this.#links.values())
+      this.#deliver(other, () => other.cluster.witness?.hear(this.address, testimony));
   }
 
   get #peers(): readonly string[] {

@@ -281,7 +281,7 @@ export class SimulatedNode {
         ...this.#plan.driverSettings,
         node: index,
         raftId: raftIdOf(index, this.incarnation),
-        epoch: storage.recovery.starts,
+        epoch: storage.recovery.epoch,
       },
       { host: this.#host(this.#generation), storage, machine },
     );

@@ -48,6 +48,11 @@ export class Duplicates {
     return 'new';
   }
 
+  /** Returns the latest epoch of the origin, or 0. */
+  epochOf(origin: number): number {
+    return this.#windows.get(origin)?.epoch ?? 0;
+  }
+
   windows(): IterableIterator<OriginWindow> {
     return this.#windows.values();
   }

@@ -195,6 +195,11 @@ export class StateMachine {
     return this.#state.waiters.nextDeadlineMs !== null;
   }
 
+  /** Returns the latest epoch in which a node has written a batch, or 0. */
+  epochOf(origin: number): number {
+    return this.#state.duplicates.epochOf(origin);
+  }
+
   /** Whether the state has blocked clients from before this start of a node. Any batch of the new start removes them. */
   hasWaitsBefore(start: Origin): boolean {
     return this.#state.waiters.hasWaitsBefore(start);

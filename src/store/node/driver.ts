@@ -25,6 +25,7 @@ import type { ControlDone, ControlRequest } from './control.js';
 import { type DriverOptions, resolveOptions } from './driver-options.js';
 import { ControlQueue } from './loop/control-queue.js';
 import { CoreLoop } from './loop/core-loop.js';
+import { checkOwnStarts } from './loop/disk-check.js';
 import { Inbound } from './loop/inbound.js';
 import { assembleParts, type DriverParts, type NodeParts } from './loop/node-parts.js';
 import { RoleChanges } from './loop/role-changes.js';
@@ -375,6 +376,7 @@ export class NodeDriver {
     membership.propose();
     reads.ask();
     this.#core.run();
+    checkOwnStarts(this.#parts);
     reads.run();
     this.#followPhase();
     snapshots.work();

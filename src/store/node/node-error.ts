@@ -12,6 +12,10 @@ export type NodeErrorCode =
   | 'core-failed'
   /** The state machine threw while it applied an entry. It will do so again at each start. */
   | 'entry-crashes'
+  /** The disk lacks a start or an acknowledged entry of this node, so it is an older copy. */
+  | 'disk-outdated'
+  /** The leader contradicts an entry that this node knows to be committed. */
+  | 'history-differs'
   /** The disk cannot be trusted any more: a write or a sync failed for another reason than a full disk. */
   | 'disk-io';
 

@@ -45,6 +45,11 @@ const EXPLANATIONS: Readonly<Record<StorageErrorCode, Explanation>> = {
     rebuildHelps: true,
   },
   'log-gap': MISSING,
+  'log-short': {
+    meaning: 'The end of the log is gone, although it was durable. It may have held acknowledged writes.',
+    advice: `${FROM_PEERS} If no other copy exists, delete the node's file "synced" to accept the loss.`,
+    rebuildHelps: true,
+  },
   'snapshot-missing': MISSING,
   'meta-missing': MISSING,
   'wrong-cluster': {

@@ -3,9 +3,10 @@
  *
  * @module
  */
+
 import { type Disk, readWholeFile } from './disk/disk.js';
 import { decodeHardState, entryIndex, entryTerm, entryTypeOf } from './log-record.js';
-import { type Meta, MetaFile } from './meta-file.js';
+import { type Meta, MetaFile, startCountOf } from './meta-file.js';
 import type { HardState, Snapshot } from './model.js';
 import { RecordType, type RecordView } from './record.js';
 import {
@@ -18,6 +19,7 @@ import { scanRecords } from './segment-scan.js';
 import { snapshotIndex } from './snapshot-format.js';
 import { SnapshotReader } from './snapshot-reader.js';
 import { StorageError } from './storage-error.js';
+import { SYNCED_FILE } from './synced-file.js';
 
 /** Consecutive entries of one term in a segment. */
 export interface EntryRun {
@@ -49,6 +51,7 @@ export interface SnapshotReport {
 }
 
 export interface DirectoryReport {
+  /** `starts` is the number of starts here, not the epoch. */
   readonly meta: Meta | null;
   readonly segments: readonly SegmentReport[];
   readonly snapshots: readonly SnapshotReport[];
@@ -67,7 +70,7 @@ export function inspectDirectory(disk: Disk): DirectoryReport {
   const found = attempt(problems, () => MetaFile.read(disk));
   if (found?.isSlotDamaged === true)
     problems.push('meta-damaged: one slot of meta does not match its checksum');
-  const meta = found?.meta ?? null;
+  const meta = found === null ? null : { ...found.meta, starts: startCountOf(found.meta) };
   let hardState: HardState | null = null;
   const segments = names
     .filter(name => segmentSequence(name) !== null)
@@ -80,7 +83,7 @@ export function inspectDirectory(disk: Disk): DirectoryReport {
   const snapshots = names
     .filter(name => snapshotIndex(name) !== null)
     .map(name => inspectSnapshot(disk, name, problems));
-  const known = new Set(['meta', ...[...segments, ...snapshots].map(report => report.file)]);
+  const known = new Set(['meta', SYNCED_FILE, ...[...segments, ...snapshots].map(report => report.file)]);
   const otherFiles = names.filter(name => !known.has(name));
   return { meta, segments, snapshots, hardState, otherFiles, problems };
 }

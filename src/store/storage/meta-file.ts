@@ -1,15 +1,17 @@
 /**
- * The `meta` file. It contains the owner of the directory, the number of starts, the initial membership, and the newest log segment known to
+ * The `meta` file. It contains the owner of the directory, the epoch of its last start, the initial membership, and the newest log segment known to
  * be durable.
  *
  * The file has two slots of 4 KiB. Each slot is two lines of text (a JSON object, and the CRC-32 of that line in hexadecimal), padded with
  * spaces. Each start and each new segment overwrites the older slot in place. This needs no space on a full disk, and the other slot
  * survives a crash. `starts` is the *epoch* of a start and must never repeat. If one slot does not match its checksum, it may have contained
- * one start more than the other, so that number is skipped.
+ * one start more than the other, so that number is skipped. A start with a random step (`epochs.ts`) overwrites both slots, one after the other.
  *
  * @module
  */
+
 import { type Disk, readWholeFile } from './disk/disk.js';
+import type { SkippedRange } from './epochs.js';
 import type { ConfState, StorageIdentity } from './model.js';
 import { sealedLine, unsealedLine } from './sealed-line.js';
 import { StorageError } from './storage-error.js';
@@ -20,13 +22,19 @@ const META_VERSION = 1;
 const SLOT_BYTES = 4096;
 
 export interface Meta extends StorageIdentity {
-  /** Number of times the directory was opened, starting with 1. */
+  /** Epoch of the last start. Older versions continue from this field, so it keeps its name. */
   readonly starts: number;
+  /** The latest ranges of numbers that the epochs have skipped, and the count of all skipped numbers. Absent if there are none. */
+  readonly skipped?: { readonly ranges: readonly SkippedRange[]; readonly total: number };
   /** Members at the beginning of the log. Empty if they come with the log. */
   readonly initialMembers: ConfState;
   /** This log segment was durable, so it must exist. Absent in directories from versions that did not record it. */
   readonly segment?: number;
 }
+
+/** Number of times the directory was opened, starting with 1. */
+export const startCountOf = ({ starts, skipped }: Pick<Meta, 'starts' | 'skipped'>): number =>
+  starts - (skipped?.total ?? 0);
 
 interface FoundMeta {
   readonly meta: Meta;
@@ -81,16 +89,17 @@ export class MetaFile {
   }
 
   /**
-   * Overwrites the older slot durably. If a slot was damaged, overwrites both, so that the slots never differ by more than one start after a
-   * successful start. Throws `DiskError`; the previous data is then still there.
+   * Overwrites the older slot durably. If a slot was damaged or the epoch skips numbers, overwrites both, so that their epochs differ by at
+   * most one after a successful start. Throws `DiskError`; the previous data is then still there.
    */
-  update(change: Partial<Pick<Meta, 'starts' | 'segment'>>): void {
+  update(change: Partial<Pick<Meta, 'starts' | 'skipped' | 'segment'>>): void {
     const meta = { ...this.#meta, ...change };
     const first = this.#nextSlot;
     const other = first === 0 ? 1 : 0;
+    const needsBoth = this.#isSlotDamaged || change.skipped !== undefined;
     const file = this.#disk.open(META_FILE, 'log');
     try {
-      for (const slot of this.#isSlotDamaged ? [first, other] : [first]) {
+      for (const slot of needsBoth ? [first, other] : [first]) {
         file.write(encodeSlot(meta), slot * SLOT_BYTES);
         file.syncNow();
       }

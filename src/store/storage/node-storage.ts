@@ -25,6 +25,11 @@ export interface StorageOptions extends StorageIdentity {
   readonly initialMembers: ConfState;
   /** Format of the first log segment in a new directory. Default: the newest format. */
   readonly format?: number;
+  /**
+   * Set this for a disk that others can revert or cut: a random number of at least 0 and below 1, which no stored seed determines. The epoch
+   * then rises by a random step, and the storage keeps the `synced` file.
+   */
+  readonly chance?: number;
   /** Size at which a new log segment begins. Default 16 MiB. */
   readonly segmentBytes?: number;
   /** Number of zeros written ahead in a log segment, so that a sync need not store a new file size. Default 256 KiB. */
@@ -44,13 +49,17 @@ const LARGE_ENTRIES: LargeEntries = { entries: 32, bytes: 16 << 20 };
 const NO_LARGE_ENTRIES: LargeEntries = { entries: 0, bytes: 0 };
 
 export class NodeStorage {
-  /** Result of opening the directory. `starts` is the epoch of this start. */
+  /** Result of opening the directory. */
   readonly recovery: StorageRecovery;
   readonly undelivered: UndeliveredFile;
+  /** Whether others can revert or cut the disk (`StorageOptions.chance`). */
+  readonly mayRevert: boolean;
   readonly #log: WriteAheadLog;
   readonly #snapshots: SnapshotStore;
 
-  private constructor({ log, snapshots, undelivered, recovery }: OpenedDirectory) {
+  private constructor({ log, snapshots, undelivered, recovery }: OpenedDirectory, mayRevert: boolean) {
+    if (mayRevert) log.recordSyncs();
+    this.mayRevert = mayRevert;
     this.#log = log;
     this.recovery = recovery;
     this.undelivered = undelivered;
@@ -69,7 +78,8 @@ export class NodeStorage {
       largeEntries: options.cacheBytes === undefined ? LARGE_ENTRIES : NO_LARGE_ENTRIES,
     };
     const { format = NEWEST_FORMAT } = options;
-    return new NodeStorage(openDirectory(disk, { ...options, format }, limits));
+    const opened = openDirectory(disk, { ...options, format }, limits);
+    return new NodeStorage(opened, options.chance !== undefined);
   }
 
   initialState(): { readonly hardState: HardState | null; readonly confState: ConfState } {

@@ -5,22 +5,25 @@
  *
  * @module
  */
+
 import type { Disk } from './disk/disk.js';
+import { type Epochs, nextEpochs } from './epochs.js';
 import { LogIndex } from './log-index.js';
 import type { SnapshotMarker } from './log-record.js';
-import { META_FILE, type Meta, MetaFile } from './meta-file.js';
+import { META_FILE, type Meta, MetaFile, startCountOf } from './meta-file.js';
 import type { ConfState, HardState, RaftId, Snapshot, StorageIdentity } from './model.js';
 import { type RecoveredLog, recoverLog } from './recover-log.js';
 import { isClusterId, SEGMENT_HEADER_BYTES, segmentSequence } from './segment-header.js';
 import { type FoundSnapshots, findSnapshots, SnapshotStore } from './snapshot-store.js';
 import { type RecoveryReport, StorageError } from './storage-error.js';
+import { readSyncedEnd, SYNCED_FILE } from './synced-file.js';
 import { UndeliveredFile } from './undelivered-file.js';
 import { createSegment, type LogLimits, restartsLog, WriteAheadLog } from './write-ahead-log.js';
 
-export interface StorageRecovery {
+export interface StorageRecovery extends Epochs {
   /** Whether the directory is new. */
   readonly created: boolean;
-  /** Number of this start, starting with 1. It never repeats for this directory. */
+  /** Number of this start, starting with 1. It repeats after an older copy has returned, so only `epoch` identifies a start. */
   readonly starts: number;
   readonly hardState: HardState | null;
   /** Membership at the snapshot, or at the beginning of the log. */
@@ -38,9 +41,29 @@ export interface OpenedDirectory {
   readonly recovery: StorageRecovery;
 }
 
+interface Opening {
+  readonly initialMembers: ConfState;
+  readonly format: number;
+  /** Decides the step of the epoch (`nextEpochs`). Default: 0. */
+  readonly chance?: number;
+}
+
+type StoredStart = Pick<Meta, 'starts' | 'skipped'>;
+
+const epochsOf = ({ starts, skipped }: StoredStart): Epochs => ({
+  epoch: starts,
+  skipped: skipped?.ranges ?? [],
+});
+
+function nextStart(last: StoredStart, { chance = 0, format }: Opening): StoredStart {
+  const { epoch, skipped: ranges } = nextEpochs(epochsOf(last), chance, format);
+  const total = epoch - (startCountOf(last) + 1);
+  return total === 0 ? { starts: epoch } : { starts: epoch, skipped: { ranges, total } };
+}
+
 export function openDirectory(
   disk: Disk,
-  options: StorageIdentity & { readonly initialMembers: ConfState; readonly format: number },
+  options: StorageIdentity & Opening,
   limits: LogLimits,
 ): OpenedDirectory {
   if (!isClusterId(options.clusterId)) {
@@ -50,7 +73,7 @@ export function openDirectory(
   const metaFile = MetaFile.read(disk);
   if (metaFile === null) return beginDirectory(disk, identity, options, limits);
   checkMeta(metaFile.meta, identity);
-  return reopenDirectory(disk, metaFile, limits);
+  return reopenDirectory(disk, metaFile, nextStart(metaFile.meta, options), limits);
 }
 
 function identityOf(options: StorageIdentity): StorageIdentity {
@@ -77,9 +100,11 @@ function checkMeta(meta: Meta, identity: StorageIdentity): void {
 function beginDirectory(
   disk: Disk,
   identity: StorageIdentity,
-  { initialMembers, format }: { readonly initialMembers: ConfState; readonly format: number },
+  opening: Opening,
   limits: LogLimits,
 ): OpenedDirectory {
+  const { initialMembers, format } = opening;
+  const first = nextStart({ starts: 0 }, opening);
   removeUnfinishedBeginning(disk);
   const active = createSegment(disk, {
     format,
@@ -91,7 +116,7 @@ function beginDirectory(
     previousChain: 0,
   });
   active.file.syncNow();
-  const metaFile = MetaFile.create(disk, { ...identity, starts: 1, initialMembers, segment: 1 });
+  const metaFile = MetaFile.create(disk, { ...identity, ...first, initialMembers, segment: 1 });
   const start = {
     index: new LogIndex(0, 0),
     hardState: null,
@@ -103,6 +128,7 @@ function beginDirectory(
   const recovery: StorageRecovery = {
     created: true,
     starts: 1,
+    ...epochsOf(first),
     hardState: null,
     confState: initialMembers,
     snapshot: null,
@@ -116,6 +142,10 @@ function beginDirectory(
 
 /** A crash before the first meta file leaves at most one segment without records. Anything else is other data and must not be removed. */
 function removeUnfinishedBeginning(disk: Disk): void {
+  if (disk.list().includes(SYNCED_FILE))
+    throw new StorageError('meta-missing', 'the node has run before, but there is no meta file', {
+      file: META_FILE,
+    });
   for (const name of disk.list()) {
     if (name.endsWith('.tmp')) disk.remove(name);
     if (segmentSequence(name) === null) continue;
@@ -129,23 +159,38 @@ function removeUnfinishedBeginning(disk: Disk): void {
   }
 }
 
-function reopenDirectory(disk: Disk, metaFile: MetaFile, limits: LogLimits): OpenedDirectory {
+function reopenDirectory(
+  disk: Disk,
+  metaFile: MetaFile,
+  start: StoredStart,
+  limits: LogLimits,
+): OpenedDirectory {
   const { meta } = metaFile;
   const reports: RecoveryReport[] = [];
   if (metaFile.isSlotDamaged) {
     const message = 'one of the two slots did not match its checksum';
     reports.push({ code: 'meta-repaired', message, place: { file: META_FILE } });
   }
+  const end = readSyncedEnd(disk);
+  // Directories of older versions have neither random epochs nor this file.
+  if (end === null && meta.skipped !== undefined) {
+    const message = `the file "${SYNCED_FILE}" is missing or damaged, so the end of the log was not checked`;
+    reports.push({ code: 'end-unchecked', message, place: { file: SYNCED_FILE } });
+  }
   removeTemporaries(disk, reports);
   const snapshots = findSnapshots(disk, meta, reports);
-  const durable = { snapshotIndex: snapshots.snapshot?.index ?? 0, segment: meta.segment ?? 0 };
+  const durable = {
+    snapshotIndex: snapshots.snapshot?.index ?? 0,
+    segment: Math.max(meta.segment ?? 0, end?.segment ?? 0),
+    end,
+  };
   const recovered = recoverLog(disk, meta, durable, reports);
   try {
-    const opened = joinLogAndSnapshot(disk, metaFile, limits, snapshots, recovered, reports);
+    const opened = joinLogAndSnapshot(disk, metaFile, start, limits, snapshots, recovered, reports);
     // Restarting the log after the snapshot may have created and recorded another segment.
     const noted = metaFile.meta.segment ?? 0;
     const segment = Math.max(noted, recovered.active.header.sequence);
-    metaFile.update({ starts: opened.recovery.starts, segment });
+    metaFile.update({ ...start, segment });
     return opened;
   } catch (error) {
     recovered.active.file.close();
@@ -156,6 +201,7 @@ function reopenDirectory(disk: Disk, metaFile: MetaFile, limits: LogLimits): Ope
 function joinLogAndSnapshot(
   disk: Disk,
   metaFile: MetaFile,
+  start: StoredStart,
   limits: LogLimits,
   found: FoundSnapshots,
   recovered: RecoveredLog,
@@ -168,14 +214,14 @@ function joinLogAndSnapshot(
   const restart = snapshot !== null && restartsLog(recovered.index, snapshot) ? snapshot : null;
   const last = Math.max(recovered.index.last, restart?.index ?? 0);
   checkCommit(recovered.hardState?.commit ?? 0, last);
-  const starts = meta.starts + 1;
   for (const file of found.damaged) disk.remove(file);
-  const undelivered = new UndeliveredFile(disk, identity, starts, reports);
+  const undelivered = new UndeliveredFile(disk, identity, meta.starts + 1, reports);
   const log = new WriteAheadLog(disk, identity, limits, recovered, metaFile);
   if (restart !== null) restartBehind(log, restart, reports);
   const recovery: StorageRecovery = {
     created: false,
-    starts,
+    starts: startCountOf(start),
+    ...epochsOf(start),
     hardState: reconcileHardState(recovered.hardState, log.index, snapshot, reports),
     confState: snapshot?.confState ?? meta.initialMembers,
     snapshot,

@@ -3,6 +3,7 @@
  *
  * @module
  */
+
 import type { Disk, DiskFile } from './disk/disk.js';
 import { LogIndex } from './log-index.js';
 import {
@@ -27,6 +28,7 @@ import {
 import { isZero, type ScanResult, scanRecords } from './segment-scan.js';
 import { SegmentWriter } from './segment-writer.js';
 import { type RecoveryReport, StorageError } from './storage-error.js';
+import type { LogEnd } from './synced-file.js';
 import { applyMarker, type LogStart } from './write-ahead-log.js';
 
 export interface RecoveredLog extends LogStart {
@@ -40,11 +42,13 @@ export interface DurableMarks {
   readonly snapshotIndex: number;
   /** The log must reach at least this segment. 0 if unknown. */
   readonly segment: number;
+  /** The log must reach at least this place. Null or absent if unknown. */
+  readonly end?: LogEnd | null;
 }
 
 /**
- * Replays the log of `identity`. The last segment is durable when this returns. Throws `log-damaged`, `log-gap`, `wrong-cluster`,
- * `wrong-node`, `format-unknown`.
+ * Replays the log of `identity`. The last segment is durable when this returns. Throws `log-damaged`, `log-gap`, `log-short`,
+ * `wrong-cluster`, `wrong-node`, `format-unknown`.
  */
 export function recoverLog(
   disk: Disk,
@@ -66,6 +70,7 @@ export function recoverLog(
       const usable = scan.outcome === 'clean' || (isLast && scan.outcome === 'torn');
       if (!usable) throw damaged(header, scan, replay.index);
       if (isLast) {
+        demandSyncedEnd(header, scan, replay.index, durable);
         const active = reopenLast(file, header, scan, replay.index, reports);
         return { ...replay.result(), headers, active };
       }
@@ -231,6 +236,24 @@ function damaged(header: SegmentHeader, scan: ScanResult, index: LogIndex): Stor
     offset: scan.end,
     index: index.last + 1,
   });
+}
+
+function demandSyncedEnd(
+  header: SegmentHeader,
+  scan: ScanResult,
+  index: LogIndex,
+  { end }: DurableMarks,
+): void {
+  if (end?.segment !== header.sequence || scan.end >= end.offset) return;
+  throw new StorageError(
+    'log-short',
+    `${end.offset - scan.end} synced bytes are missing at the end of the log`,
+    {
+      file: segmentName(header.sequence),
+      offset: scan.end,
+      index: index.last + 1,
+    },
+  );
 }
 
 /** Truncates a torn tail and syncs the rest, which may be only in the system's cache. */

@@ -3,9 +3,11 @@
  *
  * @module
  */
+
 import { DiskError, type DiskFile } from './disk/disk.js';
 import type { SegmentHeader } from './segment-header.js';
 import type { StorageError } from './storage-error.js';
+import type { SyncedFile } from './synced-file.js';
 
 const ZEROS = new Uint8Array(256 << 10);
 /** Minimum size of a write for which the file is extended without zeros ahead, which would only be written twice. */
@@ -113,6 +115,8 @@ export type StoreDone = (error: DiskError | StorageError | null) => void;
  * the unwritten pages. A retry could succeed and would then acknowledge bytes that are lost.
  */
 export class GroupCommit {
+  /** Learns of each sync before the writers do. */
+  syncedFile: SyncedFile | null = null;
   readonly #active: () => SegmentWriter;
   #waiting: StoreDone[] = [];
   #syncing = false;
@@ -154,6 +158,7 @@ export class GroupCommit {
       this.#syncing = false;
       if (error === null) segment.synced = Math.max(segment.synced, covered);
       else this.#failure ??= error;
+      if (this.#failure === null) this.syncedFile?.note(segment.header.sequence, segment.synced);
       for (const done of batch) done(this.#failure);
       this.#continue();
     });

@@ -12,6 +12,8 @@ export type StorageErrorCode =
   | 'log-damaged'
   /** Segments or entries are missing. */
   | 'log-gap'
+  /** The log ends before the place up to which it was synced. */
+  | 'log-short'
   /** A snapshot that the log needs is missing. */
   | 'snapshot-missing'
   /** No usable snapshot matches its checksum. */
@@ -50,7 +52,7 @@ export class StorageError extends Error {
   }
 }
 
-function describePlace(place: DamagePlace): string {
+export function describePlace(place: DamagePlace): string {
   const parts: string[] = [];
   if (place.file !== undefined) parts.push(`file ${place.file}`);
   if (place.offset !== undefined) parts.push(`offset ${place.offset}`);
@@ -62,6 +64,7 @@ function describePlace(place: DamagePlace): string {
 export interface RecoveryReport {
   readonly code:
     | 'meta-repaired'
+    | 'end-unchecked'
     | 'torn-tail'
     | 'segment-discarded'
     | 'leftover-removed'

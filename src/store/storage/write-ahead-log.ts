@@ -5,6 +5,7 @@
  *
  * @module
  */
+
 import { type Disk, DiskError } from './disk/disk.js';
 import { EntryCache, type LargeEntries } from './entry-cache.js';
 import type { LogIndex } from './log-index.js';
@@ -21,6 +22,7 @@ import {
 } from './segment-header.js';
 import { GroupCommit, SegmentWriter, type StoreDone } from './segment-writer.js';
 import { StorageError } from './storage-error.js';
+import { SyncedFile } from './synced-file.js';
 
 export interface LogLimits {
   /** Size at which a new segment begins. */
@@ -138,7 +140,14 @@ export class WriteAheadLog {
     this.#segments.removeUpTo(this.index, index);
   }
 
+  /** Keeps the `synced` file up to date from now on. */
+  recordSyncs(): void {
+    this.#commit.syncedFile = new SyncedFile(this.#disk);
+    this.#commit.syncedFile.note(this.#active.header.sequence, this.#active.synced);
+  }
+
   close(): void {
+    this.#commit.syncedFile?.close();
     this.#segments.close();
     this.#active.file.close();
     this.#commit.fail(new StorageError('storage-closed', 'the storage was closed'));

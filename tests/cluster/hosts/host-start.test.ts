@@ -77,6 +77,7 @@ test('a host with data takes its cluster, its level and its list from the direct
     host: 'a',
     instance: 'this run',
     learnsFromRefusal: true,
+    disks: { claims: [], sightings: [] },
     clusterId: 'one',
     level: 9,
     newestLevel: 9,

@@ -73,6 +73,8 @@ test('a new directory gets a durable first segment, and then its meta file', () 
   assert.equal(recovery, {
     created: true,
     starts: 1,
+    epoch: 1,
+    skipped: [],
     hardState: null,
     confState: FOUNDERS,
     snapshot: null,
@@ -130,6 +132,8 @@ test('a later start finds the log and the first members, and stores its number',
   assert.equal(recovery, {
     created: false,
     starts: 5,
+    epoch: 5,
+    skipped: [],
     hardState: hardState(2, 3, 1),
     confState: FOUNDERS,
     snapshot: null,
@@ -146,6 +150,8 @@ test('a snapshot gives the members and the least commit index, and the entries b
   assert.equal(recovery, {
     created: false,
     starts: 5,
+    epoch: 5,
+    skipped: [],
     hardState: hardState(2, 0, 5),
     confState: MEMBERS,
     snapshot: snapshotOf(5, 2),

@@ -60,7 +60,7 @@ export class StatusBoard {
   onEvent: (event: LoggedEvent) => void = () => {};
   /** Also called for each event in this process. The trace uses this callback. */
   onReported: (event: LoggedEvent) => void = () => {};
-  /** Called for each event that needs attention: alarms and crashes. */
+  /** Called for each event that needs attention: alarms, crashes and repairs of files. */
   onTrouble: (notice: Notice) => void = () => {};
 
   /** @param now current time in milliseconds since the epoch */
@@ -76,7 +76,9 @@ export class StatusBoard {
     if (node !== null && CRASHES.has(detail.code)) this.#failovers.ended(node, this.#now());
     this.onEvent(event);
     this.onReported(event);
-    if (event.kind === 'alarm' || event.kind === 'crash') this.onTrouble(noticeOf(node, detail));
+    const isFileRepair = detail.code === 'recovery' && this.#facts.durable;
+    if (event.kind === 'alarm' || event.kind === 'crash' || isFileRepair)
+      this.onTrouble(noticeOf(node, detail));
   }
 
   /** Returns the newest events, oldest first. */

@@ -3,6 +3,7 @@
  *
  * @module
  */
+
 import type { RaftId } from '../../raft/types/ids.js';
 import { NodeError } from '../node-error.js';
 import { membersOf, nodeOf } from '../peer-id.js';
@@ -11,6 +12,7 @@ import type { Frame } from '../wire/frame.js';
 import { MessageFrame } from '../wire/message-frame.js';
 import type { NodeMessage, Publish, PublishReply } from '../wire/messages.js';
 import type { CoreLoop } from './core-loop.js';
+import { checkHeartbeat, checkHistory } from './disk-check.js';
 import type { NodeParts } from './node-parts.js';
 
 /** Maximum number of reads that wait until the leader knows the time. Further reads are dropped, and their nodes retry. */
@@ -31,6 +33,7 @@ type Parts = Pick<
   NodeParts,
   | 'host'
   | 'machine'
+  | 'storage'
   | 'options'
   | 'clock'
   | 'raft'
@@ -128,12 +131,14 @@ export class Inbound {
         else this.#core.step(message);
         return;
       case 'AppendEntries':
+        checkHistory(this.#parts, message);
         // Drops the message; the leader retries. Otherwise the work that waits for the disk could grow without limit.
         if (message.entries.length > 0 && pipeline.isBehind) return;
         watch.heard(message.from === raft.leader);
         this.#core.step(message);
         return;
       case 'Heartbeat':
+        checkHeartbeat(this.#parts, message);
         watch.heard(message.from === raft.leader);
         this.#core.step(message);
         return;

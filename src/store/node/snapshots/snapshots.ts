@@ -156,7 +156,7 @@ export class Snapshots {
     }
     const { limits, heartbeatTicks, electionTicks } = options;
     this.#transferCount += 1;
-    const transfer = options.epoch * 2 ** 24 + this.#transferCount;
+    const transfer = (options.epoch % 2 ** 28) * 2 ** 24 + this.#transferCount;
     const sender = new SnapshotSender(
       { from: raft.id, to: message.to, term: raft.term, transfer },
       reader,
