@@ -6,6 +6,7 @@
 import { parentPort, workerData } from 'node:worker_threads';
 import { exposeRpc } from '../../src/cluster/common/rpc/rpc.js';
 import type { NodeLifecycle } from '../../src/cluster/control/node-protocol.js';
+import { RUNTIME_LINK } from '../../src/cluster/router/mailbox-counts.js';
 import { NodeFlags } from '../../src/cluster/router/node-flags.js';
 import type { NodeWorkerData } from '../../src/cluster/supervisor/node-worker.js';
 import type { Frame } from '../../src/store/node/wire/frame.js';
@@ -38,7 +39,7 @@ parentPort?.on('message', () => {
   nodeFlags.sleepWhilePaused(() => parentPort?.postMessage({ kind: 'paused' }));
 });
 dataPort.on('message', (frame: Frame) => {
-  nodeFlags.countConsumed(1, frame.body.length);
+  nodeFlags.mailbox.countConsumed(RUNTIME_LINK, frame.body.length);
   dataPort.postMessage([{ ...frame, from: frame.to, to: frame.from }]);
 });
 

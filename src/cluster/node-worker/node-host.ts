@@ -222,7 +222,7 @@ export class NodeHost {
         kv: this.#kv,
         clients: gateway.clients,
         reportNow: () => this.#reporter.report(),
-        hasWaitingFrames: () => this.#place.flags.waiting().frames > 0,
+        hasWaitingFrames: () => this.#place.flags.mailbox.waiting().frames > 0,
         control: request => this.#control(request),
         setAddresses: addresses => this.#setAddresses(addresses),
         drain: (limitMs, graceMs) => this.#drain(gateway, limitMs, graceMs),

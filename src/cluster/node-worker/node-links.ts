@@ -11,6 +11,7 @@ import type { Frame } from '../../store/node/wire/frame.js';
 import { Forwarder } from '../router/forwarder.js';
 import { type DirectFrame, receivedFrame } from '../router/frame-pack.js';
 import { RingReader } from '../router/frame-ring.js';
+import { linkFrom, RUNTIME_LINK } from '../router/mailbox-counts.js';
 import type { NodeFlags } from '../router/node-flags.js';
 import { type PeerPort, peerBehind, WAKE_UP } from '../router/peer-port.js';
 
@@ -36,6 +37,15 @@ interface LinkParts {
   readonly flags: NodeFlags;
 }
 
+type PeerMessage = Frame | DirectFrame | typeof WAKE_UP;
+
+/** The receiving side of the link from one run of a peer. */
+interface IncomingLink {
+  readonly ring: RingReader;
+  /** Call this when the peer has ended. Frames that still wait in the port are lost, as on a socket that is reset. */
+  readonly end: () => void;
+}
+
 /** Links of a node that has its own thread. */
 export class ThreadLinks implements NodeLinks {
   readonly #node: NodeIndex;
@@ -44,8 +54,8 @@ export class ThreadLinks implements NodeLinks {
   readonly #flags: NodeFlags;
   #receive: (frame: Frame) => void = () => {};
   #wake: () => void = () => {};
-  /** The ring from each peer, by the peer's node. */
-  readonly #rings: (RingReader | undefined)[] = [];
+  /** By the peer's node. */
+  readonly #incoming: (IncomingLink | undefined)[] = [];
   /** Frames to send at the end of this turn. */
   #leaving: Frame[] = [];
 
@@ -61,14 +71,14 @@ export class ThreadLinks implements NodeLinks {
     this.#wake = wake;
     this.#dataPort.on('message', (delivery: Frame | PeerPort) => {
       if ('port' in delivery) this.#meet(delivery);
-      else this.#take(delivery);
+      else this.#take(RUNTIME_LINK, delivery);
     });
   }
 
   collect(): void {
     if (!this.#flags.watchRings()) return;
-    const rings = this.#rings;
-    for (let node = 0; node < rings.length; node++) rings[node]?.readAll(this.#take);
+    const incoming = this.#incoming;
+    for (let node = 0; node < incoming.length; node++) incoming[node]?.ring.readAll(this.#takeFromPeer);
   }
 
   turnEnded(): void {
@@ -90,28 +100,44 @@ export class ThreadLinks implements NodeLinks {
 
   /** Closes the ports to the router and to all peers. */
   close(): void {
+    this.#receive = () => {};
     this.#dataPort.close();
     this.#forwarder.disconnectAll();
   }
 
   #meet(peer: PeerPort): void {
-    const sender = nodeIndex(peer.node);
-    this.#forwarder.connect(peer.node, peerBehind(peer));
-    const ring = new RingReader(peer.incoming, sender, this.#node);
-    this.#rings[peer.node]?.readAll(this.#take);
-    this.#rings[peer.node] = ring;
-    // The peer may have written frames before this node knew the ring.
-    ring.readAll(this.#take);
-    peer.port.on('message', (message: Frame | DirectFrame | typeof WAKE_UP) => {
-      if (message === WAKE_UP) this.#wake();
-      else ring.readWith(receivedFrame(message, sender, this.#node), this.#take);
-    });
-    // A peer that is killed may owe a wake-up, on which the other peers rely.
-    peer.port.on('close', this.#wake);
+    // The port of the peer's new run can arrive before the old port reports that it is closed.
+    this.#incoming[peer.node]?.end();
+    this.#flags.mailbox.clear(linkFrom(peer.node), peer.postedBefore);
+    this.#forwarder.connect(peer.node, peerBehind(peer, this.#node));
+    this.#incoming[peer.node] = this.#listen(peer);
   }
 
-  readonly #take = (frame: Frame): void => {
-    this.#flags.countConsumed(1, frame.body.length);
+  #listen({ node, port, incoming }: PeerPort): IncomingLink {
+    const sender = nodeIndex(node);
+    const ring = new RingReader(incoming, sender, this.#node);
+    const onMessage = (message: PeerMessage): void => {
+      if (message === WAKE_UP) this.#wake();
+      else ring.readWith(receivedFrame(message, sender, this.#node), this.#takeFromPeer);
+    };
+    const end = (): void => {
+      port.off('message', onMessage).off('close', end);
+      ring.readAll(this.#takeFromPeer);
+      this.#incoming[node] = undefined;
+      this.#flags.mailbox.clear(linkFrom(node));
+      // A peer that is killed may owe a wake-up, on which the other peers rely.
+      this.#wake();
+    };
+    port.on('message', onMessage).on('close', end);
+    // The peer may have written frames before this node knew the ring.
+    ring.readAll(this.#takeFromPeer);
+    return { ring, end };
+  }
+
+  readonly #takeFromPeer = (frame: Frame): void => this.#take(linkFrom(frame.from), frame);
+
+  #take(link: number, frame: Frame): void {
+    this.#flags.mailbox.countConsumed(link, frame.body.length);
     this.#receive(frame);
-  };
+  }
 }

@@ -5,6 +5,7 @@
  * @module
  */
 import { bodyBytes, type Frame } from '../../store/node/wire/frame.js';
+import { RUNTIME_LINK } from './mailbox-counts.js';
 import type { NodeFlags } from './node-flags.js';
 
 /**
@@ -16,16 +17,18 @@ export const MAILBOX_LIMITS = { frames: 4_096, bytes: 256 * 1024 * 1024 } as con
 export class Mailbox {
   readonly #handOver: (frame: Frame) => void;
   readonly #flags: NodeFlags;
+  readonly #link: number;
 
   /** @param handOver delivers a frame and may keep it; the node counts the frame as consumed when it receives it */
-  constructor(handOver: (frame: Frame) => void, flags: NodeFlags) {
+  constructor(handOver: (frame: Frame) => void, flags: NodeFlags, link = RUNTIME_LINK) {
     this.#handOver = handOver;
     this.#flags = flags;
+    this.#link = link;
   }
 
   /** Number of frames that the node has not received yet. */
   get depth(): number {
-    return this.#flags.waiting().frames;
+    return this.#flags.mailbox.waiting().frames;
   }
 
   /**
@@ -35,10 +38,10 @@ export class Mailbox {
   post(frame: Frame): boolean {
     if (frame.quiet !== undefined && this.#flags.publishHeartbeat(frame.quiet)) return true;
     const bytes = bodyBytes(frame);
-    const waiting = this.#flags.waiting();
+    const waiting = this.#flags.mailbox.waiting();
     if (waiting.frames >= MAILBOX_LIMITS.frames) return false;
     if (waiting.frames > 0 && waiting.bytes + bytes > MAILBOX_LIMITS.bytes) return false;
-    this.#flags.countPosted(1, bytes);
+    this.#flags.mailbox.countPosted(this.#link, bytes);
     this.#handOver(frame);
     return true;
   }

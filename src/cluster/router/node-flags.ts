@@ -10,32 +10,29 @@
 import type { QuietHeartbeat } from '../../store/node/wire/frame.js';
 import { raftId } from '../../store/raft/types/ids.js';
 import { MACHINE_TIME } from '../common/time/cluster-time.js';
+import { MAILBOX_COUNT_WORDS, MailboxCounts } from './mailbox-counts.js';
 
 /** Counts pauses and resumes. An odd value means paused. */
 const PAUSED = 0;
-const CONSUMED_FRAMES = 1;
-const CONSUMED_BYTES = 2;
-const WATCHED = 3;
+const WATCHED = 1;
 /** Leader that the node follows, and the low 32 bits of its term. The leader is 0 if there is none. */
-const LEADER = 4;
-const LEADER_TERM = 5;
+const LEADER = 2;
+const LEADER_TERM = 3;
 /** Number of quiet heartbeats so far, and the sender, term and arrival time of the last one. */
-const HEARD_COUNT = 6;
-const HEARD_LEADER = 7;
-const HEARD_TERM = 8;
-const HEARD_AT = 9;
+const HEARD_COUNT = 4;
+const HEARD_LEADER = 5;
+const HEARD_TERM = 6;
+const HEARD_AT = 7;
 /** Minimum length of a sleep, in milliseconds, from which a `SleepWatch` wakes the node. 0: no watch wakes the node. */
-const WAKE_PROMISE = 10;
+const WAKE_PROMISE = 8;
 /** Time at which the sleeping node wants to be woken. 0: no wake-up needed. */
-const WAKE_AT = 11;
-/** Frames and bytes that all senders together have put into the node's mailbox. */
-const POSTED_FRAMES = 12;
-const POSTED_BYTES = 13;
+const WAKE_AT = 9;
 /** Two doubles, which take four words. */
-const PROGRESS = 14;
+const PROGRESS = 10;
 /** Whether frames wait in the node's rings, as one of the three values below. */
-const RINGS = 18;
-const WORDS = 19;
+const RINGS = 14;
+const MAILBOX = 15;
+const WORDS = MAILBOX + MAILBOX_COUNT_WORDS;
 
 /** The node has read its rings, and must be woken for the next frame. */
 const RINGS_IDLE = 0;
@@ -54,6 +51,7 @@ export class NodeFlags {
   readonly #words: Int32Array;
   /** Memory for the `Progress` of the node's state machine. */
   readonly progress: Float64Array;
+  readonly mailbox: MailboxCounts;
   readonly #clockMs: () => number;
   #heardCount = 0;
 
@@ -61,6 +59,7 @@ export class NodeFlags {
   constructor(shared: SharedArrayBuffer, clockMs: () => number = MACHINE_TIME.sharedMs) {
     this.#words = new Int32Array(shared);
     this.progress = new Float64Array(shared, PROGRESS * Int32Array.BYTES_PER_ELEMENT, 2);
+    this.mailbox = new MailboxCounts(this.#words.subarray(MAILBOX));
     this.#clockMs = clockMs;
   }
 
@@ -191,28 +190,6 @@ export class NodeFlags {
   /** Called by the node after a turn. @returns false if frames have arrived meanwhile, so that it needs another turn */
   leaveRings(): boolean {
     return Atomics.compareExchange(this.#words, RINGS, RINGS_WATCHED, RINGS_IDLE) !== RINGS_FILLED;
-  }
-
-  countPosted(frames: number, bytes: number): void {
-    Atomics.add(this.#words, POSTED_FRAMES, frames);
-    Atomics.add(this.#words, POSTED_BYTES, bytes);
-  }
-
-  countConsumed(frames: number, bytes: number): void {
-    Atomics.add(this.#words, CONSUMED_FRAMES, frames);
-    Atomics.add(this.#words, CONSUMED_BYTES, bytes);
-  }
-
-  /**
-   * Returns what waits in the mailbox. The totals are modulo 2^32, so only their difference is meaningful, as long as
-   * it is below 2^31.
-   */
-  waiting(): { readonly frames: number; readonly bytes: number } {
-    const words = this.#words;
-    return {
-      frames: (Atomics.load(words, POSTED_FRAMES) - Atomics.load(words, CONSUMED_FRAMES)) | 0,
-      bytes: (Atomics.load(words, POSTED_BYTES) - Atomics.load(words, CONSUMED_BYTES)) | 0,
-    };
   }
 }
 

@@ -5,24 +5,43 @@
  * @module
  */
 
-import type { MessagePort } from 'node:worker_threads';
+import { MessageChannel, type MessagePort } from 'node:worker_threads';
 import type { Frame } from '../../store/node/wire/frame.js';
 import type { Peer } from './forwarder.js';
 import type { Generation } from './forwarding-table.js';
 import { directFrame } from './frame-pack.js';
-import { RingWriter } from './frame-ring.js';
+import { createFrameRing, RingWriter } from './frame-ring.js';
 import { Mailbox } from './mailbox.js';
+import { type FrameCount, linkFrom } from './mailbox-counts.js';
 import { NodeFlags } from './node-flags.js';
 
-/** Connection to another node's mailbox. It is valid until that node's thread ends. */
-export interface PeerPort {
+/** One run of a node, as its peers know it. */
+export interface LinkEnd {
   readonly node: number;
   readonly generation: Generation;
-  readonly port: MessagePort;
   readonly flags: SharedArrayBuffer;
+}
+
+/** Connection to another node's mailbox. It is valid until that node's thread ends. */
+export interface PeerPort extends LinkEnd {
+  readonly port: MessagePort;
   /** The rings to and from the other node. */
   readonly outgoing: SharedArrayBuffer;
   readonly incoming: SharedArrayBuffer;
+  /** What the earlier runs of the other node have posted to this node. */
+  readonly postedBefore: FrameCount;
+}
+
+/** Creates a link, and returns the port for each of the two nodes. Their earlier runs must have ended. */
+export function createPeerPorts(one: LinkEnd, other: LinkEnd): readonly [PeerPort, PeerPort] {
+  const { port1, port2 } = new MessageChannel();
+  const [there, back] = [createFrameRing(), createFrameRing()];
+  const open = (from: LinkEnd, to: LinkEnd): FrameCount =>
+    new NodeFlags(to.flags).mailbox.open(linkFrom(from.node));
+  return [
+    { ...other, port: port1, outgoing: there, incoming: back, postedBefore: open(other, one) },
+    { ...one, port: port2, outgoing: back, incoming: there, postedBefore: open(one, other) },
+  ];
 }
 
 /** Message on a peer's port that only wakes the receiver, because frames wait in its rings. */
@@ -41,7 +60,7 @@ export const postTo =
  * Creates the peer for a port. Frames from the peer also arrive on this port, and the caller must decode them with
  * `receivedFrame`.
  */
-export function peerBehind({ generation, port, outgoing, flags: shared }: PeerPort): Peer {
+export function peerBehind({ generation, port, outgoing, flags: shared }: PeerPort, sender: number): Peer {
   const flags = new NodeFlags(shared);
   const ring = new RingWriter(outgoing);
   const post = postTo(port, directFrame);
@@ -49,5 +68,5 @@ export function peerBehind({ generation, port, outgoing, flags: shared }: PeerPo
     if (!ring.write(frame)) post(frame);
     else if (flags.fillRings()) port.postMessage(WAKE_UP);
   };
-  return { generation, mailbox: new Mailbox(handOver, flags), close: () => port.close() };
+  return { generation, mailbox: new Mailbox(handOver, flags, linkFrom(sender)), close: () => port.close() };
 }

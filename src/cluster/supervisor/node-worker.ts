@@ -12,10 +12,9 @@ import { type Callable, NodeGone, RpcClient } from '../common/rpc/rpc.js';
 import { inNewThread, type StartTask, type ThreadTask } from '../common/threads/thread-task.js';
 import type { NodeLifecycle } from '../control/node-protocol.js';
 import type { Generation } from '../router/forwarding-table.js';
-import { createFrameRing } from '../router/frame-ring.js';
 import { Mailbox } from '../router/mailbox.js';
 import { createNodeFlags, NodeFlags } from '../router/node-flags.js';
-import { type PeerPort, postTo } from '../router/peer-port.js';
+import { createPeerPorts, type LinkEnd, postTo } from '../router/peer-port.js';
 import type { Sleeper } from './sleep-watch.js';
 
 /** Describes how the node ended. */
@@ -94,8 +93,7 @@ export class NodeWorker<Api extends NodeLifecycle & Callable<Api>, Signal> {
   readonly ended: Promise<NodeExit>;
   readonly #name: string;
   readonly #task: ThreadTask;
-  readonly #identity: NodeIdentity;
-  readonly #shared: SharedArrayBuffer;
+  readonly #linkEnd: LinkEnd;
   readonly #flags: NodeFlags;
   readonly #sleeper: Sleeper;
   readonly #dataPort: MessagePort;
@@ -112,8 +110,7 @@ export class NodeWorker<Api extends NodeLifecycle & Callable<Api>, Signal> {
     this.#name = options.name;
     this.#hooks = hooks;
     const shared = createNodeFlags();
-    this.#identity = options.identity;
-    this.#shared = shared;
+    this.#linkEnd = { ...options.identity, flags: shared };
     this.#flags = new NodeFlags(shared);
     const data = new MessageChannel();
     const control = new MessageChannel();
@@ -149,15 +146,9 @@ export class NodeWorker<Api extends NodeLifecycle & Callable<Api>, Signal> {
 
   /** Connects the two nodes, so that each can post directly to the other's mailbox while both run. */
   connect(other: NodeWorker<Api, Signal>): void {
-    const { port1, port2 } = new MessageChannel();
-    const [there, back] = [createFrameRing(), createFrameRing()];
-    this.#meet(other, { port: port1, outgoing: there, incoming: back });
-    other.#meet(this, { port: port2, outgoing: back, incoming: there });
-  }
-
-  #meet(other: NodeWorker<Api, Signal>, link: Pick<PeerPort, 'port' | 'outgoing' | 'incoming'>): void {
-    const peer: PeerPort = { ...other.#identity, ...link, flags: other.#shared };
-    this.#dataPort.postMessage(peer, [link.port]);
+    const [own, others] = createPeerPorts(this.#linkEnd, other.#linkEnd);
+    this.#dataPort.postMessage(own, [own.port]);
+    other.#dataPort.postMessage(others, [others.port]);
   }
 
   /** Sets whether a client currently watches the status at an interval. A watched node reports more often. */

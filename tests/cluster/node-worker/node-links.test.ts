@@ -10,9 +10,9 @@ import { suite } from 'uvu';
 import { Random } from '../../../src/base/random.js';
 import { ThreadLinks } from '../../../src/cluster/node-worker/node-links.js';
 import { createForwardingTable } from '../../../src/cluster/router/forwarding-table.js';
-import { createFrameRing } from '../../../src/cluster/router/frame-ring.js';
+import { linkFrom } from '../../../src/cluster/router/mailbox-counts.js';
 import { createNodeFlags, NodeFlags } from '../../../src/cluster/router/node-flags.js';
-import { type PeerPort, peerBehind } from '../../../src/cluster/router/peer-port.js';
+import { createPeerPorts, peerBehind } from '../../../src/cluster/router/peer-port.js';
 import { nodeIndex } from '../../../src/store/node/peer-id.js';
 import type { Frame } from '../../../src/store/node/wire/frame.js';
 import { until } from '../echo-process.js';
@@ -40,27 +40,13 @@ class Receiver {
 
   /** Returns the peer's side of a new link. */
   connect(node: number) {
-    const { port1: port, port2 } = new MessageChannel();
-    const [there, back] = [createFrameRing(), createFrameRing()];
-    const peer: PeerPort = {
-      node,
-      generation: 1,
-      port,
-      flags: createNodeFlags(),
-      outgoing: there,
-      incoming: back,
-    };
-    this.#router.postMessage(peer, [port]);
-    const self = {
-      node: 0,
-      generation: 1,
-      port: port2,
-      flags: this.#shared,
-      outgoing: back,
-      incoming: there,
-    };
-    const { mailbox } = peerBehind(self);
-    return { send: (frame: Frame) => mailbox.post(structuredClone(frame)), close: () => port2.close() };
+    const [own, peers] = createPeerPorts(
+      { node: 0, generation: 1, flags: this.#shared },
+      { node, generation: 1, flags: createNodeFlags() },
+    );
+    this.#router.postMessage(own, [own.port]);
+    const { mailbox } = peerBehind(peers, node);
+    return { send: (frame: Frame) => mailbox.post(structuredClone(frame)), close: () => peers.port.close() };
   }
 
   turn(): void {
@@ -113,7 +99,7 @@ test('frames of all sizes arrive whole and in order, also when the ring wraps or
     });
   }
   assert.deepEqual(node.frames, sent);
-  assert.deepEqual(node.flags.waiting(), { frames: 0, bytes: 0 });
+  assert.deepEqual(node.flags.mailbox.waiting(), { frames: 0, bytes: 0 });
 });
 
 test('a frame that arrives during a turn causes another turn', async ({ node }) => {
@@ -142,6 +128,29 @@ test('a frame is not lost if a turn passes before the node knows its ring', asyn
   node.turn();
   await until('the frame', () => node.frames.length > 0);
   assert.deepEqual(node.frames, [frameOf(1, 1)]);
+});
+
+test('a peer that restarts while the node is paused leaves no frame counted', async ({ node }) => {
+  let peer = await connected(node, 1);
+  for (let restart = 0; restart < 3; restart++) {
+    for (const bytes of [9, 8_000, 9]) peer.send(frameOf(1, 1, bytes));
+    peer.close();
+    peer = node.connect(1);
+  }
+  peer.send(frameOf(1, 2, 7_000));
+  assert.equal(node.flags.mailbox.waiting().frames, 10);
+  await until('the frame of the last run', () => node.frames.at(-1)?.body.length === 7_000);
+  assert.deepEqual(node.flags.mailbox.waiting(), { frames: 0, bytes: 0 });
+  peer.send(frameOf(1, 3));
+  assert.deepEqual(node.flags.mailbox.waiting(), { frames: 1, bytes: 9 });
+});
+
+test('a peer that dies between counting and sending a frame leaves no frame counted', async ({ node }) => {
+  const dying = await connected(node, 1);
+  node.flags.mailbox.countPosted(linkFrom(1), 100);
+  dying.close();
+  await until('a wake-up', () => node.wakeUps > 0);
+  assert.deepEqual(node.flags.mailbox.waiting(), { frames: 0, bytes: 0 });
 });
 
 test.run();

@@ -5,14 +5,15 @@
  */
 
 import * as assert from 'node:assert/strict';
-import { MessageChannel, receiveMessageOnPort } from 'node:worker_threads';
+import { receiveMessageOnPort } from 'node:worker_threads';
 import { suite } from 'uvu';
 import { Forwarder } from '../../../src/cluster/router/forwarder.js';
 import { createForwardingTable, ForwardingTable } from '../../../src/cluster/router/forwarding-table.js';
-import { createFrameRing, RingReader } from '../../../src/cluster/router/frame-ring.js';
+import { RingReader } from '../../../src/cluster/router/frame-ring.js';
 import { MAILBOX_LIMITS } from '../../../src/cluster/router/mailbox.js';
+import { RUNTIME_LINK } from '../../../src/cluster/router/mailbox-counts.js';
 import { createNodeFlags, NodeFlags } from '../../../src/cluster/router/node-flags.js';
-import { peerBehind, WAKE_UP } from '../../../src/cluster/router/peer-port.js';
+import { createPeerPorts, peerBehind, WAKE_UP } from '../../../src/cluster/router/peer-port.js';
 import { nodeIndex } from '../../../src/store/node/peer-id.js';
 import type { Frame } from '../../../src/store/node/wire/frame.js';
 import { frameOf, RouterHarness } from '../router-harness.js';
@@ -149,13 +150,15 @@ function sender() {
   const shared = createForwardingTable();
   const table = new ForwardingTable(shared);
   const forwarder = new Forwarder(shared);
-  const { port1, port2 } = new MessageChannel();
   const flags = createNodeFlags();
-  const [outgoing, incoming] = [createFrameRing(), createFrameRing()];
-  forwarder.connect(1, peerBehind({ node: 1, generation: 12, port: port1, flags, outgoing, incoming }));
-  const ring = new RingReader(outgoing, nodeIndex(0), nodeIndex(1));
-  const close = (): void => port1.close();
-  return { table, forwarder, ring, port: port2, flags: new NodeFlags(flags), close };
+  const [own, others] = createPeerPorts(
+    { node: 0, generation: 1, flags: createNodeFlags() },
+    { node: 1, generation: 12, flags },
+  );
+  forwarder.connect(1, peerBehind(own, 0));
+  const ring = new RingReader(others.incoming, nodeIndex(0), nodeIndex(1));
+  const close = (): void => own.port.close();
+  return { table, forwarder, ring, port: others.port, flags: new NodeFlags(flags), close };
 }
 
 forwarding('a frame goes straight to the life that the table names, and is counted', () => {
@@ -180,11 +183,11 @@ forwarding('a frame goes straight to the life that the table names, and is count
 forwarding('a full mailbox takes nothing, from whomever it was filled', () => {
   const { table, forwarder, flags, close } = sender();
   table.set(0, 1, 12);
-  flags.countPosted(MAILBOX_LIMITS.frames, 0);
+  for (let posted = 0; posted < MAILBOX_LIMITS.frames; posted++) flags.mailbox.countPosted(RUNTIME_LINK, 0);
   const frame = frameOf(0, 1, [1], 'AppendEntries');
   assert.equal(forwarder.forward(frame), false);
   assert.equal(frame.body.length, 8, 'the frame is whole: the router can tell of its loss');
-  flags.countConsumed(1, 0);
+  flags.mailbox.countConsumed(RUNTIME_LINK, 0);
   assert.equal(forwarder.forward(frame), true);
   assert.deepEqual(table.forwarded(0, 1), { messages: 1, bytes: 8 });
   close();

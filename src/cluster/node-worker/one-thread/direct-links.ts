@@ -6,6 +6,7 @@
  */
 import { bodyBytes, type Frame } from '../../../store/node/wire/frame.js';
 import { Forwarder } from '../../router/forwarder.js';
+import { RUNTIME_LINK } from '../../router/mailbox-counts.js';
 import type { NodeFlags } from '../../router/node-flags.js';
 import type { NodeLinks } from '../node-links.js';
 
@@ -69,7 +70,7 @@ export class DirectLinks implements NodeLinks {
   }
 
   #take(receive: (frame: Frame) => void, frame: Frame): void {
-    this.#flags.countConsumed(1, bodyBytes(frame));
+    this.#flags.mailbox.countConsumed(RUNTIME_LINK, bodyBytes(frame));
     receive(frame);
   }
 }
