@@ -57,8 +57,8 @@ export function openNodeDisk(
     spec.kind === 'real'
       ? new WatchedDisk(spec.directory)
       : new SharedMemoryDisk(spec.files, onFileChange, sizes);
-  const mortal = new KillableDisk(bare);
-  const faulty = new FaultyDisk(mortal, {
+  const killable = new KillableDisk(bare);
+  const faulty = new FaultyDisk(killable, {
     random: () => random.unit(),
     schedule: (delayMs, action) => void time.later(action, delayMs),
   });
@@ -86,7 +86,7 @@ export function openNodeDisk(
     setSyncMode: mode => {
       if (bare instanceof WatchedDisk) bare.syncMode = mode;
     },
-    end: () => mortal.end(),
+    end: () => killable.end(),
     setFault: fault => {
       given = fault;
       applyFault();
@@ -169,7 +169,7 @@ class MeasuredFile extends ForwardingFile {
  */
 class KillableDisk implements Disk {
   readonly #disk: Disk;
-  readonly #open = new Set<MortalFile>();
+  readonly #open = new Set<KillableFile>();
   #hasEnded = false;
 
   constructor(disk: Disk) {
@@ -220,13 +220,13 @@ class KillableDisk implements Disk {
   }
 
   #hold(file: DiskFile): DiskFile {
-    const held = new MortalFile(file, this, () => this.#open.delete(held));
+    const held = new KillableFile(file, this, () => this.#open.delete(held));
     this.#open.add(held);
     return held;
   }
 }
 
-class MortalFile extends ForwardingFile {
+class KillableFile extends ForwardingFile {
   readonly #disk: KillableDisk;
   readonly #onClose: () => void;
 

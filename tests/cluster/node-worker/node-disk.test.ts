@@ -1,13 +1,20 @@
-/** Tests that the method for syncing the log of a node can be changed at run time. */
-import { mkdtempSync, rmSync } from 'node:fs';
+/** Tests the disk of a running node, from its outermost wrapper down to the system calls. */
+import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { Random } from '../../../src/base/random.js';
-import { openNodeDisk } from '../../../src/cluster/node-worker/node-disk.js';
-import type { DiskFile } from '../../../src/store/storage/disk/disk.js';
+import { type NodeDisk, openNodeDisk } from '../../../src/cluster/node-worker/node-disk.js';
+import type { DiskError, DiskFile } from '../../../src/store/storage/disk/disk.js';
+import { LOSE_UNSYNCED, MemoryDisk } from '../../../src/store/storage/disk/memory-disk.js';
+import type { SyncMode } from '../../../src/store/storage/disk/real-disk.js';
+import { checkEveryPrefix, drawnPolicy, record } from '../../store/storage/crash-run.js';
+import { failing, systemError, withFs } from '../../store/storage/disk/pretend.js';
+import { codeOf } from '../../store/storage/fixture.js';
+import { RecordingDisk } from '../../store/storage/recording-disk.js';
 import { until } from '../echo-process.js';
+import { withMirroredCalls } from './mirrored-calls.js';
 
 const test = suite<{ folder: string }>('disk of a node');
 
@@ -50,6 +57,99 @@ test('a memory disk has no such choice', () => {
   const file = disk.disk.create('log', 'log');
   assert.is(syncOf(file).atOnce, true);
   file.close();
+});
+
+function openIn(directory: string, mode: SyncMode): NodeDisk {
+  const opened = openNodeDisk({ kind: 'real', directory }, new Random(1), () => {});
+  opened.setSyncMode(mode);
+  return opened;
+}
+
+const FAILING_SYSTEM = {
+  fdatasync: (_: number, done: (error: Error) => void) => setImmediate(done, systemError('EIO')),
+  fdatasyncSync: failing('EIO'),
+  fsyncSync: failing('EIO'),
+  writeSync: failing('ENOSPC'),
+  ftruncateSync: failing('EIO'),
+  renameSync: failing('EIO'),
+};
+
+for (const mode of ['blocking', 'async'] as const) {
+  test(`${mode}: a power failure after any system call loses nothing that the storage has promised`, ({
+    folder,
+  }) => {
+    const opened = openIn(folder, mode);
+    const mirror = new RecordingDisk();
+    const run = withMirroredCalls(folder, mirror, () => record(2048, mirror, opened.disk));
+    opened.end();
+    checkEveryPrefix(run, () => LOSE_UNSYNCED, 'lost');
+    checkEveryPrefix(run, drawnPolicy, 'torn');
+  });
+
+  for (const use of ['log', 'bulk'] as const) {
+    test(`${mode}, ${use} file: each kind of sync protects against a power failure`, ({ folder }) => {
+      const { disk, end } = openIn(folder, mode);
+      const mirror = new MemoryDisk();
+      withMirroredCalls(folder, mirror, () => {
+        const written = (name: string): DiskFile => {
+          const file = disk.create(name, use);
+          file.write(new Uint8Array(3), 0);
+          return file;
+        };
+        written('sync').sync(() => {});
+        written('syncNow').syncNow();
+        written('unsynced');
+        disk.syncDirectory();
+      });
+      end();
+      mirror.crash();
+      const sizes = mirror.list().map(name => [name, mirror.open(name, use).size()]);
+      assert.equal(Object.fromEntries(sizes), { sync: 3, syncNow: 3, unsynced: 0 });
+    });
+
+    test(`${mode}, ${use} file: a failed system call is never reported as a success`, async ({ folder }) => {
+      const { disk, end } = openIn(folder, mode);
+      const file = disk.create('file', use);
+      const synced = withFs(FAILING_SYSTEM, () => {
+        assert.is(
+          codeOf(() => file.write(new Uint8Array(1), 0)),
+          'disk-full',
+        );
+        const calls = [
+          () => file.syncNow(),
+          () => file.truncate(1),
+          () => disk.syncDirectory(),
+          () => disk.rename('file', 'other'),
+        ];
+        for (const call of calls) assert.is(codeOf(call), 'disk-io', String(call));
+        return new Promise<DiskError | null>(resolve => file.sync(resolve));
+      });
+      assert.is((await synced)?.code, 'disk-io');
+      end();
+    });
+  }
+}
+
+test('a killed node changes no file of its successor, and acknowledges no running sync', ({ folder }) => {
+  const { disk, end } = openIn(folder, 'async');
+  const file = disk.create('log', 'log');
+  file.write(Buffer.from('kept'), 0);
+  const running: ((error: null) => void)[] = [];
+  const fdatasync = (_: number, done: (error: null) => void) => running.push(done);
+  withFs({ fdatasync }, () => file.sync(() => assert.unreachable('the sync was acknowledged')));
+  end();
+  assert.is(running.length, 1);
+  running[0]?.(null);
+  file.write(Buffer.from('lost'), 0);
+  for (const call of [
+    () => file.truncate(0),
+    () => disk.create('new', 'log'),
+    () => disk.rename('log', 'new'),
+    () => disk.remove('log'),
+  ])
+    assert.is(codeOf(call), 'disk-io');
+  assert.equal(readdirSync(folder), ['log']);
+  assert.is(readFileSync(join(folder, 'log'), 'utf8'), 'kept');
 });
 
 test.run();

@@ -10,8 +10,10 @@ import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
+import { Random } from '../../../src/base/random.js';
 import { isWindows } from '../../../src/base/system/windows.js';
-import { WatchedDisk } from '../../../src/cluster/node-worker/watched-disk.js';
+import type { DiskSpec } from '../../../src/cluster/control/node-protocol.js';
+import { openNodeDisk } from '../../../src/cluster/node-worker/node-disk.js';
 import { type Disk, DiskError, type DiskFile } from '../../../src/store/storage/disk/disk.js';
 import { DryRunDisk } from '../../../src/store/storage/disk/dry-run-disk.js';
 import { FaultyDisk } from '../../../src/store/storage/disk/faulty-disk.js';
@@ -39,9 +41,17 @@ function simulated(memory: MemoryDisk, schedule: (action: () => void) => void): 
   return disk;
 }
 
+/** The disk of a running leader, with all its wrappers. */
+function ofNode(spec: DiskSpec): Disk {
+  const opened = openNodeDisk(spec, new Random(1), () => {});
+  opened.setSyncMode('async');
+  return opened.disk;
+}
+
 const DISKS: Readonly<Record<string, () => Disk>> = {
   real: () => new RealDisk(newDirectory()),
-  watched: () => new WatchedDisk(newDirectory(), 'async'),
+  'node with files': () => ofNode({ kind: 'real', directory: newDirectory() }),
+  'node in memory': () => ofNode({ kind: 'memory', files: new Map() }),
   simulated: () => simulated(new MemoryDisk(), setImmediate),
   memory: () => new MemoryDisk(),
   'shared memory': () => new SharedMemoryDisk(new Map(), () => {}),
