@@ -6,7 +6,7 @@
 
 import { Piscina } from 'piscina';
 import { codeRange } from '../base/system/address-space.js';
-import { PROFILING_FLAGS } from '../base/system/profiling.js';
+import { THREAD_FLAGS } from '../base/system/thread-flags.js';
 
 type PoolOptions = NonNullable<ConstructorParameters<typeof Piscina>[0]>;
 
@@ -15,5 +15,5 @@ export const openThreadPool = <Task, Result>(options: PoolOptions): Piscina<Task
     ...options,
     resourceLimits: { ...codeRange(), ...options.resourceLimits },
     // piscina 5 tries `require` before `import`. Node.js 20.20 aborts the process if a thread ends while `require` loads an ES module.
-    execArgv: ['--no-experimental-require-module', ...PROFILING_FLAGS],
+    execArgv: ['--no-experimental-require-module', ...THREAD_FLAGS],
   });

@@ -6,6 +6,7 @@
  */
 import { once } from 'node:events';
 import { Worker } from 'node:worker_threads';
+import { THREAD_FLAGS } from '../../base/system/thread-flags.js';
 import { codeOf, messageOf } from '../../base/text/errors.js';
 import { THREAD_STACK_MB } from '../../store/lua/machine.js';
 import { planMemory } from '../common/threads/memory-plan.js';
@@ -61,7 +62,7 @@ export async function replayedState(...[path, options]: ReplayTask): Promise<Rep
   const { heapMb, processMb } = planMemory(Math.max(nodes.length, 1));
   const worker = new Worker(ENTRY, {
     workerData: [path, { ...options, applying }] satisfies ReplayTask,
-    execArgv: [],
+    execArgv: THREAD_FLAGS,
     resourceLimits: { stackSizeMb: THREAD_STACK_MB, maxOldGenerationSizeMb: heapMb },
   });
   const watch = setInterval(() => {

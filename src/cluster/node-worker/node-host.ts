@@ -6,6 +6,7 @@
 
 import { randomBytes } from 'node:crypto';
 import { deriveSeed, Random } from '../../base/random.js';
+import { codeOf, messageOf } from '../../base/text/errors.js';
 import { healthOf } from '../../contract/status/node-health.js';
 import type { EmbeddedEngines } from '../../store/engine/embedded.js';
 import { ExecutionProgress } from '../../store/kv/progress.js';
@@ -50,6 +51,18 @@ import { NodeTrouble } from './node-trouble.js';
  */
 export function drawHashKey(): void {
   setHashKey([randomBytes(4).readInt32LE(), randomBytes(4).readInt32LE()]);
+}
+
+/** The runtime has opened the same file at its start. If its folder was deleted since then, the node must still restart. */
+function openTrace(place: NodePlace): TraceFile | null {
+  const { traceFile } = place.spec;
+  try {
+    return traceFile === null ? null : new TraceFile(traceFile);
+  } catch (error) {
+    if (codeOf(error) !== 'ENOENT') throw error;
+    place.emit({ kind: 'event', detail: { code: 'trace-lost', message: messageOf(error) } });
+    return null;
+  }
 }
 
 /** Maximum time between two turns, even if the node's clock stands still. Status reports are sent during turns. */
@@ -97,7 +110,7 @@ export class NodeHost {
     this.#place = place;
     this.#spec = spec;
     this.#pace = new Pace(spec.pace, time.sharedMs);
-    this.#trace = spec.traceFile === null ? null : new TraceFile(spec.traceFile);
+    this.#trace = openTrace(place);
     this.#messages = this.#trace === null ? null : new MessageTrace(this.#trace, spec.node, this.#pace);
     this.#addresses = [...spec.addresses];
     this.#clock = new NodeClock(spec.clock, this.#pace, time);

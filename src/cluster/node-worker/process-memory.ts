@@ -7,8 +7,7 @@
  * @module
  */
 
-import { setFlagsFromString } from 'node:v8';
-import { runInNewContext } from 'node:vm';
+import { collectGarbage } from '../../base/system/collect-garbage.js';
 import { anonymousBytes } from '../../base/system/this-process.js';
 
 /** Interval between two measurements near the limit. With more free memory, the interval is proportionally longer. */
@@ -74,22 +73,11 @@ const PROGRAM_BYTES = 32 * 1024 * 1024;
 let shared: ProcessMemory | null = null;
 
 export function processMemory(allowedBytes: number): ProcessMemory {
-  let collect: (() => void) | null = null;
   shared ??= new ProcessMemory({
     allowedBytes: allowedBytes - PROGRAM_BYTES,
     residentBytes: anonymousBytes,
-    collect: () => {
-      collect ??= collector();
-      collect();
-    },
+    collect: collectGarbage,
     now: () => performance.now(),
   });
   return shared;
-}
-
-/** Returns a function that forces a full garbage collection. */
-export function collector(): () => void {
-  setFlagsFromString('--expose-gc');
-  const collect = runInNewContext('gc') as unknown;
-  return typeof collect === 'function' ? () => void collect() : () => {};
 }

@@ -4,6 +4,7 @@
  * @module
  */
 
+import { collectGarbage } from '../../base/system/collect-garbage.js';
 import { exposeRpc } from '../common/rpc/rpc.js';
 import type { MemoryPlan } from '../common/threads/memory-plan.js';
 import { inNewThread, type StartTask } from '../common/threads/thread-task.js';
@@ -21,8 +22,16 @@ export function launchThreads(
   memory: MemoryPlan,
   threadOf: (node: number) => StartTask = () => inNewThread,
 ): LaunchNode {
-  return ({ cluster, ...launch }, hooks) =>
-    new NodeWorker<NodeApi, NodeSignal>(
+  let hasRemovedFiles = false;
+  return ({ cluster, ...launch }, hooks) => {
+    // A node in memory reuses its removed files only until it ends. Shared memory triggers no collection in this thread.
+    if (hasRemovedFiles) collectGarbage();
+    hasRemovedFiles = false;
+    const onSignal = (signal: NodeSignal): void => {
+      hasRemovedFiles ||= signal.kind === 'file' && signal.change.kind === 'remove';
+      hooks.onSignal(signal);
+    };
+    return new NodeWorker<NodeApi, NodeSignal>(
       {
         ...launch,
         entry,
@@ -30,6 +39,7 @@ export function launchThreads(
         exposeCluster: port => exposeRpc<NodeClusterApi>(cluster, port),
         resourceLimits: limitsOfNodes(memory),
       },
-      hooks,
+      { ...hooks, onSignal },
     );
+  };
 }

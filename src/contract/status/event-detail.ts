@@ -64,6 +64,7 @@ interface MessageDetail {
     | 'recovery'
     | 'pops-rejected'
     | 'cores-sleep'
+    | 'trace-lost'
     | 'data-limit'
     | 'gateway-problem'
     | 'control-port'

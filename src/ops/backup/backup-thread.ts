@@ -6,6 +6,7 @@
  */
 
 import { MessageChannel, type MessagePort, Worker } from 'node:worker_threads';
+import { THREAD_FLAGS } from '../../base/system/thread-flags.js';
 import { codeOf } from '../../base/text/errors.js';
 import { nameOfFile } from '../../base/text/read-text.js';
 import { RpcClient } from '../../cluster/common/rpc/rpc.js';
@@ -58,7 +59,7 @@ export async function withLoadedBackup<Result>(
   const worker = new Worker(ENTRY, {
     workerData: { port: port2, plan } satisfies BackupThreadData,
     transferList: [port2],
-    execArgv: [],
+    execArgv: THREAD_FLAGS,
     resourceLimits: limitsOfNodes(plan),
   });
   worker.on('error', error => {

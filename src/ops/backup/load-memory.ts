@@ -5,9 +5,9 @@
  * @module
  */
 import { getHeapStatistics } from 'node:v8';
+import { collectGarbage } from '../../base/system/collect-garbage.js';
 import type { MemoryPlan } from '../../cluster/common/threads/memory-plan.js';
 import { BASE_BYTES } from '../../cluster/node-worker/live-memory.js';
-import { collector } from '../../cluster/node-worker/process-memory.js';
 import { limitsOfNodes } from '../../cluster/supervisor/node-limits.js';
 import { BackupFileError } from './backup-error.js';
 import type { DataSize } from './data-size.js';
@@ -19,7 +19,6 @@ const COLLECT_FROM = 0.9;
 const FULL_FROM = 0.8;
 
 export class LoadMemory {
-  readonly #collect = collector();
   readonly #heapRoom: number;
   readonly #room: number;
   readonly #start: { readonly heap: number; readonly all: number };
@@ -29,7 +28,7 @@ export class LoadMemory {
     const youngBytes = 1.5 * (limitsOfNodes(plan).maxYoungGenerationSizeMb ?? 0) * MIB;
     this.#heapRoom = Math.min(plan.heapMb * MIB, getHeapStatistics().heap_size_limit - youngBytes);
     this.#room = plan.processMb * MIB;
-    this.#collect();
+    collectGarbage();
     this.#start = inUse();
   }
 
@@ -51,8 +50,8 @@ export class LoadMemory {
   /** Returns the memory of a node that holds what was loaded so far. */
   measure(): Pick<DataSize, 'memoryBytes' | 'heapBytes'> {
     // Buffers are freed after the collection that has found them.
-    this.#collect();
-    this.#collect();
+    collectGarbage();
+    collectGarbage();
     const { heap, all } = inUse();
     return {
       memoryBytes: BASE_BYTES + Math.max(0, all - this.#start.all),

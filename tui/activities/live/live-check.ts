@@ -6,6 +6,7 @@
 
 import { Worker } from 'node:worker_threads';
 import { codeRange } from '../../../src/base/system/address-space.js';
+import { THREAD_FLAGS } from '../../../src/base/system/thread-flags.js';
 import { type LiveReport, type LiveView, NOTHING_CHECKED } from '../../../src/explain/view/activity-views.js';
 import type { ForeignChange, LiveLoadOptions } from './live-load.js';
 import type { UserCommand } from './user-keys.js';
@@ -64,7 +65,7 @@ export class LiveCheck {
       workerData: options,
       stdout: true,
       stderr: true,
-      execArgv: [],
+      execArgv: THREAD_FLAGS,
     });
     this.#ended = new Promise(resolve => this.#worker.once('exit', resolve));
     const update = (changed: Partial<LiveView>): void => {

@@ -115,6 +115,7 @@ const ROWS: { readonly [Code in EventCode]: Row<DetailOf<Code>> } = {
   ],
   'pops-rejected': ['alarm', message],
   recovery: ['restart', detail => `recovery: ${detail.message}`],
+  'trace-lost': ['fault', detail => `runs without a trace: ${detail.message}`],
   'cores-sleep': ['fault', detail => `idle cores sleep: ${detail.message}`],
   'data-limit': ['alarm', message],
   'gateway-closed': ['alarm', ({ error }) => `its gateway cannot open: ${error}`],

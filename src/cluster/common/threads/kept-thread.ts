@@ -15,6 +15,7 @@ import {
   type Worker,
   workerData,
 } from 'node:worker_threads';
+import { collectGarbage } from '../../../base/system/collect-garbage.js';
 import { type StartTask, startThread, type TaskListeners, type TaskOptions } from './thread-task.js';
 
 /** The `workerData` of a kept thread. */
@@ -131,8 +132,14 @@ export function serveTasks<Data>(run: (data: Data, port: MessagePort) => EndTask
   // This function also keeps the objects of an ended task alive until the next task starts. Without any object of a
   // class, the garbage collector of an idle thread would discard the code that was optimized for that class.
   let end: EndTask = async () => {};
+  const endTask = async (): Promise<void> => {
+    await end();
+    owner.postMessage('ended');
+    // Earlier tasks may have left disks in shared memory, which triggers no collection.
+    collectGarbage();
+  };
   owner.on('message', (order: Order) => {
     if (order.kind === 'start') end = run(order.data as Data, order.port);
-    else void end().then(() => owner.postMessage('ended'));
+    else void endTask();
   });
 }

@@ -7,7 +7,7 @@
 
 import type { Readable } from 'node:stream';
 import { type MessagePort, type ResourceLimits, Worker } from 'node:worker_threads';
-import { PROFILING_FLAGS } from '../../../base/system/profiling.js';
+import { THREAD_FLAGS } from '../../../base/system/thread-flags.js';
 
 export interface TaskOptions {
   readonly entry: URL;
@@ -55,7 +55,7 @@ export function startThread(options: TaskOptions, listeners: TaskListeners): Wor
     transferList: [...options.ports],
     stdout: true,
     stderr: true,
-    execArgv: PROFILING_FLAGS,
+    execArgv: THREAD_FLAGS,
     resourceLimits: options.resourceLimits,
   });
   worker.on('message', listeners.onMessage);

@@ -1,0 +1,17 @@
+/**
+ * The flags of Node.js for a worker thread. Threads inherit no other flags.
+ *
+ * @module
+ */
+
+/** With these flags of the process, each thread writes its own profile. */
+const PROFILING = process.execArgv.filter(flag => /^--cpu-prof(-(dir|interval)=.+)?$/.test(flag));
+
+/**
+ * Lets a thread start after the working directory was deleted. The first `process.cwd()` of a thread then throws, and
+ * later calls return an empty path. Without a preloaded module, the first call ends the thread. The loader of preloaded
+ * modules calls it earlier and catches the error (lib/internal/main/worker_thread.js in Node.js 20.20).
+ */
+const PRELOAD = '--require=node:path';
+
+export const THREAD_FLAGS = [PRELOAD, ...PROFILING];

@@ -1,0 +1,198 @@
+/**
+ * Runs real threads through pauses, kills, restarts and link faults. Afterwards every node serves, every mailbox is empty,
+ * and the process has given back its memory, descriptors and threads.
+ *
+ * The seed decides the faults and the writes, but not the timing of the threads. `TEST_SEED=N` chooses another seed.
+ *
+ * @module
+ */
+import * as assert from 'node:assert/strict';
+import { existsSync, readdirSync } from 'node:fs';
+import { test } from 'uvu';
+import { Random } from '../../../src/base/random.js';
+import { ClusterThreads } from '../../../src/cluster/library/cluster-threads.js';
+import type { Cluster } from '../../../src/index.js';
+import { inLongForm, isLong } from '../../helpers/long-form.js';
+import { eventually } from '../../helpers/serve.js';
+import { STABLE_ELECTIONS } from '../../helpers/stable-elections.js';
+import { getSurely, putSurely, withCluster, withDirectory } from '../cluster-helpers.js';
+
+const SEED = Number(process.env.TEST_SEED) || 1;
+const NODES = [0, 1, 2];
+const WAIT = { timeoutMs: 60_000 };
+const CONFIG = { ...STABLE_ELECTIONS, idleCores: 'sleep', snapshotEntries: 40, rpcTimeoutMs: 1_000 } as const;
+
+interface Roles {
+  readonly leader: number;
+  readonly follower: number;
+  readonly other: number;
+}
+
+/** Each fault is a list of commands. `WRITE` stands for some acknowledged writes. */
+const WRITE = 'write';
+const FAULTS: readonly ((roles: Roles) => readonly string[])[] = [
+  ({ leader, follower }) => [`pause ${follower}`, WRITE, `restart ${leader}`, `resume ${follower}`],
+  ({ leader, follower }) => [`pause ${leader}`, WRITE, `restart ${follower}`, `resume ${leader}`],
+  ({ follower }) => [`pause ${follower}`, WRITE, `kill ${follower}`, WRITE, `revive ${follower}`],
+  ({ leader, follower }) => [`clog ${leader} ${follower}`, WRITE, `restart ${follower}`, 'heal'],
+  ({ leader, other }) => [`kill ${leader},${other}`, `revive ${other}`, WRITE, `revive ${leader}`],
+  ({ leader, follower, other }) => [
+    `loss ${leader} ${follower} 0.3`,
+    `duplicate ${leader} ${other} 0.5`,
+    `reorder ${other} ${leader} 0.5`,
+    WRITE,
+    'heal',
+  ],
+];
+
+class FaultRun {
+  readonly #cluster: Cluster;
+  readonly #random = new Random(SEED);
+  readonly #acknowledged = new Map<string, string>();
+  readonly #lines: string[] = [];
+
+  constructor(cluster: Cluster) {
+    this.#cluster = cluster;
+  }
+
+  /** Injects each fault once, in a random order. */
+  async round(): Promise<void> {
+    const order = FAULTS.map(fault => ({ fault, rank: this.#random.unit() })).sort((a, b) => a.rank - b.rank);
+    try {
+      for (const { fault } of order) {
+        for (const line of fault(await this.#drawRoles())) await this.#execute(line);
+        // A later restart would hide a mailbox that has lost places.
+        await this.#checkNodes();
+      }
+      for (const [key, value] of this.#acknowledged) assert.equal(await getSurely(this.#cluster, key), value);
+    } catch (cause) {
+      throw new Error(`${cause}\nwith TEST_SEED=${SEED}, after: ${this.#lines.join('; ')}`, { cause });
+    }
+  }
+
+  async #drawRoles(): Promise<Roles> {
+    const leader = await this.#cluster.waitForLeader(WAIT);
+    const step = 1 + this.#random.below(2);
+    return { leader, follower: (leader + step) % 3, other: (leader + 2 * step) % 3 };
+  }
+
+  async #execute(line: string): Promise<void> {
+    this.#lines.push(line);
+    if (line === WRITE) return this.#write();
+    // The fault strikes while frames are under way.
+    const unanswered = this.#cluster.put('unchecked', line);
+    unanswered.catch(() => {});
+    const result = await this.#cluster.execute(line);
+    assert.equal(result.kind, 'done', result.text);
+  }
+
+  /** Small values take the ring, and large ones the port. */
+  async #write(): Promise<void> {
+    await this.#cluster.waitForLeader(WAIT);
+    for (let count = 0; count < 12; count++) {
+      const key = `key-${this.#acknowledged.size}`;
+      const value = key.padEnd(this.#random.below(count % 2 === 0 ? 20_000 : 200), '.');
+      await putSurely(this.#cluster, key, value);
+      this.#acknowledged.set(key, value);
+    }
+  }
+
+  async #checkNodes(): Promise<void> {
+    const cluster = this.#cluster;
+    const key = `after-${this.#lines.length}`;
+    await putSurely(cluster, key, 'served');
+    for (const node of NODES) {
+      assert.equal(await getSurely(cluster, key, node), 'served');
+      await eventually(
+        `the mailbox of node ${node} is empty`,
+        WAIT.timeoutMs / 3,
+        async () => (await cluster.status()).nodes[node]?.mailboxDepth === 0 || undefined,
+      );
+    }
+    const { nodes } = await cluster.waitForConverged(WAIT);
+    for (const { lastError, health } of nodes) assert.deepEqual([lastError, health?.state], [null, 'ok']);
+  }
+}
+
+const usage = () => ({
+  descriptors: readdirSync('/proc/self/fd').length,
+  threads: readdirSync('/proc/self/task').length,
+  memoryMb: Math.round(process.memoryUsage.rss() / 2 ** 20),
+});
+type Usage = ReturnType<typeof usage>;
+
+/** Waits until the process uses at most `extra` more than before. */
+async function assertReturned(before: Usage, extra: Partial<Usage>): Promise<void> {
+  for (const name of ['descriptors', 'threads', 'memoryMb'] as const) {
+    const limit = before[name] + (extra[name] ?? 0);
+    await eventually(name, 10_000, async () => usage()[name] <= limit || undefined).catch(() =>
+      assert.fail(`${name} grew from ${before[name]} to ${usage()[name]}`),
+    );
+  }
+}
+
+async function survivesFaults(cluster: Cluster): Promise<void> {
+  await cluster.waitForConverged(WAIT);
+  const before = usage();
+  const run = new FaultRun(cluster);
+  for (let round = 0; round < (isLong ? 5 : 1); round++) await run.round();
+  // Each node may have opened a snapshot and another segment.
+  await assertReturned(before, { descriptors: 2 * NODES.length, memoryMb: 120 });
+}
+
+async function inKeptThreads(use: (threads: ClusterThreads) => Promise<void>): Promise<void> {
+  const threads = new ClusterThreads();
+  await use(threads).finally(() => threads.close());
+}
+
+/** Fails if memory grows with each repetition. `fill` writes 20 MB to the log. */
+async function assertLevelsOff(
+  repeat: (fill: (cluster: Cluster) => Promise<void>) => Promise<void>,
+): Promise<void> {
+  const fill = async (cluster: Cluster): Promise<void> => {
+    for (let count = 0; count < 100; count++) await putSurely(cluster, 'key', 'x'.repeat(200_000));
+  };
+  for (let warmUp = 0; warmUp < 2; warmUp++) await repeat(fill);
+  const before = usage();
+  for (let count = 0; count < 9; count++) await repeat(fill);
+  await assertReturned(before, { memoryMb: 100 });
+}
+
+const withProc = existsSync('/proc/self/fd') ? test : test.skip;
+
+withProc('a series frees the disks of its stopped clusters', () =>
+  inKeptThreads(threads =>
+    assertLevelsOff(async fill => {
+      const cluster = await threads.startCluster({ nodes: 1, config: { idleCores: 'sleep' } });
+      await fill(cluster).finally(() => cluster.stop());
+    }),
+  ),
+);
+
+withProc('a node in memory that restarts again and again leaves no removed files behind', () =>
+  withCluster({ nodes: 1, config: { ...CONFIG, snapshotEntries: 100 } }, cluster =>
+    assertLevelsOff(async fill => {
+      await fill(cluster);
+      await cluster.snapshot(0);
+      await cluster.kill(0);
+      await cluster.revive(0);
+    }),
+  ),
+);
+
+withProc('nodes with files, each start in a new thread', () =>
+  withDirectory(async dataDirectory => {
+    const before = usage();
+    await withCluster({ seed: SEED, config: CONFIG, dataDirectory }, survivesFaults);
+    await assertReturned(before, { memoryMb: 120 });
+  }),
+);
+
+inLongForm(withProc)('nodes in memory, in the kept threads of a series', () =>
+  inKeptThreads(async threads => {
+    const cluster = await threads.startCluster({ nodes: NODES.length, seed: SEED, config: CONFIG });
+    await survivesFaults(cluster).finally(() => cluster.stop());
+  }),
+);
+
+test.run();
