@@ -8,7 +8,18 @@ import { deriveSeed, Random } from '../base/random.js';
 
 export { Random } from '../base/random.js';
 
-const PARTS = ['plan', 'network', 'disk', 'turns', 'clients', 'faults', 'nodes', 'types', 'jobs'] as const;
+const PARTS = [
+  'plan',
+  'network',
+  'disk',
+  'turns',
+  'clients',
+  'faults',
+  'nodes',
+  'types',
+  'jobs',
+  'pipelines',
+] as const;
 
 export type RandomPart = (typeof PARTS)[number];
 

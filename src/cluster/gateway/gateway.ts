@@ -69,7 +69,7 @@ export class Gateway {
       notify: report,
     });
     this.#watch = new KeyWatch(engine);
-    this.#batches = new Batches(engine, this.#settings, this.#metrics);
+    this.#batches = new Batches(engine, this.#settings, this.#metrics, options.requestTimeoutMs);
     this.#pubsub = new PubSub({
       settings: this.#settings,
       watch: this.#watch,

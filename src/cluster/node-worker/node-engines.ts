@@ -33,6 +33,8 @@ export function nodeEngines(parts: EngineParts): EmbeddedEngines {
     {
       submit: requests.submit,
       read: requests.read,
+      // A node with a full disk lets the leader execute its reads, in any order.
+      lastSequence: () => (driver.isReadOnly ? null : driver.lastSequence),
       observe: observer => machine.observe(observer),
       place: () => machine.place,
       unixMs: () => driver.unixMs,

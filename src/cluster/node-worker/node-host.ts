@@ -338,12 +338,17 @@ export class NodeHost {
         this.#driver.submit(id, batch);
         this.#loop.called();
       },
-      read: (id, commands, consistency, database) => {
+      read: (id, commands, consistency, database, predecessor) => {
         this.#cores?.called(now());
         const { isReadOnly, role, leader } = this.#driver;
         const isBehind = isReadOnly && consistency !== 'stale' && role !== 'leader' && leader !== NONE;
-        if (isBehind && this.#forwarded.send(id, commands, database, nodeOf(leader))) return;
-        this.#driver.read(id, commands, consistency, database);
+        if (
+          isBehind &&
+          predecessor === undefined &&
+          this.#forwarded.send(id, commands, database, nodeOf(leader))
+        )
+          return;
+        this.#driver.read(id, commands, consistency, database, predecessor);
         this.#loop.called();
       },
     };

@@ -15,6 +15,7 @@ import type { EventQueue } from '../event-queue.js';
 import type { Plan } from '../plan/plan.js';
 import { exponential, pick, type Random, randomFor } from '../random.js';
 import { JobWorker } from './job-worker.js';
+import { PipeliningClient } from './pipelining-client.js';
 import {
   type AttemptResult,
   type ClientServices,
@@ -22,17 +23,11 @@ import {
   OPERATION_KINDS,
   type OperationKind,
   RETRY_PAUSE_MS,
+  type Reachable,
   SimulatedClient,
   type WorkloadKey,
 } from './simulated-client.js';
 import { typeCommand } from './type-commands.js';
-
-/** The nodes that clients can reach now. */
-interface Reachable {
-  readonly node: number;
-  readonly driver: NodeDriver;
-  wake(): void;
-}
 
 /** A node whose keys are read at the end of a run. Its driver may have ended by then. */
 interface ReadTarget {
@@ -121,6 +116,13 @@ export class Clients implements ClientServices {
   start(): void {
     for (const client of [...this.#all, ...this.#workers]) client.next();
     if (this.#plan.workload.everyType) new TypeWriter(this, this.#plan, this.#queue).next();
+    if (this.#plan.workload.pipelines === true)
+      new PipeliningClient(
+        this,
+        this.#reachable,
+        this.#queue,
+        randomFor(this.#plan.seed, 'pipelines'),
+      ).next();
   }
 
   /** Starts no new operations. Operations in progress continue until they end. */

@@ -103,6 +103,13 @@ export interface WorkloadKey {
   readonly kind: OperationKind;
 }
 
+/** A node that clients can reach now. */
+export interface Reachable {
+  readonly node: number;
+  readonly driver: NodeDriver;
+  wake(): void;
+}
+
 /** The state that all clients of a run share. */
 export interface ClientServices {
   readonly keys: readonly WorkloadKey[];
@@ -128,7 +135,7 @@ export const RETRY_PAUSE_MS = 100;
 
 const builder = new BatchBuilder();
 
-function opcodeOf(name: string): number {
+export function opcodeOf(name: string): number {
   const command = commandNamed(name);
   if (command === undefined) throw new Error(`no command ${name}`);
   return command.opcode;

@@ -100,10 +100,11 @@ function enginesOf(node: SimulatedNode, driver: NodeDriver, now: () => number): 
         driver.submit(id + FIRST_FOREIGN_ID, batch);
         node.wake();
       },
-      read: (id, commands, consistency, database) => {
-        driver.read(id + FIRST_FOREIGN_ID, commands, consistency, database);
+      read: (id, commands, consistency, database, predecessor) => {
+        driver.read(id + FIRST_FOREIGN_ID, commands, consistency, database, predecessor);
         node.wake();
       },
+      lastSequence: () => driver.lastSequence,
       observe: observer => machine.observe(observer),
       place: () => machine.place,
       unixMs: () => driver.unixMs,

@@ -20,6 +20,7 @@ import { LIFECYCLE_MUTANTS } from './lifecycle-mutants.js';
 import { LOG_MUTANTS } from './log-mutants.js';
 import { MEMBERSHIP_MUTANTS } from './membership-mutants.js';
 import type { Mutant, Patches } from './mutant.js';
+import { PIPELINE_MUTANTS } from './pipeline-mutants.js';
 import { READ_MUTANTS } from './read-mutants.js';
 import { WAITING_MUTANTS } from './waiting-mutants.js';
 
@@ -180,6 +181,7 @@ export const MUTANTS: readonly Mutant[] = [
   ...LOG_MUTANTS,
   ...COMMIT_MUTANTS,
   ...READ_MUTANTS,
+  ...PIPELINE_MUTANTS,
   ...SESSION_MUTANTS,
   ...SCRIPT_MUTANTS,
   ...DRAW_MUTANTS,

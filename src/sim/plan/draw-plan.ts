@@ -109,6 +109,7 @@ function drawWorkload(random: Random, seed: number, options: PlanOptions): Workl
     registers: 1 + random.below(5),
     scripts: seed % 3 === 0,
     collections: seed % 3 === 1,
+    ...(seed % 3 === 2 && { pipelines: true }),
     timeoutMs: 300 + random.below(3000),
     takers: drawTakers(randomFor(seed, 'plan', 3)),
     everyType: options.everyType === true,

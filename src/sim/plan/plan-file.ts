@@ -107,6 +107,7 @@ function workloadOf(fields: Fields): WorkloadPlan {
     collections: fields.flagOr('collections', false),
     timeoutMs: fields.number('timeoutMs'),
     takers: fields.countOr('takers', 0, MAX_CLIENTS),
+    ...(fields.flagOr('pipelines', false) && { pipelines: true }),
     everyType: fields.flagOr('everyType', false),
     ...(fields.flagOr('observers', false) && { observers: true as const }),
   };

@@ -85,6 +85,8 @@ export interface WorkloadPlan {
   readonly takers: number;
   /** Whether an additional client changes values of every type. */
   readonly everyType: boolean;
+  /** Whether a further client has several requests in flight. Default: no. */
+  readonly pipelines?: boolean;
   /** Present if further clients check locks, clocks and subscriptions, under long scripts, planned stops and changed bits (`observers/`). */
   readonly observers?: true;
 }

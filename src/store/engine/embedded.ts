@@ -34,7 +34,9 @@ export interface EmbeddedNode {
     commands: readonly CommandArguments[],
     consistency: ReadConsistency,
     database: number,
+    predecessor?: number,
   ): void;
+  lastSequence(): number | null;
   /** Sets the observer of the node. There is only one; a new one replaces it. */
   observe(observer: ChangeObserver | null): void;
   place(): RecordPlace | null;
@@ -86,8 +88,9 @@ export class EmbeddedEngines {
     const settle = (outcome: Outcome): void => listener(outcome);
     return {
       submit: (id, batch) => this.#node.submit(this.#expect(id, settle, true), batch),
-      read: (id, commands, consistency, database = 0) =>
-        this.#node.read(this.#expect(id, settle, false), commands, consistency, database),
+      read: (id, commands, consistency, database = 0, predecessor) =>
+        this.#node.read(this.#expect(id, settle, false), commands, consistency, database, predecessor),
+      lastSequence: () => this.#node.lastSequence(),
       databases: DATABASE_COUNT,
       onOutcome: next => {
         listener = next;

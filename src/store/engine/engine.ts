@@ -43,13 +43,28 @@ export interface Engine {
    * other. The engine takes ownership of the builder's bytes.
    */
   submit(id: BatchId, batch: BatchBuilder): void;
-  /** Executes read-only commands on one state of the store. `database` defaults to 0. */
+  /**
+   * Executes read-only commands on one state of the store. `database` defaults to 0.
+   *
+   * @param predecessor see `lastSequence`
+   */
   read(
     id: BatchId,
     commands: readonly CommandArguments[],
     consistency: ReadConsistency,
     database?: number,
+    predecessor?: number,
   ): void;
+  /**
+   * Returns the sequence number of the last batch that the engine has accepted. Absent or null if the engine cannot keep requests in order.
+   * Otherwise a caller can order its requests without waiting for their outcomes:
+   *
+   * - a batch after a batch with `BatchBuilder.follow`, and after all earlier reads with `BatchBuilder.followsReads`;
+   * - a read after a batch with `predecessor`. The read also follows earlier reads with the same or no predecessor. 0 stands for no batch.
+   *
+   * Stale reads have no order.
+   */
+  readonly lastSequence?: () => number | null;
   /** Number of databases. */
   readonly databases: number;
   /** Called once per batch, never from within `submit` or `read`. */

@@ -8,6 +8,7 @@ import type { Reply } from './replies/reply.js';
 
 /**
  * - `applied`: the batch was executed; `replies[i]` answers record i. If the entry became full, the replies of its last records are `DEFERRED`.
+ *   If a predecessor is incomplete (`batch/predecessors.ts`), all replies are.
  * - `duplicate`: the batch was executed before, or is too old to tell. Nothing was executed and there are no replies.
  * - `empty`: the entry carries no batch.
  * - `malformed`: the bytes are not a valid batch. Nothing was executed.

@@ -19,6 +19,8 @@ export interface OriginWindow {
   epoch: number;
   /** Highest sequence number seen. */
   highest: number;
+  /** Highest sequence number of a batch with deferred records, from level 10 on. 0 if there is none. */
+  highestDeferred: number;
   /** Log index of the origin's last batch. */
   usedAt: number;
   /** Bit `sequence % WINDOW_BATCHES` is set if the sequence number was seen. */
@@ -53,6 +55,29 @@ export class Duplicates {
     return this.#windows.get(origin)?.epoch ?? 0;
   }
 
+  /** Returns whether the window shows that this batch was admitted. */
+  hasSeen(origin: number, epoch: number, sequence: number): boolean {
+    const window = this.#windows.get(origin);
+    if (window?.epoch !== epoch) return false;
+    const isInWindow = sequence <= window.highest && sequence > window.highest - WINDOW_BATCHES;
+    return isInWindow && isSeen(window, sequence);
+  }
+
+  /** Returns true only if all records of the batch were executed. A batch before one with deferred records counts as incomplete too. */
+  isComplete(origin: number, epoch: number, sequence: number): boolean {
+    return (
+      this.hasSeen(origin, epoch, sequence) && sequence > (this.#windows.get(origin)?.highestDeferred ?? 0)
+    );
+  }
+
+  /** Records that an admitted batch has deferred records. */
+  markDeferred(origin: number, sequence: number): void {
+    const window = this.#windows.get(origin);
+    if (window === undefined) return;
+    window.highestDeferred = Math.max(window.highestDeferred, sequence);
+    window.hash = null;
+  }
+
   windows(): IterableIterator<OriginWindow> {
     return this.#windows.values();
   }
@@ -77,7 +102,7 @@ export class Duplicates {
     if (present !== undefined) return present;
     if (this.#windows.size >= MAX_ORIGINS) this.#forgetLeastRecent();
     const seen = new Uint32Array(WINDOW_WORDS);
-    const window = { origin, epoch, highest: 0, usedAt: index, seen, hash: null };
+    const window = { origin, epoch, highest: 0, highestDeferred: 0, usedAt: index, seen, hash: null };
     this.#windows.set(origin, window);
     return window;
   }
@@ -91,15 +116,16 @@ export class Duplicates {
   }
 }
 
-function hashWindow({ origin, epoch, highest, usedAt, seen }: OriginWindow): number {
+function hashWindow({ origin, epoch, highest, highestDeferred, usedAt, seen }: OriginWindow): number {
   let hash = mixNumber(mixNumber(mixNumber(mixNumber(3, origin), epoch), highest), usedAt);
   for (const word of seen) hash = mix(hash, word);
-  return hash;
+  return highestDeferred === 0 ? hash : mixNumber(hash, highestDeferred);
 }
 
 function restart(window: OriginWindow, epoch: number): void {
   window.epoch = epoch;
   window.highest = 0;
+  window.highestDeferred = 0;
   window.seen.fill(0);
 }
 

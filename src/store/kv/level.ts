@@ -26,6 +26,8 @@ export const WAITERS_LEVEL = 8;
 export const HOST_LIST_LEVEL = 8;
 /** Level from which a node can return the elements that it had not delivered when it stopped. */
 export const RETURN_LEVEL = 9;
+/** Level from which a batch can name its predecessors (`batch/predecessors.ts`). */
+export const ORDERED_LEVEL = 10;
 /** Level from which that list also decides the address of each host, and the host, the incarnation and the removal of each node. */
 export const NODE_LIST_LEVEL = 9;
 

@@ -10,6 +10,7 @@ import { ByteReader } from './bytes/byte-reader.js';
 import type { PausingReply } from './execution/command.js';
 import { DEFERRED } from './execution/entry-budget.js';
 import { isSteps } from './execution/steps.js';
+import { ORDERED_LEVEL } from './level.js';
 import { LOOKAHEAD } from './lookahead.js';
 import type { Records } from './records.js';
 import type { Reply } from './replies/reply.js';
@@ -84,11 +85,18 @@ export class OpenEntry {
     this.#tidy();
     while (!this.isFinished && context.stepsSincePause < pauseSteps) {
       if (this.#steps !== null) this.#step(this.#steps);
-      else if (this.#isFull) while (!this.isFinished) this.replies.push(DEFERRED);
+      else if (this.#isFull) this.deferRest();
       else this.#beginRecords(pauseSteps);
     }
     this.#state.lookahead.forget();
     this.#seed = context.seed;
+  }
+
+  /** Ends the entry without executing its remaining records. */
+  deferRest(): void {
+    while (!this.isFinished) this.replies.push(DEFERRED);
+    const { level, origin, sequence } = this.batch.header;
+    if (level >= ORDERED_LEVEL) this.#state.duplicates.markDeferred(origin, sequence);
   }
 
   get #isFull(): boolean {

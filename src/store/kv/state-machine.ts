@@ -17,6 +17,7 @@ import {
 } from './batch/batch.js';
 import { isWellFormed } from './batch/batch-check.js';
 import { PART, partOf } from './batch/batch-parts.js';
+import { predecessorsOf } from './batch/predecessors.js';
 import { commandNamed } from './commands/all-commands.js';
 import type { Context } from './execution/command.js';
 import { type Command, hasRightArity, type PausingReply } from './execution/command.js';
@@ -210,6 +211,11 @@ export class StateMachine {
     this.#state.waiters.local = { origin, epoch, listener };
   }
 
+  /** Whether this replica has applied a batch recently. */
+  hasApplied(origin: number, epoch: number, sequence: number): boolean {
+    return this.#state.duplicates.hasSeen(origin, epoch, sequence);
+  }
+
   /** Version of a key, which WATCH compares: 0 for a missing key. Every change gives the key a version that was never used before. */
   versionOf(key: string, database = 0): number {
     this.#finishHalfDone();
@@ -378,6 +384,9 @@ export class StateMachine {
       hasParity ? LONG_WORK_STEPS : ENTRY_STEPS,
     );
     if (header.level >= ATOMIC_LEVEL) scripts.evict(budget.maxEvalTextBytes);
+    const { duplicates } = this.#state;
+    for (const predecessor of predecessorsOf(data))
+      if (!duplicates.isComplete(origin, epoch, predecessor)) this.#open.deferRest();
     return this.resume(pauseSteps);
   }
 

@@ -116,7 +116,7 @@ export const DEFAULT_DRIVER_LIMITS: DriverLimits = {
   proposalsInFlight: 512,
   proposalTimeoutTicks: 0,
   readTimeoutTicks: 0,
-  readContextsInFlight: 4,
+  readContextsInFlight: 256,
   applyCommandsPerTurn: 4096,
   unappliedBytes: 1024 * 1024,
   messageBytes: 1024 * 1024,

@@ -14,6 +14,7 @@
 
 import { assert } from '../kv/assert.js';
 import type { BatchBuilder } from '../kv/batch/batch-builder.js';
+import { ORDERED_LEVEL } from '../kv/level.js';
 import { error as errorReply, type Reply } from '../kv/replies/reply.js';
 import type { WaitListener } from '../kv/waiters/wait-records.js';
 import type { RaftId } from '../raft/types/ids.js';
@@ -144,16 +145,34 @@ export class NodeDriver {
   #propose(id: BatchId, batch: BatchBuilder, level: number): number {
     const { options, proposals, clock } = this.#parts;
     this.#sequence += 1;
+    if (batch.followsReads) this.#parts.reads.setBarrier(this.#sequence);
     const data = batch.finish(options.raftId, options.epoch, this.#sequence, level);
     proposals.add(id, this.#sequence, data, clock.tick);
     return this.#sequence;
   }
 
-  read(id: BatchId, commands: readonly CommandArguments[], consistency: ReadConsistency, database = 0): void {
+  /** Sequence number of the newest batch. Null while the format level does not allow predecessors. */
+  get lastSequence(): number | null {
+    return this.level >= ORDERED_LEVEL ? this.#sequence : null;
+  }
+
+  /** @param predecessor sequence number of a batch that must have its outcome first */
+  read(
+    id: BatchId,
+    commands: readonly CommandArguments[],
+    consistency: ReadConsistency,
+    database = 0,
+    predecessor = 0,
+  ): void {
     const { reads, clock } = this.#parts;
     const refusal = this.#refusalOf(id, 0);
     this.#readId = id;
-    if (refusal === null) reads.add({ id, commands, database }, consistency, clock.tick);
+    if (refusal === null)
+      reads.add(
+        { id, commands, database, lastSequence: this.#sequence, predecessor },
+        consistency,
+        clock.tick,
+      );
     else this.#outcomes.push(refusal);
   }
 

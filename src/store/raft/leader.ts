@@ -133,12 +133,20 @@ function stepForMember(state: RaftState, message: Message): void {
   }
 }
 
+/** Each read causes a heartbeat. On a link without loss, one further AppendEntries per heartbeat interval is enough to find a lost entry. */
+function isLossCheckDue({ config, now }: RaftState, progress: Progress): boolean {
+  if (config.repeatBytes === 0 || progress.state !== 'replicate' || progress.repeats > 0) return true;
+  return now - progress.lossCheckedAt >= config.heartbeatTicks;
+}
+
 /** Resumes replication that stopped because messages were lost, since the member is alive. */
 function handleHeartbeatReply(state: RaftState, progress: Progress, reply: HeartbeatReply): void {
   progress.heard();
   progress.flowPaused = false;
   progress.endRepair();
-  if (progress.match < state.log.lastIndex || progress.state === 'probe') {
+  const isBehind = progress.match < state.log.lastIndex || progress.state === 'probe';
+  if (isBehind && (reply.readSequence === 0 || isLossCheckDue(state, progress))) {
+    progress.lossCheckedAt = state.now;
     sendAppend(state, progress, true);
   }
   confirmReads(state, reply);

@@ -16,7 +16,7 @@ function answer(state: RaftState, to: RaftId, index: number, context: string): v
     return;
   }
   state.send({ type: 'ReadIndexReply', from: state.id, to, term: state.term, index, context });
-  awaitCommit(state, to);
+  awaitCommit(state, to, index);
 }
 
 /**

@@ -56,8 +56,8 @@ export class RaftState {
 
   /** Followers may not know the commit index yet (`deferCommitNotice`). */
   owesCommitNotice = false;
-  /** Members that wait for a commit and must therefore get the commit index at once (`lazyCommitNotice`). */
-  readonly awaitingCommit = new Set<RaftId>();
+  /** The indexes for whose commit each member waits, in ascending order. Such a member gets the commit index at once. */
+  readonly awaitingCommit = new Map<RaftId, number[]>();
 
   /** Messages that may leave at once. */
   #outbox: PeerMessage[] = [];

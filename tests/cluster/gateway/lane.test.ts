@@ -6,7 +6,7 @@ import {
   FULL_IN_FLIGHT_BYTES,
   LARGE_BATCH_BYTES,
   Lane,
-} from '../../../src/cluster/gateway/batching/batches.js';
+} from '../../../src/cluster/gateway/batching/lane.js';
 
 const rules = suite('lane');
 

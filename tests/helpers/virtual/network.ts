@@ -46,6 +46,10 @@ class MemorySocket extends Duplex {
     done();
   }
 
+  override _writev(chunks: { chunk: Buffer }[], done: () => void): void {
+    this._write(Buffer.concat(chunks.map(({ chunk }) => chunk)), 'buffer', done);
+  }
+
   override _final(done: () => void): void {
     this.#atPeer(peer => peer.push(null));
     done();

@@ -25,6 +25,7 @@ function setUp(): Setup {
   const node: EmbeddedNode = {
     submit: id => submitted.push(id),
     read: id => read.push(id),
+    lastSequence: () => null,
     observe: () => undefined,
     place: () => null,
     allows: () => true,

@@ -1,7 +1,7 @@
 /**
  * Collects the segments of all connections during one turn of the event loop into batches for the engine, and passes the outcomes back.
  *
- * Segments are encoded only when a batch can be sent. Commands that arrive while the engine is busy therefore form the next batch.
+ * Segments are encoded only when a batch can be sent (`lane.ts`). Commands that arrive while the engine is busy therefore form the next batch.
  *
  * A segment that is not urgent is held for the next command, so that it needs no batch of its own.
  *
@@ -11,13 +11,7 @@
  * @module
  */
 
-import type {
-  BatchId,
-  CommandArguments,
-  Engine,
-  Outcome,
-  ReadConsistency,
-} from '../../../store/engine/engine.js';
+import type { BatchId, CommandArguments, Engine, Outcome } from '../../../store/engine/engine.js';
 import { failureReply } from '../../../store/engine/outcome-replies.js';
 import type { Urgency } from '../../../store/engine/waiting/waiting-store.js';
 import { BatchBuilder } from '../../../store/kv/batch/batch-builder.js';
@@ -25,93 +19,15 @@ import { DEFERRED } from '../../../store/kv/execution/entry-budget.js';
 import type { Reply } from '../../../store/kv/replies/reply.js';
 import { memoryLimitOf, type Settings } from '../config/settings.js';
 import type { GatewayMetrics } from '../metrics/metrics.js';
+import { BATCH_INTERVAL_MS, FULL_BATCH_BYTES, Lane } from './lane.js';
 import { LongCommands, ScriptBackoff } from './long-commands.js';
 import type { Segment } from './segment.js';
-
-/** From this size on, the content of a batch costs more than the batch itself. */
-export const LARGE_BATCH_BYTES = 16 * 1024;
-
-/**
- * A batch of several segments stays below this size. The leader would split a larger one into parts, which every node joins again, and would
- * accept only one such batch at a time.
- */
-export const FULL_BATCH_BYTES = 240 * 1024;
-/** Full batches gain nothing by waiting, so only their total size limits how many are in flight. */
-export const FULL_IN_FLIGHT_BYTES = 3 * 1024 * 1024;
-
-interface Sized {
-  readonly segment: { readonly bytes: number };
-}
-
-/**
- * Waiting segments and batches in flight of one kind.
- *
- * While batches are in flight, the next batch is sent only when it is as large as all of them together. Every batch has a fixed cost at
- * every node, whatever its size, and a segment that waits a little longer shares that cost with others. A large batch needs only half that
- * size, because keeping all threads busy matters more.
- */
-export class Lane<T extends Sized> {
-  waiting: T[] = [];
-  #waitingBytes = 0;
-  #batches = 0;
-  #bytes = 0;
-
-  add(submitter: T): void {
-    this.waiting.push(submitter);
-    this.#waitingBytes += submitter.segment.bytes;
-  }
-
-  /** Queues segments before all others. */
-  addFirst(submitters: readonly T[]): void {
-    this.waiting = [...submitters, ...this.waiting];
-    for (const { segment } of submitters) this.#waitingBytes += segment.bytes;
-  }
-
-  /** Whether segments are waiting and fewer than `depth` batches are in flight. */
-  hasRoom(depth: number): boolean {
-    return this.waiting.length > 0 && this.#batches < depth;
-  }
-
-  /** Whether the next batch may be sent now. `depth` is the maximum number of batches in flight. */
-  mayLeave(depth: number): boolean {
-    if (depth > 1 && this.#waitingBytes >= FULL_BATCH_BYTES) return this.#bytes < FULL_IN_FLIGHT_BYTES;
-    if (!this.hasRoom(depth)) return false;
-    const isLarge = this.#waitingBytes >= LARGE_BATCH_BYTES;
-    return this.#batches === 0 || this.#waitingBytes * (isLarge ? 2 : 1) >= this.#bytes;
-  }
-
-  /** Called when a batch is sent. `rest` contains the segments that continue to wait. */
-  leave(rest: T[], bytes: number): void {
-    this.waiting = rest;
-    this.#waitingBytes -= bytes;
-    this.#batches++;
-    this.#bytes += bytes;
-  }
-
-  /** Called when the outcome of a batch is known. */
-  arrive(bytes: number): void {
-    this.#batches--;
-    this.#bytes -= bytes;
-  }
-}
-
-/** The owner of a segment that waits for execution. */
-export interface Submitter {
-  readonly segment: Segment;
-  readonly consistency: ReadConsistency;
-  /**
-   * Called with the outcome of the segment. If the outcome is `done`, the replies of the segment start at index `first`. Never called from
-   * within `submit`. If the store has deferred the last commands, the segment ends before them, and `Segment.next` continues with them.
-   */
-  settle(outcome: Outcome, first: number, elapsedMs: number): void;
-}
+import type { Receipt, Submitter } from './submitter.js';
 
 /** A queue for segments of one kind. Segments of one queue can overtake the segments of another queue. */
 interface Way {
   readonly lane: Lane<Submitter>;
   readonly isWrite: boolean;
-  /** Whether only one batch of this queue can be in flight at a time. */
-  readonly isNarrow: boolean;
   /** Whether every segment gets its own batch. Segments that share a batch are all answered at the same time. */
   readonly isAlone: boolean;
 }
@@ -120,11 +36,11 @@ interface BatchInFlight {
   readonly submitters: readonly Submitter[];
   readonly way: Way;
   readonly bytes: number;
+  readonly leftAtMs: number;
 }
 
 /**
- * Writes of at least this size have a queue of their own, and only one batch of them is in flight at a time. The log is sequential, so
- * every write behind a large entry waits for the whole entry.
+ * Writes of at least this size have a queue of their own, so that small writes of other connections pass them.
  */
 export const BULK_BYTES = 256 * 1024;
 /** A batch of large writes accepts no further segment above this size, because the nodes apply the whole batch in one step. */
@@ -133,12 +49,22 @@ const BULK_BATCH_BYTES = 1024 * 1024;
 /** Maximum number of reads per batch. Reads carry no data, so this only limits how long one batch keeps the event loop busy. */
 const READS_PER_BATCH = 16_384;
 
+/** A batch of this many short reads stays far below the limits at which the store defers reads. */
+const FEW_READS = 256;
+const AFTER_FEW_READS: Receipt = { sequence: 0, mayPrecedeWrite: true };
+const AFTER_MANY_READS: Receipt = { sequence: 0, mayPrecedeWrite: false };
+
+/** Number of batches in flight if they wait for a processor: long reads, and all batches of an engine that has no log. */
+const BUSY_DEPTH = 3;
+
+/** A batch is late after this share of the request timeout. */
+const LATE_SHARE = 1 / 4;
+
 /** Longest time for which a segment waits for the next command. It outlasts the pause between two jobs of a busy queue. */
 const HOLD_MS = 5;
 
 const wayOf = (given: Partial<Way> & Pick<Way, 'isWrite'>): Way => ({
   lane: new Lane(),
-  isNarrow: false,
   isAlone: false,
   ...given,
 });
@@ -148,23 +74,35 @@ export class Batches {
   readonly #long: LongCommands;
   readonly #settings: Settings;
   readonly #metrics: GatewayMetrics;
+  readonly #lateMs: number;
   readonly #scriptBackoff = new ScriptBackoff();
   readonly #inFlight = new Map<BatchId, BatchInFlight>();
   #builder: BatchBuilder;
   readonly #writes = wayOf({ isWrite: true });
-  readonly #bulkWrites = wayOf({ isWrite: true, isNarrow: true });
-  readonly #longWrites = wayOf({ isWrite: true, isNarrow: true, isAlone: true });
+  readonly #bulkWrites = wayOf({ isWrite: true });
+  readonly #longWrites = wayOf({ isWrite: true, isAlone: true });
   readonly #reads = wayOf({ isWrite: false });
   readonly #longReads = wayOf({ isWrite: false, isAlone: true });
   readonly #ways = [this.#writes, this.#bulkWrites, this.#longWrites, this.#reads, this.#longReads];
   /** Segments that wait for the next command, in the order of their arrival. */
   #held: Submitter[] = [];
   #holdTimer: NodeJS.Timeout | undefined;
+  /** Connections that have a segment for the next batch. */
+  #waitingForBatch = new Set<() => void>();
+  #intervalTimer: NodeJS.Timeout | undefined;
+  /** Number of unsettled writes that follow another write. */
+  #successors = 0;
+  /**
+   * Whether a write has failed or was deferred while such writes were in flight. The store defers their whole batches, and so the successors of
+   * every segment in those batches. That ends only because no new successor leaves meanwhile.
+   */
+  #isRecovering = false;
   #bytes = 0;
   #nextId = 1;
   #flushScheduled = false;
 
-  constructor(engine: Engine, settings: Settings, metrics: GatewayMetrics) {
+  constructor(engine: Engine, settings: Settings, metrics: GatewayMetrics, requestTimeoutMs = 0) {
+    this.#lateMs = LATE_SHARE * requestTimeoutMs;
     this.#engine = engine;
     this.#long = new LongCommands(engine);
     this.#settings = settings;
@@ -183,6 +121,7 @@ export class Batches {
     const { segment } = submitter;
     if (this.#bytes > this.#settings.limits.inFlightBytes) return false;
     this.#bytes += segment.bytes;
+    if (isSuccessor(submitter)) this.#successors++;
     segment.submittedAtMs = performance.now();
     if (urgency === 'with-next' && this.#writes.lane.waiting.length === 0) {
       this.#held.push(submitter);
@@ -192,6 +131,38 @@ export class Batches {
     if (this.#held.length > 0) this.#queueHeld();
     this.#queue(submitter);
     return true;
+  }
+
+  /** Whether the engine can keep this segment behind others that are in flight. */
+  keepsOrderOf(segment: Segment): boolean {
+    if (this.#lastSequence === null) return false;
+    const way = this.#wayFor(segment);
+    return !way.isAlone && !(way.isWrite && this.#isRecovering);
+  }
+
+  /** Calls `resume` once, at the latest when the interval between two batches has passed since `sinceMs`. */
+  beforeNextBatch(resume: () => void, sinceMs: number): void {
+    this.#waitingForBatch.add(resume);
+    this.#awaitInterval(sinceMs);
+  }
+
+  get #lastSequence(): number | null {
+    return this.#engine.lastSequence?.() ?? null;
+  }
+
+  #awaitInterval(sinceMs: number): void {
+    this.#intervalTimer ??= setTimeout(
+      () => this.#endInterval(),
+      Math.max(1, Math.ceil(sinceMs + BATCH_INTERVAL_MS - performance.now())),
+    );
+  }
+
+  #endInterval(): void {
+    this.#intervalTimer = undefined;
+    const waiting = this.#waitingForBatch;
+    this.#waitingForBatch = new Set();
+    for (const resume of waiting) resume();
+    this.#scheduleFlush();
   }
 
   #queueHeld(): void {
@@ -231,16 +202,27 @@ export class Batches {
 
   #flush(): void {
     this.#flushScheduled = false;
+    const nowMs = performance.now();
     for (const way of this.#ways) {
-      const depth = way.isNarrow ? 1 : this.#settings.limits.batchesInFlight;
       const { lane, isAlone } = way;
       if (lane.waiting.length === 0) continue;
-      while (isAlone ? lane.hasRoom(depth) : lane.mayLeave(depth)) {
+      const depth = this.#depthOf(way);
+      const isDue = isAlone || nowMs - lane.leftAtMs >= BATCH_INTERVAL_MS;
+      while (isAlone ? lane.hasRoom(depth) : lane.mayLeave(depth, isDue)) {
+        lane.leftAtMs = nowMs;
         if (way.isWrite && isAlone) this.#submitLongWrite(way);
         else if (way.isWrite) this.#submitWrites(way);
         else this.#submitReads(way);
       }
+      if (!isDue && lane.hasRoom(depth)) this.#awaitInterval(lane.leftAtMs);
     }
+  }
+
+  #depthOf(way: Way): number {
+    const hasLog = this.#engine.lastSequence !== undefined;
+    if (way === this.#longWrites || (way === this.#bulkWrites && !hasLog)) return 1;
+    const { batchesInFlight } = this.#settings.limits;
+    return way.isAlone || !hasLog ? Math.min(batchesInFlight, BUSY_DEPTH) : batchesInFlight;
   }
 
   #submitLongWrite(way: Way): void {
@@ -251,7 +233,7 @@ export class Batches {
     const submit = (): void => {
       this.#builder.database = segment.database;
       segment.encode(this.#builder);
-      this.#submitBuilt({ submitters: [submitter], way, bytes: segment.bytes });
+      this.#submitBuilt({ submitters: [submitter], way, bytes: segment.bytes, leftAtMs: way.lane.leftAtMs });
     };
     const restMs = segment.hasScript ? this.#scriptBackoff.next(performance.now()) : 0;
     if (restMs > 0) setTimeout(submit, restMs);
@@ -266,13 +248,14 @@ export class Batches {
     const others: Submitter[] = [];
     let bytes = 0;
     let isFull = false;
-    const maxBytes = way.isNarrow ? BULK_BATCH_BYTES : this.#settings.limits.batchBytes;
+    const isBulk = way === this.#bulkWrites;
+    const maxBytes = isBulk ? BULK_BATCH_BYTES : this.#settings.limits.batchBytes;
     builder.database = waiting[0]?.segment.database ?? 0;
     for (const submitter of waiting) {
       const { segment } = submitter;
       isFull ||=
         builder.byteLength >= maxBytes ||
-        (!way.isNarrow && submitters.length > 0 && builder.byteLength + segment.bytes > FULL_BATCH_BYTES);
+        (!isBulk && submitters.length > 0 && builder.byteLength + segment.bytes > FULL_BATCH_BYTES);
       if (isFull || segment.database !== builder.database) {
         others.push(submitter);
         continue;
@@ -282,13 +265,23 @@ export class Batches {
       submitters.push(submitter);
     }
     lane.leave(others, bytes);
-    this.#submitBuilt({ submitters, way, bytes });
+    this.#submitBuilt({ submitters, way, bytes, leftAtMs: lane.leftAtMs });
   }
 
   #submitBuilt(batch: BatchInFlight): void {
     const builder = this.#builder;
     builder.dataLimit = { bytes: memoryLimitOf(this.#settings), isFull: this.#settings.isDataFull() };
+    for (const { predecessors } of batch.submitters) {
+      if (predecessors == null) continue;
+      if (predecessors.sequence > 0) builder.follow(predecessors.sequence);
+      builder.followsReads ||= predecessors.hasRead;
+    }
+    const previous = this.#lastSequence;
     this.#engine.submit(this.#register(batch), builder);
+    const sequence = this.#lastSequence;
+    const isOrdered = !batch.way.isAlone && previous !== null && sequence === previous + 1;
+    const receipt = isOrdered ? { sequence, mayPrecedeWrite: true } : null;
+    for (const submitter of batch.submitters) submitter.sent?.(receipt);
     // An engine that keeps the builder for later use does not empty it.
     if (builder.count > 0) this.#builder = new BatchBuilder(this.#settings.limits.sizes);
   }
@@ -298,12 +291,16 @@ export class Batches {
     const { waiting } = lane;
     const consistency = waiting[0]?.consistency ?? 'linearizable';
     const database = waiting[0]?.segment.database ?? 0;
+    const predecessor = waiting[0]?.predecessors?.sequence;
     const submitters: Submitter[] = [];
     const others: Submitter[] = [];
     const commands: CommandArguments[] = [];
     let bytes = 0;
     for (const submitter of waiting) {
-      const isAlike = submitter.consistency === consistency && submitter.segment.database === database;
+      const isAlike =
+        submitter.consistency === consistency &&
+        submitter.segment.database === database &&
+        submitter.predecessors?.sequence === predecessor;
       const isFull = commands.length >= READS_PER_BATCH || (isAlone && submitters.length > 0);
       if (!isAlike || isFull) {
         others.push(submitter);
@@ -314,8 +311,12 @@ export class Batches {
       for (const args of submitter.segment.args) commands.push(args);
     }
     lane.leave(others, bytes);
-    const id = this.#register({ submitters, way, bytes });
-    this.#engine.read(id, commands, consistency, database);
+    const id = this.#register({ submitters, way, bytes, leftAtMs: lane.leftAtMs });
+    this.#engine.read(id, commands, consistency, database, predecessor);
+    const isOrdered = !isAlone && consistency !== 'stale' && this.#lastSequence !== null;
+    const areFew = commands.length <= FEW_READS && !submitters.some(({ segment }) => segment.hasScript);
+    const receipt = areFew ? AFTER_FEW_READS : AFTER_MANY_READS;
+    for (const submitter of submitters) submitter.sent?.(isOrdered ? receipt : null);
   }
 
   #register(batch: BatchInFlight): BatchId {
@@ -329,15 +330,17 @@ export class Batches {
     if (batch === undefined) return;
     this.#inFlight.delete(outcome.id);
     const { lane, isWrite } = batch.way;
-    lane.arrive(batch.bytes);
-    this.#bytes -= batch.bytes;
     const nowMs = performance.now();
+    lane.arrive(batch.bytes, nowMs - batch.leftAtMs >= this.#lateMs);
+    this.#bytes -= batch.bytes;
+    if (isWrite && this.#successors > 0) this.#countSuccessors(batch, outcome);
     let first = 0;
     const deferred: Submitter[] = [];
     for (const submitter of batch.submitters) {
       const submitted = submitter.segment.commands.length;
       const count = outcome.kind === 'done' ? executedCount(outcome.replies, first, submitted) : submitted;
-      if (count === 0 && submitted > 0) {
+      if (count === 0 && submitted > 0 && submitter.isPipelined !== true) {
+        submitter.sent?.(null);
         deferred.push(submitter);
         this.#bytes += submitter.segment.bytes;
         first += submitted;
@@ -354,7 +357,16 @@ export class Batches {
     if (deferred.length > 0) lane.addFirst(deferred);
     if (this.#ways.some(way => way.lane.waiting.length > 0)) this.#scheduleFlush();
   }
+
+  #countSuccessors({ submitters }: BatchInFlight, outcome: Outcome): void {
+    for (const submitter of submitters) if (isSuccessor(submitter)) this.#successors--;
+    const isComplete = outcome.kind === 'done' && outcome.replies.at(-1) !== DEFERRED;
+    this.#isRecovering = this.#successors > 0 && (this.#isRecovering || !isComplete);
+  }
 }
+
+const isSuccessor = ({ segment, predecessors }: Submitter): boolean =>
+  segment.hasWrite && (predecessors?.sequence ?? 0) > 0;
 
 /** Returns the number of commands before the first deferred one. Later reads may have replies, but they are repeated to keep their order. */
 function executedCount(replies: readonly Reply[], first: number, count: number): number {

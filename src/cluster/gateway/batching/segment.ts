@@ -28,7 +28,7 @@ interface Rest extends Pick<Segment, 'commands' | 'args' | 'locals' | 'selects'>
   readonly special: Map<number, RecordEncoder>;
 }
 
-/** The segment of a connection. Each connection reuses one segment. */
+/** A connection reuses its segments. */
 export class Segment {
   /**
    * The commands, each with its arguments in `args` at the same index. Each command has one reply. Null stands for a record that an encoder
@@ -49,14 +49,21 @@ export class Segment {
   selects: number | null = null;
   hasWrite = false;
   bytes = 0;
+  /** Number of reads and scripts, also inside transactions. Their replies can be much larger than the commands. */
+  queries = 0;
   submittedAtMs = 0;
-  /** Whether the segment continues one whose first commands are answered. */
+  /** Whether the segment was submitted before. */
   isRest = false;
   /** The commands that the store has deferred. They become this segment when the others are answered. */
   #rest: Rest | null = null;
 
   get isEmpty(): boolean {
     return this.commands.length === 0 && this.locals.length === 0;
+  }
+
+  /** Whether the store has deferred commands of this segment. */
+  get hasRest(): boolean {
+    return this.#rest !== null;
   }
 
   get length(): number {
@@ -83,6 +90,7 @@ export class Segment {
     this.commands.push(command);
     this.args.push(reading ?? args);
     this.bytes += bytes;
+    if (isQuery(command)) this.queries++;
     if (command.access === 'write' && reading === null) this.hasWrite = true;
   }
 
@@ -95,7 +103,10 @@ export class Segment {
     encode: RecordEncoder,
     commands: readonly StoreCommand[] = [],
   ): void {
-    for (const command of commands) this.grouped.push(command);
+    for (const each of commands) {
+      this.grouped.push(each);
+      if (isQuery(each.command)) this.queries++;
+    }
     this.#special ??= new Map();
     this.#special.set(this.commands.length, encode);
     this.commands.push(null);
@@ -131,6 +142,19 @@ export class Segment {
     this.selects = null;
   }
 
+  /** Prepares the whole segment for another attempt, and so undoes `deferFrom`. */
+  rewind(): void {
+    const rest = this.#rest;
+    this.isRest = true;
+    if (rest === null) return;
+    this.#rest = null;
+    const count = this.commands.length;
+    this.commands.push(...rest.commands);
+    this.args.push(...rest.args);
+    for (const { after, reply } of rest.locals) this.locals.push({ after: after + count, reply });
+    this.selects = rest.selects;
+  }
+
   /** Removes the answered commands. The segment is empty afterwards, unless the store has deferred some of its commands. */
   next(): void {
     const rest = this.#rest;
@@ -159,8 +183,11 @@ export class Segment {
     this.selects = null;
     this.hasWrite = false;
     this.bytes = 0;
+    this.queries = 0;
   }
 }
+
+const isQuery = ({ access, family }: Command): boolean => access === 'read' || family === 'scripting';
 
 /** Arrays up to this length are emptied item by item. An array whose length is set to 0 frees its memory and must allocate it again. */
 const FEW = 32;

@@ -6,8 +6,9 @@
 import type { Outcome } from '../../../store/engine/engine.js';
 import type { Urgency } from '../../../store/engine/waiting/waiting-store.js';
 import type { Reply } from '../../../store/kv/replies/reply.js';
-import type { Batches, Submitter } from './batches.js';
+import type { Batches } from './batches.js';
 import { type RecordEncoder, Segment } from './segment.js';
+import type { Submitter } from './submitter.js';
 
 /** Null if the record was not executed because too much is in flight. */
 export type RecordOutcome =

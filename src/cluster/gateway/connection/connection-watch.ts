@@ -12,10 +12,10 @@ import { ConnectionRecord, type ProxiedAnswer } from './connection-record.js';
 export class ConnectionWatch {
   readonly faults: ConnectionFaults;
   readonly record: ConnectionRecord;
-  readonly #segment: WatchedParts['segment'];
+  readonly #parts: WatchedParts;
 
   constructor(parts: WatchedParts) {
-    this.#segment = parts.segment;
+    this.#parts = parts;
     this.record = new ConnectionRecord(parts.services.calls, parts.state);
     this.faults = new ConnectionFaults(parts, this.record);
   }
@@ -24,7 +24,7 @@ export class ConnectionWatch {
   settled(outcome: Outcome | null, first: number, isAnswered: boolean): void {
     const { faults, record } = this;
     if (faults.isInjecting()) faults.noteEffect(this.#hasEffect(outcome, first));
-    if (!record.isEmpty) record.settled(this.#segment, outcome, first, faults.replyState(isAnswered));
+    if (!record.isEmpty) record.settled(this.#parts.segment, outcome, first, faults.replyState(isAnswered));
   }
 
   /** Called when the reply of an exclusive command is known. A blocking command that timed out has had no effect. */
@@ -43,7 +43,7 @@ export class ConnectionWatch {
 
   /** A command that a fault affects is alone in its segment. */
   #hasEffect(outcome: Outcome | null, first: number): boolean {
-    const { commands, locals } = this.#segment;
+    const { commands, locals } = this.#parts.segment;
     if (outcome === null) return outcomeOf(locals[0]?.reply ?? null) === 'done';
     const isGroup = commands[0] === null;
     return outcome.kind === 'done' && !(isGroup && isNil(outcome.replies[first] ?? null));

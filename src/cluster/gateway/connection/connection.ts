@@ -1,5 +1,5 @@
 /**
- * One client connection. It splits the client's pipeline into segments, has one segment executed at a time, and replies in order.
+ * One client connection. It splits the client's pipeline into segments, submits them, and replies in order.
  *
  * @module
  */
@@ -7,8 +7,8 @@ import type { Socket } from 'node:net';
 import type { CommandArguments, Outcome, ReadConsistency } from '../../../store/engine/engine.js';
 import { failureReply, refusal } from '../../../store/engine/outcome-replies.js';
 import { error, isErrorReply, OK, type Reply, type TaggedReply } from '../../../store/kv/replies/reply.js';
-import type { Batches, Submitter } from '../batching/batches.js';
-import { Segment } from '../batching/segment.js';
+import type { Batches } from '../batching/batches.js';
+import type { Segment } from '../batching/segment.js';
 import type { ClientState } from '../client-state.js';
 import { fullName } from '../commands/subcommands.js';
 import type { UserAccount } from '../config/users.js';
@@ -21,6 +21,7 @@ import { ConnectionWatch } from './connection-watch.js';
 import { Input, receiveFrom } from './input.js';
 import { keysReadNext } from './keys-read.js';
 import { Output } from './output.js';
+import { Pipeline } from './pipeline.js';
 import { runRead } from './read-once.js';
 
 const OVERLOADED = {
@@ -50,7 +51,7 @@ const LINGER_MS = 1000;
  */
 type Phase = 'open' | 'ending' | 'closed';
 
-/** `executing`: a segment or an exclusive command is in flight. `held`: CLIENT PAUSE holds the next command. */
+/** `executing`: an exclusive command is in flight. `held`: CLIENT PAUSE holds the next command. */
 type Activity = 'idle' | 'executing' | 'held';
 
 export interface ConnectionParts {
@@ -61,15 +62,15 @@ export interface ConnectionParts {
   readonly onClose: (connection: Connection) => void;
 }
 
-export class Connection implements Client, Submitter {
+export class Connection implements Client {
   readonly state: ClientState;
-  readonly segment = new Segment();
+  readonly #pipeline: Pipeline;
   readonly #socket: Socket;
   readonly #services: GatewayServices;
   readonly #batches: Batches;
   readonly #input: Input;
   readonly #output: Output;
-  /** A command that starts after the current segment is answered. */
+  /** A command that starts after all segments are answered. */
   #held: ExclusiveCommand | null = null;
   /** Keys that `#held` reads and the client may cache. */
   #heldReads: readonly string[] = [];
@@ -95,6 +96,10 @@ export class Connection implements Client, Submitter {
     this.state = state;
     this.#services = services;
     this.#batches = batches;
+    this.#pipeline = new Pipeline(batches, {
+      answer: (outcome, first, elapsedMs) => this.#settle(outcome, first, elapsedMs),
+      resume: () => this.resume(),
+    });
     this.#input = new Input(
       state.authenticated ? limits.parser : UNAUTHENTICATED_PARSER_LIMITS,
       limits.inputBytes,
@@ -139,7 +144,9 @@ export class Connection implements Client, Submitter {
   }
 
   get isServed(): boolean {
-    return this.#activity !== 'idle' || this.#output.blocked || this.outputBytes > 0;
+    return (
+      this.#activity !== 'idle' || this.#pipeline.isInFlight || this.#output.blocked || this.outputBytes > 0
+    );
   }
 
   get consistency(): ReadConsistency {
@@ -163,7 +170,7 @@ export class Connection implements Client, Submitter {
     if (this.#phase === 'open') this.#phase = 'ending';
   }
 
-  /** Closes the connection after the reply in flight. Later commands are not executed. */
+  /** Closes the connection after the replies in flight. Later commands are not executed. */
   drain(): void {
     if (this.#phase === 'closed') return;
     this.#endedBy = 'node';
@@ -196,8 +203,7 @@ export class Connection implements Client, Submitter {
     const { tracking, place } = this.state;
     if (tracking?.hasChanges !== true || this.#phase !== 'open' || this.#output.blocked) return;
     // A blocked client has already received the replies to all its earlier commands.
-    const isAnswerDue =
-      (this.#activity === 'executing' && place === null) || this.#watch?.faults.isInjecting() === true;
+    const isAnswerDue = (this.#isExecuting && place === null) || this.#watch?.faults.isInjecting() === true;
     if (!isAnswerDue) this.#services.tracking.notify(tracking);
   }
 
@@ -270,33 +276,32 @@ export class Connection implements Client, Submitter {
     return this.#watch.faults.hasNext || this.#output.isSilent ? 'held' : null;
   }
 
-  /** Called with the outcome of the segment in flight. */
-  settle(outcome: Outcome, first: number, elapsedMs: number): void {
-    this.#activity = 'idle';
+  /** Called with the outcome of the oldest segment. */
+  #settle(outcome: Outcome, first: number, elapsedMs: number): void {
+    const segment = this.#pipeline.oldest;
     const { settings, slowLog, latency } = this.#services;
     const { latencyThresholdMs } = settings;
     if (latencyThresholdMs > 0 && elapsedMs >= latencyThresholdMs) latency.add('command', elapsedMs);
     const isSlow = settings.slowLogMicros >= 0 && elapsedMs * 1000 >= settings.slowLogMicros;
-    if (isSlow) slowLog.add(this.segment, this.state, elapsedMs, settings.slowLogEntries);
+    if (isSlow && segment.commands.length > 0)
+      slowLog.add(segment, this.state, elapsedMs, settings.slowLogEntries);
     this.#watch?.settled(outcome, first, this.#willNotify);
     if (this.#phase === 'closed') {
       this.#watch?.faults.drop();
       return;
     }
     this.#followSelect(outcome, first);
-    const { commands, hasWrite } = this.segment;
+    const { commands, hasWrite } = segment;
     if (hasWrite && outcome.kind === 'done') {
       this.state.tracking?.wrote(outcome.index, first, commands.length);
     }
     if (outcome.kind === 'done') this.#answer(outcome.replies, first);
     else this.#answerAll(failureReply(outcome));
-    this.segment.next();
-    this.#advance();
   }
 
   /** Changes the client's database if an executed transaction contained SELECT. */
   #followSelect(outcome: Outcome, first: number): void {
-    const { selects, commands } = this.segment;
+    const { selects, commands } = this.#pipeline.oldest;
     if (selects === null || outcome.kind !== 'done') return;
     if (Array.isArray(outcome.replies[first + commands.length - 1])) this.state.database = selects;
   }
@@ -328,18 +333,45 @@ export class Connection implements Client, Submitter {
 
   /** Processes as much input as possible without waiting. */
   #advance(): void {
-    while (this.#activity !== 'executing' && this.#phase === 'open' && !this.#output.blocked) {
+    while (!this.#isExecuting && this.#phase === 'open' && !this.#output.blocked) {
       this.sendInvalidations();
       if (this.#mustPause()) break;
-      if (!this.segment.isEmpty) this.#startSegment();
+      if (!this.#pipeline.next.isEmpty) this.#startSegment();
       else if (this.#held !== null) this.#runExclusive(this.#held);
       else if (this.#failure !== null) this.#fail(this.#failure);
       else if (!this.#nextSegment()) break;
     }
+    if (this.#pipeline.isInFlight) this.#sendAhead();
     this.#countHeld();
     this.#output.flush();
     if (this.#isIdle && (this.#phase !== 'open' || this.#hasInputEnded)) this.#end();
     else this.#balance();
+  }
+
+  /** Submits another segment behind those in flight. Whatever cannot follow them waits for their replies. */
+  #sendAhead(): void {
+    const pipeline = this.#pipeline;
+    while ((pipeline.hasUnsent || this.#hasMoreInput) && this.#maySendAhead && pipeline.requestRoom()) {
+      if (!pipeline.hasUnsent) this.#collect();
+      if (!pipeline.hasUnsent || this.#phase !== 'open') return;
+      if (this.#services.pause.holds(pipeline.next.hasWrite) || !this.#submit(pipeline.next)) return;
+    }
+  }
+
+  get #hasMoreInput(): boolean {
+    return this.#input.heldBytes > 0 && this.#held === null && this.#failure === null;
+  }
+
+  /** Invalidations, client faults, recorded calls and the limit of all input act between two segments, so they need one segment at a time. */
+  get #maySendAhead(): boolean {
+    const { faults, calls, metrics, settings } = this.#services;
+    if (this.#phase !== 'open' || this.#output.blocked || this.state.replyMode !== 'on') return false;
+    if (this.state.tracking !== null || this.#watch !== null || faults.isOn || calls.isOn) return false;
+    return metrics.heldInputBytes <= settings.limits.totalInputBytes;
+  }
+
+  get #isExecuting(): boolean {
+    return this.#activity === 'executing' || this.#pipeline.isInFlight;
   }
 
   get #isLost(): boolean {
@@ -347,13 +379,14 @@ export class Connection implements Client, Submitter {
   }
 
   get #isIdle(): boolean {
-    if (this.#activity !== 'idle' || this.#output.blocked || this.#output.isLate) return false;
+    if (this.#activity !== 'idle' || this.#pipeline.isInFlight) return false;
+    if (this.#output.blocked || this.#output.isLate) return false;
     return this.#watch === null || !(this.#watch.faults.isLost || this.#watch.faults.hasNext);
   }
 
   /** Whether CLIENT PAUSE holds the next command. */
   #mustPause(): boolean {
-    const { segment } = this;
+    const segment = this.#pipeline.next;
     const isSegmentNext = segment.commands.length > 0;
     const isWrite = isSegmentNext ? segment.hasWrite : this.#held?.command.isWrite;
     const isHeld = isWrite !== undefined && this.#services.pause.holds(isWrite);
@@ -371,8 +404,7 @@ export class Connection implements Client, Submitter {
     metrics.heldInputBytes += held - this.#heldBytes;
     this.#heldBytes = held;
     const isOver = metrics.heldInputBytes > settings.limits.totalInputBytes;
-    if (!isOver || held < SMALL_INPUT_BYTES || this.#activity === 'executing' || this.#phase !== 'open')
-      return;
+    if (!isOver || held < SMALL_INPUT_BYTES || this.#isExecuting || this.#phase !== 'open') return;
     this.#output.write(HELD_TOO_MUCH);
     this.endAfterReply();
   }
@@ -418,33 +450,40 @@ export class Connection implements Client, Submitter {
       return true;
     }
     this.#collect();
-    const isThere = !this.segment.isEmpty || this.#held !== null || this.#failure !== null;
+    const isThere = !this.#pipeline.next.isEmpty || this.#held !== null || this.#failure !== null;
     return isThere || this.#watch?.faults.isInjecting() === true;
   }
 
+  /** Submits or answers the next segment while none is in flight. */
   #startSegment(): void {
-    const { segment } = this;
-    if (!segment.isRest) this.state.calls += segment.length;
-    // This must happen before the read. Otherwise a change right after the read would be missed.
-    if (segment.reads.length > 0) this.#services.tracking.remember(this, segment.reads);
-    if (segment.mayPublish) this.#services.pubsub.beforeScript(this.state);
+    const segment = this.#pipeline.next;
     if (segment.commands.length === 0) {
       this.#services.metrics.local += segment.locals.length;
       this.#watch?.settled(null, 0, this.#willNotify);
       this.#answer([], 0);
-      segment.clear();
-    } else if (this.#batches.submit(this)) {
-      this.#activity = 'executing';
-      this.#services.waiting.submitted(segment);
+    } else if (this.#submit(segment)) {
+      return;
     } else {
       this.#watch?.settled(OVERLOADED, 0, this.#willNotify);
       this.#answerAll(failureReply(OVERLOADED));
-      segment.clear();
     }
+    if (!segment.isRest) this.state.calls += segment.length;
+    segment.clear();
+  }
+
+  #submit(segment: Segment): boolean {
+    if (!this.#pipeline.submit(this.consistency)) return false;
+    if (!segment.isRest) this.state.calls += segment.length;
+    // This must happen before the batch leaves. Otherwise a change right after the read would be missed.
+    if (segment.reads.length > 0) this.#services.tracking.remember(this, segment.reads);
+    if (segment.mayPublish) this.#services.pubsub.beforeScript(this.state);
+    this.#services.waiting.submitted(segment);
+    return true;
   }
 
   #collect(): void {
-    const { segment, state } = this;
+    const { state } = this;
+    const segment = this.#pipeline.next;
     const { tap, faults, calls } = this.#services;
     const { limits } = this.#services.settings;
     const maxCommands = state.replyMode === 'skip' ? 1 : limits.segmentCommands;
@@ -489,7 +528,7 @@ export class Connection implements Client, Submitter {
     this.#services.metrics.commandStats.countOther(command.name);
     const result = command.run(this, args.slice(1), this.#services);
     if (result instanceof Promise) throw new TypeError(`${command.name} is inline and must answer at once`);
-    if (result !== NO_REPLY) this.segment.addLocal(result);
+    if (result !== NO_REPLY) this.#pipeline.next.addLocal(result);
     else this.#watch?.record.unanswered();
   }
 
@@ -540,7 +579,7 @@ export class Connection implements Client, Submitter {
   /** Writes the replies of the segment, including the gateway's own replies at their positions. */
   #answer(replies: readonly Reply[], first: number): void {
     if (!this.#mayAnswer()) return;
-    const { commands, locals } = this.segment;
+    const { commands, locals } = this.#pipeline.oldest;
     const output = this.#output;
     let local = 0;
     for (let at = 0; at <= commands.length; at++) {
@@ -552,7 +591,7 @@ export class Connection implements Client, Submitter {
   }
 
   #answerAll(reply: Reply): void {
-    this.#answer(new Array<Reply>(this.segment.commands.length).fill(reply), 0);
+    this.#answer(new Array<Reply>(this.#pipeline.oldest.commands.length).fill(reply), 0);
   }
 
   get #willNotify(): boolean {
@@ -560,14 +599,21 @@ export class Connection implements Client, Submitter {
   }
 
   #openWatch(): ConnectionWatch {
-    const { state, segment } = this;
-    return new ConnectionWatch({ state, segment, output: this.#output, services: this.#services });
+    const pipeline = this.#pipeline;
+    return new ConnectionWatch({
+      state: this.state,
+      get segment() {
+        return pipeline.oldest;
+      },
+      output: this.#output,
+      services: this.#services,
+    });
   }
 
   /** Records the end of the connection. Commands that were not started, or still wait for an element, will not be executed. */
   #notifyEnd(): void {
     const { calls } = this.#services;
-    if (this.#activity !== 'executing' || this.state.place !== null) this.#watch?.faults.drop();
+    if (!this.#isExecuting || this.state.place !== null) this.#watch?.faults.drop();
     if (!calls.isOn || this.#watch?.faults.hasRecordedEnd === true) return;
     calls.connection('closed', this.state, this.#watch?.faults.hasEnded === true ? 'fault' : this.#endedBy);
   }

@@ -6,8 +6,9 @@
 import type { CommandArguments, Outcome, ReadConsistency } from '../../../store/engine/engine.js';
 import { failureReply, refusal } from '../../../store/engine/outcome-replies.js';
 import type { Reply } from '../../../store/kv/replies/reply.js';
-import type { Batches, Submitter } from '../batching/batches.js';
+import type { Batches } from '../batching/batches.js';
 import { Segment } from '../batching/segment.js';
+import type { Submitter } from '../batching/submitter.js';
 import type { CommandTable } from '../gateway-command.js';
 
 /** Returns one reply for each command. Errors of the store are returned as replies. */

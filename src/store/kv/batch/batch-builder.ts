@@ -6,18 +6,20 @@
 
 import { ByteWriter } from '../bytes/byte-writer.js';
 import { KvError } from '../kv-error.js';
-import { NEWEST_LEVEL } from '../level.js';
+import { NEWEST_LEVEL, ORDERED_LEVEL } from '../level.js';
 import { DEFAULT_LIMITS, type Limits, NO_DATA_LIMIT } from '../limits.js';
 import {
   BATCH_HEADER_BYTES,
   COUNT_AT,
   DATABASE_AT,
   EPOCH_AT,
+  HAS_PREDECESSORS,
   MIB,
   OPCODE_GROUP,
   OPCODE_GROUP_ACROSS,
   OPCODE_ONCE,
   ORIGIN_AT,
+  PART_AT,
   SCRIPT_MIB_AT,
   SCRIPT_STEPS_AT,
   SEQUENCE_AT,
@@ -25,6 +27,7 @@ import {
   viewOf,
   writeDataLimit,
 } from './batch.js';
+import { NO_PREDECESSORS, writePredecessors } from './predecessors.js';
 
 /** An argument as a latin1 string or as bytes. */
 export type Argument = string | Uint8Array;
@@ -47,6 +50,9 @@ export class BatchBuilder {
   /** Database that is selected when the first command runs. */
   database = 0;
   dataLimit = NO_DATA_LIMIT;
+  /** Whether the node must execute the reads that it has now before this batch. */
+  followsReads = false;
+  #predecessors = NO_PREDECESSORS;
   #count = 0;
   /** Position of the open group's command count; 0 if no group is open. */
   #groupCountAt = 0;
@@ -66,6 +72,11 @@ export class BatchBuilder {
   /** Size of the batch so far in bytes, including the header. */
   get byteLength(): number {
     return this.#out.length;
+  }
+
+  /** Names an earlier batch of the same node that must be executed first. */
+  follow(sequence: number): void {
+    if (!this.#predecessors.includes(sequence)) this.#predecessors = [...this.#predecessors, sequence];
   }
 
   /** Appends a whole command. `args` excludes the command name. */
@@ -136,10 +147,16 @@ export class BatchBuilder {
     if (this.#groupCountAt > 0 || this.#prefixed) {
       throw new KvError('batch-misuse', 'the last record is not complete');
     }
+    const hasPredecessors = this.#predecessors.length > 0;
+    if (hasPredecessors) {
+      if (level < ORDERED_LEVEL) throw new KvError('batch-misuse', `level ${level} has no predecessors`);
+      writePredecessors(this.#out, this.#predecessors);
+    }
     const batch = this.#out.take(BATCH_HEADER_BYTES);
     batch[0] = level;
     batch[DATABASE_AT] = this.database;
     writeDataLimit(batch, this.dataLimit);
+    if (hasPredecessors) batch[PART_AT] = (batch[PART_AT] ?? 0) | HAS_PREDECESSORS;
     const view = viewOf(batch);
     view.setUint32(COUNT_AT, this.#count, true);
     view.setUint32(ORIGIN_AT, origin, true);
@@ -159,6 +176,8 @@ export class BatchBuilder {
   clear(): void {
     this.#out.truncate(BATCH_HEADER_BYTES);
     this.database = 0;
+    this.followsReads = false;
+    this.#predecessors = NO_PREDECESSORS;
     this.#count = 0;
     this.#groupCountAt = 0;
     this.#prefixed = false;

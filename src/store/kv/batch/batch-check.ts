@@ -15,6 +15,7 @@ import {
   viewOf,
 } from './batch.js';
 import { PART, partOf } from './batch-parts.js';
+import { endOfRecords } from './predecessors.js';
 
 /**
  * Returns whether the bytes are a complete batch. This is checked before any command is executed, so that a damaged batch has no effect at all
@@ -27,7 +28,7 @@ export function isWellFormed(data: Uint8Array, view = viewOf(data)): boolean {
   if (partOf(data) !== PART.none) return count === 0;
   let at = BATCH_HEADER_BYTES;
   for (let i = 0; i < count && at >= 0; i++) at = endOfRecord(view, at);
-  return at === data.byteLength;
+  return at >= 0 && at === endOfRecords(data);
 }
 
 /** Returns the position after the record at `at`, or a negative number if the record exceeds the batch. */

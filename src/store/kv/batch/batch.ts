@@ -8,7 +8,7 @@
  *  2  u8   part (batch-parts.ts), flags   32  f64  log time in ms since 1970, stamped by the leader
  *  3  u8   data limit, from level 5 on    40  u32  limit of a string value in bytes
  *  4  u32  number of records              44  u32  MiB of memory a script may use
- *  8  u32  origin                         48  records
+ *  8  u32  origin                         48  records, predecessors? (predecessors.ts)
  * 12  u32  steps a script may take
  *
  * record     = command | group | once
@@ -24,7 +24,14 @@
  * @module
  */
 import { KvError } from '../kv-error.js';
-import { ATOMIC_LEVEL, BOUNDED_LEVEL, FIRST_LEVEL, NEWEST_LEVEL, UNIX_TIME_LEVEL } from '../level.js';
+import {
+  ATOMIC_LEVEL,
+  BOUNDED_LEVEL,
+  FIRST_LEVEL,
+  NEWEST_LEVEL,
+  ORDERED_LEVEL,
+  UNIX_TIME_LEVEL,
+} from '../level.js';
 import {
   type DataLimit,
   DEFAULT_SCRIPT_LIMITS,
@@ -41,6 +48,8 @@ export const PART_AT = 2;
 const FULL = 0x80;
 /** Bits in the same byte that the leader writes, from level 7 on (`fresh-stamps.ts`). */
 export const STAMP_BITS = 0x60;
+/** Bit in the same byte, from level 10 on (`predecessors.ts`). */
+export const HAS_PREDECESSORS = 0x10;
 const DATA_LIMIT_AT = 3;
 export const COUNT_AT = 4;
 export const ORIGIN_AT = 8;
@@ -145,8 +154,11 @@ export function stampTime(data: Uint8Array, timeMs: number): void {
 }
 
 /** Returns the bits in the byte of the part that are flags at the level of the batch. */
-export const flagBitsOf = (data: Uint8Array): number =>
-  levelOf(data) < UNIX_TIME_LEVEL ? FULL : FULL | STAMP_BITS;
+export function flagBitsOf(data: Uint8Array): number {
+  const level = levelOf(data);
+  if (level >= ORDERED_LEVEL) return FULL | STAMP_BITS | HAS_PREDECESSORS;
+  return level < UNIX_TIME_LEVEL ? FULL : FULL | STAMP_BITS;
+}
 
 /** Returns a batch without commands. It advances log time, so that keys expire, and raises the cluster to its level. */
 export function encodeTimeTick(timeMs: number, level = NEWEST_LEVEL): Uint8Array {

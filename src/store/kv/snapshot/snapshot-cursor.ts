@@ -29,6 +29,7 @@ import {
   SNAPSHOT_MAGIC,
   type SnapshotHeader,
   writeClock,
+  writeDeferred,
   writeEntryHead,
   writeHeader,
   writeLongStringHead,
@@ -113,6 +114,7 @@ export class SnapshotCursor {
     const { aheadMs } = state.databases.shared;
     if (aheadMs !== 0) writeClock(this.#out, aheadMs);
     if (state.parity !== 0) writeRecord(this.#out, RECORD.parity, () => this.#out.u32(state.parity));
+    writeDeferred(this.#out, state.duplicates.windows());
     if (!state.waiters.isUnused) writeRecord(this.#out, RECORD.waiters, () => state.waiters.write(this.#out));
     if (state.hosts !== null)
       writeRecord(this.#out, RECORD.hosts, () => this.#out.text(JSON.stringify(state.hosts)));

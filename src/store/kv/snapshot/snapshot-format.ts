@@ -4,13 +4,14 @@
  * ```
  * stream  = u32 SNAPSHOT_MAGIC, u32 level (level.ts), records
  * record  = u8 kind, u32 length of the rest, rest
- * records = header, clock?, parity?, waiters?, hosts?, (string | collection, elements… | session)…, trailer
+ * records = header, clock?, parity?, deferred…, waiters?, hosts?, (string | collection, elements… | session)…, trailer
  *
  * header      f64 lastApplied, lastTerm, logTimeMs, changeCount, keys, sessions, nextSessionId, sessionUses,
  *             text stateHash, u32 count, count × origin window
  * window      u32 origin, f64 epoch, f64 highest, f64 usedAt, WINDOW_WORDS × u32
  * clock       f64 log time minus Unix time in ms; missing: 0
  * parity      u32 number of entries with long work, modulo 2 (fresh-stamps.ts); missing: 0
+ * deferred    u32 origin, f64 highest sequence number with deferred records (duplicates.ts); missing: 0
  * waiters     the blocked clients (waiters/waiters-format.ts); missing: no client has ever waited
  * hosts       text: the list of hosts as JSON (host-list.ts); missing: the hosts have never changed
  * string      u32 slot, f64 deadlineMs, f64 version, text key, text value
@@ -60,6 +61,7 @@ export const RECORD = {
   parity: 19,
   waiters: 20,
   hosts: 24,
+  deferred: 25,
 } as const;
 
 export interface SnapshotHeader {
@@ -136,9 +138,25 @@ function readWindows(input: ByteReader): OriginWindow[] {
     const usedAt = input.f64();
     const seen = new Uint32Array(WINDOW_WORDS);
     for (let word = 0; word < WINDOW_WORDS; word++) seen[word] = input.u32();
-    windows.push({ origin, epoch, highest, usedAt, seen, hash: null });
+    windows.push({ origin, epoch, highest, highestDeferred: 0, usedAt, seen, hash: null });
   }
   return windows;
+}
+
+export function writeDeferred(out: ByteWriter, windows: Iterable<OriginWindow>): void {
+  for (const { origin, highestDeferred } of windows) {
+    if (highestDeferred === 0) continue;
+    writeRecord(out, RECORD.deferred, () => {
+      out.u32(origin);
+      out.f64(highestDeferred);
+    });
+  }
+}
+
+export function readDeferred(input: ByteReader, windows: readonly OriginWindow[]): void {
+  const origin = input.u32();
+  const highestDeferred = input.f64();
+  for (const window of windows) if (window.origin === origin) window.highestDeferred = highestDeferred;
 }
 
 export function writeClock(out: ByteWriter, aheadMs: number): void {

@@ -20,6 +20,7 @@ import {
   PREAMBLE_BYTES,
   RECORD,
   RECORD_HEAD_BYTES,
+  readDeferred,
   readHeaderRecord,
   readSession,
   SNAPSHOT_MAGIC,
@@ -160,6 +161,9 @@ export class Restorer {
         break;
       case RECORD.parity:
         this.#state.parity = input.u32() === 0 ? 0 : 1;
+        break;
+      case RECORD.deferred:
+        readDeferred(input, this.#header?.windows ?? []);
         break;
       case RECORD.waiters:
         this.#state.waiters.read(input);

@@ -118,6 +118,9 @@ export interface ApplierParts {
   readonly membershipChanged: (configuration: ConfState, index: number) => void;
   readonly applied: (index: number) => void;
   readonly postponed: (entry: Entry) => void;
+  /** Whether reads may have to run before a batch of this node. */
+  readonly hasReadBarrier: () => boolean;
+  readonly beforeOwnBatch: (sequence: number) => void;
   readonly logTimeMs: () => number;
 }
 
@@ -193,7 +196,15 @@ export class Applier {
     try {
       if (machine.lastApplied === index) return machine.resume(PAUSE_STEPS);
       if (this.#parts.proposals.count > 0) this.#begunAtMs = this.#parts.logTimeMs();
-      return machine.apply(index, term, type === 'normal' ? data : EMPTY_DATA, PAUSE_STEPS);
+      const batch = type === 'normal' ? data : EMPTY_DATA;
+      if (!this.#parts.hasReadBarrier()) return machine.apply(index, term, batch, PAUSE_STEPS);
+      // The machine pauses before the first record. Keys have then expired by the time of the batch.
+      const begun = machine.apply(index, term, batch, 0);
+      if (begun.outcome !== 'paused') return begun;
+      const { header } = begun;
+      if (header?.origin === this.#parts.self && header.epoch === this.#parts.epoch)
+        this.#parts.beforeOwnBatch(header.sequence);
+      return machine.resume(PAUSE_STEPS);
     } catch (cause) {
       if (cause instanceof KvError) throw cause;
       const reason = cause instanceof Error ? cause.message : String(cause);

@@ -166,6 +166,7 @@ export class CoreLoop {
     this.#apply(Number.POSITIVE_INFINITY);
     snapshots.installed(snapshot);
     proposals.superseded();
+    this.#parts.reads.superseded();
     membership.changed(snapshot.confState, snapshot.index);
   }
 

@@ -114,6 +114,8 @@ export function assembleParts(
         checkpoints.applied(index);
       },
       postponed: entry => proposer.postponed(entry),
+      hasReadBarrier: () => reads.hasBarrier,
+      beforeOwnBatch: sequence => reads.runBefore(sequence),
       logTimeMs: () => logClock.nowMs,
     },
     confState,
@@ -143,7 +145,17 @@ export function assembleParts(
     largeBytes: limits.largeBatchBytes,
   });
   const clock = { tick: 0 };
-  const reads = new ReadService({ phases, raft, machine, host, logClock, proposer, options, finish });
+  const reads: ReadService = new ReadService({
+    proposals,
+    phases,
+    raft,
+    machine,
+    host,
+    logClock,
+    proposer,
+    options,
+    finish,
+  });
   const transfer = new Transfer();
   const handOver = new HandOver({ raft, clock, options, reads, checkpoints, transfer });
   const health = new LeaderHealth({ raft, host, options, phases, pipeline, reads, handOver });

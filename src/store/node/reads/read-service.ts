@@ -24,6 +24,7 @@ import {
   type RefusalCode,
   refused,
 } from '../requests/outcome.js';
+import type { Proposals } from '../writes/proposals.js';
 import type { Proposer } from '../writes/proposer.js';
 import { LongReads } from './long-reads.js';
 import { type PendingRead, type ReadProgress, Reads } from './reads.js';
@@ -77,6 +78,7 @@ export interface ReadParts {
   readonly host: Host;
   readonly logClock: LogClock;
   readonly proposer: Proposer;
+  readonly proposals: Pick<Proposals, 'has'>;
   readonly options: ResolvedOptions;
   readonly finish: (outcome: Outcome) => void;
 }
@@ -90,6 +92,10 @@ export class ReadService {
   readonly #added: PendingRead[] = [];
   /** Reads that need no other node. The next turn executes them. */
   #immediate: PendingRead[] = [];
+  /** Confirmed reads whose predecessor has no outcome yet. The timeout of that batch limits their wait. */
+  readonly #behindWrites: PendingRead[] = [];
+  /** Sequence number of the newest batch that earlier reads must not see. 0 if no such read waits. */
+  #barrier = 0;
   /** Number of executed commands. */
   served = 0;
 
@@ -103,12 +109,14 @@ export class ReadService {
         id: LOADING_READ,
         commands: [],
         database: 0,
+        lastSequence: Number.POSITIVE_INFINITY,
+        predecessor: 0,
         deadlineTick: Number.POSITIVE_INFINITY,
       });
   }
 
   get waiting(): number {
-    return this.#reads.count + this.#immediate.length + this.#long.count;
+    return this.#reads.count + this.#behindWrites.length + this.#immediate.length + this.#long.count;
   }
 
   /** Whether the next turn has work to do. */
@@ -126,12 +134,12 @@ export class ReadService {
   }
 
   add(
-    { id, commands, database }: Omit<PendingRead, 'deadlineTick'>,
+    { id, commands, database, lastSequence, predecessor }: Omit<PendingRead, 'deadlineTick'>,
     consistency: ReadConsistency,
     nowTick: number,
   ): void {
     const deadlineTick = nowTick + this.#parts.options.limits.readTimeoutTicks;
-    const read = { id, commands, database, deadlineTick };
+    const read = { id, commands, database, lastSequence, predecessor, deadlineTick };
     this.#added.push(read);
     if (consistency === 'stale') this.#immediate.push(read);
     else if (consistency === 'lease' && this.#hasLease()) {
@@ -185,11 +193,36 @@ export class ReadService {
     // Other nodes may already have acknowledged the rest of an unfinished entry, so reads at its index must wait.
     const reached = isWithinEntry ? lastApplied - 1 : lastApplied;
     // A read must not see a part of a transaction.
-    if (!isHalfDone) for (const read of this.#reads.takeRunnable(reached)) this.#answer(read);
+    if (!isHalfDone) this.#answerInOrder(this.#reads.takeRunnable(reached));
+    if (this.waiting === 0) this.#barrier = 0;
     for (const outcome of this.#long.work()) this.#parts.finish(outcome);
     if (isHalfDone || this.#immediate.length === 0) return;
     for (const read of this.#immediate) this.#answer(read, true);
     this.#immediate = [];
+  }
+
+  /** Keeps the effects of this node's batch from all reads that have arrived before it. */
+  setBarrier(sequence: number): void {
+    this.#barrier = sequence;
+  }
+
+  get hasBarrier(): boolean {
+    return this.#barrier > 0;
+  }
+
+  /**
+   * Call this before the first record of this node's batch. Executes the earlier reads, even without their read index. The leader appended the
+   * batch after they had begun, so the state contains every write that was acknowledged by then.
+   */
+  runBefore(sequence: number): void {
+    this.#answerInOrder(this.#reads.takeBefore(Math.min(sequence, this.#barrier)));
+  }
+
+  /** Called when a snapshot has replaced the state. It may contain a batch that earlier reads must not see. */
+  superseded(): void {
+    if (!this.hasBarrier) return;
+    for (const { id } of [...this.#behindWrites.splice(0), ...this.#reads.takeBefore(this.#barrier)])
+      this.#parts.finish(refused(id, 'loading', 'a snapshot has replaced the state that the read needs'));
   }
 
   extendDeadlines(): void {
@@ -204,7 +237,12 @@ export class ReadService {
   }
 
   abandon(code: RefusalCode, message: string): void {
-    for (const { id } of [...this.#reads.takeAll(), ...this.#immediate, ...this.#long.takeAll()]) {
+    for (const { id } of [
+      ...this.#behindWrites.splice(0),
+      ...this.#reads.takeAll(),
+      ...this.#immediate,
+      ...this.#long.takeAll(),
+    ]) {
       if (id !== LOADING_READ) this.#parts.finish(refused(id, code, message));
     }
     this.#immediate = [];
@@ -214,6 +252,14 @@ export class ReadService {
     const { raft, host, options, logClock } = this.#parts;
     const isReady = options.leaseReads && raft.role === 'leader' && logClock.isKnown;
     return isReady && this.#lease.holds(raft.term, host.monotonicMs());
+  }
+
+  #answerInOrder(runnable: readonly PendingRead[]): void {
+    const reads = this.#behindWrites.length === 0 ? runnable : [...this.#behindWrites.splice(0), ...runnable];
+    for (const read of reads) {
+      if (this.#parts.proposals.has(read.predecessor)) this.#behindWrites.push(read);
+      else this.#answer(read);
+    }
   }
 
   #answer({ id, commands, database }: PendingRead, isStale = false): void {

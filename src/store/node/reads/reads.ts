@@ -5,6 +5,8 @@
  * must not serve a new read. It therefore contains the raft id, the start count of the node and a counter. The confirmation of a context also
  * serves the reads of all earlier contexts, which began before it. So if replies are missing, the node repeats only its newest request.
  *
+ * Reads become runnable in the order of their arrival. A state that is new enough for one read is new enough for all earlier reads.
+ *
  * A read has no effect, so a read that times out is refused with certainty.
  *
  * @module
@@ -16,6 +18,10 @@ export interface PendingRead {
   readonly id: BatchId;
   readonly commands: readonly CommandArguments[];
   readonly database: number;
+  /** Sequence number of this node's newest batch when the read arrived. */
+  readonly lastSequence: number;
+  /** Sequence number of a batch that must have its outcome first, or 0. */
+  readonly predecessor: number;
   deadlineTick: number;
 }
 
@@ -97,10 +103,13 @@ export class Reads {
     return group === undefined ? null : { state: 'confirmed', index: group.index };
   }
 
-  /** Adds a read that may be executed once `index` is applied. */
+  /** Adds a read that may be executed once `index` is applied. That confirms all earlier reads too. */
   addConfirmed(read: PendingRead, index: number): void {
     this.#count += 1;
-    this.#confirmed.push({ index, number: null, reads: [read] });
+    const earlier = [...this.#contexts.flatMap(({ reads }) => reads), ...this.#fresh];
+    this.#contexts = [];
+    this.#fresh = [];
+    this.#confirmed.push({ index, number: null, reads: [...earlier, read] });
   }
 
   /** Whether reads wait for a request, and another request may be in flight. */
@@ -129,12 +138,9 @@ export class Reads {
   takeRunnable(applied: number): readonly PendingRead[] {
     if (this.#confirmed.length === 0) return [];
     const runnable: PendingRead[] = [];
-    const later: ConfirmedReads[] = [];
-    for (const group of this.#confirmed) {
-      if (group.index > applied) later.push(group);
-      else for (const read of group.reads) runnable.push(read);
-    }
-    this.#confirmed = later;
+    const last = this.#confirmed.findLastIndex(({ index }) => index <= applied);
+    for (const { reads } of this.#confirmed.splice(0, last + 1))
+      for (const read of reads) runnable.push(read);
     this.#count -= runnable.length;
     return runnable;
   }
@@ -153,21 +159,31 @@ export class Reads {
 
   /** Removes and returns the reads whose deadline has passed. */
   tick(nowTick: number): readonly PendingRead[] {
-    const expired: PendingRead[] = [];
+    return this.#takeWhere(read => read.deadlineTick <= nowTick);
+  }
+
+  /** Removes and returns the reads that arrived before the batch with this sequence number. */
+  takeBefore(sequence: number): readonly PendingRead[] {
+    return this.#takeWhere(read => read.lastSequence < sequence);
+  }
+
+  /** Returns the reads in the order of their arrival. */
+  #takeWhere(isWanted: (read: PendingRead) => boolean): readonly PendingRead[] {
+    const taken: PendingRead[] = [];
     const keep = (read: PendingRead): boolean => {
-      if (read.deadlineTick > nowTick) return true;
-      expired.push(read);
+      if (!isWanted(read)) return true;
+      taken.push(read);
       return false;
     };
-    this.#fresh = this.#fresh.filter(keep);
-    const withoutExpired = <Group extends Context | ConfirmedReads>(groups: readonly Group[]): Group[] =>
+    const remaining = <Group extends Context | ConfirmedReads>(groups: readonly Group[]): Group[] =>
       groups
-        .map(group => ({ ...group, reads: group.reads.filter(keep) }))
+        .map(group => (group.reads.some(isWanted) ? { ...group, reads: group.reads.filter(keep) } : group))
         .filter(({ reads }) => reads.length > 0);
-    this.#contexts = withoutExpired(this.#contexts);
-    this.#confirmed = withoutExpired(this.#confirmed);
-    this.#count -= expired.length;
-    return expired;
+    this.#confirmed = remaining(this.#confirmed);
+    this.#contexts = remaining(this.#contexts);
+    this.#fresh = this.#fresh.filter(keep);
+    this.#count -= taken.length;
+    return taken;
   }
 
   /** Removes and returns all reads. */

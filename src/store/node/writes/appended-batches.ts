@@ -33,6 +33,11 @@ export class AppendedBatches {
     return true;
   }
 
+  has(from: RaftId, epoch: number, sequence: number, term: number): boolean {
+    const origin = term === this.#term ? this.#origins.get(from) : undefined;
+    return origin?.epoch === epoch && origin.sequences[sequence % WINDOW_BATCHES] === sequence;
+  }
+
   /** Forgets a batch that the log has not accepted. */
   remove({ from, sequence }: Arrival): void {
     const origin = this.#origins.get(from);

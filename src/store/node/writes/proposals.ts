@@ -84,6 +84,11 @@ export class Proposals {
     return { sent, answered: this.#flights.size === 0 ? sent : this.#oldestSequence() - 1 };
   }
 
+  /** Returns whether the batch has no outcome yet. */
+  has(sequence: number): boolean {
+    return this.#flights.has(sequence);
+  }
+
   add(id: BatchId, sequence: number, data: Uint8Array, nowTick: number): void {
     const flight: Flight = {
       id,

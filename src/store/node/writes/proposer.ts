@@ -25,6 +25,7 @@ import type { Propose } from '../../raft/types/message.js';
 import type { LogClock } from '../clock/log-clock.js';
 import type { Outbox } from '../messages/outbox.js';
 import { AppendedBatches } from './appended-batches.js';
+import { EarlyBatches } from './early-batches.js';
 import { type Arrival, LargeBatches } from './large-batches.js';
 import type { DueBatch, Proposals } from './proposals.js';
 
@@ -70,6 +71,11 @@ export class Proposer {
   readonly #parts: ProposerParts;
   #arrivals: Arrival[] = [];
   readonly #appended = new AppendedBatches();
+  readonly #early = new EarlyBatches(
+    ({ from, epoch }, sequence) =>
+      this.#appended.has(from, epoch, sequence, this.#parts.raft.term) ||
+      this.#parts.machine.hasApplied(from, epoch, sequence),
+  );
   readonly #large = new LargeBatches();
   /** Large batch that is entering the log at present. */
   #entering: EnteringBatch | null = null;
@@ -152,7 +158,7 @@ export class Proposer {
       this.#recordClock();
       this.#appendPostponed();
       this.#appendOwn(own.filter(this.#isSmall), nowTick);
-      this.#appendArrivals(this.#withoutCopies(arrivals.filter(this.#isSmall)));
+      this.#appendArrivals(this.#withoutCopies(this.#early.inOrder(arrivals.filter(this.#isSmall))));
       for (const arrival of arrivals) if (!this.#isSmall(arrival)) this.#large.arrive(arrival, raft.term);
       this.#appendLarge(
         own.find(batch => !this.#isSmall(batch)),
@@ -162,6 +168,7 @@ export class Proposer {
     }
     for (const arrival of arrivals) this.#refuse(arrival);
     if (raft.role !== 'leader') {
+      this.#early.clear();
       this.#entering = null;
       this.#postponed = [];
       for (const arrival of this.#large.takeAll()) this.#refuse(arrival);

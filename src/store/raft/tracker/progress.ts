@@ -67,6 +67,8 @@ export class Progress {
   deferredBytes = 0;
   /** Number of further AppendEntries that repeat the unacknowledged entries because a message was lost recently (`repeatBytes`). */
   repeats = 0;
+  /** Tick at which the reply to a heartbeat last caused an AppendEntries. */
+  lossCheckedAt = Number.NEGATIVE_INFINITY;
   /** Rejections of messages whose `prevLogIndex` is below this index are already handled: the leader has sent everything again. */
   #repairedTo = 0;
   /** Number of repeated sends since the last message from this member. */

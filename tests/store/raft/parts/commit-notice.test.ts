@@ -26,7 +26,7 @@ test('a lazy leader announces a commit at once only for a waiting member, a tran
     [false, {}, true],
     [false, { owesCommitNotice: false }, false],
     [true, {}, false],
-    [true, { awaitingCommit: new Set([3]) }, true],
+    [true, { awaitingCommit: new Map([[3, [2]]]) }, true],
     [true, { transferee: 3 }, true],
     [true, { pendingConfIndex: 2 }, false],
     [true, { pendingConfIndex: 3 }, true],
@@ -58,7 +58,7 @@ test('a notice to all settles the debt, and a notice to the waiting members does
     const bench = owing(isLazy);
     const { state } = bench;
     Object.assign(state, fields);
-    state.awaitingCommit.add(raftId(3));
+    awaitCommit(state, raftId(3));
     notifyCommit(state);
     assert.equal([bench.sent(), state.owesCommitNotice, state.awaitingCommit.size], [sent, sent !== BOTH, 0]);
   }
@@ -69,7 +69,7 @@ test('a member keeps waiting while entries are in flight', () => {
   bench.append('a');
   awaitCommit(bench.state, raftId(3));
   notifyCommit(bench.state);
-  assert.equal([...bench.state.awaitingCommit], [3]);
+  assert.equal([...bench.state.awaitingCommit.keys()], [3]);
 });
 
 test('a tick announces an owed commit to the members that lack it', () => {
@@ -82,19 +82,19 @@ test('a tick announces an owed commit to the members that lack it', () => {
   assert.equal(bench.sent(), []);
 });
 
-test('only another member of a lazy leader can wait, and the leader owes it a commit that it lacks', () => {
+test('only another member can wait, and the leader owes it a commit that it lacks', () => {
   for (const [isLazy, id, waiting, owes] of [
     [true, 3, [3], true],
-    [true, 2, [2], false],
+    [true, 2, [], false],
     [true, 1, [], false],
     [true, 9, [], false],
-    [false, 3, [], false],
+    [false, 3, [3], true],
   ] as const) {
     const bench = owing(isLazy);
     bench.state.owesCommitNotice = false;
     bench.set(2, { sentCommit: 2 });
     awaitCommit(bench.state, raftId(id));
-    assert.equal([[...bench.state.awaitingCommit], bench.state.owesCommitNotice], [waiting, owes]);
+    assert.equal([[...bench.state.awaitingCommit.keys()], bench.state.owesCommitNotice], [waiting, owes]);
   }
 });
 

@@ -28,7 +28,7 @@ test('a former leader keeps nothing of its leadership, and keeps its vote only w
     });
     Object.assign(reads, { floor: 2, thriftySince: 5, asksEveryone: true, confirmedAt: 5 });
     reads.beat(5, state.id);
-    awaitingCommit.add(raftId(2));
+    awaitingCommit.set(raftId(2), [1]);
     tracker.recordVote(raftId(2), true);
     bench.set(2, { isSpared: true, isDeferred: true });
     becomeFollower(state, term, raftId(3));

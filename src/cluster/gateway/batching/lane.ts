@@ -1,0 +1,88 @@
+/**
+ * Decides when the next batch leaves. **A batch may wait for the processor or the disk, but not for the network.**
+ *
+ * Every batch has a fixed cost at every node, and a segment that waits a little shares that cost with others. So while batches are in flight, the
+ * next one waits until it is as large as all of them together. The wait ends `BATCH_INTERVAL_MS` after the previous batch has left.
+ *
+ * @module
+ */
+
+/** About the time of a commit on one busy host. If a reply takes longer, the node has time for another batch. */
+export const BATCH_INTERVAL_MS = 2;
+
+/** From this size on, the content of a batch costs more than the batch itself. Half the size of the batches in flight is then enough. */
+export const LARGE_BATCH_BYTES = 16 * 1024;
+
+/**
+ * A batch of several segments stays below this size. The leader would split a larger one into parts, which every node joins again.
+ */
+export const FULL_BATCH_BYTES = 240 * 1024;
+/**
+ * Full batches gain nothing by waiting, so only a window of bytes limits how many are in flight. The window begins at this size. It grows while
+ * replies come in time, and shrinks while they are late, because the timeout of a request runs only in flight.
+ */
+export const FULL_IN_FLIGHT_BYTES = 3 * 1024 * 1024;
+const MAX_WINDOW_BYTES = 32 * 1024 * 1024;
+
+interface Sized {
+  readonly segment: { readonly bytes: number };
+}
+
+/** Waiting segments and batches in flight of one kind. */
+export class Lane<T extends Sized> {
+  waiting: T[] = [];
+  /** Time at which the last batch has left. */
+  leftAtMs = Number.NEGATIVE_INFINITY;
+  #waitingBytes = 0;
+  #batches = 0;
+  #bytes = 0;
+  #windowBytes = FULL_IN_FLIGHT_BYTES;
+
+  add(submitter: T): void {
+    this.waiting.push(submitter);
+    this.#waitingBytes += submitter.segment.bytes;
+  }
+
+  /** Queues segments before all others. */
+  addFirst(submitters: readonly T[]): void {
+    this.waiting = [...submitters, ...this.waiting];
+    for (const { segment } of submitters) this.#waitingBytes += segment.bytes;
+  }
+
+  /** Whether segments are waiting and fewer than `depth` batches are in flight. */
+  hasRoom(depth: number): boolean {
+    return this.waiting.length > 0 && this.#batches < depth;
+  }
+
+  /**
+   * Whether the next batch may be sent now.
+   *
+   * @param depth the maximum number of batches in flight
+   * @param isDue whether `BATCH_INTERVAL_MS` have passed since `leftAtMs`
+   */
+  mayLeave(depth: number, isDue = false): boolean {
+    if (this.#bytes >= this.#windowBytes) return false;
+    if (depth > 1 && this.#waitingBytes >= FULL_BATCH_BYTES) return true;
+    if (!this.hasRoom(depth)) return false;
+    if (isDue || this.#batches === 0) return true;
+    const isLarge = this.#waitingBytes >= LARGE_BATCH_BYTES;
+    return this.#waitingBytes * (isLarge ? 2 : 1) >= this.#bytes;
+  }
+
+  /** Called when a batch is sent. `rest` contains the segments that continue to wait. */
+  leave(rest: T[], bytes: number): void {
+    this.waiting = rest;
+    this.#waitingBytes -= bytes;
+    this.#batches++;
+    this.#bytes += bytes;
+  }
+
+  /** Called when the outcome of a batch is known. @param isLate whether a longer queue could make batches time out */
+  arrive(bytes: number, isLate = false): void {
+    if (isLate) this.#windowBytes = Math.max(FULL_IN_FLIGHT_BYTES, this.#windowBytes - bytes);
+    else if (2 * this.#bytes >= this.#windowBytes)
+      this.#windowBytes = Math.min(MAX_WINDOW_BYTES, this.#windowBytes + bytes);
+    this.#batches--;
+    this.#bytes -= bytes;
+  }
+}

@@ -1,0 +1,180 @@
+/**
+ * The segments of one connection that are in flight (decision 3). The engine executes them in order, but their outcomes may arrive in any order.
+ *
+ * If the store defers commands of one segment, it executes no later write of the connection. The pipeline then waits for all outcomes, discards
+ * the replies to later reads, and sends everything again from the first deferred command on.
+ *
+ * @module
+ */
+import type { Outcome, ReadConsistency } from '../../../store/engine/engine.js';
+import { DEFERRED } from '../../../store/kv/execution/entry-budget.js';
+import type { Batches } from '../batching/batches.js';
+import { BATCH_INTERVAL_MS } from '../batching/lane.js';
+import { Segment } from '../batching/segment.js';
+import type { Predecessors, Receipt, Submitter } from '../batching/submitter.js';
+
+/** At these limits, further commands wait in the connection's input. */
+const MAX_SEGMENTS = 256;
+const MAX_COMMANDS = 16 * 1024;
+/** A query can have a reply of any size, and the gateway cannot withhold the replies of commands in flight from a slow client's buffer. */
+const MAX_QUERIES = 1024;
+
+export interface PipelineOwner {
+  /** Called with the outcome of `Pipeline.oldest`, as in `Submitter.settle`. */
+  readonly answer: (outcome: Outcome, first: number, elapsedMs: number) => void;
+  /** Called when the pipeline may have room for another segment. */
+  readonly resume: () => void;
+}
+
+/** A segment with its progress. */
+class Flight implements Submitter {
+  readonly segment = new Segment();
+  consistency: ReadConsistency = 'linearizable';
+  predecessors: Predecessors | null = null;
+  isPipelined = false;
+  /** Undefined while the segment waits for its batch. */
+  receipt: Receipt | null | undefined;
+  outcome: Outcome | null = null;
+  first = 0;
+  elapsedMs = 0;
+  readonly #onSettled: () => void;
+
+  constructor(onSettled: () => void) {
+    this.#onSettled = onSettled;
+  }
+
+  get mayHaveWritten(): boolean {
+    return this.segment.hasWrite && this.segment.commands.length > 0 && this.outcome?.kind !== 'refused';
+  }
+
+  sent(receipt: Receipt | null): void {
+    this.receipt = receipt;
+  }
+
+  settle(outcome: Outcome, first: number, elapsedMs: number): void {
+    this.outcome = outcome;
+    this.first = first;
+    this.elapsedMs = elapsedMs;
+    this.#onSettled();
+  }
+}
+
+export class Pipeline {
+  readonly #batches: Batches;
+  readonly #owner: PipelineOwner;
+  readonly #onSettled = (): void => this.#answerInOrder();
+  /** Oldest first. */
+  readonly #flights: Flight[] = [];
+  /** The segments that leave next: those that must be sent again, or one that takes new commands. */
+  readonly #unsent: Flight[] = [];
+
+  constructor(batches: Batches, owner: PipelineOwner) {
+    this.#batches = batches;
+    this.#owner = owner;
+  }
+
+  get isInFlight(): boolean {
+    return this.#flights.length > 0;
+  }
+
+  /** Whether a segment has commands that wait for `submit`. */
+  get hasUnsent(): boolean {
+    return (this.#unsent[0]?.segment.commands.length ?? 0) > 0;
+  }
+
+  /** The segment that `submit` sends. */
+  get next(): Segment {
+    return this.#next().segment;
+  }
+
+  /** The segment whose replies the client gets next. */
+  get oldest(): Segment {
+    return (this.#flights[0] ?? this.#next()).segment;
+  }
+
+  /** Returns whether another segment may follow those in flight now. If not, a call of `resume` follows. */
+  requestRoom(): boolean {
+    const last = this.#flights.at(-1);
+    if (last === undefined) return true;
+    if (last.receipt === null || last.segment.selects !== null) return false;
+    if (last.receipt === undefined || performance.now() - last.segment.submittedAtMs < BATCH_INTERVAL_MS) {
+      this.#batches.beforeNextBatch(this.#owner.resume, last.segment.submittedAtMs);
+      return false;
+    }
+    let commands = 0;
+    let queries = 0;
+    for (const { segment } of this.#flights) {
+      if (segment.hasRest) return false;
+      commands += segment.commands.length;
+      queries += segment.queries;
+    }
+    return this.#flights.length < MAX_SEGMENTS && commands < MAX_COMMANDS && queries < MAX_QUERIES;
+  }
+
+  /** Sends `next`. Returns false if the gateway is overloaded, or if this segment cannot follow those in flight. */
+  submit(consistency: ReadConsistency): boolean {
+    const flight = this.#next();
+    const last = this.#flights.at(-1);
+    if (last !== undefined && !this.#mayFollow(flight.segment, consistency)) return false;
+    flight.consistency = consistency;
+    flight.predecessors = last === undefined ? null : this.#predecessors();
+    flight.isPipelined = last !== undefined;
+    flight.receipt = undefined;
+    flight.outcome = null;
+    if (!this.#batches.submit(flight)) return false;
+    if (last !== undefined) last.isPipelined = true;
+    this.#flights.push(flight);
+    this.#unsent.shift();
+    return true;
+  }
+
+  #next(): Flight {
+    // The connection has refused a segment that it had to send again.
+    while (this.#unsent.length > 1 && this.#unsent[0]?.segment.isEmpty === true) this.#unsent.shift();
+    this.#unsent[0] ??= new Flight(this.#onSettled);
+    return this.#unsent[0];
+  }
+
+  #mayFollow(segment: Segment, consistency: ReadConsistency): boolean {
+    const isOrdered = segment.hasWrite
+      ? this.#flights.every(({ receipt }) => receipt?.mayPrecedeWrite === true)
+      : consistency !== 'stale';
+    return isOrdered && this.#batches.keepsOrderOf(segment);
+  }
+
+  #predecessors(): Predecessors {
+    return {
+      sequence: this.#flights.findLast(({ segment }) => segment.hasWrite)?.receipt?.sequence ?? 0,
+      hasRead: this.#flights.some(({ segment }) => !segment.hasWrite),
+    };
+  }
+
+  #answerInOrder(): void {
+    const flights = this.#flights;
+    for (let oldest = flights[0]; oldest?.outcome != null; oldest = flights[0]) {
+      const { segment, outcome } = oldest;
+      if (segment.hasRest && flights.some(flight => flight.outcome === null)) break;
+      this.#owner.answer(outcome, oldest.first, oldest.elapsedMs);
+      oldest.outcome = null;
+      segment.next();
+      if (segment.isEmpty) {
+        flights.shift();
+        if (this.#unsent.length === 0) this.#unsent.push(oldest);
+      } else this.#retryFrom(oldest);
+    }
+    this.#owner.resume();
+  }
+
+  /** Queues the deferred commands of the oldest segment again, with all later segments. Refuses them if they would run after a later write. */
+  #retryFrom(oldest: Flight): void {
+    const later = this.#flights.slice(1);
+    if (later.some(flight => flight.mayHaveWritten)) {
+      const replies = oldest.segment.commands.map(() => DEFERRED);
+      oldest.outcome = { kind: 'done', id: 0, replies, index: 0, term: 0 };
+      oldest.first = 0;
+      return;
+    }
+    for (const { segment } of later) segment.rewind();
+    this.#unsent.unshift(...this.#flights.splice(0));
+  }
+}

@@ -1,0 +1,48 @@
+/**
+ * Mutants that break the order of a connection's commands.
+ *
+ * @module
+ */
+import { Duplicates } from '../../store/kv/duplicates.js';
+import { NodeDriver } from '../../store/node/driver.js';
+import type { Mutant } from './mutant.js';
+
+const SOURCE = 'Redis executes the commands of a connection in order';
+
+export const PIPELINE_MUTANTS: readonly Mutant[] = [
+  {
+    name: 'write-overtakes-write',
+    breaks: 'A replica executes a batch whose predecessor is missing.',
+    source: SOURCE,
+    install: patches => patches.method(Duplicates, 'isComplete', () => () => true),
+  },
+  {
+    name: 'read-overtakes-write',
+    breaks: 'A read does not wait for the earlier write of its connection.',
+    source: SOURCE,
+    install: patches =>
+      patches.method(
+        NodeDriver,
+        'read',
+        original =>
+          function (id, commands, consistency, database) {
+            original.call(this, id, commands, consistency, database);
+          },
+      ),
+  },
+  {
+    name: 'write-overtakes-read',
+    breaks: 'A read sees a later write of its connection.',
+    source: SOURCE,
+    install: patches =>
+      patches.method(
+        NodeDriver,
+        'submit',
+        original =>
+          function (id, batch) {
+            batch.followsReads = false;
+            original.call(this, id, batch);
+          },
+      ),
+  },
+];

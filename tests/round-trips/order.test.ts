@@ -1,0 +1,139 @@
+/**
+ * Tests that the commands of a shared connection take effect in order while many of them are in flight.
+ *
+ * @module
+ */
+import '../helpers/virtual/clock.js';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { test } from 'uvu';
+import * as assert from 'uvu/assert';
+import type { ClientConnection, CommandOutcome } from '../../src/base/client/connection.js';
+import { plain } from '../../src/base/client/index.js';
+import { atRate, type LongLinks, withLongLinks } from './long-links.js';
+
+const PUSH = "return redis.call('rpush', KEYS[1], ARGV[1])";
+/** This script takes so long that the store defers the commands behind it. */
+const SLOW_PUSH = `for i = 1, 2100000 do end ${PUSH}`;
+const TIMERS = { heartbeatMs: 50, electionTimeoutMinMs: 400, electionTimeoutMaxMs: 800 };
+
+type Push = (key: string, number: number) => string[];
+const plainPush: Push = (key, number) => ['RPUSH', key, String(number)];
+
+interface Call {
+  readonly kind: 'push' | 'length' | 'echo';
+  readonly outcome: CommandOutcome;
+}
+
+async function send(connection: ClientConnection, key: string, push: Push): Promise<Call[]> {
+  const calls: Call[] = [];
+  await atRate(400, 8, async number => {
+    const draw = Math.random();
+    const kind = draw < 0.5 ? 'push' : draw < 0.9 ? 'length' : 'echo';
+    const words = { push: push(key, number), length: ['LLEN', key], echo: ['ECHO', String(number)] };
+    calls[number] = { kind, outcome: await connection.execute(words[kind]) };
+  });
+  return calls;
+}
+
+/** A push with an unknown outcome may be anywhere in the list. Every other call must have its place. */
+function check(calls: readonly Call[], list: readonly number[]): void {
+  assert.is(new Set(list).size, list.length, 'no push ran twice');
+  let length = 0;
+  for (const [number, { kind, outcome }] of calls.entries()) {
+    if (outcome.kind === 'failed') assert.not.ok(list.includes(number), `refused call ${number} ran`);
+    if (outcome.kind !== 'ok') continue;
+    const reply = Number(plain(outcome.reply));
+    if (kind === 'echo') {
+      assert.is(reply, number);
+      continue;
+    }
+    if (kind === 'push') assert.is(list[reply - 1], number);
+    assert.ok(reply >= length, `call ${number} missed an earlier one`);
+    assert.ok(
+      list.slice(0, reply).every(other => other <= number),
+      `call ${number} saw a later one`,
+    );
+    length = reply;
+  }
+}
+
+interface Trial {
+  readonly name: string;
+  /** Lines of the command language, 600 ms apart. */
+  readonly faults: (links: LongLinks) => readonly string[];
+  readonly push?: Push;
+  readonly config?: Parameters<typeof withLongLinks>[0]['config'];
+  readonly hasErrors?: true;
+}
+
+const TRIALS: readonly Trial[] = [
+  { name: 'packet loss', faults: () => ['edit * * 0.15'] },
+  { name: 'reordered and duplicated messages', faults: () => ['delay * * 20ms 15ms', 'duplicate * * 0.3'] },
+  { name: 'lease reads under loss', faults: () => ['edit * * 0.15'], config: { reads: 'lease' } },
+  {
+    name: 'changes of the leader',
+    faults: ({ leader, followers }) => [
+      `transfer ${followers[0]}`,
+      `isolate ${followers[0]}`,
+      'wait 600ms',
+      'heal',
+      `edit ${leader} * 0.1`,
+    ],
+  },
+  {
+    name: 'deferred commands',
+    faults: () => [],
+    push: (key, number) => ['EVAL', number % 90 === 7 ? SLOW_PUSH : PUSH, '1', key, String(number)],
+  },
+  {
+    name: 'large values',
+    faults: () => [],
+    push: (key, number) => [
+      'EVAL',
+      PUSH,
+      '1',
+      key,
+      String(number),
+      number % 40 === 7 ? 'x'.repeat(300_000) : '',
+    ],
+  },
+  {
+    name: 'timeouts',
+    faults: ({ leader }) => [`isolate ${leader}`, 'wait 300ms', 'heal'],
+    config: { rpcTimeoutMs: 500 },
+    hasErrors: true,
+  },
+  {
+    name: 'a snapshot',
+    faults: ({ leader, followers }) => [`edit ${leader} ${followers[0]} 1`, 'heal'],
+    config: { snapshotEntries: 60 },
+    hasErrors: true,
+  },
+];
+
+for (const { name, faults, push = plainPush, config, hasErrors = false } of TRIALS) {
+  test(`shared connections keep their order through ${name}`, () =>
+    withLongLinks({ delayMs: 20, config: { ...TIMERS, ...config } }, async links => {
+      const nodes = [links.leader, links.followers[0] ?? 0].flatMap(node => [node, node]);
+      const connections = await Promise.all(nodes.map(links.connectTo));
+      const sending = Promise.all(connections.map((connection, at) => send(connection, `list${at}`, push)));
+      for (const line of faults(links)) {
+        await sleep(600);
+        await links.chaos(line);
+      }
+      const histories = await sending;
+      await links.chaos('heal');
+      await sleep(2000);
+      for (const [at, connection] of connections.entries()) {
+        const list = plain(await connection.command(['LRANGE', `list${at}`, '0', '-1'])) as string[];
+        assert.ok(list.length > 40, `only ${list.length} pushes ran`);
+        check(histories[at] ?? [], list.map(Number));
+      }
+      const errors = histories
+        .flat()
+        .flatMap(({ outcome }) => (outcome.kind === 'ok' ? [] : [outcome.error.message]));
+      assert.is(errors.length > 0, hasErrors, errors[0]);
+    }));
+}
+
+test.run();
