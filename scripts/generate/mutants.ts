@@ -3,20 +3,25 @@
  * prints a seed that finds it. The exit code is 1 if a bug was not found.
  *
  * The seed in the table of `src/sim/README.md` is tried first, which takes seconds. Only if this seed does not find the bug any more, or with
- * `--anew`, does the search begin at seed 1. `--write` updates the rows of the table.
+ * `--anew`, does the search begin at seed 1. `--write` updates the rows of the mutants that were found.
  *
  * @module
  */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { parseArgs } from 'node:util';
-import { type Hunt, huntMutant, tryMutant } from '../../src/sim/campaign/hunt.js';
+import { type Hunt, huntMutant } from '../../src/sim/campaign/hunt.js';
+import { repeatArguments } from '../../src/sim/campaign/report-text.js';
+import { runSeed } from '../../src/sim/campaign/seed-report.js';
 import type { Mutant } from '../../src/sim/mutants/mutant.js';
 import { MUTANTS, mutantNamed } from '../../src/sim/mutants/mutants.js';
+import type { PlanOptions } from '../../src/sim/plan/draw-plan.js';
 
 const BEGIN = '<!-- mutants: begin -->';
 const END = '<!-- mutants: end -->';
 const PAGE = new URL('../../../src/sim/README.md', import.meta.url);
+/** The first seeds run in this thread, whose code is already optimized. They detect most mutants. */
+const SEEDS_IN_THREAD = 20;
 
 const { values } = parseArgs({
   options: {
@@ -35,10 +40,14 @@ const chosen = values.only?.split(',').map(named) ?? MUTANTS;
 
 const known = knownRows();
 const survivors: string[] = [];
-for (const mutant of chosen) {
+/** Results of the runs without a mutant. Many mutants have the same seed. */
+const controlRuns = new Map<string, boolean>();
+// A high seed predicts a long search, so these mutants come last.
+const costOf = ({ name }: Mutant): number => seedIn(known.get(name) ?? '') ?? 0;
+for (const mutant of [...chosen].sort((one, other) => costOf(one) - costOf(other))) {
   const found = await find(mutant);
-  known.set(mutant.name, rowOf(found));
   if (found.caught === null) survivors.push(mutant.name);
+  else known.set(mutant.name, rowOf(found));
   process.stdout.write(`${rowOf(found)}\n`);
   // Written after each mutant, because a search can take an hour.
   if (values.write) writeTable();
@@ -56,11 +65,39 @@ function named(name: string): Mutant {
 }
 
 async function find(mutant: Mutant): Promise<Pick<Hunt, 'mutant' | 'caught'>> {
-  const plan = { allFaults };
-  const seed = values.anew ? null : seedIn(known.get(mutant.name) ?? '');
+  const knownSeed = values.anew ? null : seedIn(known.get(mutant.name) ?? '');
   // The seeds of the table belong to plans with all kinds of fault.
-  const caught = seed === null ? null : tryMutant(mutant, seed, { allFaults: true });
-  return caught === null ? huntMutant(mutant, { firstSeed: 1, seeds, threads, plan }) : { mutant, caught };
+  let caught = knownSeed === null ? null : tryMutant(mutant, knownSeed, { allFaults: true });
+  const plan = { allFaults };
+  for (let seed = 1; caught === null && seed <= Math.min(seeds, SEEDS_IN_THREAD); seed++) {
+    if (seed !== knownSeed || !allFaults) caught = tryMutant(mutant, seed, plan);
+  }
+  if (caught !== null) return { mutant, caught };
+  return huntMutant(mutant, {
+    firstSeed: SEEDS_IN_THREAD + 1,
+    seeds: seeds - SEEDS_IN_THREAD,
+    threads,
+    plan,
+  });
+}
+
+/** Runs one seed. Returns null if the run does not detect the mutant, or also fails without it. */
+function tryMutant(mutant: Mutant, seed: number, plan: PlanOptions): Hunt['caught'] {
+  const options = { ...plan, ...mutant.plan };
+  const { violation } = runSeed({ seed, options, mutant: mutant.name });
+  return violation !== null && passesWithoutMutant(seed, options) ? { seed, ...violation } : null;
+}
+
+function passesWithoutMutant(seed: number, options: PlanOptions): boolean {
+  const run = repeatArguments(seed, options, null);
+  const key = JSON.stringify([seed, options]);
+  const passes = controlRuns.get(key) ?? runSeed({ seed, options, mutant: null }).violation === null;
+  if (!passes && !controlRuns.has(key)) {
+    process.stdout.write(`FAIL without a mutant: raftkv sim ${run}\n`);
+    process.exitCode = 1;
+  }
+  controlRuns.set(key, passes);
+  return passes;
 }
 
 /** Returns the rows of the table by the name of their mutant. */

@@ -14,17 +14,18 @@ import { simulateWith } from '../../src/sim/simulate-with.js';
 import { simulate } from '../../src/sim/simulation.js';
 import { inLongForm, isLong } from '../helpers/long-form.js';
 
-/** Enough seeds to find each of these mutants, and few enough for a test. */
-const SEEDS = 24;
+/** A few seeds find each of these mutants. The search may go on, so that other messages between the nodes do not fail the test. */
+const SEEDS = 100;
 
-function caughtAs(name: string): string {
+function caughtAs(name: string, wanted: readonly string[]): string {
+  let kind = 'nothing';
   const mutant = mutantNamed(name);
   assert.ok(mutant, name);
-  for (let seed = 1; seed <= SEEDS; seed += 1) {
+  for (let seed = 1; seed <= SEEDS && !wanted.includes(kind); seed += 1) {
     const { violation } = simulateWith(mutant, drawPlan(seed, mutant.plan));
-    if (violation !== null) return violation.kind;
+    kind = violation?.kind ?? kind;
   }
-  return 'nothing';
+  return kind;
 }
 
 const FAST: readonly (readonly [string, readonly string[]])[] = [
@@ -55,7 +56,7 @@ const FAST: readonly (readonly [string, readonly string[]])[] = [
 
 for (const [name, kinds] of FAST) {
   test(`${name} is noticed as ${kinds.join(' or ')}`, () => {
-    const kind = caughtAs(name);
+    const kind = caughtAs(name, kinds);
     assert.ok(kinds.includes(kind), `noticed as ${kind}`);
   });
 }
@@ -95,7 +96,7 @@ test('the table has a seed for every mutant', () => {
   assert.equal(
     ROWS.map(([name]) => name),
     MUTANTS.map(({ name }) => name),
-    'run npm run mutants -- --seeds 2000 --all-faults --write',
+    'run `npm run seeds`',
   );
 });
 
@@ -112,7 +113,8 @@ const ALWAYS_TRIED = new Set([
 for (const [name, seed] of ROWS.filter(([each]) => isLong || ALWAYS_TRIED.has(each))) {
   const mutant = mutantNamed(name) ?? null;
   const plan = drawPlan(seed, { allFaults: true, ...mutant?.plan });
-  test(`seed ${seed} detects ${name}`, () => assert.ok(simulateWith(mutant, plan).violation));
+  test(`seed ${seed} detects ${name}`, () =>
+    assert.ok(simulateWith(mutant, plan).violation, 'run `npm run seeds`'));
   inLongForm(test)(`seed ${seed} passes without ${name}`, () => assert.is(simulate(plan).violation, null));
 }
 

@@ -14,9 +14,9 @@ const mutant = mutantNamed('vote-not-stored') ?? null;
 const SMALL = { allFaults: true, nodes: 3, safetyMs: 4_000, operationsPerSecond: 10 };
 
 function findFailingPlan(): Plan {
-  for (let seed = 1; seed <= 20; seed += 1) {
+  for (let seed = 1; seed <= 200; seed += 1) {
     const plan = drawPlan(seed, SMALL);
-    if (simulateWith(mutant, plan).violation?.kind === 'vote-changed') return plan;
+    if (plan.faults.length > 10 && simulateWith(mutant, plan).violation?.kind === 'vote-changed') return plan;
   }
   throw new Error('no seed fails');
 }
@@ -31,7 +31,6 @@ test('a failing plan becomes a small one that fails in the same way', () => {
   const shrunk = shrink(plan, 150);
   assert.ok(shrunk);
   assert.is(shrunk.result.violation?.kind, 'vote-changed');
-  assert.ok(plan.faults.length > 10, 'there was something to remove');
   assert.ok(shrunk.plan.faults.length <= 2, `${shrunk.plan.faults.length} faults are left`);
   assert.ok(shrunk.plan.safetyMs < plan.safetyMs);
   assert.ok(shrunk.plan.workload.clients <= plan.workload.clients);

@@ -33,14 +33,6 @@ export interface HuntOptions {
   readonly plan: PlanOptions;
 }
 
-/** Runs one seed. Returns null if the run does not detect the mutant, or also fails without it. */
-export function tryMutant(mutant: Mutant, seed: number, options: PlanOptions): Hunt['caught'] {
-  const plan = { ...options, ...mutant.plan };
-  const { violation } = runSeed({ seed, options: plan, mutant: mutant.name });
-  if (violation === null || runSeed({ seed, options: plan, mutant: null }).violation !== null) return null;
-  return { seed, ...violation };
-}
-
 /** A seed counts only if its run passes without the mutant. */
 export async function huntMutant(mutant: Mutant, options: HuntOptions): Promise<Hunt> {
   const plan = { ...options.plan, ...mutant.plan };

@@ -68,7 +68,7 @@ export const ELECTION_SCENARIOS: readonly Scenario[] = [
     name: 'follower-cannot-hear',
     story: 'One follower hears nobody and asks for votes all the time: nobody may lose a leader over it.',
     source: 'etcd PreVote and leader stickiness (issue 8243)',
-    plan: faultlessPlan({ faults: [fault(3000, 17_000, { kind: 'one-way', from: REST, to: [0] })], seed: 3 }),
+    plan: faultlessPlan({ faults: [fault(3000, 17_000, { kind: 'one-way', from: REST, to: [0] })] }),
     atLeast: { 'fault-one-way': 1, 'operation-ok': 600 },
     atMost: { 'leader-elected': 3 },
   },
@@ -104,7 +104,6 @@ export const ELECTION_SCENARIOS: readonly Scenario[] = [
       faults: repeated({ from: 3000, every: 5000, times: 3 }, atMs =>
         fault(atMs, 4000, { kind: 'partition', groups: [[0, 1, 2, 3], [4]] }),
       ),
-      seed: 2,
     }),
     atLeast: { 'fault-partition': 3, 'operation-ok': 700 },
     atMost: { 'leader-elected': 3 },

@@ -1,11 +1,15 @@
 /**
- * Seeds that detect a mutant quickly with all kinds of fault. They were found with `npm run mutants`.
+ * Seeds whose runs show the damage of a broken rule quickly. `npm run seeds` updates them.
  *
  * @module
  */
 import { mutantNamed } from '../../../src/sim/mutants/mutants.js';
 import { DEFAULT_EXPERIMENT, type Experiment } from '../experiment/experiment.js';
 
+/** For the rules that have their own faults. The default is 1. */
+export const RULE_SEEDS: Readonly<Record<string, number>> = {};
+
+/** For mutants in runs with all kinds of fault. */
 export const KNOWN_SEEDS: Readonly<Record<string, number>> = {
   'learner-counts': 2,
   'leader-counts-itself-before-sync': 1,

@@ -6,6 +6,7 @@
 import { chapterNamed, experimentOfChapter } from '../essay/chapters.js';
 import { plainText } from '../essay/prose.js';
 import { type Act, DEFAULT_EXPERIMENT, type Experiment } from '../experiment/experiment.js';
+import { RULE_SEEDS } from './known-seeds.js';
 import {
   CRASHES_DURING_ELECTIONS,
   ECHOES,
@@ -42,7 +43,7 @@ export interface Rule {
 export function experimentWithout({ name, acts }: Rule): Experiment {
   const chapter = acts.length === 0 ? chapterNamed(name) : undefined;
   if (chapter !== undefined) return experimentOfChapter(chapter, false);
-  return { ...DEFAULT_EXPERIMENT, rule: name, seed: 1, acts };
+  return { ...DEFAULT_EXPERIMENT, rule: name, seed: RULE_SEEDS[name] ?? 1, acts };
 }
 
 /** A rule that has a chapter in the essay is worded there. */
