@@ -9,11 +9,13 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { ClientConnection, CommandOutcome } from '../../src/base/client/connection.js';
 import { plain } from '../../src/base/client/index.js';
+import { ENTRY_STEPS } from '../../src/store/kv/execution/entry-budget.js';
 import { atRate, type LongLinks, withLongLinks } from './long-links.js';
 
 const PUSH = "return redis.call('rpush', KEYS[1], ARGV[1])";
-/** This script takes so long that the store defers the commands behind it. */
-const SLOW_PUSH = `for i = 1, 2100000 do end ${PUSH}`;
+/** Takes the steps of a whole entry at once, so that the store defers the commands behind it. */
+const FILL = `pcall(table.insert, string, -${4 * ENTRY_STEPS}, 1)`;
+const SLOW_PUSH = `${FILL} ${PUSH}`;
 const TIMERS = { heartbeatMs: 50, electionTimeoutMinMs: 400, electionTimeoutMaxMs: 800 };
 
 type Push = (key: string, number: number) => string[];
@@ -135,5 +137,56 @@ for (const { name, faults, push = plainPush, config, hasErrors = false } of TRIA
       assert.is(errors.length > 0, hasErrors, errors[0]);
     }));
 }
+
+/** Sends each group of commands 5 ms after the one before it, and returns all replies. */
+async function staggered(connection: ClientConnection, groups: readonly string[][][]) {
+  const replies = [];
+  for (const group of groups) {
+    connection.cork();
+    for (const words of group) replies.push(connection.command(words).then(plain));
+    await sleep(5);
+  }
+  return Promise.all(replies);
+}
+
+const GET = ['GET', 'n'];
+const INCR = ['INCR', 'n'];
+
+test('a write does not overtake reads that the store defers', () =>
+  withLongLinks({ delayMs: 20 }, async ({ connectTo, leader }) => {
+    const slowRead = ['EVAL_RO', `${FILL} return 0`, '0'];
+    const groups = [[INCR], [slowRead, GET], [slowRead, ['PING'], GET], [INCR], [GET]];
+    assert.equal(await staggered(await connectTo(leader), groups), [1, 0, '1', 0, 'PONG', '1', 2, '2']);
+  }));
+
+test('SELECT, transactions and blocking commands keep their places among commands in flight', () =>
+  withLongLinks({ delayMs: 20 }, async ({ connectTo, leader }) => {
+    const steps: [string[], unknown][] = [
+      [INCR, 1],
+      [['SELECT', '1'], 'OK'],
+      [INCR, 1],
+      [['MULTI'], 'OK'],
+      [INCR, 'QUEUED'],
+      [['SELECT', '0'], 'QUEUED'],
+      [['EXEC'], [2, 'OK']],
+      [GET, '1'],
+      [['RPUSH', 'list', 'a'], 1],
+      [
+        ['BLPOP', 'list', '1'],
+        ['list', 'a'],
+      ],
+      [['LLEN', 'list'], 0],
+      [INCR, 2],
+      [['QUIT'], 'OK'],
+    ];
+    const replies = await staggered(
+      await connectTo(leader),
+      steps.map(([words]) => [words]),
+    );
+    assert.equal(
+      replies,
+      steps.map(([, reply]) => reply),
+    );
+  }));
 
 test.run();

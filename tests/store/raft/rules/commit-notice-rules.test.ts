@@ -124,13 +124,13 @@ rules('lazily, who waits for the commit of its entries is told at once, and the 
   assert.equal(told(node.tick(1)), [[2, 0, 2]]);
 });
 
-rules('lazily, who waits while later entries are on their way is told with the last of them', () => {
+rules('lazily, a waiting member is told of its own entry at once, and not of later entries', () => {
   const node = lazy();
   node.propose('a');
   node.core.awaitsCommit(raftId(3));
   node.propose('b');
-  assert.equal(told(node.step(appendReply(2, 1, 2))), []);
-  assert.equal(told(node.step(appendReply(2, 1, 3))), [[3, 0, 3]]);
+  assert.equal(told(node.step(appendReply(2, 1, 2))), [[3, 0, 2]]);
+  assert.equal(told(node.step(appendReply(2, 1, 3))), []);
 });
 
 rules('lazily, a follower that reads gets the commit with its answer', () => {
