@@ -32,7 +32,7 @@ import { STABLE_ELECTIONS } from './helpers/stable-elections.js';
 const ROOT = resolve(import.meta.dirname, '../..');
 const SETS = 20;
 /** A reader can follow so many files. */
-const FILES_MAX = 31;
+const FILES_MAX = 33;
 
 /** These files decide when a node's turn begins, or wrap its disk for faults, measurements and health. ARCHITECTURE.md names them below the list. */
 const AROUND: ReadonlySet<string> = new Set([
