@@ -3,10 +3,12 @@
  *
  * @module
  */
+
 import { dirname } from 'node:path';
 import { shellCommand } from '../../base/text/shell.js';
 import { type HostList, isHostList } from '../../store/kv/host-list.js';
-import { FIRST_LEVEL, NEWEST_LEVEL } from '../../store/kv/level.js';
+import { CLUSTER_CHECKSUM_LEVEL, FIRST_LEVEL, NEWEST_LEVEL } from '../../store/kv/level.js';
+import { checksum } from '../../store/storage/checksum.js';
 import { DataDirectoryError } from './data-directory-error.js';
 import { type HostMove, isHostMove, withMoves } from './host-moves.js';
 import { isResidence, type Residence } from './residence.js';
@@ -55,7 +57,18 @@ export interface ClusterFile extends ClusterRecord {
 export const currentListOf = ({ hosts, moves = [] }: ClusterRecord): HostList | null =>
   hosts === undefined ? null : withMoves(hosts, moves);
 
-export const encodeClusterFile = (content: ClusterFile): string => `${JSON.stringify(content, null, 2)}\n`;
+/** CRC-32 of the JSON text without white space, in hexadecimal. */
+const checksumOf = (content: ClusterFile): string =>
+  checksum(new TextEncoder().encode(JSON.stringify(content)))
+    .toString(16)
+    .padStart(8, '0');
+
+/** Lower format levels get no checksum, because an older version would change the file and keep the field. */
+export function encodeClusterFile(content: ClusterFile): string {
+  const sealed =
+    content.format < CLUSTER_CHECKSUM_LEVEL ? content : { ...content, checksum: checksumOf(content) };
+  return `${JSON.stringify(sealed, null, 2)}\n`;
+}
 
 /** A record without `hasStarted` would let a node that has lost its disk return as the same member. */
 const isNodeRecord = (record: NodeRecord): boolean => isResidence({ ...record, host: '' });
@@ -63,10 +76,14 @@ const isNodeRecord = (record: NodeRecord): boolean => isResidence({ ...record, h
 /** @throws DataDirectoryError */
 export function parseClusterFile(text: string, file: string): ClusterFile {
   let format: unknown;
+  let isAltered = false;
   try {
-    const content = JSON.parse(text) as ClusterFile;
+    const { checksum: stored, ...content } = JSON.parse(text) as ClusterFile & { checksum?: unknown };
+    isAltered = stored !== undefined && stored !== checksumOf(content);
     format = content.format;
     const isWhole =
+      !isAltered &&
+      (stored !== undefined || content.format < CLUSTER_CHECKSUM_LEVEL) &&
       content.format >= FIRST_LEVEL &&
       content.format <= NEWEST_LEVEL &&
       typeof content.clusterId === 'string' &&
@@ -80,15 +97,16 @@ export function parseClusterFile(text: string, file: string): ClusterFile {
   } catch {
     // Reported below, like any other damage.
   }
-  if (typeof format === 'number' && format > NEWEST_LEVEL) {
+  if (!isAltered && typeof format === 'number' && format > NEWEST_LEVEL) {
     const message = `${file}: a newer version of the program wrote it (format ${format}, here ${NEWEST_LEVEL}): run that`;
     throw new DataDirectoryError('format-unknown', message);
   }
   throw new DataDirectoryError(
     'cluster-file-damaged',
-    `${file} cannot be read as a cluster file: ${wayOut(dirname(file))}`,
+    `${file} cannot be read as a cluster file${isAltered ? ', because it does not match its checksum' : ''}: ${wayOut(dirname(file))}`,
   );
 }
 
 export const wayOut = (directory: string): string =>
-  `put that file back, or save the data with ${shellCommand(['raftkv', 'backup', 'FILE', '--data', directory])} and restore it to an empty directory`;
+  `put that file back, or save the data with ${shellCommand(['raftkv', 'backup', 'FILE', '--data', directory])} and restore it to an empty directory. ` +
+  'One of several hosts rebuilds the file when it starts with --host and --join MEMBER';

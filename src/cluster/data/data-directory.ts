@@ -42,6 +42,8 @@ export class DataDirectory {
   readonly path: string;
   readonly #files: DirectoryFiles;
   #content: ClusterFile;
+  /** Receives the error of a failed write whose content the log has too. Null: such a write throws. */
+  onCacheError: ((error: unknown) => void) | null = null;
 
   private constructor(files: DirectoryFiles, content: ClusterFile) {
     this.path = files.path;
@@ -68,9 +70,7 @@ export class DataDirectory {
     } catch (error) {
       if (codeOf(error) !== 'cluster-file-damaged') throw error;
       const directory = resolve(path);
-      const owners = readdirSync(directory).flatMap(name =>
-        NODE_NAME.test(name) ? metaIn(join(directory, name)) : [],
-      );
+      const owners = nodeOwnersIn(directory);
       const [first] = owners;
       if (first === undefined) {
         throw new DataDirectoryError(
@@ -183,7 +183,7 @@ export class DataDirectory {
   raiseLevel(level: number): void {
     if (level <= this.level) return;
     this.#content = { ...this.#content, format: level };
-    this.#store();
+    this.storeCache();
   }
 
   /** Host that owns this directory. Empty if all nodes of the cluster live here. */
@@ -215,7 +215,7 @@ export class DataDirectory {
     const changes = movesBetween(this.currentHosts ?? current, current);
     this.#rename(new Map(changes.map(({ from, to }) => [from, to])));
     this.#content = { ...this.#content, hosts, moves };
-    this.#store();
+    this.storeCache();
   }
 
   /** Makes the cluster of one host the first host of a cluster that can have several. */
@@ -232,13 +232,13 @@ export class DataDirectory {
   storeServers(servers: readonly string[]): void {
     if (this.servers?.join() === servers.join()) return;
     this.#content = { ...this.#content, servers };
-    this.#store();
+    this.storeCache();
   }
 
   /** @param hosts the list without this host. It leads `deploy` to the remaining hosts. */
   markHostRemoved(hosts: HostList): void {
     this.#content = { ...this.#content, isHostRemoved: true, hosts, moves: [] };
-    this.#store();
+    this.storeCache();
   }
 
   get founders(): number {
@@ -298,13 +298,13 @@ export class DataDirectory {
   settle({ host, ...record }: Residence): void {
     const isHere = host === this.host;
     const known = this.#content.nodes.find(({ node }) => node === record.node);
-    if (isHere && known === undefined) this.#files.createNode(record.node);
+    if (isHere && known === undefined && !record.isRemoved) this.#files.createNode(record.node);
     if (!isHere && known !== undefined) this.#files.setAside(record.node, 'moved');
     const others = this.elsewhere.filter(({ node }) => node !== record.node);
     const elsewhere = isHere ? others : [...others, { ...record, host }];
     const nodes = this.#content.nodes.filter(({ node }) => node !== record.node);
     this.#content = { ...this.#content, elsewhere, nodes: isHere ? byNumber([...nodes, record]) : nodes };
-    this.#store();
+    this.storeCache();
   }
 
   /** Records new addresses of hosts. The nodes stay on the same hosts. */
@@ -361,8 +361,22 @@ export class DataDirectory {
     const others = this.#content.nodes.filter(other => other.node !== record.node);
     const elsewhere = this.elsewhere.filter(other => other.node !== record.node);
     const places = this.#content.elsewhere === undefined ? {} : { elsewhere };
-    this.#content = { ...this.#content, ...places, nodes: byNumber([...others, record]) };
-    this.#store();
+    const content = { ...this.#content, ...places, nodes: byNumber([...others, record]) };
+    // The log does not know whether a node has started, so this write must succeed.
+    this.#files.write(content);
+    this.#content = content;
+  }
+
+  /** Writes the cluster file. Returns false if that has failed, and `onCacheError` has taken the error. */
+  storeCache(): boolean {
+    try {
+      this.#store();
+      return true;
+    } catch (error) {
+      if (this.onCacheError === null || !this.#hasListedNodes) throw error;
+      this.onCacheError(error);
+      return false;
+    }
   }
 
   #store(): void {
@@ -391,6 +405,12 @@ function demandNoNodes(directory: string): void {
   const what = `${directory} has the data of ${used}, but no ${CLUSTER_FILE}: ${wayOut(directory)}. Nothing was changed`;
   throw new DataDirectoryError('cluster-file-damaged', what);
 }
+
+/** Returns the readable `meta` files of the nodes in a data directory. */
+export const nodeOwnersIn = (directory: string): readonly Meta[] =>
+  (existsSync(directory) ? readdirSync(directory) : []).flatMap(name =>
+    NODE_NAME.test(name) ? metaIn(join(directory, name)) : [],
+  );
 
 /** Returns nothing if the file is missing or cannot be read. */
 function metaIn(nodeDirectory: string): readonly Meta[] {

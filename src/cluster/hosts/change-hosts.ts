@@ -13,7 +13,6 @@ import { HOST_LIST_LEVEL, NODE_LIST_LEVEL } from '../../store/kv/level.js';
 import { nodeIndex } from '../../store/node/peer-id.js';
 import type { HostChange } from '../common/actions/action.js';
 import { ControlError } from '../common/rpc/control-error.js';
-import { hostRows, noMajorityWithout, stopOf } from '../control/status/host-states.js';
 import type { Residence } from '../data/residence.js';
 import type { ClusterRuntime } from '../runtime/cluster-runtime.js';
 import { handOver } from '../runtime/leadership.js';
@@ -104,10 +103,13 @@ async function prepareStop(
 ): Promise<void> {
   if (!group.isReached(host)) return;
   const members = nodes.filter(node => !runtime.roster.get(node).record.isRemoved);
-  const stop = stopOf(hostRows(runtime.status()), host);
-  if (!force && stop.others < stop.needed) {
+  try {
+    const leaving = { host, isStop: true, residences: runtime.roster.residences };
+    if (!force) await askLeader(runtime, { kind: 'check-host-removal', leaving });
+  } catch (error) {
+    if (codeOf(error) !== 'refused') throw error;
     const remedy = `Repair the other hosts, or stop all hosts and run raftkv readdress on each`;
-    throw new ControlError('refused', `${host} would stop, but ${noMajorityWithout(stop)}. ${remedy}`);
+    throw new ControlError('refused', `${host} would stop, but ${messageOf(error)}. ${remedy}`);
   }
   const leader = await leaderSoon(runtime);
   if (members.includes(leader)) await handOver(runtime, leader, members);

@@ -5,9 +5,11 @@
  * @module
  */
 
+import { isDeepStrictEqual } from 'node:util';
 import { type ClusterConfig, nodeCountOf } from '../../base/config/cluster-config.js';
 import { type HostList, hostNamed, type ListedNode, namesOf } from '../../store/kv/host-list.js';
 import { FIRST_LEVEL, HOST_LIST_LEVEL, NODE_LIST_LEVEL } from '../../store/kv/level.js';
+import type { NodeRecord } from '../data/cluster-file.js';
 import { DataDirectory } from '../data/data-directory.js';
 import type { DirectoryFiles } from '../data/directory-files.js';
 import { type HostMove, movesBetween, validMoves, withMoves } from '../data/host-moves.js';
@@ -15,6 +17,7 @@ import { newNamesIn } from '../data/host-names.js';
 import { firstResidences } from '../data/residence.js';
 import { newestLevelOf } from '../runtime/placement.js';
 import { Roster } from '../runtime/roster.js';
+import { retryCacheWrites } from './cache-writes.js';
 import { DiskWitness, type Refusal } from './disk-witness.js';
 import { EmptyHost, type Entrance } from './empty-host.js';
 import { followHosts, receiveResidences, residencesIn } from './gossip.js';
@@ -22,7 +25,7 @@ import { withRequests } from './host-requests.js';
 import type { HostSurroundings } from './host-surroundings.js';
 import { type HostIdentity, hasSamePorts, hostIdOf, layoutOf, newestLevelOfHost } from './identity.js';
 import { followNodes, unrunNodes } from './listed-nodes.js';
-import { configuredHosts, nextVersion, withNodes } from './next-host-list.js';
+import { configuredHosts, listRequest, nextVersion, withNodes } from './next-host-list.js';
 import { awaitsRebuildText, rebuildText } from './rebuild-texts.js';
 import type { LinkVersions } from './wire.js';
 
@@ -33,6 +36,8 @@ export interface HostClusterOptions {
   readonly isJoining: boolean;
   /** The address of `--join`. Its list counts before that of any other cluster. */
   readonly member?: string | undefined;
+  /** The files that state that the cluster exists. */
+  readonly statedBy?: readonly string[] | undefined;
   readonly surroundings: HostSurroundings;
   /** A running cluster of one host, which becomes the first of several. */
   readonly growing?: Founded & { readonly level: number };
@@ -57,12 +62,16 @@ export class HostCluster {
   readonly #heard = new Map<string, HostIdentity>();
   /** Nodes whose files were gone at the start. */
   readonly #lost = new Set<number>();
+  /** The last incarnation of each node that Raft has dropped at the request of this run. */
+  readonly #retired = new Map<number, number>();
   /** Decides until the host has a cluster. */
   readonly #empty: EmptyHost;
   #witness: DiskWitness | null = null;
   #founded: Founded | null = null;
   /** The newest committed list. It has no hosts until a joining host has heard one with its name. */
   #logged = NO_HOSTS;
+  /** The newest list that a node of this host has read from the log. */
+  #applied = NO_HOSTS;
   #moves: readonly HostMove[] = [];
   #list = NO_HOSTS;
   #dismissal: Dismissal | null = null;
@@ -110,6 +119,7 @@ export class HostCluster {
     const fitsConfig = stored?.hosts[0]?.nodes.length === config.nodesPerServer;
     const founders = fitsConfig ? stored.founders : nodeCountOf(config);
     const directory = DataDirectory.open(files, founders, self, newestLevelOf(config));
+    this.#retryWritesOf(directory);
     directory.storeServers(config.servers);
     this.#setList(stored ?? configuredHosts(config), directory.moves);
     this.#level = directory.level;
@@ -124,6 +134,11 @@ export class HostCluster {
     say?.(
       `the last known hosts are ${names.join(', ')}, as stored in ${files.path}; the servers in the config no longer count`,
     );
+  }
+
+  #retryWritesOf(directory: DataDirectory | null): void {
+    const { surroundings, say = () => {} } = this.#options;
+    if (directory !== null) retryCacheWrites(directory, surroundings.later, say);
   }
 
   /** Applies new host addresses from the config to the data directory. Every host does this on its own when it starts with the new config. */
@@ -148,6 +163,7 @@ export class HostCluster {
     if (this.#founded === null) this.#empty.listen();
     if (growing === undefined) return;
     growing.roster.directory?.becomeHost(self, this.#logged);
+    this.#retryWritesOf(growing.roster.directory);
     growing.roster.directory?.storeServers(config.servers);
     growing.roster.becomeHost(self, () => this.#list);
   }
@@ -249,19 +265,44 @@ export class HostCluster {
     return unrunNodes(roster, this.#list, this.#options.self, new Set([...this.#lost, ...refused]));
   }
 
-  /** Nodes that the log has given to this run, and that have not begun yet. */
+  /** Nodes that the log has given to this run, and that may begin now. */
   get granted(): readonly number[] {
+    const { replaced } = this;
+    return this.#given.filter(node => replaced.every(former => former.node !== node));
+  }
+
+  get #given(): readonly number[] {
     return this.#unrun.filter(({ instance }) => instance === this.instance).map(({ node }) => node);
+  }
+
+  /**
+   * The incarnations with data that the list has replaced, and that Raft may still count as voters. That happens if the host has started
+   * once without its volume. Their successors begin after `markRetired`.
+   */
+  get replaced(): readonly NodeRecord[] {
+    const roster = this.#founded?.roster;
+    if (roster === undefined) return [];
+    return this.#given
+      .filter(
+        node => roster.has(node) && roster.isLocal(node) && !this.#lost.has(node) && !this.isRefused(node),
+      )
+      .map(node => roster.get(node).record)
+      .filter(({ node, incarnation, isRemoved }) => !isRemoved && this.#retired.get(node) !== incarnation);
+  }
+
+  /** Call this when the leader has confirmed that the incarnation is no member. */
+  markRetired(node: number, incarnation: number): void {
+    this.#retired.set(node, incarnation);
   }
 
   /** Gives a granted node its new incarnation and empty files. Its former incarnation must have stopped. Returns false if the grant has ended. */
   begin(node: number): boolean {
     const listed = this.#unrun.find(each => each.node === node && each.instance === this.instance);
     if (listed === undefined || this.#dismissal !== null) return false;
-    this.#lost.delete(node);
     const isRebuild = this.isRefused(node);
     this.#founded?.roster.add(node, listed.incarnation, isRebuild ? 'damaged' : 'removed');
     if (isRebuild) this.#options.say?.(rebuildText(node));
+    this.#lost.delete(node);
     return true;
   }
 
@@ -280,6 +321,18 @@ export class HostCluster {
     return isDue && this.#dismissal === null ? nextVersion(base) : null;
   }
 
+  /**
+   * Returns the request that this host sends if it has the leader. A cache that is ahead of the leader's log is wrong, and other hosts may
+   * have copied it. So the list of the log gets a still higher version. The leader refuses that if its log has a newer list after all.
+   */
+  dueRequest(): ReturnType<typeof listRequest> | null {
+    const applied = this.#applied;
+    if (applied.nodes !== undefined && applied.version < this.#logged.version)
+      return { ...listRequest({ ...applied, version: this.#logged.version + 1 }), follows: applied.version };
+    const list = this.dueList();
+    return list === null ? null : listRequest(list);
+  }
+
   /** Learns from the greeting of an authenticated host, even if the two hosts do not link. */
   learnFrom(identity: HostIdentity): void {
     const { clusterId, hosts: list, moves = [] } = identity;
@@ -296,7 +349,10 @@ export class HostCluster {
 
   /** Takes a list that a node of this host has applied, or that the leader has confirmed. */
   receiveList(list: HostList): void {
-    if (this.#dismissal !== null || list.version <= this.#logged.version) return;
+    if (list.version > this.#applied.version) this.#applied = list;
+    if (this.#dismissal !== null || list.version < this.#logged.version) return;
+    const correctsCache = list.nodes !== undefined && !isDeepStrictEqual(list, this.#logged);
+    if (list.version === this.#logged.version && !correctsCache) return;
     // Below level 9, the log keeps the old name of a host that was given a new address.
     this.#adopt(list.nodes === undefined ? withMoves(list, movesBetween(list, this.#list)) : list, null);
   }
@@ -486,6 +542,7 @@ export class HostCluster {
     };
     const { files } = surroundings;
     const directory = files === null ? null : DataDirectory.found(files, cluster, residences, level);
+    this.#retryWritesOf(directory);
     return new Roster({ config, founders, directory, self, hosts: () => this.#list, residences });
   }
 }

@@ -35,7 +35,11 @@ export const realSurroundings = (directory: string | null): HostSurroundings => 
   former: directory === null ? null : formerClusterOf(directory),
   heardOf: directory === null ? null : heardOfCluster(directory),
   remember: clusterId => {
-    if (directory !== null) rememberCluster(directory, clusterId);
+    try {
+      if (directory !== null) rememberCluster(directory, clusterId);
+    } catch {
+      // This run remembers the cluster anyway, and a disk that takes no file cannot found another one.
+    }
   },
   drawId: randomUUID,
   later: (action, delayMs) => void setTimeout(action, delayMs).unref(),

@@ -3,6 +3,7 @@
  *
  * @module
  */
+
 import { setTimeout as delay } from 'node:timers/promises';
 import { codeOf, messageOf } from '../../base/text/errors.js';
 import { type HostList, listedNode } from '../../store/kv/host-list.js';
@@ -10,15 +11,18 @@ import type { ControlRequest } from '../../store/node/control.js';
 import { nodeIndex } from '../../store/node/peer-id.js';
 import { ControlError } from '../common/rpc/control-error.js';
 import type { ClusterRuntime } from '../runtime/cluster-runtime.js';
+import { handOver } from '../runtime/leadership.js';
 import { askLeader, CHANGE_TIME_LIMIT_MS, RETRY_MS, repairMembership } from '../runtime/membership.js';
 import type { NodeList } from '../runtime/placement.js';
 import type { RuntimeControl } from '../runtime/runtime-control.js';
 import type { HostCluster } from './host-cluster.js';
-import { listRequest, nextVersion, withNewIncarnation, withoutNode } from './next-host-list.js';
+import { listRequest, nextVersion, removalRequest, withNewIncarnation } from './next-host-list.js';
 
 /** Interval at which a host looks for a list to propose and for a node to start. */
 const LOOK_MS = 100;
 const AFTER_FAILURE_MS = 500;
+/** Other changes of the members wait while a roll call fails, so failed roll calls have pauses between them. */
+const AFTER_ROLL_CALL_MS = 5_000;
 
 /** A request to the leader that sets a list. */
 type ListRequest = ControlRequest & { readonly list: HostList };
@@ -44,6 +48,7 @@ export class LoggedNodes implements NodeList {
   follow(): void {
     void this.#repeat(() => this.#proposeDueList());
     void this.#repeat(() => this.#startGranted());
+    void this.#repeat(() => this.#retireReplaced());
   }
 
   close(): void {
@@ -65,7 +70,7 @@ export class LoggedNodes implements NodeList {
   async remove(node: number, force: boolean): Promise<void> {
     await this.commit(base => {
       if (listedNode(this.#parts.cluster.list, node)?.isRemoved === true) return null;
-      return { kind: 'remove', node: nodeIndex(node), force, list: nextVersion(withoutNode(base, node)) };
+      return removalRequest(base, node, force);
     });
   }
 
@@ -107,18 +112,47 @@ export class LoggedNodes implements NodeList {
   #report(error: unknown): void {
     const text = `the list of hosts cannot be followed: ${messageOf(error)}`;
     const passes = error instanceof ControlError && error.code !== 'refused' && error.code !== 'port-in-use';
-    if (passes || this.#isClosed || text === this.#lastProblem) return;
+    if (!passes) this.#sayOnce(text);
+  }
+
+  #sayOnce(text: string): void {
+    if (this.#isClosed || text === this.#lastProblem) return;
     this.#lastProblem = text;
     this.#parts.say(text);
   }
 
   async #proposeDueList(): Promise<void> {
     const { cluster, runtime } = this.#parts;
-    const list = cluster.dueList();
-    const leader = list === null ? null : runtime.view.leader();
-    if (list === null || leader === null || !runtime.roster.isLocal(leader)) return;
-    await runtime.ask(leader, listRequest(list));
-    cluster.receiveList(list);
+    const request = cluster.dueRequest();
+    const leader = request === null ? null : runtime.view.leader();
+    if (request === null || leader === null || !runtime.roster.isLocal(leader)) return;
+    await runtime.ask(leader, request);
+    cluster.receiveList(request.list);
+  }
+
+  /** Takes the replaced incarnations out of the Raft group. Each keeps running while the majority needs it. */
+  async #retireReplaced(): Promise<void> {
+    const { cluster, runtime } = this.#parts;
+    for (const { node, incarnation } of cluster.replaced) {
+      try {
+        await askLeader(runtime, { kind: 'check-removal', node: nodeIndex(node), isStop: true });
+        if (runtime.leader() === node) await handOver(runtime, node);
+        await runtime.drain([node]);
+        await askLeader(runtime, { kind: 'retire', node: nodeIndex(node), incarnation });
+      } catch (error) {
+        const code = codeOf(error);
+        if (code === 'refused') {
+          this.#sayOnce(
+            `node ${node} keeps its data and its vote until the cluster can rebuild it: ${messageOf(error)}`,
+          );
+          await delay(AFTER_ROLL_CALL_MS);
+          continue;
+        }
+        // The node is no member, or a leader before version 0.7 has only taken the roll call.
+        if (code !== 'bad-node' && code !== 'unsupported') throw error;
+      }
+      cluster.markRetired(node, incarnation);
+    }
   }
 
   async #startGranted(): Promise<void> {

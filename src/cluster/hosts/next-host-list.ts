@@ -65,6 +65,19 @@ export const listRequest = (list: HostList): Extract<ControlRequest, { kind: 'ho
   leaving: (list.nodes ?? []).filter(({ isRemoved }) => isRemoved).map(({ node }) => nodeIndex(node)),
 });
 
+/** Returns the request that removes a node. A forced removal takes one entry, because it may leave no majority for a second one. */
+export const removalRequest = (
+  base: HostList,
+  node: number,
+  force: boolean,
+): ControlRequest & { readonly list: HostList } => ({
+  kind: 'remove',
+  node: nodeIndex(node),
+  force,
+  demotes: !force,
+  list: nextVersion(withoutNode(base, node)),
+});
+
 export const nextVersion = (list: HostList): HostList => ({ ...list, version: list.version + 1 });
 
 /** Returns the list in which a node begins as a new member on a host, in the same version. */

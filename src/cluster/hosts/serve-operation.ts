@@ -38,6 +38,7 @@ const NEWER_REQUESTS: ReadonlySet<string> = new Set<ControlRequest['kind']>([
   'hand-over',
   'check-host-removal',
   'hosts',
+  'retire',
 ]);
 
 export const askOperationOf = ({ kind }: ControlRequest): string => (NEWER_REQUESTS.has(kind) ? kind : 'ask');

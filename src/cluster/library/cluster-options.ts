@@ -207,7 +207,9 @@ function hostsOf(
   { linkSecret: secret, acceptedLinkSecrets, join, dataDirectory }: ClusterOptions,
 ): HostsSpec | null {
   const { servers, portStart } = config;
-  const followsConfig = join === undefined && storedHostsOf(dataDirectory) === null;
+  // A host that the config names among several can rebuild a damaged cluster file.
+  const isNamed = servers.length > 1 && servers.includes(self);
+  const followsConfig = join === undefined && !isNamed && storedHostsOf(dataDirectory) === null;
   if (followsConfig && !servers.includes(self))
     throw new RangeError(`expected one of ${servers.join(', ')}, found ${self}`);
   if (followsConfig && servers.length === 1) return null;

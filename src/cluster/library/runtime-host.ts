@@ -187,6 +187,8 @@ async function openRuntime(
   const { HostGroup } = await import('../hosts/host-group.js');
   const { HostsControl } = await import('../hosts/hosts-control.js');
   const { confirmNewAddress } = await import('../hosts/new-address.js');
+  const { repairCache } = await import('../hosts/repair-cache.js');
+  await repairCache(spec, spec.hosts, text => notify('host-problem', text));
   await confirmNewAddress(spec, spec.hosts);
   const group = new HostGroup(spec, spec.hosts, notify);
   const runtime = new ClusterRuntime(spec, await group.join(), execute, launchNode);

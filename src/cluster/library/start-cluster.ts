@@ -19,10 +19,12 @@ import { inNewThread, type StartTask } from '../common/threads/thread-task.js';
 import { LONGEST_TIMER_MS } from '../common/time/real-time.js';
 import { Subscriptions } from '../control/status/subscriptions.js';
 import { demandNoCopy } from '../data/copied-directory.js';
-import { DataDirectory } from '../data/data-directory.js';
+import { DataDirectory, nodeOwnersIn } from '../data/data-directory.js';
 import { DataDirectoryError } from '../data/data-directory-error.js';
+import { RealFiles } from '../data/directory-files.js';
 import { DirectoryLock, DirectoryUnusable } from '../data/directory-lock.js';
 import { removeEmptyMarks, START_EMPTY } from '../data/empty-directory.js';
+import { clusterFileFault } from '../data/rebuild-cluster-file.js';
 import { restrictPermissions } from '../data/restrict-permissions.js';
 import { storedBytes } from '../data/stored-size.js';
 import { linksToMembers } from '../hosts/single-host.js';
@@ -63,9 +65,12 @@ export async function startClusterIn(startTask: StartTask, options: ClusterOptio
   demandAddresses(spec.threads === 'one' ? 1 : 1 + nodesHere);
   if (dataDirectory !== null) {
     demandReadable(dataDirectory);
-    if (DataDirectory.exists(dataDirectory)) {
+    const needsRepair =
+      spec.hosts !== null &&
+      clusterFileFault(new RealFiles(dataDirectory), nodeOwnersIn(dataDirectory)) !== null;
+    if (needsRepair || DataDirectory.exists(dataDirectory)) {
       demandRoom(nodesHere, storedBytes(dataDirectory));
-      if (spec.hosts !== null) await demandNoCopy(dataDirectory, spec.config);
+      if (spec.hosts !== null && !needsRepair) await demandNoCopy(dataDirectory, spec.config);
     } else noticeNoData(dataDirectory, spec.hosts === null ? options : { ...options, host: spec.hosts.self });
   }
   const name = spec.hosts?.self ?? spec.config.servers[0] ?? 'localhost';

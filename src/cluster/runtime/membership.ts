@@ -77,7 +77,9 @@ export async function removeNode(runtime: ClusterRuntime, node: number, force: b
     throw new ControlError('refused', `node ${node} stays: it has ${unresolvedPopsText(pops)}. ${remedy}`);
   }
   const nodeList = runtime.others?.nodeList ?? null;
-  if (nodeList === null) await askLeader(runtime, { kind: 'remove', node: nodeIndex(node), force });
+  // A forced removal may leave no majority for a second entry.
+  const demotes = !force && runtime.roster.directory !== null;
+  if (nodeList === null) await askLeader(runtime, { kind: 'remove', node: nodeIndex(node), force, demotes });
   else await nodeList.remove(node, force);
   // For a node on another host, that host ends the thread when it receives the change.
   if (runtime.supervisor.nodes.includes(node) && runtime.roster.isLocal(node))

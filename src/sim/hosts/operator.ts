@@ -8,13 +8,11 @@ import { DataDirectory } from '../../cluster/data/data-directory.js';
 import {
   listRequest,
   nextHostList,
-  nextVersion,
   readdressedList,
-  withoutNode,
+  removalRequest,
 } from '../../cluster/hosts/next-host-list.js';
 import { type HostList, hostNamed, namesOf } from '../../store/kv/host-list.js';
 import type { ControlRequest } from '../../store/node/control.js';
-import { nodeIndex } from '../../store/node/peer-id.js';
 import { pick } from '../random.js';
 import { HostDisk } from './host-disk.js';
 import type { Machine, MachineRoom } from './machine-room.js';
@@ -88,11 +86,7 @@ export class Operator {
       this.#command(
         `node ${node} is removed`,
         list => nodesOf(list).every(listed => listed.node !== node),
-        ({ cluster }) => ({
-          kind: 'remove',
-          node: nodeIndex(node),
-          list: nextVersion(withoutNode(cluster.baseList, node)),
-        }),
+        ({ cluster }) => removalRequest(cluster.baseList, node, false),
       );
     }
     this.#change(

@@ -10,11 +10,10 @@ import { codeOf } from '../../base/text/errors.js';
 import { nodeStartOf } from '../../cluster/data/node-start.js';
 import { HostCluster } from '../../cluster/hosts/host-cluster.js';
 import { type HostIdentity, refusalOf } from '../../cluster/hosts/identity.js';
-import { listRequest } from '../../cluster/hosts/next-host-list.js';
 import type { Roster } from '../../cluster/runtime/roster.js';
 import { hostNamed, namesOf } from '../../store/kv/host-list.js';
-import type { ControlRequest } from '../../store/node/control.js';
-import { incarnationOf, nodeOf } from '../../store/node/peer-id.js';
+import type { ControlDone, ControlRequest } from '../../store/node/control.js';
+import { incarnationOf, nodeIndex, nodeOf } from '../../store/node/peer-id.js';
 import type { Outcome } from '../../store/node/requests/outcome.js';
 import type { Frame } from '../../store/node/wire/frame.js';
 import { StorageError } from '../../store/storage/storage-error.js';
@@ -27,6 +26,8 @@ import { HostNode } from './host-node.js';
 const LOOK_MS = 200;
 /** Share of the looks at which a host tries a missing link. That is about once per second. */
 const DIAL_CHANCE = 0.3;
+/** The same for a request to retire a replaced incarnation. A failed roll call takes 2 s. */
+const RETIRE_CHANCE = 0.05;
 const LATENCY_MS = 2;
 
 export interface HostWorld {
@@ -114,11 +115,15 @@ export class SimulatedHost {
     return [...this.nodes.values()].find(({ isRunning, driver }) => isRunning && driver.role === 'leader');
   }
 
-  /** Sends a request to a leader on this host or on a linked one. The sender sees the result only in the list. */
-  askLeader(request: ControlRequest): void {
+  /** Sends a request to a leader on this host or on a linked one. A leader that must leave hands over instead. */
+  askLeader(request: ControlRequest, done: ControlDone = () => {}): void {
     const leader = [this, ...this.#links.values()].flatMap(host => host.leader ?? [])[0];
-    leader?.driver.control(request, () => {});
-    leader?.wake();
+    if (leader === undefined) return;
+    const mustLeave =
+      (request.kind === 'remove' || request.kind === 'retire') && request.node === nodeOf(leader.member.id);
+    if (mustLeave) leader.driver.control({ kind: 'hand-over', excluded: [] }, () => {});
+    else leader.driver.control(request, done);
+    leader.wake();
   }
 
   #later(delayMs: number, action: () => void): void {
@@ -201,8 +206,14 @@ export class SimulatedHost {
       this.#end(node);
       if (roster !== undefined && cluster.begin(node)) this.#startNode(roster, node);
     }
-    const due = this.leader === undefined ? null : cluster.dueList();
-    if (due !== null) this.askLeader(listRequest(due));
+    const due = this.leader === undefined ? null : cluster.dueRequest();
+    if (due !== null) this.askLeader(due);
+    for (const { node, incarnation } of cluster.replaced) {
+      if (!this.#world.random.chance(RETIRE_CHANCE)) continue;
+      this.askLeader({ kind: 'retire', node: nodeIndex(node), incarnation }, ({ ok }) => {
+        if (ok) cluster.markRetired(node, incarnation);
+      });
+    }
     for (const { member, driver, isRunning } of this.nodes.values()) {
       const incarnation = incarnationOf(member.id);
       const mustJoin = isRunning && incarnation > 0 && driver.leader === 0;

@@ -30,6 +30,8 @@ export const RETURN_LEVEL = 9;
 export const ORDERED_LEVEL = 10;
 /** Level from which that list also decides the address of each host, and the host, the incarnation and the removal of each node. */
 export const NODE_LIST_LEVEL = 9;
+/** From this format level on, `cluster.json` has a checksum. */
+export const CLUSTER_CHECKSUM_LEVEL = 10;
 
 /** First opcodes of the later levels. Lower opcodes, and the oldest `RAFT.…` commands, belong to the first level. */
 const FIRST_OPCODE_OF_SECOND_LEVEL = 200;

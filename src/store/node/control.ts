@@ -6,9 +6,11 @@
 import type { HostList } from '../kv/host-list.js';
 import type { NodeIndex } from './peer-id.js';
 
-/** A host that an operator wants to remove. */
+/** A host that an operator wants to remove or to stop. */
 export interface LeavingHost {
   readonly host: string;
+  /** Whether the nodes only stop, and still count among the voters. A leader before version 0.7 checks their removal instead. */
+  readonly isStop?: boolean;
   /** Where each node of the cluster lives. */
   readonly residences: readonly { readonly node: number; readonly host: string }[];
 }
@@ -22,17 +24,33 @@ export type ControlRequest =
   | { readonly kind: 'hand-over'; readonly excluded: readonly NodeIndex[] }
   /** Adds the node as a learner. It becomes a voter once it has caught up. `done` is called when it is a learner. */
   | { readonly kind: 'add'; readonly node: NodeIndex; readonly incarnation: number }
-  /** `refused` if no majority of the remaining voters works, unless `force` is set. From level 9 on, the same entry sets the `list`. */
-  | { readonly kind: 'remove'; readonly node: NodeIndex; readonly force?: boolean; readonly list?: HostList }
-  /** Fails as `remove` would, and changes nothing. */
-  | { readonly kind: 'check-removal'; readonly node: NodeIndex }
+  /**
+   * `refused` if no majority of the remaining voters works, unless `force` is set. From format level 9 on, the same entry sets the `list`.
+   * With `demotes`, a voter first becomes a learner, so that the removal survives a power cut.
+   */
+  | {
+      readonly kind: 'remove';
+      readonly node: NodeIndex;
+      readonly force?: boolean;
+      readonly demotes?: boolean;
+      readonly list?: HostList;
+    }
+  /** Demotes and removes an incarnation that the list of hosts has replaced. `refused` as for `remove`, and for the leader itself. */
+  | { readonly kind: 'retire'; readonly node: NodeIndex; readonly incarnation: number }
+  /** Fails as `remove` would, and changes nothing. With `isStop`, the node still counts among the voters. */
+  | { readonly kind: 'check-removal'; readonly node: NodeIndex; readonly isStop?: boolean }
   /** `refused` if no majority of the voters works without the nodes of the host. Changes nothing. */
   | { readonly kind: 'check-host-removal'; readonly leaving: LeavingHost }
   /**
    * Replaces the list of hosts. `outdated` if another list has taken this version. The same entry removes the learners of the `leaving` nodes.
-   * Their voters must have been removed before.
+   * Their voters must have been removed before. `follows` is the version that the list replaces, by default the previous number.
    */
-  | { readonly kind: 'hosts'; readonly list: HostList; readonly leaving: readonly NodeIndex[] }
+  | {
+      readonly kind: 'hosts';
+      readonly list: HostList;
+      readonly leaving: readonly NodeIndex[];
+      readonly follows?: number;
+    }
   | { readonly kind: 'campaign' };
 
 export type ControlFailure =

@@ -240,20 +240,21 @@ test('a first try fails if another command has made the same change', async () =
 test('a host with a new address hands over and drains, and keeps its nodes', async () => {
   const { change, calls, state, roster } = setUp();
   assert.deepEqual(await change(READDRESS), { ...withNames(LIST, new Map([['b', 'y']])), version: 2 });
-  assert.equal(calls.take(), 'drain 1 3; commit; flush');
+  assert.equal(calls.take(), 'check-host-removal; drain 1 3; commit; flush');
   state.leader = 3;
   roster.remove(1);
   await change(READDRESS);
-  assert.equal(calls.take(), 'hand-over 3; drain 3; commit; flush');
+  assert.equal(calls.take(), 'check-host-removal; hand-over 3; drain 3; commit; flush');
 });
 
 test('a running host gets a new address only if the others are a majority, or with force', async () => {
-  const { change, calls, state, group } = setUp();
-  state.down = [4];
+  const { change, calls, failAt, group } = setUp();
+  failAt('check-host-removal', new ControlError('refused', 'a majority is 3 voters'));
   await assert.rejects(change(READDRESS), {
     code: 'refused',
     message: /^b would stop, but a majority is 3 voters/,
   });
+  assert.equal(calls.take(), 'check-host-removal');
   await change({ ...READDRESS, force: true });
   assert.equal(calls.take(), 'drain 1 3; commit; flush');
   group.isReached = () => false;
@@ -264,7 +265,8 @@ test('a running host gets a new address only if the others are a majority, or wi
 test('the failure of a new address does not speak of nodes that were removed meanwhile', async () => {
   const { change, state, roster } = setUp();
   const refusal = new ControlError('refused', 'no majority');
-  state.onStep = () => {
+  state.onStep = step => {
+    if (step !== 'commit') return;
     roster.remove(1);
     throw refusal;
   };

@@ -51,8 +51,8 @@ test('a host stores a newer list, from the log or from a greeting, and its nodes
 
 test('a list that is not newer changes nothing', () => {
   const { cluster, calls } = member();
+  for (const hosts of [nodeList('abcd', 0), LIST]) cluster.receiveList(hosts);
   for (const hosts of [nodeList('abcd', 0), nodeList('abcd', 1)]) {
-    cluster.receiveList(hosts);
     cluster.learnFrom(greeting('b', { hosts }));
   }
   assert.deepEqual([cluster.list, calls.take()], [LIST, '']);
@@ -288,6 +288,25 @@ test('a dismissed host begins no node', () => {
   cluster.receiveList(GRANTED);
   cluster.receiveList(withoutHost(nodeList('abc', 3), 'a'));
   assert.equal(cluster.begin(0), false);
+});
+
+test('the log corrects a cached list of the same version', () => {
+  const files = storedFiles(nodeList('abx'));
+  startHost(files).cluster.receiveList(nodeList('abc'));
+  assert.deepEqual(files.content?.hosts, nodeList('abc'));
+});
+
+test('a host follows the log while it cannot write its cache, and writes the cache later', () => {
+  const files = storedFiles(nodeList('abc'));
+  const { cluster, names, said, endWaits } = startHost(files);
+  const { write } = files;
+  files.write = () => assert.fail('no space');
+  cluster.receiveList(nodeList('abcd', 2));
+  endWaits();
+  assert.deepEqual([names(), files.content?.hosts?.version, said.length], ['abcd', 1, 1]);
+  files.write = write;
+  endWaits();
+  assert.deepEqual([files.content?.hosts?.version, said[1]], [2, 'cluster.json in data is up to date again']);
 });
 
 test.run();

@@ -47,6 +47,7 @@ function setUp(list = LIST, hasLostNode = false) {
       },
       start: async (node: number) => calls.add('start', node, 'as', roster.get(node).record.incarnation),
     },
+    drain: async () => [],
     spreadAddresses: () => calls.add('addresses'),
   };
   const local = {
@@ -105,7 +106,10 @@ timedTest('a removal sets a list without the node, once', async () => {
   await nodes.remove(1, true);
   await nodes.remove(1, true);
   const list = changeNode(nodeList('abc', 2), 1, { isRemoved: true });
-  assert.deepEqual([requests, cluster.list], [[{ kind: 'remove', node: 1, force: true, list }], list]);
+  assert.deepEqual(
+    [requests, cluster.list],
+    [[{ kind: 'remove', node: 1, force: true, demotes: false, list }], list],
+  );
   await nodes.remove(7, false);
   assert.equal(requests.length, 2, 'the leader decides about a node that the list lacks');
 });
@@ -164,18 +168,26 @@ timedTest('a granted node starts in its turn, and then asks for its membership',
   assert.equal(calls.take(), 'turn; start 0 as 1; repair; addresses');
 });
 
-timedTest('the former incarnation of a granted node stops first', async () => {
-  const { nodes, calls, runtime } = setUp(GRANTED);
+timedTest('a former incarnation with data runs until the leader has dropped it', async () => {
+  const { nodes, calls, runtime, state, said, failWith } = setUp(GRANTED);
   runtime.supervisor.nodes = [0];
+  state.leader = 1;
+  failWith(new ControlError('refused', 'no majority'));
   nodes.follow();
-  await sleep(1);
+  await sleep(60_000);
+  assert.equal(calls.take(), '');
+  assert.deepEqual(said, [
+    'node 0 keeps its data and its vote until the cluster can rebuild it: no majority',
+  ]);
+  state.onAsk = () => {};
+  await sleep(10_000);
   assert.equal(calls.take(), 'turn; stop 0; start 0 as 1; repair; addresses');
 });
 
 timedTest(
   'a node does not start if the host closes or the grant ends while the former one stops',
   async () => {
-    const [closing, outrun] = [setUp(GRANTED), setUp(GRANTED)];
+    const [closing, outrun] = [setUp(GRANTED, true), setUp(GRANTED, true)];
     closing.state.onStop = () => closing.nodes.close();
     outrun.state.leader = null;
     outrun.state.onStop = () =>

@@ -100,17 +100,20 @@ export class ControlQueue {
           request.force ? null : new RollCall(this.#parts),
           deadlineTick,
           done,
-          request.list,
+          request,
         );
         return;
+      case 'retire':
+        membership.retire(request, new RollCall(this.#parts), deadlineTick, done);
+        return;
       case 'check-removal':
-        membership.checkRemoval(request.node, new RollCall(this.#parts), deadlineTick, done);
+        membership.checkRemoval(request, new RollCall(this.#parts), deadlineTick, done);
         return;
       case 'check-host-removal':
         membership.checkHostRemoval(request.leaving, new RollCall(this.#parts), deadlineTick, done);
         return;
       case 'hosts':
-        membership.setHosts(request.list, request.leaving, deadlineTick, done);
+        membership.setHosts(request, deadlineTick, done);
         return;
       case 'hand-over':
         this.#parts.handOver.start(request.excluded, done);

@@ -8,6 +8,10 @@
  * A new list of hosts travels as the context of a membership change, as the address of a member does in etcd. The core accepts a change only
  * when all earlier ones are applied, so the list that the leader has compared it with is the list that it replaces.
  *
+ * A node stores that an entry is committed only with a later entry. After a power cut, it may therefore still need the vote of a removed
+ * member. So a voter first becomes a learner, which still answers vote requests. The commit of its removal then proves that a majority has
+ * stored the commit of the demotion.
+ *
  * @module
  */
 
@@ -19,17 +23,25 @@ import type { ConfChange, ConfChangeOperation } from '../../raft/types/conf-chan
 import { RaftError } from '../../raft/types/errors.js';
 import type { RaftId } from '../../raft/types/ids.js';
 import type { ConfState } from '../../raft/types/snapshot.js';
-import { type ControlDone, type ControlResult, controlFailed, type LeavingHost } from '../control.js';
+import {
+  type ControlDone,
+  type ControlRequest,
+  type ControlResult,
+  controlFailed,
+  type LeavingHost,
+} from '../control.js';
 import type { DriverEvent, Host } from '../host.js';
 import { incarnationOf, membersOf, type NodeIndex, nodeIndex, nodeOf, raftIdOf } from '../peer-id.js';
 import { hostListProblem } from './host-list-check.js';
-import { isMajority, type Leaving, noMajorityText } from './remaining-majority.js';
+import { isMajority, type Leaving, neededText, noMajorityText } from './remaining-majority.js';
 import type { RollCall } from './roll-call.js';
 
 /** Maximum number of waiting changes. Further changes are rejected. */
 const PENDING_MAX = 64;
 
 type Machine = Pick<StateMachine, 'hosts' | 'level' | 'lastTerm' | 'lastApplied'>;
+
+type Request<Kind> = Omit<Extract<ControlRequest, { kind: Kind }>, 'kind'>;
 
 interface RemovalGuard {
   readonly leaving: Leaving;
@@ -47,6 +59,12 @@ interface PendingChange {
   readonly guard?: RemovalGuard;
   /** The list of hosts that the same entry sets. */
   readonly list?: HostList | undefined;
+  /** The version that `list` replaces, if that is not the previous number. */
+  readonly follows?: number | undefined;
+  /** Whether a voter becomes a learner before it is removed. */
+  readonly demotes?: boolean | undefined;
+  /** Whether the proposal at `index` is only that first step. */
+  isDemoting?: boolean;
   /** Nodes that must have no vote when the list is set. */
   readonly leaving?: readonly NodeIndex[];
   readonly done: ControlDone;
@@ -94,25 +112,45 @@ export class Membership {
   /**
    * Removes all incarnations of the node.
    * @param rollCall null: also if no majority of the remaining voters works
-   * @param list the next list of hosts, if the list has the nodes
    */
   remove(
     node: NodeIndex,
     rollCall: RollCall | null,
     deadlineTick: number,
     done: ControlDone,
-    list?: HostList,
+    { list, demotes }: Pick<Request<'remove'>, 'list' | 'demotes'> = {},
   ): void {
     const operations = (now: ConfState): readonly ConfChangeOperation[] | null =>
       this.#removals(idsOfNode(now, node), list);
-    const change = { operations, list, done, deadlineTick, index: 0 };
+    const change = { operations, list, demotes, done, deadlineTick, index: 0 };
     if (list !== undefined && idsOfNode(this.#raft.configuration, node).length === 0) this.#enqueue(change);
-    else this.#enqueueRemoval(node, rollCall, change);
+    else this.#enqueueRemoval({ node }, rollCall, change);
+  }
+
+  /** Removes one incarnation of the node, if it is a member. */
+  retire(
+    { node, incarnation }: Request<'retire'>,
+    rollCall: RollCall,
+    deadlineTick: number,
+    done: ControlDone,
+  ): void {
+    const id = raftIdOf(node, incarnation);
+    const operations = (now: ConfState): readonly ConfChangeOperation[] | null =>
+      membersOf(now).has(id) ? [{ kind: 'remove', id }] : null;
+    const change = { operations, demotes: true, done, deadlineTick, index: 0 };
+    if (id === this.#raft.id) done(controlFailed('refused', `node ${node} is the leader`));
+    else if (this.#raft.configuration.voters.includes(id)) this.#enqueueRemoval({ node }, rollCall, change);
+    else this.#enqueue(change);
   }
 
   /** Fails as `remove` would, and changes nothing. */
-  checkRemoval(node: NodeIndex, rollCall: RollCall, deadlineTick: number, done: ControlDone): void {
-    this.#enqueueRemoval(node, rollCall, { operations: () => null, done, deadlineTick, index: 0 });
+  checkRemoval(
+    leaving: Request<'check-removal'>,
+    rollCall: RollCall,
+    deadlineTick: number,
+    done: ControlDone,
+  ): void {
+    this.#enqueueRemoval(leaving, rollCall, { operations: () => null, done, deadlineTick, index: 0 });
   }
 
   /** Fails if no majority of the voters works without the nodes of the host. Changes nothing. */
@@ -133,11 +171,11 @@ export class Membership {
     });
   }
 
-  setHosts(list: HostList, leaving: readonly NodeIndex[], deadlineTick: number, done: ControlDone): void {
+  setHosts({ list, leaving, follows }: Request<'hosts'>, deadlineTick: number, done: ControlDone): void {
     const isLeaving = (id: RaftId): boolean => leaving.includes(nodeOf(id));
     const operations = (now: ConfState): readonly ConfChangeOperation[] | null =>
       this.#removals(now.learners.filter(isLeaving), list);
-    this.#enqueue({ operations, list, leaving, done, deadlineTick, index: 0 });
+    this.#enqueue({ operations, list, leaving, follows, done, deadlineTick, index: 0 });
   }
 
   #removals(ids: readonly RaftId[], list: HostList | undefined): readonly ConfChangeOperation[] | null {
@@ -159,17 +197,17 @@ export class Membership {
 
   /** Returns why the change does not fit the list of hosts, or null. */
   #refusalOf(
-    { list, leaving = [] }: PendingChange,
+    { list, leaving = [], follows }: PendingChange,
     operations: readonly ConfChangeOperation[],
   ): ControlResult | null {
     const current = this.#machine.hosts;
     const { configuration } = this.#raft;
     if (list === undefined && current?.nodes === undefined) return null;
-    const follows =
+    const isNext =
       list === undefined
         ? operations.every(operation => this.#isListed(operation))
-        : list.version === (current?.version ?? 0) + 1;
-    if (!follows) {
+        : (follows ?? list.version - 1) === (current?.version ?? 0);
+    if (!isNext) {
       return controlFailed(
         'outdated',
         'another command has changed the hosts meanwhile: list the hosts, and try again',
@@ -198,7 +236,8 @@ export class Membership {
     return kind === 'remove' ? !isCurrent : isCurrent;
   }
 
-  #enqueueRemoval(node: NodeIndex, rollCall: RollCall | null, change: PendingChange): void {
+  #enqueueRemoval(leaving: Request<'check-removal'>, rollCall: RollCall | null, change: PendingChange): void {
+    const { node } = leaving;
     const { configuration } = this.#raft;
     if (idsOfNode(configuration, node).length === 0) {
       change.done(controlFailed('bad-node', `node ${node} is no member`));
@@ -208,22 +247,27 @@ export class Membership {
       this.#enqueue(change);
     } else {
       const deadlineTick = change.deadlineTick + rollCall.timeoutTicks;
-      this.#enqueue({ ...change, guard: { leaving: { node }, nodes: [node], rollCall }, deadlineTick });
+      this.#enqueue({ ...change, guard: { leaving, nodes: [node], rollCall }, deadlineTick });
     }
   }
 
-  /** Returns whether a majority of the remaining voters has answered. Refuses the first pending change if the time for that is over. */
+  /** Returns whether enough of the remaining voters have answered. Refuses the first pending change if the time for that is over. */
   #leavesMajority({ leaving, nodes, rollCall }: RemovalGuard): boolean {
     const { voters } = this.#raft.configuration;
     const remaining = voters.filter(id => !nodes.includes(nodeOf(id)));
     if (remaining.length === voters.length) return true;
     const working = rollCall.poll();
     const silent = remaining.filter(id => !working.includes(id));
-    if (isMajority(remaining.length - silent.length, remaining.length)) return true;
-    if (rollCall.hasTimedOut) {
-      const message = noMajorityText(leaving, remaining.length, silent.map(nodeOf));
-      this.#pending.shift()?.done(controlFailed('refused', message));
-    }
+    const { isStop = false } = leaving;
+    const answered = remaining.length - silent.length;
+    if (isMajority(answered, isStop ? voters.length : remaining.length)) return true;
+    if (!rollCall.hasTimedOut) return false;
+    // The stop of nodes that do not work costs nothing, and a restart may repair them.
+    if (isStop && working.every(id => !nodes.includes(nodeOf(id)))) return true;
+    const message = isStop
+      ? neededText(leaving, voters.length, answered, silent.map(nodeOf))
+      : noMajorityText(leaving, remaining.length, silent.map(nodeOf));
+    this.#pending.shift()?.done(controlFailed('refused', message));
     return false;
   }
 
@@ -242,9 +286,16 @@ export class Membership {
     }
     if (!this.#canJudge(change)) return;
     const refusal = this.#refusalOf(change, operations);
+    // A leader that demoted itself could not take the second step.
+    const isOtherVoter = ({ id }: ConfChangeOperation): boolean =>
+      id !== this.#raft.id && configuration.voters.includes(id);
+    const demoted = change.demotes === true ? operations.find(isOtherVoter) : undefined;
+    change.isDemoting = demoted !== undefined;
     if (refusal !== null) {
       this.#pending.shift();
       change.done(refusal);
+    } else if (demoted !== undefined) {
+      this.#tryPropose(change, { transition: 'auto', operations: [{ kind: 'add-learner', id: demoted.id }] });
     } else if (change.list === undefined) {
       this.#tryPropose(change, { transition: 'auto', operations });
     } else {
@@ -261,6 +312,10 @@ export class Membership {
     this.#isMember = isMember;
     const change = this.#pending[0];
     if (change?.index !== index) return;
+    if (change.isDemoting === true) {
+      change.index = 0;
+      return;
+    }
     this.#pending.shift();
     change.done({ ok: true, index });
   }

@@ -9,7 +9,7 @@ import type { LeavingHost } from '../control.js';
 
 export const isMajority = (working: number, voters: number): boolean => 2 * working > voters;
 
-export type Leaving = { readonly node: number } | LeavingHost;
+export type Leaving = { readonly node: number; readonly isStop?: boolean } | LeavingHost;
 
 /** Returns the message for the operator. @param silent the nodes among the remaining voters that do not work */
 export function noMajorityText(leaving: Leaving, remaining: number, silent: readonly number[]): string {
@@ -20,6 +20,19 @@ export function noMajorityText(leaving: Leaving, remaining: number, silent: read
     `without ${removed}, only ${remaining - silent.length} of ${remaining} voters would work, and a majority is ${needed}: ` +
     `first repair or remove ${broken}, which did not store a new entry. \`${force}\` skips this check, and stops all writes`
   );
+}
+
+/** Returns the message for a refused stop. @param working the number of other voters that work */
+export function neededText(
+  leaving: Leaving,
+  voters: number,
+  working: number,
+  silent: readonly number[],
+): string {
+  const { removed, broken } =
+    'node' in leaving ? nodeWords(leaving.node, silent) : hostWords(leaving, silent);
+  const cause = silent.length === 0 ? '' : `: ${broken} did not store a new entry`;
+  return `a majority is ${Math.floor(voters / 2) + 1} voters, and only ${working} would work without ${removed}${cause}`;
 }
 
 const listed = (noun: string, names: readonly (number | string)[]): string =>

@@ -1,0 +1,59 @@
+/**
+ * Lets a host without a usable `cluster.json` ask the other hosts for their list before it starts. Its nodes keep their data and their votes.
+ *
+ * @module
+ */
+import { copyFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { setTimeout as delay } from 'node:timers/promises';
+import { shellCommand } from '../../base/text/shell.js';
+import { NODE_LIST_LEVEL } from '../../store/kv/level.js';
+import { CLUSTER_FILE, type ClusterFile } from '../data/cluster-file.js';
+import { nodeOwnersIn } from '../data/data-directory.js';
+import { RealFiles } from '../data/directory-files.js';
+import { clusterFileFault, rebuiltClusterFile } from '../data/rebuild-cluster-file.js';
+import type { HostsSpec } from '../runtime/hosts-spec.js';
+import type { RuntimeSpec } from '../runtime/runtime-protocol.js';
+import { hearGreetings } from './hear-greetings.js';
+
+const ROUND_MS = 5_000;
+/** A round ends at once if the link port is in use. */
+const PAUSE_MS = 1_000;
+
+/** Resolves when the directory has a usable cluster file, or no data. The caller holds the lock. @throws DataDirectoryError */
+export async function repairCache(
+  { config, dataDirectory }: RuntimeSpec,
+  links: HostsSpec,
+  say: (text: string) => void,
+): Promise<void> {
+  if (dataDirectory === null) return;
+  const files = new RealFiles(dataDirectory);
+  const owners = nodeOwnersIn(files.path);
+  const fault = clusterFileFault(files, owners);
+  if (fault === null) return;
+  // An unfinished restore lacks the file too, and must be refused.
+  if (fault === 'missing') files.create();
+  const file = join(files.path, CLUSTER_FILE);
+  const { self } = links;
+  const asked = [...new Set([...config.servers, links.join ?? self])].filter(name => name !== self);
+  for (; ; await delay(PAUSE_MS)) {
+    let rebuilt: ClusterFile | null = null;
+    await hearGreetings({ config, links, asked, withinMs: ROUND_MS }, identity => {
+      const { clusterId, level: format = NODE_LIST_LEVEL, hosts, moves = [] } = identity;
+      if (clusterId !== '' && hosts !== undefined)
+        rebuilt = rebuiltClusterFile({ format, clusterId, host: self, hosts, moves }, owners);
+      return rebuilt !== null;
+    });
+    if (rebuilt !== null) {
+      if (fault !== 'missing') copyFileSync(file, `${file}.damaged`);
+      files.write(rebuilt);
+      say(`${file} was ${fault}, and is rebuilt from the list of another host`);
+      return;
+    }
+    say(
+      `${file} is ${fault}: waiting for a host at format level ${NODE_LIST_LEVEL} or higher whose list has these nodes on ${self}. ` +
+        'If a majority runs without this host, move the directory away, and start this host empty. ' +
+        `If no other host can start, save the data with ${shellCommand(['raftkv', 'backup', 'FILE', '--data', files.path])}, and restore it`,
+    );
+  }
+}
