@@ -12,10 +12,12 @@ import { InvalidOperation, OperationFailed } from '../../base/console/cli-error.
 import { print, printError } from '../../base/console/terminal.js';
 import { plainCount } from '../../base/text/count.js';
 import { codeOf, messageOf } from '../../base/text/errors.js';
+import { isDisputed, otherClusterText } from '../../cluster/control/status/other-clusters.js';
 import { DirectoryLocked } from '../../cluster/data/directory-lock.js';
 import { EntryCrashes } from '../../cluster/data/replayed-state.js';
 import { entryLines } from '../../cluster/data/stored-entry.js';
 import { SNAPSHOT_TIME_LIMIT_MS } from '../../cluster/runtime/request-time-limit.js';
+import type { ClusterStatus } from '../../contract/status/status.js';
 import { addressOf, configOf, wholeNumber } from '../../flags/arguments.js';
 import { isStandardOutput } from '../../ops/backup/backup-file.js';
 import { exportData } from '../../ops/backup/export-data.js';
@@ -110,14 +112,21 @@ const run = async (file: string, given: BackupFlags): Promise<void> => {
       connection = await connect({ ...access, ...leader, timeoutMs: ANSWER_TIMEOUT_MS, encoding: 'latin1' });
     }
     const offer = await fetchBackup(connection, file);
+    const status = await statusAt(connection);
+    const { otherClusters } = status;
     const { index, term, bytes, clusterId, doubt } = offer;
     report(
       file,
       flags,
-      { clusterId, index, term, stateBytes: bytes, doubt },
+      { clusterId, index, term, stateBytes: bytes, doubt, otherClusters },
       `everything up to entry ${index} (term ${term}), ${bytes} bytes of state`,
     );
     if (doubt !== undefined) printError(`warning: ${DOUBTS[doubt]}`);
+    for (const other of otherClusters ?? []) printError(`warning: ${otherClusterText(other)}`);
+    if (isDisputed(status))
+      throw new OperationFailed(
+        `this backup is of cluster ${clusterId}, which may be the wrong one: back up the other cluster too, with --connect`,
+      );
   } catch (error) {
     if (!(error instanceof ClientError)) throw error;
     const advice =
@@ -126,6 +135,12 @@ const run = async (file: string, given: BackupFlags): Promise<void> => {
   } finally {
     connection?.close();
   }
+};
+
+/** The backup is on disk by now, so a server without a status does not fail it. */
+const statusAt = async (connection: ClientConnection): Promise<Partial<ClusterStatus>> => {
+  const outcome = await connection.execute(['RAFT', 'STATUS']);
+  return outcome.kind === 'ok' ? JSON.parse(String(plain(outcome.reply))) : {};
 };
 
 /** Returns the leader if the connected node cannot write to its disk, and may therefore lack recent writes. */

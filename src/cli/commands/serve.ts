@@ -73,6 +73,12 @@ const plainCommand = (): Command =>
       '--must-exist',
       'fail if the data directory is empty, for example because its volume is not mounted',
     )
+    .addOption(
+      new Option(
+        '--exists-file <file>',
+        'create this file after the first start; while it exists, a host without data founds no new cluster',
+      ).env('RAFTKV_EXISTS_FILE'),
+    )
     .option('--matrix <file>', 'initial connection matrix')
     .option('--seed <number>', 'seed of all random choices', wholeNumber(0, 4_294_967_295))
     .option(
@@ -132,6 +138,9 @@ const serve = async (
   }
   if (flags.memory && flags.mustExist) {
     throw new InvalidOperation('--memory and --must-exist cannot both be given');
+  }
+  if (flags.memory && flags.existsFile !== undefined) {
+    throw new InvalidOperation('--memory and --exists-file cannot both be given');
   }
   if (flags.join !== undefined && flags.host === undefined) {
     throw new InvalidOperation('--join needs --host, the address of this host');
@@ -372,6 +381,7 @@ const optionsOf = (config: ClusterConfig, flags: ServeFlags): ClusterOptions => 
       }),
   ...keptIn(dataDirectoryOf(flags)),
   ...(flags.mustExist ? { mustExist: true } : {}),
+  ...(flags.existsFile === undefined ? {} : { existsFile: flags.existsFile }),
   ...(flags.matrix === undefined ? {} : { matrix: matrixOf(flags.matrix, config) }),
   ...(flags.seed === undefined ? {} : { seed: flags.seed }),
   ...(flags.threads === undefined ? {} : { threads: flags.threads }),
@@ -384,6 +394,7 @@ const EMBEDDED_ONLY = [
   'data',
   'memory',
   'mustExist',
+  'existsFile',
   'matrix',
   'seed',
   'trace',

@@ -1,10 +1,11 @@
 /**
  * Prints `ready` once this host can serve, and keeps the health of all hosts in a file. `deploy` reads that file, so it needs no password.
+ * For the same reason, `deploy` asks for a roll call with the file `FILE.may-stop`, and finds the result in `FILE.roll-call`.
  *
  * @module
  */
-import { renameSync, rmSync, writeFileSync } from 'node:fs';
-import { messageOf } from '../../base/text/errors.js';
+import { existsSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { codeOf, messageOf } from '../../base/text/errors.js';
 import { hostRows } from '../../cluster/control/status/host-states.js';
 import type { Cluster } from '../../cluster/library/cluster.js';
 import type { ClusterStatus } from '../../contract/status/status.js';
@@ -16,7 +17,7 @@ const GRACE_MS = 1_000;
 const GRACE_LOOK_MS = 10;
 
 interface HealthWatch {
-  readonly cluster: Pick<Cluster, 'status'>;
+  readonly cluster: Pick<Cluster, 'status' | 'checkHostStop'>;
   /** The status at the end of the start. */
   readonly first: ClusterStatus;
   readonly host: string;
@@ -43,6 +44,7 @@ export function watchHealth({ cluster, first, host, file, announce }: HealthWatc
     const text = `${JSON.stringify(rows)}\n`;
     if (file !== undefined && text !== written) replaceFile(file, text);
     written = text;
+    if (file !== undefined && existsSync(`${file}.may-stop`)) void takeRollCall(cluster, host, file);
     const own = rows.find(({ name }) => name === host);
     // The start has waited for the vote already, unless the nodes were sick. A host without nodes has nothing to wait for.
     const serves =
@@ -61,6 +63,15 @@ export function watchHealth({ cluster, first, host, file, announce }: HealthWatc
     clearTimeout(timer);
     if (file !== undefined) removeFile(file);
   };
+}
+
+async function takeRollCall(cluster: HealthWatch['cluster'], host: string, file: string): Promise<void> {
+  removeFile(`${file}.may-stop`);
+  const result = await cluster.checkHostStop(host).then(
+    () => ({ code: 'ok', message: '' }),
+    (error: unknown) => ({ code: codeOf(error), message: messageOf(error) }),
+  );
+  replaceFile(`${file}.roll-call`, `${JSON.stringify(result)}\n`);
 }
 
 /** A reader never sees half of the text, and no old text after a failure. */

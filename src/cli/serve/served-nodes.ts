@@ -25,6 +25,7 @@ export interface ServeFlags extends EtcdFlags {
   readonly data?: string;
   readonly memory?: true;
   readonly mustExist?: true;
+  readonly existsFile?: string;
   readonly matrix?: string;
   readonly seed?: number;
   readonly trace?: string;
@@ -101,6 +102,7 @@ const NOT_SPAWNED = [
   'threads',
   'nodes',
   'mustExist',
+  'existsFile',
   'trace',
   'host',
   'redirect',
@@ -116,7 +118,16 @@ const NOT_SPAWNED = [
 ] as const;
 
 /** Options that apply only to this project's own nodes. */
-const NOT_OWN_NODE = ['mustExist', 'spawn', 'threads', 'host', 'redirect', 'reads', 'endpoints'] as const;
+const NOT_OWN_NODE = [
+  'mustExist',
+  'existsFile',
+  'spawn',
+  'threads',
+  'host',
+  'redirect',
+  'reads',
+  'endpoints',
+] as const;
 
 /** Returns the option as the user types it: `mustExist` becomes `--must-exist`. */
 export const optionOf = (flag: string): string =>

@@ -7,6 +7,7 @@
 import { tableLines } from '../../base/display/table.js';
 import type { ClusterStatus, NodeStatus } from '../../contract/status/status.js';
 import { type HostRow, hasLeftWithHost, roleOfHost } from '../control/status/host-states.js';
+import { otherClusterText } from '../control/status/other-clusters.js';
 
 const COLUMNS: readonly (readonly [title: string, cell: (node: NodeStatus) => string])[] = [
   ['node', node => String(node.node)],
@@ -68,5 +69,6 @@ export const statusText = (status: ClusterStatus): string => {
   const phases = members.flatMap(({ node, phase = 'serving' }) =>
     phase === 'serving' ? [] : [`node ${node}: phase ${phase}`],
   );
-  return [headline, ...lines, ...troubles, ...phases].join('\n');
+  const others = (status.otherClusters ?? []).map(otherClusterText);
+  return [headline, ...others, ...lines, ...troubles, ...phases].join('\n');
 };

@@ -18,6 +18,9 @@ import { withNodes } from './next-host-list.js';
 /** A host without data waits this long for further hosts before it founds or joins a cluster. Running hosts connect at least once per second. */
 const OTHERS_WITHIN_MS = 1_500;
 
+/** Takes the place of the id of a cluster of which only the operator knows. */
+const STATED_CLUSTER = '(stated by the operator)';
+
 export interface EmptyHostParts {
   readonly self: string;
   readonly instance: string;
@@ -25,6 +28,8 @@ export interface EmptyHostParts {
   readonly isJoining: boolean;
   /** The address of `--join`. */
   readonly member?: string | undefined;
+  /** The files that state that the cluster exists. */
+  readonly statedBy?: readonly string[] | undefined;
   readonly surroundings: HostSurroundings;
   /** The last identity of each connected host. */
   readonly heard: ReadonlyMap<string, HostIdentity>;
@@ -54,7 +59,8 @@ export class EmptyHost {
   }
 
   get heardOf(): string | null {
-    return this.#listClusterId ?? this.#heardOf;
+    const { statedBy = [] } = this.#parts;
+    return this.#listClusterId ?? this.#heardOf ?? (statedBy.length > 0 ? STATED_CLUSTER : null);
   }
 
   /** Call this when other hosts can connect. */
@@ -145,13 +151,25 @@ export class EmptyHost {
   waitingText(): string | null {
     const conflict = this.conflictText();
     if (conflict !== null) return conflict;
-    const { self, heard, list } = this.#parts;
+    const { self, heard, list, statedBy = [] } = this.#parts;
     const state = this.#state();
     const missing = missingHosts(state).join(', ');
     const [member] = clustersHeard(state).keys();
     if (member !== undefined && list().nodes !== undefined) {
       const unreached = missing === '' ? '' : `; not reached: ${missing}`;
-      return `not joined yet: a majority of cluster ${member} must admit this host, which has no data${unreached}`;
+      // The first leader commits version 1 at once.
+      const remedy =
+        list().version > 0
+          ? ''
+          : '. If no host of this cluster has ever been ready, stop all hosts, delete their data directories, and start them again';
+      return `not joined yet: a majority of cluster ${member} must admit this host, which has no data${unreached}${remedy}`;
+    }
+    if (member === undefined && this.heardOf === STATED_CLUSTER) {
+      const files = statedBy.join(' and ');
+      return (
+        `no data, but the cluster exists according to ${files}: waiting for a member. If the volume is not mounted, mount it and restart. ` +
+        `To begin a new, empty cluster, delete ${files} on every host, and start without --must-exist`
+      );
     }
     const knowing = [{ host: self, heardOf: this.#heardOf }, ...heard.values()].filter(
       ({ heardOf }) => heardOf,
@@ -172,7 +190,7 @@ export class EmptyHost {
       hosts: namesOf(list),
       residences: firstResidences(list),
       heard,
-      mustJoin: isJoining || this.#heardOf !== null,
+      mustJoin: isJoining || this.heardOf !== null,
       hasChanged: list.version > 0,
       drawClusterId: surroundings.drawId,
       newestLevel: newestLevelOf(config),

@@ -1,5 +1,5 @@
 /**
- * Controls a cluster of one host that may add others. It opens no link port before the first `hosts add`. The nodes keep running when it does.
+ * Controls a cluster of one host that may add others. It accepts no link before the first `hosts add`. The nodes keep running when it does.
  *
  * @module
  */
@@ -13,6 +13,7 @@ import type { ActionKind, ClusterAction, HostChange, Performed } from '../common
 import { ControlError } from '../common/rpc/control-error.js';
 import type { ClientsControl } from '../control/clients/clients-control.js';
 import type { ClusterControl } from '../control/cluster-control.js';
+import { otherClusterText } from '../control/status/other-clusters.js';
 import type { Matrix } from '../router/matrix.js';
 import type { ClusterRuntime } from '../runtime/cluster-runtime.js';
 import type { GrowthSpec } from '../runtime/hosts-spec.js';
@@ -20,8 +21,9 @@ import type { Placement } from '../runtime/placement.js';
 import type { RuntimeControl } from '../runtime/runtime-control.js';
 import type { HostGroup, NotifyHost } from './host-group.js';
 import type { HostsControl } from './hosts-control.js';
+import type { HostIdentity } from './identity.js';
 import { configuredHosts, nextHostList } from './next-host-list.js';
-import { linkSettingsOf } from './single-host.js';
+import { isSecured, linkSettingsOf, linksAtStart } from './single-host.js';
 
 interface GrowingParts {
   readonly growth: GrowthSpec;
@@ -36,6 +38,8 @@ export class GrowingControl implements ClusterControl {
   group: HostGroup | null = null;
   readonly #parts: GrowingParts;
   #current: RuntimeControl | HostsControl;
+  #listener: { close(): Promise<void> } | null = null;
+  #isOutdated = false;
 
   constructor(parts: GrowingParts) {
     this.#parts = parts;
@@ -68,6 +72,34 @@ export class GrowingControl implements ClusterControl {
     this.#current.note(detail, node);
   }
 
+  /** Listens for hosts that have this one in their list. They exist if it has added them, and has lost or reverted its disk since. */
+  async listen(): Promise<void> {
+    const { runtime, placement } = this.#parts;
+    const links = linksAtStart(runtime.spec);
+    if (links === null || !isSecured(links)) return;
+    const { listenForGreetings } = await import('./hear-greetings.js');
+    const hearing = { config: runtime.spec.config, links, asked: [], clusterId: placement.clusterId };
+    this.#listener = await listenForGreetings(hearing, identity => this.#onGreeting(identity));
+  }
+
+  async stopListening(): Promise<void> {
+    await this.#listener?.close();
+    this.#listener = null;
+  }
+
+  #onGreeting(identity: HostIdentity): void {
+    const { runtime, placement, notify } = this.#parts;
+    const { host, clusterId } = identity;
+    if (runtime.view.otherClusters.hear(identity, placement.clusterId))
+      notify('host-problem', otherClusterText({ clusterId, hosts: [host] }));
+    if (clusterId !== placement.clusterId || this.#isOutdated) return;
+    this.#isOutdated = true;
+    notify(
+      'host-removed',
+      `the data of this host is older than the addition of ${host}, so this host stops. Move its data directory away, and start it with --host and --join ${host}`,
+    );
+  }
+
   /** Changes nothing if it fails. @throws ControlError */
   async #grow(change: HostChange): Promise<void> {
     if (this.group !== null) return;
@@ -76,6 +108,7 @@ export class GrowingControl implements ClusterControl {
     // Loaded only when needed, so that a cluster on one host starts faster.
     const { HostGroup } = await import('./host-group.js');
     const { HostsControl } = await import('./hosts-control.js');
+    await this.stopListening();
     try {
       const group = new HostGroup(
         runtime.spec,
@@ -86,6 +119,7 @@ export class GrowingControl implements ClusterControl {
       await group.join();
       this.group = group;
     } catch (error) {
+      await this.listen();
       throw new ControlError('refused', `${self} cannot open its links: ${messageOf(error)}`);
     }
     runtime.connectTo(this.group);

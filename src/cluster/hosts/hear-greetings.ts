@@ -1,5 +1,5 @@
 /**
- * Lets a host hear the greetings of others before it opens its data. It accepts no link.
+ * Lets a host hear the greetings of others before it opens its data, or while it runs alone. It accepts no link.
  *
  * @module
  */
@@ -19,7 +19,8 @@ interface Hearing {
   readonly links: HostsSpec;
   /** Hosts to probe. */
   readonly asked: readonly string[];
-  readonly withinMs: number;
+  /** The cluster that this host runs. */
+  readonly clusterId?: string;
 }
 
 /**
@@ -27,22 +28,36 @@ interface Hearing {
  * @param isEnough receives each authenticated greeting
  */
 export async function hearGreetings(
-  { config, links: { self, secret, tls, acceptedSecrets }, asked, withinMs }: Hearing,
+  hearing: Hearing & { readonly withinMs: number },
   isEnough: (identity: HostIdentity) => boolean,
 ): Promise<void> {
+  let isDone = false;
+  const links = await listenForGreetings(hearing, heard => {
+    isDone ||= isEnough(heard);
+  });
+  if (links === null) return;
+  const endMs = performance.now() + hearing.withinMs;
+  while (!isDone && performance.now() < endMs) await delay(POLL_MS);
+  await links.close();
+}
+
+/** Resolves with null if this host cannot open its link port. */
+export async function listenForGreetings(
+  { config, links: { self, secret, tls, acceptedSecrets }, asked, clusterId = '' }: Hearing,
+  onGreeting: (identity: HostIdentity) => void,
+): Promise<Pick<HostLinks, 'close'> | null> {
   const port = linkPortOf(config);
   const newest = newestLevelOf(config);
   const identity: HostIdentity = {
     host: self,
     instance: 'before the start',
-    clusterId: '',
+    clusterId,
     learnsFromRefusal: true,
     newestLevel: newest,
     layout: layoutOf([], config.nodesPerServer, config.portStart),
     residences: [],
   };
   const ignore = (): void => {};
-  let isDone = false;
   let links: HostLinks | undefined;
   try {
     links = new HostLinks({
@@ -54,9 +69,7 @@ export async function hearGreetings(
       identity: () => identity,
       versions: () => ({ newest, oldest: FIRST_LEVEL }),
       events: {
-        onGreeting: heard => {
-          isDone ||= isEnough(heard);
-        },
+        onGreeting,
         onUp: ignore,
         onDown: ignore,
         onFrame: ignore,
@@ -66,11 +79,9 @@ export async function hearGreetings(
       },
     });
     await links.open();
-    const endMs = performance.now() + withinMs;
-    while (!isDone && performance.now() < endMs) await delay(POLL_MS);
+    return links;
   } catch {
-    // See above.
-  } finally {
     await links?.close();
+    return null;
   }
 }

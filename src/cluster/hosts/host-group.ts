@@ -90,6 +90,7 @@ export class HostGroup implements OtherHosts {
       config,
       isJoining: join !== undefined,
       member: join,
+      statedBy: hosts.statedBy,
       surroundings,
       ...(growing === undefined ? {} : { growing }),
       say: this.#say,
@@ -113,7 +114,7 @@ export class HostGroup implements OtherHosts {
       versions: () => this.#cluster.linkVersions,
       ...(times === undefined ? {} : { times }),
       events: {
-        onGreeting: identity => this.#cluster.learnFrom(identity),
+        onGreeting: identity => this.#onGreeting(identity),
         onUp: (host, identity) => this.#onUp(host, identity),
         onDown: host => this.#onDown(host),
         onFrame: (host, frame) => this.#onFrame(host, frame),
@@ -356,6 +357,11 @@ export class HostGroup implements OtherHosts {
       hosts: namesOf(this.list),
       self: this.#self,
     });
+  }
+
+  #onGreeting(identity: HostIdentity): void {
+    this.#cluster.learnFrom(identity);
+    this.#running?.runtime.view.otherClusters.hear(identity, this.#cluster.founded?.clusterId ?? '');
   }
 
   #onUp(host: string, identity: HostIdentity): void {

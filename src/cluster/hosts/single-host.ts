@@ -26,14 +26,10 @@ export function linkSettingsOf(spec: RuntimeSpec, { configFile, secret }: Growth
   };
 }
 
-/**
- * Call this before a single host without data founds a cluster. A host that is prepared for others first listens for members.
- * @returns the settings with which it must join their cluster instead, or null
- */
-export async function linksToMembers(spec: RuntimeSpec): Promise<HostsSpec | null> {
-  const { growth, dataDirectory, config } = spec;
-  if (growth === undefined || dataDirectory === null) return null;
-  let links: HostsSpec;
+/** Returns the link settings of this start, or null if the host cannot have links. */
+export function linksAtStart(spec: RuntimeSpec): HostsSpec | null {
+  const { growth, config } = spec;
+  if (growth === undefined) return null;
   try {
     // The config of this start is current, and its file may have been standard input.
     const fromEnvironment = growth.configFile === null ? growth.secret : loadLinkSecret(config, process.env);
@@ -42,13 +38,28 @@ export async function linksToMembers(spec: RuntimeSpec): Promise<HostsSpec | nul
       configFile: null,
       ...(fromEnvironment === undefined ? {} : { secret: fromEnvironment }),
     };
-    links = linkSettingsOf(spec, settings);
+    return linkSettingsOf(spec, settings);
   } catch {
     // A single host has never needed these files. `hosts add` reports them.
     return null;
   }
+}
+
+/** Outside loopback, only a host with a secret or certificates can have added others. */
+export const isSecured = ({ secret, tls }: HostsSpec): boolean => secret !== null || tls !== null;
+
+/**
+ * Call this before a single host without data founds a cluster. A host that is prepared for others first listens for members.
+ * @param isStated whether the operator has stated that the cluster exists
+ * @returns the settings with which it must join their cluster instead, or null
+ */
+export async function linksToMembers(spec: RuntimeSpec, isStated = false): Promise<HostsSpec | null> {
+  const { growth, dataDirectory, config } = spec;
+  const links = linksAtStart(spec);
+  if (growth === undefined || dataDirectory === null || links === null) return null;
+  if (isStated && isSecured(links)) return links;
   if (heardOfCluster(dataDirectory) !== null || formerClusterOf(dataDirectory)?.hosts) return links;
-  const isPrepared = links.secret !== null || links.tls !== null || growth.isExpected;
+  const isPrepared = isSecured(links) || growth.isExpected;
   if (!isPrepared && !existsSync(join(dataDirectory, START_EMPTY))) return null;
   // Loaded only when needed, so that a cluster on one host starts faster.
   const { hearGreetings } = await import('./hear-greetings.js');

@@ -40,6 +40,11 @@ export interface ClusterOptions {
    */
   readonly mustExist?: boolean;
   /**
+   * A file outside `dataDirectory`, which the first start creates. While it exists, a host without data founds no new cluster: it waits
+   * for the other hosts, or fails as with `mustExist` if it can have none.
+   */
+  readonly existsFile?: string;
+  /**
    * Seed for the random decisions of the router and the nodes. The same seed leads to the same decisions. Default: a
    * new seed each time.
    */

@@ -9,6 +9,7 @@ import type { Finding } from '../../contract/calls/finding.js';
 import type { RecordedEvent } from '../../contract/calls/recorded-call.js';
 import type { ClusterStatus } from '../../contract/status/status.js';
 import type { ActionKind, AnyAction, ClusterAction, KvResult, ResultOf } from '../common/actions/action.js';
+import { ControlError } from '../common/rpc/control-error.js';
 import { asControlError } from '../common/rpc/control-failure.js';
 import type { RpcClient } from '../common/rpc/rpc.js';
 import { LONGEST_TIMER_MS } from '../common/time/real-time.js';
@@ -59,6 +60,24 @@ export class Cluster extends ClusterActions implements ClusterHandle {
     subscriptions.onInterval = intervalMs => {
       runtime.rpc.call('watch', [intervalMs]).catch(() => {});
     };
+  }
+
+  /**
+   * Resolves if writes would continue without the host. The leader appends an entry, and counts the other voters that store it.
+   *
+   * @example
+   * await cluster.checkHostStop('10.0.0.2');
+   *
+   * @throws ControlError `refused` if the majority needs the host; `no-leader`; `bad-value` for an unknown host
+   */
+  async checkHostStop(host: string): Promise<void> {
+    const { leader, nodes, hosts = [] } = await this.status();
+    const residences = nodes.map(each => ({ node: each.node, host: each.host }));
+    if (!residences.some(each => each.host === host) && !hosts.some(({ name }) => name === host))
+      throw new ControlError('bad-value', `there is no host ${host}`);
+    if (leader === null) throw new ControlError('no-leader', 'no node leads a majority');
+    const leaving = { host, isStop: true, residences };
+    await this.perform({ kind: 'request', node: leader, request: { kind: 'check-host-removal', leaving } });
   }
 
   protected perform<Kind extends ActionKind>(

@@ -139,6 +139,7 @@ async function openCluster(
     interpreter,
     feed: new StatusFeed(statusPort, () => runtime.status()),
     async start() {
+      if (control instanceof GrowingControl) await control.listen();
       await runtime.start();
       // If this campaign fails, the election timeouts still run.
       if (spec.campaignsAtStart === true && spec.nodes > 1 && runtime.status().term === 0)
@@ -154,6 +155,7 @@ async function openCluster(
     async stop() {
       await runtime.stop();
       await group()?.close();
+      if (control instanceof GrowingControl) await control.stopListening();
     },
   };
 }

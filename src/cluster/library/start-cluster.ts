@@ -4,12 +4,12 @@
  * @module
  */
 
-import { accessSync, constants, existsSync } from 'node:fs';
+import { accessSync, constants, existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { MessagePort } from 'node:worker_threads';
 import { unreachableName } from '../../base/addresses/listen-addresses.js';
 import { demandAddresses } from '../../base/system/address-space.js';
-import { codeOf } from '../../base/text/errors.js';
+import { codeOf, messageOf } from '../../base/text/errors.js';
 import type { Notice } from '../../contract/status/event-detail.js';
 import type { ClusterStatus } from '../../contract/status/status.js';
 import { noticeOf } from '../common/events/event-text.js';
@@ -59,7 +59,7 @@ export function startCluster(options: ClusterOptions = {}): Promise<Cluster> {
 
 /** @param startTask provides the runtime's thread */
 export async function startClusterIn(startTask: StartTask, options: ClusterOptions): Promise<Cluster> {
-  const spec = await withMembers(resolveOptions(options));
+  const spec = await withMembers(resolveOptions(options), options);
   const { dataDirectory } = spec;
   const nodesHere = spec.hosts === null ? spec.nodes : spec.config.nodesPerServer;
   demandAddresses(spec.threads === 'one' ? 1 : 1 + nodesHere);
@@ -71,20 +71,37 @@ export async function startClusterIn(startTask: StartTask, options: ClusterOptio
     if (needsRepair || DataDirectory.exists(dataDirectory)) {
       demandRoom(nodesHere, storedBytes(dataDirectory));
       if (spec.hosts !== null && !needsRepair) await demandNoCopy(dataDirectory, spec.config);
-    } else noticeNoData(dataDirectory, spec.hosts === null ? options : { ...options, host: spec.hosts.self });
+    } else if (spec.hosts === null) {
+      const hasRun = options.existsFile !== undefined && existsSync(options.existsFile);
+      noticeNoData(dataDirectory, hasRun ? { ...options, mustExist: true } : options);
+    } else noticeNoData(dataDirectory, { ...options, host: spec.hosts.self });
   }
   const name = spec.hosts?.self ?? spec.config.servers[0] ?? 'localhost';
   const hasListener = (options.onNotice ?? options.onNoticeData) !== undefined;
   const message = hasListener ? await unreachableName(name) : null;
   if (message !== null) notify(options, noticeOf(null, { code: 'name-unreachable', message }));
-  return openCluster(spec, options, undefined, [], startTask);
+  const cluster = await openCluster(spec, options, undefined, [], startTask);
+  if (dataDirectory !== null) createExistsFile(options);
+  return cluster;
 }
 
-/** A single host without data joins the cluster that it has once founded, if that cluster has other hosts now. */
-async function withMembers(spec: RuntimeSpec): Promise<RuntimeSpec> {
+function createExistsFile(options: ClusterOptions): void {
+  const { existsFile } = options;
+  if (existsFile === undefined || existsSync(existsFile)) return;
+  try {
+    writeFileSync(existsFile, '', { flush: true });
+  } catch (error) {
+    const message = `cannot create ${existsFile}: ${messageOf(error)}. Without its data, this host could found a second cluster`;
+    notify(options, noticeOf(null, { code: 'host-problem', message }));
+  }
+}
+
+/** A host without data joins a cluster that is known to exist. That includes a single host, which may have added others. */
+async function withMembers(spec: RuntimeSpec, { existsFile }: ClusterOptions): Promise<RuntimeSpec> {
   if (spec.dataDirectory === null || DataDirectory.exists(spec.dataDirectory)) return spec;
-  const hosts = await linksToMembers(spec);
-  return hosts === null ? spec : { ...spec, hosts };
+  const statedBy = [join(spec.dataDirectory, START_EMPTY), existsFile ?? ''].filter(file => existsSync(file));
+  const hosts = spec.hosts ?? (await linksToMembers(spec, statedBy.length > 0));
+  return hosts === null ? spec : { ...spec, hosts: { ...hosts, statedBy } };
 }
 
 /** A directory that this user may not enter looks empty. @throws DirectoryUnusable */

@@ -8,6 +8,7 @@ import type { ClusterStatus, LinkStatus } from '../../contract/status/status.js'
 import type { Pace } from '../common/time/pace.js';
 import type { NodeAddress } from '../control/node-protocol.js';
 import { canServe, isFit } from '../control/status/can-serve.js';
+import { OtherClusters } from '../control/status/other-clusters.js';
 import type { NodeFacts, StatusBoard } from '../control/status/status-board.js';
 import type { Router } from '../router/router.js';
 import type { RunningNode } from '../supervisor/running-node.js';
@@ -26,6 +27,7 @@ interface SeenCluster {
 }
 
 export class ClusterView {
+  readonly otherClusters = new OtherClusters();
   readonly #cluster: SeenCluster;
 
   constructor(cluster: SeenCluster) {
@@ -39,6 +41,7 @@ export class ClusterView {
     const status = {
       ...this.#cluster.board.status(facts, links),
       ...this.#cluster.others()?.describe(),
+      ...this.otherClusters.describe(),
       speed: this.#speed(),
     };
     const heldBackBy = this.#cluster.others()?.heldBackBy ?? [];

@@ -11,6 +11,8 @@ export interface HostsSpec {
   readonly self: string;
   /** A member from which this host learns the list. If it is given, this host never creates a cluster. */
   readonly join?: string;
+  /** The files with which the operator states that the cluster exists. With any of them, this host never creates a cluster. */
+  readonly statedBy?: readonly string[];
   /** Null: no secret is required. */
   readonly secret: string | null;
   /** Other secrets that a peer may prove. */

@@ -109,6 +109,11 @@ export interface HostStatus {
   readonly isReached: boolean;
 }
 
+export interface OtherCluster {
+  readonly clusterId: string;
+  readonly hosts: readonly string[];
+}
+
 export interface ClusterEvent extends LoggedEvent {
   /** Increases by 1 with each event of this cluster. */
   readonly sequence: number;
@@ -142,6 +147,8 @@ export interface ClusterStatus {
   readonly control?: readonly Endpoint[];
   /** Absent if all nodes run in one process, and in the status of older versions. */
   readonly hosts?: readonly HostStatus[];
+  /** Clusters with the same link secret whose hosts have just greeted this host. Absent if there are none. */
+  readonly otherClusters?: readonly OtherCluster[];
   readonly nodes: readonly NodeStatus[];
   /** One entry for each pair of nodes, `nodes.length` squared in total: row by row, including the diagonal. */
   readonly links: readonly LinkStatus[];

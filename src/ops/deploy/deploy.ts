@@ -12,7 +12,7 @@ import type { HostRow } from '../../cluster/control/status/host-states.js';
 import { type ConfigFiles, collectConfig } from './config-files.js';
 import { DeployError } from './deploy-error.js';
 import { checkHosts, type DeployTarget, type HostResult, onEachHost, variablesOf } from './deployment.js';
-import { healthIn, needOfHost, problemOfHost } from './host-health.js';
+import { canBeSpared, healthIn, needIn, problemOfHost } from './host-health.js';
 import { Packer } from './pack.js';
 import { collectProgram, type ProgramFiles } from './program-files.js';
 import { type Answers, RemoteHost } from './remote-host.js';
@@ -21,6 +21,7 @@ import {
   INSTALL_SCRIPT,
   LINK_SCRIPT,
   PROBE_SCRIPT,
+  ROLL_CALL_SCRIPT,
   START_SCRIPT,
   WAIT_SCRIPT,
 } from './scripts.js';
@@ -211,23 +212,29 @@ class Deployment {
   }
 
   async #restart(host: string): Promise<void> {
-    // During an election, no host can serve.
-    const rows = await this.#health(
-      host,
-      now => now.some(({ isLeader }) => isLeader) && needOfHost(now, host) === null,
-    );
-    const need = rows === null ? null : needOfHost(rows, host);
+    const need = await this.#needOf(host);
     if (need !== null) {
       throw new DeployError(
         'refused',
         `not restarted, because writes would stop: ${need}. Repair those hosts, and deploy again`,
       );
     }
-    if (rows === null && this.#probes.get(host)?.ready !== null)
-      this.#options.onProgress(host, 'its server does not tell whether the other hosts can serve');
     this.#options.onProgress(host, 'restarting: it runs another program or config');
     await this.#run(host, START_SCRIPT, { mode: 'restart' });
     await this.#confirm(host);
+  }
+
+  /** Returns why the majority needs the host, or null if it may stop. Another host may still catch up, so a refusal must last some seconds. */
+  async #needOf(host: string): Promise<string | null> {
+    const endMs = performance.now() + Math.min(this.#target.limitMs, HEALTH_WITHIN_MS);
+    for (; ; await delay(HEALTH_POLL_MS)) {
+      const rows = await this.#health(host, now => now.some(({ isLeader }) => isLeader));
+      if (rows === null && this.#probes.get(host)?.ready !== null)
+        this.#options.onProgress(host, 'its server does not tell whether the other hosts can serve');
+      if (rows === null || !canBeSpared(rows, host)) return null;
+      const need = needIn(await this.#run(host, ROLL_CALL_SCRIPT), rows, host);
+      if (need === null || performance.now() > endMs) return need;
+    }
   }
 
   /** The `ready` line only says that the host could serve once. */

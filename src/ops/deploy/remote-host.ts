@@ -98,6 +98,12 @@ export class RemoteHost {
     return [
       ...(sshConfig === null ? [] : ['-F', sshConfig]),
       ...option('BatchMode', 'yes'),
+      // Settings for interactive logins, which scp overrides too.
+      ...option('RemoteCommand', 'none'),
+      ...option('RequestTTY', 'no'),
+      ...option('PermitLocalCommand', 'no'),
+      ...option('ClearAllForwardings', 'yes'),
+      ...option('ForwardX11', 'no'),
       ...option('StrictHostKeyChecking', acceptNewHostKeys ? 'accept-new' : 'yes'),
       ...(knownHosts === null ? [] : option('UserKnownHostsFile', sshPath(knownHosts))),
       ...(identity === null ? [] : option('IdentityFile', sshPath(identity))),

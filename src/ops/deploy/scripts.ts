@@ -98,6 +98,18 @@ take_lock() {
   trap 'exit 3' HUP INT TERM
 }
 
+# Prints $1 as one word of the shell.
+quoted() { printf "'%s'" "$(printf '%s' "$1" | sed "s/'/'\\\\''/g")"; }
+
+# Chooses the program and the config for the next start, and installs the command for operators.
+link_release() {
+  ln -sfn "releases/$release" "$dir/current"
+  ln -sfn "configs/$config" "$dir/config"
+  mkdir -p "$dir/bin"
+  printf '#!/bin/sh\nexec %s %s "$@"\n' "$(quoted "$(command -v "$node")")" "$(quoted "$dir/current/$entry")" >"$dir/bin/raftkv"
+  chmod 700 "$dir/bin/raftkv"
+}
+
 stop_server() {
   find_server
   if [ -z "$pid" ]; then say was stopped; return 0; fi
@@ -138,8 +150,8 @@ tell_log() {
 `;
 
 /**
- * Reports what is installed and what is missing. The script changes nothing, except that it creates an upload folder if
- * `mode` is `upload` and something is missing. The answer `upload` names this folder.
+ * Reports what is installed and what is missing. The script changes nothing, unless `mode` is `upload`. It then stores
+ * a new address in the marker, and creates an upload folder if something is missing. The answer `upload` names this folder.
  */
 export const PROBE_SCRIPT = `${SHARED}
 main() {
@@ -151,6 +163,7 @@ main() {
   esac
   command -v tar >/dev/null || fail "there is no program tar"
   check_directory
+  if [ "$mode" = upload ] && [ -f "$marker" ] && [ "$found" != "$owner" ]; then printf '%s\\n' "$owner" >"$marker"; fi
   describe
   [ ! -d "$dir/configs/$config" ] || [ "$(hash_of "$dir/configs/$config" "$files")" = "$config" ] ||
     fail "the files in $dir/configs/$config were edited on this host. Make the change in the files next to your own config, and deploy again. To drop the change, delete that folder"
@@ -181,6 +194,20 @@ main() {
   say status "$("$node" "$dir/releases/$running_release/$entry" status "$dir/configs/$running_config/config.txt" --json </dev/null 2>/dev/null | tr -d '\\n')"
 }`;
 
+/** Asks the server whether its host may stop (`src/cli/serve/health-watch.ts`). */
+export const ROLL_CALL_SCRIPT = `${SHARED}
+main() {
+  find_server
+  case $running_release in 0.[0-6].*) say roll-call '{"code":"unsupported"}'; return 0 ;; esac
+  take_lock
+  rm -f "$health_file.roll-call"
+  touch "$health_file.may-stop" || fail "$dir/run takes no file: is the disk full?"
+  until_s=$(($(date +%s) + limit))
+  while [ ! -f "$health_file.roll-call" ] && [ "$(date +%s)" -le "$until_s" ]; do nap; done
+  [ ! -f "$health_file.roll-call" ] || say roll-call "$(cat "$health_file.roll-call")"
+  rm -f "$health_file.may-stop" "$health_file.roll-call"
+}`;
+
 /** Unpacks the uploaded archives beside the existing releases and configs. A running server is not affected. */
 export const INSTALL_SCRIPT = `${SHARED}
 unpack() {
@@ -205,8 +232,7 @@ export const LINK_SCRIPT = `${SHARED}
 main() {
   check_directory
   take_lock
-  ln -sfn "releases/$release" "$dir/current"
-  ln -sfn "configs/$config" "$dir/config"
+  link_release
 }`;
 
 /** Starts the server with the given release and config. A server that runs with others is stopped first, and any server if `mode` is `restart`. */
@@ -218,8 +244,7 @@ main() {
   find_server
   if [ "$mode" != restart ] && [ -n "$pid" ] && [ "$running_release $running_config" = "$release $config" ]; then say pid "$pid"; exit 0; fi
   stop_server
-  ln -sfn "releases/$release" "$dir/current"
-  ln -sfn "configs/$config" "$dir/config"
+  link_release
   : >>"$log"
   from=$(($(wc -c <"$log") + 1))
   rm -f "$ready_file" "$health_file"
@@ -227,7 +252,8 @@ main() {
   cd "$dir"
   detach=$(command -v setsid) || detach=
   $detach nohup "$node" "$dir/releases/$release/$entry" serve "$dir/configs/$config/config.txt" \\
-    --host "$host" \${member:+--join "$member"} --data "$dir/data" --ready-file "$ready_file" --health-file "$health_file" </dev/null >>"$log" 2>&1 &
+    --host "$host" \${member:+--join "$member"} --data "$dir/data" --exists-file "$dir/run/cluster-exists" \\
+    --ready-file "$ready_file" --health-file "$health_file" </dev/null >>"$log" 2>&1 &
   server=$!
   printf '%s\\n' "$(start_of "$server")" "$release" "$config" "$from" >"$dir/run/serve.started"
   echo "$server" >"$dir/run/serve.pid"

@@ -10,6 +10,7 @@
 
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import { canServe } from '../../cluster/control/status/can-serve.js';
+import { isDisputed } from '../../cluster/control/status/other-clusters.js';
 import { isDiskProblem } from '../../contract/status/node-health.js';
 import type { ClusterStatus } from '../../contract/status/status.js';
 import { clusterMetrics, METRICS_CONTENT_TYPE, metricsOfStart } from './cluster-metrics.js';
@@ -138,7 +139,7 @@ async function answer(request: IncomingMessage, source: MetricsSource): Promise<
 
 /** @param host undefined: all nodes run on this host */
 export function healthOf(cluster: ClusterStatus, host: string | undefined): Health {
-  const { leader, term, quorum, nodes, program } = cluster;
+  const { leader, term, quorum, nodes, program, otherClusters } = cluster;
   const up = nodes.filter(({ state }) => state === 'up').length;
   // An external program may have no leader.
   const needsLeader = program === undefined || nodes.some(({ raft }) => raft !== null);
@@ -157,9 +158,10 @@ export function healthOf(cluster: ClusterStatus, host: string | undefined): Heal
   const isStopped = cluster.speed === 0;
   const status = isStopped ? 'time-stopped' : running;
   const problems = sick.map(({ node, health }) => ({ node, ...health }));
+  const facts = { status, leader, term, quorum, nodesUp: up, problems };
   return {
-    isHealthy: !isStopped && isServing && !isReadOnly && takesClients,
-    facts: { status, leader, term, quorum, nodesUp: up, problems },
+    isHealthy: !isStopped && isServing && !isReadOnly && takesClients && !isDisputed(cluster),
+    facts: otherClusters === undefined ? facts : { ...facts, status: 'two-clusters', otherClusters },
   };
 }
 

@@ -5,6 +5,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { test } from 'uvu';
+import { OtherClusters } from '../../../src/cluster/control/status/other-clusters.js';
 import { HostGroup } from '../../../src/cluster/hosts/host-group.js';
 import type { HostsSpec } from '../../../src/cluster/runtime/hosts-spec.js';
 import type { Placement } from '../../../src/cluster/runtime/placement.js';
@@ -81,7 +82,12 @@ function runtimeOf(roster: Roster) {
       lastReport: () => null,
       routed: (messages: number, _dropped: number, host: string) => note('report', messages, host),
     },
-    view: { leader: () => 0, localFacts: (node: number) => ({ node }), localLink: () => ({}) },
+    view: {
+      otherClusters: new OtherClusters(),
+      leader: () => 0,
+      localFacts: (node: number) => ({ node }),
+      localLink: () => ({}),
+    },
     supervisor: {
       nodes: [0],
       describe: () => ({ state: state.thread }),

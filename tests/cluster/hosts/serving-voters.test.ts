@@ -1,7 +1,7 @@
 /** @module Tests that a node whose data was lost does not count as a voter until it has its vote again. */
 import * as assert from 'node:assert/strict';
 import { test } from 'uvu';
-import { hostRows, stopOf } from '../../../src/cluster/control/status/host-states.js';
+import { hostRows } from '../../../src/cluster/control/status/host-states.js';
 import { awaitVote } from '../../../src/cluster/library/await-loaded.js';
 import type { ClusterStatus } from '../../../src/contract/status/status.js';
 
@@ -38,9 +38,11 @@ async function waitsForVote(status: ClusterStatus): Promise<boolean> {
   return hasWaited;
 }
 
-test('with three voters, any host may stop', async () => {
-  const { needed, others } = stopOf(hostRows(statusWith()), 'a');
-  assert.deepEqual([needed, others], [2, 2]);
+test('three healthy nodes vote', async () => {
+  assert.deepEqual(
+    hostRows(statusWith()).map(row => row.servingVoters),
+    [1, 1, 1],
+  );
   assert.equal(await waitsForVote(statusWith()), false);
 });
 
@@ -49,8 +51,10 @@ for (const [who, reporter] of [
   ['the node itself', 1],
 ] as const) {
   test(`a node has no vote if only ${who} reports it as a learner`, async () => {
-    const { needed, others, sick } = stopOf(hostRows(statusWith(reporter)), 'a');
-    assert.deepEqual([needed, others, sick.map(({ name }) => name)], [2, 1, ['b']]);
+    assert.deepEqual(
+      hostRows(statusWith(reporter)).map(row => row.servingVoters),
+      [1, 0, 1],
+    );
     assert.equal(await waitsForVote(statusWith(reporter)), true);
   });
 }

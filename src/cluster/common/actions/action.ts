@@ -95,7 +95,9 @@ export interface Actions {
   readonly disk: Does<OnNode & { readonly fault: DiskFault }>;
   /** A request that concerns only this node. The result is the index of its last log entry at that moment. */
   readonly request: Does<
-    OnNode & { readonly request: Extract<ControlRequest, { kind: 'snapshot' | 'campaign' }> },
+    OnNode & {
+      readonly request: Extract<ControlRequest, { kind: 'snapshot' | 'campaign' | 'check-host-removal' }>;
+    },
     number
   >;
 

@@ -78,32 +78,3 @@ function problemOf(
     return phase === 'differs' ? `node ${node} has wrong data` : `node ${node} is ${phase}`;
   return leader === null ? 'no leader' : `node ${node} is cut off from the leader`;
 }
-
-/** What the stop of one host means for the majority. */
-export interface HostStop {
-  readonly needed: number;
-  /** Voters of the other hosts that can serve. */
-  readonly others: number;
-  /** The other hosts with a voter that cannot serve. */
-  readonly sick: readonly HostRow[];
-  /** False if the others are no majority even when all of them work, as with two hosts. */
-  readonly canBeSpared: boolean;
-}
-
-export function stopOf(rows: readonly HostRow[], host: string): HostStop {
-  const others = rows.filter(({ name }) => name !== host);
-  const sum = (list: readonly HostRow[], count: 'voters' | 'servingVoters'): number =>
-    list.reduce((total, row) => total + row[count], 0);
-  const needed = Math.floor(sum(rows, 'voters') / 2) + 1;
-  return {
-    needed,
-    others: sum(others, 'servingVoters'),
-    sick: others.filter(({ voters, servingVoters }) => servingVoters < voters),
-    canBeSpared: sum(others, 'voters') >= needed,
-  };
-}
-
-export function noMajorityWithout({ needed, others, sick }: HostStop): string {
-  const causes = sick.map(({ name, problem }) => `${name}: ${problem || 'not all of its voters can serve'}`);
-  return `a majority is ${needed} voters, and only ${others} on other hosts can serve${causes.length === 0 ? '' : ` (${causes.join('; ')})`}`;
-}
