@@ -71,6 +71,8 @@ export interface StartOptions {
   readonly folder?: string;
   /** Path of `main.js` in another build. */
   readonly build?: string;
+  /** Receives the server before it is ready. */
+  readonly onSpawn?: (server: Server) => void;
 }
 
 /**
@@ -98,6 +100,7 @@ export function startServer(args: readonly string[], options: StartOptions = {})
       return exited;
     },
   };
+  options.onSpawn?.(server);
   return new Promise((resolve, reject) => {
     const timer = setTimeout(() => {
       child.kill('SIGKILL');

@@ -14,6 +14,9 @@ const SEEDS = isLong ? 300 : 12;
 const VIOLATIONS: Readonly<Record<string, string>> = {
   'incarnation-without-log': 'incarnation-reused',
   'removed-by-greeting': 'stopped-without-entry',
+  'epoch-is-counter': 'epoch-reused',
+  'synced-end-unknown': 'two-histories',
+  'witness-unheard': 'two-histories',
   'cluster-forgotten': 'founded-twice',
 };
 
@@ -26,7 +29,7 @@ test('hosts join, leave, move and lose their disks, with one history and without
     for (const { kind } of steps) kinds.add(kind);
   }
   const expected =
-    'add end found lose-disk move-all readdress remove revert-disk revive-founders sleep upgrade wake';
+    'add damage-disk end found lose-disk move-all readdress remove revert-disk revive-founders sleep upgrade wake';
   assert.equal([...kinds].sort(), expected.split(' '));
 });
 

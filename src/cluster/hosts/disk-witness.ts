@@ -54,7 +54,7 @@ const INCARNATIONS_KEPT = 3;
 
 export class DiskWitness {
   readonly #clusterId: string;
-  readonly #file: WitnessFile | null;
+  #file: WitnessFile | null;
   readonly #onRefused: (node: number, refusal: Refusal) => void;
   readonly #sightings = new Map<RaftId, Sighting>();
   /** The last sightings of each other host. */
@@ -130,6 +130,13 @@ export class DiskWitness {
     this.#heard.set(host, sightings);
     this.#judge(`host ${host}`, sightings);
     this.#record([...claims, ...this.#claims.values()]);
+  }
+
+  /** Makes all sightings durable. Nothing is written afterwards. */
+  close(): void {
+    this.#record([...this.#claims.values()]);
+    this.#store(true);
+    this.#file = null;
   }
 
   #judge(witness: string, sightings: readonly Sighting[]): void {

@@ -126,6 +126,7 @@ export class HostCluster {
     const roster = new Roster({ config, founders, directory, self, hosts: () => this.#list });
     for (const node of roster.nodes) if (roster.hasLost(node)) this.#lost.add(node);
     this.#founded = { clusterId: directory.clusterId, roster };
+    for (const node of this.#lost) say?.(awaitsRebuildText(node, this.#level, 'lost'));
     this.#storeFirstList();
     // A crash may have come between the list and its nodes.
     this.#followList();
@@ -191,7 +192,7 @@ export class HostCluster {
       surroundings.witnessFile ?? null,
       (node, refusal) => {
         this.onRefused(node, refusal);
-        say?.(awaitsRebuildText(node, this.#level));
+        say?.(awaitsRebuildText(node, this.#level, 'refused'));
         this.onIdentity();
       },
     );

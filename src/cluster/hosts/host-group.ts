@@ -266,6 +266,7 @@ export class HostGroup implements OtherHosts {
     this.#running?.nodes.close();
     this.#running?.publisher.close();
     this.#running = null;
+    this.witness?.close();
     await this.#links.close();
   }
 

@@ -5,13 +5,14 @@
  */
 import { NODE_LIST_LEVEL } from '../../store/kv/level.js';
 
-export function awaitsRebuildText(node: number, level: number): string {
+export function awaitsRebuildText(node: number, level: number, files: 'lost' | 'refused'): string {
+  const cause = files === 'lost' ? 'are gone' : 'may lack what it has promised';
   const remedy =
     level >= NODE_LIST_LEVEL
       ? 'The host rebuilds the node as soon as a majority works without it, so start the hosts that are down'
       : `Below format level ${NODE_LIST_LEVEL}, stop this host, move its data directory aside, and start the host while a majority works without it`;
   return (
-    `node ${node} does not vote or serve, because its files may lack what it has promised. ${remedy}. ` +
+    `node ${node} does not vote or serve, because its files ${cause}. ${remedy}. ` +
     'If no majority can return, save the newest data with raftkv backup --data, and restore it'
   );
 }

@@ -13,6 +13,8 @@ export type HostViolationKind =
   /** Two nodes of one cluster id have applied different entries at an index. */
   | 'two-histories'
   | 'founded-twice'
+  /** Two starts of a node have the same identity, so one can get the replies of the other. */
+  | 'epoch-reused'
   /** A node has begun with an empty disk under an incarnation that has run before. */
   | 'incarnation-reused'
   /** A host has stopped a node or moved its files, and no committed entry says so. */
@@ -46,6 +48,7 @@ export class HostChecks {
   readonly harmed = new Set<RaftId>();
   #clusterId: string | null = null;
   readonly #history = new Map<number, string>();
+  readonly #starts = new Set<string>();
   readonly #begun = new Set<RaftId>();
 
   entered(address: string, clusterId: string): void {
@@ -58,6 +61,12 @@ export class HostChecks {
     if (this.#begun.has(id))
       throw new HostViolation('incarnation-reused', `${address} starts ${nameOf(id)} without its data`);
     this.#begun.add(id);
+  }
+
+  started({ id }: Member, epoch: number): void {
+    const start = `${nameOf(id)} with epoch ${epoch}`;
+    if (this.#starts.has(start)) throw new HostViolation('epoch-reused', `${start} starts a second time`);
+    this.#starts.add(start);
   }
 
   refused(id: RaftId | undefined, reason: string): void {

@@ -4,6 +4,8 @@
  * @module
  */
 
+import type { DiskImage } from './disk-damage.js';
+import { readWholeFile } from '../../store/storage/disk/disk.js';
 import {
   CLUSTER_FILE,
   type ClusterFile,
@@ -11,7 +13,7 @@ import {
   parseClusterFile,
 } from '../../cluster/data/cluster-file.js';
 import type { DirectoryFiles } from '../../cluster/data/directory-files.js';
-import type { WitnessFile } from '../../cluster/data/witness-file.js';
+import { WITNESS_FILE, type WitnessFile } from '../../cluster/data/witness-file.js';
 import { MemoryDisk } from '../../store/storage/disk/memory-disk.js';
 
 export class HostDisk implements DirectoryFiles {
@@ -77,22 +79,32 @@ export class HostDisk implements DirectoryFiles {
   copy(): HostDisk {
     const copy = new HostDisk();
     copy.#clusterFile = this.#clusterFile;
-    for (const [node, disk] of this.#nodes) copyFiles(disk, copy.diskOf(node));
-    copy.witnessFile.write(this.#witness, true);
+    copy.putImage(this.image());
     return copy;
   }
-}
 
-function copyFiles(from: MemoryDisk, to: MemoryDisk): void {
-  for (const name of from.list()) {
-    const source = from.open(name, 'bulk');
-    const bytes = new Uint8Array(source.size());
-    source.read(bytes, 0);
-    source.close();
-    const target = to.create(name, 'bulk');
-    target.write(bytes, 0);
-    target.syncNow();
-    target.close();
+  /** Returns all files but the cluster file. */
+  image(): DiskImage {
+    const image = new Map([[WITNESS_FILE, this.#witness]]);
+    for (const [node, disk] of this.#nodes) {
+      for (const name of disk.list()) image.set(`node-${node}/${name}`, readWholeFile(disk, name));
+    }
+    return image;
   }
-  to.syncDirectory();
+
+  /** Replaces all files but the cluster file, durably. */
+  putImage(image: DiskImage): void {
+    this.witnessFile.write(image.get(WITNESS_FILE) ?? new Uint8Array(0), true);
+    this.#nodes.clear();
+    for (const [path, bytes] of image) {
+      const [, node, name] = /^node-(\d+)\/(.*)/.exec(path) ?? [];
+      if (name === undefined) continue;
+      const disk = this.diskOf(Number(node));
+      const file = disk.create(name, 'bulk');
+      file.write(bytes, 0);
+      file.syncNow();
+      file.close();
+      disk.syncDirectory();
+    }
+  }
 }

@@ -22,6 +22,8 @@ const ELECTION_TICKS = 8;
 const HEARTBEAT_TICKS = 2;
 /** Small enough that a new or sleeping node often gets the list in a snapshot. */
 const LIMITS = { snapshotLogEntries: 30, logTailEntries: 5 };
+/** Small enough that a log often has several segments. */
+const SEGMENT_BYTES = 4096;
 
 export interface HostNodeParts {
   readonly member: Member;
@@ -72,9 +74,11 @@ export class HostNode {
       raftId,
       format: level,
       initialMembers,
+      segmentBytes: SEGMENT_BYTES,
       chance: random.unit(),
     });
     this.storage = storage;
+    checks.started(member, storage.recovery.epoch);
     this.machine = loadMachine(storage, level);
     const times = { tickMs: TICK_MS, electionTicks: ELECTION_TICKS, heartbeatTicks: HEARTBEAT_TICKS };
     this.driver = new NodeDriver(

@@ -1,9 +1,10 @@
 /**
- * Simulates the life of a cluster's hosts from a seed: joins, removals, new addresses, lost disks, old copies of a disk, an upgrade, and
+ * Simulates the life of a cluster's hosts from a seed: joins, removals, new addresses, lost and damaged disks, old copies of a disk, an upgrade, and
  * hosts that sleep through several of these. Power losses and cut links come at random times.
  *
  * @module
  */
+import { drawDiskTrial, runDiskTrial } from './disk-trial.js';
 import { HOST_LIST_LEVEL } from '../../store/kv/level.js';
 import { pick } from '../random.js';
 import { HostViolation } from './host-checks.js';
@@ -66,6 +67,7 @@ class Story {
       for (let step = this.room.random.below(MOST_STEPS); step >= 0; step--) this.#anyChange();
       this.#wake();
     }
+    this.#damageDisk();
     this.#step('end', null, () => this.#checkWrites());
   }
 
@@ -142,6 +144,14 @@ class Story {
       changes.filter(([, isSafe]) => isSafe),
     );
     this.#step(kind, machine, work);
+  }
+
+  #damageDisk(): void {
+    const { room } = this;
+    const operator = this.#operator;
+    const victim = pick(room.random, operator.members);
+    const trial = drawDiskTrial(room.random);
+    this.#step('damage-disk', victim, () => operator.withoutFaults(() => runDiskTrial(room, operator, victim, trial)));
   }
 
   #checkWrites(): void {

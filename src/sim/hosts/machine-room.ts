@@ -110,10 +110,12 @@ export class MachineRoom implements HostWorld {
     }
   }
 
-  stop(machine: Machine): void {
+  /** A crash ends only the server, so the disk keeps what is not synced. A clean stop also switches the machine off. */
+  stop(machine: Machine, end: 'power cut' | 'crash' | 'clean stop' = 'power cut'): void {
     machine.isEnabled = false;
     machine.server?.stop();
-    machine.disk.losePower();
+    if (end === 'clean stop') machine.server?.closeFiles();
+    if (end !== 'crash') machine.disk.losePower();
   }
 
   /** Cuts these hosts off from all others. */

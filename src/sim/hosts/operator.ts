@@ -168,7 +168,7 @@ export class Operator {
     for (const { member } of machine.server?.nodes.values() ?? []) room.checks.harmed.add(member.id);
     if (room.random.chance(0.6)) this.loseDisk(machine);
     else this.settle();
-    this.#withoutFaults(() => {
+    this.withoutFaults(() => {
       room.stop(machine);
       room.run(GREETINGS_MS / 4);
       machine.disk = copy;
@@ -186,7 +186,7 @@ export class Operator {
       machine.disk = new HostDisk();
       room.start(machine);
     };
-    this.#withoutFaults(() => {
+    this.withoutFaults(() => {
       for (const machine of removed) wipe(machine);
       room.run(GREETINGS_MS);
       room.isolate([first, ...removed].map(({ address }) => address));
@@ -210,7 +210,7 @@ export class Operator {
     }
   }
 
-  #withoutFaults(work: () => void): void {
+  withoutFaults(work: () => void): void {
     this.#room.hasFaults = false;
     this.#room.run(GREETINGS_MS / 4);
     this.settle();

@@ -107,6 +107,11 @@ export class SimulatedHost {
     this.dropLinks();
   }
 
+  closeFiles(): void {
+    for (const { storage } of this.nodes.values()) storage.close();
+    this.cluster.witness?.close();
+  }
+
   dropLinks(): void {
     for (const address of [...this.#links.keys()]) this.#unlink(address);
   }

@@ -1,0 +1,75 @@
+/**
+ * Damages the files of one stopped host, and lets the cluster recover without an operator.
+ *
+ * @module
+ */
+import { pick, type Random } from '../random.js';
+import { DAMAGES, type Damage, type DiskImage, damaged, type FileKind, filesOf } from './disk-damage.js';
+import type { Machine, MachineRoom } from './machine-room.js';
+import type { Operator } from './operator.js';
+
+/** The kinds of files that a simulated host has, and whose repair needs no socket. */
+export const SIMULATED_FILES = ['meta', 'synced', 'newest segment', 'older segment', 'snapshot', 'witness', 'node directory'] as const satisfies readonly FileKind[];
+
+/** Their older copy is from after the stop of the lagging hosts, so only the other files of the host can expose it. */
+export const RECENTLY_COPIED: readonly FileKind[] = ['synced', 'newest segment', 'node directory'];
+
+const WRITES = 4;
+/** Long enough for the hosts to greet each other and to elect a leader. */
+const ELECTION_MS = 5_000;
+
+export interface DiskTrial {
+  readonly file: FileKind;
+  readonly damage: Damage;
+  readonly end: 'clean stop' | 'crash';
+  /** Whether a minority misses the last writes, and is alone with the damaged host at first. */
+  readonly hasLaggards: boolean;
+}
+
+export function drawDiskTrial(random: Random): DiskTrial {
+  const file = pick(random, ['whole disk', 'newest segment', pick(random, SIMULATED_FILES)] as const);
+  return {
+    file,
+    damage: file === 'whole disk' ? 'older copy' : pick(random, DAMAGES),
+    end: pick(random, ['clean stop', 'crash'] as const),
+    hasLaggards: random.chance(0.7),
+  };
+}
+
+/** All members must be awake. @returns what the damaged host has said before the hosts with all writes returned */
+export function runDiskTrial(room: MachineRoom, operator: Operator, victim: Machine, trial: DiskTrial): readonly string[] {
+  const others = operator.members.filter(machine => machine !== victim);
+  const laggards = trial.hasLaggards ? others.slice(0, Math.floor(others.length / 2)) : [];
+  const early = trial.damage === 'older copy' ? takeEarlyImage(room, operator, victim) : new Map();
+  for (const machine of laggards) room.stop(machine, trial.end);
+  awaitWrites(room);
+  const recent = victim.disk.image();
+  awaitWrites(room);
+  room.until(`${victim.address} has its ${trial.file}`, () => filesOf(victim.disk.image(), trial.file).length > 0);
+
+  for (const { member } of victim.server?.nodes.values() ?? []) room.checks.harmed.add(member.id);
+  room.stop(victim, trial.end);
+  for (const machine of trial.hasLaggards ? others : []) room.stop(machine);
+  const older = RECENTLY_COPIED.includes(trial.file) ? recent : early;
+  victim.disk.putImage(damaged(victim.disk.image(), { ...trial, older, share: room.random.unit() }));
+
+  for (const machine of [victim, ...laggards]) room.start(machine);
+  room.run(ELECTION_MS);
+  const said = [...(victim.server?.said ?? [])];
+  operator.settle();
+  return said;
+}
+
+/** Afterwards all hosts have seen a later start of the victim, or only later entries. */
+function takeEarlyImage(room: MachineRoom, operator: Operator, victim: Machine): DiskImage {
+  const image = victim.disk.image();
+  if (room.random.chance(0.5)) room.stop(victim);
+  operator.settle();
+  room.run(ELECTION_MS);
+  return image;
+}
+
+function awaitWrites(room: MachineRoom): void {
+  const count = room.acknowledged.length + WRITES;
+  room.until('writes succeed', () => room.acknowledged.length >= count);
+}

@@ -1,0 +1,194 @@
+/**
+ * Crosses every kind of file with every kind of damage, on one of three real hosts.
+ *
+ * A cell takes seconds, so a usual run takes a sample. `RAFTKV_TEST_CELLS` is a regular expression that selects cells by name, and `.` runs all
+ * of them. `tests/sim/disk-trials.test.ts` always runs all cells of the files that a simulated host has.
+ *
+ * @module
+ */
+import { spawnSync } from 'node:child_process';
+import { rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { test } from 'uvu';
+import * as assert from 'uvu/assert';
+import { DAMAGES, type DiskImage, damaged, FILE_KINDS, filesOf } from '../../src/sim/hosts/disk-damage.js';
+import { type DiskTrial, RECENTLY_COPIED } from '../../src/sim/hosts/disk-trial.js';
+import { NEWEST_LEVEL } from '../../src/store/kv/level.js';
+import { RealDisk } from '../../src/store/storage/disk/real-disk.js';
+import { MetaFile } from '../../src/store/storage/meta-file.js';
+import { UndeliveredFile } from '../../src/store/storage/undelivered-file.js';
+import { freePorts } from '../helpers/free-ports.js';
+import { isLong } from '../helpers/long-form.js';
+import { releasedBuild } from '../helpers/released-build.js';
+import { ALL, ThreeHosts } from './three-hosts.js';
+
+const PORT = await freePorts(10);
+const [KEEPER, VICTIM, LAGGARD] = ALL;
+const MIB = 1024 * 1024;
+const WAITS = /does not vote or serve|disk-full|waits? for a (leader to|majority)/;
+
+type Cell = Omit<DiskTrial, 'damage'> & { readonly damage: DiskTrial['damage'] | 'full' };
+
+const CELLS: readonly Cell[] = [
+  ...FILE_KINDS.flatMap(file => DAMAGES.map(damage => ({ file, damage }))),
+  { file: 'whole disk', damage: 'full' } as const,
+].flatMap(harm => (['clean stop', 'crash'] as const).flatMap(end => [false, true].map(hasLaggards => ({ ...harm, end, hasLaggards }))));
+
+const nameOf = ({ file, damage, end, hasLaggards }: Cell): string => `${file}: ${damage}, ${end}, ${hasLaggards ? 'a' : 'no'} lagging peer`;
+
+function isSelected(cell: Cell, at: number): boolean {
+  const pattern = process.env.RAFTKV_TEST_CELLS;
+  if (pattern !== undefined) return new RegExp(pattern).test(nameOf(cell));
+  return /^(newest segment: cut|whole disk: older copy), crash, a/.test(nameOf(cell)) || (isLong && at % 19 === 0);
+}
+
+async function withHosts(use: (hosts: ThreeHosts) => Promise<void>, build?: string): Promise<void> {
+  const hosts = new ThreeHosts(PORT);
+  try {
+    for (const host of ALL) hosts.launch(host, build);
+    await hosts.settle();
+    await use(hosts);
+  } finally {
+    await hosts.close();
+  }
+}
+
+/** Writes until the victim has another file of this kind. */
+async function grow(hosts: ThreeHosts, { file }: Cell): Promise<void> {
+  if (file !== 'snapshot' && file !== 'older segment' && file !== 'state-hashes') return;
+  const found = (): string => filesOf(hosts.image(VICTIM), file).join();
+  const before = file === 'state-hashes' ? '' : found();
+  await hosts.until(`another ${file}`, async () => {
+    if (file === 'older segment') await hosts.ask(VICTIM, 'SET', 'large', 'x'.repeat(MIB));
+    else await hosts.write(VICTIM, 10);
+    return ![before, ''].includes(found());
+  });
+}
+
+/** Stops the victim. If the cell needs the file `undelivered`, writes it as a stop with an unresolved pop does. */
+async function stopVictim(hosts: ThreeHosts, { file, end }: Cell, others: readonly number[]): Promise<DiskImage> {
+  await hosts.end([VICTIM, ...others], end === 'crash' ? 'SIGKILL' : 'SIGTERM');
+  if (file === 'undelivered') {
+    const disk = new RealDisk(join(hosts.dataOf(VICTIM), `node-${VICTIM}`));
+    const meta = MetaFile.read(disk)?.meta;
+    assert.ok(meta);
+    new UndeliveredFile(disk, meta, meta.starts, []).write({ epoch: meta.starts, waits: [1] });
+  }
+  return hosts.image(VICTIM);
+}
+
+/** Starts the victim, at first only beside the laggard. It must serve, or say why it waits. */
+async function returnVictim(hosts: ThreeHosts, { hasLaggards }: Cell): Promise<void> {
+  hosts.launch(VICTIM);
+  if (!hasLaggards) return;
+  hosts.launch(LAGGARD);
+  await hosts.until('the damaged host serves or says why it waits', async () => WAITS.test(hosts.said(VICTIM)) || hosts.tryWrite(VICTIM));
+  await hosts.tryWrite(LAGGARD);
+  hosts.launch(KEEPER);
+}
+
+async function returnOnFullDisk(hosts: ThreeHosts, cell: Cell, image: DiskImage): Promise<void> {
+  const data = hosts.dataOf(VICTIM);
+  if (spawnSync('mount', ['-t', 'tmpfs', '-o', 'size=4m,mode=700', 'tmpfs', data]).status !== 0) {
+    process.stdout.write('skipped: mounting a small file system needs root\n');
+    return;
+  }
+  try {
+    hosts.putImage(VICTIM, image);
+    assert.throws(() => writeFileSync(join(data, 'filler'), Buffer.alloc(4 * MIB)), /ENOSPC/);
+    await returnVictim(hosts, cell);
+    await hosts.until('the full host says so', async () => {
+      await hosts.ask(KEEPER, 'SET', 'large', 'x'.repeat(MIB / 128));
+      return hosts.said(VICTIM).includes('disk-full');
+    });
+    rmSync(join(data, 'filler'));
+    await hosts.settle();
+  } finally {
+    spawnSync('umount', ['-l', data]);
+  }
+}
+
+async function runCell(hosts: ThreeHosts, cell: Cell): Promise<void> {
+  const { file, damage, hasLaggards } = cell;
+  await grow(hosts, cell);
+  let older: DiskImage = new Map();
+  if (damage === 'older copy') {
+    older = await stopVictim(hosts, cell, []);
+    hosts.launch(VICTIM);
+    await hosts.settle();
+    await grow(hosts, cell);
+    await awaitReports(hosts, LAGGARD, VICTIM);
+  }
+  if (hasLaggards) await hosts.end([LAGGARD], 'SIGKILL');
+  if (RECENTLY_COPIED.includes(file)) older = hosts.image(VICTIM);
+  await hosts.write(VICTIM, 20);
+  if (file === 'node directory') await awaitReports(hosts, VICTIM, KEEPER);
+  const image = await stopVictim(hosts, cell, hasLaggards ? [KEEPER] : []);
+  assert.ok(filesOf(image, file).length > 0, `the host has no ${file}`);
+  if (damage === 'full') return returnOnFullDisk(hosts, cell, image);
+  hosts.putImage(VICTIM, damaged(image, { file, damage, older, share: 0.6 }));
+  await returnVictim(hosts, cell);
+  await hosts.settle();
+  assert.is(hosts.keptAside(VICTIM).length, hosts.said(VICTIM).includes('is being rebuilt') ? 1 : 0);
+  assert.equal([hosts.keptAside(KEEPER), hosts.keptAside(LAGGARD)], [[], []]);
+}
+
+/** Waits until `host` has two further reports of `node`. */
+async function awaitReports(hosts: ThreeHosts, host: number, node: number): Promise<void> {
+  const seen = new Set<number | undefined>();
+  await hosts.until('the hosts exchange reports', async () => {
+    await hosts.tryWrite(node);
+    return seen.add((await hosts.status(host))?.nodes[node]?.raft?.applied).size > 2;
+  });
+}
+
+for (const cell of CELLS.filter(isSelected)) test(nameOf(cell), () => withHosts(hosts => runCell(hosts, cell)));
+
+const story = process.env.RAFTKV_TEST_CELLS === undefined ? test : test.skip;
+
+story('after a crash of all hosts in a write, two of them serve, and each logs its truncation', () =>
+  withHosts(async hosts => {
+    await hosts.end(ALL, 'SIGKILL');
+    for (const host of ALL) {
+      const image = hosts.image(host);
+      const log = image.get(filesOf(image, 'newest segment').join());
+      log?.set([40, 0, 0, 0, 1, 0xa7], log.findLastIndex(byte => byte !== 0) + 1);
+      hosts.putImage(host, image);
+    }
+    for (const host of [0, 1]) hosts.launch(host);
+    await hosts.settle([0, 1]);
+    for (const host of [0, 1]) assert.match(hosts.said(host), /never durable were cut .*file wal-0+1\.log, offset \d+/);
+    assert.equal(ALL.flatMap(host => hosts.keptAside(host)), []);
+  }),
+);
+
+const released = isLong ? releasedBuild('4d31698') : null;
+(released === null ? test.skip : story)('an upgrade from format level 9 with a host down and a downgrade between rebuilds no node', () =>
+  withHosts(async hosts => {
+    const restart = async (host: number, up: readonly number[], build?: string): Promise<void> => {
+      await hosts.end([host], 'SIGTERM');
+      hosts.launch(host, build);
+      await hosts.settle(up);
+    };
+    await hosts.end([2], 'SIGKILL');
+    const before = hosts.image(2);
+    await restart(0, [0, 1]);
+    await restart(1, [0, 1]);
+    await restart(0, [0, 1], released ?? '');
+    await hosts.write(0, 200);
+    await restart(0, [0, 1]);
+    await restart(2, ALL, released ?? '');
+    assert.is((await hosts.status(0))?.level, 9);
+    await restart(2, ALL);
+    await hosts.until('the format level rises', async () => (await hosts.status(0))?.level === NEWEST_LEVEL);
+    await restart(1, ALL);
+    assert.equal(ALL.flatMap(host => hosts.keptAside(host)), []);
+
+    await hosts.end([2], 'SIGKILL');
+    hosts.putImage(2, before);
+    await restart(2, ALL);
+    assert.is(hosts.keptAside(2).length, 1, 'an image from before the upgrade is out of date');
+  }, released ?? ''),
+);
+
+test.run();

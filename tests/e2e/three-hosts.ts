@@ -1,0 +1,130 @@
+/**
+ * Three hosts as real processes, whose files a test reads and replaces.
+ *
+ * @module
+ */
+import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import * as assert from 'uvu/assert';
+import { connect, plain } from '../../src/base/client/index.js';
+import type { ClusterStatus } from '../../src/contract/status/status.js';
+import type { DiskImage } from '../../src/sim/hosts/disk-damage.js';
+import { eventually, type Server, startServer, type Workspace, workspace } from '../helpers/serve.js';
+
+export const ALL = [0, 1, 2] as const;
+const WITHIN_MS = 45_000;
+const DATA_FILE = /^(cluster\.json|witness|node-\d+\/[^/]+)$/;
+const addressOf = (host: number): string => `127.0.0.${host + 1}`;
+
+export class ThreeHosts {
+  readonly #port: number;
+  readonly #space: Workspace;
+  readonly #servers = new Map<number, Server>();
+  readonly #acknowledged: string[] = [];
+  #writes = 0;
+
+  constructor(port: number) {
+    this.#port = port;
+    this.#space = workspace(1, port, [`servers: ${ALL.map(addressOf).join(' ')}`, 'snapshot_entries: 100']);
+  }
+
+  dataOf(host: number): string {
+    return join(this.#space.folder, `host-${host}`);
+  }
+
+  /** Does not wait until the host is ready. @param build `main.js` of another version */
+  launch(host: number, build?: string): void {
+    startServer([this.#space.config, '--host', addressOf(host), '--data', this.dataOf(host)], {
+      environment: { RAFTKV_LINK_SECRET: 'the-Secret-of-the-hosts' },
+      onSpawn: server => this.#servers.set(host, server),
+      ...(build === undefined ? {} : { build }),
+    }).catch(() => {});
+  }
+
+  async end(hosts: readonly number[], signal: NodeJS.Signals): Promise<void> {
+    await Promise.all(hosts.map(host => this.#servers.get(host)?.end(signal)));
+  }
+
+  /** The output of the host's last run. */
+  said(host: number): string {
+    return this.#servers.get(host)?.output() ?? '';
+  }
+
+  async until(what: string, isDone: () => boolean | Promise<boolean>): Promise<void> {
+    await eventually(what, WITHIN_MS, async () => (await isDone()) || undefined).catch((error: Error) => {
+      throw new Error([error.message, ...ALL.map(host => `host ${host}: ${this.said(host)}`)].join('\n'));
+    });
+  }
+
+  /** Returns undefined after an error. */
+  async ask(host: number, ...words: readonly string[]): Promise<unknown> {
+    const client = await connect({ host: addressOf(host), port: this.#port, timeoutMs: 5_000 }).catch(() => null);
+    const outcome = await client?.execute(words);
+    client?.close();
+    return outcome?.kind === 'ok' ? plain(outcome.reply) : undefined;
+  }
+
+  async status(host: number): Promise<ClusterStatus | null> {
+    return JSON.parse(String((await this.ask(host, 'RAFT', 'STATUS')) ?? null)) as ClusterStatus | null;
+  }
+
+  /** Each write has another reply, so the reply of another request shows. */
+  async tryWrite(host: number): Promise<boolean> {
+    const serial = ++this.#writes;
+    const reply = await this.ask(host, 'INCRBY', `key-${serial}`, String(serial));
+    if (reply === undefined) return false;
+    assert.is(reply, serial, 'the reply belongs to another request');
+    this.#acknowledged.push(`key-${serial}`);
+    return true;
+  }
+
+  async write(host: number, count: number): Promise<void> {
+    for (let done = 0; done < count; done++) await this.until(`host ${host} takes a write`, () => this.tryWrite(host));
+  }
+
+  /** Waits until these hosts take writes and vote, and checks that each has all acknowledged writes. */
+  async settle(hosts: readonly number[] = ALL): Promise<void> {
+    await Promise.all(hosts.map(host => this.write(host, 1)));
+    for (const host of hosts) {
+      await this.until(`host ${host} votes`, async () => {
+        const raft = (await this.status(host))?.nodes.find(({ node }) => node === host)?.raft;
+        return /^ready/m.test(this.said(host)) && raft?.learners.length === 0 && !raft.joint;
+      });
+      await this.until(`host ${host} reads`, async () => {
+        const found = await this.ask(host, 'EXISTS', ...this.#acknowledged);
+        if (found !== undefined) assert.is(found, this.#acknowledged.length, 'acknowledged writes are lost');
+        return found !== undefined;
+      });
+    }
+  }
+
+  /** The directories with the files of rebuilt nodes. */
+  keptAside(host: number): readonly string[] {
+    return readdirSync(this.dataOf(host)).filter(name => /^node-\d+\.damaged-/.test(name));
+  }
+
+  /** A running host is frozen meanwhile, as for the snapshot of a volume. */
+  image(host: number): DiskImage {
+    const child = this.#servers.get(host)?.child;
+    child?.kill('SIGSTOP');
+    const data = this.dataOf(host);
+    const paths = readdirSync(data, { recursive: true, encoding: 'utf8' }).filter(path => DATA_FILE.test(path) && !/\.(tmp|new)$/.test(path) && existsSync(join(data, path)));
+    const image = new Map(paths.map(path => [path, readFileSync(join(data, path))]));
+    child?.kill('SIGCONT');
+    return image;
+  }
+
+  putImage(host: number, image: DiskImage): void {
+    const data = this.dataOf(host);
+    for (const name of readdirSync(data)) rmSync(join(data, name), { recursive: true });
+    for (const [path, bytes] of image) {
+      mkdirSync(dirname(join(data, path)), { recursive: true, mode: 0o700 });
+      writeFileSync(join(data, path), bytes, { mode: 0o600 });
+    }
+  }
+
+  async close(): Promise<void> {
+    await this.end(ALL, 'SIGKILL');
+    this.#space.remove();
+  }
+}
