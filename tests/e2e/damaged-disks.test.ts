@@ -32,14 +32,21 @@ type Cell = Omit<DiskTrial, 'damage'> & { readonly damage: DiskTrial['damage'] |
 const CELLS: readonly Cell[] = [
   ...FILE_KINDS.flatMap(file => DAMAGES.map(damage => ({ file, damage }))),
   { file: 'whole disk', damage: 'full' } as const,
-].flatMap(harm => (['clean stop', 'crash'] as const).flatMap(end => [false, true].map(hasLaggards => ({ ...harm, end, hasLaggards }))));
+].flatMap(harm =>
+  (['clean stop', 'crash'] as const).flatMap(end =>
+    [false, true].map(hasLaggards => ({ ...harm, end, hasLaggards })),
+  ),
+);
 
-const nameOf = ({ file, damage, end, hasLaggards }: Cell): string => `${file}: ${damage}, ${end}, ${hasLaggards ? 'a' : 'no'} lagging peer`;
+const nameOf = ({ file, damage, end, hasLaggards }: Cell): string =>
+  `${file}: ${damage}, ${end}, ${hasLaggards ? 'a' : 'no'} lagging peer`;
 
 function isSelected(cell: Cell, at: number): boolean {
   const pattern = process.env.RAFTKV_TEST_CELLS;
   if (pattern !== undefined) return new RegExp(pattern).test(nameOf(cell));
-  return /^(newest segment: cut|whole disk: older copy), crash, a/.test(nameOf(cell)) || (isLong && at % 19 === 0);
+  return (
+    /^(newest segment: cut|whole disk: older copy), crash, a/.test(nameOf(cell)) || (isLong && at % 19 === 0)
+  );
 }
 
 async function withHosts(use: (hosts: ThreeHosts) => Promise<void>, build?: string): Promise<void> {
@@ -66,7 +73,11 @@ async function grow(hosts: ThreeHosts, { file }: Cell): Promise<void> {
 }
 
 /** Stops the victim. If the cell needs the file `undelivered`, writes it as a stop with an unresolved pop does. */
-async function stopVictim(hosts: ThreeHosts, { file, end }: Cell, others: readonly number[]): Promise<DiskImage> {
+async function stopVictim(
+  hosts: ThreeHosts,
+  { file, end }: Cell,
+  others: readonly number[],
+): Promise<DiskImage> {
   await hosts.end([VICTIM, ...others], end === 'crash' ? 'SIGKILL' : 'SIGTERM');
   if (file === 'undelivered') {
     const disk = new RealDisk(join(hosts.dataOf(VICTIM), `node-${VICTIM}`));
@@ -82,7 +93,10 @@ async function returnVictim(hosts: ThreeHosts, { hasLaggards }: Cell): Promise<v
   hosts.launch(VICTIM);
   if (!hasLaggards) return;
   hosts.launch(LAGGARD);
-  await hosts.until('the damaged host serves or says why it waits', async () => WAITS.test(hosts.said(VICTIM)) || hosts.tryWrite(VICTIM));
+  await hosts.until(
+    'the damaged host serves or says why it waits',
+    async () => WAITS.test(hosts.said(VICTIM)) || hosts.tryWrite(VICTIM),
+  );
   await hosts.tryWrite(LAGGARD);
   hosts.launch(KEEPER);
 }
@@ -142,7 +156,8 @@ async function awaitReports(hosts: ThreeHosts, host: number, node: number): Prom
   });
 }
 
-for (const cell of CELLS.filter(isSelected)) test(nameOf(cell), () => withHosts(hosts => runCell(hosts, cell)));
+for (const cell of CELLS.filter(isSelected))
+  test(nameOf(cell), () => withHosts(hosts => runCell(hosts, cell)));
 
 const story = process.env.RAFTKV_TEST_CELLS === undefined ? test : test.skip;
 
@@ -157,38 +172,50 @@ story('after a crash of all hosts in a write, two of them serve, and each logs i
     }
     for (const host of [0, 1]) hosts.launch(host);
     await hosts.settle([0, 1]);
-    for (const host of [0, 1]) assert.match(hosts.said(host), /never durable were cut .*file wal-0+1\.log, offset \d+/);
-    assert.equal(ALL.flatMap(host => hosts.keptAside(host)), []);
+    for (const host of [0, 1])
+      assert.match(hosts.said(host), /never durable were cut .*file wal-0+1\.log, offset \d+/);
+    assert.equal(
+      ALL.flatMap(host => hosts.keptAside(host)),
+      [],
+    );
   }),
 );
 
 const released = isLong ? releasedBuild('4d31698') : null;
-(released === null ? test.skip : story)('an upgrade from format level 9 with a host down and a downgrade between rebuilds no node', () =>
-  withHosts(async hosts => {
-    const restart = async (host: number, up: readonly number[], build?: string): Promise<void> => {
-      await hosts.end([host], 'SIGTERM');
-      hosts.launch(host, build);
-      await hosts.settle(up);
-    };
-    await hosts.end([2], 'SIGKILL');
-    const before = hosts.image(2);
-    await restart(0, [0, 1]);
-    await restart(1, [0, 1]);
-    await restart(0, [0, 1], released ?? '');
-    await hosts.write(0, 200);
-    await restart(0, [0, 1]);
-    await restart(2, ALL, released ?? '');
-    assert.is((await hosts.status(0))?.level, 9);
-    await restart(2, ALL);
-    await hosts.until('the format level rises', async () => (await hosts.status(0))?.level === NEWEST_LEVEL);
-    await restart(1, ALL);
-    assert.equal(ALL.flatMap(host => hosts.keptAside(host)), []);
+(released === null ? test.skip : story)(
+  'an upgrade from format level 9 with a host down and a downgrade between rebuilds no node',
+  () =>
+    withHosts(async hosts => {
+      const restart = async (host: number, up: readonly number[], build?: string): Promise<void> => {
+        await hosts.end([host], 'SIGTERM');
+        hosts.launch(host, build);
+        await hosts.settle(up);
+      };
+      await hosts.end([2], 'SIGKILL');
+      const before = hosts.image(2);
+      await restart(0, [0, 1]);
+      await restart(1, [0, 1]);
+      await restart(0, [0, 1], released ?? '');
+      await hosts.write(0, 200);
+      await restart(0, [0, 1]);
+      await restart(2, ALL, released ?? '');
+      assert.is((await hosts.status(0))?.level, 9);
+      await restart(2, ALL);
+      await hosts.until(
+        'the format level rises',
+        async () => (await hosts.status(0))?.level === NEWEST_LEVEL,
+      );
+      await restart(1, ALL);
+      assert.equal(
+        ALL.flatMap(host => hosts.keptAside(host)),
+        [],
+      );
 
-    await hosts.end([2], 'SIGKILL');
-    hosts.putImage(2, before);
-    await restart(2, ALL);
-    assert.is(hosts.keptAside(2).length, 1, 'an image from before the upgrade is out of date');
-  }, released ?? ''),
+      await hosts.end([2], 'SIGKILL');
+      hosts.putImage(2, before);
+      await restart(2, ALL);
+      assert.is(hosts.keptAside(2).length, 1, 'an image from before the upgrade is out of date');
+    }, released ?? ''),
 );
 
 test.run();

@@ -58,7 +58,9 @@ export class ThreeHosts {
 
   /** Returns undefined after an error. */
   async ask(host: number, ...words: readonly string[]): Promise<unknown> {
-    const client = await connect({ host: addressOf(host), port: this.#port, timeoutMs: 5_000 }).catch(() => null);
+    const client = await connect({ host: addressOf(host), port: this.#port, timeoutMs: 5_000 }).catch(
+      () => null,
+    );
     const outcome = await client?.execute(words);
     client?.close();
     return outcome?.kind === 'ok' ? plain(outcome.reply) : undefined;
@@ -79,7 +81,8 @@ export class ThreeHosts {
   }
 
   async write(host: number, count: number): Promise<void> {
-    for (let done = 0; done < count; done++) await this.until(`host ${host} takes a write`, () => this.tryWrite(host));
+    for (let done = 0; done < count; done++)
+      await this.until(`host ${host} takes a write`, () => this.tryWrite(host));
   }
 
   /** Waits until these hosts take writes and vote, and checks that each has all acknowledged writes. */
@@ -108,7 +111,9 @@ export class ThreeHosts {
     const child = this.#servers.get(host)?.child;
     child?.kill('SIGSTOP');
     const data = this.dataOf(host);
-    const paths = readdirSync(data, { recursive: true, encoding: 'utf8' }).filter(path => DATA_FILE.test(path) && !/\.(tmp|new)$/.test(path) && existsSync(join(data, path)));
+    const paths = readdirSync(data, { recursive: true, encoding: 'utf8' }).filter(
+      path => DATA_FILE.test(path) && !/\.(tmp|new)$/.test(path) && existsSync(join(data, path)),
+    );
     const image = new Map(paths.map(path => [path, readFileSync(join(data, path))]));
     child?.kill('SIGCONT');
     return image;

@@ -39,7 +39,8 @@ function check(seed: number, trial: DiskTrial, maxLevel = 0): void {
   assert.equal(lostWrites(), []);
   const { file, damage, hasLaggards } = trial;
   if (file === 'synced' || file === 'witness') assert.is(rebuilds(), 0);
-  if (file === 'whole disk' || (file === 'newest segment' && damage === 'older copy')) assert.is(rebuilds(), 1);
+  if (file === 'whole disk' || (file === 'newest segment' && damage === 'older copy'))
+    assert.is(rebuilds(), 1);
   if (rebuilds() > 0) assert.match(said, /does not vote or serve.*start the hosts that are down/);
   if (hasLaggards) assert.not.match(said, 'is being rebuilt');
 }
@@ -49,7 +50,9 @@ const HARMS = [
   { file: 'whole disk', damage: 'older copy' } as const,
 ];
 const TRIALS: readonly DiskTrial[] = HARMS.flatMap(harm =>
-  (['clean stop', 'crash'] as const).flatMap(end => [false, true].map(hasLaggards => ({ ...harm, end, hasLaggards }))),
+  (['clean stop', 'crash'] as const).flatMap(end =>
+    [false, true].map(hasLaggards => ({ ...harm, end, hasLaggards })),
+  ),
 );
 
 for (const [at, trial] of TRIALS.entries()) {

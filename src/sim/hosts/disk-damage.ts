@@ -31,7 +31,8 @@ export const FILE_KINDS = Object.keys(FILES) as readonly FileKind[];
 export const DAMAGES = ['missing', 'emptied', 'cut', 'zeroed end', 'flipped bit', 'older copy'] as const;
 export type Damage = (typeof DAMAGES)[number];
 
-export const filesOf = (image: DiskImage, kind: FileKind): readonly string[] => FILES[kind]([...image.keys()].sort());
+export const filesOf = (image: DiskImage, kind: FileKind): readonly string[] =>
+  FILES[kind]([...image.keys()].sort());
 
 interface Harm {
   readonly file: FileKind;
@@ -55,7 +56,11 @@ export function damaged(image: DiskImage, { file, damage, older, share }: Harm):
   return result;
 }
 
-function damagedBytes(bytes: Uint8Array, damage: Exclude<Damage, 'missing' | 'older copy'>, share: number): Uint8Array {
+function damagedBytes(
+  bytes: Uint8Array,
+  damage: Exclude<Damage, 'missing' | 'older copy'>,
+  share: number,
+): Uint8Array {
   const copy = Uint8Array.from(bytes);
   // Zeros and spaces are mostly padding.
   const used = [...copy.keys()].filter(at => copy[at] !== 0 && copy[at] !== 0x20);

@@ -9,7 +9,15 @@ import type { Machine, MachineRoom } from './machine-room.js';
 import type { Operator } from './operator.js';
 
 /** The kinds of files that a simulated host has, and whose repair needs no socket. */
-export const SIMULATED_FILES = ['meta', 'synced', 'newest segment', 'older segment', 'snapshot', 'witness', 'node directory'] as const satisfies readonly FileKind[];
+export const SIMULATED_FILES = [
+  'meta',
+  'synced',
+  'newest segment',
+  'older segment',
+  'snapshot',
+  'witness',
+  'node directory',
+] as const satisfies readonly FileKind[];
 
 /** Their older copy is from after the stop of the lagging hosts, so only the other files of the host can expose it. */
 export const RECENTLY_COPIED: readonly FileKind[] = ['synced', 'newest segment', 'node directory'];
@@ -37,7 +45,12 @@ export function drawDiskTrial(random: Random): DiskTrial {
 }
 
 /** All members must be awake. @returns what the damaged host has said before the hosts with all writes returned */
-export function runDiskTrial(room: MachineRoom, operator: Operator, victim: Machine, trial: DiskTrial): readonly string[] {
+export function runDiskTrial(
+  room: MachineRoom,
+  operator: Operator,
+  victim: Machine,
+  trial: DiskTrial,
+): readonly string[] {
   const others = operator.members.filter(machine => machine !== victim);
   const laggards = trial.hasLaggards ? others.slice(0, Math.floor(others.length / 2)) : [];
   const early = trial.damage === 'older copy' ? takeEarlyImage(room, operator, victim) : new Map();
@@ -45,7 +58,10 @@ export function runDiskTrial(room: MachineRoom, operator: Operator, victim: Mach
   awaitWrites(room);
   const recent = victim.disk.image();
   awaitWrites(room);
-  room.until(`${victim.address} has its ${trial.file}`, () => filesOf(victim.disk.image(), trial.file).length > 0);
+  room.until(
+    `${victim.address} has its ${trial.file}`,
+    () => filesOf(victim.disk.image(), trial.file).length > 0,
+  );
 
   for (const { member } of victim.server?.nodes.values() ?? []) room.checks.harmed.add(member.id);
   room.stop(victim, trial.end);

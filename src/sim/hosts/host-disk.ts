@@ -4,8 +4,6 @@
  * @module
  */
 
-import type { DiskImage } from './disk-damage.js';
-import { readWholeFile } from '../../store/storage/disk/disk.js';
 import {
   CLUSTER_FILE,
   type ClusterFile,
@@ -14,7 +12,9 @@ import {
 } from '../../cluster/data/cluster-file.js';
 import type { DirectoryFiles } from '../../cluster/data/directory-files.js';
 import { WITNESS_FILE, type WitnessFile } from '../../cluster/data/witness-file.js';
+import { readWholeFile } from '../../store/storage/disk/disk.js';
 import { MemoryDisk } from '../../store/storage/disk/memory-disk.js';
+import type { DiskImage } from './disk-damage.js';
 
 export class HostDisk implements DirectoryFiles {
   readonly path = 'data';

@@ -4,11 +4,11 @@
  * @module
  */
 import { DiskWitness } from '../../cluster/hosts/disk-witness.js';
-import { NodeStorage } from '../../store/storage/node-storage.js';
-import { SyncedFile } from '../../store/storage/synced-file.js';
 import { EmptyHost } from '../../cluster/hosts/empty-host.js';
 import { HostCluster } from '../../cluster/hosts/host-cluster.js';
 import { hostNamed } from '../../store/kv/host-list.js';
+import { NodeStorage } from '../../store/storage/node-storage.js';
+import { SyncedFile } from '../../store/storage/synced-file.js';
 import type { Mutant } from '../mutants/mutant.js';
 
 export const HOST_MUTANTS: readonly Mutant[] = [
@@ -51,11 +51,17 @@ export const HOST_MUTANTS: readonly Mutant[] = [
     name: 'epoch-is-counter',
     breaks: 'The epoch counts the starts on the disk, so an older copy repeats it.',
     source: 'version 0.6.0',
-    install: patches => patches.staticMethod(NodeStorage, 'open', open => (disk, options) => open(disk, { ...options, chance: 0 })),
+    install: patches =>
+      patches.staticMethod(
+        NodeStorage,
+        'open',
+        open => (disk, options) => open(disk, { ...options, chance: 0 }),
+      ),
   },
   {
     name: 'synced-end-unknown',
-    breaks: 'Nothing records how far a log is durable, so a node takes a shortened log for a torn write, and votes.',
+    breaks:
+      'Nothing records how far a log is durable, so a node takes a shortened log for a torn write, and votes.',
     source: 'Alagappan and others, 2018',
     install: patches => {
       patches.method(SyncedFile, 'note', () => () => {});

@@ -4,9 +4,10 @@
  *
  * @module
  */
-import { drawDiskTrial, runDiskTrial } from './disk-trial.js';
+
 import { HOST_LIST_LEVEL } from '../../store/kv/level.js';
 import { pick } from '../random.js';
+import { drawDiskTrial, runDiskTrial } from './disk-trial.js';
 import { HostViolation } from './host-checks.js';
 import { type Machine, MachineRoom } from './machine-room.js';
 import { Operator } from './operator.js';
@@ -151,7 +152,9 @@ class Story {
     const operator = this.#operator;
     const victim = pick(room.random, operator.members);
     const trial = drawDiskTrial(room.random);
-    this.#step('damage-disk', victim, () => operator.withoutFaults(() => runDiskTrial(room, operator, victim, trial)));
+    this.#step('damage-disk', victim, () =>
+      operator.withoutFaults(() => runDiskTrial(room, operator, victim, trial)),
+    );
   }
 
   #checkWrites(): void {

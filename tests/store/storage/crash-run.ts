@@ -28,7 +28,7 @@ interface Run {
   readonly votes: ReadonlySet<string>;
 }
 
-const OPTIONS = { segmentBytes: 900, preallocateBytes: 0, cacheBytes: 300 };
+const OPTIONS = { chance: 0.5, segmentBytes: 900, preallocateBytes: 0, cacheBytes: 300 };
 
 /**
  * Records a run with restarts, conflicts, snapshots, compaction and an installed snapshot.

@@ -30,6 +30,8 @@ import { ScriptDisk } from './script-disk.js';
 export interface NodeOptions extends Partial<Omit<DriverOptions, 'node' | 'raftId' | 'epoch'>> {
   /** Format level at the start. Default: the newest. */
   readonly level?: number;
+  /** `StorageOptions.chance`. */
+  readonly chance?: number;
   /** Replaces members of the host. */
   readonly host?: Partial<Host>;
 }
@@ -267,7 +269,7 @@ export class ScriptNode {
   }
 
   #open(given: NodeOptions): void {
-    const { level = NEWEST_LEVEL, host, ...options } = { ...this.#world.options, ...given };
+    const { level = NEWEST_LEVEL, chance, host, ...options } = { ...this.#world.options, ...given };
     const { node, id: raftId } = this;
     this.storage = NodeStorage.open(this.disk.faulty, {
       clusterId: 'test',
@@ -275,6 +277,7 @@ export class ScriptNode {
       incarnation: this.#incarnation,
       raftId,
       format: level,
+      ...(chance === undefined ? {} : { chance }),
       segmentBytes: 64 * 1024,
       initialMembers: {
         voters: this.#world.founders,
@@ -285,7 +288,7 @@ export class ScriptNode {
       },
     });
     this.machine = loadMachine(this.storage, level);
-    this.epoch = this.storage.recovery.starts;
+    this.epoch = this.storage.recovery.epoch;
     const timing = { tickMs: TICK_MS, electionTicks: ELECTION_TICKS, heartbeatTicks: HEARTBEAT_TICKS };
     this.driver = new NodeDriver(
       { node, raftId, epoch: this.epoch, ...timing, ...options },

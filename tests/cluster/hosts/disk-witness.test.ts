@@ -1,0 +1,93 @@
+/** Tests when a host refuses the files of its node. */
+import { test } from 'uvu';
+import * as assert from 'uvu/assert';
+import type { NodeStart } from '../../../src/cluster/data/node-start.js';
+import type { WitnessFile } from '../../../src/cluster/data/witness-file.js';
+import { DiskWitness } from '../../../src/cluster/hosts/disk-witness.js';
+import { nodeIndex, raftIdOf } from '../../../src/store/node/peer-id.js';
+
+const id = raftIdOf(nodeIndex(0));
+
+/** The last of the starts with these epochs on one disk. */
+const startOf = (epochs: readonly number[], lastIndex = 5): NodeStart => ({
+  id,
+  epoch: epochs.at(-1) ?? 0,
+  skipped: epochs.map((epoch, at) => [epochs[at - 1] ?? 0, epoch]),
+  lastIndex,
+});
+
+/** Keeps only what was synced. */
+function newFile(): WitnessFile {
+  let stored: Uint8Array = new Uint8Array(0);
+  return {
+    read: () => stored,
+    write: (bytes, mustSync) => {
+      if (mustSync) stored = bytes;
+    },
+  };
+}
+
+function hostWith(start: NodeStart | null, file = newFile(), clusterId = 'one'): DiskWitness {
+  const host = new DiskWitness(clusterId, file, () => {});
+  if (start !== null) host.opened(start);
+  return host;
+}
+
+/** Returns a host that has seen the start 20 with entry 5. */
+function peer(file = newFile()): DiskWitness {
+  const seen = hostWith(startOf([10, 20], 0));
+  seen.applied(0, 5);
+  const host = hostWith(null, file);
+  host.hear('a', seen.testimony());
+  return host;
+}
+
+function isRefusedBy(other: DiskWitness, host: DiskWitness): boolean {
+  other.hear('a', host.testimony());
+  host.hear('b', other.testimony());
+  return host.isRefused(id);
+}
+
+for (const [name, start, isRefused] of [
+  ['later starts on the same disk', startOf([10, 20, 30, 40]), false],
+  ['a lower epoch', startOf([10, 15]), true],
+  ['a higher epoch that has skipped the seen one', startOf([10, 25, 30]), true],
+  ['an image from the middle of the seen run', startOf([10, 20, 30], 4), true],
+  ['a machine that is reverted with its memory', startOf([10, 20], 0), true],
+] as const) {
+  test(`${name}: ${isRefused ? 'refused' : 'accepted'}, whether the greeting comes before the start or after it`, () => {
+    assert.is(isRefusedBy(peer(), hostWith(start)), isRefused);
+    const host = hostWith(null);
+    host.hear('b', peer().testimony());
+    host.opened(start);
+    assert.is(host.isRefused(id), isRefused);
+  });
+}
+
+test('a sighting of a start survives a power cut, and does not count in a restored cluster', () => {
+  const file = newFile();
+  peer(file);
+  assert.ok(isRefusedBy(hostWith(null, file), hostWith(startOf([10, 25]))));
+  assert.not(isRefusedBy(hostWith(null, file, 'two'), hostWith(startOf([10, 25]))));
+});
+
+test('outdated files stay refused after a restart without the witness', () => {
+  const file = newFile();
+  isRefusedBy(peer(), hostWith(startOf([10, 25]), file));
+  assert.ok(hostWith(startOf([10, 25, 30]), file).isRefused(id));
+});
+
+test('the right disk is accepted after a start with an older copy', () => {
+  const other = peer();
+  assert.ok(isRefusedBy(other, hostWith(startOf([10, 25]))));
+  assert.not(isRefusedBy(other, hostWith(startOf([10, 20, 30]))));
+});
+
+test('an error that a rebuild would not cure, or would hide, leads to none', () => {
+  const host = hostWith(startOf([10]));
+  for (const code of ['history-differs', 'format-unknown', 'wrong-cluster', 'access-denied', 'disk-io', null])
+    host.failed(id, { code, message: '' });
+  assert.not(host.isRefused(id));
+});
+
+test.run();
