@@ -73,6 +73,16 @@ export async function startChild(options: ChildOptions): Promise<Child> {
   return started;
 }
 
+/** Starts several child processes at once. If one fails to start, the others are stopped. */
+export async function startChildren(options: readonly ChildOptions[]): Promise<readonly Child[]> {
+  const started = await Promise.allSettled(options.map(startChild));
+  const children = started.flatMap(result => (result.status === 'fulfilled' ? [result.value] : []));
+  const failed = started.find(result => result.status === 'rejected');
+  if (failed === undefined) return children;
+  await Promise.all(children.map(child => child.stop()));
+  throw failed.reason;
+}
+
 function untilReady(child: ChildProcess, options: ChildOptions): Promise<void> {
   const { command, readyText, readyWithinMs } = options;
   return new Promise((resolve, reject) => {

@@ -32,6 +32,7 @@ import { benchLab } from './modes/lab.js';
 import { benchLimits } from './modes/limits.js';
 import { benchMemory } from './modes/memory.js';
 import { benchModel } from './modes/model.js';
+import { benchNetwork } from './modes/network.js';
 import { benchOwnNodes } from './modes/own-nodes.js';
 import { benchPeers } from './modes/peers.js';
 import { benchRelay } from './modes/relay.js';
@@ -83,6 +84,7 @@ const MODES: Readonly<Record<string, (flags: BenchFlags) => Promise<void>>> = {
   limits: benchLimits,
   memory: benchMemory,
   model: benchModel,
+  network: benchNetwork,
   nodes: benchNodes,
   lab: benchLab,
   'own-nodes': benchOwnNodes,

@@ -15,6 +15,7 @@ const PAGES = {
   work: 'docs/performance.md',
   drops: 'docs/performance.md',
   model: 'docs/performance.md',
+  network: 'docs/performance.md',
   try: 'bench/README.md',
   memory: 'docs/operate/sizing.md',
   build: 'CONTRIBUTING.md',

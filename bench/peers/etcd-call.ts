@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { type ClientHttp2Session, connect } from 'node:http2';
+import { type ClientHttp2Session, connect, type IncomingHttpHeaders } from 'node:http2';
 import { frame, unframe } from './etcd-protocol.js';
 
 const CALL_TIMEOUT_MS = 10_000;
@@ -37,9 +37,11 @@ export function unaryCall(
   const chunks: Buffer[] = [];
   let status = '';
   stream.setTimeout(CALL_TIMEOUT_MS, () => stream.destroy(new Error(`${path} timed out`)));
-  stream.on('trailers', trailers => {
-    status = String(trailers['grpc-status'] ?? '');
-  });
+  const readStatus = (headers: IncomingHttpHeaders): void => {
+    status = String(headers['grpc-status'] ?? '');
+  };
+  // An error without a message has its status in the first headers.
+  stream.on('response', readStatus).on('trailers', readStatus);
   stream.on('data', (chunk: Buffer) => chunks.push(chunk));
   stream.on('error', error => done(error, Buffer.alloc(0)));
   stream.on('end', () => {

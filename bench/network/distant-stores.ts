@@ -1,0 +1,126 @@
+/**
+ * Starts three hosts of this store, or three etcd members, that reach each other only through a `DelayedNetwork`. Clients connect directly.
+ *
+ * @module
+ */
+import { once } from 'node:events';
+import { writeFileSync } from 'node:fs';
+import { connect as connectHttp2 } from 'node:http2';
+import { join } from 'node:path';
+import { connect, plain } from '../../src/base/client/index.js';
+import { startChildren } from '../child.js';
+import { leaderOf } from '../cluster-leader.js';
+import { unaryCall } from '../peers/etcd-call.js';
+import { leaderAmong, startEtcd } from '../peers/etcd-cluster.js';
+import { encodePut, encodeRange, PUT_PATH, RANGE_PATH } from '../peers/etcd-protocol.js';
+import { scratchFolder } from '../scratch.js';
+import { THIS_BUILD } from '../serve.js';
+import type { DelayedNetwork } from './delayed-network.js';
+
+const LOOPBACK = '127.0.0.1';
+const HOSTS = [LOOPBACK, '127.0.0.2', '127.0.0.3'];
+export const MEMBERS = HOSTS.length;
+const VALUE = 'x'.repeat(64);
+const CALL_TIMEOUT_MS = 10_000;
+
+/** One connection. Its calls may overlap, and reject unless they succeed. Reads are linearizable. */
+export interface StoreConnection {
+  write(key: string): Promise<void>;
+  read(key: string): Promise<void>;
+  close(): void;
+}
+
+export interface DistantStore {
+  /** Returns the 0-based number of the member that leads. */
+  leader(): Promise<number>;
+  connect(member: number): Promise<StoreConnection>;
+  stop(): Promise<void>;
+}
+
+/** The timers are the defaults of etcd 3.4. */
+const configText = (port: number, linkPort: number): string => `servers: ${HOSTS.join(' ')}
+num_of_nodes_in_each_aws: 1
+port_start: ${port}
+link_port: ${linkPort}
+heartbeat_timeout: 0.1
+election_timeout_start: 1
+election_timeout_end: 2
+rpc_timeout: 5
+`;
+
+/** Uses four ports, starting at `port`. */
+export async function startDistantHosts(network: DelayedNetwork, port: number): Promise<DistantStore> {
+  const scratch = scratchFolder('network');
+  // A host dials the others at its own link port. Each host has another one, so a relay can listen there.
+  const links = HOSTS.map((host, member) => ({ host, port: port + 1 + member }));
+  for (const from of links) {
+    for (const to of links) if (to !== from) await network.relay({ host: to.host, port: from.port }, to);
+  }
+  const children = await startChildren(
+    links.map(({ host, port: linkPort }) => {
+      const config = join(scratch.path, `${host}.txt`);
+      writeFileSync(config, configText(port, linkPort));
+      return {
+        command: process.execPath,
+        args: [THIS_BUILD, 'serve', config, '--data', join(scratch.path, host), '--host', host],
+        readyText: /^ready/m,
+        readyWithinMs: 60_000,
+        lifetimeMs: 3_600_000,
+      };
+    }),
+  );
+  return {
+    async leader() {
+      const leader = await leaderOf(port);
+      if (leader === null) throw new Error('the hosts have no leader');
+      return leader;
+    },
+    connect: member => connectToHost(HOSTS[member] ?? LOOPBACK, port),
+    async stop() {
+      await Promise.all(children.map(child => child.stop()));
+      scratch.remove();
+    },
+  };
+}
+
+async function connectToHost(host: string, port: number): Promise<StoreConnection> {
+  const client = await connect({ host, port, timeoutMs: CALL_TIMEOUT_MS });
+  const call = async (words: readonly string[], expected: readonly unknown[]): Promise<void> => {
+    const reply = await client.command(words);
+    if (!expected.includes(plain(reply))) throw new Error(`${words[0]} returned ${JSON.stringify(reply)}`);
+  };
+  return {
+    write: key => call(['SET', key, VALUE], ['OK']),
+    read: key => call(['GET', key], [VALUE, null]),
+    close: () => client.close(),
+  };
+}
+
+/** Uses six ports, starting at `port`. */
+export async function startDistantEtcd(network: DelayedNetwork, port: number): Promise<DistantStore> {
+  const { clientPorts, stop } = await startEtcd(port, async peerPort => {
+    const entry = await network.relay({ host: LOOPBACK, port: 0 }, { host: LOOPBACK, port: peerPort });
+    return entry.port;
+  });
+  return {
+    leader: async () => clientPorts.indexOf(await leaderAmong(clientPorts)),
+    connect: member => connectToEtcd(clientPorts[member] ?? port),
+    stop,
+  };
+}
+
+async function connectToEtcd(port: number): Promise<StoreConnection> {
+  const session = connectHttp2(`http://${LOOPBACK}:${port}`);
+  await once(session, 'remoteSettings');
+  // The open calls report the error.
+  session.on('error', () => {});
+  const call = (path: string, message: Uint8Array): Promise<void> =>
+    new Promise((resolve, reject) => {
+      unaryCall(session, path, message, error => (error === null ? resolve() : reject(error)));
+    });
+  return {
+    write: key => call(PUT_PATH, encodePut(key, VALUE)),
+    read: key => call(RANGE_PATH, encodeRange(key)),
+    close: () => session.destroy(),
+  };
+}
