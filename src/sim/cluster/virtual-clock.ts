@@ -25,7 +25,7 @@ class VirtualTimer {
   }
 }
 
-type Replaced = 'setTimeout' | 'clearTimeout' | 'setInterval' | 'clearInterval';
+type Replaced = 'setTimeout' | 'clearTimeout' | 'setInterval' | 'clearInterval' | 'queueMicrotask';
 
 export class VirtualClock {
   readonly #queue: EventQueue;
@@ -40,6 +40,7 @@ export class VirtualClock {
     const clear = (timer: unknown): void => {
       if (timer instanceof VirtualTimer) timer.isOver = true;
     };
+    const { queueMicrotask } = globalThis;
     this.#own = {
       setTimeout: (action: Action, ms = 0, ...given: unknown[]) =>
         this.#after(ms, false, () => action(...given)),
@@ -47,6 +48,11 @@ export class VirtualClock {
         this.#after(ms, true, () => action(...given)),
       clearTimeout: clear,
       clearInterval: clear,
+      // Events run without a pause, so a microtask would wait until an unrelated event asks for one.
+      queueMicrotask: (action: () => void) => {
+        answered();
+        queueMicrotask(action);
+      },
     };
   }
 
