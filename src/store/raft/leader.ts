@@ -15,7 +15,7 @@ import {
 } from './replication.js';
 import { stepDown } from './roles.js';
 import type { RaftState } from './state.js';
-import { chooseDeferred, endThrift, sendDeferred } from './thrift.js';
+import { countInRace, endThrift, renewThrift, sendDeferred } from './thrift.js';
 import type { Progress } from './tracker/progress.js';
 import { majorityOf } from './tracker/quorum.js';
 import { continueTransfer, startTransfer } from './transfer.js';
@@ -38,7 +38,7 @@ const HEARTBEATS_IN_WINDOW = 4;
  */
 function checkQuorum(state: RaftState): void {
   if (!state.tracker.isQuorumActive()) stepDown(state, { why: 'no-majority' });
-  chooseDeferred(state);
+  renewThrift(state);
   const spared = new Set(state.role === 'leader' ? dispensable(state) : []);
   for (const progress of state.tracker.members) {
     progress.isSpared = spared.has(progress);
@@ -149,6 +149,7 @@ function handleHeartbeatReply(state: RaftState, progress: Progress, reply: Heart
     progress.lossCheckedAt = state.now;
     sendAppend(state, progress, true);
   }
+  countInRace(state, progress, 'read', reply.readSequence);
   confirmReads(state, reply);
 }
 
@@ -221,6 +222,7 @@ function handleAcceptance(state: RaftState, progress: Progress, index: number): 
     else sendAppend(state, progress, true);
   }
   if (!isOther) return;
+  countInRace(state, progress, 'entry', index);
   if (!progress.isDeferred) sendMissing(state, progress);
   continueTransfer(state, progress);
 }

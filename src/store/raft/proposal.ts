@@ -8,6 +8,7 @@
 import { payloadBytes, REFUSED_CHANGE_DATA } from './log/entry-size.js';
 import { replicate } from './replication.js';
 import type { RaftState } from './state.js';
+import { startRaceIfDue } from './thrift.js';
 import { applyChange, isJoint } from './tracker/changer.js';
 import { decodeConfChange } from './types/conf-change.js';
 import type { Entry } from './types/entry.js';
@@ -95,5 +96,6 @@ export function proposeAsLeader(state: RaftState, drafts: readonly EntryDraft[])
   });
   if (!appendToOwnLog(state, checked)) throw new RaftError('proposal-dropped');
   state.pendingConfIndex = pendingIndex;
+  startRaceIfDue(state, 'entry', state.log.lastIndex);
   replicate(state, payloadBytes(checked));
 }

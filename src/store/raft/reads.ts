@@ -7,6 +7,7 @@ import { awaitCommit } from './commit-notice.js';
 import type { ReadRequest } from './read-only.js';
 import { broadcastHeartbeat } from './replication.js';
 import type { RaftState } from './state.js';
+import { startRaceIfDue } from './thrift.js';
 import { NONE, type RaftId } from './types/ids.js';
 import type { HeartbeatReply } from './types/message.js';
 
@@ -41,6 +42,7 @@ const TIMEOUT_TICKS = 2;
  */
 function ask(state: RaftState): void {
   const { reads, tracker } = state;
+  startRaceIfDue(state, 'read', reads.heartbeatPosition);
   const isThrifty = !reads.asksEveryone && tracker.members.some(({ isDeferred }) => isDeferred);
   broadcastHeartbeat(state, isThrifty);
   if (isThrifty) reads.thriftySince ??= state.now;

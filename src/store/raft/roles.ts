@@ -28,6 +28,8 @@ function reset(state: RaftState, term: number): void {
   state.owesCommitNotice = false;
   state.awaitingCommit.clear();
   state.reads.reset();
+  state.race = null;
+  state.dueRace = 'none';
   state.tracker.forgetVotes();
   const lastIndex = state.log.lastIndex;
   for (const progress of state.tracker.members) {

@@ -15,6 +15,15 @@ import { NONE, type RaftId } from './types/ids.js';
 import type { HardState, PeerMessage, RequestVote } from './types/message.js';
 import type { ReadState, Role } from './types/ready.js';
 
+/** A message that has left for all followers at once, so that their replies show the fastest ones (`thrift.ts`). */
+export interface Race {
+  readonly kind: 'entry' | 'read';
+  /** Index of the entry, or `readSequence` of the heartbeat. */
+  readonly position: number;
+  readonly startTick: number;
+  readonly winners: Set<RaftId>;
+}
+
 export class RaftState {
   /** False while this node should not lead. It still votes, and campaigns only as a last resort. */
   mayCampaign = true;
@@ -23,6 +32,9 @@ export class RaftState {
   readonly log: RaftLog;
   readonly tracker: Tracker;
   readonly reads = new ReadOnly();
+  race: Race | null = null;
+  /** Leader: the kind of message that starts the next race. */
+  dueRace: 'any' | 'entry' | 'none' = 'none';
   /** Learns why the rules have decided as they have. */
   witness = NO_WITNESS;
 

@@ -6,36 +6,62 @@
  *
  * The deferred members are also not asked to confirm the leader for reads (`reads.ts`).
  *
- * At each quorum check, the leader defers the members that keep up least well. The deferral ends early when the chosen majority may not be
- * enough: a message was lost, a member did not reply, or the membership changes. All members then get all entries at once until the next
- * check. If a commit takes unusually long, the leader sends to the deferred members at once (`Raft.resend`).
+ * After each quorum check, the followers *race*: the next entry goes to all of them at once, and the leader defers those that have not
+ * acknowledged it when a majority has. The race compares links and disks together, and needs no clock. Until an entry comes, the replies to a
+ * read decide. A race that takes longer than a tick defers nobody, and the next one begins. On such links, a saved message is worth less than
+ * a reply that happens to come early.
+ *
+ * The deferral ends early when the chosen majority may not be enough: a message was lost, a member did not reply, or the membership changes.
+ * All members then get all entries at once until the next check. If a commit takes unusually long, the leader sends to the deferred members at
+ * once (`Raft.resend`).
  *
  * @module
  */
 
 import { sendMissing } from './replication.js';
-import type { RaftState } from './state.js';
+import type { Race, RaftState } from './state.js';
 import type { Progress } from './tracker/progress.js';
 import { majorityOf } from './tracker/quorum.js';
 
-/** Defers as many followers as a majority can do without. Defers none while messages are being lost or the membership changes. */
-export function chooseDeferred(state: RaftState): void {
+/** Called at each quorum check: ends all deferrals, so that the followers race again. */
+export function renewThrift(state: RaftState): void {
+  endThrift(state);
   state.reads.asksEveryone = false;
-  const deferred = new Set(state.role === 'leader' ? dispensable(state) : []);
-  for (const progress of state.tracker.members) progress.isDeferred = deferred.has(progress);
+  if (state.role === 'leader' && state.config.thriftyBytes > 0) state.dueRace = 'any';
 }
 
-function dispensable({ config, tracker, id }: RaftState): readonly Progress[] {
+/** Call this before new entries, or the heartbeats for a read, leave. A race of entries replaces a race of reads and its result. */
+export function startRaceIfDue(state: RaftState, kind: Race['kind'], position: number): void {
+  if (state.dueRace !== 'any' && state.dueRace !== kind) return;
+  for (const progress of state.tracker.members) progress.isDeferred = false;
+  state.dueRace = kind === 'read' ? 'entry' : 'none';
+  state.race = { kind, position, startTick: state.now, winners: new Set() };
+}
+
+/** Counts a follower's reply. The reply that completes a majority with this node ends the race. */
+export function countInRace(
+  state: RaftState,
+  follower: Progress,
+  kind: Race['kind'],
+  position: number,
+): void {
+  const { race, tracker, config } = state;
+  if (race?.kind !== kind || position < race.position || follower.isLearner) return;
+  race.winners.add(follower.id);
+  if (race.winners.size + 1 < majorityOf(tracker.configuration.voters.length)) return;
+  state.race = null;
+  if (state.now - race.startTick > config.batchTicks) state.dueRace = 'any';
+  else deferLosers(state, race);
+}
+
+/** Defers nobody while messages are being lost or the membership changes. */
+function deferLosers({ tracker, id }: RaftState, { winners }: Race): void {
   const { voters, outgoing } = tracker.configuration;
-  if (config.thriftyBytes === 0 || outgoing.length > 0 || !voters.includes(id)) return [];
-  const others = tracker.members.filter(member => member.id !== id && voters.includes(member.id));
-  if (others.some(member => member.repeats > 0)) return [];
-  const able = others.filter(isAnswering).sort((a, b) => b.match - a.match);
-  return able.slice(majorityOf(voters.length) - 1);
+  if (outgoing.length > 0 || !voters.includes(id)) return;
+  const others = tracker.members.filter(member => member.id !== id && !member.isLearner);
+  if (others.some(member => member.repeats > 0)) return;
+  for (const member of others) member.isDeferred = member.state === 'replicate' && !winners.has(member.id);
 }
-
-const isAnswering = ({ state, unanswered, recentActive, isSpared }: Progress): boolean =>
-  state === 'replicate' && unanswered < 2 && (recentActive || isSpared);
 
 /** Returns whether entries for deferred members wait for the next tick. */
 export const hasDeferredEntries = ({ tracker, log }: RaftState): boolean =>
@@ -54,5 +80,7 @@ export function endDeferral(state: RaftState, progress: Progress): void {
 
 /** Ends the deferral of all members until the next quorum check. */
 export function endThrift(state: RaftState): void {
+  state.dueRace = 'none';
+  state.race = null;
   for (const progress of state.tracker.members) endDeferral(state, progress);
 }

@@ -26,7 +26,7 @@ const HEARTBEAT_TICKS = 5;
 const appends = (messages: readonly Message[]): readonly (readonly number[])[] =>
   ofType(messages, 'AppendEntries').map(one => [one.to, one.prevLogIndex, one.entries.length]);
 
-/** Creates a leader of term 1. All nodes have its first entry, and a quorum check has just happened. */
+/** Creates a leader of term 1. A quorum check has just happened, and all nodes have acknowledged entry 2 in the order of their ids. */
 function thrifty(options: NodeOptions = {}): SingleNode {
   const { voters = [1, 2, 3] } = options;
   const node = new SingleNode({
@@ -42,32 +42,34 @@ function thrifty(options: NodeOptions = {}): SingleNode {
   for (const id of voters.slice(1)) node.acknowledge(id);
   node.tick(ELECTION_TICKS);
   for (const id of voters.slice(1)) node.step(heartbeatReply(id, 1));
+  node.propose('race');
+  for (const id of voters.slice(1)) node.acknowledge(id);
   return node;
 }
 
 rules('new entries leave at once for a majority only, for the others with the next tick', () => {
   const node = thrifty();
-  assert.equal(appends(node.propose('a')), [[2, 1, 1]]);
+  assert.equal(appends(node.propose('a')), [[2, 2, 1]]);
   assert.is(node.core.ticksUntilDue, 1);
-  assert.equal(appends(node.tick(1)), [[3, 1, 1]]);
+  assert.equal(appends(node.tick(1)), [[3, 2, 1]]);
 });
 
 rules('with `batchTicks`, deferred entries wait for a multiple of that many ticks', () => {
   const node = thrifty({ batchTicks: ELECTION_TICKS + 3 });
   node.propose('a');
   assert.is(node.core.ticksUntilDue, 3);
-  assert.equal([appends(node.tick(2)), appends(node.tick(1))], [[], [[3, 1, 1]]]);
+  assert.equal([appends(node.tick(2)), appends(node.tick(1))], [[], [[3, 2, 1]]]);
 });
 
 rules('of five nodes two are deferred', () => {
   const node = thrifty({ voters: [1, 2, 3, 4, 5] });
   assert.equal(appends(node.propose('a')), [
-    [2, 1, 1],
-    [3, 1, 1],
+    [2, 2, 1],
+    [3, 2, 1],
   ]);
   assert.equal(appends(node.tick(1)), [
-    [4, 1, 1],
-    [5, 1, 1],
+    [4, 2, 1],
+    [5, 2, 1],
   ]);
 });
 
@@ -77,9 +79,9 @@ rules('what was committed meanwhile is told in the same message, and what came m
   node.acknowledge(2);
   node.propose('b');
   node.acknowledge(2);
-  assert.is(node.core.commitIndex, 3);
+  assert.is(node.core.commitIndex, 4);
   const [late] = ofType(node.tick(1), 'AppendEntries').filter(({ to }) => to === 3);
-  assert.equal([late?.prevLogIndex, late?.entries.length, late?.commit], [1, 2, 3]);
+  assert.equal([late?.prevLogIndex, late?.entries.length, late?.commit], [2, 2, 4]);
 });
 
 rules('an acknowledgement of what was sent does not bring the next entries forward', () => {
@@ -87,19 +89,19 @@ rules('an acknowledgement of what was sent does not bring the next entries forwa
   node.propose('a');
   node.tick(1);
   node.propose('b');
-  assert.equal(appends(node.acknowledge(3, 2)), []);
-  assert.equal(appends(node.acknowledge(2, 3)), []);
-  assert.equal(appends(node.tick(1))[0], [3, 2, 1]);
+  assert.equal(appends(node.acknowledge(3, 3)), []);
+  assert.equal(appends(node.acknowledge(2, 4)), []);
+  assert.equal(appends(node.tick(1))[0], [3, 3, 1]);
 });
 
 rules('when many bytes wait they leave before the tick', () => {
   const node = thrifty();
-  assert.equal(appends(node.propose('a'.repeat(THRIFTY_BYTES - 1))), [[2, 1, 1]]);
+  assert.equal(appends(node.propose('a'.repeat(THRIFTY_BYTES - 1))), [[2, 2, 1]]);
   assert.equal(appends(node.propose('b')), [
-    [2, 2, 1],
-    [3, 1, 2],
+    [2, 3, 1],
+    [3, 2, 2],
   ]);
-  assert.equal(appends(node.propose('c')), [[2, 3, 1]]);
+  assert.equal(appends(node.propose('c')), [[2, 4, 1]]);
 });
 
 rules('nobody is deferred before the first quorum check of a leader, nor without the setting', () => {
@@ -110,26 +112,23 @@ rules('nobody is deferred before the first quorum check of a leader, nor without
   for (const node of [fresh, without]) assert.is(appends(node.propose('a')).length, 2);
 });
 
-rules('the member that keeps up is not the one that is deferred', () => {
-  const node = thrifty();
-  node.propose('a');
-  node.tick(1);
-  node.acknowledge(3);
-  node.tick(ELECTION_TICKS - 2);
-  node.step(heartbeatReply(2, 1));
-  node.tick(1);
-  assert.equal(appends(node.propose('b')), [[3, 2, 1]]);
-});
+rules(
+  'after a quorum check, one entry leaves for all members, and the first to acknowledge it is chosen',
+  () => {
+    const node = thrifty();
+    node.tick(ELECTION_TICKS);
+    assert.is(appends(node.propose('a')).length, 2);
+    for (const id of [3, 2]) node.acknowledge(id);
+    assert.equal(appends(node.propose('b')), [[3, 3, 1]]);
+  },
+);
 
-rules('a member that is silent is not counted on, and nobody is deferred for it', () => {
+rules('a member that is silent is not counted on', () => {
   const node = thrifty();
   node.tick(ELECTION_TICKS);
-  node.step(heartbeatReply(2, 1));
-  node.tick(ELECTION_TICKS);
-  assert.equal(appends(node.propose('a')), [
-    [2, 1, 1],
-    [3, 1, 1],
-  ]);
+  node.propose('a');
+  node.acknowledge(3);
+  assert.equal(appends(node.propose('b')), [[3, 3, 1]]);
 });
 
 rules('a commit that takes long: the deferred get what they lack, and are deferred as before', () => {
@@ -137,11 +136,11 @@ rules('a commit that takes long: the deferred get what they lack, and are deferr
   node.propose('a');
   node.core.resend();
   assert.equal(appends(node.flush()), [
-    [2, 1, 1],
-    [3, 1, 1],
+    [2, 2, 1],
+    [3, 2, 1],
   ]);
   node.acknowledge(2);
-  assert.equal(appends(node.propose('b')), [[2, 2, 1]]);
+  assert.equal(appends(node.propose('b')), [[2, 3, 1]]);
 });
 
 rules('when a member that was asked again has not answered, nobody is deferred', () => {
@@ -151,14 +150,14 @@ rules('when a member that was asked again has not answered, nobody is deferred',
   node.core.resend();
   node.flush();
   assert.equal(appends(node.propose('b')), [
-    [2, 2, 1],
-    [3, 2, 1],
+    [2, 3, 1],
+    [3, 3, 1],
   ]);
 });
 
 const ends: readonly [what: string, event: (node: SingleNode) => readonly Message[]][] = [
   ['a member cannot be reached', node => unreachable(node, 2)],
-  ['a message was lost', node => node.step(rejection(2, 1, 2, 1, 1))],
+  ['a message was lost', node => node.step(rejection(2, 1, 3, 2, 1))],
 ];
 
 for (const [what, event] of ends) {
@@ -173,9 +172,11 @@ for (const [what, event] of ends) {
 rules('after a loss nobody is deferred for as long as entries are repeated', () => {
   const node = thrifty();
   node.propose('a');
-  node.step(rejection(2, 1, 2, 1, 1));
+  node.step(rejection(2, 1, 3, 2, 1));
   for (const id of [2, 3]) node.acknowledge(id);
   node.tick(ELECTION_TICKS);
+  node.propose('race');
+  node.acknowledge(2);
   assert.is(appends(node.propose('b')).length, 2);
 });
 
@@ -183,7 +184,7 @@ rules('who waits for a commit is not deferred', () => {
   const node = thrifty();
   node.propose('a');
   node.core.awaitsCommit(raftId(3));
-  assert.equal(appends(node.flush()), [[3, 1, 1]]);
+  assert.equal(appends(node.flush()), [[3, 2, 1]]);
   assert.equal(appends(node.propose('b')).length, 2);
 });
 
@@ -191,7 +192,7 @@ rules('the target of a transfer gets what it lacks at once', () => {
   const node = thrifty();
   node.propose('a');
   node.core.transferLeadership(raftId(3));
-  assert.equal(appends(node.flush())[0], [3, 1, 1]);
+  assert.equal(appends(node.flush())[0], [3, 2, 1]);
   assert.is(ofType(node.acknowledge(3), 'TimeoutNow').length, 1);
 });
 
@@ -204,6 +205,8 @@ rules('while the membership changes nobody is deferred', () => {
   node.flush();
   node.acknowledge(2);
   node.tick(ELECTION_TICKS);
+  node.propose('race');
+  node.acknowledge(2);
   assert.is(appends(node.propose('b')).filter(([to]) => to === 2 || to === 3).length, 2);
 });
 
