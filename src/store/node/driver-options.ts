@@ -50,7 +50,7 @@ export interface DriverLimits {
   readonly clientBytes: number;
   /** Maximum size of one batch. Larger batches are rejected as `too-large`. */
   readonly batchBytes: number;
-  /** Only one batch above this size is in the log at a time. Smaller batches pass the waiting ones. */
+  /** A batch above this size enters the log in parts of this size. Smaller batches pass the waiting ones. */
   readonly largeBatchBytes: number;
   /**
    * Maximum number of batches sent to a leader and not yet applied. Further batches wait on this node. Must be below the window of the state
@@ -69,6 +69,7 @@ export interface DriverLimits {
   readonly unappliedBytes: number;
   /** Maximum size of the entries in one AppendEntries. */
   readonly messageBytes: number;
+  /** This limit and the next one apply to a short link. They grow with the round trip, up to eight times (`RoundTrips`). */
   readonly inflightMessages: number;
   /** Maximum size of the entries in flight to one follower. When a follower returns, one turn may have to read and encode this much again. */
   readonly inflightBytes: number;
@@ -98,6 +99,7 @@ export interface DriverLimits {
   /** The same limit in bytes. A follower that lacks more gets a snapshot sooner. */
   readonly logTailBytes: number;
   readonly snapshotChunkBytes: number;
+  /** Largest window of one snapshot transfer. */
   readonly snapshotChunksInFlight: number;
   /** Number of bytes of a new snapshot that are written in one turn. This takes less than a millisecond, so clients hardly wait for it. */
   readonly snapshotSliceBytes: number;
@@ -133,7 +135,7 @@ export const DEFAULT_DRIVER_LIMITS: DriverLimits = {
   logTailEntries: 5_000,
   logTailBytes: 32 * 1024 * 1024,
   snapshotChunkBytes: 256 * 1024,
-  snapshotChunksInFlight: 4,
+  snapshotChunksInFlight: 128,
   snapshotSliceBytes: 64 * 1024,
   stateHashEvery: 256,
   auditTicks: Number.POSITIVE_INFINITY,

@@ -394,6 +394,7 @@ export class NodeDriver {
     proposer.propose(clock.tick);
     membership.propose();
     reads.ask();
+    this.#parts.diskLag.work();
     this.#core.run();
     checkOwnStarts(this.#parts);
     reads.run();

@@ -39,6 +39,8 @@ export type DriverEvent =
   /** `cause` is null if the disk has simply no space left. */
   | { readonly code: 'disk-full'; readonly cause: string | null }
   | { readonly code: 'disk-free' }
+  /** A leader's disk keeps storing entries `lagMs` after their commit, so the leader hands over. */
+  | { readonly code: 'disk-slow'; readonly lagMs: number }
   /** A leader whose disk takes no writes transfers its leadership. */
   | { readonly code: 'disk-transfer'; readonly to: number };
 
@@ -97,6 +99,10 @@ export interface Host {
   /** Called once, when the node is no longer a member and has stopped. */
   removed(): void;
 }
+
+/** Reads the clock by which a node waits for messages. */
+export const pacedMsOf = (host: Pick<Host, 'monotonicMs' | 'pacedMs'>): number =>
+  host.pacedMs?.() ?? host.monotonicMs();
 
 /** Reads the monotonic clock of log time and of clock queries. A lease must not use it, because it can stand still. */
 export const keysMsOf = (host: Pick<Host, 'monotonicMs' | 'keysMs'>): number =>

@@ -20,7 +20,7 @@ import { becomeFollower } from './roles.js';
 import { RaftState } from './state.js';
 import { type RaftStatus, statusOf } from './status.js';
 import { checkOrigin, stepMessage } from './step.js';
-import { hasDeferredEntries } from './thrift.js';
+import { endThrift, hasDeferredEntries } from './thrift.js';
 import {
   type ConfChange,
   type ConfChangeOperation,
@@ -124,13 +124,39 @@ export class Raft {
   }
 
   /**
-   * Returns whether progress depends on this node's own log becoming durable. This is false for a leader if no other voter has acknowledged
-   * an entry above the commit index, because its own disk alone then commits nothing.
+   * Returns whether progress depends on this node's own log becoming durable. This is false for a leader that has stored all committed
+   * entries, if no other voter has acknowledged a later one. Its own disk alone then commits nothing.
    */
   get countsOnOwnDisk(): boolean {
     const { role, log, tracker, id } = this.#state;
     if (role !== 'leader' || tracker.voters.length === 1) return true;
+    if (this.storedIndex < log.committed) return true;
     return tracker.members.some(member => member.id !== id && member.match > log.committed);
+  }
+
+  /** Leader: index up to which its own log is durable. */
+  get storedIndex(): number {
+    const { tracker, id } = this.#state;
+    return tracker.get(id)?.match ?? 0;
+  }
+
+  /** Leader: the other voters that have replied since the last quorum check, or that have all committed entries. */
+  get activeFollowers(): readonly RaftId[] {
+    const { tracker, log, id } = this.#state;
+    return tracker.members
+      .filter(member => member.id !== id && !member.isLearner)
+      .filter(({ recentActive, match }) => recentActive || match >= log.committed)
+      .map(member => member.id);
+  }
+
+  /** Leader: moves the limits on the entries in flight to `id` towards `scale` times the configured ones. */
+  scaleWindow(id: RaftId, scale: number): void {
+    this.#state.tracker.get(id)?.inflights.scaleTowards(scale);
+  }
+
+  /** Leader: sends all entries to all members at once, until the next quorum check. */
+  endThrift(): void {
+    endThrift(this.#state);
   }
 
   /** Advances the time by one tick. */

@@ -90,6 +90,10 @@ const ROWS: { readonly [Code in EventCode]: Row<DetailOf<Code>> } = {
   'snapshot-damaged': ['alarm', ({ error }) => error],
   'disk-full': ['fault', ({ cause }) => `${cause ?? 'disk full'}: read-only`],
   'disk-free': ['fault', () => 'the disk has space again'],
+  'disk-slow': [
+    'fault',
+    ({ lagMs }) => `its disk trails the majority by ${lagMs} ms: it hands leadership over`,
+  ],
   'disk-transfer': ['fault', ({ to }) => `its disk takes no writes: leadership goes to node ${to}`],
 
   started: ['restart', () => 'started'],

@@ -3,7 +3,7 @@
  * batch are sent, written and applied.
  *
  * Each part is a batch without commands. Its header says which part it is, and the next bytes of the whole batch follow the header. The whole batch
- * is executed with the last part. A leader has at most one such batch in the log at a time. If its term ends before the last part, the batch is never
+ * is executed with the last part. The parts of two batches never alternate. If the leader's term ends before the last part, the batch is never
  * completed, and the node that sent it retries.
  *
  * @module

@@ -1,5 +1,5 @@
 /**
- * Leader: gives up the leadership if its disk takes no writes or its data is wrong.
+ * Leader: gives up the leadership if its disk takes no writes or keeps trailing the majority, or if its data is wrong.
  *
  * @module
  */
@@ -9,6 +9,7 @@ import type { Host } from '../host.js';
 import { nodeOf } from '../peer-id.js';
 import type { Phases } from '../phase.js';
 import type { ReadService } from '../reads/read-service.js';
+import type { DiskLag } from './disk-lag.js';
 import type { HandOver } from './hand-over.js';
 
 /** A leader transfers its leadership if its disk has finished nothing for this many election timeouts. */
@@ -22,6 +23,7 @@ interface Parts {
   readonly pipeline: { readonly isFull: boolean; stalledTicks(nowTick: number): number };
   readonly reads: Pick<ReadService, 'forfeitLease'>;
   readonly handOver: HandOver;
+  readonly diskLag: DiskLag;
 }
 
 export class LeaderHealth {
@@ -35,13 +37,12 @@ export class LeaderHealth {
   /** Called once per heartbeat interval. */
   beat(nowTick: number): void {
     this.#handOverIfStuck(nowTick);
-    if (this.#parts.phases.differs) this.#handOverWrongData(nowTick);
-  }
-
-  /** Transfers leadership away from this node, whose data is wrong. An attempt holds writes back, so attempts have pauses between them. */
-  #handOverWrongData(nowTick: number): void {
-    const { options, handOver } = this.#parts;
+    const { options, handOver, diskLag, phases, host } = this.#parts;
     if (nowTick < this.#nextHandOverTick || handOver.isPending) return;
+    const lagMs = diskLag.takeLagMs();
+    if (lagMs === null && !phases.differs) return;
+    if (lagMs !== null) host.event({ code: 'disk-slow', lagMs: Math.round(lagMs) });
+    // An attempt holds writes back, so attempts have pauses between them.
     this.#nextHandOverTick = nowTick + 2 * options.electionTicks;
     handOver.start([], () => {});
   }

@@ -47,6 +47,7 @@ type Parts = Pick<
   | 'proposer'
   | 'resender'
   | 'logClock'
+  | 'roundTrips'
   | 'membership'
   | 'checkpoints'
   | 'gatewayMessages'
@@ -111,6 +112,7 @@ export class Inbound {
         return;
       case 'ClockReading':
         logClock.answered(message);
+        this.#parts.roundTrips.answered(message);
         this.#parts.resender.answered(message);
         return;
       case 'Publish':

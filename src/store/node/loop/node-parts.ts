@@ -12,9 +12,11 @@ import type { NodeStorage } from '../../storage/node-storage.js';
 import { Applier } from '../apply/applier.js';
 import { Checkpoints } from '../apply/checkpoints.js';
 import { LogClock } from '../clock/log-clock.js';
+import { RoundTrips } from '../clock/round-trips.js';
 import type { ResolvedOptions } from '../driver-options.js';
 import { commonVoteDelayTicks } from '../driver-options.js';
 import type { Host } from '../host.js';
+import { DiskLag } from '../leadership/disk-lag.js';
 import { HandOver, Transfer } from '../leadership/hand-over.js';
 import { LeaderHealth } from '../leadership/leader-health.js';
 import { Membership } from '../membership/membership.js';
@@ -61,6 +63,8 @@ export interface NodeParts extends DriverParts {
   readonly proposer: Proposer;
   readonly resender: Resender;
   readonly logClock: LogClock;
+  readonly roundTrips: RoundTrips;
+  readonly diskLag: DiskLag;
   readonly membership: Membership;
   readonly checkpoints: Checkpoints;
   readonly transfer: Transfer;
@@ -132,7 +136,9 @@ export function assembleParts(
     host,
     options,
   });
-  const pipeline = createPipeline(options, given, { raft, proposals, snapshots });
+  const isDiskAwaited = (): boolean => raft.countsOnOwnDisk || proposer.hasLargeBatches;
+  const pipeline = createPipeline(options, given, { proposals, snapshots }, isDiskAwaited);
+  const roundTrips = new RoundTrips(raft, host);
   const logClock = new LogClock({ raft, machine, host, outbox, options });
   const proposer = new Proposer({
     raft,
@@ -142,6 +148,8 @@ export function assembleParts(
     machine,
     applier,
     pipeline,
+    host,
+    roundTrips,
     largeBytes: limits.largeBatchBytes,
   });
   const clock = { tick: 0 };
@@ -158,13 +166,21 @@ export function assembleParts(
   });
   const transfer = new Transfer();
   const handOver = new HandOver({ raft, clock, options, reads, checkpoints, transfer });
-  const health = new LeaderHealth({ raft, host, options, phases, pipeline, reads, handOver });
-  const timeouts = new RequestTimeouts({ raft, machine, proposals, reads, tickMs: options.tickMs });
+  const diskLag = new DiskLag({ raft, host, roundTrips });
+  const health = new LeaderHealth({ raft, host, options, phases, pipeline, reads, handOver, diskLag });
+  const timeouts = new RequestTimeouts({
+    raft,
+    machine,
+    proposals,
+    reads,
+    roundTrips,
+    tickMs: options.tickMs,
+  });
   const ticker = new Ticker(clock, raft, {
     heartbeatTicks,
     eachTick: [watch, timeouts, transfer, snapshots, checkpoints],
     eachHeartbeat: [pipeline],
-    eachHeartbeatOfLeader: [membership, logClock, proposer, checkpoints, health],
+    eachHeartbeatOfLeader: [membership, logClock, proposer, checkpoints, roundTrips, diskLag, health],
   });
   // On Node.js 20, an object that begins with a spread has a hidden class of its own, so no code stays optimized for the next node.
   return {
@@ -188,6 +204,8 @@ export function assembleParts(
     proposer,
     resender: new Resender({ raft, host, outbox, proposer, proposals, reads, options }),
     logClock,
+    roundTrips,
+    diskLag,
     membership,
     checkpoints,
     transfer,
@@ -252,11 +270,12 @@ function createTracer({ host, storage }: DriverParts): Tracer {
 function createPipeline(
   { limits }: ResolvedOptions,
   { host, storage }: DriverParts,
-  { raft, proposals, snapshots }: Pick<NodeParts, 'raft' | 'proposals' | 'snapshots'>,
+  { proposals, snapshots }: Pick<NodeParts, 'proposals' | 'snapshots'>,
+  isAwaited: () => boolean,
 ): AppendPipeline {
   return new AppendPipeline(storage, snapshots, limits.unstoredBytes, {
     wake: () => host.wake(),
-    isAwaited: () => raft.countsOnOwnDisk,
+    isAwaited,
     full: full => {
       host.event(full ? { code: 'disk-full', cause: host.diskProblem?.() ?? null } : { code: 'disk-free' });
       if (full)

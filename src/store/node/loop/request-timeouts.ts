@@ -6,14 +6,19 @@
 import type { StateMachine } from '../../kv/state-machine.js';
 import type { Raft } from '../../raft/raft.js';
 import { NONE } from '../../raft/types/ids.js';
+import type { RoundTrips } from '../clock/round-trips.js';
 import type { ReadService } from '../reads/read-service.js';
 import type { Proposals } from '../writes/proposals.js';
+
+/** A forwarded write needs two round trips. The third allows for a majority that is farther from the leader than this node. */
+const FORWARDED_ROUND_TRIPS = 3;
 
 interface Parts {
   readonly raft: Raft;
   readonly machine: StateMachine;
   readonly proposals: Proposals;
   readonly reads: ReadService;
+  readonly roundTrips: RoundTrips;
   readonly tickMs: number;
 }
 
@@ -32,13 +37,19 @@ export class RequestTimeouts {
   }
 
   tick(nowTick: number): void {
-    const { raft, machine, proposals, reads } = this.#parts;
+    const { raft, machine, proposals, reads, roundTrips, tickMs } = this.#parts;
     // Requests that wait behind a long transaction have not failed, so that time does not count.
     if (machine.isWithinEntry || nowTick <= this.#peersBusyTick) {
       proposals.extendDeadlines();
       reads.extendDeadlines();
     }
-    proposals.tick(nowTick, raft.id, raft.leader === NONE ? 'no-leader' : 'overloaded');
+    const travelMs = raft.leader === NONE ? 0 : FORWARDED_ROUND_TRIPS * roundTrips.toPeerMs(raft.leader);
+    proposals.tick(
+      nowTick,
+      raft.id,
+      raft.leader === NONE ? 'no-leader' : 'overloaded',
+      Math.floor(travelMs / tickMs),
+    );
     reads.tick(nowTick);
   }
 }

@@ -17,7 +17,7 @@
 import type { Raft } from '../../raft/raft.js';
 import { NONE, type RaftId } from '../../raft/types/ids.js';
 import type { ResolvedOptions } from '../driver-options.js';
-import { type Host, keysMsOf } from '../host.js';
+import { type Host, keysMsOf, pacedMsOf } from '../host.js';
 import type { Outbox } from '../messages/outbox.js';
 import type { ReadService } from '../reads/read-service.js';
 import type { ClockReading } from '../wire/messages.js';
@@ -166,7 +166,6 @@ export class Resender {
   }
 
   #nowMs(): number {
-    const { host } = this.#parts;
-    return host.pacedMs?.() ?? host.monotonicMs();
+    return pacedMsOf(this.#parts.host);
   }
 }

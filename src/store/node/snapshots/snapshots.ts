@@ -17,7 +17,7 @@ import type { Applier } from '../apply/applier.js';
 import type { Checkpoints } from '../apply/checkpoints.js';
 import type { ControlDone } from '../control.js';
 import type { ResolvedOptions } from '../driver-options.js';
-import type { Host } from '../host.js';
+import { type Host, pacedMsOf } from '../host.js';
 import type { Outbox } from '../messages/outbox.js';
 import { membersOf, nodeOf } from '../peer-id.js';
 import { DIFFERS, type Phases } from '../phase.js';
@@ -29,6 +29,8 @@ import { type LogTail, SnapshotMaker } from './snapshot-maker.js';
 import { SnapshotSender } from './snapshot-sender.js';
 
 const GIVE_UP_ELECTIONS = 6;
+/** A restarted node leads only in a later term, so the numbers of its chunks still rise. */
+const CHUNK_NUMBERS_PER_TERM = 2 ** 24;
 const RETRY_ELECTIONS = 4;
 /** Amount by which the log must grow, as a share of a large state, before the state is written again. */
 const LOG_SHARE_OF_STATE = 1;
@@ -65,7 +67,7 @@ export class Snapshots {
   readonly #slowFollowers: SlowFollowers;
   readonly #inbox: SnapshotInbox;
   readonly #maker: SnapshotMaker;
-  #transferCount = 0;
+  #chunkCount = 0;
   #sentCount = 0;
   #isAccepted = false;
   #nowTick = 0;
@@ -140,7 +142,7 @@ export class Snapshots {
 
   /** Sends the newest snapshot to `message.to`, as the core requested. The message itself is not sent. */
   send(message: InstallSnapshot, nowTick: number): void {
-    const { raft, options, outbox } = this.#parts;
+    const { raft, options, outbox, host } = this.#parts;
     this.#endSender(message.to);
     if (!this.#parts.phases.allows('copy') || this.#awaitsAudit()) {
       raft.reportSnapshot(message.to, false);
@@ -155,24 +157,28 @@ export class Snapshots {
       return;
     }
     const { limits, heartbeatTicks, electionTicks } = options;
-    this.#transferCount += 1;
-    const transfer = (options.epoch % 2 ** 28) * 2 ** 24 + this.#transferCount;
     const sender = new SnapshotSender(
-      { from: raft.id, to: message.to, term: raft.term, transfer },
+      {
+        from: raft.id,
+        to: message.to,
+        term: raft.term,
+        nextNumber: () => raft.term * CHUNK_NUMBERS_PER_TERM + this.#chunkCount++,
+        nowMs: () => pacedMsOf(host),
+        send: chunk => outbox.add(chunk),
+      },
       reader,
       {
         chunkBytes: limits.snapshotChunkBytes,
         chunksInFlight: limits.snapshotChunksInFlight,
-        resendTicks: heartbeatTicks * 2,
+        probeMs: heartbeatTicks * options.tickMs,
         giveUpTicks: electionTicks * GIVE_UP_ELECTIONS,
       },
       nowTick,
-      chunk => outbox.add(chunk),
     );
     this.#senders.set(message.to, sender);
     const { index } = reader.snapshot;
     this.#slowFollowers.receives(message.to, index, nowTick);
-    this.#parts.host.event({ code: 'snapshot-sent', index, to: nodeOf(message.to) });
+    host.event({ code: 'snapshot-sent', index, to: nodeOf(message.to) });
     this.#pump(sender);
   }
 

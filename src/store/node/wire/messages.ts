@@ -14,7 +14,7 @@ interface Envelope {
   readonly term: number;
 }
 
-/** A chunk of a snapshot file. Each attempt of a leader has a new `transfer` number, so that late chunks are recognised. */
+/** A chunk of a snapshot file. The follower only returns `transfer`, by which the leader matches each reply to its chunk. */
 export interface SnapshotChunk extends Envelope {
   readonly type: 'SnapshotChunk';
   readonly transfer: number;

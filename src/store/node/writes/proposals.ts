@@ -221,8 +221,9 @@ export class Proposals {
   /**
    * Handles deadlines, and the retries of large batches. `self` is this node's id: batches that the node appended itself stay in its log while it leads, so they
    * need no retry.
+   * @param travelTicks time that the links add to a forwarded batch
    */
-  tick(nowTick: number, self: RaftId, why: RefusalCode): void {
+  tick(nowTick: number, self: RaftId, why: RefusalCode, travelTicks = 0): void {
     let expired = false;
     for (const flight of this.#flights.values()) {
       if (flight.deadlineTick <= nowTick) {
@@ -235,7 +236,7 @@ export class Proposals {
         );
       } else if (flight.data.length > this.#limits.largeBytes) {
         const isForwarded = flight.sentTo !== NONE && flight.sentTo !== self;
-        if (isForwarded && flight.notBeforeTick <= nowTick) this.#requeue(flight, nowTick);
+        if (isForwarded && flight.notBeforeTick + travelTicks <= nowTick) this.#requeue(flight, nowTick);
       }
     }
     if (expired) this.#unsent = this.#unsent.filter(flight => this.#flights.has(flight.sequence));

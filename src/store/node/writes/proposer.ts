@@ -16,8 +16,6 @@ import { OPCODE_CLOCK } from '../../kv/commands/log-commands.js';
 import { type Parity, stampParity } from '../../kv/fresh-stamps.js';
 import { KvError } from '../../kv/kv-error.js';
 import { FIRST_LEVEL, levelOfOpcode } from '../../kv/level.js';
-import type { StateMachine } from '../../kv/state-machine.js';
-import type { Raft } from '../../raft/raft.js';
 import { EMPTY_DATA, type Entry } from '../../raft/types/entry.js';
 import { RaftError } from '../../raft/types/errors.js';
 import { NONE, type RaftId } from '../../raft/types/ids.js';
@@ -27,16 +25,11 @@ import type { Outbox } from '../messages/outbox.js';
 import { AppendedBatches } from './appended-batches.js';
 import { EarlyBatches } from './early-batches.js';
 import { type Arrival, LargeBatches } from './large-batches.js';
+import { type OpenBatch, PartWindow, type PartWindowParts } from './part-window.js';
 import type { DueBatch, Proposals } from './proposals.js';
 
 /** Maximum size of one append step or one Propose message. */
 const STEP_BYTES_MAX = 1024 * 1024;
-
-/**
- * Number of parts of a large batch that may be in the log and not yet applied. With more parts, small batches would wait longer. With fewer,
- * the disks would be idle.
- */
-const PARTS_AHEAD = 4;
 
 /** Position of an entry in the log. */
 interface Position {
@@ -44,27 +37,12 @@ interface Position {
   readonly index: number;
 }
 
-/** A large batch of which some parts are in the log. */
-interface EnteringBatch {
-  readonly term: number;
-  readonly from: RaftId;
-  readonly data: Uint8Array;
-  /** Position in `data` at which the next part begins. */
-  readonly start: number;
-}
-
-type NextBatch = { readonly own: DueBatch } | { readonly arrival: Arrival };
-
-export interface ProposerParts {
-  readonly raft: Raft;
+export interface ProposerParts extends PartWindowParts {
   readonly proposals: Proposals;
   readonly outbox: Outbox;
   readonly logClock: LogClock;
-  readonly machine: StateMachine;
   readonly applier: { readonly hasWork: boolean };
   readonly pipeline: { readonly isFull: boolean; readonly isBehind: boolean };
-  /** Size above which a batch counts as large. Only one large batch at a time is in the log, in parts of this size. */
-  readonly largeBytes: number;
 }
 
 export class Proposer {
@@ -77,12 +55,9 @@ export class Proposer {
       this.#parts.machine.hasApplied(from, epoch, sequence),
   );
   readonly #large = new LargeBatches();
-  /** Large batch that is entering the log at present. */
-  #entering: EnteringBatch | null = null;
-  /** The next part of this batch was not accepted. The next tick retries it. */
+  #lastWindow: PartWindow;
+  /** The log has not accepted the last part that was due. The next tick retries it. */
   #isHeldBack = false;
-  /** Large batches, or parts of one, that were in the log and not yet applied at the last check. */
-  #largeInLog: Position[] = [];
   #ownLargeWaits = false;
   /** Batches of this leader's term that the replicas have postponed, oldest first. */
   #postponed: Entry[] = [];
@@ -101,6 +76,12 @@ export class Proposer {
 
   constructor(parts: ProposerParts) {
     this.#parts = parts;
+    this.#lastWindow = new PartWindow(parts);
+  }
+
+  get #window(): PartWindow {
+    if (this.#lastWindow.term !== this.#parts.raft.term) this.#lastWindow = new PartWindow(this.#parts);
+    return this.#lastWindow;
   }
 
   /** Queues batches from another node. Ignores entries that are not batches. A message without entries asks for the commit index. */
@@ -121,7 +102,7 @@ export class Proposer {
   postponed(entry: Entry): void {
     const { raft } = this.#parts;
     if (raft.role !== 'leader' || entry.term !== raft.term) return;
-    this.#postponed.push(entry);
+    if (partOf(entry.data) === PART.none || this.#window.postponed(entry.index)) this.#postponed.push(entry);
     this.#awaitsWork = true;
   }
 
@@ -146,7 +127,8 @@ export class Proposer {
     const arrivals = this.#arrivals;
     const isIdle = arrivals.length === 0 && proposals.count === 0 && this.#large.count === 0;
     this.#awaitsWork = false;
-    if (isIdle && this.#entering === null && this.#postponed.length === 0) return;
+    this.#ownLargeWaits = false;
+    if (isIdle && this.#window.open === undefined && this.#postponed.length === 0) return;
     this.#awaitsWork = this.isWorking;
     if (this.#awaitsWork) return;
     // This takes only a short time: the first replies to a new leader contain the time.
@@ -158,8 +140,9 @@ export class Proposer {
       this.#recordClock();
       this.#appendPostponed();
       this.#appendOwn(own.filter(this.#isSmall), nowTick);
-      this.#appendArrivals(this.#withoutCopies(this.#early.inOrder(arrivals.filter(this.#isSmall))));
-      for (const arrival of arrivals) if (!this.#isSmall(arrival)) this.#large.arrive(arrival, raft.term);
+      const fresh = this.#withoutCopies(this.#early.inOrder(arrivals));
+      this.#appendArrivals(fresh.filter(this.#isSmall));
+      for (const arrival of fresh) if (!this.#isSmall(arrival)) this.#large.arrive(arrival);
       this.#appendLarge(
         own.find(batch => !this.#isSmall(batch)),
         nowTick,
@@ -169,7 +152,6 @@ export class Proposer {
     for (const arrival of arrivals) this.#refuse(arrival);
     if (raft.role !== 'leader') {
       this.#early.clear();
-      this.#entering = null;
       this.#postponed = [];
       for (const arrival of this.#large.takeAll()) this.#refuse(arrival);
     }
@@ -187,18 +169,23 @@ export class Proposer {
     this.#forward([]);
   }
 
+  /** Leader: whether large batches wait for room in the log. */
+  get hasLargeBatches(): boolean {
+    return this.#ownLargeWaits || this.#large.count > 0 || this.#window.open !== undefined;
+  }
+
   /** Whether batches wait that the next turn can append. */
   get hasWork(): boolean {
     const { raft, logClock } = this.#parts;
     if (this.#awaitsWork) return !this.isWorking;
-    const waits =
-      this.#ownLargeWaits || this.#large.count > 0 || (this.#entering !== null && !this.#isHeldBack);
-    if (!waits || raft.role !== 'leader' || !logClock.isKnown) return false;
+    if (raft.role !== 'leader' || !this.hasLargeBatches || this.#isHeldBack || !logClock.isKnown)
+      return false;
     return !this.#isClosed() && this.#hasRoomForLarge();
   }
 
   /** Leader: called once per heartbeat interval. */
   beat(): void {
+    this.#window.releaseApplied();
     this.#raiseLevel();
     this.#tickLogTime();
   }
@@ -267,60 +254,50 @@ export class Proposer {
 
   /** @param own next large batch of this node */
   #appendLarge(own: DueBatch | undefined, nowTick: number): void {
-    const { raft, machine } = this.#parts;
+    const { raft } = this.#parts;
     this.#ownLargeWaits = own !== undefined;
-    // Parts that were appended in another term are never completed.
-    if (this.#entering?.term !== raft.term) this.#entering = null;
-    if (!this.#hasRoomForLarge()) return;
-    if (this.#entering !== null) {
-      this.#isHeldBack = !this.#appendPart(this.#entering);
-      return;
-    }
-    const next = this.#large.take(own);
-    if (next === null) return;
+    if (!this.hasLargeBatches || !this.#hasRoomForLarge()) return;
     const { lastIndex } = raft;
-    if (machine.level >= PARTS_LEVEL) this.#enter(next, nowTick);
-    else if ('own' in next) this.#appendOwn([next.own], nowTick);
-    else this.#appendArrivals([next.arrival]);
-    if (raft.lastIndex > lastIndex) {
-      if (machine.level < PARTS_LEVEL) this.#largeInLog.push({ term: raft.term, index: raft.lastIndex });
-      this.#large.appended('own' in next ? null : next.arrival);
-    }
-    // The next tick retries a batch that was not accepted.
-    else this.#ownLargeWaits = false;
+    const { open } = this.#window;
+    if (open === undefined) this.#beginLarge(own, nowTick);
+    else this.#appendPart(open);
+    this.#isHeldBack = raft.lastIndex === lastIndex;
   }
 
-  /**
-   * Returns whether the log has room for the next large batch or part. A large batch waits until the previous one is applied, but its parts
-   * follow each other closely.
-   */
   #hasRoomForLarge(): boolean {
     // The first part of the next batch would discard the parts of a postponed one.
-    if (this.#entering === null && this.#postponed.length > 0) return false;
-    this.#largeInLog = this.#largeInLog.filter(position => this.#isUnderWay(position));
-    return this.#largeInLog.length < (this.#entering === null ? 1 : PARTS_AHEAD);
+    return this.#postponed.length === 0 && this.#window.hasRoom;
   }
 
-  /** Appends the first part of a batch. If this fails, the batch stays as it was, or is rejected if another node sent it. */
-  #enter(next: NextBatch, nowTick: number): void {
-    const { raft, proposals } = this.#parts;
+  /** Appends the first part of the next batch. If this fails, the batch stays as it was, or is rejected if another node sent it. */
+  #beginLarge(own: DueBatch | undefined, nowTick: number): void {
+    const { raft, proposals, machine } = this.#parts;
+    const next = this.#large.take(own);
+    if (next === null) return;
     const isOwn = 'own' in next;
-    const { data } = isOwn ? next.own : next.arrival;
-    if (!this.#appendPart({ term: raft.term, from: isOwn ? raft.id : next.arrival.from, data, start: 0 })) {
-      if (!isOwn) this.#refuse(next.arrival);
-    } else if (isOwn) proposals.markSent([next.own], raft.id, raft.term, nowTick);
+    if (machine.level < PARTS_LEVEL) {
+      if (isOwn) this.#appendOwn([next.own], nowTick);
+      else this.#appendArrivals([next.arrival]);
+      this.#window.closeUntilApplied();
+      return;
+    }
+    const { from, data } = isOwn ? { from: raft.id, data: next.own.data } : next.arrival;
+    if (this.#appendPart({ from, data, start: 0, isRetry: false })) {
+      if (isOwn) proposals.markSent([next.own], raft.id, raft.term, nowTick);
+    } else if (!isOwn) {
+      this.#appended.remove(next.arrival);
+      this.#refuse(next.arrival);
+    }
   }
 
-  #appendPart(entering: EnteringBatch): boolean {
+  #appendPart(batch: OpenBatch): boolean {
     const { raft, largeBytes } = this.#parts;
-    const { data, from } = entering;
-    const part = encodePart(data, entering.start, largeBytes);
-    if (!(partOf(part) === PART.last ? this.#appendOfClients([part]) : this.#append([part]))) return false;
-    this.#largeInLog.push({ term: raft.term, index: raft.lastIndex });
-    const start = entering.start + largeBytes;
-    this.#entering = start < data.length ? { ...entering, start } : null;
+    const part = encodePart(batch.data, batch.start, largeBytes);
+    const isLast = partOf(part) === PART.last;
+    if (!(isLast ? this.#appendOfClients([part]) : this.#append([part]))) return false;
+    this.#window.appended(batch);
     // That node replies to its clients when it has applied the last part.
-    if (this.#entering === null && from !== raft.id) raft.awaitsCommit(from);
+    if (isLast && batch.from !== raft.id) raft.awaitsCommit(batch.from);
     return true;
   }
 
@@ -333,8 +310,7 @@ export class Proposer {
       .map(({ data }) => Uint8Array.from(data));
     if (batches.length > 0 && !this.#appendOfClients(batches)) return;
     this.#postponed = [];
-    if (batches.some(data => partOf(data) === PART.last))
-      this.#largeInLog.push({ term: raft.term, index: raft.lastIndex });
+    if (batches.some(data => partOf(data) === PART.last)) this.#window.closeUntilApplied();
     // A part does not name the node that waits for it.
     for (const member of raft.configuration.voters) if (member !== raft.id) raft.awaitsCommit(member);
   }

@@ -2,7 +2,7 @@
  * Sliding window of the AppendEntries messages in flight to one follower.
  *
  * A message is in flight until the follower acknowledges its last entry. The window is full when it holds `maxMessages`, or when their
- * payload has reached `maxBytes`.
+ * payload has reached `maxBytes`. The caller may scale both limits up for a long link.
  *
  * @module
  */
@@ -16,6 +16,7 @@ export class Inflights {
   #sizes: number[] = [];
   #head = 0;
   #bytes = 0;
+  #scale = 1;
 
   constructor(maxMessages: number, maxBytes: number) {
     this.#maxMessages = maxMessages;
@@ -31,7 +32,12 @@ export class Inflights {
   }
 
   get isFull(): boolean {
-    return this.count >= this.#maxMessages || this.#bytes >= this.#maxBytes;
+    return this.count >= this.#scale * this.#maxMessages || this.#bytes >= this.#scale * this.#maxBytes;
+  }
+
+  /** One call at most doubles the limits, so that the leader does not read a large window from its disk in one go. */
+  scaleTowards(scale: number): void {
+    this.#scale = Math.max(1, Math.min(scale, 2 * this.#scale));
   }
 
   add(lastIndex: number, bytes: number): void {

@@ -21,10 +21,8 @@
  * - A rejection in `replicate` means that a message was lost, because the logs match up to `match`. `repair` then sets `next` back to
  *   `match + 1` without a probe. The messages that were in flight cause more rejections. `#repairedTo` filters these, until the reply to a
  *   heartbeat shows that the repeated messages may be lost too.
- * - While `repeats` is above 0 for any voter, the leader defers no member at a quorum check. A link that loses messages may be the one that
+ * - While `repeats` is above 0 for any voter, the leader defers no member. A link that loses messages may be the one that
  *   the chosen majority needs.
- * - The leader counts on a member for the chosen majority only while `unanswered` is below 2. `isSpared` excuses silence that the leader
- *   asked for.
  *
  * @module
  */
@@ -129,6 +127,7 @@ export class Progress {
     this.pendingSnapshot = 0;
     this.#repairedTo = 0;
     this.inflights.clear();
+    this.inflights.scaleTowards(1);
   }
 
   /** Records that a message from this member arrived. */
