@@ -97,6 +97,8 @@ function handleHeartbeat(state: RaftState, message: Heartbeat): void {
 
 function handleSnapshot(state: RaftState, message: InstallSnapshot): void {
   const isInstalled = install(state, message.snapshot);
+  if (isInstalled)
+    state.witness.decided({ kind: 'snapshot-accepted', leader: message.from, index: message.snapshot.index });
   accept(state, message.from, isInstalled ? state.log.lastIndex : state.log.committed);
 }
 

@@ -202,13 +202,22 @@ function handleAppendReply(state: RaftState, progress: Progress, reply: AppendEn
 /** Leader and follower both skip whole terms that their logs cannot share, so probing takes at most one round trip per term. */
 function handleRejection(state: RaftState, progress: Progress, reply: AppendEntriesReply): void {
   if (progress.state === 'replicate' && state.config.repeatBytes > 0) {
-    if (progress.repair(reply.index)) sendMissing(state, progress);
+    if (progress.repair(reply.index)) {
+      reportStepBack(state, progress);
+      sendMissing(state, progress);
+    }
     endThrift(state);
     return;
   }
   const hint =
     reply.hintTerm > 0 ? state.log.findConflict(reply.hintIndex, reply.hintTerm).index : reply.hintIndex;
-  if (progress.backUp(reply.index, hint)) sendAppend(state, progress, true);
+  if (!progress.backUp(reply.index, hint)) return;
+  reportStepBack(state, progress);
+  sendAppend(state, progress, true);
+}
+
+function reportStepBack({ witness }: RaftState, { id, next }: Progress): void {
+  witness.decided({ kind: 'stepped-back', follower: id, nextIndex: next });
 }
 
 function handleAcceptance(state: RaftState, progress: Progress, index: number): void {

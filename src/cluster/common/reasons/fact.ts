@@ -1,7 +1,7 @@
 /**
  * What has happened in one step of a followed write, read or election, as data. `step-text.ts` turns the facts into sentences.
  *
- * A fact is an observation. Only a `Decided` has a reason, which comes from the Raft core of the node.
+ * A fact is an observation. Its reason, if it has one, is a `Decided` from the Raft core of the node, or a `Stall` from the status.
  *
  * @module
  */
@@ -65,6 +65,9 @@ export interface Tally {
   readonly quorum: number;
 }
 
+/** Why a node stores no entry. */
+export type Stall = 'paused' | 'disk-full';
+
 type CommandFact =
   | { readonly kind: 'held'; readonly node: number; readonly subject: 'write' | 'read' }
   /** `leader`: the node that leads a majority nevertheless. */
@@ -87,7 +90,7 @@ type CommandFact =
 
 type WriteFact =
   | { readonly kind: 'forwarded'; readonly from: number; readonly to: number; readonly isRetry: boolean }
-  | { readonly kind: 'not-appended'; readonly node: number }
+  | { readonly kind: 'not-appended'; readonly node: number; readonly stall: Stall | null }
   | {
       readonly kind: 'appended';
       /** Null: it is unknown. */
@@ -104,7 +107,12 @@ type WriteFact =
       readonly entry: EntryPosition;
       readonly copies: Tally | null;
     }
-  | { readonly kind: 'not-stored'; readonly nodes: Nodes; readonly entry: EntryPosition }
+  | {
+      readonly kind: 'not-stored';
+      readonly nodes: Nodes;
+      readonly entry: EntryPosition;
+      readonly stall: Stall | null;
+    }
   | {
       readonly kind: 'sent';
       readonly messages: readonly FollowedMessage[];
@@ -157,7 +165,8 @@ type WriteFact =
 
 type ReadFact =
   | { readonly kind: 'index-asked'; readonly from: number; readonly to: number }
-  | { readonly kind: 'request-received' | 'index-received'; readonly node: number }
+  | { readonly kind: 'request-received'; readonly node: number; readonly isPaused: boolean }
+  | { readonly kind: 'index-received'; readonly node: number }
   | {
       readonly kind: 'leader-checks' | 'confirmation-sent' | 'confirmation-received';
       readonly leader: number;

@@ -21,6 +21,7 @@ export const RULES = {
   upToDate:
     'A node votes only for a log that is at least as up to date as its own, so that no leader lacks a committed entry.',
   overwrite: 'Only a committed entry is safe: where two logs differ, the log of the leader wins.',
+  stepBack: 'A leader steps back until both logs match, and sends all entries from there on.',
   oneVote: 'A node votes once per term, so that a term has at most one leader.',
 } as const;
 

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { Decided, Fact, FollowedMessage, MessagePurpose, Tally } from './fact.js';
+import type { Decided, Fact, FollowedMessage, MessagePurpose, Stall, Tally } from './fact.js';
 import { truePurpose } from './fact.js';
 import { entryText, isSilentRefusal, mismatchText, RULES, refusalText, stepDownText } from './reason-text.js';
 
@@ -43,6 +43,12 @@ const nodesThat = (nodes: readonly number[], singular: string, plural: string): 
 const have = (nodes: readonly number[]): string => nodesThat(nodes, 'has', 'have');
 
 const copiesText = ({ count, quorum }: Tally): string => `(${count} of ${quorum} needed copies)`;
+
+function stallText(stall: Stall | null, nodes: readonly number[]): string {
+  if (stall === null) return '';
+  if (stall === 'paused') return `, because ${nodesThat(nodes, 'is', 'are')} paused`;
+  return `, because ${nodes.length === 1 ? 'its disk is' : 'their disks are'} full`;
+}
 
 type FactOf<Kind extends Fact['kind']> = Fact & { readonly kind: Kind };
 
@@ -149,6 +155,12 @@ const WORDINGS: { readonly [Kind in Fact['kind']]: Wording<Kind> } = {
     `A majority has confirmed ${nodesText(nodes)}, so no other leader can have newer writes.`,
   'append-rejected': ({ nodes, previous, ownTerm }) =>
     `${nodesThat(nodes, 'rejects', 'each reject')} the new entries, because ${mismatchText(previous, ownTerm)}.`,
+  'stepped-back': ({ nodes, follower, nextIndex }) =>
+    `n${follower} has reported a mismatch, so the leader ${nodesText(nodes)} steps back in its log to entry ${nextIndex}.`,
+  'snapshot-sent': ({ nodes, follower, index }) =>
+    `Compaction has removed entries that n${follower} needs, so ${nodesText(nodes)} sends a snapshot of its data up to entry ${index}.`,
+  'snapshot-accepted': ({ nodes, leader, index }) =>
+    `${nodesThat(nodes, 'installs', 'install')} the snapshot of n${leader}, which replaces the log up to entry ${index}.`,
   'leader-outdated': ({ nodes, leader, term }) =>
     `${nodesThat(nodes, 'is', 'are')} in the newer term ${term}, and so ${nodes.length === 1 ? 'rejects' : 'reject'} the message of n${leader}.`,
 
@@ -164,10 +176,12 @@ const WORDINGS: { readonly [Kind in Fact['kind']]: Wording<Kind> } = {
     isRetry
       ? `n${from} has no result for its client yet, so it retries: it has sent the write to n${to}.`
       : `n${from} is not the leader, so it has forwarded the write to n${to}.`,
-  'not-appended': ({ node }) => `n${node} has received the write, but has not appended it.`,
+  'not-appended': ({ node, stall }) =>
+    `n${node} has received the write, but has not appended it${stallText(stall, [node])}.`,
   appended: appendedText,
   stored: storedText,
-  'not-stored': ({ nodes, entry }) => `${have(nodes)} received entry ${entry.index}, but not stored it.`,
+  'not-stored': ({ nodes, entry, stall }) =>
+    `${have(nodes)} received entry ${entry.index}, but not stored it${stallText(stall, nodes)}.`,
   sent: sentText,
   acknowledged: acknowledgedText,
   inherited: inheritedText,
@@ -184,7 +198,8 @@ const WORDINGS: { readonly [Kind in Fact['kind']]: Wording<Kind> } = {
 
   'index-asked': ({ from, to }) =>
     `n${from} may lack the newest writes, so it has asked n${to} for the commit index.`,
-  'request-received': ({ node }) => `n${node} has received the request.`,
+  'request-received': ({ node, isPaused }) =>
+    `n${node} has received the request${isPaused ? ', but is paused' : ''}.`,
   'leader-checks': ({ leader, nodes }) =>
     `n${leader} may have been replaced, so it asks ${nodesText(nodes)} whether it still leads.`,
   'confirmation-sent': ({ leader, nodes }) =>
@@ -223,6 +238,8 @@ function ruleOf(fact: Fact): string | null {
       return fact.decision !== null && fact.decision.entry.term > fact.entry.term ? RULES.firstEntry : null;
     case 'applied':
       return fact.hasLearned ? null : RULES.apply;
+    case 'stepped-back':
+      return RULES.stepBack;
     case 'removed':
       return fact.decision === null ? null : RULES.overwrite;
     case 'vote-refused':

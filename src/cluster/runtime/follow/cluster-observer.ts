@@ -5,10 +5,10 @@
  */
 
 import { isPassable } from '../../../contract/link-faults.js';
-import type { ClusterStatus } from '../../../contract/status/status.js';
+import type { ClusterStatus, NodeStatus } from '../../../contract/status/status.js';
 import type { Observation, ObservationQuery } from '../../../store/node/status/observation.js';
 import type { NodeDecision } from '../../../store/node/trace/decision-log.js';
-import type { Decided } from '../../common/reasons/fact.js';
+import type { Decided, Stall } from '../../common/reasons/fact.js';
 import type { Timers } from '../../common/time/cluster-time.js';
 import type { RunningNode } from '../../supervisor/running-node.js';
 import type { Moment } from './story.js';
@@ -28,6 +28,16 @@ export interface ObservedCluster {
   readonly later: Timers['later'];
 }
 
+function stallsOf(nodes: readonly NodeStatus[]): Moment['stalls'] {
+  const stalls = new Map<number, Stall>();
+  for (const { node, state, diskFault, health } of nodes) {
+    const isFull = diskFault === 'full' || health?.state === 'disk-full';
+    if (state === 'paused') stalls.set(node, 'paused');
+    else if (state === 'up' && isFull) stalls.set(node, 'disk-full');
+  }
+  return stalls;
+}
+
 /** Returns the parts of a moment that the status knows. */
 export function majorityOf({
   nodes,
@@ -44,7 +54,7 @@ export function majorityOf({
   const reached = leader === null ? [] : running.filter(node => isOpen(leader, node) && isOpen(node, leader));
   const voters = nodes[leader ?? running[0] ?? 0]?.raft?.voters ?? members.map(({ node }) => node);
   const hasMajority = reached.filter(node => voters.includes(node)).length >= quorum;
-  return { running, leader: hasMajority ? leader : null, reached, quorum, voters };
+  return { running, stalls: stallsOf(nodes), leader: hasMajority ? leader : null, reached, quorum, voters };
 }
 
 export class ClusterObserver {

@@ -112,13 +112,13 @@ export class ElectionStory implements Story {
     const moment = this.#moment;
     const facts = [
       ...decided(moment, 'stepped-down'),
-      ...moment.running.flatMap(node => this.#grantFacts(node, traffic)),
-      ...decided(moment, 'vote-refused'),
+      ...decided(moment, 'withdrew'),
       ...this.#timeoutFacts(traffic),
       ...decided(moment, 'pre-vote-won'),
       ...moment.running.flatMap(node => this.#candidateFacts(node, traffic)),
+      ...moment.running.flatMap(node => this.#grantFacts(node, traffic)),
+      ...decided(moment, 'vote-refused'),
       ...decided(moment, 'defeated'),
-      ...decided(moment, 'withdrew'),
       ...decided(moment, 'elected'),
       ...this.#followerFacts(),
     ];

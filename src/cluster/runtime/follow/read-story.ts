@@ -174,7 +174,10 @@ export class ReadStory implements Story {
     if (check !== undefined)
       return [{ kind: 'leader-checks', leader: check.from, nodes: receiversOf(checks) }];
     if (forward !== undefined) return [{ kind: 'index-asked', from: forward.from, to: forward.to }];
-    return taken === undefined ? [] : [{ kind: 'request-received', node: taken.to }];
+    if (taken === undefined) return [];
+    return [
+      { kind: 'request-received', node: taken.to, isPaused: this.#moment.stalls.get(taken.to) === 'paused' },
+    ];
   }
 
   /** A node repeats its request, so a leader may decide the same several times. */

@@ -8,11 +8,12 @@ import { isDeepStrictEqual } from 'node:util';
 import { decodeMessage } from '../../../store/node/wire/codec.js';
 import { MESSAGE_KINDS } from '../../../store/node/wire/frame.js';
 import type { Followed, FollowedStep, Subject } from '../../common/actions/followed.js';
-import type { Answer, Fact, FollowedMessage } from '../../common/reasons/fact.js';
+import type { Answer, FollowedMessage } from '../../common/reasons/fact.js';
 import { publishedMessage } from '../../common/reasons/fact.js';
 import { StepWriter } from '../../common/reasons/step-text.js';
 import type { PackedMessage } from '../../router/frame-pack.js';
 import type { HeldMessage } from '../../router/router.js';
+import { inOrderOfTime } from './election-order.js';
 import type { Moment, Passage, Story } from './story.js';
 
 /** Limits of the recorded messages. Only a cluster under heavy load reaches them. */
@@ -63,6 +64,7 @@ export class Recording {
   #bytes = 0;
   /** Number of passages that the previous step has covered. */
   #toldPassages = 0;
+  #toldMoment: Omit<Moment, 'answer'> | null = null;
   #isIncomplete = false;
   /** The losses that a step has reported. If the same message is lost again, that is no new step. */
   readonly #toldLosses = new Set<string>();
@@ -132,14 +134,14 @@ export class Recording {
     const { story, answer } = this;
     if (story === null) return;
     story.learn({ ...observed, answer }, this.#passages);
-    const fresh = this.#messagesOf(this.#passages.slice(this.#toldPassages)).filter(one =>
-      this.#isUntold(one),
-    );
+    const passages = this.#passages.slice(this.#toldPassages);
+    const fresh = this.#messagesOf(passages).filter(one => this.#isUntold(one));
     this.#toldPassages = this.#passages.length;
     const arrived = fresh.filter(({ fate }) => fate === 'arrived');
     const lost = fresh.filter(({ fate }) => fate === 'lost');
     const sent = this.inFlight.filter(message => !this.#toldInFlight.has(keyOf(message)));
-    const facts: Fact[] = [...story.tell({ arrived, lost, sent })];
+    const facts = inOrderOfTime(story.tell({ arrived, lost, sent }), passages, this.#toldMoment ?? observed);
+    this.#toldMoment = observed;
     const stopped = lost.map(({ to }) => to).filter(node => !observed.running.includes(node));
     if (lost.length > 0) facts.push({ kind: 'lost', messages: lost, stopped });
     for (const message of lost) this.#toldLosses.add(keyOf(message));

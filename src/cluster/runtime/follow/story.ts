@@ -7,7 +7,14 @@ import type { Observation, ObservationQuery } from '../../../store/node/status/o
 import type { NodeMessage } from '../../../store/node/wire/messages.js';
 import type { Decision } from '../../../store/raft/types/decision.js';
 import type { Milestone, WriteProgress } from '../../common/actions/followed.js';
-import type { Answer, Decided, Fact, FollowedMessage, MessagePurpose } from '../../common/reasons/fact.js';
+import type {
+  Answer,
+  Decided,
+  Fact,
+  FollowedMessage,
+  MessagePurpose,
+  Stall,
+} from '../../common/reasons/fact.js';
 
 /** A message that the router has seen, or still holds. */
 export interface Passage {
@@ -22,6 +29,8 @@ export interface Moment {
   /** The newest report of each node. A node that is down or paused keeps its last report. */
   readonly nodes: ReadonlyMap<number, Observation>;
   readonly running: readonly number[];
+  /** The nodes that receive messages, but can store no entry. */
+  readonly stalls: ReadonlyMap<number, Stall>;
   /** The leader that a majority follows and can reach; null: there is none. */
   readonly leader: number | null;
   /** The running nodes that this leader can reach, including itself. */

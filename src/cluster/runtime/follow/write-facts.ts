@@ -99,8 +99,42 @@ export function appendFacts({ now: { moment, progress }, knownEntries }: WriteSt
   });
 }
 
-/** Says which nodes have stored the write's entry or the first entry of its new leader, and why other receivers have not. */
-export function storageFacts({ before, now, traffic, knownEntries }: WriteStep): readonly Fact[] {
+const rejectionsIn = ({ now, traffic }: WriteStep): ReturnType<typeof rejectionsOf> =>
+  rejectionsOf(now.moment, withPurpose(traffic.arrived, 'entry', 'new-entry'));
+
+/** Says how followers catch up: a follower rejects entries, and the leader steps back in its log or sends a snapshot. */
+export function catchUpFacts(step: WriteStep): readonly Fact[] {
+  const { before, now } = step;
+  const { moment } = now;
+  const leadersLast = newestLeader(moment)?.report.lastEntry ?? null;
+  const isBehind = (node: number): boolean =>
+    !before.progress.appliedBy.includes(node) &&
+    !isSame(before.moment.nodes.get(node)?.lastEntry ?? null, leadersLast);
+  const repairs = [...decided(moment, 'stepped-back'), ...decided(moment, 'snapshot-sent')];
+  return [
+    ...rejectionsIn(step),
+    ...repairs.filter(({ follower }) => isBehind(follower)),
+    ...decided(moment, 'snapshot-accepted').filter(({ nodes }) => nodes.some(isBehind)),
+  ];
+}
+
+/** Returns one fact for each reason why these nodes have not stored the entry. */
+export function notStoredFacts(
+  receivers: readonly number[],
+  entry: EntryPosition,
+  { stalls }: Moment,
+): readonly Fact[] {
+  return [...new Set(receivers.map(node => stalls.get(node)))].map(stall => ({
+    kind: 'not-stored',
+    nodes: receivers.filter(node => stalls.get(node) === stall),
+    entry,
+    stall: stall ?? null,
+  }));
+}
+
+/** Says which nodes have stored the write's entry or the first entry of its new leader, and which receivers have not. */
+export function storageFacts(step: WriteStep): readonly Fact[] {
+  const { before, now, traffic, knownEntries } = step;
   const { moment, progress, firstEntry } = now;
   const { entry, storedBy, isCommitted } = progress;
   if (entry === null || !knownEntries.some(known => isSame(known, entry))) return [];
@@ -115,18 +149,16 @@ export function storageFacts({ before, now, traffic, knownEntries }: WriteStep):
     return nodes.length === 0 ? [] : [{ kind: 'stored', nodes, entry: one, copies }];
   };
   const hasFirstEntry = firstEntry !== null && isSame(firstEntry, before.firstEntry) && awaitsCommit(before);
-  const rejections = rejectionsOf(moment, withPurpose(traffic.arrived, 'entry', 'new-entry'));
   const unexplained = without(receiversOf(withPurpose(traffic.arrived, 'entry')), [
     ...storedBy,
-    ...rejections.flatMap(({ nodes }) => nodes),
+    ...rejectionsIn(step).flatMap(({ nodes }) => nodes),
   ]);
   return [
     ...stored(entry, storedBy, holdersOf(before.progress, entry)),
     ...(hasFirstEntry
       ? stored(firstEntry, holdersOfFirst(moment, firstEntry), holdersOfFirst(before.moment, firstEntry))
       : []),
-    ...rejections,
-    ...(unexplained.length === 0 ? [] : [{ kind: 'not-stored', nodes: unexplained, entry } as const]),
+    ...notStoredFacts(unexplained, entry, moment),
   ];
 }
 

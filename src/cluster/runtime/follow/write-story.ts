@@ -28,9 +28,11 @@ import { doomedCopies, hasEntry, IN_NO_LOG, isSame, progressAt } from './write-c
 import {
   appendFacts,
   awaitsCommit,
+  catchUpFacts,
   commitFacts,
   holdersOfFirst,
   isMajority,
+  notStoredFacts,
   removalFacts,
   storageFacts,
   strandedFacts,
@@ -56,6 +58,8 @@ export class WriteStory implements Story {
   readonly #acknowledged = new Set<string>();
   /** A candidate asks again after each timeout, and gets the same refusal. */
   readonly #toldRefusals = new Set<string>();
+  /** The nodes whose pause or full disk a step has named. The leader repeats the entry to them, which is no news. */
+  readonly #toldStalls = new Set<number>();
   #wasForwarded = false;
 
   /** @param fromIndex the lowest index that the entry can have */
@@ -100,8 +104,13 @@ export class WriteStory implements Story {
 
   get obstacles(): readonly Fact[] {
     const { moment, progress } = this.#now;
+    const { entry, isCommitted, appliedBy } = progress;
+    if (moment.answer === null) return [];
+    const awaited = moment.reached.filter(node => !appliedBy.includes(node));
+    if (entry !== null && isCommitted && awaited.every(node => this.#toldStalls.has(node)))
+      return notStoredFacts(awaited, entry, moment);
     const stranded = strandedFacts(this.#now);
-    return moment.answer !== null && stranded.length === progress.copies.length ? stranded : [];
+    return stranded.length === progress.copies.length ? stranded : [];
   }
 
   queryFor(): ObservationQuery {
@@ -120,6 +129,8 @@ export class WriteStory implements Story {
     const firstEntry = isInherited ? (this.#firstEntries.get(leader.term) ?? null) : null;
     if (!isSame(entry, this.#now.progress.entry) || !isSame(firstEntry, this.#now.firstEntry))
       this.#acknowledged.clear();
+    if (!isSame(entry, this.#now.progress.entry)) this.#toldStalls.clear();
+    for (const node of this.#toldStalls) if (!moment.stalls.has(node)) this.#toldStalls.delete(node);
     this.#now = { moment, progress, firstEntry };
   }
 
@@ -149,6 +160,7 @@ export class WriteStory implements Story {
   isNews({ from, to, purpose }: FollowedMessage): boolean {
     const { entry, storedBy, appliedBy } = this.#told.progress;
     const isToldEntry = isSame(entry, this.#now.progress.entry);
+    if (this.#toldStalls.has(to)) return false;
     switch (purpose) {
       case 'forward':
         return !storedBy.includes(to);
@@ -164,6 +176,7 @@ export class WriteStory implements Story {
   }
 
   mayConcern({ from, message }: Passage): boolean {
+    if (message.type === 'AppendEntriesReply') return message.reject;
     if (message.type !== 'AppendEntries' || message.entries.length === 0) return false;
     const { moment, progress } = this.#now;
     return !progress.storedBy.includes(from) || message.term > (newestLeader(moment)?.report.term ?? 0);
@@ -190,17 +203,22 @@ export class WriteStory implements Story {
     const isAnswerNew = this.#told.moment.answer === null;
     const isGone =
       progress.entry === null && this.#told.progress.entry !== null && moment.answer?.outcome !== 'done';
+    // A follower catches up after the leader has appended the write, but before an older copy of the write is overwritten.
+    const catchUp = catchUpFacts(step);
+    const wasAppended = this.#told.progress.entry !== null;
     const facts: Fact[] = [
       ...decided(moment, 'stepped-down'),
       ...this.#refusalFacts(),
       ...decided(moment, 'elected'),
       ...successionFacts(step),
+      ...(wasAppended ? catchUp : []),
       ...removalFacts(step),
       ...(isGone
         ? [{ kind: 'gone', waitingNode: moment.answer === null ? this.#origin : null } as const]
         : []),
       ...this.#forwardFacts(traffic),
       ...appendFacts(step),
+      ...(wasAppended ? [] : catchUp),
       ...storageFacts(step),
       ...commitFacts(step),
       ...(isAnswerNew
@@ -211,10 +229,16 @@ export class WriteStory implements Story {
     else if (this.isComplete) facts.push(...strandedFacts(this.#now));
     for (const { from, to } of withPurpose(traffic.arrived, 'acknowledgement'))
       this.#acknowledged.add(`${from} ${to}`);
-    for (const fact of facts) if (fact.kind === 'appended') this.#knownEntries.push(fact.entry);
+    for (const fact of facts) this.#remember(fact);
     this.#told = this.#now;
     this.#isFirstStep = false;
     return facts;
+  }
+
+  #remember(fact: Fact): void {
+    if (fact.kind === 'appended') this.#knownEntries.push(fact.entry);
+    if (fact.kind === 'not-stored' && fact.stall !== null)
+      for (const node of fact.nodes) this.#toldStalls.add(node);
   }
 
   /** An entry of a later term at the same or a lower index contradicts an entry with the write. */
@@ -248,7 +272,7 @@ export class WriteStory implements Story {
     const [taken] = withPurpose(arrived, 'forward');
     const { copies } = this.#now.progress;
     if (taken !== undefined && !copies.some(({ storedBy }) => storedBy.includes(taken.to)))
-      return [{ kind: 'not-appended', node: taken.to }];
+      return [{ kind: 'not-appended', node: taken.to, stall: this.#now.moment.stalls.get(taken.to) ?? null }];
     const [forward] = withPurpose([...sent, ...lost], 'forward');
     // A later loss has its own fact.
     if (forward === undefined || (forward.fate === 'lost' && this.#wasForwarded)) return [];

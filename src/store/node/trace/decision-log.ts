@@ -47,6 +47,10 @@ function withNodes(decision: Decision): NodeDecision {
       return { ...decision, from: nodeOf(decision.from) };
     case 'committed':
       return { ...decision, acknowledgedBy: decision.acknowledgedBy.map(nodeOf) };
+    case 'stepped-back':
+    case 'snapshot-sent':
+      return { ...decision, follower: nodeOf(decision.follower) };
+    case 'snapshot-accepted':
     case 'leader-outdated':
     case 'append-rejected':
     case 'truncated':

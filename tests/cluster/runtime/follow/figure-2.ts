@@ -22,6 +22,7 @@ export interface NodeState {
   readonly leader: number | null;
   readonly commit: number;
   readonly applied: number;
+  readonly snapshotIndex: number;
   readonly log: readonly Entry[];
 }
 
@@ -38,6 +39,8 @@ export interface Step {
   /** The highest commit index that any node has had. A node that restarts may forget its own. */
   readonly highestCommit: number;
   readonly isLast: boolean;
+  /** The fault of a node, in the words of the command language. */
+  readonly faultOf: (node: number) => string | null;
   readonly isCut: (from: number, to: number) => boolean;
 }
 
@@ -210,6 +213,33 @@ const ENTRY_CHECKS: readonly Check[] = [
       }),
   ],
   [
+    'step back',
+    `${WHO} has reported a mismatch, so the leader ${NODE} steps back in its log to entry ${INDEX}`,
+    ({ who, node, index }, step) => {
+      const resent = step.after[node]?.log.filter(entry => entry.index >= index) ?? [];
+      const lacksOne = (one: number): boolean =>
+        resent.some(entry => !has(step.before[one], entry.index, entry.term));
+      return ledBefore(step, node) && each(who, step, lacksOne);
+    },
+  ],
+  [
+    'snapshot',
+    `Compaction has removed entries that ${WHO} needs, so ${NODE} sends a snapshot of its data up to entry ${INDEX}`,
+    ({ who, node, index }, step) =>
+      step.after[node]?.snapshotIndex === index &&
+      each(who, step, one => (step.before[one]?.commit ?? index) < index),
+  ],
+  [
+    'paused',
+    `because ${WHO} (?:is|are) paused`,
+    ({ who }, step) => each(who, step, one => step.faultOf(one) === 'pause'),
+  ],
+  [
+    'full disk',
+    `${WHO} ha\\w+ received [^.]*, because (?:its disk is|their disks are) full`,
+    ({ who }, step) => each(who, step, one => step.faultOf(one) === 'full'),
+  ],
+  [
     'outcome open',
     'For all the client knows, the write may still take effect',
     (_, { after, value }) => after.some(({ log }) => log.some(entry => entry.value === value)),
@@ -380,6 +410,16 @@ function checkEnd({ after, value, isCut }: Step): void {
     );
 }
 
+/** Each pattern finds an effect that is told before its cause. */
+const WRONG_ORDERS = [
+  /(n\d+) refuses to vote for n\d+ in term (\d+), because it has voted for itself.* \1 starts term \2\b/,
+  /votes? for (n\d+) in term (\d+)\b.* \1 starts term \2\b/,
+  /in term (\d+), because \w+ \w+ voted for (n\d+) .* votes? for \2 in term \1\./,
+  /(n\d+) votes for n\d+ in term (\d+)\..* \1 (?:gives up|no longer leads), because it has learned of the newer term \2\b/,
+  /newer term (\d+) from (n\d+)\..* \2 starts term \1\b/,
+  /(n\d+) has stored entry.* \1 (?:rejects the new entries|installs the snapshot)/,
+];
+
 /** Returns the names of the checks that have passed. @throws Error if a statement is false, unchecked or missing */
 export function auditStep(step: Step): readonly string[] {
   const passed: string[] = [];
@@ -393,6 +433,7 @@ export function auditStep(step: Step): readonly string[] {
   }
   const claim = unchecked.split(/[.;]/).find(sentence => GIVES_REASON.test(sentence) && !isRule(sentence));
   if (claim !== undefined) throw new Error(`no checked reason: ${claim.trim()}`);
+  if (WRONG_ORDERS.some(pattern => pattern.test(step.text))) throw new Error('an effect precedes its cause');
   if (step.value !== null) checkRemovalsAreTold(step);
   if (step.value !== null && step.isLast) checkEnd(step);
   return passed;

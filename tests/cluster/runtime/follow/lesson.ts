@@ -89,7 +89,7 @@ export class Lesson {
     if (record.id !== previous?.id) this.steps = [];
     const added = [...record.earlierSteps, record.step.text].slice(this.steps.length, record.step.number);
     this.steps.push(...added);
-    const { links } = await this.#cluster.status();
+    const { links, nodes } = await this.#cluster.status();
     const step = {
       text: added.join(' '),
       earlier,
@@ -98,6 +98,8 @@ export class Lesson {
       value: record.subject.kind === 'write' ? this.#value : null,
       highestCommit: this.#highestCommit,
       isLast: record.isOver,
+      faultOf: (node: number) =>
+        nodes[node]?.state === 'paused' ? 'pause' : (nodes[node]?.diskFault ?? null),
       isCut: (from: number, to: number) =>
         links.some(one => one.from === from && one.to === to && one.faults.drop === 1),
     };
@@ -126,9 +128,9 @@ export class Lesson {
       const log: Entry[] = [];
       for (const { index, term, bytes } of all.log)
         log.push({ index, term, isEmpty: bytes === 0, value: await this.#valueIn(node, index, term) });
-      const { role, term, vote, leader, commit, applied } = all.raft;
+      const { role, term, vote, leader, commit, applied, snapshotIndex } = all.raft;
       this.#highestCommit = Math.max(this.#highestCommit, commit);
-      states.push({ node, isUp: true, role, term, vote, leader, commit, applied, log });
+      states.push({ node, isUp: true, role, term, vote, leader, commit, applied, snapshotIndex, log });
     }
     return states;
   }

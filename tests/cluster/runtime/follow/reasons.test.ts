@@ -6,6 +6,7 @@
 import '../../../helpers/virtual/clock.js';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
+import type { ClusterConfig } from '../../../../src/base/config/cluster-config.js';
 import { Random } from '../../../../src/base/random.js';
 import { truePurpose } from '../../../../src/cluster/common/reasons/fact.js';
 import { isLong } from '../../../helpers/long-form.js';
@@ -23,8 +24,9 @@ function inLesson(
   nodes: number,
   seed: number,
   play: (lesson: Lesson, cast: Cast) => Promise<void>,
+  config: Partial<ClusterConfig> = {},
 ): Promise<void> {
-  return withVirtualCluster({ nodes, seed }, async cluster => {
+  return withVirtualCluster({ nodes, seed, config }, async cluster => {
     const lesson = new Lesson(cluster);
     await lesson.prepare('put key old', 'wait until converged', 'speed 0');
     const leader = await cluster.waitForLeader();
@@ -114,6 +116,81 @@ test('a read at an isolated leader says that this node knows no leader, while an
     await lesson.read(leader);
     await lesson.stepUntil(null);
     assert.match(lesson.story, new RegExp(`n${leader} knows no leader: it has not heard that n\\d leads`));
+  }));
+
+/** Follows a write that needs a follower which has missed the given commands. */
+async function followCatchUp(
+  lesson: Lesson,
+  { leader, first, second }: Cast,
+  missed: readonly string[],
+): Promise<void> {
+  await lesson.prepare('speed 1', `isolate ${first}`, ...missed, 'speed 0', 'heal', `kill ${second}`);
+  await lesson.write(leader, 'new');
+  await lesson.stepUntil(null);
+}
+
+test('after a mismatch, the leader steps back to the first entry that the follower lacks', () =>
+  inLesson(3, 1, async (lesson, cast) => {
+    const lacked = (lesson.states[cast.first]?.log.at(-1)?.index ?? 0) + 1;
+    await followCatchUp(lesson, cast, ['put key a', 'put key b']);
+    assert.match(
+      lesson.story,
+      new RegExp(
+        `rejects the new.*steps back in its log to entry ${lacked}\\..*n${cast.first} has stored`,
+        's',
+      ),
+    );
+    assert.not.match(lesson.story, 'snapshot');
+  }));
+
+test('a follower that needs compacted entries gets a snapshot before it stores the write', () =>
+  inLesson(
+    3,
+    1,
+    async (lesson, cast) => {
+      const writes = Array.from({ length: 70 }, () => 'incr filler');
+      await followCatchUp(lesson, cast, [...writes, `snapshot ${cast.leader}`]);
+      const index = lesson.states[cast.first]?.snapshotIndex;
+      assert.match(
+        lesson.story,
+        new RegExp(
+          `sends a snapshot.*installs the snapshot[^.]* entry ${index}\\..*n${cast.first} has stored`,
+          's',
+        ),
+      );
+    },
+    { snapshotEntries: 20 },
+  ));
+
+for (const { fault, remedy, reason } of [
+  { fault: 'pause NODE', remedy: 'resume NODE', reason: /because n\d is paused/ },
+  { fault: 'disk NODE full', remedy: 'disk NODE ok', reason: /because its disk is full/ },
+]) {
+  test(`after "${fault}", one step says why the node does not store the entry`, () =>
+    inLesson(3, 1, async (lesson, { leader, first, second }) => {
+      await lesson.prepare(`kill ${second}`, fault.replace('NODE', String(first)));
+      await lesson.write(leader, 'new');
+      await lesson.stepUntil(/does not learn the outcome/);
+      assert.match(lesson.story, reason);
+      assert.is(lesson.story.match(/not stored/g)?.length, 1);
+      await lesson.run(remedy.replace('NODE', String(first)));
+      await lesson.stepUntil(null);
+      assert.match(lesson.story, `n${first} has stored`);
+    }));
+}
+
+test('in a split vote, each candidate starts its term before it refuses the other', () =>
+  inLesson(3, 1, async (lesson, { leader, first, second }) => {
+    await lesson.prepare(`kill ${leader}`, `timeout ${first}`, `timeout ${second}`);
+    await lesson.stepUntil(/starts term/);
+    // One step now has the second campaign and the refusals.
+    await lesson.run('step 100ms');
+    await lesson.stepUntil(null);
+    for (const node of [first, second])
+      assert.match(
+        lesson.story,
+        new RegExp(`n${node} starts term.*n${node} refuses[^.]*voted for itself`, 's'),
+      );
   }));
 
 function randomFault(lesson: Lesson, random: Random): string {
