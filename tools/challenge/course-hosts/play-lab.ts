@@ -8,6 +8,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Watchdog } from '../../../src/base/system/watchdog.js';
 import { buildLab, shownPath } from '../course/build-lab.js';
+import { editedPersisterOf } from '../course/edited-persister.js';
 import { type Lab, lacksSnapshotMessage, partsOf } from '../course/lab.js';
 import { type Program, withoutNetwork } from '../program/program.js';
 import type { SceneResult } from '../scenes/challenge-result.js';
@@ -112,6 +113,16 @@ export async function playLab(lab: Lab, chosen: LabOptions): Promise<LabRun> {
   }
 }
 
+/** Explains why a scene may fail although the course's tests pass with the student's files. */
+export function notesOnPersister(lab: Lab): readonly string[] {
+  const edited = editedPersisterOf(lab);
+  if (edited === null) return [];
+  const difference = `${shownPath(edited.path)} differs from the course’s persister in ${edited.methods.join(', ')}.`;
+  return [
+    `${difference} The scenes replace that file, as the course’s grading does, so they ran without this change.`,
+  ];
+}
+
 const noted = (run: LabRun, note: string): LabRun => ({ ...run, notes: [note, ...run.notes] });
 
 const playInRealTime = (lab: Lab, program: Program, options: LabOptions): Promise<LabRun> =>
@@ -131,7 +142,11 @@ async function play(lab: Lab, program: Program, open: OpenHost, options: LabOpti
   // Without a log, each scene would print the same line.
   const quiet = partsOf(lab).log ? {} : { onResult: () => undefined };
   const results = await playScenes({ ...options, notApplicable, openHost, ...quiet });
-  const notes = [...(elections === null ? [] : [elections.text]), ...[...warnings].sort()];
+  const notes = [
+    ...(elections === null ? [] : [elections.text]),
+    ...notesOnPersister(lab),
+    ...[...warnings].sort(),
+  ];
   return { results, notes, isVirtual: options.isVirtual, elections };
 }
 

@@ -7,6 +7,7 @@ import * as assert from 'uvu/assert';
 import { GoModule } from '../../../../tools/challenge/course/go-module.js';
 import { importsOf, withImports } from '../../../../tools/challenge/course/go-source.js';
 import { findLab, type Lab, partsOf, usesCondInstall } from '../../../../tools/challenge/course/lab.js';
+import { notesOnPersister } from '../../../../tools/challenge/course-hosts/play-lab.js';
 import { ServiceReports } from '../../../../tools/challenge/course-hosts/service-reports.js';
 import { missedByTester } from '../../../../tools/challenge/course-tests/check-lab.js';
 import { checkResult } from '../../../../tools/challenge/course-tests/test-results.js';
@@ -161,6 +162,23 @@ test('a scene that no seed reaches is only named, if the tests and most scenes o
 test('a node can report its log as pairs of a term and a count', () => {
   const state = readReportedState('raft {"role":"leader","term":3,"log":[[1,2],[3,1]]}', null);
   assert.equal(state?.terms.tail(5), [1, 1, 3]);
+});
+
+test('a note names an edited persister in either layout, but no comment, print or copy in it', () => {
+  for (const path of ['raft/persister.go', 'tester1/persister.go']) {
+    const notesWith = (statement: string): string => {
+      const body = `p.mu.Lock()\ndefer p.mu.Unlock()\np.raftstate = a\n${statement}`;
+      const text = `package raft\ntype Persister struct{}\nfunc (p *Persister) Save(a, b []byte) {\n${body}\n}\n`;
+      return notesOnPersister(labOf({ 'raft/raft.go': raft(), [path]: text })).join();
+    };
+    assert.is(notesWith('p.snapshot = b'), '');
+    assert.is(notesWith('p.snapshot = clone(b) // if b != nil\r\nDPrintf("saved; %d", len(b))'), '');
+    for (const edit of ['if b != nil {\np.snapshot = b\n}', ''])
+      assert.match(
+        notesWith(edit),
+        /persister\.go differs from the course’s persister in Save\. The scenes replace/,
+      );
+  }
 });
 
 test.run();
