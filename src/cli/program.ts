@@ -40,13 +40,19 @@ export const runProgram = async (program: Command, argv: readonly string[]): Pro
   }
 };
 
-/** redis-cli takes its host from `-h`. Here, `client -h HOST put KEY VALUE` would print the help and exit with 0, as if it had stored the value. */
+/**
+ * redis-cli takes its host from `-h`. Here, `client put KEY VALUE -h HOST` would print the help and exit with 0, as if it had stored the
+ * value. Beside a single word, as in `client -h put`, `-h` asks for the help.
+ */
 function refuseHostOption(command: Command, argv: readonly string[]): void {
-  if (!command.options.some(({ long }) => long === '--connect')) return;
-  const own = argv.includes('--') ? argv.slice(0, argv.indexOf('--')) : argv;
+  if (command.name() !== 'client' && command.name() !== 'chaos') return;
+  const words = argv.slice(argv.indexOf(command.name(), 2) + 1);
+  const own = words.includes('--') ? words.slice(0, words.indexOf('--')) : words;
   if (!own.includes('-h')) return;
-  const [host, ...rest] = own.slice(own.indexOf('-h') + 1);
-  if (host === undefined || host.startsWith('-') || rest.length === 0) return;
+  const takesValue = (word = ''): boolean =>
+    command.options.some(({ long, required }) => required && long === word);
+  const operands = words.filter((word, at) => !word.startsWith('-') && !takesValue(words[at - 1]));
+  if (operands.length < 2) return;
   throw new InvalidOperation('-h prints the help: to name a host, write --connect HOST:PORT');
 }
 

@@ -85,9 +85,10 @@ test('nobody listening: one line, exit 1, a stack only with --verbose', () => {
     ['status', space.config],
   ]) {
     const { code, stdout, stderr } = raftkv(...args);
+    const advice = args.includes('debug') ? '' : '; if no cluster runs, start one with raftkv serve';
     assert.match(
       stderr,
-      new RegExp(`^raftkv: cannot connect to localhost:${PORT / 10}\\d: connection refused\n$`),
+      new RegExp(`^raftkv: cannot connect to localhost:${PORT / 10}\\d: connection refused${advice}\n$`),
     );
     assert.is(stdout, '');
     assert.is(code, 1);

@@ -42,10 +42,18 @@ test('a typographic dash and an option before its command are named', () => {
 });
 
 test('the host option of redis-cli is refused, and -h still prints the help', () => {
-  const refused = raftkv('client', '-h', '127.0.0.1', 'put', 'k', 'v');
-  assert.equal([refused.code, refused.stdout], [2, '']);
-  assert.match(refused.stderr, /-h prints the help: to name a host, write --connect HOST:PORT/);
-  const help = raftkv('client', '-h', 'put');
+  for (const line of [
+    'client -h 127.0.0.1 put k v',
+    'client put k v -h 127.0.0.1',
+    'client put k -h',
+    'chaos heal -h 127.0.0.1',
+  ]) {
+    const refused = raftkv(...line.split(' '));
+    assert.equal([refused.code, refused.stdout], [2, ''], line);
+    assert.match(refused.stderr, /-h prints the help: to name a host, write --connect HOST:PORT/);
+  }
+  assert.match(raftkv('test', '-h', 'static', '--seconds', '1').stdout, /^Usage: raftkv test/);
+  const help = raftkv('client', '--port', '7000', '-h', 'put');
   assert.is(help.code, 0);
   assert.match(help.stdout, /put KEY VALUE/);
 });

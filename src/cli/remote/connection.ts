@@ -39,6 +39,7 @@ const ANSWER_MARGIN_MS = 2_000;
 const REACHED_WITHIN_MS = 500;
 /** Timeout for a busy control port. Nodes are used only after it, because a command may stop the node that should reply. */
 const CONTROL_TIMEOUT_MS = 3_000;
+const START_ADVICE = '; if no cluster runs, start one with raftkv serve';
 const IS_ANYBODY_THERE = ['PING'];
 /** A node replies to this only after a majority has confirmed that it is up to date. */
 const HAS_MAJORITY = ['EXISTS', ''];
@@ -89,7 +90,7 @@ export const askNode = (
   explained(() => {
     const timeoutMs = config.rpcTimeoutMs + ANSWER_MARGIN_MS;
     return askOnce({ ...clientAccess(config, process.env), ...node, timeoutMs }, args);
-  });
+  }, '');
 
 /** Runs a read-only command on the first node that replies. @throws as `askCluster` */
 export const readStore = (
@@ -176,12 +177,17 @@ const askOnce = async (
   return connection.command(args).finally(() => connection.close());
 };
 
-/** Converts the errors of a client to those of a command. */
-export const explained = async <T>(ask: () => Promise<T>): Promise<T> => {
+/**
+ * Converts the errors of a client to those of a command.
+ *
+ * @param advice follows the message about a refused connection
+ */
+export const explained = async <T>(ask: () => Promise<T>, advice = START_ADVICE): Promise<T> => {
   try {
     return await ask();
   } catch (error) {
-    throw error instanceof ClientError ? failureOf(error) : error;
+    if (!(error instanceof ClientError)) throw error;
+    throw error.code === 'refused' ? new OperationFailed(error.message + advice) : failureOf(error);
   }
 };
 

@@ -8,6 +8,7 @@ import { tableLines } from '../../base/display/table.js';
 import type { ClusterStatus, NodeStatus } from '../../contract/status/status.js';
 import { type HostRow, hasLeftWithHost, roleOfHost } from '../control/status/host-states.js';
 import { otherClusterText } from '../control/status/other-clusters.js';
+import { linkLines } from './link-lines.js';
 
 const COLUMNS: readonly (readonly [title: string, cell: (node: NodeStatus) => string])[] = [
   ['node', node => String(node.node)],
@@ -70,5 +71,9 @@ export const statusText = (status: ClusterStatus): string => {
     phase === 'serving' ? [] : [`node ${node}: phase ${phase}`],
   );
   const others = (status.otherClusters ?? []).map(otherClusterText);
-  return [headline, ...others, ...lines, ...troubles, ...phases].join('\n');
+  const links = linkLines(
+    status.links,
+    members.map(({ node }) => node),
+  );
+  return [headline, ...others, ...lines, ...troubles, ...phases, ...links].join('\n');
 };

@@ -110,7 +110,10 @@ test('when no node is left, status, resume and revive still work', async () => {
   assert.equal(await statesOf(), ['down', 'down', 'down']);
   // No program listens at the port of a dead node, as in production.
   assert.match(await ask(PORT, 'PING').catch(String), /connection refused/);
-  assert.is(bad('client', 'get', 'k'), `raftkv: cannot connect to localhost:${PORT}: connection refused`);
+  assert.is(
+    bad('client', 'get', 'k'),
+    `raftkv: cannot connect to localhost:${PORT}: connection refused; if no cluster runs, start one with raftkv serve`,
+  );
   await chaos('revive all');
   await isAvailable();
 });
