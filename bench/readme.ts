@@ -18,7 +18,7 @@ const PAGES = {
   network: 'docs/performance.md',
   try: 'bench/README.md',
   memory: 'docs/operate/sizing.md',
-  build: 'CONTRIBUTING.md',
+  build: 'bench/README.md',
 } as const;
 
 const othersCores = watchOthers();

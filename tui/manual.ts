@@ -5,7 +5,6 @@
  */
 
 import { grouped } from '../src/base/display/format.js';
-import type { ActionName } from './keys/key-binding.js';
 import { bindingsOf } from './keys/key-sections.js';
 import { type KeyScope, PROMPT_KEYS, shownKeys } from './keys/keys.js';
 import { MIN_COLUMNS, MIN_ROWS } from './layout/bands.js';
@@ -76,38 +75,6 @@ function keystrokeTable(): string {
     ({ keys, summary }) => `| the command line | ${keyNames(keys)} | ${cell(summary)} |`,
   );
   return ['| where | keystroke | does |', '|---|---|---|', ...rows, ...ofPrompt].join('\n');
-}
-
-/** The actions that a lesson needs, in the order in which it meets them. */
-const LESSON_ACTIONS: readonly ActionName[] = [
-  'prompt',
-  'help',
-  'tour',
-  'focus-panel',
-  'up',
-  'down',
-  'explain',
-  'back',
-  'kill-leader',
-  'kill',
-  'revive',
-  'isolate',
-  'heal',
-  'undo',
-  'time-stop',
-  'time-step',
-  'time-drop',
-  'time-slower',
-  'time-faster',
-  'quit',
-];
-
-function lessonTable(): string {
-  const bindings = KEY_PLACES.flatMap(([, scope]) => bindingsOf(scope));
-  const rows = LESSON_ACTIONS.flatMap(name => bindings.find(({ action }) => action === name) ?? []).map(
-    binding => `| ${keyNames(shownKeys(binding))} | ${cell(binding.summary)} |`,
-  );
-  return ['| keystroke | does |', '|---|---|', ...rows].join('\n');
 }
 
 function localChapter(): string {
@@ -191,7 +158,7 @@ Next: the entry from n1 to n2.
 
 The story is about the entry, so it goes on after the client's timeout. It ends when the reachable nodes have applied the entry, or when no log has it any more. If time runs for 30 seconds after the client has its reply, the story ends too.
 
-The Raft core of each node reports why it commits, refuses a vote, steps down or overwrites an entry. The steps give that reason.
+The Raft core of each node reports why it commits, refuses a vote, steps down or overwrites an entry. The steps give that reason. They also tell how a follower catches up: the leader steps back in its log, or sends a snapshot. If a node is paused or its disk is full, one step says so.
 
 Between two steps, you can interfere:
 
@@ -328,11 +295,7 @@ Each node reports on its own, so the rows of two nodes can be a moment apart.
 
 A keystroke that changes the cluster sends a command, which the Events panel shows. The program asks first if the keystroke would leave the cluster without a majority, or would delete data in memory.
 
-A lesson needs these twenty:
-
-${lessonTable()}
-
-The next table has all keystrokes. Its first column says where a keystroke works: everywhere, while a certain panel is selected, or in a situation such as stopped time. Some keystrokes have several rows. For example, \`H\` heals all links, but while the Clients panel is selected, it removes the client faults instead.
+The first column says where a keystroke works: everywhere, while a certain panel is selected, or in a situation such as stopped time. Some keystrokes have several rows. For example, \`H\` heals all links, but while the Clients panel is selected, it removes the client faults instead.
 
 ${keystrokeTable()}
 

@@ -1,6 +1,6 @@
 /**
  * Measures how long contributors wait in a fresh clone of the last commit: for the installation, a build, a build after one changed line,
- * and `npm test`. `--quick` skips the tests, and `--readme` writes the table into CONTRIBUTING.md.
+ * and `npm test`. `--quick` skips the tests, and `--readme` writes the table into bench/README.md.
  *
  * @module
  */

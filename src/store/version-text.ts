@@ -7,4 +7,4 @@ import { programVersion } from '../base/config/program-version.js';
 import { NEWEST_LEVEL } from './kv/level.js';
 
 /** The version has a line of its own, for scripts that read it. The level tells which data directories this program opens. */
-export const versionText = (): string => `${programVersion()}\nhighest level: ${NEWEST_LEVEL}`;
+export const versionText = (): string => `${programVersion()}\nhighest format level: ${NEWEST_LEVEL}`;

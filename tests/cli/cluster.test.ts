@@ -177,7 +177,10 @@ test('a node the cluster does not have is an invalid operation', () => {
 
 test('status for people and as JSON', () => {
   const text = good('status');
-  assert.match(text, /^leader \d · term \d+ · commit \d+ · 5 of 5 up, 3 needed · durable · level 10$/m);
+  assert.match(
+    text,
+    /^leader \d · term \d+ · commit \d+ · 5 of 5 up, 3 needed · durable · format level 10$/m,
+  );
   assert.is(text.split('\n').length, 7);
   assert.is(status().nodes.length, 5);
 });

@@ -67,7 +67,7 @@ const KEYS = {
   follower_writes: spec('followerWrites', choice('forward', 'redirect')),
   cluster_enabled: spec('clusterEnabled', choice('yes', 'no')),
   reads: spec('reads', choice('read-index', 'lease')),
-  max_level: spec('maxLevel', integer(1, 1_000, 'a level')),
+  max_level: spec('maxLevel', integer(1, 1_000, 'a format level')),
   idle_cores: spec('idleCores', choice('auto', 'sleep', 'awake')),
   password_file: spec('passwordFile', file),
   users_file: spec('usersFile', file),

@@ -70,7 +70,7 @@ function explain(error: unknown, level: number): never {
   if (!(error instanceof InvalidOperation)) throw error;
   // The line is valid, so only a server that lacks the command calls it invalid.
   throw new OperationFailed(
-    `this command needs level ${level}, and the server that answered runs an older version: upgrade every host first`,
+    `this command needs format level ${level}, and the server that answered runs an older version: upgrade every host first`,
   );
 }
 

@@ -66,7 +66,7 @@ const inspectFile = async (file: string, flags: InspectFlags): Promise<void> => 
   const { refusals: problems, warnings } = fitOf(size, { limits: widest, nodes: 1 }, rdb === null);
   const origin =
     rdb === null
-      ? `backup of cluster ${backup.clusterId}, level ${backup.level}, everything up to entry ${backup.index} (term ${backup.term})`
+      ? `backup of cluster ${backup.clusterId}, format level ${backup.level}, everything up to entry ${backup.index} (term ${backup.term})`
       : `RDB file of ${rdb.writer}`;
   const lines = [
     `${nameOfFile(file)}: ${origin}, ${plainCount(keys, 'key')}, taken ${new Date(backup.takenAtMs).toISOString()}`,

@@ -24,7 +24,7 @@ const COLUMNS: readonly (readonly [title: string, cell: (node: NodeStatus) => st
 ];
 
 const levelText = ({ level = 1, heldBackBy = [] }: ClusterStatus): string =>
-  `level ${level}${heldBackBy.length === 0 ? '' : `, held there by ${heldBackBy.join(', ')}`}`;
+  `format level ${level}${heldBackBy.length === 0 ? '' : `, held there by ${heldBackBy.join(', ')}`}`;
 
 export const hostsText = (rows: readonly HostRow[]): string =>
   tableLines([

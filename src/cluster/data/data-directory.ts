@@ -130,7 +130,7 @@ export class DataDirectory {
     }
     const opened = new DataDirectory(files, content);
     if (opened.level > level) {
-      const message = `${directory} holds a cluster of level ${opened.level}; it does not go back to ${level} (max_level)`;
+      const message = `${directory} holds a cluster of format level ${opened.level}; it does not go back to ${level} (max_level)`;
       throw new DataDirectoryError('level-passed', message);
     }
     if (opened.host !== host) {

@@ -124,7 +124,7 @@ function demandLevel({ level, heldBackBy }: HostGroup, needed: number): void {
       : `Start the newest version on ${heldBackBy.join(', ')}, without a lower max_level. ` +
         'If a host is lost for good, remove its nodes first: raftkv chaos remove NODE';
   const what = needed === HOST_LIST_LEVEL ? 'the hosts' : 'an address';
-  const message = `changing ${what} needs level ${needed}, and this cluster is at level ${level}. ${remedy}`;
+  const message = `changing ${what} needs format level ${needed}, and this cluster is at format level ${level}. ${remedy}`;
   throw new ControlError('unsupported', message);
 }
 

@@ -143,7 +143,7 @@ export class GrowingControl implements ClusterControl {
     const refuse = (why: string): ControlError =>
       new ControlError('unsupported', `this host cannot add others: ${why}`);
     if (placement.level < NODE_LIST_LEVEL)
-      throw refuse(`that needs level ${NODE_LIST_LEVEL}. Raise or delete max_level, and restart it`);
+      throw refuse(`that needs format level ${NODE_LIST_LEVEL}. Raise or delete max_level, and restart it`);
     if (isWildcard(self))
       throw refuse(`they cannot connect to ${self}. Restart it with its address in servers`);
     if (config.reads === 'lease' && !growth.isExpected)

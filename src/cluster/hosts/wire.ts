@@ -71,11 +71,11 @@ export function decodePreface(bytes: Buffer, own: LinkVersions): Preface {
   const version = bytes.readUInt16LE(4);
   const oldest = bytes.readUInt16LE(6);
   if (version < own.oldest) {
-    const message = `the program there knows level ${version} at most, and the cluster is at level ${own.oldest}: run a newer version there`;
+    const message = `the program there knows format level ${version} at most, and the cluster is at format level ${own.oldest}: run a newer version there`;
     throw new LinkError('version-skew', message);
   }
   if (oldest > own.newest) {
-    const message = `its cluster is at level ${oldest}, and this host knows level ${own.newest} at most: run a newer version here`;
+    const message = `its cluster is at format level ${oldest}, and this host knows format level ${own.newest} at most: run a newer version here`;
     throw new LinkError('version-skew', message);
   }
   const lane = LANES[bytes[8] ?? 0];

@@ -179,7 +179,7 @@ function handOver(path: string, made: string | null): void {
 /** Without a config, a backup keeps its level, which every config that it can start with allows. The first start raises the level. */
 function levelOf({ backup, rdb }: BackupFacts, maxLevel: number | null): number {
   if (maxLevel !== null && backup.level > maxLevel) {
-    const message = `the backup needs level ${backup.level}, and the config has max_level: ${maxLevel}`;
+    const message = `the backup needs format level ${backup.level}, and the config has max_level: ${maxLevel}`;
     throw new BackupFileError('not-loadable', message);
   }
   return maxLevel ?? (rdb === null ? backup.level : NEWEST_LEVEL);

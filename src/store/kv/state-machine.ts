@@ -336,7 +336,7 @@ export class StateMachine {
     this.#state.lastTerm = term;
     this.#state.parts.termIs(term);
     if (data.byteLength === 0) return EMPTY;
-    if (levelOf(data) > NEWEST_LEVEL) throw newerEntry(index, `is of level ${levelOf(data)}`);
+    if (levelOf(data) > NEWEST_LEVEL) throw newerEntry(index, `is of format level ${levelOf(data)}`);
     const view = viewOf(data);
     if (!isWellFormed(data, view)) return MALFORMED;
     const header = this.#readHead(data, view);

@@ -39,7 +39,7 @@ for (const [name, path] of PROGRAMS) {
       assert.equal([status, stdout], [1, '']);
     }
     for (const recent of ['20.19.0', '22.1.0'])
-      assert.match(run(recent).stdout, /^\d+\.\d+\.\d+\nhighest level: \d+\n$/);
+      assert.match(run(recent).stdout, /^\d+\.\d+\.\d+\nhighest format level: \d+\n$/);
   });
 
   test(`${name} imports nothing but Node.js's own modules before it has looked at the version`, () => {

@@ -110,7 +110,7 @@ test('a restored cluster starts with the max_level of its backup, and a lower on
   assert.is(DataDirectory.existing(at('raised')).level, 4);
   assert.match(
     await failureOf(restoreBackup(at('paid'), at('low'), null, null, 2)),
-    /needs level 3.*max_level: 2/,
+    /needs format level 3.*max_level: 2/,
   );
   assert.not(existsSync(at('low')));
 });

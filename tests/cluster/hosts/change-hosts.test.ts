@@ -191,10 +191,14 @@ test('a failure names the nodes that this command has removed before it', async 
 test('a wrong change, a dismissed host or a low level stops the command before any step', async () => {
   const { change, calls, group } = setUp(PLAIN, 7);
   await assert.rejects(change({ remove: 'x' }), { code: 'bad-value', message: /found x$/ });
-  const upgrade = /^changing the hosts needs level 8, and this cluster is at level 7\. Upgrade every host/;
+  const upgrade =
+    /^changing the hosts needs format level 8, and this cluster is at format level 7\. Upgrade every host/;
   await assert.rejects(change(FORCED), { code: 'unsupported', message: upgrade });
   Object.assign(group, { level: 8, heldBackBy: ['c', 'd'] });
-  await assert.rejects(change(READDRESS), /an address needs level 9, .* Start the newest version on c, d,/);
+  await assert.rejects(
+    change(READDRESS),
+    /an address needs format level 9, .* Start the newest version on c, d,/,
+  );
   group.isDismissed = true;
   await assert.rejects(change(FORCED), { code: 'refused', message: 'host a was removed: ask another host' });
   assert.equal(calls.take(), '');

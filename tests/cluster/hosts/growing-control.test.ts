@@ -90,7 +90,10 @@ test(
   onMemoryNetwork(async ({ listened }) => {
     await assert.rejects(setUp().add(B, { remove: A, keepsData: true }), /runs at any address/);
     await assert.rejects(setUp().add(A), /is a host of the cluster already/);
-    await assert.rejects(setUp({ level: 8 }).add(B), { code: 'unsupported', message: /needs level 9/ });
+    await assert.rejects(setUp({ level: 8 }).add(B), {
+      code: 'unsupported',
+      message: /needs format level 9/,
+    });
     await assert.rejects(
       setUp({}, { servers: ['0.0.0.0'] }).add('192.0.2.1'),
       /cannot connect to 0\.0\.0\.0/,

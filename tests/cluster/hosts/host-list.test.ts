@@ -261,8 +261,14 @@ test('an empty host notes the cluster that rejects it, also at level 8', () =>
 test('a cluster below level 8 says what it needs', () =>
   withHosts({ servers: [A, B], maxLevel: 7 }, async hosts => {
     const failure = await failureOf(hosts.at(A).addHost(C));
-    assert.match(failure, 'unsupported: changing the hosts needs level 8, and this cluster is at level 7');
-    assert.match(await failureOf(hosts.at(A).readdressHost(B, C)), 'changing an address needs level 9');
+    assert.match(
+      failure,
+      'unsupported: changing the hosts needs format level 8, and this cluster is at format level 7',
+    );
+    assert.match(
+      await failureOf(hosts.at(A).readdressHost(B, C)),
+      'changing an address needs format level 9',
+    );
   }));
 
 test.run();

@@ -32,7 +32,7 @@ test('an entry of a later level ends the replica: it is never left out', () => {
   const later = encodeTimeTick(replica.nowMs, NEWEST_LEVEL + 1);
   assert.throws(
     () => replica.apply(later),
-    says('batch-format', /^entry 2 is of level \d+, .* a newer one wrote it/),
+    says('batch-format', /^entry 2 is of format level \d+, .* a newer one wrote it/),
   );
 });
 

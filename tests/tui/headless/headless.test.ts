@@ -90,7 +90,7 @@ test('--help and --version answer at once, bad usage is exit code 2 with the usa
   const [help, versions, bad] = await Promise.all([run(['--help']), run(['--version']), run(['--frob'])]);
   assert.is(help.code, 0);
   assert.match(help.stdout, 'usage: raftkv-tui [CONFIG]');
-  assert.match(versions.stdout, /^\d+\.\d+\.\d+\nhighest level: \d+\n$/);
+  assert.match(versions.stdout, /^\d+\.\d+\.\d+\nhighest format level: \d+\n$/);
   assert.is(bad.code, 2);
   assert.match(bad.stderr, /^Invalid operation: /);
   assert.match(bad.stderr, 'usage:');

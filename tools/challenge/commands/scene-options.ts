@@ -40,12 +40,12 @@ export const withSceneOptions = (command: Command): Command =>
     .option('--scene <names>', 'in the challenge raft: play only these scenes', someOf(SCENE_NAMES))
     .option(
       '--level <names>',
-      `in the challenge raft: play only the scenes of these levels: ${SCENE_LEVELS.join(', ')}`,
+      `in the challenge raft: play only the scenes of these groups: ${SCENE_LEVELS.join(', ')}`,
       someOf(SCENE_LEVELS),
     )
     .option(
       '--skip <names>',
-      'in the challenge raft: leave out these scenes or levels, and the scenes that build on them',
+      'in the challenge raft: leave out these scenes or groups, and the scenes that build on them',
       someOf([...SCENE_LEVELS, ...SCENE_NAMES]),
     )
     .option(
@@ -86,9 +86,9 @@ export function scenesOf({ scene: names, level: levels, skip = [] }: SceneFlags)
   );
   if (scenes.length > 0) return scenes;
   if (chosen.length > 0) throw new RefusedOption('--skip: no scene is left to play');
-  if (levels?.length === 0) throw new RefusedOption('--level: expected a level');
+  if (levels?.length === 0) throw new RefusedOption('--level: expected a group of scenes');
   throw new RefusedOption(
-    `--scene: expected a scene${levels === undefined ? '' : ` of the level ${levels.join(', ')}`}`,
+    `--scene: expected a scene${levels === undefined ? '' : ` of the group ${levels.join(', ')}`}`,
   );
 }
 

@@ -90,8 +90,8 @@ export function scenesPage(run: ScenesRun): string {
     partRows.length === 0
       ? ''
       : table(['part', 'the course’s tests', 'beyond the tests'], partRows, 'Parts of the lab'),
-    table(['level', 'verdict'], levelRows, 'Levels'),
-    table(['scene', 'level', 'result', 'cause'], rows, 'Scenes'),
+    table(['group', 'verdict'], levelRows, 'Groups of scenes'),
+    table(['scene', 'group', 'result', 'cause'], rows, 'Scenes'),
     ...missed.map(detailsOf),
   ];
   return framed({

@@ -162,7 +162,7 @@ export function scenesText(run: ScenesRun): string {
     ...parts.flatMap(partLines),
     ...courseTestsLines(run),
     ...(levels.length > 1 && results.every(one => one.part === undefined && one.runs === undefined)
-      ? levels.map(level => `level ${level.level}: ${levelText(level, results)}`)
+      ? levels.map(level => `group ${level.level}: ${levelText(level, results)}`)
       : []),
     verdictText(run),
   ].join('\n');

@@ -104,7 +104,7 @@ export function levelOf(data: Uint8Array): number {
 export function readHeader(data: Uint8Array, view = viewOf(data)): BatchHeader {
   const level = levelOf(data);
   if (level > NEWEST_LEVEL) {
-    const message = `a newer version wrote it, at level ${level}: this one knows level ${NEWEST_LEVEL} at most`;
+    const message = `a newer version wrote it, at format level ${level}: this one knows format level ${NEWEST_LEVEL} at most`;
     throw new KvError('batch-format', message);
   }
   if (data.byteLength < BATCH_HEADER_BYTES || level < FIRST_LEVEL) {

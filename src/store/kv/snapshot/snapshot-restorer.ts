@@ -131,7 +131,7 @@ export class Restorer {
     if (magic !== SNAPSHOT_MAGIC || level < FIRST_LEVEL) {
       throw new KvError('snapshot-format', 'the bytes are no snapshot of this program');
     }
-    if (level > NEWEST_LEVEL) throw newerSnapshot(`is of level ${level}`);
+    if (level > NEWEST_LEVEL) throw newerSnapshot(`is of format level ${level}`);
     this.#state.level = level;
     this.#preambleRead = true;
     this.#checksum = hashBytes(data, 0, PREAMBLE_BYTES);

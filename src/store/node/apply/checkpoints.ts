@@ -181,7 +181,7 @@ export class Checkpoints {
     const indexMin = machine.lastApplied;
     if (membersOf(raft.configuration).size < 2) done({ ok: true, index: indexMin });
     else if (raft.role !== 'leader' && machine.level < ATOMIC_LEVEL)
-      done(controlFailed('not-leader', 'at this level only the leader can start an audit'));
+      done(controlFailed('not-leader', 'at this format level only the leader can start an audit'));
     else {
       this.#requests.add({ indexMin, sinceTick: this.#nowTick, nextTick: 0, done });
       this.tick(this.#nowTick);

@@ -255,7 +255,7 @@ export const STREAM_ENTRY_COMMANDS: readonly Command[] = [
     keyFlags: 'RW update',
     traits: ['adds-elements'],
     summary: 'Adds an entry, and optionally trims the stream',
-    difference: 'The time in an id is log time, stamped by the leader: it is the same on every replica.',
+    difference: 'The time in an id is Unix time, stamped by the leader: it is the same on every replica.',
     execute: xadd,
   },
   {
