@@ -34,6 +34,7 @@ const METRICS_PORT = await freePorts(10);
 const HOSTS = [1, 2, 3];
 const PATIENT_MS = 60_000;
 const PAGE = readFileSync(new URL('../../../docs/operate/operations.md', import.meta.url), 'utf8');
+const HOSTS_PAGE = readFileSync(new URL('../../../docs/operate/change-hosts.md', import.meta.url), 'utf8');
 
 const space = workspace(1, PORT);
 const programs = join(space.folder, 'bin');
@@ -140,7 +141,8 @@ async function onHost(host: number, commands: string): Promise<Ran> {
 }
 
 const sectionOf = (heading: string): string => {
-  const section = PAGE.split(/^## /m).find(text => text.startsWith(`${heading}\n`));
+  const sections = [...PAGE.split(/^## /m), ...HOSTS_PAGE.split(/^### /m)];
+  const section = sections.find(text => text.startsWith(`${heading}\n`));
   assert.ok(section, heading);
   return section;
 };
@@ -231,7 +233,7 @@ test('an empty host does not join the cluster that it has left', async () => {
 test('a host is replaced by an empty one', async () => {
   await onHost(3, STOP);
   rmSync(dataOf(3), { recursive: true });
-  await follow('Replace a host');
+  await follow('At the same address');
   await allVote();
   assert.match(
     readFileSync(logOf(3), 'utf8'),

@@ -27,7 +27,8 @@ const DAMAGED = {
   message: /put that file back.* raftkv backup FILE --data data /,
 };
 
-const parseWith = (changes: object) => () => parseClusterFile(JSON.stringify({ ...FULL, ...changes }), FILE);
+const parseWith = (changes: object) => () =>
+  parseClusterFile(encodeClusterFile({ ...FULL, ...changes }), FILE);
 
 test('a file of any known level is read as it was written', () => {
   for (const content of [LEAST, FULL, { ...FULL, moves: [], elsewhere: [] }])
@@ -67,6 +68,19 @@ test('the current list has the addresses after the moves', () => {
   assert.equal(currentListOf(LEAST), null);
   assert.deepEqual(currentListOf({ ...LEAST, hosts: listOf('a', 'b') }), listOf('a', 'b'));
   assert.deepEqual(currentListOf(FULL), listOf('a', 'y'));
+});
+
+test('every flipped bit is damage', () => {
+  const intact = Buffer.from(encodeClusterFile(FULL));
+  for (let bit = 0; bit < 8 * intact.length; bit++) {
+    const bytes = intact.map((byte, at) => (at === bit >> 3 ? byte ^ (1 << (bit % 8)) : byte));
+    assert.throws(() => parseClusterFile(bytes.toString(), FILE), DAMAGED, `bit ${bit}`);
+  }
+});
+
+test('a file of format level 9 gets no checksum, which an older version would let go stale', () => {
+  const content = { ...FULL, format: 9 };
+  assert.deepEqual(JSON.parse(encodeClusterFile(content)), content);
 });
 
 test.run();

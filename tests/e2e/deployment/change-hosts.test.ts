@@ -283,7 +283,7 @@ async function followManual(machines: Machines, counter: Counter): Promise<void>
       await machines.shell(ANY_HOST, 'until raftkv client config.txt put after the-loss; do :; done');
     };
     await step('lose a host', lose, Number.POSITIVE_INFINITY);
-    await step('replace it', follow('Replace a lost host'));
+    await step('replace it', follow('At a new address'));
     await machines.haveVoters(1, 2, 4, 5, 6);
     await (isLong ? changeSecrets(1) : shrink());
   });

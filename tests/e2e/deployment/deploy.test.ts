@@ -12,14 +12,13 @@ import {
   statSync,
   writeFileSync,
 } from 'node:fs';
-import { dirname, join, relative } from 'node:path';
+import { join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { connect, plain } from '../../../src/base/client/index.js';
-import { shippedFile } from '../../../src/base/config/load-config.js';
 import { deployOver } from '../../helpers/deploy.js';
 import { freePorts } from '../../helpers/free-ports.js';
-import { hasProgram, RAFTKV, type Ran, raftkv, workspace } from '../../helpers/serve.js';
+import { hasProgram, type Ran, raftkv, workspace } from '../../helpers/serve.js';
 import { hasSshServer, SshServer } from '../../helpers/servers/ssh-server.js';
 
 const test = suite('deploy');
@@ -29,8 +28,6 @@ const HOSTS = ['127.0.0.2', '127.0.0.3'] as const;
 const ADDED_HOST = '127.0.0.4';
 /** A host of another config, at which no program listens. */
 const ABSENT_HOST = '127.0.0.77';
-/** Path of the program, relative to a release. */
-const ENTRY = relative(dirname(shippedFile('package.json')), RAFTKV);
 
 const check = hasSshServer() ? test : test.skip;
 const ssh = new SshServer(SSH_PORT);
@@ -84,10 +81,12 @@ test.after(async () => {
 check('a host whose key is not known is not talked to, and a plan changes nothing', async () => {
   const nobody = join(space.folder, 'nobody');
   writeFileSync(nobody, '');
+  const interactive = join(space.folder, 'ssh-config');
+  writeFileSync(interactive, 'RemoteCommand exec sh -l\nRequestTTY force\n');
   const [stranger, unsafe, plan] = await Promise.all([
     deploy('--known-hosts', nobody, '--only', HOSTS[0]),
     deploy('--ssh-option', 'StrictHostKeyChecking=no'),
-    deploy('--dry-run'),
+    deploy('--dry-run', '--ssh-config', interactive),
   ]);
   assert.is(stranger.code, 1);
   assert.match(stranger.stderr, /127\.0\.0\.2: its host key is not known: check what ssh-keyscan/);
@@ -112,10 +111,11 @@ check('one command makes a cluster; the same command again changes nothing', asy
   assert.equal(modes, [0o700, 0o600, 0o600, 0o600]);
 
   // This command loads all others. It works only if the copied program is complete without the packages of this machine.
-  const program = join(homeOf(HOSTS[1]), 'current', ENTRY);
-  const help = spawnSync(process.execPath, [program, 'help', 'all'], { encoding: 'utf8', timeout: 60_000 });
+  const program = join(homeOf(HOSTS[1]), 'bin/raftkv');
+  const help = spawnSync(program, ['help', 'all'], { encoding: 'utf8', timeout: 60_000 });
   assert.is(help.status, 0, help.stderr);
 
+  assert.ok(existsSync(join(homeOf(HOSTS[0]), 'run/cluster-exists')));
   const before = HOSTS.map(host => contents(homeOf(host)));
   const second = await deploy();
   assert.is(second.code, 0, second.stderr);
@@ -159,18 +159,30 @@ check('what runs is told, a foreign directory is left alone, an absent host keep
   assert.match(partial.stdout, /^127\.0\.0\.2: process \d+/);
 });
 
-check('a host that was added is installed and started with the same config', async () => {
-  const hosts = (...args: readonly string[]): void => {
-    const { code, stderr } = raftkv('hosts', space.config, ...args);
-    assert.is(code, 0, stderr);
-  };
-  hosts('add', ADDED_HOST);
-  const added = await deploy('--only', ADDED_HOST);
-  assert.match(added.stdout, /^127\.0\.0\.4: started, .* 3 on 3 hosts/, added.stderr);
-  assert.is(await ask(ADDED_HOST, 'GET', 'k'), 'kept');
-  assert.is(processesIn(await deploy('--status')).length, 3);
-  hosts('remove', ADDED_HOST);
-});
+check(
+  'a host that was added is installed and started with the same config, and its full disk holds back a restart',
+  async () => {
+    const hosts = (...args: readonly string[]): void => {
+      const { code, stderr } = raftkv('hosts', space.config, ...args);
+      assert.is(code, 0, stderr);
+    };
+    hosts('add', ADDED_HOST);
+    const added = await deploy('--only', ADDED_HOST);
+    assert.match(added.stdout, /^127\.0\.0\.4: started, .* 3 on 3 hosts/, added.stderr);
+    assert.is(await ask(ADDED_HOST, 'GET', 'k'), 'kept');
+    assert.is(processesIn(await deploy('--status')).length, 3);
+
+    const config = readFileSync(space.config, 'utf8');
+    writeFileSync(space.config, `${config}# edited\n`);
+    await ask(ADDED_HOST, 'CHAOS', 'disk', '2', 'full');
+    const refused = await deploy('--only', HOSTS[0], '--within', '5');
+    assert.match(refused.stderr, /not restarted, because writes would stop/);
+    await ask(ADDED_HOST, 'CHAOS', 'disk', '2', 'ok');
+    const restarted = await deploy('--only', HOSTS[0]);
+    assert.match(restarted.stdout, /restarted/, restarted.stderr);
+    hosts('remove', ADDED_HOST);
+  },
+);
 
 check('a stop stops, and a second one finds nothing to do', async () => {
   const stopped = await deploy('--stop');
@@ -189,6 +201,14 @@ check('a stop stops, and a second one finds nothing to do', async () => {
   assert.is(status.code, 1);
   const { host, pid } = JSON.parse(status.stdout);
   assert.equal([host, pid], [HOSTS[1], null]);
+});
+
+check('a new address is remembered although nothing is copied', async () => {
+  const marker = join(homeOf(HOSTS[0]), '.raftkv-deploy');
+  const owner = readFileSync(marker, 'utf8');
+  writeFileSync(marker, owner.replace(HOSTS[0], ABSENT_HOST));
+  const renamed = await deploy('--no-start', '--only', HOSTS[0], '--renamed', `${ABSENT_HOST}=${HOSTS[0]}`);
+  assert.is(readFileSync(marker, 'utf8'), owner, renamed.stderr);
 });
 
 check('units for systemd are valid where systemd can tell', async () => {
