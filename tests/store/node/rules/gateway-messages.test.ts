@@ -1,0 +1,42 @@
+/** Tests that messages between gateways arrive at most once and in order. */
+import { test } from 'uvu';
+import * as assert from 'uvu/assert';
+import { withLeader } from '../script/script.js';
+import { raftIdOf } from '../../../../src/store/node/peer-id.js';
+import { type GatewayMessage } from '../../../../src/store/node/host.js';
+
+const bytes = Uint8Array.of(7);
+
+function listening() {
+  const heard: string[] = [];
+  const gatewayMessage = ({ kind, number, from }: GatewayMessage) => heard.push(`${kind} ${number} from ${from}`);
+  const { a, b, c } = withLeader({ host: { gatewayMessage } });
+  return { a, b, c, heard };
+}
+
+test('a broadcast reaches all other members, and an answer reaches only the start that has asked', () => {
+  const { a, b, c, heard } = listening();
+  assert.equal(b.driver.broadcast(bytes), { number: 1, to: [0, 2] });
+  b.wake();
+  a.driver.answer(b.node, 1, bytes);
+  a.driver.answer(c.node, 1, bytes);
+  a.wake();
+  b.restart();
+  c.driver.answer(b.node, 1, bytes);
+  c.wake();
+  assert.equal(heard, ['message 1 from 1', 'message 1 from 1', 'answer 1 from 0']);
+  b.driver.stop();
+  assert.is(b.driver.broadcast(bytes), null);
+});
+
+test('repeated and overtaken messages are dropped, and a later start or incarnation begins its own count', () => {
+  const { a, b, heard } = listening();
+  const isHeard = (incarnation: number, epoch: number, number: number): boolean => {
+    a.receive({ id: raftIdOf(b.node, incarnation) }, { type: 'Publish', epoch, number, bytes });
+    return heard.pop() !== undefined;
+  };
+  assert.equal([isHeard(0, 5, 3), isHeard(0, 5, 3), isHeard(0, 5, 2), isHeard(0, 5, 9)], [true, false, false, true]);
+  assert.equal([isHeard(0, 6, 1), isHeard(0, 5, 10), isHeard(1, 1, 1), isHeard(0, 7, 1)], [true, false, true, false]);
+});
+
+test.run();

@@ -1,0 +1,92 @@
+/** Tests that a large batch runs once and whole, whatever interrupts its parts. */
+import { test } from 'uvu';
+import * as assert from 'uvu/assert';
+import { withLeader, HEARTBEAT_MS, ELECTION_MS } from '../script/script.js';
+import { TICK_MS } from '../cluster.js';
+import { statesOf, times, LONG_SCRIPT } from '../script/steps.js';
+import { NEWEST_LEVEL } from '../../../../src/store/kv/level.js';
+
+const limits = { largeBatchBytes: 200 };
+const TEXT = times(1000, String).join('');
+const APPEND = `append k ${TEXT}`;
+
+test('batches around each multiple of the size of a part arrive whole', () => {
+  const { a, b } = withLeader({ limits });
+  for (let length = 130; length < 410; length++) {
+    const value = TEXT.slice(0, length);
+    assert.is(b.write(`set k ${value}`).state, 'done');
+    assert.is(a.value('k'), value);
+  }
+});
+
+for (const level of [1, 2, NEWEST_LEVEL]) {
+  test(`at format level ${level}, the large batches of all nodes run without a tick, and copies add no entry`, () => {
+    const { script, a, b, c } = withLeader({ limits, level });
+    const writes = script.together(() => [a, a, b, b, c].map(node => node.write(APPEND)));
+    assert.equal([statesOf(...writes), a.value('k')], ['done done done done done', TEXT.repeat(5)]);
+    assert.is(a.entries.some(({ data }) => data.length > TEXT.length), level === 1);
+    const { lastIndex } = a.driver;
+    a.receive(c, c.lastSent('Propose'));
+    assert.is(a.driver.lastIndex, lastIndex);
+    c.restart();
+    assert.is(script.ended(c.write(APPEND)).state, 'done');
+  });
+}
+
+test('own and forwarded large batches take turns', () => {
+  const { script, a, b } = withLeader({ limits });
+  script.hold({ type: 'AppendEntriesReply' });
+  for (const [node, name] of [[a, 'a'], [b, 'b']] as const) times(5, () => node.write(`set k ${TEXT}`, `append order ${name}`));
+  script.heal();
+  assert.match(String(a.value('order')), 'abab');
+});
+
+for (const origin of ['a', 'c'] as const) {
+  test(`a large batch of ${origin} that two changes of the leader interrupt runs once`, () => {
+    const { script, a, b } = withLeader({ limits });
+    script.drop({ type: 'AppendEntriesReply' });
+    const write = script[origin].write(APPEND);
+    script.advance(HEARTBEAT_MS);
+    script.elect(b);
+    script.advance(TICK_MS);
+    script.elect(a);
+    script.heal();
+    assert.equal(script.ended(write).replies, [TEXT.length]);
+    script.advance(ELECTION_MS);
+    assert.is(b.value('k'), TEXT);
+  });
+
+  test(`a large batch of ${origin} goes on after the log has dropped its first or a later part`, () => {
+    for (const hasBegun of [false, true]) {
+      const { script, a, b } = withLeader({ limits });
+      script.drop({ type: 'TimeoutNow' });
+      const replies = script.hold({ type: 'AppendEntriesReply' });
+      if (!hasBegun) a.control({ kind: 'transfer', to: b.node });
+      const write = script[origin].write(APPEND);
+      if (hasBegun) a.control({ kind: 'transfer', to: b.node });
+      replies.end();
+      assert.equal([script.ended(write).state, a.value('k')], ['done', TEXT]);
+    }
+  });
+}
+
+test('a lost large batch is sent again, with growing pauses', () => {
+  const { script, b } = withLeader({ limits });
+  script.drop({ type: 'Propose' });
+  const write = b.write(APPEND);
+  const copies = () => b.sent('Propose').flatMap(({ entries }) => entries).length;
+  const firstMs = script.until(() => copies() === 2);
+  script.heal();
+  assert.ok(script.until(() => write.state === 'done') > firstMs);
+});
+
+test('large batches behind long work run once each', () => {
+  const { script, a, b } = withLeader({ limits });
+  script.hold({ type: 'AppendEntriesReply' });
+  a.write(LONG_SCRIPT);
+  const writes = [a, b, a].map(node => node.write(`append k ${'v'.repeat(250)}`));
+  script.heal();
+  assert.equal([statesOf(...writes), a.value('k')], ['done done done', 'v'.repeat(750)]);
+});
+
+test.run();

@@ -1,0 +1,293 @@
+/** Tests that a follower gets a snapshot whole or not at all, and that no fault of a transfer leaves it behind for ever. */
+import { test } from 'uvu';
+import * as assert from 'uvu/assert';
+import { Script, withLeader, HEARTBEAT_MS, ELECTION_MS, TIMEOUT_MS, type ScriptOptions } from '../script/script.js';
+import { TICK_MS } from '../cluster.js';
+import { statesOf, times, corrupt, longTransaction, lagBehindSnapshot } from '../script/steps.js';
+import { type NodeMessage } from '../../../../src/store/node/wire/messages.js';
+import { crc32 } from 'node:zlib';
+
+const limits = { logTailEntries: 1, snapshotChunkBytes: 200 };
+const LATER_CHUNKS = { where: (message: NodeMessage) => message.type === 'SnapshotChunk' && message.offset >= 600 };
+
+/** Returns a cluster in which `c` needs a snapshot. */
+function lagging(options: ScriptOptions = {}): Script {
+  const script = withLeader({ limits, ...options });
+  lagBehindSnapshot(script, script.c);
+  return script;
+}
+
+/** Returns a cluster in which `c` has the first chunks, and loses the others. */
+function interrupted(): Script {
+  const script = lagging();
+  script.drop(LATER_CHUNKS);
+  script.until(() => script.c.sent('SnapshotChunkReply').length > 0);
+  return script;
+}
+
+/** Cuts `c` off, so that the test can give it the whole snapshot in any pieces. */
+function byHand() {
+  const { script, a, c } = lagging({ limits: { logTailEntries: 1 } });
+  script.drop({ type: 'SnapshotChunk' });
+  script.until(() => a.sent('SnapshotChunk').length > 0);
+  script.isolate(c);
+  const whole = a.lastSent('SnapshotChunk');
+  const piece = (offset: number, end?: number) => ({ ...whole, offset, bytes: whole.bytes.slice(offset, end) });
+  return { script, a, c, whole, piece };
+}
+
+function assertCatchesUp({ script, a, c }: Script, withinMs = 2 * TIMEOUT_MS): void {
+  script.heal();
+  script.ended(a.write('incr later'));
+  script.until(() => c.driver.stateHash === a.driver.stateHash, withinMs);
+  script.until(() => script.nodes.every(({ disk }) => disk.openSnapshotFiles === 0));
+  c.restart();
+  script.until(() => c.driver.stateHash === a.driver.stateHash);
+}
+
+test('a transfer needs no tick after its start, and both nodes report it', () => {
+  const { script, a, c } = lagging();
+  script.until(() => a.events('snapshot-sent').length > 0);
+  assert.equal(c.events('snapshot-installed'), [{ code: 'snapshot-installed', index: a.driver.appliedIndex }]);
+  assert.equal([a.status.snapshotsSent, a.status.snapshotTransfers], [1, 0]);
+  assertCatchesUp(script);
+});
+
+test('overlapping, repeated and early chunks build the state once', () => {
+  const { a, c, piece } = byHand();
+  for (const chunk of [piece(500, 600), piece(0, 100), piece(0, 100), piece(50, 700), piece(600)]) c.receive(a, chunk);
+  assert.equal([c.driver.stateHash, c.events('snapshot-installed').length], [a.driver.stateHash, 1]);
+});
+
+test('a follower acknowledges a snapshot only when it is durable, however long that takes', () => {
+  const { script, a, c, whole } = byHand();
+  const isAcknowledged = () => c.sent('AppendEntriesReply').some(({ index, reject }) => !reject && index === whole.snapshot.index);
+  c.disk.holdSyncs('bulk');
+  times(2, () => c.receive(a, whole));
+  script.advance(2 * TIMEOUT_MS);
+  assert.equal([isAcknowledged(), c.status.keys], [false, 0]);
+  c.disk.releaseSyncs();
+  assert.ok(isAcknowledged());
+  c.restart();
+  assert.is(c.status.keys, 10);
+});
+
+test('a follower ignores an old term, and confirms a snapshot that it does not need', () => {
+  const { a, c, whole, piece } = byHand();
+  c.receive(a, { ...whole, term: whole.term - 1 });
+  assert.equal([c.sent('SnapshotChunkReply'), c.status.keys], [[], 0]);
+  c.receive(a, whole);
+  c.forget();
+  c.receive(a, piece(0, 10));
+  assert.is(c.lastSent('SnapshotChunkReply').offset, whole.totalBytes);
+});
+
+for (const fault of ['garbled bytes', 'a wrong checksum', 'a missing end', 'a full disk', 'a failed sync']) {
+  test(`a follower refuses a snapshot with ${fault}, keeps no file, and takes the next one`, () => {
+    const { a, c, whole } = byHand();
+    const files = c.disk.list();
+    const bytes = fault === 'a missing end' ? whole.bytes.slice(0, -5) : whole.bytes.slice();
+    if (fault === 'garbled bytes') bytes.fill(0xff, 0, 50);
+    if (fault === 'a full disk') c.disk.becomes('full');
+    c.disk.holdSyncs('bulk');
+    c.receive(a, { ...whole, bytes, totalBytes: bytes.length, checksum: fault === 'a wrong checksum' ? 1 : crc32(bytes) });
+    c.disk.releaseSyncs({ fails: fault === 'a failed sync' });
+    assert.equal([c.lastSent('SnapshotChunkReply').refused, c.status.keys, c.disk.list()], [true, 0, files]);
+    c.disk.becomes('ok');
+    c.receive(a, whole);
+    assert.is(c.status.keys, 10);
+  });
+}
+
+test('a snapshot that the core ignores blocks no later one, also after an installed snapshot', () => {
+  const { script, a, b, c } = lagging();
+  script.until(() => c.status.keys === 10);
+  lagBehindSnapshot(script, c);
+  c.disk.holdSyncs('bulk');
+  script.advance(2 * HEARTBEAT_MS);
+  b.control({ kind: 'snapshot' });
+  script.drop({ type: 'SnapshotChunk' });
+  script.elect(b);
+  c.disk.releaseSyncs();
+  assert.ok(c.driver.appliedIndex < a.status.raft.snapshotIndex);
+  assertCatchesUp(script);
+});
+
+test('an accepted snapshot waits for the log, and no other snapshot is made meanwhile', () => {
+  const { script, a, c } = withLeader({ limits });
+  c.disk.holdSyncs();
+  a.write('incr n');
+  script.advance(HEARTBEAT_MS);
+  lagBehindSnapshot(script, c);
+  script.advance(2 * TIMEOUT_MS);
+  assert.match(c.control({ kind: 'snapshot' }).message, 'being installed');
+  c.disk.releaseSyncs();
+  assert.is(c.status.keys, 11);
+  assertCatchesUp(script);
+});
+
+test('committed entries are applied and answered before a snapshot replaces the state', () => {
+  const { script, a, c } = withLeader({ limits: { logTailEntries: 1 } });
+  const entries = script.hold({ to: c });
+  const writes = [c.write('set lock me nx px 9000'), c.submit(longTransaction())];
+  script.advance(HEARTBEAT_MS);
+  c.isPaused = true;
+  entries.end();
+  lagBehindSnapshot(script, c);
+  c.turn();
+  const reader = a.storage.openSnapshot();
+  assert.ok(reader);
+  const { snapshot, dataBytes: totalBytes, dataChecksum: checksum } = reader;
+  c.receive(a, { type: 'SnapshotChunk', transfer: 1, snapshot, totalBytes, checksum, offset: 0, bytes: reader.read(0, totalBytes) });
+  c.resume();
+  assert.equal([statesOf(...writes), c.driver.stateHash], ['done done', a.driver.stateHash]);
+});
+
+test('a snapshot makes the sent writes of its receiver unknown, and the unsent ones go on', () => {
+  const { script, a, c } = withLeader({ limits: { ...limits, proposalsInFlight: 1 } });
+  const loss = script.drop({ to: c });
+  const writes = [c.write('incr n'), c.write('incr n')];
+  lagBehindSnapshot(script, c);
+  loss.end();
+  script.advance(ELECTION_MS);
+  assert.equal([statesOf(...writes), a.value('n')], ['unknown done', '2']);
+});
+
+test('an installed snapshot replaces an unfinished own one, and answers the request for that', () => {
+  const { script, a, c, whole } = byHand();
+  c.restart({ limits: { snapshotSliceBytes: 1 } });
+  c.receive(a, { type: 'Heartbeat', commit: c.driver.lastIndex, readSequence: 0 });
+  c.isPaused = true;
+  const request = c.control({ kind: 'snapshot' });
+  c.turn();
+  c.receive(a, whole);
+  c.resume();
+  assert.equal([request.index, c.status.raft.snapshotIndex, c.events('snapshot-made')], [whole.snapshot.index, whole.snapshot.index, []]);
+  assertCatchesUp(script);
+});
+
+test('an installed snapshot repairs wrong data, and its membership goes into the next own snapshot', () => {
+  const { script, a, c, d } = withLeader({ limits });
+  corrupt(script, c);
+  assert.is(c.control({ kind: 'audit' }).state, 'refused');
+  const loss = script.isolate(c);
+  d.crash();
+  script.ended(a.control({ kind: 'add', node: d.node, incarnation: 0 }));
+  lagBehindSnapshot(script, c);
+  loss.end();
+  script.until(() => c.value('checked') === 'right');
+  assert.equal(c.events('voters').at(-1)?.learners, [d.node]);
+  script.ended(c.write('incr n'));
+  c.control({ kind: 'snapshot' });
+  assert.equal(c.storage.snapshot()?.confState.learners, [d.id]);
+  script.elect(c);
+});
+
+test('a leader makes a new snapshot for a member that the newest one does not know', () => {
+  const { script, a, d } = lagging();
+  a.control({ kind: 'add', node: d.node, incarnation: 0 });
+  script.until(() => d.status.keys === 10, ELECTION_MS);
+  assertCatchesUp(script);
+});
+
+test('lost chunks and lost replies do not need a new transfer', () => {
+  for (const type of ['SnapshotChunk', 'SnapshotChunkReply'] as const) {
+    const { script, a } = lagging();
+    script.drop({ type });
+    script.advance(ELECTION_MS);
+    assertCatchesUp(script, 3 * ELECTION_MS);
+    assert.is(a.events('snapshot-sent').length, 1);
+  }
+});
+
+test('a slow transfer has no time limit while it makes progress', () => {
+  const { script, a, c } = lagging();
+  const startMs = script.nowMs;
+  script.drop({ where: message => message.type === 'SnapshotChunk' && message.offset > script.nowMs - startMs });
+  assert.ok(script.until(() => c.status.keys === 10) > TIMEOUT_MS);
+  assert.is(a.events('snapshot-sent').length, 1);
+});
+
+test('both nodes give up a silent transfer and free its files, and a later transfer succeeds', () => {
+  const { script, a, c } = interrupted();
+  script.isolate(c);
+  script.advance(TIMEOUT_MS + HEARTBEAT_MS);
+  assert.equal([a.disk.openSnapshotFiles, c.disk.openSnapshotFiles, a.status.snapshotsSent], [0, 0, 0]);
+  assertCatchesUp(script);
+});
+
+test('a follower that restarts during a transfer gets the snapshot', () => {
+  const { script, c } = interrupted();
+  c.restart();
+  assertCatchesUp(script);
+});
+
+test('a refusal ends its transfer, but no later one, and a newer snapshot starts from an empty state', () => {
+  const { script, a, c } = interrupted();
+  a.write('del key0 key1');
+  a.control({ kind: 'snapshot' });
+  const refusal = { ...c.lastSent('SnapshotChunkReply'), refused: true };
+  a.receive(c, refusal);
+  script.until(() => a.events('snapshot-sent').length === 2, ELECTION_MS);
+  a.receive(c, refusal);
+  assert.equal([a.status.snapshotTransfers, a.status.snapshotsSent], [1, 0]);
+  assertCatchesUp(script);
+  assert.equal(c.events('snapshot-not-installed'), []);
+});
+
+test('a transfer ends with the leadership, and with the stop of its nodes', () => {
+  const { script, a, b } = interrupted();
+  script.elect(b);
+  assert.is(a.disk.openSnapshotFiles, 0);
+  for (const { driver, disk } of interrupted().nodes) {
+    driver.stop();
+    assert.is(disk.openSnapshotFiles, 0);
+  }
+});
+
+test('a leader with wrong data ends its transfer, and starts no other', () => {
+  const { script, a, b, c } = interrupted();
+  script.drop({ type: 'StateHash' });
+  a.control({ kind: 'audit' });
+  for (const node of [b, c]) a.receive(node, { type: 'StateHash', index: a.driver.appliedIndex, hash: 'x' });
+  script.advance(TICK_MS);
+  script.heal();
+  script.drop({ type: 'TimeoutNow' });
+  script.drop({ type: 'StateHash' });
+  script.advance(TIMEOUT_MS);
+  assert.is(c.status.keys, 0);
+});
+
+test('with more than three members, an audit precedes a transfer', () => {
+  for (const voters of [3, 4]) {
+    const { script, a } = lagging({ voters, limits: { ...limits, auditTicks: 100_000 } });
+    script.drop({ type: 'StateHash' });
+    script.advance(ELECTION_MS);
+    assert.is(a.events('snapshot-sent').length, voters === 3 ? 1 : 0);
+    assertCatchesUp(script);
+  }
+});
+
+test('a leader replaces a snapshot whose header or data is damaged', () => {
+  for (const position of [2, 1500]) {
+    const { script, a } = lagging();
+    for (const name of a.disk.list().filter(file => file.startsWith('snapshot'))) a.disk.faulty.flipBit(name, position, 0);
+    assertCatchesUp(script);
+    assert.ok(a.events('snapshot-damaged').length > 0);
+  }
+});
+
+test('the log stays for a receiver until it has caught up', () => {
+  const { script, a } = interrupted();
+  const keptEntries = (): number => {
+    times(5, () => a.write('incr n'));
+    a.control({ kind: 'snapshot' });
+    return a.entries.length;
+  };
+  assert.is(keptEntries(), 5);
+  assertCatchesUp(script);
+  script.advance(HEARTBEAT_MS);
+  assert.equal([a.status.snapshotsSent, keptEntries()], [1, 1]);
+});
+
+test.run();
