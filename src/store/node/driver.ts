@@ -475,6 +475,7 @@ export class NodeDriver {
     transfer.abandon();
     this.#parts.checkpoints.abandon();
     this.#control.abandon(why);
+    snapshots.abandonRequests();
     if (lifecycle !== 'faulty') snapshots.close();
     if (lifecycle === 'removed') host.removed();
   }

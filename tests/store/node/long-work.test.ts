@@ -5,9 +5,8 @@
  */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { eachMessage } from '../../../src/store/node/loop/inbound.js';
-import { nodeIndex, raftIdOf } from '../../../src/store/node/peer-id.js';
 import { Cluster } from './cluster.js';
+import { messagesIn } from './script/messages.js';
 
 test('during a script, the leader sends heartbeats and the followers send replies, which confirm no read', () => {
   const cluster = new Cluster({ seed: 91 });
@@ -17,10 +16,10 @@ test('during a script, the leader sends heartbeats and the followers send replie
   cluster.onFrame = frame => {
     // No turn ends within an entry of one script, so only the script can have caused this frame.
     if (cluster.driver(frame.from).isWithinEntry) {
-      eachMessage(frame, raftIdOf(nodeIndex(frame.to)), message => {
+      for (const message of messagesIn(frame)) {
         if ('readSequence' in message)
           sent.add(`${message.type} ${frame.from} ${frame.to} ${message.readSequence}`);
-      });
+      }
     }
   };
   cluster.execute(leader, ['eval', 'for i = 1, 2e7 do end', '0']);
@@ -43,9 +42,9 @@ test('during a script, a heartbeat commits no entry that its follower lacks', ()
   const commits = new Set<number>();
   cluster.onFrame = frame => {
     if (frame.to !== behind || !cluster.driver(frame.from).isWithinEntry) return;
-    eachMessage(frame, raftIdOf(nodeIndex(behind)), message => {
+    for (const message of messagesIn(frame)) {
       if (message.type === 'Heartbeat') commits.add(message.commit);
-    });
+    }
   };
   cluster.execute(leader, ['eval', 'for i = 1, 1e7 do end', '0']);
   assert.equal([...commits], [lastIndex]);

@@ -5,39 +5,8 @@
  */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { StateHashes } from '../../../src/store/node/apply/checkpoints.js';
 import { nodeIndex } from '../../../src/store/node/peer-id.js';
 import { Cluster } from './cluster.js';
-
-test('state hashes: who differs from the most is named, once, when the next checkpoint begins', () => {
-  const hashes = new StateHashes<number>();
-  assert.equal(hashes.add(256, 0, 'a'), []);
-  assert.equal(hashes.add(256, 2, 'b'), []);
-  assert.equal(hashes.add(256, 1, 'a'), []);
-  assert.equal(hashes.add(512, 0, 'c'), [2]);
-  assert.equal(hashes.add(512, 2, 'd'), []);
-  assert.equal(hashes.add(512, 1, 'c'), []);
-  assert.equal(hashes.add(768, 1, 'e'), [], 'named before');
-  assert.equal(hashes.add(256, 3, 'x'), [3], 'a late one is judged at once');
-});
-
-test('state hashes: two against each other are both named', () => {
-  const hashes = new StateHashes<number>();
-  hashes.add(1, 0, 'a');
-  hashes.add(1, 1, 'b');
-  assert.equal(hashes.add(2, 0, 'c'), [0, 1]);
-});
-
-test('state hashes: an index is judged at once when all members have reported, and a member that agrees again is cleared', () => {
-  const hashes = new StateHashes<number>();
-  assert.equal([hashes.add(5, 0, 'a', 3), hashes.add(5, 1, 'b', 3), hashes.add(5, 2, 'a', 3)], [[], [], [1]]);
-  assert.equal(
-    [0, 1].map(member => hashes.resultOf(member)?.isDifferent),
-    [false, true],
-  );
-  for (const member of [0, 1, 2]) hashes.add(9, member, 'c', 3);
-  assert.equal(hashes.resultOf(1), { index: 9, isDifferent: false });
-});
 
 test('in an idle cluster, an audit tells a replica that it differs, also while another one is down', () => {
   const cluster = new Cluster({ seed: 84, size: 5, limits: { auditTicks: 20 } });

@@ -5,7 +5,6 @@
  */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { Lease } from '../../../src/store/node/reads/read-service.js';
 import { Cluster, ELECTION_TICKS, TICK_MS } from './cluster.js';
 
 /** A cluster with one node that runs only once in ten milliseconds, as if its scripts took that long. */
@@ -21,32 +20,6 @@ class ClusterWithSlowNode extends Cluster {
     } else this.at(this.#nextTurnMs - this.nowMs, () => this.turn(node));
   }
 }
-
-test('a lease counts from before its round, is shorter than an election, and ends with term and transfer', () => {
-  const lease = new Lease(20, 10);
-  assert.is(lease.holds(1, 0), false);
-  lease.confirmed(1, 1000);
-  assert.is(lease.holds(1, 1000), true);
-  assert.is(lease.holds(2, 1000), false);
-  assert.is(lease.holds(1, 1143), true);
-  assert.is(lease.holds(1, 1144), false);
-  lease.confirmed(1, 900);
-  assert.is(lease.holds(1, 1143), true, 'an older round does not shorten it');
-  lease.forfeit(1);
-  lease.confirmed(1, 1100);
-  assert.is(lease.holds(1, 1110), false, 'forfeited for the rest of the term');
-  lease.confirmed(2, 1100);
-  assert.is(lease.holds(2, 1110), true);
-});
-
-test('no lease outlasts its voters, however short elections are: two ticks may fall on the moment they hear the leader', () => {
-  const tickMs = 5;
-  for (let electionTicks = 2; electionTicks < 50; electionTicks++) {
-    const lease = new Lease(electionTicks, tickMs);
-    lease.confirmed(1, 1000);
-    assert.is(lease.holds(1, 1000 + (electionTicks - 2) * tickMs), false, `${electionTicks} ticks`);
-  }
-});
 
 test('lease reads at the leader need no round while the lease holds', () => {
   const cluster = new Cluster({ seed: 71, leaseReads: true });

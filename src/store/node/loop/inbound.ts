@@ -68,7 +68,9 @@ export class Inbound {
   }
 
   take(frame: Frame): void {
-    this.dropped += eachMessage(frame, this.#parts.raft.id, this.#receive);
+    // `#receive` counts too, so the counter must be read after it.
+    const dropped = eachMessage(frame, this.#parts.raft.id, this.#receive);
+    this.dropped += dropped;
   }
 
   takeMessage(message: NodeMessage): void {

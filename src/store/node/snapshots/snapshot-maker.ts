@@ -134,6 +134,11 @@ export class SnapshotMaker {
     this.#writer = null;
   }
 
+  /** Ends all waiting requests, because the node stops. */
+  abandonRequests(): void {
+    for (const done of this.#waiting.splice(0)) done(controlFailed('stopping', 'the node stops'));
+  }
+
   /** Completes all waiting requests, because a received snapshot at `index` replaced the state. */
   replaced(index: number): void {
     this.#answer(index);

@@ -124,6 +124,11 @@ export class Snapshots {
     else this.#maker.request(done);
   }
 
+  /** Ends the requests for a snapshot, and touches no file. */
+  abandonRequests(): void {
+    this.#maker.abandonRequests();
+  }
+
   /** Continues all snapshot work by one slice. Call this in each turn. */
   work(): void {
     // All output of the core was taken. If the core did not pass the snapshot on, it does not need the snapshot.

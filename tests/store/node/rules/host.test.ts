@@ -1,14 +1,14 @@
 /** Tests the contract between a driver and its host: options, ticks, frames, and the end of a node. */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { Script, withLeader, HEARTBEAT_MS, ELECTION_MS } from '../script/script.js';
-import { batchOf } from '../script/script-node.js';
-import { frameOf, messagesIn } from '../script/messages.js';
-import { ELECTION_TICKS, HEARTBEAT_TICKS } from '../cluster.js';
-import { statesOf, times } from '../script/steps.js';
 import { readHeader } from '../../../../src/store/kv/batch/batch.js';
 import { commandNamed } from '../../../../src/store/kv/commands/all-commands.js';
 import { WAIT_OPCODES } from '../../../../src/store/kv/commands/log-commands.js';
+import { ELECTION_TICKS, HEARTBEAT_TICKS } from '../cluster.js';
+import { frameOf, messagesIn } from '../script/messages.js';
+import { ELECTION_MS, HEARTBEAT_MS, Script, withLeader } from '../script/script.js';
+import { batchOf } from '../script/script-node.js';
+import { statesOf, times } from '../script/steps.js';
 
 const HEARTBEAT = { type: 'Heartbeat', commit: 0, readSequence: 0 } as const;
 
@@ -68,10 +68,24 @@ test('a quiet heartbeat is alone in its frame, and restarts the timeout only at 
   const { script, a, b, c } = withLeader();
   script.advance(6000);
   const quiet = a.frames.filter(frame => frame.quiet !== undefined);
-  assert.equal([...new Set(quiet.map(frame => messagesIn(frame).map(({ type }) => type).join()))], ['Heartbeat']);
+  assert.equal(
+    [
+      ...new Set(
+        quiet.map(frame =>
+          messagesIn(frame)
+            .map(({ type }) => type)
+            .join(),
+        ),
+      ),
+    ],
+    ['Heartbeat'],
+  );
   const { term } = a.driver;
   b.tick(10);
-  assert.equal([b.driver.onLeaderContact(c.id, term), b.driver.onLeaderContact(a.id, term + 1)], [false, false]);
+  assert.equal(
+    [b.driver.onLeaderContact(c.id, term), b.driver.onLeaderContact(a.id, term + 1)],
+    [false, false],
+  );
   assert.ok(b.driver.onLeaderContact(a.id, term) && b.driver.quietTicks >= ELECTION_TICKS);
 });
 
@@ -81,7 +95,14 @@ for (const sharesMemory of [false, true]) {
   test(`${kind} frames keep the order of their messages, and all are flushed at the end of the turn`, () => {
     let flushed = 0;
     const { script, a, b } = withLeader();
-    b.restart({ host: { sharesMemory, flush: () => { flushed = b.frames.length; } } });
+    b.restart({
+      host: {
+        sharesMemory,
+        flush: () => {
+          flushed = b.frames.length;
+        },
+      },
+    });
     script.advance(HEARTBEAT_MS);
     script.forget();
     script.drop();
@@ -90,7 +111,10 @@ for (const sharesMemory of [false, true]) {
       b.write('incr n');
       b.read('get n');
     });
-    assert.equal(b.frames.flatMap(messagesIn).map(({ type }) => type), ['ClockReading', 'Propose', 'ReadIndex']);
+    assert.equal(
+      b.frames.flatMap(messagesIn).map(({ type }) => type),
+      ['ClockReading', 'Propose', 'ReadIndex'],
+    );
     assert.is(flushed, b.frames.length);
     if (!sharesMemory) assert.is(flushed, 1);
   });
@@ -117,7 +141,12 @@ test('a malformed message, one of another sender, and a snapshot without its byt
   const { a, b, c } = withLeader();
   const heartbeat = { ...HEARTBEAT, from: a.id, to: b.id, term: a.driver.term };
   const snapshot = { index: 99, term: 1, confState: a.driver.configuration };
-  const frame = frameOf(heartbeat, { ...heartbeat, from: c.id }, { ...heartbeat, type: 'InstallSnapshot', snapshot }, heartbeat);
+  const frame = frameOf(
+    heartbeat,
+    { ...heartbeat, from: c.id },
+    { ...heartbeat, type: 'InstallSnapshot', snapshot },
+    heartbeat,
+  );
   b.receiveFrame({ ...frame, kinds: [200, ...frame.kinds.slice(1)] });
   assert.equal([b.status.malformed, b.sent('HeartbeatReply').length], [3, 1]);
 });
@@ -177,7 +206,10 @@ test('a stop ends each request of an operator, and the node then sends and write
   script.forget();
   script.heal();
   const { syncCount } = a.disk;
-  assert.is(statesOf(a.write('incr n'), a.read('get n'), a.control({ kind: 'campaign' })), 'stopping stopping stopping');
+  assert.is(
+    statesOf(a.write('incr n'), a.read('get n'), a.control({ kind: 'campaign' })),
+    'stopping stopping stopping',
+  );
   script.advance(3 * ELECTION_MS);
   assert.equal([a.frames, a.disk.syncCount, a.status.mailboxDepth], [[], syncCount, 0]);
 });
@@ -185,7 +217,16 @@ test('a stop ends each request of an operator, and the node then sends and write
 test('a node that has caught up ends the waits of its earlier start with one entry, so that they take no job', () => {
   const { script, a, b } = withLeader();
   const wait = batchOf([]);
-  wait.append(WAIT_OPCODES.wait, ['0', '', '1', '1', '0', String(commandNamed('blpop')?.opcode), 'jobs', '0']);
+  wait.append(WAIT_OPCODES.wait, [
+    '0',
+    '',
+    '1',
+    '1',
+    '0',
+    String(commandNamed('blpop')?.opcode),
+    'jobs',
+    '0',
+  ]);
   b.submit(wait);
   assert.ok(a.machine.isWaiting('jobs'));
   const { lastIndex } = a.driver;
@@ -208,7 +249,10 @@ test('an observer gets each decision once with the numbers of nodes, and a node 
   const { a } = withLeader({ voters: 2 });
   a.write('incr unobserved');
   const first = a.driver.observe({ decisionsAfter: { epoch: 0, number: 50 } });
-  assert.equal(first.decisions.flatMap(each => (each.kind === 'elected' ? each.votes : [])), [0, 1]);
+  assert.equal(
+    first.decisions.flatMap(each => (each.kind === 'elected' ? each.votes : [])),
+    [0, 1],
+  );
   const { lastIndex } = a.driver;
   times(200, () => a.write('incr n'));
   const { decisions, decisionMark } = a.driver.observe({ decisionsAfter: first.decisionMark });
@@ -222,8 +266,12 @@ test('an observer gets each decision once with the numbers of nodes, and a node 
 test('the status has the newest refusal of each candidate until a later term', () => {
   const { script, a, b, c } = withLeader();
   script.drop();
-  for (const term of [4, 5]) b.receive(c, { type: 'PreVote', term, lastLogIndex: 0, lastLogTerm: 0, forced: false });
-  assert.equal(b.status.raft.refusals?.map(({ candidate, term, reason }) => [candidate, term, reason]), [[2, 5, { why: 'has-leader', leader: 0 }]]);
+  for (const term of [4, 5])
+    b.receive(c, { type: 'PreVote', term, lastLogIndex: 0, lastLogTerm: 0, forced: false });
+  assert.equal(
+    b.status.raft.refusals?.map(({ candidate, term, reason }) => [candidate, term, reason]),
+    [[2, 5, { why: 'hears-leader', leader: 0 }]],
+  );
   b.receive(a, { ...HEARTBEAT, term: 6 });
   assert.is(b.status.raft.refusals, undefined);
 });

@@ -1,23 +1,32 @@
 /** Tests how a leader adds, promotes and removes members, and how it changes the list of hosts. */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { withLeader, HEARTBEAT_MS, ELECTION_MS, TIMEOUT_MS } from '../script/script.js';
-import { type ScriptNode } from '../script/script-node.js';
+import type { HostList } from '../../../../src/store/kv/host-list.js';
+import type { ControlRequest } from '../../../../src/store/node/control.js';
 import { TICK_MS } from '../cluster.js';
-import { statesOf, times, assertAbout } from '../script/steps.js';
-import { type HostList } from '../../../../src/store/kv/host-list.js';
-import { type ControlRequest } from '../../../../src/store/node/control.js';
+import { ELECTION_MS, HEARTBEAT_MS, TIMEOUT_MS, withLeader } from '../script/script.js';
+import type { ScriptNode } from '../script/script-node.js';
+import { assertAbout, statesOf, times } from '../script/steps.js';
 
 const add = ({ node }: ScriptNode, incarnation = 0): ControlRequest => ({ kind: 'add', node, incarnation });
 const remove = ({ node }: ScriptNode): ControlRequest => ({ kind: 'remove', node });
 const setHosts = (list: HostList): ControlRequest => ({ kind: 'hosts', list, leaving: [] });
 
-const listOf = (version: number): HostList => ({ version, founders: 3, hosts: [{ id: 0, name: 'h', nodes: [0], incarnation: 0 }] });
+const listOf = (version: number): HostList => ({
+  version,
+  founders: 3,
+  hosts: [{ id: 0, name: 'h', nodes: [0], incarnation: 0 }],
+});
 
 /** @param incarnations the incarnation of each node, or `removed` */
 const listWithNodes = (version: number, ...incarnations: readonly (number | 'removed')[]): HostList => ({
   ...listOf(version),
-  nodes: incarnations.map((each, node) => ({ node, host: 'h', incarnation: each === 'removed' ? 0 : each, isRemoved: each === 'removed' })),
+  nodes: incarnations.map((each, node) => ({
+    node,
+    host: 'h',
+    incarnation: each === 'removed' ? 0 : each,
+    isRemoved: each === 'removed',
+  })),
 });
 
 test('changes enter the log one at a time, each ends with its own entry, and a repeated one needs none', () => {
@@ -27,7 +36,10 @@ test('changes enter the log one at a time, each ends with its own entry, and a r
   const changes = [a.control(add(d)), a.control(add(e)), a.control(add(d))];
   assert.equal([statesOf(...changes), a.driver.lastIndex], ['waiting waiting waiting', lastIndex + 1]);
   script.heal();
-  assert.equal(changes.map(change => script.ended(change).index), [lastIndex + 1, lastIndex + 2, lastIndex + 2]);
+  assert.equal(
+    changes.map(change => script.ended(change).index),
+    [lastIndex + 1, lastIndex + 2, lastIndex + 2],
+  );
   assert.equal(a.events('voters')[0], { code: 'voters', voters: [0, 1, 2], outgoing: [], learners: [3] });
 });
 
@@ -56,7 +68,10 @@ test('a change ends at its deadline, and holds up no later one', () => {
   const { script, a, d, e } = withLeader();
   script.hold({ type: 'AppendEntriesReply' });
   const change = a.control(add(d));
-  assertAbout(script.until(() => change.state === 'timeout'), TIMEOUT_MS);
+  assertAbout(
+    script.until(() => change.state === 'timeout'),
+    TIMEOUT_MS,
+  );
   script.heal();
   assert.is(script.ended(a.control(add(e))).state, 'done');
 });
@@ -73,13 +88,10 @@ test('a learner becomes a voter only when it has caught up', () => {
   const { script, a, d } = withLeader();
   a.control(add(d));
   script.drop({ to: d, type: 'AppendEntries' });
-  // This entry is committed when the leader first looks at the learner.
-  const busy = script.hold({ to: a, type: 'AppendEntriesReply' });
-  a.control(setHosts(listOf(1)));
-  busy.end();
-  script.hold({ to: a, type: 'AppendEntriesReply', from: d });
+  times(2, () => script.ended(a.write('incr n')));
+  // A waiting change holds the promotion back until the leader has seen its new commit index.
   const replies = script.hold({ type: 'AppendEntriesReply' });
-  a.control(setHosts(listOf(2)));
+  a.control(setHosts(listOf(1)));
   script.advance(HEARTBEAT_MS);
   replies.end();
   script.advance(3 * ELECTION_MS);
@@ -114,7 +126,10 @@ test('a removal takes all incarnations of the node', () => {
   a.control(add(c, 1));
   const removals = script.together(() => times(2, () => a.control(remove(c))));
   script.advance(ELECTION_MS);
-  assert.equal([statesOf(...removals), a.status.raft.voters, a.status.raft.learners], ['done done', [0, 1], []]);
+  assert.equal(
+    [statesOf(...removals), a.status.raft.voters, a.status.raft.learners],
+    ['done done', [0, 1], []],
+  );
 });
 
 test('a voter whose disk takes no entry does not count for a removal, and a learner leaves without a count', () => {
@@ -138,7 +153,10 @@ test('a host may leave only if a majority of the voters on the other hosts works
     return script.ended(a.control({ kind: 'check-host-removal', leaving: { host, residences } }));
   };
   assert.is(check('z', 'x x y z z').state, 'done');
-  assert.match(check('y', 'x x y z z').message, /without host y, only 2 of 4 .* host z \(nodes 3, 4\).*`--force`/);
+  assert.match(
+    check('y', 'x x y z z').message,
+    /without host y, only 2 of 4 .* host z \(nodes 3, 4\).*`--force`/,
+  );
   assert.is(check('x', 'x x x x x').message, 'host x has the last voters');
   assert.is(a.status.raft.voters.length, 5);
 });
@@ -178,7 +196,10 @@ test('a new leader judges a list only when it has applied the lists of earlier l
 });
 
 test('a list waits for format level 8, or 9 if it has nodes', () => {
-  for (const [level, list] of [[8, listOf(1)], [9, listWithNodes(1, 0, 0, 0)]] as const) {
+  for (const [level, list] of [
+    [8, listOf(1)],
+    [9, listWithNodes(1, 0, 0, 0)],
+  ] as const) {
     const { script, a } = withLeader({ level: level - 1 });
     const change = a.control(setHosts(list));
     assert.is(change.state, 'waiting');

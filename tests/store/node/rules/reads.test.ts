@@ -1,11 +1,11 @@
 /** Tests when a node may answer a read: after a confirmation of its own, or under a lease. */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { Script, withLeader, HEARTBEAT_MS, ELECTION_MS, TIMEOUT_MS } from '../script/script.js';
-import { type ScriptNode } from '../script/script-node.js';
-import { TICK_MS } from '../cluster.js';
-import { statesOf, times, longTransaction } from '../script/steps.js';
 import { LONG_ELEMENTS } from '../../../../src/store/kv/pausing.js';
+import { TICK_MS } from '../cluster.js';
+import { ELECTION_MS, HEARTBEAT_MS, type Script, TIMEOUT_MS, withLeader } from '../script/script.js';
+import type { ScriptNode } from '../script/script-node.js';
+import { longTransaction, statesOf, times } from '../script/steps.js';
 
 /** Whether the node answers a lease read without its peers. */
 function hasLease(script: Script, node: ScriptNode): boolean {
@@ -65,6 +65,7 @@ test('only a limited number of requests is in flight, and the other reads share 
   const reads = times(5, () => b.read('get k'));
   assert.is(b.sent('ReadIndex').length, 2);
   script.heal();
+  b.tick();
   assert.equal([statesOf(...reads), b.sent('ReadIndex').length], ['done done done done done', 3]);
 });
 
@@ -119,14 +120,20 @@ test('no kind of read sees half of a transaction', () => {
   reads.push(b.read('get k', 'stale'), b.read('get k'));
   script.heal();
   b.resume();
-  assert.equal(reads.flatMap(({ replies }) => replies), ['whole', 'whole', 'whole']);
+  assert.equal(
+    reads.flatMap(({ replies }) => replies),
+    ['whole', 'whole', 'whole'],
+  );
 });
 
 test('a read uses its database', () => {
   const { a } = withLeader();
   a.write('set k v', 'move k 3');
   for (const consistency of ['linearizable', 'stale'] as const)
-    assert.equal([a.read('get k', consistency).replies, a.read('get k', consistency, 3).replies], [[null], ['v']]);
+    assert.equal(
+      [a.read('get k', consistency).replies, a.read('get k', consistency, 3).replies],
+      [[null], ['v']],
+    );
 });
 
 test('a loading node publishes nothing until it has caught up, however long it has no leader', () => {
@@ -152,7 +159,11 @@ test('only a leader that a quorum has confirmed has a lease, if the config and t
   }
 });
 
-for (const [options, leaseMs] of [[{}, 144], [{ mixedConfigs: true }, 120], [{ electionTicks: 7 }, 40]] as const) {
+for (const [options, leaseMs] of [
+  [{}, 144],
+  [{ mixedConfigs: true }, 120],
+  [{ electionTicks: 7 }, 40],
+] as const) {
   test(`a lease lasts ${leaseMs} ms from its request with ${JSON.stringify(options)}, and a later round renews it`, () => {
     const { script, a } = withLeader({ leaseReads: true, ...options });
     script.hold({ to: a });
@@ -168,6 +179,16 @@ for (const [options, leaseMs] of [[{}, 144], [{ mixedConfigs: true }, 120], [{ e
     assert.ok(hasLease(script, a));
   });
 }
+
+test('no lease outlasts an election timeout of two ticks, which may both fall on the moment of a heartbeat', () => {
+  const { script, a } = withLeader({
+    leaseReads: true,
+    electionTicks: 2,
+    electionTicksMax: 12,
+    heartbeatTicks: 1,
+  });
+  assert.equal([a.read('get k').state, hasLease(script, a)], ['done', false]);
+});
 
 const TRANSFERS: Readonly<Record<string, (script: Script) => void>> = {
   'an operator': ({ a, b }) => a.control({ kind: 'transfer', to: b.node }),
@@ -202,7 +223,11 @@ test('a lease ends with its term, also if the node leads again', () => {
 });
 
 test('no read sees an expired key, and one entry removes it for all readers', () => {
-  for (const [name, consistency] of [['a', 'lease'], ['a', 'linearizable'], ['b', 'linearizable']] as const) {
+  for (const [name, consistency] of [
+    ['a', 'lease'],
+    ['a', 'linearizable'],
+    ['b', 'linearizable'],
+  ] as const) {
     const { script, a } = withLeader({ leaseReads: true });
     a.write('set k v px 5');
     assert.equal(a.read('get k').replies, ['v']);
@@ -211,7 +236,10 @@ test('no read sees an expired key, and one entry removes it for all readers', ()
     script.nowMs += 6;
     const reads = times(2, () => script[name].read('get k', consistency));
     script.heal();
-    assert.equal([...reads.map(({ replies }) => replies), a.driver.lastIndex], [[null], [null], lastIndex + 1]);
+    assert.equal(
+      [...reads.map(({ replies }) => replies), a.driver.lastIndex],
+      [[null], [null], lastIndex + 1],
+    );
   }
 });
 

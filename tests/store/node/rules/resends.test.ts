@@ -1,9 +1,9 @@
 /** Tests that a node repairs each lost message for which a client waits, and does not flood a slow link. */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { Script, withLeader, HEARTBEAT_MS, ELECTION_MS, type ScriptOptions } from '../script/script.js';
-import { times } from '../script/steps.js';
 import { readHeader } from '../../../../src/store/kv/batch/batch.js';
+import { ELECTION_MS, HEARTBEAT_MS, Script, type ScriptOptions, withLeader } from '../script/script.js';
+import { times } from '../script/steps.js';
 
 /** With these options, no tick or heartbeat repairs a loss in the time of a test. */
 const RARE_HEARTBEATS = { voters: 2, heartbeatTicks: 500, electionTicks: 1000 };
@@ -67,9 +67,15 @@ test('a resend has the oldest open batches, up to the size of a large batch', ()
   const writes = times(5, () => b.write(`append k ${'v'.repeat(80)}`));
   b.forget();
   script.until(() => b.sent('Propose').length > 0);
-  assert.equal(b.lastSent('Propose').entries.map(({ data }) => readHeader(data).sequence), [1, 2]);
+  assert.equal(
+    b.lastSent('Propose').entries.map(({ data }) => readHeader(data).sequence),
+    [1, 2],
+  );
   script.heal();
-  assert.equal(writes.flatMap(write => script.ended(write).replies), [80, 160, 240, 320, 400]);
+  assert.equal(
+    writes.flatMap(write => script.ended(write).replies),
+    [80, 160, 240, 320, 400],
+  );
 });
 
 test('no timer runs while nothing waits', () => {
@@ -92,6 +98,7 @@ test('a new leader gets the shortest timeout again', () => {
   const { script, b, c } = withLeader();
   b.write('incr n');
   pausesOfResends(script, 5);
+  script.advance(HEARTBEAT_MS);
   script.elect(c);
   assert.equal(pausesOfResends(script, 1), [10]);
 });
@@ -142,7 +149,10 @@ test('in slow motion, a request gets the time of four messages more', () => {
 });
 
 test('a candidate resends its requests only for a while after a lost probe', () => {
-  for (const [sinceLossMs, resends] of [[0, true], [5 * ELECTION_MS, false]] as const) {
+  for (const [sinceLossMs, resends] of [
+    [0, true],
+    [5 * ELECTION_MS, false],
+  ] as const) {
     const { script, b, c } = withLeader();
     loseProbe(script);
     script.advance(sinceLossMs);

@@ -1,10 +1,10 @@
 /** Tests when a node makes a snapshot, and that it gives up no log before the snapshot is safe. */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { Script, withLeader, HEARTBEAT_MS, ELECTION_MS } from '../script/script.js';
-import { type NodeOptions } from '../script/script-node.js';
-import { statesOf, times, LONG_SCRIPT, longTransaction, assertAbout } from '../script/steps.js';
 import { ListValue } from '../../../../src/store/kv/values/list-value.js';
+import { ELECTION_MS, HEARTBEAT_MS, type Script, withLeader } from '../script/script.js';
+import type { NodeOptions } from '../script/script-node.js';
+import { assertAbout, LONG_SCRIPT, longTransaction, statesOf, times } from '../script/steps.js';
 
 const SNAPSHOT = { kind: 'snapshot' } as const;
 
@@ -71,10 +71,12 @@ test('a snapshot that is due or requested within a long entry has all of that en
 });
 
 test('a snapshot is due after enough entries, bytes or work since the last one', () => {
+  const probe = withLeader({ voters: 1 }).a;
+  probe.write(LONG_SCRIPT);
   for (const [limits, command] of [
     [{ snapshotLogEntries: 9 }, 'incr n'],
     [{ snapshotLogBytes: 10_000, largeStateBytes: Number.POSITIVE_INFINITY }, `set k ${'v'.repeat(1000)}`],
-    [{ snapshotSteps: 76e6 }, LONG_SCRIPT],
+    [{ snapshotSteps: 9.5 * probe.machine.executedSteps }, LONG_SCRIPT],
   ] as const) {
     const { a } = withLeader({ voters: 1, limits });
     times(35, () => a.write(command));
@@ -93,7 +95,10 @@ for (const stage of ['start', 'write', 'sync']) {
     if (stage !== 'sync') a.disk.becomes('full');
     a.resume();
     a.disk.releaseSyncs({ fails: true });
-    assert.equal([request.state, a.driver.phase, a.log.length, a.disk.list()], ['refused', 'serving', 10, files]);
+    assert.equal(
+      [request.state, a.driver.phase, a.log.length, a.disk.list()],
+      ['refused', 'serving', 10, files],
+    );
     a.disk.becomes('ok');
     assert.equal([a.control(SNAPSHOT).state, keysAfterCrash(script)], ['done', 10]);
   });
@@ -105,7 +110,10 @@ test('after a failed snapshot, the next attempt waits four election timeouts', (
   times(3, () => a.write('incr n'));
   a.disk.releaseSyncs({ fails: true });
   assert.match(a.events('snapshot-not-made')[0]?.error ?? '', 'the sync failed');
-  assertAbout(script.until(() => a.storage.snapshot() !== null), 4 * ELECTION_MS);
+  assertAbout(
+    script.until(() => a.storage.snapshot() !== null),
+    4 * ELECTION_MS,
+  );
 });
 
 test('a snapshot that has waited for its disk goes on without further input, and the node starts from all of it', () => {
@@ -129,10 +137,13 @@ test('data that does not match its hash never replaces the log, and an audit doe
   const { script, a, b } = withLeader({ host: { verifiesEntry: () => false } });
   b.write('rpush jobs one');
   script.ended(a.control({ kind: 'audit' }));
-  const jobs = b.machine.inspect(0).peek('jobs');
+  const jobs = b.machine.inspect(0).peek('jobs')?.value;
   assert.ok(jobs instanceof ListValue);
   jobs.pushHead('from a flipped bit');
-  assert.equal([b.control(SNAPSHOT).state, b.storage.snapshot(), b.events('data-damaged').length], ['refused', null, 1]);
+  assert.equal(
+    [b.control(SNAPSHOT).state, b.storage.snapshot(), b.events('data-damaged').length],
+    ['refused', null, 1],
+  );
   script.ended(a.control({ kind: 'audit' }));
   assert.is(b.driver.phase, 'differs');
 });

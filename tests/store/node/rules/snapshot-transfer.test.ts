@@ -1,14 +1,24 @@
 /** Tests that a follower gets a snapshot whole or not at all, and that no fault of a transfer leaves it behind for ever. */
+
+import { crc32 } from 'node:zlib';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { Script, withLeader, HEARTBEAT_MS, ELECTION_MS, TIMEOUT_MS, type ScriptOptions } from '../script/script.js';
+import type { NodeMessage } from '../../../../src/store/node/wire/messages.js';
 import { TICK_MS } from '../cluster.js';
-import { statesOf, times, corrupt, longTransaction, lagBehindSnapshot } from '../script/steps.js';
-import { type NodeMessage } from '../../../../src/store/node/wire/messages.js';
-import { crc32 } from 'node:zlib';
+import {
+  ELECTION_MS,
+  HEARTBEAT_MS,
+  type Script,
+  type ScriptOptions,
+  TIMEOUT_MS,
+  withLeader,
+} from '../script/script.js';
+import { corrupt, lagBehindSnapshot, longTransaction, statesOf, times } from '../script/steps.js';
 
 const limits = { logTailEntries: 1, snapshotChunkBytes: 200 };
-const LATER_CHUNKS = { where: (message: NodeMessage) => message.type === 'SnapshotChunk' && message.offset >= 600 };
+const LATER_CHUNKS = {
+  where: (message: NodeMessage) => message.type === 'SnapshotChunk' && message.offset >= 600,
+};
 
 /** Returns a cluster in which `c` needs a snapshot. */
 function lagging(options: ScriptOptions = {}): Script {
@@ -32,7 +42,11 @@ function byHand() {
   script.until(() => a.sent('SnapshotChunk').length > 0);
   script.isolate(c);
   const whole = a.lastSent('SnapshotChunk');
-  const piece = (offset: number, end?: number) => ({ ...whole, offset, bytes: whole.bytes.slice(offset, end) });
+  const piece = (offset: number, end?: number) => ({
+    ...whole,
+    offset,
+    bytes: whole.bytes.slice(offset, end),
+  });
   return { script, a, c, whole, piece };
 }
 
@@ -48,20 +62,24 @@ function assertCatchesUp({ script, a, c }: Script, withinMs = 2 * TIMEOUT_MS): v
 test('a transfer needs no tick after its start, and both nodes report it', () => {
   const { script, a, c } = lagging();
   script.until(() => a.events('snapshot-sent').length > 0);
-  assert.equal(c.events('snapshot-installed'), [{ code: 'snapshot-installed', index: a.driver.appliedIndex }]);
+  assert.equal(c.events('snapshot-installed'), [
+    { code: 'snapshot-installed', index: a.driver.appliedIndex },
+  ]);
   assert.equal([a.status.snapshotsSent, a.status.snapshotTransfers], [1, 0]);
   assertCatchesUp(script);
 });
 
 test('overlapping, repeated and early chunks build the state once', () => {
   const { a, c, piece } = byHand();
-  for (const chunk of [piece(500, 600), piece(0, 100), piece(0, 100), piece(50, 700), piece(600)]) c.receive(a, chunk);
+  for (const chunk of [piece(500, 600), piece(0, 100), piece(0, 100), piece(50, 700), piece(600)])
+    c.receive(a, chunk);
   assert.equal([c.driver.stateHash, c.events('snapshot-installed').length], [a.driver.stateHash, 1]);
 });
 
 test('a follower acknowledges a snapshot only when it is durable, however long that takes', () => {
   const { script, a, c, whole } = byHand();
-  const isAcknowledged = () => c.sent('AppendEntriesReply').some(({ index, reject }) => !reject && index === whole.snapshot.index);
+  const isAcknowledged = () =>
+    c.sent('AppendEntriesReply').some(({ index, reject }) => !reject && index === whole.snapshot.index);
   c.disk.holdSyncs('bulk');
   times(2, () => c.receive(a, whole));
   script.advance(2 * TIMEOUT_MS);
@@ -90,7 +108,12 @@ for (const fault of ['garbled bytes', 'a wrong checksum', 'a missing end', 'a fu
     if (fault === 'garbled bytes') bytes.fill(0xff, 0, 50);
     if (fault === 'a full disk') c.disk.becomes('full');
     c.disk.holdSyncs('bulk');
-    c.receive(a, { ...whole, bytes, totalBytes: bytes.length, checksum: fault === 'a wrong checksum' ? 1 : crc32(bytes) });
+    c.receive(a, {
+      ...whole,
+      bytes,
+      totalBytes: bytes.length,
+      checksum: fault === 'a wrong checksum' ? 1 : crc32(bytes),
+    });
     c.disk.releaseSyncs({ fails: fault === 'a failed sync' });
     assert.equal([c.lastSent('SnapshotChunkReply').refused, c.status.keys, c.disk.list()], [true, 0, files]);
     c.disk.becomes('ok');
@@ -102,6 +125,7 @@ for (const fault of ['garbled bytes', 'a wrong checksum', 'a missing end', 'a fu
 test('a snapshot that the core ignores blocks no later one, also after an installed snapshot', () => {
   const { script, a, b, c } = lagging();
   script.until(() => c.status.keys === 10);
+  script.advance(HEARTBEAT_MS);
   lagBehindSnapshot(script, c);
   c.disk.holdSyncs('bulk');
   script.advance(2 * HEARTBEAT_MS);
@@ -113,16 +137,19 @@ test('a snapshot that the core ignores blocks no later one, also after an instal
   assertCatchesUp(script);
 });
 
-test('an accepted snapshot waits for the log, and no other snapshot is made meanwhile', () => {
-  const { script, a, c } = withLeader({ limits });
-  c.disk.holdSyncs();
-  a.write('incr n');
-  script.advance(HEARTBEAT_MS);
-  lagBehindSnapshot(script, c);
-  script.advance(2 * TIMEOUT_MS);
-  assert.match(c.control({ kind: 'snapshot' }).message, 'being installed');
+test('an accepted snapshot waits for a full disk, and no other snapshot is made meanwhile', () => {
+  const { script, a, c, whole } = byHand();
+  c.disk.holdSyncs('bulk');
+  c.receive(a, whole);
+  c.disk.becomes('full');
   c.disk.releaseSyncs();
-  assert.is(c.status.keys, 11);
+  script.advance(2 * TIMEOUT_MS);
+  assert.equal(
+    [c.status.keys, c.control({ kind: 'snapshot' }).message],
+    [0, 'a snapshot is being installed'],
+  );
+  c.disk.becomes('ok');
+  script.until(() => c.status.keys === 10, ELECTION_MS);
   assertCatchesUp(script);
 });
 
@@ -138,7 +165,15 @@ test('committed entries are applied and answered before a snapshot replaces the 
   const reader = a.storage.openSnapshot();
   assert.ok(reader);
   const { snapshot, dataBytes: totalBytes, dataChecksum: checksum } = reader;
-  c.receive(a, { type: 'SnapshotChunk', transfer: 1, snapshot, totalBytes, checksum, offset: 0, bytes: reader.read(0, totalBytes) });
+  c.receive(a, {
+    type: 'SnapshotChunk',
+    transfer: 1,
+    snapshot,
+    totalBytes,
+    checksum,
+    offset: 0,
+    bytes: reader.read(0, totalBytes),
+  });
   c.resume();
   assert.equal([statesOf(...writes), c.driver.stateHash], ['done done', a.driver.stateHash]);
 });
@@ -162,7 +197,10 @@ test('an installed snapshot replaces an unfinished own one, and answers the requ
   c.turn();
   c.receive(a, whole);
   c.resume();
-  assert.equal([request.index, c.status.raft.snapshotIndex, c.events('snapshot-made')], [whole.snapshot.index, whole.snapshot.index, []]);
+  assert.equal(
+    [request.index, c.status.raft.snapshotIndex, c.events('snapshot-made')],
+    [whole.snapshot.index, whole.snapshot.index, []],
+  );
   assertCatchesUp(script);
 });
 
@@ -203,7 +241,9 @@ test('lost chunks and lost replies do not need a new transfer', () => {
 test('a slow transfer has no time limit while it makes progress', () => {
   const { script, a, c } = lagging();
   const startMs = script.nowMs;
-  script.drop({ where: message => message.type === 'SnapshotChunk' && message.offset > script.nowMs - startMs });
+  script.drop({
+    where: message => message.type === 'SnapshotChunk' && message.offset > script.nowMs - startMs,
+  });
   assert.ok(script.until(() => c.status.keys === 10) > TIMEOUT_MS);
   assert.is(a.events('snapshot-sent').length, 1);
 });
@@ -271,7 +311,8 @@ test('with more than three members, an audit precedes a transfer', () => {
 test('a leader replaces a snapshot whose header or data is damaged', () => {
   for (const position of [2, 1500]) {
     const { script, a } = lagging();
-    for (const name of a.disk.list().filter(file => file.startsWith('snapshot'))) a.disk.faulty.flipBit(name, position, 0);
+    for (const name of a.disk.list().filter(file => file.startsWith('snapshot')))
+      a.disk.faulty.flipBit(name, position, 0);
     assertCatchesUp(script);
     assert.ok(a.events('snapshot-damaged').length > 0);
   }

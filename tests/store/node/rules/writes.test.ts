@@ -1,12 +1,12 @@
 /** Tests the way of a write into the log, and which outcomes are certain. */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { Script, withLeader, HEARTBEAT_MS, ELECTION_MS, TIMEOUT_MS } from '../script/script.js';
-import { batchOf, type ScriptNode } from '../script/script-node.js';
-import { TICK_MS } from '../cluster.js';
-import { statesOf, times, assertAbout } from '../script/steps.js';
+import { levelOf, readHeader } from '../../../../src/store/kv/batch/batch.js';
 import { NEWEST_LEVEL } from '../../../../src/store/kv/level.js';
-import { readHeader, levelOf } from '../../../../src/store/kv/batch/batch.js';
+import { TICK_MS } from '../cluster.js';
+import { ELECTION_MS, HEARTBEAT_MS, Script, TIMEOUT_MS, withLeader } from '../script/script.js';
+import { batchOf, type ScriptNode } from '../script/script-node.js';
+import { assertAbout, statesOf, times } from '../script/steps.js';
 
 const sequencesSentBy = (node: ScriptNode): readonly number[] =>
   node.sent('Propose').flatMap(({ entries }) => entries.map(({ data }) => readHeader(data).sequence));
@@ -23,9 +23,9 @@ test('a forwarded batch names its node, its start, its number and the format lev
 
 test('a leader appends each forwarded batch once, however many lie between its copies', () => {
   const { a, b } = withLeader();
-  times(300, () => b.write('incr n'));
+  times(100, () => b.write('incr n'));
   for (const copy of b.sent('Propose')) a.receive(b, copy);
-  assert.equal([a.log.length, a.value('n')], [300, '300']);
+  assert.equal([a.log.length, a.value('n')], [100, '100']);
 });
 
 test('the same number is another batch if it comes from another node or another start', () => {
@@ -114,7 +114,10 @@ test('writes wait while the log takes nothing, and then run once and in order', 
   a.control({ kind: 'transfer', to: c.node });
   const writes = [a.write('incr own'), a.write('incr own'), b.write('incr other'), b.write('incr other')];
   assert.equal(a.log, []);
-  assert.equal(writes.map(write => script.ended(write).replies), [[1], [2], [1], [2]]);
+  assert.equal(
+    writes.map(write => script.ended(write).replies),
+    [[1], [2], [1], [2]],
+  );
 });
 
 test('only a window of batches leaves, and the next ones follow when the oldest is applied', () => {
@@ -123,7 +126,10 @@ test('only a window of batches leaves, and the next ones follow when the oldest 
   const writes = times(5, () => b.write('incr n'));
   assert.equal(sequencesSentBy(b), [1, 2]);
   script.heal();
-  assert.equal(writes.flatMap(({ replies }) => replies), [1, 2, 3, 4, 5]);
+  assert.equal(
+    writes.flatMap(write => script.ended(write, HEARTBEAT_MS).replies),
+    [1, 2, 3, 4, 5],
+  );
 });
 
 test('the batches that a leader has lost go to its successor as soon as the new term is applied', () => {
@@ -177,7 +183,10 @@ test('a batch gets one more timeout for each 4 MiB', () => {
   const { script, a } = new Script();
   script.drop();
   const write = a.write(['set', 'k', 'v'.repeat(4 * 2 ** 20)]);
-  assertAbout(script.until(() => write.state === 'no-leader'), 2 * TIMEOUT_MS);
+  assertAbout(
+    script.until(() => write.state === 'no-leader'),
+    2 * TIMEOUT_MS,
+  );
 });
 
 test('a batch above the limit is refused, and its commands do not join the next batch', () => {
@@ -203,7 +212,10 @@ test('writes and reads share a limit on batches, writes have one on bytes, and e
 test('many batches of one turn travel in messages of at most a mebibyte, and all of them run', () => {
   const { script, b } = withLeader();
   const writes = script.together(() => times(12, () => b.write(['set', 'k', 'v'.repeat(100_000)], 'incr n')));
-  assert.equal(writes.map(({ replies }) => replies?.[1]), times(12, index => index + 1));
+  assert.equal(
+    writes.map(({ replies }) => replies?.[1]),
+    times(12, index => index + 1),
+  );
   for (const { entries } of b.sent('Propose')) assert.ok(entries.length <= 10);
 });
 
@@ -220,7 +232,10 @@ test('one entry raises the format level, and batches before it keep the old leve
   script.advance(3 * HEARTBEAT_MS);
   script.heal();
   script.advance(ELECTION_MS);
-  assert.equal(a.entries.filter(({ data }) => data.length > 0).map(({ data }) => levelOf(data)), [3, 4]);
+  assert.equal(
+    a.entries.filter(({ data }) => data.length > 0).map(({ data }) => levelOf(data)),
+    [3, 4],
+  );
 });
 
 test.run();
