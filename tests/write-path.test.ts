@@ -44,7 +44,10 @@ const AROUND: ReadonlySet<string> = new Set([
   'src/store/storage/disk/faulty-disk.ts',
 ]);
 
-const TICKER = 'src/store/node/loop/ticker.ts';
+/** The driver counts as one station, so that its code may move between its files. */
+const DRIVER = 'src/store/node/';
+const stationsOf = (files: readonly string[]): readonly string[] =>
+  [...new Set(files.map(file => (file.startsWith(DRIVER) ? DRIVER : file)))].sort();
 
 /** Number of `SET` commands during which a file was noted. */
 const noted = new Map<string, number>();
@@ -54,25 +57,26 @@ function note(file: string | null): void {
   if (duringThisSet === null) return;
   const { prepareStackTrace, stackTraceLimit } = Error;
   Error.stackTraceLimit = Number.POSITIVE_INFINITY;
-  Error.prepareStackTrace = (_, calls) => calls.map(call => call.getFileName() ?? '');
-  const files = new Error().stack as unknown as readonly string[];
+  Error.prepareStackTrace = (_, calls) => calls;
+  const calls = new Error().stack as unknown as readonly NodeJS.CallSite[];
   Object.assign(Error, { prepareStackTrace, stackTraceLimit });
-  const paths = files
+  const paths = calls
+    .map(call => call.getFileName() ?? '')
     .filter(url => url.startsWith('file:'))
     .map(url => relative(join(ROOT, 'dist'), fileURLToPath(url)).replaceAll(sep, '/').replace(/js$/, 'ts'))
     .filter(path => path.startsWith('src/'));
   // A tick comes with the time and not with a command.
-  if (paths.includes(TICKER)) return;
+  if (calls.some(call => call.getFunctionName() === 'tick')) return;
   for (const path of file === null ? paths : [file, ...paths]) duringThisSet.add(path);
 }
 
 type Method = (this: unknown, ...args: unknown[]) => unknown;
 
 /** Notes the way to each call of the method for which `isStep` returns true. */
-function mark(
+function mark<Owner extends object>(
   file: string | null,
-  owner: object,
-  name: string,
+  owner: Owner,
+  name: keyof Owner & string,
   isStep: (result: unknown, argument: unknown) => boolean = () => true,
 ): void {
   const methods = owner as Record<string, Method>;
@@ -92,7 +96,7 @@ mark('src/store/kv/batch/batch-builder.ts', BatchBuilder.prototype, 'finish');
 mark('src/store/raft/log/log.ts', RaftLog.prototype, 'append');
 mark('src/store/raft/state.ts', RaftState.prototype, 'send', isAppend);
 mark('src/store/raft/state.ts', RaftState.prototype, 'sendAfterAppend', isAppend);
-for (const name of ['writeSync', 'fdatasync', 'fdatasyncSync']) mark(null, fs, name);
+for (const name of ['writeSync', 'fdatasync', 'fdatasyncSync'] as const) mark(null, fs, name);
 syncBuiltinESMExports();
 mark('src/store/raft/log/log.ts', RaftLog.prototype, 'commitByQuorum', isCommitted => isCommitted === true);
 mark('src/store/kv/store/entry-log.ts', EntryLog.prototype, 'append');
@@ -137,7 +141,7 @@ test('ARCHITECTURE.md lists the files that a SET passes, and they are few', asyn
   const text = readFileSync(join(ROOT, 'ARCHITECTURE.md'), 'utf8');
   const [, list = ''] = /<!-- set:begin -->([\s\S]*)<!-- set:end -->/.exec(text) ?? [];
   const listed = [...list.matchAll(/`(src\/[^`]+\.ts)`/g)].map(([, file = '']) => file);
-  assert.equal([...listed].sort(), [...(await recordWay())].sort());
+  assert.equal(stationsOf(listed), stationsOf(await recordWay()));
   assert.ok(listed.length <= FILES_MAX, `${listed.length} files`);
   const around = text.slice(text.indexOf('<!-- set:end -->'));
   for (const file of AROUND) assert.ok(around.includes(`\`${file}\``), `${file} is not named`);

@@ -4,40 +4,23 @@
  * @module
  */
 
-import { Applier } from '../../store/node/apply/applier.js';
-import { Membership } from '../../store/node/membership/membership.js';
-import { SnapshotMaker } from '../../store/node/snapshots/snapshot-maker.js';
+import { NodeDriver } from '../../store/node/driver.js';
 import { jointCommitted } from '../../store/raft/tracker/quorum.js';
 import { Tracker } from '../../store/raft/tracker/tracker.js';
 import type { ConfState } from '../../store/raft/types/snapshot.js';
+import { NodeStorage } from '../../store/storage/node-storage.js';
 import type { Mutant, Patches } from './mutant.js';
 
 function staleMembershipInSnapshots(patches: Patches): void {
-  const atStart = new WeakMap<Applier, ConfState>();
-  let isBeginning = false;
-  patches.getter(Applier, 'configuration', (applier, original) =>
-    isBeginning ? (atStart.get(applier) ?? original()) : original(),
-  );
+  const atStart = new WeakMap<NodeStorage, ConfState>();
   patches.method(
-    Applier,
-    'run',
+    NodeStorage,
+    'snapshotWriter',
     original =>
-      function (budget) {
-        if (!atStart.has(this)) atStart.set(this, this.configuration);
-        return original.call(this, budget);
-      },
-  );
-  patches.method(
-    SnapshotMaker,
-    'begin',
-    original =>
-      function () {
-        isBeginning = true;
-        try {
-          original.call(this);
-        } finally {
-          isBeginning = false;
-        }
+      function (snapshot) {
+        const confState = atStart.get(this) ?? this.initialState().confState;
+        atStart.set(this, confState);
+        return original.call(this, { ...snapshot, confState });
       },
   );
 }
@@ -56,11 +39,11 @@ export const MEMBERSHIP_MUTANTS: readonly Mutant[] = [
     plan: { nodes: 3, faults: ['crash', 'remove'], allFaults: true },
     install: patches =>
       patches.method(
-        Membership,
-        'remove',
+        NodeDriver,
+        'control',
         original =>
-          function (node, _rollCall, deadlineTick, done) {
-            original.call(this, node, null, deadlineTick, done);
+          function (request, done) {
+            original.call(this, request.kind === 'remove' ? { ...request, force: true } : request, done);
           },
       ),
   },

@@ -1,9 +1,3 @@
-/**
- * Mutants that break the rules for reads and replies to clients.
- *
- * @module
- */
-import { Reads } from '../../store/node/reads/reads.js';
 import { Raft } from '../../store/raft/raft.js';
 import { ReadOnly } from '../../store/raft/read-only.js';
 import { RaftState } from '../../store/raft/state.js';
@@ -65,11 +59,12 @@ export const READ_MUTANTS: readonly Mutant[] = [
     source: 'Raft dissertation 6.4; etcd issue 13464',
     install: patches =>
       patches.method(
-        Reads,
-        'takeRunnable',
+        Raft,
+        'ready',
         original =>
           function () {
-            return original.call(this, Number.POSITIVE_INFINITY);
+            const ready = original.call(this);
+            return { ...ready, readStates: ready.readStates.map(state => ({ ...state, index: 0 })) };
           },
       ),
   },

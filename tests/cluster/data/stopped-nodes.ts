@@ -16,7 +16,7 @@ import { RealDisk } from '../../../src/store/storage/disk/real-disk.js';
 import { NodeStorage } from '../../../src/store/storage/node-storage.js';
 import type { Undelivered } from '../../../src/store/storage/undelivered-file.js';
 import { id, membership } from '../../helpers/stubs.js';
-import { beforeCall, patch } from './patches.js';
+import { patch } from './patches.js';
 
 /** A batch, or the content of another kind of entry. */
 export type Logged = Uint8Array | Pick<Entry, 'type' | 'data'>;
@@ -121,8 +121,12 @@ export function countOpenStorages(): { readonly count: number } {
   patch(NodeStorage, 'open', (...args: Parameters<typeof original>) => {
     const storage = original(...args);
     open.count++;
+    const close = storage.close.bind(storage);
+    storage.close = () => {
+      open.count--;
+      close();
+    };
     return storage;
   });
-  beforeCall(NodeStorage.prototype, 'close', () => open.count--);
   return open;
 }

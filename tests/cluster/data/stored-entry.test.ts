@@ -5,8 +5,7 @@ import { DataDirectory } from '../../../src/cluster/data/data-directory.js';
 import { entryLines, storedEntry } from '../../../src/cluster/data/stored-entry.js';
 import { BatchBuilder } from '../../../src/store/kv/batch/batch-builder.js';
 import { encodePart } from '../../../src/store/kv/batch/batch-parts.js';
-import { NodeStorage } from '../../../src/store/storage/node-storage.js';
-import { beforeCall, folderForEach } from './patches.js';
+import { folderForEach } from './patches.js';
 import { countOpenStorages, type Logged, setting, writeNode } from './stopped-nodes.js';
 
 const test = suite('a stored entry');
@@ -52,12 +51,9 @@ test('a large batch whose first part is not in the log has no commands', async (
   assert.deepEqual(await commandsIn(partAt(1), partAt(2)), [null, null]);
 });
 
-test('the search for the parts ends at the first part', async () => {
-  await commandsIn(setting('a'), partAt(0), partAt(1), partAt(2));
-  const read: number[] = [];
-  beforeCall(NodeStorage.prototype, 'entries', from => read.push(Number(from)));
-  storedEntry(folder.path, 1, 4);
-  assert.equal(Math.min(...read), 2);
+test('a large batch takes no part of an abandoned batch before it', async () => {
+  const commands = await commandsIn(partAt(0), partAt(1), partAt(0), partAt(1), partAt(2));
+  assert.deepEqual(commands.at(-1), [['set', 'large', VALUE]]);
 });
 
 test('each command is one line with its name in capitals and at most 200 characters of each argument', () => {

@@ -60,20 +60,23 @@ function competeForJobs(): void {
   for (const id of [1, 2]) replica.send('leave', id);
 }
 
-const SKIPPED_METHODS: readonly (readonly [object, string, RegExp])[] = [
-  [Dispatcher.prototype, 'serve', /clients of each changed key are served/],
-  [WaitQueues.prototype, 'append', /in the queue of each key/],
-  [WaitQueues.prototype, 'remove', /queues have only waiting clients/],
-  [Priorities.prototype, 'add', /hold back lower priorities/],
-  [Priorities.prototype, 'remove', /hold back lower priorities/],
-  [Gaps.prototype, 'close', /a gap belongs to a result/],
-  [KeyGaps.prototype, 'open', /without gaps and movers is forgotten/],
-  [KeyGaps.prototype, 'close', /a gap belongs to a result/],
+/** Lets the compiler check the name. */
+const skipped = <Owner extends object>(prototype: Owner, name: keyof Owner) => ({ prototype, name });
+
+const SKIPPED_METHODS: readonly (readonly [{ prototype: object; name: PropertyKey }, RegExp])[] = [
+  [skipped(Dispatcher.prototype, 'serve'), /clients of each changed key are served/],
+  [skipped(WaitQueues.prototype, 'append'), /in the queue of each key/],
+  [skipped(WaitQueues.prototype, 'remove'), /queues have only waiting clients/],
+  [skipped(Priorities.prototype, 'add'), /hold back lower priorities/],
+  [skipped(Priorities.prototype, 'remove'), /hold back lower priorities/],
+  [skipped(Gaps.prototype, 'close'), /a gap belongs to a result/],
+  [skipped(KeyGaps.prototype, 'open'), /without gaps and movers is forgotten/],
+  [skipped(KeyGaps.prototype, 'close'), /a gap belongs to a result/],
 ];
 
 test('the checks of the waiters notice a method that does nothing', () => {
   competeForJobs();
-  for (const [prototype, name, message] of SKIPPED_METHODS) {
+  for (const [{ prototype, name }, message] of SKIPPED_METHODS) {
     const original: unknown = Reflect.get(prototype, name);
     Reflect.set(prototype, name, () => {});
     try {

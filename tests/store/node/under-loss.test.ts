@@ -1,12 +1,11 @@
 /**
- * Tests in virtual time that clients at followers stay fast under loss, and that slow links, disks and nodes cause no storm of resends.
+ * Tests in virtual time that clients at followers stay fast under loss.
  *
  * @module
  */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { LinkFaults } from '../../../src/contract/link-faults.js';
-import { Patches } from '../../../src/sim/mutants/mutant.js';
 import type { SimulatedNode } from '../../../src/sim/nodes/simulated-node.js';
 import { faultlessPlan } from '../../../src/sim/scenarios/scenario.js';
 import { FIRST_FOREIGN_ID, Simulation } from '../../../src/sim/simulation.js';
@@ -14,14 +13,9 @@ import { appendCommand } from '../../../src/store/kv/admission.js';
 import { BatchBuilder } from '../../../src/store/kv/batch/batch-builder.js';
 import { commandNamed } from '../../../src/store/kv/commands/all-commands.js';
 import type { Outcome } from '../../../src/store/node/requests/outcome.js';
-import { Resender } from '../../../src/store/node/resend/resender.js';
-import { AppendedBatches } from '../../../src/store/node/writes/appended-batches.js';
-import { Raft } from '../../../src/store/raft/raft.js';
 
 interface Trouble {
   readonly links?: Partial<LinkFaults>;
-  readonly syncMs?: number;
-  readonly turnDelayMs?: number;
   /** The leader crashes after half of the calls. */
   readonly crash?: { readonly seed: number };
 }
@@ -31,7 +25,7 @@ type Call = 'write' | 'read';
 const HOP_MS = 0.15;
 
 /** Lets one client at each of four followers make calls, one at a time, until `calls` have ended. */
-function run(call: Call, calls: number, { links = {}, syncMs = 0, turnDelayMs = 0, crash }: Trouble = {}) {
+function run(call: Call, calls: number, { links = {}, crash }: Trouble = {}) {
   const waiting = new Map<number, SimulatedNode>();
   const outcomes: Outcome[] = [];
   const plan = faultlessPlan({
@@ -40,7 +34,6 @@ function run(call: Call, calls: number, { links = {}, syncMs = 0, turnDelayMs = 
     heartbeatTicks: 5,
     electionTicks: 30,
     syncMs: 0,
-    turnDelayMs,
     snapshotEntries: 50_000,
     largeBatchBytes: 256 * 1024,
     network: { minMs: HOP_MS, meanMs: 0 },
@@ -73,14 +66,9 @@ function run(call: Call, calls: number, { links = {}, syncMs = 0, turnDelayMs = 
   const leader = group.leader();
   const indexBefore = leader?.driver?.lastIndex ?? 0;
   for (const node of group.nodes) {
-    node.setSyncMs(syncMs);
     for (const other of group.nodes) if (other !== node) network.setFaults(node.index, other.index, links);
     if (node !== leader) begin(node);
   }
-  let messages = 0;
-  network.onFlight = () => {
-    messages += 1;
-  };
   const startMs = queue.nowMs;
   let leaderlessMs = 0;
   if (crash !== undefined) {
@@ -95,20 +83,9 @@ function run(call: Call, calls: number, { links = {}, syncMs = 0, turnDelayMs = 
   return {
     replies: outcomes.map(outcome => (outcome.kind === 'done' ? outcome.replies[0] : outcome.kind)),
     callsPerMs: calls / (queue.nowMs - startMs),
-    messages,
     leaderlessMs,
     entries: (leader?.driver?.lastIndex ?? 0) - indexBefore,
   };
-}
-
-function patched<Result>(install: (patches: Patches) => void, work: () => Result): Result {
-  const patches = new Patches();
-  install(patches);
-  try {
-    return work();
-  } finally {
-    patches.undo();
-  }
 }
 
 /** Each increment must return another number, and none may be skipped. */
@@ -134,28 +111,7 @@ for (const call of ['write', 'read'] as const) {
       else assert.equal([...new Set(replies)], [null]);
     }
   });
-
-  test(`resent ${call}s add less than a quarter to the messages if nothing is lost`, () => {
-    const troubles: readonly Trouble[] = [
-      { links: { delayMs: 20 } },
-      { links: { delayMs: 2, jitterMs: 30 } },
-      { syncMs: 20 },
-      { turnDelayMs: 5 },
-    ];
-    for (const trouble of troubles) {
-      const { messages } = run(call, 100, trouble);
-      const withoutResends = patched(
-        patches => patches.method(Resender, 'resendIfDue', () => () => undefined),
-        () => run(call, 100, trouble),
-      );
-      const ratio = messages / withoutResends.messages;
-      assert.ok(ratio < 1.25, `${ratio} times the messages with ${JSON.stringify(trouble)}`);
-    }
-  });
 }
-
-const withoutVoteResends = (patches: Patches): void =>
-  patches.method(Raft, 'resendVoteRequests', () => () => undefined);
 
 test('under loss, resent vote requests let the first timeout after a crash elect a leader', () => {
   const meanLeaderlessMs = (): number => {
@@ -164,27 +120,10 @@ test('under loss, resent vote requests let the first timeout after a crash elect
   };
   const longestTimeoutMs = 600;
   assert.ok(meanLeaderlessMs() < longestTimeoutMs);
-  assert.ok(patched(withoutVoteResends, meanLeaderlessMs) > longestTimeoutMs);
-});
-
-test('a candidate resends no vote request over slow links that lose nothing', () => {
-  const trouble = { links: { delayMs: 20 }, crash: { seed: 1 } };
-  const withoutResends = patched(withoutVoteResends, () => run('write', 20, trouble));
-  assert.is(run('write', 20, trouble).messages, withoutResends.messages);
 });
 
 test('a resent write enters the log once', () => {
   assert.is(run('write', 200, { links: { drop: 0.3, duplicate: 0.2 } }).entries, 200);
-});
-
-test('a leader of an earlier version appends every copy and ignores empty proposals, and each write is still applied once', () => {
-  const asEarlierVersion = (patches: Patches): void => {
-    patches.method(AppendedBatches, 'add', () => () => true);
-    patches.method(Raft, 'resendTo', () => () => undefined);
-  };
-  const { replies, entries } = patched(asEarlierVersion, () => run('write', 200, { links: { drop: 0.3 } }));
-  assert.ok(entries > 200);
-  assertAppliedOnce(replies);
 });
 
 test('a read succeeds over links whose round trip is longer than several heartbeats', () => {

@@ -9,7 +9,6 @@ import { DEFERRED, ENTRY_STEPS } from '../../../../src/store/kv/execution/entry-
 import { DEFAULT_LIMITS, DEFAULT_SCRIPT_LIMITS } from '../../../../src/store/kv/limits.js';
 import { isErrorReply, OK, type Reply } from '../../../../src/store/kv/replies/reply.js';
 import { sha1 } from '../../../../src/store/kv/scripts/sha1.js';
-import { COLLECTION_TYPES } from '../../../../src/store/kv/values/value-types.js';
 import { appendWords, Replica, type Words } from '../replica.js';
 
 const MIB = 1024 * 1024;
@@ -328,17 +327,15 @@ test('a script that changes a few elements copies no collection, whether it ends
   ]);
   const changes =
     "redis.call('lpop', 'l') redis.call('spop', 's') redis.call('hset', 'h', 'm2', math.random()) redis.call('zpopmin', 'z') redis.call('xadd', 'x', '*', 'f', 'v')";
-  const prototypes = COLLECTION_TYPES.map(
-    ({ create }) => Object.getPrototypeOf(create()) as { copy: unknown },
-  );
-  const copies = prototypes.map(({ copy }) => copy);
-  for (const prototype of prototypes) prototype.copy = () => assert.unreachable('a collection was copied');
-  try {
-    assert.is(replica.run('eval', changes, '0'), null);
-    assert.match(errorOf(replica.run('eval', `${changes} ${ENDLESS}`, '0')), 'steps');
-  } finally {
-    for (const [at, prototype] of prototypes.entries()) prototype.copy = copies[at];
+  for (const key of ['l', 's', 'h', 'z', 'x']) {
+    const collection = replica.machine.inspect(0).peek(key)?.value;
+    assert.ok(typeof collection === 'object');
+    collection.copy = () => {
+      throw new Error('a collection was copied');
+    };
   }
+  assert.is(replica.run('eval', changes, '0'), null);
+  assert.match(errorOf(replica.run('eval', `${changes} ${ENDLESS}`, '0')), 'steps');
   assert.equal([replica.read('llen', 'l'), replica.read('xlen', 'x')], [4999, 5001]);
 });
 

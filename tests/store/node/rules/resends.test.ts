@@ -1,6 +1,8 @@
 /** Tests that a node repairs each lost message for which a client waits, and does not flood a slow link. */
+
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
+import { Random } from '../../../../src/base/random.js';
 import { readHeader } from '../../../../src/store/kv/batch/batch.js';
 import { ELECTION_MS, HEARTBEAT_MS, Script, type ScriptOptions, withLeader } from '../script/script.js';
 import { times } from '../script/steps.js';
@@ -164,5 +166,78 @@ test('a candidate resends its requests only for a while after a lost probe', () 
     script.until(() => b.driver.turnDueMs === Number.POSITIVE_INFINITY, 2 * HEARTBEAT_MS);
   }
 });
+
+test('a candidate resends no request over slow links that lose nothing', () => {
+  const { script, b, c } = withLeader();
+  script.delay(20, { from: script.a });
+  pausesOfResends(script, 2);
+  script.advance(HEARTBEAT_MS);
+  script.heal();
+  script.drop();
+  script.advance(HEARTBEAT_MS);
+  b.control({ kind: 'campaign' });
+  script.advance(ELECTION_MS / 2);
+  assert.is(b.sent('PreVote', c).length, 1);
+});
+
+test('a read ends also if its leader ignores empty proposals, as versions before 0.5 do', () => {
+  const { script, a, c } = withLeader();
+  script.drop({ type: 'Propose' });
+  const loss = script.drop({ to: c, type: 'AppendEntries' });
+  script.ended(a.write('set k v'));
+  const read = c.read('get k');
+  script.advance(HEARTBEAT_MS);
+  loss.end();
+  assert.equal(script.ended(read).replies, ['v']);
+});
+
+/** Each function starts a trouble, and returns what the trouble does in each millisecond. */
+const SLOWNESS: Readonly<Record<string, (script: Script) => () => void>> = {
+  'slow links': script => {
+    script.delay(20);
+    return () => {};
+  },
+  'links with jitter': script => {
+    const random = new Random(1);
+    let dueMs = 0;
+    script.delay(() => {
+      // A link keeps the order of its messages.
+      dueMs = Math.max(dueMs, script.nowMs + 2 + 30 * random.unit());
+      return dueMs - script.nowMs;
+    });
+    return () => {};
+  },
+  'slow disks': script => {
+    for (const { disk } of script.nodes) disk.holdSyncs();
+    return () => {
+      if (script.nowMs % 20 === 0) script.together(() => script.nodes.map(({ disk }) => disk.finishSyncs()));
+    };
+  },
+  'slow nodes': script => () => {
+    for (const node of script.nodes) node.isPaused = script.nowMs % 5 !== 4 - node.node;
+  },
+};
+
+for (const [trouble, begin] of Object.entries(SLOWNESS)) {
+  test(`with ${trouble}, resends add less than a quarter to the messages`, () => {
+    const messagesOf = (call: string, addedMs: number): number => {
+      const { script, b } = withLeader({ host: { addedTravelMs: () => addedMs } });
+      const eachMs = begin(script);
+      for (let count = 0; count < 50; count++) {
+        const request = call === 'write' ? b.write('incr n') : b.read('get n');
+        script.until(() => {
+          eachMs();
+          return request.state === 'done';
+        });
+      }
+      return script.nodes.flatMap(({ frames }) => frames.flatMap(({ kinds }) => kinds)).length;
+    };
+    for (const call of ['write', 'read']) {
+      // A node that expects messages to take a minute resends none.
+      const ratio = messagesOf(call, 0) / messagesOf(call, 60_000);
+      assert.ok(ratio < 1.25, `${call}s take ${ratio} times the messages`);
+    }
+  });
+}
 
 test.run();

@@ -162,8 +162,8 @@ export class Script {
     return this.#addRule(filter, message => held.push(message), held);
   }
 
-  delay(ms: number, filter: Filter = {}): LinkFault {
-    return this.#addRule(filter, message => this.#send(frameOf(message), ms));
+  delay(ms: number | (() => number), filter: Filter = {}): LinkFault {
+    return this.#addRule(filter, message => this.#send(frameOf(message), typeof ms === 'number' ? ms : ms()));
   }
 
   isolate({ node }: ScriptNode): LinkFault {
