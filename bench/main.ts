@@ -35,6 +35,7 @@ import { benchModel } from './modes/model.js';
 import { benchNetwork } from './modes/network.js';
 import { benchOwnNodes } from './modes/own-nodes.js';
 import { benchPeers } from './modes/peers.js';
+import { benchPubSub } from './modes/pubsub.js';
 import { benchRelay } from './modes/relay.js';
 import { benchScreen } from './modes/screen.js';
 import { benchScripts } from './modes/scripts.js';
@@ -89,6 +90,7 @@ const MODES: Readonly<Record<string, (flags: BenchFlags) => Promise<void>>> = {
   lab: benchLab,
   'own-nodes': benchOwnNodes,
   course: benchCourse,
+  pubsub: benchPubSub,
   relay: benchRelay,
   scripts: benchScripts,
   settings: benchSettings,

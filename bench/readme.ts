@@ -16,6 +16,7 @@ const PAGES = {
   drops: 'docs/performance.md',
   model: 'docs/performance.md',
   network: 'docs/performance.md',
+  pubsub: 'docs/performance.md',
   try: 'bench/README.md',
   memory: 'docs/operate/sizing.md',
   build: 'bench/README.md',

@@ -18,6 +18,7 @@ import type {
 import { AppliedState } from '../../src/store/kv/applied-state.js';
 import { stampTime } from '../../src/store/kv/batch/batch.js';
 import type { BatchBuilder } from '../../src/store/kv/batch/batch-builder.js';
+import type { ChannelListener } from '../../src/store/kv/execution/channel-listener.js';
 import { NEWEST_LEVEL } from '../../src/store/kv/level.js';
 import type { Reply } from '../../src/store/kv/replies/reply.js';
 import { type RecordPlace, StateMachine, type Supply } from '../../src/store/kv/state-machine.js';
@@ -94,6 +95,10 @@ export class MemoryEngine implements Engine {
 
   listenToWaits(listener: WaitListener): void {
     this.machine.listenToWaits({ origin: 1, epoch: 1 }, listener);
+  }
+
+  listenToChannels(listener: ChannelListener): void {
+    this.machine.listenToChannels(1, listener);
   }
 
   progress(): LogProgress {

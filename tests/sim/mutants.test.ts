@@ -50,7 +50,7 @@ const FAST: readonly (readonly [string, readonly string[]])[] = [
   ['removal-ignores-dead-voters', ['majority-removed']],
   ['last-ready-key', ['wrong-order']],
   ['returns-to-deleted-key', ['revived']],
-  ['publish-overtakes-script', ['wrong-order']],
+  ['snapshot-skips-messages', ['message-missed']],
   ['directory-not-synced', ['acknowledged-entry-lost', 'alarm', 'term-went-back', 'vote-changed']],
 ];
 

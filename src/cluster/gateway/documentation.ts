@@ -67,6 +67,7 @@ const groupOf = ({ kind, command }: CommandEntry): string =>
 const KINDS = ['write', 'read', 'node', 'node, admins'] as const;
 
 function kindOf({ kind, command }: CommandEntry): (typeof KINDS)[number] {
+  if (kind === 'gateway' && command.publishedAs !== undefined) return 'write';
   if (kind === 'gateway') return command.role === 'admin' ? 'node, admins' : 'node';
   return kind === 'exec' ? 'write' : command.access;
 }

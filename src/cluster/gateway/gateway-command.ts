@@ -50,6 +50,8 @@ export interface Client extends TapWatcher, Subscriber, CachingClient {
   readonly outputBytes: number;
   /** Whether a command of the client is running or held back, or a reply has not been sent yet. */
   readonly isServed: boolean;
+  /** Lets a running exclusive command take the next command of the pipeline, and execute it too. Returns null if it takes none. */
+  takeNextIf(accepts: (args: CommandArguments) => boolean): CommandArguments | null;
   /** Runs read-only store commands after all earlier commands, and returns one reply for each. */
   read(commands: readonly CommandArguments[], consistency?: ReadConsistency): Promise<readonly Reply[]>;
 }
@@ -116,6 +118,8 @@ export interface GatewayCommand extends CommandDescription {
   readonly withoutAuth?: boolean;
   /** Store command that is queued in place of this command between MULTI and EXEC. */
   readonly queuedAs?: Command;
+  /** Store command that replaces this command while `PubSub.publishesAsWrite` holds. */
+  readonly publishedAs?: Command;
   /**
    * Behaviour between MULTI and EXEC. `at-once`: the command runs immediately. `never`: the command is refused. Default: the command is
    * queued, and runs after the commands on keys.

@@ -70,11 +70,13 @@ export class Gateway {
     });
     this.#watch = new KeyWatch(engine);
     this.#batches = new Batches(engine, this.#settings, this.#metrics, options.requestTimeoutMs);
+    const catchUp = () => runRead(this.#batches, COMMAND_TABLE, [['exists', '']], 'linearizable', 0);
     this.#pubsub = new PubSub({
       settings: this.#settings,
       watch: this.#watch,
       engine,
       batches: this.#batches,
+      catchUp,
       cluster: admin,
       others: options.others ?? null,
     });
@@ -101,10 +103,7 @@ export class Gateway {
         batches: this.#batches,
         watch: this.#watch,
         engine,
-        catchUp: done =>
-          void runRead(this.#batches, COMMAND_TABLE, [['exists', '']], 'linearizable', 0).then(
-            ([reply = null]) => done(!isErrorReply(reply)),
-          ),
+        catchUp: done => void catchUp().then(([reply = null]) => done(!isErrorReply(reply))),
         requestTimeoutMs: options.requestTimeoutMs ?? 0,
       }),
       tracking: new Tracking({
@@ -159,6 +158,7 @@ export class Gateway {
   hold(isHeld: boolean): void {
     if (isHeld === this.#isHeld) return;
     this.#isHeld = isHeld;
+    this.#pubsub.hold(isHeld);
     for (const connection of [...this.#connections.values()]) connection.hold(isHeld);
   }
 

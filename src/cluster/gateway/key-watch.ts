@@ -5,7 +5,12 @@
  * @module
  */
 import type { Engine } from '../../store/engine/engine.js';
-import type { ChangeObserver } from '../../store/kv/store/change-observer.js';
+import type { ChangeObserver, SkipCause } from '../../store/kv/store/change-observer.js';
+
+export const SKIP_REASONS: Readonly<Record<SkipCause, string>> = {
+  snapshot: 'this node has caught up by snapshot',
+  'wrong-data': 'the data of this node is wrong',
+};
 
 type Watched = Pick<Engine, 'observe' | 'allows'>;
 
@@ -49,8 +54,11 @@ export class KeyWatch implements ChangeObserver {
   }
 
   overflowed(hadMessages: boolean): void {
-    if (!this.mayPublish) return;
     for (const observer of [...this.#observers]) observer.overflowed?.(hadMessages);
+  }
+
+  skipped(cause: SkipCause): void {
+    for (const observer of [...this.#observers]) observer.skipped?.(cause);
   }
 
   undone(): void {
@@ -77,7 +85,7 @@ export class KeyWatch implements ChangeObserver {
   #toAll<Given extends unknown[]>(listeners: readonly ((...given: Given) => void)[]) {
     if (listeners.length === 0) return undefined;
     return (...given: Given): void => {
-      if (this.mayPublish) for (const listener of listeners) listener(...given);
+      for (const listener of listeners) listener(...given);
     };
   }
 }

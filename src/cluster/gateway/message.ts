@@ -1,5 +1,4 @@
-/** @module A message of PUBLISH or SPUBLISH, and its form in the log. */
-import type { MessageId } from '../../store/kv/store/change-observer.js';
+/** @module A message of PUBLISH or SPUBLISH. */
 
 export interface Message {
   readonly channel: string;
@@ -7,8 +6,13 @@ export interface Message {
   readonly isShard: boolean;
 }
 
+/** Returns the message that a command publishes, or null for any other command. */
+export function messageOf([word = '', channel = '', text = '']: readonly string[]): Message | null {
+  const name = word.toLowerCase();
+  return name === 'publish' || name === 'spublish' ? { channel, text, isShard: name === 'spublish' } : null;
+}
+
 /** Returns the arguments of `log.publish`. */
-export function loggedWords({ channel, text, isShard }: Message, id?: MessageId): readonly string[] {
-  const words = [channel, text, isShard ? '1' : '0'];
-  return id === undefined ? words : [...words, id.sender, String(id.number)];
+export function loggedWords({ channel, text, isShard }: Message): readonly string[] {
+  return [channel, text, isShard ? '1' : '0'];
 }

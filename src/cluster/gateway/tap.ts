@@ -28,11 +28,15 @@ export class Tap {
   readonly #replica: KeyWatch;
   readonly #scripts: ChangeObserver = {
     needsOnlyKeys: true,
-    overflowed: () =>
-      void this.#watcher?.offer(simple(`${timestamp()} ... (the commands of a long script left out)`)),
+    overflowed: () => {
+      if (this.#replica.mayPublish)
+        this.#watcher?.offer(simple(`${timestamp()} ... (the commands of a long script left out)`));
+    },
     keyChanged: () => {},
     allChanged: () => {},
-    called: (words, database) => this.#print(`${database} lua`, words),
+    called: (words, database) => {
+      if (this.#replica.mayPublish) this.#print(`${database} lua`, words);
+    },
   };
 
   constructor(replica: KeyWatch) {

@@ -13,7 +13,7 @@ import { OPCODE_PUBLISH } from '../../store/kv/commands/log-commands.js';
 import type { Command } from '../../store/kv/execution/command.js';
 import type { Reply } from '../../store/kv/replies/reply.js';
 import { encodeCommand, type StoreCommand } from './batching/segment.js';
-import { loggedWords, type Message } from './message.js';
+import { loggedWords, type Message, messageOf } from './message.js';
 
 interface OtherCommand {
   readonly args: CommandArguments;
@@ -64,19 +64,12 @@ export class Transaction {
     this.bytes += bytes;
   }
 
-  /** Whether the transaction has a script, which may publish. */
-  get hasScript(): boolean {
-    return this.#queued.some(({ command }) => command.family === 'scripting');
-  }
-
-  /** The messages of PUBLISH and SPUBLISH by their position among all queued commands. */
+  /** The messages of PUBLISH and SPUBLISH that are queued as gateway commands, by their position among all queued commands. */
   get messages(): ReadonlyMap<number, Message> {
     const messages = new Map<number, Message>();
     for (const [place, { args }] of this.#others) {
-      const [word = '', channel = '', text = ''] = args;
-      const name = word.toLowerCase();
-      if (name === 'publish' || name === 'spublish')
-        messages.set(place, { channel, text, isShard: name === 'spublish' });
+      const message = messageOf(args);
+      if (message !== null) messages.set(place, message);
     }
     return messages;
   }

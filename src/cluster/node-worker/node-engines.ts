@@ -42,6 +42,7 @@ export function nodeEngines(parts: EngineParts): EmbeddedEngines {
       look: (words, database) => driver.look(words, database),
       allows: activity => driver.allows(activity),
       listenToWaits: listener => driver.listenToWaits(listener),
+      listenToChannels: listener => driver.listenToChannels(listener),
       progress: () => machine,
       scriptText: name => machine.scriptText(name),
       keyspace: () => machine.keyspace,

@@ -193,9 +193,9 @@ function purpose(message: SeenMessage, all: readonly SeenMessage[], status: Clus
     case 'ClockReading':
       return `n${from} sends its clock time to n${to}.`;
     case 'Publish':
-      return `A client of n${from} published a message, or asks for subscribers. n${to} delivers the message to its own subscribers. The message is sent only once; if it is lost, they do not receive it.`;
+      return `The gateway of n${from} tells n${to} that it still has subscribers, or asks a question. The messages of PUBLISH travel in the log.`;
     case 'PublishReply':
-      return `n${from} reports to n${to} how many of its clients received the message. PUBLISH returns the sum.`;
+      return `The gateway of n${from} answers a question of n${to}, such as a read that n${to} cannot execute.`;
     default:
       return 'This program does not know this kind of message.';
   }

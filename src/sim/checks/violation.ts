@@ -24,8 +24,10 @@ export type ViolationKind =
   /** `taken-twice`: two waiting clients received the same element. `item-lost`: no client received it. */
   | 'taken-twice'
   | 'item-lost'
-  /** A blocked client got an element of a later key, or a subscriber got the messages of one connection in another order. */
+  /** A blocked client got an element of a later key, or a subscriber got a message twice or out of order. */
   | 'wrong-order'
+  /** A subscriber has missed a message, and is still connected. */
+  | 'message-missed'
   /** An element has returned to a deleted key. */
   | 'revived'
   | 'signal-missed'

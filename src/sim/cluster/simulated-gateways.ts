@@ -74,6 +74,8 @@ export class SimulatedGateways {
 
   /** Opens a connection and returns the client's end. */
   socketTo(node: SimulatedNode): Socket | null {
+    // Each gateway must see the subscriptions of this client in the log, because PUBLISH counts the subscribers of all nodes.
+    for (const each of this.#parts.nodes()) this.#gatewayOf(each);
     const open = this.#gatewayOf(node);
     if (open === null) return null;
     const { time } = this.#parts;
@@ -87,7 +89,6 @@ export class SimulatedGateways {
   receive(node: number, message: GatewayMessage): void {
     const receiver = this.#parts.nodes()[node];
     this.#parts.time.answered();
-    // A gateway that has no clients yet must also reply, because PUBLISH returns the number of subscribers on all nodes.
     if (receiver !== undefined) this.#gatewayOf(receiver)?.take(message);
   }
 

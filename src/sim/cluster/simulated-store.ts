@@ -112,6 +112,7 @@ function enginesOf(node: SimulatedNode, driver: NodeDriver, now: () => number): 
       look: (words, database) => driver.look(words, database),
       allows: activity => driver.allows(activity),
       listenToWaits: listener => driver.listenToWaits(listener),
+      listenToChannels: listener => driver.listenToChannels(listener),
       progress: () => machine,
       scriptText: name => machine.scriptText(name),
       keyspace: () => machine.keyspace,

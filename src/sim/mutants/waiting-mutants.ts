@@ -4,7 +4,7 @@
  * @module
  */
 
-import { MessageOrder } from '../../cluster/gateway/channels/message-order.js';
+import { LogFeed } from '../../cluster/gateway/channels/log-feed.js';
 import { LoggedRoom } from '../../store/engine/waiting/logged-room.js';
 import { WAIT_OPCODES } from '../../store/kv/commands/log-commands.js';
 import { isArrayReply } from '../../store/kv/replies/reply.js';
@@ -119,11 +119,10 @@ export const WAITING_MUTANTS: readonly Mutant[] = [
       ),
   },
   {
-    name: 'publish-overtakes-script',
-    breaks:
-      'A node delivers a message of PUBLISH before an earlier message of a script of the same connection.',
-    source: 'Redis, Pub/Sub: subscribers receive messages in the order in which they are published',
+    name: 'snapshot-skips-messages',
+    breaks: 'A node that installs a snapshot keeps its subscribers connected.',
+    source: 'Redis, Pub/Sub: a subscriber receives every message, or loses its connection',
     plan: OBSERVED_PLAN,
-    install: patches => patches.method(MessageOrder, 'isDue', () => () => true),
+    install: patches => patches.method(LogFeed, 'skipped', () => () => {}),
   },
 ];

@@ -1,81 +1,110 @@
 /**
- * Checks that the messages of one connection keep their order. The connection alternates between a script and PUBLISH, and each node has a
- * subscriber. The direct messages arrive at once, so they overtake the log at every node that lags.
+ * Publishers and subscribers. Each connection must receive a run of one common order, with no gap and no repetition.
+ *
+ * The subscribers use the gateway's own `LogFeed`. Each node has one from its start on, which connects again when the node disconnects it.
  *
  * @module
  */
-import { MessageOrder } from '../../cluster/gateway/channels/message-order.js';
-import { Publisher } from '../../cluster/gateway/channels/publisher.js';
+import { LogFeed } from '../../cluster/gateway/channels/log-feed.js';
+import { type Subscriber, Subscriptions } from '../../cluster/gateway/channels/subscriptions.js';
 import type { KeyWatch } from '../../cluster/gateway/key-watch.js';
+import { PUBSUB_LEVEL } from '../../store/kv/level.js';
 import type { SimulatedNode } from '../nodes/simulated-node.js';
 import type { ObservedCluster } from './observed-cluster.js';
 
+const CHANNEL = 'news';
 const SCRIPT = "redis.call('publish', ARGV[1], ARGV[2])";
-const CHANNEL = 'connection:';
-const MESSAGES_A_CONNECTION = 6;
+const MESSAGES_A_PUBLISHER = 3;
+const RECONNECT_MS = 50;
 
-interface Subscriber {
-  readonly order: MessageOrder;
-  hear(channel: string, number: number): void;
+interface Connection {
+  readonly node: SimulatedNode;
+  readonly nodeStartedMs: number;
+  /** Position of the last received message in the common order; -1 before the first message. */
+  position: number;
 }
 
 export class MessageObserver {
   readonly #cluster: ObservedCluster;
-  readonly #subscribers = new Map<SimulatedNode, Subscriber>();
+  /** The common order: the position of each message at the first replica that has applied it. */
+  readonly #positions = new Map<string, number>();
+  readonly #acknowledgedMs = new Map<string, number>();
+  readonly #connections = new Map<SimulatedNode, Connection>();
+  #lastMessage = 0;
 
   constructor(cluster: ObservedCluster) {
     this.#cluster = cluster;
   }
 
   start(): void {
-    let connections = 0;
-    this.#cluster.every(1000, node => {
-      const channel = `${CHANNEL}${++connections}`;
-      this.#publishPair(node, channel, new Publisher(channel), 1);
-    });
+    this.#cluster.every(250, node => this.#publish(node, MESSAGES_A_PUBLISHER));
   }
 
   /** Call this when a node has started. */
   subscribe(node: SimulatedNode, watch: KeyWatch): void {
-    const { machine } = node;
-    if (machine === null) return;
-    const cluster = this.#cluster;
-    const order = new MessageOrder({
-      appliedIndex: () => machine.appliedIndex,
-      nowMs: () => cluster.nowMs,
-      later: (delayMs, action) => cluster.parts.queue.after(delayMs, action),
-    });
-    const lastHeard = new Map<string, number>();
-    const hear = (channel: string, number: number): void => {
-      const last = lastHeard.get(channel) ?? 0;
-      if (number <= last)
-        cluster.fail(
-          'wrong-order',
-          `a subscriber at n${node.index} got message ${number} of ${channel} after ${last}`,
-        );
-      lastHeard.set(channel, number);
-    };
-    const published = (channel: string, message: string): void => {
-      if (order.admitsLogged(undefined) && channel.startsWith(CHANNEL)) hear(channel, Number(message));
+    const published = (_channel: string, message: string): void => {
+      if (!this.#positions.has(message)) this.#positions.set(message, this.#positions.size);
     };
     watch.set({ needsOnlyKeys: true, keyChanged: () => {}, allChanged: () => {}, published }, true);
-    this.#subscribers.get(node)?.order.close();
-    this.#subscribers.set(node, { order, hear });
+    const subscriptions = new Subscriptions();
+    const feed = new LogFeed(subscriptions, watch, { keyEvents: new Set() });
+    const { running } = node;
+    const nodeStartedMs = this.#cluster.nowMs;
+    const connect = (): void => {
+      if (node.running !== running) return;
+      const connection = { node, nodeStartedMs, position: -1 };
+      const subscriber: Subscriber = {
+        state: {
+          user: null,
+          isListening: true,
+          subscriptions: { channel: new Set(), pattern: new Set(), shard: new Set() },
+        },
+        push: items => {
+          this.#receive(connection, String(items.at(-1)));
+          return true;
+        },
+        cutOff: () => {
+          subscriptions.leave(subscriber);
+          this.#connections.delete(node);
+          this.#cluster.parts.queue.after(RECONNECT_MS, connect);
+        },
+      };
+      this.#connections.set(node, connection);
+      subscriptions.add(subscriber, 'channel', CHANNEL);
+      feed.refresh();
+    };
+    connect();
   }
 
-  #publishPair(node: SimulatedNode, channel: string, publisher: Publisher, number: number): void {
-    const { machine } = node;
-    if (machine === null || number > MESSAGES_A_CONNECTION) return;
-    publisher.beforeScript(this.#cluster.nowMs);
-    this.#cluster.send(node, ['eval', SCRIPT, '0', channel, String(number)], () => {
-      const { id, afterIndex } = publisher.next(machine.lastPublishIndex);
-      for (const { order, hear } of this.#subscribers.values()) {
-        order.receive({ id, afterIndex, arrive: isNew => isNew && hear(channel, number + 1) });
-      }
-      this.#cluster.parts.queue.after(
-        0,
-        () => node.machine === machine && this.#publishPair(node, channel, publisher, number + 2),
-      );
+  #receive(connection: Connection, message: string): void {
+    const { node, nodeStartedMs, position: last } = connection;
+    const position = this.#positions.get(message) ?? -1;
+    const received = `a subscriber at n${node.index} got message ${message}`;
+    if ((this.#acknowledgedMs.get(message) ?? nodeStartedMs) < nodeStartedMs)
+      this.#cluster.fail('old-news', `${received} from before the start`);
+    else if (position <= last) this.#cluster.fail('wrong-order', `${received} twice, or after a later one`);
+    else if (last >= 0 && position > last + 1)
+      this.#cluster.fail('message-missed', `${received}, but not the ${position - last - 1} before it`);
+    connection.position = position;
+  }
+
+  /** Sends messages one after the other, alternately with PUBLISH and with a script. */
+  #publish(node: SimulatedNode, count: number): void {
+    const message = String(++this.#lastMessage);
+    const isScript = count % 2 === 0 || (node.driver?.level ?? 0) < PUBSUB_LEVEL;
+    const command = isScript ? ['eval', SCRIPT, '0'] : ['publish'];
+    const connection = this.#connections.get(node);
+    this.#cluster.send(node, [...command, CHANNEL, message], reply => {
+      if (reply !== null && typeof reply !== 'number') return;
+      this.#acknowledgedMs.set(message, this.#cluster.nowMs);
+      const isConnected = connection !== undefined && this.#connections.get(node) === connection;
+      if (isConnected && connection.position < (this.#positions.get(message) ?? Number.POSITIVE_INFINITY))
+        this.#cluster.fail(
+          'message-missed',
+          `n${node.index} acknowledged message ${message}, which its subscriber lacks`,
+        );
+      if (count > 1 && !this.#cluster.isStopped)
+        this.#cluster.parts.queue.after(0, () => this.#publish(node, count - 1));
     });
   }
 }

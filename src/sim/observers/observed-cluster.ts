@@ -6,6 +6,7 @@
 import { appendCommand } from '../../store/kv/admission.js';
 import { BatchBuilder } from '../../store/kv/batch/batch-builder.js';
 import { commandNamed } from '../../store/kv/commands/all-commands.js';
+import { PUBLISH } from '../../store/kv/commands/channel-commands.js';
 import type { Reply } from '../../store/kv/replies/reply.js';
 import { Violation, type ViolationKind } from '../checks/violation.js';
 import type { Clients } from '../clients/clients.js';
@@ -69,7 +70,7 @@ export class ObservedCluster {
     next?: readonly string[],
   ): void {
     const { driver } = node;
-    const command = commandNamed(words[0] ?? '');
+    const command = words[0] === PUBLISH.name ? PUBLISH : commandNamed(words[0] ?? '');
     if (driver === null || command === undefined) return;
     const request = (id: number): void => {
       if (command.access === 'read') {

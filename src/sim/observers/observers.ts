@@ -35,8 +35,6 @@ export class Observers {
   readonly #cluster: ObservedCluster;
   readonly #messages: MessageObserver;
   readonly #watches = new Map<SimulatedNode, KeyWatch>();
-  /** Time at which each message was acknowledged. */
-  readonly #publishedMs = new Map<string, number>();
   readonly #changed = new WeakSet<StateMachine>();
   /** The machines whose nodes have reported the changed bit. */
   readonly #reported = new WeakSet<StateMachine>();
@@ -52,7 +50,6 @@ export class Observers {
     // Wrong clocks may shift log time by more than these clients allow. `LogTimes` checks such runs.
     if (!cluster.plans('clock')) for (const observe of [observeLocks, observeClocks]) observe(cluster);
     observeLongWork(cluster);
-    this.#publish();
     this.#messages.start();
     observeBlockedClients(cluster, node => this.#parts.takers.waitingAt(node));
     this.#readNewEntries();
@@ -78,15 +75,6 @@ export class Observers {
       return true;
     };
     const watch = new KeyWatch({ observe, allows: activity => driver.allows(activity) });
-    const startedMs = this.#cluster.nowMs;
-    const published = (channel: string, message: string): void => {
-      if (channel === 'news' && (this.#publishedMs.get(message) ?? startedMs) < startedMs)
-        this.#cluster.fail(
-          'old-news',
-          `a subscriber at n${node.index} got message ${message} from before the start`,
-        );
-    };
-    watch.set({ needsOnlyKeys: true, keyChanged: () => {}, allChanged: () => {}, published }, true);
     this.#messages.subscribe(node, watch);
     this.#watches.set(node, watch);
   }
@@ -102,16 +90,6 @@ export class Observers {
     this.#reported.add(machine);
     this.#parts.queue.after(OPERATOR_MS, () => node.running === driver && this.#parts.restart(node, 0));
     return true;
-  }
-
-  #publish(): void {
-    let count = 0;
-    this.#cluster.every(200, node => {
-      const message = String(++count);
-      this.#cluster.send(node, ['eval', "redis.call('publish', 'news', ARGV[1])", '0', message], () =>
-        this.#publishedMs.set(message, this.#cluster.nowMs),
-      );
-    });
   }
 
   /** `XREAD BLOCK … $` returns no entry that was acknowledged before the call. */

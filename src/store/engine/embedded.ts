@@ -7,6 +7,7 @@
  */
 
 import type { BatchBuilder } from '../kv/batch/batch-builder.js';
+import type { ChannelListener } from '../kv/execution/channel-listener.js';
 import type { Reply } from '../kv/replies/reply.js';
 import type { Keyspace, RecordPlace, Supply } from '../kv/state-machine.js';
 import type { ChangeObserver } from '../kv/store/change-observer.js';
@@ -42,6 +43,7 @@ export interface EmbeddedNode {
   place(): RecordPlace | null;
   allows(activity: Activity): boolean;
   listenToWaits(listener: WaitListener): void;
+  listenToChannels(listener: ChannelListener): void;
   progress(): LogProgress;
   unixMs(): number;
   supply(key: string, database: number): Supply | null;
@@ -102,6 +104,7 @@ export class EmbeddedEngines {
       place: () => this.#node.place(),
       allows: activity => this.#node.allows(activity),
       listenToWaits: listener => this.#node.listenToWaits(listener),
+      listenToChannels: listener => this.#node.listenToChannels(listener),
       progress: () => this.#node.progress(),
       unixMs: () => this.#node.unixMs(),
       supply: (key, database) => this.#node.supply(key, database),

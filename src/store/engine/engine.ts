@@ -8,6 +8,7 @@
  */
 
 import type { BatchBuilder } from '../kv/batch/batch-builder.js';
+import type { ChannelListener } from '../kv/execution/channel-listener.js';
 import type { Reply } from '../kv/replies/reply.js';
 import type { Keyspace, RecordPlace, Supply } from '../kv/state-machine.js';
 import type { ChangeObserver } from '../kv/store/change-observer.js';
@@ -33,8 +34,6 @@ export interface LeaderHint {
 export interface LogProgress {
   /** Index of the last entry that is completely applied. */
   readonly appliedIndex: number;
-  /** Index of the last entry that has published a message. */
-  readonly lastPublishIndex: number;
 }
 
 export interface Engine {
@@ -81,6 +80,8 @@ export interface Engine {
   readonly allows?: (activity: Activity) => boolean;
   /** Sets the listener for this node's blocked clients in the replicated state. Absent if the engine keeps none. */
   readonly listenToWaits?: (listener: WaitListener) => void;
+  /** Sets the listener for the Pub/Sub records of the log. Absent if the engine has no log. */
+  readonly listenToChannels?: (listener: ChannelListener) => void;
   /** Returns how far this replica has applied the log. Absent if the engine has no log. */
   readonly progress?: () => LogProgress;
   /** Level that the store has reached. The gateway rejects commands of higher levels (`kv/level.ts`). */

@@ -32,6 +32,8 @@ export const ORDERED_LEVEL = 10;
 export const NODE_LIST_LEVEL = 9;
 /** From this format level on, `cluster.json` has a checksum. */
 export const CLUSTER_CHECKSUM_LEVEL = 10;
+/** Level from which PUBLISH is a write like any other, the log carries the numbers of subscribers, and scripts check all arities. */
+export const PUBSUB_LEVEL = 10;
 
 /** First opcodes of the later levels. Lower opcodes, and the oldest `RAFT.…` commands, belong to the first level. */
 const FIRST_OPCODE_OF_SECOND_LEVEL = 200;
@@ -42,6 +44,7 @@ const FIRST_OPCODE_OF_SIXTH_LEVEL = 800;
 const FIRST_OPCODE_OF_SEVENTH_LEVEL = 900;
 const FIRST_OPCODE_OF_EIGHTH_LEVEL = 901;
 const FIRST_OPCODE_OF_NINTH_LEVEL = 920;
+const FIRST_OPCODE_OF_TENTH_LEVEL = 921;
 const OLDEST_RAFT_OPCODES: ReadonlySet<number> = new Set([1000, 1001]);
 
 /** Returns the level from which a command may be in the log. */
@@ -52,7 +55,8 @@ export function levelOfOpcode(opcode: number): number {
   if (opcode < FIRST_OPCODE_OF_SIXTH_LEVEL) return 4;
   if (opcode < FIRST_OPCODE_OF_SEVENTH_LEVEL) return 6;
   if (opcode < FIRST_OPCODE_OF_EIGHTH_LEVEL) return 7;
-  return opcode < FIRST_OPCODE_OF_NINTH_LEVEL ? 8 : 9;
+  if (opcode < FIRST_OPCODE_OF_NINTH_LEVEL) return 8;
+  return opcode < FIRST_OPCODE_OF_TENTH_LEVEL ? 9 : 10;
 }
 
 /** Returns null if the store has reached the level that the command needs, otherwise the error reply. */

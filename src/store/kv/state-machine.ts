@@ -19,6 +19,7 @@ import { isWellFormed } from './batch/batch-check.js';
 import { PART, partOf } from './batch/batch-parts.js';
 import { predecessorsOf } from './batch/predecessors.js';
 import { commandNamed } from './commands/all-commands.js';
+import type { ChannelListener } from './execution/channel-listener.js';
 import type { Context } from './execution/command.js';
 import { type Command, hasRightArity, type PausingReply } from './execution/command.js';
 import { ENTRY_STEPS } from './execution/entry-budget.js';
@@ -35,7 +36,7 @@ import { newerEntry, Records } from './records.js';
 import { unknownCommand, wrongArity } from './replies/error-replies.js';
 import { EMPTY_ARRAY, type Reply } from './replies/reply.js';
 import { SnapshotCursor } from './snapshot/snapshot-cursor.js';
-import type { ChangeObserver } from './store/change-observer.js';
+import type { ChangeObserver, SkipCause } from './store/change-observer.js';
 import type { Store } from './store/store.js';
 import type { Tally } from './store/tally.js';
 import { mixNumber } from './values/content-hash.js';
@@ -83,6 +84,7 @@ const earlier = (one: number | null, other: number | null): number | null =>
 export class StateMachine {
   #state: AppliedState;
   #records: Records;
+  #ownOrigin: number | null = null;
   #readCount = 0;
   #snapshot: SnapshotCursor | null = null;
   #snapshotCount = 0;
@@ -216,6 +218,12 @@ export class StateMachine {
     return this.#state.duplicates.hasSeen(origin, epoch, sequence);
   }
 
+  /** Passes the Pub/Sub records to `listener`. `origin` identifies the batches of this node. */
+  listenToChannels(origin: number, listener: ChannelListener): void {
+    this.#ownOrigin = origin;
+    this.#state.context.channels = listener;
+  }
+
   /** Version of a key, which WATCH compares: 0 for a missing key. Every change gives the key a version that was never used before. */
   versionOf(key: string, database = 0): number {
     this.#finishHalfDone();
@@ -288,16 +296,19 @@ export class StateMachine {
     this.#snapshot?.close();
     state.databases.observer = this.#state.databases.observer;
     state.context.keepAlive = this.#state.context.keepAlive;
+    state.context.channels = this.#state.context.channels;
     state.level = Math.max(state.level, this.#state.level);
     state.waiters.local = this.#state.waiters.local;
     this.#state = state;
     this.#open = null;
     this.#records = new Records(state, this);
-    this.wakeAll();
+    state.context.channels?.skipped();
+    this.wakeAll('snapshot');
   }
 
   /** Tells the observer and the blocked clients of this node that anything may have changed. */
-  wakeAll(): void {
+  wakeAll(cause: SkipCause): void {
+    this.#state.databases.observer?.skipped?.(cause);
     this.#state.databases.observer?.allChanged();
     this.#state.waiters.local?.listener.allWoken();
   }
@@ -375,6 +386,7 @@ export class StateMachine {
       return { outcome: 'duplicate', header, replies: EMPTY_ARRAY };
     }
     const { context, waiters } = this.#state;
+    context.isOwnBatch = origin === this.#ownOrigin;
     waiters.beginBatch(header, header.count > 0 ? batch.view.getUint16(BATCH_HEADER_BYTES, true) : null);
     waiters.dispatcher.serve();
     this.#open = new OpenEntry(this.#state, this.#records, batch);

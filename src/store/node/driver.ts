@@ -16,6 +16,7 @@ import { assert } from '../kv/assert.js';
 import type { BatchBuilder } from '../kv/batch/batch-builder.js';
 import { ORDERED_LEVEL } from '../kv/level.js';
 import { error as errorReply, type Reply } from '../kv/replies/reply.js';
+import type { ChannelListener } from '../kv/execution/channel-listener.js';
 import type { WaitListener } from '../kv/waiters/wait-records.js';
 import type { RaftId } from '../raft/types/ids.js';
 import type { Role } from '../raft/types/ready.js';
@@ -253,6 +254,10 @@ export class NodeDriver {
     machine.listenToWaits({ origin: options.raftId, epoch: options.epoch }, listener);
   }
 
+  listenToChannels(listener: ChannelListener): void {
+    this.#parts.machine.listenToChannels(this.#parts.options.raftId, listener);
+  }
+
   /** Reports whether the node's clients get no new work any more. The driver goes on, so that their work in flight can end. */
   drain(isDraining = true): void {
     this.#parts.phases.isDraining = isDraining;
@@ -412,7 +417,7 @@ export class NodeDriver {
     const hasLostData = this.#mayReply && !mayReply;
     this.#mayReply = mayReply;
     // Blocked clients and subscribers would otherwise wait for news that this node no longer gives.
-    if (hasLostData) machine.wakeAll();
+    if (hasLostData) machine.wakeAll('wrong-data');
   }
 
   #hasMore(): boolean {

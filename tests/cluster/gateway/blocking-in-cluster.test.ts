@@ -6,38 +6,9 @@
 import '../../helpers/virtual/clock.js';
 import * as assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { Redis } from 'ioredis';
+import type { Redis } from 'ioredis';
 import { test } from 'uvu';
-import type { Cluster } from '../../../src/cluster/library/cluster.js';
-import { withVirtualCluster } from '../../helpers/virtual/cluster.js';
-import { portOf } from '../cluster-helpers.js';
-
-interface Scene {
-  readonly cluster: Cluster;
-  readonly leader: number;
-  readonly follower: number;
-  readonly other: number;
-  connect(node: number): Promise<Redis>;
-}
-
-const inCluster =
-  (use: (scene: Scene) => Promise<void>, options: Parameters<typeof withVirtualCluster>[0] = {}) =>
-  () =>
-    withVirtualCluster(options, async cluster => {
-      const clients: Redis[] = [];
-      const leader = await cluster.waitForLeader();
-      const connect = async (node: number): Promise<Redis> => {
-        const client = new Redis(await portOf(cluster, node), { retryStrategy: () => null });
-        clients.push(client.on('error', () => {}));
-        await client.ping();
-        return client;
-      };
-      try {
-        await use({ cluster, leader, follower: (leader + 1) % 3, other: (leader + 2) % 3, connect });
-      } finally {
-        for (const client of clients) client.disconnect();
-      }
-    });
+import { inCluster } from './virtual-scene.js';
 
 const SCRIPT = "redis.call('publish', 'news', ARGV[1])";
 

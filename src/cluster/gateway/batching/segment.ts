@@ -75,11 +75,6 @@ export class Segment {
     return this.commands.some(isScript) || this.grouped.some(each => isScript(each.command));
   }
 
-  /** Whether the segment may publish a message through the log. A record of a session may hold a script too. */
-  get mayPublish(): boolean {
-    return this.hasWrite && this.commands.some(command => command === null || command.family === 'scripting');
-  }
-
   /** Whether commands for this database can join the segment. All commands of a segment use the same database. */
   isIn(database: number): boolean {
     return this.selects === null && this.database === database;

@@ -16,12 +16,6 @@ const WAIT_TIMEOUT_MS = 500;
  */
 export type AnswerQuestion = (question: Uint8Array, answer: (bytes: Uint8Array) => void) => void;
 
-export interface Answers {
-  readonly answers: readonly Uint8Array[];
-  /** Whether every other node has answered. */
-  readonly isComplete: boolean;
-}
-
 interface Inquiry {
   readonly waitsFor: Set<number>;
   readonly answers: Uint8Array[];
@@ -48,15 +42,11 @@ export class Neighbours {
    * Returns the answers that arrive within `WAIT_TIMEOUT_MS`. The question is sent before this function returns, so questions leave in the
    * order of the calls.
    */
-  ask(question: Uint8Array): Promise<Answers> {
+  ask(question: Uint8Array): Promise<readonly Uint8Array[]> {
     const reported = this.#others?.broadcast(question) ?? null;
     const waitsFor = new Set(reported?.to.filter(node => !this.#silent.has(node)));
-    const asked = reported?.to.length ?? 0;
-    if (reported === null || waitsFor.size === 0)
-      return Promise.resolve({ answers: [], isComplete: asked === 0 });
-    return new Promise(resolve => {
-      const finish = (answers: readonly Uint8Array[]): void =>
-        resolve({ answers, isComplete: answers.length === asked });
+    if (reported === null || waitsFor.size === 0) return Promise.resolve([]);
+    return new Promise(finish => {
       const timer = setTimeout(() => this.#giveUp(reported.number), WAIT_TIMEOUT_MS);
       this.#inquiries.set(reported.number, { waitsFor, answers: [], finish, timer });
     });

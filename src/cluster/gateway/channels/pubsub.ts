@@ -1,126 +1,118 @@
 /**
- * Pub/Sub channels: messages that clients publish at any node, changes in the store, and events of the cluster.
+ * Pub/Sub at one node (`docs/decisions/0016-pubsub.md`).
  *
- * - A published message is delivered to the subscribers of this node immediately, and sent to the gateways of all other nodes.
- * - A message of a script is delivered when this node applies the script. `message-order.ts` keeps both kinds in order.
- * - `__keyspace@DATABASE__:KEY` carries the event, and `__keyevent@DATABASE__:EVENT` carries the key, when this node applies a change.
+ * - PUBLISH is a write. Each node delivers the message when it applies the record (`log-feed.ts`).
+ * - Changes of subscriptions go through the log too (`announcer.ts`), so each node can count the subscribers of all nodes (`directory.ts`).
  * - `__cluster__:KIND` carries an event of the cluster as JSON, for admins only.
  * - `+switch-master` tells clients of sentinels that another node is the leader.
  *
  * @module
  */
 import type { Engine } from '../../../store/engine/engine.js';
-import { ByteReader } from '../../../store/kv/bytes/byte-reader.js';
-import { ByteWriter } from '../../../store/kv/bytes/byte-writer.js';
+import { refusal } from '../../../store/engine/outcome-replies.js';
+import { LOG_SUBSCRIPTIONS } from '../../../store/kv/commands/channel-commands.js';
 import { OPCODE_PUBLISH } from '../../../store/kv/commands/log-commands.js';
-import { WAITERS_LEVEL } from '../../../store/kv/level.js';
-import type { MessageId } from '../../../store/kv/store/change-observer.js';
+import { PUBSUB_LEVEL, WAITERS_LEVEL } from '../../../store/kv/level.js';
+import type { Reply } from '../../../store/kv/replies/reply.js';
 import type { OtherGateways } from '../../node-worker/node-gateway.js';
 import { announcedNodes } from '../announced-nodes.js';
 import type { Batches } from '../batching/batches.js';
-import { submitRecord } from '../batching/submit-record.js';
-import type { ClientState } from '../client-state.js';
-import { type KeyEvent, keyEventsOf, namedEvent } from '../config/key-events.js';
+import { type RecordOutcome, submitRecord } from '../batching/submit-record.js';
 import type { Settings } from '../config/settings.js';
 import type { KeyWatch } from '../key-watch.js';
-import type { Message } from '../message.js';
-import { detached, toWire } from '../wire-text.js';
+import { loggedWords, type Message } from '../message.js';
+import { toWire } from '../wire-text.js';
+import { encodeAnnouncement, topicOf } from './announcement.js';
 import { ClusterEvents, type StatusSource } from './cluster-events.js';
-import { MessageOrder } from './message-order.js';
-import { Neighbours } from './neighbours.js';
-import { Publisher } from './publisher.js';
-import { isKeyEventName, type Subscriber, type SubscriptionKind, Subscriptions } from './subscriptions.js';
+import { DirectorySync } from './directory-sync.js';
+import { LocalFallback } from './local-fallback.js';
+import { LogFeed } from './log-feed.js';
+import { PeerGateways } from './peer-gateways.js';
+import { deltasOf, executeChange, type SubscriptionChange } from './subscription-change.js';
+import {
+  CLUSTER_CHANNELS,
+  SUBSCRIPTION_KINDS,
+  type Subscriber,
+  type SubscriptionKind,
+  Subscriptions,
+  SWITCH_MASTER,
+} from './subscriptions.js';
 
-const CLUSTER = '__cluster__:';
 /**
  * Name of the leader in the SENTINEL commands, taken from the examples in the Redis documentation. There is only one Raft group, so one
  * name is enough.
  */
 export const MASTER_NAME = 'mymaster';
 
-/** First byte of an answer to another gateway. */
-const ANSWER = 0;
-/**
- * First byte of a message between gateways; the arguments follow as texts. Never change the meaning of a number, because nodes of different
- * versions can be in one cluster.
- */
-const PUBLISH = 1;
-const PUBLISH_SHARD = 2;
-/** Message types that ask which channels, patterns or shard channels have subscribers. */
-const NAMES: Readonly<Record<SubscriptionKind, number>> = { channel: 3, pattern: 4, shard: 5 };
-/** Message types that ask how many subscribers each of the given channels has. */
-const COUNTS: Readonly<Record<'channel' | 'shard', number>> = { channel: 6, shard: 7 };
-/** Message type that asks how many clients a message to a channel would reach. */
-const RECEIVERS = 8;
+/** Longest time for which SUBSCRIBE, UNSUBSCRIBE and PUBSUB wait for the log. They also work without a majority. */
+const LOG_WAIT_MS = 1000;
 
-const DATA_IS_WRONG = 'which would miss messages: the data of this node is wrong';
-const TOO_MANY_EVENTS = 'which has missed messages: one transaction or script had more than 32 MiB of events';
-
-const INITIAL_BYTES = 1024;
-const RETAINED_BYTES = 64 * 1024;
+const OVERLOADED = refusal('overloaded', 'too much is in flight; not executed');
 
 export interface PubSubParts {
   readonly settings: Settings;
   readonly watch: KeyWatch;
-  readonly engine: Pick<Engine, 'level' | 'progress' | 'allows'>;
+  readonly engine: Pick<Engine, 'level' | 'leader' | 'progress' | 'allows' | 'listenToChannels'>;
   readonly batches: Batches;
+  /** Resolves when this replica has applied all acknowledged writes, or has failed to. */
+  readonly catchUp: () => Promise<unknown>;
   readonly cluster: StatusSource | null;
   readonly others: OtherGateways | null;
 }
 
 export class PubSub {
-  readonly #engine: PubSubParts['engine'];
-  readonly #batches: Batches;
-  readonly #order: MessageOrder;
-  readonly #publishers = new WeakMap<ClientState, Publisher>();
-  readonly #settings: Settings;
-  readonly #watch: KeyWatch;
+  readonly fallback: LocalFallback;
+  readonly #parts: PubSubParts;
   readonly #subscriptions = new Subscriptions();
+  readonly #feed: LogFeed;
+  readonly #sync: DirectorySync;
+  readonly #peers: PeerGateways;
   readonly #clusterEvents: ClusterEvents;
-  readonly #neighbours: Neighbours;
-  readonly #out = new ByteWriter(INITIAL_BYTES, RETAINED_BYTES);
-  readonly #keyEvents = {
-    keyChanged: (
-      key: string,
-      event: string,
-      cause: string,
-      database: number,
-      args: readonly string[],
-    ): void => {
-      for (const each of keyEventsOf(key, event, cause, args)) this.#publishEvent(key, each, database);
-    },
-    keyEvent: (key: string, event: string, database: number) =>
-      this.#publishEvent(key, namedEvent(event), database),
-    allChanged: () => undefined,
-    overflowed: () => this.#subscriptions.cutOff(TOO_MANY_EVENTS, isKeyEventName),
-  };
-  readonly #scriptMessages = {
+  /** Announces the subscriptions that clients made below the format level of announcements. */
+  readonly #levelWatch = {
     needsOnlyKeys: true,
-    overflowed: (hadMessages: boolean) => this.#subscriptions.cutOff(TOO_MANY_EVENTS, () => hadMessages),
     keyChanged: () => undefined,
-    allChanged: () => {
-      if (this.#engine.allows?.('reply') === false) this.#subscriptions.cutOff(DATA_IS_WRONG, () => true);
-    },
-    published: (channel: string, text: string, isShard: boolean, id?: MessageId) => {
-      if (this.#order.admitsLogged(id)) this.#deliver({ channel, text, isShard });
+    allChanged: () => undefined,
+    levelRose: () => {
+      if (this.#hasDirectory) this.#sync.announcer.announceAll();
     },
   };
 
-  constructor({ settings, watch, engine, batches, cluster, others }: PubSubParts) {
-    this.#engine = engine;
-    this.#batches = batches;
-    this.#order = new MessageOrder({
-      appliedIndex: () => engine.progress?.().appliedIndex ?? Number.POSITIVE_INFINITY,
-      nowMs: () => performance.now(),
-      later: (delayMs, action) => void setTimeout(action, delayMs),
+  constructor(parts: PubSubParts) {
+    const { settings, watch, engine, cluster, others } = parts;
+    const subscriptions = this.#subscriptions;
+    this.#parts = parts;
+    this.fallback = new LocalFallback(subscriptions, engine);
+    this.#feed = new LogFeed(subscriptions, watch, settings);
+    this.#sync = new DirectorySync({
+      node: settings.node,
+      subscriptions,
+      submit: (announcement, ended) =>
+        this.#submit(LOG_SUBSCRIPTIONS.opcode, encodeAnnouncement(announcement), ended),
+      sendHeartbeat: () => this.#peers.sendHeartbeat(settings.node),
     });
-    this.#settings = settings;
-    this.#watch = watch;
+    this.#peers = new PeerGateways(others, subscriptions, node => {
+      if (this.#hasDirectory) this.#sync.heardFrom(node);
+    });
     this.#clusterEvents = new ClusterEvents(cluster, (event, leader) => {
       if (event.kind === 'leader') this.#announceMaster(leader, event.node);
-      this.#subscriptions.deliver(`${CLUSTER}${event.kind}`, toWire(JSON.stringify(event)), true);
+      subscriptions.deliver(`${CLUSTER_CHANNELS}${event.kind}`, toWire(JSON.stringify(event)), true);
     });
-    this.#neighbours = new Neighbours(others, (question, answer) => this.#receive(question, answer));
+    engine.listenToChannels?.({
+      receivers: (channel, isShard) => this.#knownReceivers(channel, isShard),
+      announced: words => this.#sync.announced(words),
+      skipped: () => this.#sync.directory.clear(),
+    });
+  }
+
+  /** Whether PUBLISH joins its segment or transaction like any other write. Otherwise the gateway calls `publish`. */
+  get publishesAsWrite(): boolean {
+    return this.#hasDirectory && !this.fallback.isActive;
+  }
+
+  /** Whether the log can carry a message of PUBLISH. */
+  get canLog(): boolean {
+    return this.#hasLevel(WAITERS_LEVEL);
   }
 
   /**
@@ -128,85 +120,95 @@ export class PubSub {
    * never receive a message.
    */
   carries(name: string): boolean {
-    return this.#watch.isOffered || !name.startsWith('__key');
+    return this.#parts.watch.isOffered || !name.startsWith('__key');
   }
 
-  subscribe(subscriber: Subscriber, kind: SubscriptionKind, name: string): void {
-    this.#subscriptions.add(subscriber, kind, name);
-    this.#listen();
+  /** Executes and confirms the changes, after this node has delivered all messages that were acknowledged before the call. */
+  async change(
+    subscriber: Subscriber & { readonly hasEnded: boolean },
+    changes: readonly SubscriptionChange[],
+  ): Promise<void> {
+    const { engine, watch, catchUp } = this.#parts;
+    const execute = (): boolean => {
+      if (subscriber.hasEnded) return false;
+      for (const change of changes) executeChange(this.#subscriptions, subscriber, change);
+      this.#listen();
+      if (engine.allows?.('reply') === false) this.#feed.skipped('wrong-data');
+      return true;
+    };
+    // A loading node delivers no message, so the client waits until the node has caught up, or the read fails.
+    if (!watch.mayPublish) await catchUp();
+    else if (this.canLog && !this.#hasDirectory) await this.#awaitLog(catchUp);
+    if (!this.#hasDirectory) {
+      execute();
+      return;
+    }
+    let onExecuted = (): void => {};
+    const pending = {
+      deltas: deltasOf(subscriber, changes),
+      execute: () => {
+        onExecuted();
+        return execute();
+      },
+    };
+    this.#sync.announcer.add(pending);
+    await this.#awaitLog(
+      () =>
+        new Promise<void>(resolve => {
+          onExecuted = resolve;
+        }),
+    );
+    this.#sync.announcer.execute(pending);
   }
 
-  unsubscribe(subscriber: Subscriber, kind: SubscriptionKind, name: string): void {
-    this.#subscriptions.remove(subscriber, kind, name);
-    this.#listen();
-  }
-
-  /** Ends all subscriptions of a client that disconnects. */
+  /** Ends all subscriptions of a client at once. */
   leave(subscriber: Subscriber): void {
-    if (!subscriber.state.isListening) return;
+    const { isListening, subscriptions } = subscriber.state;
+    if (!isListening) return;
+    const topics = SUBSCRIPTION_KINDS.flatMap(kind =>
+      [...subscriptions[kind]].map(name => topicOf(kind, name)),
+    );
     this.#subscriptions.leave(subscriber);
     this.#listen();
+    if (this.#hasDirectory) this.#sync.announcer.changed(topics);
+  }
+
+  /** Call this when the node pauses or resumes. */
+  hold(isHeld: boolean): void {
+    this.#sync.isPaused = isHeld;
   }
 
   close(): void {
     this.#subscriptions.clear();
-    this.#neighbours.close();
-    this.#order.close();
+    this.#sync.close();
+    this.#peers.close();
     this.#listen();
   }
 
-  /** @returns the number of subscribers that received the message, at all nodes that answered in time */
-  async publish(client: ClientState, message: Message): Promise<number> {
+  /** Publishes a message while `publishesAsWrite` is false. Returns the number of receivers, or an error. */
+  async publish(message: Message): Promise<Reply> {
+    const { watch, catchUp } = this.#parts;
+    if (this.fallback.isActive) return this.fallback.publish(message);
+    // A loading node may not know the format level of its cluster yet.
+    if (!this.canLog && !watch.mayPublish) {
+      await catchUp();
+      if (!watch.mayPublish) return this.fallback.publish(message);
+    }
+    if (!this.canLog) return this.#subscriptions.publish(message) + (await this.#peers.publish(message));
+    const receivers = this.receivers(message);
+    const outcome = await new Promise<RecordOutcome>(resolve =>
+      this.#submit(OPCODE_PUBLISH, loggedWords(message), resolve),
+    );
+    if (outcome === null) return OVERLOADED;
+    if (outcome.kind === 'done') return receivers;
     const { channel, text, isShard } = message;
-    const publisher = this.#publisherOf(client);
-    const { id, afterIndex } = publisher.next(this.#engine.progress?.().lastPublishIndex ?? 0);
-    // Earlier versions ignore the words after the message.
-    const words = [channel, text, id.sender, String(id.number), String(afterIndex)];
-    const asked = this.#neighbours.ask(this.#encode(isShard ? PUBLISH_SHARD : PUBLISH, words));
-    const receivers = this.#order.isNew(id) ? this.#deliver(message) : 0;
-    const { answers, isComplete } = await asked;
-    if (!isComplete) {
-      publisher.notConfirmed(
-        { channel: detached(channel), text: detached(text), isShard },
-        id,
-        performance.now(),
-      );
-    }
-    return receivers + sum(answers);
-  }
-
-  /** Whether the log can carry a message of PUBLISH. */
-  get canLog(): boolean {
-    return this.#engine.progress !== undefined && this.#engine.level() >= WAITERS_LEVEL;
-  }
-
-  /** Call this before a client's script or transaction is submitted, because it may publish. */
-  beforeScript(client: ClientState): void {
-    for (const words of this.#publisherOf(client).beforeScript(performance.now())) {
-      if (!this.canLog) return;
-      submitRecord(
-        this.#batches,
-        builder => builder.append(OPCODE_PUBLISH, words),
-        words,
-        () => {},
-        client.database,
-      );
-    }
+    return this.fallback.replyAfter(outcome, [isShard ? 'spublish' : 'publish', channel, text]);
   }
 
   /** Returns the number of clients at all nodes that a message reaches. */
-  async receivers({ channel, isShard }: Message): Promise<number> {
-    if (isShard) return (await this.counts('shard', [channel]))[0] ?? 0;
-    const { answers } = await this.#neighbours.ask(this.#encode(RECEIVERS, [channel]));
-    return this.#subscriptions.receiversOf(channel) + sum(answers);
-  }
-
-  #publisherOf(client: ClientState): Publisher {
-    const present = this.#publishers.get(client);
-    if (present !== undefined) return present;
-    const publisher = new Publisher(`${this.#settings.node} ${client.connectedAtMs} ${client.id}`);
-    this.#publishers.set(client, publisher);
-    return publisher;
+  async receivers(message: Message): Promise<number> {
+    const known = this.#knownReceivers(message.channel, message.isShard);
+    return this.#hasDirectory ? known : known + (await this.#peers.receivers(message));
   }
 
   /** Number of channels or patterns with subscribers at this node. */
@@ -216,105 +218,74 @@ export class PubSub {
 
   /** Channels or patterns with subscribers at any node. */
   async names(kind: SubscriptionKind): Promise<readonly string[]> {
-    const { answers } = await this.#neighbours.ask(this.#encode(NAMES[kind], []));
-    const theirs = answers.flatMap(wordsOf);
+    const theirs = this.#hasDirectory
+      ? (await this.#currentDirectory()).names(kind)
+      : await this.#peers.names(kind);
     return [...new Set([...this.#subscriptions.names(kind), ...theirs])];
   }
 
   /** Number of subscribers of each channel, over all nodes. */
   async counts(kind: 'channel' | 'shard', channels: readonly string[]): Promise<readonly number[]> {
-    const { answers } = await this.#neighbours.ask(this.#encode(COUNTS[kind], channels));
-    const theirs = answers.map(wordsOf);
-    return channels.map((name, at) =>
-      theirs.reduce(
-        (total, counts) => total + Number(counts[at] ?? 0),
-        this.#subscriptions.countOf(kind, name),
-      ),
-    );
+    const directory = this.#hasDirectory ? await this.#currentDirectory() : null;
+    const theirs =
+      directory === null
+        ? await this.#peers.counts(kind, channels)
+        : channels.map(name => directory.countOf(kind, name));
+    return channels.map((name, at) => this.#subscriptions.countOf(kind, name) + (theirs[at] ?? 0));
   }
 
-  /**
-   * Delivers a message from a client. Messages to the `__cluster__` channels are dropped, because an admin would mistake them for events of
-   * the cluster.
-   */
-  #deliver({ channel, text, isShard }: Message): number {
-    if (isShard) return this.#subscriptions.deliverShard(channel, text);
-    return channel.startsWith(CLUSTER) ? 0 : this.#subscriptions.deliver(channel, text);
+  get #hasDirectory(): boolean {
+    return this.#hasLevel(PUBSUB_LEVEL);
   }
 
-  /** Handles a message or a question of another gateway. */
-  #receive(question: Uint8Array, answer: (bytes: Uint8Array) => void): void {
-    const reader = new ByteReader(question);
-    const verb = reader.u8();
-    const words = reader.texts();
-    if (verb !== PUBLISH && verb !== PUBLISH_SHARD) {
-      answer(this.#answer(verb, words));
-      return;
-    }
-    const [channel = '', text = '', sender, number, afterIndex] = words;
-    const arrive = (isNew: boolean): void => {
-      const receivers = isNew ? this.#deliver({ channel, text, isShard: verb === PUBLISH_SHARD }) : 0;
-      answer(this.#encode(ANSWER, [String(receivers)]));
-    };
-    if (sender === undefined) arrive(true);
-    else {
-      const id = { sender, number: Number(number) };
-      // Without subscribers there is no order to keep.
-      this.#order.receive({ id, afterIndex: this.#subscriptions.isEmpty ? 0 : Number(afterIndex), arrive });
-    }
+  #hasLevel(level: number): boolean {
+    const { engine } = this.#parts;
+    return engine.listenToChannels !== undefined && engine.level() >= level;
   }
 
-  /** Answers a question about subscriptions. */
-  #answer(verb: number, words: readonly string[]): Uint8Array {
-    const subscriptions = this.#subscriptions;
-    if (verb === RECEIVERS) return this.#encode(ANSWER, [String(subscriptions.receiversOf(words[0] ?? ''))]);
-    for (const kind of ['channel', 'pattern', 'shard'] as const) {
-      if (verb === NAMES[kind]) return this.#encode(ANSWER, subscriptions.names(kind));
-      if (kind !== 'pattern' && verb === COUNTS[kind]) {
-        const counts = words.map(name => String(subscriptions.countOf(kind, name)));
-        return this.#encode(ANSWER, counts);
-      }
-    }
-    return this.#encode(ANSWER, []);
+  async #currentDirectory(): Promise<DirectorySync['directory']> {
+    await this.#awaitLog(this.#parts.catchUp);
+    return this.#sync.directory;
   }
 
-  #encode(verb: number, words: readonly string[]): Uint8Array {
-    const out = this.#out;
-    out.truncate(0);
-    out.u8(verb);
-    out.u32(words.length);
-    for (const word of words) out.text(word);
-    return out.copy();
+  /** Starts the work and waits for it, at most for `LOG_WAIT_MS`. A node without a leader does neither. */
+  async #awaitLog(work: () => Promise<unknown>): Promise<void> {
+    if (this.#parts.engine.leader() === null) return;
+    let timer: NodeJS.Timeout | undefined;
+    const timeout = new Promise(resolve => {
+      timer = setTimeout(resolve, LOG_WAIT_MS);
+    });
+    await Promise.race([work(), timeout]);
+    clearTimeout(timer);
   }
 
-  /** Key changes and cluster events are observed only while there are subscribers, because observing them takes time. */
+  #knownReceivers(channel: string, isShard: boolean): number {
+    const own = this.#subscriptions;
+    const { directory } = this.#sync;
+    if (isShard) return own.countOf('shard', channel) + directory.countOf('shard', channel);
+    return channel.startsWith(CLUSTER_CHANNELS)
+      ? 0
+      : own.receiversOf(channel) + directory.receiversOf(channel);
+  }
+
+  #submit(opcode: number, words: readonly string[], settle: (outcome: RecordOutcome) => void): void {
+    submitRecord(this.#parts.batches, builder => builder.append(opcode, words), words, settle, 0);
+  }
+
   #listen(): void {
     const isListening = !this.#subscriptions.isEmpty;
-    this.#watch.set(this.#scriptMessages, isListening);
-    this.#watch.set(this.#keyEvents, this.#subscriptions.hasKeyEventNames);
+    this.#feed.refresh();
+    this.#parts.watch.set(this.#levelWatch, isListening && !this.#hasDirectory);
     this.#clusterEvents.listen(isListening);
   }
 
   /** Publishes a new leader like a Redis sentinel: the name of the master, its old address, and its new address. */
   #announceMaster(before: number | null, now: number | null): void {
-    const nodes = announcedNodes(this.#settings, null);
+    const nodes = announcedNodes(this.#parts.settings, null);
     const master = nodes.find(({ node }) => node === now);
     if (master === undefined || before === now) return;
     const old = nodes.find(({ node }) => node === before) ?? master;
     const addresses = `${old.host} ${old.port} ${master.host} ${master.port}`;
-    this.#subscriptions.deliver('+switch-master', `${MASTER_NAME} ${addresses}`);
-  }
-
-  #publishEvent(key: string, { name, class: letter }: KeyEvent, database: number): void {
-    const { keyEvents } = this.#settings;
-    if (!keyEvents.has(letter) || !this.#watch.mayPublish) return;
-    if (keyEvents.has('K')) this.#subscriptions.deliver(`__keyspace@${database}__:${key}`, name);
-    if (keyEvents.has('E')) this.#subscriptions.deliver(`__keyevent@${database}__:${name}`, key);
+    this.#subscriptions.deliver(SWITCH_MASTER, `${MASTER_NAME} ${addresses}`);
   }
 }
-
-/** Decodes the texts after the first byte of a message. */
-const wordsOf = (bytes: Uint8Array): string[] => new ByteReader(bytes, 1).texts();
-
-const sum = (answers: readonly Uint8Array[]): number =>
-  answers.reduce((total, bytes) => total + Number(wordsOf(bytes)[0] ?? 0), 0);

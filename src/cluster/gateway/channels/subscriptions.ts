@@ -7,6 +7,7 @@
 import { Glob } from '../../../store/kv/glob.js';
 import type { Reply } from '../../../store/kv/replies/reply.js';
 import type { UserRole } from '../config/users.js';
+import type { Message } from '../message.js';
 
 export interface Subscriber {
   readonly state: {
@@ -24,7 +25,12 @@ export interface Subscriber {
  * `channel` and `pattern` belong to SUBSCRIBE and PSUBSCRIBE. `shard` belongs to SSUBSCRIBE: a shard channel is separate from a channel of
  * the same name.
  */
-export type SubscriptionKind = 'channel' | 'pattern' | 'shard';
+export const SUBSCRIPTION_KINDS = ['channel', 'pattern', 'shard'] as const;
+export type SubscriptionKind = (typeof SUBSCRIPTION_KINDS)[number];
+
+/** Prefix of the channels that carry the events of the cluster. */
+export const CLUSTER_CHANNELS = '__cluster__:';
+export const SWITCH_MASTER = '+switch-master';
 
 interface Pattern {
   readonly glob: Glob;
@@ -57,7 +63,7 @@ export class Subscriptions {
 
   /** Closes the connections that have a matching subscription. */
   cutOff(why: string, matches: (kind: SubscriptionKind, name: string) => boolean): void {
-    for (const kind of ['channel', 'pattern', 'shard'] as const) {
+    for (const kind of SUBSCRIPTION_KINDS) {
       for (const name of this.names(kind).filter(each => matches(kind, each))) {
         for (const subscriber of this.#subscribers(kind, name) ?? []) subscriber.cutOff(why);
       }
@@ -89,7 +95,7 @@ export class Subscriptions {
 
   /** Ends all subscriptions of a client that disconnects. */
   leave(subscriber: Subscriber): void {
-    for (const kind of ['channel', 'pattern', 'shard'] as const) {
+    for (const kind of SUBSCRIPTION_KINDS) {
       for (const name of [...subscriber.state.subscriptions[kind]]) this.remove(subscriber, kind, name);
     }
   }
@@ -123,7 +129,26 @@ export class Subscriptions {
     return count;
   }
 
-  deliverShard(channel: string, message: string): number {
+  /**
+   * Delivers a message from a client. Messages to the `__cluster__` channels are dropped, because an admin would mistake them for events of
+   * the cluster.
+   */
+  publish({ channel, text, isShard }: Message): number {
+    if (isShard) return this.#deliverShard(channel, text);
+    return channel.startsWith(CLUSTER_CHANNELS) ? 0 : this.deliver(channel, text);
+  }
+
+  /** Returns the clients that a message to this channel would reach. */
+  subscribersOf(channel: string, isShard: boolean): readonly Subscriber[] {
+    if (isShard) return [...(this.#shards.get(channel) ?? [])];
+    const byPattern = [...this.#patterns.values()].flatMap(({ glob, subscribers }) => {
+      glob.renew();
+      return glob.matches(channel) ? [...subscribers] : [];
+    });
+    return [...(this.#channels.get(channel) ?? []), ...byPattern];
+  }
+
+  #deliverShard(channel: string, message: string): number {
     let count = 0;
     for (const subscriber of this.#shards.get(channel) ?? []) {
       if (send(subscriber, ['smessage', channel, message], false)) count++;

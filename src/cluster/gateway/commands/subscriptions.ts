@@ -1,19 +1,15 @@
 /**
- * SUBSCRIBE, PUBLISH and similar commands. Each channel in a subscription is confirmed by a message of its own.
+ * SUBSCRIBE, PUBLISH and similar commands.
  *
  * @module
  */
 
+import { PUBLISH, SPUBLISH } from '../../../store/kv/commands/channel-commands.js';
 import { Glob } from '../../../store/kv/glob.js';
 import { error, type Reply } from '../../../store/kv/replies/reply.js';
+import type { SubscriptionChange } from '../channels/subscription-change.js';
 import type { SubscriptionKind } from '../channels/subscriptions.js';
-import {
-  type Client,
-  type CommandResultReply,
-  type GatewayCommand,
-  type GatewayServices,
-  NO_REPLY,
-} from '../gateway-command.js';
+import { type Client, type GatewayCommand, type GatewayServices, NO_REPLY } from '../gateway-command.js';
 import { phaseRefusal } from '../phase-refusal.js';
 import { detached } from '../wire-text.js';
 import { dispatch } from './subcommands.js';
@@ -30,46 +26,69 @@ const MAX_SUBSCRIPTIONS: Readonly<Record<SubscriptionKind, number>> = {
 
 const NO_KEY_EVENTS = error('ERR this engine does not tell which keys change');
 
-function begin(word: string, kind: SubscriptionKind): GatewayCommand['run'] {
-  return (client, names, { pubsub, engine }) => {
-    if (client.state.subscriptions[kind].size + names.length > MAX_SUBSCRIPTIONS[kind]) {
-      return error(`ERR more than ${MAX_SUBSCRIPTIONS[kind]} subscriptions by ${word.toUpperCase()}`);
-    }
-    if (!names.every(name => pubsub.carries(name))) return NO_KEY_EVENTS;
-    const refusal = phaseRefusal(engine);
+/** Maximum number of pipelined commands that share one entry of the log. Further commands wait for the next entry. */
+const MAX_CHANGES = 1024;
+
+const VERBS = {
+  subscribe: { kind: 'channel', isJoining: true },
+  psubscribe: { kind: 'pattern', isJoining: true },
+  ssubscribe: { kind: 'shard', isJoining: true },
+  unsubscribe: { kind: 'channel', isJoining: false },
+  punsubscribe: { kind: 'pattern', isJoining: false },
+  sunsubscribe: { kind: 'shard', isJoining: false },
+} as const;
+type Verb = keyof typeof VERBS;
+
+const isVerb = (word: string): word is Verb => Object.hasOwn(VERBS, word);
+
+/** @param pending number of names in the client's earlier commands that are not executed yet */
+function refusalOf(
+  { word, kind, isJoining, names }: SubscriptionChange,
+  pending: number,
+  { state }: Client,
+  { pubsub, engine }: GatewayServices,
+): Reply {
+  if (!isJoining) return null;
+  if (state.subscriptions[kind].size + pending + names.length > MAX_SUBSCRIPTIONS[kind]) {
+    return error(`ERR more than ${MAX_SUBSCRIPTIONS[kind]} subscriptions by ${word.toUpperCase()}`);
+  }
+  return names.every(name => pubsub.carries(name)) ? phaseRefusal(engine) : NO_KEY_EVENTS;
+}
+
+/** Adds the changes that follow in the client's pipeline, so that all of them take one round trip. */
+function withFollowing(
+  first: SubscriptionChange,
+  client: Client,
+  gateway: GatewayServices,
+): SubscriptionChange[] {
+  const changes = [first];
+  let pending = first.names.length;
+  const add = ([name = '', ...names]: readonly string[]): boolean => {
+    const word = name.toLowerCase();
+    if (!isVerb(word) || names.length === 0) return false;
+    const change = { word, names: names.map(detached), ...VERBS[word] };
+    if (refusalOf(change, pending, client, gateway) !== null) return false;
+    changes.push(change);
+    pending += names.length;
+    gateway.metrics.commandStats.countOther(word);
+    return true;
+  };
+  while (changes.length < MAX_CHANGES && client.takeNextIf(add) !== null) {
+    client.state.calls++;
+    gateway.metrics.local++;
+  }
+  return changes;
+}
+
+function changeBy(word: Verb): GatewayCommand['run'] {
+  const { kind, isJoining } = VERBS[word];
+  return (client, args, gateway) => {
+    const names = args.length > 0 ? args.map(detached) : [...client.state.subscriptions[kind]];
+    const change = { word, kind, isJoining, names };
+    const refusal = refusalOf(change, 0, client, gateway);
     if (refusal !== null) return refusal;
-    const kept = names.map(detached);
-    const subscribe = (): CommandResultReply => {
-      for (const name of kept) {
-        pubsub.subscribe(client, kind, name);
-        confirm(client, word, kind, name);
-      }
-      return NO_REPLY;
-    };
-    if (engine.allows?.('publish') !== false) return subscribe();
-    // A loading node passes on no message of a script, so the confirmation waits until the node has caught up, or the read fails.
-    return client
-      .read([['exists', '']], 'linearizable')
-      .then(() => (client.hasEnded ? NO_REPLY : subscribe()));
+    return gateway.pubsub.change(client, withFollowing(change, client, gateway)).then(() => NO_REPLY);
   };
-}
-
-function end(word: string, kind: SubscriptionKind): GatewayCommand['run'] {
-  return (client, names, { pubsub }) => {
-    const leaving = names.length > 0 ? names : [...client.state.subscriptions[kind]];
-    for (const name of leaving) {
-      pubsub.unsubscribe(client, kind, name);
-      confirm(client, word, kind, name);
-    }
-    if (leaving.length === 0) confirm(client, word, kind, null);
-    return NO_REPLY;
-  };
-}
-
-function confirm(client: Client, word: string, kind: SubscriptionKind, name: string | null): void {
-  const { subscriptions, subscriptionCount } = client.state;
-  const count = kind === 'shard' ? subscriptions.shard.size : subscriptionCount;
-  if (!client.push([word, name, count])) client.cutOff();
 }
 
 const names =
@@ -95,31 +114,32 @@ const counts =
 const common = { group: 'pubsub', order: 'exclusive' } as const;
 
 const DELIVERY =
-  'Reaches the clients of all nodes, in the order of its connection. A faulty link can lose a message. The reply counts the receivers at nodes ' +
-  'that replied within half a second.';
+  'Goes through the log like a write, so the subscribers of all nodes see one order. A node that cannot write to the log serves and counts ' +
+  'only its own subscribers.';
 
 export const SUBSCRIPTION_COMMANDS: readonly GatewayCommand[] = [
   {
     ...common,
     name: 'publish',
+    publishedAs: PUBLISH,
     arity: 3,
     role: 'read-write',
     isWrite: true,
     summary: 'Sends a message to the subscribers of a channel at all nodes, and returns their number',
     difference: DELIVERY,
-    run: ({ state }, [channel = '', text = ''], { pubsub }) =>
-      pubsub.publish(state, { channel, text, isShard: false }),
+    run: (_client, [channel = '', text = ''], { pubsub }) =>
+      pubsub.publish({ channel, text, isShard: false }),
   },
   {
     ...common,
     name: 'spublish',
+    publishedAs: SPUBLISH,
     arity: 3,
     role: 'read-write',
     isWrite: true,
     summary: 'Sends a message to the subscribers of a shard channel',
     difference: 'As PUBLISH: there is one shard.',
-    run: ({ state }, [channel = '', text = ''], { pubsub }) =>
-      pubsub.publish(state, { channel, text, isShard: true }),
+    run: (_client, [channel = '', text = ''], { pubsub }) => pubsub.publish({ channel, text, isShard: true }),
   },
   {
     ...common,
@@ -162,8 +182,8 @@ export const SUBSCRIPTION_COMMANDS: readonly GatewayCommand[] = [
     arity: -2,
     summary: 'Subscribes to channels',
     difference:
-      'Also delivers keyspace events and cluster events. A subscriber that reads too slowly is disconnected.',
-    run: begin('subscribe', 'channel'),
+      'Also delivers keyspace events and cluster events. A subscriber that reads too slowly, or would miss a message, is disconnected.',
+    run: changeBy('subscribe'),
   },
   {
     ...common,
@@ -172,7 +192,7 @@ export const SUBSCRIPTION_COMMANDS: readonly GatewayCommand[] = [
     arity: -2,
     summary: 'Subscribes to channels whose names match patterns',
     difference: `At most ${MAX_SUBSCRIPTIONS.pattern} patterns per connection.`,
-    run: begin('psubscribe', 'pattern'),
+    run: changeBy('psubscribe'),
   },
   {
     ...common,
@@ -180,7 +200,7 @@ export const SUBSCRIPTION_COMMANDS: readonly GatewayCommand[] = [
     inTransaction: 'never',
     arity: -2,
     summary: 'Subscribes to shard channels',
-    run: begin('ssubscribe', 'shard'),
+    run: changeBy('ssubscribe'),
   },
   {
     ...common,
@@ -188,7 +208,7 @@ export const SUBSCRIPTION_COMMANDS: readonly GatewayCommand[] = [
     inTransaction: 'never',
     arity: -1,
     summary: 'Unsubscribes from some or all channels',
-    run: end('unsubscribe', 'channel'),
+    run: changeBy('unsubscribe'),
   },
   {
     ...common,
@@ -196,7 +216,7 @@ export const SUBSCRIPTION_COMMANDS: readonly GatewayCommand[] = [
     inTransaction: 'never',
     arity: -1,
     summary: 'Unsubscribes from some or all patterns',
-    run: end('punsubscribe', 'pattern'),
+    run: changeBy('punsubscribe'),
   },
   {
     ...common,
@@ -204,6 +224,6 @@ export const SUBSCRIPTION_COMMANDS: readonly GatewayCommand[] = [
     inTransaction: 'never',
     arity: -1,
     summary: 'Unsubscribes from some or all shard channels',
-    run: end('sunsubscribe', 'shard'),
+    run: changeBy('sunsubscribe'),
   },
 ];

@@ -48,7 +48,7 @@ export const TRANSACTION_COMMANDS: readonly GatewayCommand[] = [
     group: 'transactions',
     summary: 'Starts a transaction: commands are queued until EXEC',
     difference:
-      'Commands without keys (PUBLISH, CONFIG, PING …) run after the others, on this node. PUBLISH keeps its place beside a script. Subscriptions cannot be queued.',
+      'Commands about the node or the connection (CONFIG, PING …) run after the others. PUBLISH keeps its place. Subscriptions cannot be queued.',
     inTransaction: 'at-once',
     order: 'inline',
     run: multi,

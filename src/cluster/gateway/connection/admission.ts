@@ -7,6 +7,7 @@
 import type { CommandArguments } from '../../../store/engine/engine.js';
 import { appendCommand, checkCommand } from '../../../store/kv/admission.js';
 import type { WatchedKey } from '../../../store/kv/batch/batch-builder.js';
+import { PUBLISH, SPUBLISH } from '../../../store/kv/commands/channel-commands.js';
 import { databaseIn, SELECT } from '../../../store/kv/commands/databases.js';
 import type { Waiting } from '../../../store/kv/execution/command.js';
 import { type Command, hasRightArity, keysOf } from '../../../store/kv/execution/command.js';
@@ -98,6 +99,9 @@ export function admit(
       admitOnce(client, segment, entry.command, args, gateway);
       return null;
     case 'gateway':
+      if (entry.command.publishedAs !== undefined && gateway.pubsub.publishesAsWrite) {
+        return admitStoreCommand(client, segment, entry.command.publishedAs, args, gateway);
+      }
       if (entry.command.queuedAs !== undefined && client.state.transaction !== null) {
         return admitStoreCommand(client, segment, entry.command.queuedAs, args, gateway);
       }
@@ -174,6 +178,8 @@ function refuse({ state }: Client, segment: Segment, reply: ErrorReply, entry?: 
   segment.addLocal(reply);
 }
 
+const isPublishing = (command: Command): boolean => command === PUBLISH || command === SPUBLISH;
+
 function admitStoreCommand(
   client: Client,
   segment: Segment,
@@ -183,7 +189,8 @@ function admitStoreCommand(
 ): ExclusiveCommand | null {
   let bytes = COMMAND_OVERHEAD_BYTES;
   for (const word of args) bytes += word.length;
-  const refused = storeRefusal(client, command, args, bytes, gateway);
+  // Every node takes a message, also with redirection, and the limits of keys and values do not apply.
+  const refused = isPublishing(command) ? null : storeRefusal(client, command, args, bytes, gateway);
   if (refused !== null) {
     gateway.metrics.commandStats.reject(command);
     refuse(client, segment, refused);
@@ -317,6 +324,8 @@ function admitExec(
     const bytes = transaction.bytes + COMMAND_OVERHEAD_BYTES;
     const encode: RecordEncoder = builder => transaction.encode(builder, watched);
     segment.addSpecial(args, bytes, encode, transaction.storeCommands);
+    if (watched.length === 0 && transaction.storeCommands.every(({ command }) => isPublishing(command)))
+      gateway.pubsub.fallback.addTransaction(args, transaction.commands);
   }
   return null;
 }

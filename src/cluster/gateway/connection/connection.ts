@@ -166,6 +166,11 @@ export class Connection implements Client {
     return runRead(this.#batches, table, commands, consistency ?? this.consistency, database);
   }
 
+  takeNextIf(accepts: (args: CommandArguments) => boolean): CommandArguments | null {
+    // Client faults, the record of calls and MONITOR see one command at a time.
+    return this.#watch === null && !this.#services.tap.isOpen ? this.#input.nextIf(accepts) : null;
+  }
+
   endAfterReply(): void {
     if (this.#phase === 'open') this.#phase = 'ending';
   }
@@ -279,13 +284,15 @@ export class Connection implements Client {
   /** Called with the outcome of the oldest segment. */
   #settle(outcome: Outcome, first: number, elapsedMs: number): void {
     const segment = this.#pipeline.oldest;
-    const { settings, slowLog, latency } = this.#services;
+    const { settings, slowLog, latency, pubsub } = this.#services;
     const { latencyThresholdMs } = settings;
     if (latencyThresholdMs > 0 && elapsedMs >= latencyThresholdMs) latency.add('command', elapsedMs);
     const isSlow = settings.slowLogMicros >= 0 && elapsedMs * 1000 >= settings.slowLogMicros;
     if (isSlow && segment.commands.length > 0)
       slowLog.add(segment, this.state, elapsedMs, settings.slowLogEntries);
-    this.#watch?.settled(outcome, first, this.#willNotify);
+    const afterFailure =
+      outcome.kind === 'done' ? undefined : segment.args.map(args => pubsub.fallback.replyAfter(outcome, args));
+    this.#watch?.settled(outcome, first, this.#willNotify, afterFailure);
     if (this.#phase === 'closed') {
       this.#watch?.faults.drop();
       return;
@@ -296,7 +303,7 @@ export class Connection implements Client {
       this.state.tracking?.wrote(outcome.index, first, commands.length);
     }
     if (outcome.kind === 'done') this.#answer(outcome.replies, first);
-    else this.#answerAll(failureReply(outcome));
+    else this.#answer(afterFailure ?? [], 0);
   }
 
   /** Changes the client's database if an executed transaction contained SELECT. */
@@ -476,7 +483,6 @@ export class Connection implements Client {
     if (!segment.isRest) this.state.calls += segment.length;
     // This must happen before the batch leaves. Otherwise a change right after the read would be missed.
     if (segment.reads.length > 0) this.#services.tracking.remember(this, segment.reads);
-    if (segment.mayPublish) this.#services.pubsub.beforeScript(this.state);
     this.#services.waiting.submitted(segment);
     return true;
   }

@@ -8,6 +8,7 @@
 import { Socket } from 'node:net';
 import type { ParserLimits } from '../resp/limits.js';
 import { RequestParser } from '../resp/parser.js';
+import { ProtocolError } from '../resp/protocol-error.js';
 
 /** Above this number of buffered chunks, small chunks are joined. They would need more memory for bookkeeping than for their data. */
 const MAX_WAITING_CHUNKS = 256;
@@ -18,6 +19,8 @@ export class Input {
   readonly #limitBytes: number;
   readonly #chunks: Buffer[] = [];
   #waitingBytes = 0;
+  /** What `nextIf` has parsed and not taken. */
+  #ahead: string[] | ProtocolError | null = null;
 
   constructor(parserLimits: ParserLimits, limitBytes: number) {
     this.#parser = new RequestParser(parserLimits);
@@ -63,6 +66,25 @@ export class Input {
    * @throws ProtocolError
    */
   next(): string[] | null {
+    const ahead = this.#ahead;
+    if (ahead === null) return this.#parse();
+    this.#ahead = null;
+    if (ahead instanceof ProtocolError) throw ahead;
+    return ahead;
+  }
+
+  /** Returns the next command if it is complete and accepted. Any other command, or a protocol error, remains for `next`. */
+  nextIf(accepts: (args: readonly string[]) => boolean): string[] | null {
+    try {
+      this.#ahead ??= this.#parse();
+    } catch (problem) {
+      if (!(problem instanceof ProtocolError)) throw problem;
+      this.#ahead = problem;
+    }
+    return Array.isArray(this.#ahead) && accepts(this.#ahead) ? this.next() : null;
+  }
+
+  #parse(): string[] | null {
     for (;;) {
       const command = this.#parser.next();
       if (command !== null) return command;

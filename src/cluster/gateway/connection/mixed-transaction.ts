@@ -1,5 +1,5 @@
 /**
- * EXEC of a transaction that also contains gateway commands, such as PING, PUBLISH or CONFIG.
+ * EXEC of a transaction that also contains gateway commands, such as PING or CONFIG, and PUBLISH below format level 10.
  *
  * @module
  */
@@ -23,9 +23,7 @@ export async function executeMixed(
 ): Promise<Reply> {
   const needsLog = transaction.hasStoreCommands || watched.length > 0;
   const { pubsub } = gateway;
-  if (transaction.hasScript) pubsub.beforeScript(client.state);
-  // Only the log can keep the order between these messages and those of the scripts.
-  const logged = transaction.hasScript && pubsub.canLog ? transaction.messages : undefined;
+  const logged = needsLog && pubsub.canLog ? transaction.messages : undefined;
   const encode: RecordEncoder = builder => transaction.encode(builder, watched, logged);
   const stored = needsLog ? await executeStored(encode, gateway, client.state.database) : [];
   if (!isArrayReply(stored)) return stored;

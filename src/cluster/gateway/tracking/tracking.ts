@@ -8,9 +8,9 @@
  * @module
  */
 import type { RecordPlace } from '../../../store/engine/engine.js';
-import type { ChangeObserver } from '../../../store/kv/store/change-observer.js';
+import type { ChangeObserver, SkipCause } from '../../../store/kv/store/change-observer.js';
 import type { Settings } from '../config/settings.js';
-import type { KeyWatch } from '../key-watch.js';
+import { type KeyWatch, SKIP_REASONS } from '../key-watch.js';
 import { detached } from '../wire-text.js';
 import { type CachingClient, TrackedClient, type TrackingOptions } from './tracked-client.js';
 
@@ -166,6 +166,15 @@ export class Tracking implements ChangeObserver {
     for (const [prefix, listeners] of this.#byPrefix) {
       if (!key.startsWith(prefix)) continue;
       for (const tracked of listeners) this.#changed(tracked, key, place);
+    }
+  }
+
+  /** Closes the tracking connections, and those that receive their invalidations. A client library then empties its cache. */
+  skipped(cause: SkipCause): void {
+    const why = `which would miss invalidations: ${SKIP_REASONS[cause]}`;
+    for (const { client, options } of [...this.#tracked.values()]) {
+      this.#parts.clients.get(options.redirect)?.cutOff(why);
+      client.cutOff(why);
     }
   }
 

@@ -1,5 +1,5 @@
 /**
- * Commands that nodes write into the log themselves. Clients cannot send them.
+ * Commands that nodes write into the log themselves. Clients and scripts cannot find them by name.
  *
  * @module
  */
@@ -8,6 +8,7 @@ import type { Command, Context } from '../execution/command.js';
 import { BY_ARGUMENTS } from '../execution/costs.js';
 import { NO_KEYS } from '../execution/key-places.js';
 import { OK, type Reply } from '../replies/reply.js';
+import { LOG_SUBSCRIPTIONS, PUBLISH, publishMessage, SPUBLISH } from './channel-commands.js';
 
 /** Sets the difference between log time and Unix time. Its argument is log time minus Unix time in whole milliseconds. */
 export const OPCODE_CLOCK = 500;
@@ -27,19 +28,15 @@ export const WAIT_OPCODES = {
 } as const;
 /** Returns the elements that an earlier start of the node has not delivered: `epoch ids`. */
 export const OPCODE_RETURN = 920;
-/** Publishes a message in the order of the log: `channel message isShard [sender number]`. */
+/** Publishes a message at format levels 8 and 9: `channel message isShard [sender number]`. */
 export const OPCODE_PUBLISH = 906;
 
 export const isWaitOpcode = (opcode: number): boolean =>
   opcode >= WAIT_OPCODES.wait && opcode <= WAIT_OPCODES.accept && opcode !== OPCODE_PUBLISH;
 
-function publish(
-  context: Context,
-  [channel = '', message = '', isShard, sender, number]: readonly string[],
-): Reply {
-  const id = sender === undefined ? undefined : { sender, number: Number(number) };
-  context.publishedCount++;
-  context.databases.shared.observer?.published?.(channel, message, isShard === '1', id);
+function publish(context: Context, [channel = '', message = '', isShard, sender]: readonly string[]): Reply {
+  // With a sender, version 0.5 or 0.6 repeats a message that it has already sent directly.
+  if (sender === undefined) publishMessage(context, channel, message, isShard === '1');
   return 0;
 }
 
@@ -69,6 +66,9 @@ const waitRow = ([verb, opcode]: readonly [string, number]): Command => ({
 export const LOG_COMMANDS: readonly Command[] = [
   ...Object.entries(WAIT_OPCODES).map(waitRow),
   waitRow(['return', OPCODE_RETURN]),
+  PUBLISH,
+  SPUBLISH,
+  LOG_SUBSCRIPTIONS,
   {
     name: 'log.publish',
     opcode: OPCODE_PUBLISH,

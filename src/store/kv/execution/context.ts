@@ -23,6 +23,7 @@ import type { ListValue } from '../values/list-value.js';
 import type { ReadableText } from '../values/paged-text.js';
 import type { SetValue } from '../values/set-value.js';
 import type { CollectionName, CollectionValue, Value } from '../values/value-types.js';
+import type { ChannelListener } from './channel-listener.js';
 import { EntryBudget, maxResultBytes } from './entry-budget.js';
 import { RecordLocks } from './record-locks.js';
 import { WorkMeter } from './work-meter.js';
@@ -48,6 +49,10 @@ export class CommandContext<Row extends { readonly opcode: number }> {
   readonly locks = new RecordLocks();
   /** Number of messages that commands in the log have published. It is no part of the state. */
   publishedCount = 0;
+  /** Null if this replica has no gateway. */
+  channels: ChannelListener | null = null;
+  /** Whether this node has submitted the batch, and so sends its replies. The state must not depend on it. */
+  isOwnBatch = false;
   /** Called every few milliseconds during work that cannot pause, such as a script. It must not touch the state. */
   keepAlive: () => void = () => {};
   /** Cache of compiled scripts. Short-lived states share one `ScriptHome`, otherwise each would compile every script again. */

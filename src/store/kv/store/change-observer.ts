@@ -4,13 +4,8 @@
  * @module
  */
 
-/** Identifies a message of PUBLISH, which may arrive both directly and through the log. */
-export interface MessageId {
-  /** The connection that has published the message. */
-  readonly sender: string;
-  /** Rises with each message of the connection. */
-  readonly number: number;
-}
+/** `snapshot`: a snapshot has replaced the state. `wrong-data`: the node has found that its state differs from that of its peers. */
+export type SkipCause = 'snapshot' | 'wrong-data';
 
 export interface ChangeObserver {
   /**
@@ -27,10 +22,10 @@ export interface ChangeObserver {
   readonly keyEvent?: (key: string, event: string, database: number) => void;
   /** Many keys were removed at once, restored from a snapshot, or moved to another database. */
   allChanged(): void;
-  /** The log has published a message, usually from a script. Every replica sends the message to the clients of its own node. */
-  readonly published?:
-    | ((channel: string, message: string, isShard: boolean, id?: MessageId) => void)
-    | undefined;
+  /** The log has published a message. Every replica sends the message to the clients of its own node. */
+  readonly published?: ((channel: string, message: string, isShard: boolean) => void) | undefined;
+  /** The observer misses changes and messages of the log. `allChanged` follows. */
+  readonly skipped?: (cause: SkipCause) => void;
   /** A record has ended, and the next one has not begun. The observer may read now. It must return true if it has done so. */
   readonly recordEnded?: (() => boolean) | undefined;
   /** A script has called a command. `words` begins with its name, `database` is the database it works on. Every replica reports the call. */

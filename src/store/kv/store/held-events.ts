@@ -7,7 +7,7 @@
  * @module
  */
 import { SEEN_IN_A_STEP } from '../pausing.js';
-import type { ChangeObserver, MessageId } from './change-observer.js';
+import type { ChangeObserver } from './change-observer.js';
 
 /** The store makes a new copy of the key for each event. From this length on, the events of one key share one copy. */
 const LONG_KEY = 64;
@@ -58,12 +58,10 @@ export class HeldEvents implements ChangeObserver {
     this.#hold(0, observer => observer.allChanged());
   }
 
-  published(channel: string, message: string, isShard: boolean, id?: MessageId): void {
+  published(channel: string, message: string, isShard: boolean): void {
     if (this.observer.published === undefined) return;
     this.#hasMessages = true;
-    this.#hold(channel.length + message.length, observer =>
-      observer.published?.(channel, message, isShard, id),
-    );
+    this.#hold(channel.length + message.length, observer => observer.published?.(channel, message, isShard));
   }
 
   called(words: readonly string[], database: number): void {

@@ -22,6 +22,7 @@ import { LeaderHealth } from '../leadership/leader-health.js';
 import { Membership } from '../membership/membership.js';
 import { GatewayMessages } from '../messages/gateway-messages.js';
 import { Outbox } from '../messages/outbox.js';
+import { membersOf } from '../peer-id.js';
 import { Phases } from '../phase.js';
 import { ReadService } from '../reads/read-service.js';
 import type { Outcome } from '../requests/outcome.js';
@@ -116,6 +117,9 @@ export function assembleParts(
           machine.verify();
         }
         checkpoints.applied(index);
+        // Subscribers at the followers wait for this entry.
+        if (machine.lastPublishIndex === index && raft.role === 'leader')
+          for (const member of membersOf(raft.configuration)) raft.awaitsCommit(member);
       },
       postponed: entry => proposer.postponed(entry),
       hasReadBarrier: () => reads.hasBarrier,

@@ -20,7 +20,7 @@ test('after a timeout, questions do not wait for the silent node until it answer
     const asked = neighbours.ask(new Uint8Array());
     for (const from of answering)
       receive({ kind: 'answer', from, number, bytes: Uint8Array.of(from) } as Parameters<typeof receive>[0]);
-    return (await asked).answers.map(([from]) => from);
+    return (await asked).map(([from]) => from);
   };
   assert.equal(await ask(1), [1]);
   assert.equal(await ask(1, 2), [1], 'the question ended before node 2 answered');

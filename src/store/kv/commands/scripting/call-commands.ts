@@ -9,12 +9,14 @@ import { callSteps, growthSteps, weightOf } from '../../execution/charging.js';
 import type { Context } from '../../execution/command.js';
 import { type Command, hasRightArity, isGrowing, keysOf } from '../../execution/command.js';
 import { executeAlive } from '../../execution/execute-alive.js';
+import { PUBSUB_LEVEL } from '../../level.js';
 import { DEFAULT_LIMITS, keyTooLong, valueTooLong } from '../../limits.js';
-import { DATA_FULL } from '../../replies/error-replies.js';
+import { DATA_FULL, wrongArity } from '../../replies/error-replies.js';
 import { isLimitError } from '../../replies/limit-errors.js';
 import { type ErrorReply, error, isErrorReply, PONG, type Reply } from '../../replies/reply.js';
 import type { ScriptCommands } from '../../scripts/redis-library.js';
 import { ScriptStopped } from '../../scripts/script-runner.js';
+import { publishMessage } from '../channel-commands.js';
 import { parseReadArguments } from '../streams/xread-arguments.js';
 
 const UNKNOWN = error('ERR Unknown Redis command called from script');
@@ -35,14 +37,19 @@ const NOT_FROM_SCRIPTS = new Set(
   ).split(' '),
 );
 
+/** Older format levels ignored surplus arguments. */
+const hasSurplus = (context: Context, args: readonly string[], max: number): boolean =>
+  args.length > max && context.level >= PUBSUB_LEVEL;
+
 /** Commands that the gateway implements for connections, and that scripts may call too. */
 const OWN: Readonly<Record<string, (context: Context, args: readonly string[]) => Reply>> = {
-  ping: (_, args) => args[0] ?? PONG,
-  echo: (_, args) => args[0] ?? WRONG_NUMBER,
+  ping: (context, args) => (hasSurplus(context, args, 1) ? wrongArity('ping') : (args[0] ?? PONG)),
+  echo: (context, args) => (hasSurplus(context, args, 1) ? WRONG_NUMBER : (args[0] ?? WRONG_NUMBER)),
   publish: (context, args) => publish(context, args, false),
   spublish: (context, args) => publish(context, args, true),
   /** Returns the time of the log entry, which is the same on every node. */
-  time: context => {
+  time: (context, args) => {
+    if (hasSurplus(context, args, 0)) return WRONG_NUMBER;
     const timeMs = context.shownTime(context.clockMs);
     return [String(Math.floor(timeMs / 1000)), String(Math.floor(timeMs % 1000) * 1000)];
   },
@@ -62,8 +69,7 @@ function publish(context: Context, args: readonly string[], isShard: boolean): R
   const [channel, message] = args;
   if (channel === undefined || message === undefined || args.length > 2) return WRONG_NUMBER;
   if (context.isPartial) return NOT_PUBLISHED;
-  context.publishedCount++;
-  context.databases.shared.observer?.published?.(channel, message, isShard);
+  publishMessage(context, channel, message, isShard);
   return 0;
 }
 

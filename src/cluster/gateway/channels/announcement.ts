@@ -1,0 +1,49 @@
+/**
+ * The arguments of `log.subscriptions`, with which a node tells all nodes its numbers of subscribers.
+ *
+ * ```
+ * node id scope [topic count]…
+ * ```
+ *
+ * @module
+ */
+import type { SubscriptionKind } from './subscriptions.js';
+
+/** A channel, pattern or shard channel: the letter of its kind, followed by its name. */
+export type Topic = string;
+
+const LETTERS: Readonly<Record<SubscriptionKind, string>> = { channel: 'c', pattern: 'p', shard: 's' };
+
+export const topicOf = (kind: SubscriptionKind, name: string): Topic => LETTERS[kind] + name;
+export const nameOf = (topic: Topic): string => topic.slice(1);
+
+export function kindOf(topic: Topic): SubscriptionKind {
+  if (topic[0] === LETTERS.pattern) return 'pattern';
+  return topic[0] === LETTERS.shard ? 'shard' : 'channel';
+}
+
+export interface Announcement {
+  readonly node: number;
+  /** Lets the node recognize the announcement that it waits for. */
+  readonly id: string;
+  /** `all` replaces the node's earlier counts, and `changes` updates them. With `request`, another node asks `node` for all its counts. */
+  readonly scope: 'all' | 'changes' | 'request';
+  readonly counts: ReadonlyMap<Topic, number>;
+}
+
+export function encodeAnnouncement({ node, id, scope, counts }: Announcement): readonly string[] {
+  const words = [String(node), id, scope];
+  for (const [topic, count] of counts) words.push(topic, String(count));
+  return words;
+}
+
+export function decodeAnnouncement([node, id = '', scope, ...pairs]: readonly string[]): Announcement {
+  const counts = new Map<Topic, number>();
+  for (let at = 0; at < pairs.length; at += 2) counts.set(pairs[at] ?? '', Number(pairs[at + 1]));
+  return {
+    node: Number(node),
+    id,
+    scope: scope === 'all' || scope === 'request' ? scope : 'changes',
+    counts,
+  };
+}

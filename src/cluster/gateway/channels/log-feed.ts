@@ -1,0 +1,78 @@
+/**
+ * Delivers the messages and key events of the log to the subscribers of this node, and disconnects each subscriber that misses one.
+ *
+ * `__keyspace@DATABASE__:KEY` carries the event, and `__keyevent@DATABASE__:EVENT` carries the key.
+ *
+ * @module
+ */
+import type { ChangeObserver, SkipCause } from '../../../store/kv/store/change-observer.js';
+import { type KeyEvent, keyEventsOf, namedEvent } from '../config/key-events.js';
+import type { Settings } from '../config/settings.js';
+import { type KeyWatch, SKIP_REASONS } from '../key-watch.js';
+import { CLUSTER_CHANNELS, isKeyEventName, type Subscriptions, SWITCH_MASTER } from './subscriptions.js';
+
+const TOO_MANY_EVENTS = 'which has missed messages: one transaction or script had more than 32 MiB of events';
+const LOADING = 'which would miss messages: it subscribed before this node had caught up';
+
+/** The events of the cluster do not come from the log. */
+const isFedByLog = (_kind: unknown, name: string): boolean =>
+  name !== SWITCH_MASTER && !name.startsWith(CLUSTER_CHANNELS);
+
+export class LogFeed {
+  readonly #subscriptions: Subscriptions;
+  readonly #watch: KeyWatch;
+  readonly #settings: Pick<Settings, 'keyEvents'>;
+  readonly #messages: ChangeObserver = {
+    needsOnlyKeys: true,
+    keyChanged: () => undefined,
+    allChanged: () => undefined,
+    published: (channel, text, isShard) => {
+      if (this.#watch.mayPublish) this.#subscriptions.publish({ channel, text, isShard });
+      else this.#withhold(channel, isShard);
+    },
+    overflowed: hadMessages =>
+      this.#subscriptions.cutOff(TOO_MANY_EVENTS, hadMessages ? isFedByLog : isKeyEventName),
+    skipped: cause => this.skipped(cause),
+  };
+  readonly #keyEvents: ChangeObserver = {
+    keyChanged: (key, event, cause, database, args) => {
+      for (const each of keyEventsOf(key, event, cause, args)) this.#publishEvent(key, each, database);
+    },
+    keyEvent: (key, event, database) => this.#publishEvent(key, namedEvent(event), database),
+    allChanged: () => undefined,
+  };
+
+  constructor(subscriptions: Subscriptions, watch: KeyWatch, settings: Pick<Settings, 'keyEvents'>) {
+    this.#subscriptions = subscriptions;
+    this.#watch = watch;
+    this.#settings = settings;
+  }
+
+  /** Call this when the subscriptions have changed. The feed observes the replica only for subscribers, because observing takes time. */
+  refresh(): void {
+    this.#watch.set(this.#messages, !this.#subscriptions.isEmpty);
+    this.#watch.set(this.#keyEvents, this.#subscriptions.hasKeyEventNames);
+  }
+
+  skipped(cause: SkipCause): void {
+    const why = `which would miss messages: ${SKIP_REASONS[cause]}`;
+    this.#subscriptions.cutOff(why, cause === 'snapshot' ? isFedByLog : () => true);
+  }
+
+  #publishEvent(key: string, { name, class: letter }: KeyEvent, database: number): void {
+    const { keyEvents } = this.#settings;
+    if (!keyEvents.has(letter)) return;
+    if (keyEvents.has('K')) this.#deliverEvent(`__keyspace@${database}__:${key}`, name);
+    if (keyEvents.has('E')) this.#deliverEvent(`__keyevent@${database}__:${name}`, key);
+  }
+
+  #deliverEvent(channel: string, text: string): void {
+    if (this.#watch.mayPublish) this.#subscriptions.deliver(channel, text);
+    else this.#withhold(channel, false);
+  }
+
+  /** A loading node cannot tell a new message from one that it replays. */
+  #withhold(channel: string, isShard: boolean): void {
+    for (const subscriber of this.#subscriptions.subscribersOf(channel, isShard)) subscriber.cutOff(LOADING);
+  }
+}

@@ -1,0 +1,43 @@
+/**
+ * What one SUBSCRIBE, UNSUBSCRIBE or similar command does. Each name in the command is confirmed by a message of its own.
+ *
+ * @module
+ */
+import { type Topic, topicOf } from './announcement.js';
+import type { Subscriber, SubscriptionKind, Subscriptions } from './subscriptions.js';
+
+export interface SubscriptionChange {
+  /** Name of the command. */
+  readonly word: string;
+  readonly kind: SubscriptionKind;
+  readonly isJoining: boolean;
+  readonly names: readonly string[];
+}
+
+/** Returns how the changes, executed in order, alter the number of subscribers of each topic. */
+export function deltasOf({ state }: Subscriber, changes: readonly SubscriptionChange[]): Map<Topic, number> {
+  const deltas = new Map<Topic, number>();
+  for (const { kind, isJoining, names } of changes) {
+    for (const name of names)
+      deltas.set(topicOf(kind, name), Number(isJoining) - Number(state.subscriptions[kind].has(name)));
+  }
+  return deltas;
+}
+
+export function executeChange(
+  subscriptions: Subscriptions,
+  subscriber: Subscriber,
+  { word, kind, isJoining, names }: SubscriptionChange,
+): void {
+  const confirm = (name: string | null): void => {
+    const { channel, pattern, shard } = subscriber.state.subscriptions;
+    const count = kind === 'shard' ? shard.size : channel.size + pattern.size;
+    if (!subscriber.push([word, name, count])) subscriber.cutOff();
+  };
+  for (const name of names) {
+    if (isJoining) subscriptions.add(subscriber, kind, name);
+    else subscriptions.remove(subscriber, kind, name);
+    confirm(name);
+  }
+  if (names.length === 0) confirm(null);
+}

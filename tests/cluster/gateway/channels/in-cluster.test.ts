@@ -1,0 +1,253 @@
+/**
+ * Tests Pub/Sub across nodes, in virtual time: order, gaps, counts and round trips.
+ *
+ * @module
+ */
+import '../../../helpers/virtual/clock.js';
+import * as assert from 'node:assert/strict';
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { Redis } from 'ioredis';
+import { test } from 'uvu';
+import { inCluster, type Scene } from '../virtual-scene.js';
+
+const LINK_MS = 20;
+/** Time after which all nodes have caught up and know each other's subscribers. */
+const SETTLE_MS = 5000;
+
+const numbers = (count: number): string[] => Array.from({ length: count }, (_, at) => String(at));
+
+async function listen(client: Redis, ...channels: string[]): Promise<string[]> {
+  const heard: string[] = [];
+  client.on('message', (_channel, message) => heard.push(message));
+  await client.subscribe(...channels);
+  return heard;
+}
+
+async function virtualMs(work: () => Promise<unknown>): Promise<number> {
+  const startMs = performance.now();
+  await work();
+  return performance.now() - startMs;
+}
+
+async function delay({ cluster }: Scene, one: number, another: number, ms: number): Promise<void> {
+  await cluster.execute(`delay ${one} ${another} ${ms}ms`);
+  await cluster.execute(`delay ${another} ${one} ${ms}ms`);
+}
+
+/** Lets `other` miss the writes of `work`, and catch up by snapshot. */
+async function skipBySnapshot({ cluster, leader, other, connect }: Scene, work: () => Promise<unknown>) {
+  const writer = await connect(leader);
+  await cluster.execute(`isolate ${other}`);
+  await work();
+  await sleep(SETTLE_MS);
+  for (const number of numbers(100)) await writer.set('filler', number);
+  await cluster.execute(`snapshot ${leader}`);
+  await cluster.execute('heal');
+  await sleep(SETTLE_MS);
+}
+const SHORT_LOG = { config: { snapshotEntries: 20 } };
+
+test(
+  'pipelines of messages and of subscriptions take the round trip of one write, although a follower is far away',
+  inCluster(async scene => {
+    const { leader, follower, other, connect } = scene;
+    const [client, subscriber] = [await connect(leader), await connect(leader)];
+    const heard = await listen(await connect(other), 'news');
+    await delay(scene, leader, follower, LINK_MS);
+    await delay(scene, leader, other, 200);
+    for (const number of numbers(50)) await client.set('key', number);
+    const pipeline = (commands: string[][]) => client.pipeline(commands).exec();
+    const works = {
+      set: () => client.set('key', 1),
+      publish: async () => {
+        const replies = await pipeline(numbers(100).map(text => ['publish', 'news', text]));
+        assert.deepEqual(replies, Array(100).fill([null, 1]));
+      },
+      multi: () =>
+        pipeline(
+          numbers(100).flatMap(text => [['multi'], ['incr', 'key'], ['publish', 'news', text], ['exec']]),
+        ),
+      numsub: async () => assert.deepEqual(await client.pubsub('NUMSUB', 'news'), ['news', 1]),
+      subscribe: () =>
+        subscriber
+          .pipeline(
+            numbers(100).flatMap(name => [
+              ['subscribe', name, 'brief'],
+              ['unsubscribe', 'brief'],
+            ]),
+          )
+          .exec(),
+    };
+    for (const [name, work] of Object.entries(works))
+      assert.equal(Math.round((await virtualMs(work)) / (2 * LINK_MS)), 1, name);
+    await sleep(SETTLE_MS);
+    assert.deepEqual(heard, [...numbers(100), ...numbers(100)]);
+    assert.deepEqual(await (await connect(follower)).pubsub('NUMSUB', '99', 'brief'), ['99', 1, 'brief', 0]);
+  }),
+);
+
+test(
+  'a follower delivers a message without waiting for a tick of the leader',
+  inCluster(async ({ leader, follower, other, connect }) => {
+    const subscribers = [await connect(follower), await connect(other)];
+    for (const subscriber of subscribers) await subscriber.subscribe('news');
+    const client = await connect(leader);
+    for (const text of numbers(20)) {
+      await sleep(7);
+      const arrivals = subscribers.map(each => new Promise(resolve => each.once('message', resolve)));
+      await client.publish('news', text);
+      assert.ok((await virtualMs(() => Promise.all(arrivals))) < 2);
+    }
+  }),
+);
+
+for (const maxLevel of [7, 9, 10]) {
+  test(
+    `at format level ${maxLevel}, a lagging subscriber receives exactly the messages that count it`,
+    inCluster(
+      async scene => {
+        const [client, subscriber] = [await scene.connect(scene.follower), await scene.connect(scene.other)];
+        await delay(scene, scene.leader, scene.other, 50);
+        assert.equal(await client.publish('news', 'before'), 0);
+        const heard = await listen(subscriber, 'news');
+        assert.equal(await client.publish('news', 'during'), 1);
+        await subscriber.unsubscribe();
+        assert.equal(await client.publish('news', 'after'), 0);
+        await subscriber.psubscribe('n*', '*s', 'x*');
+        await subscriber.ssubscribe('news');
+        assert.deepEqual([await client.publish('news', ''), await client.spublish('news', '')], [2, 1]);
+        assert.deepEqual(heard, ['during']);
+        subscriber.disconnect();
+        await sleep(500);
+        assert.equal(await client.publish('news', ''), 0);
+      },
+      { config: { maxLevel } },
+    ),
+  );
+}
+
+test(
+  'all subscribers see the order of the writes, through loss and a change of leader',
+  inCluster(async ({ cluster, leader, follower, other, connect }) => {
+    const heard = [await listen(await connect(follower), 'news'), await listen(await connect(other), 'news')];
+    await cluster.execute(`edit ${follower} ${other} 0.2`);
+    const publish = async (node: number): Promise<void> => {
+      const client = await connect(node);
+      for (const number of numbers(40)) {
+        await client.multi().publish('news', `${node}.${number}`).rpush('order', `${node}.${number}`).exec();
+        if (node === other && number === '20') await cluster.kill(leader);
+      }
+    };
+    await Promise.all([follower, other].map(publish));
+    await sleep(SETTLE_MS);
+    const order = await (await connect(other)).lrange('order', 0, -1);
+    assert.equal(order.length, 80);
+    assert.deepEqual(heard, [order, order]);
+  }),
+);
+
+test(
+  'a snapshot closes the connections that miss messages, key events or invalidations, and the counts recover',
+  inCluster(async scene => {
+    const { leader, follower, other, connect } = scene;
+    const open = async (name: string, ...args: string[]): Promise<Redis> => {
+      const client = await connect(other);
+      await client.call(name, ...args);
+      return client;
+    };
+    const closing = [
+      await open('subscribe', 'news'),
+      await open('ssubscribe', 'news'),
+      await open('psubscribe', '__keyevent@0__:*'),
+      await open('client', 'tracking', 'on', 'bcast'),
+    ];
+    const staying = [await open('get', 'key'), await open('subscribe', '+switch-master')];
+    await skipBySnapshot(scene, async () => listen(await connect(follower), 'news'));
+    for (const client of closing) assert.equal(client.status, 'end');
+    for (const client of staying) assert.equal(client.status, 'ready');
+    for (const node of [leader, follower, other])
+      assert.equal(await (await connect(node)).publish('news', ''), 1);
+  }, SHORT_LOG),
+);
+
+test(
+  'the subscribers of a dead node stop counting, and its restart replays no message',
+  inCluster(async ({ cluster, leader, other, connect }) => {
+    const client = await connect(leader);
+    await listen(await connect(other), 'news');
+    await listen(await connect(leader), 'news');
+    assert.equal(await client.publish('news', 'old'), 2);
+    await cluster.kill(other);
+    await sleep(SETTLE_MS);
+    assert.equal(await client.publish('news', 'old'), 1);
+    await cluster.restart(other);
+    const heard = await listen(await connect(other), 'news');
+    assert.equal(await (await connect(other)).publish('news', 'new'), 2);
+    await sleep(SETTLE_MS);
+    assert.deepEqual(heard, ['new']);
+  }),
+);
+
+test(
+  'idle subscribers of many channels keep counting, and write nothing',
+  inCluster(async ({ cluster, leader, other, connect }) => {
+    const client = await connect(leader);
+    await listen(await connect(other), ...numbers(400).map(name => name.padEnd(1000, '.')));
+    assert.equal((await client.pubsub('CHANNELS')).length, 400);
+    await sleep(SETTLE_MS);
+    const lastIndex = async () => (await cluster.status()).nodes[leader]?.raft?.lastIndex ?? assert.fail();
+    const before = await lastIndex();
+    await sleep(2 * SETTLE_MS);
+    assert.equal(await lastIndex(), before);
+    assert.equal((await client.pubsub('CHANNELS')).length, 400);
+  }),
+);
+
+test(
+  'an isolated node serves and counts its own subscribers, and uses the log again afterwards',
+  inCluster(async ({ cluster, leader, other, connect }) => {
+    const far = await listen(await connect(leader), 'news');
+    await cluster.execute(`isolate ${other}`);
+    await sleep(2 * SETTLE_MS);
+    const near = await listen(await connect(other), 'news');
+    const client = await connect(other);
+    const [transaction, [write, message] = []] = await Promise.all([
+      (await connect(other)).multi().publish('news', 'local').exec(),
+      client
+        .pipeline()
+        .set('key', 1)
+        .publish('news', 'local')
+        .exec()
+        .then(replies => replies ?? []),
+    ]);
+    assert.match(String(write?.[0]), /CLUSTERDOWN/);
+    assert.deepEqual([transaction, message], [[[null, 1]], [null, 1]]);
+    assert.ok((await virtualMs(() => client.publish('news', 'local'))) < 10);
+    await assert.rejects(client.multi().set('key', 1).publish('news', 'never').exec(), /CLUSTERDOWN/);
+    await cluster.execute('heal');
+    await sleep(SETTLE_MS);
+    for (const publisher of [client, await connect(leader)])
+      assert.equal(await publisher.publish('news', 'all'), 2);
+    await sleep(SETTLE_MS);
+    assert.deepEqual(near, ['local', 'local', 'local', 'all', 'all']);
+    assert.deepEqual(far, ['all', 'all']);
+  }),
+);
+
+test(
+  'SUBSCRIBE and PUBLISH work at the memory limit',
+  inCluster(async ({ follower, other, connect }) => {
+    const client = await connect(follower);
+    await client.set('key', 'x'.repeat(1000));
+    await client.config('SET', 'maxmemory', '1');
+    await assert.rejects(client.set('key', 'y'), /OOM/);
+    for (const node of [follower, other]) await listen(await connect(node), 'news');
+    assert.equal(await client.publish('news', ''), 2);
+    assert.deepEqual(await client.multi().publish('news', '').publish('news', '').exec(), [
+      [null, 2],
+      [null, 2],
+    ]);
+  }),
+);
+
+test.run();

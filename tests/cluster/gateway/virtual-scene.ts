@@ -1,0 +1,32 @@
+/** @module Three nodes in virtual time, with ioredis clients that do not reconnect. */
+import { Redis } from 'ioredis';
+import type { Cluster } from '../../../src/cluster/library/cluster.js';
+import { withVirtualCluster } from '../../helpers/virtual/cluster.js';
+import { portOf } from '../cluster-helpers.js';
+
+export interface Scene {
+  readonly cluster: Cluster;
+  readonly leader: number;
+  readonly follower: number;
+  readonly other: number;
+  connect(node: number): Promise<Redis>;
+}
+
+export const inCluster =
+  (use: (scene: Scene) => Promise<void>, options: Parameters<typeof withVirtualCluster>[0] = {}) =>
+  () =>
+    withVirtualCluster(options, async cluster => {
+      const clients: Redis[] = [];
+      const leader = await cluster.waitForLeader();
+      const connect = async (node: number): Promise<Redis> => {
+        const client = new Redis(await portOf(cluster, node), { retryStrategy: () => null });
+        clients.push(client.on('error', () => {}));
+        await client.ping();
+        return client;
+      };
+      try {
+        await use({ cluster, leader, follower: (leader + 1) % 3, other: (leader + 2) % 3, connect });
+      } finally {
+        for (const client of clients) client.disconnect();
+      }
+    });
