@@ -82,7 +82,9 @@ async function rateOf(
   const startMs = performance.now();
   let count = 0;
   const run = async (client: RawClient, place: number): Promise<void> => {
-    const bytes = Buffer.from(Array.from({ length: PIPELINE }, (_, at) => command(place * PIPELINE + at)).join(''));
+    const bytes = Buffer.from(
+      Array.from({ length: PIPELINE }, (_, at) => command(place * PIPELINE + at)).join(''),
+    );
     while (performance.now() - startMs < SLICE_MS) {
       await client.ask(bytes, PIPELINE);
       count += PIPELINE;
@@ -126,7 +128,8 @@ async function measure(store: string, leader: number, follower: number, rounds: 
   const subscriber = await Subscriber.open(follower);
   const delays = await delaysOf(leader, subscriber);
   for (const client of [subscriber, ...clients]) client.close();
-  const median = (name: keyof (typeof rates)[number]): number => spreadOf(rates.map(each => each[name])).median;
+  const median = (name: keyof (typeof rates)[number]): number =>
+    spreadOf(rates.map(each => each[name])).median;
   return {
     store,
     sets: median('sets'),
@@ -141,7 +144,12 @@ async function measureOwn({ port, rounds }: BenchFlags): Promise<Row> {
   const cluster = await serve({ nodes: 3, durable: true, portStart: port });
   try {
     const leader = await leaderPort(cluster.ports);
-    return await measure('raftkv, 3 nodes', leader, cluster.ports.find(each => each !== leader) ?? leader, rounds);
+    return await measure(
+      'raftkv, 3 nodes',
+      leader,
+      cluster.ports.find(each => each !== leader) ?? leader,
+      rounds,
+    );
   } finally {
     await cluster.stop();
   }

@@ -28,11 +28,11 @@ const TAIL = `
 ## Client-side caching
 
 \`CLIENT TRACKING\` sends an invalidation when the client's node applies a change. This can be after a writer at another node has its reply, and on an isolated node after the node is back. The node sends additional invalidations for a key that
-changes during a read, for every key that a script names, and, with \`NOLOOP\`, for some changes by the client itself. After \`SWAPDB\`, or more than 4096 changes at once, the client has to forget all keys.
+changes during a read, for every key that a script names, and, with \`NOLOOP\`, for some changes by the client itself. After \`SWAPDB\`, or more than 4096 changes at once, the client has to forget all keys. A node that installs a snapshot disconnects its tracking clients.
 
 ## Events
 
-\`__keyspace@0__:KEY\` and \`__keyevent@0__:EVENT\` report the changes that the client's node applies, except by snapshot. All classes but \`keymiss\` are on until you set \`notify-keyspace-events\`.
+\`__keyspace@0__:KEY\` and \`__keyevent@0__:EVENT\` report the changes that the client's node applies. A node that installs a snapshot disconnects its subscribers. All classes but \`keymiss\` are on until you set \`notify-keyspace-events\`.
 
 \`__cluster__:leader\`, \`__cluster__:crash\` … give admins the cluster's events as JSON.
 `;

@@ -14,9 +14,9 @@
 
 import { assert } from '../kv/assert.js';
 import type { BatchBuilder } from '../kv/batch/batch-builder.js';
+import type { ChannelListener } from '../kv/execution/channel-listener.js';
 import { ORDERED_LEVEL } from '../kv/level.js';
 import { error as errorReply, type Reply } from '../kv/replies/reply.js';
-import type { ChannelListener } from '../kv/execution/channel-listener.js';
 import type { WaitListener } from '../kv/waiters/wait-records.js';
 import type { RaftId } from '../raft/types/ids.js';
 import type { Role } from '../raft/types/ready.js';

@@ -8,7 +8,7 @@ import * as assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Redis } from 'ioredis';
 import { test } from 'uvu';
-import { inCluster } from './virtual-scene.js';
+import { inCluster, type Scene } from './virtual-scene.js';
 
 const SCRIPT = "redis.call('publish', 'news', ARGV[1])";
 

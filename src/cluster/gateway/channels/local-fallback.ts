@@ -50,6 +50,9 @@ export class LocalFallback {
   #isLogUnavailable(failure: Failure): boolean {
     if (failure.kind !== 'refused') return false;
     const { code } = failure;
-    return code === 'read-only' || ((code === 'no-leader' || code === 'no-quorum') && this.#engine.leader() === null);
+    return (
+      code === 'read-only' ||
+      ((code === 'no-leader' || code === 'no-quorum') && this.#engine.leader() === null)
+    );
   }
 }

@@ -291,7 +291,9 @@ export class Connection implements Client {
     if (isSlow && segment.commands.length > 0)
       slowLog.add(segment, this.state, elapsedMs, settings.slowLogEntries);
     const afterFailure =
-      outcome.kind === 'done' ? undefined : segment.args.map(args => pubsub.fallback.replyAfter(outcome, args));
+      outcome.kind === 'done'
+        ? undefined
+        : segment.args.map(args => pubsub.fallback.replyAfter(outcome, args));
     this.#watch?.settled(outcome, first, this.#willNotify, afterFailure);
     if (this.#phase === 'closed') {
       this.#watch?.faults.drop();

@@ -1,5 +1,5 @@
 /**
- * Messages between the gateways of the nodes: messages that clients publish, and queries about subscribers.
+ * Messages between the gateways of the nodes: heartbeats of nodes with subscribers, and questions such as forwarded reads.
  *
  * They travel over the same links as all messages between nodes. Each is sent once, so a message that a link loses is lost. Messages that a
  * link duplicates or delays are not delivered twice and not out of order.

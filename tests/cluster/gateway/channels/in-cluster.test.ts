@@ -180,7 +180,7 @@ test(
     await cluster.kill(other);
     await sleep(SETTLE_MS);
     assert.equal(await client.publish('news', 'old'), 1);
-    await cluster.restart(other);
+    await cluster.revive(other);
     const heard = await listen(await connect(other), 'news');
     assert.equal(await (await connect(other)).publish('news', 'new'), 2);
     await sleep(SETTLE_MS);

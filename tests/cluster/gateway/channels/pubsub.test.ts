@@ -173,7 +173,7 @@ test('events of the cluster are for admins, and begin when one begins to listen'
 });
 
 /**
- * Retries until the reply is the expected one, because a node that is delayed for half a second is not counted.
+ * Retries until the reply is the expected one, because a busy node may confirm a subscription before the log has it.
  *
  * @returns the number of attempts
  */
@@ -210,7 +210,7 @@ test('whoever subscribes at any node hears what is published at any other, and P
     const expected = [...Array(asked).fill('first'), ...sent].map(message => `news ${message}`);
     await until('all heard all', () => heard.every(lines => lines.length === expected.length));
     for (const lines of heard) assert.equal(lines, expected);
-    // A dead node delays PUBLISH once, until the timeout.
+    // The subscribers of a dead node count until its heartbeats are missed.
     await cluster.kill(2);
     await answers(3, () => one.publish('news', 'two are left'));
     for (const client of [...clients, ...listeners]) client.disconnect();

@@ -91,6 +91,18 @@ test('a script that fails keeps what it had written, as in Redis', () => {
   assert.is(replica.run('get', 'a'), '1');
 });
 
+test('ECHO, PING and TIME in a script reject surplus arguments from format level 10 on', () => {
+  const call = (level: number, ...words: string[]): string =>
+    JSON.stringify(
+      new Replica(undefined, level).run('eval', 'return redis.call(unpack(ARGV))', '0', ...words),
+    );
+  assert.match(call(10, 'echo', 'a', 'b'), 'ERR Wrong number of args calling Redis command from script');
+  assert.match(call(10, 'time', 'a'), 'ERR Wrong number of args calling Redis command from script');
+  assert.match(call(10, 'ping', 'a', 'b'), "ERR wrong number of arguments for 'ping' command");
+  assert.is(call(10, 'echo', 'a'), '"a"');
+  assert.is(call(9, 'echo', 'a', 'b'), '"a"');
+});
+
 test('a script that may only read publishes nothing: whoever may run it may not publish', () => {
   const { machine } = new Replica();
   const heard: string[] = [];
