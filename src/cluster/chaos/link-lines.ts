@@ -14,7 +14,7 @@ function faultText({ name, value }: LinkSetting): string {
   return `${name} ${value.replace(/(?:^| )(?:on|0ms)$/, '')}`.trim();
 }
 
-function groupedBy<Item>(items: readonly Item[], keyOf: (item: Item) => string): readonly [string, Item[]][] {
+function groupedBy<Item>(items: readonly Item[], keyOf: (item: Item) => string): [string, Item[]][] {
   const groups = new Map<string, Item[]>();
   for (const item of items) {
     const group = groups.get(keyOf(item)) ?? [];

@@ -178,7 +178,8 @@ export class ElectionStory implements Story {
     const followers = running.filter(
       node => leaderOf(node) !== node && leaderOf(node) !== this.#told.nodes.get(node)?.leader,
     );
-    if (followers.length === 0) return leader === null ? [] : [{ kind: 'majority-follows', leader }];
+    const isLeaderNew = leader !== null && leader !== this.#told.leader;
+    if (followers.length === 0) return isLeaderNew ? [{ kind: 'majority-follows', leader }] : [];
     return [...new Set(followers.map(leaderOf))].map(followed => {
       const own = followers.filter(node => leaderOf(node) === followed);
       const term = Math.max(...own.map(node => nodes.get(node)?.term ?? 0));

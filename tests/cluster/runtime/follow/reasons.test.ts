@@ -182,15 +182,21 @@ for (const { fault, remedy, reason } of [
 test('in a split vote, each candidate starts its term before it refuses the other', () =>
   inLesson(3, 1, async (lesson, { leader, first, second }) => {
     await lesson.prepare(`kill ${leader}`, `timeout ${first}`, `timeout ${second}`);
-    await lesson.stepUntil(/starts term/);
-    // One step now has the second campaign and the refusals.
-    await lesson.run('step 100ms');
     await lesson.stepUntil(null);
     for (const node of [first, second])
       assert.match(
         lesson.story,
         new RegExp(`n${node} starts term.*n${node} refuses[^.]*voted for itself`, 's'),
       );
+  }));
+
+test('an election ends although a node that misses the new leader keeps asking for pre-votes', () =>
+  inLesson(5, 1, async (lesson, { leader, first, second }) => {
+    await lesson.prepare(`kill ${leader}`, `cut ${first} ${second}`, `timeout ${first}`);
+    await lesson.stepUntil(/leads in term/);
+    await lesson.run(`timeout ${second}`);
+    await lesson.stepUntil(null);
+    assert.not.match(lesson.story, /A majority follows.*A majority follows/s);
   }));
 
 function randomFault(lesson: Lesson, random: Random): string {
