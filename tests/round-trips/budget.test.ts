@@ -93,6 +93,22 @@ test('five regions: with every leader, a write takes the way to the leader and t
     }
   }));
 
+test('values of 300 KB and small writes share a connection without further round trips', () =>
+  withLongLinks({ delayMs: 80 }, async links => {
+    const large = 'x'.repeat(300_000);
+    await sleep(5000);
+    for (const [place, node, trips] of placesOf(links)) {
+      const connection = await links.connectTo(node);
+      const write = (number: number) =>
+        connection.command(['SET', 'key', number % 4 === 0 ? large : 'small']);
+      // The window of the gateway opens first.
+      await atRate(60, 5, write);
+      const { medianMs, p99Ms } = await atRate(100, 5, write);
+      atMost(`median at ${place}`, medianMs / 160, trips + 0.1);
+      atMost(`99th percentile at ${place}`, p99Ms / 160, 1.25 * trips);
+    }
+  }));
+
 function pipeline(connection: ClientConnection, commands: readonly string[][]) {
   connection.cork();
   return Promise.all(commands.map(words => connection.command(words)));

@@ -1,6 +1,6 @@
 /**
  * Queue of large batches for the leader's log. One batch at a time enters the log, in parts if the cluster's level allows it. Small batches
- * pass the waiting ones.
+ * pass the waiting ones, unless one of those is their predecessor.
  *
  * @module
  */
@@ -24,6 +24,10 @@ export class LargeBatches {
 
   arrive(arrival: Arrival): void {
     this.#waiting.push(arrival);
+  }
+
+  has(from: RaftId, sequence: number): boolean {
+    return this.#waiting.some(batch => batch.from === from && batch.sequence === sequence);
   }
 
   /** Takes the next batch. This node's own batches and those of other nodes take turns. Returns null if no batch waits. */

@@ -11,6 +11,7 @@
  */
 import { BATCH_HEADER_BYTES, encodeTimeTick, readHeader, stampTime } from '../../kv/batch/batch.js';
 import { encodePart, PART, PARTS_LEVEL, partOf } from '../../kv/batch/batch-parts.js';
+import { predecessorsOf } from '../../kv/batch/predecessors.js';
 import { encodeClockRecord } from '../../kv/clock-record.js';
 import { OPCODE_CLOCK } from '../../kv/commands/log-commands.js';
 import { type Parity, stampParity } from '../../kv/fresh-stamps.js';
@@ -139,14 +140,7 @@ export class Proposer {
     if (raft.role === 'leader' && !this.#isClosed()) {
       this.#recordClock();
       this.#appendPostponed();
-      this.#appendOwn(own.filter(this.#isSmall), nowTick);
-      const fresh = this.#withoutCopies(this.#early.inOrder(arrivals));
-      this.#appendArrivals(fresh.filter(this.#isSmall));
-      for (const arrival of fresh) if (!this.#isSmall(arrival)) this.#large.arrive(arrival);
-      this.#appendLarge(
-        own.find(batch => !this.#isSmall(batch)),
-        nowTick,
-      );
+      this.#appendBatches(own, this.#withoutCopies(this.#early.inOrder(arrivals)), nowTick);
       return;
     }
     for (const arrival of arrivals) this.#refuse(arrival);
@@ -252,6 +246,34 @@ export class Proposer {
   readonly #isSmall = ({ data }: { readonly data: Uint8Array }): boolean =>
     data.length <= this.#parts.largeBytes;
 
+  /** Appends the small batches at once, and the next part of a large one. */
+  #appendBatches(own: readonly DueBatch[], arrivals: readonly Arrival[], nowTick: number): void {
+    const small: DueBatch[] = [];
+    const queued: DueBatch[] = [];
+    for (const batch of own)
+      (this.#mustQueue(batch, this.#parts.raft.id, queued) ? queued : small).push(batch);
+    this.#appendOwn(small, nowTick);
+    const smallArrivals: Arrival[] = [];
+    for (const arrival of arrivals) {
+      if (this.#mustQueue(arrival, arrival.from)) this.#large.arrive(arrival);
+      else smallArrivals.push(arrival);
+    }
+    this.#appendArrivals(smallArrivals);
+    this.#appendLarge(queued[0], nowTick);
+  }
+
+  /** Whether a batch takes the way of large batches. A small batch does so while a predecessor is on that way. */
+  #mustQueue(batch: DueBatch | Arrival, from: RaftId, ownQueued: readonly DueBatch[] = []): boolean {
+    if (!this.#isSmall(batch)) return true;
+    const { open } = this.#window;
+    return predecessorsOf(batch.data).some(
+      sequence =>
+        ownQueued.some(other => other.sequence === sequence) ||
+        this.#large.has(from, sequence) ||
+        (open?.from === from && readHeader(open.data).sequence === sequence),
+    );
+  }
+
   /** @param own next large batch of this node */
   #appendLarge(own: DueBatch | undefined, nowTick: number): void {
     const { raft } = this.#parts;
@@ -275,10 +297,11 @@ export class Proposer {
     const next = this.#large.take(own);
     if (next === null) return;
     const isOwn = 'own' in next;
-    if (machine.level < PARTS_LEVEL) {
+    const isSmall = this.#isSmall(isOwn ? next.own : next.arrival);
+    if (isSmall || machine.level < PARTS_LEVEL) {
       if (isOwn) this.#appendOwn([next.own], nowTick);
       else this.#appendArrivals([next.arrival]);
-      this.#window.closeUntilApplied();
+      if (!isSmall) this.#window.closeUntilApplied();
       return;
     }
     const { from, data } = isOwn ? { from: raft.id, data: next.own.data } : next.arrival;
