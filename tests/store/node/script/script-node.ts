@@ -129,8 +129,13 @@ export class ScriptNode {
     return this.#request(id => this.driver.submit(id, batch));
   }
 
-  read(command: Command, consistency: ReadConsistency = 'linearizable', database = 0): Request {
-    return this.#request(id => this.driver.read(id, [wordsOf(command)], consistency, database));
+  read(
+    command: Command,
+    consistency: ReadConsistency = 'linearizable',
+    database = 0,
+    predecessor = 0,
+  ): Request {
+    return this.#request(id => this.driver.read(id, [wordsOf(command)], consistency, database, predecessor));
   }
 
   control(request: ControlRequest): Operation {
