@@ -183,6 +183,12 @@ export class StateMachine {
     return earlier(earlier(databases.nextDeadlineMs, sessions.nextDeadlineMs), waiters.nextDeadlineMs);
   }
 
+  /** Whether the last entry has left expired keys or fields behind, because there were too many. */
+  get hasExpiredKeys(): boolean {
+    const { nextDeadlineMs, shared } = this.#state.databases;
+    return nextDeadlineMs !== null && nextDeadlineMs <= shared.nowMs;
+  }
+
   /** Number of blocked clients of all nodes, including those whose result is not released yet. */
   get waiterCount(): number {
     return this.#state.waiters.dispatcher.size;

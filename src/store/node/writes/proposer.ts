@@ -25,6 +25,7 @@ import type { LogClock } from '../clock/log-clock.js';
 import type { Outbox } from '../messages/outbox.js';
 import { AppendedBatches } from './appended-batches.js';
 import { EarlyBatches } from './early-batches.js';
+import { ExpiryBacklog } from './expiry-backlog.js';
 import { type Arrival, LargeBatches } from './large-batches.js';
 import { type OpenBatch, PartWindow, type PartWindowParts } from './part-window.js';
 import type { DueBatch, Proposals } from './proposals.js';
@@ -49,6 +50,7 @@ export interface ProposerParts extends PartWindowParts {
 export class Proposer {
   readonly #parts: ProposerParts;
   #arrivals: Arrival[] = [];
+  readonly #expired: ExpiryBacklog;
   readonly #appended = new AppendedBatches();
   readonly #early = new EarlyBatches(
     ({ from, epoch }, sequence) =>
@@ -77,6 +79,7 @@ export class Proposer {
 
   constructor(parts: ProposerParts) {
     this.#parts = parts;
+    this.#expired = new ExpiryBacklog(parts.raft, parts.machine);
     this.#lastWindow = new PartWindow(parts);
   }
 
@@ -125,6 +128,7 @@ export class Proposer {
   /** Called once per turn: appends all waiting batches to this node's log, sends them to the leader, or leaves them waiting. */
   propose(nowTick: number): void {
     const { raft, proposals, logClock, machine } = this.#parts;
+    this.#expired.work(this.#tickIfOpen);
     const arrivals = this.#arrivals;
     const isIdle = arrivals.length === 0 && proposals.count === 0 && this.#large.count === 0;
     this.#awaitsWork = false;
@@ -171,6 +175,7 @@ export class Proposer {
   /** Whether batches wait that the next turn can append. */
   get hasWork(): boolean {
     const { raft, logClock } = this.#parts;
+    if (this.#expired.hasWork) return true;
     if (this.#awaitsWork) return !this.isWorking;
     if (raft.role !== 'leader' || !this.hasLargeBatches || this.#isHeldBack || !logClock.isKnown)
       return false;
@@ -198,7 +203,6 @@ export class Proposer {
     if (!logClock.isKnown || this.#isClosed()) return;
     this.#recordClock();
     const dueMs = machine.nextExpiryMs();
-    // If very many keys expire at once, each entry removes only some of them.
     if (dueMs !== null && dueMs <= logClock.nowMs && !this.#isUnderWay(this.#stamped)) this.#tick();
   }
 
@@ -224,6 +228,8 @@ export class Proposer {
   #tick(level = this.#parts.machine.level): boolean {
     return this.#append([encodeTimeTick(0, level)]);
   }
+
+  readonly #tickIfOpen = (): boolean => this.#parts.logClock.isKnown && !this.#isClosed() && this.#tick();
 
   /** Records the difference between log time and Unix time in the log if it has changed. */
   #recordClock(): void {
