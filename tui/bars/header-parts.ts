@@ -108,6 +108,7 @@ function raftParts(view: View, status: ClusterStatus): readonly Row[] {
     state.facts.isReadOnly ? [span('read only', 'accent')] : [],
     verdict(view),
     block === null && !standsStill(status) ? [span('writable', 'good')] : [],
+    status.nodes.some(node => node.timerLagMs !== undefined) ? [span('CPU starved', 'warning')] : [],
     ...(isOverview(state)
       ? [
           live(`${compact(status.writesPerSecond + status.readsPerSecond)} op/s`),

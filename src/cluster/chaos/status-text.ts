@@ -75,5 +75,8 @@ export const statusText = (status: ClusterStatus): string => {
     status.links,
     members.map(({ node }) => node),
   );
-  return [headline, ...others, ...lines, ...troubles, ...phases, ...links].join('\n');
+  const starved = members.flatMap(({ node, timerLagMs }) =>
+    timerLagMs === undefined ? [] : [`node ${node}: starved of CPU, timers are up to ${timerLagMs} ms late`],
+  );
+  return [headline, ...others, ...lines, ...troubles, ...starved, ...phases, ...links].join('\n');
 };

@@ -44,6 +44,7 @@ import { type LoopHooks, NodeLoop } from './node-loop.js';
 import type { NodePlace } from './node-place.js';
 import { NodeReporter } from './node-reporter.js';
 import { NodeTrouble } from './node-trouble.js';
+import { TimerLag } from './timer-lag.js';
 
 /**
  * Sets a random hash key. Clients choose their keys, and without a secret hash key they could cause collisions on
@@ -131,6 +132,7 @@ export class NodeHost {
     this.#random = new Random(deriveSeed(spec.seed, starts));
     this.#disk.setFault(spec.diskFault);
     const timing = nodeTiming(spec.config);
+    const timerLag = new TimerLag(spec.config.heartbeatMs, now);
     const hooks: LoopHooks = {
       collect: () => place.links.collect?.(),
       turn: () => this.#turn(),
@@ -139,6 +141,11 @@ export class NodeHost {
       turnDueMs: nowMs => Math.min(this.#driver.turnDueMs, this.#reportDueMs(nowMs)),
       heardAgoMs: () => this.#heardAgoMs(),
       onPaused: () => place.emit({ kind: 'paused' }),
+      starvation: {
+        ticksUntilElection: () => this.#driver.ticksUntilElection,
+        onLostTime: () => this.#driver.missedHeartbeat(),
+        onLate: lateMs => timerLag.add(lateMs),
+      },
     };
     const { tickMs, heartbeatTicks } = timing;
     this.#loop = new NodeLoop(flags, this.#clock.paced, tickMs, heartbeatTicks, hooks, time);
@@ -198,6 +205,7 @@ export class NodeHost {
       engines: this.#engines,
       dataLimit: this.#dataLimit,
       pace: this.#pace,
+      timerLag,
       gateway: () => this.#gateway,
     });
   }

@@ -29,6 +29,16 @@ export interface LoopHooks {
   readonly heardAgoMs: () => number | null;
   /** Called before a paused thread goes to sleep. */
   readonly onPaused: () => void;
+  /** Absent if the node competes with nobody for the processor. */
+  readonly starvation?: StarvationHooks;
+}
+
+interface StarvationHooks {
+  readonly ticksUntilElection: () => number;
+  /** Called before a turn, whenever the time that no tick has counted adds up to the grace period. */
+  readonly onLostTime: () => void;
+  /** Reports how long the node has waited for a tick that was due, on the machine's clock. Its own turns do not count. */
+  readonly onLate: (lateMs: number) => void;
 }
 
 /** How other threads pause and wake the node. */
@@ -54,6 +64,9 @@ export class NodeLoop {
   #turnDueMs = Number.POSITIVE_INFINITY;
   /** Number of ticks that may be counted together, according to the last turn. Any further ticks mean that the node is late. */
   #plannedTicks = 1;
+  #plannedAtMs = 0;
+  /** Time that no tick has counted since the last call of `onLostTime`. */
+  #lostMs = 0;
   /** True if a message from another node has arrived since the last turn. */
   #hasHeard = false;
   #isHeld = false;
@@ -173,19 +186,36 @@ export class NodeLoop {
     this.#hasHeard = false;
     const heardAgoMs = this.#hooks.heardAgoMs();
     if (passed < 1) return;
+    const { starvation } = this.#hooks;
+    const lateMs = nowMs - Math.max(this.#tickDueMs(), this.#plannedAtMs);
+    // After a quiet heartbeat, the node sleeps longer than planned on purpose.
+    if (heardAgoMs === null && this.#clock.rate > 0) starvation?.onLate(lateMs / this.#clock.rate);
     const ticks = ticksToTake({
+      untilElection: starvation?.ticksUntilElection() ?? 0,
       passed,
       planned: this.#plannedTicks,
       grace: this.#graceTicks,
       hasHeard,
       sinceLeader: heardAgoMs === null ? null : Math.floor(heardAgoMs / this.#tickMs),
     });
-    this.#nextTickAtMs = Math.max(this.#nextTickAtMs + ticks * this.#tickMs, nowMs);
+    this.#nextTickAtMs += ticks * this.#tickMs;
+    this.#skipTo(nowMs);
     if (ticks > 0) this.#hooks.tick(ticks);
+    if (this.#lostMs < this.#graceTicks * this.#tickMs) return;
+    this.#lostMs = 0;
+    starvation?.onLostTime();
+  }
+
+  /** Postpones the next tick, so that the time until `atMs` does not count. */
+  #skipTo(atMs: number): void {
+    if (atMs <= this.#nextTickAtMs) return;
+    this.#lostMs += atMs - this.#nextTickAtMs;
+    this.#nextTickAtMs = atMs;
   }
 
   #plan(): void {
     const nowMs = this.#clock.monotonicMs();
+    this.#plannedAtMs = nowMs;
     this.#forgetBusyTicks(nowMs);
     this.#plannedTicks = Math.max(1, this.#hooks.quietTicks());
     this.#turnDueMs = this.#hooks.turnDueMs(nowMs);
@@ -199,7 +229,7 @@ export class NodeLoop {
   #forgetBusyTicks(nowMs: number): void {
     const behindMs = nowMs - this.#nextTickAtMs;
     const busyTicks = Math.floor(behindMs / this.#tickMs) - this.#graceTicks;
-    if (busyTicks > 0) this.#nextTickAtMs += busyTicks * this.#tickMs;
+    this.#skipTo(this.#nextTickAtMs + busyTicks * this.#tickMs);
   }
 
   /**
@@ -214,8 +244,12 @@ export class NodeLoop {
     if (!isWoken && dueMs < this.#timerDueMs) this.#setTimer();
   }
 
+  #tickDueMs(): number {
+    return this.#nextTickAtMs + (this.#plannedTicks - 1) * this.#tickMs;
+  }
+
   #dueMs(): number {
-    return Math.min(this.#nextTickAtMs + (this.#plannedTicks - 1) * this.#tickMs, this.#turnDueMs);
+    return Math.min(this.#tickDueMs(), this.#turnDueMs);
   }
 
   #setTimer(): void {

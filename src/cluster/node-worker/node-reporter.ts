@@ -22,6 +22,7 @@ import type { NodeDisk } from './node-disk.js';
 import type { NodeGateway } from './node-gateway.js';
 import type { NodePlace } from './node-place.js';
 import type { NodeTrouble } from './node-trouble.js';
+import type { TimerLag } from './timer-lag.js';
 
 /** After this time without activity, the node sends another report, because the last one still shows it as busy. */
 const IDLE_REPORT_MS = 2_000;
@@ -47,6 +48,7 @@ interface ReporterParts {
   readonly dataLimit: DataLimit;
   readonly trouble: NodeTrouble;
   readonly pace: Pace;
+  readonly timerLag: TimerLag;
   /** Returns null until the node's port is open. */
   readonly gateway: () => NodeGateway | null;
   /** Milliseconds of a clock that never goes back. */
@@ -110,10 +112,12 @@ export class NodeReporter {
     this.#reportedDifferent = trouble.hasOtherHash;
     const gateway = this.#parts.gateway();
     const problem = trouble.worst;
+    const timerLagMs = this.#parts.timerLag.lagMs;
     const report: NodeReport = {
       ...this.#measure(),
       ...(gateway !== null && { gateway: gateway.counters() }),
       ...(dataLimit.isReached && { isFull: true }),
+      ...(timerLagMs !== undefined && { timerLagMs }),
       ...(problem !== undefined && { trouble: problem }),
     };
     place.emit({ kind: 'report', report });
@@ -209,7 +213,8 @@ export class NodeReporter {
 
   #currentMark(): string {
     const { writes, reads } = this.#parts.engines;
-    return `${this.#driver.progressMark} ${writes} ${reads} ${this.#clients}`;
+    const isStarved = this.#parts.timerLag.lagMs !== undefined;
+    return `${this.#driver.progressMark} ${writes} ${reads} ${this.#clients} ${isStarved}`;
   }
 
   #takeSyncs(): void {

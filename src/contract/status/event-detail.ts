@@ -53,6 +53,7 @@ type NodeDetail =
   | { readonly code: 'crashed'; readonly error: string | null }
   | { readonly code: 'faulty'; readonly error: string; readonly mayBeEntry: boolean }
   | { readonly code: 'pops-stored'; readonly count: number }
+  | { readonly code: 'starved'; readonly lagMs: number }
   | { readonly code: 'health'; readonly state: string; readonly cause: string }
   | { readonly code: 'gateway-closed' | 'members-not-replaced'; readonly error: string }
   /** `mistake` is the code of the violation. */

@@ -44,6 +44,8 @@ export interface NodeFigures {
   readonly heapBytes: number;
   /** Fraction of the last interval in which the node's thread was busy, from 0 to 1. */
   readonly busy: number;
+  /** Present while the node keeps missing its timers for lack of CPU: the longest of its last delays. */
+  readonly timerLagMs?: number;
   readonly mailboxDepth: number;
   readonly clients: number;
   readonly keys: number;

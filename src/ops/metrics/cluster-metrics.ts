@@ -77,6 +77,11 @@ const NODE_METRICS: readonly NodeMetric[] = [
   ),
   gauge('node_heap_bytes', 'Used heap of the node’s thread', ({ heapBytes }) => heapBytes),
   gauge('node_busy_ratio', 'Share of time the node’s thread was busy', ({ busy }) => busy),
+  gauge(
+    'node_timer_lag_seconds',
+    'Delay of the timers of a node that lacks CPU; otherwise 0',
+    ({ timerLagMs = 0 }) => timerLagMs / 1000,
+  ),
   gauge('node_mailbox_frames', 'Frames waiting for the node', ({ mailboxDepth }) => mailboxDepth),
   gauge('node_clients', 'Connected clients', ({ clients }) => clients),
   gauge('store_keys', 'Keys in the store', ({ keys }) => keys),

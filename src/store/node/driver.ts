@@ -106,9 +106,22 @@ export class NodeDriver {
     return true;
   }
 
-  /** Reports that `count` units of `tickMs` have passed. `count` may exceed 1 only within `quietTicks`. */
+  /** Reports that `count` units of `tickMs` have passed. `count` may exceed 1 only within `quietTicks` or `ticksUntilElection`. */
   tick(count = 1): void {
     this.#parts.inputs.tick(count);
+  }
+
+  /**
+   * Reports that a heartbeat interval has passed without ticks, because the node could not run. Its followers may have counted that time,
+   * so a leader sends heartbeats with the next turn.
+   */
+  missedHeartbeat(): void {
+    if (this.#lifecycle === 'running' && this.role === 'leader') this.#keepAlive.addHeartbeats();
+  }
+
+  /** Number of ticks until the election timeout. 0 for a leader. */
+  get ticksUntilElection(): number {
+    return this.role === 'leader' ? 0 : this.#parts.raft.ticksUntilDue;
   }
 
   /** Number of ticks that the host may report together, because nothing can happen before the last of them. */

@@ -18,6 +18,8 @@ export interface PassedTicks {
   readonly hasHeard: boolean;
   /** Number of ticks since the last sign of the leader that did not wake the node. Null if there was none since the last turn. */
   readonly sinceLeader: number | null;
+  /** Number of ticks until the election timeout of a node that does not lead. */
+  readonly untilElection?: number;
 }
 
 /**
@@ -27,10 +29,20 @@ export interface PassedTicks {
  *    may start an election. A plan within the grace counts completely, because messages are handled before its last tick.
  * 3. If the node is late by more than the grace, its thread or the whole process did not run. The delay does not count, and the planned
  *    ticks count except for the grace.
+ * 4. A node with waiting requests plans single ticks. If it seldom runs, its election timeout would take many times as long. So a turn
+ *    without messages counts up to one grace, as long as another grace stays until the timeout.
  */
-export function ticksToTake({ passed, planned, grace, hasHeard, sinceLeader }: PassedTicks): number {
+export function ticksToTake({
+  passed,
+  planned,
+  grace,
+  hasHeard,
+  sinceLeader,
+  untilElection = 0,
+}: PassedTicks): number {
   const isLate = passed - planned > grace;
   const asPlanned = hasHeard ? Math.max(Math.min(planned, grace), planned - 1) : planned;
   const atMost = isLate ? Math.max(1, planned - grace) : asPlanned;
-  return Math.min(passed, atMost, sinceLeader ?? passed);
+  const inSilence = hasHeard ? 0 : Math.min(grace, untilElection - grace);
+  return Math.min(passed, Math.max(atMost, inSilence), sinceLeader ?? passed);
 }

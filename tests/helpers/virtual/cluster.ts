@@ -17,6 +17,7 @@ import { type ClusterOptions, resolveOptions } from '../../../src/cluster/librar
 import { hostRuntime } from '../../../src/cluster/library/runtime-host.js';
 import { launchInThread } from '../../../src/cluster/node-worker/one-thread/launch-in-thread.js';
 import type { RuntimeApi, RuntimeSpec } from '../../../src/cluster/runtime/runtime-protocol.js';
+import type { LaunchNode } from '../../../src/cluster/supervisor/running-node.js';
 import { sharedProgress } from '../../../src/store/kv/progress.js';
 import { inVirtualTime, resetTime } from './clock.js';
 import { useMemoryNetwork } from './network.js';
@@ -38,7 +39,11 @@ export const GIVEN_SEED = givenSeed();
 const SEED = GIVEN_SEED ?? DEFAULT_SEED;
 
 /** Does what the runtime's thread does, but in this thread. */
-function hostHere(spec: RuntimeSpec, subscriptions: Subscriptions): ConstructorParameters<typeof Cluster>[0] {
+function hostHere(
+  spec: RuntimeSpec,
+  subscriptions: Subscriptions,
+  launchNode: LaunchNode,
+): ConstructorParameters<typeof Cluster>[0] {
   const control = new MessageChannel();
   const status = new MessageChannel();
   status.port1.on('message', message => {
@@ -50,7 +55,7 @@ function hostHere(spec: RuntimeSpec, subscriptions: Subscriptions): ConstructorP
     { spec, secrets: [], controlPort: control.port2, statusPort: status.port2, progress: sharedProgress() },
     clusterControl => createInterpreter(clusterControl),
     () => Promise.reject(new Error('a cluster in virtual time has no control port')),
-    launchInThread(openGateway),
+    launchNode,
   );
   const rpc = new RpcClient<RuntimeApi>(control.port1, 'the runtime', CALL_TIMEOUT_MS);
   let onEnded = (_gone: NodeGone): void => {};
@@ -72,13 +77,14 @@ function hostHere(spec: RuntimeSpec, subscriptions: Subscriptions): ConstructorP
 export async function withVirtualCluster<Result>(
   options: Omit<ClusterOptions, 'dataDirectory' | 'threads'>,
   use: (cluster: Cluster) => Promise<Result>,
+  launchNode = launchInThread(openGateway),
 ): Promise<Result> {
   const random = new Random(SEED);
   Math.random = () => random.unit();
   useMemoryNetwork();
   const spec = resolveOptions({ nodes: 3, seed: SEED, ...options, threads: 'one' });
   const subscriptions = new Subscriptions();
-  const runtime = hostHere(spec, subscriptions);
+  const runtime = hostHere(spec, subscriptions, launchNode);
   const cluster = new Cluster(runtime, subscriptions, null, options.encoding);
   try {
     return await inVirtualTime(async () => {

@@ -67,4 +67,15 @@ test('a plan within the grace counts completely, also if a message has arrived',
   );
 });
 
+test('a silent turn makes up for lost ticks, but never for the last grace before an election', () => {
+  assert.equal(
+    [40, GRACE + 2, GRACE].map(untilElection => take(100, 1, { untilElection })),
+    [GRACE, 2, 1],
+  );
+  assert.is(take(100, 1, { untilElection: 40, hasHeard: true }), 1);
+  // More would shorten the leader's lease.
+  assert.is(take(3, 1, { untilElection: 40 }), 3);
+  assert.is(take(100, 1, { untilElection: 40, sinceLeader: 2 }), 2);
+});
+
 test.run();

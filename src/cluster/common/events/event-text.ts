@@ -119,6 +119,11 @@ const ROWS: { readonly [Code in EventCode]: Row<DetailOf<Code>> } = {
   ],
   'pops-rejected': ['alarm', message],
   recovery: ['restart', detail => `recovery: ${detail.message}`],
+  starved: [
+    'fault',
+    ({ lagMs }) =>
+      `starved of CPU, timers are up to ${lagMs} ms late: free the machine, or raise the heartbeat and election timeouts`,
+  ],
   'trace-lost': ['fault', detail => `runs without a trace: ${detail.message}`],
   'cores-sleep': ['fault', detail => `idle cores sleep: ${detail.message}`],
   'data-limit': ['alarm', message],

@@ -44,6 +44,8 @@ export interface NodeFacts extends Supervised {
 }
 
 const CRASHES: ReadonlySet<EventDetail['code']> = new Set(['killed', 'crashed', 'faulty']);
+/** All nodes of a machine starve together, so the log names only one of them in this time. */
+const STARVED_NOTICE_MS = 60_000;
 
 export class StatusBoard {
   readonly #facts: ClusterFacts;
@@ -56,6 +58,7 @@ export class StatusBoard {
   readonly #failovers = new FailoverLog();
   /** Message totals per host. The totals of this process are stored under the empty name. */
   readonly #routed = new Map<string, { readonly messages: number; readonly dropped: number }>();
+  #starvedNoticeAtMs = Number.NEGATIVE_INFINITY;
   /** Called for each event in this process. */
   onEvent: (event: LoggedEvent) => void = () => {};
   /** Also called for each event in this process. The trace uses this callback. */
@@ -97,6 +100,7 @@ export class StatusBoard {
     if (report.trouble !== last?.trouble && (isDiskProblem(report.trouble) || isDiskProblem(last?.trouble))) {
       this.onTrouble(noticeOf(node, { code: 'health', ...healthOf(report.trouble) }));
     }
+    if (report.timerLagMs !== undefined) this.#noticeStarved(node, report.timerLagMs);
     // Smaller totals mean that the node has restarted, even if this process did not notice its end.
     const before =
       last !== undefined && last.writes <= report.writes && last.reads <= report.reads ? last : null;
@@ -110,6 +114,12 @@ export class StatusBoard {
       dropped: 0,
       writeLatency: report.writeLatency,
     });
+  }
+
+  #noticeStarved(node: number, lagMs: number): void {
+    if (Math.abs(this.#now() - this.#starvedNoticeAtMs) < STARVED_NOTICE_MS) return;
+    this.#starvedNoticeAtMs = this.#now();
+    this.onTrouble(noticeOf(node, { code: 'starved', lagMs }));
   }
 
   /**
@@ -211,6 +221,7 @@ function nodeStatus(facts: NodeFacts, report: NodeReport | null): NodeStatus {
     ...(facts.lastErrorCode === undefined ? {} : { lastErrorCode: facts.lastErrorCode }),
     heapBytes: report?.heapBytes ?? 0,
     busy: facts.state === 'up' ? (report?.busy ?? 0) : 0,
+    ...(facts.state === 'up' && report?.timerLagMs !== undefined && { timerLagMs: report.timerLagMs }),
     mailboxDepth: facts.mailboxDepth + (report?.mailboxDepth ?? 0),
     clients: facts.state === 'up' ? (report?.clients ?? 0) : 0,
     keys: report?.keys ?? 0,

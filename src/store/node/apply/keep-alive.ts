@@ -64,13 +64,20 @@ export class KeepAlive {
 
   #send(): void {
     const { raft, outbox } = this.#parts;
-    const { id: from, term, leader, commitIndex } = raft;
+    const { id: from, term, leader } = raft;
     if (leader === NONE) return;
     if (leader !== from) {
       outbox.add({ type: 'HeartbeatReply', from, to: leader, term, readSequence: 0 });
       return;
     }
     for (const message of raft.takeCatchUp()) outbox.add(message);
+    this.addHeartbeats();
+  }
+
+  /** Leader: queues a heartbeat for each follower. */
+  addHeartbeats(): void {
+    const { raft, outbox } = this.#parts;
+    const { id: from, term, commitIndex } = raft;
     for (const { id: to, match } of raft.status().progress) {
       if (to !== from)
         outbox.add({
