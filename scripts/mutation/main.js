@@ -61,9 +61,9 @@ async function chooseMutants(workspace, { seed, count, area, only }) {
 }
 
 /** Returns the tests that may run with these mutants. A test that fails without a mutant would seem to catch all of them. */
-async function measureTests(workspace) {
+async function measureTests(workspace, area) {
   const tests = [];
-  for (const file of workspace.files.filter(isTest)) {
+  for (const file of workspace.files.filter(each => isTest(each, area))) {
     const coverage = await coverageOf(workspace, file);
     if (coverage === null) print(`left out, because it fails without a mutant: ${file}`);
     else tests.push(coverage);
@@ -82,7 +82,9 @@ function testsFor(mutant, tests) {
 async function resultOf(workspace, mutant, test) {
   const name = `result-${digestOf(mutant.id, test.file, test.digest)}`;
   const limits = { processorMs: 4000 + 4 * test.processorMs, elapsedMs: 20_000 + 5 * test.elapsedMs };
-  const run = () => runTest(workspace, test.file, limits);
+  const runOnce = () => runTest(workspace, test.file, limits);
+  // A test with real threads can also fail because the machine is busy, so a failure must repeat.
+  const run = async () => ((await runOnce()) === 'passed' ? 'passed' : runOnce());
   return recall(name) ?? remember(name, await workspace.withMutant(mutant, run));
 }
 
@@ -125,7 +127,7 @@ installPackage(import.meta.dirname);
 const workspace = new Workspace();
 const mutants = await chooseMutants(workspace, flags);
 print('measuring which code each test executes');
-const tests = await measureTests(workspace);
+const tests = await measureTests(workspace, flags.area);
 const verdicts = [];
 for (const mutant of mutants) {
   const verdict = await judge(workspace, mutant, tests, flags.budgetMs);

@@ -24,15 +24,23 @@ const AREAS = [
     modules: /^src\/cluster\/data\//,
     tests: /^tests\/(cluster\/data\/|e2e\/repair\.|ops\/backup\/rdb-file\.)/,
   },
+  {
+    name: 'threads',
+    modules: /^src\/cluster\/(node-worker|router|supervisor)\//,
+    tests:
+      /^tests\/cluster\/((node-worker|router|supervisor)\/|library\/cluster-threads\.|common\/time\/speed\.)/,
+  },
 ];
 
-/** Modules of these areas that only describe a node, check it, or imitate a disk. */
+/** Modules of these areas that only describe a node, check it, keep its cores awake, or imitate a disk. */
 const GUARD_NO_DATA = [
   /^src\/store\/raft\/status\.js$/,
   /^src\/store\/node\/(status|trace)\/.*\.js$/,
   /^src\/store\/storage\/(explain|inspect|disk\/(faulty|memory|dry-run)-disk)\.js$/,
   /^src\/cluster\/data\/(inspect-data|file-reasons|stored-size)\.js$/,
   /^src\/cluster\/hosts\/(refusal-log|host-report|fault-sync|fault-table|host-clients)\.js$/,
+  /^src\/cluster\/node-worker\/(awake-cores|idle-cores|message-trace|reply-text)\.js$/,
+  /^src\/cluster\/(router\/message-tap|supervisor\/lifecycle-detail)\.js$/,
   /invariants\.js$/,
 ];
 
@@ -52,7 +60,9 @@ export function areaOf(module) {
   return AREAS.find(({ modules }) => modules.test(module));
 }
 
-export function isTest(file) {
+/** @param area leaves out the tests of the other areas */
+export function isTest(file, area) {
   if (!file.endsWith('.test.js') || file.endsWith('.long.test.js')) return false;
-  return [...AREAS.map(({ tests }) => tests), ...SHARED_TESTS].some(pattern => pattern.test(file));
+  const areas = AREAS.filter(({ name }) => name === (area ?? name));
+  return [...areas.map(({ tests }) => tests), ...SHARED_TESTS].some(pattern => pattern.test(file));
 }
