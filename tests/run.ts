@@ -131,7 +131,9 @@ async function main(): Promise<void> {
   if (files.some(file => slow.has(file))) installLibraries();
   const results = await runAll(files);
   recordTimes(root, isAll ? 'long' : 'short', results);
-  for (const { file, processorMs } of isAll ? [] : tooSlowForQuickTier(results, slow)) {
+  // This advice is for maintainers. On a newcomer's slow machine, it would look like a failure.
+  const givesAdvice = !isAll && !['', '0', 'false'].includes(process.env.CI ?? '');
+  for (const { file, processorMs } of givesAdvice ? tooSlowForQuickTier(results, slow) : []) {
     const seconds = (processorMs / 1000).toFixed(1);
     process.stdout.write(
       `too slow for npm test: ${file} used ${seconds} s of processor time (npm run test:tiers moves it)\n`,

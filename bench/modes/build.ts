@@ -51,7 +51,7 @@ export async function benchBuild(flags: BenchFlags): Promise<void> {
     await add('build', await run(path, process.execPath, build), 8);
     appendFileSync(join(path, 'src', 'store', 'raft', 'raft.ts'), '// One more line.\n');
     await add('build after one changed line', await run(path, process.execPath, build), 3);
-    if (!flags.quick) await add('`npm test`', await run(path, 'npm', 'test'), 180);
+    if (!flags.quick) await add('`npm test`', await run(path, 'npm', 'test'), 120);
   } finally {
     remove();
   }

@@ -19,7 +19,7 @@ const HEADER = `# The slow tier: \`npm run test:slow\` runs these files, \`npm t
 # Add a line by hand, or let \`npm run test:tiers\` update this list from the last run.
 `;
 /** Limits of a file in the quick tier. */
-const MAX_PROCESSOR_MS = 3_000;
+const MAX_PROCESSOR_MS = 2_000;
 const MAX_ELAPSED_MS = 10_000;
 /** Times vary between runs. A file is reported, or returns to the quick tier, only if it is this factor away from the limit. */
 const MARGIN = 2;
