@@ -1,13 +1,20 @@
 /**
- * Stand-ins for the neighbours of one part of a node or a host, so that a test can put that part into an exact situation.
+ * Stand-ins for the neighbours of one part of a host, so that a test can put that part into an exact situation.
  *
  * @module
  */
 import type { RaftId } from '../../src/store/raft/types/ids.js';
 import type { ConfState } from '../../src/store/raft/types/snapshot.js';
 
-/** Passes an object that has only the members which the tested part uses. */
-export const stub = <Whole>(members: object): Whole => members as Whole;
+/** Some members of a type, at any depth. A method may take narrower arguments, and may return a marker instead of its result. */
+type PartOf<Whole> = Whole extends (...args: infer Arguments) => unknown
+  ? { method(...args: Arguments): unknown }['method']
+  : Whole extends string | number | boolean | Uint8Array
+    ? Whole
+    : { readonly [Name in keyof Whole]?: PartOf<Whole[Name]> };
+
+/** Passes an object that has only the members which the tested code uses. The compiler checks them against the real type. */
+export const stub = <Whole>(members: NoInfer<PartOf<Whole>>): Whole => members as Whole;
 
 export const id = (number: number): RaftId => number as RaftId;
 

@@ -26,6 +26,7 @@ interface Request {
   readonly node?: number;
   readonly excluded?: readonly number[];
   readonly list?: HostList;
+  readonly leaving?: unknown;
 }
 
 function setUp(list = LIST, level = 9) {
@@ -134,7 +135,7 @@ test('the entry names the nodes of the leaving host at level 8, and all removed 
   const leavingWith = async (list: HostList, level: number) => {
     const { change, requests } = setUp(list, level);
     const next = await change(FORCED);
-    const { leaving, ...request } = stub<{ leaving: unknown }>(requests.at(-1) ?? {});
+    const { leaving, ...request } = requests.at(-1) ?? assert.fail('no request');
     assert.deepEqual(request, { kind: 'hosts', list: next });
     return leaving;
   };

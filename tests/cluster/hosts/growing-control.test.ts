@@ -8,9 +8,12 @@ import { GrowingControl } from '../../../src/cluster/hosts/growing-control.js';
 import { HostClients } from '../../../src/cluster/hosts/host-clients.js';
 import { Roster } from '../../../src/cluster/runtime/roster.js';
 import { namesOf } from '../../../src/store/kv/host-list.js';
+import type { ControlRequest } from '../../../src/store/node/control.js';
 import { Calls, stub } from '../../helpers/stubs.js';
 import { configOf } from './list-fixtures.js';
 import { A, B, C, OtherHost, onMemoryNetwork } from './memory-hosts.js';
+
+const LOCAL_CLIENTS = {};
 
 function setUp({ level = 9, isExpected = false } = {}, more: Partial<ClusterConfig> = {}) {
   const calls = new Calls();
@@ -18,7 +21,7 @@ function setUp({ level = 9, isExpected = false } = {}, more: Partial<ClusterConf
   const roster = new Roster({ config, founders: 1, directory: null, self: null });
   let turn: Promise<unknown> = Promise.resolve();
   const local = {
-    clients: 'local clients',
+    clients: LOCAL_CLIENTS,
     appliedIndex: async () => 5,
     perform: ({ kind }: { kind: string }) => `${kind} here`,
     status: () => 'status',
@@ -42,7 +45,7 @@ function setUp({ level = 9, isExpected = false } = {}, more: Partial<ClusterConf
     leader: () => 0,
     spreadAddresses: () => {},
     connectTo: () => calls.add('connect'),
-    ask: async (_node: number, { list }: { list: { hosts: unknown[] } }) =>
+    ask: async (_node: number, { list }: ControlRequest & { kind: 'hosts' }) =>
       calls.add('hosts', list.hosts.length),
   };
   const control = new GrowingControl({
@@ -61,12 +64,12 @@ test(
   'a single host performs all other actions itself, and opens no port',
   onMemoryNetwork(async ({ listened }) => {
     const { control, calls } = setUp();
-    control.note(stub({ code: 'noted' }), 2);
+    control.note({ code: 'disk-free' }, 2);
     assert.deepEqual(
       [control.perform({ kind: 'kill', node: 0 }), control.status(), control.matrix(), calls.take()],
-      ['kill here', 'status', 'matrix', 'noted 2'],
+      ['kill here', 'status', 'matrix', 'disk-free 2'],
     );
-    assert.deepEqual([await control.appliedIndex(), control.clients], [5, 'local clients']);
+    assert.deepEqual([await control.appliedIndex(), control.clients === LOCAL_CLIENTS], [5, true]);
     assert.deepEqual([control.group, listened], [null, []]);
   }),
 );

@@ -11,7 +11,7 @@ function waiting(founded: object | null = null) {
   const calls = new Calls();
   const cluster = {
     founded,
-    list: { hosts: [] as string[] },
+    list: { hosts: [] as { name: string }[] },
     waitingText: 'waiting for b' as string | null,
     onFounded: (): void => {},
   };
@@ -30,7 +30,7 @@ test('a waiting host tells the reason after 1 s, and then every 10 s if it has o
   inVirtualTime(async () => {
     const { cluster, within } = waiting();
     assert.deepEqual([await within(999), await within(2)], ['', 'say not joined yet: refused']);
-    cluster.list.hosts = ['a', 'b'];
+    cluster.list.hosts = [{ name: 'a' }, { name: 'b' }];
     assert.deepEqual([await within(8_998), await within(2)], ['', 'say waiting for b']);
     cluster.waitingText = null;
     assert.equal(await within(10_000), '');

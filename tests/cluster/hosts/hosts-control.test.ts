@@ -6,6 +6,8 @@ import { HostClients } from '../../../src/cluster/hosts/host-clients.js';
 import { HostsControl } from '../../../src/cluster/hosts/hosts-control.js';
 import { Calls, stub } from '../../helpers/stubs.js';
 
+type AnyAction = Parameters<HostsControl['perform']>[0];
+
 /** The host of each node. Node 3 is removed, and node 4 was on a host that has left. */
 const HOMES = ['a', 'a', 'b', 'c', 'gone'];
 
@@ -52,7 +54,7 @@ function setUp() {
   };
   const control = new HostsControl(stub(local), stub(runtime), stub(group));
   const perform = async (kind: string, fields = {}): Promise<string> => {
-    await control.perform(stub({ kind, ...fields }));
+    await control.perform({ kind, ...fields } as AnyAction);
     return calls.take();
   };
   return { control, group, state, perform };
@@ -110,16 +112,21 @@ test('the applied index is the highest one that any host tells', async () => {
 test('an action without a node runs here, and so do the status, the matrix and notes', () => {
   const calls = new Calls();
   const local = {
-    ...calls.methods('note'),
+    note: ({ code }: { code: string }, node: number) => calls.add('note', code, node),
     perform: () => 'done',
     status: () => 'all',
     matrix: () => 'links',
   };
   const control = new HostsControl(stub(local), stub({}), stub({}));
-  control.note(stub({ toString: () => 'detail' }), 2);
+  control.note({ code: 'disk-free' }, 2);
   assert.deepEqual(
-    [control.perform(stub({ kind: 'pause-all' })), control.status(), control.matrix(), calls.take()],
-    ['done', 'all', 'links', 'note detail 2'],
+    [
+      control.perform({ kind: 'pause-all' as string } as AnyAction),
+      control.status(),
+      control.matrix(),
+      calls.take(),
+    ],
+    ['done', 'all', 'links', 'note disk-free 2'],
   );
   assert.ok(control.clients instanceof HostClients);
 });

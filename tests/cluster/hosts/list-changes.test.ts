@@ -17,7 +17,7 @@ test('the nodes of a leaving host that are down leave first', async () => {
     status: () => ({ leader: 0, nodes: states.map((state, node) => ({ node, state, raft: null })) }),
     leader: () => 0,
     drain: async () => [],
-    ask: async (_leader: number, { kind, node }: { kind: string; node: number }) => calls.add(kind, node),
+    ask: async (_leader: number, { kind, node }: { kind: string; node?: number }) => calls.add(kind, node),
     spreadAddresses: () => {},
   };
   const hosts = [

@@ -27,8 +27,8 @@ function setUp() {
   });
   const taking =
     (verb: string) =>
-    (node: number, { writeLatency }: { writeLatency: Uint32Array }) =>
-      calls.add(verb, node, writeLatency[3]);
+    (node: number, { writeLatency }: { writeLatency: Uint32Array | null }) =>
+      calls.add(verb, node, writeLatency?.[3]);
   const board = stub<StatusBoard>({
     adopt: taking('adopt'),
     report: taking('report'),
@@ -57,8 +57,13 @@ const unreported = (node: number, host: string): NodeFacts => ({
   port: 5000 + node,
 });
 
-const running = (node: number, host: string): NodeFacts =>
-  stub({ ...unreported(node, host), state: 'running', sinceMs: 50, restarts: 2, mailboxDepth: 6 });
+const running = (node: number, host: string): NodeFacts => ({
+  ...unreported(node, host),
+  state: 'up',
+  sinceMs: 50,
+  restarts: 2,
+  mailboxDepth: 6,
+});
 
 /** The node has measured nine writes in bucket 3. */
 const reportOf = (node: number, host: string): Partial<HostReport> => ({
@@ -93,7 +98,10 @@ test('the first report after each connection is adopted, and later ones continue
 
 test('the totals and events of a host reach the board', () => {
   const { receive, totals } = setUp();
-  const events = [stub({ text: 'one', atMs: 10 }), stub({ text: 'two', atMs: 20 })];
+  const events = [
+    { text: 'one', atMs: 10 },
+    { text: 'two', atMs: 20 },
+  ];
   assert.is(receive('b', stub({ events })), 'event one 10; event two 20');
   assert.equal(totals, [[30, 4, 'b']]);
 });

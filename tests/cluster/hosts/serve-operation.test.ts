@@ -4,7 +4,7 @@ import * as assert from 'uvu/assert';
 import { askOperationOf, type Serving, serveOperation } from '../../../src/cluster/hosts/serve-operation.js';
 import { stub } from '../../helpers/stubs.js';
 
-const NEWER_REQUESTS = ['check-removal', 'hand-over', 'check-host-removal', 'hosts'];
+const NEWER_REQUESTS = ['check-removal', 'hand-over', 'check-host-removal', 'hosts'] as const;
 const EVENTS = Array.from({ length: 1_500 }, (_, number) => number);
 
 /** Returns a method whose result is its name and its arguments. */

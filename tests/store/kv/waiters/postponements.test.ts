@@ -5,8 +5,12 @@ import { Priorities } from '../../../../src/store/kv/waiters/priorities.js';
 import type { Wait } from '../../../../src/store/kv/waiters/wait.js';
 import { stub } from '../../../helpers/stubs.js';
 
-const waitOf = (ordinal: number, keys: string, state = 'reserved', database = 0): Wait =>
-  stub({ ordinal, database, keys: keys.split(' '), result: { state } });
+const waitOf = (
+  ordinal: number,
+  keys: string,
+  state: NonNullable<Wait['result']>['state'] = 'reserved',
+  database = 0,
+): Wait => stub({ ordinal, database, keys: keys.split(' '), result: { state } });
 
 function setUp() {
   const priorities = new Priorities();

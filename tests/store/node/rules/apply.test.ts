@@ -1,9 +1,9 @@
 /** Tests how a node applies committed entries: in bounded turns, with fresh stamps, and without late locks. */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { withLeader } from '../script/script.js';
-import { type ScriptNode } from '../script/script-node.js';
-import { statesOf, times, LONG_SCRIPT, longTransaction } from '../script/steps.js';
+import { HEARTBEAT_MS, Script, withLeader } from '../script/script.js';
+import type { ScriptNode } from '../script/script-node.js';
+import { assertAbout, LONG_SCRIPT, longTransaction, statesOf, times } from '../script/steps.js';
 
 /** Commits the requests of a single node together, and pauses the node before it applies them. */
 function committedTogether<Requests>(node: ScriptNode, send: () => Requests): Requests {
@@ -20,7 +20,10 @@ test('a turn applies a limited number of commands, and the next turns need no in
   a.turn();
   assert.ok(Number(a.value('n')) < 50);
   a.resume();
-  assert.equal(writes.flatMap(({ replies }) => replies), times(50, index => index + 1));
+  assert.equal(
+    writes.flatMap(({ replies }) => replies),
+    times(50, index => index + 1),
+  );
 });
 
 test('a long entry takes several turns, and has no reply before its end', () => {
@@ -41,7 +44,12 @@ test('the reply to a lock leaves before the next entry runs, which waits only fo
   assert.is(statesOf(...writes), 'done done');
 });
 
-for (const [ttlMs, delayMs, isGranted] of [[1200, 590, true], [1200, 610, false], [100, 490, true], [100, 510, false]] as const) {
+for (const [ttlMs, delayMs, isGranted] of [
+  [1200, 590, true],
+  [1200, 610, false],
+  [100, 490, true],
+  [100, 510, false],
+] as const) {
   test(`a lock of ${ttlMs} ms is ${isGranted ? 'granted' : 'withheld'} after ${delayMs} ms, and other replies stay`, () => {
     const { script, a } = withLeader({ voters: 1 });
     a.disk.holdSyncs();
@@ -119,6 +127,29 @@ test('a crash of the state machine names the entry and its commands, but none of
   });
   assert.is(a.write('set password secret', 'incr n').state, 'unknown');
   assert.is(a.faults[0]?.message, `entry ${a.driver.lastIndex} (SET, INCR) cannot be applied: a bug`);
+});
+
+test('during a script, a leader sends its first heartbeat early, and then one in each interval', () => {
+  let workedMs = 0;
+  const sentAtMs: number[] = [];
+  const { script, a } = new Script({ voters: 2 });
+  a.restart({
+    host: {
+      // Each look at the clock during the script takes 5 ms.
+      monotonicMs: () => {
+        if (a.machine.isWithinEntry) workedMs += 5;
+        return script.nowMs + workedMs;
+      },
+      flush: () => {
+        if (a.machine.isWithinEntry) sentAtMs.push(workedMs);
+      },
+    },
+  });
+  script.elect(a);
+  a.write(['eval', 'for i = 1, 5e6 do end', '0']);
+  assert.ok(sentAtMs.length >= 3, `${sentAtMs}`);
+  for (const [count, atMs] of sentAtMs.slice(0, 3).entries())
+    assertAbout(atMs, (count + 0.5) * HEARTBEAT_MS, 15);
 });
 
 test.run();

@@ -1,10 +1,10 @@
 /** Tests that a large batch runs once and whole, whatever interrupts its parts. */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { withLeader, HEARTBEAT_MS, ELECTION_MS } from '../script/script.js';
-import { TICK_MS } from '../cluster.js';
-import { statesOf, times, LONG_SCRIPT } from '../script/steps.js';
 import { NEWEST_LEVEL } from '../../../../src/store/kv/level.js';
+import { TICK_MS } from '../cluster.js';
+import { ELECTION_MS, HEARTBEAT_MS, withLeader } from '../script/script.js';
+import { LONG_SCRIPT, statesOf, times } from '../script/steps.js';
 
 const limits = { largeBatchBytes: 200 };
 const TEXT = times(1000, String).join('');
@@ -24,7 +24,10 @@ for (const level of [1, 2, NEWEST_LEVEL]) {
     const { script, a, b, c } = withLeader({ limits, level });
     const writes = script.together(() => [a, a, b, b, c].map(node => node.write(APPEND)));
     assert.equal([statesOf(...writes), a.value('k')], ['done done done done done', TEXT.repeat(5)]);
-    assert.is(a.entries.some(({ data }) => data.length > TEXT.length), level === 1);
+    assert.is(
+      a.entries.some(({ data }) => data.length > TEXT.length),
+      level === 1,
+    );
     const { lastIndex } = a.driver;
     a.receive(c, c.lastSent('Propose'));
     assert.is(a.driver.lastIndex, lastIndex);
@@ -36,7 +39,11 @@ for (const level of [1, 2, NEWEST_LEVEL]) {
 test('own and forwarded large batches take turns', () => {
   const { script, a, b } = withLeader({ limits });
   script.hold({ type: 'AppendEntriesReply' });
-  for (const [node, name] of [[a, 'a'], [b, 'b']] as const) times(5, () => node.write(`set k ${TEXT}`, `append order ${name}`));
+  for (const [node, name] of [
+    [a, 'a'],
+    [b, 'b'],
+  ] as const)
+    times(5, () => node.write(`set k ${TEXT}`, `append order ${name}`));
   script.heal();
   assert.match(String(a.value('order')), 'abab');
 });
@@ -87,6 +94,34 @@ test('large batches behind long work run once each', () => {
   const writes = [a, b, a].map(node => node.write(`append k ${'v'.repeat(250)}`));
   script.heal();
   assert.equal([statesOf(...writes), a.value('k')], ['done done done', 'v'.repeat(750)]);
+});
+
+test('a postponed last part is not lost to the next large batch', () => {
+  const { script, a, b } = withLeader({ limits });
+  script.ended(a.write(`set warm ${TEXT}`));
+  script.hold({ type: 'AppendEntriesReply' });
+  const append = `append k ${'v'.repeat(250)}`;
+  const writes = [
+    a.write(append, LONG_SCRIPT),
+    b.write(append),
+    a.write(append, LONG_SCRIPT),
+    b.write(append),
+  ];
+  script.advance(HEARTBEAT_MS);
+  script.heal();
+  for (const write of writes) assert.is(script.ended(write, HEARTBEAT_MS).state, 'done');
+  assert.is(a.value('k'), 'v'.repeat(1000));
+});
+
+test('the large batches that wait at a leader go on under its successor', () => {
+  const { script, a, b, c } = withLeader({ limits });
+  script.drop({ from: a, type: 'AppendEntries' });
+  const writes = times(3, () => c.write(APPEND));
+  script.elect(b);
+  assert.equal(
+    writes.flatMap(write => script.ended(write).replies),
+    [1, 2, 3].map(count => count * TEXT.length),
+  );
 });
 
 test.run();

@@ -243,4 +243,16 @@ test('no read sees an expired key, and one entry removes it for all readers', ()
   }
 });
 
+test('an observer sees whether a read waits for its confirmation or for the log', () => {
+  const { script, c } = readsInEachState();
+  assert.equal(
+    [1, 2, 3].map(readId => c.driver.observe({ readId }).read),
+    [
+      { state: 'confirmed', index: script.a.driver.lastIndex },
+      { state: 'asked', contexts: [c.lastSent('ReadIndex').context] },
+      null,
+    ],
+  );
+});
+
 test.run();

@@ -13,6 +13,7 @@ import {
   TIMEOUT_MS,
   withLeader,
 } from '../script/script.js';
+import type { ScriptNode } from '../script/script-node.js';
 import { corrupt, lagBehindSnapshot, longTransaction, statesOf, times } from '../script/steps.js';
 
 const limits = { logTailEntries: 1, snapshotChunkBytes: 200 };
@@ -48,6 +49,16 @@ function byHand() {
     bytes: whole.bytes.slice(offset, end),
   });
   return { script, a, c, whole, piece };
+}
+
+/** Returns the newest snapshot of the node as one chunk. */
+function snapshotOf({ storage }: ScriptNode) {
+  const reader = storage.openSnapshot();
+  assert.ok(reader);
+  const { snapshot, dataBytes: totalBytes, dataChecksum: checksum } = reader;
+  const bytes = reader.read(0, totalBytes);
+  reader.close();
+  return { type: 'SnapshotChunk', transfer: 1, snapshot, totalBytes, checksum, offset: 0, bytes } as const;
 }
 
 function assertCatchesUp({ script, a, c }: Script, withinMs = 2 * TIMEOUT_MS): void {
@@ -162,18 +173,7 @@ test('committed entries are applied and answered before a snapshot replaces the 
   entries.end();
   lagBehindSnapshot(script, c);
   c.turn();
-  const reader = a.storage.openSnapshot();
-  assert.ok(reader);
-  const { snapshot, dataBytes: totalBytes, dataChecksum: checksum } = reader;
-  c.receive(a, {
-    type: 'SnapshotChunk',
-    transfer: 1,
-    snapshot,
-    totalBytes,
-    checksum,
-    offset: 0,
-    bytes: reader.read(0, totalBytes),
-  });
+  c.receive(a, snapshotOf(a));
   c.resume();
   assert.equal([statesOf(...writes), c.driver.stateHash], ['done done', a.driver.stateHash]);
 });
@@ -242,7 +242,8 @@ test('a slow transfer has no time limit while it makes progress', () => {
   const { script, a, c } = lagging();
   const startMs = script.nowMs;
   script.drop({
-    where: message => message.type === 'SnapshotChunk' && message.offset > script.nowMs - startMs,
+    where: message =>
+      message.type === 'SnapshotChunk' && message.bytes.length > 0 && message.offset > script.nowMs - startMs,
   });
   assert.ok(script.until(() => c.status.keys === 10) > TIMEOUT_MS);
   assert.is(a.events('snapshot-sent').length, 1);
@@ -329,6 +330,52 @@ test('the log stays for a receiver until it has caught up', () => {
   assertCatchesUp(script);
   script.advance(HEARTBEAT_MS);
   assert.equal([a.status.snapshotsSent, keptEntries()], [1, 1]);
+});
+
+test('only a window of chunks is in flight, and a lost chunk is repaired without a tick', () => {
+  const { script, a, c } = lagging({ limits: { ...limits, snapshotChunksInFlight: 3 } });
+  let count = 0;
+  script.drop({ type: 'SnapshotChunk', where: () => count++ === 1 });
+  const replies = script.hold({ type: 'SnapshotChunkReply' });
+  script.until(() => count > 0);
+  assert.equal(
+    a.sent('SnapshotChunk').map(({ offset }) => offset),
+    [0, 200, 400],
+  );
+  replies.end();
+  assert.is(c.status.keys, 10);
+});
+
+test('a snapshot that a newer one replaces before or after its sync is never installed', () => {
+  for (const isSynced of [false, true]) {
+    const { script, a, c, whole } = byHand();
+    script.ended(a.write('del key0'));
+    a.control({ kind: 'snapshot' });
+    const newer = snapshotOf(a);
+    c.disk.holdSyncs('bulk');
+    c.receive(a, whole);
+    script.together(() => {
+      if (isSynced) c.disk.releaseSyncs();
+      c.receive(a, { ...newer, bytes: newer.bytes.slice(0, 100) });
+    });
+    c.disk.releaseSyncs();
+    c.receive(a, newer);
+    assert.equal(
+      [c.events('snapshot-installed').length, c.events('snapshot-not-installed'), c.status.keys],
+      [1, [], 9],
+    );
+  }
+});
+
+test('the late sync of an own snapshot does not replace an installed one', () => {
+  const { script, a, c, whole } = byHand();
+  c.disk.holdSyncs('bulk');
+  c.control({ kind: 'snapshot' });
+  c.disk.holdNoMoreSyncs();
+  c.receive(a, whole);
+  c.disk.finishSyncs();
+  assert.is(c.status.raft.snapshotIndex, whole.snapshot.index);
+  assertCatchesUp(script);
 });
 
 test.run();

@@ -75,6 +75,11 @@ export class ScriptDisk extends MemoryDisk {
     this.#files.heldUses.add(use);
   }
 
+  /** The syncs that have begun stay held. */
+  holdNoMoreSyncs(): void {
+    this.#files.heldUses.clear();
+  }
+
   /** Ends the syncs that have begun. Later syncs are held again. */
   finishSyncs({ fails = false } = {}): void {
     for (const finish of this.#files.heldSyncs.splice(0)) finish(fails);

@@ -27,7 +27,7 @@ import { Bench, leading } from './bench.js';
 test('storage messages come only from the own threads, and replies only from members', () => {
   const { state } = new Bench();
   const codeFor = (type: Message['type'], from: number) =>
-    codeOf(() => checkOrigin(state, stub({ type, from })));
+    codeOf(() => checkOrigin(state, stub({ type, from: raftId(from) })));
   for (const type of ['StorageAppend', 'StorageAppendReply', 'StorageApply', 'StorageApplyReply'] as const)
     assert.equal(
       [2, APPEND_THREAD, APPLY_THREAD].map(from => codeFor(type, from)),
