@@ -1,12 +1,11 @@
 /** @module Tests on which host an operator's action runs. */
 import * as assert from 'node:assert/strict';
 import { test } from 'uvu';
+import type { AnyAction } from '../../../src/cluster/common/actions/action.js';
 import { ControlError } from '../../../src/cluster/common/rpc/control-error.js';
 import { HostClients } from '../../../src/cluster/hosts/host-clients.js';
 import { HostsControl } from '../../../src/cluster/hosts/hosts-control.js';
 import { Calls, stub } from '../../helpers/stubs.js';
-
-type AnyAction = Parameters<HostsControl['perform']>[0];
 
 /** The host of each node. Node 3 is removed, and node 4 was on a host that has left. */
 const HOMES = ['a', 'a', 'b', 'c', 'gone'];

@@ -3,6 +3,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { HostList } from '../../../../src/store/kv/host-list.js';
 import type { ControlRequest } from '../../../../src/store/node/control.js';
+import { nodeIndex } from '../../../../src/store/node/peer-id.js';
 import { TICK_MS } from '../cluster.js';
 import { ELECTION_MS, HEARTBEAT_MS, TIMEOUT_MS, withLeader } from '../script/script.js';
 import type { ScriptNode } from '../script/script-node.js';
@@ -228,6 +229,37 @@ test('a removal sets its list also for a node that has never joined, but the las
   const list = listWithNodes(1, 0, 'removed');
   assert.match(a.control({ kind: 'remove', node: a.node, force: true, list }).message, 'last voter');
   assert.equal([a.control({ kind: 'remove', node: b.node, list }).state, a.machine.hosts], ['done', list]);
+});
+
+test('a voter that is demoted or retired first becomes a learner, and the request ends with its removal', () => {
+  const node = nodeIndex(2);
+  for (const request of [
+    { kind: 'remove', node, demotes: true },
+    { kind: 'retire', node, incarnation: 0 },
+  ] as const) {
+    const { script, a } = withLeader();
+    assert.is(script.ended(a.control(request)).index, a.driver.lastIndex);
+    assert.equal(
+      a.events('voters').map(({ voters, learners }) => `${voters} / ${learners}`),
+      ['0,1 / 2', '0,1 / '],
+    );
+  }
+});
+
+test('neither the leader nor a voter that the majority needs is retired', () => {
+  const { script, a, b, c } = withLeader();
+  const retire = ({ node }: ScriptNode) => script.ended(a.control({ kind: 'retire', node, incarnation: 0 }));
+  assert.is(retire(a).state, 'refused');
+  c.crash();
+  assert.is(statesOf(retire(b), retire(c)), 'refused done');
+});
+
+test('a node that only stops still counts among the voters', () => {
+  const { script, a, b, d } = withLeader({ voters: 4 });
+  d.crash();
+  const check = ({ node }: ScriptNode, isStop: boolean) =>
+    script.ended(a.control({ kind: 'check-removal', node, isStop }));
+  assert.is(statesOf(check(b, false), check(b, true), check(d, true)), 'done refused done');
 });
 
 test.run();
