@@ -17,6 +17,8 @@ const VIOLATIONS: Readonly<Record<string, string>> = {
   'epoch-is-counter': 'epoch-reused',
   'synced-end-unknown': 'two-histories',
   'witness-unheard': 'two-histories',
+  'voter-discarded': 'no-progress',
+  'removal-without-demotion': 'no-progress',
   'cluster-forgotten': 'founded-twice',
 };
 
@@ -29,7 +31,7 @@ test('hosts join, leave, move and lose their disks, with one history and without
     for (const { kind } of steps) kinds.add(kind);
   }
   const expected =
-    'add damage-disk end found lose-disk move-all readdress remove revert-disk revive-founders sleep upgrade wake';
+    'add cut-removal damage-disk end found harm-cache lose-disk move-all readdress remove return-volume revert-disk revive-founders sleep unmount-all upgrade wake';
   assert.equal([...kinds].sort(), expected.split(' '));
 });
 

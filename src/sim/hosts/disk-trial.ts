@@ -85,7 +85,7 @@ function takeEarlyImage(room: MachineRoom, operator: Operator, victim: Machine):
   return image;
 }
 
-function awaitWrites(room: MachineRoom): void {
+export function awaitWrites(room: MachineRoom): void {
   const count = room.acknowledged.length + WRITES;
   room.until('writes succeed', () => room.acknowledged.length >= count);
 }

@@ -14,12 +14,15 @@ import type { DirectoryFiles } from '../../cluster/data/directory-files.js';
 import { WITNESS_FILE, type WitnessFile } from '../../cluster/data/witness-file.js';
 import { readWholeFile } from '../../store/storage/disk/disk.js';
 import { MemoryDisk } from '../../store/storage/disk/memory-disk.js';
+import { type Meta, MetaFile } from '../../store/storage/meta-file.js';
 import type { DiskImage } from './disk-damage.js';
 
 export class HostDisk implements DirectoryFiles {
   readonly path = 'data';
   /** The content of the file `heard-of-cluster`. */
   heardOf: string | null = null;
+  /** Whether writes of the cluster file fail, as on a full disk. */
+  refusesClusterFile = false;
   /** Called before the files of a node are moved aside. */
   onSetAside: (node: number) => void = () => {};
   readonly witnessFile: WitnessFile = {
@@ -41,7 +44,22 @@ export class HostDisk implements DirectoryFiles {
   }
 
   write(content: ClusterFile): void {
+    if (this.refusesClusterFile) throw new Error('no space left on device');
     this.#clusterFile = encodeClusterFile(content);
+  }
+
+  /** Flips one bit. @param share its place, from 0 to 1 */
+  flipClusterFile(share: number): void {
+    const bytes = new TextEncoder().encode(this.#clusterFile ?? '');
+    const bit = Math.floor(share * 8 * bytes.length);
+    this.#clusterFile = new TextDecoder().decode(
+      bytes.map((byte, at) => (at === bit >> 3 ? byte ^ (1 << (bit % 8)) : byte)),
+    );
+  }
+
+  /** The `meta` files of the nodes. */
+  get owners(): readonly Meta[] {
+    return [...this.#nodes.values()].flatMap(disk => MetaFile.read(disk)?.meta ?? []);
   }
 
   createNode(node: number): void {

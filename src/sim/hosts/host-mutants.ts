@@ -3,10 +3,12 @@
  *
  * @module
  */
+
 import { DiskWitness } from '../../cluster/hosts/disk-witness.js';
 import { EmptyHost } from '../../cluster/hosts/empty-host.js';
 import { HostCluster } from '../../cluster/hosts/host-cluster.js';
 import { hostNamed } from '../../store/kv/host-list.js';
+import { Membership } from '../../store/node/membership/membership.js';
 import { NodeStorage } from '../../store/storage/node-storage.js';
 import { SyncedFile } from '../../store/storage/synced-file.js';
 import type { Mutant } from '../mutants/mutant.js';
@@ -73,6 +75,35 @@ export const HOST_MUTANTS: readonly Mutant[] = [
     breaks: 'A node votes although another host has seen more than its disk has.',
     source: 'version 0.6.0',
     install: patches => patches.method(DiskWitness, 'hear', () => () => {}),
+  },
+  {
+    name: 'voter-discarded',
+    breaks: 'A host moves the files of an intact voter as soon as the list has a newer incarnation.',
+    source: 'version 0.6.0',
+    install: patches =>
+      patches.method(
+        HostCluster,
+        'receiveList',
+        original =>
+          function (list) {
+            original.call(this, list);
+            for (const { node, incarnation } of this.replaced) this.markRetired(node, incarnation);
+          },
+      ),
+  },
+  {
+    name: 'removal-without-demotion',
+    breaks: 'A removed voter stops before a majority has stored the commit of its removal.',
+    source: 'version 0.6.0',
+    install: patches =>
+      patches.method(
+        Membership,
+        'remove',
+        original =>
+          function (node, rollCall, deadlineTick, done, options) {
+            original.call(this, node, rollCall, deadlineTick, done, { ...options, demotes: false });
+          },
+      ),
   },
   {
     name: 'cluster-forgotten',

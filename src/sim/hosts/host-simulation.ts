@@ -9,6 +9,7 @@ import { HOST_LIST_LEVEL } from '../../store/kv/level.js';
 import { pick } from '../random.js';
 import { drawDiskTrial, runDiskTrial } from './disk-trial.js';
 import { HostViolation } from './host-checks.js';
+import { HOST_TRIALS } from './host-trials.js';
 import { type Machine, MachineRoom } from './machine-room.js';
 import { Operator } from './operator.js';
 
@@ -69,6 +70,10 @@ class Story {
       this.#wake();
     }
     this.#damageDisk();
+    const { room } = this;
+    const [kind, trial] = pick(room.random, Object.entries(HOST_TRIALS));
+    const victim = pick(room.random, operator.members);
+    this.#step(kind, victim, () => trial({ room, operator, victim }));
     this.#step('end', null, () => this.#checkWrites());
   }
 

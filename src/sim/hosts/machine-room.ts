@@ -29,6 +29,8 @@ export interface Machine {
   address: string;
   config: ClusterConfig;
   join: string | null;
+  /** The files that state that the cluster exists. */
+  statedBy?: readonly string[];
   disk: HostDisk;
   /** Whether the service starts again after a power loss. */
   isEnabled: boolean;
@@ -130,12 +132,12 @@ export class MachineRoom implements HostWorld {
   }
 
   /** @throws HostViolation */
-  until(what: string, isDone: () => boolean): void {
+  until(what: string, isDone: () => boolean, pollMs = POLL_MS): void {
     const endMs = this.queue.nowMs + WITHIN_MS;
     while (!isDone()) {
       if (this.queue.nowMs > endMs)
         throw new HostViolation('no-progress', `not within ${WITHIN_MS / 1000} s: ${what}`);
-      this.run(POLL_MS);
+      this.run(pollMs);
     }
   }
 

@@ -75,8 +75,8 @@ export class Operator {
     this.settle();
   }
 
-  /** The service of the machine stays enabled. */
-  remove(machine: Machine): void {
+  /** The service of the machine stays enabled. @param afterNodes runs between the removal of the nodes and that of the host */
+  remove(machine: Machine, afterNodes = (): void => {}): void {
     const { address } = machine;
     if (machine === this.sleeper) this.sleeper = null;
     this.members = this.members.filter(member => member !== machine);
@@ -89,6 +89,7 @@ export class Operator {
         ({ cluster }) => removalRequest(cluster.baseList, node, false),
       );
     }
+    afterNodes();
     this.#change(
       { remove: address, add: null, force: false },
       list => hostNamed(list, address) === undefined,

@@ -43,6 +43,7 @@ export interface HostStart {
   readonly address: string;
   readonly config: ClusterConfig;
   readonly join: string | null;
+  readonly statedBy?: readonly string[];
   readonly disk: HostDisk;
 }
 
@@ -67,6 +68,7 @@ export class SimulatedHost {
       self: address,
       config,
       isJoining: join !== null,
+      statedBy: start.statedBy,
       say: text => this.said.push(text),
       surroundings: {
         files: disk,
