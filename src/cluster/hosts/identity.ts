@@ -145,6 +145,13 @@ export function refusalOf(
   if (host === own.host)
     return new LinkError('host-claimed', `it says that it is ${host}, which is this host`);
   if (!peers.includes(host)) {
+    if (
+      own.clusterId === '' &&
+      own.hosts === undefined &&
+      clusterId !== '' &&
+      hostIdOf(identity, own.host) !== undefined
+    )
+      return new LinkError('unknown-host', `${own.host} is still starting, and accepts no link yet`);
     const text = comparesServers
       ? `it says that it is ${host}, which is none of the config's servers`
       : own.clusterId === ''
