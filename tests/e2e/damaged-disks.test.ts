@@ -25,7 +25,7 @@ import { ALL, ThreeHosts } from './three-hosts.js';
 const PORT = await freePorts(10);
 const [KEEPER, VICTIM, LAGGARD] = ALL;
 const MIB = 1024 * 1024;
-const WAITS = /does not vote or serve|disk-full|waits? for a (leader to|majority)/;
+const WAITS = /does not vote or serve|disk-full|there was no data|has no data/;
 
 type Cell = Omit<DiskTrial, 'damage'> & { readonly damage: DiskTrial['damage'] | 'full' };
 

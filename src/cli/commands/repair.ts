@@ -31,6 +31,7 @@ export const repairCommand = (): Command =>
       'after',
       '\nA node can be rebuilt only if the undamaged nodes are a majority. In a running cluster, use' +
         '\n`raftkv chaos CONFIG remove NODE` and `raftkv chaos CONFIG add NODE` instead.' +
+        '\nWith several hosts, a running host rebuilds its damaged nodes by itself.' +
         '\nExits with 1 if the node would not start, or if --yes could not rebuild it.',
     )
     .action(run);

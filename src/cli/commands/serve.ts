@@ -200,8 +200,10 @@ const serveConfig = async (config: ClusterConfig, file: string, flags: ServeFlag
     if (endpoints !== null) print(`clients of etcd: ${endpoints}`);
     for (const { node, state, lastError, lastErrorCode } of status.nodes) {
       const isRebuilt = flags.host !== undefined && needsRebuild(lastErrorCode);
-      if (state === 'faulty' && !isRebuilt)
-        log(`node ${node} does not start: ${lastError}; see raftkv repair`);
+      // Outdated files look intact to `repair`.
+      const remedy =
+        lastErrorCode === 'disk-outdated' ? 'remove the node and add it again' : 'see raftkv repair';
+      if (state === 'faulty' && !isRebuilt) log(`node ${node} does not start: ${lastError}; ${remedy}`);
     }
     const announce = (now: ClusterStatus): void => {
       const ready = readyLine(now, now.hosts === undefined ? flags : { ...flags, host }, startedAt);

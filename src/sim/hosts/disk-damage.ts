@@ -63,8 +63,11 @@ function damagedBytes(
 ): Uint8Array {
   const copy = Uint8Array.from(bytes);
   // Zeros and spaces are mostly padding.
-  const used = [...copy.keys()].filter(at => copy[at] !== 0 && copy[at] !== 0x20);
-  const at = used[Math.floor(share * used.length)] ?? 0;
+  const isUsed = (byte: number): boolean => byte !== 0 && byte !== 0x20;
+  // No record begins at an odd offset. A log that ends between two records cannot be detected if all other files are damaged too.
+  const isPlace = (byte: number, at: number): boolean => isUsed(byte) && at % 2 === 1;
+  let left = Math.floor(share * copy.reduce((count, byte, at) => count + Number(isPlace(byte, at)), 0));
+  const at = copy.findIndex((byte, offset) => isPlace(byte, offset) && left-- === 0);
   switch (damage) {
     case 'emptied':
       return new Uint8Array(0);

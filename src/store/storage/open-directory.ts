@@ -183,6 +183,7 @@ function reopenDirectory(
     snapshotIndex: snapshots.snapshot?.index ?? 0,
     segment: Math.max(meta.segment ?? 0, end?.segment ?? 0),
     end,
+    isEndDamaged: end === null && disk.list().includes(SYNCED_FILE),
   };
   const recovered = recoverLog(disk, meta, durable, reports);
   try {

@@ -44,6 +44,8 @@ export interface DurableMarks {
   readonly segment: number;
   /** The log must reach at least this place. Null or absent if unknown. */
   readonly end?: LogEnd | null;
+  /** Set if the record of that place is damaged. No crash does that, so a torn end is damage too. */
+  readonly isEndDamaged?: boolean;
 }
 
 /**
@@ -242,18 +244,18 @@ function demandSyncedEnd(
   header: SegmentHeader,
   scan: ScanResult,
   index: LogIndex,
-  { end }: DurableMarks,
+  { end, isEndDamaged }: DurableMarks,
 ): void {
+  const place = { file: segmentName(header.sequence), offset: scan.end, index: index.last + 1 };
+  if (isEndDamaged === true && scan.outcome === 'torn')
+    throw new StorageError(
+      'log-short',
+      'the log ends within a record, and the file "synced" is damaged too',
+      place,
+    );
   if (end?.segment !== header.sequence || scan.end >= end.offset) return;
-  throw new StorageError(
-    'log-short',
-    `${end.offset - scan.end} synced bytes are missing at the end of the log`,
-    {
-      file: segmentName(header.sequence),
-      offset: scan.end,
-      index: index.last + 1,
-    },
-  );
+  const message = `${end.offset - scan.end} synced bytes are missing at the end of the log`;
+  throw new StorageError('log-short', message, place);
 }
 
 /** Truncates a torn tail and syncs the rest, which may be only in the system's cache. */

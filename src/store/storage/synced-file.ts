@@ -72,9 +72,17 @@ export class SyncedFile {
   #begin(): void {
     const disk = this.#disk;
     const exists = disk.list().includes(SYNCED_FILE);
-    this.#file = exists ? disk.open(SYNCED_FILE, 'log') : disk.create(SYNCED_FILE, 'log');
-    this.#file.write(this.#bytes, 0);
-    this.#file.syncNow();
+    const file = exists ? disk.open(SYNCED_FILE, 'log') : disk.create(SYNCED_FILE, 'log');
+    try {
+      file.write(this.#bytes, 0);
+      file.syncNow();
+    } catch (error) {
+      file.close();
+      // An empty file would look damaged.
+      if (!exists) disk.remove(SYNCED_FILE);
+      throw error;
+    }
+    this.#file = file;
     if (!exists) disk.syncDirectory();
   }
 }

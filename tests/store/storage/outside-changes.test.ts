@@ -55,6 +55,16 @@ test('without the synced file, a cut log opens with a report, and the file is wr
   );
 });
 
+test('a torn end beside a damaged synced file is refused', () => {
+  const { disk, size } = written();
+  disk.open(LOG, 'log').truncate(size - 20);
+  disk.open('synced', 'log').truncate(10);
+  assert.is(
+    codeOf(() => open(disk)),
+    'log-short',
+  );
+});
+
 test('a directory that has lost its log and its meta file does not count as new', () => {
   const { disk } = written();
   for (const name of [LOG, 'meta']) disk.remove(name);
