@@ -65,7 +65,7 @@ export function runDiskTrial(
 
   for (const { member } of victim.server?.nodes.values() ?? []) room.checks.harmed.add(member.id);
   room.stop(victim, trial.end);
-  for (const machine of trial.hasLaggards ? others : []) room.stop(machine);
+  for (const machine of trial.hasLaggards ? others.slice(laggards.length) : []) room.stop(machine);
   const older = RECENTLY_COPIED.includes(trial.file) ? recent : early;
   victim.disk.putImage(damaged(victim.disk.image(), { ...trial, older, share: room.random.unit() }));
 
