@@ -248,7 +248,7 @@ Stored values and clients are not recorded. Their panels keep showing the presen
 
 - \`W\` writes one HTML page that plays the last ten minutes, or the replay. The page needs no network.
 - \`raftkv replay TRACE --html FILE\` makes the same page from a trace, with every message and vote.
-- \`raftkv run SCRIPT --html FILE\` makes the page of a [script](chaos.md#scripts). The first comment of the script becomes the introduction. Each \`say "…"\` becomes a caption. In a script without \`say\`, the comments become the captions.
+- \`raftkv run SCRIPT --html FILE\` makes the page of a [script](chaos-scripts.md). The first comment of the script becomes the introduction. Each \`say "…"\` becomes a caption. In a script without \`say\`, the comments become the captions.
 - \`--cast FILE\` records the terminal for asciinema.
 
 ## Options

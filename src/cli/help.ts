@@ -67,7 +67,7 @@ export const INTRODUCTIONS: Readonly<Record<string, Introduction>> = {
   },
   run: {
     examples: ['examples/leader-kill.chaos', 'examples --simulated --quiet'],
-    common: '--seed --simulated --html --quiet',
+    common: '--seed --simulated --shrink --html --quiet',
   },
   replay: { examples: ['trace.jsonl', 'trace.jsonl --html replay.html'] },
   lab: { examples: ['--open', '--out lab.html', '--seed 12 --open'], common: '--open --out' },

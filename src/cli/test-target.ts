@@ -21,13 +21,15 @@ import { messageOf } from '../base/text/errors.js';
 import { controlsOf } from '../cluster/chaos/harness-controls.js';
 import { AttachedControls } from '../cluster/chaos/remote/attached-controls.js';
 import { holdLease } from '../cluster/chaos/remote/hold-lease.js';
+import { seriesRunnerOf } from '../cluster/chaos/script/series-runner.js';
 import type { ClusterOptions } from '../cluster/library/cluster-options.js';
 import type { ClusterThreads } from '../cluster/library/cluster-threads.js';
-import type { Access, ClusterControls } from '../contract/faults/controls.js';
+import type { Access } from '../contract/faults/controls.js';
 import type { ClusterStatus } from '../contract/status/status.js';
 import { addressOf, configOf } from '../flags/arguments.js';
 import type { ClusterUnderTest } from '../harness/cluster-under-test.js';
 import { setFaults } from '../harness/series/cell-faults.js';
+import type { CellCluster } from '../harness/series/cell-run.js';
 import type { CellSettings } from '../harness/series/cells.js';
 import { isClusterStatus, parseStatus } from './remote/gateway-status.js';
 
@@ -83,7 +85,7 @@ export const openTarget = async (flags: TargetFlags): Promise<OpenTarget> => {
 type StartOptions = Pick<ClusterOptions, 'seed' | 'signal' | 'traceFile' | 'dataDirectory'>;
 
 export interface OwnTarget extends OpenTarget {
-  readonly cluster: ClusterUnderTest & { readonly controls: ClusterControls };
+  readonly cluster: CellCluster;
 }
 
 const loadStart = async (engine: CellSettings['engine'], threads?: ClusterThreads) =>
@@ -114,6 +116,7 @@ export const startCellCluster = async (
       label: `${plainCount(status.nodes.length, 'node')} of its own, ${where}`,
       nodes: addressesOf(status),
       controls: controlsOf(cluster),
+      runScript: seriesRunnerOf(cluster),
       swap: 'ifeq',
       access,
     },

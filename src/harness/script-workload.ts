@@ -8,12 +8,12 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
 import type { Piscina } from 'piscina';
 import type { NodeAddress } from '../base/client/index.js';
 import type { Access } from '../contract/faults/controls.js';
 import type { CheckResult } from './check.js';
 import { checkHistoryFile } from './check-file.js';
+import type { ConnectInThread } from './cluster-under-test.js';
 import {
   type HistoryVerdict,
   linearizableFinding,
@@ -22,25 +22,29 @@ import {
 } from './load/history-verdict.js';
 import { Load } from './load/load.js';
 import type { LoadCounts } from './load/load-counters.js';
-import type { LostWrite } from './lost-writes.js';
+import { findLostWrites, type LostWrite } from './lost-writes.js';
+import { pause } from './pause.js';
 import { openThreadPool } from './thread-pool.js';
 import type { WorkloadName } from './workloads/workloads.js';
 
-/** Checks a history file in a separate thread, for callers that must not block their own. */
+/** Checks a history file in a separate thread, for callers that must not block their own. Virtual time cannot wait for another thread. */
 class HistoryChecker {
   readonly #path: string;
+  readonly #isInThisThread: boolean;
   #pool: Piscina<string, readonly LostWrite[]> | null = null;
 
-  constructor(path: string) {
+  constructor(path: string, isInThisThread: boolean) {
+    this.#isInThisThread = isInThisThread;
     this.#path = path;
   }
 
   /** @throws the same errors as `checkHistoryFile` */
   check(): Promise<CheckResult> {
-    return checkHistoryFile(this.#path, { threads: 1 });
+    return checkHistoryFile(this.#path, { threads: 1, isInThisThread: this.#isInThisThread });
   }
 
-  lostWrites(): Promise<readonly LostWrite[]> {
+  async lostWrites(): Promise<readonly LostWrite[]> {
+    if (this.#isInThisThread) return findLostWrites(this.#path);
     this.#pool ??= openThreadPool({
       filename: new URL('../../workers/check.js', import.meta.url).href,
       maxThreads: 1,
@@ -57,6 +61,8 @@ export interface ScriptWorkloadOptions {
   readonly nodes: readonly NodeAddress[];
   readonly seed: number;
   readonly access: Access;
+  /** Present if the nodes are simulated. */
+  readonly connect?: ConnectInThread;
 }
 
 interface Settings {
@@ -74,12 +80,15 @@ const MAX_CALLS = 2_000_000;
 /** Maximum wait for the first reply after the clients have started. A cluster without a leader does not reply. */
 const FIRST_CALL_MS = 2_000;
 const FIRST_CALL_POLL_MS = 5;
+/** Calls per second of a simulated client without a rate. No processor limits its speed, but each call costs real time. */
+const SIMULATED_CLIENT_RATE = 100;
 const LIMIT_INTERVAL_MS = 1_000;
 
 export class ScriptWorkload {
   readonly history: { readonly path: string; readonly zeroMs: number };
   readonly #folder = mkdtempSync(join(tmpdir(), 'raftkv-workload-'));
   readonly #load: Load;
+  readonly #isSimulated: boolean;
   readonly #used = new Set<WorkloadName>();
   #settings: Settings | null = null;
   #running: Promise<unknown> | null = null;
@@ -87,10 +96,19 @@ export class ScriptWorkload {
   #checks: Promise<unknown> = Promise.resolve();
   #limitTimer: NodeJS.Timeout | null = null;
 
-  constructor({ nodes, seed, access }: ScriptWorkloadOptions) {
+  constructor({ nodes, seed, access, connect }: ScriptWorkloadOptions) {
+    this.#isSimulated = connect !== undefined;
     const path = join(this.#folder, 'history.jsonl');
     writeFileSync(path, '');
-    this.#load = new Load({ nodes, clients: 1, seed, historyPath: path, timeoutMs: TIMEOUT_MS, access });
+    this.#load = new Load({
+      nodes,
+      clients: 1,
+      seed,
+      historyPath: path,
+      timeoutMs: TIMEOUT_MS,
+      access,
+      connect,
+    });
     this.history = { path, zeroMs: this.#load.zeroMs };
   }
 
@@ -106,7 +124,7 @@ export class ScriptWorkload {
     await this.#untilStarted(clients);
     const startedAt = performance.now();
     while (totalOf(this.#load.counts()) === before && performance.now() - startedAt < FIRST_CALL_MS) {
-      await sleep(FIRST_CALL_POLL_MS);
+      await pause(FIRST_CALL_POLL_MS);
     }
   }
 
@@ -117,7 +135,7 @@ export class ScriptWorkload {
       hasEnded = true;
     };
     void this.#running?.then(end, end);
-    while (this.#load.startedClients < clients && !hasEnded) await sleep(FIRST_CALL_POLL_MS);
+    while (this.#load.startedClients < clients && !hasEnded) await pause(FIRST_CALL_POLL_MS);
   }
 
   #begin(settings: Settings): void {
@@ -125,7 +143,8 @@ export class ScriptWorkload {
     const { workloads, clients, rate, readShare, stale = false } = settings;
     for (const name of workloads) this.#used.add(name);
     this.#load.resume();
-    const pace = rate === null ? {} : { rate };
+    const fullSpeed = this.#isSimulated ? { rate: clients * SIMULATED_CLIENT_RATE } : {};
+    const pace = rate === null ? fullSpeed : { rate };
     const name = workloads.length === 1 ? String(workloads[0]) : 'mixed';
     const phase = { name, workloads, clients, readShare, stale, durationMs: LONGEST_MS };
     this.#running = this.#load.run({ ...phase, ...pace });
@@ -143,14 +162,14 @@ export class ScriptWorkload {
   }
 
   checkLinearizable(): Promise<HistoryVerdict> {
-    return this.#paused(async checker => linearizableFinding(await checker.check(), this.#load.counts().ok));
+    return this.#paused(async checker => linearizableFinding(await checker.check(), this.#load.evidence()));
   }
 
   checkNothingLost(): Promise<HistoryVerdict> {
     return this.#paused(async checker => {
       const [unread] = await this.#load.readAll([...this.#used], { maxUnread: 1 });
       if (unread !== undefined) return unreadFinding(unread);
-      return lostWritesFinding(await checker.lostWrites(), this.#load.counts().ok);
+      return lostWritesFinding(await checker.lostWrites(), this.#load.evidence());
     });
   }
 
@@ -167,7 +186,7 @@ export class ScriptWorkload {
     const result = this.#checks.then(async () => {
       const settings = this.#settings;
       await this.#settle();
-      const checker = new HistoryChecker(this.history.path);
+      const checker = new HistoryChecker(this.history.path, this.#isSimulated);
       try {
         return await work(checker);
       } finally {

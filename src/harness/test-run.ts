@@ -102,6 +102,7 @@ export class TestRun {
   readonly #convergeMs: number;
   readonly #backlogs: Backlog[] = [];
   readonly #expectationsBroken: string[] = [];
+  #doubt: string | null = null;
   /** Null if the store does not support faults. */
   readonly #userFaults: UserFaults | null;
   #hasRestoredFaults = false;
@@ -182,6 +183,11 @@ export class TestRun {
     this.#expectationsBroken.push(reason);
   }
 
+  /** Marks the test as undecided, unless something else fails it. */
+  doubt(reason: string): void {
+    this.#doubt ??= reason;
+  }
+
   pause(ms: number): Promise<void> {
     return pause(ms, this.options.signal);
   }
@@ -256,7 +262,9 @@ export class TestRun {
     if (unreadKeys.length > 0)
       reasons.push(`${plainCount(unreadKeys.length, 'key')} could not be read at the end`);
     const doubt =
-      doubtAbout(measurements.ok, measurements.operations) ?? doubtAboutWrites(measurements.byOperation);
+      this.#doubt ??
+      doubtAbout(measurements.ok, measurements.operations) ??
+      doubtAboutWrites(measurements.byOperation);
     const isUndecided = doubt !== null && reasons.length === 0;
     if (doubt !== null) reasons.push(doubt);
     const userFaults = this.#userFaults?.periods ?? [];

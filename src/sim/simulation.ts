@@ -50,6 +50,8 @@ export interface SimulationOptions {
   readonly onCrash?: (node: SimulatedNode) => void;
   /** Called when a node has died or stopped by itself. */
   readonly onEnd?: (node: NodeIndex) => void;
+  /** Called when a node has stopped by itself. Default: the node restarts. */
+  readonly onFault?: (node: NodeIndex, error: Error) => 'restart' | 'stay-down';
 }
 
 /** First id for batches that do not come from the plan's clients. */
@@ -353,6 +355,7 @@ export class Simulation {
         `n${node}: ${error.stack ?? error.message}`,
       );
     }
+    if (this.#options.onFault?.(node, error) === 'stay-down') return;
     this.queue.after(RESTART_AFTER_MS, () => {
       const faulted = this.group.nodes[node];
       if (faulted !== undefined && !this.#dead.has(node)) this.group.restart(faulted);

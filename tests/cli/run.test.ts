@@ -129,6 +129,7 @@ test('--report writes the page and the summary: steps, roles, matrices, load, th
     'isolate follower',
     'expect available within 10s',
     'heal',
+    'wait until keys >= 4',
     'expect linearizable',
     'expect no acknowledged write lost',
   );
@@ -155,7 +156,7 @@ test('--report writes the page and the summary: steps, roles, matrices, load, th
   const summary = JSON.parse(read('reported', 'summary.json'));
   assert.equal(
     summary.steps.map(({ line, ok }: { line: number; ok: boolean }) => [line, ok]),
-    [3, 4, 5, 6, 7, 8, 9].map(line => [line, true]),
+    [3, 4, 5, 6, 7, 8, 9, 10].map(line => [line, true]),
   );
   assert.equal(
     summary.faults.map(({ line, kind }: { line: string; kind: string }) => [line, kind]),
@@ -191,6 +192,36 @@ test('--json prints one object a script, --seed replaces the seed, folders are r
       [false, 77, 1, 1],
     ],
   );
+});
+
+test('a simulated failure is the same with a report and a trace, and so is its shrunk script', () => {
+  const path = scriptOf(
+    'stale.chaos',
+    'nodes 3',
+    'workload register rate 100 reads 0.8 stale',
+    'random isolate every 1s for 2s',
+    'expect linearizable',
+  );
+  const inFolder = (name: string): string => join(space.folder, name);
+  const run = (...words: readonly string[]) =>
+    JSON.parse(raftkv('run', ...words, '--simulated', '--json').stdout);
+  const { shrunk, ...plain } = run(path, '--shrink', inFolder('small.chaos'));
+  assert.equal(run(path, '--report', inFolder('stale'), '--trace', inFolder('trace.jsonl')), plain);
+  assert.match(plain.command, /stale\.chaos'? --seed 1 --simulated$/);
+  const summary = JSON.parse(readFileSync(inFolder('stale/summary.json'), 'utf8'));
+  assert.equal(
+    [
+      summary.verdict,
+      summary.faults.filter(({ line }: { line: string }) => /^isolate \d$/.test(line)).length,
+    ],
+    ['FAIL', 2],
+  );
+  const trace = readFileSync(inFolder('trace.jsonl'), 'utf8');
+  for (const event of ['links', 'message', 'deliver', 'commit', 'verdict'])
+    assert.ok(trace.includes(`"ev":"${event}"`), event);
+  const again = run(shrunk.path);
+  assert.equal([again.verdict, again.failure.command], ['FAIL', 'expect linearizable']);
+  assert.match(raftkv('run', path, '--shrink').stderr, '--shrink needs --simulated');
 });
 
 test('a bad config line is told with its place, and nothing runs', () => {

@@ -154,8 +154,8 @@ test('a node that stays dead does not make a cluster look unavailable, but a dea
   const script = scriptOf(
     'nodes 3',
     'workload register clients 12 rate 20',
-    'wait 3s',
-    'kill $dead',
+    'wait 5s',
+    `kill \${dead}`,
     'wait 5s',
   );
   const [one, two] = cellsOf(`test ${script} --simulated --seed 1 --repeat 1 --vary dead=follower,followers`);
@@ -182,6 +182,7 @@ test('a script that fails, or that measures nothing, is no pass', () => {
   const [failed, empty] = (JSON.parse(stdout).cells as readonly CellResult[]).map(({ runs }) => runs[0]);
   assert.equal([code, failed?.verdict, empty?.verdict], [1, 'FAIL', 'UNDECIDED']);
   assert.match(failed?.reasons[0] ?? '', /^line 2, expect leader/);
+  assert.match(failed?.explanation?.join('\n') ?? '', /kill leader — killed: \d/);
   assert.match(raftkv('test', script).stderr, '$then has no value: pass --vary then=');
 });
 
@@ -196,7 +197,7 @@ test('a failover that the script does not wait for is a lower bound', () => {
 
 test('the pre-vote and the quorum check decide which partial partitions a cluster survives', () => {
   const cells = cellsOf(
-    'test partial-partitions --simulated --seed 1 --repeat 1 --rate 20 --vary shape=quorum-loss --vary pre_vote=yes',
+    'test partial-partitions --simulated --seed 1 --repeat 1 --rate 30 --vary shape=quorum-loss --vary pre_vote=yes',
   );
   assert.equal(
     cells.map(({ unavailableShare }) => Math.round(unavailableShare?.median ?? -1)),

@@ -69,7 +69,7 @@ test('it is judged while it runs, goes on, and ends with the cluster', async () 
   }
   assert.ok(later > callsIn(first.text), `${later} calls`);
   const kept = await done('expect no acknowledged write lost');
-  assert.match(kept.text, /^all \d+ acknowledged calls are present$/);
+  assert.match(kept.text, /^all \d+ acknowledged writes are present$/);
 
   // Two simultaneous checks run one after the other.
   const both = await Promise.all([

@@ -89,6 +89,8 @@ const KEYS = {
 type ConfigKey = keyof typeof KEYS;
 export const CONFIG_KEYS = Object.keys(KEYS) as readonly ConfigKey[];
 
+export const fieldOfKey = (key: ConfigKey): keyof ClusterConfig => KEYS[key].field;
+
 /** Parses the value of one key. Returns the field that it sets. */
 export function readSetting(key: ConfigKey, text: string): Partial<ClusterConfig> | Expected {
   const { field, read } = KEYS[key];

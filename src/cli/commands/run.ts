@@ -6,26 +6,26 @@
 
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { Command } from 'commander';
+import { basename, join } from 'node:path';
+import { Command, Option } from 'commander';
 import { startTimeoutOption } from '../../../tools/challenge/commands/own-node-flags.js';
 import { EXIT_FAILED, InvalidOperation } from '../../base/console/cli-error.js';
 import { print, printJson } from '../../base/console/terminal.js';
 import { plainCount } from '../../base/text/count.js';
-import { excerpt } from '../../base/text/found.js';
-import { outputFileOf, reportFolder } from '../../base/text/output-file.js';
-import { runOnCluster } from '../../cluster/chaos/script/run-on-cluster.js';
-import type { ScriptReport, ScriptStep } from '../../cluster/chaos/script/run-script.js';
-import { needsOf, readScripts, type ScriptFile } from '../../cluster/chaos/script/script-files.js';
+import { outputFile, outputFileOf, reportFolder, writeOutputFile } from '../../base/text/output-file.js';
+import { shellCommand } from '../../base/text/shell.js';
+import { indented, stepText } from '../../cluster/chaos/script/outcome-text.js';
+import { readScripts, type ScriptFile } from '../../cluster/chaos/script/script-files.js';
+import { THREADS } from '../../cluster/common/threads/threads.js';
 import { LOCAL_CONFIG } from '../../cluster/library/cluster-options.js';
 import { writePage } from '../../explain/write-page.js';
 import { configOf, wholeNumber } from '../../flags/arguments.js';
 import { traceFileOf } from '../../flags/trace-output.js';
 import type { ScriptResult } from '../../harness/report/script-page.js';
-import { runObserved } from '../run/observed-run.js';
-import { ScriptTrace } from '../run/script-trace.js';
+import { type FinishedRun, reportOf, runJson, verdictText } from '../run/run-output.js';
+import { runOnNewCluster } from '../run/script-run.js';
+import { type ShrunkScript, shrinkScript } from '../run/shrink-script.js';
 import { writeReports } from '../run/write-reports.js';
-import { loadStart } from '../serve/served-nodes.js';
 
 interface RunFlags {
   readonly seed?: number;
@@ -39,6 +39,8 @@ interface RunFlags {
   readonly report?: string;
   readonly html?: string;
   readonly simulated?: true;
+  readonly threads?: (typeof THREADS)[number];
+  readonly shrink?: string | true;
 }
 
 export const runCommand = (): Command =>
@@ -75,6 +77,17 @@ export const runCommand = (): Command =>
       '--simulated',
       'simulate in virtual time: waiting takes no time, and a seed always gives the same run',
     )
+    .option(
+      '--shrink [file]',
+      'with --simulated: write the smallest script that fails in the same way (default: NAME.shrunk.chaos)',
+      outputFileOf('failure'),
+    )
+    .addOption(
+      new Option(
+        '--threads <how>',
+        'many (default): one thread per node; one: a single thread, which starts faster',
+      ).choices(THREADS),
+    )
     .option('--json', 'print JSON, one object per script')
     .option('--quiet', 'print only the verdicts')
     .action(run);
@@ -87,7 +100,7 @@ const run = async (paths: readonly string[], flags: RunFlags): Promise<void> => 
       '--html works with one script, and not with --trace. For a trace, use `raftkv replay TRACE --html FILE`',
     );
   }
-  if (flags.simulated) checkSimulated(flags);
+  checkSimulated(flags, files);
   const results: ScriptResult[] = [];
   let failures = 0;
   for (const file of files) {
@@ -103,28 +116,28 @@ const run = async (paths: readonly string[], flags: RunFlags): Promise<void> => 
   if (failures > 0) process.exitCode = EXIT_FAILED;
 };
 
-/** Options that need real threads, files or other programs. */
-const REAL_FLAGS = ['node', 'config', 'trace', 'report', 'html', 'startTimeout'] as const;
+/** Options that need real threads or other programs. */
+const REAL_OPTIONS = [
+  ['node', '--node'],
+  ['startTimeout', '--start-timeout'],
+  ['threads', '--threads'],
+] as const;
 
-const checkSimulated = (flags: RunFlags): void => {
-  const real = REAL_FLAGS.find(name => flags[name] !== undefined);
-  if (real !== undefined)
-    throw new InvalidOperation(
-      `--simulated and --${real === 'startTimeout' ? 'start-timeout' : real} cannot be used together`,
-    );
-};
+/** @throws InvalidOperation, or TextError for the file of `--shrink` */
+function checkSimulated(flags: RunFlags, files: readonly ScriptFile[]): void {
+  const [, real] = REAL_OPTIONS.find(([name]) => flags[name] !== undefined) ?? [];
+  if (flags.simulated && real !== undefined)
+    throw new InvalidOperation(`--simulated and ${real} cannot be used together`);
+  if (flags.shrink === undefined) return;
+  if (!flags.simulated)
+    throw new InvalidOperation('--shrink needs --simulated, because only virtual time repeats a run exactly');
+  const targets = new Set(files.map(file => outputFile(shrunkPathOf(file, flags), 'failure')));
+  if (targets.size < files.length)
+    throw new InvalidOperation('--shrink would write several scripts to one file: run them one at a time');
+}
 
-const runInVirtualTime = async (file: ScriptFile, flags: RunFlags): Promise<boolean> => {
-  const { runSimulated } = await import('../../../tools/lab/commands/run-simulated.js');
-  const { path, nodes } = file;
-  const seed = flags.seed ?? file.script.seed ?? 1;
-  const report = await runSimulated(file, seed, step => {
-    if (!flags.json && !flags.quiet) print(stepText(step));
-  });
-  if (flags.json) printJson({ script: path, nodes, seed, simulated: true, ...report });
-  else printVerdict(path, seed, report);
-  return report.ok;
-};
+const shrunkPathOf = ({ path }: ScriptFile, { shrink }: RunFlags): string =>
+  typeof shrink === 'string' ? shrink : `${path === '-' ? 'script' : basename(path, '.chaos')}.shrunk.chaos`;
 
 /** Runs the script and creates the page from a temporary trace. */
 const runWithPage = async (file: ScriptFile, flags: RunFlags, results: ScriptResult[]): Promise<boolean> => {
@@ -143,68 +156,65 @@ const runWithPage = async (file: ScriptFile, flags: RunFlags, results: ScriptRes
 
 /** @param results receives the data for the reports, if reports are written */
 const runFile = async (file: ScriptFile, flags: RunFlags, results: ScriptResult[]): Promise<boolean> => {
-  if (flags.simulated) return runInVirtualTime(file, flags);
-  const { path, script, config, nodes } = file;
-  const seed = flags.seed ?? script.seed ?? Math.floor(Math.random() * 2 ** 32);
-  const startCluster = await loadStart(flags);
-  const trace = flags.trace === undefined ? {} : { traceFile: flags.trace };
-  // A command of a script waits for the one before it, so threads would only wake each other. In one thread, a write takes a third of the time.
-  const cluster = await startCluster({ nodes, seed, config, threads: 'one', ...trace });
-  const said = flags.trace === undefined ? null : new ScriptTrace(flags.trace, file.text);
-  const options = {
-    onBegin: (line: number) => said?.begin(line),
-    seed: flags.seed,
-    flags: (['node', 'nodes', 'config'] as const).flatMap(name =>
-      flags[name] === undefined ? [] : [`--${name}`, String(flags[name])],
-    ),
-    onStep: (step: ScriptStep) => {
+  const simulated = flags.simulated === true;
+  const seed = flags.seed ?? file.script.seed ?? (simulated ? 1 : Math.floor(Math.random() * 2 ** 32));
+  const startedAt = new Date();
+  const keptWithoutReport = flags.json || flags.shrink !== undefined ? 'steps' : undefined;
+  const ran = await runOnNewCluster(file, {
+    ...flags,
+    seed,
+    keeps: flags.report === undefined ? keptWithoutReport : 'report',
+    onStep: step => {
       if (!flags.json && !flags.quiet) print(stepText(step));
     },
-  };
-  try {
-    let report: ScriptReport;
-    if (flags.report === undefined) report = await runOnCluster(cluster, file, options);
-    else {
-      const observed = await runObserved(cluster, file, seed, options);
-      report = observed.report;
-      results.push(observed.result);
-    }
-    said?.end(report);
-    const needs = flags.node === undefined || report.ok ? null : needsOf(file);
-    if (flags.json) printJson({ script: path, nodes, seed, ...report, ...(needs === null ? {} : { needs }) });
-    else printVerdict(path, seed, report, needs);
-    return report.ok;
-  } finally {
-    await cluster.stop();
+  });
+  const finished = { ...ran, file, seed, simulated, startedAt, command: commandOf(file.path, seed, flags) };
+  const report = reportOf(finished);
+  if (report !== null) results.push(report);
+  if (!flags.json) print(verdictText(finished));
+  const shrunk = flags.shrink === undefined ? undefined : await shrink(finished, flags);
+  if (flags.json) printJson({ ...runJson(finished), shrunk });
+  return finished.outcome.ok;
+};
+
+/** Returns the command that repeats a run. */
+function commandOf(path: string, seed: number, flags: RunFlags): string {
+  const options = ([...REAL_OPTIONS, ['nodes', '--nodes'], ['config', '--config']] as const).flatMap(
+    ([name, option]) => (flags[name] === undefined ? [] : [option, String(flags[name])]),
+  );
+  return shellCommand([
+    'raftkv',
+    'run',
+    path,
+    '--seed',
+    String(seed),
+    ...options,
+    ...(flags.simulated ? ['--simulated'] : []),
+  ]);
+}
+
+/** Writes the smallest script for a failure. Returns null if there is none. */
+async function shrink(
+  { file, seed, steps, outcome }: FinishedRun,
+  flags: RunFlags,
+): Promise<(ShrunkScript & { readonly path: string }) | null> {
+  const say = flags.json ? () => {} : print;
+  if (outcome.verdict !== 'FAIL' || outcome.failure === null) {
+    say('nothing to shrink: --shrink needs a line with the verdict FAIL');
+    return null;
   }
-};
-
-/** Maximum number of characters of a command in the output, because a value may have megabytes. */
-const MAX_SHOWN = 400;
-
-const stepText = ({ line, atMs, command, result }: ScriptStep): string => {
-  const mark = result.kind === 'done' ? '✓' : '✗';
-  const [answer = ''] = result.text.split('\n', 1);
-  const time = (atMs / 1000).toFixed(3).padStart(8);
-  const tail = answer === '' ? '' : ` — ${answer}`;
-  return `${mark} ${time} s  line ${String(line).padStart(3)}  ${excerpt(command, MAX_SHOWN)}${tail}`;
-};
-
-const printVerdict = (
-  path: string,
-  seed: number,
-  report: ScriptReport,
-  needs: string | null = null,
-): void => {
-  const { ok, expectations, steps, elapsedMs, failure } = report;
-  const verdict = `${ok ? 'PASS' : needs === null ? 'FAIL' : 'UNDECIDED'} ${path}`;
-  const seconds = (elapsedMs / 1000).toFixed(1);
-  const counts = `${plainCount(steps, 'step')}, ${plainCount(expectations, 'expectation')} held, ${seconds} s, seed ${seed}`;
-  print(`${verdict}: ${counts}`);
-  if (failure !== null)
-    print(`  line ${failure.line}: ${excerpt(failure.command, MAX_SHOWN)}\n  ${failure.result.text}`);
-  if (needs !== null)
-    print(
-      `  The script needs ${excerpt(needs, MAX_SHOWN)}, so a correct Raft program can fail it. \`raftkv challenge raft\` works with any.`,
-    );
-};
+  say('shrinking, for at most two minutes');
+  const shrunk = await shrinkScript(file, seed, steps);
+  if (shrunk === null) {
+    say('found no smaller script: the failure depends on the exact times of this one');
+    return null;
+  }
+  const path = shrunkPathOf(file, flags);
+  const lines = [`# ${commandOf(path, seed, flags)}`, ...shrunk.lines];
+  writeOutputFile(path, `${lines.join('\n')}\n`);
+  say(
+    `wrote ${path} after ${plainCount(shrunk.runs, 'run')}${shrunk.isMinimal ? '' : '; a smaller script may exist'}`,
+  );
+  if (!flags.quiet) say(indented(lines).join('\n'));
+  return { path, ...shrunk };
+}

@@ -75,17 +75,18 @@ type Flags = TestFlags & OwnNodeFlags;
 type Experiment = ExperimentName | { readonly scriptPath: string };
 
 const experimentArgument = (names: readonly ExperimentName[]): Argument =>
-  new Argument('<experiment>', `${names.join(', ')}, or a chaos script, which runs as a series`).argParser(
-    (text): Experiment => {
-      const name = names.find(known => known === text);
-      if (name !== undefined) return name;
-      const scriptPath = seriesScriptPath(text);
-      if (scriptPath !== null) return { scriptPath };
-      throw new InvalidArgumentError(
-        `Allowed choices are ${names.join(', ')}, the file of a chaos script, or a recipe: ${recipeNames().join(', ')}.`,
-      );
-    },
-  );
+  new Argument(
+    '<experiment>',
+    `${names.join(', ')}, a chaos script, which runs as a series, or a recipe: ${recipeNames().join(', ')}`,
+  ).argParser((text): Experiment => {
+    const name = names.find(known => known === text);
+    if (name !== undefined) return name;
+    const scriptPath = seriesScriptPath(text);
+    if (scriptPath !== null) return { scriptPath };
+    throw new InvalidArgumentError(
+      `Allowed choices are ${names.join(', ')}, the file of a chaos script, or a recipe: ${recipeNames().join(', ')}.`,
+    );
+  });
 
 export const testCommand = (): Command =>
   withOptions(

@@ -47,8 +47,8 @@ export const writeReports = (directory: string, results: readonly ScriptResult[]
     return { result, href: `${name}/${PAGE}` };
   });
   const summary = links.map(({ result, href }) => {
-    const { script, ok, seed, expectations, steps, elapsedMs } = result;
-    return { script, ok, seed, expectations, steps: steps.length, elapsedMs, report: href };
+    const { script, ok, verdict, seed, expectations, steps, elapsedMs } = result;
+    return { script, ok, verdict, seed, expectations, steps: steps.length, elapsedMs, report: href };
   });
   write(directory, scriptsPage(links), { ok: results.every(({ ok }) => ok), scripts: summary });
   return join(directory, PAGE);

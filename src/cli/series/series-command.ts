@@ -15,7 +15,12 @@ import type { ExperimentName } from '../../harness/experiments.js';
 import { runMetadataOf } from '../../harness/report/collect-metadata.js';
 import { type CellSettings, cellName } from '../../harness/series/cells.js';
 import type { Parameter } from '../../harness/series/parameters.js';
-import { variedLabels, variedParameters, verdictSentence } from '../../harness/series/presentation.js';
+import {
+  explanationLines,
+  variedLabels,
+  variedParameters,
+  verdictSentence,
+} from '../../harness/series/presentation.js';
 import {
   runSeries,
   type SeriesDescription,
@@ -218,9 +223,11 @@ function show(description: SeriesDescription, result: SeriesResult, flags: TestF
   else print(`${seriesText(description, result, process.stdout.columns || DEFAULT_COLUMNS)}\n\n`);
   if (report !== undefined) writeReport(report, description, result);
   if (flags.json !== true) {
+    const explanation = explanationLines(result);
+    for (const line of explanation) print(line);
     if (report !== undefined) print(`Report: ${join(report, 'report.html')}`);
     print(`${verdict}: ${verdictSentence(result)}`);
-    if (verdict === 'FAIL') print(`again with: ${description.command}`);
+    if (verdict === 'FAIL' || explanation.length > 0) print(`again with: ${description.command}`);
   }
   if (verdict === 'PASS') return;
   const isOnlyInterrupted = verdict === 'INCOMPLETE' && result.end.kind === 'interrupted';

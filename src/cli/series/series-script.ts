@@ -25,6 +25,7 @@ import { print } from '../../cluster/chaos/language/print.js';
 import { startsFault } from '../../cluster/chaos/script/fault-periods.js';
 import {
   type CommandStatement,
+  commandsIn,
   hasCommands,
   parseScript,
   type Script,
@@ -49,7 +50,7 @@ export interface SeriesScript {
 }
 
 const RECIPES = 'examples/series';
-const VARIABLE = /\$([A-Za-z_]\w*)/g;
+const VARIABLE = /\$(?:([A-Za-z_]\w*)|\{([A-Za-z_]\w*)\})/g;
 const VARY_LINE = /^\s*vary\s+(.*)$/i;
 const LET_LINE = /^\s*(?:at\s+\S+\s+)?(?:try\s+)?let\s+(\w+)/i;
 const NODES_LINE = /^\s*nodes\s+(\d+)\s*(#.*)?$/i;
@@ -76,7 +77,7 @@ export function readSeriesScript(path: string): SeriesScript {
   const lines = all.map(line => (VARY_LINE.test(line) ? '' : line));
   const names = lines.flatMap(line => LET_LINE.exec(line)?.[1] ?? []);
   const used = lines.flatMap(line =>
-    Array.from(withoutComment(line).matchAll(VARIABLE), ([, name = '']) => name),
+    Array.from(withoutComment(line).matchAll(VARIABLE), ([, bare, inBraces]) => bare ?? inBraces ?? ''),
   );
   return {
     path,
@@ -92,7 +93,8 @@ function withValues(
   { lines, names }: SeriesScript,
   values: Readonly<Record<string, string>>,
 ): readonly string[] {
-  const replacementOf = (written: string, name: string): string => {
+  const replacementOf = (written: string, bare?: string, inBraces?: string): string => {
+    const name = bare ?? inBraces ?? '';
     const value = Object.hasOwn(values, name) ? values[name] : undefined;
     if (value === undefined) return written;
     return names.includes(value) ? `$${value}` : value;
@@ -123,9 +125,6 @@ function parsed(
   }
 }
 
-const commandsIn = (statements: readonly Statement[]): readonly CommandStatement[] =>
-  statements.flatMap(statement => (statement.kind === 'repeat' ? commandsIn(statement.body) : [statement]));
-
 /** Returns why a series cannot run a command, or null. */
 function refusalOf(action: PlainAction): string | null {
   if (action.kind === 'workload' && action.settings.stale)
@@ -153,10 +152,10 @@ function stepOf(
   const atMs = at ?? 0;
   const refusal = refusalOf(action);
   if (refusal !== null) throw new RefusedOption(`${nameOfFile(path)}: line ${line}: ${refusal}`);
-  if (isDoneBySeries(action)) return { kind: 'sleep', durationMs: 0, atMs };
-  if (action.kind === 'workload') return { kind: 'load', atMs };
+  if (isDoneBySeries(action)) return { kind: 'sleep', durationMs: 0, line, atMs };
+  if (action.kind === 'workload') return { kind: 'load', line, atMs };
   if (action.kind === 'wait' && action.jitterMs === undefined)
-    return { kind: 'sleep', durationMs: action.durationMs, atMs };
+    return { kind: 'sleep', durationMs: action.durationMs, line, atMs };
   const command = print(
     action.kind === 'upload'
       ? { kind: 'matrix', rows: loadMatrix(resolve(dirname(path), fromHome(action.path)), nodes) }
@@ -185,12 +184,8 @@ export function withScript(file: SeriesScript, change: Change, defaultConfig: Cl
   const ofFiles =
     change.matrix?.rows.length ?? (change.config === undefined ? DEFAULT_NODES : nodeCountOf(change.config));
   const nodes = change.nodes ?? (ownNodes === undefined ? ofFiles : Number(ownNodes));
-  const script = parsed(
-    file,
-    lines.map(line => (NODES_LINE.test(line) ? `nodes ${nodes}` : line)),
-    nodes,
-    change.variables,
-  );
+  const sized = lines.map(line => (NODES_LINE.test(line) ? `nodes ${nodes}` : line));
+  const script = parsed(file, sized, nodes, change.variables);
   const actions = commandsIn(script.statements).map(({ action }) => withoutTry(action));
   const [load] = actions.flatMap(action => (action.kind === 'workload' ? [action.settings] : []));
   // A script that adds nodes may use matrices of different sizes.
@@ -208,6 +203,8 @@ export function withScript(file: SeriesScript, change: Change, defaultConfig: Cl
     nodes,
     config: withSettings(script.settings, file.path, change.config ?? defaultConfig),
     script: {
+      path: file.path,
+      text: sized.join('\n'),
       statements: compiled(script.statements),
       workloads: load === undefined ? null : workloadsIn(load.workloads.join(',')),
     },

@@ -91,12 +91,13 @@ class LineInterpreter implements Interpreter {
 
   async #attempt(action: Action): Promise<CommandResult> {
     try {
-      const { text, data } = await this.#run(action);
-      return data === undefined ? { kind: 'done', text } : { kind: 'done', text, data };
+      const { text, data, hasFailed } = await this.#run(action);
+      return { kind: 'done', text, ...(data !== undefined && { data }), ...(hasFailed && { hasFailed }) };
     } catch (error) {
       const code = codeOf(error);
       if (code === null) throw error;
-      return { kind: 'failed', text: (error as Error).message, code };
+      const isUndecided = error instanceof ExpectationFailure && error.isUndecided;
+      return { kind: 'failed', text: (error as Error).message, code, ...(isUndecided && { isUndecided }) };
     }
   }
 

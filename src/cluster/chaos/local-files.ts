@@ -41,7 +41,9 @@ export const withFiles =
       const matrix: Action = { kind: 'matrix', rows: files.readMatrix(inner.path) };
       return await execute(print(action.kind === 'try' ? { kind: 'try', action: matrix } : matrix));
     } catch (error) {
-      return action.kind === 'try' ? { kind: 'done', text: messageOf(error) } : failed(error);
+      return action.kind === 'try'
+        ? { kind: 'done', text: messageOf(error), hasFailed: true }
+        : failed(error);
     }
   };
 

@@ -13,7 +13,8 @@ import type { ClusterStatus } from '../../contract/status/status.js';
 export type CommandResult =
   /** `hasFailed`: the command after `try` failed, and the script continues. */
   | { readonly kind: 'done'; readonly text: string; readonly data?: unknown; readonly hasFailed?: true }
-  | { readonly kind: 'failed'; readonly text: string; readonly code: string }
+  /** `isUndecided`: an expectation has too little evidence, and none against it. */
+  | { readonly kind: 'failed'; readonly text: string; readonly code: string; readonly isUndecided?: true }
   /** `reason` is the text without its heading. */
   | { readonly kind: 'invalid'; readonly text: string; readonly reason?: string };
 

@@ -14,7 +14,7 @@ export interface FaultyLink {
 }
 
 /** Returns all links that are not perfect. */
-export function faultyLinks(router: Router): readonly FaultyLink[] {
+export function faultyLinks(router: Pick<Router, 'size' | 'faults'>): readonly FaultyLink[] {
   const links: FaultyLink[] = [];
   for (let from = 0; from < router.size; from++) {
     for (let to = 0; to < router.size; to++) {

@@ -8,6 +8,8 @@
 export interface FaultPeriod {
   readonly kind: string;
   readonly line: string;
+  /** In a script: the answer to `line`, which names the nodes that it chose. */
+  readonly answer?: string;
   readonly fromMs: number;
   readonly toMs: number;
 }

@@ -5,6 +5,7 @@
  */
 import { plainCount } from '../../base/text/count.js';
 import type { CheckResult } from '../check.js';
+import { doubtAbout, NO_WRITE } from './thin-evidence.js';
 
 export interface HistoryVerdict {
   readonly holds: boolean;
@@ -16,20 +17,30 @@ export interface HistoryVerdict {
 /** Maximum number of lines of a proof, or of lost writes, in a message. */
 const MAX_SHOWN = 12;
 
-const NOTHING_PROVEN: HistoryVerdict = {
-  holds: false,
-  seen: 'no call was acknowledged, so the result proves nothing',
-};
+/** The calls of a workload, without its final reads. */
+export interface Evidence {
+  readonly calls: number;
+  readonly acknowledged: number;
+  readonly writes: number;
+  readonly acknowledgedWrites: number;
+}
 
-export function linearizableFinding(result: CheckResult, acknowledged: number): HistoryVerdict {
+/** A check that has found nothing wrong holds only on enough evidence. */
+function onEvidence(seen: string, evidence: Evidence, needsWrite: boolean): HistoryVerdict {
+  const { acknowledged, calls, acknowledgedWrites } = evidence;
+  const doubt = doubtAbout(acknowledged, calls) ?? (needsWrite && acknowledgedWrites === 0 ? NO_WRITE : null);
+  return { holds: doubt === null, seen: doubt ?? seen };
+}
+
+export function linearizableFinding(result: CheckResult, evidence: Evidence): HistoryVerdict {
   const { verdict, operations, keys, violations, undecidedKeys } = result;
   switch (verdict) {
     case 'linearizable':
-      if (acknowledged === 0) return NOTHING_PROVEN;
-      return {
-        holds: true,
-        seen: `${plainCount(operations, 'call')} on ${plainCount(keys, 'key')} are linearizable`,
-      };
+      return onEvidence(
+        `${plainCount(operations, 'call')} on ${plainCount(keys, 'key')} are linearizable`,
+        evidence,
+        evidence.writes > 0,
+      );
     case 'undecided':
       return { holds: false, seen: `undecided for ${undecidedKeys.slice(0, MAX_SHOWN).join(', ')}` };
     case 'not-linearizable': {
@@ -47,10 +58,14 @@ export const unreadFinding = (key: string): HistoryVerdict => ({
 
 export function lostWritesFinding(
   lost: readonly { readonly text: string }[],
-  acknowledged: number,
+  evidence: Evidence,
 ): HistoryVerdict {
-  if (acknowledged === 0) return NOTHING_PROVEN;
-  if (lost.length === 0) return { holds: true, seen: `all ${acknowledged} acknowledged calls are present` };
+  if (lost.length === 0)
+    return onEvidence(`all ${evidence.acknowledgedWrites} acknowledged writes are present`, evidence, true);
   const shown = lost.slice(0, MAX_SHOWN).map(({ text }) => text);
-  return { holds: false, seen: [`${lost.length} acknowledged writes are lost`, ...shown].join('\n  ') };
+  return {
+    holds: false,
+    isRefuted: true,
+    seen: [`${lost.length} acknowledged writes are lost`, ...shown].join('\n  '),
+  };
 }

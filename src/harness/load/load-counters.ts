@@ -4,6 +4,8 @@
  * @module
  */
 
+import type { Evidence } from './history-verdict.js';
+
 export interface LoadCounts {
   readonly ok: number;
   readonly failed: number;
@@ -13,7 +15,9 @@ export interface LoadCounts {
 const STOP = 0;
 const CELL = { ok: 1, failed: 2, unknown: 3 } as const;
 const STARTED_CLIENTS = 4;
-const CELLS = 5;
+const WRITES = 5;
+const ACKNOWLEDGED_WRITES = 6;
+const CELLS = 7;
 
 export class LoadCounters {
   readonly memory: SharedArrayBuffer;
@@ -26,6 +30,22 @@ export class LoadCounters {
 
   count(outcome: keyof LoadCounts): void {
     Atomics.add(this.#cells, CELL[outcome], 1);
+  }
+
+  /** Call this in addition to `count`. */
+  countWrite(isAcknowledged: boolean): void {
+    Atomics.add(this.#cells, WRITES, 1);
+    if (isAcknowledged) Atomics.add(this.#cells, ACKNOWLEDGED_WRITES, 1);
+  }
+
+  evidence(): Evidence {
+    const { ok, failed, unknown } = this.read();
+    return {
+      calls: ok + failed + unknown,
+      acknowledged: ok,
+      writes: Atomics.load(this.#cells, WRITES),
+      acknowledgedWrites: Atomics.load(this.#cells, ACKNOWLEDGED_WRITES),
+    };
   }
 
   countStartedClient(): void {

@@ -7,6 +7,7 @@ import type { NodeAddress } from '../../base/client/index.js';
 import { LoadRandom } from '../../base/load-random.js';
 import type { Access } from '../../contract/faults/controls.js';
 import type { ConnectInThread } from '../cluster-under-test.js';
+import { READS } from '../history/history.js';
 import { HistoryWriter } from '../history/history-file.js';
 import { type KeyDistribution, KeySpace } from '../workloads/key-space.js';
 import type { Draw, Workload, WorkloadCall } from '../workloads/workload.js';
@@ -101,6 +102,7 @@ function openClient(
       const recorded: RecordedOperation = lateMs > 0 ? { ...operation, late_ms: lateMs } : operation;
       writer.write(recorded);
       counters.count(outcomeOf(operation));
+      if (!READS.has(operation.op)) counters.countWrite(operation.ok === true);
       hasFailed = operation.ok !== true;
     },
   });

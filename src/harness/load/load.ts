@@ -15,6 +15,7 @@ import { listKeysOf } from '../workloads/blocking-queue.js';
 import { type KeyDistribution, KeySpace } from '../workloads/key-space.js';
 import type { Draw, Workload } from '../workloads/workload.js';
 import { WORKLOAD_NAMES, WORKLOADS, type WorkloadName } from '../workloads/workloads.js';
+import type { Evidence } from './history-verdict.js';
 import { LoadCounters, type LoadCounts } from './load-counters.js';
 import { keySpaceOf, type LoadTask, runLoad } from './load-task.js';
 import type { Backlog } from './open-loop.js';
@@ -121,6 +122,10 @@ export class Load {
 
   counts(): LoadCounts {
     return this.#counters.read();
+  }
+
+  evidence(): Evidence {
+    return this.#counters.evidence();
   }
 
   /** Returns the number of clients, in all phases, that have started in their threads. */

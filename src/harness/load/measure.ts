@@ -152,14 +152,14 @@ export function measureHistory(path: string, untilMs: number, options: MeasureOp
 
 type RecordedLine = Pick<
   RecordedOperation,
-  'op' | 'key' | 'ok' | 'phase' | 'error' | 'waited_ms' | 'late_ms'
+  'op' | 'key' | 'ok' | 'node' | 'phase' | 'error' | 'waited_ms' | 'late_ms'
 > & {
   readonly call_ns: number;
   readonly return_ns: number | null;
 };
 
 /** A call with its times on the clock of the history. */
-export interface TimedCall extends Pick<RecordedOperation, 'op' | 'key' | 'phase'> {
+export interface TimedCall extends Pick<RecordedOperation, 'op' | 'key' | 'node' | 'phase'> {
   readonly outcome: OutcomeName;
   readonly error: string | undefined;
   readonly callMs: number;
@@ -174,12 +174,12 @@ export function readCalls(path: string, take: (call: TimedCall) => void): void {
   const onLine = (text: string): void => {
     if (text === '') return;
     const line = JSON.parse(text) as RecordedLine;
-    const { op, key, phase, error, waited_ms: waitedMs = 0, late_ms: lateMs = 0 } = line;
+    const { op, key, node, phase, error, waited_ms: waitedMs = 0, late_ms: lateMs = 0 } = line;
     if (phase === 'final' || phase === WARM_UP_PHASE) return;
     const callMs = line.call_ns / 1e6;
     const returnMs = line.return_ns === null ? callMs + waitedMs : line.return_ns / 1e6;
     const latencyMs = lateMs + returnMs - callMs;
-    take({ op, key, phase, outcome: outcomeName(line.ok), error, callMs, returnMs, latencyMs });
+    take({ op, key, node, phase, outcome: outcomeName(line.ok), error, callMs, returnMs, latencyMs });
   };
   readLines(path, { onLine });
 }

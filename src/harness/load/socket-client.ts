@@ -62,11 +62,13 @@ async function connectTo(
   { timeoutMs, access, stale = false, connect: connectInThread }: SocketClientOptions,
 ): Promise<ClientConnection | null> {
   if (node === undefined) return null;
-  if (connectInThread !== undefined) return connectInThread(node, timeoutMs);
-  let connection: ClientConnection | undefined;
+  let connection: ClientConnection | null = null;
   try {
-    connection = await connect({ ...access, ...node, timeoutMs });
-    if (stale) await connection.command(['READONLY']);
+    connection =
+      connectInThread === undefined
+        ? await connect({ ...access, ...node, timeoutMs })
+        : connectInThread(node, timeoutMs);
+    if (stale) await connection?.command(['READONLY']);
     return connection;
   } catch (error) {
     connection?.close();

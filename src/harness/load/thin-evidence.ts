@@ -20,9 +20,11 @@ export function doubtAbout(acknowledged: number, calls: number): string | null {
   return `only ${acknowledged} of ${calls} calls were acknowledged, too few to judge the store`;
 }
 
+export const NO_WRITE = 'no write was acknowledged, so the test proves nothing about writes';
+
 /** Reads alone cannot show a lost write or a stale value. Returns that doubt if every write has failed, otherwise null. */
 export function doubtAboutWrites(counts: readonly OperationCounts[]): string | null {
   const writes = counts.filter(({ op }) => !READS.has(op));
   if (writes.length === 0 || writes.some(({ ok }) => ok > 0)) return null;
-  return 'no write was acknowledged, so the test proves nothing about writes';
+  return NO_WRITE;
 }

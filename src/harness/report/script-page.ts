@@ -30,6 +30,12 @@ export interface ScriptResult {
   /** The text of the script file. */
   readonly text: string;
   readonly ok: boolean;
+  readonly verdict: 'PASS' | 'FAIL' | 'UNDECIDED';
+  /** What limits the verdict, such as a fault that never hit anything. */
+  readonly notes: readonly string[];
+  /** Unless the script passed: the faults so far, the last events and the table of nodes. */
+  readonly explanation: readonly string[];
+  readonly simulated: boolean;
   readonly nodes: number;
   readonly seed: number;
   readonly elapsedMs: number;
@@ -61,9 +67,8 @@ const failureOf = ({ steps }: ScriptResult): ReportedStep | undefined => steps.f
 
 function leadOf(result: ScriptResult): string {
   const failure = failureOf(result);
-  if (result.ok || failure === undefined) {
-    return purposeOf(result.text) || `All ${result.expectations} expectations held.`;
-  }
+  if (result.ok) return purposeOf(result.text) || `All ${result.expectations} expectations held.`;
+  if (failure === undefined) return result.notes[0] ?? '';
   const [answer = ''] = failure.answer.split('\n', 1);
   const seen = answer.length > MAX_SEEN ? `${answer.slice(0, MAX_SEEN)}…` : answer;
   return `Line ${failure.line}, «${failure.command}»: ${seen}`;
@@ -75,12 +80,14 @@ export function scriptPage(result: ScriptResult): string {
   return framed({
     title: script,
     ok,
+    ...(result.verdict === 'UNDECIDED' && { verdict: result.verdict }),
     lead: leadOf(result),
-    facts: `${plainCount(nodes, 'node')} in memory, seed ${seed}`,
+    facts: `${plainCount(nodes, 'node')} in ${result.simulated ? 'virtual time' : 'memory'}, seed ${seed}`,
     circumstances: result.circumstances,
     tiles: tilesOf(result),
     sections: [
       ...failureSection(result),
+      ...notesSection(result),
       ...timelineSections(over),
       { id: 'steps', title: 'Steps', body: stepsHtml(result) },
       ...(measurements === null
@@ -119,8 +126,13 @@ function failureSection(result: ScriptResult): readonly Section[] {
   const failure = failureOf(result);
   if (result.ok || failure === undefined) return [];
   const { line, command, answer } = failure;
-  const body = `<p>Line ${line}: <code>${escapeHtml(command)}</code></p><pre>${escapeHtml(answer)}</pre>`;
+  const body = `<p>Line ${line}: <code>${escapeHtml(command)}</code></p><pre>${escapeHtml([answer, ...result.explanation].join('\n'))}</pre>`;
   return [{ id: 'verdict', title: 'Verdict', body }];
+}
+
+function notesSection({ notes }: ScriptResult): readonly Section[] {
+  const body = notes.map(note => `<p>${escapeHtml(note)}</p>`).join('');
+  return notes.length === 0 ? [] : [{ id: 'notes', title: 'Notes', body }];
 }
 
 function stepsHtml({ steps }: ScriptResult): string {

@@ -4,21 +4,10 @@
  * @module
  */
 import { READS } from '../history/history.js';
-import { countsForLatency, type Gap, lengthOf, type TimedCall } from '../load/measure.js';
+import { countsForLatency, type Gap } from '../load/measure.js';
 import type { Backlog } from '../load/open-loop.js';
+import { type CallSetting, type MeasuredCall, outagesOf } from './outages.js';
 import { quantileOf, type Sample, sortedByTime } from './samples.js';
-
-/** What the figures need to know about a call. */
-export type MeasuredCall = Pick<TimedCall, 'op' | 'outcome' | 'error' | 'returnMs' | 'latencyMs'>;
-
-export interface CallSetting {
-  /** The measured time. */
-  readonly period: Gap;
-  /** Null unless the load is an open loop. */
-  readonly backlogs: readonly Backlog[] | null;
-  /** A shorter time without an acknowledgement is no outage. */
-  readonly minOutageMs: number;
-}
 
 export interface CallFigures {
   readonly calls: number;
@@ -42,39 +31,6 @@ function waitsOf({ calls, longestWaitMs }: Backlog): readonly Sample[] {
     isLowerBound: true,
     weight: calls / length,
   }));
-}
-
-/**
- * Returns the periods in which calls were due and none was acknowledged. In an open loop, the clients may have nothing to ask for a while.
- * Such idle time counts only between two failures, or after the last one.
- *
- * @param calls sorted by their end
- */
-function outagesOf(
-  calls: readonly MeasuredCall[],
-  { period, backlogs, minOutageMs }: CallSetting,
-): readonly Gap[] {
-  const outages: Gap[] = [];
-  const longestWaitMs = (backlogs ?? []).reduce((longest, one) => Math.max(longest, one.longestWaitMs), 0);
-  // The loop goes back in time. This is the earliest due time of all calls that end later.
-  let dueMs = backlogs === null ? period.fromMs : period.toMs - longestWaitMs;
-  let toMs = period.toMs;
-  let endsWithReply = false;
-  const availableAt = (atMs: number): void => {
-    const outage = { fromMs: Math.max(atMs, dueMs), toMs };
-    if (lengthOf(outage) >= minOutageMs) outages.push(outage);
-    toMs = Math.min(toMs, atMs);
-  };
-  for (const { outcome, returnMs, latencyMs } of calls.toReversed()) {
-    const isFollowedByIdleTime = endsWithReply && returnMs < dueMs;
-    if (outcome === 'ok' || isFollowedByIdleTime) {
-      availableAt(returnMs);
-      endsWithReply = outcome === 'ok';
-    }
-    dueMs = Math.min(dueMs, returnMs - latencyMs);
-  }
-  availableAt(period.fromMs);
-  return outages.reverse();
 }
 
 /** A call that is still open at the end counts for the latency and the errors. Otherwise the slowest calls would be left out. */

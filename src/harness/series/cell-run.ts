@@ -6,6 +6,7 @@
  */
 
 import type { ClusterControls, TestControls } from '../../contract/faults/controls.js';
+import type { ScriptEnd, ScriptRunner } from '../../contract/faults/script-runner.js';
 import type { ClusterUnderTest } from '../cluster-under-test.js';
 import { type ExperimentName, runExperiment } from '../experiments.js';
 import type { LoadThreads } from '../load/load.js';
@@ -14,14 +15,15 @@ import { unsentCalls } from '../load/open-loop.js';
 import { type TestResult, TestRun } from '../test-run.js';
 import type { KeyDistribution } from '../workloads/key-space.js';
 import type { WorkloadName } from '../workloads/workloads.js';
-import { callFiguresOf, type MeasuredCall } from './call-figures.js';
+import { callFiguresOf } from './call-figures.js';
 import { setFaults } from './cell-faults.js';
 import type { CellSettings } from './cells.js';
 import type { Figure } from './figures.js';
 import { MeasuredTime } from './measured-time.js';
+import type { MeasuredCall } from './outages.js';
 import { isSpeedRising } from './rising-speed.js';
 import { medianOf, type Sample, sortedByTime } from './samples.js';
-import { ScriptExperiment } from './script-experiment.js';
+import { ScriptExperiment, type ScriptParts } from './script-experiment.js';
 
 /** What all cells of a series have in common. */
 export interface SeriesLoad {
@@ -79,11 +81,22 @@ export interface RunResult extends Readonly<Record<Figure, number | null>> {
   readonly endsInOutage?: true;
   /** The file with the history, if it was kept. */
   readonly history?: string;
+  /** What limits the verdict of a script, such as a fault that never hit anything. */
+  readonly notes?: readonly string[];
+  /** If a line of a script has failed: the faults so far, the last events and the table of nodes. */
+  readonly explanation?: readonly string[];
 }
 
+export interface CellCluster extends ClusterUnderTest {
+  readonly controls: TestControls;
+  readonly runScript: ScriptRunner;
+}
+
+type MeasuredResult = TestResult & { readonly script?: ScriptEnd };
+
 const CALL_LIMIT_POLL_MS = 2;
-/** A write at a follower waits for this many messages in a row, and for two disk writes at most. */
-const MESSAGES_OF_A_CALL = 4;
+/** A write waits for the disk of the leader and for that of a follower. */
+const DISK_WRITES_OF_A_CALL = 2;
 const TOO_SHORT =
   'the script ends at once after its first fault: add a line such as `wait 5s`, or pass --seconds';
 const CONVERGE_MS = 30_000;
@@ -92,13 +105,13 @@ const CONVERGE_TIMEOUTS = 10;
 
 /** @throws Error if the cluster has no leader or refuses a fault */
 export async function runCell(
-  cluster: ClusterUnderTest & { readonly controls: TestControls },
+  cluster: CellCluster,
   task: RunTask,
   signal: AbortSignal,
   loadThreads?: LoadThreads,
 ): Promise<RunResult> {
   const { settings, load, seed, historyPath } = task;
-  const { controls } = cluster;
+  const { controls, runScript } = cluster;
   const time = new MeasuredTime(controls, () => run.nowMs());
   const run: TestRun = new TestRun(cluster, {
     clients: settings.clients,
@@ -124,7 +137,7 @@ export async function runCell(
       readShare: settings.readShare,
     });
     return resultOf(
-      await runMeasured({ run, controls, time }, task),
+      await runMeasured({ run, controls, time, runScript }, task),
       task,
       time,
       cluster.connect === undefined,
@@ -141,9 +154,9 @@ const workloadsOf = ({ settings, load }: RunTask): readonly WorkloadName[] =>
 const rateOf = ({ settings, load }: RunTask): number | null => settings.rate ?? load.rate;
 
 async function runMeasured(
-  parts: { readonly run: TestRun; readonly controls: ClusterControls; readonly time: MeasuredTime },
+  parts: Pick<ScriptParts, 'run' | 'controls' | 'time' | 'runScript'>,
   task: RunTask,
-): Promise<TestResult> {
+): Promise<MeasuredResult> {
   const { run, controls, time } = parts;
   const { settings, load } = task;
   const { experiment, durationMs } = load;
@@ -152,18 +165,19 @@ async function runMeasured(
     readShare: settings.readShare,
     workloads: workloadsOf(task),
     clientNodes: clientNodesOf(settings, leader),
-    // A client that stayed with a dead node would always have a call due, and so would turn each idle time of the others into an outage.
+    // A client that stayed with a dead node would delay each call that it is given.
     ...(rate === null ? {} : { rate, allMove: true }),
   });
   const leader = await awaitLeader(controls);
   if (experiment === 'script') {
+    if (settings.script === null) throw new Error('the cell has no script');
     const phaseOf = async () => ({
       ...callsAt((await controls.status())?.leader ?? leader),
       name: 'mixed',
       isOpenLoop: true,
     });
     const script = new ScriptExperiment({ ...parts, settings, minDurationMs: durationMs, phaseOf });
-    return script.run(settings.script?.statements ?? []);
+    return script.run(settings.script);
   }
   await setFaults(controls, settings);
   // Each step of these experiments waits for its last reply, so together they take a little longer than planned.
@@ -223,17 +237,19 @@ function verdictOf({ ok, isUndecided }: TestResult): RunVerdict {
   return isUndecided ? 'UNDECIDED' : 'FAIL';
 }
 
-function resultOf(result: TestResult, task: RunTask, time: MeasuredTime, isReal: boolean): RunResult {
+function resultOf(result: MeasuredResult, task: RunTask, time: MeasuredTime, isReal: boolean): RunResult {
   const { period } = time;
-  const { backlogs = [] } = result;
+  const { backlogs = [], script } = result;
   const recorded: MeasuredCall[] = [];
-  readCalls(task.historyPath, ({ op, outcome, error, returnMs, latencyMs }) =>
-    recorded.push({ op, outcome, error, returnMs, latencyMs }),
+  readCalls(task.historyPath, ({ op, node, outcome, error, returnMs, latencyMs }) =>
+    recorded.push({ op, node, outcome, error, returnMs, latencyMs }),
   );
   const { calls, acknowledged, acknowledgedWrites, errors, p50, p99, outages } = callFiguresOf(recorded, {
     period,
     backlogs: rateOf(task) === null ? null : backlogs,
-    minOutageMs: GAP_MS + MESSAGES_OF_A_CALL * time.longestLinkMs + 2 * task.settings.diskWriteMs,
+    clients: task.settings.clients,
+    delayMs: (node, atMs) =>
+      time.routes.delayMs(node, atMs) + DISK_WRITES_OF_A_CALL * task.settings.diskWriteMs,
   });
   const durationMs = lengthOf(period);
   const failovers = time.failovers(result.timeline?.failovers ?? []);
@@ -248,7 +264,7 @@ function resultOf(result: TestResult, task: RunTask, time: MeasuredTime, isReal:
     ['failoverMs', failover?.isLowerBound],
     ['longestOutageMs', isCutOff],
   ];
-  const isTooShort = task.load.experiment === 'script' && durationMs < GAP_MS && verdictOf(result) !== 'FAIL';
+  const isTooShort = script?.failure === null && durationMs < GAP_MS && verdictOf(result) !== 'FAIL';
   // The faults of the other experiments change the speed on purpose.
   const isRising = isReal && task.load.experiment === 'static' && isSpeedRising(recorded, period);
   return {
@@ -271,6 +287,8 @@ function resultOf(result: TestResult, task: RunTask, time: MeasuredTime, isReal:
     failovers,
     lowerBounds: bounded.flatMap(([figure, isLowerBound]) => (isLowerBound === true ? [figure] : [])),
     ...(outages.at(-1)?.toMs === period.toMs && { endsInOutage: true }),
+    ...(script !== undefined && script.notes.length > 0 && { notes: script.notes }),
+    ...(script?.failure && { explanation: script.failure.explanation }),
     ...(isRising && { isSpeedRising: true }),
   };
 }

@@ -8,8 +8,6 @@ import type { WorkloadName } from '../workloads/workloads.js';
 interface CellCommand {
   /** `fault` begins the measured time. `wait` waits for a condition. */
   readonly kind: 'fault' | 'wait' | 'other';
-  /** Line number in the file, starting at 1. */
-  readonly line: number;
   /** The command without `try`. */
   readonly command: string;
   readonly mayFail: boolean;
@@ -22,14 +20,17 @@ type CellAction =
   | { readonly kind: 'sleep'; readonly durationMs: number }
   | { readonly kind: 'load' };
 
-/** A step begins `atMs` after the beginning of its block, or later. */
-export type CellStep = CellAction & { readonly atMs: number };
+/** A step begins `atMs` after the beginning of its block, or later. `line` is its line in the file, starting at 1. */
+export type CellStep = CellAction & { readonly line: number; readonly atMs: number };
 
 export type CellStatement =
   | CellStep
   | { readonly kind: 'repeat'; readonly times: number; readonly body: readonly CellStatement[] };
 
 export interface CellScript {
+  readonly path: string;
+  readonly text: string;
+  /** What each line means for the measurement. */
   readonly statements: readonly CellStatement[];
   /** Null: the workloads of the series. */
   readonly workloads: readonly WorkloadName[] | null;

@@ -4,9 +4,9 @@
  * @module
  */
 import type { ClusterControls } from '../../contract/faults/controls.js';
-import type { ClusterStatus } from '../../contract/status/status.js';
 import type { Gap } from '../load/measure.js';
 import type { FailoverPeriod } from '../observer.js';
+import { Routes } from './routes.js';
 import type { Sample } from './samples.js';
 
 /** The counters of the cluster at one moment. */
@@ -29,7 +29,7 @@ export class MeasuredTime {
   #timer: ReturnType<typeof setTimeout> | undefined;
   /** The moments at which the experiment stopped waiting for the cluster. */
   readonly #gaveUpAtMs: number[] = [];
-  #longestLinkMs = 0;
+  readonly routes = new Routes();
 
   constructor(controls: ClusterControls, nowMs: () => number) {
     this.#controls = controls;
@@ -73,10 +73,10 @@ export class MeasuredTime {
     this.#gaveUpAtMs.push(this.#nowMs());
   }
 
-  /** Call this when the delays of the links may have changed. */
-  noteLinks({ links }: ClusterStatus): void {
-    for (const { from, to, faults } of links)
-      if (from !== to) this.#longestLinkMs = Math.max(this.#longestLinkMs, faults.delayMs + faults.jitterMs);
+  /** Call this when the delays of the links or the leader may have changed. */
+  async noteRoutes(): Promise<void> {
+    const status = await this.#controls.status();
+    if (status !== null) this.routes.note(this.#nowMs(), status);
   }
 
   get period(): Gap {
@@ -89,10 +89,6 @@ export class MeasuredTime {
 
   get elections(): number {
     return Math.max(0, this.#final.term - (this.#first ?? this.#final).term);
-  }
-
-  get longestLinkMs(): number {
-    return this.#longestLinkMs;
   }
 
   /** Returns the times of the failovers that began during the experiment. */
@@ -109,7 +105,7 @@ export class MeasuredTime {
     const atMs = this.#nowMs();
     const status = await this.#controls.status();
     if (status === null) throw new Error('the cluster reports no status');
-    if (this.#first === null) this.noteLinks(status);
+    if (this.#first === null) this.routes.note(atMs, status);
     const between = status.links.filter(({ from, to }) => from !== to);
     return {
       atMs,

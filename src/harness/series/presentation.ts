@@ -124,7 +124,28 @@ export const remarksOn = (result: SeriesResult): readonly string[] => [
   ...outageRemarks(result),
   ...rateRemarks(result),
   ...risingRemarks(result),
+  ...scriptRemarks(result),
 ];
+
+/** Returns each note of the script once, with the number of its runs. */
+function scriptRemarks({ cells }: SeriesResult): readonly string[] {
+  const runs = cells.flatMap(cell => cell.runs);
+  return [...new Set(runs.flatMap(({ notes = [] }) => notes))].map(note => {
+    const affected = runs.filter(({ notes }) => notes?.includes(note));
+    return `In ${affected.length} of ${plainCount(runs.length, 'run')}, ${note}.`;
+  });
+}
+
+/** Explains the first run in which a line of the script has failed. */
+export function explanationLines({ plan, cells }: SeriesResult): readonly string[] {
+  for (const cell of cells) {
+    const run = cell.runs.find(({ explanation }) => explanation !== undefined);
+    if (run?.explanation === undefined) continue;
+    const name = `${cellName(variedLabels(cell, variedParameters(plan.parameters)))} seed ${run.seed}`.trim();
+    return [`The end of the run with ${name}:`, ...run.explanation.map(line => `  ${line}`)];
+  }
+  return [];
+}
 
 /** Returns one line for each run that did not pass. */
 export const problemLines = ({ plan, cells }: SeriesResult): readonly string[] =>

@@ -4,7 +4,7 @@
  * @module
  */
 import { type Gap, lengthOf } from '../load/measure.js';
-import type { MeasuredCall } from './call-figures.js';
+import type { MeasuredCall } from './outages.js';
 
 /** The last third of the time must have this many times the calls of the first. */
 const RISE = 1.3;

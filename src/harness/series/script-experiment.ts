@@ -1,19 +1,21 @@
 /**
- * Runs a chaos script as the experiment of a cell. The load and the measured time begin with the first fault, and end with the script.
+ * Measures a chaos script as the experiment of a cell. The load and the measured time begin with the first fault, and end with the script.
  *
  * @module
  */
-import type { ClusterControls, ControlAnswer } from '../../contract/faults/controls.js';
+import type { ClusterControls } from '../../contract/faults/controls.js';
+import type { ScriptEnd, ScriptRunner } from '../../contract/faults/script-runner.js';
 import type { PhaseOptions } from '../load/load.js';
 import type { TestResult, TestRun } from '../test-run.js';
 import { missingFaultLines, setFaults } from './cell-faults.js';
-import type { CellStatement, CellStep } from './cell-script.js';
+import type { CellScript, CellStatement, CellStep } from './cell-script.js';
 import type { CellSettings } from './cells.js';
 import type { MeasuredTime } from './measured-time.js';
 
 export interface ScriptParts {
   readonly run: TestRun;
   readonly controls: ClusterControls;
+  readonly runScript: ScriptRunner;
   readonly time: MeasuredTime;
   readonly settings: CellSettings;
   /** The measured time lasts at least this long, even if the script ends earlier. */
@@ -34,57 +36,40 @@ export class ScriptExperiment {
     this.#parts = parts;
   }
 
-  async run(statements: readonly CellStatement[]): Promise<TestResult> {
-    const { run, time, minDurationMs } = this.#parts;
-    if (!stepsIn(statements).some(({ kind }) => kind === 'fault')) await this.#measure();
-    const hasPassed = await this.#block(statements);
+  async run(script: CellScript): Promise<TestResult & { readonly script: ScriptEnd }> {
+    const { run, time, minDurationMs, runScript } = this.#parts;
+    const steps = new Map(stepsIn(script.statements).map(step => [step.line, step]));
+    if (![...steps.values()].some(({ kind }) => kind === 'fault')) await this.#measure();
+    const end = await runScript(script, {
+      signal: run.options.signal,
+      sleep: ms => run.pause(ms),
+      before: line => this.#before(steps.get(line)),
+      after: (line, ok) => this.#after(steps.get(line), ok),
+    });
     const restMs = minDurationMs - (run.nowMs() - time.period.fromMs);
-    if (hasPassed && restMs > 0) await run.pause(restMs);
+    if (end.failure?.isUndecided === true) run.doubt(end.failure.reason);
+    else if (end.failure !== null) run.fail(end.failure.reason);
+    else if (restMs > 0) await run.pause(restMs);
     run.load.stop();
     await time.end();
     await this.#load;
-    return run.finish();
+    return { ...(await run.finish()), script: end };
   }
 
-  /** Returns false after a failure. */
-  async #block(statements: readonly CellStatement[]): Promise<boolean> {
-    const { run } = this.#parts;
-    const startMs = run.nowMs();
-    for (const statement of statements) {
-      if (run.options.signal.aborted) return false;
-      if (statement.kind === 'repeat') {
-        for (let turn = 0; turn < statement.times; turn++)
-          if (!(await this.#block(statement.body))) return false;
-        continue;
-      }
-      const earlyMs = startMs + statement.atMs - run.nowMs();
-      if (earlyMs > 0) await run.pause(earlyMs);
-      if (!(await this.#step(statement))) return false;
-    }
-    return true;
+  /** Returns false for a line whose work the series does itself. */
+  async #before(step: CellStep | undefined): Promise<boolean> {
+    if (step?.kind === 'load') await this.#startLoad();
+    if (step?.kind === 'fault') await this.#measure();
+    return step?.kind !== 'sleep' && step?.kind !== 'load';
   }
 
-  async #step(step: CellStep): Promise<boolean> {
-    const { run, controls, time } = this.#parts;
-    if (step.kind === 'sleep') await run.pause(step.durationMs);
-    if (step.kind === 'load') await this.#startLoad();
-    if (step.kind === 'sleep' || step.kind === 'load') return true;
-    if (step.kind === 'fault') await this.#measure();
-    const { ok, text } = await this.#untilAbort(controls.execute(step.command));
-    if (step.changesLinks && time.hasBegun) await this.#addFaultsOfCell();
+  async #after(step: CellStep | undefined, ok: boolean): Promise<void> {
+    if (step === undefined || step.kind === 'sleep' || step.kind === 'load') return;
+    const { time } = this.#parts;
     if (!ok && step.kind === 'wait') time.gaveUp();
-    if (!ok && !step.mayFail) run.fail(`line ${step.line}, ${step.command}: ${text}`);
-    return ok || step.mayFail;
-  }
-
-  /** A command may wait for minutes, but Ctrl-C must not. */
-  #untilAbort(answer: Promise<ControlAnswer>): Promise<ControlAnswer> {
-    const { signal } = this.#parts.run.options;
-    return new Promise((resolve, reject) => {
-      const abort = (): void => resolve({ ok: false, text: 'interrupted' });
-      signal.addEventListener('abort', abort);
-      answer.then(resolve, reject).finally(() => signal.removeEventListener('abort', abort));
-    });
+    if (!time.hasBegun) return;
+    if (step.changesLinks) await this.#addFaultsOfCell();
+    await time.noteRoutes();
   }
 
   /** The faults of the cell begin together with the first fault of the script. */
@@ -106,10 +91,9 @@ export class ScriptExperiment {
 
   /** The loss and the delay of the cell apply to each link on which the script sets none, also after `heal`. */
   async #addFaultsOfCell(): Promise<void> {
-    const { controls, time, settings } = this.#parts;
+    const { controls, settings } = this.#parts;
     const status = await controls.status();
     if (status === null) return;
-    time.noteLinks(status);
     for (const line of missingFaultLines(settings, status.links)) await controls.execute(line);
   }
 }

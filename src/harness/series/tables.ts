@@ -105,7 +105,7 @@ export function seriesTables(result: SeriesResult): readonly SeriesTable[] {
     tableOf(
       'Outages and messages',
       figureColumns('raft'),
-      'An outage is a time in which calls were due and none was acknowledged, if it lasts over 100 ms longer than a call needs on these links.',
+      'An outage is a time without any acknowledgement, in which calls at most of the nodes wait 100 ms longer than their links need.',
     ),
   ];
   if (timers.length > 0) tables.unshift(tableOf('Timers', timers, ''));

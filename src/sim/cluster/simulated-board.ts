@@ -39,6 +39,8 @@ export class SimulatedBoard {
   readonly #troubles = new Map<number, Trouble>();
   readonly #restarts = new Map<number, number>();
   readonly #since = new Map<number, number>();
+  /** The nodes that stay down after an error until somebody revives them. */
+  readonly #faulty = new Set<number>();
   /** The leader and the term of each node after its last turn. */
   readonly #reigns = new Map<number, { readonly leader: number; readonly term: number }>();
 
@@ -77,7 +79,13 @@ export class SimulatedBoard {
     if (leader !== NONE) this.#report(node);
   }
 
+  leftDown(node: number, error: Error): void {
+    this.#faulty.add(node);
+    this.board.event(node, { code: 'faulty', error: error.message, mayBeEntry: false });
+  }
+
   restarted(node: number): void {
+    this.#faulty.delete(node);
     this.#restarts.set(node, (this.#restarts.get(node) ?? 0) + 1);
   }
 
@@ -126,7 +134,7 @@ export class SimulatedBoard {
       node: index,
       host: 'simulated',
       port: 0,
-      state: STATES[life],
+      state: life === 'down' && this.#faulty.has(index) ? 'faulty' : STATES[life],
       sinceMs: this.#since.get(index) ?? trueUnixMs(0),
       restarts: this.#restarts.get(index) ?? 0,
       lastError: null,
@@ -145,7 +153,7 @@ export class SimulatedBoard {
         from,
         to,
         faults: from === to ? PERFECT_LINK : network.faults(from, to),
-        counters: { ...NO_COUNTERS, sent: network.sent(from, to) },
+        counters: { ...NO_COUNTERS, sent: network.sent(from, to), dropped: network.dropped(from, to) },
       })),
     );
   }

@@ -139,7 +139,7 @@ export class SimulatedControl implements ClusterControl {
       if (speed === null || speed === 1) return;
       throw new ControlError(
         'unsupported',
-        'virtual time has no speed of its own: whoever watches chooses one',
+        'virtual time has no speed of its own, so only a real cluster can change its speed',
       );
     },
     step: async ({ until }) => {

@@ -22,7 +22,7 @@ import type { NetworkPlan } from '../plan/plan.js';
 import { exponential, type Random } from '../random.js';
 
 /** A message in transit, for code that displays it. */
-interface Flight {
+export interface Flight {
   readonly from: number;
   readonly to: number;
   readonly message: NodeMessage;
@@ -90,8 +90,11 @@ export class Network {
   #cloggedLinks: Clogged[] = [];
   /** Number of messages by sender and receiver. */
   readonly #sent: number[][] = [];
+  readonly #dropped = new Map<RouterLink, number>();
   /** Called for every message that is sent, including those that are lost. */
   onFlight: ((flight: Flight) => void) | null = null;
+  /** Called when the faults of a single link have changed. */
+  onFaults: (() => void) | null = null;
 
   constructor(
     plan: NetworkPlan,
@@ -188,6 +191,7 @@ export class Network {
     const routerMs = link.faults.delayMs > 0 ? (this.#plan.routerMs ?? 0) : 0;
     const fate = link.decide(kindNumber(message.type), nowMs, this.#random, () => this.#delayMs() + routerMs);
     if (typeof fate === 'string') {
+      this.#dropped.set(link, (this.#dropped.get(link) ?? 0) + 1);
       this.#coverage.add('message-dropped');
       this.#fly(sender, to, message, null);
     } else if (link.faults.clogged) {
@@ -218,6 +222,12 @@ export class Network {
     return this.#sent[from]?.[to] ?? 0;
   }
 
+  /** Returns the number of messages that the faults of a single link have dropped. */
+  dropped(from: number, to: number): number {
+    const link = this.#links.get(keyOf(from, to));
+    return link === undefined ? 0 : (this.#dropped.get(link) ?? 0);
+  }
+
   faults(from: number, to: number): LinkFaults {
     return this.#links.get(keyOf(from, to))?.faults ?? PERFECT_LINK;
   }
@@ -233,6 +243,7 @@ export class Network {
     const changed = this.#links.get(keyOf(from, to)) ?? new RouterLink(DEFAULT_QUEUE_LIMITS, RAFT_LANGUAGE);
     changed.set(faults);
     this.#links.set(keyOf(from, to), changed);
+    this.onFaults?.();
     const held = this.#cloggedLinks;
     this.#cloggedLinks = held.filter(link => this.faults(link.from, link.to).clogged);
     for (const link of held) {

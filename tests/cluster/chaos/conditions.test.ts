@@ -121,6 +121,9 @@ const CASES: readonly (readonly [condition: string, holds: Setup, fails: Setup, 
   ['value of k at 3 is missing', { own: null }, { own: ['a'] }, 'k at 3 holds no text'],
 ];
 
+/** These observations show neither the condition nor its opposite. */
+const UNDECIDED = ['1 of 5 nodes are up', 'no two nodes applied equally far', 'the read failed: no leader'];
+
 for (const [condition, holds, fails, seen] of CASES) {
   test(`${condition}: holds, and fails with «${seen}»`, async () => {
     const good = start();
@@ -133,9 +136,22 @@ for (const [condition, holds, fails, seen] of CASES) {
       kind: 'failed',
       text: `expected ${condition}; seen: ${seen}`,
       code: 'expectation-failed',
+      ...(UNDECIDED.includes(seen) && { isUndecided: true }),
     });
   });
 }
+
+test('different state hashes fail in every form', async () => {
+  for (const form of ['within 200ms', 'for 200ms']) {
+    const { control, expect } = start();
+    arrange(control, ODD_HASH);
+    assert.equal(await expect(`state hashes equal ${form}`), {
+      kind: 'failed',
+      text: `expected state hashes equal ${form}; seen: ${ODD_HASH_SEEN}`,
+      code: 'expectation-failed',
+    });
+  }
+});
 
 test('available via a node asks that node', async () => {
   const { control, expect } = start();

@@ -141,6 +141,10 @@ const passed: ScriptResult = {
     term: 2,
   },
   measurements: null,
+  verdict: 'PASS',
+  notes: [],
+  explanation: [],
+  simulated: false,
   command: 'raftkv run leader-kill.chaos --seed 4',
   circumstances,
 };

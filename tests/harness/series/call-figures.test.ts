@@ -1,16 +1,14 @@
 /** Tests which calls count for the figures of a run, and what counts as an outage. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import {
-  type CallSetting,
-  callFiguresOf,
-  type MeasuredCall,
-} from '../../../src/harness/series/call-figures.js';
+import { callFiguresOf } from '../../../src/harness/series/call-figures.js';
+import type { CallSetting, MeasuredCall } from '../../../src/harness/series/outages.js';
 
 const test = suite('figures of the calls');
 
 const ok = (dueMs: number, returnMs: number, op: MeasuredCall['op'] = 'put'): MeasuredCall => ({
   op,
+  node: 0,
   outcome: 'ok',
   error: undefined,
   returnMs,
@@ -22,7 +20,12 @@ const timedOut = (dueMs: number, returnMs: number): MeasuredCall => ({
   error: 'timeout',
 });
 
-const CLOSED: CallSetting = { period: { fromMs: 1000, toMs: 2000 }, backlogs: null, minOutageMs: 100 };
+const CLOSED: CallSetting = {
+  period: { fromMs: 1000, toMs: 2000 },
+  backlogs: null,
+  clients: 3,
+  delayMs: () => 0,
+};
 const OPEN: CallSetting = { ...CLOSED, backlogs: [] };
 
 test('a reply after the end counts for the latency, but not for the throughput', () => {
@@ -51,6 +54,24 @@ test('calls that were never sent count as waiting', () => {
     backlogs: [{ calls: 800, longestWaitMs: 800 }],
   });
   assert.equal([p50, outages], [{ ms: 400, isLowerBound: true }, [{ fromMs: 1200, toMs: 2000 }]]);
+});
+
+const at = (node: number, call: MeasuredCall): MeasuredCall => ({ ...call, node });
+
+test('calls that wait at one of three nodes are no outage, but calls that wait at two are', () => {
+  const later = [0, 1, 2].map(node => at(node, ok(1950, 1960)));
+  for (const slow of [ok(1100, 1900), timedOut(1100, 1900)]) {
+    assert.equal(callFiguresOf([at(2, slow), ...later], OPEN).outages, []);
+    assert.equal(callFiguresOf([at(1, slow), at(2, slow), ...later], OPEN).outages, [
+      { fromMs: 1100, toMs: 1900 },
+    ]);
+  }
+});
+
+test('a slow link extends only the deadline of the calls that use it', () => {
+  const setting = { ...OPEN, delayMs: (node: number) => (node === 2 ? 600 : 0) };
+  assert.equal(callFiguresOf([at(2, ok(1000, 1650))], setting).outages, []);
+  assert.equal(callFiguresOf([at(1, ok(1000, 1650))], setting).outages, [{ fromMs: 1000, toMs: 1650 }]);
 });
 
 test('a closed loop without any call is one outage', () => {

@@ -1,11 +1,11 @@
-/** Runs the example scripts in virtual time. All expectations hold, except in scripts that need real clients, which report that. */
+/** Runs the example scripts in the lab. All expectations hold, except in scripts that need real clients, which report that. */
 import { readdirSync, readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { parseScript } from '../../../src/cluster/chaos/script/script.js';
-import type { ScriptFile } from '../../../src/cluster/chaos/script/script-files.js';
-import { runSimulated } from '../../../tools/lab/commands/run-simulated.js';
+import { DEFAULT_EXPERIMENT } from '../../../tools/lab/experiment/experiment.js';
+import { LabSession } from '../../../tools/lab/session/session.js';
 
 const test = suite('examples in virtual time');
 
@@ -16,10 +16,15 @@ const REAL_ONLY: Readonly<Record<string, RegExp>> = {
   'slow-election': /virtual time/,
 };
 
-const run = (text: string, seed?: number) => {
+const run = async (text: string, seed?: number) => {
   const script = parseScript(text);
-  const file = { path: '', text, script, nodes: script.nodes ?? 5 } as unknown as ScriptFile;
-  return runSimulated(file, seed ?? script.seed ?? 1, () => undefined);
+  const session = new LabSession(
+    { ...DEFAULT_EXPERIMENT, seed: seed ?? script.seed ?? 1, nodes: script.nodes ?? 5, script: text },
+    { nextRound: () => new Promise(done => setImmediate(done)) },
+  );
+  await session.runUntil(3_600_000, () => session.report !== null);
+  assert.ok(session.report, 'the script did not end');
+  return session.report;
 };
 
 for (const name of readdirSync(FOLDER).filter(file => file.endsWith('.chaos'))) {

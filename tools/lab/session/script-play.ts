@@ -5,11 +5,7 @@
  */
 import type { Interpreter } from '../../../src/cluster/chaos/interpreter.js';
 import { commentsOf } from '../../../src/cluster/chaos/script/comments.js';
-import {
-  runScript,
-  type ScriptReport,
-  type ScriptStep,
-} from '../../../src/cluster/chaos/script/run-script.js';
+import { runScript, type ScriptReport } from '../../../src/cluster/chaos/script/run-script.js';
 import { parseScript } from '../../../src/cluster/chaos/script/script.js';
 import type { EventDetail } from '../../../src/contract/status/event-detail.js';
 import type { VirtualTime } from '../../../src/sim/cluster/virtual-time.js';
@@ -17,7 +13,6 @@ import type { VirtualTime } from '../../../src/sim/cluster/virtual-time.js';
 export interface ScriptEvents {
   /** Gets the captions, the results of expectations, and the result of the script. */
   readonly emit: (detail: EventDetail) => void;
-  readonly onStep: ((step: ScriptStep) => void) | undefined;
 }
 
 /** Resolves when the script has ended or failed. The caller must run events in the meantime. */
@@ -26,7 +21,7 @@ export async function playScript(
   nodes: number,
   interpreter: Interpreter,
   time: VirtualTime,
-  { emit, onStep }: ScriptEvents,
+  { emit }: ScriptEvents,
 ): Promise<ScriptReport> {
   const comments = commentsOf(text);
   if (comments.head !== '') emit({ code: 'caption', caption: comments.head });
@@ -42,7 +37,6 @@ export async function playScript(
       const { action, result, command } = step;
       const isMet = result.kind === 'done' && result.hasFailed !== true;
       if (action.kind === 'expect') emit({ code: 'expectation', isMet, line: command, seen: result.text });
-      onStep?.(step);
     },
   });
   const { ok, expectations, failure } = report;

@@ -7,7 +7,7 @@
  */
 
 import { createInterpreter, type Interpreter } from '../../../src/cluster/chaos/interpreter.js';
-import type { ScriptReport, ScriptStep } from '../../../src/cluster/chaos/script/run-script.js';
+import type { ScriptReport } from '../../../src/cluster/chaos/script/run-script.js';
 import type { CommandResult } from '../../../src/cluster/control/handle.js';
 import type { EventDetail } from '../../../src/contract/status/event-detail.js';
 import { SimulatedBoard } from '../../../src/sim/cluster/simulated-board.js';
@@ -51,8 +51,6 @@ const TIME_PARTS = 10;
 export interface SessionOptions {
   readonly nextRound: NextRound;
   readonly onTrace?: (node: number, event: TraceEvent) => void;
-  /** Called after each command of the experiment's script. */
-  readonly onStep?: (step: ScriptStep) => void;
 }
 
 export class LabSession {
@@ -173,7 +171,7 @@ export class LabSession {
     const facts = (): Facts => this.facts;
     this.director = story && new Director(story, { queue, facts, execute: line => void this.#run(line) });
     this.referee = exercise === undefined ? null : new Referee(exercise, queue, facts);
-    if (experiment.script !== null) this.#playScript(experiment.script, plan.nodes, options);
+    if (experiment.script !== null) this.#playScript(experiment.script, plan.nodes);
     if (experiment.scene !== null) this.#playScene(experiment.scene);
   }
 
@@ -202,10 +200,10 @@ export class LabSession {
     return this.#cardsToRead;
   }
 
-  #playScript(text: string, nodes: number, { onStep }: SessionOptions): void {
+  #playScript(text: string, nodes: number): void {
     this.time.answered();
     const emit = (detail: EventDetail): void => this.control.note(detail);
-    void playScript(text, nodes, this.#interpreter, this.time, { emit, onStep }).then(report => {
+    void playScript(text, nodes, this.#interpreter, this.time, { emit }).then(report => {
       this.#report = report;
     });
   }

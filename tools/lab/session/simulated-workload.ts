@@ -12,7 +12,9 @@ import type {
   WorkloadSettings,
 } from '../../../src/cluster/chaos/language/workload.js';
 import { checkLinearizable, type Operation } from '../../../src/harness/check.js';
+import { READS } from '../../../src/harness/history/history.js';
 import {
+  type Evidence,
   linearizableFinding,
   lostWritesFinding,
   unreadFinding,
@@ -46,6 +48,7 @@ export class SimulatedWorkload implements WorkloadRunner {
   readonly history = null;
   readonly #parts: WorkloadParts;
   readonly #operations: Operation[] = [];
+  readonly #finalReads: Operation[] = [];
   readonly #sources = new Map<WorkloadName, Source>();
   #settings: WorkloadSettings | null = null;
   #running: Promise<unknown> = Promise.resolve();
@@ -136,6 +139,16 @@ export class SimulatedWorkload implements WorkloadRunner {
     return this.#operations.filter(({ ok }) => ok === wanted).length;
   }
 
+  #evidence(): Evidence {
+    const writes = this.#operations.filter(({ op }) => !READS.has(op));
+    return {
+      calls: this.#operations.length,
+      acknowledged: this.#count(true),
+      writes: writes.length,
+      acknowledgedWrites: writes.filter(({ ok }) => ok === true).length,
+    };
+  }
+
   async stop(): Promise<WorkloadCounts> {
     await this.#settle();
     this.#settings = null;
@@ -156,7 +169,7 @@ export class SimulatedWorkload implements WorkloadRunner {
     const finding = this.#check();
     this.#goOn();
     if (unread !== null) return unreadFinding(unread);
-    return finding.holds ? lostWritesFinding([], this.#count(true)) : finding;
+    return finding.holds ? lostWritesFinding([], this.#evidence()) : finding;
   }
 
   /** @returns a key that could not be read, or null if all were read */
@@ -170,7 +183,7 @@ export class SimulatedWorkload implements WorkloadRunner {
             const connection = gateways.connect(node, 2 * TIMEOUT_MS);
             if (connection === null) continue;
             const operation = await performCall(call, connection, ++this.#lastClient, this.#nowNs);
-            this.#operations.push(operation);
+            this.#finalReads.push(operation);
             isRead = operation.ok === true;
             connection.close();
             if (isRead) break;
@@ -184,7 +197,10 @@ export class SimulatedWorkload implements WorkloadRunner {
   }
 
   #check(): HistoryFinding {
-    return linearizableFinding(checkLinearizable(this.#operations), this.#count(true));
+    return linearizableFinding(
+      checkLinearizable([...this.#operations, ...this.#finalReads]),
+      this.#evidence(),
+    );
   }
 
   async close(): Promise<void> {

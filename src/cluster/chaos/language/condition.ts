@@ -5,7 +5,7 @@
  */
 import type { ArgumentReader } from './argument-reader.js';
 import { quoteBytes } from './quote.js';
-import { type NodePick, printPick, readPick } from './selector.js';
+import { type NodePick, printPick, readPick, variableIn } from './selector.js';
 
 export const ROLE_WORDS = ['leader', 'follower', 'candidate', 'pre-candidate'] as const;
 export const STATE_WORDS = ['up', 'down', 'paused', 'faulty', 'starting', 'removed'] as const;
@@ -131,9 +131,8 @@ const readComparison = (reader: ArgumentReader, measure: Measure): Condition => 
 
 const readOperand = (reader: ArgumentReader): Operand => {
   const token = reader.next('a number');
-  if (/^\$\w+$/.test(token.text)) {
-    return { name: reader.knownName(token.text.slice(1), token.start) };
-  }
+  const name = variableIn(token.text);
+  if (name !== null) return { name: reader.knownName(name, token.start) };
   if (!/^\d{1,15}$/.test(token.text)) reader.fail(token.start, 'a number', token.text || '""');
   return Number(token.text);
 };

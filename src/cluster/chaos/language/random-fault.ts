@@ -18,3 +18,14 @@ export const FAULT_KINDS = [
 ] as const;
 
 export type RandomFaultKind = (typeof FAULT_KINDS)[number];
+
+/** One fault of a `random` command. Times count from the beginning of the command. */
+export interface DrawnFault {
+  readonly kind: RandomFaultKind;
+  /** The command that sets the same fault on the same nodes. */
+  readonly line: string;
+  /** The commands that remove the fault. */
+  readonly repair: readonly string[];
+  readonly fromMs: number;
+  readonly toMs: number;
+}

@@ -31,9 +31,16 @@ export const readPick = (reader: ArgumentReader): NodePick => {
 const pickOf = (reader: ArgumentReader, text: string, start: number): NodePick => {
   const word = pickWordOf(text);
   if (word !== undefined) return { kind: word };
-  if (/^\$\w+$/.test(text)) return { kind: 'name', name: reader.knownName(text.slice(1), start) };
+  const name = variableIn(text);
+  if (name !== null) return { kind: 'name', name: reader.knownName(name, start) };
   return { kind: 'node', node: reader.nodeNumber(text, start) };
 };
+
+/** Returns the name in a word such as `$old`, which may have braces around the name. Null for any other word. */
+export function variableIn(word: string): string | null {
+  const [, bare, inBraces] = /^\$(?:(\w+)|\{(\w+)\})$/.exec(word) ?? [];
+  return bare ?? inBraces ?? null;
+}
 
 /** Reads one end of a link: a node, or `*` for every node. */
 export const readLinkEnd = (reader: ArgumentReader): NodePick | null =>

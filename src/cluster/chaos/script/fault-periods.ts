@@ -5,6 +5,7 @@
  */
 
 import type { FaultPeriod } from '../../../contract/faults/fault-period.js';
+import type { DrawnFault, RandomFaultKind } from '../language/random-fault.js';
 import type { ScriptStep } from './run-script.js';
 
 type Domain = 'nodes' | 'paused' | 'links' | 'clock' | 'disk' | 'clients';
@@ -58,10 +59,31 @@ type WithoutPeriod =
   | 'workload'
   | 'workload-stop';
 
-export function startsFault(action: ScriptStep['action']): boolean {
-  const effect = effectOf({ action, elapsedMs: 0, result: { kind: 'done', text: '' } });
-  return effect !== null && effect.does !== 'end';
+const plannedEffectOf = (action: ScriptStep['action']): Effect | null =>
+  effectOf({ action, elapsedMs: 0, result: { kind: 'done', text: '' } });
+
+export const endsFault = (action: ScriptStep['action']): boolean => plannedEffectOf(action)?.does === 'end';
+
+export const startsFault = (action: ScriptStep['action']): boolean =>
+  plannedEffectOf(action) !== null && !endsFault(action);
+
+/** Returns the faults of a `random` step, and none for any other step. */
+export function drawnFaultsOf({ action, result }: ScriptStep): readonly DrawnFault[] {
+  if (action.kind !== 'random' || result.kind !== 'done') return [];
+  return (result.data as { readonly faults: readonly DrawnFault[] } | undefined)?.faults ?? [];
 }
+
+const KINDS_OF_DRAWN: Readonly<Record<RandomFaultKind, string>> = {
+  kill: 'kill',
+  pause: 'pause',
+  isolate: 'partition',
+  partition: 'partition',
+  drop: 'drop',
+  delay: 'delay',
+  duplicate: 'delay',
+  reorder: 'delay',
+  clog: 'delay',
+};
 
 function effectOf({
   action,
@@ -136,12 +158,26 @@ export function faultPeriods(steps: readonly ScriptStep[], untilMs: number): rea
   for (const step of steps) {
     const effect = effectOf(step);
     const { command: line, atMs: fromMs, elapsedMs } = step;
+    const answer = step.result.text;
+    for (const drawn of drawnFaultsOf(step))
+      periods.push({
+        kind: KINDS_OF_DRAWN[drawn.kind],
+        line: drawn.line,
+        fromMs: fromMs + drawn.fromMs,
+        toMs: fromMs + drawn.toMs,
+      });
     if (effect?.does === 'end') close(effect.domain, fromMs + elapsedMs);
     else if (effect?.does === 'last') {
-      periods.push({ kind: effect.kind, line, fromMs, toMs: Math.min(untilMs, fromMs + effect.forMs) });
+      periods.push({
+        kind: effect.kind,
+        line,
+        answer,
+        fromMs,
+        toMs: Math.min(untilMs, fromMs + effect.forMs),
+      });
     } else if (effect !== null) {
       const faults = open.get(effect.domain) ?? [];
-      faults.push({ kind: effect.kind, line, fromMs });
+      faults.push({ kind: effect.kind, line, answer, fromMs });
       open.set(effect.domain, faults);
     }
   }

@@ -1,35 +1,151 @@
 /**
- * Runs one script on a cluster.
+ * Runs one script on a cluster, and gives its verdict. `raftkv run` and a series both use this runner, in real and in virtual time.
  *
  * @module
  */
-import { setTimeout as sleep } from 'node:timers/promises';
-import type { Cluster } from '../../library/cluster.js';
-import { runScript, type ScriptReport, type ScriptStep } from './run-script.js';
+import type { ClusterStatus } from '../../../contract/status/status.js';
+import type { ClientsStatus } from '../../control/clients/client-api.js';
+import type { ClusterHandle, CommandResult } from '../../control/handle.js';
+import { isOfHistory } from '../language/condition.js';
+import type { WorkloadCounts } from '../language/workload.js';
+import { drawnFaultsOf, endsFault, startsFault } from './fault-periods.js';
+import { type IdleFault, IdleFaults } from './idle-faults.js';
+import { runScript, type ScriptHost, type ScriptReport, type ScriptStep } from './run-script.js';
+import { commandsIn, type Script } from './script.js';
 import { scriptExecutor } from './script-executor.js';
 import type { ScriptFile } from './script-files.js';
 
-export interface RunOptions {
+export type ScriptCluster = Pick<ClusterHandle, 'execute' | 'status'>;
+
+export interface RunOptions extends Partial<Pick<ScriptHost, 'sleep' | 'onBegin' | 'onStep'>> {
   /** Replaces the initial seed of the script. */
   readonly seed?: number | undefined;
-  /** Other options for the command that repeats the run. */
-  readonly flags?: readonly string[];
-  readonly onBegin?: (line: number) => void;
-  readonly onStep?: (step: ScriptStep) => void | Promise<void>;
+  /** Wraps the execution of each command, and may skip it. */
+  readonly around?: (line: number, execute: () => Promise<CommandResult>) => Promise<CommandResult>;
 }
 
-export const runOnCluster = (
-  cluster: Cluster,
-  { path, script }: ScriptFile,
-  { seed, onBegin, onStep }: RunOptions,
-): Promise<ScriptReport> => {
+/** A fault or its repair. Times count from the beginning of the script. */
+export interface LoggedFault {
+  readonly line: number;
+  readonly atMs: number;
+  readonly command: string;
+  /** The answer names the nodes that the command chose. Empty for a fault of `random`. */
+  readonly answer: string;
+  /** Only for a fault of `random`: the time at which it was removed. */
+  readonly untilMs?: number;
+}
+
+/** Something that limits what the verdict proves. */
+export type ScriptNote =
+  | ({ readonly kind: 'idle-fault' } & IdleFault)
+  /** `line` starts the workload, or is its first fault after the last check. */
+  | { readonly kind: 'unchecked-history'; readonly line: number }
+  /** A history was refuted, and `line` has asked for stale reads. */
+  | { readonly kind: 'stale-reads'; readonly line: number }
+  | { readonly kind: 'ambiguous'; readonly line: number; readonly remark: string };
+
+export interface ScriptOutcome extends ScriptReport {
+  readonly verdict: 'PASS' | 'FAIL' | 'UNDECIDED';
+  readonly notes: readonly ScriptNote[];
+  readonly faults: readonly LoggedFault[];
+  /** The cluster when the script ended. */
+  readonly status: ClusterStatus;
+}
+
+/** Of more faults and repairs, the outcome has the last ones. */
+const MAX_LOGGED_FAULTS = 10_000;
+
+export async function runOnCluster(
+  cluster: ScriptCluster,
+  { path, script }: Pick<ScriptFile, 'path' | 'script'>,
+  options: RunOptions,
+): Promise<ScriptOutcome> {
+  const { seed, around = (_, execute) => execute() } = options;
   const execute = scriptExecutor(cluster, path);
-  return runScript(script, {
-    execute: line =>
-      seed !== undefined && line === `seed ${script.seed}` ? execute(`seed ${seed}`) : execute(line),
-    sleep: ms => sleep(ms),
+  const withSeed = (command: string): string =>
+    seed !== undefined && command === `seed ${script.seed}` ? `seed ${seed}` : command;
+  const idle = new IdleFaults((await cluster.status()).links);
+  const history = new UncheckedHistory();
+  const faults: LoggedFault[] = [];
+  let currentLine = 0;
+  const report = await runScript(script, {
+    execute: command => around(currentLine, () => execute(withSeed(command))),
+    // Virtual time replaces the global timer, but not that of `node:timers/promises`.
+    sleep: options.sleep ?? (ms => new Promise(resolve => setTimeout(resolve, ms))),
     now: () => performance.now(),
-    ...(onBegin === undefined ? {} : { onBegin }),
-    ...(onStep === undefined ? {} : { onStep }),
+    onBegin: line => {
+      currentLine = line;
+      options.onBegin?.(line);
+    },
+    onStep: async step => {
+      history.add(step);
+      if (step.result.kind === 'done' && (startsFault(step.action) || endsFault(step.action))) {
+        faults.push(...loggedFaultsOf(step));
+        faults.splice(0, faults.length - MAX_LOGGED_FAULTS);
+        idle.add(step, (await cluster.status()).links);
+      }
+      await options.onStep?.(step);
+    },
   });
-};
+  const status = await cluster.status();
+  const idleFaults = idle.atEnd(status.links, idle.hasClientFaults ? await clientsOf(cluster) : null);
+  const notes: ScriptNote[] = idleFaults.map(fault => ({ kind: 'idle-fault', ...fault }));
+  notes.push(...notesOnLines(script, report));
+  if (report.ok && history.fromLine !== null)
+    notes.push({ kind: 'unchecked-history', line: history.fromLine });
+  return {
+    ...report,
+    verdict: verdictOf(report),
+    notes: notes.sort((a, b) => a.line - b.line),
+    faults,
+    status,
+  };
+}
+
+function* notesOnLines({ statements }: Script, report: ScriptReport): Iterable<ScriptNote> {
+  const failed = verdictOf(report) === 'FAIL' ? report.failure?.action : undefined;
+  const isRefuted = failed?.kind === 'expect' && failed.condition.kind === 'linearizable';
+  for (const { line, action, remark } of commandsIn(statements)) {
+    if (remark !== undefined) yield { kind: 'ambiguous', line, remark };
+    if (isRefuted && action.kind === 'workload' && action.settings.stale) yield { kind: 'stale-reads', line };
+  }
+}
+
+function verdictOf({ failure }: ScriptReport): ScriptOutcome['verdict'] {
+  if (failure === null) return 'PASS';
+  return failure.result.kind === 'failed' && failure.result.isUndecided === true ? 'UNDECIDED' : 'FAIL';
+}
+
+function loggedFaultsOf(step: ScriptStep): readonly LoggedFault[] {
+  const { line, atMs, command, action, result } = step;
+  if (action.kind !== 'random') return [{ line, atMs, command, answer: result.text }];
+  return drawnFaultsOf(step).map(drawn => ({
+    line,
+    atMs: atMs + drawn.fromMs,
+    command: drawn.line,
+    answer: '',
+    untilMs: atMs + drawn.toMs,
+  }));
+}
+
+async function clientsOf(cluster: ScriptCluster): Promise<ClientsStatus | null> {
+  const result = await cluster.execute('clients', 'script');
+  return result.kind === 'done' ? (result.data as ClientsStatus) : null;
+}
+
+/** Finds the calls of a workload that no later line checks. Calls after the last check matter only if a fault follows it. */
+class UncheckedHistory {
+  fromLine: number | null = null;
+  #isRunning = false;
+
+  add({ line, action, result }: ScriptStep): void {
+    if (result.kind !== 'done' || result.hasFailed === true) return;
+    if (action.kind === 'workload') this.#isRunning = true;
+    if (action.kind === 'workload' || (this.#isRunning && startsFault(action))) this.fromLine ??= line;
+    if (action.kind === 'expect' && isOfHistory(action.condition)) this.fromLine = null;
+    if (action.kind !== 'workload-stop') return;
+    this.#isRunning = false;
+    // The workloads of Maelstrom are checked when they stop.
+    if ((result.data as WorkloadCounts | undefined)?.verdict !== undefined) this.fromLine = null;
+  }
+}

@@ -7,12 +7,14 @@ import { dirname, resolve } from 'node:path';
 import { loadMatrix } from '../../../base/config/load-config.js';
 import { fromHome } from '../../../base/text/home-path.js';
 import { outputFile, writeOutputFile } from '../../../base/text/output-file.js';
-import type { CommandResult } from '../../control/handle.js';
-import type { Cluster } from '../../library/cluster.js';
+import type { ClusterHandle, CommandResult } from '../../control/handle.js';
 import { withFiles } from '../local-files.js';
 
 /** @param path the script; paths are relative to the current directory if there is none */
-export const scriptExecutor = (cluster: Cluster, path = ''): ((line: string) => Promise<CommandResult>) => {
+export const scriptExecutor = (
+  cluster: Pick<ClusterHandle, 'execute'>,
+  path = '',
+): ((line: string) => Promise<CommandResult>) => {
   const placeOf = (name: string): string => resolve(dirname(path), fromHome(name));
   return withFiles(line => cluster.execute(line, 'script'), {
     readMatrix: name => loadMatrix(placeOf(name)),

@@ -12,8 +12,7 @@ import { withSettings } from '../../../base/config/with-settings.js';
 import { OperationFailed, UnusableFile } from '../../../base/console/cli-error.js';
 import { fromHome } from '../../../base/text/home-path.js';
 import { isStandardInput, nameOfFile, readText } from '../../../base/text/read-text.js';
-import type { Action } from '../language/command-table.js';
-import { hasCommands, parseScript, type Script, ScriptError, type Statement } from './script.js';
+import { commandsIn, hasCommands, parseScript, type Script, ScriptError, type Statement } from './script.js';
 
 export interface ScriptFile {
   readonly path: string;
@@ -74,18 +73,12 @@ const readScript = (path: string, options: ReadOptions): ScriptFile => {
 
 /** Checks the matrices that the script uploads. Their paths are relative to the script. @throws ConfigError */
 const checkMatrices = (statements: readonly Statement[], path: string, nodes: number): void => {
-  const actions = actionsIn(statements);
+  const actions = commandsIn(statements).map(({ action }) => action);
   // A script that changes the number of nodes may use matrices of different sizes.
   const isFixed = actions.every(({ kind }) => kind !== 'add');
   const files = new Set(actions.flatMap(action => (action.kind === 'upload' ? [action.path] : [])));
   for (const file of files) loadMatrix(resolve(dirname(path), fromHome(file)), isFixed ? nodes : undefined);
 };
-
-/** Returns all actions except those in `try`, which may fail. */
-const actionsIn = (statements: readonly Statement[]): readonly Action[] =>
-  statements.flatMap(statement =>
-    statement.kind === 'repeat' ? actionsIn(statement.body) : [statement.action],
-  );
 
 /** Returns the number of nodes that the script sets. The parser checks that this line comes before any command. */
 const nodesIn = (text: string): number | null => {

@@ -11,6 +11,7 @@ import { ArgumentReader, type ParseContext, printDuration } from '../language/ar
 import type { Action } from '../language/command-table.js';
 import { isCommandName } from '../language/command-table.js';
 import { parseTokens, wordsOf } from '../language/parse.js';
+import { remarkOn } from '../language/remark.js';
 import { CommandSyntaxError } from '../language/syntax-error.js';
 import type { Token } from '../language/tokenizer.js';
 import { isOneTypoAway } from '../language/typo.js';
@@ -25,6 +26,8 @@ export interface CommandStatement {
    */
   readonly atMs: number | null;
   readonly action: Action;
+  /** How an ambiguous argument was interpreted. */
+  readonly remark?: string;
 }
 
 export interface RepeatStatement {
@@ -81,6 +84,10 @@ export const parseScript = (text: string, context: ParseContext = {}): Script =>
 /** Returns whether the script does anything. A `seed` command alone has no effect. */
 export const hasCommands = ({ statements }: Script): boolean =>
   statements.some(statement => statement.kind === 'repeat' || statement.action.kind !== 'seed');
+
+/** Returns the commands in the order of the file, also those in a `repeat`. */
+export const commandsIn = (statements: readonly Statement[]): readonly CommandStatement[] =>
+  statements.flatMap(statement => (statement.kind === 'repeat' ? commandsIn(statement.body) : [statement]));
 
 /** The statements parsed so far of the script itself, or of the body of a `repeat`. */
 interface Block {
@@ -237,6 +244,9 @@ class ScriptParser {
     this.#hasCommands ||= action.kind !== 'seed';
     if (action.kind === 'let') this.#names.add(action.name);
     if (action.kind === 'add' && action.node.kind === 'node') this.#added = action.node.node + 1;
-    this.#blocks.at(-1)?.body.push({ kind: 'command', line, atMs, action });
+    const remark = remarkOn(tokens.map(({ text }) => text).join(' '));
+    this.#blocks
+      .at(-1)
+      ?.body.push({ kind: 'command', line, atMs, action, ...(remark !== null && { remark }) });
   }
 }

@@ -72,6 +72,8 @@ export interface ClientFaultStatus extends ClientFault {
 export interface ClientsStatus {
   readonly clients: readonly ConnectedClient[];
   readonly faults: readonly ClientFaultStatus[];
+  /** The ids of the faults that have affected no client, also those that have ended. Absent if there are none. */
+  readonly unused?: readonly number[];
 }
 
 /** Sets and ends faults. Each fault method resolves with the id of the fault once every node has received it. */

@@ -173,7 +173,9 @@ export class ClientBoard implements ClientsControl {
   }
 
   async status(): Promise<ClientsStatus> {
-    return { clients: await this.clients(), faults: this.faults.status() };
+    const clients = await this.clients();
+    const { unused } = this.faults;
+    return { clients, faults: this.faults.status(), ...(unused.length > 0 && { unused }) };
   }
 
   /** Cancels everything that clients have started but not finished, and stops the recording of calls. */

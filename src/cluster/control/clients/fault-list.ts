@@ -29,6 +29,8 @@ export class FaultList {
   readonly #options: FaultListOptions;
   readonly #faults = new Map<number, SharedClientFault>();
   readonly #timers = new Map<number, NodeJS.Timeout>();
+  /** At most `MAX_FAULTS`; the oldest is forgotten first. */
+  readonly #endedWithoutHit: number[] = [];
   #lastId = 0;
 
   constructor(options: FaultListOptions) {
@@ -37,6 +39,10 @@ export class FaultList {
 
   get shared(): readonly SharedClientFault[] {
     return [...this.#faults.values()];
+  }
+
+  get unused(): readonly number[] {
+    return [...this.#endedWithoutHit, ...this.shared.filter(isUnused).map(({ fault }) => fault.id)];
   }
 
   get faults(): readonly ClientFault[] {
@@ -86,7 +92,7 @@ export class FaultList {
     const { seed, onExpired } = this.#options;
     const injections = (fault.next ?? 0) + (fault.after ?? 0);
     const [left, hits, pending, draws] = [count(injections), count(), count(), count()];
-    const counts = { left, hits, pending, draws, passed: count(), matched: count() };
+    const counts = { left, hits, pending, draws, passed: count(), matched: count(), touched: count() };
     this.#faults.set(fault.id, { fault, counts, seed: deriveSeed(seed ^ SEED_PART, fault.id) });
     if (fault.forMs === null) return;
     const expire = (): void => {
@@ -97,6 +103,9 @@ export class FaultList {
   }
 
   #remove(id: number): boolean {
+    const ended = this.#faults.get(id);
+    if (ended !== undefined && isUnused(ended)) this.#endedWithoutHit.push(id);
+    if (this.#endedWithoutHit.length > MAX_FAULTS) this.#endedWithoutHit.shift();
     clearTimeout(this.#timers.get(id));
     this.#timers.delete(id);
     return this.#faults.delete(id);
@@ -110,6 +119,9 @@ export class FaultList {
     this.#remove(spent.id);
   }
 }
+
+const isUnused = ({ counts }: SharedClientFault): boolean =>
+  countIn(counts.hits) + countIn(counts.touched) === 0;
 
 function count(from = 0): SharedArrayBuffer {
   const memory = new SharedArrayBuffer(4);

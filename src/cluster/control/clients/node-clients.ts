@@ -18,6 +18,8 @@ export interface SharedCounts {
   readonly pending: SharedArrayBuffer;
   /** Number of random decisions so far. */
   readonly draws: SharedArrayBuffer;
+  /** 1 once a fault of whole connections, which counts no hits, has affected a connection. */
+  readonly touched: SharedArrayBuffer;
   /** Number of calls that have passed a held call, from the awaited one on. Negative after the wait for that call has timed out. */
   readonly passed: SharedArrayBuffer;
   /** Number of calls that matched the pattern that a held call waits for. */

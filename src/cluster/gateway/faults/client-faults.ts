@@ -40,6 +40,7 @@ interface SetFault {
   readonly hits: Int32Array;
   readonly pending: Int32Array;
   readonly draws: Int32Array;
+  readonly touched: Int32Array;
   readonly seed: number;
 }
 
@@ -136,6 +137,7 @@ export class ClientFaults {
   lineOf(target: ClientFacts): LineFaults | null {
     if (this.events.isSilenced(target)) return { ...SOUND_LINE, isSilent: true };
     const own = this.#onLines.filter(({ selects }) => selects(target));
+    for (const { touched } of own) Atomics.store(touched, 0, 1);
     return own.length === 0 ? null : own.reduce(worsen, SOUND_LINE);
   }
 
@@ -154,6 +156,7 @@ function settle({ fault, counts, seed }: SharedClientFault): SetFault {
     hits: new Int32Array(counts.hits),
     pending: new Int32Array(counts.pending),
     draws: new Int32Array(counts.draws),
+    touched: new Int32Array(counts.touched),
     seed,
   };
 }

@@ -193,7 +193,12 @@ const ERRORS: readonly (readonly [line: string, column: number, expected: string
   ['kill 1 2', 8, 'the end of the line', '2'],
   ['partition 6', 11, 'a number of nodes 1–4', '6'],
   ['partition 5', 11, 'a number of nodes 1–4', '5'],
-  ['partition 0,1,2,3,4', 20, 'a second group: all nodes are in this one', 'the end of the line'],
+  [
+    'partition 0,1,2,3,4',
+    20,
+    'a second group after a bar, as in 0,1 | 2: all nodes are in this one',
+    'the end of the line',
+  ],
   ['partition 0,1 | 2,9', 19, 'a node 0–4', '9'],
   ['partition 0,1 | 1,2,3,4', 17, 'each node once', '1'],
   ['partition 0,1 | 2,3', 20, 'every node in a group, also 4', 'the end of the line'],

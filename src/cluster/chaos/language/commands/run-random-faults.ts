@@ -4,11 +4,13 @@
  * @module
  */
 
-import type { LinkFaults } from '../../../../contract/link-faults.js';
+import { isPerfect, type LinkFaults, linkSettings, PERFECT_LINK } from '../../../../contract/link-faults.js';
+import type { LinkStatus } from '../../../../contract/status/status.js';
 import { ControlError } from '../../../common/rpc/control-error.js';
-import type { ExecutionContext } from '../execution/execution-context.js';
+import type { FaultTargets } from '../../../control/handle.js';
+import type { CommandAnswer, ExecutionContext } from '../execution/execution-context.js';
 import { isUp } from '../execution/resolve-nodes.js';
-import type { RandomFaultKind } from '../random-fault.js';
+import type { DrawnFault, RandomFaultKind } from '../random-fault.js';
 import { isolate, partition } from './shape-links.js';
 
 export interface RandomFaults {
@@ -20,10 +22,22 @@ export interface RandomFaults {
 
 type Lift = () => void | Promise<void>;
 
+interface AppliedFault extends Pick<DrawnFault, 'line' | 'repair'> {
+  readonly lift: Lift;
+}
+
+/** The answer lists this many faults. Of more, it lists the last ones. */
+const MAX_LISTED = 10_000;
+
 /** Faults that cannot be applied at the moment are skipped. @throws any error while a fault is removed */
-export const runRandomFaults = async (action: RandomFaults, context: ExecutionContext): Promise<string> => {
+export const runRandomFaults = async (
+  action: RandomFaults,
+  context: ExecutionContext,
+): Promise<CommandAnswer> => {
   const startedAt = context.now();
-  const left = () => action.forMs - (context.now() - startedAt);
+  const elapsedMs = () => context.now() - startedAt;
+  const { everyMs, forMs } = action;
+  const faults: DrawnFault[] = [];
   let applied = 0;
   const run = { isStopped: false, wake: (): void => {} };
   const stop = (): void => {
@@ -32,21 +46,31 @@ export const runRandomFaults = async (action: RandomFaults, context: ExecutionCo
   };
   context.randomRuns.add(stop);
   try {
-    while (left() > 0 && !run.isStopped) {
+    // The intervals are fixed, so that a slow restart does not change the number of faults.
+    for (let interval = 0; interval * everyMs < forMs && !run.isStopped; interval++) {
+      const endMs = Math.min((interval + 1) * everyMs, forMs);
+      const fromMs = elapsedMs();
+      if (fromMs >= endMs) continue;
       const kind = action.faults[context.random.below(action.faults.length)] ?? 'drop';
-      const lift = await tryApply(kind, context);
-      if (lift !== null) applied++;
+      const fault = await tryApply(kind, context);
       await new Promise<void>((resolve, reject) => {
         run.wake = resolve;
         if (run.isStopped) resolve();
-        else context.sleep(Math.max(1, Math.min(action.everyMs, left()))).then(resolve, reject);
+        else context.sleep(Math.max(1, endMs - elapsedMs())).then(resolve, reject);
       });
-      await lift?.();
+      if (fault === null) continue;
+      applied++;
+      faults.push({ kind, line: fault.line, repair: fault.repair, fromMs, toMs: elapsedMs() });
+      if (faults.length > MAX_LISTED) faults.shift();
+      await fault.lift();
     }
   } finally {
     context.randomRuns.delete(stop);
   }
-  return `${run.isStopped ? 'stopped after ' : ''}${applied} random faults, all lifted`;
+  return {
+    text: `${run.isStopped ? 'stopped after ' : ''}${applied} random faults, all lifted`,
+    data: { faults },
+  };
 };
 
 /** Ends every running `random` command. Each one removes its current fault. @throws ControlError `refused` if none runs */
@@ -56,7 +80,7 @@ export const stopRandomFaults = ({ randomRuns }: ExecutionContext): string => {
   return 'the random faults end';
 };
 
-const tryApply = async (kind: RandomFaultKind, context: ExecutionContext): Promise<Lift | null> => {
+const tryApply = async (kind: RandomFaultKind, context: ExecutionContext): Promise<AppliedFault | null> => {
   try {
     return await applyFault(kind, context);
   } catch (error) {
@@ -65,37 +89,37 @@ const tryApply = async (kind: RandomFaultKind, context: ExecutionContext): Promi
   }
 };
 
-const applyFault = async (kind: RandomFaultKind, context: ExecutionContext): Promise<Lift> => {
+const applyFault = async (kind: RandomFaultKind, context: ExecutionContext): Promise<AppliedFault> => {
   const { control } = context;
+  const before = control.status().links;
   switch (kind) {
     case 'kill': {
       const node = drawUp(context);
       control.note({ code: 'random-fault', message: `kill ${node}` }, node);
       await control.perform({ kind: 'kill', node });
-      return () => reviveUnlessUp(node, context);
+      return { line: `kill ${node}`, repair: [`revive ${node}`], lift: () => reviveUnlessUp(node, context) };
     }
     case 'pause': {
       const node = drawUp(context);
       control.note({ code: 'random-fault', message: `pause ${node}` }, node);
       await control.perform({ kind: 'pause', node });
-      return () => resumeIfPaused(node, context);
+      return { line: `pause ${node}`, repair: [`resume ${node}`], lift: () => resumeIfPaused(node, context) };
     }
     case 'isolate':
     case 'partition': {
-      const lift = keepLinks(context);
       const shape =
         kind === 'partition'
           ? partition({ kind: 'random' }, context)
           : isolate(oneNode(drawUp(context)), context);
-      control.note({ code: 'random-fault', message: (await whereReached(shape, { text: kind })).text });
-      return lift;
+      const { text, data } = await whereReached(shape, { text: kind });
+      control.note({ code: 'random-fault', message: text });
+      return linkFault((data as FaultTargets | undefined)?.line ?? kind, before, context);
     }
     case 'drop':
     case 'delay':
     case 'duplicate':
     case 'reorder':
     case 'clog': {
-      const lift = keepLinks(context);
       const node = drawUp(context);
       const faults = drawLinkFaults(kind, context);
       control.note(
@@ -103,7 +127,8 @@ const applyFault = async (kind: RandomFaultKind, context: ExecutionContext): Pro
         node,
       );
       await whereReached(control.perform({ kind: 'link', from: node, to: null, faults }), undefined);
-      return lift;
+      const [setting] = linkSettings({ ...PERFECT_LINK, ...faults });
+      return linkFault(`${setting?.name} ${node} * ${setting?.value}`, before, context);
     }
   }
 };
@@ -144,16 +169,28 @@ const drawLinkFaults = (
   }
 };
 
-/** Saves all link faults. The returned function restores those that have changed. */
-const keepLinks = ({ control }: ExecutionContext): Lift => {
-  const before = control.status().links;
-  return async () => {
+/** Describes a fault that has just changed the links from `before`. */
+const linkFault = (
+  line: string,
+  before: readonly LinkStatus[],
+  { control }: ExecutionContext,
+): AppliedFault => ({
+  line,
+  repair: repairOf(before, control.status().links),
+  lift: async () => {
     const changes = before
       .filter(({ from, to }) => from !== to)
       .map(({ from, to, faults }) => Promise.resolve(control.perform({ kind: 'link', from, to, faults })));
     await whereReached(Promise.all(changes), []);
-  };
-};
+  },
+});
+
+function repairOf(before: readonly LinkStatus[], now: readonly LinkStatus[]): readonly string[] {
+  if (before.every(({ faults }) => isPerfect(faults))) return ['heal'];
+  return before.flatMap(({ from, to, faults }, place) =>
+    linkSettings(faults, now[place]?.faults).map(({ name, value }) => `${name} ${from} ${to} ${value}`),
+  );
+}
 
 const stateOf = (node: number, { control }: ExecutionContext) =>
   control.status().nodes.find(status => status.node === node)?.state;

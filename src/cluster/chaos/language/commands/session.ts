@@ -39,6 +39,13 @@ type RecordAction = { readonly kind: 'record'; readonly path: string } | { reado
 export class ExpectationFailure extends Error {
   override readonly name = 'ExpectationFailure';
   readonly code = 'expectation-failed';
+  /** Whether there is too little evidence for the expectation, and none against it. */
+  readonly isUndecided: boolean;
+
+  constructor(message: string, isUndecided: boolean) {
+    super(message);
+    this.isUndecided = isUndecided;
+  }
 }
 
 const printLimit = (limit: Limit): string =>
@@ -145,7 +152,7 @@ export const SESSION_COMMANDS = {
       'not linearizable',
       'no acknowledged write lost',
     ],
-    summary: 'Fails unless the condition holds now, at some moment (`within`), or all the time (`for`).',
+    summary: 'Fails unless the condition holds now, at some moment (`within`), or at every check (`for`).',
     examples: [
       'expect converged within 5s',
       'expect no leader for 2s',
@@ -159,13 +166,16 @@ export const SESSION_COMMANDS = {
     },
     print: ({ condition, limit }) => words('expect', printCondition(condition), printLimit(limit)),
     run: async ({ condition, limit }, context) => {
-      const { holds, seen } =
-        limit === null
-          ? await checkCondition(condition, context)
-          : await pollFor(condition, limit.ms, limit.kind === 'within' ? 'holds' : 'fails', context);
+      const {
+        holds,
+        seen,
+        isUndecided = false,
+      } = limit === null
+        ? await checkCondition(condition, context)
+        : await pollFor(condition, limit.ms, limit.kind === 'within' ? 'holds' : 'fails', context);
       if (holds) return { text: seen };
       const wanted = words(printCondition(condition), printLimit(limit));
-      throw new ExpectationFailure(`expected ${wanted}; seen: ${seen}`);
+      throw new ExpectationFailure(`expected ${wanted}; seen: ${seen}`, isUndecided);
     },
     logs: { expect: 'command' },
     takesMs: ({ limit }) => limit?.ms ?? 0,
@@ -189,9 +199,8 @@ export const SESSION_COMMANDS = {
       const { faults, everyMs, forMs } = action;
       return words('random', faults.join(','), `every ${printDuration(everyMs)} for ${printDuration(forMs)}`);
     },
-    run: async (action, context) => ({
-      text: action.kind === 'random' ? await runRandomFaults(action, context) : stopRandomFaults(context),
-    }),
+    run: (action, context) =>
+      action.kind === 'random' ? runRandomFaults(action, context) : { text: stopRandomFaults(context) },
     logs: { random: 'command', 'random-stop': 'command' },
     isOnceOnly: true,
     takesMs: action => (action.kind === 'random' ? action.forMs + action.everyMs : 0),

@@ -111,7 +111,11 @@ const checkCoverage = (reader: ArgumentReader, groups: readonly Group[], end: nu
   const missing = Array.from({ length: nodes }, (_, node) => node).find(node => !named.has(node));
   if (groups.length === 1) {
     if (missing === undefined)
-      reader.fail(end, 'a second group: all nodes are in this one', 'the end of the line');
+      reader.fail(
+        end,
+        'a second group after a bar, as in 0,1 | 2: all nodes are in this one',
+        'the end of the line',
+      );
   } else if (missing !== undefined) {
     reader.fail(end, `every node in a group, also ${missing}`, 'the end of the line');
   }

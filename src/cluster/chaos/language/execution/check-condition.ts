@@ -11,14 +11,19 @@ import { ControlError } from '../../../common/rpc/control-error.js';
 import { lastInheritedIndex } from '../../../control/status/conditions.js';
 import { type Condition, compare, type Measure, ROLE_WORDS } from '../condition.js';
 import { quoteBytes } from '../quote.js';
+import type { HistoryFinding } from '../workload.js';
 import type { ExecutionContext } from './execution-context.js';
 import { resolvePick } from './resolve-nodes.js';
 
 export interface Observation {
   readonly holds: boolean;
+  /** Set if the evidence shows neither the condition nor its opposite. `holds` is then false. */
+  readonly isUndecided?: boolean;
   /** The observation in words, for the error message of a failed expectation. */
   readonly seen: string;
 }
+
+export const undecided = (seen: string): Observation => ({ holds: false, isUndecided: true, seen });
 
 /** A key that no client uses. Deleting it goes through the log like any other write, but changes nothing. */
 const PROBE_KEY = 'raftkv:probe';
@@ -51,7 +56,7 @@ export const checkCondition = async (
       const up = members.filter(({ state }) => state === 'up');
       // A hash comparison proves nothing unless at least two nodes are up.
       return up.length < Math.min(2, members.length)
-        ? { holds: false, seen: `${up.length} of ${members.length} nodes are up` }
+        ? undecided(`${up.length} of ${members.length} nodes are up`)
         : hashesEqual(up);
     }
     case 'available':
@@ -60,15 +65,18 @@ export const checkCondition = async (
     case 'value':
       return value(condition, context);
     case 'linearizable':
-      return (await context.existingWorkload()).checkLinearizable();
+      return ofFinding(await (await context.existingWorkload()).checkLinearizable());
     case 'not-linearizable': {
-      const { isRefuted = false, seen } = await (await context.existingWorkload()).checkLinearizable();
-      return { holds: isRefuted, seen };
+      const opposite = await checkCondition({ kind: 'linearizable' }, context);
+      return opposite.isUndecided === true ? opposite : { holds: !opposite.holds, seen: opposite.seen };
     }
     case 'nothing-lost':
-      return (await context.existingWorkload()).checkNothingLost();
+      return ofFinding(await (await context.existingWorkload()).checkNothingLost());
   }
 };
+
+const ofFinding = ({ holds, isRefuted = false, seen }: HistoryFinding): Observation =>
+  holds || isRefuted ? { holds, seen } : undecided(seen);
 
 type Of<K extends Condition['kind']> = Extract<Condition, { readonly kind: K }>;
 
@@ -99,6 +107,9 @@ const comparison = (condition: Of<'compare'>, context: ExecutionContext): Observ
     node === null ? clusterMeasure(measure, status) : nodeMeasure(measure, statusOf(node, status));
   const wanted = typeof operand === 'number' ? operand : context.valueOf(operand.name);
   const of = node === null ? '' : ` of ${node}`;
+  const asked = node === null ? status.nodes : [statusOf(node, status)];
+  if (measure !== 'up' && asked.every(({ raft }) => raft === null))
+    return undecided(`${measure}${of} was never reported`);
   return { holds: compare(actual, operator, wanted), seen: `${measure}${of} is ${actual}` };
 };
 
@@ -179,7 +190,7 @@ const hashesEqual = (up: readonly NodeStatus[]): Observation => {
     }
   }
   const compared = [...byIndex.values()].some(nodes => nodes.length > 1);
-  if (!compared && up.length > 1) return { holds: false, seen: 'no two nodes applied equally far' };
+  if (!compared && up.length > 1) return undecided('no two nodes applied equally far');
   return { holds: true, seen: 'state hashes are equal' };
 };
 
@@ -196,8 +207,10 @@ const availability = async (
 const value = async (condition: Of<'value'>, context: ExecutionContext): Promise<Observation> => {
   if (condition.at !== undefined) return ownValue(condition, resolvePick(condition.at, context), context);
   const result = await tryKv(['GET', condition.key], context);
-  if (!result.ok) return { holds: false, seen: `the read failed: ${result.text}` };
-  return compareValue(condition, result.value, '');
+  if (result.ok) return compareValue(condition, result.value, '');
+  const seen = `the read failed: ${result.text}`;
+  // An error reply, such as WRONGTYPE, is evidence about the key.
+  return result.reply === undefined ? undecided(seen) : { holds: false, seen };
 };
 
 /** Checks the node's own copy of the value, which may be stale. */
@@ -206,6 +219,8 @@ const ownValue = async (
   node: number,
   { control }: ExecutionContext,
 ): Promise<Observation> => {
+  const { state } = statusOf(node, control.status());
+  if (state !== 'up') return undecided(`node ${node} is ${state}`);
   const found = await control.perform({ kind: 'debug', node, variable: `value:${condition.key}` });
   const where = ` at ${node}`;
   if (found === null || typeof found === 'string') return compareValue(condition, found, where);
@@ -223,7 +238,7 @@ const tryKv = async (
   args: readonly string[],
   { control }: ExecutionContext,
   node?: number,
-): Promise<Pick<KvResult, 'ok' | 'text' | 'value'>> => {
+): Promise<Pick<KvResult, 'ok' | 'text' | 'value' | 'reply'>> => {
   try {
     return await control.perform({ kind: 'kv', node: node ?? null, args });
   } catch (error) {

@@ -7,84 +7,139 @@
  * @module
  */
 
+import type { ClusterStatus } from '../../../../contract/status/status.js';
 import { CaughtUp } from '../../../control/status/caught-up.js';
 import { reportsReach } from '../../../control/status/conditions.js';
 import type { Condition } from '../condition.js';
-import { checkCondition, type Observation } from './check-condition.js';
+import { checkCondition, type Observation, undecided } from './check-condition.js';
 import type { ExecutionContext } from './execution-context.js';
-
-export interface PollClock {
-  readonly now: () => number;
-  readonly sleep: (ms: number) => Promise<void>;
-}
 
 const INTERVAL_MS = 25;
 /** Maximum number of checks that run at the same time. At this limit, the next check starts when another has ended. */
 const MAX_UNDER_WAY = 40;
 
-const STALE: Observation = { holds: false, seen: 'no node has reported its last applied entry yet' };
+/** A node answers within its request timeout. This limit ends the wait for one that does not. */
+const LAST_ANSWERS_MS = 120_000;
 
-export interface PollResult {
-  readonly holds: boolean;
-  readonly seen: string;
+const STALE = undecided('no node has reported its last applied entry yet');
+
+export interface PollResult extends Observation {
   readonly elapsedMs: number;
 }
 
-export interface PollOptions {
-  readonly check: () => Promise<Observation>;
-  readonly ms: number;
-  /** Which result ends the polling early: `holds` stops at the first success, `fails` at the first failure. */
-  readonly until: 'holds' | 'fails';
-  readonly clock: PollClock;
+/** Which result ends the polling early: `holds` stops at the first success, `fails` at the first failure. */
+type Until = 'holds' | 'fails';
+
+class Poll {
+  /** The observation that decided, otherwise the newest one. Null: no check has ended. */
+  last: PollResult | null = null;
+  isDecided = false;
+  underWay = 0;
+  readonly #check: () => Promise<Observation>;
+  readonly #until: Until;
+  readonly #clock: Pick<ExecutionContext, 'now' | 'sleep'>;
+  readonly #startedAt: number;
+  #failure: { readonly error: unknown } | null = null;
+
+  constructor(check: () => Promise<Observation>, until: Until, clock: ExecutionContext) {
+    this.#check = check;
+    this.#until = until;
+    this.#clock = clock;
+    this.#startedAt = clock.now();
+  }
+
+  get elapsedMs(): number {
+    return this.#clock.now() - this.#startedAt;
+  }
+
+  /** Starts checks for `ms`. An answer after `answersMs` does not count. @throws any error of a check */
+  async ask(ms: number, answersMs: number): Promise<void> {
+    do {
+      const began = this.underWay < MAX_UNDER_WAY ? this.#runCheck(answersMs) : null;
+      const pause = this.#clock.sleep(Math.max(1, Math.min(INTERVAL_MS, ms - this.elapsedMs)));
+      await (began === null ? pause : Promise.race([began, pause]));
+      if (this.#isOver()) return;
+      await pause;
+    } while (!this.#isOver() && this.elapsedMs <= ms);
+  }
+
+  /** Waits for the checks that are still running. @throws any error of a check */
+  async awaitAnswers(): Promise<void> {
+    const endMs = this.elapsedMs + LAST_ANSWERS_MS;
+    while (!this.#isOver() && this.underWay > 0 && this.elapsedMs < endMs)
+      await this.#clock.sleep(INTERVAL_MS);
+  }
+
+  #isOver(): boolean {
+    if (this.#failure !== null) throw this.#failure.error;
+    return this.isDecided;
+  }
+
+  async #runCheck(answersMs: number): Promise<void> {
+    this.underWay++;
+    try {
+      const observation = await this.#check();
+      const { elapsedMs } = this;
+      if (this.isDecided || elapsedMs > answersMs) return;
+      this.last = { ...observation, elapsedMs };
+      this.isDecided = observation.holds === (this.#until === 'holds');
+    } catch (error) {
+      this.#failure ??= { error };
+    } finally {
+      this.underWay--;
+    }
+  }
 }
 
-/** Returns the observation that ended the polling, or the last observation after a timeout. @throws any error of `check` */
-const poll = async (options: PollOptions): Promise<PollResult> => {
-  const { check, ms, until, clock } = options;
-  const startedAt = clock.now();
-  const elapsed = () => clock.now() - startedAt;
-  let last: Observation = { holds: until === 'fails', seen: 'no answer in this time' };
-  let decided: PollResult | null = null;
-  let failure: { readonly error: unknown } | null = null;
-  let underWay = 0;
-  const runCheck = async (): Promise<void> => {
-    underWay++;
-    try {
-      const observation = await check();
-      if (decided !== null || elapsed() > ms) return;
-      last = observation;
-      if (observation.holds === (until === 'holds')) {
-        decided = { ...observation, elapsedMs: elapsed() };
-      }
-    } catch (error) {
-      failure ??= { error };
-    } finally {
-      underWay--;
-    }
-  };
-  while (elapsed() <= ms) {
-    const began = underWay < MAX_UNDER_WAY ? runCheck() : null;
-    const pause = clock.sleep(Math.max(1, Math.min(INTERVAL_MS, ms - elapsed())));
-    await (began === null ? pause : Promise.race([began, pause]));
-    if (failure !== null) throw (failure as { readonly error: unknown }).error;
-    if (decided !== null) return decided;
-    await pause;
-    if (decided !== null) return decided;
-  }
-  return { ...last, elapsedMs: elapsed() };
-};
+/** Returns what it means for a condition that the store has not answered. */
+function ofSilence({ kind }: Condition, seen: string): Observation {
+  return kind === 'available' || kind === 'unavailable'
+    ? { holds: kind === 'unavailable', seen }
+    : undecided(seen);
+}
 
-/** Checks a condition of the command language until it holds, or until it fails. */
-export const pollFor = (
+/** Returns why the cluster cannot answer, or null if it may only be slow. */
+function causeOfSilence({ leader, speed }: ClusterStatus): string | null {
+  if (speed === 0) return 'time stands still';
+  return leader === null ? 'there is no leader' : null;
+}
+
+/**
+ * Checks a condition of the command language until it holds, or until it fails.
+ *
+ * A check that is open at the end of the time is no evidence. If its answer can change the result, the poll waits for that answer.
+ */
+export async function pollFor(
   condition: Condition,
   ms: number,
-  until: 'holds' | 'fails',
+  until: Until,
   context: ExecutionContext,
-) => {
+): Promise<PollResult> {
+  const isUnavailable = condition.kind === 'unavailable';
+  // `within` promises a reply in time. Only a write that fails may need its whole timeout.
+  const takesLateAnswers = until === 'fails' || isUnavailable;
+  const poll = new Poll(checkOf(condition, until, context), until, context);
+  const silence = (seen: string): PollResult => ({
+    ...ofSilence(condition, seen),
+    elapsedMs: poll.elapsedMs,
+  });
+  await poll.ask(ms, takesLateAnswers ? Number.POSITIVE_INFINITY : ms);
+  const cause = poll.last === null ? causeOfSilence(context.control.status()) : null;
+  if (cause !== null) return silence(`no answer in this time, and ${cause}`);
+  // Writes have failed, and none was acknowledged in this time. The cluster may recover right after it.
+  const wasUnavailable = isUnavailable && poll.last?.holds === true;
+  if (takesLateAnswers && !wasUnavailable) {
+    await poll.awaitAnswers();
+    if (!poll.isDecided && poll.underWay > 0) return silence('a request got no answer');
+  }
+  return poll.last ?? silence('no answer in this time');
+}
+
+function checkOf(condition: Condition, until: Until, context: ExecutionContext): () => Promise<Observation> {
   const underLoad = condition.kind === 'converged' ? new CaughtUp() : null;
   const applied = underLoad !== null && until === 'holds' ? context.control.appliedIndex?.() : undefined;
   const isFresh = applied === undefined ? () => true : reportsReach(applied);
-  const check = async (): Promise<Observation> => {
+  return async () => {
     if (applied !== undefined) await applied;
     if (!isFresh(context.control.status())) return STALE;
     const observation = await checkCondition(condition, context);
@@ -93,5 +148,4 @@ export const pollFor = (
     const at = index === 0 ? '' : `, and their states were equal at entry ${index}`;
     return { holds: true, seen: `all have applied what was committed before${at}` };
   };
-  return poll({ check, ms, until, clock: context });
-};
+}

@@ -1,0 +1,113 @@
+/**
+ * Turns the run of a script into text, into JSON and into the data of its report.
+ *
+ * @module
+ */
+import { basename } from 'node:path';
+import { grouped, plainCount } from '../../base/text/count.js';
+import { faultPeriods } from '../../cluster/chaos/script/fault-periods.js';
+import {
+  circumstanceLines,
+  failureLines,
+  indented,
+  lastEventsOf,
+} from '../../cluster/chaos/script/outcome-text.js';
+import type { ScriptStep } from '../../cluster/chaos/script/run-script.js';
+import type { ScriptFile } from '../../cluster/chaos/script/script-files.js';
+import { runMetadataOf } from '../../harness/report/collect-metadata.js';
+import type { ReportedStep, ScriptResult } from '../../harness/report/script-page.js';
+import type { ScriptRun } from './script-run.js';
+
+export interface FinishedRun extends ScriptRun {
+  readonly file: ScriptFile;
+  readonly seed: number;
+  readonly simulated: boolean;
+  readonly startedAt: Date;
+  /** Command that repeats the run. */
+  readonly command: string;
+}
+
+export function verdictText({ outcome, file, seed, notes, command }: FinishedRun): string {
+  const { ok, verdict, expectations, steps, elapsedMs, failure } = outcome;
+  const seconds = (elapsedMs / 1000).toFixed(1);
+  const counts = `${plainCount(steps, 'step')}, ${plainCount(expectations, 'expectation')} held, ${seconds} s, seed ${seed}`;
+  const details = [
+    ...(failure === null ? [] : failureLines(failure)),
+    ...notes.map(note => `note: ${note}`),
+    ...(ok ? [] : [...circumstanceLines(outcome), `again with: ${command}`]),
+  ];
+  return [`${verdict} ${file.path}: ${counts}`, ...indented(details)].join('\n');
+}
+
+const reportedStep = ({ line, command, atMs, elapsedMs, result }: ScriptStep): ReportedStep => ({
+  line,
+  command,
+  atMs,
+  elapsedMs,
+  ok: result.kind === 'done',
+  answer: result.text,
+});
+
+export function runJson({
+  outcome,
+  file,
+  seed,
+  simulated,
+  notes,
+  needs,
+  steps,
+  command,
+}: FinishedRun): object {
+  const { status, ...rest } = outcome;
+  return {
+    script: file.path,
+    nodes: file.nodes,
+    seed,
+    simulated,
+    ...rest,
+    notes,
+    ...(needs !== undefined && { needs }),
+    replies: steps.map(reportedStep),
+    lastEvents: lastEventsOf(outcome),
+    nodesAtEnd: status.nodes.map(({ node, state, raft }) => ({
+      node,
+      state,
+      role: state === 'up' ? (raft?.role ?? null) : null,
+      term: raft?.term ?? null,
+      lastIndex: raft?.lastIndex ?? null,
+      commit: raft?.commit ?? null,
+      applied: raft?.applied ?? null,
+    })),
+    command,
+  };
+}
+
+/** Returns null if the run was not observed for a report. */
+export function reportOf(run: FinishedRun): ScriptResult | null {
+  const { file, outcome, observed, steps, seed, simulated, notes, command } = run;
+  if (observed === null) return null;
+  const { ok, verdict, elapsedMs, expectations } = outcome;
+  const { config } = file;
+  return {
+    script: basename(file.path),
+    text: file.text,
+    ok,
+    verdict,
+    notes,
+    explanation: ok ? [] : circumstanceLines(outcome),
+    nodes: file.nodes,
+    seed,
+    simulated,
+    elapsedMs,
+    expectations,
+    steps: steps.map(reportedStep),
+    faults: faultPeriods(steps, elapsedMs),
+    ...observed,
+    command,
+    circumstances: runMetadataOf(run.startedAt, {
+      'election timeout': `${grouped(config.electionTimeoutMinMs)}–${grouped(config.electionTimeoutMaxMs)} ms`,
+      heartbeat: `${grouped(config.heartbeatMs)} ms`,
+      'time for a request': `${grouped(config.rpcTimeoutMs)} ms`,
+    }),
+  };
+}

@@ -1,0 +1,143 @@
+/**
+ * Runs one script on a new cluster, which is real or simulated. Only the start of the cluster differs between the two.
+ *
+ * @module
+ */
+import { CONFIG_KEYS, fieldOfKey } from '../../base/config/parse-config.js';
+import { controlsOf } from '../../cluster/chaos/harness-controls.js';
+import { noteText } from '../../cluster/chaos/script/outcome-text.js';
+import {
+  runOnCluster,
+  type ScriptCluster,
+  type ScriptOutcome,
+} from '../../cluster/chaos/script/run-on-cluster.js';
+import type { ScriptStep } from '../../cluster/chaos/script/run-script.js';
+import { needsOf, type ScriptFile } from '../../cluster/chaos/script/script-files.js';
+import { type ClusterOptions, LOCAL_CONFIG } from '../../cluster/library/cluster-options.js';
+import type { Measurements } from '../../harness/load/measure.js';
+import { Observer, type Timeline } from '../../harness/observer.js';
+import { SIMULATED_FIELDS } from '../../sim/cluster/series-model.js';
+import { loadStart } from '../serve/served-nodes.js';
+import { scriptLoad } from './script-load.js';
+import { ScriptTrace } from './script-trace.js';
+
+export interface RunSettings extends Pick<ClusterOptions, 'threads'> {
+  readonly seed: number;
+  readonly simulated?: true;
+  /** Program to run as every node. */
+  readonly node?: string;
+  readonly startTimeout?: number;
+  readonly trace?: string;
+  /** What the result has beside the outcome. `report` includes the steps. Default: nothing. */
+  readonly keeps?: 'steps' | 'report' | undefined;
+  readonly onStep?: (step: ScriptStep) => void;
+}
+
+export interface ScriptRun {
+  readonly outcome: ScriptOutcome;
+  /** The notes of the outcome, and those about the cluster. */
+  readonly notes: readonly string[];
+  readonly steps: readonly ScriptStep[];
+  readonly observed: { readonly timeline: Timeline; readonly measurements: Measurements | null } | null;
+  /** What the script needs beyond Raft, if a node program has failed it. */
+  readonly needs?: string;
+}
+
+/** Interval of the status queries. Scripts are short, and every change of role should be visible. */
+const POLL_INTERVAL_MS = 25;
+
+const monotonicMs = (): number => Number(process.hrtime.bigint()) / 1e6;
+
+export const runOnNewCluster = (file: ScriptFile, settings: RunSettings): Promise<ScriptRun> =>
+  settings.simulated ? onSimulatedCluster(file, settings) : onRealCluster(file, settings);
+
+async function onRealCluster(file: ScriptFile, settings: RunSettings): Promise<ScriptRun> {
+  const { seed, threads = 'many', trace, node } = settings;
+  const startCluster = await loadStart(settings);
+  const cluster = await startCluster({
+    nodes: file.nodes,
+    config: file.config,
+    seed,
+    threads,
+    ...(trace !== undefined && { traceFile: trace }),
+  });
+  try {
+    const run = await runOn(cluster, file, settings);
+    const needs = node === undefined || run.outcome.ok ? null : needsOf(file);
+    if (needs === null) return run;
+    const why = `The script needs ${needs}, so a correct Raft program can fail it. \`raftkv challenge raft\` works with any.`;
+    return { ...overruled(run, 'UNDECIDED', why), needs };
+  } finally {
+    await cluster.stop();
+  }
+}
+
+async function onSimulatedCluster(file: ScriptFile, settings: RunSettings): Promise<ScriptRun> {
+  const { withSimulatedCluster } = await import('../../sim/cluster/simulated-cluster.js');
+  const { scriptPlan } = await import('../../sim/cluster/script-plan.js');
+  const spec = { plan: scriptPlan(file, settings.seed), config: file.config, traceFile: settings.trace };
+  return withSimulatedCluster(spec, async ({ handle, simulation }) => {
+    const ran = await runOn(handle, file, settings);
+    const run = { ...ran, notes: [...ran.notes, ...ignoredConfigNotes(file)] };
+    const { violation } = simulation;
+    // A script may cause these two on purpose, with a disk fault or with `remove … force`.
+    if (violation !== null && violation.kind !== 'alarm' && violation.kind !== 'majority-removed')
+      return overruled(run, 'FAIL', `the nodes broke an invariant, ${violation.kind}: ${violation.message}`);
+    const result = run.outcome.failure?.result;
+    const isUnsupported = result?.kind === 'failed' && result.code === 'unsupported';
+    return isUnsupported
+      ? overruled(run, 'UNDECIDED', 'this script cannot be simulated: run it without --simulated')
+      : run;
+  });
+}
+
+const overruled = (run: ScriptRun, verdict: 'FAIL' | 'UNDECIDED', why: string): ScriptRun => ({
+  ...run,
+  outcome: { ...run.outcome, ok: false, verdict },
+  notes: [why, ...run.notes],
+});
+
+function ignoredConfigNotes({ config }: ScriptFile): readonly string[] {
+  const ignored = CONFIG_KEYS.filter(key => {
+    const field = fieldOfKey(key);
+    return (
+      field !== 'nodesPerServer' &&
+      !SIMULATED_FIELDS.has(field) &&
+      String(config[field]) !== String(LOCAL_CONFIG[field])
+    );
+  });
+  return ignored.length === 0
+    ? []
+    : [`the simulation ignores these keys of the config: ${ignored.join(', ')}`];
+}
+
+async function runOn(cluster: ScriptCluster, file: ScriptFile, settings: RunSettings): Promise<ScriptRun> {
+  const { seed, keeps, onStep } = settings;
+  const steps: ScriptStep[] = [];
+  const trace = settings.trace === undefined ? null : new ScriptTrace(settings.trace, file.text);
+  const startedMs = monotonicMs();
+  const observer =
+    keeps === 'report'
+      ? new Observer(controlsOf(cluster), () => monotonicMs() - startedMs, { intervalMs: POLL_INTERVAL_MS })
+      : null;
+  const outcome = await runOnCluster(cluster, file, {
+    seed,
+    onBegin: line => trace?.begin(line),
+    onStep: async step => {
+      if (keeps !== undefined) steps.push(step);
+      onStep?.(step);
+      // Records the state now, because the next step may undo this one at once.
+      await observer?.look();
+    },
+  }).catch(async error => {
+    await observer?.stop();
+    throw error;
+  });
+  trace?.end(outcome);
+  const run = { outcome, steps, notes: outcome.notes.map(noteText) };
+  if (observer === null) return { ...run, observed: null };
+  const timeline = await observer.stop();
+  // A running workload has not written all of its calls. If none is running, the command is refused, which does no harm.
+  await cluster.execute('workload stop', 'script');
+  return { ...run, observed: { timeline, measurements: scriptLoad(steps, startedMs, outcome.elapsedMs) } };
+}

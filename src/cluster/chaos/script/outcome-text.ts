@@ -1,0 +1,137 @@
+/**
+ * Formats the steps of a script and the circumstances of its failure.
+ *
+ * @module
+ */
+import { tableLines } from '../../../base/display/table.js';
+import { plainCount } from '../../../base/text/count.js';
+import { excerpt } from '../../../base/text/found.js';
+import { activeFaultsOf, linesOf } from '../../../contract/faults/active-faults.js';
+import type { ClusterStatus, NodeStatus } from '../../../contract/status/status.js';
+import type { IdleFault } from './idle-faults.js';
+import type { LoggedFault, ScriptNote, ScriptOutcome } from './run-on-cluster.js';
+import type { ScriptStep } from './run-script.js';
+
+/** A value may have megabytes. A longer line or answer is marked as cut. */
+const MAX_CHARACTERS = 400;
+const MAX_ANSWER_LINES = 60;
+/** With these limits, a failure fits on one screen. */
+const MAX_FAULTS = 12;
+const MAX_EVENTS = 6;
+
+const shown = (line: string): string => (line === '' ? '' : excerpt(line, MAX_CHARACTERS));
+const seconds = (ms: number): string => `${(ms / 1000).toFixed(3)} s`;
+const placeText = (atMs: number, line: number): string =>
+  `${seconds(atMs).padStart(10)}  line ${String(line).padStart(3)}`;
+const withAnswer = (command: string, answer: string): string =>
+  answer === '' ? shown(command) : `${shown(command)} — ${answer}`;
+
+export const indented = (lines: readonly string[]): readonly string[] => lines.map(line => `  ${line}`);
+
+function answerLines(text: string): readonly string[] {
+  const lines = text.split('\n');
+  const cut = lines.length - MAX_ANSWER_LINES;
+  return [
+    ...lines.slice(0, MAX_ANSWER_LINES).map(shown),
+    ...(cut > 0 ? [`… (${plainCount(cut, 'more line')}; --json has all)`] : []),
+  ];
+}
+
+export function stepText({ line, atMs, command, result }: ScriptStep): string {
+  // The verdict follows with the answer of a step that failed.
+  if (result.kind !== 'done') return `✗ ${placeText(atMs, line)}  ${shown(command)}`;
+  const [first = '', ...rest] = answerLines(result.text);
+  return [`✓ ${placeText(atMs, line)}  ${withAnswer(command, first)}`, ...indented(indented(rest))].join(
+    '\n',
+  );
+}
+
+export const failureLines = ({ line, command, result }: ScriptStep): readonly string[] => [
+  `line ${line}: ${shown(command)}`,
+  ...answerLines(result.text),
+];
+
+const MISSED: Readonly<Record<IdleFault['missed'], string>> = {
+  node: 'never hit a node',
+  message: 'never hit a message',
+  client: 'never hit a client',
+  failed: 'failed, and so never hit anything',
+};
+
+export function noteText(note: ScriptNote): string {
+  switch (note.kind) {
+    case 'idle-fault':
+      return `line ${note.line}: the fault \`${shown(note.command)}\` ${MISSED[note.missed]}`;
+    case 'unchecked-history':
+      return `line ${note.line}: no line checked the history of the workload from here on: add \`expect linearizable\``;
+    case 'stale-reads':
+      return `line ${note.line}: with \`stale\`, each client reads the copy of its own node, which may be old`;
+    case 'ambiguous':
+      return `line ${note.line}: ${note.remark}`;
+  }
+}
+
+function faultLines(faults: readonly LoggedFault[]): readonly string[] {
+  if (faults.length === 0) return ['faults so far: none'];
+  const cut = faults.length > MAX_FAULTS ? ` (the last ${MAX_FAULTS} of ${faults.length})` : '';
+  const lines = faults.slice(-MAX_FAULTS).map(({ atMs, line, command, answer, untilMs }) => {
+    const said = untilMs === undefined ? shown(answer) : `random, until ${seconds(untilMs)}`;
+    return `${placeText(atMs, line)}  ${withAnswer(command, said)}`;
+  });
+  return [`faults so far${cut}:`, ...lines];
+}
+
+/** Returns the newest events of the nodes. The commands of the script are left out. */
+export const lastEventsOf = ({ status, elapsedMs }: ScriptOutcome) =>
+  status.events
+    .filter(({ detail }) => detail?.code !== 'command' && detail?.code !== 'random-fault')
+    .slice(-MAX_EVENTS)
+    .map(({ atMs, node, text }) => ({ atMs: elapsedMs - (status.atMs - atMs), node, text }));
+
+function nodeRow({ node, state, raft }: NodeStatus, { links }: ClusterStatus): readonly string[] {
+  const live = state === 'up' ? raft : null;
+  const cutOff = links.flatMap(({ from, to, faults }) =>
+    from === node && to !== node && faults.drop === 1 ? [to] : [],
+  );
+  const cells = [
+    node,
+    state,
+    live?.role,
+    live?.leader,
+    raft?.term,
+    raft?.lastIndex,
+    raft?.commit,
+    raft?.applied,
+  ];
+  return [...cells.map(cell => String(cell ?? '-')), cutOff.join(',') || '-'];
+}
+
+function clusterLines(status: ClusterStatus): readonly string[] {
+  const { nodes, leader, quorum } = status;
+  const members = nodes.filter(({ state }) => state !== 'removed');
+  const up = members.filter(({ state }) => state === 'up');
+  const headings = ['node', 'state', 'role', 'leader', 'term', 'log', 'commit', 'applied', 'cannot reach'];
+  const notInTable = [...activeFaultsOf(status).values()].filter(
+    ({ name, value }) => name !== 'kill' && name !== 'pause' && !(name === 'edit' && value === '1'),
+  );
+  return [
+    `nodes: ${leader === null ? 'no leader' : `leader ${leader}`}, ${up.length} of ${members.length} up, ${quorum} needed for a majority`,
+    ...indented(tableLines([headings, ...nodes.map(node => nodeRow(node, status))])),
+    ...(notInTable.length === 0
+      ? []
+      : [`still active: ${shown(linesOf(notInTable, nodes.length).join('; '))}`]),
+  ];
+}
+
+/** Returns the faults so far, the last events and the table of nodes. */
+export function circumstanceLines(outcome: ScriptOutcome): readonly string[] {
+  const events = lastEventsOf(outcome).map(({ atMs, node, text }) => {
+    const time = atMs < 0 ? 'at start' : seconds(atMs);
+    return `${time.padStart(10)}  ${node === null ? '' : `node ${node}: `}${shown(text)}`;
+  });
+  return [
+    ...faultLines(outcome.faults),
+    ...(events.length === 0 ? [] : ['last events:', ...events]),
+    ...clusterLines(outcome.status),
+  ];
+}

@@ -1,0 +1,52 @@
+/**
+ * Connects the runner of scripts to a series.
+ *
+ * @module
+ */
+import type { ScriptHooks, ScriptRunner } from '../../../contract/faults/script-runner.js';
+import type { CommandResult } from '../../control/handle.js';
+import { circumstanceLines, noteText } from './outcome-text.js';
+import { runOnCluster, type ScriptCluster } from './run-on-cluster.js';
+import { parseScript } from './script.js';
+
+const INTERRUPTED: CommandResult = { kind: 'failed', code: 'interrupted', text: 'interrupted' };
+
+/** A command may wait for minutes, but Ctrl-C must not. */
+const untilAbort = (result: Promise<CommandResult>, signal: AbortSignal): Promise<CommandResult> =>
+  new Promise((resolve, reject) => {
+    const abort = (): void => resolve(INTERRUPTED);
+    signal.addEventListener('abort', abort);
+    result.then(resolve, reject).finally(() => signal.removeEventListener('abort', abort));
+  });
+
+async function withHooks(
+  { before, after, signal }: ScriptHooks,
+  line: number,
+  execute: () => Promise<CommandResult>,
+): Promise<CommandResult> {
+  if (!(await before(line))) return { kind: 'done', text: '' };
+  if (signal.aborted) return INTERRUPTED;
+  const result = await untilAbort(execute(), signal);
+  await after(line, result.kind === 'done' && result.hasFailed !== true);
+  return result;
+}
+
+export const seriesRunnerOf =
+  (cluster: ScriptCluster): ScriptRunner =>
+  async ({ path, text }, hooks) => {
+    const outcome = await runOnCluster(
+      cluster,
+      { path, script: parseScript(text) },
+      { sleep: hooks.sleep, around: (line, execute) => withHooks(hooks, line, execute) },
+    );
+    const { failure, verdict, notes } = outcome;
+    return {
+      failure: failure && {
+        reason: `line ${failure.line}, ${failure.command}: ${failure.result.text}`,
+        isUndecided: verdict === 'UNDECIDED',
+        explanation: circumstanceLines(outcome),
+      },
+      // A series checks every history itself.
+      notes: notes.filter(({ kind }) => kind !== 'unchecked-history').map(noteText),
+    };
+  };

@@ -1,0 +1,225 @@
+/** Runs every condition in every form on a cluster where it is true, on one where it is false, and on one that does not answer. */
+import { test } from 'uvu';
+import * as assert from 'uvu/assert';
+import { type Condition, isOfHistory } from '../../../src/cluster/chaos/language/condition.js';
+import { parse } from '../../../src/cluster/chaos/language/parse.js';
+import type { ScriptOutcome } from '../../../src/cluster/chaos/script/run-on-cluster.js';
+import { lostWritesFinding } from '../../../src/harness/load/history-verdict.js';
+import { simulateLines } from './simulate-lines.js';
+
+type Verdict = ScriptOutcome['verdict'];
+type Lines = readonly string[];
+
+interface Row {
+  readonly condition: string;
+  /** The negated form, if the language has one. */
+  readonly opposite?: string;
+  readonly trueAfter: Lines;
+  /** Null: no command can make a correct cluster break the condition. */
+  readonly falseAfter: Lines | null;
+  /** The verdicts of the condition and of its opposite while nodes 1 and 2 are dead. */
+  readonly withoutAnswer: readonly [Verdict, Verdict?];
+}
+
+const HEALTHY: Lines = [];
+const SPLIT = ['partition 0 | 1 | 2', 'wait 1s'];
+const NODE_1_LEADS = ['transfer 1', 'wait until converged'];
+const CHANGED = ['put a 2', 'put b 2', 'wait until converged'];
+const LOAD = ['workload register rate 100', 'wait 500ms'];
+const STALE_LOAD = ['workload register rate 200 reads 0.8 stale', 'isolate 2', 'wait 2s'];
+const SILENT = ['kill 1,2'];
+const SILENT_UNDER_LOAD = ['workload register rate 100', ...SILENT, 'wait 3s'];
+
+/** The compiler asks for the rows of each new kind of condition. */
+const ROWS: Readonly<Record<Condition['kind'], readonly [Row, ...Row[]]>> = {
+  'leader-exists': [
+    {
+      condition: 'leader',
+      opposite: 'no leader',
+      trueAfter: HEALTHY,
+      falseAfter: SPLIT,
+      withoutAnswer: ['FAIL', 'PASS'],
+    },
+  ],
+  'no-leader': [
+    { condition: 'no leader', trueAfter: ['kill all'], falseAfter: ['kill 2'], withoutAnswer: ['PASS'] },
+  ],
+  'leader-is': [
+    {
+      condition: 'leader is 0',
+      opposite: 'leader is not 0',
+      trueAfter: HEALTHY,
+      falseAfter: NODE_1_LEADS,
+      withoutAnswer: ['FAIL', 'FAIL'],
+    },
+  ],
+  'node-is': [
+    {
+      condition: 'node 1 is follower',
+      opposite: 'node 1 is not follower',
+      trueAfter: HEALTHY,
+      falseAfter: NODE_1_LEADS,
+      withoutAnswer: ['FAIL', 'PASS'],
+    },
+    {
+      condition: 'node 1 is up',
+      opposite: 'node 1 is not up',
+      trueAfter: HEALTHY,
+      falseAfter: ['pause 1'],
+      withoutAnswer: ['FAIL', 'PASS'],
+    },
+  ],
+  compare: [
+    {
+      condition: 'up >= 3',
+      opposite: 'up < 3',
+      trueAfter: HEALTHY,
+      falseAfter: ['kill 2'],
+      withoutAnswer: ['FAIL', 'PASS'],
+    },
+    // A dead node counts with its last report.
+    {
+      condition: 'keys of 1 = 1',
+      opposite: 'keys of 1 != 1',
+      trueAfter: HEALTHY,
+      falseAfter: CHANGED,
+      withoutAnswer: ['PASS', 'FAIL'],
+    },
+  ],
+  converged: [
+    {
+      condition: 'converged',
+      trueAfter: HEALTHY,
+      falseAfter: ['isolate 2', 'put a 2'],
+      withoutAnswer: ['FAIL'],
+    },
+  ],
+  // `conditions.test.ts` gives the nodes of a fake cluster different hashes.
+  'hashes-equal': [
+    { condition: 'state hashes equal', trueAfter: HEALTHY, falseAfter: null, withoutAnswer: ['UNDECIDED'] },
+  ],
+  available: [
+    {
+      condition: 'available',
+      opposite: 'unavailable',
+      trueAfter: HEALTHY,
+      falseAfter: SPLIT,
+      withoutAnswer: ['FAIL', 'PASS'],
+    },
+  ],
+  unavailable: [
+    {
+      condition: 'unavailable via 2',
+      opposite: 'available via 2',
+      trueAfter: ['isolate 2'],
+      falseAfter: HEALTHY,
+      withoutAnswer: ['PASS', 'FAIL'],
+    },
+  ],
+  value: [
+    {
+      condition: 'value of a is 1',
+      opposite: 'value of a is not 1',
+      trueAfter: HEALTHY,
+      falseAfter: CHANGED,
+      withoutAnswer: ['UNDECIDED', 'UNDECIDED'],
+    },
+    {
+      condition: 'value of b at 1 is missing',
+      opposite: 'value of b at 1 is not missing',
+      trueAfter: HEALTHY,
+      falseAfter: CHANGED,
+      withoutAnswer: ['UNDECIDED', 'UNDECIDED'],
+    },
+  ],
+  linearizable: [
+    { condition: 'linearizable', trueAfter: LOAD, falseAfter: STALE_LOAD, withoutAnswer: ['UNDECIDED'] },
+  ],
+  'not-linearizable': [
+    { condition: 'not linearizable', trueAfter: STALE_LOAD, falseAfter: LOAD, withoutAnswer: ['UNDECIDED'] },
+  ],
+  'nothing-lost': [
+    {
+      condition: 'no acknowledged write lost',
+      trueAfter: LOAD,
+      falseAfter: [...LOAD, 'workload stop', 'redis FLUSHALL'],
+      withoutAnswer: ['UNDECIDED'],
+    },
+  ],
+};
+
+/** Both times are shorter than the timeout of a request. */
+const FORMS = ['', 'within 200ms', 'for 200ms'];
+
+async function assertVerdict(setUp: Lines, expectation: string, wanted: Verdict | undefined): Promise<void> {
+  const { outcome, steps } = await simulateLines([
+    'put a 1',
+    'wait until converged',
+    ...setUp,
+    `expect ${expectation}`,
+  ]);
+  const last = steps.at(-1);
+  assert.equal(
+    [last?.action.kind, outcome.verdict],
+    ['expect', wanted],
+    `${setUp.join('; ')}; ${last?.command}: ${last?.result.text}`,
+  );
+}
+
+for (const [kind, rows] of Object.entries(ROWS)) {
+  for (const { condition, opposite, trueAfter, falseAfter, withoutAnswer } of rows) {
+    test(condition, async () => {
+      const action = parse(`expect ${condition}`);
+      assert.ok(action?.kind === 'expect' && action.condition.kind === kind);
+      assert.not.equal(withoutAnswer, ['PASS', 'PASS']);
+      const needsLoad = isOfHistory(action.condition);
+      const clusters = [
+        [trueAfter, ['PASS', 'FAIL']],
+        [falseAfter, ['FAIL', 'PASS']],
+        [needsLoad ? SILENT_UNDER_LOAD : SILENT, withoutAnswer],
+      ] as const;
+      for (const [setUp, [own, ofOpposite]] of clusters) {
+        if (setUp === null) continue;
+        for (const form of needsLoad ? [''] : FORMS) {
+          await assertVerdict(setUp, `${condition} ${form}`, own);
+          if (opposite !== undefined) await assertVerdict(setUp, `${opposite} ${form}`, ofOpposite);
+        }
+      }
+    });
+  }
+}
+
+test('a cluster that answers after the window is slow, but not unavailable', async () => {
+  const slow = ['delay * * 40ms'];
+  await assertVerdict(slow, 'available for 30ms', 'PASS');
+  await assertVerdict(slow, 'available within 30ms', 'FAIL');
+  await assertVerdict(slow, 'unavailable for 30ms', 'FAIL');
+  await assertVerdict(slow, 'unavailable within 30ms', 'FAIL');
+  await assertVerdict(slow, 'value of a is 999 for 30ms', 'FAIL');
+});
+
+test('a window within a failover is unavailable, although its writes succeed later', async () => {
+  await assertVerdict(['kill 0'], 'unavailable for 50ms', 'PASS');
+  await assertVerdict(['kill 0'], 'available for 50ms', 'FAIL');
+});
+
+test('an outage at the end of a window counts', async () => {
+  const cutAfter500Ms = ['partition 0 | 1 | 2', 'lease cut 500ms', 'heal'];
+  await assertVerdict(cutAfter500Ms, 'available for 400ms', 'PASS');
+  await assertVerdict(cutAfter500Ms, 'available for 900ms', 'FAIL');
+  await assertVerdict(cutAfter500Ms, 'value of a is 1 for 900ms', 'UNDECIDED');
+});
+
+test('reads alone show no lost write', () =>
+  assertVerdict(
+    ['workload register rate 100 reads 1', 'wait 1s'],
+    'no acknowledged write lost',
+    'UNDECIDED',
+  ));
+
+test('a lost write refutes the expectation, however few calls there were', () => {
+  const evidence = { calls: 100, acknowledged: 1, writes: 50, acknowledgedWrites: 1 };
+  assert.is(lostWritesFinding([{ text: 'lost' }], evidence).isRefuted, true);
+});
+
+test.run();

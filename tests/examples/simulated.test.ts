@@ -1,0 +1,46 @@
+/** Runs the example scripts as `raftkv run --simulated` does. They pass as on a real cluster, or say why they cannot be simulated. */
+import { basename } from 'node:path';
+import { test } from 'uvu';
+import * as assert from 'uvu/assert';
+import { shippedFile } from '../../src/base/config/load-config.js';
+import { withSettings } from '../../src/base/config/with-settings.js';
+import { runOnNewCluster } from '../../src/cli/run/script-run.js';
+import { parseScript } from '../../src/cluster/chaos/script/script.js';
+import { LOCAL_CONFIG } from '../../src/cluster/library/cluster-options.js';
+import { readProjectText } from '../helpers/project-text.js';
+import { EXAMPLES } from './run-example.js';
+
+const REAL_ONLY = ['slow-election.chaos'];
+
+for (const file of EXAMPLES) {
+  const name = basename(file.path);
+  test(name, async () => {
+    const { outcome, notes } = await runOnNewCluster(file, { seed: file.script.seed ?? 1, simulated: true });
+    if (REAL_ONLY.includes(name))
+      assert.equal(
+        [outcome.verdict, notes],
+        ['UNDECIDED', ['this script cannot be simulated: run it without --simulated']],
+      );
+    else assert.is(outcome.verdict, 'PASS', outcome.failure?.result.text ?? notes.join('\n'));
+  });
+}
+
+test('the scripts of the manual pass, and each of their faults hits', async () => {
+  const path = shippedFile('docs/reference/chaos-scripts.md');
+  const blocks = [...readProjectText(path).matchAll(/^```text\n(.*?)^```/gms)];
+  assert.ok(blocks.length > 0);
+  for (const [, text = ''] of blocks) {
+    const script = parseScript(text);
+    const file = {
+      path,
+      text,
+      script,
+      nodes: script.nodes ?? 5,
+      config: withSettings(script.settings, path, LOCAL_CONFIG),
+    };
+    const { outcome, notes } = await runOnNewCluster(file, { seed: 1, simulated: true });
+    assert.equal([outcome.verdict, notes], ['PASS', []], text);
+  }
+});
+
+test.run();
