@@ -177,7 +177,7 @@ export const NODE_COMMANDS = {
   clock: command<Picked<'clock'>>({
     group: 'nodes',
     forms: ['NODE OFFSET [RATE]'],
-    summary: 'Shifts the clock of a node and changes its rate (1 is the real rate).',
+    summary: 'Causes clock skew: shifts the clock of a node and changes its rate (1 is the real rate).',
     examples: ['clock 2 +10s', 'clock leader -500ms 1.2', 'clock 2 0'],
     change: { stays: '`clock NODE 0` sets it right' },
     parse: reader => ({
