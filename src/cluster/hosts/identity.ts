@@ -147,7 +147,7 @@ export function refusalOf(
   if (!peers.includes(host)) {
     if (
       own.clusterId === '' &&
-      own.hosts === undefined &&
+      peers.length === 0 &&
       clusterId !== '' &&
       hostIdOf(identity, own.host) !== undefined
     )

@@ -15,6 +15,7 @@ import {
 import { followNodes, unrunNodes } from '../../../src/cluster/hosts/listed-nodes.js';
 import type { HostList } from '../../../src/store/kv/host-list.js';
 import { Calls, stub } from '../../helpers/stubs.js';
+import { greeting, nodeList } from './list-fixtures.js';
 
 const NAMES = ['a', 'b', 'c'];
 
@@ -360,6 +361,14 @@ test('a host records each change of a foreign or removed node, and runs a member
     [rosterOf('b', [], true), []],
   ] as const)
     assert.is(unrunNodes(roster, nodesOf({}), 'b', new Set(lost)).length, 1);
+});
+
+test('a listed host that knows no list yet says that it still starts', () => {
+  const known = { own: greeting('a', { clusterId: '' }), peers: [], instanceOf: () => null };
+  assert.match(
+    refusalOf(greeting('b', { hosts: nodeList('abc') }), known)?.message ?? '',
+    /^a is still starting/,
+  );
 });
 
 test.run();
