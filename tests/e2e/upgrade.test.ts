@@ -6,13 +6,14 @@
  */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { Redis } from 'ioredis';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { ClusterClient, connect, type NodeAddress, plain } from '../../src/base/client/index.js';
 import { endpointsOf } from '../../src/base/config/cluster-config.js';
 import { loadConfig } from '../../src/base/config/load-config.js';
 import type { ClusterStatus } from '../../src/contract/status/status.js';
-import { NEWEST_LEVEL } from '../../src/store/kv/level.js';
+import { NEWEST_LEVEL, WAITERS_LEVEL } from '../../src/store/kv/level.js';
 import { freePorts } from '../helpers/free-ports.js';
 import { isLong } from '../helpers/long-form.js';
 import { releasedBuild } from '../helpers/released-build.js';
@@ -117,6 +118,35 @@ async function blockClients(nodes: readonly NodeAddress[]): Promise<() => Promis
   };
 }
 
+/** Subscribes at each node. Returns a function that checks that a message from each node reaches and counts each subscriber once. */
+async function subscribeAt(
+  nodes: readonly NodeAddress[],
+  channel: string,
+  opened: Redis[],
+): Promise<() => Promise<void>> {
+  const open = ({ host, port }: NodeAddress): Redis => {
+    const client = new Redis({ host, port, retryStrategy: () => null });
+    opened.push(client.on('error', () => {}));
+    return client;
+  };
+  const heard: string[] = [];
+  for (const node of nodes)
+    await open(node)
+      .on('message', (_channel, text) => heard.push(text))
+      .subscribe(channel);
+  return async () => {
+    let sent = 0;
+    for (const publisher of nodes.map(open)) {
+      await eventually('PUBLISH counts all subscribers', 30_000, async () =>
+        (await publisher.publish(channel, String(sent++))) === nodes.length ? true : undefined,
+      );
+    }
+    const expected = Array.from({ length: sent }, (_, number) => nodes.map(() => String(number))).flat();
+    await eventually('all messages', 30_000, async () => heard.length >= expected.length || undefined);
+    assert.equal(heard.sort(), expected.sort());
+  };
+}
+
 for (const { commit, level: before, later, refusal: says } of isLong ? RELEASES : RELEASES.slice(-1)) {
   const released = releasedBuild(commit);
   const withHistory = released === null ? test.skip : test;
@@ -143,6 +173,9 @@ for (const { commit, level: before, later, refusal: says } of isLong ? RELEASES 
     const status = async (): Promise<ClusterStatus> =>
       JSON.parse(String(await ask('RAFT', 'STATUS'))) as ClusterStatus;
     const servers = await Promise.all(HOSTS.map(host => start(host, released ?? '')));
+    const endpoints = endpointsOf(loadConfig({ path: config }).config);
+    const opened: Redis[] = [];
+    let publishAfterRise = async (): Promise<void> => {};
     let serveClients = async (): Promise<void> => {};
     try {
       assert.is(await ask('INCR', 'n'), 1);
@@ -152,6 +185,11 @@ for (const { commit, level: before, later, refusal: says } of isLong ? RELEASES 
         assert.is(await ask('INCR', 'n'), i + 2, `after ${host} was upgraded`);
         if (i === 0) await actOnEachOther(config);
         if (i === HOSTS.length - 1) break;
+        if (i === 1 && before >= WAITERS_LEVEL) {
+          const publishAcrossVersions = await subscribeAt(endpoints, 'mixed', opened);
+          await publishAcrossVersions();
+          publishAfterRise = await subscribeAt(endpoints.slice(0, 2), 'risen', opened);
+        }
         const hasStreams = before >= 2;
         if (i === 1 && hasStreams)
           serveClients = await blockClients(endpointsOf(loadConfig({ path: config }).config));
@@ -174,6 +212,7 @@ for (const { commit, level: before, later, refusal: says } of isLong ? RELEASES 
         return level === NEWEST_LEVEL && nodes.every(({ raft }) => raft?.level === level) ? true : undefined;
       });
       await serveClients();
+      await publishAfterRise();
       assert.is(await ask('SWAPDB', '0', '1'), 'OK');
       assert.is(await ask('GET', 'n'), null);
       await servers[2]?.end('SIGTERM');
@@ -184,6 +223,7 @@ for (const { commit, level: before, later, refusal: says } of isLong ? RELEASES 
       assert.match(refusal, says);
     } finally {
       client.close();
+      for (const each of opened) each.disconnect();
       await Promise.all(servers.map(server => server.end('SIGTERM')));
       space.remove();
     }

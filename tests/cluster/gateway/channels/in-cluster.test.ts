@@ -101,6 +101,29 @@ test(
   }),
 );
 
+test(
+  'at 50 messages a second on one connection, no subscriber is half a second behind although a follower is 60 ms away',
+  inCluster(async scene => {
+    const { leader, follower, other, connect } = scene;
+    for (const near of [leader, follower]) await delay(scene, near, other, 60);
+    const lagsMs: number[] = [];
+    const publishers: Redis[] = [];
+    for (const node of [leader, follower, other]) {
+      const subscriber = await connect(node);
+      subscriber.on('message', (_channel, sentMs) => lagsMs.push(performance.now() - Number(sentMs)));
+      await subscriber.subscribe('news');
+      publishers.push(await connect(node));
+    }
+    for (let count = 0; count < 100; count++) {
+      for (const publisher of publishers) void publisher.publish('news', String(performance.now()));
+      await sleep(20);
+    }
+    await sleep(500);
+    assert.equal(lagsMs.length, 3 * 3 * 100);
+    assert.ok(Math.max(...lagsMs) < 500);
+  }),
+);
+
 for (const maxLevel of [7, 9, 10]) {
   test(
     `at format level ${maxLevel}, a lagging subscriber receives exactly the messages that count it`,

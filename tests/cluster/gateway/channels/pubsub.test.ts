@@ -116,6 +116,46 @@ test('while it listens in RESP2 a connection takes only what belongs to listenin
   await listener.expect(bulk('v'));
 });
 
+test('pipelined subscriptions, other commands and errors are answered in their order', async () => {
+  const lines = [
+    'SUBSCRIBE a',
+    'PSUBSCRIBE b',
+    'SUBSCRIBE',
+    'PUNSUBSCRIBE b',
+    'UNSUBSCRIBE',
+    'PING',
+    'SUBSCRIBE c',
+  ];
+  listener.send(`${lines.map(line => encode(line.split(' '))).join('')}*x\r\n`);
+  await listener.expect(
+    [
+      list('*', 'subscribe', 'a', 1),
+      list('*', 'psubscribe', 'b', 2),
+      "-ERR wrong number of arguments for 'subscribe' command\r\n",
+      list('*', 'punsubscribe', 'b', 1),
+      list('*', 'unsubscribe', 'a', 0),
+      '+PONG\r\n',
+      list('*', 'subscribe', 'c', 1),
+      '-ERR Protocol error: invalid multibulk length\r\n',
+    ].join(''),
+  );
+});
+
+test('a full disk leaves a message to the own subscribers; overload and an unknown outcome add no local copy', async () => {
+  listener.command('SUBSCRIBE', 'c');
+  await listener.expect(list('*', 'subscribe', 'c', 1));
+  for (const [mode, text, reply] of [
+    [{ kind: 'refuse', code: 'overloaded' }, 'never', '-OOM refused by the test'],
+    [{ kind: 'lose' }, 'logged', '-TIMEOUT outcome unknown: lost by the test'],
+    [{ kind: 'refuse', code: 'read-only' }, 'local', ':1'],
+  ] as const) {
+    server.engine.mode = mode;
+    writer.command('PUBLISH', 'c', text);
+    await writer.expect(`${reply}\r\n`);
+  }
+  await listener.expect(list('*', 'message', 'c', 'logged') + list('*', 'message', 'c', 'local'));
+});
+
 test('a listener that does not read is disconnected; the others go on', async () => {
   await server.gateway.close();
   server = await startGateway({ limits: { subscriberLimitBytes: 16 * 1024 } });
