@@ -2,7 +2,8 @@
  * Writes this node's numbers of subscribers to the log.
  *
  * A change of subscriptions takes effect when this node applies its announcement. A client therefore receives exactly the messages that
- * count it. One announcement is in flight at a time, and the changes that arrive meanwhile form the next one.
+ * count it. The announcement leaves at once, so that it precedes the later commands of this node's other clients: redis-py, for example,
+ * publishes without waiting for the confirmation.
  *
  * @module
  */
@@ -12,15 +13,17 @@ import { SUBSCRIPTION_KINDS, type Subscriptions } from './subscriptions.js';
 /** An announcement takes no further topic above this size. The remaining topics go into the next announcements. */
 const ANNOUNCEMENT_BYTES = 128 * 1024;
 const TOPIC_BYTES = 16;
+/** At this number of announcements in flight, further changes wait and share the next announcement. */
+const IN_FLIGHT_MAX = 1024;
 
 export interface AnnouncerParts {
   readonly node: number;
   readonly subscriptions: Subscriptions;
   /** Appends an announcement to the log. Calls `ended` later, whatever the outcome is. */
-  readonly submit: (announcement: Announcement, ended: () => void) => void;
+  readonly submit: (announcement: Announcement, ended: () => void, database: number) => void;
 }
 
-/** A change that waits for its place in the log. A connection has at most one. */
+/** A change that waits for its place in the log. */
 export interface PendingChange {
   /** 1 for each topic that the client joins, -1 for each topic that it leaves. */
   readonly deltas: ReadonlyMap<Topic, number>;
@@ -41,7 +44,9 @@ export class Announcer {
   readonly #deltas = new Map<Topic, number>();
   /** Changes that no announcement covers yet. */
   #waiting = new Set<PendingChange>();
-  #inFlight: { readonly id: string; readonly changes: Set<PendingChange> } | null = null;
+  /** The changes of each announcement in flight by its id, oldest first. */
+  readonly #inFlight = new Map<string, ReadonlySet<PendingChange>>();
+  readonly #pending = new Set<PendingChange>();
   #mustAnnounceAll = false;
   #isScheduled = false;
   /** Whether the last announcement has failed. The caller then calls `schedule` from time to time. */
@@ -51,17 +56,22 @@ export class Announcer {
     this.#parts = parts;
   }
 
-  /** Executes the change when this node applies its announcement, or when the announcement fails. */
-  add(change: PendingChange): void {
+  /**
+   * Executes the change when this node applies its announcement, or when the announcement fails.
+   * @param database the client's database. The commands of one database share a batch, and so keep their order.
+   */
+  add(change: PendingChange, database: number): void {
+    this.#pending.add(change);
     this.#waiting.add(change);
     this.#addDeltas(change, 1);
     this.changed(change.deltas.keys());
+    if (!this.hasFailed && this.#inFlight.size < IN_FLIGHT_MAX) this.#send(database);
   }
 
   /** Executes a pending change now. Its announcement still follows. */
   execute(change: PendingChange): void {
-    const wasPending = this.#waiting.delete(change) || this.#inFlight?.changes.delete(change) === true;
-    if (!wasPending) return;
+    if (!this.#pending.delete(change)) return;
+    this.#waiting.delete(change);
     this.#addDeltas(change, -1);
     if (!change.execute()) this.changed(change.deltas.keys());
   }
@@ -83,9 +93,10 @@ export class Announcer {
 
   /** Called for each record about this node. */
   applied({ id }: Announcement): void {
-    // Any other record is a request, an announcement of an earlier start, or one whose outcome was unknown.
-    if (id !== this.#inFlight?.id) this.#mustAnnounceAll = true;
-    else this.#endFlight();
+    const [expected] = this.#inFlight.keys();
+    // Any other record is a request, or an announcement that is out of order or from an earlier start.
+    if (id !== expected) this.#mustAnnounceAll = true;
+    this.#endFlight(id);
     this.schedule();
   }
 
@@ -96,24 +107,25 @@ export class Announcer {
     setImmediate(() => {
       this.#isScheduled = false;
       const isDue = this.#mustAnnounceAll || this.#changed.size > 0 || this.#waiting.size > 0;
-      if (isDue && this.#inFlight === null) this.#send();
+      if (isDue && this.#inFlight.size === 0) this.#send(0);
     });
   }
 
-  #send(): void {
+  #send(database: number): void {
     if (this.#mustAnnounceAll) this.#startOver();
     const scope = this.#announced.size === 0 ? 'all' : 'changes';
     const counts = this.#takeCounts();
     const id = `${this.#start}.${++this.#lastNumber}`;
     const isLastPart = this.#changed.size === 0;
-    this.#inFlight = { id, changes: isLastPart ? this.#waiting : new Set() };
+    this.#inFlight.set(id, isLastPart ? this.#waiting : new Set());
     if (isLastPart) this.#waiting = new Set();
-    this.#parts.submit({ node: this.#parts.node, id, scope, counts }, () => {
-      this.hasFailed = this.#inFlight?.id === id;
-      if (!this.hasFailed) return;
-      this.#mustAnnounceAll = true;
-      this.#endFlight();
-    });
+    const ended = (): void => {
+      this.hasFailed = this.#inFlight.has(id);
+      if (this.hasFailed) this.#mustAnnounceAll = true;
+      else this.schedule();
+      this.#endFlight(id);
+    };
+    this.#parts.submit({ node: this.#parts.node, id, scope, counts }, ended, database);
   }
 
   #startOver(): void {
@@ -141,9 +153,9 @@ export class Announcer {
     return counts;
   }
 
-  #endFlight(): void {
-    for (const change of this.#inFlight?.changes ?? []) this.execute(change);
-    this.#inFlight = null;
+  #endFlight(id: string): void {
+    for (const change of this.#inFlight.get(id) ?? []) this.execute(change);
+    this.#inFlight.delete(id);
   }
 
   /** Number of subscribers after all pending changes. */

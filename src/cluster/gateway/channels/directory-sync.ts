@@ -33,7 +33,7 @@ export class DirectorySync {
     this.announcer = new Announcer({
       node,
       subscriptions,
-      submit: (announcement, ended) => this.#submit(announcement, ended),
+      submit: (announcement, ended, database) => this.#submit(announcement, ended, database),
     });
   }
 
@@ -55,12 +55,13 @@ export class DirectorySync {
     if (this.#timer !== null) clearTimeout(this.#timer);
   }
 
-  #submit(announcement: Announcement, ended: () => void): void {
+  #submit(announcement: Announcement, ended: () => void, database = 0): void {
     if (this.#isClosed) return;
-    this.#parts.submit(announcement, () => {
+    const settle = (): void => {
       ended();
       this.#startTimer();
-    });
+    };
+    this.#parts.submit(announcement, settle, database);
   }
 
   #startTimer(): void {

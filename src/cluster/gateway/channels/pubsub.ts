@@ -23,12 +23,13 @@ import type { KeyWatch } from '../key-watch.js';
 import { loggedWords, type Message } from '../message.js';
 import { toWire } from '../wire-text.js';
 import { encodeAnnouncement, topicOf } from './announcement.js';
+import { ChangeQueue, type ChangingClient } from './change-queue.js';
 import { ClusterEvents, type StatusSource } from './cluster-events.js';
 import { DirectorySync } from './directory-sync.js';
 import { LocalFallback } from './local-fallback.js';
 import { LogFeed } from './log-feed.js';
 import { PeerGateways } from './peer-gateways.js';
-import { deltasOf, executeChange, type SubscriptionChange } from './subscription-change.js';
+import { executeChange, type SubscriptionChange } from './subscription-change.js';
 import {
   CLUSTER_CHANNELS,
   SUBSCRIPTION_KINDS,
@@ -68,6 +69,9 @@ export class PubSub {
   readonly #sync: DirectorySync;
   readonly #peers: PeerGateways;
   readonly #clusterEvents: ClusterEvents;
+  readonly #queues = new WeakMap<ChangingClient, ChangeQueue>();
+  /** Resolves when the newest change of subscriptions has taken effect. */
+  #lastChange = Promise.resolve();
   /** Announces the subscriptions that clients made below the format level of announcements. */
   readonly #levelWatch = {
     needsOnlyKeys: true,
@@ -87,8 +91,8 @@ export class PubSub {
     this.#sync = new DirectorySync({
       node: settings.node,
       subscriptions,
-      submit: (announcement, ended) =>
-        this.#submit(LOG_SUBSCRIPTIONS.opcode, encodeAnnouncement(announcement), ended),
+      submit: (announcement, ended, database) =>
+        this.#submit(LOG_SUBSCRIPTIONS.opcode, encodeAnnouncement(announcement), ended, database),
       sendHeartbeat: () => this.#peers.sendHeartbeat(settings.node),
     });
     this.#peers = new PeerGateways(others, subscriptions, node => {
@@ -123,42 +127,29 @@ export class PubSub {
     return this.#parts.watch.isOffered || !name.startsWith('__key');
   }
 
-  /** Executes and confirms the changes, after this node has delivered all messages that were acknowledged before the call. */
-  async change(
-    subscriber: Subscriber & { readonly hasEnded: boolean },
-    changes: readonly SubscriptionChange[],
-  ): Promise<void> {
-    const { engine, watch, catchUp } = this.#parts;
+  /** Executes and confirms the changes at their place in the log. Below format level 10, that happens at once. */
+  async change(client: ChangingClient, changes: readonly SubscriptionChange[]): Promise<void> {
     const execute = (): boolean => {
-      if (subscriber.hasEnded) return false;
-      for (const change of changes) executeChange(this.#subscriptions, subscriber, change);
+      if (client.hasEnded) return false;
+      for (const change of changes) executeChange(this.#subscriptions, client, change);
       this.#listen();
-      if (engine.allows?.('reply') === false) this.#feed.skipped('wrong-data');
+      if (this.#parts.engine.allows?.('reply') === false) this.#feed.skipped('wrong-data');
       return true;
     };
-    // A loading node delivers no message, so the client waits until the node has caught up, or the read fails.
-    if (!watch.mayPublish) await catchUp();
-    else if (this.canLog && !this.#hasDirectory) await this.#awaitLog(catchUp);
     if (!this.#hasDirectory) {
       execute();
       return;
     }
-    let onExecuted = (): void => {};
-    const pending = {
-      deltas: deltasOf(subscriber, changes),
-      execute: () => {
-        onExecuted();
-        return execute();
-      },
-    };
-    this.#sync.announcer.add(pending);
-    await this.#awaitLog(
-      () =>
-        new Promise<void>(resolve => {
-          onExecuted = resolve;
-        }),
-    );
-    this.#sync.announcer.execute(pending);
+    const queue = this.#queues.get(client) ?? new ChangeQueue(client, this.#sync.announcer);
+    this.#queues.set(client, queue);
+    this.#lastChange = queue.add(changes, execute);
+    const isExecuted = await this.#awaitLog(() => this.#lastChange);
+    if (!isExecuted) queue.flush();
+  }
+
+  /** Executes the client's pending changes without waiting for the log. */
+  flushChanges(client: ChangingClient): void {
+    this.#queues.get(client)?.flush();
   }
 
   /** Ends all subscriptions of a client at once. */
@@ -244,19 +235,20 @@ export class PubSub {
   }
 
   async #currentDirectory(): Promise<DirectorySync['directory']> {
-    await this.#awaitLog(this.#parts.catchUp);
+    await this.#awaitLog(() => Promise.all([this.#parts.catchUp(), this.#lastChange]));
     return this.#sync.directory;
   }
 
-  /** Starts the work and waits for it, at most for `LOG_WAIT_MS`. A node without a leader does neither. */
-  async #awaitLog(work: () => Promise<unknown>): Promise<void> {
-    if (this.#parts.engine.leader() === null) return;
+  /** Returns whether the work has ended within `LOG_WAIT_MS`. A node without a leader does not start the work. */
+  async #awaitLog(work: () => Promise<unknown>): Promise<boolean> {
+    if (this.#parts.engine.leader() === null) return false;
     let timer: NodeJS.Timeout | undefined;
-    const timeout = new Promise(resolve => {
-      timer = setTimeout(resolve, LOG_WAIT_MS);
+    const timeout = new Promise<boolean>(resolve => {
+      timer = setTimeout(() => resolve(false), LOG_WAIT_MS);
     });
-    await Promise.race([work(), timeout]);
+    const hasEnded = await Promise.race([work().then(() => true), timeout]);
     clearTimeout(timer);
+    return hasEnded;
   }
 
   #knownReceivers(channel: string, isShard: boolean): number {
@@ -268,8 +260,13 @@ export class PubSub {
       : own.receiversOf(channel) + directory.receiversOf(channel);
   }
 
-  #submit(opcode: number, words: readonly string[], settle: (outcome: RecordOutcome) => void): void {
-    submitRecord(this.#parts.batches, builder => builder.append(opcode, words), words, settle, 0);
+  #submit(
+    opcode: number,
+    words: readonly string[],
+    settle: (outcome: RecordOutcome) => void,
+    database = 0,
+  ): void {
+    submitRecord(this.#parts.batches, builder => builder.append(opcode, words), words, settle, database);
   }
 
   #listen(): void {

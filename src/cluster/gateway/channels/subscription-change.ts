@@ -3,7 +3,6 @@
  *
  * @module
  */
-import { type Topic, topicOf } from './announcement.js';
 import type { Subscriber, SubscriptionKind, Subscriptions } from './subscriptions.js';
 
 export interface SubscriptionChange {
@@ -12,16 +11,6 @@ export interface SubscriptionChange {
   readonly kind: SubscriptionKind;
   readonly isJoining: boolean;
   readonly names: readonly string[];
-}
-
-/** Returns how the changes, executed in order, alter the number of subscribers of each topic. */
-export function deltasOf({ state }: Subscriber, changes: readonly SubscriptionChange[]): Map<Topic, number> {
-  const deltas = new Map<Topic, number>();
-  for (const { kind, isJoining, names } of changes) {
-    for (const name of names)
-      deltas.set(topicOf(kind, name), Number(isJoining) - Number(state.subscriptions[kind].has(name)));
-  }
-  return deltas;
 }
 
 export function executeChange(

@@ -26,7 +26,7 @@ const MAX_SUBSCRIPTIONS: Readonly<Record<SubscriptionKind, number>> = {
 
 const NO_KEY_EVENTS = error('ERR this engine does not tell which keys change');
 
-/** Maximum number of pipelined commands that share one entry of the log. Further commands wait for the next entry. */
+/** Maximum number of pipelined commands that run together. Further commands wait for their confirmations. */
 const MAX_CHANGES = 1024;
 
 const VERBS = {
@@ -55,29 +55,49 @@ function refusalOf(
   return names.every(name => pubsub.carries(name)) ? phaseRefusal(engine) : NO_KEY_EVENTS;
 }
 
-/** Adds the changes that follow in the client's pipeline, so that all of them take one round trip. */
-function withFollowing(
+/** Takes the next command of the client's pipeline if it is a valid change. */
+function takeChange(pending: number, client: Client, gateway: GatewayServices): SubscriptionChange | null {
+  const [name = '', ...names] = client.peekNext() ?? [];
+  const word = name.toLowerCase();
+  if (!isVerb(word)) return null;
+  const change = { word, names: names.map(detached), ...VERBS[word] };
+  if (names.length === 0 || refusalOf(change, pending, client, gateway) !== null || !client.takeNext())
+    return null;
+  client.state.calls++;
+  gateway.metrics.local++;
+  gateway.metrics.commandStats.countOther(word);
+  return change;
+}
+
+/** Runs a change, and those that follow in the client's pipeline as soon as they arrive. None waits for the round trip of another. */
+async function runChanges(
   first: SubscriptionChange,
   client: Client,
   gateway: GatewayServices,
-): SubscriptionChange[] {
-  const changes = [first];
+): Promise<void> {
+  const { pubsub, engine } = gateway;
+  // A loading node delivers no message, so the client waits until the node has caught up, or the read fails.
+  if (first.isJoining && engine.allows?.('publish') === false)
+    await client.read([['exists', '']], 'linearizable');
+  const running: Promise<void>[] = [];
+  let count = 1;
   let pending = first.names.length;
-  const add = ([name = '', ...names]: readonly string[]): boolean => {
-    const word = name.toLowerCase();
-    if (!isVerb(word) || names.length === 0) return false;
-    const change = { word, names: names.map(detached), ...VERBS[word] };
-    if (refusalOf(change, pending, client, gateway) !== null) return false;
-    changes.push(change);
-    pending += names.length;
-    gateway.metrics.commandStats.countOther(word);
-    return true;
+  const start = (changes: SubscriptionChange[]): void => {
+    for (; count < MAX_CHANGES; count++) {
+      const change = takeChange(pending, client, gateway);
+      if (change === null) break;
+      changes.push(change);
+      pending += change.names.length;
+    }
+    if (changes.length > 0) running.push(pubsub.change(client, changes));
+    // The next change must run on its own. A later PUBLISH of another client would overtake it if it waited.
+    if (count < MAX_CHANGES && isVerb(client.peekNext()?.[0]?.toLowerCase() ?? ''))
+      pubsub.flushChanges(client);
   };
-  while (changes.length < MAX_CHANGES && client.takeNextIf(add) !== null) {
-    client.state.calls++;
-    gateway.metrics.local++;
-  }
-  return changes;
+  start([first]);
+  client.onInput = () => start([]);
+  while (running.length > 0) await running.shift();
+  client.onInput = null;
 }
 
 function changeBy(word: Verb): GatewayCommand['run'] {
@@ -87,7 +107,7 @@ function changeBy(word: Verb): GatewayCommand['run'] {
     const change = { word, kind, isJoining, names };
     const refusal = refusalOf(change, 0, client, gateway);
     if (refusal !== null) return refusal;
-    return gateway.pubsub.change(client, withFollowing(change, client, gateway)).then(() => NO_REPLY);
+    return runChanges(change, client, gateway).then(() => NO_REPLY);
   };
 }
 

@@ -65,6 +65,7 @@ export interface ConnectionParts {
 export class Connection implements Client {
   readonly state: ClientState;
   readonly #pipeline: Pipeline;
+  onInput: (() => void) | null = null;
   readonly #socket: Socket;
   readonly #services: GatewayServices;
   readonly #batches: Batches;
@@ -166,9 +167,13 @@ export class Connection implements Client {
     return runRead(this.#batches, table, commands, consistency ?? this.consistency, database);
   }
 
-  takeNextIf(accepts: (args: CommandArguments) => boolean): CommandArguments | null {
+  peekNext(): CommandArguments | null {
+    return this.#input.peek();
+  }
+
+  takeNext(): boolean {
     // Client faults, the record of calls and MONITOR see one command at a time.
-    return this.#watch === null && !this.#services.tap.isOpen ? this.#input.nextIf(accepts) : null;
+    return this.#watch === null && !this.#services.tap.isOpen && this.#input.next() !== null;
   }
 
   endAfterReply(): void {
@@ -319,6 +324,7 @@ export class Connection implements Client {
     if (this.#phase !== 'open' || this.#failure !== null) return;
     this.state.lastCommandAtMs = Date.now();
     this.#input.push(bytes);
+    this.onInput?.();
     this.#advance();
     if (isShared) this.#input.own();
     if (this.#heldBytes > SMALL_INPUT_BYTES && !this.#isYielding) this.#yield(bytes.length);

@@ -19,7 +19,7 @@ export class Input {
   readonly #limitBytes: number;
   readonly #chunks: Buffer[] = [];
   #waitingBytes = 0;
-  /** What `nextIf` has parsed and not taken. */
+  /** What `peek` has parsed. */
   #ahead: string[] | ProtocolError | null = null;
 
   constructor(parserLimits: ParserLimits, limitBytes: number) {
@@ -73,15 +73,15 @@ export class Input {
     return ahead;
   }
 
-  /** Returns the next command if it is complete and accepted. Any other command, or a protocol error, remains for `next`. */
-  nextIf(accepts: (args: readonly string[]) => boolean): string[] | null {
+  /** Returns the next command without removing it. A protocol error remains for `next`. */
+  peek(): readonly string[] | null {
     try {
       this.#ahead ??= this.#parse();
     } catch (problem) {
       if (!(problem instanceof ProtocolError)) throw problem;
       this.#ahead = problem;
     }
-    return Array.isArray(this.#ahead) && accepts(this.#ahead) ? this.next() : null;
+    return Array.isArray(this.#ahead) ? this.#ahead : null;
   }
 
   #parse(): string[] | null {

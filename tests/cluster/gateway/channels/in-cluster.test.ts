@@ -124,16 +124,62 @@ test(
   }),
 );
 
+for (const isMonitored of [false, true]) {
+  test(
+    `a later PUBLISH at the same node follows unconfirmed subscriptions${isMonitored ? ', also under MONITOR' : ''}`,
+    inCluster(async scene => {
+      const { leader, follower, connect } = scene;
+      const [client, subscriber] = [await connect(follower), await connect(follower)];
+      const monitor = isMonitored ? await client.monitor() : null;
+      await delay(scene, leader, follower, LINK_MS);
+      const replies: Promise<unknown>[] = [];
+      for (const command of ['subscribe', 'psubscribe', 'unsubscribe', 'subscribe']) {
+        replies.push(subscriber.call(command, 'news'));
+        await sleep(2);
+      }
+      assert.equal(await client.publish('news', ''), 2);
+      assert.deepEqual(await Promise.all(replies), [1, 2, 1, 2]);
+      assert.equal(await (await connect(leader)).publish('news', ''), 2);
+      void subscriber.unsubscribe();
+      await sleep(1);
+      assert.equal(await client.publish('news', ''), 1);
+      monitor?.disconnect();
+    }),
+  );
+}
+
+test(
+  'the counts are right again after subscriptions have changed under loss',
+  inCluster(async ({ cluster, leader, follower, other, connect }) => {
+    const subscribers = [await connect(follower), await connect(follower)];
+    await cluster.execute(`edit ${follower} ${leader} 0.4`);
+    for (const name of numbers(30)) {
+      for (const subscriber of subscribers) void subscriber.subscribe(name, 'brief');
+      await sleep(3);
+      for (const subscriber of subscribers) void subscriber.unsubscribe('brief');
+      await sleep(3);
+    }
+    await cluster.execute(`edit ${follower} ${leader} 0`);
+    await sleep(SETTLE_MS);
+    const counts = await (await connect(other)).pubsub('NUMSUB', 'brief', ...numbers(30));
+    assert.deepEqual(counts, ['brief', 0, ...numbers(30).flatMap(name => [name, 2])]);
+  }),
+);
+
 for (const maxLevel of [7, 9, 10]) {
   test(
-    `at format level ${maxLevel}, a lagging subscriber receives exactly the messages that count it`,
+    `at format level ${maxLevel}, a subscriber receives exactly the messages that count it`,
     inCluster(
       async scene => {
         const [client, subscriber] = [await scene.connect(scene.follower), await scene.connect(scene.other)];
         await delay(scene, scene.leader, scene.other, 50);
+        // At format levels 8 and 9, messages are in the log, but subscriptions are not.
+        const catchUp = () => sleep(maxLevel === 9 ? 500 : 0);
         assert.equal(await client.publish('news', 'before'), 0);
+        await catchUp();
         const heard = await listen(subscriber, 'news');
         assert.equal(await client.publish('news', 'during'), 1);
+        await catchUp();
         await subscriber.unsubscribe();
         assert.equal(await client.publish('news', 'after'), 0);
         await subscriber.psubscribe('n*', '*s', 'x*');

@@ -136,7 +136,7 @@ test('pipelined subscriptions, other commands and errors are answered in their o
       list('*', 'unsubscribe', 'a', 0),
       '+PONG\r\n',
       list('*', 'subscribe', 'c', 1),
-      '-ERR Protocol error: invalid multibulk length\r\n',
+      "-ERR Protocol error: invalid multibulk length (unexpected 'x')\r\n",
     ].join(''),
   );
 });
