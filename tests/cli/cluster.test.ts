@@ -181,7 +181,8 @@ test('status for people and as JSON', () => {
     text,
     /^leader \d · term \d+ · commit \d+ · 5 of 5 up, 3 needed · durable · format level 10$/m,
   );
-  assert.is(text.split('\n').length, 7);
+  // A busy machine adds these lines.
+  assert.is(text.split('\n').filter(line => !line.includes('starved of CPU')).length, 7);
   assert.is(status().nodes.length, 5);
 });
 

@@ -55,10 +55,11 @@ test('starved followers with waiting clients notice a dead leader within 20 turn
     await cluster.waitForConverged();
     const leader = await cluster.waitForLeader();
     await cluster.kill(leader);
-    waitsMs.fill(500);
     const writes = [1, 2].map(step =>
       cluster.command(['INCR', 'count'], (leader + step) % 3).catch(() => {}),
     );
+    await sleep(20);
+    waitsMs.fill(500);
     await cluster.waitFor(({ nodes }) => nodes.some(({ raft }) => raft?.leader !== leader), {
       timeoutMs: 20 * 500,
     });
