@@ -213,7 +213,7 @@ export class Inbound {
  * Calls `take` for each message of the frame to `self`.
  * @returns the number of dropped messages: malformed, for another (earlier) identity of the node, or from a wrong sender
  */
-export function eachMessage(frame: Frame, self: RaftId, take: (message: NodeMessage) => void): number {
+function eachMessage(frame: Frame, self: RaftId, take: (message: NodeMessage) => void): number {
   let dropped = 0;
   if (frame instanceof MessageFrame) {
     for (const message of frame.messages) {

@@ -1,6 +1,7 @@
 /** Tests how a node applies committed entries: in bounded turns, with fresh stamps, and without late locks. */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
+import { readHeader } from '../../../../src/store/kv/batch/batch.js';
 import { HEARTBEAT_MS, Script, withLeader } from '../script/script.js';
 import type { ScriptNode } from '../script/script-node.js';
 import { assertAbout, LONG_SCRIPT, longTransaction, statesOf, times } from '../script/steps.js';
@@ -73,6 +74,8 @@ test('a batch behind long work enters the log again with a new stamp, before new
   a.write('append order 2');
   a.resume();
   assert.equal([postponed.state, a.value('order'), a.read('pttl k').replies], ['done', '12', [1000]]);
+  const stampsAt = (node: ScriptNode) => node.entries.slice(1, 4).map(({ data }) => readHeader(data).timeMs);
+  assert.equal(stampsAt(a), stampsAt(b));
 });
 
 for (const succeeds of [false, true]) {

@@ -189,4 +189,34 @@ test('a leader whose disk is behind appends nothing, and all writes go on afterw
   assert.is(a.value('n'), '2');
 });
 
+test('a vote is stored although a commit index waits for the disk', () => {
+  const { script, a, b } = withLeader();
+  a.write('set k v');
+  script.drop();
+  a.receive(b, { type: 'RequestVote', term: 5, lastLogIndex: 9, lastLogTerm: 4, forced: true });
+  a.restart();
+  assert.equal([a.driver.term, a.status.raft.vote], [5, b.node]);
+});
+
+test('a message that only brings a commit index gets its reply without a tick', () => {
+  const { script, a, b } = withLeader({ voters: 2 });
+  script.drop({ to: a });
+  a.write('set k v');
+  b.forget();
+  const { lastIndex: index, term } = a.driver;
+  b.receive(a, { type: 'AppendEntries', prevLogIndex: index, prevLogTerm: term, entries: [], commit: index });
+  assert.is(b.lastSent('AppendEntriesReply').index, index);
+});
+
+test('of the terms that have waited for a full disk, the newest one stays', () => {
+  const { script, a, b } = withLeader();
+  script.drop();
+  b.disk.becomes('full');
+  for (const term of [5, 6, 7]) b.receive(a, { type: 'Heartbeat', term, commit: 0, readSequence: 0 });
+  b.disk.becomes('ok');
+  script.advance(HEARTBEAT_MS);
+  b.restart();
+  assert.is(b.driver.term, 7);
+});
+
 test.run();

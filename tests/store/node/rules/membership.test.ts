@@ -262,4 +262,16 @@ test('a node that only stops still counts among the voters', () => {
   assert.is(statesOf(check(b, false), check(b, true), check(d, true)), 'done refused done');
 });
 
+test('a learner that has the whole log, but has died, does not become a voter', () => {
+  const { script, a, b } = withLeader({ voters: 1, level: 7 });
+  a.control(add(b));
+  // This change waits for its format level, and holds the promotion back.
+  const change = a.control(setHosts(listOf(1)));
+  script.until(() => b.driver.lastIndex === a.driver.lastIndex);
+  b.crash();
+  script.ended(change);
+  script.advance(ELECTION_MS);
+  assert.equal([a.status.raft.voters, a.write('incr n').state], [[0], 'done']);
+});
+
 test.run();

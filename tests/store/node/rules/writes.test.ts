@@ -3,7 +3,7 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { levelOf, readHeader } from '../../../../src/store/kv/batch/batch.js';
 import { NEWEST_LEVEL } from '../../../../src/store/kv/level.js';
-import { TICK_MS } from '../cluster.js';
+import { HEARTBEAT_TICKS, TICK_MS } from '../cluster.js';
 import { ELECTION_MS, HEARTBEAT_MS, Script, TIMEOUT_MS, withLeader } from '../script/script.js';
 import { batchOf, type ScriptNode } from '../script/script-node.js';
 import { assertAbout, statesOf, times } from '../script/steps.js';
@@ -236,6 +236,17 @@ test('one entry raises the format level, and batches before it keep the old leve
     a.entries.filter(({ data }) => data.length > 0).map(({ data }) => levelOf(data)),
     [3, 4],
   );
+});
+
+test('a batch and a read leave again if the same leader begins a new term', () => {
+  const { script, a, b } = withLeader();
+  script.drop();
+  b.write(`set k ${'v'.repeat(300_000)}`);
+  b.read('get k');
+  b.forget();
+  b.receive(a, { type: 'Heartbeat', term: 9, commit: 0, readSequence: 0 });
+  b.tick(HEARTBEAT_TICKS);
+  assert.equal([sequencesSentBy(b), b.sent('ReadIndex').length], [[1], 1]);
 });
 
 test.run();

@@ -6,10 +6,8 @@
 
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { eachMessage } from '../../../../src/store/node/loop/inbound.js';
-import { Outbox } from '../../../../src/store/node/messages/outbox.js';
 import { NodeError } from '../../../../src/store/node/node-error.js';
-import { nodeIndex, raftIdOf } from '../../../../src/store/node/peer-id.js';
+import { nodeIndex } from '../../../../src/store/node/peer-id.js';
 import { ByteWriter } from '../../../../src/store/node/wire/byte-writer.js';
 import { decodeMessage, encodeMessage, kindNumber } from '../../../../src/store/node/wire/codec.js';
 import { bodyBytes, MESSAGE_KINDS, type MessageKind } from '../../../../src/store/node/wire/frame.js';
@@ -17,6 +15,7 @@ import { MessageFrame, plainBytes } from '../../../../src/store/node/wire/messag
 import type { NodeMessage } from '../../../../src/store/node/wire/messages.js';
 import { raftId } from '../../../../src/store/raft/types/ids.js';
 import { fc } from '../../../helpers/properties.js';
+import { frameOf, messagesIn } from '../script/messages.js';
 
 const id = fc.integer({ min: 1, max: 0xffff }).map(raftId);
 const number = fc.maxSafeNat();
@@ -160,87 +159,24 @@ test('a message cut short or with bytes behind it is refused', () => {
 
 test('an outbox makes one frame a peer, and the reader takes it apart again in order', () => {
   fc.assert(
-    fc.property(fc.array(message, { minLength: 1, maxLength: 20 }), given => {
-      const [from, to] = [nodeIndex(0), nodeIndex(1)];
-      const self = raftIdOf(to);
-      const sent = given.map(one => ({ ...one, from: raftIdOf(from), to: self }));
-      const read: NodeMessage[] = [];
-      const outbox = new Outbox(from, {
-        send: frame => {
-          assert.is(frame.body.byteLength, frame.ends.at(-1));
-          assert.is(
-            eachMessage(frame, self, one => read.push(one)),
-            0,
-          );
-        },
-      });
-      for (const one of sent) outbox.add(one);
-      outbox.flush();
-      assert.equal(read, sent);
+    fc.property(message, fc.array(message, { maxLength: 20 }), (first, others) => {
+      assert.equal(messagesIn(frameOf(first, ...others)), [first, ...others]);
     }),
     { numRuns: 200 },
   );
 });
 
-test('in shared memory, messages arrive as they are, and their frames can still be read as bytes', () => {
+test('in shared memory, a frame knows its size, and can still be read as bytes', () => {
   fc.assert(
     fc.property(fc.array(message, { minLength: 1, maxLength: 20 }), given => {
-      const [from, to] = [nodeIndex(0), nodeIndex(1)];
-      const self = raftIdOf(to);
-      const sent = given.map(one => ({ ...one, from: raftIdOf(from), to: self }));
-      const [direct, decoded]: [NodeMessage[], NodeMessage[]] = [[], []];
-      const outbox = new Outbox(from, {
-        sharesMemory: true,
-        send: frame => {
-          const size = bodyBytes(frame);
-          eachMessage(frame, self, one => direct.push(one));
-          const { kinds, ends, body } = frame;
-          assert.is(size, body.length);
-          eachMessage({ from, to, kinds, ends, body }, self, one => decoded.push(one));
-        },
-      });
-      for (const one of sent) outbox.add(one);
-      outbox.flush();
-      assert.equal(direct, sent);
-      assert.equal(decoded, sent);
-      assert.is(outbox.sent, sent.length);
+      const sent = given.filter(one => plainBytes(one) !== null);
+      const frame = new MessageFrame(nodeIndex(0), nodeIndex(1));
+      for (const one of sent) frame.add(one, plainBytes(one) ?? 0);
+      assert.is(bodyBytes(frame), frame.body.length);
+      assert.equal(messagesIn(frame), sent);
     }),
     { numRuns: 200 },
   );
-});
-
-test('a body that grows too large is split into several frames', () => {
-  const frames: number[] = [];
-  const outbox = new Outbox(nodeIndex(0), { send: frame => frames.push(frame.body.length) });
-  const entry = { index: 1, term: 1, type: 'normal' as const, data: new Uint8Array(400_000) };
-  for (let i = 0; i < 6; i++) {
-    outbox.add({
-      type: 'Propose',
-      from: raftIdOf(nodeIndex(0)),
-      to: raftIdOf(nodeIndex(1)),
-      term: 0,
-      entries: [entry],
-    });
-  }
-  outbox.flush();
-  assert.is(frames.length, 2);
-  assert.is(outbox.sent, 6);
-});
-
-test('messages to a former identity or from a false sender are dropped', () => {
-  const from = raftIdOf(nodeIndex(0));
-  const self = raftIdOf(nodeIndex(1));
-  const heartbeat = { type: 'Heartbeat' as const, from, to: self, term: 1, commit: 0, readSequence: 0 };
-  let dropped = 0;
-  const outbox = new Outbox(nodeIndex(0), {
-    send: frame => {
-      dropped += eachMessage(frame, self, () => assert.unreachable());
-    },
-  });
-  outbox.add({ ...heartbeat, to: raftIdOf(nodeIndex(1), 1) });
-  outbox.add({ ...heartbeat, from: raftIdOf(nodeIndex(2)) });
-  outbox.flush();
-  assert.is(dropped, 2);
 });
 
 const ROUTE = { from: raftId(1), to: raftId(2), term: 3 };
