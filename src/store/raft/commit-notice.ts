@@ -6,7 +6,7 @@
 
 import { sendAppend } from './replication.js';
 import type { RaftState } from './state.js';
-import { endDeferral } from './thrift.js';
+import { sendAwaited } from './thrift.js';
 import type { Progress } from './tracker/progress.js';
 import { NONE, type RaftId } from './types/ids.js';
 
@@ -52,7 +52,7 @@ export function notifyCommitOnTick(state: RaftState): void {
 export function awaitCommit(state: RaftState, id: RaftId, index = state.log.lastIndex): void {
   const progress = state.tracker.get(id);
   if (!state.config.deferCommitNotice || id === state.id || progress === undefined) return;
-  endDeferral(state, progress);
+  sendAwaited(state, progress, index);
   if (progress.sentCommit >= index) return;
   const indexes = state.awaitingCommit.get(id) ?? [];
   const before = indexes.findLastIndex(other => other <= index);

@@ -126,6 +126,7 @@ export function resendOnRequest(state: RaftState, id: RaftId): void {
   const progress = state.tracker.get(id);
   if (progress === undefined || id === state.id || state.config.repeatBytes === 0) return;
   progress.unanswered = 0;
+  progress.isDeferred = false;
   if (progress.match === state.log.lastIndex) sendAppend(state, progress, true);
   else resendTo(state, progress);
 }

@@ -71,6 +71,16 @@ export function sendDeferred(state: RaftState): void {
   for (const progress of state.tracker.members) if (progress.isDeferred) sendMissing(state, progress);
 }
 
+/**
+ * Sends a deferred member the entry at `index`, for which its clients wait. After its own write, the member stays deferred. If it lacks a
+ * committed entry, its clients wait for the writes of other nodes, so it must store those as they come.
+ */
+export function sendAwaited(state: RaftState, progress: Progress, index: number): void {
+  if (!progress.isDeferred || progress.match >= index) return;
+  if (index <= state.log.committed) endDeferral(state, progress);
+  else sendMissing(state, progress);
+}
+
 /** Sends the missing entries to a deferred member at once, because this member or another one waits for them. */
 export function endDeferral(state: RaftState, progress: Progress): void {
   if (!progress.isDeferred) return;

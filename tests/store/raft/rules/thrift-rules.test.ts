@@ -180,9 +180,18 @@ rules('after a loss nobody is deferred for as long as entries are repeated', () 
   assert.is(appends(node.propose('b')).length, 2);
 });
 
-rules('who waits for a commit is not deferred', () => {
+rules('a member that waits for its own write gets it at once, and stays deferred', () => {
   const node = thrifty();
   node.propose('a');
+  node.core.awaitsCommit(raftId(3));
+  assert.equal(appends(node.flush()), [[3, 2, 1]]);
+  assert.equal(appends(node.propose('b')), [[2, 3, 1]]);
+});
+
+rules('a member that waits for a committed entry is no longer deferred', () => {
+  const node = thrifty();
+  node.propose('a');
+  node.acknowledge(2);
   node.core.awaitsCommit(raftId(3));
   assert.equal(appends(node.flush()), [[3, 2, 1]]);
   assert.equal(appends(node.propose('b')).length, 2);
