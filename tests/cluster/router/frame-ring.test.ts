@@ -85,7 +85,11 @@ test('frames from another thread arrive whole and in order until it is killed, a
         workerData: senders,
         transferList: [senders.port],
       });
-      await until('the frames', () => frames.length >= 2_000).finally(() => sender.terminate());
+      try {
+        await until('the frames', () => frames.length >= 2_000);
+      } finally {
+        await sender.terminate();
+      }
       await until('an empty mailbox', () => flags.mailbox.waiting().frames === 0);
       assertNumbered(frames.splice(0));
     }

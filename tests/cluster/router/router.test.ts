@@ -212,4 +212,11 @@ router('frames of nodes that do not exist go nowhere', () => {
   assert.throws(() => harness.router.faults(0, 7), RangeError);
 });
 
+router('a node hears other hosts, and the loss of a link does not apply to their frames again', () => {
+  const harness = new RouterHarness(2, 1);
+  harness.router.setFaults(0, 1, { drop: 1 });
+  harness.router.arrive(frameOf(0, 1, [1, 2], 'AppendEntries'));
+  assert.deepEqual([harness.numbers(), harness.drops], [[1, 2], []]);
+});
+
 router.run();

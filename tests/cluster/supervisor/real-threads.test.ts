@@ -142,7 +142,11 @@ async function survivesFaults(cluster: Cluster): Promise<void> {
 
 async function inKeptThreads(use: (threads: ClusterThreads) => Promise<void>): Promise<void> {
   const threads = new ClusterThreads();
-  await use(threads).finally(() => threads.close());
+  try {
+    await use(threads);
+  } finally {
+    await threads.close();
+  }
 }
 
 /** Fails if memory grows with each repetition. `fill` writes 20 MB to the log. */
@@ -164,7 +168,8 @@ withProc('a series frees the disks of its stopped clusters', () =>
   inKeptThreads(threads =>
     assertLevelsOff(async fill => {
       const cluster = await threads.startCluster({ nodes: 1, config: { idleCores: 'sleep' } });
-      await fill(cluster).finally(() => cluster.stop());
+      await fill(cluster);
+      await cluster.stop();
     }),
   ),
 );
@@ -191,7 +196,8 @@ withProc('nodes with files, each start in a new thread', () =>
 inLongForm(withProc)('nodes in memory, in the kept threads of a series', () =>
   inKeptThreads(async threads => {
     const cluster = await threads.startCluster({ nodes: NODES.length, seed: SEED, config: CONFIG });
-    await survivesFaults(cluster).finally(() => cluster.stop());
+    await survivesFaults(cluster);
+    await cluster.stop();
   }),
 );
 
