@@ -155,4 +155,29 @@ test('during a script, a leader sends its first heartbeat early, and then one in
     assertAbout(atMs, (count + 0.5) * HEARTBEAT_MS, 15);
 });
 
+test('a new batch does not pass an uncommitted one that will be postponed', () => {
+  const { a, b } = withLeader({ voters: 2 });
+  b.disk.holdSyncs();
+  a.write(LONG_SCRIPT);
+  a.write('append order 1');
+  b.disk.finishSyncs();
+  a.write('append order 2');
+  b.disk.releaseSyncs();
+  assert.is(a.value('order'), '12');
+});
+
+test('a TTL does not run while the leader replays the log of earlier terms', () => {
+  const { script, a } = withLeader({ voters: 1, limits: { applyCommandsPerTurn: 1 } });
+  times(60, () => a.write('incr n'));
+  a.isPaused = true;
+  a.restart();
+  a.control({ kind: 'campaign' });
+  a.write('set k v px 1000');
+  times(3, () => a.turn());
+  assert.is(a.driver.role, 'leader');
+  script.nowMs += 500;
+  a.resume();
+  assert.equal(a.read('pttl k').replies, [1000]);
+});
+
 test.run();

@@ -64,7 +64,7 @@ test('a term from a heartbeat is stored at once, and no waiting commit index tak
     const { script, a, b } = withLeader();
     a.write('set k v');
     script.drop();
-    a.receive(b, { type: 'Heartbeat', term: 7, commit: 0, readSequence: 0 });
+    for (const term of [6, 7]) a.receive(b, { type: 'Heartbeat', term, commit: 0, readSequence: 0 });
     script.advance(waitMs);
     a.restart();
     assert.is(a.driver.term, 7);
@@ -217,6 +217,16 @@ test('of the terms that have waited for a full disk, the newest one stays', () =
   script.advance(HEARTBEAT_MS);
   b.restart();
   assert.is(b.driver.term, 7);
+});
+
+test('a failed sync stops a leader at once, also if its followers have committed the entry without it', () => {
+  const { script, a } = withLeader();
+  a.mayFail = true;
+  a.disk.holdSyncs();
+  a.write('set k v');
+  script.advance(HEARTBEAT_MS);
+  a.disk.releaseSyncs({ fails: true });
+  assert.is(a.faults.length, 1);
 });
 
 test.run();

@@ -12,6 +12,22 @@ import { statesOf, times } from '../script/steps.js';
 
 const HEARTBEAT = { type: 'Heartbeat', commit: 0, readSequence: 0 } as const;
 
+/** Returns `BLPOP jobs` as the wait with the id 1. */
+function blockingPop() {
+  const wait = batchOf([]);
+  wait.append(WAIT_OPCODES.wait, [
+    '0',
+    '',
+    '1',
+    '1',
+    '0',
+    String(commandNamed('blpop')?.opcode),
+    'jobs',
+    '0',
+  ]);
+  return wait;
+}
+
 test('each invalid option is refused by name', () => {
   for (const [options, message] of [
     [{ tickMs: 0 }, /tickMs must be positive/],
@@ -216,18 +232,7 @@ test('a stop ends each request of an operator, and the node then sends and write
 
 test('a node that has caught up ends the waits of its earlier start with one entry, so that they take no job', () => {
   const { script, a, b } = withLeader();
-  const wait = batchOf([]);
-  wait.append(WAIT_OPCODES.wait, [
-    '0',
-    '',
-    '1',
-    '1',
-    '0',
-    String(commandNamed('blpop')?.opcode),
-    'jobs',
-    '0',
-  ]);
-  b.submit(wait);
+  b.submit(blockingPop());
   assert.ok(a.machine.isWaiting('jobs'));
   const { lastIndex } = a.driver;
   b.restart({ startPhase: 'loading' });
@@ -274,6 +279,20 @@ test('the status has the newest refusal of each candidate until a later term', (
   );
   b.receive(a, { ...HEARTBEAT, term: 6 });
   assert.is(b.status.raft.refusals, undefined);
+});
+
+test('a write in the first turn of a start waits until the undelivered elements have returned', () => {
+  const { script, a, b } = withLeader();
+  a.write('rpush jobs one');
+  b.submit(blockingPop());
+  b.driver.stop();
+  assert.ok(b.driver.keepUndelivered([1]));
+  const write = script.together(() => {
+    b.restart();
+    b.receive(a, HEARTBEAT);
+    return b.write('lpop jobs');
+  });
+  assert.equal(script.ended(write).replies, ['one']);
 });
 
 test.run();

@@ -255,4 +255,24 @@ test('an observer sees whether a read waits for its confirmation or for the log'
   );
 });
 
+test('a read waits for the rest of a paused batch, which another node has acknowledged', () => {
+  const { script, a, b } = withLeader();
+  const work = ['eval', 'for i = 1, 1e4 do end', '0'];
+  a.write(work);
+  script.advance(HEARTBEAT_MS);
+  script.hold({ to: b, type: 'AppendEntries' });
+  // So much work pauses the batch, but does not defer its last command.
+  const count = Math.ceil(1.5e6 / a.machine.executedSteps);
+  script.ended(a.write(...times(count, () => work), 'set k v'));
+  const read = b.read('get k');
+  script.advance(HEARTBEAT_MS);
+  b.isPaused = true;
+  script.heal();
+  b.receive(a, { type: 'Heartbeat', commit: a.driver.lastIndex, readSequence: 0 });
+  b.turn();
+  assert.ok(b.driver.isWithinEntry);
+  b.resume();
+  assert.equal(read.replies, ['v']);
+});
+
 test.run();

@@ -240,4 +240,13 @@ for (const [trouble, begin] of Object.entries(SLOWNESS)) {
   });
 }
 
+test('a leader resends at the time that it has named to its host, without a tick', () => {
+  const { script, a } = quietPair();
+  const loss = script.drop();
+  const write = a.write('incr n');
+  script.nowMs = a.driver.turnDueMs;
+  loss.end();
+  assert.is(write.state, 'done');
+});
+
 test.run();

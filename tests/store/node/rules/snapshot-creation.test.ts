@@ -63,6 +63,7 @@ test('a snapshot that is due or requested within a long entry has all of that en
     a.isPaused = true;
     const write = a.submit(longTransaction());
     a.turn();
+    assert.ok(a.driver.isWithinEntry);
     if (isRequested) a.control(SNAPSHOT);
     a.resume();
     assert.equal([write.state, a.events('snapshot-made').length], ['done', 1]);

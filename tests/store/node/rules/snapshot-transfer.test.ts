@@ -378,4 +378,18 @@ test('the late sync of an own snapshot does not replace an installed one', () =>
   assertCatchesUp(script);
 });
 
+test('locks that wait to be applied do not hold up a snapshot', () => {
+  const { script, a, c } = withLeader({ limits: { logTailEntries: 1 } });
+  const entries = script.hold({ to: c });
+  const locks = times(6, number => c.write(`set lock${number} me nx px 9000`));
+  script.advance(HEARTBEAT_MS);
+  c.isPaused = true;
+  entries.end();
+  lagBehindSnapshot(script, c);
+  c.turn();
+  c.receive(a, snapshotOf(a));
+  c.resume();
+  assert.equal([locks.at(-1)?.state, c.status.keys], ['done', 16]);
+});
+
 test.run();
