@@ -7,7 +7,9 @@ import { mutantNamed } from '../../../src/sim/mutants/mutants.js';
 import { DEFAULT_EXPERIMENT, type Experiment } from '../experiment/experiment.js';
 
 /** For the rules that have their own faults. The default is 1. */
-export const RULE_SEEDS: Readonly<Record<string, number>> = {};
+export const RULE_SEEDS: Readonly<Record<string, number>> = {
+  'vote-ignores-log-length': 3,
+};
 
 /** For mutants in runs with all kinds of fault. */
 export const KNOWN_SEEDS: Readonly<Record<string, number>> = {

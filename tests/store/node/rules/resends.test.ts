@@ -244,6 +244,7 @@ test('a leader resends at the time that it has named to its host, without a tick
   const { script, a } = quietPair();
   const loss = script.drop();
   const write = a.write('incr n');
+  script.drop({ type: 'ClockQuery' });
   script.nowMs = a.driver.turnDueMs;
   loss.end();
   assert.is(write.state, 'done');
