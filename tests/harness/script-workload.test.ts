@@ -68,6 +68,7 @@ test('it is judged while it runs, goes on, and ends with the cluster', async () 
     later = callsIn((await done('expect linearizable')).text);
   }
   assert.ok(later > callsIn(first.text), `${later} calls`);
+  await done('wait until keys >= 10');
   const kept = await done('expect no acknowledged write lost');
   assert.match(kept.text, /^all \d+ acknowledged writes are present$/);
 

@@ -69,8 +69,8 @@ async function untilItFails(cluster: Cluster, run: TestRun, hunt: Hunt): Promise
     await execute(cluster, again);
     const answer = await cluster.execute(expectation);
     if (answer.kind !== 'failed' || answer.code !== 'expectation-failed') continue;
-    // A key that cannot be read yet does not count as lost.
-    if (answer.text.includes('cannot be read')) continue;
+    // Too few calls, or a key that cannot be read yet, prove no bug.
+    if (answer.isUndecided) continue;
     await execute(cluster, after);
     return answer.text;
   }

@@ -44,6 +44,8 @@ test('with leases, under changing speeds and faults, clients are told nothing th
       await cluster.execute(line);
     }
     await done(cluster, 'wait until available within 30s');
+    // The verdict needs enough acknowledged calls.
+    await done(cluster, `wait until commit >= ${(await cluster.status()).commit + 60}`);
     await done(cluster, 'workload stop');
     await done(cluster, 'expect linearizable');
   }));
