@@ -48,7 +48,7 @@ export interface Comparison {
  * An index is evaluated when all members have reported, or when a later report shows that the others are not coming. Otherwise a replica that is
  * faster than the others would be compared with only some of them.
  */
-export class StateHashes<Member extends number> {
+class StateHashes<Member extends number> {
   readonly #byIndex = new Map<number, Map<Member, string>>();
   readonly #results = new Map<Member, Comparison>();
   #newest = 0;

@@ -77,7 +77,7 @@ export function batchOf(commands: readonly Command[], { isTransaction = false } 
 }
 
 /** Returns the commands in the entries, such as `set k v`. */
-export const commandsIn = (entries: readonly Entry[]): readonly string[] =>
+const commandsIn = (entries: readonly Entry[]): readonly string[] =>
   entries
     .filter(({ type, data }) => type === 'normal' && data.length > 0)
     .flatMap(({ data }) => describeBatch(data)?.commands ?? [])
