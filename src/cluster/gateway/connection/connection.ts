@@ -483,7 +483,7 @@ export class Connection implements Client {
       this.#answerAll(failureReply(OVERLOADED));
     }
     if (!segment.isRest) this.state.calls += segment.length;
-    segment.clear();
+    this.#pipeline.discardNext();
   }
 
   #submit(segment: Segment): boolean {

@@ -63,10 +63,9 @@ export class Pipeline {
   readonly #batches: Batches;
   readonly #owner: PipelineOwner;
   readonly #onSettled = (): void => this.#answerInOrder();
-  /** Oldest first. */
-  readonly #flights: Flight[] = [];
-  /** The segments that leave next: those that must be sent again, or one that takes new commands. */
-  readonly #unsent: Flight[] = [];
+  /** The segments in flight, oldest first, and then those that leave next. A client that waits for each reply always uses the same one. */
+  readonly #queue: Flight[] = [];
+  #inFlight = 0;
 
   constructor(batches: Batches, owner: PipelineOwner) {
     this.#batches = batches;
@@ -74,12 +73,12 @@ export class Pipeline {
   }
 
   get isInFlight(): boolean {
-    return this.#flights.length > 0;
+    return this.#inFlight > 0;
   }
 
   /** Whether a segment has commands that wait for `submit`. */
   get hasUnsent(): boolean {
-    return (this.#unsent[0]?.segment.commands.length ?? 0) > 0;
+    return this.#queue.length > this.#inFlight && this.next.commands.length > 0;
   }
 
   /** The segment that `submit` sends. */
@@ -89,12 +88,12 @@ export class Pipeline {
 
   /** The segment whose replies the client gets next. */
   get oldest(): Segment {
-    return (this.#flights[0] ?? this.#next()).segment;
+    return (this.#queue[0] ?? this.#next()).segment;
   }
 
   /** Returns whether another segment may follow those in flight now. If not, a call of `resume` follows. */
   requestRoom(): boolean {
-    const last = this.#flights.at(-1);
+    const last = this.#newest;
     if (last === undefined) return true;
     if (last.receipt === null || last.segment.selects !== null) return false;
     if (last.receipt === undefined || performance.now() - last.segment.submittedAtMs < BATCH_INTERVAL_MS) {
@@ -108,31 +107,44 @@ export class Pipeline {
       commands += segment.commands.length;
       queries += segment.queries;
     }
-    return this.#flights.length < MAX_SEGMENTS && commands < MAX_COMMANDS && queries < MAX_QUERIES;
+    return this.#inFlight < MAX_SEGMENTS && commands < MAX_COMMANDS && queries < MAX_QUERIES;
   }
 
   /** Sends `next`. Returns false if the gateway is overloaded, or if this segment cannot follow those in flight. */
   submit(consistency: ReadConsistency): boolean {
     const flight = this.#next();
-    const last = this.#flights.at(-1);
+    const last = this.#newest;
     if (last !== undefined && !this.#mayFollow(flight.segment, consistency)) return false;
     flight.consistency = consistency;
     flight.predecessors = last === undefined ? null : this.#predecessors();
     flight.isPipelined = last !== undefined;
     flight.receipt = undefined;
-    flight.outcome = null;
     if (!this.#batches.submit(flight)) return false;
     if (last !== undefined) last.isPipelined = true;
-    this.#flights.push(flight);
-    this.#unsent.shift();
+    this.#inFlight++;
     return true;
   }
 
+  /** Removes `next` while no segment is in flight, because the connection has answered it without the store. */
+  discardNext(): void {
+    this.next.clear();
+    if (this.#queue.length > 1) this.#queue.shift();
+  }
+
+  get #flights(): readonly Flight[] {
+    return this.#queue.slice(0, this.#inFlight);
+  }
+
+  get #newest(): Flight | undefined {
+    return this.#inFlight === 0 ? undefined : this.#queue[this.#inFlight - 1];
+  }
+
   #next(): Flight {
-    // The connection has refused a segment that it had to send again.
-    while (this.#unsent.length > 1 && this.#unsent[0]?.segment.isEmpty === true) this.#unsent.shift();
-    this.#unsent[0] ??= new Flight(this.#onSettled);
-    return this.#unsent[0];
+    const known = this.#queue[this.#inFlight];
+    if (known !== undefined) return known;
+    const flight = new Flight(this.#onSettled);
+    this.#queue.push(flight);
+    return flight;
   }
 
   #mayFollow(segment: Segment, consistency: ReadConsistency): boolean {
@@ -150,16 +162,16 @@ export class Pipeline {
   }
 
   #answerInOrder(): void {
-    const flights = this.#flights;
-    for (let oldest = flights[0]; oldest?.outcome != null; oldest = flights[0]) {
+    const queue = this.#queue;
+    for (let oldest = queue[0]; oldest?.outcome != null; oldest = queue[0]) {
       const { segment, outcome } = oldest;
-      if (segment.hasRest && flights.some(flight => flight.outcome === null)) break;
+      if (segment.hasRest && this.#flights.some(flight => flight.outcome === null)) break;
       this.#owner.answer(outcome, oldest.first, oldest.elapsedMs);
       oldest.outcome = null;
       segment.next();
       if (segment.isEmpty) {
-        flights.shift();
-        if (this.#unsent.length === 0) this.#unsent.push(oldest);
+        this.#inFlight--;
+        if (queue.length > 1) queue.shift();
       } else this.#retryFrom(oldest);
     }
     this.#owner.resume();
@@ -174,7 +186,10 @@ export class Pipeline {
       oldest.first = 0;
       return;
     }
-    for (const { segment } of later) segment.rewind();
-    this.#unsent.unshift(...this.#flights.splice(0));
+    for (const flight of later) {
+      flight.segment.rewind();
+      flight.outcome = null;
+    }
+    this.#inFlight = 0;
   }
 }
