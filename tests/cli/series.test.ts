@@ -115,8 +115,8 @@ test('a fixed rate counts latency from the moment at which a call was due', () =
     [Math.round((overloaded.calls + overloaded.unsent) / 100), overloaded.unavailableShare],
     [8, 0],
   );
-  // Each of two followers gets the write, its commit and a heartbeat, and replies to them.
-  assert.is(Math.floor(overloaded.messagesPerWrite ?? 0), 12);
+  // Each of two followers gets the write, its commit and a heartbeat, and replies to them. Clock queries and checks for loss add the rest.
+  assert.is(Math.round(overloaded.messagesPerWrite ?? 0), 13);
 });
 
 function scriptOf(...lines: readonly string[]): string {

@@ -19,6 +19,7 @@ async function commandsOf(stale: boolean, readShare: number): Promise<string> {
   const connection = {
     closed: false,
     close: () => undefined,
+    command: async () => ({ kind: 'status', text: 'OK' }),
     execute: async ([name]: [string]) => {
       if (names.push(name) === CALLS) load.stop();
       if (name === 'GET') return { kind: 'ok', reply: { kind: 'nil' } };

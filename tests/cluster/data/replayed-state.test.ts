@@ -3,6 +3,7 @@ import * as assert from 'node:assert/strict';
 import fs from 'node:fs';
 import os from 'node:os';
 import { suite } from 'uvu';
+import { THREAD_FLAGS } from '../../../src/base/system/thread-flags.js';
 import { DataDirectory } from '../../../src/cluster/data/data-directory.js';
 import { EntryCrashes, replayedState, replayHere } from '../../../src/cluster/data/replayed-state.js';
 import { NEWEST_LEVEL } from '../../../src/store/kv/level.js';
@@ -75,7 +76,7 @@ test('the thread gets the task and shared memory for its progress, and its messa
   const { task, options } = ImitatedThread.latest;
   assert.deepEqual([...task], [folder.path, { skip: [3], applying: new Float64Array(4) }]);
   assert.ok(task[1]?.applying?.buffer instanceof SharedArrayBuffer);
-  assert.deepEqual(options.execArgv, []);
+  assert.deepEqual(options.execArgv, THREAD_FLAGS);
   const result = replayHere(task);
   ImitatedThread.latest.emit('message', result);
   assert.equal(await replay, result);

@@ -153,7 +153,8 @@ test('a node that has just started follows a leader at once', () => {
   for (const message of messages) {
     const { state, decisions } = new Bench({ votesAfterTicks: 5 });
     stepMessage(state, message);
-    assert.equal([state.leader, decisions], [2, []]);
+    const kinds = message.type === 'InstallSnapshot' ? ['snapshot-accepted'] : [];
+    assert.equal([state.leader, decisions.map(({ kind }) => kind)], [2, kinds]);
   }
 });
 

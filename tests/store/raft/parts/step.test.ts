@@ -57,7 +57,9 @@ test('a higher term is adopted, except from a pre-vote and from its grant, and o
   ] as const) {
     const { state, decisions } = new Bench();
     stepMessage(state, message);
-    assert.equal([state.term, state.leader, decisions], [term, leader, []], message.type);
+    const decided =
+      message.type === 'InstallSnapshot' ? [{ kind: 'snapshot-accepted', leader, index: 9 }] : [];
+    assert.equal([state.term, state.leader, decisions], [term, leader, decided], message.type);
   }
 });
 
