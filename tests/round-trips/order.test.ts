@@ -159,6 +159,24 @@ test('a write does not overtake reads that the store defers', () =>
     assert.equal(await staggered(await connectTo(leader), groups), [1, 0, '1', 0, 'PONG', '1', 2, '2']);
   }));
 
+test('a read sees an earlier write, although a write between them has failed first', () =>
+  withLongLinks({ delayMs: 20, config: { rpcTimeoutMs: 1000 } }, async links => {
+    const connection = await links.connectTo(links.leader);
+    // A batch of more than 4 MiB gets a longer timeout.
+    const pairs = ['a', 'b', 'c', 'd', 'e'].flatMap(key => [key, 'x'.repeat(900_000)]);
+    for (const follower of links.followers) await links.chaos(`disk ${follower} slow 1200`);
+    const outcomes = [];
+    for (const words of [['MSET', ...pairs], INCR, ['EXISTS', 'a']]) {
+      outcomes.push(connection.execute(words));
+      await sleep(50);
+    }
+    for (const follower of links.followers) await links.chaos(`disk ${follower} ok`);
+    assert.equal(
+      (await Promise.all(outcomes)).map(each => (each.kind === 'ok' ? plain(each.reply) : each.kind)),
+      ['OK', 'failed', 1],
+    );
+  }));
+
 test('SELECT, transactions and blocking commands keep their places among commands in flight', () =>
   withLongLinks({ delayMs: 20 }, async ({ connectTo, leader }) => {
     const steps: [string[], unknown][] = [

@@ -37,9 +37,9 @@ class Flight implements Submitter {
   outcome: Outcome | null = null;
   first = 0;
   elapsedMs = 0;
-  readonly #onSettled: () => void;
+  readonly #onSettled: (flight: Flight) => void;
 
-  constructor(onSettled: () => void) {
+  constructor(onSettled: (flight: Flight) => void) {
     this.#onSettled = onSettled;
   }
 
@@ -55,14 +55,20 @@ class Flight implements Submitter {
     this.outcome = outcome;
     this.first = first;
     this.elapsedMs = elapsedMs;
-    this.#onSettled();
+    this.#onSettled(this);
   }
 }
 
 export class Pipeline {
   readonly #batches: Batches;
   readonly #owner: PipelineOwner;
-  readonly #onSettled = (): void => this.#answerInOrder();
+  readonly #onSettled = (flight: Flight): void => {
+    if (this.#isEarlyRead(flight)) {
+      flight.segment.rewind();
+      flight.segment.deferFrom(0);
+    }
+    this.#answerInOrder();
+  };
   /** The segments in flight, oldest first, and then those that leave next. A client that waits for each reply always uses the same one. */
   readonly #queue: Flight[] = [];
   #inFlight = 0;
@@ -159,6 +165,16 @@ export class Pipeline {
       sequence: this.#flights.findLast(({ segment }) => segment.hasWrite)?.receipt?.sequence ?? 0,
       hasRead: this.#flights.some(({ segment }) => !segment.hasWrite),
     };
+  }
+
+  /** A read waits only for the last write before it. If that write fails or is deferred, the read may run before an older write. */
+  #isEarlyRead(flight: Flight): boolean {
+    if (flight.segment.hasWrite || flight.outcome?.kind !== 'done') return false;
+    for (const earlier of this.#queue) {
+      if (earlier === flight) break;
+      if (earlier.segment.hasWrite && earlier.outcome === null) return true;
+    }
+    return false;
   }
 
   #answerInOrder(): void {
