@@ -53,7 +53,10 @@ const OVERLOADED = refusal('overloaded', 'too much is in flight; not executed');
 export interface PubSubParts {
   readonly settings: Settings;
   readonly watch: KeyWatch;
-  readonly engine: Pick<Engine, 'level' | 'leader' | 'progress' | 'allows' | 'listenToChannels'>;
+  readonly engine: Pick<
+    Engine,
+    'level' | 'leader' | 'progress' | 'allows' | 'listenToChannels' | 'lastSequence'
+  >;
   readonly batches: Batches;
   /** Resolves when this replica has applied all acknowledged writes, or has failed to. */
   readonly catchUp: () => Promise<unknown>;
@@ -111,7 +114,8 @@ export class PubSub {
 
   /** Whether PUBLISH joins its segment or transaction like any other write. Otherwise the gateway calls `publish`. */
   get publishesAsWrite(): boolean {
-    return this.#hasDirectory && !this.fallback.isActive;
+    // A node with a full disk has no sequence. It would refuse the reads of a segment together with the message.
+    return this.#hasDirectory && !this.fallback.isActive && this.#parts.engine.lastSequence?.() !== null;
   }
 
   /** Whether the log can carry a message of PUBLISH. */

@@ -319,4 +319,26 @@ test(
   }),
 );
 
+test(
+  'a node with a full disk serves the reads beside a PUBLISH, and delivers the messages of the log when it has space',
+  inCluster(async ({ cluster, leader, follower, connect }) => {
+    const [writer, client, subscriber] = await Promise.all([
+      connect(leader),
+      connect(follower),
+      connect(follower),
+    ]);
+    const heard = await listen(subscriber, 'news');
+    await cluster.execute(`disk ${follower} full`);
+    await writer.multi().set('city', 'Lisbon').publish('news', 'logged').exec();
+    await sleep(500);
+    assert.deepEqual(await client.pipeline().publish('news', 'local').get('city').exec(), [
+      [null, 1],
+      [null, 'Lisbon'],
+    ]);
+    await cluster.execute(`disk ${follower} ok`);
+    await sleep(SETTLE_MS);
+    assert.deepEqual(heard, ['local', 'logged']);
+  }),
+);
+
 test.run();
