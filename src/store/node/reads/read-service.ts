@@ -96,6 +96,8 @@ export class ReadService {
   readonly #behindWrites: PendingRead[] = [];
   /** Sequence number of the newest batch that earlier reads must not see. 0 if no such read waits. */
   #barrier = 0;
+  /** Whether the limit of requests in flight was reached at the last `ask`. A reply later in that turn may have made room. */
+  #wasWindowFull = false;
   /** Number of executed commands. */
   served = 0;
 
@@ -121,7 +123,7 @@ export class ReadService {
 
   /** Whether the next turn has work to do. */
   get hasWork(): boolean {
-    return this.#long.count > 0;
+    return this.#long.count > 0 || (this.#wasWindowFull && this.#reads.needsContext);
   }
 
   get exchange(): Exchange {
@@ -157,6 +159,7 @@ export class ReadService {
   /** Requests a read index for the waiting reads, if there is a leader. */
   ask(): void {
     const { raft, host, proposer, logClock } = this.#parts;
+    this.#wasWindowFull = this.#reads.isWindowFull;
     if (raft.leader === NONE || (raft.role === 'leader' && !logClock.isKnown)) return;
     proposer.passDeadlines();
     if (this.#reads.needsContext) raft.readIndex(this.#reads.startContext(host.monotonicMs()));

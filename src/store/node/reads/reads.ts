@@ -114,7 +114,11 @@ export class Reads {
 
   /** Whether reads wait for a request, and another request may be in flight. */
   get needsContext(): boolean {
-    return this.#fresh.length > 0 && this.#contexts.length < this.#limits.contextsInFlight;
+    return this.#fresh.length > 0 && !this.isWindowFull;
+  }
+
+  get isWindowFull(): boolean {
+    return this.#contexts.length >= this.#limits.contextsInFlight;
   }
 
   /** Returns the context of a new request for all reads that wait for one. */

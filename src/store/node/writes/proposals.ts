@@ -60,6 +60,8 @@ export class Proposals {
   #bytes = 0;
   /** Highest sequence number that has left for a leader. */
   #newestSent = 0;
+  /** Lowest sequence number for which the window had no room in this turn. */
+  #firstBeyondWindow = Number.POSITIVE_INFINITY;
   /** Whether batches that went to a former leader wait for their retry. */
   #awaitsTerm = false;
   /** While this is set, only the batch with this sequence number may leave. */
@@ -82,6 +84,11 @@ export class Proposals {
   get exchange(): Exchange {
     const sent = this.#newestSent;
     return { sent, answered: this.#flights.size === 0 ? sent : this.#oldestSequence() - 1 };
+  }
+
+  /** Whether the window now has room for a batch that could not leave earlier in this turn. */
+  get hasWindowOpened(): boolean {
+    return this.#unsent.length > 0 && this.#firstBeyondWindow < this.#windowEnd();
   }
 
   /** Returns whether the batch has no outcome yet. */
@@ -109,6 +116,7 @@ export class Proposals {
 
   /** Call this before a turn counts its ticks. An idle node counts them late, so they have passed before the newest batches arrived. */
   beginTurn(ticks: number): void {
+    this.#firstBeyondWindow = Number.POSITIVE_INFINITY;
     for (let flight = this.#added.pop(); flight !== undefined; flight = this.#added.pop())
       flight.deadlineTick += ticks;
   }
@@ -125,11 +133,12 @@ export class Proposals {
   /** Returns the batches that may go to the leader now, oldest first. They count as sent only after a call of `markSent`. */
   toSend(nowTick: number): readonly DueBatch[] {
     if (this.#unsent.length === 0) return [];
-    const highest = this.#oldestSequence() + this.#limits.inFlight;
+    const windowEnd = this.#windowEnd();
     const due: DueBatch[] = [];
     for (const flight of this.#unsent) {
-      const mayLeave =
-        this.#hold === null ? flight.sequence < highest : flight.sequence === this.#hold.sequence;
+      const isInWindow = flight.sequence < windowEnd;
+      if (!isInWindow) this.#firstBeyondWindow = Math.min(this.#firstBeyondWindow, flight.sequence);
+      const mayLeave = this.#hold === null ? isInWindow : flight.sequence === this.#hold.sequence;
       if (flight.notBeforeTick > nowTick || !mayLeave) continue;
       due.push({ sequence: flight.sequence, data: flight.data, fresh: !flight.exposed });
     }
@@ -260,6 +269,10 @@ export class Proposals {
       this.#finish(refused(flight.id, code, message));
     }
     this.#unsent = this.#unsent.filter(flight => flight.exposed);
+  }
+
+  #windowEnd(): number {
+    return this.#oldestSequence() + this.#limits.inFlight;
   }
 
   #oldestSequence(): number {

@@ -172,10 +172,10 @@ export class Proposer {
     return this.#ownLargeWaits || this.#large.count > 0 || this.#window.open !== undefined;
   }
 
-  /** Whether batches wait that the next turn can append. */
+  /** Whether batches wait that the next turn can append or send. */
   get hasWork(): boolean {
-    const { raft, logClock } = this.#parts;
-    if (this.#expired.hasWork) return true;
+    const { raft, logClock, proposals } = this.#parts;
+    if (this.#expired.hasWork || proposals.hasWindowOpened) return true;
     if (this.#awaitsWork) return !this.isWorking;
     if (raft.role !== 'leader' || !this.hasLargeBatches || this.#isHeldBack || !logClock.isKnown)
       return false;

@@ -59,13 +59,12 @@ test('waiting reads go to a new leader at once', () => {
   assert.is(statesOf(...reads), 'done done');
 });
 
-test('only a limited number of requests is in flight, and the other reads share the next one', () => {
+test('only a limited number of requests is in flight, and the other reads share the next one without waiting for a tick', () => {
   const { script, b } = withLeader({ limits: { readContextsInFlight: 2 } });
   script.hold({ type: 'ReadIndexReply' });
   const reads = times(5, () => b.read('get k'));
   assert.is(b.sent('ReadIndex').length, 2);
   script.heal();
-  b.tick();
   assert.equal([statesOf(...reads), b.sent('ReadIndex').length], ['done done done done done', 3]);
 });
 

@@ -120,16 +120,22 @@ test('writes wait while the log takes nothing, and then run once and in order', 
   );
 });
 
-test('only a window of batches leaves, and the next ones follow when the oldest is applied', () => {
+test('only a window of batches leaves, and the next ones follow as soon as the oldest is applied', () => {
   const { script, b } = withLeader({ limits: { proposalsInFlight: 2 } });
   script.hold({ type: 'Propose' });
   const writes = times(5, () => b.write('incr n'));
   assert.equal(sequencesSentBy(b), [1, 2]);
   script.heal();
   assert.equal(
-    writes.flatMap(write => script.ended(write, HEARTBEAT_MS).replies),
+    writes.flatMap(write => write.replies),
     [1, 2, 3, 4, 5],
   );
+});
+
+test('a single node replies to more writes than its window holds without waiting for a tick', () => {
+  const { script, a } = withLeader({ voters: 1, limits: { proposalsInFlight: 2 } });
+  const writes = script.together(() => times(5, () => a.write('incr n')));
+  assert.is(statesOf(...writes), 'done done done done done');
 });
 
 test('the batches that a leader has lost go to its successor as soon as the new term is applied', () => {
