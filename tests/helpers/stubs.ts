@@ -6,12 +6,16 @@
 import type { RaftId } from '../../src/store/raft/types/ids.js';
 import type { ConfState } from '../../src/store/raft/types/snapshot.js';
 
-/** Some members of a type, at any depth. A method may take narrower arguments, and may return a marker instead of its result. */
-type PartOf<Whole> = Whole extends (...args: infer Arguments) => unknown
-  ? { method(...args: Arguments): unknown }['method']
-  : Whole extends string | number | boolean | Uint8Array
-    ? Whole
-    : { readonly [Name in keyof Whole]?: PartOf<Whole[Name]> };
+/** Some members of a type, at any depth. A method may take narrower arguments, and may return some members of its result. */
+type PartOf<Whole> = unknown extends Whole
+  ? Whole
+  : Whole extends (...args: infer Arguments) => infer Result
+    ? { method(...args: Arguments): PartOf<Result> }['method']
+    : Whole extends Promise<infer Value>
+      ? Promise<PartOf<Value>>
+      : Whole extends string | number | boolean | Uint8Array
+        ? Whole
+        : { readonly [Name in keyof Whole]?: PartOf<Whole[Name]> };
 
 /** Passes an object that has only the members which the tested code uses. The compiler checks them against the real type. */
 export const stub = <Whole>(members: NoInfer<PartOf<Whole>>): Whole => members as Whole;
@@ -29,6 +33,8 @@ export const membership = (
   autoLeave: false,
 });
 
+type Recorder = (...args: readonly unknown[]) => void;
+
 /** Records calls as lines such as `resendTo 2`. */
 export class Calls {
   #lines: string[] = [];
@@ -38,10 +44,9 @@ export class Calls {
   }
 
   /** Returns an object whose methods only record their calls. */
-  methods(...names: readonly string[]): Record<string, (...args: readonly unknown[]) => void> {
-    return Object.fromEntries(
-      names.map(name => [name, (...args: readonly unknown[]) => this.add(name, ...args)]),
-    );
+  methods<Name extends string>(...names: readonly Name[]): Record<Name, Recorder> {
+    const entries = names.map(name => [name, (...args: readonly unknown[]) => this.add(name, ...args)]);
+    return Object.fromEntries(entries) as Record<Name, Recorder>;
   }
 
   /** Returns the calls since the last `take`, separated by semicolons. */

@@ -58,13 +58,13 @@ function setUp(list = LIST, level = 9) {
       })),
       nodes: roster.nodes.map(node => ({
         node,
-        state: state.down.includes(node) ? 'down' : 'up',
+        state: state.down.includes(node) ? ('down' as const) : ('up' as const),
         lastError: null,
         raft: { leader: state.leader, voters: roster.nodes, learners: [] },
       })),
     }),
     leader: () => state.leader,
-    drain: async (nodes: readonly number[]): Promise<unknown[]> => {
+    drain: async (nodes: readonly number[]): Promise<{ node: number; command: string }[]> => {
       step('drain', ...nodes);
       return [];
     },
@@ -72,6 +72,7 @@ function setUp(list = LIST, level = 9) {
       requests.push(request);
       step(request.kind, ...(request.excluded ?? (request.node === undefined ? [] : [request.node])));
       if (request.kind === 'hand-over') state.leader = 0;
+      return requests.length;
     },
     spreadAddresses: () => {},
   };

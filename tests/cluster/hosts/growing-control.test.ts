@@ -14,6 +14,7 @@ import { configOf } from './list-fixtures.js';
 import { A, B, C, OtherHost, onMemoryNetwork } from './memory-hosts.js';
 
 const LOCAL_CLIENTS = {};
+const MATRIX = [[0]];
 
 function setUp({ level = 9, isExpected = false } = {}, more: Partial<ClusterConfig> = {}) {
   const calls = new Calls();
@@ -24,8 +25,8 @@ function setUp({ level = 9, isExpected = false } = {}, more: Partial<ClusterConf
     clients: LOCAL_CLIENTS,
     appliedIndex: async () => 5,
     perform: ({ kind }: { kind: string }) => `${kind} here`,
-    status: () => 'status',
-    matrix: () => 'matrix',
+    status: () => ({ leader: 0 }),
+    matrix: () => MATRIX,
     note: (detail: { code: string }, node: number) => calls.add(detail.code, node),
     inTurn: (work: () => Promise<unknown>) => {
       const result = turn.then(work);
@@ -45,8 +46,10 @@ function setUp({ level = 9, isExpected = false } = {}, more: Partial<ClusterConf
     leader: () => 0,
     spreadAddresses: () => {},
     connectTo: () => calls.add('connect'),
-    ask: async (_node: number, { list }: ControlRequest & { kind: 'hosts' }) =>
-      calls.add('hosts', list.hosts.length),
+    ask: async (_node: number, { list }: ControlRequest & { kind: 'hosts' }) => {
+      calls.add('hosts', list.hosts.length);
+      return 1;
+    },
   };
   const control = new GrowingControl({
     growth: { isExpected, configFile: null, secret: null },
@@ -67,7 +70,7 @@ test(
     control.note({ code: 'disk-free' }, 2);
     assert.deepEqual(
       [control.perform({ kind: 'kill', node: 0 }), control.status(), control.matrix(), calls.take()],
-      ['kill here', 'status', 'matrix', 'disk-free 2'],
+      ['kill here', { leader: 0 }, MATRIX, 'disk-free 2'],
     );
     assert.deepEqual([await control.appliedIndex(), control.clients === LOCAL_CLIENTS], [5, true]);
     assert.deepEqual([control.group, listened], [null, []]);

@@ -11,6 +11,7 @@ import type { HostsSpec } from '../../../src/cluster/runtime/hosts-spec.js';
 import type { Placement } from '../../../src/cluster/runtime/placement.js';
 import { Roster } from '../../../src/cluster/runtime/roster.js';
 import { PERFECT_LINK } from '../../../src/contract/link-faults.js';
+import type { NodeState } from '../../../src/contract/status/status.js';
 import { nodeIndex } from '../../../src/store/node/peer-id.js';
 import type { Frame } from '../../../src/store/node/wire/frame.js';
 import { stub } from '../../helpers/stubs.js';
@@ -56,7 +57,7 @@ function runtimeOf(roster: Roster) {
   const note = (...words: readonly unknown[]): void => void log.push(words.join(' '));
   const events: { readonly code: string }[] = [];
   const routes = new Map<number, (frame: Frame) => boolean>();
-  const state = { speed: 1, size: 0, thread: 'up', turn: Promise.resolve() };
+  const state = { speed: 1, size: 0, thread: 'up' as NodeState, turn: Promise.resolve() };
   const runtime = {
     roster,
     router: {
@@ -98,7 +99,10 @@ function runtimeOf(roster: Roster) {
     allowLevel: (level: number) => note('level', level),
     appliedIndex: async () => 42,
     leader: () => 0,
-    ask: async (node: number, { kind }: { kind: string }) => note('ask', node, kind),
+    ask: async (node: number, { kind }: { kind: string }) => {
+      note('ask', node, kind);
+      return 1;
+    },
   };
   const control = { inTurn: (work: () => Promise<void>) => state.turn.then(work) };
   return { runtime, control, events, routes, state, take: () => log.splice(0) };

@@ -25,12 +25,15 @@ function setUp() {
     nodes: [...HOMES.keys()],
     has: (node: number) => node < HOMES.length,
     isLocal: (node: number) => HOMES[node] === 'a',
-    get: (node: number) => ({ host: HOMES[node], record: { isRemoved: node > 2 } }),
+    get: (node: number) => ({
+      host: HOMES[node] ?? assert.fail('no such node'),
+      record: { isRemoved: node > 2 },
+    }),
   };
   const runtime = {
     roster,
     status: () => state,
-    time: { within: (_ms: number, _what: string, reply: unknown) => reply },
+    time: { within: (_ms: number, _what: string, reply: Promise<unknown>) => reply },
   };
   const group = {
     self: 'a',
@@ -113,8 +116,8 @@ test('an action without a node runs here, and so do the status, the matrix and n
   const local = {
     note: ({ code }: { code: string }, node: number) => calls.add('note', code, node),
     perform: () => 'done',
-    status: () => 'all',
-    matrix: () => 'links',
+    status: () => ({ leader: 0 }),
+    matrix: () => [[0]],
   };
   const control = new HostsControl(stub(local), stub({}), stub({}));
   control.note({ code: 'disk-free' }, 2);
@@ -125,7 +128,7 @@ test('an action without a node runs here, and so do the status, the matrix and n
       control.matrix(),
       calls.take(),
     ],
-    ['done', 'all', 'links', 'note disk-free 2'],
+    ['done', { leader: 0 }, [[0]], 'note disk-free 2'],
   );
   assert.ok(control.clients instanceof HostClients);
 });

@@ -8,7 +8,7 @@ import { residence } from './hosts-harness.js';
 
 test('the nodes of a leaving host that are down leave first', async () => {
   const calls = new Calls();
-  const states = ['up', 'up', 'down', 'up'];
+  const states = ['up', 'up', 'down', 'up'] as const;
   const residences = ['a', 'b', 'b', 'b'].map((host, node) => residence(node, host));
   const runtime = {
     others: null,
@@ -17,7 +17,10 @@ test('the nodes of a leaving host that are down leave first', async () => {
     status: () => ({ leader: 0, nodes: states.map((state, node) => ({ node, state, raft: null })) }),
     leader: () => 0,
     drain: async () => [],
-    ask: async (_leader: number, { kind, node }: { kind: string; node?: number }) => calls.add(kind, node),
+    ask: async (_leader: number, { kind, node }: { kind: string; node?: number }) => {
+      calls.add(kind, node);
+      return 1;
+    },
     spreadAddresses: () => {},
   };
   const hosts = [
@@ -25,14 +28,23 @@ test('the nodes of a leaving host that are down leave first', async () => {
     { id: 1, name: 'b', nodes: [1, 2, 3], incarnation: 0 },
   ];
   const list = { version: 0, founders: 4, hosts };
-  const group = { level: 9, list, baseList: list, ...calls.methods('commit'), flushNotices: () => {} };
+  const group = {
+    level: 9,
+    list,
+    baseList: list,
+    commit: async () => calls.add('commit'),
+    flushNotices: async () => {},
+  };
   await changeHosts(stub(runtime), stub(group), { add: null, remove: 'b', force: true });
   assert.match(calls.take(), /^remove 2; remove 1; remove 3; commit/);
 });
 
 test('a host stores the level that a committed list shows before it stores the list', () => {
   const calls = new Calls();
-  const directory = { ...calls.methods('raiseLevel'), storeHosts: () => calls.add('storeHosts') };
+  const directory = {
+    raiseLevel: (level: number) => calls.add('raiseLevel', level),
+    storeHosts: () => calls.add('storeHosts'),
+  };
   const roster = {
     directory,
     residences: [residence(0, 'a')],

@@ -34,10 +34,14 @@ function setUp(list = LIST, hasLostNode = false) {
       },
     },
     view: { leader: () => state.leader },
-    leader: () => state.leader,
+    leader: () => {
+      if (state.leader === null) throw new ControlError('no-leader', 'no node leads a majority');
+      return state.leader;
+    },
     ask: async (_leader: number, request: unknown) => {
       requests.push(request);
       state.onAsk();
+      return requests.length;
     },
     supervisor: {
       nodes: [] as number[],

@@ -42,13 +42,15 @@ export class MemorySocket extends EventEmitter {
     return this.isEnded ? 'ended' : 'open';
   }
 
-  write(bytes: Uint8Array): void {
+  write(bytes: Uint8Array): boolean {
     this.writes.push(bytes);
     this.emit('written');
+    return true;
   }
 
-  setNoDelay(hasNoDelay: boolean): void {
+  setNoDelay(hasNoDelay: boolean): this {
     this.hasNoDelay = hasNoDelay;
+    return this;
   }
 
   cork(): void {
@@ -59,25 +61,29 @@ export class MemorySocket extends EventEmitter {
     this.corks--;
   }
 
-  pause(): void {
+  pause(): this {
     this.#isPaused = true;
+    return this;
   }
 
-  resume(): void {
+  resume(): this {
     this.#isPaused = false;
+    return this;
   }
 
   isPaused(): boolean {
     return this.#isPaused;
   }
 
-  end(): void {
+  end(): this {
     this.isEnded = true;
+    return this;
   }
 
-  destroy(): void {
+  destroy(): this {
     if (!this.destroyed) process.nextTick(() => this.emit('close'));
     this.destroyed = true;
+    return this;
   }
 }
 
@@ -85,7 +91,7 @@ export class MemoryTlsSocket extends MemorySocket {
   /** The address that the certificate of the peer names. */
   certified = '';
 
-  getPeerCertificate(): object {
+  getPeerCertificate() {
     return { subject: {}, subjectaltname: `IP Address:${this.certified}` };
   }
 }

@@ -5,24 +5,25 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { test } from 'uvu';
 import type { HostReport } from '../../../src/cluster/hosts/host-report.js';
 import { Publisher } from '../../../src/cluster/hosts/publisher.js';
+import type { NodeState } from '../../../src/contract/status/status.js';
 import { stub } from '../../helpers/stubs.js';
 import { inVirtualTime, resetTime } from '../../helpers/virtual/clock.js';
 
 const routed = { messages: 3, dropped: 1 };
-const LINKS = ['0 to 0', '0 to 1'];
+const LINKS = [0, 1].map(to => ({ from: 0, to }));
 const FOLLOWER = { role: 'follower', leader: 1, term: 2 };
 
 /** Node 0 lives here. Node 1 has moved away, but its thread still runs. */
 function setUp() {
   const sent: HostReport[] = [];
-  const facts = { state: 'up' };
+  const facts: { state: NodeState } = { state: 'up' };
   const runtime = {
     onReport: (_node: number, _report: object): void => {},
     board: { onEvent: (_event: object): void => {}, lastReport: (): object | null => null },
     roster: { nodes: [0, 1], isLocal: (node: number) => node === 0 },
     supervisor: { nodes: [0, 1] },
     router: { totals: routed },
-    view: { localFacts: () => ({ ...facts }), localLink: (from: number, to: number) => `${from} to ${to}` },
+    view: { localFacts: () => ({ ...facts }), localLink: (from: number, to: number) => ({ from, to }) },
   };
   const publisher = new Publisher(stub(runtime), report => void sent.push(report));
   const sentWithin = async (ms: number): Promise<readonly HostReport[]> => {

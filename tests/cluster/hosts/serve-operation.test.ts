@@ -1,43 +1,45 @@
 /** @module Tests the operations that a host serves for other hosts. */
+import { isDeepStrictEqual } from 'node:util';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { askOperationOf, type Serving, serveOperation } from '../../../src/cluster/hosts/serve-operation.js';
 import { stub } from '../../helpers/stubs.js';
 
 const NEWER_REQUESTS = ['check-removal', 'hand-over', 'check-host-removal', 'hosts'] as const;
-const EVENTS = Array.from({ length: 1_500 }, (_, number) => number);
+const EVENTS = Array.from({ length: 1_500 }, (_, atMs) => ({ atMs }));
 
-/** Returns a method whose result is its name and its arguments. */
-const echo =
-  (name: string) =>
-  (...args: readonly unknown[]) =>
-    Promise.resolve([name, ...args]);
+const CLIENTS = [{ node: 2, name: 'shop' }];
+const requests: unknown[] = [];
+let isRecording = false;
 
 /** Only node 2 lives on this host. */
 const SERVING = stub<Serving>({
   runtime: {
     clients: {
-      status: echo('status'),
-      disconnect: echo('disconnect'),
-      record: echo('record'),
+      status: async () => ({ clients: CLIENTS }),
+      disconnect: async which => CLIENTS.filter(({ name }) => isDeepStrictEqual(which, { name })).length,
+      record: async () => {
+        isRecording = true;
+      },
       calls: () => Promise.resolve(EVENTS),
     },
     roster: { isLocal: (node: number) => node === 2 },
-    appliedIndex: echo('appliedIndex'),
-    drain: echo('drain'),
-    ask: echo('ask'),
+    appliedIndex: async () => 42,
+    drain: async (nodes = []) => nodes.map(node => ({ node, command: 'blpop' })),
+    ask: async (node, request) => requests.push([node, request]),
   },
-  control: { perform: echo('perform') },
+  control: { perform: async action => ['perform', action] },
 });
 
 const serve = (operation: string, ...args: readonly unknown[]): Promise<unknown> =>
   serveOperation(SERVING, operation, args).catch(({ code }: { code: string }) => code);
 
 test('operations on clients and on the whole host need no node', async () => {
-  assert.equal(await serve('clients'), ['status']);
-  assert.equal(await serve('clients-disconnect', { name: 'shop' }), ['disconnect', { name: 'shop' }]);
-  assert.equal(await serve('clients-record'), ['record']);
-  assert.equal(await serve('applied-index'), ['appliedIndex']);
+  assert.equal(await serve('clients'), { clients: CLIENTS });
+  assert.equal(await serve('clients-disconnect', { name: 'shop' }), 1);
+  await serve('clients-record');
+  assert.ok(isRecording);
+  assert.equal(await serve('applied-index'), 42);
 });
 
 test('the calls of clients come in pages of 1,000', async () => {
@@ -51,9 +53,10 @@ test('a node that is added need not live here yet', async () => {
 
 test('actions, requests and a drain reach a node of this host', async () => {
   assert.equal(await serve('kv', 2, ['GET', 'k']), ['perform', { kind: 'kv', node: 2, args: ['GET', 'k'] }]);
-  assert.equal(await serve('drain', 2), ['drain', [2]]);
+  assert.equal(await serve('drain', 2), [{ node: 2, command: 'blpop' }]);
   for (const operation of ['ask', ...NEWER_REQUESTS]) {
-    assert.equal(await serve(operation, 2, { kind: 'any' }), ['ask', 2, { kind: 'any' }]);
+    assert.equal(await serve(operation, 2, { kind: 'any' }), 1);
+    assert.equal(requests.splice(0), [[2, { kind: 'any' }]]);
   }
 });
 
