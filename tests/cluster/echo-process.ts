@@ -18,7 +18,7 @@ export interface EchoNode {
   readonly exits: NodeExit[];
 }
 
-export function startEcho(spec: EchoSpec = {}, maxHeapMb = 64): EchoNode {
+export function startEcho(spec: EchoSpec = {}, maxHeapMb = 64, onReady = (): void => {}): EchoNode {
   const frames: Frame[] = [];
   const lines: string[] = [];
   const signals: EchoSignal[] = [];
@@ -36,6 +36,7 @@ export function startEcho(spec: EchoSpec = {}, maxHeapMb = 64): EchoNode {
     },
     {
       onFrame: frame => frames.push(frame),
+      onReady,
       onSignal: signal => signals.push(signal),
       onOutput: line => lines.push(line),
       onExit: exit => exits.push(exit),

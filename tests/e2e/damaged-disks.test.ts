@@ -7,7 +7,7 @@
  * @module
  */
 import { spawnSync } from 'node:child_process';
-import { rmSync, writeFileSync } from 'node:fs';
+import { rmSync, statSync, truncateSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
@@ -101,7 +101,12 @@ async function returnVictim(hosts: ThreeHosts, { hasLaggards }: Cell): Promise<v
   hosts.launch(KEEPER);
 }
 
-async function returnOnFullDisk(hosts: ThreeHosts, cell: Cell, image: DiskImage): Promise<void> {
+/** Puts the victim's image on a small volume, which the file `filler` then fills. */
+async function withFullDisk(
+  hosts: ThreeHosts,
+  image: DiskImage,
+  use: (filler: string) => Promise<void>,
+): Promise<void> {
   const data = hosts.dataOf(VICTIM);
   if (spawnSync('mount', ['-t', 'tmpfs', '-o', 'size=4m,mode=700', 'tmpfs', data]).status !== 0) {
     process.stdout.write('skipped: mounting a small file system needs root\n');
@@ -110,16 +115,22 @@ async function returnOnFullDisk(hosts: ThreeHosts, cell: Cell, image: DiskImage)
   try {
     hosts.putImage(VICTIM, image);
     assert.throws(() => writeFileSync(join(data, 'filler'), Buffer.alloc(4 * MIB)), /ENOSPC/);
+    await use(join(data, 'filler'));
+  } finally {
+    spawnSync('umount', ['-l', data]);
+  }
+}
+
+function returnOnFullDisk(hosts: ThreeHosts, cell: Cell, image: DiskImage): Promise<void> {
+  return withFullDisk(hosts, image, async filler => {
     await returnVictim(hosts, cell);
     await hosts.until('the full host says so', async () => {
       await hosts.ask(KEEPER, 'SET', 'large', 'x'.repeat(MIB / 128));
       return hosts.said(VICTIM).includes('disk-full');
     });
-    rmSync(join(data, 'filler'));
+    rmSync(filler);
     await hosts.settle();
-  } finally {
-    spawnSync('umount', ['-l', data]);
-  }
+  });
 }
 
 async function runCell(hosts: ThreeHosts, cell: Cell): Promise<void> {
@@ -178,6 +189,27 @@ story('after a crash of all hosts in a write, two of them serve, and each logs i
       ALL.flatMap(host => hosts.keptAside(host)),
       [],
     );
+  }),
+);
+
+story('a host with damaged files on a full disk says so, and is rebuilt when space is free', () =>
+  withHosts(async hosts => {
+    await hosts.end([VICTIM], 'SIGKILL');
+    const image = new Map(hosts.image(VICTIM));
+    for (const path of ['cluster.json', ...filesOf(image, 'newest segment')])
+      image.set(path, Buffer.from('?'));
+    await withFullDisk(hosts, image, async filler => {
+      const says = (text: RegExp) =>
+        hosts.until(`the host says ${text}`, () => text.test(hosts.said(VICTIM)));
+      hosts.launch(VICTIM);
+      await says(/cluster\.json is damaged, and the disk is full/);
+      // This is enough for cluster.json and its copy, but not for the first files of a node.
+      truncateSync(filler, statSync(filler).size - 8192);
+      await says(/node cannot start, because the disk is full/);
+      rmSync(filler);
+      await hosts.settle();
+      assert.is(hosts.keptAside(VICTIM).length, 1);
+    });
   }),
 );
 

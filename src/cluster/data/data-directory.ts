@@ -262,7 +262,8 @@ export class DataDirectory {
   addNode(node: number, incarnation?: number, aside: AsideReason = 'removed'): NodeRecord {
     const known = [...this.nodes, ...this.elsewhere].find(record => record.node === node);
     const record = { ...founder(node), incarnation: incarnation ?? (known?.incarnation ?? -1) + 1 };
-    this.#files.setAside(node, aside);
+    // A retry after a failed write finds the empty directory of the last attempt.
+    if (this.#files.hasNodeData(node)) this.#files.setAside(node, aside);
     this.#files.createNode(node);
     this.#replace(record);
     return record;

@@ -21,6 +21,11 @@ const REASONS: Readonly<Record<string, string>> = {
   EBUSY: 'it is in use',
 };
 
+const DISK_FULL_CODES: ReadonlySet<unknown> = new Set(['ENOSPC', 'EDQUOT', 'EFBIG', 'disk-full']);
+
+/** Whether a system call or a node has failed for lack of disk space. */
+export const isDiskFull = (error: unknown): boolean => DISK_FULL_CODES.has(codeOf(error));
+
 /** Translates the error code of a system call into words. Other errors keep their message. */
 export function reasonOf(error: unknown): string {
   const code = codeOf(error) ?? '';

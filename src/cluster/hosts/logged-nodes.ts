@@ -10,6 +10,7 @@ import { type HostList, listedNode } from '../../store/kv/host-list.js';
 import type { ControlRequest } from '../../store/node/control.js';
 import { nodeIndex } from '../../store/node/peer-id.js';
 import { ControlError } from '../common/rpc/control-error.js';
+import { isDiskFull } from '../data/file-reasons.js';
 import type { ClusterRuntime } from '../runtime/cluster-runtime.js';
 import { handOver } from '../runtime/leadership.js';
 import { askLeader, CHANGE_TIME_LIMIT_MS, RETRY_MS, repairMembership } from '../runtime/membership.js';
@@ -23,6 +24,8 @@ const LOOK_MS = 100;
 const AFTER_FAILURE_MS = 500;
 /** Other changes of the members wait while a roll call fails, so failed roll calls have pauses between them. */
 const AFTER_ROLL_CALL_MS = 5_000;
+/** Each attempt to start a node on a full disk costs a thread and a line in the log. */
+const AFTER_FULL_DISK_MS = 5_000;
 
 /** A request to the leader that sets a list. */
 type ListRequest = ControlRequest & { readonly list: HostList };
@@ -156,16 +159,47 @@ export class LoggedNodes implements NodeList {
   }
 
   async #startGranted(): Promise<void> {
-    const { cluster, runtime, local } = this.#parts;
+    const { cluster, runtime } = this.#parts;
     if (cluster.granted.length === 0) return;
     const { supervisor } = runtime;
-    await local.inTurn(async () => {
+    await this.#startInTurn(async () => {
       for (const node of cluster.granted) {
         if (supervisor.nodes.includes(node)) await supervisor.remove(node);
         if (this.#isClosed || !cluster.begin(node)) continue;
-        await supervisor.start(node).finally(() => void repairMembership(runtime));
-        runtime.spreadAddresses();
+        const start = supervisor.start(node).finally(() => void repairMembership(runtime));
+        await this.#awaitStart(node, start);
       }
     });
+  }
+
+  /** Reports a full disk within the turn, because the error of a turn has lost that code. */
+  #startInTurn(start: () => Promise<void>): Promise<void> {
+    return this.#parts.local.inTurn(() =>
+      start().catch((error: unknown) => {
+        if (!isDiskFull(error)) throw error;
+        this.#sayOnce(
+          'a new or rebuilt node cannot start, because the disk is full. The node starts when you free space',
+        );
+        throw new ControlError('node-down', messageOf(error));
+      }),
+    );
+  }
+
+  /** A node cannot create its first files on a full disk, so that start is retried. */
+  async #awaitStart(node: number, start: Promise<void>): Promise<void> {
+    const { runtime } = this.#parts;
+    try {
+      await start;
+    } catch (error) {
+      if (isDiskFull(error)) this.#retryStart(node).catch((next: unknown) => this.#report(next));
+      throw error;
+    }
+    runtime.spreadAddresses();
+  }
+
+  async #retryStart(node: number): Promise<void> {
+    const { supervisor } = this.#parts.runtime;
+    await delay(AFTER_FULL_DISK_MS);
+    if (!this.#isClosed) await this.#startInTurn(() => this.#awaitStart(node, supervisor.revive(node)));
   }
 }

@@ -11,7 +11,8 @@ import { NODE_LIST_LEVEL } from '../../store/kv/level.js';
 import { CLUSTER_FILE, type ClusterFile } from '../data/cluster-file.js';
 import { nodeOwnersIn } from '../data/data-directory.js';
 import { RealFiles } from '../data/directory-files.js';
-import { clusterFileFault, rebuiltClusterFile } from '../data/rebuild-cluster-file.js';
+import { isDiskFull } from '../data/file-reasons.js';
+import { type ClusterFileFault, clusterFileFault, rebuiltClusterFile } from '../data/rebuild-cluster-file.js';
 import type { HostsSpec } from '../runtime/hosts-spec.js';
 import type { RuntimeSpec } from '../runtime/runtime-protocol.js';
 import { hearGreetings } from './hear-greetings.js';
@@ -45,8 +46,7 @@ export async function repairCache(
       return rebuilt !== null;
     });
     if (rebuilt !== null) {
-      if (fault !== 'missing') copyFileSync(file, `${file}.damaged`);
-      files.write(rebuilt);
+      await writeWhenFree(files, rebuilt, fault, say);
       say(`${file} was ${fault}, and is rebuilt from the list of another host`);
       return;
     }
@@ -55,5 +55,26 @@ export async function repairCache(
         'If a majority runs without this host, move the directory away, and start this host empty. ' +
         `If no other host can start, save the data with ${shellCommand(['raftkv', 'backup', 'FILE', '--data', files.path])}, and restore it`,
     );
+  }
+}
+
+async function writeWhenFree(
+  files: RealFiles,
+  content: ClusterFile,
+  fault: ClusterFileFault,
+  say: (text: string) => void,
+): Promise<void> {
+  const file = join(files.path, CLUSTER_FILE);
+  for (let isFirst = true; ; isFirst = false) {
+    try {
+      if (fault !== 'missing') copyFileSync(file, `${file}.damaged`);
+      files.write(content);
+      return;
+    } catch (error) {
+      if (!isDiskFull(error)) throw error;
+      if (isFirst)
+        say(`${file} is ${fault}, and the disk is full. The host rebuilds the file when you free space`);
+    }
+    await delay(PAUSE_MS);
   }
 }

@@ -70,7 +70,7 @@ export interface NodeWorkerOptions {
 
 export interface NodeWorkerHooks<Signal> {
   readonly onFrame: (frame: Frame) => void;
-  /** Called when the node is ready to serve, before `ready` settles. */
+  /** Called when the node is ready to serve, before `ready` settles. If it throws, the start fails with that error. */
   readonly onReady?: () => void;
   /** Called for every message from the thread that is not a lifecycle signal. */
   readonly onSignal: (signal: Signal) => void;
@@ -253,8 +253,7 @@ export class NodeWorker<Api extends NodeLifecycle & Callable<Api>, Signal> {
     }
     switch (signal.kind) {
       case 'ready':
-        this.#hooks.onReady?.();
-        this.#settleReady.resolve();
+        this.#onReady();
         return;
       case 'paused':
         this.#onPaused?.();
@@ -264,6 +263,17 @@ export class NodeWorker<Api extends NodeLifecycle & Callable<Api>, Signal> {
         return;
       default:
         assertNever(signal);
+    }
+  }
+
+  #onReady(): void {
+    try {
+      this.#hooks.onReady?.();
+      this.#settleReady.resolve();
+    } catch (error) {
+      if (!(error instanceof Error)) throw error;
+      this.#fail(error, codeOf(error));
+      void this.#end();
     }
   }
 

@@ -255,6 +255,12 @@ test('a new node begins at incarnation 0, after its old files are aside', () => 
   assert.deepEqual(files.read(), { ...BASE, nodes: [...BASE.nodes, record(3)] });
 });
 
+test('a new node moves no empty directory aside, so retries on a full disk leave nothing behind', () => {
+  const { files, calls } = filesWith(BASE, [1]);
+  DataDirectory.existing(files).addNode(1);
+  assert.doesNotMatch(calls.take(), /setAside/);
+});
+
 test('a node that returns gets the next or the given incarnation, and the nodes stay in order', () => {
   const elsewhere = [residence(1, 'b', { incarnation: 4, ...STARTED }), residence(2, 'c')];
   const { directory, files } = existing({ ...HOST, nodes: [record(0), record(3)], elsewhere });

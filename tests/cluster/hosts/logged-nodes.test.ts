@@ -49,6 +49,7 @@ function setUp(list = LIST, hasLostNode = false) {
         calls.add('stop', node);
         state.onStop();
       },
+      revive: async (node: number) => calls.add('revive', node),
       start: async (node: number) => calls.add('start', node, 'as', roster.get(node).record.incarnation),
     },
     drain: async () => [],
@@ -170,6 +171,21 @@ timedTest('a granted node starts in its turn, and then asks for its membership',
   nodes.follow();
   await sleep(250);
   assert.equal(calls.take(), 'turn; start 0 as 1; repair; addresses');
+});
+
+timedTest('a granted node that cannot start on a full disk starts when space is free', async () => {
+  const { nodes, calls, runtime, said } = setUp(GRANTED, true);
+  const { supervisor } = runtime;
+  const { revive } = supervisor;
+  supervisor.start = () => Promise.reject(Object.assign(new Error('no space'), { code: 'disk-full' }));
+  supervisor.revive = supervisor.start;
+  nodes.follow();
+  await sleep(60_000);
+  assert.equal(said.length, 1);
+  assert.match(said.join(), /the disk is full/);
+  supervisor.revive = revive;
+  await sleep(60_000);
+  assert.deepEqual(calls.take().match(/revive \d|addresses/g), ['revive 0', 'addresses']);
 });
 
 timedTest('a former incarnation with data runs until the leader has dropped it', async () => {

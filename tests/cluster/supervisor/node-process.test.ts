@@ -112,4 +112,14 @@ nodeProcess('what the thread prints arrives by lines', async () => {
   await node.process.kill();
 });
 
+nodeProcess('a start that the host cannot record ends only the node', async () => {
+  const full = Object.assign(new Error('no space left on device'), { code: 'ENOSPC' });
+  const { process } = startEcho({}, 64, () => {
+    throw full;
+  });
+  await assert.rejects(process.ready, full);
+  const { reason, errorCode } = await process.ended;
+  assert.deepEqual([reason, errorCode], ['crashed', 'ENOSPC']);
+});
+
 nodeProcess.run();

@@ -155,8 +155,12 @@ export class InThreadNode implements RunningNode {
     if (this.#isOver) return;
     switch (signal.kind) {
       case 'ready':
-        this.#hooks.onReady?.();
-        this.#settleReady.resolve();
+        try {
+          this.#hooks.onReady?.();
+          this.#settleReady.resolve();
+        } catch (error) {
+          this.#fail(error);
+        }
         return;
       case 'paused':
         return;
