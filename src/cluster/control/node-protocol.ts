@@ -121,6 +121,7 @@ export interface NodeApi extends NodeLifecycle, NodeClients {
   paceChanged(): void;
   /** The clocks of a majority were set, so all earlier measurements of them are invalid. */
   clocksWereSet(): void;
+  /** Also sends a report, because the caller waits until the status shows this index. */
   appliedIndex(): number;
   /** Returns the request of the last `kv` action; null: the node has rejected the command at once. */
   operatorRequest(): OperatorRequest | null;

@@ -55,6 +55,8 @@ export function nodeApi(parts: NodeApiParts): NodeApi {
       loop.clockChanged();
     },
     disk: ({ fault }) => {
+      // The status must tell the writes before this moment from those after it.
+      parts.reportNow();
       disk.setFault(fault);
       loop.wake();
     },
@@ -76,7 +78,10 @@ export function nodeApi(parts: NodeApiParts): NodeApi {
       driver.clocksWereSet();
       loop.wake();
     },
-    appliedIndex: () => driver.appliedIndex,
+    appliedIndex: () => {
+      parts.reportNow();
+      return driver.appliedIndex;
+    },
     operatorRequest: () => operatorRequest,
     observe: query => {
       const observation = driver.observe(query);

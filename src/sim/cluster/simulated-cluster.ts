@@ -109,6 +109,7 @@ class SimulatedCluster {
       store: this.#store,
       time,
       clients,
+      keepsDiskFaults: true,
       step: (until, limitMs) => steps.next(until, limitMs),
     });
     this.#interpreter = createInterpreter(control, {

@@ -7,6 +7,7 @@
 import type {
   ActionKind,
   ClusterAction,
+  DiskFault,
   Performed,
   StepEnd,
   StepUntil,
@@ -40,6 +41,8 @@ export interface ControlParts {
   readonly store: SimulatedStore;
   readonly time: VirtualTime;
   readonly clients: ClientsControl;
+  /** Whether a disk fault outlasts a restart, as in a real cluster. Otherwise a restart repairs the disk. */
+  readonly keepsDiskFaults?: true;
   /** Lets time pass until this event happens. */
   readonly step: (until: StepUntil, limitMs: number) => Promise<StepEnd | null>;
 }
@@ -53,10 +56,18 @@ const CODES: Readonly<Record<ControlFailure, ControlErrorCode>> = {
   stopping: 'node-down',
 };
 
+function setDiskFault(node: SimulatedNode, fault: DiskFault): void {
+  node.setDiskFull(fault.kind === 'full');
+  node.setSyncMs(fault.kind === 'slow' ? fault.delayMs : null);
+  if (fault.kind === 'eio') node.failDisk();
+}
+
 export class SimulatedControl implements ClusterControl {
   readonly clients: ClientsControl;
   readonly #parts: ControlParts;
   readonly #links: LinkControl;
+  /** By node. */
+  readonly #keptDiskFaults = new Map<number, DiskFault>();
 
   constructor(parts: ControlParts) {
     this.#parts = parts;
@@ -100,11 +111,15 @@ export class SimulatedControl implements ClusterControl {
     revive: async ({ node }) => {
       const { simulation, board } = this.#parts;
       const revived = this.#node(node);
+      const keptFault = this.#keptDiskFaults.get(node);
+      // A real node opens its files before the fault applies.
+      if (keptFault !== undefined) setDiskFault(revived, { kind: 'ok' });
       simulation.group.restart(revived);
       if (revived.life === 'lost') throw new ControlError('refused', `node ${node} refuses its files`);
       board.restarted(node);
       const { diskFault, clockOffsetMs, clockRate } = board.trouble(node);
-      if (diskFault !== null) board.setTrouble(node, { diskFault: null });
+      if (keptFault !== undefined) setDiskFault(revived, keptFault);
+      else if (diskFault !== null) board.setTrouble(node, { diskFault: null });
       if (clockOffsetMs !== 0 || clockRate !== 1) revived.setClock(clockOffsetMs, clockRate);
       this.note({ code: 'started' }, node);
     },
@@ -127,12 +142,8 @@ export class SimulatedControl implements ClusterControl {
       this.#parts.board.setTrouble(node, { clockOffsetMs: offsetMs, clockRate: rate });
     },
     disk: async ({ node, fault }) => {
-      const target = this.#node(node);
-      target.setDiskFull(false);
-      target.setSyncMs(null);
-      if (fault.kind === 'full') target.setDiskFull(true);
-      if (fault.kind === 'eio') target.failDisk();
-      if (fault.kind === 'slow') target.setSyncMs(fault.delayMs);
+      setDiskFault(this.#node(node), fault);
+      if (this.#parts.keepsDiskFaults) this.#keptDiskFaults.set(node, fault);
       this.#parts.board.setTrouble(node, { diskFault: fault.kind === 'ok' ? null : fault.kind });
     },
     speed: ({ speed }) => {

@@ -12,7 +12,7 @@ import type { ScriptStep } from './run-script.js';
 export interface IdleFault {
   readonly line: number;
   readonly command: string;
-  readonly missed: 'node' | 'message' | 'client' | 'failed';
+  readonly missed: 'node' | 'message' | 'client' | 'write' | 'failed';
 }
 
 interface Suspect extends IdleFault {

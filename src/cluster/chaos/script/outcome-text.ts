@@ -55,6 +55,7 @@ const MISSED: Readonly<Record<IdleFault['missed'], string>> = {
   node: 'never hit a node',
   message: 'never hit a message',
   client: 'never hit a client',
+  write: 'never hit a write',
   failed: 'failed, and so never hit anything',
 };
 

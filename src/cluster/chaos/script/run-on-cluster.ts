@@ -9,6 +9,7 @@ import type { ClusterHandle, CommandResult } from '../../control/handle.js';
 import { isOfHistory } from '../language/condition.js';
 import type { WorkloadCounts } from '../language/workload.js';
 import { drawnFaultsOf, endsFault, startsFault } from './fault-periods.js';
+import { IdleDisks } from './idle-disks.js';
 import { type IdleFault, IdleFaults } from './idle-faults.js';
 import { runScript, type ScriptHost, type ScriptReport, type ScriptStep } from './run-script.js';
 import { commandsIn, type Script } from './script.js';
@@ -54,6 +55,8 @@ export interface ScriptOutcome extends ScriptReport {
 
 /** Of more faults and repairs, the outcome has the last ones. */
 const MAX_LOGGED_FAULTS = 10_000;
+/** Time in which a node reports its last write. */
+const LAST_REPORT_MS = 200;
 
 export async function runOnCluster(
   cluster: ScriptCluster,
@@ -65,13 +68,15 @@ export async function runOnCluster(
   const withSeed = (command: string): string =>
     seed !== undefined && command === `seed ${script.seed}` ? `seed ${seed}` : command;
   const idle = new IdleFaults((await cluster.status()).links);
+  const disks = new IdleDisks();
+  // Virtual time replaces the global timer, but not that of `node:timers/promises`.
+  const sleep = (ms: number): Promise<void> => new Promise(resolve => setTimeout(resolve, ms));
   const history = new UncheckedHistory();
   const faults: LoggedFault[] = [];
   let currentLine = 0;
   const report = await runScript(script, {
     execute: command => around(currentLine, () => execute(withSeed(command))),
-    // Virtual time replaces the global timer, but not that of `node:timers/promises`.
-    sleep: options.sleep ?? (ms => new Promise(resolve => setTimeout(resolve, ms))),
+    sleep: options.sleep ?? sleep,
     now: () => performance.now(),
     onBegin: line => {
       currentLine = line;
@@ -82,14 +87,24 @@ export async function runOnCluster(
       if (step.result.kind === 'done' && (startsFault(step.action) || endsFault(step.action))) {
         faults.push(...loggedFaultsOf(step));
         faults.splice(0, faults.length - MAX_LOGGED_FAULTS);
-        idle.add(step, (await cluster.status()).links);
+        const { links, nodes } = await cluster.status();
+        idle.add(step, links);
+        disks.add(step, nodes);
       }
       await options.onStep?.(step);
     },
   });
   const status = await cluster.status();
   const idleFaults = idle.atEnd(status.links, idle.hasClientFaults ? await clientsOf(cluster) : null);
-  const notes: ScriptNote[] = idleFaults.map(fault => ({ kind: 'idle-fault', ...fault }));
+  disks.look(status.nodes);
+  if (disks.isWatching) {
+    await sleep(LAST_REPORT_MS);
+    disks.look((await cluster.status()).nodes);
+  }
+  const notes: ScriptNote[] = [...idleFaults, ...disks.idleFaults].map(fault => ({
+    kind: 'idle-fault',
+    ...fault,
+  }));
   notes.push(...notesOnLines(script, report));
   if (report.ok && history.fromLine !== null)
     notes.push({ kind: 'unchecked-history', line: history.fromLine });

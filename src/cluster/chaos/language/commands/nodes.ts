@@ -25,6 +25,9 @@ const readDiskFault = (reader: ArgumentReader): DiskFault => {
   return { kind, delayMs: reader.durationMs({ bareUnitMs: 1, what: 'a time in milliseconds' }) };
 };
 
+const printDiskFault = (fault: DiskFault): string =>
+  words(fault.kind, fault.kind === 'slow' ? printDuration(fault.delayMs) : '');
+
 type Verb = 'kill' | 'revive' | 'pause' | 'resume';
 
 export interface OnNodes<Kind extends string> {
@@ -206,13 +209,15 @@ export const NODE_COMMANDS = {
     examples: ['disk 1 full', 'disk leader slow 200ms', 'disk 1 ok'],
     change: { stays: '`disk NODE ok` ends it' },
     parse: reader => ({ kind: 'disk', node: readPick(reader), fault: readDiskFault(reader) }),
-    print: ({ node, fault }) =>
-      words('disk', printPick(node), fault.kind, fault.kind === 'slow' ? printDuration(fault.delayMs) : ''),
+    print: ({ node, fault }) => words('disk', printPick(node), printDiskFault(fault)),
     run: async (action, context) => {
       const { fault } = action;
       const node = resolvePick(action.node, context, isMember);
       await context.control.perform({ ...action, node });
-      return { text: `disk of ${node}: ${fault.kind}${fault.kind === 'slow' ? ` ${fault.delayMs} ms` : ''}` };
+      return {
+        text: `disk of ${node}: ${fault.kind}${fault.kind === 'slow' ? ` ${fault.delayMs} ms` : ''}`,
+        data: { line: words('disk', node, printDiskFault(fault)), groups: [[node]] },
+      };
     },
     logs: { disk: 'fault' },
   }),

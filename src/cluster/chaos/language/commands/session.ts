@@ -10,6 +10,7 @@ import { ControlError } from '../../../common/rpc/control-error.js';
 import { type ArgumentReader, printDuration } from '../argument-reader.js';
 import { type Condition, isOfHistory, printCondition, readCondition, readExpectation } from '../condition.js';
 import { checkCondition } from '../execution/check-condition.js';
+import { awaitFreshStatus } from '../execution/fresh-status.js';
 import { pollFor } from '../execution/poll.js';
 import { resolvePick } from '../execution/resolve-nodes.js';
 import { quoteText, words } from '../quote.js';
@@ -166,6 +167,7 @@ export const SESSION_COMMANDS = {
     },
     print: ({ condition, limit }) => words('expect', printCondition(condition), printLimit(limit)),
     run: async ({ condition, limit }, context) => {
+      if (condition.kind === 'compare' && condition.measure !== 'up') await awaitFreshStatus(context);
       const {
         holds,
         seen,
@@ -232,7 +234,8 @@ export const SESSION_COMMANDS = {
     },
     print: ({ name, value }) =>
       words('let', name, '=', value.kind === 'measure' ? value.measure : printPick(value)),
-    run: ({ name, value }, context) => {
+    run: async ({ name, value }, context) => {
+      if (value.kind === 'measure') await awaitFreshStatus(context);
       const number =
         value.kind === 'measure' ? context.control.status()[value.measure] : resolvePick(value, context);
       context.setName(name, number);

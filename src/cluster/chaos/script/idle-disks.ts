@@ -1,0 +1,58 @@
+/**
+ * Finds the disk faults of a script during which the node had nothing to write. In doubt, a fault counts as a hit.
+ *
+ * @module
+ */
+import type { NodeStatus } from '../../../contract/status/status.js';
+import type { FaultTargets } from '../../control/handle.js';
+import type { IdleFault } from './idle-faults.js';
+import type { ScriptStep } from './run-script.js';
+
+/** Returns a text that changes when the node writes to its disk, or fails to. */
+function signsOfWrites(nodes: readonly NodeStatus[], index: number): string {
+  const { raft, state, health } = nodes.find(({ node }) => node === index) ?? {};
+  const stored = [raft?.term, raft?.vote, raft?.lastIndex, raft?.lastTerm, raft?.snapshotIndex];
+  return JSON.stringify([...stored, state === 'faulty', health?.state === 'disk-full']);
+}
+
+export class IdleDisks {
+  /** By node: the active fault, until it hits. */
+  readonly #watched = new Map<number, { readonly line: number; readonly signs: string }>();
+  /** By line. */
+  readonly #commands = new Map<number, string>();
+  readonly #linesWithHit = new Set<number>();
+
+  get isWatching(): boolean {
+    return this.#watched.size > 0;
+  }
+
+  get idleFaults(): readonly IdleFault[] {
+    return [...this.#commands]
+      .filter(([line]) => !this.#linesWithHit.has(line))
+      .map(([line, command]) => ({ line, command, missed: 'write' }));
+  }
+
+  /** Call this after each step that sets or removes a fault. @param nodes the nodes after the step */
+  add({ line, command, action, result }: ScriptStep, nodes: readonly NodeStatus[]): void {
+    this.look(nodes);
+    if (action.kind !== 'disk' || result.kind !== 'done') return;
+    const node = (result.data as FaultTargets | undefined)?.groups[0]?.[0];
+    if (node === undefined) return;
+    this.#watched.delete(node);
+    if (action.fault.kind === 'ok') return;
+    this.#commands.set(line, command);
+    const hasHit = nodes.some(
+      one => one.node === node && (one.state === 'faulty' || one.health?.state === 'disk-full'),
+    );
+    if (hasHit) this.#linesWithHit.add(line);
+    else this.#watched.set(node, { line, signs: signsOfWrites(nodes, node) });
+  }
+
+  look(nodes: readonly NodeStatus[]): void {
+    for (const [node, { line, signs }] of this.#watched) {
+      if (signsOfWrites(nodes, node) === signs) continue;
+      this.#linesWithHit.add(line);
+      this.#watched.delete(node);
+    }
+  }
+}
