@@ -1,10 +1,10 @@
 /** Tests how nodes compare their data, and what a node with wrong data may still do. */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { Script, withLeader, HEARTBEAT_MS, ELECTION_MS } from '../script/script.js';
-import { type ScriptNode } from '../script/script-node.js';
 import { HEARTBEAT_TICKS } from '../cluster.js';
-import { statesOf, times, corrupt, assertAbout } from '../script/steps.js';
+import { ELECTION_MS, HEARTBEAT_MS, type Script, withLeader } from '../script/script.js';
+import type { ScriptNode } from '../script/script-node.js';
+import { assertAbout, corrupt, statesOf, times } from '../script/steps.js';
 
 const AUDIT = { kind: 'audit' } as const;
 const accusedBy = (leader: ScriptNode) => leader.events('state-differs').map(({ nodes }) => nodes);
@@ -49,7 +49,10 @@ test('each comparison decides whether a node differs, but a tie changes nothing'
     compareAtB(script, ...hashes.map(hash => (hash === 'same' ? b.driver.stateHash : hash)));
     return b.driver.phase;
   };
-  assert.equal([phaseAfter('x', 'y'), phaseAfter('x', 'x'), phaseAfter('x', 'y'), phaseAfter('x', 'same')], ['serving', 'differs', 'differs', 'serving']);
+  assert.equal(
+    [phaseAfter('x', 'y'), phaseAfter('x', 'x'), phaseAfter('x', 'y'), phaseAfter('x', 'same')],
+    ['serving', 'differs', 'differs', 'serving'],
+  );
   script.elect(b);
 });
 
@@ -72,7 +75,10 @@ test('a node whose data turns out wrong withholds its replies, refuses new work,
   const requests = [b.write('incr n'), b.read('get n')];
   compareAtB(script, 'x', 'x');
   script.heal();
-  assert.is(statesOf(...requests, b.write('incr n'), b.read('get n', 'stale')), 'unknown differs differs differs');
+  assert.is(
+    statesOf(...requests, b.write('incr n'), b.read('get n', 'stale')),
+    'unknown differs differs differs',
+  );
   assert.equal([a.value('n'), wakeUps], ['1', 1]);
   assert.match(JSON.stringify(b.value('n')), 'CLUSTERDOWN');
 });
@@ -85,7 +91,10 @@ test('a node that starts with wrong data lets nothing out, makes no snapshot, an
   script.advance(HEARTBEAT_MS);
   script.drop({ from: a });
   script.until(() => script.c.driver.role === 'leader');
-  assert.equal([b.driver.phase, b.driver.allows('publish'), b.storage.snapshot(), b.events('leader')], ['differs', false, null, []]);
+  assert.equal(
+    [b.driver.phase, b.driver.allows('publish'), b.storage.snapshot(), b.events('leader')],
+    ['differs', false, null, []],
+  );
 });
 
 test('a leader with wrong data repeats its handover, and takes the writes of others between the attempts', () => {
@@ -107,7 +116,10 @@ test('a follower audits the index that its leader names when it has applied it, 
   for (const ahead of [1, 3]) b.receive(a, { type: 'StateHash', index: appliedIndex + ahead, hash: '' });
   times(4, () => a.write('incr n'));
   script.advance(HEARTBEAT_MS);
-  assert.equal(b.sent('StateHash', c).map(({ index }) => index - appliedIndex), [1, 3]);
+  assert.equal(
+    b.sent('StateHash', c).map(({ index }) => index - appliedIndex),
+    [1, 3],
+  );
 });
 
 test('a leader audits at each interval, but only at every sixth while the log does not grow', () => {
@@ -122,7 +134,10 @@ test('a requested audit is repeated with growing pauses, and ends after ten seco
   const { script, b } = withLeader();
   script.drop({ type: 'StateHash' });
   const audit = b.control(AUDIT);
-  assertAbout(script.until(() => audit.state === 'timeout'), 10_000);
+  assertAbout(
+    script.until(() => audit.state === 'timeout'),
+    10_000,
+  );
   assertAbout(b.sent('StateHash').length, 8, 2);
 });
 
@@ -138,7 +153,10 @@ test('a comparison of an earlier state does not end a requested audit', () => {
 });
 
 test('a slower member may decide a tie within an election timeout', () => {
-  for (const [delayMs, state] of [[ELECTION_MS / 2, 'done'], [3 * ELECTION_MS, 'refused']] as const) {
+  for (const [delayMs, state] of [
+    [ELECTION_MS / 2, 'done'],
+    [3 * ELECTION_MS, 'refused'],
+  ] as const) {
     const { script, a, b, c } = withLeader();
     corrupt(script, b);
     script.delay(delayMs, { from: c, type: 'StateHash' });
@@ -148,7 +166,10 @@ test('a slower member may decide a tie within an election timeout', () => {
 
 test('an audit needs no peer in a cluster of one, and needs the leader below format level 6', () => {
   const { a, b } = withLeader({ level: 5 });
-  assert.is(statesOf(withLeader({ voters: 1 }).a.control(AUDIT), b.control(AUDIT), a.control(AUDIT)), 'done not-leader done');
+  assert.is(
+    statesOf(withLeader({ voters: 1 }).a.control(AUDIT), b.control(AUDIT), a.control(AUDIT)),
+    'done not-leader done',
+  );
 });
 
 test.run();

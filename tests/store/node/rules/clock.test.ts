@@ -1,9 +1,9 @@
 /** Tests which clocks a node believes. A wrong log time expires keys early or keeps them too long. */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { Script, withLeader, HEARTBEAT_MS, ELECTION_MS } from '../script/script.js';
-import { type ScriptNode } from '../script/script-node.js';
-import { statesOf, times, assertAbout } from '../script/steps.js';
+import { ELECTION_MS, HEARTBEAT_MS, Script, withLeader } from '../script/script.js';
+import type { ScriptNode } from '../script/script-node.js';
+import { assertAbout, statesOf, times } from '../script/steps.js';
 
 const HOUR_MS = 3_600_000;
 const errorOf = (script: Script, node: ScriptNode): number => node.driver.unixMs - script.nowMs;
@@ -35,7 +35,10 @@ test('a follower answers with its own clock in whole milliseconds, and adopts th
 
 test('a probe, a query of an old term and a query to a leader set no time', () => {
   const { script, a, b, query } = queriedFollower();
-  assert.equal(times(5, () => query(-script.nowMs)), [0, 0, 0, 0, 0]);
+  assert.equal(
+    times(5, () => query(-script.nowMs)),
+    [0, 0, 0, 0, 0],
+  );
   assert.is(query(9000, b.driver.term - 1), 0);
   const timeMs = script.nowMs + 9000;
   a.receive(b, { type: 'ClockQuery', askedMs: 7, logTimeMs: timeMs, unixMs: timeMs });
@@ -45,8 +48,14 @@ test('a probe, a query of an old term and a query to a leader set no time', () =
 test('a follower takes an early time for a delayed message, but only three times in a row from one leader', () => {
   const { b, query } = queriedFollower();
   assert.equal([query(-251), query(-251), query(-250)], [0, 0, -250]);
-  assert.equal(times(3, () => query(-900)), [-250, -250, -250]);
-  assert.equal(times(4, () => query(-900, b.driver.term + 1)), [-250, -250, -250, -900]);
+  assert.equal(
+    times(3, () => query(-900)),
+    [-250, -250, -250],
+  );
+  assert.equal(
+    times(4, () => query(-900, b.driver.term + 1)),
+    [-250, -250, -250, -900],
+  );
 });
 
 test('a leader asks once a second, and sends its time with at most three unanswered queries', () => {
@@ -95,7 +104,10 @@ for (const [offsetsMs, expectedMs, waitMs] of [
     for (const node of script.nodes) node.clockOffsetMs = offsetsMs[node.node] ?? 0;
     script.elect(a);
     const write = a.write('incr n');
-    assertAbout(script.until(() => write.state === 'done'), waitMs);
+    assertAbout(
+      script.until(() => write.state === 'done'),
+      waitMs,
+    );
     assertAbout(errorOf(script, a), expectedMs, 1);
   });
 }
@@ -105,14 +117,21 @@ test('a leader that hears no clock takes its own after three election timeouts',
   script.drop({ type: 'ClockReading' });
   script.elect(a);
   const write = a.write('incr n');
-  assertAbout(script.until(() => write.state === 'done'), 3 * ELECTION_MS);
+  assertAbout(
+    script.until(() => write.state === 'done'),
+    3 * ELECTION_MS,
+  );
 });
 
 test('a reading counts only from a voter, within a second of its query, and for five seconds', () => {
   const { script, a, b, c, d } = withLeader();
   script.drop({ type: 'ClockReading' });
   const report = (node: ScriptNode, roundTripMs = 0): number => {
-    a.receive(node, { type: 'ClockReading', askedMs: script.nowMs - roundTripMs, unixMs: script.nowMs + HOUR_MS });
+    a.receive(node, {
+      type: 'ClockReading',
+      askedMs: script.nowMs - roundTripMs,
+      unixMs: script.nowMs + HOUR_MS,
+    });
     return errorOf(script, a);
   };
   script.advance(5100);
@@ -136,7 +155,10 @@ test('after the clocks were set, the next write uses the new Unix time, and a TT
 });
 
 test('a new leader continues the time that it has heard within ten seconds', () => {
-  for (const [silenceMs, state] of [[1000, 'done'], [11_000, 'waiting']] as const) {
+  for (const [silenceMs, state] of [
+    [1000, 'done'],
+    [11_000, 'waiting'],
+  ] as const) {
     const { script, b } = withLeader();
     script.advance(1100);
     script.drop({ type: 'ClockQuery' });
@@ -153,7 +175,10 @@ test('log time continues after the last entry, also if the clock is behind it at
   a.clockOffsetMs = -HOUR_MS;
   a.restart();
   script.elect(a);
-  assertAbout(script.until(() => a.status.keys === 0), 1000);
+  assertAbout(
+    script.until(() => a.status.keys === 0),
+    1000,
+  );
 });
 
 test('log time runs on the clock of the keys if the host has one', () => {

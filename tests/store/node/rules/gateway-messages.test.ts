@@ -1,15 +1,16 @@
 /** Tests that messages between gateways arrive at most once and in order. */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { withLeader } from '../script/script.js';
+import type { GatewayMessage } from '../../../../src/store/node/host.js';
 import { raftIdOf } from '../../../../src/store/node/peer-id.js';
-import { type GatewayMessage } from '../../../../src/store/node/host.js';
+import { withLeader } from '../script/script.js';
 
 const bytes = Uint8Array.of(7);
 
 function listening() {
   const heard: string[] = [];
-  const gatewayMessage = ({ kind, number, from }: GatewayMessage) => heard.push(`${kind} ${number} from ${from}`);
+  const gatewayMessage = ({ kind, number, from }: GatewayMessage) =>
+    heard.push(`${kind} ${number} from ${from}`);
   const { a, b, c } = withLeader({ host: { gatewayMessage } });
   return { a, b, c, heard };
 }
@@ -35,8 +36,14 @@ test('repeated and overtaken messages are dropped, and a later start or incarnat
     a.receive({ id: raftIdOf(b.node, incarnation) }, { type: 'Publish', epoch, number, bytes });
     return heard.pop() !== undefined;
   };
-  assert.equal([isHeard(0, 5, 3), isHeard(0, 5, 3), isHeard(0, 5, 2), isHeard(0, 5, 9)], [true, false, false, true]);
-  assert.equal([isHeard(0, 6, 1), isHeard(0, 5, 10), isHeard(1, 1, 1), isHeard(0, 7, 1)], [true, false, true, false]);
+  assert.equal(
+    [isHeard(0, 5, 3), isHeard(0, 5, 3), isHeard(0, 5, 2), isHeard(0, 5, 9)],
+    [true, false, false, true],
+  );
+  assert.equal(
+    [isHeard(0, 6, 1), isHeard(0, 5, 10), isHeard(1, 1, 1), isHeard(0, 7, 1)],
+    [true, false, true, false],
+  );
 });
 
 test.run();

@@ -1,9 +1,9 @@
 /** Tests elections, transfers and handovers as a node's host and its operator see them. */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { Script, withLeader, HEARTBEAT_MS, ELECTION_MS } from '../script/script.js';
 import { TICK_MS } from '../cluster.js';
-import { statesOf, times, assertAbout } from '../script/steps.js';
+import { ELECTION_MS, HEARTBEAT_MS, Script, withLeader } from '../script/script.js';
+import { assertAbout, statesOf, times } from '../script/steps.js';
 
 test('an election names its votes and its cause, and the former leader names the term that it has led', () => {
   const { script, a, b } = withLeader({ voters: 2 });
@@ -12,7 +12,9 @@ test('an election names its votes and its cause, and the former leader names the
   assert.equal(b.events('campaign'), [{ code: 'campaign', term: term + 1, isTransfer: true }]);
   assert.equal(b.events('vote'), [{ code: 'vote', voter: 0, term: term + 1 }]);
   assert.equal(b.events('leader'), [{ code: 'leader', term: term + 1 }]);
-  assert.equal(a.events('step-down'), [{ code: 'step-down', term, reason: { why: 'newer-term', term: term + 1, from: 1 } }]);
+  assert.equal(a.events('step-down'), [
+    { code: 'step-down', term, reason: { why: 'newer-term', term: term + 1, from: 1 } },
+  ]);
   script.drop();
   script.until(() => b.driver.role !== 'leader');
   assert.equal(b.events('step-down')[0]?.reason, { why: 'no-majority' });
@@ -20,14 +22,26 @@ test('an election names its votes and its cause, and the former leader names the
 
 test('the randomness of the host chooses the election timeout, which mixed configs make at least 170 ms', () => {
   const short = { electionTicks: 5, mixedConfigs: true };
-  for (const [random, options, timeoutMs] of [[0, {}, 200], [0.999, {}, 390], [0, short, 170], [0.999, short, 210]] as const) {
+  for (const [random, options, timeoutMs] of [
+    [0, {}, 200],
+    [0.999, {}, 390],
+    [0, short, 170],
+    [0.999, short, 210],
+  ] as const) {
     const { script, a } = new Script({ host: { random: () => random }, ...options });
-    assert.is(script.until(() => a.sent('PreVote').length > 0), timeoutMs);
+    assert.is(
+      script.until(() => a.sent('PreVote').length > 0),
+      timeoutMs,
+    );
   }
 });
 
 test('after its start, a node votes late if a lease may rely on that', () => {
-  for (const [options, delayMs] of [[{}, 0], [{ mixedConfigs: true }, 170], [{ leaseReads: true }, 200]] as const) {
+  for (const [options, delayMs] of [
+    [{}, 0],
+    [{ mixedConfigs: true }, 170],
+    [{ leaseReads: true }, 200],
+  ] as const) {
     const { script, b, c } = withLeader(options);
     script.drop();
     c.restart();
@@ -53,7 +67,10 @@ test('a transfer ends with the next one, or at its deadline if another node has 
   script.drop({ type: 'TimeoutNow' });
   const transfers = [c, b].map(({ node }) => a.control({ kind: 'transfer', to: node }));
   script.elect(c);
-  assertAbout(script.until(() => statesOf(...transfers) === 'refused timeout'), 2 * ELECTION_MS);
+  assertAbout(
+    script.until(() => statesOf(...transfers) === 'refused timeout'),
+    2 * ELECTION_MS,
+  );
 });
 
 test('a handover passes over a voter that cannot store entries, and replaces a transfer in progress', () => {
@@ -70,7 +87,10 @@ test('a handover is refused at once without a candidate, and after two seconds w
   assert.is(a.control({ kind: 'hand-over', excluded: [b.node, c.node] }).state, 'refused');
   c.crash();
   const handOver = a.control({ kind: 'hand-over', excluded: [b.node] });
-  assertAbout(script.until(() => handOver.state === 'refused'), 2000);
+  assertAbout(
+    script.until(() => handOver.state === 'refused'),
+    2000,
+  );
   assert.is(a.write('incr n').state, 'done');
 });
 

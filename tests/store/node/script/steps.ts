@@ -8,19 +8,26 @@ import type { BatchBuilder } from '../../../../src/store/kv/batch/batch-builder.
 import { HEARTBEAT_MS, type Script } from './script.js';
 import { batchOf, type ScriptNode } from './script-node.js';
 
-export const statesOf = (...requests: readonly { readonly state: string }[]): string => requests.map(({ state }) => state).join(' ');
+export const statesOf = (...requests: readonly { readonly state: string }[]): string =>
+  requests.map(({ state }) => state).join(' ');
 
-export const times = <Item>(count: number, make: (index: number) => Item): Item[] => Array.from({ length: count }, (_, index) => make(index));
+export const times = <Item>(count: number, make: (index: number) => Item): Item[] =>
+  Array.from({ length: count }, (_, index) => make(index));
 
 export function assertAbout(actual: number, expected: number, tolerance = HEARTBEAT_MS): void {
   assert.ok(Math.abs(actual - expected) <= tolerance, `${actual} is not ${expected} ± ${tolerance}`);
 }
 
 /** Increments `work`. It counts as long work, but takes little real time. */
-export const LONG_SCRIPT = ['eval', "pcall(table.insert, string, -8e6, 1) return redis.call('incr', 'work')", '0'];
+export const LONG_SCRIPT = [
+  'eval',
+  "pcall(table.insert, string, -8e6, 1) return redis.call('incr', 'work')",
+  '0',
+];
 
 /** Sets `k` to `half` and, some turns later, to `whole`. */
-export const longTransaction = (): BatchBuilder => batchOf(['set k half', ...times(8, () => LONG_SCRIPT), 'set k whole'], { isTransaction: true });
+export const longTransaction = (): BatchBuilder =>
+  batchOf(['set k half', ...times(8, () => LONG_SCRIPT), 'set k whole'], { isTransaction: true });
 
 /** Gives a follower of `a` wrong data: its copy of an entry has another value. */
 export function corrupt(script: Script, follower: ScriptNode): void {
