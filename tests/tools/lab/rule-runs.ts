@@ -1,7 +1,8 @@
 /** The runs in which the lab turns a rule off, and the damage that each run must show. */
 import type { ViolationKind } from '../../../src/sim/checks/violation.js';
 import type { Experiment } from '../../../tools/lab/experiment/experiment.js';
-import { experimentWithMutant, KNOWN_SEEDS } from '../../../tools/lab/rules/known-seeds.js';
+import { KNOWN_SEEDS } from '../../../tools/lab/rules/known-seeds.js';
+import { experimentWithMutant } from '../../../tools/lab/rules/mutant-experiment.js';
 import { experimentWithout, RULES, type Rule } from '../../../tools/lab/rules/rules.js';
 import { sessionOf } from './sessions.js';
 

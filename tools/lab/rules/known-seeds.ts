@@ -3,8 +3,6 @@
  *
  * @module
  */
-import { mutantNamed } from '../../../src/sim/mutants/mutants.js';
-import { DEFAULT_EXPERIMENT, type Experiment } from '../experiment/experiment.js';
 
 /** For the rules that have their own faults. The default is 1. */
 export const RULE_SEEDS: Readonly<Record<string, number>> = {
@@ -20,11 +18,3 @@ export const KNOWN_SEEDS: Readonly<Record<string, number>> = {
   'term-not-stored': 2,
   'election-by-half': 1,
 };
-
-/** Returns the run of the simulator that detects a mutant. @throws RangeError */
-export function experimentWithMutant(name: string): Experiment {
-  const mutant = mutantNamed(name);
-  const seed = KNOWN_SEEDS[name];
-  if (mutant === undefined || seed === undefined) throw new RangeError(`there is no rule ${name}`);
-  return { ...DEFAULT_EXPERIMENT, seed, rule: name, plan: { drawn: { allFaults: true, ...mutant.plan } } };
-}
