@@ -41,6 +41,15 @@ test('every link leads to a file, and to a heading if it names one', () => {
   assert.equal(broken, []);
 });
 
+test('every test that the guarantees name exists', () => {
+  const files = read('docs/guarantees.md').match(/(?<=`)tests\/[^`]+/g) ?? [];
+  assert.ok(files.length > 20);
+  assert.equal(
+    files.filter(file => !existsSync(join(ROOT, file))),
+    [],
+  );
+});
+
 test('every page is linked from the README or from the first page of its folder', () => {
   const firstPages = ['README.md', ...MANUAL.filter(page => page.endsWith('/README.md'))];
   const linked = new Set(firstPages.flatMap(linksOf).map(({ target }) => target));
