@@ -182,7 +182,8 @@ test('status for people and as JSON', () => {
     /^leader \d · term \d+ · commit \d+ · 5 of 5 up, 3 needed · durable · format level 10$/m,
   );
   // A busy machine adds these lines.
-  assert.is(text.split('\n').filter(line => !line.includes('starved of CPU')).length, 7);
+  assert.is(text.split('\n').filter(line => !line.includes('starved of CPU')).length, 8, text);
+  assert.match(text, /^links 0→1: delay 5ms$/m);
   assert.is(status().nodes.length, 5);
 });
 

@@ -42,7 +42,7 @@ export class ThreeHosts {
   }
 
   async end(hosts: readonly number[], signal: NodeJS.Signals): Promise<void> {
-    await Promise.all(hosts.map(host => this.#servers.get(host)?.end(signal)));
+    await Promise.all(hosts.map(async host => this.#servers.get(host)?.end(signal)));
   }
 
   /** The output of the host's last run. */

@@ -32,6 +32,8 @@ export class Replica {
   lastBatch: Uint8Array = new Uint8Array();
   /** The database selected with SELECT. */
   database = 0;
+  /** If false, batches have no sequence number, so the state does not record which of them had deferred records. */
+  numbersBatches = true;
   readonly #level: number;
   #sequence = 0;
 
@@ -51,7 +53,7 @@ export class Replica {
    * @param between as in `apply`
    */
   applyBuilt(between?: () => void): AppliedBatch {
-    const data = this.builder.finish(1, 1, ++this.#sequence, this.#level);
+    const data = this.builder.finish(1, 1, this.numbersBatches ? ++this.#sequence : 0, this.#level);
     stampTime(data, this.nowMs);
     return this.apply(data, between);
   }

@@ -71,7 +71,10 @@ class Run {
 
   constructor(seed: number) {
     this.#random = new Random(seed);
-    for (const { builder } of [this.#straight, this.#oracle]) builder.dataLimit = DATA_LIMIT;
+    for (const replica of [this.#straight, this.#oracle]) {
+      replica.builder.dataLimit = DATA_LIMIT;
+      replica.numbersBatches = false;
+    }
   }
 
   entry(isFirst: boolean): void {
