@@ -18,7 +18,7 @@ import { RealDisk } from '../../src/store/storage/disk/real-disk.js';
 import { MetaFile } from '../../src/store/storage/meta-file.js';
 import { UndeliveredFile } from '../../src/store/storage/undelivered-file.js';
 import { freePorts } from '../helpers/free-ports.js';
-import { isLong } from '../helpers/long-form.js';
+import { inLongForm, isLong } from '../helpers/long-form.js';
 import { releasedBuild } from '../helpers/released-build.js';
 import { ALL, ThreeHosts } from './three-hosts.js';
 
@@ -214,7 +214,7 @@ story('a host with damaged files on a full disk says so, and is rebuilt when spa
 );
 
 const released = isLong ? releasedBuild('4d31698') : null;
-(released === null ? test.skip : story)(
+inLongForm(released === null ? test.skip : story)(
   'an upgrade from format level 9 with a host down and a downgrade between rebuilds no node',
   () =>
     withHosts(async hosts => {

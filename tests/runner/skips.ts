@@ -9,6 +9,7 @@ import type { Result } from './result.js';
 /** What a machine may lack although CI has installed all programs: the files, each with the reason that it prints after "skipped: ". */
 const MAY_SKIP: Readonly<Record<string, string>> = {
   // A container may lack these.
+  'e2e/damaged-disks.test.js': 'mounting a small file system needs root',
   'e2e/deployment/hosts.test.js': 'needs network namespaces',
   'e2e/deployment/small-container.long.test.js': 'needs root and control groups for memory',
   // Neither Debian nor conda-forge has this library.
