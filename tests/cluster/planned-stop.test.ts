@@ -46,13 +46,21 @@ test('each job is with a worker or in the list after a stop without a majority',
   try {
     const nodes = await servingNodes(cluster);
     const leader = await cluster.waitForLeader();
-    await assertNoJobLost(nodes.slice(leader, leader + 1), async () => {
+    const { host = '', port = 0 } = nodes[leader] ?? {};
+    const late = await connect({ host, port, timeoutMs: 60_000 });
+    await assertNoJobLost([{ host, port }], async () => {
       // The followers store the pops, but the leader never hears of that.
       for (const { node } of nodes) if (node !== leader) await cluster.execute(`edit ${node} ${leader} 1`);
+      // All workers may be between two pops now, so one more client pops. The node reads its BRPOP together with the PING.
+      late.cork();
+      const pong = late.command(['PING']);
+      const pop = late.execute(['BRPOP', 'jobs', '0']);
+      await pong;
       await cluster.stop();
+      assert.is((await pop).kind, 'unknown');
       assert.equal(cluster.unresolvedPops, []);
       const list = join(dataDirectory, `node-${leader}`, 'undelivered');
-      assert.ok(existsSync(list));
+      assert.ok(existsSync(list), 'the leader has stored its unresolved pops');
       cluster = await startCluster({ ...OPTIONS, dataDirectory });
       await eventually('the return of the jobs', 30_000, async () => (existsSync(list) ? undefined : true));
       return (await servingNodes(cluster))[0];
