@@ -380,9 +380,9 @@ test('a read and an election can be followed', () =>
     await screen.shows(/GET name +· leader confirmed/);
     await follow(8);
     const answers = screen.eventLines.filter(
-      ({ kind, text }) => kind === 'step' && text.includes('has answered'),
+      ({ kind, text }) => kind === 'step' && text.includes('has answered "Ada"'),
     );
-    assert.is(answers.length, 2);
+    assert.is(answers.length, 2, 'the steps tell the answer of each read once');
   }));
 
 test('no key expires while time stands still, and the rest of its TTL runs afterwards', () =>
