@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { existsSync } from 'node:fs';
 import { type Command, CommanderError } from 'commander';
 import { ConfigError } from '../base/config/config-error.js';
 import {
@@ -42,18 +43,26 @@ export const runProgram = async (program: Command, argv: readonly string[]): Pro
 
 /**
  * redis-cli takes its host from `-h`. Here, `client put KEY VALUE -h HOST` would print the help and exit with 0, as if it had stored the
- * value. Beside a single word, as in `client -h put`, `-h` asks for the help.
+ * value. Beside a single word, as in `client -h put`, `-h` asks for the help. The other commands that take a host refuse `-h` only before
+ * a word that can be one, as in `backup FILE -h HOST` or `status -h HOST`.
  */
 function refuseHostOption(command: Command, argv: readonly string[]): void {
-  if (command.name() !== 'client' && command.name() !== 'chaos') return;
+  const hostOption = command.options.find(({ long }) => long === '--connect' || long === '--host');
+  if (hostOption === undefined) return;
   const words = argv.slice(argv.indexOf(command.name(), 2) + 1);
   const own = words.includes('--') ? words.slice(0, words.indexOf('--')) : words;
   if (!own.includes('-h')) return;
   const takesValue = (word = ''): boolean =>
     command.options.some(({ long, required }) => required && long === word);
   const operands = words.filter((word, at) => !word.startsWith('-') && !takesValue(words[at - 1]));
-  if (operands.length < 2) return;
-  throw new InvalidOperation('-h prints the help: to name a host, write --connect HOST:PORT');
+  const next = own[own.indexOf('-h') + 1];
+  const mayBeHost = next !== undefined && !next.startsWith('-') && !existsSync(next);
+  const takesOnlyConfig = command.registeredArguments.every(argument => argument.name() === 'config');
+  const takesOperation = command.name() === 'client' || command.name() === 'chaos';
+  const isRefused = operands.length >= 2 ? takesOperation || mayBeHost : takesOnlyConfig && mayBeHost;
+  if (!isRefused) return;
+  const meant = hostOption.long === '--host' ? '--host NAME' : '--connect HOST:PORT';
+  throw new InvalidOperation(`-h prints the help: to name a host, write ${meant}`);
 }
 
 const report = async (error: unknown, program: Command, argv: readonly string[]): Promise<number> => {

@@ -47,11 +47,18 @@ test('the host option of redis-cli is refused, and -h still prints the help', ()
     'client put k v -h 127.0.0.1',
     'client put k -h',
     'chaos heal -h 127.0.0.1',
+    'backup store.backup -h 127.0.0.1',
+    'hosts remove 127.0.0.2 -h 127.0.0.1',
+    'status -h 127.0.0.1',
+    'test static -h 127.0.0.1',
   ]) {
     const refused = raftkv(...line.split(' '));
     assert.equal([refused.code, refused.stdout], [2, ''], line);
     assert.match(refused.stderr, /-h prints the help: to name a host, write --connect HOST:PORT/);
   }
+  assert.match(raftkv('serve', '-h', '127.0.0.1').stderr, /to name a host, write --host NAME/);
+  assert.match(raftkv('status', '-h', RAFTKV).stdout, /^Usage: raftkv status/);
+  assert.match(raftkv('hosts', 'remove', '127.0.0.2', '-h').stdout, /^Usage: raftkv hosts/);
   assert.match(raftkv('test', '-h', 'static', '--seconds', '1').stdout, /^Usage: raftkv test/);
   const help = raftkv('client', '--port', '7000', '-h', 'put');
   assert.is(help.code, 0);
