@@ -22,6 +22,19 @@ setFlagsFromString('--no-allow-natives-syntax');
 /** V8 changes how it copies an object after the eighth call of a function. */
 const NODES = 20;
 
+const host: Host = {
+  nowMs: () => 0,
+  monotonicMs: () => 0,
+  random: () => 0.5,
+  send: () => {},
+  outcome: () => {},
+  trace: null,
+  event: () => {},
+  wake: () => {},
+  fault: () => {},
+  removed: () => {},
+};
+
 function newParts() {
   const node = nodeIndex(0);
   const raftId = raftIdOf(node, 0);
@@ -29,7 +42,6 @@ function newParts() {
   const disk = new SharedMemoryDisk(new Map(), () => {}, { firstReserveBytes: 1 << 20 });
   const identity = { clusterId: 'test', node, incarnation: 0, raftId, initialMembers };
   const storage = NodeStorage.open(disk, { segmentBytes: 1 << 16, ...identity });
-  const host = { random: () => 0.5, nowMs: () => 0, monotonicMs: () => 0, trace: null } as Host;
   const options = resolveOptions({
     node,
     raftId,
