@@ -99,7 +99,7 @@ export class DiskWitness {
     const verdict = this.#verdicts.get(nodeOf(id));
     if (verdict?.id === id && !isUnknownEpoch(start, verdict.epoch))
       this.failed(id, { code: 'disk-outdated', message: verdict.message });
-    this.#judge('this host', [...this.#sightings.values()]);
+    this.#judge('its own host', [...this.#sightings.values()]);
     for (const [host, sightings] of this.#heard) this.#judge(`host ${host}`, sightings);
     this.#record([...this.#claims.values()]);
   }

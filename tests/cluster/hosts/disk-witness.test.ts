@@ -4,7 +4,9 @@ import * as assert from 'uvu/assert';
 import type { NodeStart } from '../../../src/cluster/data/node-start.js';
 import type { WitnessFile } from '../../../src/cluster/data/witness-file.js';
 import { DiskWitness } from '../../../src/cluster/hosts/disk-witness.js';
+import { NEWEST_LEVEL } from '../../../src/store/kv/level.js';
 import { nodeIndex, raftIdOf } from '../../../src/store/node/peer-id.js';
+import { type Epochs, nextEpochs } from '../../../src/store/storage/epochs.js';
 
 const id = raftIdOf(nodeIndex(0));
 
@@ -81,6 +83,26 @@ test('the right disk is accepted after a start with an older copy', () => {
   const other = peer();
   assert.ok(isRefusedBy(other, hostWith(startOf([10, 25]))));
   assert.not(isRefusedBy(other, hostWith(startOf([10, 20, 30]))));
+});
+
+test('after more than 32 starts on an older copy, only lost entries expose it', () => {
+  const after = (starts: number, lastIndex: number): DiskWitness => {
+    let epochs: Epochs = startOf([10]);
+    for (let start = 0; start < starts; start++) epochs = nextEpochs(epochs, 0.5, NEWEST_LEVEL);
+    return hostWith({ id, ...epochs, lastIndex });
+  };
+  const refusals = [after(32, 5), after(33, 5), after(33, 4)].map(host => isRefusedBy(peer(), host));
+  assert.equal(refusals, [true, false, true]);
+});
+
+test('a refusal names its witness in words that are also true in the logs of other hosts', () => {
+  const file = newFile();
+  hostWith(startOf([10, 20]), file);
+  const messages: string[] = [];
+  new DiskWitness('one', file, (_, { message }) => messages.push(message)).opened(startOf([10, 25]));
+  assert.equal(messages, [
+    'its files are out of date: its own host has seen a start of this node, which the files lack',
+  ]);
 });
 
 test('an error that a rebuild would not cure, or would hide, leads to none', () => {
