@@ -225,6 +225,15 @@ test('a host says that a majority must admit it, while a member is connected', (
   assert.match(host.waitingText() ?? '', /different clusters \(b, c: one; d: two\)/);
 });
 
+test('a host names the remedy if the founders have ended before their first leader', () => {
+  const { host, connect } = setUp({ list: { ...nodeList('abc'), version: 0 } });
+  connect(greeting('b'));
+  assert.match(
+    host.waitingText() ?? '',
+    /has ever been ready, stop all hosts, delete their data directories/,
+  );
+});
+
 test('a host names the hosts that have heard of a cluster, and so prevent a new one', () => {
   const { host, connect } = setUp();
   connect(emptyGreeting('b'), emptyGreeting('c', { heardOf: 'two' }));
