@@ -186,6 +186,32 @@ test('a script that fails, or that measures nothing, is no pass', () => {
   assert.match(raftkv('test', script).stderr, '$then has no value: pass --vary then=');
 });
 
+test('the series removes the faults of disks, clocks and clients before it judges the data', () => {
+  const script = scriptOf(
+    'nodes 3',
+    'delay * * 1ms',
+    'wait 1s',
+    '$fault',
+    'wait 500ms',
+  );
+  const faults = [
+    'disk leader full',
+    'disk follower eio',
+    'disk follower slow 5s',
+    'clock leader +1s 100',
+    'clients silence',
+    'clients refuse connections',
+    'clients lose reply of *',
+    'clients error LOADING of *',
+  ];
+  const options = '--simulated --seed 1 --repeat 1 --rate 100 --json --vary'.split(' ');
+  const { stdout } = raftkv('test', script, ...options, `fault=${faults.join(',')}`);
+  assert.equal(
+    (JSON.parse(stdout).cells as readonly CellResult[]).map(({ runs }) => runs[0]?.reasons),
+    faults.map(() => []),
+  );
+});
+
 test('a failover that the script does not wait for is a lower bound', () => {
   const script = scriptOf('kill leader', 'try wait until leader within $patience', 'wait 1s');
   const cells = cellsOf(`test ${script} --simulated --seed 1 --repeat 1 --rate 20 --vary patience=50ms,1s`);

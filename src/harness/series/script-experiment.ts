@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { activeFaultsOf, faultsOf } from '../../contract/faults/active-faults.js';
 import type { ClusterControls } from '../../contract/faults/controls.js';
 import type { ScriptEnd, ScriptRunner } from '../../contract/faults/script-runner.js';
 import type { PhaseOptions } from '../load/load.js';
@@ -26,6 +27,11 @@ export interface ScriptParts {
 
 const stepsIn = (statements: readonly CellStatement[]): readonly CellStep[] =>
   statements.flatMap(statement => (statement.kind === 'repeat' ? stepsIn(statement.body) : [statement]));
+
+function repairOf(name: string, target: string): string {
+  if (name === 'disk') return `disk ${target} ok`;
+  return name === 'clock' ? `clock ${target} 0s 1` : `clients heal ${target}`;
+}
 
 export class ScriptExperiment {
   readonly #parts: ScriptParts;
@@ -53,7 +59,17 @@ export class ScriptExperiment {
     run.load.stop();
     await time.end();
     await this.#load;
+    await this.#removeOtherFaults();
     return { ...(await run.finish()), script: end };
+  }
+
+  /** The end of a test removes only the faults of links and nodes. A script may also leave those of disks, clocks and clients. */
+  async #removeOtherFaults(): Promise<void> {
+    const { controls } = this.#parts;
+    const status = await controls.status();
+    if (status === null) return;
+    for (const { name, target } of faultsOf(activeFaultsOf(status), 'others'))
+      await controls.execute(repairOf(name, target));
   }
 
   /** Returns false for a line whose work the series does itself. */
