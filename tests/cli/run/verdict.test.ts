@@ -23,12 +23,20 @@ const NOTES: readonly (readonly [lines: readonly string[], note: RegExp | null])
   [['disk 2 eio', 'put a 1'], null],
   [['disk 2 full', 'put a 1', 'wait 300ms', 'disk 2 ok'], null],
   [['disk 0 full', 'try put a 1', 'disk 0 ok'], null],
+  [['put a 1', 'disk 0 full', 'disk 1 full', 'disk 2 full', 'wait 200ms', 'expect unavailable'], null],
   [['disk 0 slow 50ms', 'put a 1', 'disk 0 ok'], null],
   [['kill all', 'pause all'], /^line 5: .* never hit a node$/],
   [['kill 2', 'try kill 2'], /^line 5: .* failed/],
   [['repeat 2', 'try kill 2', 'end'], null],
   [[LOAD, 'wait 300ms'], /^line 4: no line checked the history/],
   [[LOAD, ...CHECK, 'kill 2'], /^line 7: no line checked the history/],
+  [[LOAD, 'wait 1s', 'kill all', ...CHECK], /^line 8: the cluster had no leader at this check/],
+  [[LOAD, ...CHECK, 'wait 1s', 'partition 0 | 1 | 2', 'wait 1s', ...CHECK], /^line 11: .* no leader/],
+  [[LOAD, 'wait 1s', 'kill all', ...CHECK, 'revive all', 'expect no acknowledged write lost'], null],
+  [[LOAD, 'wait 1s', 'kill 2', ...CHECK], null],
+  [[LOAD, 'wait 1s', 'workload stop', 'restart 2', ...CHECK], /^line 9: the workload had stopped before/],
+  [[LOAD, 'wait 1s', 'workload stop', 'restart 2', 'expect no acknowledged write lost', ...CHECK], null],
+  [[LOAD, 'wait 1s', 'workload stop', 'restart 2', LOAD, ...CHECK], null],
   [['partition 0 1', 'wait 300ms'], /one group.* 0 \| 1 /],
   [['partition 0, 1', 'wait 300ms'], null],
   [['let old = leader', `expect leader is \${old}`], null],
@@ -41,6 +49,11 @@ for (const [lines, note] of NOTES) {
     if (note !== null) assert.match(notes[0] ?? '', note);
   });
 }
+
+test('a variable without a value names the two ways to set it', () => {
+  for (const line of ['wait $down', `wait \${down}`, 'delay * * $down', '$down'])
+    assert.throws(() => fileOf([line]), /nothing has set \$down: use `let`, or .* --vary down=/);
+});
 
 test('a failure names its faults with their nodes, the last events and each node', async () => {
   const { outcome } = await simulateLines([

@@ -3,16 +3,18 @@
  *
  * @module
  */
-import type { NodeStatus } from '../../../contract/status/status.js';
+import type { ClusterStatus } from '../../../contract/status/status.js';
 import type { FaultTargets } from '../../control/handle.js';
 import type { IdleFault } from './idle-faults.js';
 import type { ScriptStep } from './run-script.js';
 
 /** Returns a text that changes when the node writes to its disk, or fails to. */
-function signsOfWrites(nodes: readonly NodeStatus[], index: number): string {
+function signsOfWrites({ nodes, events }: ClusterStatus, index: number): string {
   const { raft, state, health } = nodes.find(({ node }) => node === index) ?? {};
   const stored = [raft?.term, raft?.vote, raft?.lastIndex, raft?.lastTerm, raft?.snapshotIndex];
-  return JSON.stringify([...stored, state === 'faulty', health?.state === 'disk-full']);
+  // A simulated node reports a full disk only as an event.
+  const refusal = events.findLast(({ node, detail }) => node === index && detail?.code === 'disk-full');
+  return JSON.stringify([...stored, state === 'faulty', health?.state === 'disk-full', refusal?.atMs]);
 }
 
 export class IdleDisks {
@@ -32,25 +34,25 @@ export class IdleDisks {
       .map(([line, command]) => ({ line, command, missed: 'write' }));
   }
 
-  /** Call this after each step that sets or removes a fault. @param nodes the nodes after the step */
-  add({ line, command, action, result }: ScriptStep, nodes: readonly NodeStatus[]): void {
-    this.look(nodes);
+  /** Call this after each step that sets or removes a fault. @param status the cluster after the step */
+  add({ line, command, action, result }: ScriptStep, status: ClusterStatus): void {
+    this.look(status);
     if (action.kind !== 'disk' || result.kind !== 'done') return;
     const node = (result.data as FaultTargets | undefined)?.groups[0]?.[0];
     if (node === undefined) return;
     this.#watched.delete(node);
     if (action.fault.kind === 'ok') return;
     this.#commands.set(line, command);
-    const hasHit = nodes.some(
+    const hasHit = status.nodes.some(
       one => one.node === node && (one.state === 'faulty' || one.health?.state === 'disk-full'),
     );
     if (hasHit) this.#linesWithHit.add(line);
-    else this.#watched.set(node, { line, signs: signsOfWrites(nodes, node) });
+    else this.#watched.set(node, { line, signs: signsOfWrites(status, node) });
   }
 
-  look(nodes: readonly NodeStatus[]): void {
+  look(status: ClusterStatus): void {
     for (const [node, { line, signs }] of this.#watched) {
-      if (signsOfWrites(nodes, node) === signs) continue;
+      if (signsOfWrites(status, node) === signs) continue;
       this.#linesWithHit.add(line);
       this.#watched.delete(node);
     }

@@ -8,6 +8,7 @@ import { plainCount } from '../../../base/text/count.js';
 import { excerpt } from '../../../base/text/found.js';
 import { activeFaultsOf, linesOf } from '../../../contract/faults/active-faults.js';
 import type { ClusterStatus, NodeStatus } from '../../../contract/status/status.js';
+import type { BlindCheck } from './blind-checks.js';
 import type { IdleFault } from './idle-faults.js';
 import type { LoggedFault, ScriptNote, ScriptOutcome } from './run-on-cluster.js';
 import type { ScriptStep } from './run-script.js';
@@ -59,12 +60,21 @@ const MISSED: Readonly<Record<IdleFault['missed'], string>> = {
   failed: 'failed, and so never hit anything',
 };
 
+const BLIND: Readonly<Record<BlindCheck['because'], string>> = {
+  'no-leader':
+    'the cluster had no leader at this check, so no call has seen what survived: remove the faults, and add `expect no acknowledged write lost`',
+  'workload-stopped':
+    'the workload had stopped before the last fault, so no call has seen what survived: add `expect no acknowledged write lost`',
+};
+
 export function noteText(note: ScriptNote): string {
   switch (note.kind) {
     case 'idle-fault':
       return `line ${note.line}: the fault \`${shown(note.command)}\` ${MISSED[note.missed]}`;
     case 'unchecked-history':
       return `line ${note.line}: no line checked the history of the workload from here on: add \`expect linearizable\``;
+    case 'blind-check':
+      return `line ${note.line}: ${BLIND[note.because]}`;
     case 'stale-reads':
       return `line ${note.line}: with \`stale\`, each client reads the copy of its own node, which may be old`;
     case 'ambiguous':

@@ -8,6 +8,7 @@ import type { ClientsStatus } from '../../control/clients/client-api.js';
 import type { ClusterHandle, CommandResult } from '../../control/handle.js';
 import { isOfHistory } from '../language/condition.js';
 import type { WorkloadCounts } from '../language/workload.js';
+import { type BlindCheck, BlindChecks, isHistoryCheck } from './blind-checks.js';
 import { drawnFaultsOf, endsFault, startsFault } from './fault-periods.js';
 import { IdleDisks } from './idle-disks.js';
 import { type IdleFault, IdleFaults } from './idle-faults.js';
@@ -41,6 +42,7 @@ export type ScriptNote =
   | ({ readonly kind: 'idle-fault' } & IdleFault)
   /** `line` starts the workload, or is its first fault after the last check. */
   | { readonly kind: 'unchecked-history'; readonly line: number }
+  | BlindCheck
   /** A history was refuted, and `line` has asked for stale reads. */
   | { readonly kind: 'stale-reads'; readonly line: number }
   | { readonly kind: 'ambiguous'; readonly line: number; readonly remark: string };
@@ -72,6 +74,7 @@ export async function runOnCluster(
   // Virtual time replaces the global timer, but not that of `node:timers/promises`.
   const sleep = (ms: number): Promise<void> => new Promise(resolve => setTimeout(resolve, ms));
   const history = new UncheckedHistory();
+  const blind = new BlindChecks();
   const faults: LoggedFault[] = [];
   let currentLine = 0;
   const report = await runScript(script, {
@@ -87,19 +90,21 @@ export async function runOnCluster(
       if (step.result.kind === 'done' && (startsFault(step.action) || endsFault(step.action))) {
         faults.push(...loggedFaultsOf(step));
         faults.splice(0, faults.length - MAX_LOGGED_FAULTS);
-        const { links, nodes } = await cluster.status();
-        idle.add(step, links);
-        disks.add(step, nodes);
+        const status = await cluster.status();
+        idle.add(step, status.links);
+        disks.add(step, status);
       }
+      if (isHistoryCheck(step)) blind.addCheck(step, await cluster.status());
+      else blind.add(step);
       await options.onStep?.(step);
     },
   });
   const status = await cluster.status();
   const idleFaults = idle.atEnd(status.links, idle.hasClientFaults ? await clientsOf(cluster) : null);
-  disks.look(status.nodes);
+  disks.look(status);
   if (disks.isWatching) {
     await sleep(LAST_REPORT_MS);
-    disks.look((await cluster.status()).nodes);
+    disks.look(await cluster.status());
   }
   const notes: ScriptNote[] = [...idleFaults, ...disks.idleFaults].map(fault => ({
     kind: 'idle-fault',
@@ -108,6 +113,7 @@ export async function runOnCluster(
   notes.push(...notesOnLines(script, report));
   if (report.ok && history.fromLine !== null)
     notes.push({ kind: 'unchecked-history', line: history.fromLine });
+  if (report.ok && blind.note !== null) notes.push(blind.note);
   return {
     ...report,
     verdict: verdictOf(report),

@@ -140,8 +140,16 @@ class ScriptParser {
       read();
     } catch (error) {
       if (!(error instanceof CommandSyntaxError)) throw error;
-      this.#errors.push(error.atLine(line));
+      this.#errors.push(this.#withCauseOfVariable(error).atLine(line));
     }
+  }
+
+  /** Only a series replaces a variable that no `let` has set. */
+  #withCauseOfVariable(error: CommandSyntaxError): CommandSyntaxError {
+    const name = /^\$\{?([a-z_]\w*)/i.exec(error.found)?.[1];
+    if (name === undefined || this.#names.has(name) || /\blet\b/.test(error.expected)) return error;
+    const cause = `nothing has set $${name}: use \`let\`, or \`raftkv test FILE --vary ${name}=…\``;
+    return new CommandSyntaxError(error.column, `${error.expected} (${cause})`, error.found);
   }
 
   #readLine(text: string, line: number): void {

@@ -47,6 +47,6 @@ export const seriesRunnerOf =
         explanation: circumstanceLines(outcome),
       },
       // A series checks every history itself.
-      notes: notes.filter(({ kind }) => kind !== 'unchecked-history').map(noteText),
+      notes: notes.filter(({ kind }) => kind !== 'unchecked-history' && kind !== 'blind-check').map(noteText),
     };
   };
