@@ -187,13 +187,7 @@ test('a script that fails, or that measures nothing, is no pass', () => {
 });
 
 test('the series removes the faults of disks, clocks and clients before it judges the data', () => {
-  const script = scriptOf(
-    'nodes 3',
-    'delay * * 1ms',
-    'wait 1s',
-    '$fault',
-    'wait 500ms',
-  );
+  const script = scriptOf('nodes 3', 'delay * * 1ms', 'wait 1s', '$fault', 'wait 500ms');
   const faults = [
     'disk leader full',
     'disk follower eio',

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { activeFaultsOf, faultsOf } from '../../contract/faults/active-faults.js';
+import { activeFaultsOf } from '../../contract/faults/active-faults.js';
 import type { ClusterControls } from '../../contract/faults/controls.js';
 import type { ScriptEnd, ScriptRunner } from '../../contract/faults/script-runner.js';
 import type { PhaseOptions } from '../load/load.js';
@@ -27,11 +27,6 @@ export interface ScriptParts {
 
 const stepsIn = (statements: readonly CellStatement[]): readonly CellStep[] =>
   statements.flatMap(statement => (statement.kind === 'repeat' ? stepsIn(statement.body) : [statement]));
-
-function repairOf(name: string, target: string): string {
-  if (name === 'disk') return `disk ${target} ok`;
-  return name === 'clock' ? `clock ${target} 0s 1` : `clients heal ${target}`;
-}
 
 export class ScriptExperiment {
   readonly #parts: ScriptParts;
@@ -66,10 +61,13 @@ export class ScriptExperiment {
   /** The end of a test removes only the faults of links and nodes. A script may also leave those of disks, clocks and clients. */
   async #removeOtherFaults(): Promise<void> {
     const { controls } = this.#parts;
+    await controls.execute('clients heal');
     const status = await controls.status();
     if (status === null) return;
-    for (const { name, target } of faultsOf(activeFaultsOf(status), 'others'))
-      await controls.execute(repairOf(name, target));
+    for (const { name, target } of activeFaultsOf(status).values()) {
+      if (name === 'disk') await controls.execute(`disk ${target} ok`);
+      if (name === 'clock') await controls.execute(`clock ${target} 0s 1`);
+    }
   }
 
   /** Returns false for a line whose work the series does itself. */
