@@ -9,8 +9,9 @@ import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { Command, Option } from 'commander';
 import { startTimeoutOption } from '../../../tools/challenge/commands/own-node-flags.js';
-import { EXIT_FAILED, InvalidOperation } from '../../base/console/cli-error.js';
+import { EXIT_FAILED, EXIT_INTERRUPTED, InvalidOperation } from '../../base/console/cli-error.js';
 import { print, printJson } from '../../base/console/terminal.js';
+import { onInterrupt } from '../../base/system/interrupts.js';
 import { plainCount } from '../../base/text/count.js';
 import { outputFile, outputFileOf, reportFolder, writeOutputFile } from '../../base/text/output-file.js';
 import { shellCommand } from '../../base/text/shell.js';
@@ -41,6 +42,13 @@ interface RunFlags {
   readonly simulated?: true;
   readonly threads?: (typeof THREADS)[number];
   readonly shrink?: string | true;
+}
+
+/** What all scripts of one command share. */
+interface Batch {
+  /** Receives the data for the reports, if reports are written. */
+  readonly results: ScriptResult[];
+  readonly interrupt: AbortController;
 }
 
 export const runCommand = (): Command =>
@@ -102,18 +110,21 @@ const run = async (paths: readonly string[], flags: RunFlags): Promise<void> => 
   }
   checkSimulated(flags, files);
   const results: ScriptResult[] = [];
-  let failures = 0;
+  const interrupt = new AbortController();
+  let passed = 0;
   for (const file of files) {
-    if (!(await runWithPage(file, flags, results))) failures++;
+    if (await runWithPage(file, flags, { results, interrupt })) passed++;
+    if (interrupt.signal.aborted) break;
   }
   if (files.length > 1 && !flags.json) {
-    print(`${files.length - failures} of ${files.length} scripts passed`);
+    print(`${passed} of ${files.length} scripts passed`);
   }
   if (flags.report !== undefined) {
     const page = writeReports(flags.report, results);
     if (!flags.json) print(`report: ${page}`);
   }
-  if (failures > 0) process.exitCode = EXIT_FAILED;
+  if (interrupt.signal.aborted) process.exitCode = EXIT_INTERRUPTED;
+  else if (passed < files.length) process.exitCode = EXIT_FAILED;
 };
 
 /** Options that need real threads or other programs. */
@@ -140,13 +151,13 @@ const shrunkPathOf = ({ path }: ScriptFile, { shrink }: RunFlags): string =>
   typeof shrink === 'string' ? shrink : `${path === '-' ? 'script' : basename(path, '.chaos')}.shrunk.chaos`;
 
 /** Runs the script and creates the page from a temporary trace. */
-const runWithPage = async (file: ScriptFile, flags: RunFlags, results: ScriptResult[]): Promise<boolean> => {
+const runWithPage = async (file: ScriptFile, flags: RunFlags, batch: Batch): Promise<boolean> => {
   const { html } = flags;
-  if (html === undefined) return runFile(file, flags, results);
+  if (html === undefined) return runFile(file, flags, batch);
   const folder = mkdtempSync(join(tmpdir(), 'raftkv-run-'));
   const trace = join(folder, 'trace.jsonl');
   try {
-    const ok = await runFile(file, { ...flags, trace }, results);
+    const ok = await runFile(file, { ...flags, trace }, batch);
     await writePage({ trace, html, source: file.path, isQuiet: flags.json === true });
     return ok;
   } finally {
@@ -154,20 +165,26 @@ const runWithPage = async (file: ScriptFile, flags: RunFlags, results: ScriptRes
   }
 };
 
-/** @param results receives the data for the reports, if reports are written */
-const runFile = async (file: ScriptFile, flags: RunFlags, results: ScriptResult[]): Promise<boolean> => {
+const runFile = async (
+  file: ScriptFile,
+  flags: RunFlags,
+  { results, interrupt }: Batch,
+): Promise<boolean> => {
   const simulated = flags.simulated === true;
   const seed = flags.seed ?? file.script.seed ?? (simulated ? 1 : Math.floor(Math.random() * 2 ** 32));
   const startedAt = new Date();
   const keptWithoutReport = flags.json || flags.shrink !== undefined ? 'steps' : undefined;
+  // Virtual time gives a signal handler no turn, so Ctrl-C must end the program itself.
+  const stopListening = simulated ? undefined : onInterrupt(() => interrupt.abort());
   const ran = await runOnNewCluster(file, {
     ...flags,
     seed,
+    signal: interrupt.signal,
     keeps: flags.report === undefined ? keptWithoutReport : 'report',
     onStep: step => {
       if (!flags.json && !flags.quiet) print(stepText(step));
     },
-  });
+  }).finally(stopListening);
   const finished = { ...ran, file, seed, simulated, startedAt, command: commandOf(file.path, seed, flags) };
   const report = reportOf(finished);
   if (report !== null) results.push(report);

@@ -16,6 +16,7 @@ import { needsOf, type ScriptFile } from '../../cluster/chaos/script/script-file
 import { type ClusterOptions, LOCAL_CONFIG } from '../../cluster/library/cluster-options.js';
 import type { Measurements } from '../../harness/load/measure.js';
 import { Observer, type Timeline } from '../../harness/observer.js';
+import { pause } from '../../harness/pause.js';
 import { SIMULATED_FIELDS } from '../../sim/cluster/series-model.js';
 import { loadStart } from '../serve/served-nodes.js';
 import { scriptLoad } from './script-load.js';
@@ -30,6 +31,8 @@ export interface RunSettings extends Pick<ClusterOptions, 'threads'> {
   readonly trace?: string;
   /** What the result has beside the outcome. `report` includes the steps. Default: nothing. */
   readonly keeps?: 'steps' | 'report' | undefined;
+  /** Ends the script early, as UNDECIDED. */
+  readonly signal?: AbortSignal;
   readonly onStep?: (step: ScriptStep) => void;
 }
 
@@ -112,7 +115,7 @@ function ignoredConfigNotes({ config }: ScriptFile): readonly string[] {
 }
 
 async function runOn(cluster: ScriptCluster, file: ScriptFile, settings: RunSettings): Promise<ScriptRun> {
-  const { seed, keeps, onStep } = settings;
+  const { seed, keeps, onStep, signal } = settings;
   const steps: ScriptStep[] = [];
   const trace = settings.trace === undefined ? null : new ScriptTrace(settings.trace, file.text);
   const startedMs = monotonicMs();
@@ -122,6 +125,8 @@ async function runOn(cluster: ScriptCluster, file: ScriptFile, settings: RunSett
       : null;
   const outcome = await runOnCluster(cluster, file, {
     seed,
+    signal,
+    sleep: ms => pause(ms, signal),
     onBegin: line => trace?.begin(line),
     onStep: async step => {
       if (keeps !== undefined) steps.push(step);

@@ -19,7 +19,7 @@ import type { ScriptFile } from './script-files.js';
 
 export type ScriptCluster = Pick<ClusterHandle, 'execute' | 'status'>;
 
-export interface RunOptions extends Partial<Pick<ScriptHost, 'sleep' | 'onBegin' | 'onStep'>> {
+export interface RunOptions extends Partial<Pick<ScriptHost, 'signal' | 'sleep' | 'onBegin' | 'onStep'>> {
   /** Replaces the initial seed of the script. */
   readonly seed?: number | undefined;
   /** Wraps the execution of each command, and may skip it. */
@@ -80,6 +80,7 @@ export async function runOnCluster(
   const report = await runScript(script, {
     execute: command => around(currentLine, () => execute(withSeed(command))),
     sleep: options.sleep ?? sleep,
+    signal: options.signal,
     now: () => performance.now(),
     onBegin: line => {
       currentLine = line;

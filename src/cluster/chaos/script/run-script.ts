@@ -7,8 +7,11 @@ import type { CommandResult } from '../../control/handle.js';
 import { type PlainAction, withoutTry } from '../language/command-table.js';
 import { print } from '../language/print.js';
 import type { CommandStatement, Script, Statement } from './script.js';
+import { untilAbort } from './until-abort.js';
 
 export interface ScriptHost {
+  /** Ends the current line and the script. */
+  readonly signal?: AbortSignal | undefined;
   /** Runs one line of the command language. */
   readonly execute: (line: string) => Promise<CommandResult>;
   readonly sleep: (ms: number) => Promise<void>;
@@ -90,14 +93,14 @@ class ScriptRun {
   }
 
   async #command(statement: CommandStatement, blockStartedAt: number): Promise<ScriptStep | null> {
-    const { now, sleep, execute, onBegin, onStep } = this.#host;
+    const { now, sleep, execute, onBegin, onStep, signal } = this.#host;
     const early = (statement.atMs ?? 0) - (now() - blockStartedAt);
     if (early > 0) await sleep(early);
     const { action } = statement;
     const command = print(action);
     onBegin?.(statement.line);
     const began = now();
-    const result = await this.#perform(statement, () => execute(command));
+    const result = await untilAbort(() => this.#perform(statement, () => execute(command)), signal);
     const step: ScriptStep = {
       line: statement.line,
       command,

@@ -8,16 +8,7 @@ import type { CommandResult } from '../../control/handle.js';
 import { circumstanceLines, noteText } from './outcome-text.js';
 import { runOnCluster, type ScriptCluster } from './run-on-cluster.js';
 import { parseScript } from './script.js';
-
-const INTERRUPTED: CommandResult = { kind: 'failed', code: 'interrupted', text: 'interrupted' };
-
-/** A command may wait for minutes, but Ctrl-C must not. */
-const untilAbort = (result: Promise<CommandResult>, signal: AbortSignal): Promise<CommandResult> =>
-  new Promise((resolve, reject) => {
-    const abort = (): void => resolve(INTERRUPTED);
-    signal.addEventListener('abort', abort);
-    result.then(resolve, reject).finally(() => signal.removeEventListener('abort', abort));
-  });
+import { untilAbort } from './until-abort.js';
 
 async function withHooks(
   { before, after, signal }: ScriptHooks,
@@ -25,8 +16,7 @@ async function withHooks(
   execute: () => Promise<CommandResult>,
 ): Promise<CommandResult> {
   if (!(await before(line))) return { kind: 'done', text: '' };
-  if (signal.aborted) return INTERRUPTED;
-  const result = await untilAbort(execute(), signal);
+  const result = await untilAbort(execute, signal);
   await after(line, result.kind === 'done' && result.hasFailed !== true);
   return result;
 }
