@@ -74,6 +74,11 @@ test('a failure names its faults with their nodes, the last events and each node
     assert.match(text, part);
 });
 
+test('the table of nodes counts a clogged link as unreachable', async () => {
+  const { outcome } = await simulateLines(['clog 0 2', 'expect up = 0']);
+  assert.match(circumstanceLines(outcome).join('\n'), /^ +0 +up .* 2$/m);
+});
+
 test('a simulated node stays down after a disk error, as a real one does', async () => {
   const lines = [
     'disk 2 eio',

@@ -7,6 +7,7 @@ import { tableLines } from '../../../base/display/table.js';
 import { plainCount } from '../../../base/text/count.js';
 import { excerpt } from '../../../base/text/found.js';
 import { activeFaultsOf, linesOf } from '../../../contract/faults/active-faults.js';
+import { isPassable } from '../../../contract/link-faults.js';
 import type { ClusterStatus, NodeStatus } from '../../../contract/status/status.js';
 import type { BlindCheck } from './blind-checks.js';
 import type { IdleFault } from './idle-faults.js';
@@ -102,7 +103,7 @@ export const lastEventsOf = ({ status, elapsedMs }: ScriptOutcome) =>
 function nodeRow({ node, state, raft }: NodeStatus, { links }: ClusterStatus): readonly string[] {
   const live = state === 'up' ? raft : null;
   const cutOff = links.flatMap(({ from, to, faults }) =>
-    from === node && to !== node && faults.drop === 1 ? [to] : [],
+    from === node && to !== node && !isPassable(faults) ? [to] : [],
   );
   const cells = [
     node,
