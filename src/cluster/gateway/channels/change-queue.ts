@@ -5,7 +5,7 @@
  */
 import { type Topic, topicOf } from './announcement.js';
 import type { Announcer, PendingChange } from './announcer.js';
-import type { SubscriptionChange } from './subscription-change.js';
+import type { TopicChange } from './subscription-change.js';
 import type { Subscriber } from './subscriptions.js';
 
 export interface ChangingClient extends Subscriber {
@@ -26,7 +26,7 @@ export class ChangeQueue {
   }
 
   /** Announces the changes, and resolves after the call of `execute`. */
-  add(changes: readonly SubscriptionChange[], execute: PendingChange['execute']): Promise<void> {
+  add(changes: readonly TopicChange[], execute: PendingChange['execute']): Promise<void> {
     return new Promise(resolve => {
       const change: PendingChange = {
         deltas: this.#deltasOf(changes),
@@ -51,7 +51,7 @@ export class ChangeQueue {
     }
   }
 
-  #deltasOf(changes: readonly SubscriptionChange[]): Map<Topic, number> {
+  #deltasOf(changes: readonly TopicChange[]): Map<Topic, number> {
     const deltas = new Map<Topic, number>();
     for (const { kind, isJoining, names } of changes) {
       for (const name of names) {

@@ -29,7 +29,7 @@ import { DirectorySync } from './directory-sync.js';
 import { LocalFallback } from './local-fallback.js';
 import { LogFeed } from './log-feed.js';
 import { PeerGateways } from './peer-gateways.js';
-import { executeChange, type SubscriptionChange } from './subscription-change.js';
+import { executeChange, type SubscriptionChange, type TopicChange } from './subscription-change.js';
 import {
   CLUSTER_CHANNELS,
   SUBSCRIPTION_KINDS,
@@ -132,10 +132,31 @@ export class PubSub {
   }
 
   /** Executes and confirms the changes at their place in the log. Below format level 10, that happens at once. */
-  async change(client: ChangingClient, changes: readonly SubscriptionChange[]): Promise<void> {
+  change(client: ChangingClient, changes: readonly SubscriptionChange[]): Promise<void> {
+    return this.#changeInLog(client, changes, () => {
+      for (const change of changes) executeChange(this.#subscriptions, client, change);
+    });
+  }
+
+  /** Ends all subscriptions of a client like `change`, but without confirmations. */
+  unsubscribeAll(client: ChangingClient): Promise<void> {
+    const { subscriptions } = client.state;
+    const changes = SUBSCRIPTION_KINDS.map(kind => ({
+      kind,
+      isJoining: false,
+      names: [...subscriptions[kind]],
+    }));
+    return this.#changeInLog(client, changes, () => this.#subscriptions.leave(client));
+  }
+
+  async #changeInLog(
+    client: ChangingClient,
+    changes: readonly TopicChange[],
+    apply: () => void,
+  ): Promise<void> {
     const execute = (): boolean => {
       if (client.hasEnded) return false;
-      for (const change of changes) executeChange(this.#subscriptions, client, change);
+      apply();
       this.#listen();
       if (this.#parts.engine.allows?.('reply') === false) this.#feed.skipped('wrong-data');
       return true;

@@ -5,12 +5,15 @@
  */
 import type { Subscriber, SubscriptionKind, Subscriptions } from './subscriptions.js';
 
-export interface SubscriptionChange {
-  /** Name of the command. */
-  readonly word: string;
+export interface TopicChange {
   readonly kind: SubscriptionKind;
   readonly isJoining: boolean;
   readonly names: readonly string[];
+}
+
+export interface SubscriptionChange extends TopicChange {
+  /** Name of the command. */
+  readonly word: string;
 }
 
 export function executeChange(

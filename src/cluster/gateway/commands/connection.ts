@@ -148,12 +148,20 @@ function select({ state }: Client, args: readonly string[], { engine }: GatewayS
   return OK;
 }
 
+/** Ends the client's subscriptions before the command runs, so that no node counts them after the reply. */
+const afterUnsubscribing =
+  (run: (client: Client, gateway: GatewayServices) => Reply): GatewayCommand['run'] =>
+  (client, _args, gateway) =>
+    client.state.isListening
+      ? gateway.pubsub.unsubscribeAll(client).then(() => run(client, gateway))
+      : run(client, gateway);
+
 function quit(client: Client): Reply {
   client.endAfterReply();
   return OK;
 }
 
-function reset(client: Client, _args: readonly string[], gateway: GatewayServices): Reply {
+function reset(client: Client, gateway: GatewayServices): Reply {
   const { state } = client;
   state.transaction = null;
   state.watched = [];
@@ -166,7 +174,6 @@ function reset(client: Client, _args: readonly string[], gateway: GatewayService
   client.logIn(gateway.settings.users.initial);
   client.protocol = 2;
   gateway.tap.close(client);
-  gateway.pubsub.leave(client);
   gateway.tracking.end(client);
   return simple('RESET');
 }
@@ -229,7 +236,7 @@ export const CONNECTION_COMMANDS: readonly GatewayCommand[] = [
     withoutAuth: true,
     inTransaction: 'at-once',
     order: 'exclusive',
-    run: quit,
+    run: afterUnsubscribing(quit),
   },
   {
     name: 'reset',
@@ -239,6 +246,6 @@ export const CONNECTION_COMMANDS: readonly GatewayCommand[] = [
     withoutAuth: true,
     inTransaction: 'at-once',
     order: 'exclusive',
-    run: reset,
+    run: afterUnsubscribing(reset),
   },
 ];

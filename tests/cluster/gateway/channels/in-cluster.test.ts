@@ -148,6 +148,28 @@ for (const isMonitored of [false, true]) {
   );
 }
 
+for (const [command, reply] of [
+  ['quit', 'OK'],
+  ['reset', 'RESET'],
+] as const) {
+  test(
+    `no node counts a subscriber after its reply to ${command}`,
+    inCluster(async scene => {
+      const { leader, other, connect } = scene;
+      const [client, subscriber] = [await connect(leader), await connect(other)];
+      await listen(await connect(other), 'news');
+      await subscriber.subscribe('news');
+      await subscriber.psubscribe('n*');
+      await subscriber.ssubscribe('news');
+      await delay(scene, leader, other, LINK_MS);
+      const counts = () => Promise.all([client.publish('news', ''), client.spublish('news', '')]);
+      assert.deepEqual(await counts(), [3, 1]);
+      assert.equal(await subscriber.call(command), reply);
+      assert.deepEqual(await counts(), [1, 0]);
+    }),
+  );
+}
+
 test(
   'the counts are right again after subscriptions have changed under loss',
   inCluster(async ({ cluster, leader, follower, other, connect }) => {
