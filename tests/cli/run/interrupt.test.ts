@@ -6,6 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
+import { runOnPosix } from '../../helpers/needs-posix.js';
 import { eventually, RAFTKV } from '../../helpers/serve.js';
 
 const RUNS = [
@@ -47,4 +48,4 @@ for (const [longLine, option] of RUNS) {
   });
 }
 
-test.run();
+runOnPosix(test, 'it sends SIGINT');
