@@ -135,7 +135,8 @@ inLongForm(test)(
     await page.press('#speed', 'End');
     const sentence = (await page.textContent('#stop h2')) ?? '';
     await atRest(page);
-    const [, one, other, count] = /^Clients (\w) and (\w) both got (\d+)\.$/.exec(sentence) ?? [];
+    // The seed decides whether one client or two got the same count.
+    const [, one, other = one, count] = /^Clients? (\w)(?: and (\w) both)? got (\d+)/.exec(sentence) ?? [];
     const drawn = await page.locator('#ring .client.blamed').allTextContents();
     const misled = [one, other].map(client => `client ${client}INCR count${count}`);
     assert.ok(drawn.length > 0 && drawn.every(text => misled.includes(text)), `${sentence} ${drawn.join()}`);
