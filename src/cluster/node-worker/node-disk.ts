@@ -24,6 +24,7 @@ import { type SharedFileChange, SharedMemoryDisk } from '../../store/storage/dis
 import { NodeStorage } from '../../store/storage/node-storage.js';
 import { describePlace, StorageError } from '../../store/storage/storage-error.js';
 import type { DiskFault } from '../common/actions/action.js';
+import { noteSharedFile } from '../common/threads/shared-garbage.js';
 import { type ClusterTime, MACHINE_TIME } from '../common/time/cluster-time.js';
 import type { DiskSpec, NodeSpec } from '../control/node-protocol.js';
 import { WatchedDisk } from './watched-disk.js';
@@ -53,10 +54,14 @@ export function openNodeDisk(
   time: Pick<ClusterTime, 'later' | 'runningMs'> = MACHINE_TIME,
 ): NodeDisk {
   const sizes = addressSpaceLimit() === null ? {} : { firstReserveBytes: 2 * MEMORY_SEGMENT_BYTES };
+  const onChange = (change: SharedFileChange): void => {
+    if (change.kind === 'put') noteSharedFile(change.content);
+    onFileChange(change);
+  };
   const bare =
     spec.kind === 'real'
       ? new WatchedDisk(spec.directory)
-      : new SharedMemoryDisk(spec.files, onFileChange, sizes);
+      : new SharedMemoryDisk(spec.files, onChange, sizes);
   const killable = new KillableDisk(bare);
   const faulty = new FaultyDisk(killable, {
     random: () => random.unit(),

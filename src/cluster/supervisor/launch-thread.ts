@@ -7,6 +7,7 @@
 import { collectGarbage } from '../../base/system/collect-garbage.js';
 import { exposeRpc } from '../common/rpc/rpc.js';
 import type { MemoryPlan } from '../common/threads/memory-plan.js';
+import { noteSharedFile } from '../common/threads/shared-garbage.js';
 import { inNewThread, type StartTask } from '../common/threads/thread-task.js';
 import type { NodeApi, NodeClusterApi, NodeSignal } from '../control/node-protocol.js';
 import { limitsOfNodes } from './node-limits.js';
@@ -29,6 +30,7 @@ export function launchThreads(
     hasRemovedFiles = false;
     const onSignal = (signal: NodeSignal): void => {
       hasRemovedFiles ||= signal.kind === 'file' && signal.change.kind === 'remove';
+      if (signal.kind === 'file' && signal.change.kind === 'put') noteSharedFile(signal.change.content);
       hooks.onSignal(signal);
     };
     return new NodeWorker<NodeApi, NodeSignal>(

@@ -15,7 +15,7 @@ import {
   type Worker,
   workerData,
 } from 'node:worker_threads';
-import { collectGarbage } from '../../../base/system/collect-garbage.js';
+import { collectSharedFiles, trackSharedFiles } from './shared-garbage.js';
 import { type StartTask, startThread, type TaskListeners, type TaskOptions } from './thread-task.js';
 
 /** The `workerData` of a kept thread. */
@@ -135,9 +135,9 @@ export function serveTasks<Data>(run: (data: Data, port: MessagePort) => EndTask
   const endTask = async (): Promise<void> => {
     await end();
     owner.postMessage('ended');
-    // Earlier tasks may have left disks in shared memory, which triggers no collection.
-    collectGarbage();
+    collectSharedFiles();
   };
+  trackSharedFiles();
   owner.on('message', (order: Order) => {
     if (order.kind === 'start') end = run(order.data as Data, order.port);
     else void endTask();
