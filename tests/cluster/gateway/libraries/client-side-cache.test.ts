@@ -6,8 +6,8 @@
 import { BasicClientSideCache, createClient } from 'redis';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
+import { eventually } from '../../../helpers/serve.js';
 import { withCluster } from '../cluster.js';
-import { until } from '../helpers.js';
 
 const test = suite('client-side cache');
 
@@ -21,15 +21,12 @@ test('node-redis, its client-side cache: after reads and writes at two nodes it 
     const writer = createClient({ url: urls[2] ?? '' });
     await Promise.all([reader.connect(), writer.connect()]);
     // The reader's node applies a write at another node with a short delay.
-    const see = async (value: string): Promise<void> => {
-      let seen: string | null = null;
-      await until(`the reader sees ${value}`, () => {
-        void reader.get('key').then(found => {
-          seen = found;
-        });
-        return seen === value;
-      });
-    };
+    const see = (value: string): Promise<true> =>
+      eventually(
+        `the reader sees ${value}`,
+        30_000,
+        async () => (await reader.get('key')) === value || undefined,
+      );
     try {
       for (let round = 0; round < ROUNDS; round++) {
         const write = writer.set('key', String(round));
@@ -39,6 +36,9 @@ test('node-redis, its client-side cache: after reads and writes at two nodes it 
         await reader.get('key');
         if (round % 10 === 9) await see(String(round));
       }
+      // The last write's invalidation may follow the reply that already had its value. It arrives before the reply to PING.
+      await reader.ping();
+      await reader.get('key');
       const { hitCount } = cache.stats();
       for (let again = 0; again < 10; again++) assert.is(await reader.get('key'), String(ROUNDS - 1));
       assert.is(cache.stats().hitCount, hitCount + 10, 'it answers from memory');
