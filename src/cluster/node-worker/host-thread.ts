@@ -6,6 +6,7 @@
 
 import type { MessagePort } from 'node:worker_threads';
 import { nodeIndex } from '../../store/node/peer-id.js';
+import type { SharedMemoryDisk } from '../../store/storage/disk/shared-memory-disk.js';
 import { describeError, exposeRpc, NodeGone, RpcClient } from '../common/rpc/rpc.js';
 import type { EndTask } from '../common/threads/kept-thread.js';
 import { MACHINE_TIME } from '../common/time/cluster-time.js';
@@ -19,6 +20,15 @@ import { ThreadLinks } from './node-links.js';
 import type { NodePlace } from './node-place.js';
 
 const CLUSTER_CALL_TIMEOUT_MS = 120_000;
+
+/** The last disk in memory of a node in this thread. */
+let lastDisk: SharedMemoryDisk | null = null;
+
+/** Within a cluster, a kept thread serves only one node. A start without files therefore means that nobody needs the earlier files. */
+function reuseMemory(disk: SharedMemoryDisk): void {
+  if (lastDisk !== null && disk.list().length === 0) disk.inherit(lastDisk);
+  lastDisk = disk;
+}
 
 /** @param signals port for signals to and from the runtime */
 export function hostNode(
@@ -49,6 +59,7 @@ class ThreadPlace implements NodePlace {
   readonly links: ThreadLinks;
   readonly time = MACHINE_TIME;
   readonly isShared = false;
+  readonly reuseMemory = reuseMemory;
   readonly cluster: NodePlace['cluster'];
   readonly #signals: MessagePort;
   readonly #controlPort: MessagePort;

@@ -46,22 +46,27 @@ export interface NodeDisk {
   end(): void;
 }
 
-/** @param onFileChange receives each change of a memory disk's file table, in order */
+/**
+ * @param onFileChange receives each change of a memory disk's file table, in order
+ * @param onMemoryDisk receives a memory disk before its first use
+ */
 export function openNodeDisk(
   spec: DiskSpec,
   random: Random,
   onFileChange: (change: SharedFileChange) => void,
   time: Pick<ClusterTime, 'later' | 'runningMs'> = MACHINE_TIME,
+  onMemoryDisk?: (disk: SharedMemoryDisk) => void,
 ): NodeDisk {
   const sizes = addressSpaceLimit() === null ? {} : { firstReserveBytes: 2 * MEMORY_SEGMENT_BYTES };
   const onChange = (change: SharedFileChange): void => {
-    if (change.kind === 'put') noteSharedFile(change.content);
+    noteSharedFile(change);
     onFileChange(change);
   };
   const bare =
     spec.kind === 'real'
       ? new WatchedDisk(spec.directory)
       : new SharedMemoryDisk(spec.files, onChange, sizes);
+  if (bare instanceof SharedMemoryDisk) onMemoryDisk?.(bare);
   const killable = new KillableDisk(bare);
   const faulty = new FaultyDisk(killable, {
     random: () => random.unit(),

@@ -117,7 +117,13 @@ export class NodeHost {
     this.#clock = new NodeClock(spec.clock, this.#pace, time);
     this.#passed = new PassedTime(spec.passedTime);
     const diskRandom = new Random(deriveSeed(spec.seed, spec.incarnation));
-    this.#disk = openNodeDisk(spec.disk, diskRandom, change => place.emit({ kind: 'file', change }), time);
+    this.#disk = openNodeDisk(
+      spec.disk,
+      diskRandom,
+      change => place.emit({ kind: 'file', change }),
+      time,
+      place.reuseMemory,
+    );
     try {
       this.#storage = openNodeStorage(this.#disk.disk, spec, detail => place.emit({ kind: 'event', detail }));
       this.#machine = loadMachine(this.#storage, spec.level);

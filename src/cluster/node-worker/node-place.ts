@@ -5,6 +5,7 @@
  * @module
  */
 
+import type { SharedMemoryDisk } from '../../store/storage/disk/shared-memory-disk.js';
 import type { ClusterTime } from '../common/time/cluster-time.js';
 import type { ClusterHandle } from '../control/handle.js';
 import type { NodeApi, NodeSignal, NodeSpec } from '../control/node-protocol.js';
@@ -21,6 +22,8 @@ export interface NodePlace {
   readonly isShared: boolean;
   /** Memory for the `Progress` of the state machine. Default: that of `flags`. */
   readonly progress?: Float64Array;
+  /** Gives the node's new disk the memory that an earlier node has left here. */
+  readonly reuseMemory?: (disk: SharedMemoryDisk) => void;
   /** Access to the whole cluster, for operator commands. */
   readonly cluster: Pick<ClusterHandle, 'execute' | 'status'>;
   /** Sends a signal to the runtime. */

@@ -30,7 +30,7 @@ export function launchThreads(
     hasRemovedFiles = false;
     const onSignal = (signal: NodeSignal): void => {
       hasRemovedFiles ||= signal.kind === 'file' && signal.change.kind === 'remove';
-      if (signal.kind === 'file' && signal.change.kind === 'put') noteSharedFile(signal.change.content);
+      if (signal.kind === 'file') noteSharedFile(signal.change);
       hooks.onSignal(signal);
     };
     return new NodeWorker<NodeApi, NodeSignal>(

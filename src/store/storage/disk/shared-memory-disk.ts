@@ -17,7 +17,12 @@ import { closedError, type Disk, DiskError, type DiskFile, type FileUse, type Sy
 export type SharedFiles = ReadonlyMap<string, SharedArrayBuffer>;
 
 export type SharedFileChange =
-  | { readonly kind: 'put'; readonly name: string; readonly content: SharedArrayBuffer }
+  | {
+      readonly kind: 'put';
+      readonly name: string;
+      readonly content: SharedArrayBuffer;
+      readonly isReused?: true;
+    }
   | { readonly kind: 'rename'; readonly from: string; readonly to: string }
   | { readonly kind: 'remove'; readonly name: string };
 
@@ -83,6 +88,15 @@ export class SharedMemoryDisk implements Disk {
     this.#firstReserveBytes = firstReserveBytes;
   }
 
+  /** Takes the memory of another disk for new files. Nobody may need the files of that disk any more. Open files keep their memory. */
+  inherit(earlier: SharedMemoryDisk): void {
+    for (const use of ['log', 'bulk'] as const) this.#spares[use].push(...earlier.#spares[use].splice(0));
+    for (const { content, use, handles } of earlier.#opened.values())
+      if (handles === 0) this.#spares[use].push(content);
+    earlier.#opened.clear();
+    earlier.#files.clear();
+  }
+
   list(): readonly string[] {
     return [...this.#files.keys()].sort();
   }
@@ -91,9 +105,10 @@ export class SharedMemoryDisk implements Disk {
     if (this.#files.has(name)) {
       throw new DiskError('already-exists', name, `file ${name} exists already`);
     }
-    const content = this.#spares[use].pop() ?? this.#newContent(CAPACITY_START, this.#firstReserveBytes);
+    const spare = this.#spares[use].pop();
+    const content = spare ?? this.#newContent(CAPACITY_START, this.#firstReserveBytes);
     new Float64Array(content, 0, 1)[0] = 0;
-    this.#change({ kind: 'put', name, content });
+    this.#change({ kind: 'put', name, content, ...(spare === undefined ? {} : { isReused: true }) });
     return this.#handle(name, content, use);
   }
 

@@ -240,4 +240,34 @@ test('a sync succeeds at once, and a closed file refuses each call', () => {
   assert.equal([file.name, results], ['a', [null]]);
 });
 
+test('a new disk takes the memory of an earlier one, but none of its data and no open file', () => {
+  const { files, told, disk, nextDisk, bufferFor } = setUp();
+  for (const name of ['kept', 'removed']) putFile(disk, name, ascii('old data'));
+  const open = disk.create('open', 'log');
+  open.write(ascii('in use'), 0);
+  disk.remove('removed');
+  files.clear();
+  told.take();
+  const next = nextDisk();
+  next.inherit(disk);
+  assert.equal(next.list(), []);
+  const buffers = ['a', 'b', 'c'].map(name => bufferFor(name, 'log', next));
+  assert.equal(buffers.toSorted(), [1, 2, 4]);
+  const file = next.open('a', 'log');
+  file.write(ascii('x'), 3);
+  assert.equal(readWholeFile(next, 'a'), ascii('\0\0\0x'));
+  assert.is(open.size(), 'in use'.length);
+});
+
+test('the owner learns which buffers are reused, so that it counts their memory once', () => {
+  const reused: boolean[] = [];
+  const disk = new SharedMemoryDisk(new Map(), change => {
+    if (change.kind === 'put') reused.push(change.isReused === true);
+  });
+  disk.create('a', 'log').close();
+  disk.remove('a');
+  for (const name of ['b', 'c']) disk.create(name, 'log').close();
+  assert.equal(reused, [false, true, false]);
+});
+
 test.run();
