@@ -21,7 +21,9 @@ import { Targets } from '../targets.js';
 
 /** Each word after the mode is a delay in milliseconds. Without any, these apply. */
 const USUAL_DELAYS_MS = [1, 20, 80];
-const USUAL_DURATION_MS = 2_000;
+/** The speed of a machine drifts within seconds, so the stores take turns in short rounds. */
+const USUAL_ROUNDS = 4;
+const USUAL_DURATION_MS = 1_000;
 const CALLS_PER_SECOND = 150;
 const KEYS = 100;
 const WARM_UP_MS = { raftkv: 15_000, etcd: 2_000, quick: 500 };
@@ -71,8 +73,12 @@ async function warmUp(store: DistantStore, durationMs: number): Promise<void> {
   await Promise.all(Array.from({ length: MEMBERS }, (_, member) => callAt(member)));
 }
 
-/** @throws Error if a call fails or the leader changes */
-async function measure(store: DistantStore, { load, place }: Cell, durationMs: number): Promise<Latency> {
+/** Returns the time of each call. @throws Error if a call fails or the leader changes */
+async function measure(
+  store: DistantStore,
+  { load, place }: Cell,
+  durationMs: number,
+): Promise<readonly number[]> {
   const leader = await store.leader();
   const member = (leader + place.offset) % MEMBERS;
   const idle = [await store.connect(member)];
@@ -95,12 +101,18 @@ async function measure(store: DistantStore, { load, place }: Cell, durationMs: n
   for (const connection of idle) connection.close();
   if (errors.length > 0) throw errors[0];
   if ((await store.leader()) !== leader) throw new Error('the leader has changed during a measurement');
+  return timesMs;
+}
+
+function latencyOf(timesMs: readonly number[]): Latency {
   const p99Ms = timesMs.toSorted((a, b) => a - b)[Math.floor(0.99 * timesMs.length)] ?? Number.NaN;
   return { p50Ms: spreadOf(timesMs).median, p99Ms };
 }
 
 async function compare(delaysMs: readonly number[], flags: BenchFlags): Promise<readonly Row[]> {
   const durationMs = flags.secondsGiven ? flags.durationMs : USUAL_DURATION_MS;
+  const usualRounds = flags.quick ? 1 : USUAL_ROUNDS;
+  const rounds = flags.roundsGiven ? flags.rounds : usualRounds;
   const network = new DelayedNetwork();
   const started: DistantStore[] = [];
   const rows: Row[] = [];
@@ -120,8 +132,13 @@ async function compare(delaysMs: readonly number[], flags: BenchFlags): Promise<
       );
       for (const cell of cells) {
         say(nameOf(cell));
-        const raftkv = await measure(hosts, cell, durationMs);
-        rows.push({ ...cell, raftkv, etcd: await measure(members, cell, durationMs) });
+        const ours: (readonly number[])[] = [];
+        const theirs: (readonly number[])[] = [];
+        for (let round = 0; round < rounds; round++) {
+          ours.push(await measure(hosts, cell, durationMs));
+          theirs.push(await measure(members, cell, durationMs));
+        }
+        rows.push({ ...cell, raftkv: latencyOf(ours.flat()), etcd: latencyOf(theirs.flat()) });
       }
     }
     return rows;
