@@ -174,6 +174,24 @@ withProc('a series frees the disks of its stopped clusters', () =>
   ),
 );
 
+test('a kept thread starts each cluster empty, and keeps the files of a node that restarts', () =>
+  inKeptThreads(async threads => {
+    for (let run = 0; run < 2; run++) {
+      const cluster = await threads.startCluster({ nodes: 1, config: { idleCores: 'sleep' } });
+      assert.equal(await getSurely(cluster, 'key0'), null);
+      for (let start = 0; start < 2; start++) {
+        await putSurely(cluster, `key${start}`, `run ${run}`);
+        // The log begins new segments, which must not take the memory of the earlier ones.
+        for (let count = 0; count < 45; count++) await putSurely(cluster, 'filler', 'x'.repeat(200_000));
+        await cluster.kill(0);
+        await cluster.revive(0);
+        for (let key = 0; key <= start; key++)
+          assert.equal(await getSurely(cluster, `key${key}`), `run ${run}`);
+      }
+      await cluster.stop();
+    }
+  }));
+
 withProc('a node in memory that restarts again and again leaves no removed files behind', () =>
   withCluster({ nodes: 1, config: { ...CONFIG, snapshotEntries: 100 } }, cluster =>
     assertLevelsOff(async fill => {
