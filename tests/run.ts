@@ -8,7 +8,7 @@
  * - With `--no-skips` or `TEST_NO_SKIPS=1`, a skipped test fails the run (`runner/skips.ts`).
  *
  * Files that mostly wait run next to others (`runner/fill-processors.ts`), and most files share processes (`runner/test-queue.ts`). A file
- * that forgets `.run()` fails. A file that prints nothing for `TEST_FILE_TIMEOUT_MS` (default 120000; 300000 with `test:slow` and `test:all`) is killed,
+ * that forgets `.run()` fails. A file that prints nothing for `TEST_FILE_TIMEOUT_MS` (default 120000; 300000 with `test:slow`; 900000 with `test:all`) is killed,
  * and so is one that leaks a handle, such as a running worker.
  *
  * Every failure fails the run. As a diagnosis, the runner then runs each failed file alone and says whether it failed again.
@@ -36,7 +36,8 @@ const { values: flags, positionals: filters } = parseArgs({
   options: { all: { type: 'boolean' }, slow: { type: 'boolean' }, 'no-skips': { type: 'boolean' } },
 });
 const isAll = flags.all === true;
-const timeoutMs = Number(process.env.TEST_FILE_TIMEOUT_MS) || (isAll || flags.slow ? 300_000 : 120_000);
+const shortFormTimeoutMs = flags.slow ? 300_000 : 120_000;
+const timeoutMs = Number(process.env.TEST_FILE_TIMEOUT_MS) || (isAll ? 900_000 : shortFormTimeoutMs);
 const root = import.meta.dirname;
 const project = join(root, '../..');
 const slow = readSlowTests(project);

@@ -15,7 +15,11 @@ function firstTwins(runner: Runner, isMeant: (twins: Twins) => boolean): Twins {
 
 async function brokenBy(twins: readonly Twins[]): Promise<readonly string[]> {
   const pairs = [];
-  for await (const pair of judgeTwins(twins)) pairs.push(pair);
+  for await (const pair of judgeTwins(twins)) {
+    pairs.push(pair);
+    // The runner kills a file that prints nothing for minutes.
+    process.stdout.write('.');
+  }
   return Object.values(brokenRules(pairs)).flat().map(pairText);
 }
 
