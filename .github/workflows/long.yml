@@ -12,7 +12,7 @@ permissions:
 jobs:
   long:
     runs-on: ubuntu-latest
-    timeout-minutes: 150
+    timeout-minutes: 180
     container:
       image: node:20-bookworm
       # The tests create network namespaces and mount small file systems.
