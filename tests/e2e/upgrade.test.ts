@@ -15,27 +15,16 @@ import { loadConfig } from '../../src/base/config/load-config.js';
 import type { ClusterStatus } from '../../src/contract/status/status.js';
 import { NEWEST_LEVEL, WAITERS_LEVEL } from '../../src/store/kv/level.js';
 import { freePorts } from '../helpers/free-ports.js';
-import { isLong } from '../helpers/long-form.js';
 import { releasedBuild } from '../helpers/released-build.js';
+import { releasesToTry } from '../helpers/releases.js';
 import { eventually, PATIENT_REQUESTS, type Server, startServer, workspace } from '../helpers/serve.js';
 
-/** The last released version of each earlier level, with a command that the version does not know, if there is one. */
-const RELEASES = [
-  { commit: 'a4ebaac', level: 1, later: ['SWAPDB', '0', '1'], refusal: /cluster file of format 1\n$/ },
-  {
-    commit: '29cb797',
-    level: 2,
-    later: ['HTTL', 'h', 'FIELDS', '1', 'f'],
-    refusal: /newer version .* run that\n$/,
-  },
-  { commit: 'e29ea72', level: 3, later: ['INCREX', 'n'], refusal: /newer version .* run that\n$/ },
-  { commit: '446a621', level: 4, later: null, refusal: /newer version .* run that\n$/ },
-  { commit: 'c54a317', level: 5, later: null, refusal: /newer version .* run that\n$/ },
-  { commit: '409d913', level: 6, later: null, refusal: /newer version .* run that\n$/ },
-  { commit: 'c380c25', level: 7, later: null, refusal: /newer version .* run that\n$/ },
-  { commit: '42651a0', level: 8, later: null, refusal: /newer version .* run that\n$/ },
-  { commit: '4d31698', level: 9, later: null, refusal: /newer version .* run that\n$/ },
-];
+/** A command of the next format level, by the level of a release. The other levels have added no command. */
+const LATER_COMMANDS: Readonly<Record<number, readonly string[]>> = {
+  1: ['SWAPDB', '0', '1'],
+  2: ['HTTL', 'h', 'FIELDS', '1', 'f'],
+  3: ['INCREX', 'n'],
+};
 const PORT = await freePorts(10);
 const HOSTS = ['127.0.0.1', '127.0.0.2', '127.0.0.3'];
 const SECRET = { RAFTKV_LINK_SECRET: 'the-Secret-of-the-hosts' };
@@ -147,7 +136,8 @@ async function subscribeAt(
   };
 }
 
-for (const { commit, level: before, later, refusal: says } of isLong ? RELEASES : RELEASES.slice(-1)) {
+for (const { commit, level: before } of releasesToTry(1)) {
+  const later = LATER_COMMANDS[before];
   const released = releasedBuild(commit);
   const withHistory = released === null ? test.skip : test;
   if (released === null) process.stdout.write(`the history does not reach back to ${commit}: not tried\n`);
@@ -193,7 +183,7 @@ for (const { commit, level: before, later, refusal: says } of isLong ? RELEASES 
         const hasStreams = before >= 2;
         if (i === 1 && hasStreams)
           serveClients = await blockClients(endpointsOf(loadConfig({ path: config }).config));
-        if (later === null) continue;
+        if (later === undefined) continue;
         const [here] = endpointsOf(loadConfig({ path: config }).config);
         const one = new ClusterClient({
           nodes: here === undefined ? [] : [here],
@@ -220,7 +210,7 @@ for (const { commit, level: before, later, refusal: says } of isLong ? RELEASES 
         () => 'it started',
         (error: Error) => error.message,
       );
-      assert.match(refusal, says);
+      assert.match(refusal, before === 1 ? /cluster file of format 1\n$/ : /newer version .* run that\n$/);
     } finally {
       client.close();
       for (const each of opened) each.disconnect();

@@ -3,35 +3,46 @@
  *
  * @module
  */
-import { readFileSync } from 'node:fs';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { programVersion } from '../../src/base/config/program-version.js';
-import { NEWEST_LEVEL } from '../../src/store/kv/level.js';
+import { levelOfOpcode, NEWEST_LEVEL } from '../../src/store/kv/level.js';
 import { NEWEST_FORMAT } from '../../src/store/storage/segment-header.js';
 import { versionText } from '../../src/store/version-text.js';
+import { readProjectText } from '../helpers/project-text.js';
+import { RELEASED_LEVEL, RELEASES, releasesToTry } from '../helpers/releases.js';
 
-/** The highest format level of each minor version from 0.3 on. A row never changes: a new level needs a new version. */
-const LEVEL_OF_VERSION: Readonly<Record<string, number>> = {
-  '0.3': 6,
-  '0.4': 7,
-  '0.5': 8,
-  '0.6': 9,
-  '0.7': 10,
-  '0.8': 10,
-};
+const minorOf = (version: string): number => Number(version.split('.')[1]);
 
-const minorVersion = programVersion().split('.').slice(0, 2).join('.');
+test('the table of releases ends with the previous minor version', () => {
+  assert.is(minorOf(RELEASES.at(-1)?.version ?? ''), minorOf(programVersion()) - 1);
+  assert.is(releasesToTry(1).at(-1), RELEASES.at(-1));
+  assert.is(releasesToTry(3).at(-1), RELEASES.at(-1));
+});
 
-test('the level does not rise without a new minor version', () => {
-  assert.is(NEWEST_LEVEL, LEVEL_OF_VERSION[minorVersion]);
+test('a minor version adds at most one format level', () => {
+  assert.ok([RELEASED_LEVEL, RELEASED_LEVEL + 1].includes(NEWEST_LEVEL));
   assert.is(NEWEST_FORMAT, NEWEST_LEVEL);
 });
 
 test('the table of levels in the manual names the version that introduced the highest format level', () => {
-  const page = readFileSync(new URL('../../../docs/upgrades.md', import.meta.url), 'utf8');
-  const [first] = Object.entries(LEVEL_OF_VERSION).find(([, level]) => level === NEWEST_LEVEL) ?? [];
-  assert.match(page, `| ${NEWEST_LEVEL} | ${first}.0 |`);
+  const first =
+    RELEASES.find(({ level }) => level === NEWEST_LEVEL)?.version ?? `0.${minorOf(programVersion())}.0`;
+  assert.match(
+    readProjectText(new URL('../../../docs/upgrades.md', import.meta.url)),
+    `| ${NEWEST_LEVEL} | ${first} |`,
+  );
+});
+
+test("CONTRIBUTING's recipes add nothing to a released format level", () => {
+  const page = readProjectText(new URL('../../../CONTRIBUTING.md', import.meta.url));
+  const [, first, last] = /a free number from (\d+) to (\d+)/.exec(page) ?? [];
+  const named = [...page.matchAll(/(?:context\.level >=|`level(?:\(\))?` is) (\d+)/g)].map(([, level]) =>
+    Number(level),
+  );
+  const levels = [levelOfOpcode(Number(first)), levelOfOpcode(Number(last)), ...named];
+  assert.ok(first !== undefined && named.length > 0, 'the recipes name their numbers');
+  assert.equal(new Set(levels), new Set([RELEASED_LEVEL + 1]));
 });
 
 test('--version prints the version and the highest format level', () => {

@@ -19,7 +19,8 @@ import { Replica, takeChunks } from './replica.js';
 const SECOND = 200;
 const THIRD = 600;
 const FOURTH = 700;
-const FIFTH = 800;
+const SIXTH = 800;
+const ELEVENTH = 924;
 
 const FIRST_RAFT_COMMANDS: ReadonlySet<string> = new Set(['raft.session', 'raft.version']);
 
@@ -51,11 +52,9 @@ test('a snapshot of a later level is refused by its first bytes', () => {
 test('the level of a command follows from its number', () => {
   for (const { name, opcode } of COMMANDS) {
     const isFirst = opcode < SECOND || FIRST_RAFT_COMMANDS.has(name);
-    assert.is(
-      levelOfOpcode(opcode),
-      isFirst ? FIRST_LEVEL : opcode < THIRD ? 2 : opcode < FOURTH ? 3 : opcode < FIFTH ? 4 : 5,
-      name,
-    );
+    const later = opcode < THIRD ? 2 : opcode < FOURTH ? 3 : opcode < SIXTH ? 4 : 11;
+    assert.ok(opcode < SIXTH || opcode >= ELEVENTH, `${name} has a number of a released level`);
+    assert.is(levelOfOpcode(opcode), isFirst ? FIRST_LEVEL : later, name);
   }
 });
 

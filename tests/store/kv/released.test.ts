@@ -15,25 +15,14 @@ import { commandNamed } from '../../../src/store/kv/commands/all-commands.js';
 import { levelOfOpcode } from '../../../src/store/kv/level.js';
 import { DEFAULT_LIMITS } from '../../../src/store/kv/limits.js';
 import type { StateMachine } from '../../../src/store/kv/state-machine.js';
-import { casesOf, triesOf } from '../../helpers/long-form.js';
+import { triesOf } from '../../helpers/long-form.js';
 import { releasedBuild } from '../../helpers/released-build.js';
+import { releasesToTry } from '../../helpers/releases.js';
 import { RandomProgram } from '../lua/random-program.js';
 import { seededDraw } from './random/random.js';
 import { randomCommands } from './random/random-commands.js';
 import { Replica, START_MS, type Words } from './replica.js';
 
-/** The last released version of each level. */
-const RELEASES = [
-  { commit: 'a4ebaac', level: 1 },
-  { commit: '29cb797', level: 2 },
-  { commit: 'e29ea72', level: 3 },
-  { commit: '446a621', level: 4 },
-  { commit: 'c54a317', level: 5 },
-  { commit: '409d913', level: 6 },
-  { commit: 'c380c25', level: 7 },
-  { commit: '42651a0', level: 8 },
-  { commit: '4d31698', level: 9 },
-];
 const SEED = 7;
 const COMMANDS = triesOf(40_000);
 
@@ -106,7 +95,7 @@ function scriptsAndLongStrings(): Words[] {
 
 type Release = Pick<StateMachine, 'apply' | 'hash'>;
 
-for (const { commit, level } of casesOf(RELEASES, 3)) {
+for (const { commit, level } of releasesToTry(3)) {
   const released = releasedBuild(commit);
   const withHistory = released === null ? test.skip : test;
   if (released === null) process.stdout.write(`the history does not reach back to ${commit}: not tried\n`);
