@@ -74,6 +74,7 @@ async function run(
     mkdirSync(join(project, 'tests'));
     writeFileSync(join(project, 'tests/slow-tests.txt'), '# comment\nlisted 5\nremoved\n');
     copyFileSync(join(import.meta.dirname, 'run.js'), join(directory, 'run.js'));
+    cpSync(join(import.meta.dirname, 'helpers/hang-limit.js'), join(directory, 'helpers/hang-limit.js'));
     cpSync(join(import.meta.dirname, 'runner'), join(directory, 'runner'), {
       recursive: true,
       // The tests of the runner itself do not belong to the run.

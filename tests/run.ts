@@ -8,7 +8,7 @@
  * - With `--no-skips` or `TEST_NO_SKIPS=1`, a skipped test fails the run (`runner/skips.ts`).
  *
  * Files that mostly wait run next to others (`runner/fill-processors.ts`), and most files share processes (`runner/test-queue.ts`). A file
- * that forgets `.run()` fails. A file that prints nothing for `TEST_FILE_TIMEOUT_MS` (default 120000; 300000 with `test:slow`; 900000 with `test:all`) is killed,
+ * that forgets `.run()` fails. A file that prints nothing for `TEST_FILE_TIMEOUT_MS` (default 300000; 900000 with `test:all`) is killed,
  * and so is one that leaks a handle, such as a running worker.
  *
  * Every failure fails the run. As a diagnosis, the runner then runs each failed file alone and says whether it failed again.
@@ -20,6 +20,7 @@ import { randomInt } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { join, sep } from 'node:path';
 import { parseArgs } from 'node:util';
+import { HANG_MS } from './helpers/hang-limit.js';
 import { fillProcessors } from './runner/fill-processors.js';
 import type { Result } from './runner/result.js';
 import { FORBIDDEN_SKIP, forbidSkips } from './runner/skips.js';
@@ -36,8 +37,9 @@ const { values: flags, positionals: filters } = parseArgs({
   options: { all: { type: 'boolean' }, slow: { type: 'boolean' }, 'no-skips': { type: 'boolean' } },
 });
 const isAll = flags.all === true;
-const shortFormTimeoutMs = flags.slow ? 300_000 : 120_000;
-const timeoutMs = Number(process.env.TEST_FILE_TIMEOUT_MS) || (isAll ? 900_000 : shortFormTimeoutMs);
+/** A test's own wait fails first, because its message says more. A long form may compute for minutes without a wait. */
+const silenceMs = isAll ? 900_000 : HANG_MS + 20_000;
+const timeoutMs = Number(process.env.TEST_FILE_TIMEOUT_MS) || silenceMs;
 const root = import.meta.dirname;
 const project = join(root, '../..');
 const slow = readSlowTests(project);

@@ -11,6 +11,7 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { parse } from 'yaml';
 import { shippedFile } from '../../src/base/config/load-config.js';
+import { HANG_MS } from '../helpers/hang-limit.js';
 import { RAFTKV } from '../helpers/serve.js';
 
 const test = suite('jobs for CI');
@@ -47,7 +48,7 @@ test('both jobs run one command, which writes each file that they keep', () => {
       process.execPath,
       program,
     ],
-    { cwd: folder, encoding: 'utf8', timeout: 100_000 },
+    { cwd: folder, encoding: 'utf8', timeout: HANG_MS },
   );
   assert.is(status, 1, `${stdout}${stderr}`);
   const kept = [...upload.with.path.trim().split('\n'), ...artifacts.paths, artifacts.reports.junit];

@@ -41,7 +41,7 @@ test('kill, its dead port, kill again, revive', async () => {
   assert.is(bad('chaos', 'kill', '1'), 'raftkv: cannot kill node 1: it is down');
   assert.match(good('chaos', 'try', 'kill', '1'), /^tried: cannot kill node 1/);
   good('chaos', 'revive', '1');
-  await eventually('node 1 is up', 30_000, async () => status().nodes[1]?.state === 'up' || undefined);
+  await eventually('node 1 is up', async () => status().nodes[1]?.state === 'up' || undefined);
 });
 
 test('partition, no quorum, heal', () => {

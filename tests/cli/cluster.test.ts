@@ -12,6 +12,7 @@ import { connect } from '../../src/base/client/index.js';
 import { shellWord } from '../../src/base/text/shell.js';
 import type { ClusterStatus } from '../../src/contract/status/status.js';
 import { freePorts } from '../helpers/free-ports.js';
+import { HANG_MS } from '../helpers/hang-limit.js';
 import {
   hasProgram,
   LASTING_LEADER,
@@ -67,7 +68,7 @@ test('put and get', () => {
   'stored codes reach a terminal escaped, and a pipe as they are; --raw and --no-raw choose',
   async () => {
     const evil = Buffer.from('a\x1b]0;title\x07\u202eb\xff', 'latin1');
-    const connection = await connect({ host: 'localhost', port: PORT, timeoutMs: 30_000 });
+    const connection = await connect({ host: 'localhost', port: PORT, timeoutMs: HANG_MS });
     await connection.command(['SET', 'evil', evil]);
     await connection.command(['SET', 'plain', 'hällo {"a": 1}']);
     connection.close();
@@ -102,7 +103,7 @@ test('a recording is written here; a path that nobody here has chosen is not', a
   assert.is(bad('chaos', 'record', file), `raftkv: ${file} is there already`);
   good('chaos', 'heal');
 
-  const connection = await connect({ host: 'localhost', port: PORT, timeoutMs: 30_000 });
+  const connection = await connect({ host: 'localhost', port: PORT, timeoutMs: HANG_MS });
   await connection.command(['CHAOS', `record ${file}`]);
   connection.close();
   const [, elsewhere = ''] =

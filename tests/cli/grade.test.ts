@@ -13,6 +13,7 @@ import * as assert from 'uvu/assert';
 import { Watchdog } from '../../src/base/system/watchdog.js';
 import { chooseProgram } from '../../tools/challenge/grade/choose-program.js';
 import type { Grade } from '../../tools/challenge/grade/grade.js';
+import { HANG_MS } from '../helpers/hang-limit.js';
 import { commandLines } from '../helpers/processes.js';
 import { RAFTKV } from '../helpers/serve.js';
 import { writeFiles } from '../tools/challenge/course/lab-folder.js';
@@ -129,7 +130,7 @@ run('each program gets its line and its page, and none leaves a process', () => 
 run('of several programs, only a stated rule chooses one, and the row names the others', async () => {
   const [right, other] = [program('', RIGHT), program('', '')];
   const options = {
-    ...{ wrapper: '', startTimeoutMs: 60_000, names: ['echo'], takesLabs: false, scratch: folder },
+    ...{ wrapper: '', startTimeoutMs: HANG_MS, names: ['echo'], takesLabs: false, scratch: folder },
     ...{
       memoryMib: 600,
       timeMs: 60_000,

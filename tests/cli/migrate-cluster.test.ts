@@ -52,18 +52,18 @@ const KEYS = 300;
   const address = { host: '127.0.0.1', port: PORTS[1] ?? 0 };
   try {
     const nodes = PORTS.map(port => `127.0.0.1:${port}`);
-    await eventually('the cluster to be made', 60_000, async () => {
+    await eventually('the cluster to be made', async () => {
       const { status } = spawnSync('redis-cli', ['--cluster', 'create', ...nodes, '--cluster-yes']);
       return status === 0 ? true : undefined;
     });
     // Each master detects separately that all slots are served.
-    await eventually('every master to serve', 60_000, async () => {
+    await eventually('every master to serve', async () => {
       const states = PORTS.map(
         port => spawnSync('redis-cli', ['-p', String(port), 'cluster', 'info']).stdout,
       );
       return states.every(state => String(state).includes('cluster_state:ok')) ? true : undefined;
     });
-    const cluster = await eventually('all slots to be served', 60_000, async () => {
+    const cluster = await eventually('all slots to be served', async () => {
       const opened = await openRedis(address).catch(() => null);
       if (opened instanceof ClusterEnd) return opened;
       opened?.close();

@@ -19,6 +19,7 @@ import { openEtcd } from '../../src/ops/migrate/etcd-end.js';
 import { type MigrationResult, migrate } from '../../src/ops/migrate/migration.js';
 import { openRedis, redisAddressOf } from '../../src/ops/migrate/redis-end.js';
 import type { StoreEnd } from '../../src/ops/migrate/store-end.js';
+import { HANG_MS } from '../helpers/hang-limit.js';
 import { triesOf } from '../helpers/long-form.js';
 import { MemoryStore } from '../helpers/memory-store.js';
 import { fillStore, hashOfStore } from '../helpers/migration-data.js';
@@ -258,7 +259,7 @@ withEtcd(
     try {
       const [node] = (await cluster.status()).nodes;
       const embedded = await openRedis({ host: node?.host ?? '', port: node?.port ?? 0 });
-      const etcd = await openEtcd('etcd', { endpoints: members.endpoints, timeoutMs: 100_000 });
+      const etcd = await openEtcd('etcd', { endpoints: members.endpoints, timeoutMs: HANG_MS });
       await fillStore(embedded, KEYS_TO_ETCD);
       const before = await hashOfStore(embedded, KEYS_TO_ETCD);
       const there = await move(embedded, etcd, 'there');

@@ -256,7 +256,7 @@ test('Ctrl-C keeps the finished cells of a real series, and removes the data of 
     // The second cluster starts only after the first run has finished.
     const hasSecondNode = (): boolean =>
       existsSync(data) && readdirSync(data).some(name => existsSync(join(data, name, 'node-1')));
-    await eventually('the second cell', 120_000, async () => hasSecondNode() || undefined);
+    await eventually('the second cell', async () => hasSecondNode() || undefined);
   } finally {
     child.kill('SIGINT');
   }

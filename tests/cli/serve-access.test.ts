@@ -13,6 +13,7 @@ import * as assert from 'uvu/assert';
 import { type ClientConnection, type ClientReply, connect, plain } from '../../src/base/client/index.js';
 import type { ClusterStatus } from '../../src/contract/status/status.js';
 import { freePorts } from '../helpers/free-ports.js';
+import { HANG_MS } from '../helpers/hang-limit.js';
 import {
   eventually,
   LASTING_LEADER,
@@ -46,7 +47,7 @@ test.after(async () => {
 });
 
 const open = (node: number, password = 'from-environment', username = 'default'): Promise<ClientConnection> =>
-  connect({ host: '127.0.0.1', port: PORT + node, timeoutMs: 30_000, username, password });
+  connect({ host: '127.0.0.1', port: PORT + node, timeoutMs: HANG_MS, username, password });
 
 async function answer(client: ClientConnection, ...args: string[]): Promise<string> {
   const outcome = await client.execute(args);
@@ -80,7 +81,7 @@ test('limits of sizes and connections, users and redirection are in force', asyn
 
 test('the command line and the terminal UI take the password from the environment', () => {
   const run = (env: NodeJS.ProcessEnv, program: string, ...args: string[]) =>
-    spawnSync(process.execPath, [program, ...args], { encoding: 'utf8', timeout: 90_000, env });
+    spawnSync(process.execPath, [program, ...args], { encoding: 'utf8', timeout: HANG_MS, env });
   const status = run(environment, RAFTKV, 'status', space.config, '--json');
   assert.is((JSON.parse(status.stdout) as ClusterStatus).nodes.length, 3);
   const attach = ['--connect', `127.0.0.1:${PORT}`, '--once', '--json'];
@@ -94,7 +95,7 @@ test('the command line and the terminal UI take the password from the environmen
 
 test('metrics and health are served', async () => {
   assert.match(server.output(), `metrics: http://127.0.0.1:${METRICS_PORT}/metrics and /health\n`);
-  const health = await eventually('health', 30_000, async () => {
+  const health = await eventually('health', async () => {
     const response = await fetch(`http://127.0.0.1:${METRICS_PORT}/health`);
     return response.status === 200 ? response : undefined;
   });

@@ -10,8 +10,7 @@ test('--need-all fails while a node is down, although the cluster has a leader',
   const place = workspace(3, PORT);
   const server = await startServer([place.config, '--memory']);
   const exitCodeOf = (flag: string) => raftkv('status', place.config, flag).code;
-  const untilSuccess = (flag: string) =>
-    eventually(flag, 60_000, async () => exitCodeOf(flag) === 0 || undefined);
+  const untilSuccess = (flag: string) => eventually(flag, async () => exitCodeOf(flag) === 0 || undefined);
   try {
     await untilSuccess('--need-all');
     raftkv('chaos', place.config, 'kill', '2');

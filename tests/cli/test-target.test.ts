@@ -19,6 +19,7 @@ import { type TestResult, TestRun } from '../../src/harness/test-run.js';
 import { MIXABLE } from '../../src/harness/workloads/workload-names.js';
 import { startCluster } from '../../src/index.js';
 import { freePorts } from '../helpers/free-ports.js';
+import { HANG_MS } from '../helpers/hang-limit.js';
 import { eventually, hasProgram, raftkv } from '../helpers/serve.js';
 import { Authority } from '../helpers/servers/certificates.js';
 
@@ -37,7 +38,7 @@ const OPERATIONS = ['put', 'get', 'incr', 'rpush', 'sadd', 'zadd', 'zpopmin', 'x
 /** Repeats the load until each operation was answered, and checks that all answers are correct. */
 async function loadAll(flags: TargetFlags): Promise<void> {
   const answered = new Set<string>();
-  await eventually('every operation', 60_000, async () => {
+  await eventually('every operation', async () => {
     const { ok, reasons, measurements } = await load(flags);
     assert.ok(ok, reasons.join('; '));
     for (const operation of measurements.byOperation) if (operation.ok > 0) answered.add(operation.op);
@@ -52,7 +53,7 @@ async function load(flags: TargetFlags): Promise<TestResult> {
       clients: 4,
       seed: 1,
       historyPath: join(folder, `history-${flags.target === undefined ? 'own' : 'redis'}.jsonl`),
-      timeoutMs: 20_000,
+      timeoutMs: HANG_MS,
       distribution: 'uniform',
       valueBytes: 16,
       faultIntervalMs: 1_000,
@@ -78,7 +79,7 @@ const failureOf = (flags: TargetFlags): Promise<unknown> =>
 async function startRedis(): Promise<ChildProcess> {
   const options = ['--port', String(REDIS_PORT), '--save', '', '--requirepass', PASSWORD];
   const child = spawn('redis-server', options, { stdio: 'ignore' });
-  await eventually('redis-server', 30_000, () =>
+  await eventually('redis-server', () =>
     connect({ host: '127.0.0.1', port: REDIS_PORT, timeoutMs: 1_000, password: PASSWORD }).then(
       connection => {
         connection.close();
@@ -99,7 +100,7 @@ async function startRedis(): Promise<ChildProcess> {
     const asker = await connect({
       host: '127.0.0.1',
       port: REDIS_PORT,
-      timeoutMs: 5_000,
+      timeoutMs: HANG_MS,
       password: PASSWORD,
     });
     const left = await asker.command(['DBSIZE']);

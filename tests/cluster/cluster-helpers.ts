@@ -8,6 +8,7 @@ import { connect } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type Cluster, type ClusterOptions, startCluster } from '../../src/index.js';
+import { HANG_MS } from '../helpers/hang-limit.js';
 import { STABLE_ELECTIONS } from '../helpers/stable-elections.js';
 
 /** `TEST_THREADS=one` runs the same tests with all nodes in one thread. */
@@ -38,7 +39,7 @@ export async function withDirectory(use: (path: string) => Promise<void>): Promi
 
 /** Retries a write until the cluster acknowledges it. */
 export async function putSurely(cluster: Cluster, key: string, value: string): Promise<void> {
-  const endMs = performance.now() + 30_000;
+  const endMs = performance.now() + HANG_MS;
   for (;;) {
     const result = await cluster.put(key, value).catch((error: Error) => error);
     if (!(result instanceof Error) && result.ok) return;
@@ -50,7 +51,7 @@ export async function putSurely(cluster: Cluster, key: string, value: string): P
 
 /** Returns the value at a node (default: the leader). Retries until the reply is certain. */
 export async function getSurely(cluster: Cluster, key: string, node?: number): Promise<string | null> {
-  const endMs = performance.now() + 30_000;
+  const endMs = performance.now() + HANG_MS;
   for (;;) {
     const result = await cluster.get(key, node).catch((error: Error) => error);
     if (!(result instanceof Error) && result.ok) return result.value;

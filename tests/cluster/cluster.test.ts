@@ -8,6 +8,7 @@ import { createServer } from 'node:net';
 import { suite } from 'uvu';
 import { startCluster } from '../../src/index.js';
 import { freePorts } from '../helpers/free-ports.js';
+import { HANG_MS, PATIENTLY } from '../helpers/hang-limit.js';
 import { ask, getSurely, portOf, putSurely, withCluster } from './cluster-helpers.js';
 import { until } from './echo-process.js';
 
@@ -53,16 +54,17 @@ cluster('a value written is read at every node', () =>
 cluster('when the leader is killed another takes over, and the revived node catches up', () =>
   withCluster({}, async cluster => {
     await putSurely(cluster, 'before', '1');
-    const first = await cluster.waitForLeader();
+    const first = await cluster.waitForLeader(PATIENTLY);
     await cluster.kill(first);
     const { leader } = await cluster.waitFor(status => status.leader !== null && status.leader !== first, {
+      ...PATIENTLY,
       what: 'another leader',
     });
     assert.notEqual(leader, first);
     assert.equal(await getSurely(cluster, 'before'), '1');
     await putSurely(cluster, 'after', '2');
     await cluster.revive(first);
-    await cluster.waitForConverged();
+    await cluster.waitForConverged(PATIENTLY);
     assert.equal(await getSurely(cluster, 'after', first), '2');
   }),
 );
@@ -71,7 +73,7 @@ cluster('the status of a converged cluster includes the last write', () =>
   withCluster({}, async cluster => {
     for (let keys = 1; keys <= 10; keys++) {
       await putSurely(cluster, `key${keys}`, 'value');
-      const { nodes } = await cluster.waitForConverged();
+      const { nodes } = await cluster.waitForConverged(PATIENTLY);
       assert.deepEqual(
         nodes.map(node => node.keys),
         [keys, keys, keys],
@@ -86,14 +88,14 @@ cluster('a memory disk outlives its threads: all nodes killed and revived keep t
     await Promise.all([0, 1, 2].map(node => cluster.kill(node)));
     await assert.rejects(cluster.get('key0'), { code: 'node-down' });
     await Promise.all([0, 1, 2].map(node => cluster.revive(node)));
-    await cluster.waitForLeader();
+    await cluster.waitForLeader(PATIENTLY);
     for (let i = 0; i < 20; i++) assert.equal(await getSurely(cluster, `key${i}`), `value${i}`);
   }),
 );
 
 cluster('a command whose node is killed meanwhile has an unknown outcome, not a refusal', () =>
   withCluster({}, async cluster => {
-    const leader = await cluster.waitForLeader();
+    const leader = await cluster.waitForLeader(PATIENTLY);
     await cluster.isolate(leader);
     const pending = cluster.command(['SET', 'key', 'value'], leader);
     await cluster.kill(leader);
@@ -105,19 +107,19 @@ cluster('a command whose node is killed meanwhile has an unknown outcome, not a 
 
 cluster('a paused node freezes with its port; its status stays; resumed, it catches up', () =>
   withCluster({}, async cluster => {
-    const leader = await cluster.waitForLeader();
+    const leader = await cluster.waitForLeader(PATIENTLY);
     const port = await portOf(cluster, leader);
-    assert.equal(await ask(port, 'PING', 5_000), '+PONG');
+    assert.equal(await ask(port, 'PING', HANG_MS), '+PONG');
     await cluster.pause(leader);
     assert.equal(await ask(port, 'PING', 200), null);
-    await cluster.waitFor(status => status.leader !== null && status.leader !== leader);
+    await cluster.waitFor(status => status.leader !== null && status.leader !== leader, PATIENTLY);
     await putSurely(cluster, 'meanwhile', 'yes');
     const paused = (await cluster.status()).nodes[leader];
     assert.equal(paused?.state, 'paused');
     assert.equal(paused?.raft?.role, 'leader', 'as it was when it last spoke');
     await cluster.resume(leader);
-    await cluster.waitForConverged();
-    assert.equal(await ask(port, 'GET meanwhile', 5_000), '$3\r\nyes');
+    await cluster.waitForConverged(PATIENTLY);
+    assert.equal(await ask(port, 'GET meanwhile', HANG_MS), '$3\r\nyes');
   }),
 );
 
@@ -128,7 +130,7 @@ cluster('a killed node’s port is closed, a revived one’s open again at the s
     assert.equal(await ask(port, 'PING', 500), null);
     await cluster.revive(1);
     assert.equal(await portOf(cluster, 1), port);
-    assert.equal(await ask(port, 'PING', 5_000), '+PONG');
+    assert.equal(await ask(port, 'PING', HANG_MS), '+PONG');
   }),
 );
 

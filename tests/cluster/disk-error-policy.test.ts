@@ -6,6 +6,7 @@
 import * as assert from 'node:assert/strict';
 import { suite } from 'uvu';
 import { DEFAULT_RESTART_POLICY, RestartHistory } from '../../src/cluster/supervisor/restart-policy.js';
+import { HANG_MS, PATIENTLY } from '../helpers/hang-limit.js';
 import { getSurely, putSurely, withCluster } from './cluster-helpers.js';
 
 const policy = suite('policy after disk errors');
@@ -36,21 +37,24 @@ policy(
 policy('restart: a node recovers once its disk works again; a disk that keeps failing ends as faulty', () =>
   withCluster({ config: { afterDiskError: 'restart' }, restartPolicy: { delayMs: 900 } }, async cluster => {
     await putSurely(cluster, 'key', 'before');
-    const leader = await cluster.waitForLeader();
+    const leader = await cluster.waitForLeader(PATIENTLY);
     await cluster.setDisk(leader, { kind: 'eio' });
     await cluster.put('key', 'unknown');
-    await cluster.waitFor(({ nodes }) => nodes[leader]?.state === 'down', { what: 'the crash' });
+    await cluster.waitFor(({ nodes }) => nodes[leader]?.state === 'down', {
+      ...PATIENTLY,
+      what: 'the crash',
+    });
     await cluster.setDisk(leader, { kind: 'ok' });
-    await cluster.waitFor(({ nodes }) => nodes[leader]?.state === 'up', { what: 'its return' });
+    await cluster.waitFor(({ nodes }) => nodes[leader]?.state === 'up', { ...PATIENTLY, what: 'its return' });
     await putSurely(cluster, 'key', 'after');
-    await cluster.waitForConverged();
+    await cluster.waitForConverged(PATIENTLY);
     assert.equal(await getSurely(cluster, 'key', leader), 'after');
 
     const victim = (leader + 1) % 3;
     await cluster.setDisk(victim, { kind: 'eio' });
     let isFaulty = false;
     const watching = cluster
-      .waitFor(({ nodes }) => nodes[victim]?.state === 'faulty', { what: 'the end', timeoutMs: 30_000 })
+      .waitFor(({ nodes }) => nodes[victim]?.state === 'faulty', { what: 'the end', timeoutMs: HANG_MS })
       .finally(() => {
         isFaulty = true;
       });

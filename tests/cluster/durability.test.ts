@@ -11,6 +11,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { suite } from 'uvu';
 import { startCluster } from '../../src/index.js';
+import { PATIENTLY } from '../helpers/hang-limit.js';
 import { getSurely, putSurely, withCluster } from './cluster-helpers.js';
 
 const durability = suite('durability');
@@ -45,9 +46,9 @@ durability('a node that lost its directory joins again as another member and cat
         const raft = status.nodes[status.leader ?? -1]?.raft;
         return raft !== null && raft !== undefined && raft.voters.length === 3 && !raft.joint;
       },
-      { what: 'three voters' },
+      { ...PATIENTLY, what: 'three voters' },
     );
-    await cluster.waitForConverged();
+    await cluster.waitForConverged(PATIENTLY);
     assert.equal(await getSurely(cluster, 'key', 1), 'value');
     const { nodes } = JSON.parse(readFileSync(join(path, 'cluster.json'), 'utf8'));
     assert.equal(nodes[1].incarnation, 1);
@@ -60,14 +61,14 @@ durability('a node that lost its directory joins again as another member and cat
 
 durability('membership outlives a restart: an added node starts again, a removed one does not', () =>
   withCluster({ dataDirectory: path }, async cluster => {
-    const { nodes } = await cluster.waitForConverged();
+    const { nodes } = await cluster.waitForConverged(PATIENTLY);
     assert.deepEqual(
       nodes.map(({ state }) => state),
       ['up', 'removed', 'up', 'up'],
     );
     assert.equal(await getSurely(cluster, 'other', 3), 'value');
     await cluster.addNode(1);
-    await cluster.waitForConverged();
+    await cluster.waitForConverged(PATIENTLY);
     assert.equal(await getSurely(cluster, 'other', 1), 'value');
   }),
 );
@@ -89,20 +90,20 @@ durability(
       assert.equal(refused.ok, false);
       for (const node of [0, 1, 2]) await cluster.setDisk(node, { kind: 'ok' });
       await putSurely(cluster, 'key', 'after');
-      await cluster.waitForConverged();
+      await cluster.waitForConverged(PATIENTLY);
       assert.equal(await getSurely(cluster, 'key'), 'after');
 
-      const victim = ((await cluster.waitForLeader()) + 1) % 3;
+      const victim = ((await cluster.waitForLeader(PATIENTLY)) + 1) % 3;
       await cluster.setDisk(victim, { kind: 'eio' });
       await putSurely(cluster, 'key', 'value');
-      const status = await cluster.waitFor(({ nodes }) => nodes[victim]?.state === 'faulty');
+      const status = await cluster.waitFor(({ nodes }) => nodes[victim]?.state === 'faulty', PATIENTLY);
       assert.match(status.nodes[victim]?.lastError ?? '', /input\/output|disk/);
       await cluster.setDisk(victim, { kind: 'ok' });
       await cluster.revive(victim);
-      await cluster.waitForConverged();
+      await cluster.waitForConverged(PATIENTLY);
       await cluster.kill(1);
       await cluster.revive(1);
-      await cluster.waitForConverged();
+      await cluster.waitForConverged(PATIENTLY);
     });
     const lines = readFileSync(traceFile, 'utf8').trimEnd().split('\n');
     const events = lines.map(line => JSON.parse(line) as TraceLine);

@@ -8,6 +8,7 @@ import { NodeGone } from '../../src/cluster/common/rpc/rpc.js';
 import { createForwardingTable } from '../../src/cluster/router/forwarding-table.js';
 import { type NodeExit, NodeWorker } from '../../src/cluster/supervisor/node-worker.js';
 import type { Frame } from '../../src/store/node/wire/frame.js';
+import { HANG_MS } from '../helpers/hang-limit.js';
 import type { EchoApi, EchoSignal, EchoSpec } from './echo-worker.js';
 
 export interface EchoNode {
@@ -60,7 +61,7 @@ export const crash = ({ rpc }: EchoNode['process'], reason: string): Promise<voi
 export const exhaustHeap = ({ rpc }: EchoNode['process']): Promise<void> => end(rpc.call('exhaustHeap', []));
 
 /** Waits until the condition holds. Fails with `what` after `limitMs`. */
-export async function until(what: string, condition: () => boolean, limitMs = 30_000): Promise<void> {
+export async function until(what: string, condition: () => boolean, limitMs = HANG_MS): Promise<void> {
   const endMs = performance.now() + limitMs;
   while (!condition()) {
     if (performance.now() > endMs) throw new Error(`waited ${limitMs} ms for: ${what}`);

@@ -14,6 +14,7 @@ import { loadMachine } from '../../src/store/node/load-machine.js';
 import { nodeIndex, raftIdOf } from '../../src/store/node/peer-id.js';
 import { RealDisk } from '../../src/store/storage/disk/real-disk.js';
 import { NodeStorage } from '../../src/store/storage/node-storage.js';
+import { HANG_MS, PATIENTLY } from '../helpers/hang-limit.js';
 import { putSurely, withCluster, withDirectory } from './cluster-helpers.js';
 
 const integrity = suite('integrity');
@@ -70,7 +71,7 @@ async function loadUntil(
   const { nodes } = await cluster.status();
   const writers = nodes.filter(({ state }) => state === 'up').map(({ node }) => node);
   let isEnough = false;
-  const reached = cluster.waitFor(isReached, { what, timeoutMs: 60_000 }).finally(() => {
+  const reached = cluster.waitFor(isReached, { what, timeoutMs: HANG_MS }).finally(() => {
     isEnough = true;
   });
   const lanes = writers.map(async node => {
@@ -87,7 +88,7 @@ const lastIndexOf = ({ nodes, leader }: ClusterStatus): number => nodes[leader ?
 
 /** Writes until the log has `count` more entries. */
 async function load(cluster: Cluster, count: number): Promise<void> {
-  await cluster.waitForLeader();
+  await cluster.waitForLeader(PATIENTLY);
   const wanted = lastIndexOf(await cluster.status()) + count;
   await loadUntil(cluster, `${count} entries`, status => lastIndexOf(status) >= wanted);
 }
@@ -103,12 +104,12 @@ integrity('equal replicas raise no alarm, through a restart and a snapshot; one 
       await load(cluster, CHECKPOINT_ENTRIES / 4);
       await cluster.revive(VICTIM);
       await load(cluster, CHECKPOINT_ENTRIES);
-      const { events } = await cluster.waitForConverged();
+      const { events } = await cluster.waitForConverged(PATIENTLY);
       assert.deepEqual(events.filter(isAlarm), []);
       // The snapshot must not contain everything, because the entries after it will be falsified.
       await cluster.snapshot(VICTIM);
       for (let i = 0; i < 5; i++) await putSurely(cluster, 'key', `after ${i}`);
-      await cluster.waitForConverged();
+      await cluster.waitForConverged(PATIENTLY);
     });
     await makeWrong(dataDirectory);
     await withCluster({ dataDirectory, config: CALM }, async cluster => {

@@ -7,6 +7,7 @@ import { type Cluster, NodeGone, startCluster } from 'raftkv-tui';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { fittingTimes } from '../../src/cluster/library/cluster-options.js';
+import { PATIENTLY } from '../helpers/hang-limit.js';
 
 const test = suite('the library');
 const USUAL = { heartbeatMs: 50, electionTimeoutMinMs: 150, electionTimeoutMaxMs: 300 };
@@ -56,9 +57,9 @@ test('who ends the start is told his own reason', async () => {
 
 test('an isolated leader is not waited for, and a stopped cluster says so', async () => {
   const cluster = await startCluster();
-  const old = await cluster.waitForLeader();
+  const old = await cluster.waitForLeader(PATIENTLY);
   await cluster.isolate(old);
-  assert.is.not(await cluster.waitForLeader(), old);
+  assert.is.not(await cluster.waitForLeader(PATIENTLY), old);
   await cluster.stop();
   assert.instance(await cluster.status().catch(error => error), NodeGone);
 });

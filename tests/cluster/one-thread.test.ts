@@ -9,11 +9,11 @@ import { once } from 'node:events';
 import { connect } from 'node:net';
 import { suite } from 'uvu';
 import type { Cluster, ClusterOptions } from '../../src/index.js';
+import { HANG_MS, PATIENTLY } from '../helpers/hang-limit.js';
 import { ask, getSurely, portOf, putSurely, withCluster, withDirectory } from './cluster-helpers.js';
 
 const oneThread = suite('one thread');
 const ONE = { threads: 'one' } as const;
-const LIMIT_MS = 30_000;
 
 const otherThan = (node: number): number => (node + 1) % 3;
 
@@ -31,7 +31,7 @@ async function breakAndWrite(cluster: Cluster): Promise<void> {
   await cluster.setLink(null, null, { drop: 0.2, delayMs: 1, duplicate: 0.2 });
   await putSurely(cluster, 'lossy', '4');
   await cluster.heal();
-  const alone = await cluster.waitForLeader();
+  const alone = await cluster.waitForLeader(PATIENTLY);
   await cluster.isolate(alone);
   assert.equal((await cluster.command(['SET', 'lost', 'x'], alone)).ok, false);
   await putSurely(cluster, 'isolated', '5');
@@ -49,7 +49,7 @@ async function endStateOf(options: ClusterOptions): Promise<unknown> {
   let end: unknown = null;
   await withCluster({ config: { rpcTimeoutMs: 600 }, ...options }, async cluster => {
     await breakAndWrite(cluster);
-    const { nodes, links, quorum } = await cluster.waitForConverged({ timeoutMs: LIMIT_MS });
+    const { nodes, links, quorum } = await cluster.waitForConverged({ timeoutMs: HANG_MS });
     const { text: keys } = await cluster.command(['KEYS', '*']);
     const names = ['before', 'killed', 'paused', 'lossy', 'lost', 'isolated', 'slowed', 'moved'];
     end = {
@@ -80,28 +80,28 @@ oneThread('the same faults and writes end in the same state with threads and wit
 
 oneThread('a killed node cuts its clients, waiting ones too, and closes its port; the others go on', () =>
   withCluster(ONE, async cluster => {
-    const leader = await cluster.waitForLeader();
+    const leader = await cluster.waitForLeader(PATIENTLY);
     const killed = otherThan(leader);
     const port = await portOf(cluster, killed);
     const waiting = connect(port, '127.0.0.1');
     waiting.on('error', () => {});
     waiting.write('BLPOP jobs 0\r\n');
-    await cluster.waitFor(({ nodes }) => nodes[killed]?.clients === 1, { what: 'the client' });
+    await cluster.waitFor(({ nodes }) => nodes[killed]?.clients === 1, { ...PATIENTLY, what: 'the client' });
     const cut = once(waiting, 'close');
     await cluster.kill(killed);
     await cut;
-    assert.equal(await ask(port, 'PING', LIMIT_MS), null);
-    assert.equal(await ask(await portOf(cluster, leader), 'PING', LIMIT_MS), '+PONG');
+    assert.equal(await ask(port, 'PING', HANG_MS), null);
+    assert.equal(await ask(await portOf(cluster, leader), 'PING', HANG_MS), '+PONG');
     await putSurely(cluster, 'k', 'v');
     await cluster.revive(killed);
-    assert.equal(await ask(port, 'PING', LIMIT_MS), '+PONG');
+    assert.equal(await ask(port, 'PING', HANG_MS), '+PONG');
     assert.equal(await getSurely(cluster, 'k', killed), 'v');
   }),
 );
 
 oneThread('a paused node takes connections and answers nobody until it goes on; the others answer', () =>
   withCluster(ONE, async cluster => {
-    const leader = await cluster.waitForLeader();
+    const leader = await cluster.waitForLeader(PATIENTLY);
     const paused = otherThan(leader);
     const port = await portOf(cluster, paused);
     const before = connect(port, '127.0.0.1');
@@ -129,7 +129,7 @@ oneThread('a disk that fails ends its node and no other, and what was acknowledg
   withDirectory(dataDirectory =>
     withCluster({ ...ONE, dataDirectory }, async cluster => {
       await putSurely(cluster, 'k', 'v');
-      const failing = otherThan(await cluster.waitForLeader());
+      const failing = otherThan(await cluster.waitForLeader(PATIENTLY));
       await cluster.setDisk(failing, { kind: 'eio' });
       for (let i = 0; (await cluster.status()).nodes[failing]?.state === 'up'; i++) {
         await putSurely(cluster, 'n', `${i}`);
@@ -139,7 +139,7 @@ oneThread('a disk that fails ends its node and no other, and what was acknowledg
       if ((await cluster.status()).nodes[failing]?.state !== 'up') {
         await cluster.revive(failing).catch(() => {});
       }
-      await cluster.waitForConverged({ timeoutMs: LIMIT_MS });
+      await cluster.waitForConverged({ timeoutMs: HANG_MS });
       assert.equal(await getSurely(cluster, 'k', failing), 'w');
     }),
   ),

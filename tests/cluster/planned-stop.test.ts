@@ -12,6 +12,7 @@ import { connect, plain } from '../../src/base/client/index.js';
 import type { Cluster } from '../../src/cluster/library/cluster.js';
 import { startCluster } from '../../src/cluster/library/start-cluster.js';
 import { freePorts } from '../helpers/free-ports.js';
+import { HANG_MS, PATIENTLY } from '../helpers/hang-limit.js';
 import { inLongForm } from '../helpers/long-form.js';
 import { assertNoJobLost } from '../helpers/popping-workers.js';
 import { eventually } from '../helpers/serve.js';
@@ -23,7 +24,7 @@ const OPTIONS = {
 };
 
 const servingNodes = async (cluster: Cluster) =>
-  (await cluster.waitFor(status => status.nodes.every(({ phase }) => phase === 'serving'))).nodes;
+  (await cluster.waitFor(status => status.nodes.every(({ phase }) => phase === 'serving'), PATIENTLY)).nodes;
 
 test('each job is with a worker or in the list after a stop', async () => {
   const dataDirectory = mkdtempSync(join(tmpdir(), 'raftkv-stop-'));
@@ -45,9 +46,9 @@ test('each job is with a worker or in the list after a stop without a majority',
   let cluster = await startCluster({ ...OPTIONS, dataDirectory });
   try {
     const nodes = await servingNodes(cluster);
-    const leader = await cluster.waitForLeader();
+    const leader = await cluster.waitForLeader(PATIENTLY);
     const { host = '', port = 0 } = nodes[leader] ?? {};
-    const late = await connect({ host, port, timeoutMs: 60_000 });
+    const late = await connect({ host, port, timeoutMs: HANG_MS });
     await assertNoJobLost([{ host, port }], async () => {
       // The followers store the pops, but the leader never hears of that.
       for (const { node } of nodes) if (node !== leader) await cluster.execute(`edit ${node} ${leader} 1`);
@@ -62,7 +63,7 @@ test('each job is with a worker or in the list after a stop without a majority',
       const list = join(dataDirectory, `node-${leader}`, 'undelivered');
       assert.ok(existsSync(list), 'the leader has stored its unresolved pops');
       cluster = await startCluster({ ...OPTIONS, dataDirectory });
-      await eventually('the return of the jobs', 30_000, async () => (existsSync(list) ? undefined : true));
+      await eventually('the return of the jobs', async () => (existsSync(list) ? undefined : true));
       return (await servingNodes(cluster))[0];
     });
   } finally {
@@ -85,7 +86,7 @@ inLongForm(test)('a node whose removal cannot be completed serves again', async 
   const cluster = await startCluster(OPTIONS);
   try {
     const nodes = await servingNodes(cluster);
-    const { leader } = await cluster.waitFor(status => status.leader !== null);
+    const { leader } = await cluster.waitFor(status => status.leader !== null, PATIENTLY);
     const [dead, leaving] = nodes.filter(({ node }) => node !== leader);
     assert.ok(dead && leaving);
     await cluster.kill(dead.node);
@@ -94,11 +95,11 @@ inLongForm(test)('a node whose removal cannot be completed serves again', async 
     // Without `force`, the leader would refuse the removal before the node drains.
     const removal = cluster.execute(`remove ${leaving.node} force`);
     for (const phase of ['draining', 'serving']) {
-      await eventually(phase, 90_000, async () =>
+      await eventually(phase, async () =>
         (await cluster.status()).nodes[leaving.node]?.phase === phase ? true : undefined,
       );
     }
-    const connection = await connect({ host: leaving.host, port: leaving.port, timeoutMs: 30_000 });
+    const connection = await connect({ host: leaving.host, port: leaving.port, timeoutMs: HANG_MS });
     assert.is(plain(await connection.command(['ECHO', 'again'])), 'again');
     connection.close();
     assert.is((await removal).kind, 'failed');

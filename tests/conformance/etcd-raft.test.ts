@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
+import { HANG_MS } from '../helpers/hang-limit.js';
 
 const runner = suite('conformance runner');
 
@@ -44,7 +45,7 @@ function run(...args: readonly string[]) {
   const main = fileURLToPath(new URL('./main.js', import.meta.url));
   const { status, stdout, stderr } = spawnSync(process.execPath, [main, ...args], {
     encoding: 'utf8',
-    timeout: 90_000,
+    timeout: HANG_MS,
   });
   return { status, stdout, stderr };
 }

@@ -19,6 +19,7 @@ import * as assert from 'uvu/assert';
 import { ClusterClient, type NodeAddress, plain } from '../../src/base/client/index.js';
 import { type Cluster, startCluster } from '../../src/index.js';
 import { restoreBackup } from '../../src/ops/backup/restore-backup.js';
+import { HANG_MS } from '../helpers/hang-limit.js';
 import { eventually, hasProgram, RAFTKV, type Ran } from '../helpers/serve.js';
 import { Authority } from '../helpers/servers/certificates.js';
 import { STABLE_ELECTIONS } from '../helpers/stable-elections.js';
@@ -44,7 +45,7 @@ async function raftkv(
   ...args: readonly string[]
 ): Promise<Ran> {
   const child = spawn(process.execPath, [RAFTKV, ...args], {
-    timeout: 90_000,
+    timeout: HANG_MS,
     env: { ...process.env, ...environment },
   });
   let stdout = '';
@@ -73,7 +74,7 @@ async function withAsked(
   use: (ask: Ask, nodes: readonly NodeAddress[]) => Promise<void>,
 ): Promise<void> {
   const nodes = await addressesOf(cluster);
-  const client = new ClusterClient({ ...credentials, nodes, timeoutMs: 30_000, deadlineMs: 30_000 });
+  const client = new ClusterClient({ ...credentials, nodes, timeoutMs: HANG_MS, deadlineMs: HANG_MS });
   try {
     await use(async (...words) => plain(await client.command(words)), nodes);
   } finally {
@@ -133,7 +134,7 @@ backups('a backup under load is for who may have it, and is not written over', a
         await delay(2);
       }
     })();
-    await eventually('load', 30_000, async () => (written > 20 ? true : undefined));
+    await eventually('load', async () => (written > 20 ? true : undefined));
     before = written;
     const taken = await raftkv({}, ...take);
     isStopped = true;

@@ -10,6 +10,7 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { shippedFile } from '../../src/base/config/load-config.js';
 import { type Cluster, startCluster } from '../../src/index.js';
+import { HANG_MS } from '../helpers/hang-limit.js';
 
 const test = suite('examples for clients');
 const manual = readFileSync(shippedFile('docs/develop/clients.md'), 'utf8');
@@ -34,7 +35,7 @@ function outputOf(program: string, ending: string, code: string): string {
   const path = join(import.meta.dirname, `client-example-${process.pid}.${ending}`);
   writeFileSync(path, code);
   try {
-    const { status, stdout, stderr } = spawnSync(program, [path], { encoding: 'utf8', timeout: 60_000 });
+    const { status, stdout, stderr } = spawnSync(program, [path], { encoding: 'utf8', timeout: HANG_MS });
     assert.is(status, 0, stderr);
     return stdout;
   } finally {

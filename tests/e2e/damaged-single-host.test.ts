@@ -24,7 +24,6 @@ import { eventually, type Server, startServer, workspace } from '../helpers/serv
 import { keptAsideIn, readImage, writeImage, writeUndelivered } from './disk-images.js';
 
 const PORT = await freePorts(12);
-const WITHIN_MS = 45_000;
 const place = workspace(1, PORT, ['snapshot_entries: 1000']);
 
 interface Cell {
@@ -70,7 +69,7 @@ const serve = (nodes: number): Promise<Server> =>
 
 /** Repeats the command until it succeeds. */
 const ask = (node: number, ...words: readonly string[]): Promise<unknown> =>
-  eventually(`${words[0]} at node ${node}`, WITHIN_MS, async () => {
+  eventually(`${words[0]} at node ${node}`, async () => {
     const client = await connect({ host: 'localhost', port: PORT + node, timeoutMs: 10_000 });
     const outcome = await client.execute(words);
     client.close();

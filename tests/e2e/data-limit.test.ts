@@ -7,6 +7,7 @@ import * as assert from 'uvu/assert';
 import { connect, plain } from '../../src/base/client/index.js';
 import { type Cluster, startCluster } from '../../src/index.js';
 import { haveEqualStates } from '../equal-states.js';
+import { HANG_MS, PATIENTLY } from '../helpers/hang-limit.js';
 import { eventually } from '../helpers/serve.js';
 import { STABLE_ELECTIONS } from '../helpers/stable-elections.js';
 
@@ -28,7 +29,7 @@ limits.before(async () => {
 limits.after(() => cluster.stop());
 
 async function at(node: number, ...args: string[]): Promise<string> {
-  const client = await connect({ host: '127.0.0.1', port: ports[node] ?? 0, timeoutMs: 30_000 });
+  const client = await connect({ host: '127.0.0.1', port: ports[node] ?? 0, timeoutMs: HANG_MS });
   try {
     const outcome = await client.execute(args);
     return outcome.kind === 'ok' ? String(plain(outcome.reply)) : `${outcome.kind}: ${outcome.error.message}`;
@@ -54,12 +55,12 @@ const dataBytes = async (): Promise<number> =>
 
 limits('at the limit what adds is refused, reads and deletes go on, and after deletes it ends', async () => {
   const count = await fill('key');
-  const used = await eventually('the report', 30_000, async () => {
+  const used = await eventually('the report', async () => {
     const bytes = await dataBytes();
     return bytes >= LIMIT_BYTES ? bytes : undefined;
   });
   assert.ok(used < LIMIT_BYTES + 4 * VALUE.length, `${used} bytes`);
-  await eventually('every node to refuse', 30_000, async () => {
+  await eventually('every node to refuse', async () => {
     const answers = await Promise.all([0, 1, 2].map(node => at(node, 'INCR', 'counter')));
     return answers.every(answer => answer.startsWith('failed: OOM')) ? true : undefined;
   });
@@ -73,7 +74,7 @@ limits('at the limit what adds is refused, reads and deletes go on, and after de
     assert.match(await at(0, ...command), /^failed: OOM/, command.join(' '));
   }
   assert.match((await cluster.command(['incr', 'counter'])).text, /limit/);
-  const transaction = await connect({ host: '127.0.0.1', port: ports[0] ?? 0, timeoutMs: 30_000 });
+  const transaction = await connect({ host: '127.0.0.1', port: ports[0] ?? 0, timeoutMs: HANG_MS });
   await transaction.command(['MULTI']);
   assert.is((await transaction.execute(['SET', 'a', 'b'])).kind, 'failed');
   assert.is((await transaction.execute(['EXEC'])).kind, 'failed');
@@ -82,13 +83,11 @@ limits('at the limit what adds is refused, reads and deletes go on, and after de
   // Nodes check the limit at an interval, so the event can come after the first refusal.
   await cluster.waitFor(({ events }) => events.some(({ text }) => /reached its limit of 1 MiB/.test(text)), {
     what: 'the event of the limit',
-    timeoutMs: 30_000,
+    timeoutMs: HANG_MS,
   });
 
   assert.is(await at(2, 'DEL', 'key0', 'key1', 'key2'), '3');
-  await eventually('writes', 30_000, async () =>
-    (await at(0, 'SET', 'new', 'y')) === 'OK' ? true : undefined,
-  );
+  await eventually('writes', async () => ((await at(0, 'SET', 'new', 'y')) === 'OK' ? true : undefined));
   for (const key of ['counter', 'list', 'hash', 'set', 'a']) {
     assert.is(await at(0, 'EXISTS', key), '0', `${key} was refused and exists`);
   }
@@ -102,14 +101,14 @@ limits(
     assert.is(await at(0, 'SET', 'lasting', 'kept'), 'OK');
     const count = await fill('volatile');
     for (let i = 0; i < count; i += 1) assert.is(await at(0, 'PEXPIRE', `volatile${i}`, '500'), '1');
-    await eventually('the space to be free on every node', 30_000, async () => {
+    await eventually('the space to be free on every node', async () => {
       const { nodes } = await cluster.status();
       return nodes.every(node => node.keys === 1 && node.dataBytes < 1_000) ? true : undefined;
     });
     assert.is(await at(1, 'SET', 'new', VALUE), 'OK');
     assert.is(await at(2, 'GET', 'lasting'), 'kept');
     assert.is(await at(0, 'EXISTS', 'volatile0'), '0');
-    await eventually('equal replicas', 30_000, async () =>
+    await eventually('equal replicas', async () =>
       haveEqualStates((await cluster.status()).nodes) ? true : undefined,
     );
   },
@@ -142,7 +141,6 @@ limits(
       // Nodes check the limit at an interval. Deleting data can end the limit before a node reports it.
       await eventually(
         'the notice',
-        30_000,
         async () =>
           notices.some(text => /^node \d: the data has reached its limit of \d+ MiB of this/.test(text)) ||
           undefined,
@@ -150,10 +148,10 @@ limits(
       assert.is((await small.delete('key0')).ok, true);
       await small.stop();
       small = await startCluster(options);
-      const { nodes } = await small.waitForConverged({ timeoutMs: 30_000 });
+      const { nodes } = await small.waitForConverged(PATIENTLY);
       for (const { keys, restarts } of nodes) assert.equal([keys, restarts], [written - 1, 0]);
       assert.is((await small.command(['FLUSHALL'])).ok, true);
-      await eventually('room for more', 30_000, async () => (await small.put('new', 'y')).ok || undefined);
+      await eventually('room for more', async () => (await small.put('new', 'y')).ok || undefined);
     } finally {
       await small.stop();
       rmSync(dataDirectory, { recursive: true, force: true });

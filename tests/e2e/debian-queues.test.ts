@@ -15,7 +15,6 @@ import { ProgramCluster } from '../helpers/program-cluster.js';
 import { eventually, hasProgram } from '../helpers/serve.js';
 
 const JOBS = 15;
-const WITHIN_MS = 45_000;
 const NUMBERS = Array.from({ length: JOBS }, (_, number) => number);
 
 const test = suite('job queues of Debian');
@@ -76,9 +75,7 @@ async function play({ name, files, worker, producer, isOrdered }: Foreign): Prom
     const produced = new Promise<number | null>(resolve => producing.once('exit', resolve));
     try {
       assert.is(await produced, 0, 'every job was accepted');
-      await eventually('all jobs', WITHIN_MS, async () =>
-        new Set(written(output)).size === JOBS ? true : undefined,
-      );
+      await eventually('all jobs', async () => (new Set(written(output)).size === JOBS ? true : undefined));
     } catch (error) {
       throw new Error(
         `${String(error)}; ${written(output).length} jobs done; it said:\n${said.slice(-4000)}`,

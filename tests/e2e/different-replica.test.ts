@@ -63,7 +63,7 @@ async function diverge(odd: number): Promise<void> {
 test('backup --data compares its result with the hashes that the nodes stored when they stopped', async () => {
   const server = await serve();
   assert.is(raftkv('client', space.config, 'put', 'k', 'v').code, 0);
-  await eventually('all nodes have applied the write', 30_000, async () =>
+  await eventually('all nodes have applied the write', async () =>
     (await page('/metrics')).match(/^raftkv_store_keys\{.*\} 1$/gm)?.length === 3 ? true : undefined,
   );
   await server.end('SIGTERM');
@@ -104,7 +104,7 @@ test('a node gives no backup of data that only its peers know to be wrong, even 
 test('the log, the health state and the metrics name the node, in a cluster without writes', async () => {
   const server = await serve();
   try {
-    const health = await eventually('the audit', 60_000, async () => {
+    const health = await eventually('the audit', async () => {
       const { status, problems } = JSON.parse(await page('/health')) as {
         status: string;
         problems: { node: number; state: string }[];
@@ -116,7 +116,7 @@ test('the log, the health state and the metrics name the node, in a cluster with
       [[0, 'state-differs']],
     );
     assert.match(await page('/metrics'), /^raftkv_node_health\{node="0",state="state-differs"\} 1$/m);
-    await eventually('the alarm', 30_000, async () =>
+    await eventually('the alarm', async () =>
       /differs on node 0$/m.test(server.output()) ? true : undefined,
     );
   } finally {
@@ -138,7 +138,7 @@ test('repair explains it, and rebuilds the node from its peers', async () => {
   assert.is(raftkv('repair', space.data, '0', '--yes').code, 0);
   const server = await serve();
   try {
-    await eventually('an audit of the new member', 60_000, async () =>
+    await eventually('an audit of the new member', async () =>
       readStoredHashes(nodeDirectory(0)).hashes.length > 0 ? true : undefined,
     );
     assert.match(await page('/health'), '"problems":[]');

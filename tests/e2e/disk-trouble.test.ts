@@ -7,6 +7,7 @@ import * as assert from 'uvu/assert';
 import { connect, plain } from '../../src/base/client/index.js';
 import { type Cluster, type ClusterStatus, startCluster } from '../../src/index.js';
 import { haveEqualStates } from '../equal-states.js';
+import { HANG_MS, PATIENTLY } from '../helpers/hang-limit.js';
 import { eventually } from '../helpers/serve.js';
 
 const NODES = 3;
@@ -48,14 +49,14 @@ async function chaos(line: string): Promise<void> {
 }
 
 const until = (what: string, condition: (status: ClusterStatus) => boolean): Promise<ClusterStatus> =>
-  cluster.waitFor(condition, { what, timeoutMs: 20_000 });
+  cluster.waitFor(condition, { what, timeoutMs: HANG_MS });
 
 const equalReplicas = (): Promise<ClusterStatus> =>
   until('equal replicas', ({ nodes }) => haveEqualStates(nodes));
 
 /** Waits for a successful write at the given node, whichever node must become the leader for that. */
 const written = (node: number, value: string): Promise<true> =>
-  eventually(`a write at node ${node}`, 30_000, async () =>
+  eventually(`a write at node ${node}`, async () =>
     (await at(node, 'SET', 'key', value).catch(() => 'closed')) === 'OK' ? true : undefined,
   );
 
@@ -67,12 +68,12 @@ trouble.after.each(async () => {
 trouble(
   'full: the node refuses writes with a clear error, the others go on, and it returns by itself',
   async () => {
-    const leader = await cluster.waitForLeader();
+    const leader = await cluster.waitForLeader(PATIENTLY);
     const victim = (leader + 1) % NODES;
     await written(leader, 'before');
     await chaos(`disk ${victim} full`);
     await written(leader, 'during');
-    const refused = await eventually('the refusal', 30_000, async () => {
+    const refused = await eventually('the refusal', async () => {
       const answer = await at(victim, 'SET', 'key', 'x');
       return answer.startsWith('failed: READONLY') ? answer : undefined;
     });
@@ -94,7 +95,7 @@ trouble(
 trouble(
   'full everywhere: writes are refused, linearizable reads go on at the leader, nothing is lost',
   async () => {
-    const leader = await cluster.waitForLeader();
+    const leader = await cluster.waitForLeader(PATIENTLY);
     await written(leader, 'kept');
     // The leader comes last, because it hands over while its followers can still write.
     for (let step = 1; step <= NODES; step++) await chaos(`disk ${(leader + step) % NODES} full`);
@@ -113,12 +114,12 @@ trouble(
 trouble(
   'slow: a leader whose syncs outlast the election timeout loses the lead, and writes go on',
   async () => {
-    const old = await cluster.waitForLeader();
+    const old = await cluster.waitForLeader(PATIENTLY);
     await written(old, 'before');
     await chaos(`disk ${old} slow 3000`);
     const survivor = (old + 1) % NODES;
     // Only a write stalls the disk, and a busy machine may not finish the transfer during one stall.
-    await eventually('another leader', 60_000, async () => {
+    await eventually('another leader', async () => {
       await written(survivor, 'during');
       const { leader } = await cluster.status();
       return leader !== null && leader !== old ? true : undefined;
@@ -131,7 +132,7 @@ trouble(
 );
 
 trouble('eio: the leader steps down and is left down as faulty; revived, it has everything', async () => {
-  const old = await cluster.waitForLeader();
+  const old = await cluster.waitForLeader(PATIENTLY);
   await written(old, 'before');
   await chaos(`disk ${old} eio`);
   await written((old + 1) % NODES, 'after');

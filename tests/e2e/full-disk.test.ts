@@ -8,6 +8,7 @@ import * as assert from 'uvu/assert';
 import { connect, plain } from '../../src/base/client/index.js';
 import { inspectData, problemsOf } from '../../src/cluster/data/inspect-data.js';
 import { type Cluster, startCluster } from '../../src/index.js';
+import { PATIENTLY } from '../helpers/hang-limit.js';
 import { eventually } from '../helpers/serve.js';
 
 const NODES = 3;
@@ -41,7 +42,7 @@ const small = mountSmall();
 
 /** Returns the reply of the leader, or the text of its error. */
 async function ask(cluster: Cluster, ...args: string[]): Promise<string> {
-  const leader = await cluster.waitForLeader({ timeoutMs: 20_000 });
+  const leader = await cluster.waitForLeader(PATIENTLY);
   const { nodes } = await cluster.status();
   const client = await connect({ host: '127.0.0.1', port: nodes[leader]?.port ?? 0, timeoutMs: 4_000 });
   try {
@@ -54,7 +55,7 @@ async function ask(cluster: Cluster, ...args: string[]): Promise<string> {
 
 /** Retries until the reply is certain, because the leader can change on a busy machine. */
 const surely = (cluster: Cluster, ...args: string[]): Promise<string> =>
-  eventually(args.slice(0, 2).join(' '), 20_000, async () => {
+  eventually(args.slice(0, 2).join(' '), async () => {
     const answer = await ask(cluster, ...args).catch(() => 'failed: closed');
     return /^(failed|unknown)/.test(answer) ? undefined : answer;
   });

@@ -7,6 +7,7 @@ import { EtcdClient } from '../../src/store/engine/etcd/etcd-client.js';
 import { KeyRange } from '../../src/store/engine/etcd/key-range.js';
 import { MemberWatch } from '../../src/store/engine/etcd/member-watch.js';
 import { freePorts } from '../helpers/free-ports.js';
+import { HANG_MS } from '../helpers/hang-limit.js';
 import { inLongForm } from '../helpers/long-form.js';
 import { eventually, raftkv, startServer, workspace } from '../helpers/serve.js';
 import { EtcdMembers, hasEtcd } from '../helpers/servers/etcd-members.js';
@@ -19,7 +20,7 @@ const connectTo = (hosts: string): Etcd3 =>
   new Etcd3({ hosts, grpcOptions: { 'grpc.enable_http_proxy': 0 } });
 
 const untilHealth = (code: number): Promise<string> =>
-  eventually(`/health to be ${code}`, 30_000, async () => {
+  eventually(`/health to be ${code}`, async () => {
     const reply = await fetch(`http://127.0.0.1:${METRICS_PORT}/health`);
     const text = await reply.text();
     return reply.status === code && !text.includes('no-leader') ? text : undefined;
@@ -61,9 +62,7 @@ async function alarmsWithoutStatus(endpoints: readonly string[]): Promise<readon
   const watch = new MemberWatch(client, endpoints, new KeyRange('raftkv/').beginningWith(''));
   try {
     await watch.start();
-    return await eventually('an alarm', 30_000, async () =>
-      watch.alarms.length > 0 ? watch.alarms : undefined,
-    );
+    return await eventually('an alarm', async () => (watch.alarms.length > 0 ? watch.alarms : undefined));
   } finally {
     watch.close();
     client.close();
@@ -106,8 +105,8 @@ inLongForm(check)('a spawned etcd drops old versions by itself', async () => {
   });
   try {
     for (let write = 0; write < 20; write++) await cluster.put('key', `${write}`.padEnd(500_000));
-    await cluster.waitFor(({ nodes }) => (nodes[0]?.dataBytes ?? 0) > 5_000_000, { timeoutMs: 30_000 });
-    await eventually('the compaction', 60_000, async () => {
+    await cluster.waitFor(({ nodes }) => (nodes[0]?.dataBytes ?? 0) > 5_000_000, { timeoutMs: HANG_MS });
+    await eventually('the compaction', async () => {
       await cluster.put('small', 'write');
       return ((await cluster.status()).nodes[0]?.dataBytes ?? 0) < 3_000_000 || undefined;
     });

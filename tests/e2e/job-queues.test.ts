@@ -22,7 +22,6 @@ interface BullQueue {
 const Bull = createRequire(import.meta.url)('bull') as new (name: string, url: string) => BullQueue;
 
 const JOBS = 40;
-const WITHIN_MS = 45_000;
 const NUMBERS = Array.from({ length: JOBS }, (_, number) => number);
 
 const test = suite('job queues');
@@ -34,7 +33,7 @@ test.after(() => cluster.end());
 const sorted = (numbers: readonly number[]): number[] => [...new Set(numbers)].toSorted((a, b) => a - b);
 
 const allDone = (done: () => readonly number[]): Promise<true> =>
-  eventually('all jobs', WITHIN_MS, async () => (new Set(done()).size === JOBS ? true : undefined));
+  eventually('all jobs', async () => (new Set(done()).size === JOBS ? true : undefined));
 
 test('BullMQ: a worker waits for jobs by BZPOPMIN', () =>
   cluster.whileLeaderDies(async (one, other) => {

@@ -5,6 +5,7 @@ import { ClusterClient, connect, plain } from '../../src/base/client/index.js';
 import type { ClusterStatus } from '../../src/contract/status/status.js';
 import { haveEqualStates } from '../equal-states.js';
 import { freePorts } from '../helpers/free-ports.js';
+import { HANG_MS } from '../helpers/hang-limit.js';
 import { eventually, type Server, startServer, type Workspace, workspace } from '../helpers/serve.js';
 
 const PORT = await freePorts(10);
@@ -25,7 +26,7 @@ faults.after(async () => {
 });
 
 async function ask(node: number, ...args: string[]): Promise<string> {
-  const client = await connect({ ...address(node), timeoutMs: 20_000 });
+  const client = await connect({ ...address(node), timeoutMs: HANG_MS });
   try {
     return String(plain(await client.command(args)));
   } finally {
@@ -37,7 +38,7 @@ const status = async (node: number): Promise<ClusterStatus> =>
   JSON.parse(await ask(node, 'RAFT', 'STATUS')) as ClusterStatus;
 
 async function leaderSeenBy(node: number, not?: number): Promise<number> {
-  return eventually('a leader', 30_000, async () => {
+  return eventually('a leader', async () => {
     const { leader } = await status(node).catch(() => ({ leader: null }));
     return leader === null || leader === not ? undefined : leader;
   });
@@ -62,11 +63,7 @@ faults('writes resume after the leader is killed, and nothing acknowledged is lo
   })();
   const more = (count: number): Promise<unknown> => {
     const before = acknowledged.length;
-    return eventually(
-      `${count} writes`,
-      30_000,
-      async () => acknowledged.length >= before + count || undefined,
-    );
+    return eventually(`${count} writes`, async () => acknowledged.length >= before + count || undefined);
   };
   await more(50);
   const killed = await leaderSeenBy(0);
@@ -75,7 +72,7 @@ faults('writes resume after the leader is killed, and nothing acknowledged is lo
   stopped = true;
   await writer;
   impatient.close();
-  const client = new ClusterClient({ nodes: [0, 1, 2, 3, 4].map(address), timeoutMs: 20_000 });
+  const client = new ClusterClient({ nodes: [0, 1, 2, 3, 4].map(address), timeoutMs: HANG_MS });
   for (const key of acknowledged) {
     assert.is(plain(await client.command(['GET', key])), key.slice('during:'.length));
   }
@@ -87,7 +84,7 @@ faults('writes resume after the leader is killed, and nothing acknowledged is lo
 async function revive(node: number): Promise<void> {
   const witness = other(node);
   await ask(witness, 'CHAOS', 'revive', String(node));
-  await eventually('the revived node to catch up', 30_000, async () => {
+  await eventually('the revived node to catch up', async () => {
     const { nodes, commit } = await status(witness);
     const applied = nodes[node]?.raft?.applied ?? 0;
     return (nodes[node]?.state === 'up' && applied >= commit && commit > 0) || undefined;
@@ -107,7 +104,7 @@ faults(
     const writes = Array.from({ length: 5 }, (_, i) => minority.execute(['SET', 'register', `lost${i}`]));
     await leaderSeenBy(witness, leader);
     assert.is(
-      await eventually('a write on the other side', 30_000, () =>
+      await eventually('a write on the other side', () =>
         ask(witness, 'SET', 'register', 'after').catch(() => undefined),
       ),
       'OK',
@@ -118,7 +115,7 @@ faults(
       assert.is.not(write.kind, 'ok', 'a minority leader acknowledged a write');
     minority.close();
     await ask(witness, 'CHAOS', 'heal');
-    await eventually('one history everywhere', 30_000, async () => {
+    await eventually('one history everywhere', async () => {
       const { nodes } = await status(witness);
       return haveEqualStates(nodes) ? true : undefined;
     });

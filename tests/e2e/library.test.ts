@@ -6,6 +6,7 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { shippedFile } from '../../src/base/config/load-config.js';
 import { startCluster } from '../../src/index.js';
+import { HANG_MS } from '../helpers/hang-limit.js';
 import { eventually } from '../helpers/serve.js';
 
 const test = suite('library');
@@ -29,7 +30,7 @@ function runExample(name: string, ...options: readonly string[]): string {
   try {
     const { status, stdout, stderr } = spawnSync(process.execPath, [...options, path], {
       encoding: 'utf8',
-      timeout: 100_000,
+      timeout: HANG_MS,
       env: { ...process.env, NODE_TEST_CONTEXT: undefined, FORCE_COLOR: '0' },
     });
     assert.is(status, 0, stdout + stderr);
@@ -91,7 +92,7 @@ test('three nodes start and stop; every thread is gone then', async () => {
   const stoppedAt = performance.now();
   assert.is(await cluster.ended, null);
   // The event loop removes a closed port only in a later turn.
-  await eventually('no port or thread to be left', 30_000, async () => {
+  await eventually('no port or thread to be left', async () => {
     const left = process.getActiveResourcesInfo().filter(kind => kind === 'MessagePort' || kind === 'Worker');
     return left.length === 0 ? true : undefined;
   });

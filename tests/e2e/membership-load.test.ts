@@ -5,6 +5,7 @@ import { type ClientReply, ClusterClient, plain } from '../../src/base/client/in
 import { checkLinearizable, type Operation } from '../../src/harness/check.js';
 import { type Cluster, startCluster } from '../../src/index.js';
 import { getSurely } from '../cluster/cluster-helpers.js';
+import { PATIENTLY } from '../helpers/hang-limit.js';
 import { eventually } from '../helpers/serve.js';
 
 const DROP = 0.1;
@@ -62,7 +63,7 @@ const outputOf = (reply: ClientReply): string | number | null => {
 
 /** Retries a change until it has taken effect, because faults can prevent it. */
 async function until(what: string, change: () => Promise<void>, done: () => Promise<boolean>): Promise<void> {
-  await eventually(what, 30_000, async () => {
+  await eventually(what, async () => {
     if (await done()) return true;
     await change().catch(() => undefined);
     return (await done()) || undefined;
@@ -86,7 +87,7 @@ async function changeMembers(cluster: Cluster): Promise<void> {
     () => cluster.transferLeadership(4),
     async () => (await cluster.status()).leader === 4,
   );
-  const leader = await cluster.waitForLeader();
+  const leader = await cluster.waitForLeader(PATIENTLY);
   await until(
     'the leader to be gone',
     () => cluster.removeNode(leader),
@@ -102,7 +103,7 @@ membership(
   async () => {
     const cluster = await startCluster({ nodes: 3, seed: 7 });
     try {
-      await cluster.waitForLeader();
+      await cluster.waitForLeader(PATIENTLY);
       const { nodes } = await cluster.status();
       const addresses = nodes.map(({ host, port }) => ({ host, port }));
       await cluster.setLink(null, null, { drop: DROP });
@@ -116,7 +117,7 @@ membership(
         ).run(() => stopped),
       );
       try {
-        await eventually('acknowledged appends', 60_000, async () => {
+        await eventually('acknowledged appends', async () => {
           const appends = history.filter(({ op, ok }) => ok === true && op === 'append');
           return appends.length > 30 || undefined;
         });
@@ -126,7 +127,7 @@ membership(
         await Promise.all(clients);
       }
       await cluster.heal();
-      await cluster.waitForConverged({ timeoutMs: 20_000 });
+      await cluster.waitForConverged(PATIENTLY);
       for (let id = 0; id < CLIENTS; id += 1) {
         const callNs = nowNs();
         const value = await getSurely(cluster, `log${id}`);

@@ -41,7 +41,7 @@ onLinux('surplus clients are refused, and the nodes can still take snapshots and
       assert.match(await ask(operator, `chaos ${line}`), /^[^-]/);
     assert.equal(await ask(writer, 'incr n'), ':2\r\n');
     const lowered = /lowered max_clients from 10000 to 192/;
-    await eventually('the line in the log', 30_000, async () => lowered.exec(server.output()) ?? undefined);
+    await eventually('the line in the log', async () => lowered.exec(server.output()) ?? undefined);
     assert.doesNotMatch(server.output(), /EMFILE/);
   } finally {
     for (const socket of sockets) socket.destroy();

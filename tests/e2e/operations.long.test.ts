@@ -26,13 +26,13 @@ import type { ClusterStatus } from '../../src/contract/status/status.js';
 import { startCluster } from '../../src/index.js';
 import { systemdUnit, unitNameOf } from '../../src/ops/deploy/systemd-units.js';
 import { freePorts } from '../helpers/free-ports.js';
+import { HANG_MS } from '../helpers/hang-limit.js';
 import { eventually, hasProgram, RAFTKV, type Ran, workspace } from '../helpers/serve.js';
 
 const test = suite('the page about operations');
 const PORT = await freePorts(10);
 const METRICS_PORT = await freePorts(10);
 const HOSTS = [1, 2, 3];
-const PATIENT_MS = 60_000;
 const PAGE = readFileSync(new URL('../../../docs/operate/operations.md', import.meta.url), 'utf8');
 const HOSTS_PAGE = readFileSync(new URL('../../../docs/operate/change-hosts.md', import.meta.url), 'utf8');
 
@@ -128,7 +128,7 @@ async function onHost(host: number, commands: string): Promise<Ran> {
   // `repair` without `--yes` exits with 1 for a damaged node, so only the last command counts there.
   const child = spawn('bash', [host === SINGLE ? '-uc' : '-euc', meant(commands, host)], {
     env,
-    timeout: PATIENT_MS,
+    timeout: HANG_MS,
   });
   const said = { stdout: '', stderr: '' };
   for (const name of ['stdout', 'stderr'] as const) {
@@ -181,7 +181,7 @@ const everyLog = (): string =>
 async function ask(...command: readonly string[]): Promise<unknown> {
   const nodes = serversOf(1).map(host => ({ host, port: PORT }));
   try {
-    return await eventually(command.join(' '), PATIENT_MS, async () => {
+    return await eventually(command.join(' '), async () => {
       const client = new ClusterClient({ nodes, timeoutMs: 2_000, deadlineMs: 4_000 });
       const outcome = await client.execute(command).finally(() => client.close());
       return outcome.kind === 'ok' ? { answer: plain(outcome.reply) } : undefined;
@@ -192,7 +192,7 @@ async function ask(...command: readonly string[]): Promise<unknown> {
 }
 
 const allVote = (): Promise<true> =>
-  eventually('all nodes vote', PATIENT_MS, async () => {
+  eventually('all nodes vote', async () => {
     const { nodes, leader } = JSON.parse(String(await ask('RAFT', 'STATUS'))) as ClusterStatus;
     const raft = nodes.find(({ node }) => node === leader)?.raft;
     return raft?.voters.length === 3 && nodes.every(({ state }) => state === 'up' || state === 'removed')
@@ -224,7 +224,7 @@ test('an empty host does not join the cluster that it has left', async () => {
   mkdirSync(dataOf(3));
   writeFileSync(join(dataOf(3), 'start-empty'), former);
   await onHost(3, START);
-  await eventually('the refusal', PATIENT_MS, async () =>
+  await eventually('the refusal', async () =>
     readFileSync(logOf(3), 'utf8').includes('which this host has left', before.length) ? true : undefined,
   );
   assert.not(existsSync(join(dataOf(3), 'cluster.json')));
@@ -243,7 +243,7 @@ test('a host is replaced by an empty one', async () => {
 
 test('the commands for a full disk show the nodes and their files', async () => {
   // The status of the host that was just replaced reaches the first host a moment after that host can vote.
-  const deadline = performance.now() + PATIENT_MS;
+  const deadline = performance.now() + HANG_MS;
   let shown = '';
   do shown = await follow('Full disk');
   while (!shown.includes('3 of 3 up') && performance.now() < deadline);
@@ -258,7 +258,7 @@ withCurl('health and liveness', async () => {
 test('a host that is left goes on with its data, and old members are not let in', async () => {
   assert.is(await ask('SET', 'k', 'on all hosts'), 'OK');
   await allVote();
-  await eventually('the entry on every host', PATIENT_MS, async () => {
+  await eventually('the entry on every host', async () => {
     const { nodes } = JSON.parse(String(await ask('RAFT', 'STATUS'))) as ClusterStatus;
     return new Set(nodes.map(({ raft }) => raft?.applied)).size === 1 ? true : undefined;
   });
@@ -269,7 +269,7 @@ test('a host that is left goes on with its data, and old members are not let in'
   assert.is(await ask('SET', 'k', 'by the new cluster'), 'OK');
   // The first host returns with its old data.
   await onHost(1, START);
-  await eventually('the refusal', PATIENT_MS, async () =>
+  await eventually('the refusal', async () =>
     /belongs to cluster .*, not to/.test(everyLog()) ? true : undefined,
   );
   assert.is(await ask('GET', 'k'), 'by the new cluster');

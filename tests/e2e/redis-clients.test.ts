@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { freePorts } from '../helpers/free-ports.js';
+import { HANG_MS } from '../helpers/hang-limit.js';
 import {
   hasProgram,
   LASTING_LEADER,
@@ -31,7 +32,7 @@ program.after(async () => {
 });
 
 const redisCli = (port: number, ...args: string[]): string =>
-  spawnSync('redis-cli', ['-p', String(port), ...args], { encoding: 'utf8', timeout: 30_000 }).stdout.trim();
+  spawnSync('redis-cli', ['-p', String(port), ...args], { encoding: 'utf8', timeout: HANG_MS }).stdout.trim();
 
 if (hasProgram('redis-cli') && hasProgram('redis-benchmark')) {
   program('what redis-cli writes at one node it reads at another', () => {
@@ -43,7 +44,7 @@ if (hasProgram('redis-cli') && hasProgram('redis-benchmark')) {
     const args = ['-p', String(PORT), '-t', 'set,get', '-n', '4000', '-c', '50', '-P', '8', '-q'];
     const { status, stdout, stderr } = spawnSync('redis-benchmark', args, {
       encoding: 'utf8',
-      timeout: 60_000,
+      timeout: HANG_MS,
     });
     assert.is(status, 0);
     assert.match(stdout, /SET: [\d.]+ requests per second/);

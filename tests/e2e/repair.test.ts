@@ -9,6 +9,7 @@ import { type Cluster, startCluster } from '../../src/index.js';
 import { getSurely, putSurely } from '../cluster/cluster-helpers.js';
 import { haveEqualStates } from '../equal-states.js';
 import { freePorts } from '../helpers/free-ports.js';
+import { HANG_MS } from '../helpers/hang-limit.js';
 import { raftkv, workspace } from '../helpers/serve.js';
 
 const PORT = await freePorts(10);
@@ -68,7 +69,7 @@ repairs('a damaged node is explained, and is rebuilt from its peers when asked',
   await withCluster(async cluster => {
     await cluster.waitFor(
       ({ nodes, leader }) => haveEqualStates(nodes) && nodes[leader ?? 0]?.raft?.voters.length === NODES,
-      { what: 'the rebuilt node to hold everything', timeoutMs: 20_000 },
+      { what: 'the rebuilt node to hold everything', timeoutMs: HANG_MS },
     );
     assert.match(raftkv('repair', data, '1', '--yes').stderr, /in use by process/);
     assert.is(await getSurely(cluster, 'key19', 1), 'value19');

@@ -66,7 +66,7 @@ function connectTo(node: number): Redis {
 }
 
 async function leader(): Promise<number> {
-  return eventually('a leader', 30_000, async () => {
+  return eventually('a leader', async () => {
     const seen = await Promise.all([0, 1, 2].map(node => leaderSeenBy(node)));
     const [first = null] = seen.filter(each => each !== null);
     return first ?? undefined;
@@ -102,9 +102,7 @@ async function whileLeaderDies(
   // Their node may be killed in the next test.
   for (const client of clients.splice(0)) if (client !== admin) client.disconnect();
   await admin.call('CHAOS', 'revive', String(killed));
-  await eventually('the killed node', 30_000, async () =>
-    (await leaderSeenBy(killed)) === null ? undefined : true,
-  );
+  await eventually('the killed node', async () => ((await leaderSeenBy(killed)) === null ? undefined : true));
   admin.disconnect();
 }
 
@@ -127,7 +125,7 @@ async function contend(
         const release = await acquire();
         most = Math.max(most, ++holders);
         taken++;
-        await eventually(`${places} holders`, 30_000, async () => most >= places || undefined);
+        await eventually(`${places} holders`, async () => most >= places || undefined);
         await delay(5);
         holders--;
         await release();
@@ -209,9 +207,7 @@ const isPythonThere = spawnSync(PYTHON, ['-c', 'import redis']).status === 0;
     assert.equal(JSON.parse(stdout), { most: 1, taken: 20, failures: [] });
   };
   await whileLeaderDies(work, admin =>
-    eventually('a lock', 30_000, async () =>
-      (await admin.exists('python-has-begun')) === 1 ? true : undefined,
-    ),
+    eventually('a lock', async () => ((await admin.exists('python-has-begun')) === 1 ? true : undefined)),
   );
 });
 
@@ -265,7 +261,7 @@ programs('node-resque: each job is done once while the connections of its worker
     await worker.connect();
     await worker.start();
     for (let i = 0; i < 12; i++) await queue.enqueue('jobs', 'note', [i]);
-    await eventually('all jobs', 30_000, async () => (done.length >= 12 ? true : undefined));
+    await eventually('all jobs', async () => (done.length >= 12 ? true : undefined));
     await worker.end();
     assert.equal(
       done.toSorted((a, b) => a - b),

@@ -16,7 +16,6 @@ import { eventually } from '../helpers/serve.js';
 
 const SESSIONS = 10;
 const VISITS = 100;
-const WITHIN_MS = 30_000;
 const PREFIX = 'spring:session:sessions:';
 
 const test = suite('session store');
@@ -45,7 +44,7 @@ test('Spring Session, its commands: start-up by CONFIG, and expiry events arrive
       await writer.append(id, '');
       await writer.pexpire(id, 100 + 100 * number);
     }
-    await eventually('all expired sessions', WITHIN_MS, async () =>
+    await eventually('all expired sessions', async () =>
       ids.every(id => expired.has(id)) ? true : undefined,
     );
     assert.is(await writer.exists(...ids), 0);

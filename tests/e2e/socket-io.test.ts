@@ -60,7 +60,7 @@ async function talk(adapterAt: (node: number) => Promise<NonNullable<Adapter>>):
     const stations = [await openStation(await adapterAt(one)), await openStation(await adapterAt(other))];
     const [first, second] = stations;
     assert.ok(first && second);
-    await eventually('the servers know of each other', 30_000, async () => {
+    await eventually('the servers know of each other', async () => {
       const sockets = await first.server.fetchSockets().catch(() => []);
       return sockets.length === 2 ? true : undefined;
     });
@@ -69,7 +69,7 @@ async function talk(adapterAt: (node: number) => Promise<NonNullable<Adapter>>):
       await delay(20);
     }
     const all = Array.from({ length: MESSAGES }, (_, number) => number);
-    await eventually('everybody heard everything', 30_000, async () =>
+    await eventually('everybody heard everything', async () =>
       stations.every(({ heard }) => heard.length >= MESSAGES) ? true : undefined,
     );
     for (const { heard } of stations)

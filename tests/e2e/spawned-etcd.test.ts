@@ -14,6 +14,7 @@ import type { Cluster } from '../../src/cluster/library/cluster.js';
 import type { ClusterStatus } from '../../src/contract/status/status.js';
 import { getSurely } from '../cluster/cluster-helpers.js';
 import { freePorts } from '../helpers/free-ports.js';
+import { HANG_MS, PATIENTLY } from '../helpers/hang-limit.js';
 import { eventually, hasProgram, RAFTKV, startServer, workspace } from '../helpers/serve.js';
 
 const test = suite('spawned etcd');
@@ -21,7 +22,6 @@ const check = hasProgram('etcd') ? test : test.skip;
 const MEMBERS = 3;
 const PORT = await freePorts(10);
 const ETCD_PORT = await freePorts(10);
-const PATIENT = { timeoutMs: 30_000 };
 /** Long timeouts, because elections on a busy machine take several rounds. */
 const CONFIG = {
   servers: ['127.0.0.1'],
@@ -45,18 +45,18 @@ const isWhole = ({ leader, nodes }: ClusterStatus): boolean =>
   leader !== null && nodes.every(({ state, raft }) => state === 'up' && raft?.leader === leader);
 
 const healthy = (): Promise<ClusterStatus> =>
-  cluster.waitFor(isWhole, { ...PATIENT, what: 'all to follow a leader' });
+  cluster.waitFor(isWhole, { ...PATIENTLY, what: 'all to follow a leader' });
 
 const anotherLeader = async (old: number): Promise<number> => {
   const isAnother = ({ leader }: ClusterStatus): boolean => leader !== null && leader !== old;
-  const { leader } = await cluster.waitFor(isAnother, { ...PATIENT, what: 'another leader' });
+  const { leader } = await cluster.waitFor(isAnother, { ...PATIENTLY, what: 'another leader' });
   return leader ?? -1;
 };
 
 /** Returns what a client reads at the gateway of a member. */
 async function ask({ nodes }: ClusterStatus, node: number, ...command: readonly string[]): Promise<string> {
   const { host = '', port = 0 } = nodes[node] ?? {};
-  const client = await connect({ host, port, timeoutMs: 20_000 });
+  const client = await connect({ host, port, timeoutMs: HANG_MS });
   try {
     const outcome = await client.execute(command);
     return outcome.kind === 'ok' ? String(plain(outcome.reply)) : outcome.error.message;
@@ -67,7 +67,7 @@ async function ask({ nodes }: ClusterStatus, node: number, ...command: readonly 
 
 /** Retries until the member returns the expected reply. The member may not know its new leader yet, or may be behind. */
 const untilAnswered = (node: number, command: readonly string[], answer: string): Promise<true> =>
-  eventually(`${command.join(' ')} at ${node} to answer ${answer}`, 30_000, async () => {
+  eventually(`${command.join(' ')} at ${node} to answer ${answer}`, async () => {
     const { ok, text } = await cluster.command(command, node);
     return ok && text === answer ? true : undefined;
   });
@@ -114,7 +114,7 @@ check(
     // A verdict needs enough acknowledged calls, and the clients may still wait at the old leader.
     const commitOf = ({ nodes }: ClusterStatus): number => nodes[leader]?.raft?.commit ?? 0;
     const enough = commitOf(await cluster.status()) + 100;
-    await cluster.waitFor(status => commitOf(status) > enough, { ...PATIENT, what: 'more writes' });
+    await cluster.waitFor(status => commitOf(status) > enough, { ...PATIENTLY, what: 'more writes' });
     await run('workload stop');
     assert.match(await run('expect linearizable'), /calls on \d+ keys? are linearizable/);
     await run('expect no acknowledged write lost');
@@ -149,7 +149,7 @@ check('single messages are lost, doubled, delayed and reordered, and every write
     links.reduce((sum, { counters }) => sum + counters[name], 0);
   let acknowledged = 0;
   let unknown = 0;
-  await eventually('faults of every kind, and 30 writes', 60_000, async () => {
+  await eventually('faults of every kind, and 30 writes', async () => {
     const { ok, unknown: isUnknown } = await cluster.command(['INCR', 'counter']);
     if (ok) acknowledged++;
     else if (isUnknown) unknown++;
@@ -183,16 +183,14 @@ check('when the program is killed, its etcd ends and what it wrote is removed', 
   const space = workspace(1, PORT);
   const server = await startServer([space.config, '--engine', 'etcd', '--spawn', '1']);
   try {
-    const client = await connect({ host: '127.0.0.1', port: PORT, timeoutMs: 20_000 });
+    const client = await connect({ host: '127.0.0.1', port: PORT, timeoutMs: HANG_MS });
     const { events } = JSON.parse(String(plain(await client.command(['RAFT', 'STATUS'])))) as ClusterStatus;
     client.close();
     const directory = /1 members in (\S+)/.exec(events[0]?.text ?? '')?.[1] ?? '';
     assert.ok(existsSync(directory), events[0]?.text);
     await server.end('SIGKILL');
     // The directory is removed last, after the members have ended.
-    await eventually('the members to be gone', 30_000, async () =>
-      existsSync(directory) ? undefined : true,
-    );
+    await eventually('the members to be gone', async () => (existsSync(directory) ? undefined : true));
   } finally {
     await server.end('SIGKILL');
     space.remove();
@@ -210,7 +208,7 @@ check(
     const [first, ...others] = hosts;
     const [one, rest] = [new Etcd3({ hosts: `${first}` }), new Etcd3({ hosts: others })];
     const raftkv = (...args: readonly string[]) =>
-      spawnSync(process.execPath, [RAFTKV, ...args], { encoding: 'utf8', timeout: 110_000 });
+      spawnSync(process.execPath, [RAFTKV, ...args], { encoding: 'utf8', timeout: HANG_MS });
     const chaos = (...command: readonly string[]): void => {
       const { status, stderr } = raftkv('chaos', space.config, ...command);
       assert.is(status, 0, stderr);
@@ -220,7 +218,7 @@ check(
       assert.equal(members.flatMap(({ clientURLs }) => clientURLs).toSorted(), hosts);
       await one.put('registry/a').value('1');
       chaos('kill', '0');
-      const value = await eventually('the others to answer', 30_000, () =>
+      const value = await eventually('the others to answer', () =>
         rest
           .get('registry/a')
           .string()
@@ -228,7 +226,7 @@ check(
       );
       assert.is(value, '1');
       chaos('revive', '0');
-      await eventually('member 0 to answer at its port', 30_000, () =>
+      await eventually('member 0 to answer at its port', () =>
         one
           .get('registry/a')
           .string()
@@ -250,7 +248,7 @@ test('without the program etcd there is one clear line', () => {
   const { status, stderr } = spawnSync(
     process.execPath,
     [RAFTKV, 'serve', '--engine', 'etcd', '--spawn', '3', '--port', 'auto'],
-    { encoding: 'utf8', timeout: 110_000, env: { PATH: '/nowhere' } },
+    { encoding: 'utf8', timeout: HANG_MS, env: { PATH: '/nowhere' } },
   );
   assert.is(status, 1);
   assert.match(stderr, /^raftkv: there is no program etcd on this machine: install it .*etcd-server.*\n$/);

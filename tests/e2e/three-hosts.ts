@@ -7,7 +7,6 @@ import { eventually, type Server, startServer, type Workspace, workspace } from 
 import { keptAsideIn, readImage, writeImage } from './disk-images.js';
 
 export const ALL = [0, 1, 2] as const;
-const WITHIN_MS = 45_000;
 const addressOf = (host: number): string => `127.0.0.${host + 1}`;
 
 export class ThreeHosts {
@@ -45,7 +44,7 @@ export class ThreeHosts {
   }
 
   async until(what: string, isDone: () => boolean | Promise<boolean>): Promise<void> {
-    await eventually(what, WITHIN_MS, async () => (await isDone()) || undefined).catch((error: Error) => {
+    await eventually(what, async () => (await isDone()) || undefined).catch((error: Error) => {
       throw new Error([error.message, ...ALL.map(host => `host ${host}: ${this.said(host)}`)].join('\n'));
     });
   }

@@ -15,6 +15,7 @@ import { loadConfig } from '../../src/base/config/load-config.js';
 import type { ClusterStatus } from '../../src/contract/status/status.js';
 import { NEWEST_LEVEL, WAITERS_LEVEL } from '../../src/store/kv/level.js';
 import { freePorts } from '../helpers/free-ports.js';
+import { HANG_MS } from '../helpers/hang-limit.js';
 import { releasedBuild } from '../helpers/released-build.js';
 import { releasesToTry } from '../helpers/releases.js';
 import { eventually, PATIENT_REQUESTS, type Server, startServer, workspace } from '../helpers/serve.js';
@@ -40,8 +41,8 @@ async function actOnEachOther(config: string): Promise<void> {
   ] as const) {
     const client = new ClusterClient({
       nodes: endpoints.filter((_, node) => node === asked),
-      timeoutMs: 20_000,
-      deadlineMs: 30_000,
+      timeoutMs: HANG_MS,
+      deadlineMs: HANG_MS,
     });
     const ask = async (line: string): Promise<string> => {
       const outcome = await client.execute(line.split(' '));
@@ -75,7 +76,7 @@ const WAITS = [
 
 /** Blocks clients at two nodes before the level rises. Returns a function that checks that the state machine serves them afterwards. */
 async function blockClients(nodes: readonly NodeAddress[]): Promise<() => Promise<void>> {
-  const open = (at: number) => connect({ ...(nodes[at % 2] as NodeAddress), timeoutMs: 120_000 });
+  const open = (at: number) => connect({ ...(nodes[at % 2] as NodeAddress), timeoutMs: HANG_MS });
   const producer = await open(0);
   const observers = [producer, await open(1)];
   const areBlocked = async (): Promise<true | undefined> => {
@@ -87,10 +88,10 @@ async function blockClients(nodes: readonly NodeAddress[]): Promise<() => Promis
   await producer.command(['XGROUP', 'CREATE', 'feed', 'g', '$', 'MKSTREAM']);
   const clients = await Promise.all(WAITS.map((_, at) => open(at)));
   const outcomes = clients.map((client, at) => client.execute(WAITS[at]?.[0].split(' ') ?? []));
-  await eventually('the clients wait', 30_000, areBlocked);
+  await eventually('the clients wait', areBlocked);
   return async () => {
     try {
-      await eventually('the clients wait in the log', 30_000, areBlocked);
+      await eventually('the clients wait in the log', areBlocked);
       const lines = WAITS.flatMap(([, serving]) => serving.split('; '));
       producer.cork();
       await Promise.all(lines.map(line => producer.command(line.split(' '))));
@@ -126,12 +127,12 @@ async function subscribeAt(
   return async () => {
     let sent = 0;
     for (const publisher of nodes.map(open)) {
-      await eventually('PUBLISH counts all subscribers', 30_000, async () =>
+      await eventually('PUBLISH counts all subscribers', async () =>
         (await publisher.publish(channel, String(sent++))) === nodes.length ? true : undefined,
       );
     }
     const expected = Array.from({ length: sent }, (_, number) => nodes.map(() => String(number))).flat();
-    await eventually('all messages', 30_000, async () => heard.length >= expected.length || undefined);
+    await eventually('all messages', async () => heard.length >= expected.length || undefined);
     assert.equal(heard.sort(), expected.sort());
   };
 }
@@ -153,8 +154,8 @@ for (const { commit, level: before } of releasesToTry(1)) {
       });
     const client = new ClusterClient({
       nodes: endpointsOf(loadConfig({ path: config }).config),
-      timeoutMs: 30_000,
-      deadlineMs: 30_000,
+      timeoutMs: HANG_MS,
+      deadlineMs: HANG_MS,
     });
     const ask = async (...words: readonly string[]): Promise<unknown> => {
       const outcome = await client.execute(words);
@@ -197,7 +198,7 @@ for (const { commit, level: before } of releasesToTry(1)) {
           new RegExp(`^ERR '\\w+' needs level ${before + 1} and this cluster is at level ${before} `),
         );
       }
-      await eventually('all have risen', 30_000, async () => {
+      await eventually('all have risen', async () => {
         const { level, nodes } = await status();
         return level === NEWEST_LEVEL && nodes.every(({ raft }) => raft?.level === level) ? true : undefined;
       });

@@ -7,6 +7,7 @@ import * as assert from 'uvu/assert';
 import { verdictLine } from '../../src/harness/summary.js';
 import { TestRun } from '../../src/harness/test-run.js';
 import { startCluster } from '../../src/index.js';
+import { HANG_MS } from '../helpers/hang-limit.js';
 import { underTest } from './under-test.js';
 
 test('a check that ends early is UNDECIDED', async () => {
@@ -17,7 +18,7 @@ test('a check that ends early is UNDECIDED', async () => {
       clients: 4,
       seed: 1,
       historyPath: join(folder, 'history.jsonl'),
-      timeoutMs: 30_000,
+      timeoutMs: HANG_MS,
       distribution: 'uniform',
       valueBytes: 16,
       faultIntervalMs: 500,

@@ -7,6 +7,7 @@
  */
 import { existsSync } from 'node:fs';
 import { type Browser, chromium } from 'playwright-core';
+import { HANG_MS } from './hang-limit.js';
 
 const PROGRAMS = ['chromium-headless-shell', 'chromium', 'chromium-browser', 'google-chrome'];
 const executablePath = [process.env.CHROMIUM_PATH ?? '', ...PROGRAMS.map(name => `/usr/bin/${name}`)].find(
@@ -20,8 +21,6 @@ const QUIET = [
   '--disable-component-update',
   '--disable-sync',
 ];
-/** Timeout for a busy machine. */
-const START_WITHIN_MS = 90_000;
 
 /** Returns whether a browser is installed, and prints a message if not. */
 export function hasBrowser(): boolean {
@@ -31,5 +30,5 @@ export function hasBrowser(): boolean {
 
 export function openBrowser(): Promise<Browser> {
   if (executablePath === undefined) throw new Error('there is no browser');
-  return chromium.launch({ executablePath, args: QUIET, timeout: START_WITHIN_MS });
+  return chromium.launch({ executablePath, args: QUIET, timeout: HANG_MS });
 }

@@ -11,6 +11,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { ClusterClient, plain } from '../../src/base/client/index.js';
 import { Random } from '../../src/base/random.js';
 import type { Operation } from '../../src/harness/history/history.js';
+import { HANG_MS } from './hang-limit.js';
 import { eventually, RAFTKV, type Workspace } from './serve.js';
 
 const LANES = 6;
@@ -18,7 +19,6 @@ const KEYS_PER_ROUND = 3;
 /** Number of earlier rounds whose keys are read again after each start, in addition to the previous round. */
 const OLD_ROUNDS_READ = 3;
 const REQUEST_TIMEOUT_MS = 2_000;
-const START_LIMIT_MS = 60_000;
 const KILL_WITHIN_MS = 600;
 /** Number of acknowledged operations before a kill that is not early, however slow the machine is. */
 const ACKNOWLEDGED_MIN = 15;
@@ -90,7 +90,7 @@ class CrashRun {
       ...Array.from({ length: LANES }, () => this.#load(client, keysOf(round), () => isOver)),
     ];
     if (!isEarly) {
-      await eventually('acknowledged operations', START_LIMIT_MS, async () => {
+      await eventually('acknowledged operations', async () => {
         const done = this.history.slice(before).filter(({ ok }) => ok === true);
         return done.length >= ACKNOWLEDGED_MIN ? true : undefined;
       });
@@ -107,11 +107,11 @@ class CrashRun {
   async readEverything(rounds: number): Promise<void> {
     const child = this.#start();
     const exited = new Promise(resolve => child.once('exit', resolve));
-    const client = this.#client(START_LIMIT_MS);
+    const client = this.#client(HANG_MS);
     try {
       for (let round = 0; round < rounds; round += 1) {
         for (const key of keysOf(round)) {
-          await eventually(`a read of ${key}`, START_LIMIT_MS, async () =>
+          await eventually(`a read of ${key}`, async () =>
             (await this.#operate(client, this.#nextClient(), 'get', key)) === 'ok' ? true : undefined,
           );
         }

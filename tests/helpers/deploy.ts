@@ -4,10 +4,9 @@
  * @module
  */
 import { execFile } from 'node:child_process';
+import { HANG_MS } from './hang-limit.js';
 import { RAFTKV, type Ran } from './serve.js';
 import type { SshServer } from './servers/ssh-server.js';
-
-const LIMIT_MS = 280_000;
 
 /** Waits for the end of the command. If an option is given twice, the last one applies. */
 export function deployOver(ssh: SshServer, config: string, ...args: readonly string[]): Promise<Ran> {
@@ -17,7 +16,7 @@ export function deployOver(ssh: SshServer, config: string, ...args: readonly str
   const own = [...access, '--known-hosts', ssh.knownHosts, '--node', process.execPath, ...quick];
   const line = [RAFTKV, 'deploy', config, ...own, ...args];
   return new Promise(resolve => {
-    const child = execFile(process.execPath, line, { timeout: LIMIT_MS }, (_, stdout, stderr) =>
+    const child = execFile(process.execPath, line, { timeout: HANG_MS }, (_, stdout, stderr) =>
       resolve({ code: child.exitCode, stdout, stderr }),
     );
   });

@@ -16,10 +16,10 @@ import {
 } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { shippedFile } from '../../src/base/config/load-config.js';
+import { HANG_MS } from './hang-limit.js';
 import { isLong } from './long-form.js';
 
 const PROGRAMS = shippedFile('tests/runners/node_modules');
-const TIME_LIMIT_MS = 280_000;
 
 export interface ProgramEnd {
   /** Null if the program did not end by itself. */
@@ -112,7 +112,7 @@ function runProgram(program: string, args: readonly string[], cwd: string, optio
   const { status, stdout, stderr } = spawnSync(program, args, {
     cwd,
     encoding: 'utf8',
-    timeout: TIME_LIMIT_MS,
+    timeout: HANG_MS,
     env: { ...process.env, NODE_TEST_CONTEXT: undefined, NODE_OPTIONS: options, FORCE_COLOR: '0', CI: '1' },
   });
   return { status, text: stdout + stderr };

@@ -45,7 +45,7 @@ export async function assertNoJobLost(
     const ends = Array.from({ length: WORKERS }, (_, at) =>
       work(connect(nodes[at % nodes.length])).catch((error: Error) => error.name),
     );
-    await eventually('the first jobs', 30_000, async () => (received > WORKERS ? true : undefined));
+    await eventually('the first jobs', async () => (received > WORKERS ? true : undefined));
     const running = await stop();
     assert.not.ok((await Promise.all(ends)).includes('ReplyError'));
     assert.is(received + (await connect(running).llen('jobs')), JOBS);

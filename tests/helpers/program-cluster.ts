@@ -22,7 +22,6 @@ const PASSWORD = 'password-of-the-programs';
 const ADMIN = { username: 'admin', password: 'password-of-the-admin' };
 /** After this time a program has started its work. */
 const WORKING_MS = 400;
-const ELECTION_WITHIN_MS = 30_000;
 
 export class ProgramCluster {
   readonly #port: number;
@@ -77,7 +76,7 @@ export class ProgramCluster {
   }
 
   leader(): Promise<number> {
-    return eventually('a leader', ELECTION_WITHIN_MS, async () => {
+    return eventually('a leader', async () => {
       const seen = await Promise.all([0, 1, 2].map(node => this.#leaderSeenBy(node)));
       return seen.find(each => each !== null) ?? undefined;
     });
@@ -100,7 +99,7 @@ export class ProgramCluster {
     await this.leader();
     await admin.call('CHAOS', 'revive', String(killed));
     await working;
-    await eventually('the killed node', ELECTION_WITHIN_MS, async () =>
+    await eventually('the killed node', async () =>
       (await this.#leaderSeenBy(killed)) === null ? undefined : true,
     );
   }

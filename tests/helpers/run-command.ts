@@ -5,8 +5,10 @@
  */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
+import { HANG_MS } from './hang-limit.js';
 
-const LIMIT_MS = 400_000;
+/** A command may install and build the whole project. */
+const LIMIT_MS = 2 * HANG_MS;
 /** The runner kills a file that prints nothing for too long. */
 const PROGRESS_EVERY_MS = 20_000;
 

@@ -8,10 +8,10 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { HANG_MS } from './hang-limit.js';
 
 export const RAFTKV = fileURLToPath(new URL('../../src/cli/main.js', import.meta.url));
 
-const READY_WITHIN_MS = 60_000;
 /** Maximum lifetime of a test server, whatever happens to the test. */
 const LIFETIME_MS = 600_000;
 
@@ -104,8 +104,8 @@ export function startServer(args: readonly string[], options: StartOptions = {})
   return new Promise((resolve, reject) => {
     const timer = setTimeout(() => {
       child.kill('SIGKILL');
-      reject(new Error(`not ready within ${READY_WITHIN_MS} ms:\n${output}`));
-    }, READY_WITHIN_MS);
+      reject(new Error(`not ready within ${HANG_MS} ms:\n${output}`));
+    }, HANG_MS);
     const look = (chunk: Buffer): void => {
       output += chunk.toString();
       if (/^ready/m.test(output)) {
@@ -133,7 +133,7 @@ export interface Ran {
 export function raftkv(...args: readonly string[]): Ran {
   const { status, stdout, stderr } = spawnSync(process.execPath, [RAFTKV, ...args], {
     encoding: 'utf8',
-    timeout: 280_000,
+    timeout: HANG_MS,
   });
   return { code: status, stdout, stderr };
 }
@@ -146,16 +146,12 @@ export function hasProgram(name: string): boolean {
 }
 
 /** Retries until `probe` returns a value other than undefined. Tests use this instead of fixed delays. */
-export async function eventually<T>(
-  what: string,
-  withinMs: number,
-  probe: () => Promise<T | undefined>,
-): Promise<T> {
-  const deadline = performance.now() + withinMs;
+export async function eventually<T>(what: string, probe: () => Promise<T | undefined>): Promise<T> {
+  const deadline = performance.now() + HANG_MS;
   for (;;) {
     const found = await probe();
     if (found !== undefined) return found;
-    if (performance.now() > deadline) throw new Error(`${what}: not within ${withinMs} ms`);
+    if (performance.now() > deadline) throw new Error(`${what}: not within ${HANG_MS} ms`);
     await new Promise(resolve => setTimeout(resolve, 20));
   }
 }

@@ -4,14 +4,13 @@
  * @module
  */
 import { spawnSync } from 'node:child_process';
+import { HANG_MS } from './hang-limit.js';
 import { RAFTKV, type Ran } from './serve.js';
-
-const LIMIT_MS = 280_000;
 
 export function tryOut(...args: readonly string[]): Ran {
   const { status, stdout, stderr } = spawnSync(process.execPath, [RAFTKV, 'try', ...args], {
     encoding: 'utf8',
-    timeout: LIMIT_MS,
+    timeout: HANG_MS,
   });
   return { code: status, stdout, stderr };
 }

@@ -19,7 +19,6 @@ const JOBS = 20_000;
 const WORKERS = 18;
 /** The workers pause after each job, so that the list stays full. */
 const WORK_MS = 30;
-const RETURN_WITHIN_MS = 20_000;
 
 const { values } = parseArgs({
   options: { stops: { type: 'string', default: '50' }, port: { type: 'string', default: '21720' } },
@@ -83,14 +82,14 @@ async function stopOnce(stop: number): Promise<boolean> {
   producer.disconnect();
   const received: string[] = [];
   const workers = Array.from({ length: WORKERS }, (_, worker) => work(worker, received));
-  await eventually('the first jobs', 60_000, async () => (received.length > 2 * WORKERS ? true : undefined));
+  await eventually('the first jobs', async () => (received.length > 2 * WORKERS ? true : undefined));
   const codes = await stopHosts(order);
   await Promise.all(workers);
   const stored = servers.map(server => /unresolved pops \((\d+)\)/.exec(server.output())?.[1] ?? 0);
   await startHosts();
   const reader = connect();
   const isComplete = async () => (received.length + (await reader.llen('jobs')) >= JOBS ? true : undefined);
-  await eventually('all jobs', RETURN_WITHIN_MS, isComplete).catch(() => {});
+  await eventually('all jobs', isComplete).catch(() => {});
   // A write at each host follows that host's return, so a doubled job would be in the list by now.
   for (const client of HOSTS.map(connect)) await client.incr('starts').finally(() => client.disconnect());
   const all = [...received, ...(await reader.lrange('jobs', 0, -1))];

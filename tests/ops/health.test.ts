@@ -13,10 +13,10 @@ import { loadBackup } from '../../src/ops/backup/load-backup.js';
 import { type MetricsServer, startMetricsServer } from '../../src/ops/metrics/metrics-server.js';
 import { StateMachine } from '../../src/store/kv/state-machine.js';
 import { segmentName } from '../../src/store/storage/segment-header.js';
+import { HANG_MS, PATIENTLY } from '../helpers/hang-limit.js';
 import { eventually, RAFTKV } from '../helpers/serve.js';
 
 const test = suite('health');
-const PATIENT_MS = 60_000;
 let folder: string;
 let cluster: Cluster;
 let metrics: MetricsServer;
@@ -48,7 +48,7 @@ const get = (path: string): Promise<Response> => fetch(`http://127.0.0.1:${metri
 
 /** Repeats a command until its reply or error matches. */
 const until = (node: number, words: readonly string[], wanted: RegExp): Promise<string> =>
-  eventually(`${words.join(' ')}: ${wanted}`, PATIENT_MS, async () => {
+  eventually(`${words.join(' ')}: ${wanted}`, async () => {
     const client = await connect({ host: '127.0.0.1', port: await portOf(node), timeoutMs: 10_000 });
     const outcome = await client.execute(words).finally(() => client.close());
     const text = outcome.kind === 'ok' ? String(plain(outcome.reply)) : outcome.error.message;
@@ -58,12 +58,12 @@ const until = (node: number, words: readonly string[], wanted: RegExp): Promise<
 async function isShownEverywhere(node: number, state: string, httpStatus: number): Promise<void> {
   const status = await cluster.waitFor(
     ({ nodes, leader }) => leader !== null && nodes[node]?.health?.state === state,
-    { timeoutMs: PATIENT_MS },
+    { timeoutMs: HANG_MS },
   );
   const line = `node ${node}: health ${state}`;
   assert.match(statusText(status), line);
-  await eventually('the log', PATIENT_MS, async () => log.find(text => text.startsWith(line)));
-  const health = await eventually('/health', PATIENT_MS, async () => {
+  await eventually('the log', async () => log.find(text => text.startsWith(line)));
+  const health = await eventually('/health', async () => {
     const response = await get('/health');
     const text = await response.text();
     return response.status === httpStatus ? text : undefined;
@@ -88,7 +88,7 @@ async function backedUp(node: number): Promise<unknown> {
 
 test('a follower with a full disk says so, and its reads and backups have the writes that it lacks', async () => {
   await start(3);
-  const leader = await cluster.waitForLeader();
+  const leader = await cluster.waitForLeader(PATIENTLY);
   const full = (leader + 1) % 3;
   await until(full, ['SET', 'k', 'old'], /OK/);
   await until(leader, ['CHAOS', `disk ${full} full`], /./);
@@ -99,7 +99,7 @@ test('a follower with a full disk says so, and its reads and backups have the wr
   assert.is(await backedUp(full), 'new');
   await until(leader, ['CHAOS', `disk ${full} ok`], /./);
   await until(full, ['SET', 'k', 'again'], /OK/);
-  await eventually('the log', PATIENT_MS, async () => log.find(text => text === `node ${full}: health ok`));
+  await eventually('the log', async () => log.find(text => text === `node ${full}: health ok`));
 });
 
 test('a cluster whose disk is full is not healthy, and is backed up from memory', async () => {
@@ -147,7 +147,7 @@ test('a node whose directory is gone rejects writes until it is back, and can be
   await cluster.revive(0).catch(() => undefined);
   await cluster.waitFor(
     ({ nodes }) => nodes[0]?.health?.cause.includes('files of this node are gone') === true,
-    { timeoutMs: PATIENT_MS },
+    { timeoutMs: HANG_MS },
   );
 });
 

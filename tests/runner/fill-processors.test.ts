@@ -27,11 +27,11 @@ test('while the processors are idle, more jobs start, up to a limit', async () =
   let isOver = false;
   const job = async (): Promise<void> => {
     running++;
-    await eventually('the end', 60_000, async () => isOver || undefined);
+    await eventually('the end', async () => isOver || undefined);
     running--;
   };
   const filled = fillProcessors(() => (left-- > 0 ? job() : undefined), processors(0.9), LOOK_EVERY_MS);
-  await eventually('all jobs that may run', 60_000, async () => running === MOST || undefined);
+  await eventually('all jobs that may run', async () => running === MOST || undefined);
   await delay(10 * LOOK_EVERY_MS);
   assert.is(running, MOST);
   isOver = true;

@@ -11,6 +11,7 @@ import * as assert from 'uvu/assert';
 import { connect } from '../../src/base/client/connection.js';
 import { shippedFile } from '../../src/base/config/load-config.js';
 import { freePorts } from '../helpers/free-ports.js';
+import { HANG_MS } from '../helpers/hang-limit.js';
 import { needsPosix } from '../helpers/needs-posix.js';
 import { runCommand } from '../helpers/run-command.js';
 import { eventually, startServer, workspace } from '../helpers/serve.js';
@@ -20,7 +21,6 @@ const posixTest = needsPosix(test, 'try and challenge need process groups');
 const PORT = await freePorts(10);
 const TRY_PORT = await freePorts(10);
 const CONTROL_PORT = PORT + 11_000;
-const WITHIN_MS = 60_000;
 const space = workspace(1, PORT, ['cluster_enabled: no']);
 test.after(() => space.remove());
 
@@ -29,8 +29,8 @@ const start = (program: string, ...args: readonly string[]): Promise<string> =>
 
 /** Repeats a command until it has a result, as a client must during an election. */
 const resultOf = (port: number, ...args: readonly string[]): Promise<string> =>
-  eventually(args.join(' '), WITHIN_MS, async () => {
-    const connection = await connect({ host: '127.0.0.1', port, timeoutMs: WITHIN_MS });
+  eventually(args.join(' '), async () => {
+    const connection = await connect({ host: '127.0.0.1', port, timeoutMs: HANG_MS });
     const outcome = await connection.execute(args);
     connection.close();
     return outcome.kind === 'ok' ? JSON.stringify(outcome.reply) : undefined;

@@ -13,6 +13,7 @@ import { fileURLToPath } from 'node:url';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { type Cluster, startCluster } from '../../src/index.js';
+import { PATIENTLY } from '../helpers/hang-limit.js';
 import { mutantNode } from '../helpers/mutant-node.js';
 import { hasProgram } from '../helpers/serve.js';
 import { Authority } from '../helpers/servers/certificates.js';
@@ -94,7 +95,7 @@ check('it shows and controls the cluster: entries are explained, messages listed
   await explainedEntry(terminal, 'SET far away');
   await leave();
   // Followers exchange almost no messages with each other.
-  const leader = await cluster.waitForLeader();
+  const leader = await cluster.waitForLeader(PATIENTLY);
   const follower = (Number(leader) + 1) % 3;
   await terminal.runInPrompt(`messages ${leader} ${follower}`);
   const title = `Messages ${leader}→${follower}`;
@@ -105,7 +106,7 @@ check('it shows and controls the cluster: entries are explained, messages listed
 check('a violation freezes the view, ends the load and shows the proof', async () => {
   await terminal.runInPrompt('load 200');
   await terminal.waitFor('a verdict', screen => screen.includes('ops linearizable'), 60_000);
-  const leader = await cluster.waitForLeader();
+  const leader = await cluster.waitForLeader(PATIENTLY);
   // The clock of the leader almost stands still. The leader does not notice that it was cut off, and replies with old values.
   // Its heartbeats are slow too. One paste runs both lines, so that it is cut off before it hears of a new leader.
   terminal.paste(`clock ${leader} 0 0.02\nisolate ${leader}\n`, true);

@@ -12,11 +12,11 @@ import type { EventLine } from '../../tui/state/event-lines.js';
 import type { SessionEvent } from '../../tui/state/session-event.js';
 import { StateStore } from '../../tui/state/store.js';
 import { update } from '../../tui/update.js';
+import { HANG_MS } from '../helpers/hang-limit.js';
 import { stateWith } from './fixtures.js';
 import { screenLines } from './screen-lines.js';
 
 const LOOK_MS = 200;
-const LIMIT_MS = 40_000;
 
 export class LiveScreen {
   /** The text of the last reply to each command. */
@@ -56,7 +56,7 @@ export class LiveScreen {
 
   /** Waits until the chosen commands have their replies; default: all commands. */
   async untilAnswered(isChosen: (line: string) => boolean = () => true): Promise<void> {
-    const endMs = performance.now() + 3 * LIMIT_MS;
+    const endMs = performance.now() + HANG_MS;
     while (this.waitingCommands.some(isChosen)) {
       if (performance.now() > endMs) throw new Error(`no reply to ${this.waitingCommands}\n${this.text()}`);
       await delay(10);
@@ -88,7 +88,7 @@ export class LiveScreen {
 
   /** Looks at the screen until `holds` returns true, and returns that screen. `holds` may also assert something about each frame. */
   async until(what: string, holds: (screen: string) => boolean | Promise<boolean>): Promise<string> {
-    for (const endMs = performance.now() + LIMIT_MS; ; await delay(LOOK_MS)) {
+    for (const endMs = performance.now() + HANG_MS; ; await delay(LOOK_MS)) {
       const screen = this.text();
       if (await holds(screen)) return screen;
       if (performance.now() > endMs) throw new Error(`waited for ${what}; the screen is\n${screen}`);

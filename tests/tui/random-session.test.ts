@@ -18,6 +18,7 @@ import { isOverview } from '../../tui/state/overview.js';
 import type { SessionEvent } from '../../tui/state/session-event.js';
 import type { State } from '../../tui/state/state.js';
 import { update } from '../../tui/update.js';
+import { HANG_MS } from '../helpers/hang-limit.js';
 import { stateWith } from './fixtures.js';
 import { assertFits, screenLines } from './screen-lines.js';
 
@@ -36,7 +37,7 @@ const PASTES = [
 const FAULTS = ['kill random', 'isolate random', 'revive all', 'heal', 'put a outside'];
 
 async function until(what: string, holds: () => boolean | Promise<boolean>): Promise<void> {
-  for (const endMs = performance.now() + 20_000; !(await holds()); await delay(10)) {
+  for (const endMs = performance.now() + HANG_MS; !(await holds()); await delay(10)) {
     if (performance.now() > endMs) throw new Error(`waited for ${what}`);
   }
 }

@@ -8,11 +8,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { suite } from 'uvu';
+import { HANG_MS } from '../helpers/hang-limit.js';
 import { hasTmux, TmuxTerminal } from './tmux-terminal.js';
 
 const test = suite('slow motion in a terminal');
 const PROGRAM = fileURLToPath(new URL('../../tui/main.js', import.meta.url));
-const LIMIT_MS = 90_000;
 
 (hasTmux() ? test : test.skip)(
   'timers run out, votes are counted in one line, and all of it can be seen again',
@@ -24,7 +24,7 @@ const LIMIT_MS = 90_000;
       LC_ALL: 'C.UTF-8',
     });
     const shows = (what: RegExp): Promise<string> =>
-      terminal.waitFor(String(what), screen => what.test(screen), LIMIT_MS);
+      terminal.waitFor(String(what), screen => what.test(screen), HANG_MS);
     try {
       terminal.run(`exec ${process.execPath} ${PROGRAM} --nodes 5 --port auto --idle`);
       const first = await shows(/★ n\d .* 5\/5 up/);

@@ -94,7 +94,7 @@ test('frames leave no objects, texts or handles behind', async () => {
     for (const end = frame + frames; frame < end; frame++) {
       store.set(afterReport(store.state, frame), 'status');
       const text = `commit ${2_000 + frame}`;
-      await eventually(text, 60_000, async () => terminal.take().includes(text) || undefined);
+      await eventually(text, async () => terminal.take().includes(text) || undefined);
     }
     // The runner ends a file that prints nothing for a long time.
     process.stdout.write('.');
@@ -105,7 +105,6 @@ test('frames leave no objects, texts or handles behind', async () => {
   // A frame in progress has a timer. A leaked handle stays.
   await eventually(
     'the handles of the start',
-    30_000,
     async () => (await handleCount()) <= before.handles || undefined,
   );
   unmount();

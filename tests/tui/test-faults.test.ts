@@ -6,6 +6,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { startCluster } from '../../src/index.js';
+import { PATIENTLY } from '../helpers/hang-limit.js';
 import { LiveScreen } from './live-screen.js';
 
 /** Elections are slow, so that a busy machine causes none. */
@@ -20,7 +21,7 @@ test('a test reports the faults that the user sets while it runs, and leaves the
   const cluster = await startCluster({ nodes: 5, threads: 'one', config: TIMING });
   const screen = new LiveScreen(cluster, 160, 44);
   try {
-    const leader = await cluster.waitForLeader();
+    const leader = await cluster.waitForLeader(PATIENTLY);
     const [dead, other, third] = [0, 1, 2, 3, 4].filter(node => node !== leader);
     // The test runs until it is cancelled, so it cannot end before the faults are set.
     const line = 'test static --seconds 3000 --rate 50 --timeout 3000';

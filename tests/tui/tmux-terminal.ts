@@ -7,6 +7,7 @@
 import { execFileSync } from 'node:child_process';
 import { setTimeout as delay } from 'node:timers/promises';
 import { saveView } from '../../tui/prompt/view-file.js';
+import { HANG_MS } from '../helpers/hang-limit.js';
 import { childrenOf } from '../helpers/processes.js';
 
 export function hasTmux(): boolean {
@@ -20,8 +21,6 @@ export function hasTmux(): boolean {
 
 const AFTER_LINE_MS = 300;
 const NO_LEADER_NOTE = 'there is no leader to kill';
-/** Default time limit of a wait. One step of the tour takes 15 s on an idle machine. */
-const LIMIT_MS = 60_000;
 
 let count = 0;
 
@@ -132,7 +131,7 @@ export class TmuxTerminal {
   }
 
   /** Waits until a text on the screen has this colour. `codes` is the end of an escape sequence. */
-  async waitForColor(codes: string, limitMs = LIMIT_MS): Promise<void> {
+  async waitForColor(codes: string, limitMs = HANG_MS): Promise<void> {
     const endMs = performance.now() + limitMs;
     while (!this.#tmux('capture-pane', '-e', '-p', '-t', 't').includes(codes)) {
       if (performance.now() > endMs) throw new Error(`no ${codes} on\n${this.screen()}`);
@@ -150,7 +149,7 @@ export class TmuxTerminal {
    *
    * @throws Error with the screen after a timeout
    */
-  async waitFor(what: string, holds: (screen: string) => boolean, limitMs = LIMIT_MS): Promise<string> {
+  async waitFor(what: string, holds: (screen: string) => boolean, limitMs = HANG_MS): Promise<string> {
     const endMs = performance.now() + limitMs;
     for (;;) {
       const screen = this.screen();

@@ -92,7 +92,7 @@ async function run(...lines: readonly string[]): Promise<void> {
 
 async function screenWith(picture: RegExp): Promise<string> {
   let last = '';
-  return eventually(String(picture), 30_000, async () => {
+  return eventually(String(picture), async () => {
     last = await screen();
     return picture.test(last) ? last : undefined;
   }).catch(() => assert.unreachable(`${picture} is not on\n${last}`) as never);

@@ -11,6 +11,7 @@ import { ClusterClient, needsSession } from '../../../src/base/client/cluster-cl
 import { plain } from '../../../src/base/client/reply.js';
 import { COMMAND_TABLE } from '../../../src/cluster/gateway/commands/lookup.js';
 import { startGateway, type TestGateway } from '../../cluster/gateway/helpers.js';
+import { HANG_MS } from '../../helpers/hang-limit.js';
 
 const test = suite('cluster client');
 const servers: TestGateway[] = [];
@@ -32,7 +33,7 @@ test('it goes on to the next node when a command was certainly not executed', as
   await down.gateway.close();
   servers.shift();
   leaderless.engine.mode = { kind: 'refuse', code: 'no-leader' };
-  const client = new ClusterClient({ nodes: [down, leaderless, good].map(addressOf), timeoutMs: 30_000 });
+  const client = new ClusterClient({ nodes: [down, leaderless, good].map(addressOf), timeoutMs: HANG_MS });
   assert.is(plain(await client.command(['SET', 'k', 'v'])), 'OK');
   assert.is(good.engine.machine.readWords(['GET', 'k']), 'v');
   assert.is(leaderless.engine.writeBatches, 1);
@@ -45,8 +46,8 @@ test('it follows MOVED, and waits for a leader until its deadline', async () => 
   const follower = await start({ node: 1, redirect: true });
   const leader = await start();
   follower.engine.hint = { node: 0, host: '127.0.0.1', port: leader.port };
-  const options = { nodes: [follower, leader].map(addressOf), timeoutMs: 30_000, retryDelayMs: 10 };
-  const client = new ClusterClient({ ...options, deadlineMs: 30_000 });
+  const options = { nodes: [follower, leader].map(addressOf), timeoutMs: HANG_MS, retryDelayMs: 10 };
+  const client = new ClusterClient({ ...options, deadlineMs: HANG_MS });
   const impatient = new ClusterClient({ ...options, deadlineMs: 300 });
   assert.is(plain(await client.command(['INCR', 'n'])), 1);
   leader.engine.mode = { kind: 'refuse', code: 'no-quorum' };
@@ -63,7 +64,7 @@ test('it follows MOVED, and waits for a leader until its deadline', async () => 
 test('without exactlyOnce an unknown outcome is not retried', async () => {
   const server = await start();
   server.engine.mode = { kind: 'lose' };
-  const client = new ClusterClient({ nodes: [addressOf(server)], timeoutMs: 30_000 });
+  const client = new ClusterClient({ nodes: [addressOf(server)], timeoutMs: HANG_MS });
   const outcome = await client.execute(['INCR', 'n']);
   assert.is(outcome.kind, 'unknown');
   assert.is(server.engine.machine.readWords(['GET', 'n']), '1');
@@ -88,7 +89,7 @@ test('a node that is silent is left: the next command goes to another one', asyn
 
 test('an error of the command itself is not retried', async () => {
   const server = await start();
-  const client = new ClusterClient({ nodes: [addressOf(server)], timeoutMs: 30_000, exactlyOnce: true });
+  const client = new ClusterClient({ nodes: [addressOf(server)], timeoutMs: HANG_MS, exactlyOnce: true });
   await client.command(['SET', 'text', 'x']);
   const outcome = await client.execute(['INCR', 'text']);
   assert.is(outcome.kind, 'failed');
@@ -112,8 +113,8 @@ test('with exactlyOnce tokens are written exactly once though outcomes are lost 
   }, 3);
   const client = new ClusterClient({
     nodes: [addressOf(server), addressOf(server)],
-    timeoutMs: 30_000,
-    deadlineMs: 30_000,
+    timeoutMs: HANG_MS,
+    deadlineMs: HANG_MS,
     retryDelayMs: 1,
     exactlyOnce: true,
   });
@@ -137,7 +138,7 @@ test('with exactlyOnce tokens are written exactly once though outcomes are lost 
 
 test('a session that the cluster forgot is replaced when nothing was executed', async () => {
   const server = await start();
-  const client = new ClusterClient({ nodes: [addressOf(server)], timeoutMs: 30_000, exactlyOnce: true });
+  const client = new ClusterClient({ nodes: [addressOf(server)], timeoutMs: HANG_MS, exactlyOnce: true });
   await client.command(['INCR', 'n']);
   assert.is(plain(await client.command(['RAFT.SESSION', 'CLOSE', '1'])), 'OK');
   assert.is(plain(await client.command(['INCR', 'n'])), 2);

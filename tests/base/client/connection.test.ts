@@ -11,6 +11,7 @@ import { type CommandOutcome, connect } from '../../../src/base/client/connectio
 import { plain } from '../../../src/base/client/reply.js';
 import { startGateway, type TestGateway } from '../../cluster/gateway/helpers.js';
 import { accountOf } from '../../helpers/accounts.js';
+import { HANG_MS } from '../../helpers/hang-limit.js';
 
 const test = suite('client connection');
 let server: TestGateway;
@@ -54,7 +55,7 @@ async function connectionError(port: number): Promise<ClientError> {
 }
 
 test('commands are pipelined and answered in order', async () => {
-  const client = await connect({ host: '127.0.0.1', port: server.port, timeoutMs: 30_000 });
+  const client = await connect({ host: '127.0.0.1', port: server.port, timeoutMs: HANG_MS });
   const replies = await Promise.all(Array.from({ length: 500 }, () => client.command(['INCR', 'n'])));
   assert.equal(
     replies.map(plain),
@@ -69,7 +70,7 @@ test('latin1 keeps every byte', async () => {
   const client = await connect({
     host: '127.0.0.1',
     port: server.port,
-    timeoutMs: 30_000,
+    timeoutMs: HANG_MS,
     encoding: 'latin1',
   });
   const bytes = Array.from({ length: 256 }, (_, byte) => String.fromCharCode(byte)).join('');
@@ -79,7 +80,7 @@ test('latin1 keeps every byte', async () => {
 });
 
 test('errors of the server are certain, TIMEOUT is not', async () => {
-  const client = await connect({ host: '127.0.0.1', port: server.port, timeoutMs: 30_000 });
+  const client = await connect({ host: '127.0.0.1', port: server.port, timeoutMs: HANG_MS });
   const wrong = await client.execute(['INCR']);
   assert.is(describe(wrong), 'failed reply');
   server.engine.mode = { kind: 'refuse', code: 'no-leader' };
@@ -121,7 +122,7 @@ test('no reply in time, a lost connection and garbage leave the outcome unknown,
   await withServer(
     socket => socket.once('data', () => socket.end('+first\r\n')),
     async port => {
-      const client = await connect({ host: '127.0.0.1', port, timeoutMs: 30_000 });
+      const client = await connect({ host: '127.0.0.1', port, timeoutMs: HANG_MS });
       const outcomes = await Promise.all([client.execute(['A']), client.execute(['B'])]);
       assert.equal(outcomes.map(describe), ['ok', 'unknown closed']);
     },
@@ -129,7 +130,7 @@ test('no reply in time, a lost connection and garbage leave the outcome unknown,
   await withServer(
     socket => socket.once('data', () => socket.write('garbage\r\n')),
     async port => {
-      const client = await connect({ host: '127.0.0.1', port, timeoutMs: 30_000 });
+      const client = await connect({ host: '127.0.0.1', port, timeoutMs: HANG_MS });
       assert.is(describe(await client.execute(['A'])), 'unknown protocol');
     },
   );
@@ -137,7 +138,7 @@ test('no reply in time, a lost connection and garbage leave the outcome unknown,
 
 test('a password is given before anything else', async () => {
   const closed = await startGateway({ users: [accountOf('default', 'admin', 'secret')] });
-  const options = { host: '127.0.0.1', port: closed.port, timeoutMs: 30_000 };
+  const options = { host: '127.0.0.1', port: closed.port, timeoutMs: HANG_MS };
   const client = await connect({ ...options, password: 'secret' });
   assert.is(plain(await client.command(['PING'])), 'PONG');
   client.close();

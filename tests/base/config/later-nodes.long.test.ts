@@ -7,6 +7,7 @@ import { spawnSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
+import { HANG_MS } from '../../helpers/hang-limit.js';
 import { hasProgram } from '../../helpers/serve.js';
 
 const laterNodes = suite('later versions of Node.js');
@@ -25,7 +26,7 @@ for (const program of PROGRAMS) {
   for (const file of FILES) {
     test(`${program} passes ${file}`, () => {
       const path = fileURLToPath(new URL(`../../${file}.test.js`, import.meta.url));
-      const { status, stdout, stderr } = spawnSync(program, [path], { encoding: 'utf8', timeout: 110_000 });
+      const { status, stdout, stderr } = spawnSync(program, [path], { encoding: 'utf8', timeout: HANG_MS });
       assert.is(status, 0, stdout + stderr);
     });
   }

@@ -10,6 +10,7 @@ import { Child } from '../../../src/base/system/child.js';
 import { processInfo } from '../../../src/base/system/process-table.js';
 import { Watchdog } from '../../../src/base/system/watchdog.js';
 import { until } from '../../cluster/echo-process.js';
+import { HANG_MS } from '../../helpers/hang-limit.js';
 import { runOnPosix } from '../../helpers/needs-posix.js';
 
 const test = suite('child processes');
@@ -17,7 +18,7 @@ const test = suite('child processes');
 /** Starts a second process, prints its id, and waits. */
 const parentOf = (detached: boolean): readonly string[] => [
   '-e',
-  `const wait = 'setTimeout(() => {}, 100_000)';
+  `const wait = 'setTimeout(() => {}, ${2 * HANG_MS})';
   console.log(String(child_process.spawn(process.execPath, ['-e', wait], { detached: ${detached}, stdio: 'ignore' }).pid));
   eval(wait);`,
 ];
@@ -30,7 +31,7 @@ test('the watchdog kills a whole process group', async () => {
   const second = await printedPid(child);
   await watchdog.end();
   assert.is((await child.exited).signal, 'SIGKILL');
-  assert.ok(await child.isGoneWithin(30_000));
+  assert.ok(await child.isGoneWithin(HANG_MS));
   assert.is(processInfo(second), null);
 });
 
@@ -39,7 +40,7 @@ test('a daemon that has left the group is listed and ended with its child', asyn
   const daemon = await printedPid(child);
   const processes = child.processes();
   child.signalFirst('SIGKILL');
-  await child.finished(30_000);
+  await child.finished(HANG_MS);
   assert.equal(
     processes.map(({ pid }) => pid),
     [child.pid, daemon],
@@ -48,7 +49,7 @@ test('a daemon that has left the group is listed and ended with its child', asyn
 });
 
 test('a program that does not exist ends with the error of its start', async () => {
-  const { code, error } = await new Child('no-such-program', []).finished(30_000);
+  const { code, error } = await new Child('no-such-program', []).finished(HANG_MS);
   assert.equal([code, error?.code], [null, 'ENOENT']);
 });
 

@@ -32,7 +32,7 @@ for (const [longLine, option] of RUNS) {
       output += data;
     });
     try {
-      await eventually('the fault', 120_000, async () => output.includes('delay 0 1') || undefined);
+      await eventually('the fault', async () => output.includes('delay 0 1') || undefined);
       child.kill('SIGINT');
       assert.equal(await ended, [130, null]);
       assert.match(output, /^UNDECIDED long\.chaos.*\n.*\n {2}interrupted\n[\s\S]*again with/m);

@@ -5,6 +5,7 @@ import * as assert from 'uvu/assert';
 import { connect, plain } from '../../../src/base/client/index.js';
 import { shippedFile } from '../../../src/base/config/load-config.js';
 import { freePorts } from '../../helpers/free-ports.js';
+import { HANG_MS } from '../../helpers/hang-limit.js';
 import { PATIENT_REQUESTS, RAFTKV, startServer, workspace } from '../../helpers/serve.js';
 
 const test = suite('as on Windows');
@@ -23,7 +24,7 @@ test('serve keeps its data through a snapshot and a kill', async () => {
         folder: place.folder,
       });
       try {
-        const client = await connect({ host: '127.0.0.1', port, timeoutMs: 30_000 });
+        const client = await connect({ host: '127.0.0.1', port, timeoutMs: HANG_MS });
         assert.is(plain(await client.command(['INCR', 'starts'])), expected);
         await client.command(['RAFT', 'SNAPSHOT']).finally(() => client.close());
       } finally {

@@ -11,6 +11,7 @@ import { connect, plain } from '../../../src/base/client/index.js';
 import { ChangeLog } from '../../../src/cli/serve/change-log.js';
 import type { ClusterStatus } from '../../../src/index.js';
 import { freePorts } from '../../helpers/free-ports.js';
+import { HANG_MS } from '../../helpers/hang-limit.js';
 import {
   eventually,
   LASTING_LEADER,
@@ -20,10 +21,8 @@ import {
   workspace,
 } from '../../helpers/serve.js';
 
-const WITHIN_MS = 60_000;
-
 async function ask(host: string, port: number, ...words: readonly string[]): Promise<string> {
-  const client = await connect({ host, port, timeoutMs: WITHIN_MS });
+  const client = await connect({ host, port, timeoutMs: HANG_MS });
   return String(plain(await client.command(words).finally(() => client.close())));
 }
 
@@ -35,7 +34,7 @@ const linesOf = (server: Server): readonly string[] =>
   (server.output().split(/^ready.*\n/m)[1] ?? '').split('\n').filter(line => line !== '');
 
 const logged = (server: Server, line: RegExp): Promise<string> =>
-  eventually(`a line ${line}`, WITHIN_MS, async () => linesOf(server).find(text => line.test(text)));
+  eventually(`a line ${line}`, async () => linesOf(server).find(text => line.test(text)));
 
 test('the log has one line for each change of leader, of a node and of the members', async () => {
   const port = await freePorts(6);
@@ -53,7 +52,7 @@ test('the log has one line for each change of leader, of a node and of the membe
     // A node that replays its log passes through both changes of the members again.
     await chaos(`restart ${leader}`);
     await chaos('kill followers');
-    await eventually('no leader', WITHIN_MS, async () =>
+    await eventually('no leader', async () =>
       linesOf(server).at(-1) === 'no node leads a majority' ? true : undefined,
     );
     const about = (start: string): readonly string[] =>
@@ -106,7 +105,7 @@ onLinux('at SIGTERM the leader hands over before its host stops, and each host l
   );
   const servers = await Promise.all(hosts.map(host => startServer([config, '--memory', '--host', host])));
   try {
-    const { leader, term } = await eventually('three nodes in step', WITHIN_MS, async () => {
+    const { leader, term } = await eventually('three nodes in step', async () => {
       const status = await statusAt('127.0.9.1', port);
       const progress = status.nodes.flatMap(({ raft }) => raft?.progress ?? []);
       return progress.filter(({ match }) => match > 0).length === 3 ? status : undefined;
@@ -115,7 +114,7 @@ onLinux('at SIGTERM the leader hands over before its host stops, and each host l
     assert.is(await stopping?.end('SIGTERM'), 0);
     const other = hosts[((leader ?? 0) + 1) % 3] ?? '';
     // The successor may run on the third host, whose events arrive later.
-    const campaigns = await eventually('a campaign', WITHIN_MS, async () => {
+    const campaigns = await eventually('a campaign', async () => {
       const { events } = await statusAt(other, port);
       const found = events.flatMap(({ detail }) =>
         detail?.code === 'campaign' && detail.term > term ? [detail] : [],

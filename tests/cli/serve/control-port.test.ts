@@ -14,6 +14,7 @@ import { runLine } from '../../../src/cli/remote/command-line.js';
 import { askCluster, readStore, writeStore } from '../../../src/cli/remote/connection.js';
 import type { ClusterStatus } from '../../../src/contract/status/status.js';
 import { freePorts } from '../../helpers/free-ports.js';
+import { HANG_MS } from '../../helpers/hang-limit.js';
 import { eventually, raftkv, type Server, startServer, workspace } from '../../helpers/serve.js';
 import { runner } from '../runner.js';
 
@@ -48,7 +49,7 @@ const statesOf = async (): Promise<readonly string[]> => {
 };
 
 const ask = async (port: number, ...args: readonly string[]): Promise<string> => {
-  const connection = await connect({ host: '127.0.0.1', port, timeoutMs: 5_000 });
+  const connection = await connect({ host: '127.0.0.1', port, timeoutMs: HANG_MS });
   const outcome = await connection.execute(args);
   connection.close();
   return outcome.kind === 'ok' ? String(plain(outcome.reply)) : outcome.error.message;
@@ -58,7 +59,7 @@ test('a port that is taken is said and tried again; the cluster serves meanwhile
   assert.match(server.output(), new RegExp(`no control port: port ${CONTROL_PORT} is in use`));
   assert.is(good('client', 'put', 'k', 'v'), 'OK');
   const answer = () => ask(CONTROL_PORT, 'PING').catch(() => undefined);
-  assert.is(await eventually('the control port', 30_000, answer), 'PONG');
+  assert.is(await eventually('the control port', answer), 'PONG');
 });
 
 test('every node can be killed, the first one and the leader too, and the answer says so', async () => {

@@ -12,7 +12,7 @@ test('without a terminal SIGHUP is ignored, and SIGUSR1 opens no debugger', asyn
   try {
     for (const signal of ['SIGUSR1', 'SIGHUP'] as const) {
       server.child.kill(signal);
-      await eventually(signal, 30_000, async () =>
+      await eventually(signal, async () =>
         server.output().includes(`${signal}: ignored`) ? true : undefined,
       );
     }

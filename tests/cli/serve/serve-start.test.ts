@@ -66,7 +66,7 @@ test('a host that waits for the others is alive, and not healthy', async () => {
   const ask = async (path: string): Promise<number | undefined> =>
     (await fetch(`http://127.0.0.1:${METRICS_PORT}${path}`).catch(() => null))?.status;
   try {
-    await eventually('the port', 60_000, () => ask('/live'));
+    await eventually('the port', () => ask('/live'));
     assert.equal([await ask('/live'), await ask('/health')], [200, 503]);
   } finally {
     // The other host starts, and both hosts become ready.
@@ -74,7 +74,7 @@ test('a host that waits for the others is alive, and not healthy', async () => {
     const first = await host;
     try {
       // On a busy machine, another election can follow the first one.
-      await eventually('health', 60_000, async () => (await ask('/health')) === 200 || undefined);
+      await eventually('health', async () => (await ask('/health')) === 200 || undefined);
     } finally {
       await second.end('SIGTERM');
       if (typeof first !== 'string') await first.end('SIGTERM');

@@ -119,7 +119,7 @@ inContainers('the lock of a container that ended is taken at once', async () => 
   await end(await start(CONTAINER));
   // The locking process ends shortly after the first process of its container.
   const acquire = () => DirectoryLock.acquire(path).catch(() => undefined);
-  (await eventually('the lock', 30_000, acquire)).release();
+  (await eventually('the lock', acquire)).release();
 });
 
 test('another machine’s lock holds as long as it is touched, and no longer', async () => {

@@ -219,7 +219,7 @@ test('a host without data joins neither of two clusters, until one of them is st
   assert.is(empty.founded, null);
   assert.match(said.join(), /different clusters \(c: old; a: restored\)/);
   empty.lose('c');
-  assert.is(await eventually('the cluster', 30_000, async () => empty.founded?.clusterId), 'restored');
+  assert.is(await eventually('the cluster', async () => empty.founded?.clusterId), 'restored');
 });
 
 test.run();

@@ -6,6 +6,7 @@
 import * as assert from 'uvu/assert';
 import type { NodeAddress } from '../../../src/base/client/index.js';
 import { type Cluster, startCluster } from '../../../src/index.js';
+import { HANG_MS, PATIENTLY } from '../../helpers/hang-limit.js';
 import { STABLE_ELECTIONS } from '../../helpers/stable-elections.js';
 
 const NODES = 3;
@@ -34,7 +35,7 @@ export async function withCluster(
 
 /** Retries a write until it succeeds, like an application. */
 async function writesThrough(write: () => Promise<unknown>): Promise<void> {
-  const endMs = performance.now() + 30_000;
+  const endMs = performance.now() + HANG_MS;
   for (;;) {
     const done = await write().then(
       reply => reply === 'OK',
@@ -51,7 +52,7 @@ async function writesThrough(write: () => Promise<unknown>): Promise<void> {
  * follower can be some milliseconds behind.
  */
 async function readsAtLast(read: () => Promise<string | null>, value: string): Promise<void> {
-  const endMs = performance.now() + 30_000;
+  const endMs = performance.now() + HANG_MS;
   for (;;) {
     const found = await read();
     if (found === value) return;
@@ -76,17 +77,17 @@ export async function surviveKills(
     Promise.all(writers.map((writer, at) => write(writer, `key${round}.${at}`)));
   for (let round = 0; round < rounds; round++) {
     await all((writer, key) => writesThrough(() => writer.set(key, 'x')), round);
-    const leader = await cluster.waitForLeader();
+    const leader = await cluster.waitForLeader(PATIENTLY);
     await cluster.kill(leader);
     await cluster.waitFor(status => status.leader !== null && status.leader !== leader, {
       what: 'another leader',
-      timeoutMs: 30_000,
+      timeoutMs: HANG_MS,
     });
     await all(async (writer, key) => {
       await writesThrough(() => writer.set(key, 'y'));
       await readsAtLast(() => writer.get(key), 'y');
     }, round);
     await cluster.revive(leader);
-    await cluster.waitForConverged();
+    await cluster.waitForConverged(PATIENTLY);
   }
 }

@@ -10,6 +10,7 @@ import type { CommandResult } from '../../../src/cluster/control/handle.js';
 import { Gateway } from '../../../src/cluster/gateway/gateway.js';
 import type { GatewayAdmin } from '../../../src/cluster/gateway/gateway-command.js';
 import { accountOf } from '../../helpers/accounts.js';
+import { HANG_MS } from '../../helpers/hang-limit.js';
 import { MemoryEngine } from '../../helpers/memory-engine.js';
 import { bulk, encode, RawClient, startGateway, type TestGateway, until } from './helpers.js';
 
@@ -321,7 +322,7 @@ test('RAFT and CHAOS hand their lines to the one command language', async () => 
   };
   await withGateway(
     async (client, { port }) => {
-      const typed = await connectClient({ host: '127.0.0.1', port, timeoutMs: 2000 });
+      const typed = await connectClient({ host: '127.0.0.1', port, timeoutMs: HANG_MS });
       assert.is(plain(await typed.command(['CHAOS', 'kill', '1'])), 'node 1 killed — ünd weg');
       typed.close();
       assert.is(await ask(client, 'chaos', 'kill', '77'), '-ERR no node 77\r\n');

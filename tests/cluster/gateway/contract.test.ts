@@ -12,6 +12,7 @@ import { ClientError } from '../../../src/base/client/client-error.js';
 import { ClusterClient } from '../../../src/base/client/cluster-client.js';
 import { type ClientConnection, type CommandOutcome, connect } from '../../../src/base/client/connection.js';
 import { plain } from '../../../src/base/client/reply.js';
+import { HANG_MS, PATIENTLY } from '../../helpers/hang-limit.js';
 import { eventually } from '../../helpers/serve.js';
 import type { FaultyProxy } from '../../helpers/servers/faulty-proxy.js';
 import { withTorment } from './torment.js';
@@ -112,17 +113,17 @@ for (const redirect of [false, true]) {
         return ok > 100 && unknown > 0 && (failed > 0 || !redirect) && hasCut(proxies);
       });
       // A slow machine has not written enough for a snapshot by this time.
-      await eventually('a snapshot on every node', 60_000, async () => {
+      await eventually('a snapshot on every node', async () => {
         const { nodes } = await cluster.status();
         return nodes.every(({ raft }) => raft !== null && raft.snapshotIndex > 0) || undefined;
       });
       over = true;
       await Promise.all(writers);
-      await cluster.waitForConverged({ timeoutMs: 30_000 });
+      await cluster.waitForConverged(PATIENTLY);
       const client = new ClusterClient({
         nodes: proxies.map(({ address }) => address),
-        timeoutMs: 20_000,
-        deadlineMs: 30_000,
+        timeoutMs: HANG_MS,
+        deadlineMs: HANG_MS,
       });
       const stored = new Map<string, number>();
       for (let key = 0; key < KEYS; key++) {
@@ -144,7 +145,7 @@ test('exactly once through the client: the count of increments is exact, and eve
     let increments = 0;
     const tokens: string[] = [];
     const workers = Array.from({ length: 6 }, async (_, worker) => {
-      const client = new ClusterClient({ nodes, timeoutMs: 1000, deadlineMs: 60_000, exactlyOnce: true });
+      const client = new ClusterClient({ nodes, timeoutMs: 1000, deadlineMs: HANG_MS, exactlyOnce: true });
       for (let at = 0; !over; at++) {
         const token = `<${worker}.${at}>`;
         await client.command(['APPEND', keyOf(token), token]);
@@ -157,8 +158,8 @@ test('exactly once through the client: the count of increments is exact, and eve
     await torment.run(SECONDS * 1000, () => increments > 50 && hasCut(proxies));
     over = true;
     await Promise.all(workers);
-    await cluster.waitForConverged({ timeoutMs: 30_000 });
-    const client = new ClusterClient({ nodes, timeoutMs: 20_000, deadlineMs: 30_000 });
+    await cluster.waitForConverged(PATIENTLY);
+    const client = new ClusterClient({ nodes, timeoutMs: HANG_MS, deadlineMs: HANG_MS });
     assert.is(plain(await client.command(['GET', 'count'])), String(increments));
     const stored: string[] = [];
     for (let key = 0; key < KEYS; key++) {

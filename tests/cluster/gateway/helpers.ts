@@ -9,6 +9,7 @@ import type { GatewayOptions } from '../../../src/cluster/gateway/config/options
 import { Gateway } from '../../../src/cluster/gateway/gateway.js';
 import type { GatewayAdmin } from '../../../src/cluster/gateway/gateway-command.js';
 import type { Engine, LeaderHint } from '../../../src/store/engine/engine.js';
+import { HANG_MS } from '../../helpers/hang-limit.js';
 import { MemoryEngine } from '../../helpers/memory-engine.js';
 
 export interface TestGateway {
@@ -74,7 +75,7 @@ export async function startGateway(
  *
  * @throws Error with `what` after `withinMs`
  */
-export async function until(what: string, condition: () => boolean, withinMs = 30_000): Promise<void> {
+export async function until(what: string, condition: () => boolean, withinMs = HANG_MS): Promise<void> {
   const deadline = performance.now() + withinMs;
   for (let turn = 0; !condition(); turn++) {
     if (performance.now() > deadline) throw new Error(`not within ${withinMs} ms: ${what}`);

@@ -12,6 +12,7 @@ import { createClient } from 'redis';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { type Cluster, startCluster } from '../../../src/index.js';
+import { HANG_MS } from '../../helpers/hang-limit.js';
 import { STABLE_ELECTIONS } from '../../helpers/stable-elections.js';
 
 const test = suite('lost answers');
@@ -39,7 +40,7 @@ type Calls = (prefix: string) => Promise<number>;
 const hits = async (): Promise<number> => (await cluster.clients.list()).faults.at(-1)?.hits ?? 0;
 
 async function untilInjected(count: number): Promise<void> {
-  const endMs = performance.now() + 60_000;
+  const endMs = performance.now() + HANG_MS;
   while ((await hits()) < count && performance.now() < endMs) await new Promise(go => setTimeout(go, 10));
   assert.is(await hits(), count);
 }

@@ -4,6 +4,8 @@
  *
  * @module
  */
+
+import { HANG_MS } from '../../helpers/hang-limit.js';
 import { Random, type Template } from '../../store/kv/random/random.js';
 import type { Words } from '../../store/kv/replica.js';
 import { encode, RawClient, until } from './helpers.js';
@@ -11,7 +13,6 @@ import { encode, RawClient, until } from './helpers.js';
 const CONNECTIONS = 6;
 /** Timeout that ends before the next step. */
 const SHORT_SECONDS = '0.01';
-const WITHIN_MS = 5000;
 
 const KEYS = ['a', 'b', 'c'];
 const CHANNELS = ['x', 'y', 'xy'];
@@ -121,7 +122,7 @@ class Side {
     for (let turn = 0; turn < 2; turn++) {
       observer.received = '';
       observer.command('CLIENT', 'LIST');
-      await until('the list of clients', () => observer.received.endsWith('\n\r\n'), WITHIN_MS);
+      await until('the list of clients', () => observer.received.endsWith('\n\r\n'), HANG_MS);
     }
     await new Promise(resolve => setImmediate(resolve));
     const lines = observer.received.split('\n').filter(line => /\bflags=\w*b/.test(line));
@@ -179,7 +180,7 @@ export async function firstDifference(
       waiting = await redis.waiting();
       while (isShort(step) && waiting.includes(String(step.connection))) waiting = await redis.waiting();
       const expected = redis.received();
-      const endMs = performance.now() + WITHIN_MS;
+      const endMs = performance.now() + HANG_MS;
       while (
         (await here.waiting()) !== waiting ||
         !here.received().every((text, at) => agrees(text, expected[at] ?? ''))

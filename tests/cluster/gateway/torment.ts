@@ -6,6 +6,7 @@
  */
 import * as assert from 'uvu/assert';
 import { type Cluster, startCluster } from '../../../src/index.js';
+import { HANG_MS, PATIENTLY } from '../../helpers/hang-limit.js';
 import { FaultyProxy } from '../../helpers/servers/faulty-proxy.js';
 
 const LEADER_FAULTS = ['kill', 'pause', 'isolate', 'transfer'] as const;
@@ -74,7 +75,7 @@ export async function withTorment(
 
 async function strikeLeaders(cluster: Cluster, isOver: () => boolean): Promise<void> {
   for (let round = 0; round < LEADER_FAULTS.length || !isOver(); round++) {
-    const leader = await cluster.waitForLeader({ timeoutMs: 30_000 });
+    const leader = await cluster.waitForLeader(PATIENTLY);
     await strike(cluster, leader, LEADER_FAULTS[round % LEADER_FAULTS.length] ?? 'kill');
   }
 }
@@ -82,7 +83,7 @@ async function strikeLeaders(cluster: Cluster, isOver: () => boolean): Promise<v
 async function strike(cluster: Cluster, leader: number, fault: LeaderFault): Promise<void> {
   const another = () =>
     cluster.waitFor(status => status.leader !== null && status.leader !== leader, {
-      timeoutMs: 30_000,
+      timeoutMs: HANG_MS,
       what: `another leader than ${leader} after ${fault}`,
     });
   switch (fault) {

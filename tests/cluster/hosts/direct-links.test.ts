@@ -13,10 +13,10 @@ import { MESSAGE_KINDS, type MessageKind } from '../../../src/store/node/wire/fr
 import { freePorts } from '../../helpers/free-ports.js';
 import { eventually, hasProgram } from '../../helpers/serve.js';
 import { Authority, pemOf } from '../../helpers/servers/certificates.js';
-import { A, B, C, Hosts, WITHIN_MS } from './real-hosts.js';
+import { A, B, C, Hosts } from './real-hosts.js';
 
 const until = (what: string, holds: () => boolean | Promise<boolean>) =>
-  eventually(what, WITHIN_MS, async () => (await holds()) || undefined);
+  eventually(what, async () => (await holds()) || undefined);
 
 const block = (ms: number) => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, ms);
 

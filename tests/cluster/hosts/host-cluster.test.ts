@@ -7,6 +7,7 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { type Cluster, type ClusterStatus, type ControlError, startCluster } from '../../../src/index.js';
 import { freePorts } from '../../helpers/free-ports.js';
+import { HANG_MS, PATIENTLY } from '../../helpers/hang-limit.js';
 import { assertNoJobLost } from '../../helpers/popping-workers.js';
 import { eventually } from '../../helpers/serve.js';
 import { STABLE_ELECTIONS } from '../../helpers/stable-elections.js';
@@ -35,7 +36,7 @@ const at = (position: number): Cluster => {
 
 /** Waits until every host reports the condition. */
 const everywhere = (what: string, condition: (status: ClusterStatus) => boolean): Promise<unknown> =>
-  Promise.all(hosts.map(host => host.waitFor(condition, { what, timeoutMs: 30_000 })));
+  Promise.all(hosts.map(host => host.waitFor(condition, { what, timeoutMs: HANG_MS })));
 
 const dropsOf = async (cluster: Cluster): Promise<unknown> => {
   const { nodes } = await cluster.status();
@@ -48,14 +49,13 @@ test.before(async () => {
 });
 
 test('a host without a running node still waits for a write through another host', async () => {
-  const leader = await at(0).waitForLeader();
+  const leader = await at(0).waitForLeader(PATIENTLY);
   const idle = (leader + 1) % 3;
   await at(idle).kill(idle);
   for (let round = 0; round < 5; round++) {
-    const before =
-      (await at(leader).waitForConverged({ timeoutMs: 30_000 })).nodes[leader]?.raft?.applied ?? 0;
+    const before = (await at(leader).waitForConverged(PATIENTLY)).nodes[leader]?.raft?.applied ?? 0;
     await putSurely(at(leader), 'converged', String(round));
-    const { nodes } = await at(idle).waitForConverged({ timeoutMs: 30_000 });
+    const { nodes } = await at(idle).waitForConverged(PATIENTLY);
     assert.ok((nodes[leader]?.raft?.applied ?? 0) > before);
   }
   await at(idle).revive(idle);
@@ -70,7 +70,7 @@ test('each host shows the whole cluster, and serves all of its data', async () =
   await everywhere('three nodes', ({ nodes, leader }) => {
     return leader !== null && nodes.length === 3 && nodes.every(({ state }) => state === 'up');
   });
-  const leaders = await Promise.all(hosts.map(host => host.waitForLeader()));
+  const leaders = await Promise.all(hosts.map(host => host.waitForLeader(PATIENTLY)));
   assert.is(new Set(leaders).size, 1);
   await putSurely(at(0), 'key', 'value');
   for (const host of hosts) assert.is(await getSurely(host, 'key'), 'value');
@@ -115,10 +115,10 @@ test('link faults set on different hosts at once hold on all of them', async () 
 test('a node is killed, revived, paused and resumed from another host', async () => {
   await at(0).kill(2);
   assert.is((await at(0).status()).nodes[2]?.state, 'down');
-  await at(1).waitFor(({ nodes }) => nodes[2]?.state === 'down');
+  await at(1).waitFor(({ nodes }) => nodes[2]?.state === 'down', PATIENTLY);
   await at(1).revive(2);
   await at(1).pause(2);
-  await at(0).waitFor(({ nodes }) => nodes[2]?.state === 'paused');
+  await at(0).waitFor(({ nodes }) => nodes[2]?.state === 'paused', PATIENTLY);
   await at(0).resume(2);
   const refused = await at(0)
     .resume(2)
@@ -130,7 +130,7 @@ test('a node is killed, revived, paused and resumed from another host', async ()
 });
 
 test('leadership moves to a node of another host', async () => {
-  const leader = await at(0).waitForLeader();
+  const leader = await at(0).waitForLeader(PATIENTLY);
   await at(0).transferLeadership((leader + 1) % 3);
   await everywhere('the new leader', status => status.leader === (leader + 1) % 3);
 });
@@ -139,7 +139,7 @@ test('a host that is away is named, and follows when it is back without what it 
   await at(2).stop();
   const gone = SERVERS[2];
   await at(0).waitFor(({ nodes }) => nodes[2]?.lastError === `host ${gone} is not reached`, {
-    timeoutMs: 30_000,
+    timeoutMs: HANG_MS,
   });
   const missed = (await at(0)
     .setLink(0, 2, { delayMs: 3 })
@@ -157,8 +157,9 @@ test('a host that is away is named, and follows when it is back without what it 
     const { raft } = nodes.find(({ node }) => node === leader) ?? {};
     return raft?.voters.length === 3 && !raft.joint && nodes.every(({ state }) => state === 'up');
   });
-  await at(2).waitFor(({ links }) =>
-    links.some(({ from, to, faults }) => from === 0 && to === 2 && faults.delayMs === 3),
+  await at(2).waitFor(
+    ({ links }) => links.some(({ from, to, faults }) => from === 0 && to === 2 && faults.delayMs === 3),
+    PATIENTLY,
   );
   assert.is(await getSurely(at(2), 'key', 2), 'newer');
   await at(2).heal();
@@ -194,7 +195,7 @@ test('a node is added on the host that is named, and another moves there', async
 
 test('what happens on one host is in the events of all', async () => {
   await at(1).execute('edit 0 1 0');
-  const seen = await eventually('the event', 30_000, async () => {
+  const seen = await eventually('the event', async () => {
     const { events } = await at(0).status();
     return events.some(({ text }) => text.includes('edit 0 1 0')) ? true : undefined;
   });

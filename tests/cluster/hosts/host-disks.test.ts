@@ -8,14 +8,14 @@ import { test } from 'uvu';
 import { statusText } from '../../../src/cluster/chaos/status-text.js';
 import { DataDirectory } from '../../../src/cluster/data/data-directory.js';
 import { healthOf } from '../../../src/ops/metrics/metrics-server.js';
+import { HANG_MS } from '../../helpers/hang-limit.js';
 import { eventually, RAFTKV } from '../../helpers/serve.js';
 import { getSurely, putSurely } from '../cluster-helpers.js';
-import { A, B, C, D, Hosts, PORT, WITHIN_MS, withHosts } from './real-hosts.js';
+import { A, B, C, D, Hosts, PORT, withHosts } from './real-hosts.js';
 
 const SECURED = { linkSecret: 'a secret of tests, long enough' };
 
-const until = (what: string, isDone: () => boolean) =>
-  eventually(what, WITHIN_MS, async () => isDone() || undefined);
+const until = (what: string, isDone: () => boolean) => eventually(what, async () => isDone() || undefined);
 const says = ({ notices }: Hosts, text: string) =>
   until(text, () => notices.some(notice => notice.includes(text)));
 
@@ -47,7 +47,7 @@ test('a host keeps its node through a lost, damaged or unwritable cluster.json, 
     await until('the new list', () => DataDirectory.existing(directory).hosts?.hosts.length === 4);
 
     const rollCall = (host: string, expected: string) =>
-      eventually(expected, WITHIN_MS, async () => {
+      eventually(expected, async () => {
         const result = await hosts
           .at(A)
           .checkHostStop(host)
@@ -98,7 +98,7 @@ test('a grown first host stops with an old disk, shows a second cluster, and fou
       const status = await hosts
         .at(host)
         .waitFor(now => now.otherClusters !== undefined && healthOf(now, host).isHealthy === isHealthy, {
-          timeoutMs: WITHIN_MS,
+          timeoutMs: HANG_MS,
         });
       assert.equal(healthOf(status, host).facts.status, 'two-clusters');
       assert.match(statusText(status), /^two clusters: another cluster/m);

@@ -32,7 +32,7 @@ function kind(name: MessageKind): number {
 }
 
 const until = (what: string, condition: () => boolean): Promise<true> =>
-  eventually(what, 30_000, async () => (condition() ? true : undefined));
+  eventually(what, async () => (condition() ? true : undefined));
 
 async function linked(port: number, use: (a: LinkedHost, b: LinkedHost) => Promise<void>): Promise<void> {
   const hosts = [A, B].map(host => ({ host, port }));

@@ -16,12 +16,13 @@ import { DataDirectory } from '../../../src/cluster/data/data-directory.js';
 import { heardOfCluster } from '../../../src/cluster/data/empty-directory.js';
 import { renameHosts } from '../../../src/cluster/data/host-names.js';
 import { clusterMetrics } from '../../../src/ops/metrics/cluster-metrics.js';
+import { HANG_MS } from '../../helpers/hang-limit.js';
 import { eventually, RAFTKV } from '../../helpers/serve.js';
 import { getSurely, putSurely } from '../cluster-helpers.js';
-import { A, B, C, D, E, failureOf, PORT, WITHIN_MS, withHosts } from './real-hosts.js';
+import { A, B, C, D, E, failureOf, PORT, withHosts } from './real-hosts.js';
 
 async function replyAt(host: string, ...args: readonly string[]): Promise<string> {
-  const connection = await connect({ host, port: PORT, timeoutMs: WITHIN_MS });
+  const connection = await connect({ host, port: PORT, timeoutMs: HANG_MS });
   return JSON.stringify(plain(await connection.command(args).finally(() => connection.close())));
 }
 
@@ -35,7 +36,7 @@ test('a host that was down learns the changes, although every host that it knew 
     await Promise.all([D, E].map(host => hosts.start(host, { join: A })));
     await hosts
       .at(E)
-      .waitFor(({ links }) => links.some(({ faults }) => faults.drop === 0.5), { timeoutMs: WITHIN_MS });
+      .waitFor(({ links }) => links.some(({ faults }) => faults.drop === 0.5), { timeoutMs: HANG_MS });
     await hosts.at(A).execute('heal');
     await hosts.at(A).removeHost(A);
     await hosts.at(D).removeHost(B);
@@ -75,7 +76,7 @@ test('a removed host does not come back: not with its data, not without, and not
     const empty = { dataDirectory: join(hosts.root, 'empty') };
     const joining = hosts.start(C, empty);
     const advice = `run raftkv hosts add ${C}`;
-    await eventually('the advice', WITHIN_MS, async () => hosts.notices.find(text => text.includes(advice)));
+    await eventually('the advice', async () => hosts.notices.find(text => text.includes(advice)));
     await hosts.shows(A, `${A} 0,1 voter`, `${B} 2,3 voter`);
     await hosts.at(B).addHost(C);
     await joining;
@@ -111,7 +112,7 @@ test('a host that is killed while it joins can finish, or be removed', () =>
     await hosts
       .at(A)
       .waitFor(({ nodes }) => nodes.every(({ raft, node }) => node === 3 || raft?.learners.length === 0), {
-        timeoutMs: WITHIN_MS,
+        timeoutMs: HANG_MS,
       });
 
     await killWhileLearner(E);
@@ -124,8 +125,8 @@ test('one host grows to three without a stop, one of them moves, and one loses t
   withHosts({ servers: [A] }, async hosts => {
     await putSurely(hosts.at(A), 'key', 'alone');
     const witness = (): string => readFileSync(join(hosts.root, A, 'witness'), 'utf8');
-    await eventually('a sighting of entries', WITHIN_MS, async () => /"applied":[1-9]/.exec(witness())?.[0]);
-    const client = await connect({ host: A, port: PORT, timeoutMs: WITHIN_MS });
+    await eventually('a sighting of entries', async () => /"applied":[1-9]/.exec(witness())?.[0]);
+    const client = await connect({ host: A, port: PORT, timeoutMs: HANG_MS });
     try {
       assert.match(await failureOf(hosts.at(A).addHost('0.0.0.0')), 'bad-value');
       assert.is(DataDirectory.existing(join(hosts.root, A)).host, '');
@@ -144,9 +145,7 @@ test('one host grows to three without a stop, one of them moves, and one loses t
     );
     await hosts.at(A).readdressHost(C, D);
     await hosts.start(D, { dataDirectory: join(hosts.root, C) });
-    await hosts
-      .at(A)
-      .waitFor(status => hostRows(status).every(row => row.canServe), { timeoutMs: WITHIN_MS });
+    await hosts.at(A).waitFor(status => hostRows(status).every(row => row.canServe), { timeoutMs: HANG_MS });
     await hosts.at(A).readdressHost(B, E);
     assert.is(await hosts.at(B).ended, null);
     rmSync(join(hosts.root, B, 'node-1'), { recursive: true });
@@ -157,7 +156,7 @@ test('one host grows to three without a stop, one of them moves, and one loses t
     // The config of the first host still has one server.
     await hosts
       .at(D)
-      .waitFor(status => hostRows(status).every(row => row.servingVoters === 1), { timeoutMs: WITHIN_MS });
+      .waitFor(status => hostRows(status).every(row => row.servingVoters === 1), { timeoutMs: HANG_MS });
     await hosts.stop(A);
     rmSync(join(hosts.root, A), { recursive: true });
     await hosts.start(A);
@@ -166,7 +165,7 @@ test('one host grows to three without a stop, one of them moves, and one loses t
     // With all servers in its config, it opens the links before it knows the list.
     await hosts.stop(A);
     rmSync(join(hosts.root, A), { recursive: true });
-    await hosts.start(A, { config: { servers: [A, E, D] }, signal: AbortSignal.timeout(WITHIN_MS) });
+    await hosts.start(A, { config: { servers: [A, E, D] }, signal: AbortSignal.timeout(HANG_MS) });
     assert.is(await getSurely(hosts.at(A), 'key', 0), 'alone');
   }));
 
@@ -175,7 +174,7 @@ test('an empty host notes the cluster that rejects it, also at level 8', () =>
     const abort = new AbortController();
     const rejected = failureOf(hosts.start(D, { config: { servers: [A, D] }, signal: abort.signal }));
     const isNoted = async () => heardOfCluster(join(hosts.root, D)) ?? undefined;
-    await eventually('the note', WITHIN_MS, isNoted).finally(() => abort.abort());
+    await eventually('the note', isNoted).finally(() => abort.abort());
     await rejected;
     assert.is(heardOfCluster(join(hosts.root, D)), DataDirectory.existing(join(hosts.root, A)).clusterId);
   }));

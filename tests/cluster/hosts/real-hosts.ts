@@ -11,7 +11,6 @@ import { eventually } from '../../helpers/serve.js';
 
 export const PORT = await freePorts(2);
 export const [A, B, C, D, E] = ['127.0.8.1', '127.0.8.2', '127.0.8.3', '127.0.8.4', '127.0.8.5'] as const;
-export const WITHIN_MS = 60_000;
 
 export class Hosts {
   readonly root = mkdtempSync(join(tmpdir(), 'raftkv-test-'));
@@ -56,9 +55,7 @@ export class Hosts {
       );
       return seen.join() === rows.join() || undefined;
     };
-    await eventually('the hosts', WITHIN_MS, isShown).catch(() =>
-      assert.equal(seen, rows, this.notices.join('\n')),
-    );
+    await eventually('the hosts', isShown).catch(() => assert.equal(seen, rows, this.notices.join('\n')));
   }
 
   async close(): Promise<void> {

@@ -65,7 +65,7 @@ test.after.each(async () => {
 });
 
 const until = (what: string, condition: () => boolean): Promise<true> =>
-  eventually(what, 30_000, async () => (condition() ? true : undefined));
+  eventually(what, async () => (condition() ? true : undefined));
 
 /** Connects to host A repeatedly under the name `host`, and is refused each time. */
 function intrusion(

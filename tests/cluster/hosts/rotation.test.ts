@@ -43,7 +43,7 @@ async function connects(stepOfA: number, stepOfB: number): Promise<boolean> {
   };
   const pair = [hostAt(A, stepOfA), hostAt(B, stepOfB)];
   await withHosts(pair, () =>
-    eventually('a link or a refusal', 30_000, async () => {
+    eventually('a link or a refusal', async () => {
       const isDecided = pair.every(host => host.ups > 0 || host.logged('wrong-secret').length > 0);
       return isDecided ? true : undefined;
     }),

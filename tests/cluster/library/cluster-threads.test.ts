@@ -12,12 +12,12 @@ import { suite } from 'uvu';
 import { threadEntry } from '../../../src/cluster/common/threads/thread-entry.js';
 import { ClusterThreads } from '../../../src/cluster/library/cluster-threads.js';
 import type { Cluster, ClusterOptions } from '../../../src/index.js';
+import { HANG_MS } from '../../helpers/hang-limit.js';
 import { eventually } from '../../helpers/serve.js';
 import { STABLE_ELECTIONS } from '../../helpers/stable-elections.js';
 import { ask, getSurely, portOf, putSurely, withDirectory } from '../cluster-helpers.js';
 
 const test = suite('clusters in kept threads');
-const LIMIT_MS = 30_000;
 
 interface Kept {
   start(options: ClusterOptions): Promise<Cluster>;
@@ -52,18 +52,18 @@ test('a later cluster finds the threads of an earlier one, but none of its data,
     const first = await start({ nodes: 2, seed: 0 });
     await putSurely(first, 'key', 'old');
     const port = await portOf(first, 0);
-    const usual = await ask(port, CLIENT_LIMIT, LIMIT_MS);
-    await ask(port, 'CONFIG SET timeout 77', LIMIT_MS);
-    assert.notEqual(await ask(port, CLIENT_LIMIT, LIMIT_MS), usual);
+    const usual = await ask(port, CLIENT_LIMIT, HANG_MS);
+    await ask(port, 'CONFIG SET timeout 77', HANG_MS);
+    assert.notEqual(await ask(port, CLIENT_LIMIT, HANG_MS), usual);
     await first.stop();
     await assert.rejects(once(connect(port), 'connect'));
     await assert.rejects(first.status(), { code: 'node-gone' });
 
     const second = await start({ nodes: 3, seed: 0 });
     assert.equal(await getSurely(second, 'key'), null);
-    assert.equal(await ask(await portOf(second, 0), CLIENT_LIMIT, LIMIT_MS), usual);
+    assert.equal(await ask(await portOf(second, 0), CLIENT_LIMIT, HANG_MS), usual);
     await putSurely(second, 'key', 'new');
-    await second.waitForConverged({ timeoutMs: LIMIT_MS });
+    await second.waitForConverged({ timeoutMs: HANG_MS });
     await second.stop();
     assert.equal(threads(), 3);
   }));
@@ -74,12 +74,12 @@ test('a killed node loses its memory and its connections without a reply, and ke
     const cluster = await start({ nodes: 1, dataDirectory });
     await putSurely(cluster, 'key', 'durable');
     const port = await portOf(cluster, 0);
-    const usual = await ask(port, CLIENT_LIMIT, LIMIT_MS);
-    await ask(port, 'CONFIG SET timeout 77', LIMIT_MS);
+    const usual = await ask(port, CLIENT_LIMIT, HANG_MS);
+    await ask(port, 'CONFIG SET timeout 77', HANG_MS);
     // This write waits for a sync that would take an hour.
     await cluster.setDisk(0, { kind: 'slow', delayMs: 3_600_000 });
     const lastIndex = async () => (await cluster.status()).nodes[0]?.raft?.lastIndex ?? 0;
-    await cluster.waitForConverged({ timeoutMs: LIMIT_MS });
+    await cluster.waitForConverged({ timeoutMs: HANG_MS });
     const before = await lastIndex();
     const socket = connect(port).on('error', () => {});
     let replies = '';
@@ -88,11 +88,7 @@ test('a killed node loses its memory and its connections without a reply, and ke
     });
     const closed = new Promise(resolve => socket.on('close', resolve));
     socket.write('SET pending 1\r\n');
-    await eventually(
-      'the write is in the log',
-      LIMIT_MS,
-      async () => (await lastIndex()) > before || undefined,
-    );
+    await eventually('the write is in the log', async () => (await lastIndex()) > before || undefined);
 
     await cluster.kill(0);
     await closed;
@@ -105,7 +101,7 @@ test('a killed node loses its memory and its connections without a reply, and ke
     await cluster.setDisk(0, { kind: 'ok' });
     await cluster.revive(0);
     assert.equal(await getSurely(cluster, 'key'), 'durable');
-    assert.equal(await ask(await portOf(cluster, 0), CLIENT_LIMIT, LIMIT_MS), usual);
+    assert.equal(await ask(await portOf(cluster, 0), CLIENT_LIMIT, HANG_MS), usual);
     await cluster.stop();
     assert.equal(readdirSync(join(dataDirectory, 'node-0')).filter(name => name.includes('hash')).length, 1);
     assert.equal(threads(), 1);

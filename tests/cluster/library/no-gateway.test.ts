@@ -6,6 +6,7 @@ import { connect, plain } from '../../../src/base/client/index.js';
 import { hasProc } from '../../../src/base/system/proc-files.js';
 import { listeningPorts } from '../../../src/base/system/tcp-sockets.js';
 import { startCluster } from '../../../src/index.js';
+import { HANG_MS, PATIENTLY } from '../../helpers/hang-limit.js';
 import { hasPrograms } from '../../helpers/system-programs.js';
 
 /** Counts the TCP sockets on which this process listens. */
@@ -51,10 +52,10 @@ test('with port 0, a revived node keeps its port, or takes a free one if another
     await cluster.kill(0);
     await once(other.listen(first, '127.0.0.1'), 'listening');
     await cluster.revive(0);
-    await cluster.waitForLeader();
+    await cluster.waitForLeader(PATIENTLY);
     const second = await portOf();
     assert.is.not(second, first);
-    const client = await connect({ host: '127.0.0.1', port: second, timeoutMs: 30_000 });
+    const client = await connect({ host: '127.0.0.1', port: second, timeoutMs: HANG_MS });
     assert.is(plain(await client.command(['PING'])), 'PONG');
     client.close();
     await cluster.kill(0);

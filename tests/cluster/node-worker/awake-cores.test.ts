@@ -92,7 +92,7 @@ withProc(
     try {
       assert.is(isOpen(LATENCY_FILE), false);
       // The node closes the file half a second after a write, and this thread can be later than that.
-      await eventually('the open file', 30_000, async () => {
+      await eventually('the open file', async () => {
         await cluster.put('key', 'value');
         return isOpen(LATENCY_FILE) || undefined;
       });

@@ -40,7 +40,7 @@ nodeProcess('a paused thread really stands still, and goes on after resume', asy
   await assert.rejects(process.rpc.call('turns', [], 50), { code: 'rpc-timeout' });
   process.resume();
   const before = await process.rpc.call('turns', []);
-  await eventually('a turn', 30_000, async () => (await process.rpc.call('turns', [])) > before || undefined);
+  await eventually('a turn', async () => (await process.rpc.call('turns', [])) > before || undefined);
   await process.stop();
 });
 

@@ -12,6 +12,7 @@ import { test } from 'uvu';
 import { Random } from '../../../src/base/random.js';
 import { ClusterThreads } from '../../../src/cluster/library/cluster-threads.js';
 import type { Cluster } from '../../../src/index.js';
+import { PATIENTLY } from '../../helpers/hang-limit.js';
 import { inLongForm, isLong } from '../../helpers/long-form.js';
 import { eventually } from '../../helpers/serve.js';
 import { STABLE_ELECTIONS } from '../../helpers/stable-elections.js';
@@ -19,7 +20,6 @@ import { getSurely, putSurely, withCluster, withDirectory } from '../cluster-hel
 
 const SEED = Number(process.env.TEST_SEED) || 1;
 const NODES = [0, 1, 2];
-const WAIT = { timeoutMs: 60_000 };
 const CONFIG = { ...STABLE_ELECTIONS, idleCores: 'sleep', snapshotEntries: 40, rpcTimeoutMs: 1_000 } as const;
 
 interface Roles {
@@ -71,7 +71,7 @@ class FaultRun {
   }
 
   async #drawRoles(): Promise<Roles> {
-    const leader = await this.#cluster.waitForLeader(WAIT);
+    const leader = await this.#cluster.waitForLeader(PATIENTLY);
     const step = 1 + this.#random.below(2);
     return { leader, follower: (leader + step) % 3, other: (leader + 2 * step) % 3 };
   }
@@ -88,7 +88,7 @@ class FaultRun {
 
   /** Small values take the ring, and large ones the port. */
   async #write(): Promise<void> {
-    await this.#cluster.waitForLeader(WAIT);
+    await this.#cluster.waitForLeader(PATIENTLY);
     for (let count = 0; count < 12; count++) {
       const key = `key-${this.#acknowledged.size}`;
       const value = key.padEnd(this.#random.below(count % 2 === 0 ? 20_000 : 200), '.');
@@ -105,11 +105,10 @@ class FaultRun {
       assert.equal(await getSurely(cluster, key, node), 'served');
       await eventually(
         `the mailbox of node ${node} is empty`,
-        WAIT.timeoutMs / 3,
         async () => (await cluster.status()).nodes[node]?.mailboxDepth === 0 || undefined,
       );
     }
-    const { nodes } = await cluster.waitForConverged(WAIT);
+    const { nodes } = await cluster.waitForConverged(PATIENTLY);
     for (const { lastError, health } of nodes) assert.deepEqual([lastError, health?.state], [null, 'ok']);
   }
 }
@@ -125,14 +124,14 @@ type Usage = ReturnType<typeof usage>;
 async function assertReturned(before: Usage, extra: Partial<Usage>): Promise<void> {
   for (const name of ['descriptors', 'threads', 'memoryMb'] as const) {
     const limit = before[name] + (extra[name] ?? 0);
-    await eventually(name, 10_000, async () => usage()[name] <= limit || undefined).catch(() =>
+    await eventually(name, async () => usage()[name] <= limit || undefined).catch(() =>
       assert.fail(`${name} grew from ${before[name]} to ${usage()[name]}`),
     );
   }
 }
 
 async function survivesFaults(cluster: Cluster): Promise<void> {
-  await cluster.waitForConverged(WAIT);
+  await cluster.waitForConverged(PATIENTLY);
   const before = usage();
   const run = new FaultRun(cluster);
   for (let round = 0; round < (isLong ? 5 : 1); round++) await run.round();

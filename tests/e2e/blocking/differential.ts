@@ -7,14 +7,13 @@ import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
 import { ReplyFrames } from '../../../src/base/client/reply-frames.js';
 import { encode } from '../../cluster/gateway/helpers.js';
+import { HANG_MS } from '../../helpers/hang-limit.js';
 import { Random } from '../../store/kv/random/random.js';
 import type { Words } from '../../store/kv/replica.js';
 import { CHANNEL, CONNECTIONS, FINAL_READ, GROUPS, STREAMS, type Step, Steps } from './programs.js';
 
 const STEPS = 20;
 const NODES = 3;
-/** Time after which a missing reply counts as a difference. */
-const WITHIN_MS = 20_000;
 
 class Connection {
   /** The replies and messages so far, as bytes. */
@@ -73,7 +72,7 @@ class Connection {
   async received(count: number): Promise<void> {
     if (this.replies.length >= count) return;
     await new Promise<void>(resolve => {
-      const timer = setTimeout(resolve, WITHIN_MS);
+      const timer = setTimeout(resolve, HANG_MS);
       this.#onReply = () => {
         if (this.replies.length < count) return;
         clearTimeout(timer);
@@ -107,7 +106,7 @@ class Connection {
 
 /** Polls until the condition holds. Returns false if the time is over. */
 async function holds(condition: () => Promise<boolean>): Promise<boolean> {
-  const endMs = performance.now() + WITHIN_MS;
+  const endMs = performance.now() + HANG_MS;
   while (performance.now() < endMs) if (await condition()) return true;
   return false;
 }

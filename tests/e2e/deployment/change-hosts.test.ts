@@ -20,6 +20,7 @@ import { ClusterClient, connect, plain } from '../../../src/base/client/index.js
 import { hostRows } from '../../../src/cluster/control/status/host-states.js';
 import type { ClusterStatus } from '../../../src/contract/status/status.js';
 import { freePorts } from '../../helpers/free-ports.js';
+import { HANG_MS } from '../../helpers/hang-limit.js';
 import { isLong } from '../../helpers/long-form.js';
 import { runCommand } from '../../helpers/run-command.js';
 import { eventually, RAFTKV, type Server, startServer } from '../../helpers/serve.js';
@@ -31,7 +32,6 @@ const SUBNET = isInside() ? MANUAL_SUBNET : '127.0.7';
 const PORT = isInside() ? 5001 : await freePorts(1);
 const NUMBERS = [1, 2, 3, 4, 5, 6];
 const MAX_PAUSE_MS = Number(process.env.RAFTKV_MAX_PAUSE_MS ?? Number.POSITIVE_INFINITY);
-const WITHIN_MS = 60_000;
 const SECRETS = {
   'link-secret': 'the-old-secret-of-the-links',
   password: 'the-old-password',
@@ -120,7 +120,7 @@ class Machines {
       host: addressOf(ANY_HOST),
       port: PORT,
       password,
-      timeoutMs: WITHIN_MS,
+      timeoutMs: HANG_MS,
     });
     const reply = await connection.command(['RAFT', 'STATUS']).finally(() => connection.close());
     return JSON.parse(String(plain(reply))) as ClusterStatus;
@@ -129,7 +129,7 @@ class Machines {
   /** Waits until the list has exactly these hosts, and all of them vote. */
   async haveVoters(...hosts: readonly number[]): Promise<void> {
     const expected = hosts.map(host => `${addressOf(host)} voter`).join();
-    await eventually(expected, WITHIN_MS, async () => {
+    await eventually(expected, async () => {
       const rows = hostRows(await this.status()).map(({ name, role }) => `${name} ${role}`);
       return rows.join() === expected || undefined;
     });
@@ -235,9 +235,7 @@ async function underHarness(machines: Machines, password: string, work: () => Pr
       assert.match(output, /Linearizable\s+yes/);
     }
   })();
-  const worked = eventually('the load', WITHIN_MS, async () =>
-    (await writes()) > before + 5 ? true : undefined,
-  )
+  const worked = eventually('the load', async () => ((await writes()) > before + 5 ? true : undefined))
     .then(work)
     .finally(() => {
       isDone = true;

@@ -14,6 +14,7 @@ import { parse } from 'yaml';
 import { connect } from '../../../src/base/client/index.js';
 import { readProc } from '../../../src/base/system/proc-files.js';
 import { freePorts } from '../../helpers/free-ports.js';
+import { HANG_MS } from '../../helpers/hang-limit.js';
 import { eventually, raftkv, workspace } from '../../helpers/serve.js';
 
 const test = suite('container');
@@ -97,17 +98,17 @@ check('the image of a single host is built, serves, is healthy and stops cleanly
   for (const stream of [container.stdout, container.stderr]) stream.on('data', chunk => (output += chunk));
   const ended = once(container, 'close');
   try {
-    await eventually('a node that is ready', 30_000, async () => {
+    await eventually('a node that is ready', async () => {
       assert.is(container.exitCode, null, output);
       return /^ready/m.test(output) || undefined;
     });
-    const client = await connect({ host: '127.0.0.1', port: PORT, timeoutMs: 10_000 });
+    const client = await connect({ host: '127.0.0.1', port: PORT, timeoutMs: HANG_MS });
     assert.is((await client.execute(['SET', 'k', 'v'])).kind, 'ok');
     client.close();
     const [, health = '[]'] = /^HEALTHCHECK .* CMD (\[.*\])$/m.exec(dockerfile) ?? [];
     const [, ...args] = JSON.parse(health) as readonly string[];
     const env = { ...process.env, RAFTKV_HOST: 'localhost' };
-    assert.is(spawnSync(process.execPath, args, { env, timeout: 90_000 }).status, 0);
+    assert.is(spawnSync(process.execPath, args, { env, timeout: HANG_MS }).status, 0);
   } finally {
     // A container that has ended by itself has no process left.
     const first = Number(readProc(`${container.pid}/task/${container.pid}/children`));

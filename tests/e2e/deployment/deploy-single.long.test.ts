@@ -10,6 +10,7 @@ import * as assert from 'uvu/assert';
 import { connect, plain } from '../../../src/base/client/index.js';
 import { deployOver } from '../../helpers/deploy.js';
 import { freePorts } from '../../helpers/free-ports.js';
+import { HANG_MS } from '../../helpers/hang-limit.js';
 import { type Ran, workspace } from '../../helpers/serve.js';
 import { hasSshServer, SshServer } from '../../helpers/servers/ssh-server.js';
 
@@ -24,7 +25,7 @@ const deploy = (...args: readonly string[]): Promise<Ran> =>
   deployOver(ssh, space.config, '--dir', join(space.folder, 'home'), ...args);
 
 async function ask(...command: readonly string[]): Promise<unknown> {
-  const client = await connect({ host: HOST, port: PORT, timeoutMs: 10_000 });
+  const client = await connect({ host: HOST, port: PORT, timeoutMs: HANG_MS });
   const outcome = await client.execute(command);
   client.close();
   return outcome.kind === 'ok' ? plain(outcome.reply) : outcome.error.message;

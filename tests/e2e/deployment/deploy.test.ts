@@ -18,6 +18,7 @@ import * as assert from 'uvu/assert';
 import { connect, plain } from '../../../src/base/client/index.js';
 import { deployOver } from '../../helpers/deploy.js';
 import { freePorts } from '../../helpers/free-ports.js';
+import { HANG_MS } from '../../helpers/hang-limit.js';
 import { hasProgram, type Ran, raftkv, workspace } from '../../helpers/serve.js';
 import { hasSshServer, SshServer } from '../../helpers/servers/ssh-server.js';
 
@@ -50,7 +51,7 @@ function contents(folder: string): readonly string[] {
 }
 
 async function ask(host: string, ...command: readonly string[]): Promise<string> {
-  const client = await connect({ host, port: PORT, timeoutMs: 10_000, password: 'secret' });
+  const client = await connect({ host, port: PORT, timeoutMs: HANG_MS, password: 'secret' });
   try {
     const outcome = await client.execute(command);
     return outcome.kind === 'ok' ? String(plain(outcome.reply)) : outcome.error.message;
@@ -112,7 +113,7 @@ check('one command makes a cluster; the same command again changes nothing', asy
 
   // This command loads all others. It works only if the copied program is complete without the packages of this machine.
   const program = join(homeOf(HOSTS[1]), 'bin/raftkv');
-  const help = spawnSync(program, ['help', 'all'], { encoding: 'utf8', timeout: 60_000 });
+  const help = spawnSync(program, ['help', 'all'], { encoding: 'utf8', timeout: HANG_MS });
   assert.is(help.status, 0, help.stderr);
 
   assert.ok(existsSync(join(homeOf(HOSTS[0]), 'run/cluster-exists')));
@@ -189,7 +190,7 @@ check('a stop stops, and a second one finds nothing to do', async () => {
   assert.is(stopped.code, 0, stopped.stderr);
   assert.match(stopped.stdout, eachHost('stopped; its data stays'));
   for (const host of HOSTS) {
-    const refused = await connect({ host, port: PORT, timeoutMs: 10_000 }).catch((error: Error) => error);
+    const refused = await connect({ host, port: PORT, timeoutMs: HANG_MS }).catch((error: Error) => error);
     assert.instance(refused, Error);
     assert.ok(existsSync(join(homeOf(host), 'data')));
   }

@@ -93,7 +93,7 @@ async function whatHappens(): Promise<void> {
   const shows = async (what: string, condition: (status: ClusterStatus) => boolean): Promise<void> => {
     let seen = 'no answer';
     try {
-      await eventually(what, 30_000, async () => {
+      await eventually(what, async () => {
         const outcome = await client.execute(['RAFT', 'STATUS']);
         if (outcome.kind !== 'ok') return undefined;
         const status = JSON.parse(String(plain(outcome.reply))) as ClusterStatus;

@@ -22,6 +22,7 @@ import { ClusterClient, plain } from '../../../src/base/client/index.js';
 import { hostRows } from '../../../src/cluster/control/status/host-states.js';
 import type { ClusterStatus } from '../../../src/contract/status/status.js';
 import { freePorts } from '../../helpers/free-ports.js';
+import { HANG_MS } from '../../helpers/hang-limit.js';
 import { runCommand } from '../../helpers/run-command.js';
 import { eventually, RAFTKV } from '../../helpers/serve.js';
 
@@ -29,7 +30,6 @@ const PORT = await freePorts(1);
 const FIRST = [1, 2, 3].map(host => `127.0.9.${host}`);
 const [D, E, F] = ['127.0.9.4', '127.0.9.5', '127.0.9.6'] as const;
 const LATER = [D, E, F];
-const WITHIN_MS = 120_000;
 const [OLD_PASSWORD, NEW_PASSWORD] = ['the-old-password', 'the-new-password'];
 
 const SSH = '#!/bin/sh\nwhile [ "$1" != -- ]; do shift; done; shift 2; exec sh -c "$*"\n';
@@ -142,12 +142,12 @@ class Site {
   }
 
   async ask(host: string, ...words: readonly string[]): Promise<unknown> {
-    const { answer } = await eventually(`${words.join(' ')} at ${host}`, WITHIN_MS, async () => {
+    const { answer } = await eventually(`${words.join(' ')} at ${host}`, async () => {
       const client = new ClusterClient({
         nodes: [{ host, port: PORT }],
         password: this.password,
-        timeoutMs: 60_000,
-        deadlineMs: 60_000,
+        timeoutMs: HANG_MS,
+        deadlineMs: HANG_MS,
       });
       const outcome = await client.execute(words).finally(() => client.close());
       return outcome.kind === 'ok' ? { answer: plain(outcome.reply) } : undefined;
@@ -157,7 +157,7 @@ class Site {
 
   /** Waits until exactly these hosts vote and can serve. */
   async serves(hosts: readonly string[]): Promise<void> {
-    await eventually(`${hosts.join(', ')} serve`, WITHIN_MS, async () => {
+    await eventually(`${hosts.join(', ')} serve`, async () => {
       const rows = hostRows(
         JSON.parse(String(await this.ask(hosts[0] ?? '', 'RAFT', 'STATUS'))) as ClusterStatus,
       );

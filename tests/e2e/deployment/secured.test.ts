@@ -16,6 +16,7 @@ import { connect, plain } from '../../../src/base/client/index.js';
 import { clientAccess } from '../../../src/base/config/client-access.js';
 import { loadConfig } from '../../../src/base/config/load-config.js';
 import { freePorts } from '../../helpers/free-ports.js';
+import { HANG_MS } from '../../helpers/hang-limit.js';
 import { hasProgram, RAFTKV, type Ran, type Server, startServer, workspace } from '../../helpers/serve.js';
 import { Authority, type Certificate } from '../../helpers/servers/certificates.js';
 
@@ -41,7 +42,7 @@ function runInside(namespace: string): void {
   const { status, stdout, stderr } = spawnSync(
     'ip',
     [...inside, process.execPath, fileURLToPath(import.meta.url)],
-    { encoding: 'utf8', timeout: 90_000, env: { ...process.env, [NAMESPACE_VARIABLE]: namespace } },
+    { encoding: 'utf8', timeout: HANG_MS, env: { ...process.env, [NAMESPACE_VARIABLE]: namespace } },
   );
   assert.is(status, 0, `${stdout}\n${stderr}`);
 }
@@ -89,7 +90,7 @@ function defineTests(): void {
     const [command = '', ...rest] = words;
     const { status, stdout, stderr } = spawnSync(process.execPath, [RAFTKV, command, config, ...rest], {
       encoding: 'utf8',
-      timeout: 20_000,
+      timeout: HANG_MS,
       env: { ...process.env, RAFTKV_PASSWORD: '', ...environment },
     });
     printed.push(stdout, stderr);

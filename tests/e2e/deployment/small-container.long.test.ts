@@ -9,6 +9,7 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { connect, plain } from '../../../src/base/client/index.js';
 import { freePorts } from '../../helpers/free-ports.js';
+import { HANG_MS } from '../../helpers/hang-limit.js';
 import { eventually, type Server, startServer, workspace } from '../../helpers/serve.js';
 
 const test = suite('a small container');
@@ -45,7 +46,7 @@ test.after(async () => {
   space.remove();
   for (const group of [small, tiny]) {
     if (group === null) continue;
-    await eventually('the end of its processes', 10_000, async () =>
+    await eventually('the end of its processes', async () =>
       readFileSync(join(group, 'cgroup.procs'), 'utf8') === '' ? true : undefined,
     );
     rmdirSync(group);
@@ -63,7 +64,7 @@ const startIn = (group: string | null): Promise<Server> =>
  * @returns the number of successful writes
  */
 async function fill(): Promise<number> {
-  const client = await connect({ host: '127.0.0.1', port: PORT, timeoutMs: 30_000 });
+  const client = await connect({ host: '127.0.0.1', port: PORT, timeoutMs: HANG_MS });
   let taken = 0;
   let rounds = 0;
   for (let refused = 0; refused < 40 && rounds < 400; rounds++) {
@@ -83,7 +84,7 @@ async function fill(): Promise<number> {
 }
 
 async function ask(...command: readonly string[]): Promise<unknown> {
-  const client = await connect({ host: '127.0.0.1', port: PORT, timeoutMs: 30_000 });
+  const client = await connect({ host: '127.0.0.1', port: PORT, timeoutMs: HANG_MS });
   const outcome = await client.execute(command);
   client.close();
   return outcome.kind === 'ok' ? plain(outcome.reply) : outcome.error.message;

@@ -20,13 +20,11 @@ import {
   PIXELS_TOO_WIDE,
 } from '../../harness/report/page-probes.js';
 import { hasBrowser, openBrowser } from '../../helpers/browser.js';
+import { HANG_MS } from '../../helpers/hang-limit.js';
 import { statusOf } from '../../tui/fixtures.js';
 import { FIGURE_8 } from './figure-8.js';
 
 const test = suite('replay page in a browser');
-
-/** Timeout for a busy machine. */
-const TIMEOUT_MS = 60_000;
 
 /** Texts that would execute, leave their element, change direction or become invisible if the page did not treat them as text. */
 const HOSTILE = [
@@ -94,7 +92,7 @@ async function open(name: string, width = 1_280, colorScheme: 'light' | 'dark' =
     colorScheme,
     reducedMotion: 'reduce',
   });
-  page.setDefaultTimeout(TIMEOUT_MS);
+  page.setDefaultTimeout(HANG_MS);
   page.on('request', request => {
     if (request.url().split('#')[0] !== urlOf(name) && !request.url().startsWith('data:'))
       noises.push(request.url());

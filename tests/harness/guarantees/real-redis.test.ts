@@ -8,6 +8,7 @@ import * as assert from 'uvu/assert';
 import { connect, plain } from '../../../src/base/client/index.js';
 import type { TestResult } from '../../../src/harness/test-run.js';
 import { freePorts } from '../../helpers/free-ports.js';
+import { HANG_MS } from '../../helpers/hang-limit.js';
 import { eventually, hasProgram, RAFTKV, raftkv } from '../../helpers/serve.js';
 import { skipFile } from '../../helpers/skip-file.js';
 import { openProxy, type Tamper } from './breaking-proxy.js';
@@ -15,7 +16,7 @@ import { openProxy, type Tamper } from './breaking-proxy.js';
 const test = suite('the guarantees of a real Redis');
 
 const port = await freePorts(1);
-const reach = () => connect({ host: '127.0.0.1', port, timeoutMs: 20_000 });
+const reach = () => connect({ host: '127.0.0.1', port, timeoutMs: HANG_MS });
 let folder = '';
 let redis: ChildProcess | undefined;
 
@@ -24,7 +25,7 @@ test.before(async () => {
   redis = spawn('redis-server', ['--bind', '127.0.0.1', '--port', String(port), '--save', ''], {
     stdio: 'ignore',
   });
-  (await eventually('redis-server', 30_000, () => reach().catch(() => undefined))).close();
+  (await eventually('redis-server', () => reach().catch(() => undefined))).close();
 });
 
 test.after(() => {
@@ -46,7 +47,7 @@ async function runTest(workloads: string, tamper: Tamper = () => ({})): Promise<
 
 /** On a starved machine, a second may pass without the faulty call. */
 const untilFailed = (workloads: string, tamper: Tamper): Promise<TestResult> =>
-  eventually('a FAIL', 120_000, async () => {
+  eventually('a FAIL', async () => {
     const result = await runTest(workloads, tamper);
     return result.ok || result.isUndecided ? undefined : result;
   });

@@ -61,7 +61,7 @@ const MORE_CALLS = 50;
 async function untilItFails(cluster: Cluster, run: TestRun, hunt: Hunt): Promise<string> {
   const { once, again, expectation, after } = hunt;
   const called = (calls: number): Promise<true> =>
-    eventually('calls of the test', 60_000, async () => run.load.counts().ok >= calls || undefined);
+    eventually('calls of the test', async () => run.load.counts().ok >= calls || undefined);
   await called(hunt.leastCalls ?? 0);
   await execute(cluster, once);
   for (let turn = 0; turn < MAX_TURNS; turn++) {

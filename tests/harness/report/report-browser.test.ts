@@ -11,6 +11,7 @@ import * as assert from 'uvu/assert';
 import { reportPage } from '../../../src/harness/report/page.js';
 import { scriptPage, scriptsPage } from '../../../src/harness/report/script-page.js';
 import { hasBrowser, openBrowser } from '../../helpers/browser.js';
+import { HANG_MS } from '../../helpers/hang-limit.js';
 import {
   BACKGROUND,
   CHOSEN_THEME,
@@ -27,9 +28,6 @@ import {
 import { description, result, scripts } from './sample-report.js';
 
 const test = suite('report in a browser');
-
-/** Timeout for a busy machine. */
-const TIMEOUT_MS = 60_000;
 
 const EMPTY_TIMELINE = scripts[0].timeline;
 
@@ -58,7 +56,7 @@ const urlOf = (name: string): string => `file://${join(folder, `${name}.html`)}`
 async function open(name: Name, colorScheme: 'light' | 'dark' = 'light', width = 1_280): Promise<Page> {
   if (browser === null) throw new Error('no browser');
   const page = await browser.newPage({ viewport: { width, height: 900 }, colorScheme });
-  page.setDefaultTimeout(TIMEOUT_MS);
+  page.setDefaultTimeout(HANG_MS);
   page.on('request', request => {
     if (request.url() !== urlOf(name) && !request.url().startsWith('data:')) noises.push(request.url());
   });

@@ -7,6 +7,7 @@ import { spawnSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { HANG_MS } from '../hang-limit.js';
 
 export interface Certificate {
   readonly certFile: string;
@@ -20,7 +21,7 @@ const hasBothEnds = (): boolean =>
 
 /** @throws Error with the output of openssl */
 function openssl(...args: readonly string[]): void {
-  const { status, stderr } = spawnSync('openssl', args, { encoding: 'utf8', timeout: 20_000 });
+  const { status, stderr } = spawnSync('openssl', args, { encoding: 'utf8', timeout: HANG_MS });
   if (status !== 0) throw new Error(`openssl ${args.join(' ')}: ${stderr}`);
 }
 

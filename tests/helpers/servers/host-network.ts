@@ -7,6 +7,7 @@
  * @module
  */
 import { spawnSync } from 'node:child_process';
+import { HANG_MS } from '../hang-limit.js';
 
 const ENTERED_VARIABLE = 'RAFTKV_TEST_HOSTS';
 const SUBNET = '10.98.7';
@@ -112,7 +113,7 @@ function plugIn(name: string, subnet: string, number: number): boolean {
 }
 
 const ip = (...args: readonly string[]): boolean =>
-  spawnSync('ip', args, { stdio: 'ignore', timeout: 10_000 }).status === 0;
+  spawnSync('ip', args, { stdio: 'ignore', timeout: HANG_MS }).status === 0;
 
 function must(...args: readonly string[]): void {
   if (!ip(...args)) throw new Error(`ip ${args.join(' ')} failed`);

@@ -9,6 +9,7 @@ import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync
 import { connect } from 'node:net';
 import { tmpdir, userInfo } from 'node:os';
 import { join } from 'node:path';
+import { HANG_MS } from '../hang-limit.js';
 import { eventually } from '../serve.js';
 
 const SSHD = '/usr/sbin/sshd';
@@ -59,9 +60,7 @@ export class SshServer {
     this.#child.stderr?.on('data', (chunk: Buffer) => {
       this.#log += chunk.toString();
     });
-    await eventually(`sshd at port ${this.port}: ${this.#log}`, 30_000, () =>
-      this.#answers(addresses[0] ?? ''),
-    );
+    await eventually(`sshd at port ${this.port}: ${this.#log}`, () => this.#answers(addresses[0] ?? ''));
   }
 
   async stop(): Promise<void> {
@@ -91,7 +90,7 @@ export class SshServer {
     const { status, stderr } = spawnSync(
       'ssh-keygen',
       ['-q', '-t', 'ed25519', '-N', '', '-C', '', '-f', file],
-      { encoding: 'utf8', timeout: 20_000 },
+      { encoding: 'utf8', timeout: HANG_MS },
     );
     if (status !== 0) throw new Error(`ssh-keygen: ${stderr}`);
     return file;

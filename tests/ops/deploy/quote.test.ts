@@ -4,6 +4,7 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { shellCommand, shellWord } from '../../../src/base/text/shell.js';
 import { sshPath, systemdPath, systemdWord } from '../../../src/ops/deploy/quote.js';
+import { HANG_MS } from '../../helpers/hang-limit.js';
 
 const test = suite('quote');
 
@@ -27,7 +28,7 @@ test('a shell reads every word as it was', () => {
     ...mixed,
   ];
   const script = words.map(word => `printf '%s\\0' ${shellWord(word)}\n`).join('');
-  const { stdout } = spawnSync('sh', [], { input: script, encoding: 'utf8', timeout: 20_000 });
+  const { stdout } = spawnSync('sh', [], { input: script, encoding: 'utf8', timeout: HANG_MS });
   assert.equal(stdout.split('\0').slice(0, -1), words);
 });
 

@@ -12,6 +12,7 @@ import { connect } from '../../../src/base/client/index.js';
 import { type Cluster, startCluster } from '../../../src/index.js';
 import { clusterMetrics } from '../../../src/ops/metrics/cluster-metrics.js';
 import { type MetricsServer, startMetricsServer } from '../../../src/ops/metrics/metrics-server.js';
+import { HANG_MS, PATIENTLY } from '../../helpers/hang-limit.js';
 import { readProjectText } from '../../helpers/project-text.js';
 import { eventually } from '../../helpers/serve.js';
 import { STABLE_ELECTIONS } from '../../helpers/stable-elections.js';
@@ -50,16 +51,16 @@ function sample(text: string, name: string): number | undefined {
 }
 
 test('samples follow what the cluster does', async () => {
-  const leader = await cluster.waitForLeader();
+  const leader = await cluster.waitForLeader(PATIENTLY);
   const { nodes } = await cluster.status();
   const address = nodes[leader];
   assert.ok(address);
-  const client = await connect({ host: address.host, port: address.port, timeoutMs: 5000 });
+  const client = await connect({ host: address.host, port: address.port, timeoutMs: HANG_MS });
   for (let at = 0; at < 10; at++) await client.command(['SET', `k${at}`, 'v']);
   await client.execute(['AUTH', 'nobody', 'x']);
   const writes = `raftkv_writes_total{node="${leader}"}`;
   const refusals = `raftkv_gateway_auth_failures_total{node="${leader}"}`;
-  const text = await eventually('ten writes and a wrong password', 30_000, async () => {
+  const text = await eventually('ten writes and a wrong password', async () => {
     const response = await ask('/metrics');
     assert.is(response.status, 200);
     assert.match(response.headers.get('content-type') ?? '', /^text\/plain; version=0\.0\.4/);
@@ -107,15 +108,13 @@ test('health is 200 while there is a leader and 503 while there is none', async 
   assert.is(told.nodesUp, 3);
   await cluster.kill(0);
   await cluster.kill(1);
-  await eventually('unhealthy', 30_000, async () =>
-    (await ask('/health')).status === 503 ? true : undefined,
-  );
+  await eventually('unhealthy', async () => ((await ask('/health')).status === 503 ? true : undefined));
   const text = await (await ask('/metrics')).text();
   assert.is(sample(text, 'raftkv_has_leader'), 0);
   assert.is(sample(text, 'raftkv_node_up{node="0"}'), 0);
   await cluster.revive(0);
   await cluster.revive(1);
-  await cluster.waitForLeader();
+  await cluster.waitForLeader(PATIENTLY);
   assert.is((await ask('/health')).status, 200);
 });
 

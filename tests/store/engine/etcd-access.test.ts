@@ -15,6 +15,7 @@ import { KeyRange } from '../../../src/store/engine/etcd/key-range.js';
 import { MemberWatch } from '../../../src/store/engine/etcd/member-watch.js';
 import type { EtcdOptions } from '../../../src/store/engine/etcd/options.js';
 import { isErrorReply } from '../../../src/store/kv/replies/reply.js';
+import { HANG_MS } from '../../helpers/hang-limit.js';
 import { eventually, hasProgram } from '../../helpers/serve.js';
 import { Authority, pemOf } from '../../helpers/servers/certificates.js';
 import { EtcdMembers, hasEtcd } from '../../helpers/servers/etcd-members.js';
@@ -23,7 +24,6 @@ import { EngineClient, repliesOf } from './engine-client.js';
 const test = suite('access to etcd');
 const withOpenssl = hasProgram('openssl') ? test : test.skip;
 const withEtcd = hasEtcd ? withOpenssl : test.skip;
-const PATIENT_MS = 20_000;
 
 /** Creates the users. `app` has full access below `allowed/`. */
 async function enableUsers(
@@ -53,7 +53,7 @@ async function refusalOf(options: EtcdOptions): Promise<string> {
   const engine = new EtcdEngine(options);
   try {
     await engine.start();
-    for (const endMs = performance.now() + PATIENT_MS; ; ) {
+    for (const endMs = performance.now() + HANG_MS; ; ) {
       const why = await engine.untilLed(100).then(() => 'it got in', String);
       if (!/Deadline exceeded/.test(why) || performance.now() > endMs) return why;
     }
@@ -82,7 +82,7 @@ withPlainEtcd('members whose status is for root only are known by their answers 
     assert.ok(watch.hasLeader, watch.trouble);
     assert.ok(state?.reachable === true && state.member !== '0' && state.term > 0);
     await members.stop();
-    await eventually('its end', PATIENT_MS, async () => (watch.hasLeader ? undefined : true));
+    await eventually('its end', async () => (watch.hasLeader ? undefined : true));
     assert.is(asked, 1);
   } finally {
     watch.close();
@@ -99,7 +99,7 @@ withPlainEtcd('an etcd on this machine is never asked for through a proxy', asyn
   const engine = new EtcdEngine({ endpoints: members.endpoints });
   try {
     await engine.start();
-    await engine.untilLed(PATIENT_MS);
+    await engine.untilLed(HANG_MS);
     assert.equal(repliesOf(await new EngineClient(engine).write('SET k v')).length, 1);
   } finally {
     process.env = before;
@@ -124,10 +124,10 @@ withEtcd(
     process.on('warning', onWarning);
     try {
       await enableUsers((endpoints[0] ?? '').replace('127.0.0.1', 'localhost'), tls);
-      const access = { endpoints, tls, username: 'app', password: 'app password', timeoutMs: PATIENT_MS };
+      const access = { endpoints, tls, username: 'app', password: 'app password', timeoutMs: HANG_MS };
       const engine = new EtcdEngine({ ...access, prefix: 'allowed/' });
       await engine.start();
-      await engine.untilLed(PATIENT_MS);
+      await engine.untilLed(HANG_MS);
       const store = new EngineClient(engine);
       assert.equal(repliesOf(await store.write('SET k v EX 100', 'TTL k', 'DBSIZE')).slice(1), [100, 1]);
       engine.close();
@@ -172,7 +172,7 @@ withOpenssl('a certificate must be for the address that is called', async () => 
   await once(server, 'listening');
   const { port } = server.address() as AddressInfo;
   try {
-    const access = { endpoints: [`127.0.0.1:${port}`], tls: { ca: authority.ca }, timeoutMs: PATIENT_MS };
+    const access = { endpoints: [`127.0.0.1:${port}`], tls: { ca: authority.ca }, timeoutMs: HANG_MS };
     assert.match(await refusalOf(access), /does not match certificate's altnames/);
   } finally {
     server.close();

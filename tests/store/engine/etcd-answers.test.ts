@@ -9,22 +9,22 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { EtcdEngine } from '../../../src/store/engine/etcd/etcd-engine.js';
 import { isErrorReply } from '../../../src/store/kv/replies/reply.js';
+import { HANG_MS } from '../../helpers/hang-limit.js';
 import { EtcdMembers, hasEtcd } from '../../helpers/servers/etcd-members.js';
 import { EngineClient, repliesOf } from './engine-client.js';
 
 const test = suite('answers of etcd');
 const withEtcd = hasEtcd ? test : test.skip;
-const PATIENT_MS = 20_000;
 
 async function opened(engine: EtcdEngine): Promise<EngineClient> {
   await engine.start();
-  await engine.untilLed(PATIENT_MS);
+  await engine.untilLed(HANG_MS);
   return new EngineClient(engine);
 }
 
 withEtcd('a write that etcd has no space for is refused only if it was not executed', async () => {
   const members = await EtcdMembers.start(1, ['--quota-backend-bytes', '400000']);
-  const engine = new EtcdEngine({ endpoints: members.endpoints, timeoutMs: PATIENT_MS });
+  const engine = new EtcdEngine({ endpoints: members.endpoints, timeoutMs: HANG_MS });
   try {
     const store = await opened(engine);
     const seen = { done: 0, refused: 0 };
@@ -48,7 +48,7 @@ withEtcd('a write that etcd has no space for is refused only if it was not execu
 withEtcd('DBSIZE, KEYS and SCAN see what was acknowledged before, whichever member answers', async () => {
   const members = await EtcdMembers.start();
   const engines = members.endpoints.map(
-    endpoint => new EtcdEngine({ endpoints: [endpoint], timeoutMs: PATIENT_MS }),
+    endpoint => new EtcdEngine({ endpoints: [endpoint], timeoutMs: HANG_MS }),
   );
   try {
     const stores = await Promise.all(engines.map(opened));
@@ -80,7 +80,7 @@ withEtcd(
     await root.addRole('root');
     await admin.auth.authEnable({});
     admin.close();
-    const access = { username: 'root', password: 'secret', timeoutMs: PATIENT_MS };
+    const access = { username: 'root', password: 'secret', timeoutMs: HANG_MS };
     const engine = new EtcdEngine({ ...access, endpoints: [`127.0.0.1:${port}`, endpoint] });
     const manager = new Etcd3({ hosts: endpoint, auth: access });
     try {

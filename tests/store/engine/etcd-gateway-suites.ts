@@ -17,6 +17,7 @@ import * as assert from 'uvu/assert';
 import { connect, plain } from '../../../src/base/client/index.js';
 import { type EngineStatus, engineText, parseStatus } from '../../../src/cli/remote/gateway-status.js';
 import { startGateway, type TestGateway } from '../../cluster/gateway/helpers.js';
+import { HANG_MS } from '../../helpers/hang-limit.js';
 import { startServer } from '../../helpers/serve.js';
 import { etcdMembers, stopEtcd } from './etcd-setup.js';
 
@@ -34,7 +35,7 @@ test.after(async () => {
 
 /** Returns the reply, or the text of the error. */
 async function ask(line: string): Promise<unknown> {
-  const client = await connect({ host: '127.0.0.1', port: server.port, timeoutMs: 10_000 });
+  const client = await connect({ host: '127.0.0.1', port: server.port, timeoutMs: HANG_MS });
   const outcome = await client.execute(line.split(' '));
   client.close();
   return outcome.kind === 'ok' ? plain(outcome.reply) : outcome.error.message;
@@ -45,7 +46,7 @@ test('the program serves until it is told to stop', async () => {
   const own = ['--etcd-prefix', 'program/', '--port', '0'];
   const program = await startServer(['--engine', 'etcd', '--endpoints', endpoints.join(','), ...own]);
   const port = Number(/^ready: gateway at localhost:(\d+) in front of etcd /m.exec(program.output())?.[1]);
-  const client = await connect({ host: 'localhost', port, timeoutMs: 10_000 });
+  const client = await connect({ host: 'localhost', port, timeoutMs: HANG_MS });
   assert.is(plain(await client.command(['INCR', 'n'])), 1);
   client.close();
   assert.is(await program.end('SIGTERM'), 0);

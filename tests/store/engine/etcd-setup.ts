@@ -5,6 +5,7 @@
  */
 import { EtcdEngine } from '../../../src/store/engine/etcd/etcd-engine.js';
 import { replaceEngine } from '../../cluster/gateway/helpers.js';
+import { HANG_MS } from '../../helpers/hang-limit.js';
 import { EtcdMembers } from '../../helpers/servers/etcd-members.js';
 
 let starting: Promise<EtcdMembers> | null = null;
@@ -21,7 +22,7 @@ export async function openEngine(): Promise<EtcdEngine> {
   const engine = new EtcdEngine({ endpoints, prefix: `test ${engines.length}\0` });
   engines.push(engine);
   await engine.start();
-  await engine.untilLed(20_000);
+  await engine.untilLed(HANG_MS);
   return engine;
 }
 

@@ -11,15 +11,13 @@ import type { Outcome } from '../../../src/store/engine/engine.js';
 import { deadlineOfLease } from '../../../src/store/engine/etcd/deadline-lease.js';
 import { EtcdEngine } from '../../../src/store/engine/etcd/etcd-engine.js';
 import { isErrorReply, type Reply } from '../../../src/store/kv/replies/reply.js';
+import { HANG_MS } from '../../helpers/hang-limit.js';
 import { EtcdMembers, hasEtcd } from '../../helpers/servers/etcd-members.js';
 import { FaultyProxy } from '../../helpers/servers/faulty-proxy.js';
 import { EngineClient, repliesOf } from './engine-client.js';
 
 const test = suite('the etcd engine');
 const withEtcd = hasEtcd ? test : test.skip;
-
-/** Timeout for a busy machine. */
-const PATIENT_MS = 20_000;
 
 let members: EtcdMembers;
 let etcd: Etcd3;
@@ -38,7 +36,7 @@ if (hasEtcd) {
 }
 
 function open(prefix: string, more: Partial<ConstructorParameters<typeof EtcdEngine>[0]> = {}): EngineClient {
-  const engine = new EtcdEngine({ endpoints: members.endpoints, prefix, timeoutMs: PATIENT_MS, ...more });
+  const engine = new EtcdEngine({ endpoints: members.endpoints, prefix, timeoutMs: HANG_MS, ...more });
   engines.push(engine);
   return new EngineClient(engine);
 }
@@ -59,7 +57,7 @@ function toldOf(outcome: Outcome, at: number): Outcome['kind'] {
  *
  * @throws Error with `what` after `withinMs`
  */
-async function eventually(what: string, holds: () => Promise<boolean>, withinMs = 30_000): Promise<void> {
+async function eventually(what: string, holds: () => Promise<boolean>, withinMs = HANG_MS): Promise<void> {
   for (const endMs = performance.now() + withinMs; !(await holds()); ) {
     if (performance.now() > endMs) throw new Error(`not within ${withinMs} ms: ${what}`);
     await new Promise(resolve => setTimeout(resolve, 20));

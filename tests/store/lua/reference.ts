@@ -4,6 +4,7 @@
  * @module
  */
 import { spawnSync } from 'node:child_process';
+import { HANG_MS } from '../../helpers/hang-limit.js';
 
 /** Reads programs as `length newline text`, and prints `length newline output` for each. */
 const DRIVER = `
@@ -39,7 +40,7 @@ export function runReference(programs: readonly string[]): string[] {
   const { stdout, status, error } = spawnSync('lua5.1', ['-e', DRIVER], {
     input: Buffer.from(input, 'latin1'),
     maxBuffer: 2 ** 30,
-    timeout: 60_000,
+    timeout: HANG_MS,
   });
   if (status !== 0) throw new Error(`lua5.1 ended with ${status}: ${error?.message ?? ''}`);
   const outputs: string[] = [];

@@ -9,6 +9,7 @@ import type { NodeWorkloadName } from '../../../src/harness/workloads/node-workl
 import { faultText } from '../../../tools/challenge/checkers/check-result.js';
 import { startOwnNodes } from '../../../tools/challenge/start-own-nodes.js';
 import { runWorkload } from '../../../tools/challenge/workloads/run-workload.js';
+import { HANG_MS } from '../../helpers/hang-limit.js';
 import { casesOf } from '../../helpers/long-form.js';
 import { untilEnoughCalls } from './enough-calls.js';
 
@@ -20,7 +21,7 @@ test.after(() => rmSync(folder, { recursive: true, force: true }));
 const hasProgram = (name: string, argument: string): boolean => spawnSync(name, [argument]).status === 0;
 
 async function keepsPromises(program: string, name: NodeWorkloadName): Promise<void> {
-  const { cluster, clients } = await startOwnNodes({ program, nodes: 3, seed: 9, startTimeoutMs: 60_000 });
+  const { cluster, clients } = await startOwnNodes({ program, nodes: 3, seed: 9, startTimeoutMs: HANG_MS });
   try {
     const faults = cluster.execute('random kill,partition,pause every 600ms for 2s');
     const {

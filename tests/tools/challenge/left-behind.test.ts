@@ -13,7 +13,6 @@ import { eventually, RAFTKV } from '../../helpers/serve.js';
 
 const test = suite('processes of own nodes');
 const check = process.platform === 'linux' ? test : test.skip;
-const LIMIT_MS = 20_000;
 const PROGRAM = join(import.meta.dirname, '../../helpers/own-node.js');
 
 /** Starts a shell that waits for the node program. */
@@ -23,14 +22,14 @@ const programMarked = (mark: string): string => `sh -c 'node ${PROGRAM} ${mark};
 const running = (mark: string): number => commandLines().filter(line => line.includes(mark)).length;
 
 const noneLeft = (mark: string): Promise<true> =>
-  eventually('the end of all processes', LIMIT_MS, async () => (running(mark) === 0 ? true : undefined));
+  eventually('the end of all processes', async () => (running(mark) === 0 ? true : undefined));
 
 check('killed, stopped: nothing is left', async () => {
   const mark = `stopped-${process.pid}`;
   const { cluster } = await startOwnNodes({ program: programMarked(mark), nodes: 2 });
   assert.is(running(mark), 4);
   await cluster.kill(0);
-  await eventually('the end of a node', LIMIT_MS, async () => (running(mark) === 2 ? true : undefined));
+  await eventually('the end of a node', async () => (running(mark) === 2 ? true : undefined));
   await cluster.stop();
   assert.is(running(mark), 0);
 });
@@ -39,7 +38,7 @@ check('also when this program is killed before it can do anything', async () => 
   const mark = `orphan-${process.pid}`;
   const words = ['serve', '--node', programMarked(mark), '--nodes', '2', '--port', 'auto'];
   const server = spawn(process.execPath, [RAFTKV, ...words], { stdio: 'ignore' });
-  await eventually('both nodes', LIMIT_MS, async () => (running(mark) >= 5 ? true : undefined));
+  await eventually('both nodes', async () => (running(mark) >= 5 ? true : undefined));
   server.kill('SIGKILL');
   await noneLeft(mark);
 });

@@ -9,6 +9,7 @@ import type { NodeWorkloadName } from '../../../src/harness/workloads/node-workl
 import { CHALLENGES } from '../../../tools/challenge/challenge/challenges.js';
 import { startOwnNodes } from '../../../tools/challenge/start-own-nodes.js';
 import { runWorkload } from '../../../tools/challenge/workloads/run-workload.js';
+import { HANG_MS } from '../../helpers/hang-limit.js';
 import { untilEnoughCalls } from './enough-calls.js';
 
 const test = suite('the page about own nodes');
@@ -29,7 +30,7 @@ async function judged(workload: NodeWorkloadName, isCut: boolean): Promise<reado
     program: PROGRAM,
     nodes: 3,
     seed: 4,
-    startTimeoutMs: 60_000,
+    startTimeoutMs: HANG_MS,
   });
   try {
     if (isCut) await cluster.execute('isolate 0');

@@ -9,6 +9,7 @@ import type { ClusterStatus } from '../../../src/contract/status/status.js';
 import { isAnswered } from '../../../tools/challenge/checkers/check-result.js';
 import type { Json } from '../../../tools/challenge/protocol/message.js';
 import { type OwnNodes, startOwnNodes } from '../../../tools/challenge/start-own-nodes.js';
+import { HANG_MS, PATIENTLY } from '../../helpers/hang-limit.js';
 import { eventually } from '../../helpers/serve.js';
 
 const test = suite('own nodes');
@@ -22,7 +23,7 @@ const start = (beginning = ''): Promise<OwnNodes> =>
     config: { maxScriptSteps: SCRIPT_STEPS },
     program: `node ${PROGRAM} ${beginning}`,
     nodes: 3,
-    startTimeoutMs: 60_000,
+    startTimeoutMs: HANG_MS,
   });
 
 async function ask(
@@ -42,7 +43,7 @@ const eventsOf = ({ events }: ClusterStatus, node: number): string =>
     .join('\n');
 
 async function holds(what: string, condition: () => Promise<boolean>): Promise<void> {
-  await eventually(what, LIMIT_MS, async () => ((await condition()) ? true : undefined));
+  await eventually(what, async () => ((await condition()) ? true : undefined));
 }
 
 const isTold = (node: number, text: string): Promise<void> =>
@@ -122,6 +123,7 @@ test('what a program tells of its consensus is in the status', async () => {
   // A node logs its state on one pipe and replies on another, so the reply can overtake the state.
   const status = await nodes.cluster.waitFor(
     ({ leader: led, nodes: all }) => led === 0 && all.every(({ raft }) => raft?.term === 3),
+    PATIENTLY,
   );
   assert.is(status.term, 3);
   assert.is(status.commit, 2);
@@ -214,7 +216,7 @@ test('a node that floods or hangs does not keep the others from answering, and c
 
 test('a node that ends by itself stays down, with its last words', async () => {
   await ask(2, 'die', {}, 1);
-  const status = await nodes.cluster.waitFor(({ nodes: all }) => all[2]?.state === 'down');
+  const status = await nodes.cluster.waitFor(({ nodes: all }) => all[2]?.state === 'down', PATIENTLY);
   assert.match(status.nodes[2]?.lastError ?? '', /ended by itself \(exit code 1\): Error: out of luck/);
   await nodes.cluster.revive(2);
 });
@@ -285,7 +287,7 @@ test('ids of requests do not come again with the same files', async () => {
 });
 
 test('nodes that never serve end the start, with the reason', async () => {
-  const failure = async (beginning: string, startTimeoutMs = 60_000): Promise<string> => {
+  const failure = async (beginning: string, startTimeoutMs = HANG_MS): Promise<string> => {
     try {
       const program = `node ${PROGRAM} ${beginning}`;
       await (await startOwnNodes({ program, nodes: 3, startTimeoutMs })).cluster.stop();

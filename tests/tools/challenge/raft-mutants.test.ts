@@ -11,6 +11,7 @@ import { checkLinKv } from '../../../tools/challenge/checkers/lin-kv.js';
 import type { Answer } from '../../../tools/challenge/protocol/client-port.js';
 import { type OwnNodes, startOwnNodes } from '../../../tools/challenge/start-own-nodes.js';
 import { runWorkload, type WorkloadResult } from '../../../tools/challenge/workloads/run-workload.js';
+import { HANG_MS } from '../../helpers/hang-limit.js';
 import { casesOf } from '../../helpers/long-form.js';
 import { eventually, hasProgram } from '../../helpers/serve.js';
 import { COMMITS_OLD_TERMS, RAFT_MUTANTS, type RaftMutant } from './raft-mutants.js';
@@ -76,7 +77,7 @@ async function judged(mutant: RaftMutant): Promise<WorkloadResult & { readonly r
     program: programOf(mutant),
     nodes: 5,
     seed: 3,
-    startTimeoutMs: 60_000,
+    startTimeoutMs: HANG_MS,
   });
   try {
     const calls: NodeCall[] = [];
@@ -140,7 +141,7 @@ async function figure8(program: string): Promise<Answer> {
     nodes: 5,
     seed: 3,
     dataDirectory: data,
-    startTimeoutMs: 60_000,
+    startTimeoutMs: HANG_MS,
   });
   const execute = async (...lines: readonly string[]): Promise<void> => {
     for (const line of lines) {
@@ -154,7 +155,7 @@ async function figure8(program: string): Promise<Answer> {
     what: string,
     condition: (nodes: readonly (RaftStatus | null)[]) => boolean,
   ): Promise<true> =>
-    eventually(what, 30_000, async () =>
+    eventually(what, async () =>
       condition((await cluster.status()).nodes.map(({ raft }) => raft)) ? true : undefined,
     );
   try {
@@ -182,7 +183,7 @@ async function figure8(program: string): Promise<Answer> {
     // If node 4 cannot become the leader, another node must.
     letLead(1);
     await execute('heal');
-    return await eventually('an answer about x', 30_000, async () => {
+    return await eventually('an answer about x', async () => {
       const told = await clients.request('c9', 'n4', { type: 'read', key: 'x' }, 1_000);
       return told.kind === 'reply' || (told.kind === 'error' && told.code !== 11) ? told : undefined;
     });

@@ -2,9 +2,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Browser, Page } from 'playwright-core';
 import { hasBrowser, openBrowser } from '../../helpers/browser.js';
-
-/** Timeout for a busy machine. */
-const TIMEOUT_MS = 90_000;
+import { HANG_MS } from '../../helpers/hang-limit.js';
 
 const PAGE = new URL('../../../page/lab.html', import.meta.url);
 
@@ -29,7 +27,7 @@ export class LabBrowser {
 
   async page(address = '', width = 1_280, colorScheme: 'light' | 'dark' = 'light'): Promise<Page> {
     const page = await this.#browser.newPage({ viewport: { width, height: 860 }, colorScheme });
-    page.setDefaultTimeout(TIMEOUT_MS);
+    page.setDefaultTimeout(HANG_MS);
     page.on('request', request => {
       const { protocol } = new URL(request.url());
       if (!['file:', 'data:', 'blob:'].includes(protocol)) this.noises.push(request.url());
@@ -57,9 +55,9 @@ export async function firstPictureMs(page: Page): Promise<number> {
  * to evaluate text.
  */
 export async function until(page: Page, condition: string): Promise<void> {
-  const endMs = performance.now() + TIMEOUT_MS;
+  const endMs = performance.now() + HANG_MS;
   while (!(await page.evaluate<boolean>(`Boolean(${condition})`))) {
-    if (performance.now() > endMs) throw new Error(`waited ${TIMEOUT_MS} ms for ${condition}`);
+    if (performance.now() > endMs) throw new Error(`waited ${HANG_MS} ms for ${condition}`);
     await delay(50);
   }
 }

@@ -11,6 +11,7 @@ import { Redis } from 'ioredis';
 import { ExploreError, type RedisServer, startRedis } from 'raftkv-tui/test';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
+import { HANG_MS } from '../../helpers/hang-limit.js';
 import { isRedisInstalled, RedisProcess } from '../../store/kv/redis-process.js';
 import { freePort } from './proxy/redis-setup.js';
 
@@ -97,7 +98,7 @@ async function imitated(server: RedisServer, fault: string, probes: Probes): Pro
     results.push(answers);
   };
   await server
-    .explore(body, { schedule: [`clients cause ${fault}`], timeoutMs: 60_000 })
+    .explore(body, { schedule: [`clients cause ${fault}`], timeoutMs: HANG_MS })
     .catch((error: unknown) => {
       // The judge has no run of the probes without faults, so its verdict means nothing.
       if (!(error instanceof ExploreError) || results.length < 3) throw error;

@@ -1,6 +1,7 @@
 import { spawnSync } from 'node:child_process';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
+import { HANG_MS } from '../../helpers/hang-limit.js';
 import { runOnPosix } from '../../helpers/needs-posix.js';
 
 const test = suite('interruptible search');
@@ -13,7 +14,7 @@ function outputOf(statements: string): string {
     const run = work => interruptibly(work, calling.signal);
     const interrupt = () => process.kill(process.pid, 'SIGINT');
     ${statements}`;
-  const options = { encoding: 'utf8', timeout: 60_000, killSignal: 'SIGKILL' } as const;
+  const options = { encoding: 'utf8', timeout: HANG_MS, killSignal: 'SIGKILL' } as const;
   return spawnSync(process.execPath, ['--input-type=module', '-e', program], options).stdout;
 }
 

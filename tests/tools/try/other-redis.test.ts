@@ -6,6 +6,7 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { connect, plain } from '../../../src/base/client/index.js';
 import { freePorts } from '../../helpers/free-ports.js';
+import { HANG_MS } from '../../helpers/hang-limit.js';
 import { RAFTKV } from '../../helpers/serve.js';
 
 const test = suite('a program that uses another Redis');
@@ -20,7 +21,7 @@ async function tryAt(other: RedisServer): Promise<readonly [string, unknown]> {
       resolve(failure === null ? '' : stderr),
     );
   });
-  const client = await connect({ host: '127.0.0.1', port: other.port, timeoutMs: 20_000 });
+  const client = await connect({ host: '127.0.0.1', port: other.port, timeoutMs: HANG_MS });
   return [errors, plain(await client.command(['GET', 'runs']).finally(() => client.close()))];
 }
 

@@ -14,6 +14,7 @@ import { promisify } from 'node:util';
 import { ExploreError, startRedis } from 'raftkv-tui/test';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
+import { HANG_MS } from '../../helpers/hang-limit.js';
 import { casesOf } from '../../helpers/long-form.js';
 import { tryResult } from '../../helpers/try-result.js';
 import { isRedisInstalled } from '../../store/kv/redis-process.js';
@@ -87,7 +88,7 @@ async function explored(words: readonly string[], fault: string): Promise<string
     assert.not.match(stdout, /^page of (\w+): (?!\1)\w+@/m);
   };
   try {
-    await server.explore(body, { schedule: [`clients ${fault}`], timeoutMs: 120_000 });
+    await server.explore(body, { schedule: [`clients ${fault}`], timeoutMs: HANG_MS });
     return 'pass';
   } catch (error) {
     if (!(error instanceof ExploreError)) throw error;

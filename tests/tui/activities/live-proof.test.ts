@@ -15,6 +15,7 @@ import { LiveLoad } from '../../../tui/activities/live/live-load.js';
 import { isChangedSince } from '../../../tui/activities/live/logged-changes.js';
 import { userCommand } from '../../../tui/activities/live/user-command.js';
 import { type UserCommand, UserKeys } from '../../../tui/activities/live/user-keys.js';
+import { HANG_MS } from '../../helpers/hang-limit.js';
 import { mutantNode } from '../../helpers/mutant-node.js';
 import { STABLE_ELECTIONS } from '../../helpers/stable-elections.js';
 
@@ -67,7 +68,7 @@ class Proof {
   async damage(act: () => Promise<unknown>): Promise<void> {
     const { commit } = await this.#cluster.status();
     await this.#cluster.waitFor(status => status.commit >= commit + 12, {
-      timeoutMs: 60_000,
+      timeoutMs: HANG_MS,
       what: 'writes of the load',
     });
     await act();

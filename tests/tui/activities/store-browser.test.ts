@@ -11,16 +11,17 @@ import { startCluster } from '../../../src/index.js';
 import { KeySources } from '../../../tui/activities/key-sources.js';
 import { StoreBrowser } from '../../../tui/activities/store-browser.js';
 import { sizeText } from '../../../tui/pictures/replica-table.js';
+import { HANG_MS, PATIENTLY } from '../../helpers/hang-limit.js';
 
 test('each type shows its size and some of its content', async () => {
   const cluster = await startCluster({ nodes: 1 });
   const sources = new KeySources(cluster, {});
   const browser = new StoreBrowser(sources);
   try {
-    await cluster.waitForLeader();
+    await cluster.waitForLeader(PATIENTLY);
     const status = await cluster.status();
     const { host, port } = status.nodes[0] ?? { host: '', port: 0 };
-    const client = await connect({ host, port, timeoutMs: 10_000 });
+    const client = await connect({ host, port, timeoutMs: HANG_MS });
     for (const words of [
       ['SET', 'a', 'text'],
       ['RPUSH', 'b', '1', '2', '3'],

@@ -8,12 +8,12 @@ import * as assert from 'uvu/assert';
 import { parseArguments } from '../../../tui/arguments.js';
 import { until } from '../../cluster/echo-process.js';
 import { freePorts } from '../../helpers/free-ports.js';
+import { HANG_MS } from '../../helpers/hang-limit.js';
 
 const test = suite('without a terminal');
 
 const PROGRAM = fileURLToPath(new URL('../../../tui/main.js', import.meta.url));
 const folder = mkdtempSync(join(tmpdir(), 'raftkv-headless-'));
-const LIMIT_MS = 90_000;
 const PORT = await freePorts(40);
 
 /** Writes a config. Most tests use a single node, which starts in a third of the time. */
@@ -42,7 +42,7 @@ function run(
 ): Promise<Ended> {
   const child = spawn(process.execPath, [PROGRAM, ...args], {
     stdio: ['ignore', 'pipe', 'pipe'],
-    timeout: LIMIT_MS,
+    timeout: HANG_MS,
   });
   running.add(child);
   let stdout = '';
@@ -100,7 +100,7 @@ test('--help and --version answer at once, bad usage is exit code 2 with the usa
 test('--plain reads commands as lines and prints what happens, without escape codes', async () => {
   const child = spawn(process.execPath, [PROGRAM, configFile(PORT, 1), '--plain'], {
     stdio: ['pipe', 'pipe', 'pipe'],
-    timeout: LIMIT_MS,
+    timeout: HANG_MS,
   });
   running.add(child);
   let stdout = '';
@@ -248,7 +248,7 @@ test('a signal during the start ends the program', async () => {
   const trace = join(folder, 'start.jsonl');
   const ended = run([configFile(PORT + 20, 9), '--json', '--trace', trace]);
   const [child] = running;
-  await until('the start is under way', () => existsSync(trace), LIMIT_MS);
+  await until('the start is under way', () => existsSync(trace), HANG_MS);
   child?.kill('SIGTERM');
   const { code, stdout, stderr } = await ended;
   assert.ok(code === 143 || code === null, `exit code ${code}; null: the signal itself ended it`);

@@ -10,6 +10,7 @@ import { Replay } from '../../../tui/activities/replay/replay.js';
 import type { SessionEvent } from '../../../tui/state/session-event.js';
 import { initialState, type State } from '../../../tui/state/state.js';
 import { update } from '../../../tui/update.js';
+import { PATIENTLY } from '../../helpers/hang-limit.js';
 import { STABLE_ELECTIONS } from '../../helpers/stable-elections.js';
 import { SMALL_LANGUAGE } from '../fixtures.js';
 import { screenLines } from '../screen-lines.js';
@@ -247,7 +248,7 @@ test('the trace of a real cluster ends where the cluster did', async () => {
     const traceFile = join(folder, 'trace.jsonl');
     const cluster = await startCluster({ nodes: 3, traceFile, config: TIMING });
     for (let at = 0; at < 20; at++) await cluster.execute(`put k${at} ${at}`);
-    const old = await cluster.waitForLeader();
+    const old = await cluster.waitForLeader(PATIENTLY);
     await cluster.execute(`kill ${old}`);
     await cluster.execute(`wait until leader is not ${old} within 60s`);
     const { index } = await cluster.put('after', '1');

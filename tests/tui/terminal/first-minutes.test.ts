@@ -11,23 +11,23 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { SCENE_NAMES } from '../../../src/explain/tour/scenes.js';
 import { freePorts } from '../../helpers/free-ports.js';
+import { HANG_MS } from '../../helpers/hang-limit.js';
 import { casesOf } from '../../helpers/long-form.js';
 import { hasTmux, TmuxTerminal } from '../tmux-terminal.js';
 
 const test = suite('first minutes');
 const check = process.platform === 'linux' && hasTmux() ? test : test.skip;
 const PROGRAM = fileURLToPath(new URL('../../../tui/main.js', import.meta.url));
-const WAIT_TIMEOUT_MS = 180_000;
 /** A separate port. Programs that search for a cluster at the default ports could write to this one. */
 const PORT = await freePorts(70);
 
 /** Plays the scene from the menu to its end with the keys that the screen suggests. */
 async function playFigure8(terminal: TmuxTerminal): Promise<void> {
   terminal.type('T');
-  await terminal.waitFor('the menu', screen => screen.includes('enter play it'), WAIT_TIMEOUT_MS);
+  await terminal.waitFor('the menu', screen => screen.includes('enter play it'), HANG_MS);
   for (const name of SCENE_NAMES.slice(0, SCENE_NAMES.indexOf('old-term') + 1)) {
     terminal.press('Down');
-    await terminal.waitFor(name, screen => screen.includes(`▶ ${name} `), WAIT_TIMEOUT_MS);
+    await terminal.waitFor(name, screen => screen.includes(`▶ ${name} `), HANG_MS);
   }
   terminal.press('Enter');
   const said: string[] = [];
@@ -40,7 +40,7 @@ async function playFigure8(terminal: TmuxTerminal): Promise<void> {
     );
   };
   for (;;) {
-    const screen = await terminal.waitFor('something to press', isNew, 2 * WAIT_TIMEOUT_MS);
+    const screen = await terminal.waitFor('something to press', isNew, HANG_MS);
     if (screen.includes('majority of the nodes was replaced')) break;
     const [, now = ''] = /(begins now|1 yes, 2 no|n for the next step)/.exec(screen) ?? [];
     said.push(`${/step (\d) of 6/.exec(screen)?.[1]} ${now}`);
@@ -48,15 +48,11 @@ async function playFigure8(terminal: TmuxTerminal): Promise<void> {
   }
   assert.ok(said.includes('4 1 yes, 2 no'), 'it is asked whether the entry is committed');
   terminal.type('n');
-  const lesson = await terminal.waitFor(
-    'the lesson',
-    screen => screen.includes('Common mistakes'),
-    WAIT_TIMEOUT_MS,
-  );
+  const lesson = await terminal.waitFor('the lesson', screen => screen.includes('Common mistakes'), HANG_MS);
   assert.match(lesson, 'an entry on a majority is committed, whatever its term');
   assert.match(lesson, '9/10 up', 'the ten are as they were');
   terminal.press('Escape');
-  await terminal.waitFor('the panels', screen => screen.includes('q quit'), WAIT_TIMEOUT_MS);
+  await terminal.waitFor('the panels', screen => screen.includes('q quit'), HANG_MS);
 }
 
 const SIZES = [
@@ -80,17 +76,17 @@ for (const [columns, rows] of casesOf(SIZES, 1)) {
       const invited = (screen: string): boolean =>
         screen.includes('Press K to kill the leader. Is any write lost?') &&
         /[1-9]\d* operations, 0 lost/.test(screen);
-      const first = await terminal.waitFor('the invitation', invited, WAIT_TIMEOUT_MS);
+      const first = await terminal.waitFor('the invitation', invited, HANG_MS);
       assert.match(first, '10/10 up', 'config.txt decides how many there are');
       await terminal.killLeader(screen => screen.includes('9/10 up'));
       const killed = (screen: string): boolean =>
         /1 leader killed, [1-9][\d,]* operations, 0 lost/.test(screen);
-      await terminal.waitFor('the verdict', killed, WAIT_TIMEOUT_MS);
-      await terminal.waitFor('a new leader', screen => /★ n\d │ 9\/10 up/.test(screen), WAIT_TIMEOUT_MS);
+      await terminal.waitFor('the verdict', killed, HANG_MS);
+      await terminal.waitFor('a new leader', screen => /★ n\d │ 9\/10 up/.test(screen), HANG_MS);
       if (columns === 80) await playFigure8(terminal);
       // The keys of the load do not belong to the user, so the program does not ask whether it may delete them.
       terminal.type('q');
-      const end = await terminal.waitFor('the end', screen => /^exit=\d+$/m.test(screen), WAIT_TIMEOUT_MS);
+      const end = await terminal.waitFor('the end', screen => /^exit=\d+$/m.test(screen), HANG_MS);
       assert.match(end, 'exit=0\n');
     } finally {
       for (const pid of terminal.children()) process.kill(pid, 'SIGKILL');

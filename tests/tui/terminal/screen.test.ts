@@ -25,7 +25,7 @@ const test = suite('screen');
 /** Collects the output until it contains the text. */
 async function outputWith({ terminal }: RunningApp, text: string): Promise<string> {
   let output = '';
-  return eventually(text, 30_000, async () => {
+  return eventually(text, async () => {
     output += terminal.take();
     return output.includes(text) ? output : undefined;
   });
@@ -85,11 +85,7 @@ test('a slow terminal gets the newest frame, not all of them', () =>
   withApp(STATE, async app => {
     app.terminal.writableNeedDrain = true;
     change(app, noted('the older note'));
-    await eventually(
-      'the skipped frame',
-      30_000,
-      async () => app.terminal.listenerCount('drain') > 0 || undefined,
-    );
+    await eventually('the skipped frame', async () => app.terminal.listenerCount('drain') > 0 || undefined);
     change(app, noted('the newer note'));
     await turn();
     assert.is(app.terminal.take(), '');

@@ -38,12 +38,11 @@ function run(): unknown {
 }
 
 const RAN = [42, 'double.js'];
-const WITHIN_MS = 20_000;
 
 /** Runs the program and waits for its compiled code. */
 async function runFirst(): Promise<string> {
   assert.deepEqual(run(), RAN);
-  return eventually('what was compiled', WITHIN_MS, () => Promise.resolve(compiled()));
+  return eventually('what was compiled', () => Promise.resolve(compiled()));
 }
 
 const compiled = (): string | undefined => {
@@ -64,7 +63,7 @@ test('what was compiled only later, for the first calls, is kept as well', async
   const file = await runFirst();
   const { size } = statSync(file);
   assert.equal(Reflect.get(globalThis, 'halve')(42), 21);
-  await eventually('more of it', WITHIN_MS, () =>
+  await eventually('more of it', () =>
     Promise.resolve(compiled() === file && statSync(file).size > size ? true : undefined),
   );
 });
@@ -75,7 +74,7 @@ test('what a disk has changed is not run, but made anew', async () => {
   for (const bad of [good.subarray(0, good.length >> 1), Buffer.alloc(0), flipped(good)]) {
     writeFileSync(file, bad);
     assert.deepEqual(run(), RAN);
-    await eventually('a new one', WITHIN_MS, () =>
+    await eventually('a new one', () =>
       Promise.resolve(compiled() !== undefined && !readFileSync(file).equals(bad) ? true : undefined),
     );
   }

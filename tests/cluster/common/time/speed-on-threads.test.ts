@@ -6,6 +6,7 @@
 import * as assert from 'node:assert/strict';
 import { test } from 'uvu';
 import type { Cluster } from '../../../../src/index.js';
+import { HANG_MS, PATIENTLY } from '../../../helpers/hang-limit.js';
 import { withCluster } from '../../cluster-helpers.js';
 
 async function done(cluster: Cluster, line: string): Promise<string> {
@@ -16,10 +17,10 @@ async function done(cluster: Cluster, line: string): Promise<string> {
 
 test('with leases, under changing speeds and faults, clients are told nothing that is not so', () =>
   withCluster({ nodes: 5, config: { reads: 'lease' } }, async cluster => {
-    await cluster.waitForLeader();
+    await cluster.waitForLeader(PATIENTLY);
     await done(cluster, 'workload register clients 6 rate 300');
     // The threads of the clients start slowly on a busy machine.
-    await cluster.waitFor(({ nodes }) => nodes.some(({ writes }) => writes > 10), { timeoutMs: 60_000 });
+    await cluster.waitFor(({ nodes }) => nodes.some(({ writes }) => writes > 10), { timeoutMs: HANG_MS });
     for (const line of [
       'speed 0.2',
       'isolate leader',

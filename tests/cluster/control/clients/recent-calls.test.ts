@@ -13,6 +13,7 @@ import type {
   RecentList,
 } from '../../../../src/cluster/control/clients/recent-calls.js';
 import { startCluster } from '../../../../src/index.js';
+import { HANG_MS } from '../../../helpers/hang-limit.js';
 import { STABLE_ELECTIONS } from '../../../helpers/stable-elections.js';
 
 const test = suite('recent calls');
@@ -31,7 +32,7 @@ test('a write whose answer is lost tells its entry, who stored it, and the retry
     const { host = '', port = 0 } = nodes[1] ?? {};
     await cluster.clients.loseReply({ command: 'SET', next: 1 });
     const place = async (): Promise<ClientConnection> => {
-      const client = await connect({ host, port, timeoutMs: 60_000 });
+      const client = await connect({ host, port, timeoutMs: HANG_MS });
       await client.command(['CLIENT', 'SETNAME', 'shop']);
       return client;
     };
@@ -56,7 +57,7 @@ test('a write whose answer is lost tells its entry, who stored it, and the retry
     assert.match(said, /Stored by 3 nodes, first seen after: n\d \(\+\d+ ms\)/);
     assert.match(said, /Client fault 1 removed the reply/);
     assert.match(said, /Retried at [\d:.]+ on n1: call \d+, \d+ ms\./);
-    const reader = await connect({ host, port, timeoutMs: 10_000 });
+    const reader = await connect({ host, port, timeoutMs: HANG_MS });
     await reader.command(['GET', 'order:7']);
     reader.close();
     const [read] = (await ask<RecentList>('calls')).last;

@@ -6,6 +6,7 @@
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { type Cluster, type RecordedCall, type RecordedEvent, startCluster } from '../../../../src/index.js';
+import { HANG_MS, PATIENTLY } from '../../../helpers/hang-limit.js';
 import { STABLE_ELECTIONS } from '../../../helpers/stable-elections.js';
 import { encode, RawClient } from '../../gateway/helpers.js';
 
@@ -18,7 +19,7 @@ test.before(async () => {
 });
 test.before.each(async () => {
   await cluster.execute('revive all');
-  const leader = await cluster.waitForLeader();
+  const leader = await cluster.waitForLeader(PATIENTLY);
   port = (await cluster.status()).nodes[leader]?.port ?? 0;
 });
 test.after(() => cluster.stop());
@@ -32,7 +33,7 @@ const pipeline = (...commands: readonly string[]): string =>
 async function recorded(
   isThere: (events: readonly RecordedEvent[]) => boolean,
 ): Promise<readonly RecordedEvent[]> {
-  const endMs = performance.now() + 30_000;
+  const endMs = performance.now() + HANG_MS;
   for (;;) {
     const events = await cluster.clients.calls();
     if (isThere(events)) return events;
@@ -104,7 +105,7 @@ test('what a fault did is told: executed and not told, or never executed', async
     const texts = status.events.map(({ text }) => text.replace(/[\d.]+:\d+/, 'A'));
     const due = ['the reply to lpush jobs is lost', 'set k is lost', 'get a is answered with READONLY'];
     return due.every(text => texts.includes(`client A: ${text}`));
-  });
+  }, PATIENTLY);
   await cluster.clients.heal();
   const ended = await recorded(all => all.filter(({ kind }) => kind === 'closed').length === 2);
   assert.equal(summary(ended.slice(-2)), ['closed by fault', 'closed by fault']);
@@ -126,7 +127,7 @@ test('a transaction whose watched key has changed was not executed', async () =>
 
 test('of a killed node it is known what was asked, and that nobody was told', async () => {
   await cluster.clients.record();
-  const leader = await cluster.waitForLeader();
+  const leader = await cluster.waitForLeader(PATIENTLY);
   const client = await RawClient.open(port);
   client.send(pipeline('set before 1'));
   await recorded(all => summary(all).includes('set before 1: done, told OK'));

@@ -15,6 +15,7 @@ import { ClientError } from '../../../../src/base/client/client-error.js';
 import { type ClientTls, connect } from '../../../../src/base/client/connection.js';
 import { plain } from '../../../../src/base/client/reply.js';
 import type { TlsOptions } from '../../../../src/cluster/gateway/config/tls.js';
+import { HANG_MS } from '../../../helpers/hang-limit.js';
 import { hasProgram } from '../../../helpers/serve.js';
 import { Authority, type Certificate, pemOf } from '../../../helpers/servers/certificates.js';
 import { RawClient, startGateway, type TestGateway, until } from '../helpers.js';
@@ -50,7 +51,7 @@ async function withTls(
 /** Returns the reply to PING, or the code of the error. */
 async function ping(port: number, tls: ClientTls): Promise<string> {
   try {
-    const client = await connect({ host: '127.0.0.1', port, timeoutMs: 30_000, tls });
+    const client = await connect({ host: '127.0.0.1', port, timeoutMs: HANG_MS, tls });
     const reply = plain(await client.command(['PING']));
     client.close();
     return String(reply);
@@ -66,7 +67,7 @@ check('a client that trusts the authority is served; large values too', () =>
     const client = await connect({
       host: '127.0.0.1',
       port,
-      timeoutMs: 10_000,
+      timeoutMs: HANG_MS,
       encoding: 'latin1',
       tls: { ca: authority.ca },
     });
@@ -138,7 +139,7 @@ check(
       assert.is(await ping(port, { ca }), 'untrusted');
       install(good);
       await eventually(async () => (await ping(port, { ca })) === 'PONG');
-      const open = await connect({ host: '127.0.0.1', port, timeoutMs: 30_000, tls: { ca } });
+      const open = await connect({ host: '127.0.0.1', port, timeoutMs: HANG_MS, tls: { ca } });
       writeFileSync(live.keyFile, 'broken');
       const failures = async (): Promise<number> => {
         const info = String(plain(await open.command(['INFO', 'stats'])));
@@ -174,7 +175,7 @@ check('an expired certificate does not replace a valid one, which is told once',
       assert.is(await ping(port, { ca }), 'PONG');
       assert.match(told.join('\n'), /^the certificate before stays in use: .*dated.pem expired on .* GMT$/);
       install(authority.issue('renewed', HOSTS));
-      const info = await connect({ host: '127.0.0.1', port, timeoutMs: 30_000, tls: { ca } });
+      const info = await connect({ host: '127.0.0.1', port, timeoutMs: HANG_MS, tls: { ca } });
       await eventually(async () =>
         /tls_reloads:1/.test(String(plain(await info.command(['INFO', 'stats'])))),
       );
@@ -186,9 +187,9 @@ check('an expired certificate does not replace a valid one, which is told once',
 });
 
 async function eventually(probe: () => Promise<boolean>): Promise<void> {
-  const deadline = performance.now() + 30_000;
+  const deadline = performance.now() + HANG_MS;
   while (!(await probe())) {
-    if (performance.now() > deadline) throw new Error('not within 30 s');
+    if (performance.now() > deadline) throw new Error(`not within ${HANG_MS} ms`);
   }
 }
 
@@ -260,9 +261,9 @@ checkCli('redis-cli --tls is served with the authority and refused without', () 
   withTls({}, async ({ port }) => {
     const run = promisify(execFile);
     const args = ['-p', String(port), '--tls', '--cacert', authority.caFile];
-    const { stdout } = await run('redis-cli', [...args, 'set', 'k', 'v'], { timeout: 10_000 });
+    const { stdout } = await run('redis-cli', [...args, 'set', 'k', 'v'], { timeout: HANG_MS });
     assert.is(stdout.trim(), 'OK');
-    const refused = await run('redis-cli', ['-p', String(port), '--tls', 'ping'], { timeout: 10_000 }).catch(
+    const refused = await run('redis-cli', ['-p', String(port), '--tls', 'ping'], { timeout: HANG_MS }).catch(
       (error: unknown) => String(error),
     );
     assert.match(String(refused), /certificate verify failed|self.signed|unable to get/i);

@@ -9,6 +9,7 @@ import * as assert from 'uvu/assert';
 import { connect, plain } from '../../../../src/base/client/index.js';
 import { Users } from '../../../../src/cluster/gateway/config/users.js';
 import { accountOf } from '../../../helpers/accounts.js';
+import { HANG_MS } from '../../../helpers/hang-limit.js';
 import { bulk, encode, RawClient, startGateway, type TestGateway } from '../helpers.js';
 
 const test = suite('users');
@@ -72,7 +73,7 @@ test('a writer lists only its own connections, and turns on key events', async (
   reader.command('CLIENT', 'LIST');
   await reader.expect(refusal('reader', 'client|list'));
   const login = { username: 'writer', password: 'writer-secret' };
-  const writer = await connect({ host: '127.0.0.1', port: server.port, timeoutMs: 20_000, ...login });
+  const writer = await connect({ host: '127.0.0.1', port: server.port, timeoutMs: HANG_MS, ...login });
   try {
     const users = String(plain(await writer.command(['CLIENT', 'LIST']))).match(/user=\w+/g) ?? [];
     assert.ok(users.length >= 2);

@@ -10,6 +10,7 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { ClusterEvent, ClusterStatus } from '../../../../src/contract/status/status.js';
 import { accountOf } from '../../../helpers/accounts.js';
+import { PATIENTLY } from '../../../helpers/hang-limit.js';
 import { eventually } from '../../../helpers/serve.js';
 import { withCluster } from '../cluster.js';
 import { bulk, encode, RawClient, startGateway, type TestGateway, until } from '../helpers.js';
@@ -219,7 +220,7 @@ test('events of the cluster are for admins, and begin when one begins to listen'
  */
 async function answers(expected: unknown, ask: () => Promise<unknown>): Promise<number> {
   let asked = 0;
-  await eventually(`the answer ${JSON.stringify(expected)}`, 30_000, async () => {
+  await eventually(`the answer ${JSON.stringify(expected)}`, async () => {
     asked++;
     return isDeepStrictEqual(await ask(), expected) || undefined;
   });
@@ -258,7 +259,7 @@ test('whoever subscribes at any node hears what is published at any other, and P
 
 test('ioredis and node-redis (RESP3) hear of a leader’s end and of writes at another node', () =>
   withCluster(false, async (cluster, nodes) => {
-    const leader = await cluster.waitForLeader();
+    const leader = await cluster.waitForLeader(PATIENTLY);
     const [witness, other] = nodes.filter((_, node) => node !== leader);
     assert.ok(witness && other);
     const ioredis = new Redis({ ...witness, retryStrategy: () => null });

@@ -22,11 +22,7 @@ test('node-redis, its client-side cache: after reads and writes at two nodes it 
     await Promise.all([reader.connect(), writer.connect()]);
     // The reader's node applies a write at another node with a short delay.
     const see = (value: string): Promise<true> =>
-      eventually(
-        `the reader sees ${value}`,
-        30_000,
-        async () => (await reader.get('key')) === value || undefined,
-      );
+      eventually(`the reader sees ${value}`, async () => (await reader.get('key')) === value || undefined);
     try {
       for (let round = 0; round < ROUNDS; round++) {
         const write = writer.set('key', String(round));

@@ -7,6 +7,7 @@ import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 import { Cluster as RedisCluster } from 'ioredis';
 import { suite } from 'uvu';
+import { HANG_MS } from '../../../helpers/hang-limit.js';
 import { hasProgram } from '../../../helpers/serve.js';
 import { surviveKills, withCluster } from '../cluster.js';
 
@@ -37,7 +38,7 @@ withCli('redis-cli -c follows MOVED to the new leader from any node that is up, 
       // Uses a follower, so that the client must be redirected.
       const node = nodes.find(each => each.state === 'up' && each.node !== leader)?.node ?? 0;
       const port = String(nodes[node]?.port);
-      const { stdout } = await run('redis-cli', ['-c', '-p', port, ...args], { timeout: 5000 });
+      const { stdout } = await run('redis-cli', ['-c', '-p', port, ...args], { timeout: HANG_MS });
       return stdout.trim();
     };
     const writers = ['-2', '-3'].map(protocol => ({

@@ -8,6 +8,7 @@ import { promisify } from 'node:util';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { connect, plain } from '../../../../src/base/client/index.js';
+import { HANG_MS } from '../../../helpers/hang-limit.js';
 import { withCluster } from '../cluster.js';
 
 const test = suite('php-sessions');
@@ -43,9 +44,9 @@ const withPhp = isInstalled ? test : test.skip;
 withPhp('PHP sessions: no request of a visitor is lost, whichever node its server talks to', () =>
   withCluster(false, async (_cluster, nodes) => {
     await Promise.all(
-      nodes.map(({ port }) => run('php', [...settings(port), '-r', SERVER], { timeout: 100_000 })),
+      nodes.map(({ port }) => run('php', [...settings(port), '-r', SERVER], { timeout: HANG_MS })),
     );
-    const client = await connect({ host: '127.0.0.1', port: nodes[0]?.port ?? 0, timeoutMs: 10_000 });
+    const client = await connect({ host: '127.0.0.1', port: nodes[0]?.port ?? 0, timeoutMs: HANG_MS });
     const kept = String(plain(await client.command(['GET', `PHPREDIS_SESSION:${VISITOR}`])));
     client.close();
     assert.is(kept, `requests|i:${nodes.length * REQUESTS};`);

@@ -13,6 +13,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { Redis, ReplyError } from 'ioredis';
 import { test } from 'uvu';
 import type { Cluster } from '../../../../src/cluster/library/cluster.js';
+import { HANG_MS, PATIENTLY } from '../../../helpers/hang-limit.js';
 import { casesOf } from '../../../helpers/long-form.js';
 import { withVirtualCluster } from '../../../helpers/virtual/cluster.js';
 import { portOf } from '../../cluster-helpers.js';
@@ -32,8 +33,6 @@ redis.call('DEL', lock)
 return 0`;
 const WORK_MS = 50;
 const RETRY_MS = 200;
-/** Virtual time after which a waiter counts as hanging. */
-const WITHIN_MS = 60_000;
 
 /** Repeats a call after an error of the store or of the connection, as the library's user must. */
 async function retried(client: Redis, call: () => Promise<unknown>): Promise<void> {
@@ -101,7 +100,7 @@ const FAULTS: readonly Fault[] = [
 
 /** Lets two clients wait at each of two nodes. The holder releases the lock at the third node, `afterMs` after the fault has begun. */
 async function passLockOn(cluster: Cluster, fault: Fault, afterMs: number): Promise<void> {
-  const leader = await cluster.waitForLeader();
+  const leader = await cluster.waitForLeader(PATIENTLY);
   const holderNode = fault.waitsAtLeader === true ? (leader + 2) % NODES.length : leader;
   const others = [1, 2].map(step => (holderNode + step) % NODES.length);
   const clients: Redis[] = [];
@@ -131,7 +130,7 @@ async function passLockOn(cluster: Cluster, fault: Fault, afterMs: number): Prom
       return release(holder, 'holder');
     });
     const ended = Promise.all([fault.play(cluster, others), released, ...waiters]).then(() => 'ended');
-    assert.equal(await Promise.race([ended, sleep(WITHIN_MS, 'a waiter hangs')]), 'ended');
+    assert.equal(await Promise.race([ended, sleep(HANG_MS, 'a waiter hangs')]), 'ended');
   } finally {
     for (const client of clients) client.disconnect();
   }

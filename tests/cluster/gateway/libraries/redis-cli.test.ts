@@ -7,6 +7,7 @@ import { execFile, spawnSync } from 'node:child_process';
 import { promisify } from 'node:util';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
+import { HANG_MS } from '../../../helpers/hang-limit.js';
 import { inMemoryOnly, startGateway, type TestGateway } from '../helpers.js';
 
 const test = suite('redis-cli');
@@ -25,7 +26,7 @@ test.after(async () => {
 });
 
 async function cli(...args: string[]): Promise<string> {
-  const { stdout } = await run('redis-cli', ['-p', String(server.port), ...args], { timeout: 10_000 });
+  const { stdout } = await run('redis-cli', ['-p', String(server.port), ...args], { timeout: HANG_MS });
   return stdout.trimEnd();
 }
 
@@ -45,7 +46,7 @@ for (const version of ['-2', '-3']) {
     const follower = await startGateway({ node: 1, redirect: true });
     follower.engine.hint = { node: 0, host: '127.0.0.1', port: server.port };
     const args = [version, '-c', '-p', String(follower.port), 'set', 'followed', 'yes'];
-    const { stdout } = await run('redis-cli', args, { timeout: 10_000 });
+    const { stdout } = await run('redis-cli', args, { timeout: HANG_MS });
     assert.match(stdout, /OK/);
     assert.is(server.engine.machine.readWords(['GET', 'followed']), 'yes');
     await follower.gateway.close();
@@ -54,7 +55,7 @@ for (const version of ['-2', '-3']) {
 
 withCli('redis-cli --pipe loads ten thousand keys', async () => {
   const lines = Array.from({ length: 10_000 }, (_, at) => `SET mass:${at} ${at}\r\n`).join('');
-  const child = run('redis-cli', ['-p', String(server.port), '--pipe'], { timeout: 15_000 });
+  const child = run('redis-cli', ['-p', String(server.port), '--pipe'], { timeout: HANG_MS });
   child.child.stdin?.end(lines);
   const { stdout } = await child;
   assert.match(stdout, /errors: 0, replies: 10000/);
@@ -64,7 +65,7 @@ withCli('redis-cli --pipe loads ten thousand keys', async () => {
 withBenchmark('redis-benchmark runs its tests without an error', async () => {
   const tests = 'ping_inline,ping_mbulk,set,get,incr,lpush,rpush,lpop,rpop,sadd,hset,lrange_100,mset'; // lrange_100 also runs an LPUSH test
   const args = ['-p', String(server.port), '-n', '2000', '-c', '20', '-P', '8', '-q', '-t', tests];
-  const { stdout, stderr } = await run('redis-benchmark', args, { timeout: 20_000 });
+  const { stdout, stderr } = await run('redis-benchmark', args, { timeout: HANG_MS });
   assert.is((stdout.match(/requests per second/g) ?? []).length, 14);
   assert.not.match(stdout + stderr, /[Ee]rror/);
 });

@@ -86,7 +86,7 @@ test.before(async () => {
   const databases = isOnMemoryEngine() ? '16' : '1';
   const args = ['--port', String(redisPort), '--save', '', '--appendonly', 'no', '--databases', databases];
   redis = spawn('redis-server', args, { cwd: tmpdir(), stdio: 'ignore' });
-  await eventually('the start of Redis', 60_000, async () => (await canConnect(redisPort)) || undefined);
+  await eventually('the start of Redis', async () => (await canConnect(redisPort)) || undefined);
 });
 test.after(async () => {
   redis?.kill('SIGKILL');

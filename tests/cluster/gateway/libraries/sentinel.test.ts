@@ -8,6 +8,7 @@ import { Redis } from 'ioredis';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { NodeAddress } from '../../../../src/base/client/index.js';
+import { PATIENTLY } from '../../../helpers/hang-limit.js';
 import { eventually } from '../../../helpers/serve.js';
 import { surviveKills, withCluster } from '../cluster.js';
 
@@ -32,8 +33,8 @@ test('ioredis finds the leader, and the next one when it dies', () =>
     try {
       const portOf = async (redis: Redis): Promise<number> =>
         Number(/tcp_port:(\d+)/.exec(await redis.info('server'))?.[1]);
-      await eventually('the leader and another', 30_000, async () => {
-        const leader = nodes[await cluster.waitForLeader()]?.port;
+      await eventually('the leader and another', async () => {
+        const leader = nodes[await cluster.waitForLeader(PATIENTLY)]?.port;
         return ((await portOf(master)) === leader && (await portOf(replica)) !== leader) || undefined;
       });
       await surviveKills(cluster, 2, [
@@ -47,7 +48,7 @@ test('ioredis finds the leader, and the next one when it dies', () =>
 
 test('those who listen are told where the master was and is', () =>
   withCluster(false, async (cluster, nodes) => {
-    const before = await cluster.waitForLeader();
+    const before = await cluster.waitForLeader(PATIENTLY);
     const after = (before + 1) % nodes.length;
     const listener = new Redis({ ...nodes[after], maxRetriesPerRequest: 1 });
     try {
@@ -65,7 +66,7 @@ test('those who listen are told where the master was and is', () =>
 
 test('a sentinel answers in the words of Redis', () =>
   withCluster(false, async (cluster, nodes) => {
-    const leader = nodes[await cluster.waitForLeader()];
+    const leader = nodes[await cluster.waitForLeader(PATIENTLY)];
     const redis = new Redis({ ...nodes[0], maxRetriesPerRequest: 1 });
     const ask = (...words: string[]) => redis.call('SENTINEL', ...words);
     const failure = (...words: string[]) => ask(...words).catch((error: Error) => error.message);
@@ -102,7 +103,7 @@ print(len(sentinel.discover_slaves('mymaster')))
 
 (hasRedisPy ? test : test.skip)('redis-py finds master and replicas', () =>
   withCluster(false, async (cluster, nodes) => {
-    const leader = nodes[await cluster.waitForLeader()];
+    const leader = nodes[await cluster.waitForLeader(PATIENTLY)];
     const python = spawn(PYTHON, ['-c', FROM_PYTHON, ...nodes.map(({ port }) => `${port}`)]);
     let said = '';
     for (const stream of [python.stdout, python.stderr]) stream.on('data', text => (said += text));

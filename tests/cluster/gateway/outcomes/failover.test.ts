@@ -10,31 +10,31 @@ import { type ClientConnection, connect } from '../../../../src/base/client/conn
 import { ClusterClient, type NodeAddress } from '../../../../src/base/client/index.js';
 import { plain } from '../../../../src/base/client/reply.js';
 import type { Cluster } from '../../../../src/index.js';
+import { HANG_MS, PATIENTLY } from '../../../helpers/hang-limit.js';
 import { inLongForm } from '../../../helpers/long-form.js';
 import { withCluster } from '../cluster.js';
 
 const test = suite('failover');
 const FAULTS = ['kill', 'isolate', 'pause'] as const;
-const PATIENT = { timeoutMs: 30_000 };
 
 /**
  * Kills, cuts off or freezes the leader, and repairs it again. Each fault happens at least once, until the clients have seen enough
  * failures.
  */
 async function torment(cluster: Cluster, isEnough: () => boolean): Promise<void> {
-  const endMs = performance.now() + 60_000;
+  const endMs = performance.now() + HANG_MS;
   for (let round = 0; round < FAULTS.length || !isEnough(); round++) {
     assert.ok(performance.now() < endMs, isEnough.toString());
     const fault = FAULTS[round % FAULTS.length] ?? 'kill';
     const { leader } = await cluster.waitFor(status => status.leader !== null, {
-      ...PATIENT,
+      ...PATIENTLY,
       what: 'a leader',
     });
     const line = `${fault} ${leader}`;
     const undo = fault === 'kill' ? `revive ${leader}` : fault === 'pause' ? `resume ${leader}` : 'heal';
     assert.is((await cluster.execute(line)).kind, 'done', line);
     await cluster.waitFor(status => status.leader !== null && status.leader !== leader, {
-      ...PATIENT,
+      ...PATIENTLY,
       what: 'another leader',
     });
     assert.is((await cluster.execute(undo)).kind, 'done', undo);
@@ -88,8 +88,8 @@ test('what was acknowledged is there, and what certainly failed is not, through 
     });
     isOver = true;
     await Promise.all(writers);
-    await cluster.waitForConverged(PATIENT);
-    const client = new ClusterClient({ nodes, timeoutMs: 20_000, deadlineMs: 30_000 });
+    await cluster.waitForConverged(PATIENTLY);
+    const client = new ClusterClient({ nodes, timeoutMs: HANG_MS, deadlineMs: HANG_MS });
     const keys = [...told.keys()];
     for (let first = 0; first < keys.length; first += 500) {
       const some = keys.slice(first, first + 500);
@@ -111,7 +111,7 @@ inLongForm(test)('the client increments exactly as often as it was told, and wri
     let increments = 0;
     const tokens: string[] = [];
     const workers = Array.from({ length: 6 }, async (_, worker) => {
-      const client = new ClusterClient({ nodes, timeoutMs: 1000, deadlineMs: 60_000, exactlyOnce: true });
+      const client = new ClusterClient({ nodes, timeoutMs: 1000, deadlineMs: HANG_MS, exactlyOnce: true });
       for (let at = 0; !isOver; at++) {
         const token = `<${worker}.${at}>`;
         await client.command(['APPEND', 'tokens', token]);
@@ -125,7 +125,7 @@ inLongForm(test)('the client increments exactly as often as it was told, and wri
     await torment(cluster, () => performance.now() > endMs && increments > 50);
     isOver = true;
     await Promise.all(workers);
-    const client = new ClusterClient({ nodes, timeoutMs: 20_000, deadlineMs: 30_000 });
+    const client = new ClusterClient({ nodes, timeoutMs: HANG_MS, deadlineMs: HANG_MS });
     assert.is(plain(await client.command(['GET', 'count'])), String(increments));
     const written = String(plain(await client.command(['GET', 'tokens']))).match(/<\d+\.\d+>/g) ?? [];
     assert.equal(written.sort(), tokens.sort());

@@ -9,6 +9,7 @@ import * as assert from 'uvu/assert';
 import { connect, plain } from '../../../../src/base/client/index.js';
 import type { ProxyOptions } from '../../../../tools/try/proxy/proxy-server.js';
 import { encode, RawClient, until } from '../../../cluster/gateway/helpers.js';
+import { HANG_MS } from '../../../helpers/hang-limit.js';
 import { isRedisInstalled, RedisProcess } from '../../../store/kv/redis-process.js';
 import { freePort, openProxy } from './redis-setup.js';
 
@@ -43,7 +44,7 @@ async function replies(options: Partial<ProxyOptions>, ...lines: readonly string
     admin: admin as unknown as ProxyOptions['admin'],
     ...options,
   });
-  const client = await connect({ host: '127.0.0.1', port: proxy.port, timeoutMs: 60_000 });
+  const client = await connect({ host: '127.0.0.1', port: proxy.port, timeoutMs: HANG_MS });
   const outcomes = await Promise.all(lines.map(line => client.execute(line.split(' '))));
   await proxy.close();
   return outcomes

@@ -10,13 +10,13 @@ import { promisify } from 'node:util';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { startTarget } from '../../../../tools/try/proxy/start-target.js';
+import { HANG_MS } from '../../../helpers/hang-limit.js';
 import { casesOf } from '../../../helpers/long-form.js';
 import { isRedisInstalled, RedisProcess } from '../../../store/kv/redis-process.js';
 import { freePort, openProxy } from './redis-setup.js';
 
 const test = suite('client libraries through the gateway');
 const PROGRAMS = resolve(import.meta.dirname, '../../../../../tests/e2e/programs');
-const LIMIT_MS = 100_000;
 /** Debian's Python has redis-py 4.3. CI installs a second one with redis-py 7, which also speaks RESP3. */
 const PYTHONS = ['/usr/bin/python3', 'python3', 'python-redis7'];
 
@@ -80,7 +80,7 @@ for (const [name, protocol, version, file, interpreter] of casesOf(CLIENTS, 1)) 
   test(title, async () => {
     const results = await compare(version, async port => {
       const words = [`${PROGRAMS}/${file}`, String(port), String(protocol)];
-      return (await promisify(execFile)(path, words, { timeout: LIMIT_MS })).stdout;
+      return (await promisify(execFile)(path, words, { timeout: HANG_MS })).stdout;
     });
     assert.match(results, new RegExp(`^protocol: '?${protocol}'?\n(.+\n){15}done\n$`));
   });

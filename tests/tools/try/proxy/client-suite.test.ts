@@ -10,12 +10,12 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
+import { HANG_MS } from '../../../helpers/hang-limit.js';
 import { isRedisInstalled } from '../../../store/kv/redis-process.js';
 import { freePort } from './redis-setup.js';
 
 const GO_LIBRARIES = '/usr/share/gocode';
 const REDIGO = 'github.com/gomodule/redigo/redis';
-const LIMIT_MS = 100_000;
 /** Tests of the whole library. Fewer would pass if the server did not start. */
 const MIN_TESTS = 60;
 
@@ -30,7 +30,7 @@ async function resultsWith(program: string, server: string): Promise<readonly st
   const { stdout, stderr } = spawnSync(
     program,
     ['-test.v', '-redis-server', server, '-redis-port', String(await freePort())],
-    { cwd: folder, encoding: 'utf8', timeout: LIMIT_MS },
+    { cwd: folder, encoding: 'utf8', timeout: HANG_MS },
   );
   const results = [...stdout.matchAll(/^ *--- (\w+: \S+)/gm)].map(([, result = '']) => result);
   assert.ok(results.length > MIN_TESTS, stdout + stderr);

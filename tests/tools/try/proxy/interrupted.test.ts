@@ -11,6 +11,7 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { connect } from '../../../../src/base/client/index.js';
 import { readCopyFile } from '../../../../tools/try/proxy/shared/copy-file.js';
+import { HANG_MS } from '../../../helpers/hang-limit.js';
 import { RAFTKV } from '../../../helpers/serve.js';
 import { tryOut } from '../../../helpers/try-out.js';
 import { isRedisInstalled, RedisProcess } from '../../../store/kv/redis-process.js';
@@ -27,7 +28,7 @@ const copyFiles = (): readonly string[] => {
 };
 
 async function until(what: string, isMet: () => boolean | Promise<boolean>): Promise<void> {
-  for (const endMs = Date.now() + 60_000; !(await isMet()); await new Promise(go => setTimeout(go, 20))) {
+  for (const endMs = Date.now() + HANG_MS; !(await isMet()); await new Promise(go => setTimeout(go, 20))) {
     assert.ok(Date.now() < endMs, what);
   }
 }

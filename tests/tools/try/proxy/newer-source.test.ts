@@ -10,6 +10,7 @@ import { isDump, withoutFoot } from '../../../../src/store/kv/rdb/restore.js';
 import { KIND } from '../../../../src/store/kv/rdb/value-kinds.js';
 import { PrivateCopy } from '../../../../tools/try/proxy/source/private-copy.js';
 import { readSource } from '../../../../tools/try/proxy/source/read-source.js';
+import { HANG_MS } from '../../../helpers/hang-limit.js';
 import { dumpOfVersion } from '../../../store/kv/rdb/newer-dump.js';
 
 const test = suite('a source of a newer version');
@@ -17,7 +18,7 @@ const at = (port: number) => ({ host: '127.0.0.1', port });
 const UNKNOWN_KIND = '\x63';
 
 async function ask(port: number, ...words: readonly string[]): Promise<unknown> {
-  const client = await connect({ ...at(port), timeoutMs: 20_000, encoding: 'latin1' });
+  const client = await connect({ ...at(port), timeoutMs: HANG_MS, encoding: 'latin1' });
   return plain(await client.command(words).finally(() => client.close()));
 }
 

@@ -17,6 +17,7 @@ import { openRedis } from '../../../../src/ops/migrate/redis-end.js';
 import { PrivateCopy } from '../../../../tools/try/proxy/source/private-copy.js';
 import { readSource } from '../../../../tools/try/proxy/source/read-source.js';
 import { freePorts } from '../../../helpers/free-ports.js';
+import { HANG_MS } from '../../../helpers/hang-limit.js';
 import { casesOf } from '../../../helpers/long-form.js';
 import { eventually } from '../../../helpers/serve.js';
 import { isRedisInstalled, RedisProcess } from '../../../store/kv/redis-process.js';
@@ -41,7 +42,7 @@ const DATA = [
 ];
 
 async function call(port: number, ...lines: readonly (string | readonly string[])[]): Promise<string> {
-  const connection = await connect({ host: HOST, port, timeoutMs: 20_000 });
+  const connection = await connect({ host: HOST, port, timeoutMs: HANG_MS });
   const outcomes = await Promise.all(
     lines.map(line => connection.execute(typeof line === 'string' ? line.split(' ') : line)),
   );
@@ -103,7 +104,6 @@ for (const { name, version, masters } of casesOf(SERVERS, 2)) {
           for (const at of ports)
             await eventually(
               'the cluster',
-              60_000,
               async () => /state:ok/.exec(await call(at, 'cluster info')) ?? undefined,
             );
         }

@@ -14,6 +14,7 @@ import { type ClientConnection, connect, plain } from '../../../../src/base/clie
 import { COMMAND_TABLE } from '../../../../src/cluster/gateway/commands/lookup.js';
 import { greetTarget } from '../../../../tools/try/proxy/greet-target.js';
 import { Footprint } from '../../../../tools/try/proxy/shared/footprint.js';
+import { HANG_MS } from '../../../helpers/hang-limit.js';
 import { casesOf } from '../../../helpers/long-form.js';
 import { fc } from '../../../helpers/properties.js';
 import { isRedisInstalled, RedisProcess } from '../../../store/kv/redis-process.js';
@@ -104,7 +105,7 @@ for (const version of casesOf([7, 8], 1)) {
       '200',
     ];
     const redis = await RedisProcess.start(address.port, version, files);
-    const direct = await connect({ ...address, timeoutMs: 60_000 });
+    const direct = await connect({ ...address, timeoutMs: HANG_MS });
     const [tcp, unix] = [await openTunnel(address), await openTunnel({ path: join(folder, 's') })];
     const ports: Readonly<Record<string, number>> = { none: address.port, tcp: tcp.port, unix: unix.port };
     const seen = { restored: 0, named: 0, refused: 0, saved: 0 };
@@ -159,7 +160,7 @@ for (const version of casesOf([7, 8], 1)) {
           if (steps++ === endAt) pending.push(proxy.close());
         };
         const clients = await Promise.all(
-          programs.map(() => connect({ ...address, port: proxy.port, timeoutMs: 60_000 })),
+          programs.map(() => connect({ ...address, port: proxy.port, timeoutMs: HANG_MS })),
         );
         await Promise.all(
           clients.map(async (client, at) => {

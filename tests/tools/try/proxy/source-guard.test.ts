@@ -18,6 +18,7 @@ import type { SourceGuard } from '../../../../tools/try/proxy/source/source-guar
 import { createWitness } from '../../../../tools/try/proxy/source/source-witness.js';
 import { MAY_HAVE_USED_SOURCE } from '../../../../tools/try/session/start-problems.js';
 import { freePorts } from '../../../helpers/free-ports.js';
+import { HANG_MS } from '../../../helpers/hang-limit.js';
 import { hasProgram, RAFTKV } from '../../../helpers/serve.js';
 import { isRedisInstalled, RedisProcess } from '../../../store/kv/redis-process.js';
 
@@ -30,7 +31,7 @@ let source: RedisServer;
 const at = (port: number) => ({ host: '127.0.0.1', port });
 
 async function ask(port: number, ...words: readonly string[]): Promise<unknown> {
-  const client = await connect({ ...at(port), timeoutMs: 20_000 });
+  const client = await connect({ ...at(port), timeoutMs: HANG_MS });
   return plain(await client.command(words).finally(() => client.close()));
 }
 

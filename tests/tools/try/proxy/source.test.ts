@@ -10,6 +10,7 @@ import { PrivateCopy } from '../../../../tools/try/proxy/source/private-copy.js'
 import { readSource } from '../../../../tools/try/proxy/source/read-source.js';
 import type { SourceData, SourceOptions } from '../../../../tools/try/proxy/source/source-data.js';
 import { encode, RawClient, until } from '../../../cluster/gateway/helpers.js';
+import { HANG_MS } from '../../../helpers/hang-limit.js';
 import { casesOf } from '../../../helpers/long-form.js';
 import { tryOut } from '../../../helpers/try-out.js';
 import { isRedisInstalled, RedisProcess } from '../../../store/kv/redis-process.js';
@@ -28,7 +29,7 @@ const LARGE = `for i = 1, 20000 do local word = redis.sha1hex(i)
 
 /** Returns all values of database 0 in a form that does not depend on the server. */
 async function valuesAt(port: number): Promise<unknown> {
-  const client = await connect({ ...at(port), timeoutMs: 60_000, encoding: 'latin1' });
+  const client = await connect({ ...at(port), timeoutMs: HANG_MS, encoding: 'latin1' });
   const ask = async (...words: readonly string[]) => plain(await client.command(words));
   const sorted = async (...words: readonly string[]) =>
     [...((await ask(...words)) as readonly string[])].sort();

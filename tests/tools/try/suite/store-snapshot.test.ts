@@ -9,11 +9,12 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { connect, plain } from '../../../../src/base/client/index.js';
 import { restoreSnapshot, takeSnapshot } from '../../../../tools/try/suite/store-snapshot.js';
+import { HANG_MS } from '../../../helpers/hang-limit.js';
 
 test('a restore undoes changed, deleted and added keys, and a changed TTL', async () => {
   const server = await startRedis();
   const login = { host: server.host, port: server.port };
-  const client = await connect({ ...login, timeoutMs: 30_000 });
+  const client = await connect({ ...login, timeoutMs: HANG_MS });
   const run = async (line: string): Promise<unknown> => plain(await client.command(line.split(' ')));
   try {
     await run('MSET changed 1 deleted 2 lasting 3');

@@ -10,13 +10,14 @@ import { type RedisServer, startRedis } from 'raftkv-tui/test';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { connect, type PlainReply, plain } from '../../../../src/base/client/index.js';
+import { HANG_MS } from '../../../helpers/hang-limit.js';
 import { isRedisInstalled } from '../../../store/kv/redis-process.js';
 
 const test = suite('a test with a private real server');
 const withRedis = isRedisInstalled() ? test : test.skip;
 
 async function call({ host, port }: RedisServer, ...words: readonly string[]): Promise<PlainReply> {
-  const connection = await connect({ host, port, timeoutMs: 60_000 });
+  const connection = await connect({ host, port, timeoutMs: HANG_MS });
   return connection
     .command(words)
     .then(plain)
