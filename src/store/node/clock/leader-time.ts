@@ -11,6 +11,7 @@ import type { ResolvedOptions } from '../driver-options.js';
 import { type Host, keysMsOf } from '../host.js';
 import type { Outbox } from '../messages/outbox.js';
 import type { ClockReading } from '../wire/messages.js';
+import { queryStamp } from './query-stamps.js';
 
 /** After this time, the node asks again, because its monotonic clock may run at a wrong rate. */
 const MAX_AGE_MS = 2_000;
@@ -19,7 +20,7 @@ interface LeaderTimeParts {
   readonly raft: Raft;
   readonly host: Host;
   readonly outbox: Outbox;
-  readonly options: Pick<ResolvedOptions, 'tickMs'>;
+  readonly options: Pick<ResolvedOptions, 'tickMs' | 'epoch'>;
 }
 
 interface Answer {
@@ -60,9 +61,10 @@ export class LeaderTime {
   /** Sends at most one query per tick. */
   ask(): void {
     const { host, raft, outbox, options } = this.#parts;
-    const askedMs = Math.floor(keysMsOf(host));
-    if (askedMs - this.#askedAtMs < options.tickMs) return;
-    this.#askedAtMs = askedMs;
+    const nowMs = Math.floor(keysMsOf(host));
+    if (nowMs - this.#askedAtMs < options.tickMs) return;
+    this.#askedAtMs = nowMs;
+    const askedMs = queryStamp(options.epoch, nowMs);
     const { id: from, leader: to, term } = raft;
     outbox.add({ type: 'ClockQuery', from, to, term, askedMs, logTimeMs: 0, unixMs: 0 });
   }

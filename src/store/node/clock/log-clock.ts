@@ -16,6 +16,7 @@ import { type Host, keysMsOf } from '../host.js';
 import type { Outbox } from '../messages/outbox.js';
 import type { ClockQuery, ClockReading } from '../wire/messages.js';
 import { LeaderTime } from './leader-time.js';
+import { queryStamp } from './query-stamps.js';
 
 /** Lower and upper bound of the difference between one clock and this node's monotonic clock, in ms. */
 interface ClockInterval {
@@ -85,7 +86,7 @@ export interface LogClockParts {
   readonly machine: StateMachine;
   readonly host: Host;
   readonly outbox: Outbox;
-  readonly options: Pick<ResolvedOptions, 'electionTicks' | 'tickMs'>;
+  readonly options: Pick<ResolvedOptions, 'electionTicks' | 'tickMs' | 'epoch'>;
 }
 
 export class LogClock {
@@ -229,10 +230,10 @@ export class LogClock {
   }
 
   #ask(): void {
-    const { host, raft, outbox } = this.#parts;
+    const { host, raft, outbox, options } = this.#parts;
     const monotonicMs = keysMsOf(host);
     this.#askedAtMs = monotonicMs;
-    const askedMs = Math.floor(monotonicMs);
+    const askedMs = queryStamp(options.epoch, Math.floor(monotonicMs));
     for (const to of raft.configuration.voters) {
       if (to === raft.id) continue;
       const underWayMs = Math.floor((this.#readings.get(to)?.roundTripMs ?? 0) / 2);

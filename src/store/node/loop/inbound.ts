@@ -5,12 +5,13 @@
  */
 
 import type { RaftId } from '../../raft/types/ids.js';
+import { ownReading } from '../clock/query-stamps.js';
 import { NodeError } from '../node-error.js';
 import { membersOf, nodeOf } from '../peer-id.js';
 import { decodeMessage } from '../wire/codec.js';
 import type { Frame } from '../wire/frame.js';
 import { MessageFrame } from '../wire/message-frame.js';
-import type { NodeMessage, Publish, PublishReply } from '../wire/messages.js';
+import type { ClockReading, NodeMessage, Publish, PublishReply } from '../wire/messages.js';
 import type { CoreLoop } from './core-loop.js';
 import { checkHeartbeat, checkHistory } from './disk-check.js';
 import type { NodeParts } from './node-parts.js';
@@ -82,6 +83,15 @@ export class Inbound {
     if (isVote) host.event({ code: 'vote', voter: nodeOf(from), term });
   }
 
+  #clockRead(message: ClockReading): void {
+    const { options, logClock, roundTrips, resender } = this.#parts;
+    const reading = ownReading(options.epoch, message);
+    if (reading === null) return;
+    logClock.answered(reading);
+    roundTrips.answered(reading);
+    resender.answered(reading);
+  }
+
   readonly #receive = (message: NodeMessage): void => {
     const { proposer, snapshots, checkpoints, membership, raft, watch, pipeline, logClock } = this.#parts;
     if (!ROUTINE.has(message.type)) this.nonRoutineCount += 1;
@@ -108,9 +118,7 @@ export class Inbound {
         logClock.asked(message);
         return;
       case 'ClockReading':
-        logClock.answered(message);
-        this.#parts.roundTrips.answered(message);
-        this.#parts.resender.answered(message);
+        this.#clockRead(message);
         return;
       case 'Publish':
       case 'PublishReply':

@@ -16,6 +16,7 @@
  */
 import type { Raft } from '../../raft/raft.js';
 import { NONE, type RaftId } from '../../raft/types/ids.js';
+import { queryStamp } from '../clock/query-stamps.js';
 import type { ResolvedOptions } from '../driver-options.js';
 import { type Host, keysMsOf, pacedMsOf } from '../host.js';
 import type { Outbox } from '../messages/outbox.js';
@@ -43,7 +44,7 @@ export interface ResenderParts {
   readonly proposer: Proposer;
   readonly proposals: Proposals;
   readonly reads: ReadService;
-  readonly options: Pick<ResolvedOptions, 'electionTicks' | 'tickMs'>;
+  readonly options: Pick<ResolvedOptions, 'electionTicks' | 'tickMs' | 'epoch'>;
 }
 
 export class Resender {
@@ -144,12 +145,14 @@ export class Resender {
   }
 
   #probe(): void {
-    const { raft, host, outbox } = this.#parts;
+    const { raft, host, outbox, options } = this.#parts;
     const { id: from, term } = raft;
     const count = this.#probes.isLossy || raft.role !== 'follower' ? 1 : FOLLOWER_PROBES;
     for (const to of this.#peersToProbe()) {
-      for (const askedMs of this.#probes.start(to, count, keysMsOf(host)))
+      for (const probeMs of this.#probes.start(to, count, keysMsOf(host))) {
+        const askedMs = queryStamp(options.epoch, probeMs);
         outbox.add({ type: 'ClockQuery', from, to, term, askedMs, logTimeMs: 0, unixMs: 0 });
+      }
     }
     this.#probes.countResend();
     this.#resends += 1;

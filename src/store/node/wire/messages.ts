@@ -58,8 +58,8 @@ export interface Removed extends Envelope {
 /**
  * The leader queries the receiver's clock and sends log time. All times are whole milliseconds.
  *
- * `askedMs` is the leader's monotonic time. `logTimeMs` and `unixMs` are the leader's current values, or 0 while it does not know them
- * or the receiver replies late.
+ * `askedMs` is the leader's monotonic time, marked with its start (`clock/query-stamps.ts`). `logTimeMs` and `unixMs` are the leader's current
+ * values, or 0 while it does not know them or the receiver replies late.
  */
 export interface ClockQuery extends Envelope {
   readonly type: 'ClockQuery';

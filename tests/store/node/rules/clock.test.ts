@@ -1,6 +1,7 @@
 /** Tests which clocks a node believes. A wrong log time expires keys early or keeps them too long. */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
+import { queryStamp } from '../../../../src/store/node/clock/query-stamps.js';
 import { ELECTION_MS, HEARTBEAT_MS, Script, withLeader } from '../script/script.js';
 import type { ScriptNode } from '../script/script-node.js';
 import { assertAbout, statesOf, times } from '../script/steps.js';
@@ -129,7 +130,7 @@ test('a reading counts only from a voter, within a second of its query, and for 
   const report = (node: ScriptNode, roundTripMs = 0): number => {
     a.receive(node, {
       type: 'ClockReading',
-      askedMs: script.nowMs - roundTripMs,
+      askedMs: queryStamp(a.epoch, script.nowMs - roundTripMs),
       unixMs: script.nowMs + HOUR_MS,
     });
     return errorOf(script, a);
@@ -186,6 +187,43 @@ test('log time runs on the clock of the keys if the host has one', () => {
   a.write('set k v px 100');
   script.advance(2000);
   assert.equal(a.read('pttl k').replies, [100]);
+});
+
+/** Restarts the node with a monotonic clock that begins at 0, as in a real process. */
+function restartFromZero(script: Script, node: ScriptNode): void {
+  const startMs = script.nowMs;
+  node.restart({ host: { monotonicMs: () => script.nowMs - startMs } });
+}
+
+test('a restarted follower takes no time from a reply to its earlier start', () => {
+  const { script, a, b } = withLeader();
+  a.write('set k v px 60000');
+  script.drop({ from: a, type: 'ClockQuery' });
+  restartFromZero(script, b);
+  script.advance(2 * HEARTBEAT_MS);
+  assert.is(b.read('pttl k').state, 'done');
+  const late = a.lastSent('ClockReading', b);
+  script.advance(9000);
+  restartFromZero(script, b);
+  script.advance(4 * HEARTBEAT_MS);
+  b.receive(a, late);
+  assert.is(errorOf(script, b), 0);
+});
+
+test('a restarted leader takes no time from replies to its earlier start', () => {
+  const { script, a, b, c } = new Script();
+  restartFromZero(script, a);
+  script.elect(a);
+  const late = [b, c].map(node => [node, node.lastSent('ClockReading', a)] as const);
+  script.drop();
+  script.advance(9000);
+  script.heal();
+  script.drop({ type: 'ClockReading' });
+  restartFromZero(script, a);
+  script.elect(a);
+  script.advance(HEARTBEAT_MS);
+  for (const [node, reading] of late) a.receive(node, reading);
+  assert.is(errorOf(script, a), 0);
 });
 
 test.run();
