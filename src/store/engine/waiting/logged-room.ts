@@ -98,6 +98,8 @@ export class LoggedRoom implements WaitListener {
   readonly #timeouts: SharedTimeouts;
   /** All waits that the state machine may hold, except for delivered ones. */
   readonly #waiters = new Map<number, Waiter>();
+  /** The waits that may have taken an element, and that the end of the node has left without an outcome. */
+  readonly #abandoned: Waiter[] = [];
   /** For each database, the waits that are in the log and have no result. */
   readonly #idle = new Map<WaitingStore, ClientsByKey<Waiter>>();
   /** Ids of the waits whose first record may still be on its way, in ascending order. */
@@ -121,12 +123,16 @@ export class LoggedRoom implements WaitListener {
 
   /** The commands whose element would be lost if the node ended now. */
   get unresolved(): readonly string[] {
-    return [...this.#waiters.values()].filter(mayHaveTaken).map(({ request }) => popText(request));
+    return this.#unresolved().map(({ request }) => popText(request));
   }
 
   /** The ids of the unresolved pops. No client has got their results. */
   get undelivered(): readonly number[] {
-    return [...this.#waiters.values()].filter(mayHaveTaken).map(({ id }) => id);
+    return this.#unresolved().map(({ id }) => id);
+  }
+
+  #unresolved(): readonly Waiter[] {
+    return [...this.#waiters.values()].filter(mayHaveTaken).concat(this.#abandoned);
   }
 
   /** Adds a client. `answer` is called once, later, unless the client leaves before. @param store the client's database */
@@ -289,6 +295,7 @@ export class LoggedRoom implements WaitListener {
       waiter.state = stateAfter(waiter.state, record.canTake ? 'claim-unknown' : 'unknown');
     if (record.isWoken) waiter.state = stateAfter(waiter.state, 'woken');
     if (result.kind === 'ended') {
+      if (mayHaveTaken(waiter)) this.#abandoned.push(waiter);
       this.#end(waiter, mayHaveTaken(waiter) ? ENDED_EXPOSED : ENDED);
       return;
     }

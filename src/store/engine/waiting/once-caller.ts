@@ -52,6 +52,8 @@ export class OnceCaller {
   readonly #queued: PendingCall[] = [];
   /** Calls in flight, oldest first. Some may belong to a lost session, whose sequence numbers the next session uses again. */
   readonly #underWay = new Set<PendingCall>();
+  /** Calls that may have taken an element or that carry one, and that the end of the node has left without an outcome. */
+  readonly #abandoned: PendingCall[] = [];
 
   constructor(store: WaitingStore) {
     this.#store = store;
@@ -64,7 +66,7 @@ export class OnceCaller {
 
   /** Names and keys of the calls without a known reply. */
   get pending(): readonly string[] {
-    const calls = [...this.#underWay, ...this.#queued];
+    const calls = [...this.#underWay, ...this.#queued, ...this.#abandoned];
     return calls.map(({ command, args }) => [command.name.toUpperCase(), ...keysOf(command, args)].join(' '));
   }
 
@@ -146,7 +148,7 @@ export class OnceCaller {
       [command.name],
       result => {
         if (result.kind === 'ended') {
-          for (const call of this.#queued.splice(0)) call.done(ENDED);
+          for (const call of this.#queued.splice(0)) this.#abandon(call);
         } else if (result.kind === 'reply' && typeof result.reply === 'number') {
           this.#isOpening = false;
           this.#session = result.reply;
@@ -184,7 +186,7 @@ export class OnceCaller {
 
   #settle(call: PendingCall, session: number, result: SubmitResult): void {
     if (result.kind === 'ended') {
-      this.#finish(call, call.isExposed ? ENDED_EXPOSED : ENDED);
+      this.#abandon(call);
     } else if (result.kind === 'rejected' && call.retries === 'until-rejected' && !call.isExposed) {
       this.#finish(call, result.reply);
     } else if (result.kind !== 'reply') {
@@ -195,6 +197,11 @@ export class OnceCaller {
     } else {
       this.#finish(call, result.reply);
     }
+  }
+
+  #abandon(call: PendingCall): void {
+    if (call.isExposed || call.retries === 'until-executed') this.#abandoned.push(call);
+    this.#finish(call, call.isExposed ? ENDED_EXPOSED : ENDED);
   }
 
   /** Handles a lost session. This attempt was not executed, but it is no longer possible to find out whether an earlier one was. */

@@ -196,4 +196,14 @@ test('a command that the node has rejected is not sent when the session opens af
   assert.equal([store.answers, store.lines], [['READONLY'], []]);
 });
 
+test('a stop leaves a command pending if a log may hold it, or if it carries an element', () => {
+  const { store, once } = inFlight(['exposed', 'refused']);
+  const { command, args } = requestOf('BLPOP carried 0');
+  once.call(command, args, store.answer, 'until-executed');
+  for (const result of [UNKNOWN, REFUSED, REFUSED]) store.settle(result);
+  store.pass(100);
+  for (const _ of [1, 2, 3]) store.settle(STOPPED);
+  assert.equal(once.pending, ['BLPOP exposed', 'BLPOP carried']);
+});
+
 test.run();
