@@ -4,7 +4,6 @@
  *
  * @module
  */
-import { statSync } from 'node:fs';
 import { connect } from 'node:net';
 import { resolve } from 'node:path';
 import { isLoopback } from '../base/addresses/listen-addresses.js';
@@ -12,14 +11,13 @@ import { type Endpoint, endpointsOf } from '../base/config/cluster-config.js';
 import { ConfigError } from '../base/config/config-error.js';
 import { loadConfig } from '../base/config/load-config.js';
 import { print, printError } from '../base/console/terminal.js';
+import { isFile } from '../base/system/search-path.js';
 import type { TestFlags } from './test-flags.js';
 import { namesTarget } from './test-target.js';
 
 const CONFIG = 'config.txt';
 const MATRIX = 'matrix';
 const CONNECT_TIMEOUT_MS = 300;
-
-const isFile = (path: string): boolean => statSync(path, { throwIfNoEntry: false })?.isFile() === true;
 
 /** Sends nothing, because the port may belong to any program. */
 const isListening = (endpoint: Endpoint): Promise<boolean> =>

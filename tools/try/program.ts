@@ -7,10 +7,10 @@
  * @module
  */
 
-import { statSync } from 'node:fs';
 import { constants } from 'node:os';
 import { getSystemErrorName } from 'node:util';
 import { Child } from '../../src/base/system/child.js';
+import { isFile, isMissingProgram } from '../../src/base/system/search-path.js';
 import { relayOutput } from '../../src/base/text/output.js';
 import type { Launcher, SourceGuard } from './proxy/source/source-guard.js';
 
@@ -135,8 +135,8 @@ function start({ words, environment, output }: ProgramOptions, launcher?: Launch
 function missing([name = '', ...args]: readonly string[], error: NodeJS.ErrnoException): ProgramMissing {
   const isLine = args.length === 0 && /\s/.test(name);
   if (isLine) return new ProgramMissing(`${name}: no such program; for a line of the shell: sh -c '${name}'`);
-  const isFile = statSync(name, { throwIfNoEntry: false })?.isFile() ?? false;
-  const why = (isFile ? OF_FILES : OF_OTHERS)[error.code ?? ''];
+  const code = isMissingProgram(name, error) ? 'ENOENT' : (error.code ?? '');
+  const why = (isFile(name) ? OF_FILES : OF_OTHERS)[code];
   return new ProgramMissing(`${name}: ${why ?? error.message}`);
 }
 

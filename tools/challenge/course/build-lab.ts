@@ -6,6 +6,7 @@
 import { execFile } from 'node:child_process';
 import { copyFileSync, existsSync, mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join, relative, resolve } from 'node:path';
+import { isMissingProgram } from '../../../src/base/system/search-path.js';
 import { OwnNodeError } from '../own-node-error.js';
 import type { Program } from '../program/program.js';
 import { shown } from '../protocol/read-message.js';
@@ -74,7 +75,7 @@ function go(args: readonly string[], cwd: string, { signal, usesCgo }: GoOptions
   };
   return new Promise((done, fail) => {
     execFile('go', args, { cwd, env, ...(signal && { signal }) }, (error, output, errors) => {
-      if (error?.code === 'ENOENT')
+      if (isMissingProgram('go', error))
         fail(
           new OwnNodeError(
             'no-toolchain',

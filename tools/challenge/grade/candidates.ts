@@ -5,7 +5,8 @@
  * @module
  */
 import { basename, extname } from 'node:path';
-import { interpretersOf, isExecutable } from '../program/interpreter.js';
+import { isExecutable } from '../../../src/base/system/search-path.js';
+import { interpretersOf } from '../program/interpreter.js';
 import { BINARY_STARTS, firstText } from '../program/program-files.js';
 import { filesIn } from './prepare-folder.js';
 

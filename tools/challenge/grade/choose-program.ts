@@ -7,10 +7,10 @@
 import { createHash } from 'node:crypto';
 import { chmodSync, copyFileSync, mkdtempSync, readFileSync } from 'node:fs';
 import { basename, dirname, join, relative } from 'node:path';
+import { isExecutable } from '../../../src/base/system/search-path.js';
 import { quotedWord } from '../../../src/base/text/shell.js';
 import { findLab } from '../course/lab.js';
 import { OwnNodeError } from '../own-node-error.js';
-import { isExecutable } from '../program/interpreter.js';
 import { findProgram } from '../program/program.js';
 import { linkCode } from '../program/program-files.js';
 import { type Candidate, candidatesIn, isUsualName, lackOf, listed, stemOf } from './candidates.js';

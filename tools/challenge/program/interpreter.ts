@@ -3,8 +3,8 @@
  *
  * @module
  */
-import { accessSync, constants, statSync } from 'node:fs';
-import { basename, delimiter, extname, isAbsolute, join } from 'node:path';
+import { basename, extname, isAbsolute } from 'node:path';
+import { inSearchPath, isExecutable, isFile } from '../../../src/base/system/search-path.js';
 import { firstText, scriptText } from './program-files.js';
 
 /** Interpreter by file extension. */
@@ -29,24 +29,6 @@ const PYTHON = /^(?:import \w+(?:, *\w+)*|from [\w.]+ import .*)\r?$/m;
 
 /** Returns the interpreter of a file. Python if the name does not show it. */
 export const runnerOf = (file: string): string => RUNNERS[extname(file).toLowerCase()] ?? 'python3';
-
-export const isFile = (path: string): boolean => statSync(path, { throwIfNoEntry: false })?.isFile() ?? false;
-
-export function isExecutable(file: string): boolean {
-  try {
-    accessSync(file, constants.X_OK);
-    return true;
-  } catch {
-    return false;
-  }
-}
-
-export const inSearchPath = (name: string, searchPath: string): string | undefined =>
-  searchPath
-    .split(delimiter)
-    .filter(isAbsolute)
-    .map(folder => join(folder, name))
-    .find(file => isFile(file) && isExecutable(file));
 
 /** Returns the interpreter and its options that a file's first line names, or else those that its name or text suggests. */
 export function interpretersOf(file: string): readonly (readonly string[])[] {

@@ -8,8 +8,9 @@
  */
 import { statSync } from 'node:fs';
 import { extname, isAbsolute, resolve } from 'node:path';
+import { inSearchPath, isFile } from '../../../src/base/system/search-path.js';
 import { OwnNodeError } from '../own-node-error.js';
-import { inSearchPath, isFile, runnerOf, startOf } from './interpreter.js';
+import { runnerOf, startOf } from './interpreter.js';
 import { codeNamedIn, scriptText } from './program-files.js';
 import { WRAPPER, WRAPPER_PREFIX } from './without-network.js';
 

@@ -4,6 +4,7 @@
  * @module
  */
 import { runToEnd } from '../../../base/system/run-to-end.js';
+import { isMissingProgram } from '../../../base/system/search-path.js';
 import { EtcdClusterError } from './etcd-cluster-error.js';
 
 const LIMIT_MS = 10_000;
@@ -28,7 +29,7 @@ export function canSkipSync(version: string): boolean {
 }
 
 const missing = (error: Error | null): string => {
-  const isAbsent = error !== null && 'code' in error && error.code === 'ENOENT';
+  const isAbsent = isMissingProgram('etcd', error);
   const why = isAbsent ? 'there is no program etcd on this machine' : 'the program etcd cannot be run';
   return `${why}: install it (Debian: apt-get install etcd-server) and try again`;
 };
