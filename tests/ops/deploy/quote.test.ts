@@ -55,7 +55,10 @@ test('a command that people copy is read back as it was, and shows no control ch
 
 test('ssh neither expands nor cuts a path', () => {
   assert.is(sshPath('/a b/100%/key'), '"/a b/100%%/key"');
-  assert.throws(() => sshPath('/a"b'), RangeError);
+  assert.throws(
+    () => sshPath('/a"b'),
+    (error: Error) => error instanceof RangeError && error.message.includes('double quote'),
+  );
 });
 
 test('systemd takes words and paths as they are', () => {

@@ -30,11 +30,13 @@ test('messages come out whole and in order, whatever the size of the chunks', ()
 });
 
 test('a header that promises too much is refused before anything is kept for it', () => {
+  const isTooLong = (error: Error) =>
+    error instanceof RangeError && /^a message of \d+ bytes$/.test(error.message);
   const header = Buffer.alloc(8);
   header.writeBigUInt64BE(BigInt(MAX_MESSAGE_BYTES) + 1n);
-  assert.throws(() => new MessageReader().push(header), RangeError);
+  assert.throws(() => new MessageReader().push(header), isTooLong);
   header.writeBigUInt64BE(2n ** 63n);
-  assert.throws(() => new MessageReader().push(header), RangeError);
+  assert.throws(() => new MessageReader().push(header), isTooLong);
 });
 
 test.run();
