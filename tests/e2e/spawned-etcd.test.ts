@@ -247,7 +247,7 @@ check(
 test('without the program etcd there is one clear line', () => {
   const { status, stderr } = spawnSync(
     process.execPath,
-    [RAFTKV, 'serve', '--engine', 'etcd', '--spawn', '3', '--port', 'auto'],
+    [RAFTKV, 'serve', '--engine', 'etcd', '--spawn', '3', '--port', String(PORT)],
     { encoding: 'utf8', timeout: HANG_MS, env: { PATH: '/nowhere' } },
   );
   assert.is(status, 1);

@@ -3,11 +3,13 @@
  *
  * @module
  */
+
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { suite } from 'uvu';
+import { freePorts } from '../helpers/free-ports.js';
 import { HANG_MS } from '../helpers/hang-limit.js';
 import { hasTmux, TmuxTerminal } from './tmux-terminal.js';
 
@@ -26,7 +28,7 @@ const PROGRAM = fileURLToPath(new URL('../../tui/main.js', import.meta.url));
     const shows = (what: RegExp): Promise<string> =>
       terminal.waitFor(String(what), screen => what.test(screen), HANG_MS);
     try {
-      terminal.run(`exec ${process.execPath} ${PROGRAM} --nodes 5 --port auto --idle`);
+      terminal.run(`exec ${process.execPath} ${PROGRAM} --nodes 5 --port ${await freePorts(10)} --idle`);
       const first = await shows(/★ n\d .* 5\/5 up/);
       const term = Number(/term (\d+)/.exec(first)?.[1]);
       // Each of several fast key presses counts.

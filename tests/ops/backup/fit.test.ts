@@ -3,6 +3,7 @@
  *
  * @module
  */
+
 import { spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -17,6 +18,7 @@ import type { DataSize } from '../../../src/ops/backup/data-size.js';
 import { fitOf, hostBytesPerNode } from '../../../src/ops/backup/fit.js';
 import { loadBackup } from '../../../src/ops/backup/load-backup.js';
 import { rdbLength, rdbText } from '../../../src/store/kv/rdb/rdb-text.js';
+import { freePorts } from '../../helpers/free-ports.js';
 import { RAFTKV, type Ran } from '../../helpers/serve.js';
 
 const MIB = 2 ** 20;
@@ -133,7 +135,7 @@ test('a wrong file is named for what it is', () => {
   for (const [name, file] of Object.entries(files)) assert.throws(() => loadBackup(file), new RegExp(name));
 });
 
-test('no command prints the password of a redis.conf or the values of an append-only file', () => {
+test('no command prints the password of a redis.conf or the values of an append-only file', async () => {
   const files = {
     'config file of Redis': fileOf('redis.conf', 'requirepass hunter2\nport 6379\ncluster-enabled yes\n'),
     'append-only file': fileOf('appendonly.aof', AOF),
@@ -141,7 +143,7 @@ test('no command prints the password of a redis.conf or the values of an append-
   for (const [name, file] of Object.entries(files)) {
     for (const args of [
       ['serve'],
-      ['serve', '--memory', '--port', 'auto', '--matrix'],
+      ['serve', '--memory', '--port', String(await freePorts(10)), '--matrix'],
       ['check'],
       ['inspect'],
     ]) {

@@ -8,6 +8,7 @@ import { join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { startOwnNodes } from '../../../tools/challenge/start-own-nodes.js';
+import { freePorts } from '../../helpers/free-ports.js';
 import { commandLines } from '../../helpers/processes.js';
 import { eventually, RAFTKV } from '../../helpers/serve.js';
 
@@ -36,7 +37,15 @@ check('killed, stopped: nothing is left', async () => {
 
 check('also when this program is killed before it can do anything', async () => {
   const mark = `orphan-${process.pid}`;
-  const words = ['serve', '--node', programMarked(mark), '--nodes', '2', '--port', 'auto'];
+  const words = [
+    'serve',
+    '--node',
+    programMarked(mark),
+    '--nodes',
+    '2',
+    '--port',
+    String(await freePorts(10)),
+  ];
   const server = spawn(process.execPath, [RAFTKV, ...words], { stdio: 'ignore' });
   await eventually('both nodes', async () => (running(mark) >= 5 ? true : undefined));
   server.kill('SIGKILL');

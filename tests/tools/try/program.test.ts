@@ -12,6 +12,7 @@ import * as assert from 'uvu/assert';
 import { ProgramMissing, type ProgramOptions, runProgram } from '../../../tools/try/program.js';
 import { environmentOf } from '../../../tools/try/program-environment.js';
 import { exitText } from '../../../tools/try/verdict/exit-text.js';
+import { HANG_MS } from '../../helpers/hang-limit.js';
 import { runOnPosix } from '../../helpers/needs-posix.js';
 import { isRunning } from '../../helpers/processes.js';
 import { hasPrograms } from '../../helpers/system-programs.js';
@@ -19,7 +20,7 @@ import { hasPrograms } from '../../helpers/system-programs.js';
 const test = suite('the program under test');
 
 const run = (words: readonly string[], more: Partial<ProgramOptions> = {}) =>
-  runProgram({ words, environment: {}, output: 'kept', limitMs: 20_000, ...more });
+  runProgram({ words, environment: {}, output: 'kept', limitMs: HANG_MS, ...more });
 
 const sh = (line: string, more: Partial<ProgramOptions> = {}) => run(['sh', '-c', line], more);
 

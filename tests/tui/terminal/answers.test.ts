@@ -3,12 +3,14 @@
  *
  * @module
  */
+
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
+import { freePorts } from '../../helpers/free-ports.js';
 import { hasTmux, TmuxTerminal } from '../tmux-terminal.js';
 
 const test = suite('answers of a terminal');
@@ -43,7 +45,7 @@ check('the theme follows the background, no answer is typed, clicks and own keys
     XDG_CONFIG_HOME: folder,
   });
   terminal.background('#ffffff');
-  terminal.run(`node ${PROGRAM} --nodes 1 --port auto --idle; echo exit=$?`);
+  terminal.run(`node ${PROGRAM} --nodes 1 --port ${await freePorts(10)} --idle; echo exit=$?`);
   await terminal.waitFor('what is wrong with the settings', screen =>
     screen.includes('line 2: expected on, off; found maybe'),
   );

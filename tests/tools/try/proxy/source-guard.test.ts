@@ -45,7 +45,7 @@ test.after(async () => {
 });
 
 const run = (guard: SourceGuard | null, ...words: readonly string[]) =>
-  runProgram({ words, guard: guard ?? undefined, environment: {}, output: 'kept', limitMs: 60_000 });
+  runProgram({ words, guard: guard ?? undefined, environment: {}, output: 'kept', limitMs: HANG_MS });
 
 const fenceOf = (port: number): Promise<SourceGuard> => createFence(perl ?? '', at(port));
 
