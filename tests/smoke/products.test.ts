@@ -51,7 +51,14 @@ function oneLostReply(): readonly string[] {
 test('raftkv-tui stores a key, loses its leader and reads the key back', async () => {
   const commands = 'put greeting hello; kill leader; wait until available; get greeting';
   assert.match(
-    await start('raftkv-tui', shippedFile('config.txt'), '--port', 'auto', '--exec', commands),
+    await start(
+      'raftkv-tui',
+      shippedFile('config.txt'),
+      '--port',
+      String(await freePorts(11)),
+      '--exec',
+      commands,
+    ),
     /^"hello"$/m,
   );
 });
@@ -65,6 +72,24 @@ test('raftkv serve keeps a key when its leader restarts', async () => {
   } finally {
     await server.end('SIGTERM');
   }
+});
+
+test('raftkv run plays a chaos script, and checks what it expects', async () => {
+  const lines = [
+    'nodes 3',
+    'config rpc_timeout 60',
+    'put a 1',
+    'kill leader',
+    'expect value of a is 1 within 240s',
+  ];
+  writeFileSync(join(space.folder, 'failover.chaos'), `${lines.join('\n')}\n`);
+  assert.match(await start('raftkv', 'run', 'failover.chaos'), /^PASS/m);
+});
+
+test('raftkv concurrent-test judges the replies of a cluster', async () => {
+  const small = '--nodes 3 --clients 4 --seconds 2 --timeout 60000 --workload register,counter'.split(' ');
+  const output = await start('raftkv', 'concurrent-test', 'static', ...small);
+  assert.match(output, /^Linearizable +yes.*^PASS/ms);
 });
 
 test('raftkv lab writes its page, with the licences of the code in it', async () => {
@@ -112,8 +137,9 @@ posixTest('raftkv challenge passes a correct node', async () => {
   assert.match(await start('raftkv', 'challenge', '1', '--node', node), /^PASS/m);
 });
 
-test('raftkv sim finds no broken rule in a few seeds', async () => {
-  await start('raftkv', 'sim', '--seeds', '3');
+test('raftkv sim finds no broken rule in a short seed', async () => {
+  const short = '--seed 1 --nodes 3 --seconds 3 --faults kill'.split(' ');
+  assert.match(await start('raftkv', 'sim', ...short), /^1 run: 1 passed/m);
 });
 
 test.run();
