@@ -20,8 +20,10 @@ import { connect, createServer } from 'node:net';
 import { join } from 'node:path';
 import { test } from 'uvu';
 import { freePorts } from './helpers/free-ports.js';
+import { HANG_MS } from './helpers/hang-limit.js';
 import { withSourcePlaces } from './runner/source-places.js';
 import { TestQueue } from './runner/test-queue.js';
+import { isTier, LIST, parseTiers } from './runner/tiers.js';
 import { readTimes, type Times } from './runner/times.js';
 
 interface Run {
@@ -62,7 +64,7 @@ const SLOW = `
 /** Runs the test runner with test files of these contents. */
 async function run(
   files: Readonly<Record<string, string>>,
-  timeoutMs = 60_000,
+  timeoutMs = HANG_MS,
   args: readonly string[] = [],
   seed = '',
 ): Promise<Run> {
@@ -72,7 +74,10 @@ async function run(
   try {
     mkdirSync(directory, { recursive: true });
     mkdirSync(join(project, 'tests'));
-    writeFileSync(join(project, 'tests/slow-tests.txt'), '# comment\nlisted 5\nremoved\n');
+    const tiers = Object.keys(files)
+      .filter(name => name !== 'stray')
+      .map(name => `${name} ${isTier(name) ? name : 'quick'}\n`);
+    writeFileSync(join(project, LIST), tiers.join(''));
     copyFileSync(join(import.meta.dirname, 'run.js'), join(directory, 'run.js'));
     cpSync(join(import.meta.dirname, 'helpers/hang-limit.js'), join(directory, 'helpers/hang-limit.js'));
     cpSync(join(import.meta.dirname, 'runner'), join(directory, 'runner'), {
@@ -113,14 +118,14 @@ test('a file that fails only once fails the run; the second run says which file 
   assert.match((await run({ fails: FAILS })).output, /^failed: fails.test.js \(also fails alone/m);
 });
 
-test('the quick tier leaves out only the listed files; --all runs every file in its long form', async () => {
+test('npm test runs only the quick tier; --all runs every file in its long form', async () => {
   const files = {
-    listed: summary(1, 1),
-    unlisted: `if (process.env.RAFTKV_LONG_TESTS === '1') { ${summary(100, 100)} } else { ${summary(10, 10)} }`,
+    nightly: summary(1, 1),
+    quick: `if (process.env.RAFTKV_LONG_TESTS === '1') { ${summary(100, 100)} } else { ${summary(10, 10)} }`,
   };
   assert.equal((await run(files)).lastLine, '10 passed, 0 failed, 0 skipped');
-  assert.equal((await run(files, 60_000, ['--all'])).lastLine, '101 passed, 0 failed, 0 skipped');
-  assert.equal((await run(files, 60_000, ['listed'])).lastLine, '11 passed, 0 failed, 0 skipped');
+  assert.equal((await run(files, HANG_MS, ['--all'])).lastLine, '101 passed, 0 failed, 0 skipped');
+  assert.equal((await run(files, HANG_MS, ['nightly', 'quick'])).lastLine, '11 passed, 0 failed, 0 skipped');
 });
 
 test('the runner records the processor time of each file', async () => {
@@ -172,14 +177,14 @@ test('a stack trace names the line in the source file', () => {
 test('with --no-skips, a skipped test fails the run', async () => {
   const files = { skips: summary(1, 1, 1), silent: `console.log('skipped: needs x'); ${summary(1, 1)}` };
   assert.equal((await run(files)).code, 0);
-  const strict = await run(files, 60_000, ['--no-skips']);
+  const strict = await run(files, HANG_MS, ['--no-skips']);
   assert.deepEqual([strict.code, strict.lastLine], [1, '2 passed, 2 failed, 1 skipped']);
 });
 
 test('a filter may be the path of a source file, and a filter without a file is refused', async () => {
   const files = { one: summary(1, 1), other: summary(5, 5) };
-  assert.equal((await run(files, 60_000, ['tests/one.test.ts'])).lastLine, '1 passed, 0 failed, 0 skipped');
-  const { code, lastLine } = await run(files, 60_000, ['one', 'ohter']);
+  assert.equal((await run(files, HANG_MS, ['tests/one.test.ts'])).lastLine, '1 passed, 0 failed, 0 skipped');
+  const { code, lastLine } = await run(files, HANG_MS, ['one', 'ohter']);
   assert.deepEqual([code, lastLine], [2, 'no test file has "ohter" in its path']);
 });
 
@@ -190,9 +195,9 @@ test('a random seed is drawn once, so that the second run of a failed file has i
     const isFirst = !existsSync(import.meta.dirname + '/ran');
     if (isFirst) for (const file of [mark, import.meta.dirname + '/ran']) writeFileSync(file, '');
     if (existsSync(mark) && !mark.endsWith('NaN')) { ${FAILS} } else { ${summary(1, 1)} }`;
-  const { output } = await run({ remembers }, 60_000, [], 'random');
+  const { output } = await run({ remembers }, HANG_MS, [], 'random');
   assert.match(output, /^this run has TEST_SEED=\d+$.*also fails alone/ms);
-  assert.match((await run({ remembers }, 60_000, [], 'abc')).lastLine, /^TEST_SEED: .* found "abc"$/);
+  assert.match((await run({ remembers }, HANG_MS, [], 'abc')).lastLine, /^TEST_SEED: .* found "abc"$/);
 });
 
 test('a file that leaves a timer open is told so', async () => {
@@ -200,9 +205,24 @@ test('a file that leaves a timer open is told so', async () => {
   assert.match((await run({ leaks }, 3_000)).output, /its tests had ended, so it has left a timer/);
 });
 
-test('--slow runs only the slow tier', async () => {
-  const { lastLine } = await run({ listed: summary(2, 2), quick: summary(5, 5) }, 60_000, ['--slow']);
-  assert.equal(lastLine, '2 passed, 0 failed, 0 skipped');
+test('--tiers and --part choose files, and refuse a mistyped name', async () => {
+  const files = {
+    quick: summary(1, 1),
+    portable: summary(2, 2),
+    slow: summary(4, 4),
+    nightly: summary(8, 8),
+  };
+  const lastLine = async (...args: string[]) => (await run(files, HANG_MS, args)).lastLine;
+  assert.equal(await lastLine('--tiers', 'portable,slow'), '6 passed, 0 failed, 0 skipped');
+  assert.equal(await lastLine('--all', '--part', 'rest'), '15 passed, 0 failed, 0 skipped');
+  assert.equal(await lastLine('--all', '--part', 'store'), '0 passed, 0 failed, 0 skipped');
+  assert.match(await lastLine('--tiers', 'quick,slwo'), /^--tiers: .* found "quick,slwo"$/);
+  assert.match(await lastLine('--all', '--part', 'stroe'), /^--part: .* found "stroe"$/);
+});
+
+test('a file that belongs to no tier fails the run', async () => {
+  const { code, lastLine } = await run({ quick: summary(1, 1), stray: summary(1, 1) });
+  assert.deepEqual([code, lastLine], [2, 'stray.test.js belongs to no tier: add a line to tests/tiers.txt']);
 });
 
 test('reserved ports are free, and no two callers get the same', async () => {
@@ -216,14 +236,7 @@ test('reserved ports are free, and no two callers get the same', async () => {
 test('the longest files start first, then the others with their own process', () => {
   const [first, second] = ['long.test.js', 'less-long.test.js'];
   const started = (names: readonly string[]): readonly string[] => {
-    const queue = new TestQueue(
-      import.meta.dirname,
-      names,
-      new Map([
-        [second, 5],
-        [first, 50],
-      ]),
-    );
+    const queue = new TestQueue(import.meta.dirname, names, parseTiers('less-long slow 5\nlong slow 50'));
     const found: string[] = [];
     for (let next = queue.forOneProcess(); next !== undefined; next = queue.forOneProcess())
       for (let file = next(); file !== undefined; file = next()) found.push(file);

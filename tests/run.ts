@@ -1,10 +1,10 @@
 /**
  * Runs the `*.test.js` files below this folder and prints the totals at the end.
  *
- * - `npm test` runs the quick tier: every file that `tests/slow-tests.txt` does not list.
- * - `npm test -- FILTER …` runs the files of both tiers whose path contains a filter.
- * - `npm run test:slow` runs the slow tier.
- * - `npm run test:all [-- FILTER …]` runs both tiers, in the long form (`helpers/long-form.ts`), and the files named `*.long.test.js`.
+ * - `npm test` runs the quick tier of `tests/tiers.txt`, and `npm test -- --tiers quick,portable` the named tiers.
+ * - `npm test -- FILTER …` runs the files of all tiers whose path contains a filter.
+ * - `npm run test:slow` runs the portable and the slow tier.
+ * - `npm run test:all [-- FILTER … | --part NAME]` runs all tiers in the long form (`helpers/long-form.ts`), and the files named `*.long.test.js`.
  * - With `--no-skips` or `TEST_NO_SKIPS=1`, a skipped test fails the run (`runner/skips.ts`).
  *
  * Files that mostly wait run next to others (`runner/fill-processors.ts`), and most files share processes (`runner/test-queue.ts`). A file
@@ -27,14 +27,31 @@ import { FORBIDDEN_SKIP, forbidSkips } from './runner/skips.js';
 import { withSourcePlaces } from './runner/source-places.js';
 import { endAll, runInProcess } from './runner/test-process.js';
 import { oneAfterTheOther, TestQueue } from './runner/test-queue.js';
-import { isLongOnly, readSlowTests, testFilesIn, tooSlowForQuickTier } from './runner/tiers.js';
+import {
+  isHeavy,
+  isLongOnly,
+  isTier,
+  LIST,
+  PARTS,
+  partOf,
+  placementOf,
+  readTiers,
+  TIERS,
+  testFilesIn,
+  tooSlowForQuickTier,
+} from './runner/tiers.js';
 import { recordTimes } from './runner/times.js';
 
 /** More failed files than this have a common cause, which a second run would not explain. */
 const MAX_RERUNS = 4;
 const { values: flags, positionals: filters } = parseArgs({
   allowPositionals: true,
-  options: { all: { type: 'boolean' }, slow: { type: 'boolean' }, 'no-skips': { type: 'boolean' } },
+  options: {
+    all: { type: 'boolean' },
+    tiers: { type: 'string' },
+    part: { type: 'string' },
+    'no-skips': { type: 'boolean' },
+  },
 });
 const isAll = flags.all === true;
 /** A test's own wait fails first, because its message says more. A long form may compute for minutes without a wait. */
@@ -42,7 +59,8 @@ const silenceMs = isAll ? 900_000 : HANG_MS + 20_000;
 const timeoutMs = Number(process.env.TEST_FILE_TIMEOUT_MS) || silenceMs;
 const root = import.meta.dirname;
 const project = join(root, '../..');
-const slow = readSlowTests(project);
+const list = readTiers(project);
+const tiers: readonly string[] = flags.tiers?.split(',') ?? (isAll || filters.length > 0 ? TIERS : ['quick']);
 
 /** A filter may also be the path of a source file, as a shell completes it. */
 function matches(file: string, filter: string): boolean {
@@ -67,10 +85,10 @@ function settleSeed(): void {
 }
 
 function isChosen(file: string): boolean {
+  const tier = placementOf(list, file)?.tier ?? refuse(`${file} belongs to no tier: add a line to ${LIST}`);
+  if (!tiers.includes(tier) || (flags.part ?? partOf(file)) !== partOf(file)) return false;
   if (filters.length > 0) return filters.some(filter => matches(file, filter));
-  if (isAll) return true;
-  if (isLongOnly(file)) return false;
-  return flags.slow ? slow.has(file) : !slow.has(file);
+  return isAll || !isLongOnly(file);
 }
 
 function report(result: Result): void {
@@ -94,7 +112,7 @@ async function runAll(files: readonly string[]): Promise<Result[]> {
     results.push(result);
     report(result);
   };
-  const queue = new TestQueue(root, files, slow);
+  const queue = new TestQueue(root, files, list);
   await fillProcessors(() => {
     const next = queue.forOneProcess();
     return next === undefined ? undefined : runInProcess(root, next, timeoutMs, tell);
@@ -120,26 +138,28 @@ async function diagnose(failed: readonly Result[]): Promise<void> {
   }
 }
 
-/** Only slow tests may use the libraries of `tests/package.json`. */
 function installLibraries(): void {
   if (!existsSync(join(project, 'tests/package.json'))) return;
   execFileSync(process.execPath, [join(project, 'scripts/test-libraries.js')], { stdio: 'inherit' });
 }
 
 async function main(): Promise<void> {
+  if (!tiers.every(isTier)) refuse(`--tiers: expected some of ${TIERS.join(',')}, found "${flags.tiers}"`);
+  if (flags.part !== undefined && !PARTS.includes(flags.part))
+    refuse(`--part: expected one of ${PARTS.join(', ')}, found "${flags.part}"`);
   const files = testFilesIn(root).filter(isChosen);
   const mistyped = filters.find(filter => !files.some(file => matches(file, filter)));
   if (mistyped !== undefined) refuse(`no test file has "${mistyped}" in its path`);
   settleSeed();
-  if (files.some(file => slow.has(file))) installLibraries();
+  if (files.some(file => isHeavy(list, file))) installLibraries();
   const results = await runAll(files);
   recordTimes(root, isAll ? 'long' : 'short', results);
   // This advice is for maintainers. On a newcomer's slow machine, it would look like a failure.
   const givesAdvice = !isAll && !['', '0', 'false'].includes(process.env.CI ?? '');
-  for (const { file, processorMs } of givesAdvice ? tooSlowForQuickTier(results, slow) : []) {
+  for (const { file, processorMs } of givesAdvice ? tooSlowForQuickTier(results, list) : []) {
     const seconds = (processorMs / 1000).toFixed(1);
     process.stdout.write(
-      `too slow for npm test: ${file} used ${seconds} s of processor time (npm run test:tiers moves it)\n`,
+      `too slow for npm test: ${file} used ${seconds} s of processor time (see ${LIST})\n`,
     );
   }
   await diagnose(results.filter(({ verdict }) => verdict !== ''));

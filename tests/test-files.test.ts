@@ -9,7 +9,7 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { shippedFile } from '../src/base/config/load-config.js';
 import { readProjectText } from './helpers/project-text.js';
-import { testFilesIn } from './runner/tiers.js';
+import { placementOf, readTiers, testFilesIn, unusedPaths } from './runner/tiers.js';
 
 const test = suite('the test files');
 
@@ -24,6 +24,37 @@ test('every suite is run', () => {
     suitesThatNeverRun(readFileSync(join(import.meta.dirname, file), 'utf8')).map(name => `${file}: ${name}`),
   );
   assert.equal(forgotten, []);
+});
+
+test('every file belongs to a tier, and every line of the list has a file', () => {
+  const [list, files] = [readTiers(shippedFile('.')), testFilesIn(import.meta.dirname)];
+  assert.equal(
+    files.filter(file => placementOf(list, file) === undefined),
+    [],
+  );
+  assert.equal(unusedPaths(list, files), []);
+});
+
+/** Returns the lines of the tests in real time that match. */
+function realTimeLines(pattern: RegExp): readonly string[] {
+  return testFilesIn(import.meta.dirname).flatMap(file => {
+    const code = readProjectText(shippedFile(`tests/${file.replace(/js$/, 'ts')}`));
+    if (/virtual\/|src\/sim\/|simulated-hosts|long-links/.test(code)) return [];
+    return code.split('\n').flatMap((line, at) => (pattern.test(line) ? [`${file}:${at + 1}`] : []));
+  });
+}
+
+test('a real timeout of 20 s or more is HANG_MS', () => {
+  assert.equal(realTimeLines(/\b(timeout|timeoutMs|deadlineMs): ([2-9]\d|\d{3})_000/), []);
+});
+
+test('a test uses --port auto only with a config that has reserved ports', () => {
+  assert.equal(
+    realTimeLines(/^(?!.*(\.config|\.\.\.serve)\b).*('--port', 'auto'|\} .*--port auto)/).filter(
+      place => !place.startsWith('test-files'),
+    ),
+    [],
+  );
 });
 
 test('CONTRIBUTING shows its test in virtual time as it runs', () => {

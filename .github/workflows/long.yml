@@ -1,4 +1,4 @@
-# Runs the long tests every night. They install Debian's packages and need root, so they run in a container.
+# Runs the parts of the long tests side by side, every night. They install Debian's packages and need root, so they run in a container.
 name: long tests
 
 on:
@@ -11,8 +11,12 @@ permissions:
 
 jobs:
   long:
+    strategy:
+      fail-fast: false
+      matrix:
+        part: [store, cluster, e2e, harness, sim, tools, rest, node-24, node-versions, bare, wine, speed, mutants]
     runs-on: ubuntu-latest
-    timeout-minutes: 180
+    timeout-minutes: 60
     container:
       image: node:20-bookworm
       # The tests create network namespaces and mount small file systems.
@@ -27,4 +31,4 @@ jobs:
       - uses: mamba-org/setup-micromamba@v2
         with:
           init-shell: none
-      - run: .ci/long
+      - run: .ci/long ${{ matrix.part }}

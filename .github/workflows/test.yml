@@ -1,4 +1,4 @@
-# Runs the README's test command on each supported system. `.ci/run` has the full suite, which needs Debian.
+# Runs the README's test command and the portable tier on each supported system. `.ci/run` has the full suite, which needs Debian.
 name: test
 
 on:
@@ -29,6 +29,7 @@ jobs:
           node-version: ${{ matrix.node }}
           cache: npm
       - run: npm cit
+      - run: npm test -- --tiers portable
 
   # `.ci/wine` runs the same under Wine. Only this job has NTFS, and only here does npx work.
   windows:
@@ -56,3 +57,4 @@ jobs:
         env:
           RAFTKV_LONG_TESTS: "1"
       - run: npm test
+      - run: npm test -- --tiers portable

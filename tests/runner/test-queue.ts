@@ -2,14 +2,14 @@
  * The test files in the order in which they run, and which of them run in one process.
  *
  * Starting Node.js and loading the program takes longer than most files need, so files share processes. A file has its own process if it
- * changes or inspects its own process, or if a test module that it imports does so. Slow files and smoke tests also have their own processes, and the
+ * changes or inspects its own process, or if a test module that it imports does so. Heavy files and smoke tests also have their own processes, and the
  * longest start first, so that none of them runs alone at the end.
  *
  * @module
  */
 import { join } from 'node:path';
 import { mentions } from './mentions.js';
-import { isSmokeTest, type SlowTests } from './tiers.js';
+import { isHeavy, isSmokeTest, placementOf, type TierList } from './tiers.js';
 
 const NEEDS_OWN =
   /node:cluster|fake-timers|\bprocess\.(exit|chdir|on|once|kill|memoryUsage|argv)\b|(process\.env\.\w+|globalThis\.setImmediate) = /;
@@ -26,10 +26,11 @@ export class TestQueue {
   readonly #own: string[];
   readonly #sharing: string[];
 
-  constructor(root: string, files: readonly string[], slow: SlowTests) {
-    const ordered = [...files].sort((one, other) => (slow.get(other) ?? 0) - (slow.get(one) ?? 0));
+  constructor(root: string, files: readonly string[], list: TierList) {
+    const secondsOf = (file: string): number => placementOf(list, file)?.seconds ?? 0;
+    const ordered = [...files].sort((one, other) => secondsOf(other) - secondsOf(one));
     this.#own = ordered.filter(
-      file => slow.has(file) || isSmokeTest(file) || mentions(NEEDS_OWN, root, join(root, file)),
+      file => isHeavy(list, file) || isSmokeTest(file) || mentions(NEEDS_OWN, root, join(root, file)),
     );
     this.#sharing = ordered.filter(file => !this.#own.includes(file));
   }

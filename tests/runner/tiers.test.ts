@@ -1,46 +1,71 @@
 /**
- * Tests how measured times move test files between the tiers.
+ * Tests how the list gives each test file its tier.
  *
  * @module
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { judge } from './result.js';
-import { tooSlowForQuickTier, updatedSlowTests } from './tiers.js';
-import type { Time } from './times.js';
+import { parseTiers, partOf, placementOf, tooSlowForQuickTier, unusedPaths, withDurations } from './tiers.js';
 
 const test = suite('the tiers of tests');
 
-const TIMES: Readonly<Record<string, Time>> = {
-  computes: { processorMs: 9_000, elapsedMs: 9_000 },
-  waits: { processorMs: 100, elapsedMs: 30_000 },
-  'near-the-limit': { processorMs: 2_000, elapsedMs: 2_000 },
-  cheap: { processorMs: 100, elapsedMs: 100 },
-  'smoke/serve': { processorMs: 9_000, elapsedMs: 9_000 },
-};
-const FILES = [...Object.keys(TIMES), 'not-measured'];
-const updated = (listed: readonly string[]) =>
-  Object.fromEntries(updatedSlowTests(FILES, new Map(listed.map(file => [file, 7])), file => TIMES[file]));
+const TEXT = `# a comment with the word slow 3
+store/ quick
+store/engine/ portable
+store/engine/etcd slow 8 # needs etcd
+smoke/ quick
+gone slow 2
+`;
+const LIST = parseTiers(TEXT);
+const tierOf = (name: string) => placementOf(LIST, `${name}.test.js`)?.tier;
 
-test('a file that computes or waits too long becomes slow, unless it is a smoke test', () => {
-  assert.equal(updated([]), { computes: 9, waits: 30 });
+test('the longest listed path gives a file its tier', () => {
+  assert.equal(['store/raft/log', 'store/engine/etcd-parts', 'store/engine/etcd'].map(tierOf), [
+    'quick',
+    'portable',
+    'slow',
+  ]);
 });
 
-test('only a file that is clearly cheap becomes quick again; a removed file leaves the list', () => {
-  assert.equal(updated([...FILES, 'removed']), {
-    computes: 9,
-    waits: 30,
-    'near-the-limit': 2,
-    'not-measured': 7,
-  });
+test('a file outside the listed folders has no tier, and a file without a short form is nightly', () => {
+  assert.equal(['tools/store/one', 'storefront', 'store/soak.long'].map(tierOf), [
+    undefined,
+    undefined,
+    'nightly',
+  ]);
 });
 
-test('a slow file in the quick tier is reported', () => {
-  const results = Object.entries(TIMES).map(([file, time]) => ({ ...judge(file, '', '', 0), ...time }));
-  const reported = (listed: [string, number][]) =>
-    tooSlowForQuickTier(results, new Map(listed)).map(({ file }) => file);
-  assert.equal(reported([]), ['computes']);
-  assert.equal(reported([['computes', 9]]), []);
+test('a mistyped tier, a repeated path and a path without a file are reported', () => {
+  assert.throws(() => parseTiers('a quick\nb slwo 3'), /tiers.txt:2: .* found "slwo"/);
+  assert.throws(() => parseTiers('a quick\na slow'), /tiers.txt:2: a has a tier already/);
+  assert.equal(unusedPaths(LIST, ['store/engine/etcd.test.js']), ['smoke/', 'gone']);
+});
+
+test('the first folder decides the part of the long run', () => {
+  assert.equal(['store/a.test.js', 'tools/store/a.test.js', 'cli/a.test.js'].map(partOf), [
+    'store',
+    'tools',
+    'rest',
+  ]);
+});
+
+test('an expensive file of the quick tier is reported, unless it is a smoke test', () => {
+  const costs = { 'store/cheap': 100, 'store/dear': 9_000, 'store/engine/etcd': 9_000, 'smoke/serve': 9_000 };
+  const results = Object.entries(costs).map(([name, processorMs]) => ({
+    ...judge(`${name}.test.js`, '', '', 0),
+    processorMs,
+  }));
+  assert.equal(
+    tooSlowForQuickTier(results, LIST).map(({ file }) => file),
+    ['store/dear.test.js'],
+  );
+});
+
+test('new durations change nothing else in the list', () => {
+  const timeOf = (file: string) =>
+    file === 'gone.test.js' ? undefined : { processorMs: 100, elapsedMs: 30_400 };
+  assert.is(withDurations(TEXT, timeOf), TEXT.replace('slow 8', 'slow 30'));
 });
 
 test.run();

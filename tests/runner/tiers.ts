@@ -1,28 +1,45 @@
 /**
- * The two tiers of tests. `tests/slow-tests.txt` lists the slow tier. Every other file belongs to the quick tier, so a new file runs in
- * both commands until someone lists it.
+ * The tiers of tests, which `tests/tiers.txt` assigns, and the parts of the long run.
  *
  * @module
  */
-import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { readdirSync, readFileSync } from 'node:fs';
 import { join, sep } from 'node:path';
 import type { Result } from './result.js';
 import type { Time } from './times.js';
 
-/** The files of the slow tier, with their durations in seconds. */
-export type SlowTests = ReadonlyMap<string, number>;
+export const TIERS = ['quick', 'portable', 'slow', 'nightly'] as const;
+export type Tier = (typeof TIERS)[number];
 
-const LIST = 'tests/slow-tests.txt';
+export interface Placement {
+  readonly tier: Tier;
+  /** Duration of the file, if the list has one; otherwise 0. */
+  readonly seconds: number;
+}
+
+/** The lines of the list by their path: a file without its ending, or a folder with a final slash. */
+export type TierList = ReadonlyMap<string, Placement>;
+
+export const LIST = 'tests/tiers.txt';
 const ENDING = '.test.js';
-const HEADER = `# The slow tier: \`npm run test:slow\` runs these files, \`npm test\` does not.
-# A line has the path of a file without ".test.ts", and optionally its duration in seconds. The longest files start first.
-# Add a line by hand, or let \`npm run test:tiers\` update this list from the last run.
-`;
-/** Limits of a file in the quick tier. */
+/** A file of the quick tier should use 1 s of processor time at most. Times vary, so the runner reports only twice as much. */
 const MAX_PROCESSOR_MS = 2_000;
-const MAX_ELAPSED_MS = 10_000;
-/** Times vary between runs. A file is reported, or returns to the quick tier, only if it is this factor away from the limit. */
-const MARGIN = 2;
+
+/** The folders of each part of `npm run test:all`. The part `rest` has all other files. */
+const FOLDERS_OF_PART: Readonly<Record<string, readonly string[]>> = {
+  store: ['store', 'round-trips'],
+  cluster: ['cluster', 'ops'],
+  e2e: ['e2e'],
+  harness: ['harness'],
+  sim: ['sim'],
+  tools: ['tools'],
+};
+export const PARTS: readonly string[] = [...Object.keys(FOLDERS_OF_PART), 'rest'];
+
+export const partOf = (file: string): string =>
+  PARTS.find(part => FOLDERS_OF_PART[part]?.some(folder => file.startsWith(`${folder}/`))) ?? 'rest';
+
+export const isTier = (word: string): word is Tier => TIERS.some(tier => tier === word);
 
 /** Smoke tests start the products as the README does. They stay in the quick tier, whatever they cost. */
 export const isSmokeTest = (file: string): boolean => file.startsWith('smoke/');
@@ -30,49 +47,67 @@ export const isSmokeTest = (file: string): boolean => file.startsWith('smoke/');
 /** These files have no short form, so only `npm run test:all` and a filter run them. */
 export const isLongOnly = (file: string): boolean => file.endsWith(`.long${ENDING}`);
 
-/** The paths have slashes on every system, as in the list of slow tests. */
+/** The paths have slashes on every system, as in the list. */
 export const testFilesIn = (root: string): readonly string[] =>
   readdirSync(root, { recursive: true })
     .map(file => String(file).replaceAll(sep, '/'))
     .filter(file => file.endsWith(ENDING))
     .sort();
 
-export function readSlowTests(project: string): SlowTests {
-  const lines = readFileSync(join(project, LIST), 'utf8').split('\n');
-  const entries = lines.map(line => line.trim()).filter(line => line !== '' && !line.startsWith('#'));
-  return new Map(
-    entries.map(line => line.split(/\s+/)).map(([name, seconds]) => [name + ENDING, Number(seconds ?? 0)]),
-  );
+const wordsOf = (line: string): readonly string[] => line.replace(/#.*/, '').trim().split(/\s+/);
+
+/** @throws Error for an unknown tier, and for a path that stands twice */
+export function parseTiers(text: string): TierList {
+  const list = new Map<string, Placement>();
+  for (const [at, line] of text.split('\n').entries()) {
+    const [path = '', tier = '', seconds = 0] = wordsOf(line);
+    if (path === '') continue;
+    if (!isTier(tier))
+      throw new Error(`${LIST}:${at + 1}: expected one of ${TIERS.join(', ')}, found "${tier}"`);
+    if (list.has(path)) throw new Error(`${LIST}:${at + 1}: ${path} has a tier already`);
+    list.set(path, { tier, seconds: Number(seconds) });
+  }
+  return list;
 }
 
-export function writeSlowTests(project: string, slow: SlowTests): void {
-  const lines = Array.from(slow, ([file, seconds]) => `${file.slice(0, -ENDING.length)} ${seconds}\n`);
-  writeFileSync(join(project, LIST), HEADER + lines.sort().join(''));
+export const readTiers = (project: string): TierList => parseTiers(readFileSync(join(project, LIST), 'utf8'));
+
+/** Returns the paths that can give a file its tier: the file itself, then its folders from the inside out. */
+function pathsOf(file: string): readonly string[] {
+  const folders = Array.from(file.matchAll(/\//g), ({ index }) => file.slice(0, index + 1));
+  return [file.slice(0, -ENDING.length), ...folders.reverse()];
 }
 
-export const tooSlowForQuickTier = (results: readonly Result[], slow: SlowTests): readonly Result[] =>
+/** Returns undefined if the file belongs to no tier. */
+export function placementOf(list: TierList, file: string): Placement | undefined {
+  const listed = pathsOf(file)
+    .map(path => list.get(path))
+    .find(placement => placement !== undefined);
+  return isLongOnly(file) ? { tier: 'nightly', seconds: listed?.seconds ?? 0 } : listed;
+}
+
+/** A heavy file gets its own process, and may use other programs and the libraries of `tests/package.json`. */
+export function isHeavy(list: TierList, file: string): boolean {
+  const tier = placementOf(list, file)?.tier;
+  return tier === 'slow' || tier === 'nightly';
+}
+
+/** Returns the paths of the list that no file has. */
+export function unusedPaths(list: TierList, files: readonly string[]): readonly string[] {
+  const used = new Set(files.flatMap(pathsOf));
+  return [...list.keys()].filter(path => !used.has(path));
+}
+
+export const tooSlowForQuickTier = (results: readonly Result[], list: TierList): readonly Result[] =>
   results.filter(
     ({ file, processorMs }) =>
-      !slow.has(file) && !isSmokeTest(file) && processorMs > MARGIN * MAX_PROCESSOR_MS,
+      placementOf(list, file)?.tier === 'quick' && !isSmokeTest(file) && processorMs > MAX_PROCESSOR_MS,
   );
 
-/** Returns the slow tier for these times. A file without a time keeps its tier, and a file that no longer exists is dropped. */
-export function updatedSlowTests(
-  files: readonly string[],
-  slow: SlowTests,
-  timeOf: (file: string) => Time | undefined,
-): SlowTests {
-  const updated = new Map<string, number>();
-  for (const file of files.filter(each => !isSmokeTest(each))) {
-    const time = timeOf(file);
-    const listed = slow.get(file);
-    if (time === undefined) {
-      if (listed !== undefined) updated.set(file, listed);
-      continue;
-    }
-    const share = Math.max(time.processorMs / MAX_PROCESSOR_MS, time.elapsedMs / MAX_ELAPSED_MS);
-    if (share > (listed === undefined ? 1 : 1 / MARGIN))
-      updated.set(file, Math.round(time.elapsedMs / 1_000));
-  }
-  return updated;
+/** Returns the text of the list with new durations. A line keeps its tier, and only a line with a duration gets a new one. */
+export function withDurations(text: string, timeOf: (file: string) => Time | undefined): string {
+  return text.replace(/^([^#\s]+)( +\w+ +)\d+/gm, (line, path, tier) => {
+    const time = timeOf(path + ENDING);
+    return time === undefined ? line : `${path}${tier}${Math.round(time.elapsedMs / 1_000)}`;
+  });
 }
