@@ -280,7 +280,7 @@ test('files that start nothing share a process; one that ends it, or leaves some
 });
 
 test('a file that takes longer than the limit is left alone as long as its tests pass', async () => {
-  const { lastLine } = await run({ slow: SLOW }, 6_000);
+  const { lastLine } = await run({ talks: SLOW }, 6_000);
   assert.equal(lastLine, '13 passed, 0 failed, 0 skipped');
 });
 
