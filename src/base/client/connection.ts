@@ -59,6 +59,7 @@ export class ClientConnection {
   #timer: NodeJS.Timeout | null = null;
   #closed = false;
   #onMessage: ((message: ClientReply) => void) | null = null;
+  #onBytes: ((chunk: Buffer | null) => void) | null = null;
 
   /** Do not call directly. Use `connect`. */
   constructor(socket: Socket, timeoutMs: number, encoding: TextEncoding) {
@@ -66,7 +67,7 @@ export class ClientConnection {
     this.#timeoutMs = timeoutMs;
     this.#encoding = encoding;
     this.#parser = new ReplyParser(encoding);
-    socket.on('data', chunk => this.#receive(chunk));
+    socket.on('data', chunk => (this.#onBytes === null ? this.#receive(chunk) : this.#onBytes(chunk)));
     socket.on('error', error => this.#closeBecause(error.message));
     socket.on('close', () => this.#closeBecause('the connection was closed'));
   }
@@ -90,6 +91,16 @@ export class ClientConnection {
   /** Passes on messages and invalidations. Subscribe to one channel with each command, whose reply is then the confirmation. */
   listen(onMessage: (message: ClientReply) => void): void {
     this.#onMessage = onMessage;
+  }
+
+  /**
+   * Leaves the protocol to the caller. `receive` gets all further bytes, and null when the connection closes.
+   *
+   * @returns the function that sends bytes
+   */
+  divert(receive: (chunk: Buffer | null) => void): (bytes: Buffer) => void {
+    this.#onBytes = receive;
+    return bytes => void this.#socket.write(bytes);
   }
 
   /** Sends the commands of the present tick with one system call. */
@@ -165,7 +176,9 @@ export class ClientConnection {
   }
 
   #destroy(): void {
+    const wasOpen = !this.#closed;
     this.#closed = true;
+    if (wasOpen) this.#onBytes?.(null);
     if (this.#timer !== null) clearTimeout(this.#timer);
     this.#timer = null;
     this.#socket.destroy();

@@ -12,15 +12,15 @@ export type Connect = (
 ) => ClientConnection | null | Promise<ClientConnection | null>;
 
 export class ConnectionPool {
+  readonly timeoutMs: number;
   readonly #connect: Connect;
-  readonly #timeoutMs: number;
   readonly #idle = new Map<number, ClientConnection[]>();
   readonly #all = new Set<ClientConnection>();
   #isClosed = false;
 
   constructor(connect: Connect, timeoutMs: number) {
     this.#connect = connect;
-    this.#timeoutMs = timeoutMs;
+    this.timeoutMs = timeoutMs;
   }
 
   get isClosed(): boolean {
@@ -34,7 +34,7 @@ export class ConnectionPool {
       if (!known.closed) return known;
       this.#all.delete(known);
     }
-    const connection = await this.#connect(node, this.#timeoutMs);
+    const connection = await this.#connect(node, this.timeoutMs);
     if (connection !== null) this.#all.add(connection);
     if (this.#isClosed) connection?.close();
     return connection;

@@ -73,7 +73,7 @@ export class ProbeClient {
   }
 
   /** Sends MULTI, the commands and EXEC at once, and records them as one call. */
-  transact(step: string, commands: readonly Words[], value?: Value): Promise<Operation> {
+  transact(step: string | null, commands: readonly Words[], value?: Value): Promise<Operation> {
     const callNs = this.#recorder.nowNs();
     let opening: CommandOutcome | undefined;
     this.#connection?.submit(['MULTI'], outcome => {

@@ -5,14 +5,12 @@
  */
 import { LoadRandom } from '../../base/load-random.js';
 import type { Operation } from '../history/history.js';
-import type { AnyWorkloadName } from '../workloads/workload-names.js';
 import { SCENES, type SceneEntry } from './all-scenes.js';
 import { type Connect, ConnectionPool } from './connection-pool.js';
 import { Pacer } from './pacer.js';
 import { Probe, type ProbeSite } from './probe.js';
 
 export interface ProbeOptions extends Omit<ProbeSite, 'pool' | 'isStopping'> {
-  readonly workloads: readonly AnyWorkloadName[];
   readonly seed: number;
   /** Prefix of every key and channel. */
   readonly prefix: string;
@@ -51,7 +49,7 @@ export class ProbeRunner {
     const { nodes, store, sleep, nowNs, workloads } = options;
     const pool = new ConnectionPool(options.connect, Math.max(MIN_TIMEOUT_MS, options.timeoutMs));
     this.#options = options;
-    this.#site = { nodes, store, sleep, nowNs, pool, isStopping: () => this.#isStopping };
+    this.#site = { nodes, store, workloads, sleep, nowNs, pool, isStopping: () => this.#isStopping };
     this.#pacer = options.yields === true ? new Pacer(this.#site) : null;
     const lanes = SCENES.filter(
       ({ workload, needsRaftkv }) =>

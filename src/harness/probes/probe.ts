@@ -5,6 +5,7 @@
  */
 import type { LoadRandom } from '../../base/load-random.js';
 import type { Operation } from '../history/history.js';
+import type { AnyWorkloadName } from '../workloads/workload-names.js';
 import type { ConnectionPool } from './connection-pool.js';
 import { ProbeClient } from './probe-client.js';
 import type { StoreTraits } from './store-traits.js';
@@ -13,6 +14,8 @@ import type { StoreTraits } from './store-traits.js';
 export interface ProbeSite {
   readonly nodes: number;
   readonly store: StoreTraits;
+  /** The workloads of the test that the store can run. */
+  readonly workloads: readonly AnyWorkloadName[];
   readonly pool: ConnectionPool;
   readonly sleep: (ms: number) => Promise<unknown>;
   readonly nowNs: () => number;
@@ -29,15 +32,17 @@ export class Probe {
   readonly random: LoadRandom;
   readonly operations: Operation[] = [];
   readonly storeKeys = new Set<string>();
+  /** The key of all its operations in the history. */
+  readonly name: string;
+  /** Whether a write that is not among the operations may still take effect. */
+  mayWriteLate = false;
   readonly #scene: string;
-  readonly #key: string;
   readonly #clients: ProbeClient[] = [];
   #lastNs = 0;
 
-  /** @param key the key of all its operations in the history */
-  constructor(scene: string, key: string, site: ProbeSite, random: LoadRandom) {
+  constructor(scene: string, name: string, site: ProbeSite, random: LoadRandom) {
     this.#scene = scene;
-    this.#key = key;
+    this.name = name;
     this.site = site;
     this.random = random;
   }
@@ -49,7 +54,7 @@ export class Probe {
 
   /** Returns the name of a key or a channel. All keys of a probe have one hash tag. */
   key(name: string): string {
-    const key = `{${this.#key}}:${name}`;
+    const key = `{${this.name}}:${name}`;
     this.storeKeys.add(key);
     return key;
   }
@@ -82,7 +87,7 @@ export class Probe {
     const client = new ProbeClient(connection, at, {
       nowNs: () => this.nowNs(),
       record: (step, call) => {
-        const operation = { client: number, op: `probe/${this.#scene}/${step}`, key: this.#key, ...call };
+        const operation = { client: number, op: `probe/${this.#scene}/${step}`, key: this.name, ...call };
         if (connection !== null && step !== null) this.operations.push(operation);
         return operation;
       },
@@ -115,7 +120,9 @@ export class Probe {
     const cleaner = await this.open();
     const { ok } = await cleaner.call(null, ['DEL', ...this.storeKeys]);
     this.#release(cleaner);
-    return ok === true && this.operations.every(operation => operation.ok !== 'unknown');
+    return (
+      ok === true && !this.mayWriteLate && this.operations.every(operation => operation.ok !== 'unknown')
+    );
   }
 
   #release(client: ProbeClient): void {

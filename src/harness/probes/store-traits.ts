@@ -13,6 +13,8 @@ export interface StoreTraits {
   readonly arrivalMs: number | null;
   /** Whether probes may use a second database, and writes may use up the work of a whole log entry, which causes a snapshot. */
   readonly mayStrain: boolean;
+  /** Whether the test has started the store. Probes may then use other databases. */
+  readonly isOwn?: boolean;
 }
 
 export const RAFTKV: StoreTraits = {

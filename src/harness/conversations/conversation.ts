@@ -1,0 +1,530 @@
+/**
+ * Generates a conversation from a seed. A few clients take turns on a few keys of their own, so the order of their commands is certain.
+ *
+ * Each move may put others on an agenda: after WATCH, somebody should write the key. Random moves come in between, and so the topics mix.
+ *
+ * @module
+ */
+import type { LoadRandom } from '../../base/load-random.js';
+import { coreData, DATA_TYPES, type DataSource, type DataType, type Stage } from './data-source.js';
+import { type Command, type Turn, WAIT_SECONDS } from './turns.js';
+
+/** `databases` includes RESET, which selects database 0. */
+export const TOPICS = [
+  'ttls',
+  'short-ttls',
+  'transactions',
+  'subscriptions',
+  'tracking',
+  'blocking',
+  'disconnects',
+  'scripts',
+  'databases',
+] as const;
+export type Topic = (typeof TOPICS)[number];
+
+export interface ConversationOptions {
+  readonly random: LoadRandom;
+  /** Beginning of every key and channel. It must have no meaning in a pattern. */
+  readonly prefix: string;
+  readonly nodes: number;
+  /** The conversation draws some of these. */
+  readonly topics: readonly Topic[];
+  /** Topics that it always has, and begins with. */
+  readonly focus?: readonly Topic[];
+  /** Each client draws one. Only a client with RESP3 tracks keys. */
+  readonly protocols: readonly [2 | 3, ...(2 | 3)[]];
+  readonly data?: (stage: Stage) => DataSource;
+  /** Ends the conversation early. */
+  readonly isStopping?: () => boolean;
+}
+
+/** A TTL of up to this length may end at any moment. All others outlast the conversation. */
+export const SHORT_TTL_MS = 300;
+/** The keys without their prefix. No other word of a command is the same. */
+export const KEY_NAMES: readonly string[] = ['a', 'b', 'c'];
+export const CALL_SCRIPT = 'return(redis.call(unpack(ARGV)))';
+export const DATABASES = ['0', '1', '2'] as const;
+
+const MAX_CLIENTS = 4;
+const MIN_MOVES = 8;
+const MAX_MOVES = 40;
+const MAX_AGENDA = 8;
+
+interface Client {
+  readonly number: number;
+  protocol: 2 | 3;
+  /** Each entry is the kind of subscription (``, `P` or `S`) with its name. */
+  subscriptions: readonly (readonly [kind: string, name: string])[];
+  tracking: 'off' | 'on' | 'opt-in';
+  isInTransaction: boolean;
+}
+
+type Move = (key: string) => void;
+
+export class Conversation {
+  readonly keys: readonly string[];
+  readonly topics: ReadonlySet<Topic>;
+  readonly #options: ConversationOptions;
+  readonly #random: LoadRandom;
+  readonly #types: ReadonlyMap<string, DataType>;
+  readonly #data: DataSource;
+  readonly #moves: readonly Move[];
+  readonly #turns: Turn[] = [];
+  #agenda: (() => void)[] = [];
+  #clients: Client[] = [];
+  #isBlocked: (client: number) => boolean = () => false;
+  #movesLeft: number;
+  #lastNumber = 0;
+  #lastValue = 100;
+  /** The database of new clients. */
+  readonly #home: string;
+  #shortTtlMs = 0;
+
+  constructor(options: ConversationOptions) {
+    const { random, prefix, topics, focus = [], data = coreData } = options;
+    this.#options = options;
+    this.#random = random;
+    this.topics = new Set([...focus, ...topics.filter(() => this.#chance(0.4))]);
+    const usual: DataType = random.pick(
+      this.topics.has('blocking') ? ['list', 'list', 'zset'] : ['string', 'string', ...DATA_TYPES],
+    );
+    this.keys = KEY_NAMES.slice(0, 2 + random.below(2)).map(name => prefix + name);
+    this.#types = new Map(
+      this.keys.map((key, at) => [key, at > 0 && this.#chance(0.15) ? random.pick(DATA_TYPES) : usual]),
+    );
+    this.#data = data({ random, keys: this.#types });
+    this.#home = this.topics.has('databases') ? random.pick(DATABASES) : '0';
+    this.#movesLeft = MIN_MOVES + random.below(MAX_MOVES - MIN_MOVES);
+    this.#moves = [
+      this.#write,
+      this.#write,
+      this.#read,
+      this.#pipeline,
+      ...[...this.topics, ...focus].flatMap(topic => this.#movesOf(topic)),
+    ];
+    for (const topic of focus) this.#plan(() => this.#movesOf(topic)[0]?.(this.#anyKey()));
+  }
+
+  /** Returns null at the end. @param isBlocked tells whether a client's `wait` has no reply yet */
+  next(isBlocked: (client: number) => boolean): Turn | null {
+    this.#isBlocked = isBlocked;
+    if (this.#options.isStopping?.() === true) return null;
+    while (this.#turns.length === 0 && this.#movesLeft >= 0) {
+      if (this.#movesLeft-- === 0) for (const key of this.keys) this.#audit(key);
+      else if (this.#agenda.length > 0 && this.#chance(0.75)) this.#agenda.shift()?.();
+      else this.#random.any(this.#moves)?.(this.#anyKey());
+    }
+    return this.#turns.shift() ?? null;
+  }
+
+  /** The first move opens the topic. */
+  #movesOf(topic: Topic): readonly Move[] {
+    switch (topic) {
+      case 'ttls':
+        return [this.#setTtl, this.#setTtl];
+      case 'short-ttls':
+        return [this.#doom];
+      case 'transactions':
+        return [this.#watch, this.#transact, this.#begin];
+      case 'subscriptions':
+        return [this.#subscribe, this.#publish, this.#unsubscribe];
+      case 'tracking':
+        return [this.#cache, this.#cache];
+      case 'blocking':
+        return [this.#wait, this.#wait, this.#popAtOnce];
+      case 'disconnects':
+        return [this.#leave];
+      case 'scripts':
+        return [];
+      case 'databases':
+        return [this.#useDatabase];
+    }
+  }
+
+  // Data
+
+  readonly #write: Move = key => {
+    this.#send(this.#speaker(), this.#writeCommand(key));
+    if (this.#chance(0.3)) this.#plan(() => this.#audit(key));
+  };
+
+  readonly #read: Move = key => this.#send(this.#speaker(), this.#data.read(key));
+
+  readonly #audit: Move = key => this.#send(this.#speaker(), this.#data.dump(key), ['TTL', key]);
+
+  readonly #pipeline: Move = key => {
+    const client = this.#speaker();
+    this.#send(client, ...this.#someCommands(client, key));
+  };
+
+  /** Changes a key in any way that the topics allow. */
+  readonly #change: Move = key => {
+    const draw = this.#random.next();
+    if (draw < 0.15 && this.topics.has('ttls')) this.#send(this.#speaker(), this.#ttlCommand(key));
+    else if (draw < 0.3 && this.topics.has('transactions')) this.#transact(key);
+    else if (draw < 0.45) this.#send(this.#speaker(), this.#fillCommand(key));
+    else if (draw < 0.7) {
+      this.#send(this.#speaker(), this.#fillCommand(key));
+      this.#send(this.#speaker(), ['DEL', key]);
+    } else this.#write(key);
+  };
+
+  #writeCommand(key: string): Command {
+    return this.#mayScript(this.#data.write(key));
+  }
+
+  /** The key exists afterwards, unless it has another type or a client waits for it. */
+  #fillCommand(key: string): Command {
+    const values = Array.from({ length: this.#random.pick([1, 1, 2]) }, () => String(++this.#lastValue));
+    const [value = ''] = values;
+    const commands: Record<DataType, Command> = {
+      string: ['SET', key, value],
+      list: [this.#random.pick(['LPUSH', 'RPUSH']), key, ...values],
+      hash: ['HSET', key, 'x', value],
+      set: ['SADD', key, ...values],
+      zset: ['ZADD', key, ...values.flatMap(member => [String(this.#random.below(3)), member])],
+    };
+    return this.#mayScript(commands[this.#types.get(key) ?? 'string']);
+  }
+
+  #mayScript(command: Command): Command {
+    if (!this.topics.has('scripts') || !this.#chance(0.25)) return command;
+    const keys = this.keys.filter(key => command.includes(key));
+    return ['EVAL', CALL_SCRIPT, String(keys.length), ...keys, ...command];
+  }
+
+  #someCommands(client: Client, key: string): readonly Command[] {
+    return Array.from({ length: 1 + this.#random.below(4) }, (_, at) => {
+      const own = at === 0 || this.#chance(0.6) ? key : this.#anyKey();
+      const draw = this.#random.next();
+      if (draw < 0.12 && this.topics.has('ttls')) return this.#ttlCommand(own);
+      if (draw < 0.25 && this.topics.has('subscriptions') && client.subscriptions.length === 0)
+        return this.#publishCommand();
+      return at > 0 && draw > 0.65 ? this.#data.read(own) : this.#writeCommand(own);
+    });
+  }
+
+  // TTLs
+
+  readonly #setTtl: Move = key => {
+    const fill = this.#chance(0.6) ? [this.#fillCommand(key)] : [];
+    this.#send(this.#speaker(), ...fill, this.#ttlCommand(key));
+    this.#plan(
+      () => this.#send(this.#speaker(), this.#writeCommand(key), [this.#random.pick(['TTL', 'PTTL']), key]),
+      () => this.#audit(this.#chance(0.5) ? key : this.#anyKey()),
+    );
+  };
+
+  #ttlCommand(key: string): Command {
+    const seconds = this.#random.pick(['1000', '2000', '4000']);
+    const value = String(++this.#lastValue);
+    const ofStrings: readonly Command[] = [
+      ['SET', key, value, 'EX', seconds],
+      ['SET', key, value, this.#random.pick(['NX', 'XX', 'GET']), 'PX', `${seconds}000`],
+      ['SETEX', key, seconds, value],
+      ['GETEX', key, ...this.#random.pick([['EX', seconds], ['PERSIST'], []])],
+    ];
+    return this.#random.pick<Command>([
+      ['EXPIRE', key, seconds],
+      ['EXPIRE', key, seconds],
+      ['PEXPIRE', key, `${seconds}000`],
+      ['EXPIRE', key, seconds, this.#random.pick(['NX', 'XX', 'GT', 'LT'])],
+      ['PERSIST', key],
+      this.#random.pick([
+        ['EXPIRE', key, this.#random.pick(['0', '-1'])],
+        ['EXPIREAT', key, '1'],
+      ]),
+      ...(this.#types.get(key) === 'string' ? ofStrings : []),
+    ]);
+  }
+
+  /** Lets a key expire while others may watch or cache it. Any command may be the first to meet the expired key. */
+  readonly #doom: Move = key => {
+    const observers = [
+      ...(this.topics.has('tracking') ? [this.#cacheOnly] : []),
+      ...(this.topics.has('transactions') ? [this.#watchOnly] : []),
+    ];
+    const observe = this.#chance(0.8) ? this.#random.any(observers) : undefined;
+    const ttlMs = this.#random.pick(observe === undefined ? [1, 1, 20] : [40, SHORT_TTL_MS]);
+    const client = this.#speaker();
+    if (client.isInTransaction) return;
+    if (this.#types.get(key) === 'string' && this.#chance(0.6))
+      this.#send(client, ['SET', key, String(++this.#lastValue), 'PX', String(ttlMs)]);
+    else this.#send(client, this.#fillCommand(key), ['PEXPIRE', key, String(ttlMs)]);
+    this.#shortTtlMs = Math.max(this.#shortTtlMs, ttlMs);
+    const observer = observe?.(key);
+    this.#agenda.unshift(() => {
+      if (this.#shortTtlMs > 0) this.#turns.push({ kind: 'lapse', ttlMs: this.#shortTtlMs });
+      this.#shortTtlMs = 0;
+      if (observer !== undefined && observe === this.#watchOnly) this.#commit(observer, this.#anyKey());
+      const first = this.#random.pick([this.#data.read(key), this.#data.write(key), this.#ttlCommand(key)]);
+      this.#send(this.#speaker(), first, this.#data.dump(key), ['TTL', key]);
+    });
+  };
+
+  // Transactions
+
+  readonly #watchOnly = (key: string): Client => {
+    const client = this.#speaker(each => !each.isInTransaction);
+    const more = this.#chance(0.3) ? [['WATCH', this.#anyKey()]] : [];
+    this.#send(client, ['WATCH', key], ...more, ...(this.#chance(0.5) ? [this.#data.read(key)] : []));
+    return client;
+  };
+
+  readonly #watch: Move = key => {
+    if (this.#chance(0.3)) this.#send(this.#speaker(), ['DEL', key]);
+    const client = this.#watchOnly(key);
+    this.#plan(
+      () => this.#change(this.#chance(0.85) ? key : this.#anyKey()),
+      () => {
+        if (this.#canSpeak(client) && !client.isInTransaction && this.#chance(0.1))
+          this.#send(client, ['UNWATCH']);
+        this.#commit(client, key);
+      },
+    );
+  };
+
+  readonly #transact: Move = key => this.#commit(this.#speaker(), key);
+
+  /** The client's next commands are queued, while the others go on. */
+  readonly #begin: Move = key => {
+    const client = this.#speaker(each => !each.isInTransaction);
+    this.#send(client, ['MULTI'], this.#writeCommand(key));
+    client.isInTransaction = true;
+    this.#plan(
+      () => this.#random.pick([this.#audit, this.#change])(key),
+      () => this.#commit(client, key),
+    );
+  };
+
+  #commit(client: Client, key: string, commands?: readonly Command[]): void {
+    if (!this.#canSpeak(client)) return;
+    const opening = client.isInTransaction ? [] : [['MULTI']];
+    const rare = [['GET'], ...(this.topics.has('blocking') ? [this.#popCommand(key, '0')] : [])];
+    const extra = this.#chance(0.12) ? [this.#random.any(rare) ?? []] : [];
+    const end = this.#chance(0.07) ? 'DISCARD' : 'EXEC';
+    client.isInTransaction = false;
+    this.#send(client, ...opening, ...(commands ?? this.#someCommands(client, key)), ...extra, [end]);
+    if (this.#chance(0.4)) this.#plan(() => this.#audit(key));
+  }
+
+  // Subscriptions
+
+  readonly #subscribe: Move = () => {
+    const isFree = (each: Client): boolean => !each.isInTransaction && !this.#isBlocked(each.number);
+    const client = this.#chance(0.7) ? this.#random.any(this.#clients.filter(isFree)) : undefined;
+    const subscriber = client ?? this.#speaker(each => isFree(each) && each.subscriptions.length === 0);
+    const kind = this.#random.pick(['', '', '', '', 'P', 'P', 'S']);
+    const anyName = (): string =>
+      kind === 'P'
+        ? this.#options.prefix + this.#random.pick(['news*', 'new?1', 'news[2]'])
+        : this.#anyChannel();
+    const names = this.#chance(0.25) ? [anyName(), anyName()] : [anyName()];
+    this.#send(subscriber, [`${kind}SUBSCRIBE`, ...names]);
+    subscriber.subscriptions = [...subscriber.subscriptions, ...names.map(name => [kind, name] as const)];
+    this.#plan(() => this.#publish(''));
+  };
+
+  readonly #unsubscribe: Move = key => {
+    const client = this.#random.any(
+      this.#clients.filter(
+        each => each.subscriptions.length > 0 && !each.isInTransaction && !this.#isBlocked(each.number),
+      ),
+    );
+    const [kind, own] = this.#random.any(client?.subscriptions ?? []) ?? [];
+    if (client === undefined || own === undefined) {
+      this.#subscribe(key);
+      return;
+    }
+    const names = this.#random.pick([[own], [own], [], [this.#anyChannel(), own]]);
+    this.#send(client, [`${kind}UNSUBSCRIBE`, ...names]);
+    client.subscriptions = client.subscriptions.filter(
+      ([other, name]) => other !== kind || (names.length > 0 && !names.includes(name)),
+    );
+    this.#plan(() => this.#publish(key));
+  };
+
+  /** Redis 7.0 puts a client's own message inside the reply of its EXEC. So no subscriber publishes in a transaction. */
+  readonly #publish: Move = () => {
+    const commands = Array.from({ length: this.#random.pick([1, 1, 3]) }, () => this.#publishCommand());
+    const key = this.#anyKey();
+    if (this.#chance(0.4)) {
+      const client = this.#speaker(each => each.subscriptions.length === 0);
+      this.#commit(client, key, [this.#fillCommand(key), ...commands]);
+    } else
+      this.#send(
+        this.#speaker(each => !each.isInTransaction),
+        ...commands,
+      );
+  };
+
+  #publishCommand(): Command {
+    const isSharded = this.#clients.some(each => each.subscriptions.some(([kind]) => kind === 'S'));
+    return [
+      isSharded && this.#chance(0.4) ? 'SPUBLISH' : 'PUBLISH',
+      this.#anyChannel(),
+      `m${++this.#lastValue}`,
+    ];
+  }
+
+  #anyChannel(): string {
+    return this.#options.prefix + this.#random.pick(['news1', 'news1', 'news1', 'news2']);
+  }
+
+  // Tracking
+
+  readonly #cacheOnly = (key: string): Client | undefined => {
+    if (!this.#options.protocols.includes(3)) return undefined;
+    const fits = (each: Client): boolean => each.protocol === 3 && !each.isInTransaction;
+    const tracker = this.#clients.find(each => fits(each) && this.#canSpeak(each) && each.tracking !== 'off');
+    const client = tracker !== undefined && this.#chance(0.7) ? tracker : this.#speaker(fits, 3);
+    if (client.tracking !== 'off' && this.#chance(0.1)) {
+      this.#send(client, ['CLIENT', 'TRACKING', 'OFF']);
+      client.tracking = 'off';
+    }
+    if (client.tracking === 'off') {
+      const mode = this.#random.pick<Command>([[], [], [], ['NOLOOP'], ['OPTIN'], ['BCAST', 'PREFIX', key]]);
+      this.#send(client, ['CLIENT', 'TRACKING', 'ON', ...mode]);
+      client.tracking = mode.includes('OPTIN') ? 'opt-in' : 'on';
+    }
+    const consent = client.tracking === 'opt-in' ? [['CLIENT', 'CACHING', 'YES']] : [];
+    this.#send(client, ...consent, this.#chance(0.5) ? this.#data.dump(key) : this.#data.read(key));
+    return client;
+  };
+
+  readonly #cache: Move = key => {
+    const client = this.#cacheOnly(key);
+    this.#plan(() =>
+      client !== undefined && this.#chance(0.25) ? this.#commit(client, key) : this.#change(key),
+    );
+  };
+
+  // Blocking
+
+  readonly #wait: Move = key => {
+    const client = this.#speaker(each => !each.isInTransaction);
+    const others = this.keys.filter(
+      other => other !== key && this.#types.get(other) === this.#types.get(key),
+    );
+    const second = this.#chance(0.5) ? this.#random.any(others) : undefined;
+    if (this.#chance(0.7)) this.#send(client, ['DEL', key, ...(second === undefined ? [] : [second])]);
+    const command = this.#popCommand(key, String(WAIT_SECONDS), second);
+    this.#turns.push({ kind: 'wait', client: client.number, command });
+    const serve = (): void => {
+      if (!this.#isBlocked(client.number)) return;
+      this.#feed(key, second);
+      this.#agenda.unshift(serve);
+    };
+    const hasRival =
+      this.#chance(0.35) && this.#clients.filter(each => this.#isBlocked(each.number)).length < 2;
+    this.#agenda.unshift(...(hasRival ? [() => this.#wait(key)] : []), serve);
+  };
+
+  /** Brings elements to the keys of a blocked client. */
+  #feed(key: string, second: string | undefined): void {
+    const client = this.#speaker();
+    const other = this.#anyKey();
+    const draw = this.#random.next();
+    const look = this.#chance(0.4) ? [this.#data.dump(key)] : [];
+    if (second !== undefined && draw < 0.6)
+      this.#commit(client, key, [this.#fillCommand(second), this.#fillCommand(key)]);
+    else if (draw < 0.15) this.#commit(client, key, [this.#fillCommand(key), this.#writeCommand(key)]);
+    else if (draw < 0.35 && other !== key) {
+      const move = this.#types.get(key) === 'list' ? 'RPOPLPUSH' : 'RENAME';
+      this.#send(client, this.#fillCommand(other), [this.#random.pick(['RENAME', 'COPY', move]), other, key]);
+    } else this.#send(client, this.#fillCommand(this.#chance(0.7) ? key : (second ?? key)), ...look);
+  }
+
+  /** A blocking command that finds its element, or soon gives up. */
+  readonly #popAtOnce: Move = key => {
+    const second = this.#anyKey();
+    const fills = this.#chance(0.7) ? [this.#fillCommand(second), this.#fillCommand(key)] : [];
+    this.#send(this.#speaker(), ...fills, this.#popCommand(key, '0.01', second));
+  };
+
+  #popCommand(key: string, timeout: string, second?: string): Command {
+    const keys = second === undefined ? [key] : [key, second];
+    if (this.#types.get(key) === 'zset')
+      return [this.#random.pick(['BZPOPMIN', 'BZPOPMAX']), ...keys, timeout];
+    const side = (): string => this.#random.pick(['LEFT', 'RIGHT']);
+    if (second === undefined && this.#chance(0.3))
+      return ['BLMOVE', key, this.#anyKey(), side(), side(), timeout];
+    return [this.#random.pick(['BLPOP', 'BRPOP']), ...keys, timeout];
+  }
+
+  // Connections
+
+  readonly #leave: Move = key => {
+    const client = this.#random.any(this.#clients);
+    if (client === undefined) return;
+    this.#disconnect(client);
+    this.#plan(() => (client.subscriptions.length > 0 ? this.#publish(key) : this.#audit(key)));
+  };
+
+  readonly #useDatabase: Move = key => {
+    const client = this.#speaker(each => !each.isInTransaction);
+    const database = this.#random.pick(DATABASES);
+    const draw = this.#random.next();
+    if (draw < 0.25) this.#send(client, ['MOVE', key, database]);
+    else if (draw < 0.4) this.#commit(client, key, [['SELECT', database], this.#writeCommand(key)]);
+    else if (draw < 0.85) this.#send(client, ['SELECT', database], this.#writeCommand(key));
+    else {
+      this.#send(client, ['RESET']);
+      Object.assign(client, { protocol: 2, subscriptions: [], tracking: 'off' });
+    }
+    this.#plan(() => {
+      if (!this.#canSpeak(client) || client.isInTransaction) return;
+      this.#send(client, this.#data.dump(key), ['SELECT', this.#home], this.#data.dump(key));
+    });
+  };
+
+  /** Whether the client may send commands on data. */
+  #canSpeak(client: Client): boolean {
+    if (!this.#clients.includes(client) || this.#isBlocked(client.number)) return false;
+    return client.protocol === 3 || client.subscriptions.length === 0;
+  }
+
+  /** Returns a client that can speak and that fits. A new client always fits. */
+  #speaker(fits: (client: Client) => boolean = () => true, protocol?: 3): Client {
+    const ready = this.#clients.filter(each => this.#canSpeak(each) && fits(each));
+    const isFull = this.#clients.length >= MAX_CLIENTS;
+    const known = isFull || this.#chance(ready.length / 2.2) ? this.#random.any(ready) : undefined;
+    if (known !== undefined) return known;
+    const [oldest] = this.#clients.filter(each => !this.#isBlocked(each.number));
+    if (this.#clients.length > MAX_CLIENTS && oldest !== undefined) this.#disconnect(oldest);
+    return this.#connect(protocol ?? this.#random.pick(this.#options.protocols));
+  }
+
+  #connect(protocol: 2 | 3): Client {
+    const number = ++this.#lastNumber;
+    const client: Client = { number, protocol, subscriptions: [], tracking: 'off', isInTransaction: false };
+    this.#clients.push(client);
+    this.#turns.push({ kind: 'connect', client: number, node: this.#random.below(this.#options.nodes) });
+    if (protocol === 3) this.#send(client, ['HELLO', '3']);
+    if (this.#home !== '0') this.#send(client, ['SELECT', this.#home]);
+    return client;
+  }
+
+  #disconnect(client: Client): void {
+    this.#clients = this.#clients.filter(each => each !== client);
+    this.#turns.push({ kind: 'leave', client: client.number });
+  }
+
+  #send(client: Client, ...commands: readonly Command[]): void {
+    this.#turns.push({ kind: 'send', client: client.number, commands });
+  }
+
+  /** The newest plans come first. A full agenda drops the oldest. */
+  #plan(...steps: readonly (() => void)[]): void {
+    this.#agenda = [...steps, ...this.#agenda].slice(0, MAX_AGENDA);
+  }
+
+  #anyKey(): string {
+    return this.#random.any([...this.keys, ...this.keys.slice(0, 1)]) ?? '';
+  }
+
+  #chance(share: number): boolean {
+    return this.#random.next() < share;
+  }
+}

@@ -1,0 +1,40 @@
+/**
+ * Plays one conversation before a judge.
+ *
+ * @module
+ */
+import type { Conversation } from './conversation.js';
+import { Player, type PlayerOptions } from './player.js';
+import type { TalkEvent, Turn } from './turns.js';
+
+export interface ConversationJudge {
+  /** `over` ends the conversation. `suspects` does so after a roll call. */
+  readonly state: 'open' | 'over' | 'suspects';
+  /** Runs before each turn. A judge that asks another store plays the turn there. */
+  prepare?(turn: Turn): Promise<void>;
+  take(event: TalkEvent): void;
+  /** The clients that must get a `wake` or a `push` before the next turn. None of them may be in a transaction. */
+  awaited(): readonly number[];
+}
+
+/** Resolves with false if an unknown outcome or a lost connection has ended the conversation. */
+export async function converse(
+  conversation: Conversation,
+  judge: ConversationJudge,
+  options: Omit<PlayerOptions, 'report'>,
+): Promise<boolean> {
+  const player = new Player({ ...options, report: event => judge.take(event) });
+  try {
+    while (judge.state === 'open' && player.isCertain) {
+      const turn = conversation.next(player.isBlocked);
+      if (turn === null) break;
+      await judge.prepare?.(turn);
+      await player.play(turn);
+      await player.settle(() => judge.awaited());
+    }
+    if (judge.state === 'suspects') await player.callRoll();
+    return player.isCertain;
+  } finally {
+    player.close();
+  }
+}

@@ -1,0 +1,148 @@
+/**
+ * A generated conversation as a probe. The model judges it while it runs, and again from its history.
+ *
+ * @module
+ */
+import { ModelError } from '../../check.js';
+import { Conversation, DATABASES, type Topic } from '../../conversations/conversation.js';
+import { type ConversationJudge, converse } from '../../conversations/converse.js';
+import { Referee } from '../../conversations/model/referee.js';
+import type { Reply } from '../../conversations/model/replies.js';
+import type { Rules } from '../../conversations/model/world.js';
+import { proofText, shortProof } from '../../conversations/proof.js';
+import { CONVERSATION_SCENE, eventOf, operationOf } from '../../conversations/recording.js';
+import type { TalkEvent } from '../../conversations/turns.js';
+import type { Findings } from '../../guarantees/findings.js';
+import type { Operation } from '../../history/history.js';
+import type { ProbeWorkloadName } from '../../workloads/workload-names.js';
+import type { Probe, ProbeSite } from '../probe.js';
+import { listOf, type ProbeCalls, type Scene } from '../scene.js';
+
+/** A conversation has the topics of its own workload, and draws others from the other workloads of the test. */
+const TOPICS_OF = {
+  transactions: ['transactions'],
+  messages: ['subscriptions'],
+  expiry: ['ttls', 'short-ttls'],
+  'client-cache': ['tracking'],
+  'blocked-clients': ['blocking'],
+} as const satisfies Partial<Record<ProbeWorkloadName, readonly Topic[]>>;
+
+/** raftkv ends all keys by one clock. Another store gets the slack that the probe of TTLs gives it. */
+const TTL_SLACK_MS = { raftkv: 1, gateway: 1, other: 100 } as const;
+
+function topicsAt({ store, workloads }: ProbeSite): readonly Topic[] {
+  return [
+    ...Object.entries(TOPICS_OF).flatMap(([name, topics]) =>
+      workloads.some(each => each === name) ? topics : [],
+    ),
+    'disconnects',
+    ...(store.hasScripts ? ['scripts' as const] : []),
+    ...(store.mayStrain || store.isOwn === true ? ['databases' as const] : []),
+  ];
+}
+
+async function play(probe: Probe, focus: readonly Topic[]): Promise<void> {
+  const { site, random, knowsNodes, name: key } = probe;
+  const { nodes, store, pool, isStopping } = site;
+  const isRaftkv = store.kind === 'raftkv';
+  const prefix = `{${key}}:`;
+  const protocols = store.hasResp3 ? ([3, 3, 2] as const) : ([2] as const);
+  const conversation = new Conversation({
+    random,
+    prefix,
+    nodes,
+    topics: topicsAt(site),
+    focus,
+    protocols,
+    isStopping,
+  });
+  for (const each of conversation.keys) probe.storeKeys.add(each);
+  const nowNs = probe.nowNs();
+  const value = [store.kind, knowsNodes ? 'nodes' : 'one-address'];
+  probe.operations.push({
+    client: 0,
+    op: `probe/${CONVERSATION_SCENE}/store`,
+    key,
+    value,
+    ok: true,
+    callNs: nowNs,
+    returnNs: nowNs,
+  });
+  const referee = new Referee({ isRaftkv, knowsNodes, trustsClocks: true });
+  const judge: ConversationJudge = {
+    get state() {
+      return referee.state;
+    },
+    awaited: () => referee.awaited(),
+    take: played => {
+      const operation = operationOf(played, key, prefix);
+      probe.operations.push(operation);
+      const event = eventOf(operation);
+      if (event !== null) referee.take(event);
+    },
+  };
+  const isCertain = await converse(conversation, judge, {
+    nodes,
+    knowsNodes,
+    connect: node => pool.take(node),
+    release: (node, connection) => pool.give(node, connection),
+    scratchKey: probe.key('scratch'),
+    inLine: isRaftkv ? random.pick(['retried', 'never']) : 'listed',
+    ttlSlackMs: TTL_SLACK_MS[store.kind],
+    timeoutMs: pool.timeoutMs,
+    nowNs: () => probe.nowNs(),
+  });
+  probe.mayWriteLate ||= !isCertain || referee.state !== 'open';
+  if (conversation.topics.has('databases')) await clearDatabases(probe);
+}
+
+async function clearDatabases(probe: Probe): Promise<void> {
+  const client = await probe.open();
+  client.dedicate();
+  const commands = DATABASES.slice(1).flatMap(database => [
+    ['SELECT', database],
+    ['DEL', ...probe.storeKeys],
+  ]);
+  await client.transact(null, commands);
+}
+
+function eventsIn(calls: ProbeCalls): Map<TalkEvent<Reply>, Operation> {
+  const events = new Map<TalkEvent<Reply>, Operation>();
+  for (const operation of calls.all) {
+    try {
+      const event = eventOf(operation);
+      if (event !== null) events.set(event, operation);
+    } catch {
+      throw new ModelError(`key ${operation.key} has an output that is no JSON`);
+    }
+  }
+  return events;
+}
+
+function check(calls: ProbeCalls, findings: Findings): void {
+  const [note] = calls.sent('store');
+  if (note === undefined) return;
+  const [kind, addresses] = listOf(note.value);
+  const rules: Rules = {
+    isRaftkv: kind === 'raftkv',
+    knowsNodes: addresses === 'nodes',
+    trustsClocks: calls.trustsClocks,
+  };
+  const referee = new Referee(rules);
+  const events = eventsIn(calls);
+  for (const event of events.keys()) referee.take(event);
+  for (const [guarantee, count] of referee.evidence) findings.count(guarantee, count);
+  const { finding } = referee;
+  if (finding === null) return;
+  const proof = shortProof([...events.keys()].slice(0, referee.taken), finding, rules);
+  findings.add(finding.guarantee, {
+    key: note.key,
+    operations: proof.flatMap(event => events.get(event) ?? []),
+    explanation: `key ${JSON.stringify(note.key)}: ${proofText(proof, finding)}`,
+  });
+}
+
+export const conversationAbout = (workload: keyof typeof TOPICS_OF): Scene => ({
+  play: probe => play(probe, TOPICS_OF[workload]),
+  check,
+});
