@@ -1,5 +1,5 @@
 /**
- * Gives one node of three a fault that is never healed, and demands that the other two serve writes.
+ * Gives one node of three a fault that is never healed, and demands that the other two serve writes. Also follows the advice of `status`.
  *
  * @module
  */
@@ -8,6 +8,7 @@ import * as assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Redis } from 'ioredis';
 import { test } from 'uvu';
+import { statusText } from '../../src/cluster/chaos/status-text.js';
 import { MESSAGE_KINDS } from '../../src/store/node/wire/frame.js';
 import { isLong } from '../helpers/long-form.js';
 import { inCluster, type Scene } from './gateway/virtual-scene.js';
@@ -30,6 +31,7 @@ const FAULTS = [
   'isolate SICK',
   'bridge PEER',
   'cut SICK PEER',
+  'cut SICK THIRD',
   ...bothWays('cut'),
   ...bothWays('clog'),
   ...bothWays('loss', '0.5'),
@@ -58,6 +60,7 @@ const FILTERS = FILTERED_KINDS.flatMap(kind => bothWays('filter', kind));
 const EXCEPTIONS_AT_LEADER: Readonly<Record<string, number>> = {
   'bridge PEER': 1,
   'cut SICK PEER': 1,
+  'cut SICK THIRD': 1,
   'filter SICK * AppendEntries': 0,
   'filter * SICK AppendEntriesReply': 0,
   'filter * SICK Propose': 0,
@@ -76,6 +79,16 @@ async function writeTimeMs(client: Redis): Promise<number> {
   return performance.now() - startMs;
 }
 
+async function inject({ cluster }: Scene, fault: string, sick: number): Promise<void> {
+  const result = await cluster.execute(
+    fault
+      .replace('SICK', `${sick}`)
+      .replace('PEER', `${(sick + 1) % 3}`)
+      .replace('THIRD', `${(sick + 2) % 3}`),
+  );
+  assert.equal(result.kind, 'done', JSON.stringify(result));
+}
+
 /** Returns the longest wait for a write at each healthy node: soon after the fault, and when the fault has lasted a while. */
 async function longestWaitsMs(
   scene: Scene,
@@ -90,8 +103,7 @@ async function longestWaitsMs(
   try {
     await sleep(ELECTION_MS);
     await Promise.all(healthy.map(write));
-    const result = await scene.cluster.execute(fault.replace('SICK', `${sick}`).replace('PEER', `${peer}`));
-    assert.equal(result.kind, 'done', JSON.stringify(result));
+    await inject(scene, fault, sick);
     // An idle node writes its commit index meanwhile.
     if (!isLoaded) await sleep(2 * TIMERS.heartbeatMs);
     return await Promise.all(
@@ -123,6 +135,39 @@ for (const fault of [...FAULTS, ...FILTERS]) {
           };
           await inCluster(check, { seed, config: TIMERS })();
         }
+      }
+    });
+  }
+}
+
+/** Kills the node if `status` says that a voter may stop, and demands a write at one of the others. Returns whether it said so. */
+async function followAdvice(scene: Scene, fault: string, sick: number, stopped: number): Promise<boolean> {
+  const { cluster } = scene;
+  await inject(scene, fault, sick);
+  await sleep(3 * ELECTION_MS);
+  if (!statusText(await cluster.status()).includes('1 voter may stop')) return false;
+  const others = await Promise.all([1, 2].map(step => scene.connect((stopped + step) % 3)));
+  await cluster.kill(stopped);
+  const waitMs = Math.min(...(await Promise.all(others.map(writeTimeMs))));
+  assert.ok(waitMs <= RESUME_ELECTIONS * ELECTION_MS, `no write after the stop of node ${stopped}`);
+  return true;
+}
+
+/** The cluster has a spare voter despite these faults, and `status` must say so. */
+const HARMLESS = ['loss SICK * 0.1', 'delay SICK * 20ms', 'disk SICK slow 20', 'duplicate SICK * 1'];
+
+for (const fault of new Set([...FAULTS, ...FILTERS, ...HARMLESS])) {
+  for (const role of ['leader', 'follower'] as const) {
+    test(`any voter may stop if status says so while the ${role} has "${fault}"`, async () => {
+      for (const seed of isLong ? SEEDS : SEEDS.slice(0, 1)) {
+        let mayStop = true;
+        for (let stopped = 0; stopped < 3 && mayStop; stopped++) {
+          const check = async (scene: Scene): Promise<void> => {
+            mayStop = await followAdvice(scene, fault, scene[role], stopped);
+          };
+          await inCluster(check, { seed, config: TIMERS })();
+        }
+        assert.ok(mayStop || !HARMLESS.includes(fault), `seed ${seed}: status finds no spare voter`);
       }
     });
   }

@@ -11,9 +11,7 @@ import { print, printJson } from '../../base/console/terminal.js';
 import { callLine, lifeLines } from '../../cluster/chaos/call-life.js';
 import { statusText } from '../../cluster/chaos/status-text.js';
 import type { CallLife, RecentList } from '../../cluster/control/clients/recent-calls.js';
-import { hostRows } from '../../cluster/control/status/host-states.js';
-import { workingVoters } from '../../cluster/control/status/votes.js';
-import type { ClusterStatus } from '../../contract/status/status.js';
+import { doAllWork } from '../../cluster/control/status/majority-text.js';
 import { CONFIG_ARGUMENT_HELP, wholeNumber } from '../../flags/arguments.js';
 import { askCluster, type LocatedCluster, runOnControl } from '../remote/connection.js';
 import { engineText, isClusterStatus, parseStatus } from '../remote/gateway-status.js';
@@ -62,9 +60,6 @@ const run = async (path: string | undefined, flags: StatusFlags): Promise<void> 
     await sleep(WATCH_INTERVAL_MS);
   }
 };
-
-const doAllWork = (status: ClusterStatus): boolean =>
-  workingVoters(status).length === hostRows(status).flatMap(({ nodes }) => nodes).length;
 
 const showCalls = async (config: LocatedCluster, { call, json }: StatusFlags): Promise<void> => {
   const variable = call === undefined ? 'calls' : `call:${call}`;

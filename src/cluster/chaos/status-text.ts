@@ -7,7 +7,9 @@
 import { bytes } from '../../base/display/format.js';
 import { tableLines } from '../../base/display/table.js';
 import { plainCount } from '../../base/text/count.js';
+import { healthText } from '../../contract/status/node-health.js';
 import type { ClusterStatus, NodeStatus } from '../../contract/status/status.js';
+import { canServe } from '../control/status/can-serve.js';
 import { type HostRow, hasLeftWithHost, roleOfHost } from '../control/status/host-states.js';
 import { mayStopText, missingMajorityText } from '../control/status/majority-text.js';
 import { otherClusterText } from '../control/status/other-clusters.js';
@@ -41,12 +43,12 @@ const levelText = ({ level = 1, heldBackBy = [] }: ClusterStatus): string =>
 export const hostsText = (rows: readonly HostRow[]): string =>
   tableLines([
     ['host', 'nodes', 'role', 'link', 'serves'],
-    ...rows.map(({ name, nodes, role, isLeader, isReached, canServe, problem }) => [
+    ...rows.map(({ name, nodes, role, isLeader, isReached, canServe: serves, problem }) => [
       name,
       nodes.join(',') || '-',
       isLeader ? 'leader' : role,
       isReached ? 'up' : 'down',
-      canServe ? 'yes' : `no: ${problem}`,
+      serves ? 'yes' : `no: ${problem}`,
     ]),
   ]).join('\n');
 
@@ -73,7 +75,9 @@ function standingLines(status: ClusterStatus, member: NodeStatus): readonly stri
     ? [
         `node ${node}: learner without a vote, has entry ${raft?.lastIndex} of ${leading?.lastIndex ?? status.commit}`,
       ]
-    : [];
+    : member.isBehind === true && canServe(status, member)
+      ? [`node ${node}: behind, has applied entry ${raft?.applied} of ${status.commit}`]
+      : [];
   if (transfer?.snapshotBytes === undefined) return lines;
   const total = transfer.snapshotTotalBytes === undefined ? '' : ` of ${bytes(transfer.snapshotTotalBytes)}`;
   return [...lines, `node ${node}: receives a snapshot, ${bytes(transfer.snapshotBytes)}${total} so far`];
@@ -112,7 +116,7 @@ export const statusText = (status: ClusterStatus): string => {
   const troubles = members.flatMap(({ node, state, health }) =>
     state !== 'up' || health === undefined || health.state === 'ok'
       ? []
-      : [`node ${node}: health ${health.state}, writes are refused: ${health.cause}`],
+      : [`node ${node}: ${healthText(health)}`],
   );
   const phases = members.flatMap(({ node, phase = 'serving' }) =>
     phase === 'serving' ? [] : [`node ${node}: phase ${phase}`],

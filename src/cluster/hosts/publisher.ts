@@ -23,6 +23,9 @@ const SOON_MS = 10;
 const LINKS_EVERY = 5;
 const MAX_EVENTS = 200;
 
+const changesLinks = ({ detail }: ReportedEvent): boolean =>
+  detail?.code === 'host-linked' || detail?.code === 'host-unreached';
+
 export class Publisher {
   readonly #runtime: ClusterRuntime;
   readonly #send: (report: HostReport) => void;
@@ -91,7 +94,7 @@ export class Publisher {
 
   #publish(): void {
     const nodes = this.#own().flatMap(node => this.#news(node));
-    const hasLinks = this.#rounds++ % LINKS_EVERY === 0;
+    const hasLinks = this.#rounds++ % LINKS_EVERY === 0 || this.#events.some(changesLinks);
     if (nodes.length === 0 && !hasLinks && this.#events.length === 0) return;
     this.#send({
       sequence: ++this.#sequence,

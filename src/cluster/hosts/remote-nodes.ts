@@ -34,6 +34,8 @@ export class RemoteNodes {
     for (const { facts, report: wire } of report.nodes) {
       const { node } = facts;
       if (!this.#livesOn(node, host)) continue;
+      const hasStallChanged = facts.state === 'up' && facts.isStalled !== this.#facts.get(node)?.isStalled;
+      if (hasStallChanged) board.stallChanged(node, facts.isStalled === true);
       this.#facts.set(node, facts);
       this.#sequences.set(node, report.sequence ?? 0);
       if (wire === undefined) continue;
@@ -59,7 +61,8 @@ export class RemoteNodes {
 
   #markOf(node: number, board: StatusBoard): string {
     const report = board.lastReport(node);
-    return `${this.#facts.get(node)?.state} ${addressMarkOf(report)} ${report?.raft?.learners}`;
+    const facts = this.#facts.get(node);
+    return `${facts?.state} ${facts?.isStalled} ${addressMarkOf(report)} ${report?.raft?.learners}`;
   }
 
   /** Marks the nodes of a host as down, because the host is unreachable. */

@@ -27,6 +27,7 @@ import type { DiskFault } from '../common/actions/action.js';
 import { noteSharedFile } from '../common/threads/shared-garbage.js';
 import { type ClusterTime, MACHINE_TIME } from '../common/time/cluster-time.js';
 import type { DiskSpec, NodeSpec } from '../control/node-protocol.js';
+import { NodeActivity } from '../router/node-activity.js';
 import { WatchedDisk } from './watched-disk.js';
 
 /** Minimum time between two checks that the files still exist. */
@@ -49,6 +50,7 @@ export interface NodeDisk {
 /**
  * @param onFileChange receives each change of a memory disk's file table, in order
  * @param onMemoryDisk receives a memory disk before its first use
+ * @param activity shows other threads that the node waits for its log
  */
 export function openNodeDisk(
   spec: DiskSpec | { readonly kind: 'given'; readonly disk: Disk },
@@ -56,6 +58,7 @@ export function openNodeDisk(
   onFileChange: (change: SharedFileChange) => void,
   time: Pick<ClusterTime, 'later' | 'runningMs'> = MACHINE_TIME,
   onMemoryDisk?: (disk: SharedMemoryDisk) => void,
+  activity = new NodeActivity(),
 ): NodeDisk {
   const openBare = (): Disk => {
     if (spec.kind === 'given') return spec.disk;
@@ -94,7 +97,7 @@ export function openNodeDisk(
       lacksFiles = !lacksFiles;
       applyFault();
     },
-    disk: new MeasuredDisk(faulty, syncs, time.runningMs),
+    disk: new MeasuredDisk(faulty, { syncs, activity, now: time.runningMs }),
     syncs,
     setSyncMode: mode => {
       if (bare instanceof WatchedDisk) bare.syncMode = mode;
@@ -107,17 +110,21 @@ export function openNodeDisk(
   };
 }
 
-/** A disk wrapper that measures the duration of syncs. */
+interface Meters {
+  readonly syncs: LatencyHistogram;
+  readonly activity: NodeActivity;
+  /** Milliseconds of a clock that never goes back. It may stand still while the thread works. */
+  readonly now: () => number;
+}
+
+/** A disk wrapper that measures the duration of syncs, and counts the calls in progress. */
 class MeasuredDisk implements Disk {
   readonly #disk: Disk;
-  readonly #syncs: LatencyHistogram;
-  readonly #now: () => number;
+  readonly #meters: Meters;
 
-  /** @param now milliseconds of a clock that never goes back. It may stand still while the thread works. */
-  constructor(disk: Disk, syncs: LatencyHistogram, now: () => number) {
+  constructor(disk: Disk, meters: Meters) {
     this.#disk = disk;
-    this.#syncs = syncs;
-    this.#now = now;
+    this.#meters = meters;
   }
 
   list(): readonly string[] {
@@ -146,33 +153,50 @@ class MeasuredDisk implements Disk {
 
   /** Measures only log files, because no client waits for the sync of a bulk file. */
   #measure(file: DiskFile, use: FileUse): DiskFile {
-    return use === 'log' ? new MeasuredFile(file, this.#syncs, this.#now) : file;
+    return use === 'log' ? new MeasuredFile(file, this.#meters) : file;
   }
 }
 
 class MeasuredFile extends ForwardingFile {
-  readonly #syncs: LatencyHistogram;
-  readonly #now: () => number;
+  readonly #meters: Meters;
 
-  constructor(file: DiskFile, syncs: LatencyHistogram, now: () => number) {
+  constructor(file: DiskFile, meters: Meters) {
     super(file);
-    this.#syncs = syncs;
-    this.#now = now;
+    this.#meters = meters;
+  }
+
+  override write(bytes: Uint8Array, position: number): void {
+    const { activity } = this.#meters;
+    activity.diskCallBegins();
+    try {
+      this.file.write(bytes, position);
+    } finally {
+      activity.diskCallEnds('write');
+    }
   }
 
   override sync(done: SyncDone): void {
-    const startedAtMs = this.#now();
+    const { syncs, activity, now } = this.#meters;
+    const startedAtMs = now();
+    activity.diskCallBegins();
     this.file.sync(error => {
-      this.#syncs.record(this.#now() - startedAtMs);
+      activity.diskCallEnds('sync');
+      syncs.record(now() - startedAtMs);
       done(error);
     });
   }
 
   /** Blocks the thread, so it needs a clock that goes on. */
   override syncNow(): void {
+    const { syncs, activity } = this.#meters;
     const startedAtMs = performance.now();
-    this.file.syncNow();
-    this.#syncs.record(performance.now() - startedAtMs);
+    activity.diskCallBegins();
+    try {
+      this.file.syncNow();
+    } finally {
+      activity.diskCallEnds('sync');
+    }
+    syncs.record(performance.now() - startedAtMs);
   }
 }
 

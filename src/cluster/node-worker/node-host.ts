@@ -125,6 +125,7 @@ export class NodeHost {
       change => place.emit({ kind: 'file', change }),
       time,
       place.reuseMemory,
+      flags.activity,
     );
     try {
       this.#storage = openNodeStorage(
@@ -425,11 +426,15 @@ export class NodeHost {
 
   /** Runs one turn. An error only ends this node, not the other nodes in this thread. */
   #turn(): boolean {
+    const { activity } = this.#place.flags;
+    activity.setWorking(true);
     try {
       return this.#work();
     } catch (error) {
       this.#place.fail(error);
       return false;
+    } finally {
+      activity.setWorking(this.#driver.isWithinEntry);
     }
   }
 

@@ -11,6 +11,7 @@ import type { QuietHeartbeat } from '../../store/node/wire/frame.js';
 import { raftId } from '../../store/raft/types/ids.js';
 import { MACHINE_TIME } from '../common/time/cluster-time.js';
 import { MAILBOX_COUNT_WORDS, MailboxCounts } from './mailbox-counts.js';
+import { ACTIVITY_WORDS, NodeActivity } from './node-activity.js';
 
 /** Counts pauses and resumes. An odd value means paused. */
 const PAUSED = 0;
@@ -31,7 +32,8 @@ const WAKE_AT = 9;
 const PROGRESS = 10;
 /** Whether frames wait in the node's rings, as one of the three values below. */
 const RINGS = 14;
-const MAILBOX = 15;
+const ACTIVITY = 15;
+const MAILBOX = ACTIVITY + ACTIVITY_WORDS;
 const WORDS = MAILBOX + MAILBOX_COUNT_WORDS;
 
 /** The node has read its rings, and must be woken for the next frame. */
@@ -52,6 +54,7 @@ export class NodeFlags {
   /** Memory for the `Progress` of the node's state machine. */
   readonly progress: Float64Array;
   readonly mailbox: MailboxCounts;
+  readonly activity: NodeActivity;
   readonly #clockMs: () => number;
   #heardCount = 0;
 
@@ -60,6 +63,7 @@ export class NodeFlags {
     this.#words = new Int32Array(shared);
     this.progress = new Float64Array(shared, PROGRESS * Int32Array.BYTES_PER_ELEMENT, 2);
     this.mailbox = new MailboxCounts(this.#words.subarray(MAILBOX));
+    this.activity = new NodeActivity(this.#words.subarray(ACTIVITY, MAILBOX));
     this.#clockMs = clockMs;
   }
 

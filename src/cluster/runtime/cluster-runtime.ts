@@ -34,6 +34,7 @@ import { DiskWatch } from './disk-watch.js';
 import { Follower } from './follow/follower.js';
 import { type ClusterSignal, NodeLauncher } from './node-launcher.js';
 import type { OtherHosts, Placement } from './placement.js';
+import { ProgressWatch } from './progress-watch.js';
 import {
   DRAIN_GRACE_MS,
   DRAIN_LIMIT_MS,
@@ -77,6 +78,7 @@ export class ClusterRuntime {
   #others: OtherHosts | null;
   readonly trace: ClusterTrace | null;
   readonly #sleeps: SleepWatch;
+  readonly #progress: ProgressWatch;
   readonly #passed = new PassedTime();
   readonly #pace: Pace;
   readonly #time: ClusterTime;
@@ -164,12 +166,14 @@ export class ClusterRuntime {
     });
     this.disks = new DiskWatch(this, placement, time.later);
     const { roster, supervisor, router, board, clients, trace } = this;
+    this.#progress = this.#newProgressWatch();
     this.view = new ClusterView({
       roster,
       supervisor,
       router,
       board,
       pace: this.#pace,
+      progress: this.#progress,
       others: () => this.#others,
       logAtStart: node => this.disks.logAtStart(node),
     });
@@ -287,6 +291,7 @@ export class ClusterRuntime {
     this.clients.faults.dispose();
     this.follower?.dispose();
     this.disks.close();
+    this.#progress.close();
     await this.supervisor.stopAll();
     this.router.dispose();
     this.#sleeps.dispose();
@@ -387,6 +392,26 @@ export class ClusterRuntime {
     }
   }
 
+  #newProgressWatch(): ProgressWatch {
+    const { supervisor, board } = this;
+    const activityOf = (node: number) => {
+      const process = supervisor.describe(node).state === 'up' ? supervisor.process(node) : null;
+      return process === null ? [] : [[node, process.sleeper.flags.activity] as const];
+    };
+    return new ProgressWatch({
+      board,
+      heartbeatMs: this.spec.config.heartbeatMs,
+      running: () => new Map(supervisor.nodes.flatMap(activityOf)),
+      leader: () => this.view.leader(),
+      speed: () => this.#pace.speed,
+      onChange: (node, isStalled) => {
+        board.stallChanged(node, isStalled);
+        this.spreadAddresses();
+      },
+      later: this.#time.later,
+    });
+  }
+
   #newFollower(): Follower {
     return new Follower({
       router: this.router,
@@ -425,6 +450,7 @@ export class ClusterRuntime {
       case 'report': {
         const before = addressMarkOf(this.board.lastReport(node));
         this.board.report(node, signal.report);
+        this.#progress.start();
         this.#logTimes.add(node, signal.report.raft, this.#time.wallMs());
         if (addressMarkOf(signal.report) !== before) this.spreadAddresses();
         this.disks.reported(node, signal.report);

@@ -14,6 +14,7 @@ import type { Router } from '../router/router.js';
 import type { RunningNode } from '../supervisor/running-node.js';
 import type { Supervisor } from '../supervisor/supervisor.js';
 import type { OtherHosts } from './placement.js';
+import type { ProgressWatch } from './progress-watch.js';
 import type { Roster } from './roster.js';
 
 interface SeenCluster {
@@ -22,6 +23,7 @@ interface SeenCluster {
   readonly router: Router;
   readonly board: StatusBoard;
   readonly pace: Pace;
+  readonly progress: Pick<ProgressWatch, 'describe'>;
   /** Null: all nodes run in this process. */
   readonly others: () => OtherHosts | null;
   readonly logAtStart: (node: number) => LogEnd | undefined;
@@ -85,6 +87,8 @@ export class ClusterView {
       diskFault: diskFault.kind === 'ok' ? null : diskFault.kind,
       mailboxDepth: this.#cluster.supervisor.process(node)?.mailbox.depth ?? 0,
       ...supervised,
+      ...(supervised.state === 'up' && this.#cluster.progress.describe(node)),
+      ...(diskFault.kind === 'slow' && { diskDelayMs: diskFault.delayMs }),
       ...(outdatedLog !== undefined && { outdatedLog }),
       ...(clock.rate !== 1 && { clockRate: clock.rate }),
     };
@@ -92,6 +96,11 @@ export class ClusterView {
 
   /** Status of a link from a node in this process to any node. */
   localLink(from: number, to: number): LinkStatus {
+    const isDown = this.#cluster.others()?.isReached(this.#cluster.roster.get(to).host) === false;
+    return isDown ? { ...this.#routedLink(from, to), isDown } : this.#routedLink(from, to);
+  }
+
+  #routedLink(from: number, to: number): LinkStatus {
     return {
       from,
       to,
@@ -136,9 +145,10 @@ export class ClusterView {
     return nodes.flatMap(from => {
       const others = this.#cluster.roster.isLocal(from) ? null : this.#cluster.others();
       return nodes.map(to => {
-        // Every router has all faults. Only the counters must come from the sender's host, whose report may be half a second old.
-        const link = this.localLink(from, to);
-        return { ...link, counters: others?.link(from, to)?.counters ?? link.counters };
+        // Every router has all faults. The rest must come from the sender's host, whose report may be half a second old.
+        const reported = others?.link(from, to) ?? null;
+        if (reported === null) return this.localLink(from, to);
+        return { ...reported, faults: this.#cluster.router.faults(from, to) };
       });
     });
   }

@@ -61,6 +61,8 @@ export interface OtherHosts {
   readonly witness: DiskWitness | null;
   /** The hosts and their control ports, for the status. */
   describe(): Pick<ClusterStatus, 'hosts' | 'control'>;
+  /** Whether this host has a connection to that one. */
+  isReached(host: string): boolean;
   /** Receives a committed list of hosts from the log. */
   receiveList(list: HostList): void;
   /** Last reported status of a node. If its host is unreachable, the node counts as down. */

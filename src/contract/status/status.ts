@@ -87,6 +87,10 @@ export interface NodeStatus extends NodeFigures {
   /** Rate of the node's clock. Absent if the clock runs at normal speed. */
   readonly clockRate?: number;
   readonly diskFault: string | null;
+  /** Delay of each sync, while `diskFault` is `slow`. */
+  readonly diskDelayMs?: number;
+  /** Present while the node has not applied an entry that was committed some seconds ago. */
+  readonly isBehind?: true;
   /** Last lines of the standard error output, if the node is an external program. */
   readonly lines?: readonly string[];
 }
@@ -105,6 +109,8 @@ export interface LinkStatus {
   readonly to: number;
   readonly faults: LinkFaults;
   readonly counters: LinkCounters;
+  /** Present while the sender's host has no connection to the receiver's host. */
+  readonly isDown?: true;
 }
 
 export interface HostStatus {

@@ -44,6 +44,7 @@ const HEALTH_NAMES: Readonly<Record<NodeHealth['state'], string>> = {
   'etcd-corrupt': 'etcd corrupt',
   'memory-full': 'memory full',
   'state-differs': 'state differs',
+  stalled: 'stalled',
 };
 
 /** Names the faults of a node's disk, memory and clock. */

@@ -144,7 +144,9 @@ export function healthOf(cluster: ClusterStatus, host: string | undefined): Heal
   // An external program may have no leader.
   const needsLeader = program === undefined || nodes.some(({ raft }) => raft !== null);
   const isServing = needsLeader ? leader !== null : up >= quorum;
-  const writable = nodes.filter(({ state, health }) => state === 'up' && !isDiskProblem(health?.state));
+  const writable = nodes.filter(
+    ({ state, health }) => state === 'up' && health?.state !== 'stalled' && !isDiskProblem(health?.state),
+  );
   const sick = nodes.filter(({ state, health }) => state !== 'removed' && (health?.state ?? 'ok') !== 'ok');
   const isOwn = (node: { readonly host: string }): boolean => host === undefined || node.host === host;
   const hasOwnDiskTrouble = sick.some(node => isOwn(node) && isDiskProblem(node.health?.state));

@@ -14,6 +14,7 @@ import type {
   LossDetail,
   Notice,
 } from '../../../contract/status/event-detail.js';
+import { healthText } from '../../../contract/status/node-health.js';
 import { stepDownText } from '../reasons/reason-text.js';
 
 type Row<Detail> = readonly [
@@ -114,10 +115,7 @@ const ROWS: { readonly [Code in EventCode]: Row<DetailOf<Code>> } = {
       `node ${node} is being rebuilt from its peers, and has no vote yet${keepsFiles ? `. Its old files stay in the data directory as node-${node}.damaged-…` : ''}`,
   ],
   rebuilt: ['membership', () => 'has caught up, and votes again'],
-  health: [
-    'alarm',
-    ({ state, cause }) => `health ${state}${cause === '' ? '' : `, writes are refused: ${cause}`}`,
-  ],
+  health: ['alarm', healthText],
   'pops-stored': [
     'alarm',
     ({ count }) =>

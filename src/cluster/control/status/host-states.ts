@@ -64,8 +64,9 @@ function problemOf(
 ): string {
   if (!isReached) return 'not reached';
   if (first === undefined) return 'no nodes';
-  const { node, state, lastError, phase = 'serving' } = first;
+  const { node, state, lastError, health, phase = 'serving' } = first;
   if (state !== 'up') return `node ${node} is ${state}${lastError === null ? '' : ` (${lastError})`}`;
+  if (health?.state === 'stalled') return `node ${node} is stalled`;
   if (phase !== 'serving')
     return phase === 'differs' ? `node ${node} has wrong data` : `node ${node} is ${phase}`;
   return leader === null ? 'no leader' : `node ${node} is cut off from the leader`;

@@ -5,6 +5,8 @@
  */
 import { plainCount } from '../../../base/text/count.js';
 import type { ClusterStatus, LogEnd, NodeStatus } from '../../../contract/status/status.js';
+import { hostRows } from './host-states.js';
+import { reliableVoters } from './reliable-voters.js';
 import { isRefused, isVoter, membersOf, workingVoters } from './votes.js';
 
 const named = (noun: string, names: readonly (number | string)[]): string =>
@@ -14,14 +16,24 @@ const numbersOf = (nodes: readonly NodeStatus[]): readonly number[] => nodes.map
 
 /** Call this only while the cluster has a leader. */
 export function mayStopText(status: ClusterStatus): string {
-  const working = numbersOf(workingVoters(status));
-  const spare = working.length - status.quorum;
+  const working = workingVoters(status).length;
+  if (working <= status.quorum)
+    return `no voter may stop: writes need ${plainCount(status.quorum, 'working voter')}, and the cluster has ${working}`;
+  const reliable = reliableVoters(status);
+  const spare = reliable.length - status.quorum;
   if (spare <= 0)
-    return `no voter may stop: writes need ${plainCount(status.quorum, 'working voter')}, and the cluster has ${working.length}`;
+    return 'no voter may stop: the others may find no majority, because links or disks have faults';
   const needed = (status.hosts ?? [])
-    .filter(({ nodes }) => nodes.filter(node => working.includes(node)).length > spare)
+    .filter(({ nodes }) => nodes.filter(node => reliable.includes(node)).length > spare)
     .map(({ name }) => name);
   return `${plainCount(spare, 'voter')} may stop${needed.length === 0 ? '' : `, but ${named('host', needed)} must keep running`}`;
+}
+
+/** Whether every node votes and works, and no fault of links or disks takes the last spare voter. */
+export function doAllWork(status: ClusterStatus): boolean {
+  const all = hostRows(status).flatMap(({ nodes }) => nodes).length;
+  if (workingVoters(status).length !== all) return false;
+  return reliableVoters(status).length >= Math.min(all, status.quorum + 1);
 }
 
 /** Returns null if there is a leader, or if enough voters run to elect one. */

@@ -6,7 +6,7 @@
 
 import type { Endpoint } from '../../../base/config/cluster-config.js';
 import type { EventDetail, LoggedEvent, Notice } from '../../../contract/status/event-detail.js';
-import { healthOf, isDiskProblem } from '../../../contract/status/node-health.js';
+import { type HealthProblem, healthOf, isDiskProblem } from '../../../contract/status/node-health.js';
 import type {
   ClusterEvent,
   ClusterStatus,
@@ -41,6 +41,9 @@ export interface NodeFacts extends Supervised {
   readonly clockOffsetMs: number;
   readonly clockRate?: number;
   readonly diskFault: string | null;
+  readonly diskDelayMs?: number;
+  readonly isBehind?: true;
+  readonly isStalled?: true;
   readonly mailboxDepth: number;
   readonly outdatedLog?: LogEnd;
   readonly lines?: readonly string[];
@@ -117,6 +120,12 @@ export class StatusBoard {
       dropped: 0,
       writeLatency: report.writeLatency,
     });
+  }
+
+  /** Call this when a node of any host has stalled, or has recovered. */
+  stallChanged(node: number, isStalled: boolean): void {
+    const trouble = troubleOf(isStalled, this.lastReport(node));
+    this.onTrouble(noticeOf(node, { code: 'health', ...healthOf(trouble) }));
   }
 
   #noticeStarved(node: number, lagMs: number): void {
@@ -211,6 +220,12 @@ export class StatusBoard {
   }
 }
 
+/** A problem that the node has reported may be the cause of its stall. Only a full memory never is. */
+function troubleOf(isStalled: boolean, report: NodeReport | null): HealthProblem | undefined {
+  const reported = report?.trouble;
+  return isStalled && (reported === undefined || reported === 'memory-full') ? 'stalled' : reported;
+}
+
 /** The optional fields come last, because V8 adds each field behind a spread on a slow path. */
 function nodeStatus(facts: NodeFacts, report: NodeReport | null): NodeStatus {
   const isUp = facts.state === 'up';
@@ -220,7 +235,7 @@ function nodeStatus(facts: NodeFacts, report: NodeReport | null): NodeStatus {
     port: facts.port,
     state: facts.state,
     health: isUp
-      ? healthOf(report?.trouble)
+      ? healthOf(troubleOf(facts.isStalled === true, report))
       : { state: 'down', cause: facts.lastError ?? `the node is ${facts.state}` },
     raft: report?.raft ?? null,
     sinceMs: facts.sinceMs,
@@ -242,6 +257,8 @@ function nodeStatus(facts: NodeFacts, report: NodeReport | null): NodeStatus {
     reads: report?.reads ?? 0,
     ...(isUp && report?.phase !== undefined && { phase: report.phase }),
     ...(isUp && report?.timerLagMs !== undefined && { timerLagMs: report.timerLagMs }),
+    ...(isUp && facts.isBehind === true && { isBehind: true }),
+    ...(facts.diskDelayMs !== undefined && { diskDelayMs: facts.diskDelayMs }),
     ...(facts.lastErrorCode !== undefined && { lastErrorCode: facts.lastErrorCode }),
     ...(facts.outdatedLog !== undefined && { outdatedLog: facts.outdatedLog }),
     ...(facts.clockRate !== undefined && { clockRate: facts.clockRate }),

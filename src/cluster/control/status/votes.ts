@@ -37,7 +37,11 @@ const awaitsRebuild = ({ hosts, level = 1 }: ClusterStatus, node: NodeStatus): b
 /** Returns the voters that follow the leader, have caught up, and can store an entry. */
 export const workingVoters = (status: ClusterStatus): readonly NodeStatus[] =>
   status.nodes.filter(
-    node => isVoter(status, node) && canServe(status, node) && !isDiskProblem(node.health?.state),
+    node =>
+      isVoter(status, node) &&
+      canServe(status, node) &&
+      node.isBehind !== true &&
+      !isDiskProblem(node.health?.state),
   );
 
 /** Returns the nodes of a host that do not vote yet, and will do so without an operator. @param host null: all hosts */
