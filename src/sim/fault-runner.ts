@@ -159,7 +159,7 @@ export class FaultRunner {
         void this.#perform({ kind: 'request', node, request: { kind: 'campaign' } });
         return () => undefined;
       case 'slow-disk':
-        target.disk.setSyncMs(fault.syncMs);
+        target.disk.setSyncMs(fault.hangs ? Number.POSITIVE_INFINITY : fault.syncMs);
         return () => target.disk.setSyncMs(null);
       case 'disk-full':
         void this.#perform({ kind: 'disk', node, fault: { kind: 'full' } });

@@ -78,6 +78,7 @@ export class Liveness {
     const { plan, group, logTimes, time } = this.#machine;
     if (plan.healOnlyQuorum) yield* this.#serveBesideFaults();
     yield* this.#healAll();
+    yield* this.#rebuildDamaged();
     yield* this.#serveEverywhere();
     if (plan.faults.some(({ kind }) => kind === 'remove')) yield* this.#removeBesideWrites();
     const dead = plan.healOnlyQuorum ? this.#minority() : [];
@@ -113,13 +114,22 @@ export class Liveness {
     }
   }
 
+  *#rebuildDamaged(): Phases {
+    const { group } = this.#machine;
+    for (const node of group.nodes) {
+      const isBack = (): boolean => !node.wasDamaged || group.isVoting(node);
+      yield* this.#waitFor('no-progress', `the damaged node n${node.index} to vote again`, isBack);
+    }
+  }
+
   /** Every healed member must serve again. A follower must also answer reads while its disk is full. */
   *#serveEverywhere(): Phases {
     const { plan, group } = this.#machine;
     yield* this.#awaitCall('a write after the faults healed', this.#writeAt(group.nodes));
     const members = group.nodes.filter(node => group.isLastingMember(node));
+    const call = this.#redirects ? READ : WRITE;
     for (const node of members)
-      yield* this.#await(`a write at the healed node n${node.index}`, this.#writeAt([node]));
+      yield* this.#await(`a ${call[0]} at the healed node n${node.index}`, this.#callAt([node], call));
     const fillsDisks = plan.faults.some(fault => fault.kind === 'disk-full');
     const follower = members.find(node => node !== group.leader() && group.mayLose(node.index));
     if (!fillsDisks || follower === undefined) return;
@@ -170,6 +180,11 @@ export class Liveness {
     });
   }
 
+  /** A follower that redirects takes no write, and answers a read only after `READONLY`. */
+  get #redirects(): boolean {
+    return this.#machine.runtime.spec.config.followerWrites === 'redirect';
+  }
+
   #writeAt(nodes: readonly SimulatedNode[]): Promise<void> {
     return this.#callAt(nodes, WRITE);
   }
@@ -180,6 +195,7 @@ export class Liveness {
     const retryAt = async ({ index }: SimulatedNode): Promise<void> => {
       while (!isServed) {
         const connection = await this.#machine.connect(index, CALL_TIMEOUT_MS);
+        if (this.#redirects) await connection?.execute(['READONLY']);
         const outcome = await connection?.execute(words);
         connection?.close();
         if (outcome?.kind === 'ok') isServed = true;

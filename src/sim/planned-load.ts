@@ -25,7 +25,9 @@ export interface CallListener {
 /** Mean pause between two probes of a scene, for each workload with probes. A run with few such workloads tries them more often. */
 const PROBE_PAUSE_MS = 800;
 const CALLS_PER_NODE = 2;
-/** Many unknown outcomes can make one key too hard to check. A limit in steps keeps the run deterministic. */
+/** Each write with an unknown outcome can double the work of the checker for its key. */
+const OPEN_WRITES_PER_KEY = 8;
+/** A limit in steps keeps the run deterministic. */
 const CHECK_LIMITS = { maxSteps: 1_000_000 };
 
 /** Every other guarantee has the kind `guarantee-broken`. */
@@ -57,6 +59,7 @@ export class PlannedLoad {
       nowNs: () => Math.round(time.now() * 1e6),
       timeoutMs: plan.workload.timeoutMs,
       keys: plan.workload.registers,
+      openWritesPerKey: OPEN_WRITES_PER_KEY,
       callsPerNode: CALLS_PER_NODE,
       store: { arrivalMs: TRAVEL_MS, mayStrain: plan.workload.observers !== true },
       onCall: (call, node) => this.listener?.sent(call, node),

@@ -133,6 +133,9 @@ class Shrinker {
       if (!(await change({ operationsPerSecond: this.#plan.workload.operationsPerSecond / 2 }))) break;
     }
     await change({ registers: 1 });
+    await change({ everyType: false });
+    const { observers: _, ...unobserved } = this.#plan.workload;
+    await this.#try({ workload: unobserved });
     for (const unwanted of this.#plan.workload.names ?? [])
       await change({ names: this.#plan.workload.names?.filter(name => name !== unwanted) ?? [] });
   }

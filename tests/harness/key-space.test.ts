@@ -22,4 +22,13 @@ test('a key that was only read is among those touched, also one that follows a r
   assert.equal(keys.used(), [...new Set(seen)]);
 });
 
+test('a key can be replaced early, and is still read at the end', () => {
+  const writes = KeySpace.memory(1);
+  const keys = new KeySpace({ prefix: 'k', keys: 1, distribution: 'uniform', writesPerKey: 100, writes });
+  const random = new LoadRandom(1);
+  const first = keys.forWrite(random);
+  for (const _ of [1, 2]) keys.retire(first);
+  assert.equal([keys.forWrite(random), keys.used()], ['k0.1', ['k0.0', 'k0.1']]);
+});
+
 test.run();

@@ -1,6 +1,6 @@
 /**
- * `npm run seeds [-- PART…] [--seeds N]`: regenerates the seeds and figures that depend on the exact messages of the nodes. `--seeds` limits the
- * search for each mutant. The exit code is 1 if a run has no seed.
+ * `npm run seeds [-- PART…]`: regenerates the seeds and figures that depend on the exact messages of the nodes. The exit code is 1 if a run
+ * has no seed.
  *
  * @module
  */
@@ -17,10 +17,7 @@ const LAB = { file: 'tools/lab/rules/known-seeds.ts', maxSeed: 100 };
 /** A scenario that fails with so many seeds shows a change for the worse, not bad luck. */
 const SCENARIO_TABLE = { file: 'src/sim/scenarios/scenarios.ts', constant: 'SCENARIO_SEEDS', maxSeed: 5 };
 
-const { values, positionals } = parseArgs({
-  allowPositionals: true,
-  options: { seeds: { type: 'string', default: '2000' } },
-});
+const { positionals } = parseArgs({ allowPositionals: true });
 
 const labRun = ({ name, experiment, harm }: RuleRun): PinnedRun => ({
   name,
@@ -52,20 +49,16 @@ async function updateLab(): Promise<boolean> {
   return hasRules && hasMutants;
 }
 
-function runProgram(path: string, ...args: readonly string[]): boolean {
+function runProgram(path: string): boolean {
   const program = fileURLToPath(new URL(`../../${path}`, import.meta.url));
   const env = { ...process.env, UPDATE_GOLDENS: '1' };
-  return spawnSync(process.execPath, [program, ...args], { stdio: 'inherit', env }).status === 0;
+  return spawnSync(process.execPath, [program], { stdio: 'inherit', env }).status === 0;
 }
 
 const PARTS = new Map<string, () => boolean | Promise<boolean>>([
   ['lab', updateLab],
   ['figures', () => runProgram('tests/tools/lab/essay.test.js')],
   ['scenarios', () => updateSeeds(SCENARIO_TABLE, SCENARIOS.map(scenarioRun))],
-  [
-    'mutants',
-    () => runProgram('scripts/generate/mutants.js', '--all-faults', '--write', '--seeds', values.seeds),
-  ],
 ]);
 
 for (const name of positionals.length > 0 ? positionals : PARTS.keys()) {

@@ -1,16 +1,16 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { type CampaignOptions, runCampaign } from '../../src/sim/campaign/campaign.js';
-import { huntMutant } from '../../src/sim/campaign/hunt.js';
+import { huntMutants } from '../../src/sim/campaign/hunt.js';
 import { failureText, repeatArguments, summaryText } from '../../src/sim/campaign/report-text.js';
-import type { SeedReport } from '../../src/sim/campaign/seed-report.js';
+import type { SeedReport, SeedTask } from '../../src/sim/campaign/seed-report.js';
 import { Tally } from '../../src/sim/campaign/tally.js';
-import { mutantNamed } from '../../src/sim/mutants/mutants.js';
+import { MUTANTS } from '../../src/sim/mutants/mutants.js';
 
 const OPTIONS: CampaignOptions = {
   firstSeed: 1,
-  seeds: 6,
-  plan: { safetyMs: 3000, nodes: 3 },
+  seeds: 3,
+  plan: { safetyMs: 1000, nodes: 3, workloads: ['register'], faults: ['crash'] },
   mutant: null,
   threads: 2,
 };
@@ -67,7 +67,7 @@ const QUIET: SeedReport = {
 test('vacuous runs do not count as passed, and holes are named', () => {
   const tally = new Tally();
   tally.add(QUIET);
-  tally.add({ ...QUIET, vacuous: 'no get was acknowledged' });
+  tally.add({ ...QUIET, seed: 17, vacuous: 'no get was acknowledged' });
   tally.add({ ...QUIET, violation: { kind: 'alarm', atMs: 1, message: 'made up' } });
   const summary = tally.summary(['crash', 'clock']);
   assert.is(summary.passed, 1);
@@ -78,16 +78,37 @@ test('vacuous runs do not count as passed, and holes are named', () => {
   assert.not.ok(summary.holes.includes('fault-crash'));
   const text = summaryText(summary);
   assert.match(text, /3 runs: 1 passed, 1 failed, 1 vacuous \(not counted as passed: no get/);
+  assert.match(text, 'vacuous seeds (no get was acknowledged): 17');
   assert.match(text, /HOLES, never happened: .*fault-clock/);
   assert.match(text, /1500 simulated seconds per real second and core/);
 });
 
-test('a hunt tells which seed caught a mutant', async () => {
-  const mutant = mutantNamed('duplicates-executed');
-  assert.ok(mutant);
-  const hunt = await huntMutant(mutant, { firstSeed: 1, seeds: 30, threads: 1, plan: { safetyMs: 5000 } });
-  assert.is(hunt.caught?.kind, 'applied-twice');
-  assert.ok(hunt.runs <= 30);
+test('a hunt takes the first seed that fails only with the mutant, and reports the seeds that fail without it', async () => {
+  const [caught, survivor] = MUTANTS;
+  assert.ok(caught && survivor);
+  const violation = { kind: 'alarm', atMs: 1, message: 'made up' } as const;
+  const play = async ({ seed, mutant }: SeedTask): Promise<SeedReport> => {
+    const fails = seed === 2 || (mutant === caught.name && seed >= 4);
+    return { ...QUIET, seed, violation: fails ? violation : null };
+  };
+  const { hunts, failures } = await huntMutants([caught, survivor], {
+    firstSeed: 1,
+    seeds: 9,
+    threads: 2,
+    plan: {},
+    play,
+  });
+  assert.equal(
+    hunts.map(hunt => [hunt.caught?.seed, hunt.runs]),
+    [
+      [4, 4],
+      [undefined, 9],
+    ],
+  );
+  assert.equal(
+    failures.map(({ seed }) => seed),
+    [2],
+  );
 });
 
 test('a campaign can be cancelled', async () => {

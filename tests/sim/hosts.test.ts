@@ -1,5 +1,5 @@
 /**
- * Runs the simulation of hosts, and checks that it notices the rules that a mutant breaks.
+ * Runs the simulation of hosts. `raftkv sim --hosts --mutants` checks that it notices broken rules.
  *
  * @module
  */
@@ -8,28 +8,14 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { MemorySocket } from '../../src/cluster/common/memory-socket.js';
 import { DirectSockets } from '../../src/cluster/hosts/direct-sockets.js';
-import { HOST_MUTANTS } from '../../src/sim/hosts/host-mutants.js';
 import { simulateHosts } from '../../src/sim/hosts/host-simulation.js';
-import { Patches, withMutant } from '../../src/sim/mutants/mutant.js';
+import { Patches } from '../../src/sim/mutants/mutant.js';
 import { ForwardingFile } from '../../src/store/storage/disk/disk.js';
 import { withThreeHosts } from '../cluster/hosts/simulated-hosts.js';
 import { isLong } from '../helpers/long-form.js';
 
 const WITH_EVERY_STEP = [3, 23, 31, 34, 53, 54, 88];
 const SEEDS = new Set([...WITH_EVERY_STEP, ...Array.from({ length: isLong ? 30 : 0 }, (_, at) => at + 1)]);
-/** A seed keeps its steps when the hosts change, but not its timing. So each mutant has several short seeds with the steps that it needs. */
-const CATCHES: Readonly<Record<string, readonly [violation: string, ...seeds: number[]]>> = {
-  'incarnation-without-log': ['incarnation-reused', 54, 66, 93],
-  'removed-by-greeting': ['stopped-without-entry', 27, 154, 198],
-  'epoch-is-counter': ['epoch-reused', 89, 125, 23],
-  'synced-end-unknown': ['two-histories', 7, 38, 56, 105],
-  'witness-unheard': ['two-histories', 57, 3, 114, 162],
-  'witness-untold': ['two-histories', 57, 3, 114, 162],
-  'dials-by-own-list': ['no-progress', 70, 22, 53, 182],
-  'voter-discarded': ['no-progress', 54, 66, 93],
-  'removal-without-demotion': ['no-progress', 34, 51, 71, 97, 180, 187, 195],
-  'cluster-forgotten': ['founded-twice', 31, 36, 68],
-};
 
 const kinds = new Set<string>();
 
@@ -96,16 +82,5 @@ test('the nodes of simulated hosts open direct links', () =>
     room.hasFaults = true;
     await room.until('a frame takes a direct link', () => hasForwarded).finally(() => patches.undo());
   }));
-
-for (const mutant of HOST_MUTANTS) {
-  test(`the mutant ${mutant.name} is caught`, async () => {
-    const [expected, ...seeds] = CATCHES[mutant.name] ?? [];
-    for (const seed of seeds) {
-      const { violation } = await withMutant(mutant, () => simulateHosts(seed));
-      if (violation?.kind === expected) return;
-    }
-    assert.unreachable('find a seed with raftkv sim --hosts --mutants');
-  });
-}
 
 test.run();

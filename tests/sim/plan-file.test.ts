@@ -36,6 +36,7 @@ test('what older programs do not know makes them refuse the plan, and nothing el
   assert.is(versionWith({ scripts: true, takers: 0 }), 2);
   assert.is(versionWith({ scripts: false, takers: 2 }), 2);
   assert.is(versionWith({ names: ['locks'] }), 3);
+  assert.is(JSON.parse(formatPlan({ plan: drawPlan(1), mutant: null })).version, 4);
 });
 
 test('what is wrong in a plan is named', () => {

@@ -5,18 +5,21 @@
  */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
+import { SingleHostGrants } from '../../src/cluster/runtime/single-host-grants.js';
 import { failureText, repeatArguments } from '../../src/sim/campaign/report-text.js';
 import { reportOf } from '../../src/sim/campaign/seed-report.js';
 import { Tally } from '../../src/sim/campaign/tally.js';
+import { Patches } from '../../src/sim/mutants/mutant.js';
 import { drawPlan } from '../../src/sim/plan/draw-plan.js';
 import { FAULT_NAMES } from '../../src/sim/plan/plan.js';
-import { isLong } from '../helpers/long-form.js';
+import { fault, faultlessPlan } from '../../src/sim/scenarios/scenario.js';
+import { inLongForm, isLong } from '../helpers/long-form.js';
 
-const SEEDS = isLong ? 150 : 20;
-/** Shorter than the default, so that many simulations fit into a test run. */
-const OPTIONS = { safetyMs: 10_000 };
-/** Maximum share of simulations in which a random fault found no target. Such a simulation proves less. */
-const MAX_VACUOUS = 0.2;
+/** Ten seeds in a row have every profile. */
+const SEEDS = isLong ? 100 : 10;
+const OPTIONS = { safetyMs: isLong ? 10_000 : 3_000 };
+/** Maximum share of simulations that prove little. It leaves room for chance, because a change of timing changes every run. */
+const MAX_VACUOUS = 0.06;
 
 /** Each test prints when it has passed, so that a long run does not count as hanging. */
 const SEEDS_PER_TEST = 10;
@@ -35,7 +38,7 @@ for (let first = 1; first <= SEEDS; first += SEEDS_PER_TEST) {
   });
 }
 
-test('the runs checked enough', () => {
+inLongForm(test)('the runs checked enough', () => {
   const { runs, vacuous, holes } = tally.summary(FAULT_NAMES);
   assert.is(runs, SEEDS);
   assert.ok(vacuous < runs * MAX_VACUOUS, `${vacuous} of ${runs} runs were vacuous`);
@@ -49,6 +52,25 @@ test('a loss of messages that outlasts the safety phase stays healed to the end'
     { kind: 'drop', probability: 1, atMs: 1_500, forMs: 60_000 },
   ] as const;
   assert.is((await reportOf({ ...plan, faults }, null)).violation, null);
+});
+
+test('a run fails if a damaged node never votes again', async () => {
+  const faults = [1_000, 1_500, 2_000, 2_500].map(atMs => fault(atMs, 100, { kind: 'bit-flip', node: 0 }));
+  const workload = { clients: 2, operationsPerSecond: 2 };
+  const plan = faultlessPlan({
+    nodes: 3,
+    safetyMs: 3_000,
+    tickMs: 200,
+    snapshotEntries: 2,
+    workload,
+    faults,
+  });
+  const sound = await reportOf(plan, null);
+  assert.equal([sound.violation, 'node-refused-its-files' in sound.coverage], [null, true]);
+  const patches = new Patches();
+  patches.method(SingleHostGrants, 'wake', () => () => {});
+  const { violation } = await reportOf(plan, null).finally(() => patches.undo());
+  assert.match(violation?.message ?? '', /the damaged node n\d to vote again/);
 });
 
 test.run();

@@ -11,7 +11,13 @@ import type { SimulationResult } from '../../src/sim/simulation.js';
 const mutant = mutantNamed('vote-not-stored') ?? null;
 
 /** A short run with few operations, because reducing it takes many runs. */
-const SMALL = { allFaults: true, nodes: 3, safetyMs: 4_000, operationsPerSecond: 10 };
+const SMALL = {
+  allFaults: true,
+  nodes: 3,
+  safetyMs: 4_000,
+  operationsPerSecond: 10,
+  workloads: ['register'],
+} as const;
 
 async function findFailingPlan(): Promise<Plan> {
   for (let seed = 1; seed <= 200; seed += 1) {
@@ -56,7 +62,7 @@ test('limits of runs and of time are kept', async () => {
 });
 
 test('a plan that breaks nothing is not shrunk', async () => {
-  const plan = drawPlan(1, { faults: [], safetyMs: 3000 });
+  const plan = drawPlan(1, { ...SMALL, faults: [] });
   assert.is(await shrinkPlan(plan, { run: candidate => simulateWith(null, candidate), maxRuns: 10 }), null);
 });
 

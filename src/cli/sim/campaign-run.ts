@@ -15,7 +15,7 @@ import { failureText, repeatArguments, speedOf, summaryText } from '../../sim/ca
 import type { SeedReport } from '../../sim/campaign/seed-report.js';
 import { drawPlan } from '../../sim/plan/draw-plan.js';
 import { type SimFlags, seedsOf } from './flags.js';
-import { ProgressLine } from './progress.js';
+import { announceSeeds, ProgressLine } from './progress.js';
 import { shrinkAndSave } from './shrink-run.js';
 
 /** Number of failures shown in full. For the others only the seeds are printed. */
@@ -26,6 +26,7 @@ export async function runSeeds(flags: SimFlags): Promise<void> {
   const mutant = flags.mutant ?? null;
   const seeds = seedsOf(flags);
   const progress = new ProgressLine(seeds);
+  announceSeeds(flags);
   let failed = 0;
   const stop = cancelOnInterrupt();
   const campaign = await runCampaign({
@@ -45,7 +46,8 @@ export async function runSeeds(flags: SimFlags): Promise<void> {
   progress.end();
   const repeatOf = ({ seed }: SeedReport): string => repeatArguments(seed, plan, mutant);
   const isInterrupted = stop.isCancelled();
-  if (flags.json) printJson({ ...campaign, speed: speedOf(campaign.summary), isInterrupted });
+  if (flags.json)
+    printJson({ ...campaign, firstSeed: flags.from, speed: speedOf(campaign.summary), isInterrupted });
   else printCampaign(campaign, repeatOf);
   if (isInterrupted) {
     printError(`interrupted after ${campaign.summary.runs} of ${seeds} seeds`);

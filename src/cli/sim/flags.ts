@@ -4,18 +4,26 @@
  * @module
  */
 
+import { randomInt } from 'node:crypto';
 import { availableParallelism } from 'node:os';
-import type { Command } from 'commander';
+import { type Command, InvalidArgumentError } from 'commander';
 import { InvalidOperation } from '../../base/console/cli-error.js';
 import { outputFileOf } from '../../base/text/output-file.js';
 import { wholeNumber } from '../../flags/arguments.js';
 import { addRunFlags, MAX_SEED, type RunFlags } from '../../flags/simulated-run.js';
 import { traceFileOf } from '../../flags/trace-output.js';
 
+/** `number` counts from 1. */
+interface Part {
+  readonly number: number;
+  readonly count: number;
+}
+
 export interface SimFlags extends RunFlags {
   readonly seeds?: number;
   readonly from: number;
   readonly mutants?: true;
+  readonly part?: Part;
   readonly hosts?: true;
   readonly scenario?: string;
   readonly shrink?: true;
@@ -27,8 +35,19 @@ export interface SimFlags extends RunFlags {
 }
 
 const DEFAULT_SEEDS = 100;
-/** Number of seeds within which every mutant is detected. */
-const MUTANT_SEEDS = 2000;
+/** Number of seeds within which each mutant must be detected. */
+const MUTANT_SEEDS = 200;
+/** Leaves room for the seeds that follow the first. */
+const RANDOM_SEEDS = 2 ** 31;
+
+const firstSeed = (text: string): number =>
+  text === 'random' ? randomInt(RANDOM_SEEDS) : wholeNumber(0, MAX_SEED)(text);
+
+function partIn(text: string): Part {
+  const [number = 0, count = 0] = /^\d+\/\d+$/.test(text) ? text.split('/').map(Number) : [];
+  if (number < 1 || number > count) throw new InvalidArgumentError('expected a part such as 1/2 or 2/2');
+  return { number, count };
+}
 
 export const addFlags = (command: Command): Command =>
   addRunFlags(
@@ -38,9 +57,10 @@ export const addFlags = (command: Command): Command =>
         `number of seeds to run (default: ${DEFAULT_SEEDS}; with --mutants at most ${MUTANT_SEEDS} for each)`,
         wholeNumber(1, MAX_SEED),
       )
-      .option('--from <seed>', 'first seed', wholeNumber(0, MAX_SEED), 1),
+      .option('--from <seed>', 'first seed, or random for new seeds each time', firstSeed, 1),
   )
     .option('--mutants', 'break each rule in turn, until the simulator detects it')
+    .option('--part <k/n>', 'with --mutants: only the k-th of n equal parts', partIn)
     .option('--hosts', 'simulate hosts that join, leave, move and lose their disks')
     .option('--scenario <name>', 'run a hand-written plan, or all')
     .option('--shrink', 'reduce a failing run to a small plan that still fails')
@@ -61,6 +81,10 @@ export const addFlags = (command: Command): Command =>
 export const seedsOf = ({ seeds, mutants }: SimFlags): number =>
   seeds ?? (mutants ? MUTANT_SEEDS : DEFAULT_SEEDS);
 
+/** Returns the mutants of `--part`. Neighbours have similar costs, so they go to different parts. */
+export const partOf = <Item>(mutants: readonly Item[], { part }: SimFlags): readonly Item[] =>
+  part === undefined ? mutants : mutants.filter((_, at) => at % part.count === part.number - 1);
+
 /** @throws InvalidOperation for options that cannot be combined */
 export function checkFlags(flags: SimFlags): void {
   const modes = ['seed', 'plan', 'mutants', 'scenario'] as const;
@@ -69,6 +93,7 @@ export function checkFlags(flags: SimFlags): void {
   const isSingle = flags.seed !== undefined || flags.plan !== undefined;
   if (flags.trace !== undefined && !isSingle)
     throw new InvalidOperation('--trace needs --seed or --plan: it shows one run');
+  if (flags.part !== undefined && !flags.mutants) throw new InvalidOperation('--part needs --mutants');
   if (flags.mutants && flags.mutant !== undefined)
     throw new InvalidOperation('--mutants and --mutant cannot be used together');
 }

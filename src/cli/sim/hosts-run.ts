@@ -9,7 +9,8 @@ import { plainCount } from '../../base/text/count.js';
 import { HOST_MUTANTS } from '../../sim/hosts/host-mutants.js';
 import { type HostRun, simulateHosts } from '../../sim/hosts/host-simulation.js';
 import { type Mutant, withMutant } from '../../sim/mutants/mutant.js';
-import { type SimFlags, seedsOf } from './flags.js';
+import { partOf, type SimFlags, seedsOf } from './flags.js';
+import { announceSeeds } from './progress.js';
 
 const OTHER_FLAGS = [
   'plan',
@@ -32,12 +33,13 @@ export async function runHosts(flags: SimFlags): Promise<void> {
     await huntMutants(flags);
     return;
   }
+  if (flags.seed === undefined) announceSeeds(flags);
   const { runs, failed } = await campaign(flags, null);
   const acknowledged = runs.reduce((sum, run) => sum + run.acknowledged, 0);
   const steps = runs.reduce((sum, run) => sum + run.steps.length, 0);
   if (failed.length > 0) process.exitCode = EXIT_FAILED;
   if (flags.json) {
-    printJson({ seeds: runs.length, steps, acknowledged, failed });
+    printJson({ firstSeed: flags.seed ?? flags.from, seeds: runs.length, steps, acknowledged, failed });
     return;
   }
   for (const run of flags.seed === undefined ? failed : runs) print(runText(run));
@@ -63,7 +65,7 @@ async function campaign(
 
 async function huntMutants(flags: SimFlags): Promise<void> {
   const hunts: { readonly mutant: string; readonly caught: HostRun | null }[] = [];
-  for (const mutant of HOST_MUTANTS)
+  for (const mutant of partOf(HOST_MUTANTS, flags))
     hunts.push({ mutant: mutant.name, caught: (await campaign(flags, mutant)).failed[0] ?? null });
   if (hunts.some(({ caught }) => caught === null)) process.exitCode = EXIT_FAILED;
   if (flags.json) {
@@ -86,5 +88,6 @@ function runText({ seed, steps, violation }: HostRun): string {
   return [
     `seed ${seed}: ${violation === null ? 'ok' : `${violation.kind}: ${violation.message}`}`,
     ...lines,
+    ...(violation === null ? [] : [`repeat: raftkv sim --hosts --seed ${seed}`]),
   ].join('\n');
 }

@@ -1,43 +1,51 @@
 /**
- * `raftkv sim --mutants`: runs every deliberate bug and shows the seed that detects it.
+ * `raftkv sim --mutants`: gives each deliberate bug the ordinary seeds, and shows the first seed that detects it.
  *
  * @module
  */
 
 import { EXIT_FAILED } from '../../base/console/cli-error.js';
-import { print, printJson } from '../../base/console/terminal.js';
+import { print, printError, printJson } from '../../base/console/terminal.js';
 import { plainCount } from '../../base/text/count.js';
 import { planOptionsOf } from '../../flags/simulated-run.js';
-import { type Hunt, huntMutant } from '../../sim/campaign/hunt.js';
+import { withThreads } from '../../sim/campaign/campaign.js';
+import { type Hunt, huntMutants } from '../../sim/campaign/hunt.js';
+import { repeatArguments } from '../../sim/campaign/report-text.js';
 import { MUTANTS } from '../../sim/mutants/mutants.js';
-import { type SimFlags, seedsOf } from './flags.js';
+import { partOf, type SimFlags, seedsOf } from './flags.js';
 import { ProgressLine } from './progress.js';
 
 export async function runMutants(flags: SimFlags): Promise<void> {
-  const progress = new ProgressLine(MUTANTS.length);
-  const hunts: Hunt[] = [];
-  for (const mutant of MUTANTS) {
-    const hunt = await huntMutant(mutant, {
-      firstSeed: flags.from,
-      seeds: seedsOf(flags),
-      threads: flags.threads,
-      plan: planOptionsOf(flags),
-    });
-    hunts.push(hunt);
+  const plan = planOptionsOf(flags);
+  const mutants = partOf(
+    MUTANTS.filter(({ needsExactTiming }) => !needsExactTiming),
+    flags,
+  );
+  const progress = new ProgressLine(mutants.length);
+  let finished = 0;
+  const onHunt = (hunt: Hunt): void => {
     if (!flags.json) {
       progress.end();
       print(huntText(hunt));
     }
-    progress.show(hunts.length);
-  }
+    progress.show(++finished);
+  };
+  const { threads, from: firstSeed } = flags;
+  const { hunts, failures } = await withThreads(threads, play =>
+    huntMutants(mutants, { firstSeed, seeds: seedsOf(flags), plan, threads, play, onHunt }),
+  );
   progress.end();
   const survivors = hunts.filter(({ caught }) => caught === null).map(({ mutant }) => mutant.name);
   if (flags.json) printJson(hunts.map(({ mutant, ...rest }) => ({ mutant: mutant.name, ...rest })));
   else {
     print(`${hunts.length - survivors.length} of ${hunts.length} mutants caught`);
     if (survivors.length > 0) print(`not caught: ${survivors.join(' ')}`);
+    const directed = MUTANTS.filter(({ needsExactTiming }) => needsExactTiming).map(({ name }) => name);
+    print(`not tried, because they need exact timing: ${directed.join(' ')}`);
   }
-  if (survivors.length > 0) process.exitCode = EXIT_FAILED;
+  for (const { seed } of failures)
+    printError(`FAIL without a mutant: raftkv sim ${repeatArguments(seed, plan, null)}`);
+  if (survivors.length + failures.length > 0) process.exitCode = EXIT_FAILED;
 }
 
 function huntText({ mutant, caught, runs, simulatedMs, elapsedMs }: Hunt): string {

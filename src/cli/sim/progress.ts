@@ -3,10 +3,16 @@
  *
  * @module
  */
-import { printError } from '../../base/console/terminal.js';
+import { print, printError } from '../../base/console/terminal.js';
+import { type SimFlags, seedsOf } from './flags.js';
 
 const TERMINAL_EVERY_MS = 200;
 const PLAIN_EVERY_MS = 5000;
+
+/** Names seeds that are not the usual ones before they run, so that even a campaign that is killed can be repeated. */
+export function announceSeeds(flags: SimFlags): void {
+  if (flags.from !== 1 && !flags.json) print(`seeds: --from ${flags.from} --seeds ${seedsOf(flags)}`);
+}
 
 export class ProgressLine {
   readonly #total: number;

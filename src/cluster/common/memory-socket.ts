@@ -12,6 +12,8 @@ export type { Socket };
 export interface SocketSettings {
   /** Runs an action at this end after a delay, like a network. Actions must keep their order. */
   readonly later: (action: () => void) => void;
+  /** Returns the pieces in which the bytes of one write arrive. Default: one piece. */
+  readonly split?: ((bytes: Buffer) => readonly Buffer[]) | undefined;
   readonly local: HostPort;
   readonly remote: HostPort;
   /** Whether this end may continue to write after the other end has finished. */
@@ -67,8 +69,8 @@ export class MemorySocket extends EventEmitter {
 
   /** Connects this end, and returns the server's end. */
   accept(allowsHalfOpen: boolean, later = this.#settings.later): MemorySocket {
-    const { local, remote } = this.#settings;
-    const other = new MemorySocket({ later, local: remote, remote: local, allowsHalfOpen });
+    const { local, remote, split } = this.#settings;
+    const other = new MemorySocket({ later, split, local: remote, remote: local, allowsHalfOpen });
     other.#other = this;
     other.connecting = false;
     this.#other = other;
@@ -99,7 +101,8 @@ export class MemorySocket extends EventEmitter {
 
   #flush(): void {
     if (this.#unsent.length === 0 || this.connecting || this.writableCorked > 0) return;
-    this.#send(Buffer.concat(this.#unsent.splice(0)));
+    const bytes = Buffer.concat(this.#unsent.splice(0));
+    for (const piece of this.#settings.split?.(bytes) ?? [bytes]) this.#send(piece);
   }
 
   #send(arrival: Arrival): void {

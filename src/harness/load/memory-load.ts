@@ -11,7 +11,7 @@ import type { Connect } from '../probes/connection-pool.js';
 import { ProbeRunner } from '../probes/probe-runner.js';
 import { RAFTKV, type StoreTraits } from '../probes/store-traits.js';
 import { KeySpace } from '../workloads/key-space.js';
-import type { Workload } from '../workloads/workload.js';
+import type { Workload, WorkloadCall } from '../workloads/workload.js';
 import { type AnyWorkloadName, loadWorkloadsIn, type WorkloadName } from '../workloads/workload-names.js';
 import { WORKLOADS } from '../workloads/workloads.js';
 import { readKeys } from './final-reads.js';
@@ -31,6 +31,8 @@ export interface MemoryLoadOptions extends Pick<LoadClientOptions<unknown>, 'onC
   readonly timeoutMs?: number;
   /** Number of keys that each workload uses at the same time. Default: the workload's own. */
   readonly keys?: number;
+  /** A key is replaced when so many of its writes are open or have an unknown outcome, so that the checker can decide its history. Default: no limit. */
+  readonly openWritesPerKey?: number;
   /** Default: those of raftkv. */
   readonly store?: Partial<StoreTraits>;
   readonly onRecord?: (operation: MemoryOperation) => void;
@@ -62,6 +64,8 @@ export class MemoryLoad {
   readonly history: MemoryOperation[] = [];
   readonly #options: MemoryLoadOptions;
   readonly #sources = new Map<WorkloadName, Source>();
+  /** For each key, the number of writes that are open or have an unknown outcome. */
+  readonly #openWrites = new Map<string, number>();
   #clients: Promise<unknown> = Promise.resolve();
   #probes: ProbeRunner | null = null;
   #isStopped = true;
@@ -166,8 +170,28 @@ export class MemoryLoad {
         if (source === undefined) throw new RangeError('a load needs a workload');
         const { workload, keys } = source;
         const token = `c${++this.#calls}`;
-        return workload.next({ random, keys, token, readShare, valueBytes: VALUE_BYTES, swap: 'ifeq' });
+        const call = workload.next({ random, keys, token, readShare, valueBytes: VALUE_BYTES, swap: 'ifeq' });
+        return this.#counted(call, source);
       },
     });
+  }
+
+  /** Counts a write as open until its outcome is certain. */
+  #counted(call: WorkloadCall, { workload, keys }: Source): WorkloadCall {
+    const { openWritesPerKey } = this.#options;
+    const { op, key } = call;
+    if (openWritesPerKey === undefined || op === workload.finalRead(key).op) return call;
+    const add = (count: number): number => {
+      const open = (this.#openWrites.get(key) ?? 0) + count;
+      this.#openWrites.set(key, open);
+      return open;
+    };
+    if (add(1) >= openWritesPerKey) keys.retire(key);
+    const perform: WorkloadCall['perform'] = async connection => {
+      const outcome = await call.perform(connection);
+      if (outcome.kind !== 'unknown') add(-1);
+      return outcome;
+    };
+    return { ...call, perform };
   }
 }

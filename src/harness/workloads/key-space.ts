@@ -48,6 +48,16 @@ export class KeySpace {
     return this.#name(index, Atomics.add(this.#writes, index, 1));
   }
 
+  /** Replaces a key early. Has no effect if the key is not in use. */
+  retire(key: string): void {
+    const { keys, writesPerKey } = this.#options;
+    for (let index = 0; index < keys; index++) {
+      const writes = Atomics.load(this.#writes, index);
+      if (this.#name(index, writes) === key)
+        Atomics.add(this.#writes, index, writesPerKey - (writes % writesPerKey));
+    }
+  }
+
   /** Returns all keys that were ever written. For each index, the newest key comes last. */
   used(): readonly string[] {
     return this.#names(writes => Math.ceil(writes / this.#options.writesPerKey));

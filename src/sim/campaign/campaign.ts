@@ -41,10 +41,19 @@ export interface CampaignResult {
 /**
  * Runs the campaign. A violation is part of the result. If a worker thread dies, this is a bug of the simulator, and the returned promise rejects.
  */
-export async function runCampaign(options: CampaignOptions): Promise<CampaignResult> {
-  const pool = openPool(options.threads);
+export const runCampaign = (options: CampaignOptions): Promise<CampaignResult> =>
+  withThreads(options.threads, play => runWith(play, options));
+
+type Play = (task: SeedTask) => Promise<SeedReport>;
+
+/** Gives `work` a function that runs a seed on one of these threads. */
+export async function withThreads<Result>(
+  threads: number,
+  work: (play: Play) => Promise<Result>,
+): Promise<Result> {
+  const pool = openPool(threads);
   try {
-    return await runIn(pool, options);
+    return await work(task => playInTime(pool, task));
   } finally {
     await pool.destroy();
   }
@@ -94,7 +103,7 @@ const endlessRun = ({ seed, options }: SeedTask): SeedReport => ({
   elapsedMs: SEED_TIMEOUT_MS,
 });
 
-async function runIn(pool: Piscina, options: CampaignOptions): Promise<CampaignResult> {
+async function runWith(play: Play, options: CampaignOptions): Promise<CampaignResult> {
   const startedMs = performance.now();
   const tally = new Tally();
   const failures: SeedReport[] = [];
@@ -106,7 +115,7 @@ async function runIn(pool: Piscina, options: CampaignOptions): Promise<CampaignR
     while (mayBegin()) {
       const task: SeedTask = { seed: next, options: options.plan, mutant: options.mutant };
       next += 1;
-      const report = await playInTime(pool, task);
+      const report = await play(task);
       tally.add(report);
       if (report.violation !== null) failures.push(report);
       options.onReport?.(report, tally.runs);

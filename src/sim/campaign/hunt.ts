@@ -1,5 +1,5 @@
 /**
- * Searches for the first seed that detects a mutant.
+ * Searches for the first ordinary seed that detects each mutant.
  *
  * @module
  */
@@ -7,8 +7,7 @@
 import type { ViolationKind } from '../checks/violation.js';
 import type { Mutant } from '../mutants/mutant.js';
 import type { PlanOptions } from '../plan/draw-plan.js';
-import { runCampaign } from './campaign.js';
-import { runSeed } from './seed-report.js';
+import type { SeedReport, SeedTask } from './seed-report.js';
 
 export interface Hunt {
   readonly mutant: Mutant;
@@ -29,35 +28,51 @@ export interface Hunt {
 export interface HuntOptions {
   readonly firstSeed: number;
   readonly seeds: number;
-  readonly threads: number;
   readonly plan: PlanOptions;
+  /** Number of mutants that are hunted at the same time. */
+  readonly threads: number;
+  readonly play: (task: SeedTask) => Promise<SeedReport>;
+  readonly onHunt?: (hunt: Hunt) => void;
+}
+
+export interface HuntResult {
+  /** In the order of the mutants. */
+  readonly hunts: readonly Hunt[];
+  /** The runs that have failed without a mutant. */
+  readonly failures: readonly SeedReport[];
 }
 
 /** A seed counts only if its run passes without the mutant. */
-export async function huntMutant(mutant: Mutant, options: HuntOptions): Promise<Hunt> {
-  const plan = { ...options.plan, ...mutant.plan };
-  const endSeed = options.firstSeed + options.seeds;
-  let { firstSeed } = options;
-  let caught: Hunt['caught'] = null;
-  const spent = { runs: 0, simulatedMs: 0, elapsedMs: 0 };
-  while (caught === null && firstSeed < endSeed) {
-    const { failures, summary, elapsedMs } = await runCampaign({
-      ...options,
-      plan,
-      firstSeed,
-      seeds: endSeed - firstSeed,
-      mutant: mutant.name,
-    });
-    spent.runs += summary.runs;
-    spent.simulatedMs += summary.simulatedMs;
-    spent.elapsedMs += elapsedMs;
-    const [first] = failures;
-    if (first === undefined) break;
-    firstSeed = first.seed + 1;
-    const sound = await runSeed({ seed: first.seed, options: plan, mutant: null });
-    if (first.violation !== null && sound.violation === null) {
-      caught = { seed: first.seed, ...first.violation };
+export async function huntMutants(mutants: readonly Mutant[], options: HuntOptions): Promise<HuntResult> {
+  const { firstSeed, seeds, plan, play } = options;
+  const controlRuns = new Map<number, Promise<SeedReport>>();
+  const passesWithoutMutant = async (seed: number): Promise<boolean> => {
+    const run = controlRuns.get(seed) ?? play({ seed, options: plan, mutant: null });
+    controlRuns.set(seed, run);
+    return (await run).violation === null;
+  };
+  const hunt = async (mutant: Mutant): Promise<Hunt> => {
+    const spent = { runs: 0, simulatedMs: 0, elapsedMs: 0 };
+    for (let seed = firstSeed; seed < firstSeed + seeds; seed++) {
+      const { violation, simulatedMs, elapsedMs } = await play({ seed, options: plan, mutant: mutant.name });
+      spent.runs += 1;
+      spent.simulatedMs += simulatedMs;
+      spent.elapsedMs += elapsedMs;
+      if (violation !== null && (await passesWithoutMutant(seed)))
+        return { mutant, caught: { seed, ...violation }, ...spent };
     }
-  }
-  return { mutant, caught, ...spent };
+    return { mutant, caught: null, ...spent };
+  };
+  const hunts: Hunt[] = [];
+  const waiting = mutants.entries();
+  const lane = async (): Promise<void> => {
+    for (const [at, mutant] of waiting) {
+      const result = await hunt(mutant);
+      hunts[at] = result;
+      options.onHunt?.(result);
+    }
+  };
+  await Promise.all(Array.from({ length: options.threads }, lane));
+  const failures = (await Promise.all(controlRuns.values())).filter(({ violation }) => violation !== null);
+  return { hunts, failures };
 }

@@ -59,6 +59,7 @@ export function summaryText(summary: Summary): string {
     coverageText(summary.coverage, runs),
     '',
     vacuous === 0 ? verdicts : `${verdicts} (not counted as passed: ${reasons})`,
+    ...summary.vacuousReasons.map(({ reason, seeds }) => `vacuous seeds (${reason}): ${seeds.join(' ')}`),
     `${(simulatedMs / 1000).toFixed(0)} s simulated: ${events} events, ${checks} checks, ${operations} operations`,
     `${speedOf(summary).toFixed(0)} simulated seconds per real second and core`,
     summary.holes.length === 0

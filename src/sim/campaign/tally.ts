@@ -28,13 +28,17 @@ export interface Summary {
   readonly coverage: readonly Occurrence[];
   /** Events that never happened although they were possible. */
   readonly holes: readonly string[];
-  /** The reasons why runs were vacuous, with the number of runs for each. */
-  readonly vacuousReasons: readonly { readonly reason: string; readonly runs: number }[];
+  /** The reasons why runs were vacuous, with the number of runs and their seeds. */
+  readonly vacuousReasons: readonly {
+    readonly reason: string;
+    readonly runs: number;
+    readonly seeds: readonly number[];
+  }[];
 }
 
 export class Tally {
   readonly #counts = new Map<string, { count: number; runs: number }>();
-  readonly #reasons = new Map<string, number>();
+  readonly #reasons = new Map<string, number[]>();
   #runs = 0;
   #vacuous = 0;
   #failed = 0;
@@ -54,7 +58,7 @@ export class Tally {
     if (report.violation !== null) this.#failed += 1;
     else if (report.vacuous !== null) {
       this.#vacuous += 1;
-      this.#reasons.set(report.vacuous, (this.#reasons.get(report.vacuous) ?? 0) + 1);
+      this.#reasons.set(report.vacuous, [...(this.#reasons.get(report.vacuous) ?? []), report.seed]);
     }
     for (const [what, count] of Object.entries(report.coverage)) {
       if (count === 0) continue;
@@ -87,7 +91,7 @@ export class Tally {
       coverage,
       holes: coverage.filter(({ what, count }) => count === 0 && isPossible(what)).map(({ what }) => what),
       vacuousReasons: [...this.#reasons]
-        .map(([reason, runs]) => ({ reason, runs }))
+        .map(([reason, seeds]) => ({ reason, runs: seeds.length, seeds: seeds.toSorted((a, b) => a - b) }))
         .sort((a, b) => b.runs - a.runs || (a.reason < b.reason ? -1 : 1)),
     };
   }

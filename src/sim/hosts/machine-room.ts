@@ -16,6 +16,8 @@ const WRITE_EVERY_MS = 300;
 const FAULT_EVERY_MS = 2_000;
 /** Long enough that the hosts notice some of the cuts. */
 export const LONGEST_FAULT_MS = 2_500;
+/** Share of the TCP writes that arrive in pieces. */
+const SPLIT_WRITES = 0.05;
 const POLL_MS = 100;
 const WITHIN_MS = 60_000;
 
@@ -61,6 +63,7 @@ export class MachineRoom {
 
   constructor(seed: number) {
     this.time = new VirtualTime(seed, afterMicrotasks, [[zlib, ZLIB]]);
+    this.time.sockets.splitWrites(SPLIT_WRITES, randomFor(seed, 'network'));
     this.random = randomFor(seed, 'plan');
     this.noise = randomFor(seed, 'faults');
   }

@@ -145,6 +145,11 @@ export class Group {
     return this.hasMember(node) && !isGone(node);
   }
 
+  /** Returns whether the node runs, and its current identity is a voter according to the leader. */
+  isVoting(node: SimulatedNode): boolean {
+    return node.driver !== null && this.leader()?.driver?.configuration.voters.includes(node.raftId) === true;
+  }
+
   /** Returns null if the voters are unknown, or if a joint configuration with two sets of voters is in effect. */
   votersSeenBy(node: number): readonly number[] | null {
     const configuration = this.nodes[node]?.driver?.configuration;

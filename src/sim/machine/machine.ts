@@ -73,6 +73,7 @@ export class Machine {
     const time = new VirtualTime(plan.seed, nextRound);
     this.plan = plan;
     this.time = time;
+    time.sockets.splitWrites(plan.network.split ?? 0, randomFor(plan.seed, 'network', 1));
     this.network = new Network(
       plan.network,
       time.queue,

@@ -8,7 +8,7 @@ import { EventEmitter } from 'node:events';
 import type { AddressInfo, ListenOptions, ServerOpts, TcpNetConnectOpts } from 'node:net';
 import { MemorySocket, type SocketSettings } from '../../cluster/common/memory-socket.js';
 import type { EventQueue, VirtualProcess } from '../event-queue.js';
-import type { Random } from '../random.js';
+import { logUniform, type Random } from '../random.js';
 
 /** Slightly shorter than on a real local connection. It is the same for all bytes, so they arrive in the order in which they were sent. */
 export const TRAVEL_MS = 0.05;
@@ -72,6 +72,7 @@ export class MemoryNetwork {
   #island: ReadonlySet<string> = new Set();
   /** Sends again what a cut has stopped, as TCP does. */
   readonly #retransmissions: (() => void)[] = [];
+  #split: SocketSettings['split'];
 
   constructor(queue: EventQueue, random: Random) {
     this.#random = random;
@@ -90,6 +91,7 @@ export class MemoryNetwork {
     const toClient = this.#wire(host, process);
     const client = new MemorySocket({
       later: toClient,
+      split: this.#split,
       local: { host: localAddress, port: this.#ports.nextFree++ },
       remote: { host, port },
       allowsHalfOpen: false,
@@ -114,6 +116,17 @@ export class MemoryNetwork {
     });
     return client;
   };
+
+  /** Lets this share of the writes of new connections arrive in pieces. A short piece is as likely as a long one, so headers are cut too. */
+  splitWrites(share: number, random: Random): void {
+    const cut = (bytes: Buffer): Buffer[] => {
+      if (bytes.length < 2) return [bytes];
+      const at = Math.floor(logUniform(random, 1, bytes.length));
+      const rest = bytes.subarray(at);
+      return [bytes.subarray(0, at), ...(random.chance(0.5) ? cut(rest) : [rest])];
+    };
+    this.#split = bytes => (random.chance(share) ? cut(bytes) : [bytes]);
+  }
 
   isListening(host: string, port: number): boolean {
     return this.#ports.servers.has(keyOf(host, port));

@@ -31,6 +31,7 @@ function configOf({ tickMs, electionTicks, heartbeatTicks = 1, ...plan }: Plan):
     snapshotEntries: plan.snapshotEntries,
     messageBytes: plan.messageBytes,
     reads: plan.leaseReads === true ? 'lease' : DEFAULT_CONFIG.reads,
+    ...plan.settings,
   };
 }
 

@@ -31,6 +31,8 @@ export class SimulatedDisk {
   #faulty: FaultyDisk;
   #syncMs: number;
   #lastSyncMs = 0;
+  /** The ends of the syncs that hang. */
+  readonly #hanging: (() => void)[] = [];
   /** Changes with every power failure. Syncs from an earlier generation are ignored. */
   #generation = 0;
   #storage: NodeStorage | null = null;
@@ -62,6 +64,10 @@ export class SimulatedDisk {
 
   /** Schedules the end of a sync. Syncs take a random time and finish in the order in which they began, as on a single device. */
   #scheduleSync(action: () => void): void {
+    if (this.#syncMs === Number.POSITIVE_INFINITY) {
+      this.#hanging.push(action);
+      return;
+    }
     const generation = this.#generation;
     const doneMs =
       this.#queue.nowMs + (this.#isPredictable ? this.#syncMs : exponential(this.#random, this.#syncMs));
@@ -105,6 +111,7 @@ export class SimulatedDisk {
   powerOff(): void {
     this.#generation += 1;
     this.#lastSyncMs = 0;
+    this.#hanging.length = 0;
     const keep = this.#isPredictable ? 0 : this.#random.unit();
     const policy: CrashPolicy = {
       keeps: what => {
@@ -123,9 +130,10 @@ export class SimulatedDisk {
     this.#faulty = this.#attach();
   }
 
-  /** Null restores the usual sync time. */
+  /** Null restores the usual sync time. With an infinite time, syncs hang until the next call. */
   setSyncMs(syncMs: number | null): void {
     this.#syncMs = syncMs ?? this.#usualSyncMs;
+    for (const action of this.#hanging.splice(0)) this.#scheduleSync(action);
   }
 
   /** Flips one bit in one file. Returns false if no suitable bit was found. */

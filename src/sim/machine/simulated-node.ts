@@ -74,6 +74,8 @@ export class SimulatedNode {
   isMember = true;
   /** Set after a fault has changed the node's files. The next start shows whether the node can still use them. */
   isDamaged = false;
+  /** Set from a flipped bit until the node is removed. Such a node must vote again, with its files or after a rebuild. */
+  wasDamaged = false;
   readonly #parts: NodeParts;
   readonly #random: Random;
   #life: Exclude<Lifecycle, 'paused'> = 'idle';
@@ -120,6 +122,7 @@ export class SimulatedNode {
   retire(): void {
     if (this.#life !== 'removed') this.#parts.coverage.add('node-removed');
     this.#life = 'removed';
+    this.wasDamaged = false;
   }
 
   filesToDamage(): Disk {
@@ -132,6 +135,7 @@ export class SimulatedNode {
     const spec = this.#spec;
     this.isDamaged =
       spec !== null && this.disk.flipBit(disk => openNodeStorage(disk, spec, () => {}, SEGMENT_BYTES));
+    this.wasDamaged ||= this.isDamaged;
     return this.isDamaged;
   }
 

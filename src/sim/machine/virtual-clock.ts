@@ -12,6 +12,11 @@ import { PROMISED_TIMERS } from './promised-timers.js';
 /** Time of one round of the event loop. Commands that reach a gateway within it form one batch. */
 const EVENT_LOOP_MS = 0.2;
 
+const LONGEST_TIMER_MS = 2 ** 31 - 1;
+
+/** As in Node.js, a timer fires after 1 ms if its delay overflows or is no number. */
+export const overflowed = (delayMs: number): number => (delayMs <= LONGEST_TIMER_MS ? delayMs : 1);
+
 type Action = (...given: unknown[]) => void;
 
 class VirtualTimer {
@@ -51,9 +56,9 @@ function timersOf(queue: EventQueue): Replacement {
   const timers = {
     // As in Node.js, a timer takes at least 1 ms.
     setTimeout: (action: Action, ms = 0, ...given: unknown[]) =>
-      new VirtualTimer(queue, Math.max(1, ms), () => action(...given)),
+      new VirtualTimer(queue, Math.max(1, overflowed(ms)), () => action(...given)),
     setInterval: (action: Action, ms = 0, ...given: unknown[]) => {
-      const timer = new VirtualTimer(queue, Math.max(1, ms), () => {
+      const timer = new VirtualTimer(queue, Math.max(1, overflowed(ms)), () => {
         timer.refresh();
         action(...given);
       });

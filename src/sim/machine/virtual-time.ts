@@ -9,7 +9,7 @@ import type { ClusterTime } from '../../cluster/common/time/cluster-time.js';
 import { EventQueue, trueUnixMs } from '../event-queue.js';
 import { type Random, randomFor } from '../random.js';
 import { MemoryNetwork } from './memory-network.js';
-import { type Replacement, VirtualClock } from './virtual-clock.js';
+import { overflowed, type Replacement, VirtualClock } from './virtual-clock.js';
 
 /** Resolves after all code that waited for resolved promises has continued. */
 export type NextRound = () => Promise<void>;
@@ -54,7 +54,7 @@ export class VirtualTime {
   /** The clocks and timers for a runtime and its nodes. */
   readonly ofCluster: ClusterTime = {
     later: (action, delayMs) => {
-      const event = this.queue.after(delayMs + ROUNDING_MS, action);
+      const event = this.queue.after(overflowed(delayMs) + ROUNDING_MS, action);
       return () => {
         event.isCancelled = true;
       };

@@ -9,7 +9,6 @@ import { RaftState } from '../../store/raft/state.js';
 import { Tracker } from '../../store/raft/tracker/tracker.js';
 import { leavesBeforeSync } from './core-patches.js';
 import type { Mutant } from './mutant.js';
-import { LEADER_CHANGES } from './mutant.js';
 
 export const COMMIT_MUTANTS: readonly Mutant[] = [
   {
@@ -66,7 +65,7 @@ export const COMMIT_MUTANTS: readonly Mutant[] = [
     name: 'commit-old-term',
     breaks: 'A leader commits entries of earlier terms by counting copies.',
     source: 'Raft paper 5.4.2, Figure 8; LogCabin issue 44',
-    plan: { ...LEADER_CHANGES, nodes: 3 },
+    needsExactTiming: true,
     install: patches =>
       patches.method(
         RaftLog,

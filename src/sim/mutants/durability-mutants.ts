@@ -52,7 +52,6 @@ export const DURABILITY_MUTANTS: readonly Mutant[] = [
     name: 'sync-error-ignored',
     breaks: 'A node treats a failed sync as successful.',
     source: 'PostgreSQL fsyncgate (2018); logcabin and etcd treat it as fatal',
-    plan: { workloads: ['register'], nodes: 3, faults: ['disk-error'] },
     install: patches =>
       patches.method(
         FaultyDisk,
@@ -67,7 +66,6 @@ export const DURABILITY_MUTANTS: readonly Mutant[] = [
     name: 'damage-ends-the-log',
     breaks: 'Recovery silently stops at the first bad checksum, even in the middle of durable records.',
     source: 'Protocol-aware recovery (Alagappan et al. 2018)',
-    plan: { workloads: ['register'], nodes: 3, faults: ['bit-flip'] },
     install: patches =>
       patches.staticMethod(NodeStorage, 'open', original => (disk, options) => {
         try {

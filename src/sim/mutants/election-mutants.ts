@@ -12,7 +12,6 @@ import { NONE } from '../../store/raft/types/ids.js';
 import { NodeStorage } from '../../store/storage/node-storage.js';
 import { leavesBeforeSync, watchCores } from './core-patches.js';
 import type { Mutant } from './mutant.js';
-import { LEADER_CHANGES } from './mutant.js';
 
 export const ELECTION_MUTANTS: readonly Mutant[] = [
   {
@@ -75,14 +74,7 @@ export const ELECTION_MUTANTS: readonly Mutant[] = [
     name: 'vote-ignores-log-term',
     breaks: 'A voter compares logs only by their length.',
     source: 'Raft paper 5.4.1; async-raft before a48a3282, skiff',
-    // With few calls, the log of a new leader stays shorter than that of the old one.
-    plan: {
-      ...LEADER_CHANGES,
-      nodes: 3,
-      faults: ['partition', 'crash', 'transfer'],
-      operationsPerSecond: 10,
-      safetyMs: 8000,
-    },
+    needsExactTiming: true,
     install: patches =>
       patches.method(
         RaftLog,
@@ -97,7 +89,6 @@ export const ELECTION_MUTANTS: readonly Mutant[] = [
     name: 'vote-ignores-log-length',
     breaks: 'A voter compares logs only by their last term.',
     source: 'Raft paper 5.4.1',
-    plan: { ...LEADER_CHANGES, nodes: 3 },
     install: patches =>
       patches.method(
         RaftLog,
@@ -112,8 +103,6 @@ export const ELECTION_MUTANTS: readonly Mutant[] = [
     name: 'election-by-half',
     breaks: 'A candidate wins with half of the votes.',
     source: 'Raft paper 5.2: a majority of the servers in the full cluster',
-    // Half of an odd number of votes is a majority.
-    plan: { nodes: 4 },
     install: patches => {
       const grantedTo = new WeakMap<Tracker, Set<number>>();
       patches.method(
@@ -143,11 +132,7 @@ export const ELECTION_MUTANTS: readonly Mutant[] = [
     name: 'stale-vote-counts',
     breaks: 'A candidate counts votes of an earlier term.',
     source: 'Raft paper 5.1: what carries a stale term is rejected',
-    plan: {
-      workloads: ['register'],
-      nodes: 5,
-      faults: ['clog', 'crash', 'transfer', 'duplicate', 'reorder'],
-    },
+    needsExactTiming: true,
     install: patches =>
       patches.method(
         Raft,

@@ -17,7 +17,6 @@ export const GROUP_MUTANTS: readonly Mutant[] = [
     name: 'acknowledged-job-pending',
     breaks: 'XACK returns 1 for some entries, but they stay pending.',
     source: 'Redis, XACK: the message is removed from the pending entries list',
-    plan: { workloads: ['job-queue'] },
     install: patches => {
       let isDelivering = false;
       patches.method(
@@ -45,7 +44,6 @@ export const GROUP_MUTANTS: readonly Mutant[] = [
     name: 'job-given-twice',
     breaks: 'A consumer group forgets its position, and delivers entries again.',
     source: 'Redis, XREADGROUP: ">" asks for messages never delivered to other consumers',
-    plan: { workloads: ['job-queue'] },
     install: patches =>
       patches.method(
         ConsumerGroup,
@@ -62,7 +60,6 @@ export const GROUP_MUTANTS: readonly Mutant[] = [
     name: 'job-lost',
     breaks: 'XADD returns an id, but does not add some entries.',
     source: 'Redis, XADD: appends the entry to the stream',
-    plan: { workloads: ['job-queue'] },
     install: patches =>
       patches.method(
         StreamValue,

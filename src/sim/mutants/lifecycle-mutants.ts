@@ -13,32 +13,19 @@ import { Applier } from '../../store/node/apply/applier.js';
 import { LogClock } from '../../store/node/clock/log-clock.js';
 import { LeaderHealth } from '../../store/node/leadership/leader-health.js';
 import { Phases } from '../../store/node/phase.js';
-import type { PlanOptions } from '../plan/draw-plan.js';
 import type { Mutant } from './mutant.js';
-
-export const OBSERVED_PLAN: PlanOptions = {
-  observers: true,
-  workloads: ['register'],
-  nodes: 3,
-  faults: ['pause', 'clog', 'partition'],
-  allFaults: true,
-};
-
-const plan = OBSERVED_PLAN;
 
 export const LIFECYCLE_MUTANTS: readonly Mutant[] = [
   {
     name: 'late-query-sets-clock',
     breaks: 'A follower adopts the time in a message, however long the message has waited.',
     source: 'docs/decisions/0010-log-time.md',
-    plan,
     install: patches => patches.method(LogClock, 'isDelayed', () => () => false),
   },
   {
     name: 'expired-lock-granted',
     breaks: 'A node grants a lock whose TTL has run out on its way through the log.',
     source: 'Redis: a TTL starts when its command runs',
-    plan: { ...plan, faults: ['slow-disk', 'clog', 'one-way'] },
     install: patches =>
       patches.method(
         StateMachine,
@@ -53,14 +40,12 @@ export const LIFECYCLE_MUTANTS: readonly Mutant[] = [
     name: 'stamp-before-work',
     breaks: 'A batch keeps its time stamp although it has waited behind long work.',
     source: 'Redis: a TTL starts when its command runs',
-    plan,
     install: patches => patches.getter(StateMachine, 'parity', () => 0 as const),
   },
   {
     name: 'batch-shares-stamp',
     breaks: 'The commands after long work in the same batch keep its time stamp.',
     source: 'Redis: a TTL starts when its command runs',
-    plan,
     install: patches =>
       patches.method(
         EntryBudget,
@@ -75,7 +60,6 @@ export const LIFECYCLE_MUTANTS: readonly Mutant[] = [
     name: 'replay-is-published',
     breaks: 'A loading node sends old messages to its subscribers again.',
     source: 'Redis publishes nothing while it loads',
-    plan,
     install: patches =>
       patches.method(
         Phases,
@@ -90,7 +74,6 @@ export const LIFECYCLE_MUTANTS: readonly Mutant[] = [
     name: 'dollar-without-catching-up',
     breaks: 'A lagging node resolves `$` although it could not catch up.',
     source: 'Redis, XREAD: `$` asks for entries that are added from now on',
-    plan: { workloads: ['blocked-clients'], nodes: 3, faults: ['one-way', 'partition'] },
     install: patches =>
       patches.method(
         StreamReaders,
@@ -105,14 +88,12 @@ export const LIFECYCLE_MUTANTS: readonly Mutant[] = [
     name: 'stop-without-draining',
     breaks: 'A node stops as planned while its pops are in flight.',
     source: 'docs/decisions/0009-waiting.md',
-    plan,
     install: patches => patches.getter(BlockedClients, 'unresolved', () => []),
   },
   {
     name: 'differing-node-answers',
     breaks: 'A node that knows that its data is wrong goes on answering reads.',
     source: 'etcd: a member with a corruption alarm rejects requests',
-    plan,
     install: patches => patches.getter(Phases, 'differs', () => false),
   },
   {
@@ -120,14 +101,12 @@ export const LIFECYCLE_MUTANTS: readonly Mutant[] = [
     breaks:
       'A node counts only entries and bytes until its next snapshot, so a start repeats all long scripts.',
     source: 'Raft dissertation 5.1.2: when to snapshot',
-    plan,
     install: patches => patches.getter(Applier, 'stepsSinceSnapshot', () => 0),
   },
   {
     name: 'snapshot-unchecked',
     breaks: 'A node replaces its snapshot with bytes that do not match the hash of its state.',
     source: 'Protocol-aware recovery (Alagappan et al. 2018)',
-    plan,
     install: patches => {
       for (const name of ['push', 'finish'] as const) patches.method(SnapshotCheck, name, () => () => {});
     },

@@ -8,7 +8,6 @@ import { RaftLog } from '../../store/raft/log/log.js';
 import { Raft } from '../../store/raft/raft.js';
 import { Progress } from '../../store/raft/tracker/progress.js';
 import type { Mutant } from './mutant.js';
-import { LEADER_CHANGES } from './mutant.js';
 
 export const LOG_MUTANTS: readonly Mutant[] = [
   {
@@ -32,7 +31,7 @@ export const LOG_MUTANTS: readonly Mutant[] = [
     name: 'ignore-prev-log-term',
     breaks: 'A follower compares only the index of the anchor of an AppendEntries, not its term.',
     source: 'Raft paper, Figure 2, AppendEntries 2',
-    plan: { ...LEADER_CHANGES, nodes: 3 },
+    needsExactTiming: true,
     install: patches =>
       patches.method(
         RaftLog,
@@ -48,8 +47,7 @@ export const LOG_MUTANTS: readonly Mutant[] = [
     name: 'accept-older-term',
     breaks: 'A follower accepts AppendEntries of an older term.',
     source: 'Raft paper, Figure 2, AppendEntries 1',
-    // Old messages have to arrive while there is a new leader.
-    plan: { ...LEADER_CHANGES, nodes: 5, faults: ['clog', 'pause', 'one-way'], safetyMs: 8000 },
+    needsExactTiming: true,
     install: patches =>
       patches.method(
         Raft,
@@ -66,7 +64,7 @@ export const LOG_MUTANTS: readonly Mutant[] = [
     name: 'stale-acknowledgement-counts',
     breaks: 'A leader counts acknowledgements for the leader of an earlier term.',
     source: 'Raft paper 5.1; etcd TestLeaderMsgAppSelfAckAfterTermChange',
-    plan: { ...LEADER_CHANGES, nodes: 5 },
+    needsExactTiming: true,
     install: patches =>
       patches.method(
         Raft,

@@ -36,7 +36,6 @@ export const MEMBERSHIP_MUTANTS: readonly Mutant[] = [
     name: 'removal-ignores-dead-voters',
     breaks: 'A leader removes a running voter although the remaining voters then lack a running majority.',
     source: 'etcd: strict reconfiguration check',
-    plan: { workloads: ['register'], nodes: 3, faults: ['crash', 'remove'], allFaults: true },
     install: patches =>
       patches.method(
         NodeDriver,

@@ -7,26 +7,17 @@
  * @module
  */
 
-import type { PlanOptions } from '../plan/draw-plan.js';
-
 export interface Mutant {
   readonly name: string;
   /** Describes in one sentence what a node does wrong. */
   readonly breaks: string;
   /** The source of the rule, or a known system that had this bug. */
   readonly source: string;
-  /** Plan options without which the rule does not matter. */
-  readonly plan?: PlanOptions;
+  /** Set if too few seeds meet the situation in which the rule matters. A script in `tests/sim/directed-mutants.test.ts` creates it. */
+  readonly needsExactTiming?: true;
   /** Breaks the rule in this process. */
   readonly install: (patches: Patches) => void;
 }
-
-/** For rules that matter only in rare changes of leader. Such runs are cheap, and few other faults disturb their sequences. */
-export const LEADER_CHANGES: PlanOptions = {
-  workloads: ['register'],
-  faults: ['partition', 'one-way', 'clog', 'pause', 'crash', 'transfer'],
-  operationsPerSecond: 40,
-};
 
 type MethodOf<T, K extends keyof T> = T[K] extends (...given: infer Given) => infer Result
   ? (this: T, ...given: Given) => Result

@@ -87,14 +87,12 @@ const SESSION_MUTANTS: readonly Mutant[] = [
     name: 'session-command-twice',
     breaks: 'A node executes a retried session command again.',
     source: 'Raft dissertation 6.3',
-    plan: { workloads: ['exactly-once'] },
     install: patches => patches.method(Sessions, 'resultOf', () => () => undefined),
   },
   {
     name: 'sessions-not-in-snapshot',
     breaks: 'A snapshot restores the data without the sessions.',
     source: 'Raft dissertation 6.3: the session state is part of the snapshot',
-    plan: { workloads: ['exactly-once'] },
     install: patches =>
       patches.method(
         Sessions,
@@ -131,7 +129,6 @@ const VALUE_MUTANTS: readonly Mutant[] = [
     name: 'each-draws-for-itself',
     breaks: 'The log does not determine what SPOP removes: each replica chooses its own members.',
     source: 'Redis replicates SPOP as SREM of what was drawn',
-    plan: { everyType: true },
     install: patches => {
       let draws = 0;
       patches.method(CommandContext, 'random', () => bound => ++draws % bound);
@@ -145,7 +142,6 @@ const DRAW_MUTANTS: readonly Mutant[] = [
     name: 'draws-by-itself',
     breaks: 'Each node chooses the members that SPOP removes independently.',
     source: 'Redis sends its replicas what was drawn, not the command that draws',
-    plan: { everyType: true },
     install: patches => {
       const nodes = new WeakMap<Context, number>();
       let count = 0;
@@ -169,14 +165,12 @@ const CLOCK_MUTANTS: readonly Mutant[] = [
     name: 'leader-trusts-its-clock',
     breaks: 'A leader takes log time from its own clock, unless that clock goes back.',
     source: 'Redis and its replicas expire keys by one clock; TigerBeetle asks a majority',
-    plan: { workloads: ['register'], nodes: 5, faults: ['clock', 'transfer'] },
     install: patches => patches.getter(LogClock, 'nowMs', clock => Math.max(0, Math.floor(clock.ownUnixMs))),
   },
   {
     name: 'answers-of-clocks-ignored',
     breaks: 'The leader never receives the clock times of the other nodes.',
     source: 'A new leader that nobody has told the time has only its own clock',
-    plan: { nodes: 3, faults: ['clock', 'transfer'], allFaults: true },
     install: patches => patches.method(LogClock, 'answered', () => () => undefined),
   },
 ];

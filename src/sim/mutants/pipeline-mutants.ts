@@ -15,14 +15,12 @@ export const PIPELINE_MUTANTS: readonly Mutant[] = [
     name: 'write-overtakes-write',
     breaks: 'A replica executes a batch whose predecessor is missing.',
     source: SOURCE,
-    plan: { workloads: ['shared-connection'], nodes: 3, faults: ['clog', 'delay', 'transfer'] },
     install: patches => patches.method(Duplicates, 'isComplete', () => () => true),
   },
   {
     name: 'read-overtakes-write',
     breaks: 'A read does not wait for the earlier write of its connection.',
     source: SOURCE,
-    plan: { workloads: ['shared-connection'], nodes: 3, faults: ['clog', 'delay', 'transfer'] },
     install: patches => {
       // The gateway would notice such a read, and repeat it.
       patches.method(Pipeline, 'isEarlyRead', () => () => false);
@@ -40,7 +38,6 @@ export const PIPELINE_MUTANTS: readonly Mutant[] = [
     name: 'write-overtakes-read',
     breaks: 'A read sees a later write of its connection.',
     source: SOURCE,
-    plan: { workloads: ['shared-connection'] },
     install: patches =>
       patches.method(
         NodeDriver,

@@ -4,7 +4,6 @@ import { ReadOnly } from '../../store/raft/read-only.js';
 import { RaftState } from '../../store/raft/state.js';
 import { watchCores } from './core-patches.js';
 import type { Mutant, Patches } from './mutant.js';
-import { LEADER_CHANGES } from './mutant.js';
 
 function readWithoutQuorum(patches: Patches): void {
   const stateOf = watchCores(patches);
@@ -52,7 +51,6 @@ export const READ_MUTANTS: readonly Mutant[] = [
     name: 'read-without-quorum',
     breaks: 'A leader answers reads at its commit index without asking the other nodes.',
     source: 'Raft paper, section 8; RedisRaft issue 19',
-    plan: { ...LEADER_CHANGES, nodes: 3 },
     install: readWithoutQuorum,
   },
   {
@@ -74,14 +72,14 @@ export const READ_MUTANTS: readonly Mutant[] = [
     name: 'reuse-read-context',
     breaks: 'All reads of a node use the same id, so the reply to an old read confirms a new one.',
     source: 'etcd issue 20418',
-    plan: { ...LEADER_CHANGES, nodes: 3 },
+    needsExactTiming: true,
     install: reuseReadContexts,
   },
   {
     name: 'read-at-once-after-election',
     breaks: 'A new leader answers reads before an entry of its own term is committed.',
     source: 'Raft paper, section 8; etcd issue 7331',
-    plan: { ...LEADER_CHANGES, nodes: 3 },
+    needsExactTiming: true,
     install: patches => patches.getter(RaftState, 'hasCommittedInTerm', () => true),
   },
   {
@@ -89,7 +87,7 @@ export const READ_MUTANTS: readonly Mutant[] = [
     breaks:
       'Every heartbeat reply confirms all waiting reads, even if the heartbeat was sent before the read.',
     source: 'Raft dissertation 6.4: a round of heartbeats after the read arrived',
-    plan: { ...LEADER_CHANGES, nodes: 3 },
+    needsExactTiming: true,
     install: patches =>
       patches.method(
         ReadOnly,

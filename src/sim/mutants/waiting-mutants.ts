@@ -12,7 +12,6 @@ import { Dispatcher } from '../../store/kv/waiters/dispatcher.js';
 import { Gaps } from '../../store/kv/waiters/gaps.js';
 import { Reservations } from '../../store/kv/waiters/reservations.js';
 import { Waiters } from '../../store/kv/waiters/waiters.js';
-import { OBSERVED_PLAN } from './lifecycle-mutants.js';
 import type { Mutant } from './mutant.js';
 
 const DECISION = 'docs/decisions/0009-waiting.md';
@@ -41,7 +40,6 @@ export const WAITING_MUTANTS: readonly Mutant[] = [
     name: 'last-ready-key',
     breaks: 'A blocked client takes from its last ready key instead of its first one.',
     source: 'Redis, BLPOP: the keys are checked in the order in which they are given',
-    plan: OBSERVED_PLAN,
     install: patches =>
       patches.method(
         Dispatcher,
@@ -56,7 +54,6 @@ export const WAITING_MUTANTS: readonly Mutant[] = [
     name: 'served-a-command-late',
     breaks: 'A push leaves its blocked clients to the next entry, when the element may have expired.',
     source: 'Redis, BLPOP: clients are served after the command that pushes',
-    plan: OBSERVED_PLAN,
     install: patches => {
       const due = new WeakSet<Dispatcher>();
       patches.method(
@@ -82,14 +79,12 @@ export const WAITING_MUTANTS: readonly Mutant[] = [
     name: 'returns-to-deleted-key',
     breaks: 'An element that reached no client returns although its key was deleted meanwhile.',
     source: DECISION,
-    plan: OBSERVED_PLAN,
     install: patches => patches.method(Gaps, 'deleted', () => Gaps.prototype.vacated),
   },
   {
     name: 'dead-waiter-keeps-job',
     breaks: 'An element stays with an idle client whose node does not claim it.',
     source: DECISION,
-    plan: { ...OBSERVED_PLAN, faults: ['crash'] },
     install: patches =>
       patches.method(
         Reservations,
@@ -104,7 +99,6 @@ export const WAITING_MUTANTS: readonly Mutant[] = [
     name: 'result-of-pop-dropped',
     breaks: 'The state machine drops the result of a pop before its node has seen it.',
     source: 'Raft dissertation 6.3: the client says which responses may be discarded',
-    plan: OBSERVED_PLAN,
     install: patches =>
       patches.method(
         Waiters,
@@ -122,7 +116,6 @@ export const WAITING_MUTANTS: readonly Mutant[] = [
     name: 'snapshot-skips-messages',
     breaks: 'A node that installs a snapshot keeps its subscribers connected.',
     source: 'Redis, Pub/Sub: a subscriber receives every message, or loses its connection',
-    plan: OBSERVED_PLAN,
     install: patches => patches.method(LogFeed, 'skipped', () => () => {}),
   },
 ];

@@ -8,7 +8,8 @@
  * @module
  */
 
-import { type AnyWorkloadName, DEFAULT_WORKLOADS } from '../../harness/workloads/workload-names.js';
+import type { AnyWorkloadName } from '../../harness/workloads/workload-names.js';
+import { NEWEST_LEVEL } from '../../store/kv/level.js';
 import { exponential, logUniform, pick, type Random, randomFor, sample } from '../random.js';
 import { drawFaultSequences } from './fault-sequences.js';
 import {
@@ -19,32 +20,32 @@ import {
   type SimulatedFaultKind,
   type WorkloadPlan,
 } from './plan.js';
+import { type Profile, profileOf } from './profiles.js';
 
 /** The last three belong to the network of a whole run. It always has delays, and has the other two by chance unless they are chosen. */
 export type ChosenFault = FaultName | 'delay' | 'duplicate' | 'reorder';
 
+/** Each option replaces what the profile of the seed would choose. */
 export interface PlanOptions {
   readonly nodes?: number;
   readonly safetyMs?: number;
   readonly operationsPerSecond?: number;
-  /** Kinds of fault that may happen; default: all. Each seed uses a random subset of them, unless `allFaults` is set. */
+  /** Kinds of fault that may happen. Each seed uses a random subset of them, unless `allFaults` is set. */
   readonly faults?: readonly ChosenFault[];
   readonly allFaults?: boolean;
-  /** Default: a random subset. */
   readonly workloads?: readonly AnyWorkloadName[];
-  /** Whether clients also change values of every type; default: no. */
+  /** Whether clients also change values of every type. */
   readonly everyType?: boolean;
-  /** Whether the run has observers; default: no. */
+  /** Whether the run has observers. */
   readonly observers?: boolean;
 }
 
-const SIZES = [3, 3, 3, 4, 5, 5, 5, 7];
 const SAFETY_MS = 20_000;
 /** The first fault of each kind happens before this share of the time has passed. */
 const LATEST_FIRST = 0.7;
 
-/** Each seed runs its own subset of the workloads. */
-const WORKLOAD_CHANCE = 0.25;
+/** Largest error of a clock's rate. A lease needs rates that are less than 20 % apart. */
+const DRIFT = { usual: 0.2, withLeases: 0.08 };
 const MOST_CLIENTS = 40;
 const MANY_KINDS = 10;
 
@@ -68,26 +69,46 @@ const MIN_NODES: Readonly<Record<FaultName, number>> = {
   remove: 3,
 };
 
+/** Returns the profile of the seed, changed by the options. */
+function profileWith(seed: number, options: PlanOptions): Profile {
+  const { nodes, faults, allFaults, workloads, everyType, observers } = options;
+  const own = profileOf(seed);
+  // Observers bring faults and workloads of their own, and they restart nodes.
+  const mayObserve = faults === undefined && workloads === undefined && (nodes ?? 3) >= 3;
+  return {
+    ...own,
+    ...(nodes !== undefined && { sizes: [nodes] }),
+    ...(faults !== undefined && { faults: FAULT_NAMES.filter(name => faults.includes(name)) }),
+    ...(allFaults === true && { faultChance: 1, sequenceChance: Math.max(own.sequenceChance, 0.8) }),
+    ...(allFaults === true && faults === undefined && { faults: FAULT_NAMES }),
+    ...(workloads !== undefined && { everyTypeChance: 0 }),
+    ...(everyType === true && { everyTypeChance: 1 }),
+    hasObservers: observers === true || (own.hasObservers && mayObserve),
+  };
+}
+
 export function drawPlan(seed: number, options: PlanOptions = {}): Plan {
+  const profile = profileWith(seed, options);
   const random = randomFor(seed, 'plan');
-  const nodes = options.nodes ?? pick(random, SIZES);
-  const kinds = drawKinds(randomFor(seed, 'plan', 2), nodes, options);
+  const nodes = pick(random, profile.sizes);
+  const kinds = drawKinds(randomFor(seed, 'plan', 2), nodes, profile);
   // The `add` fault needs at least one spare node.
   const spares = Math.max(random.below(3), kinds.includes('add') ? 1 : 0);
   const safetyMs = options.safetyMs ?? SAFETY_MS;
   const lossy = random.chance(0.5);
   const extra = randomFor(seed, 'plan', 1);
   const sequences =
-    extra.chance(options.allFaults === true ? 0.8 : 0.5) && nodes >= 3
-      ? drawFaultSequences(extra, { nodes, safetyMs })
-      : [];
-  const isAllowed = ({ kind }: Fault): boolean => (options.faults ?? FAULT_NAMES).some(name => name === kind);
+    extra.chance(profile.sequenceChance) && nodes >= 3 ? drawFaultSequences(extra, { nodes, safetyMs }) : [];
+  const isAllowed = ({ kind }: Fault): boolean => profile.faults.includes(kind);
+  const config = drawConfig(randomFor(seed, 'plan', 4), nodes + spares);
+  const drift = config.leaseReads === true ? DRIFT.withLeases : DRIFT.usual;
   return {
     seed,
     nodes,
     spares,
     tickMs: 50,
-    electionTicks: 4 + random.below(6),
+    electionTicks: drawElectionTicks(random),
+    ...config,
     safetyMs,
     network: {
       encoded: random.chance(0.5),
@@ -99,25 +120,54 @@ export function drawPlan(seed: number, options: PlanOptions = {}): Plan {
       reorder: random.chance(0.5) || options.faults?.includes('reorder') ? logUniform(random, 0.001, 0.3) : 0,
       reorderMs: logUniform(random, 5, 1000),
       ...(extra.chance(0.25) && { bytesPerMs: Math.round(logUniform(extra, 100, 10_000)) }),
+      ...(extra.chance(0.5) && { split: logUniform(extra, 0.02, 0.5) }),
     },
     syncMs: logUniform(random, 0.1, 20),
     turnDelayMs: random.chance(0.7) ? 0 : logUniform(random, 0.01, 5),
     snapshotEntries: Math.round(logUniform(random, 20, 400)),
     tailEntries: random.below(30),
     messageBytes: extra.chance(0.4) ? Math.round(logUniform(extra, 50, 2000)) : 1024 * 1024,
-    workload: drawWorkload(random, seed, options),
-    faults: drawFaults(random, { nodes, spares, safetyMs, kinds, sequences: sequences.filter(isAllowed) }),
+    workload: drawWorkload(random, seed, profile, options),
+    faults: drawFaults(random, {
+      nodes,
+      spares,
+      safetyMs,
+      kinds,
+      drift,
+      sequences: sequences.filter(isAllowed),
+    }),
     healOnlyQuorum: random.chance(0.7),
   };
 }
 
+/** Draws the settings of the config that change what the nodes and gateways do. */
+function drawConfig(
+  random: Random,
+  nodes: number,
+): Pick<Plan, 'leaseReads' | 'settings' | 'electionTicksOfNodes'> {
+  return {
+    ...(random.chance(0.3) && { leaseReads: true }),
+    settings: {
+      followerWrites: random.chance(0.1) ? 'redirect' : 'forward',
+      clusterEnabled: random.chance(0.2) ? 'no' : 'yes',
+      afterDiskError: random.chance(0.3) ? 'restart' : 'stay-down',
+      maxLevel: random.chance(0.1) ? NEWEST_LEVEL - 1 : 0,
+    },
+    ...(random.chance(0.1) && { electionTicksOfNodes: range(nodes).map(() => drawElectionTicks(random)) }),
+  };
+}
+
+const drawElectionTicks = (random: Random): number => 4 + random.below(6);
+
 const drawTakers = (random: Random): number => (random.chance(0.5) ? 1 + random.below(5) : 0);
 
-function drawWorkload(random: Random, seed: number, options: PlanOptions): WorkloadPlan {
-  const drawn = DEFAULT_WORKLOADS.filter(name => name === 'register' || random.chance(WORKLOAD_CHANCE));
+function drawWorkload(random: Random, seed: number, profile: Profile, options: PlanOptions): WorkloadPlan {
+  const drawn = profile.workloads.filter(
+    name => name !== 'register' && random.chance(profile.workloadChance),
+  );
   const operationsPerSecond = options.operationsPerSecond ?? logUniform(random, 5, 40);
   return {
-    names: options.workloads ?? drawn,
+    names: options.workloads ?? ['register', ...drawn],
     // With many clients, some still reach a new leader while the others wait at the old one.
     clients: 3 + random.below(Math.min(MOST_CLIENTS, Math.ceil(operationsPerSecond))),
     operationsPerSecond,
@@ -126,8 +176,8 @@ function drawWorkload(random: Random, seed: number, options: PlanOptions): Workl
     collections: seed % 3 === 1,
     timeoutMs: Math.round(logUniform(random, 200, 4000)),
     takers: drawTakers(randomFor(seed, 'plan', 3)),
-    everyType: options.everyType === true,
-    ...(options.observers === true && { observers: true, takers: 5 }),
+    everyType: random.chance(profile.everyTypeChance),
+    ...(profile.hasObservers && { observers: true, takers: 5 }),
   };
 }
 
@@ -136,16 +186,13 @@ interface PlanOutline {
   readonly spares: number;
   readonly safetyMs: number;
   readonly kinds: readonly FaultName[];
+  readonly drift: number;
   readonly sequences: readonly Fault[];
 }
 
 /** Chooses from the allowed kinds that are possible with this number of nodes. */
-function drawKinds(random: Random, nodes: number, options: PlanOptions): readonly FaultName[] {
-  const chosen: readonly ChosenFault[] = options.faults ?? FAULT_NAMES;
-  const allowed = chosen
-    .filter((kind): kind is FaultName => kind in MIN_NODES)
-    .filter(kind => nodes >= MIN_NODES[kind]);
-  const kinds = options.allFaults === true ? allowed : allowed.filter(() => random.chance(0.5));
+function drawKinds(random: Random, nodes: number, { faults, faultChance }: Profile): readonly FaultName[] {
+  const kinds = faults.filter(kind => nodes >= MIN_NODES[kind] && random.chance(faultChance));
   // If nodes are removed from a small group and none can be added, a damaged node could cost the quorum.
   const shrinks = kinds.includes('remove') && nodes < 5 && !kinds.includes('add');
   return shrinks ? kinds.filter(kind => kind !== 'bit-flip') : kinds;
@@ -182,7 +229,11 @@ function withinAtlas(faults: readonly Fault[], nodes: number): Fault[] {
 
 const range = (count: number): number[] => Array.from({ length: count }, (_, node) => node);
 
-function drawFault(random: Random, kind: FaultName, { nodes, spares }: PlanOutline): SimulatedFaultKind {
+function drawFault(
+  random: Random,
+  kind: FaultName,
+  { nodes, spares, drift }: PlanOutline,
+): SimulatedFaultKind {
   const all = range(nodes + spares);
   const node = random.below(nodes);
   const some = (): number[] => sample(random, all, 1 + random.below(all.length));
@@ -200,7 +251,7 @@ function drawFault(random: Random, kind: FaultName, { nodes, spares }: PlanOutli
     case 'drop':
       return { kind, probability: logUniform(random, 0.02, 0.7) };
     case 'slow-disk':
-      return { kind, node, syncMs: logUniform(random, 5, 2000) };
+      return { kind, node, syncMs: logUniform(random, 5, 2000), ...(random.chance(0.3) && { hangs: true }) };
     case 'disk-full':
     case 'disk-error':
     case 'bit-flip':
@@ -209,7 +260,7 @@ function drawFault(random: Random, kind: FaultName, { nodes, spares }: PlanOutli
     case 'snapshot':
       return { kind, node };
     case 'clock':
-      return { kind, node, offsetMs: drawOffset(random), rate: 0.8 + 0.4 * random.unit() };
+      return { kind, node, offsetMs: drawOffset(random), rate: 1 + drift * (2 * random.unit() - 1) };
     case 'add':
       // Usually adds a new node, but sometimes a former member, if it has been removed by then.
       return { kind, node: random.chance(0.8) ? nodes + random.below(spares) : node };

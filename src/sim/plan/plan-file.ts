@@ -6,7 +6,14 @@
 
 import { jsonError } from '../../base/text/json-error.js';
 import { CHOOSABLE } from '../../harness/workloads/workload-names.js';
-import { FAULT_NAMES, type Fault, type NetworkPlan, type Plan, type WorkloadPlan } from './plan.js';
+import {
+  FAULT_NAMES,
+  type Fault,
+  type NetworkPlan,
+  type Plan,
+  type PlanSettings,
+  type WorkloadPlan,
+} from './plan.js';
 
 export interface PlanFile {
   readonly plan: Plan;
@@ -21,11 +28,13 @@ export class PlanFileError extends Error {
 }
 
 /** Returns the oldest version that supports everything in the plan. Older programs reject the file because of this number. */
-function versionOf({ workload, network }: Plan): number {
+function versionOf({ workload, network, settings, faults }: Plan): number {
+  if (settings !== undefined || network.split !== undefined || faults.some(fault => 'hangs' in fault))
+    return 4;
   if (network.bytesPerMs !== undefined || workload.names !== undefined) return 3;
   return workload.scripts || workload.takers > 0 ? 2 : 1;
 }
-const NEWEST_VERSION = 3;
+const NEWEST_VERSION = 4;
 /** Maximum number of faults, enough for a run of several hours. Many more at the same time would look like a cluster that makes no progress. */
 const MAX_FAULTS = 10_000;
 /** A raft id has one byte for the node. */
@@ -69,6 +78,7 @@ export function parsePlan(text: string): PlanFile {
       ? { electionTicksOfNodes: root.counts('electionTicksOfNodes', 2) }
       : {}),
     ...(root.has('leaseReads') ? { leaseReads: root.flag('leaseReads') } : {}),
+    ...(root.has('settings') && { settings: settingsOf(root.fields('settings')) }),
     safetyMs: root.number('safetyMs'),
     network: networkOf(root.fields('network')),
     syncMs: root.number('syncMs'),
@@ -89,6 +99,17 @@ export function parsePlan(text: string): PlanFile {
   return { plan, mutant };
 }
 
+function settingsOf(fields: Fields): PlanSettings {
+  const settings = {
+    followerWrites: fields.choice('followerWrites', ['forward', 'redirect']),
+    clusterEnabled: fields.choice('clusterEnabled', ['yes', 'no']),
+    afterDiskError: fields.choice('afterDiskError', ['stay-down', 'restart']),
+    maxLevel: fields.count('maxLevel', 0),
+  };
+  fields.demandNoMore();
+  return settings;
+}
+
 function networkOf(fields: Fields): NetworkPlan {
   const network = {
     encoded: fields.flag('encoded'),
@@ -99,6 +120,7 @@ function networkOf(fields: Fields): NetworkPlan {
     reorder: fields.number('reorder'),
     reorderMs: fields.number('reorderMs'),
     ...(fields.has('bytesPerMs') && { bytesPerMs: fields.positive('bytesPerMs') }),
+    ...(fields.has('split') && { split: fields.number('split') }),
   };
   fields.demandNoMore();
   return network;
@@ -125,8 +147,7 @@ function workloadOf(fields: Fields): WorkloadPlan {
 const KINDS = [...FAULT_NAMES, 'timeout'] as const;
 
 function faultOf(fields: Fields, size: number): Fault {
-  const kind = KINDS.find(name => name === fields.text('kind'));
-  if (kind === undefined) throw fields.wrong('kind', `one of ${KINDS.join(' ')}`);
+  const kind = fields.choice('kind', KINDS);
   const when = { atMs: fields.number('atMs'), forMs: fields.number('forMs') };
   const node = (): number => fields.node('node', size);
   switch (kind) {
@@ -141,7 +162,13 @@ function faultOf(fields: Fields, size: number): Fault {
     case 'drop':
       return { ...when, kind, probability: fields.number('probability') };
     case 'slow-disk':
-      return { ...when, kind, node: node(), syncMs: fields.number('syncMs') };
+      return {
+        ...when,
+        kind,
+        node: node(),
+        syncMs: fields.number('syncMs'),
+        ...(fields.flagOr('hangs', false) && { hangs: true }),
+      };
     case 'clock':
       return {
         ...when,
@@ -197,6 +224,12 @@ class Fields {
       if (typeof value === 'number' && Number.isInteger(value) && value >= min) return value;
       throw this.wrong(name, `whole numbers of at least ${min}`);
     });
+  }
+
+  choice<const Choice extends string>(name: string, known: readonly Choice[]): Choice {
+    const choice = known.find(each => each === this.text(name));
+    if (choice === undefined) throw this.wrong(name, `one of ${known.join(' ')}`);
+    return choice;
   }
 
   choices<Choice extends string>(name: string, known: readonly Choice[]): Choice[] {

@@ -23,7 +23,8 @@ export type SimulatedFaultKind =
   /** Messages on these links are held, and arrive all at once at the end, in random order. */
   | { readonly kind: 'clog'; readonly from: readonly number[]; readonly to: readonly number[] }
   | { readonly kind: 'drop'; readonly probability: number }
-  | { readonly kind: 'slow-disk'; readonly node: number; readonly syncMs: number }
+  /** With `hangs`, no sync ends while the fault lasts. */
+  | { readonly kind: 'slow-disk'; readonly node: number; readonly syncMs: number; readonly hangs?: true }
   | { readonly kind: 'disk-full'; readonly node: number }
   /** The next write or sync fails. The node stops and is restarted after `forMs`. */
   | { readonly kind: 'disk-error'; readonly node: number }
@@ -71,6 +72,8 @@ export interface NetworkPlan {
   readonly reorderMs: number;
   /** Bandwidth of each direction of a link. Default: unlimited. */
   readonly bytesPerMs?: number;
+  /** Share of the TCP writes between clients and gateways that arrive in pieces. Default: 0. */
+  readonly split?: number;
   /** For series: time that the fault `delay` adds beyond its own, as the real router does. Default: 0. Plan files do not have it. */
   readonly routerMs?: number;
 }
@@ -106,6 +109,12 @@ export function workloadsOf({ names, pipelines, everyType, observers }: Workload
   return [...workloads];
 }
 
+/** The settings of the config that a seed draws, beside its times and `leaseReads`. */
+export type PlanSettings = Pick<
+  ClusterConfig,
+  'followerWrites' | 'clusterEnabled' | 'afterDiskError' | 'maxLevel'
+>;
+
 export interface Plan {
   readonly seed: number;
   /** Initial number of members. Further nodes can join, up to `nodes + spares` in total. */
@@ -119,6 +128,8 @@ export interface Plan {
   readonly electionTicksOfNodes?: readonly number[];
   /** Whether the clients' reads of registers use the leader's lease. */
   readonly leaseReads?: boolean;
+  /** Default: those of the default config. */
+  readonly settings?: PlanSettings;
   /** For scripts and series: the config of a real node, which replaces the ticks and limits of the plan. Plan files do not have it. */
   readonly config?: ClusterConfig;
   /** Replaces settings of the plan or the config. Plan files do not have it. */

@@ -4,13 +4,16 @@
  * @module
  */
 import { mutantNamed } from '../../../src/sim/mutants/mutants.js';
+import type { PlanOptions } from '../../../src/sim/plan/draw-plan.js';
 import { DEFAULT_EXPERIMENT, type Experiment } from '../experiment/experiment.js';
 import { KNOWN_SEEDS } from './known-seeds.js';
 
+/** Half of four nodes is no majority, and `SPOP` is among the commands of every type. */
+const PLAN: PlanOptions = { allFaults: true, nodes: 4, workloads: ['register'], everyType: true };
+
 /** Returns the run of the simulator that detects a mutant. @throws RangeError */
 export function experimentWithMutant(name: string): Experiment {
-  const mutant = mutantNamed(name);
   const seed = KNOWN_SEEDS[name];
-  if (mutant === undefined || seed === undefined) throw new RangeError(`there is no rule ${name}`);
-  return { ...DEFAULT_EXPERIMENT, seed, rule: name, plan: { drawn: { allFaults: true, ...mutant.plan } } };
+  if (mutantNamed(name) === undefined || seed === undefined) throw new RangeError(`there is no rule ${name}`);
+  return { ...DEFAULT_EXPERIMENT, seed, rule: name, plan: { drawn: PLAN } };
 }

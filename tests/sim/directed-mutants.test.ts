@@ -1,0 +1,179 @@
+/**
+ * A script for each mutant that needs exact timing. The script shows the harm with the mutant, and no harm without it.
+ *
+ * @module
+ */
+import { test } from 'uvu';
+import * as assert from 'uvu/assert';
+import { withMutant } from '../../src/sim/mutants/mutant.js';
+import { MUTANTS } from '../../src/sim/mutants/mutants.js';
+import { HEARTBEAT_MS, type Script, withLeader } from '../store/node/script/script.js';
+import type { Request, ScriptNode } from '../store/node/script/script-node.js';
+import { times } from '../store/node/script/steps.js';
+
+/** Lets a follower begin an election, although the voters have a leader. */
+const stand = (node: ScriptNode, other: ScriptNode): void => node.receive(other, { type: 'TimeoutNow' });
+
+const isStale = (read: Request): boolean => read.state === 'done' && read.replies?.[0] !== 'new';
+
+function acknowledge(script: Script, leader: ScriptNode): void {
+  assert.is(script.ended(leader.write('set k new')).state, 'done');
+}
+
+/** Without the restart, the node would send its writes to the next leader. */
+function appendAndForget(leader: ScriptNode): void {
+  times(8, () => leader.write('set k lost'));
+  leader.restart();
+}
+
+/** `a` is cut off with many entries of its own, and `b` has committed a write in a later term. */
+function withDivergedLogs(): Script {
+  const { script, a, b } = withLeader();
+  script.isolate(a);
+  appendAndForget(a);
+  script.elect(b);
+  acknowledge(script, b);
+  return script;
+}
+
+/** Each script returns whether the harm has happened. */
+const SCRIPTS: Readonly<Record<string, readonly [harm: string, script: () => boolean]>> = {
+  'vote-ignores-log-term': [
+    'a node without an acknowledged write leads',
+    () => {
+      const { script, a, b } = withDivergedLogs();
+      script.heal();
+      script.drop({ type: 'AppendEntries' });
+      script.until(() => a.driver.leader === b.id);
+      stand(a, b);
+      return a.driver.role === 'leader' && !a.log.includes('set k new');
+    },
+  ],
+  'stale-vote-counts': [
+    'a node leads a term in which nobody has voted for it',
+    () => {
+      const { script, a, b } = withLeader();
+      const votes = script.hold({ type: 'RequestVoteReply' });
+      stand(b, a);
+      b.restart();
+      script.drop({ type: 'RequestVote' });
+      stand(b, a);
+      votes.end();
+      return b.driver.role === 'leader';
+    },
+  ],
+  'ignore-prev-log-term': [
+    'a follower keeps an entry that the leader does not have',
+    () => {
+      const { script, a, c } = withDivergedLogs();
+      script.elect(c);
+      script.heal();
+      script.until(() => a.entries.at(-1)?.term === c.driver.term);
+      return a.log.includes('set k lost');
+    },
+  ],
+  'accept-older-term': [
+    'a follower stores an entry of a deposed leader',
+    () => {
+      const { script, a, b, c } = withLeader();
+      const late = script.hold({ from: a, to: c, type: 'AppendEntries' });
+      script.isolate(a);
+      script.drop({ type: 'AppendEntries' });
+      a.write('set k lost');
+      script.elect(b);
+      late.end();
+      return c.log.includes('set k lost');
+    },
+  ],
+  'stale-acknowledgement-counts': [
+    'a write that two of five nodes have is acknowledged',
+    () => {
+      const { script, a, b, c, d, e } = withLeader({ voters: 5 });
+      const late = script.hold({ from: b, type: 'AppendEntriesReply' });
+      const cuts = [c, d, e].flatMap(node => [
+        script.drop({ from: a, to: node }),
+        script.drop({ from: node, to: a }),
+      ]);
+      appendAndForget(a);
+      script.isolate(b);
+      script.elect(c);
+      for (const cut of cuts) cut.end();
+      script.until(() => a.entries.at(-1)?.term === c.driver.term);
+      script.elect(a);
+      script.advance(HEARTBEAT_MS);
+      for (const to of [d, e]) script.drop({ to, type: 'AppendEntries' });
+      const write = a.write('set k new');
+      late.end();
+      return write.state === 'done';
+    },
+  ],
+  'commit-old-term': [
+    'a leader applies an entry that a later leader may replace',
+    () => {
+      const { script, a, b, c } = withLeader({ limits: { messageBytes: 1 } });
+      script.isolate(c);
+      const loss = script.drop({ type: 'AppendEntries' });
+      a.write('set k old');
+      a.restart();
+      script.drop({ type: 'AppendEntries', where: () => b.log.includes('set k old') });
+      loss.end();
+      stand(a, b);
+      script.until(() => b.log.includes('set k old'));
+      return a.value('k') === 'old';
+    },
+  ],
+  'reuse-read-context': [
+    'a follower returns an old value',
+    () => {
+      const { script, a, b } = withLeader();
+      const late = script.hold({ type: 'ReadIndexReply' });
+      script.ended(b.read('get k'));
+      script.drop({ to: b, type: 'AppendEntries' });
+      acknowledge(script, a);
+      const read = b.read('get k');
+      late.end();
+      return isStale(read);
+    },
+  ],
+  'read-at-once-after-election': [
+    'a new leader returns an old value',
+    () => {
+      const { script, a, b } = withLeader();
+      script.advance(1100);
+      script.drop({ from: a, to: b, where: () => b.log.includes('set k new') });
+      acknowledge(script, a);
+      script.drop({ type: 'AppendEntries' });
+      script.elect(b);
+      return isStale(b.read('get k'));
+    },
+  ],
+  'late-echo-confirms-read': [
+    'a deposed leader returns an old value',
+    () => {
+      const { script, a, b } = withLeader();
+      const late = script.hold({ to: a, type: 'HeartbeatReply' });
+      script.advance(HEARTBEAT_MS);
+      script.isolate(a);
+      script.elect(b);
+      acknowledge(script, b);
+      const read = a.read('get k');
+      late.end();
+      return isStale(read);
+    },
+  ],
+};
+
+const DIRECTED = MUTANTS.filter(({ needsExactTiming }) => needsExactTiming);
+
+test('exactly the mutants that need exact timing have a script', () => {
+  assert.equal(Object.keys(SCRIPTS).sort(), DIRECTED.map(({ name }) => name).sort());
+});
+
+for (const [name, [harm, script]] of Object.entries(SCRIPTS)) {
+  test(`only with ${name}, ${harm}`, async () => {
+    const mutant = DIRECTED.find(each => each.name === name) ?? null;
+    assert.equal([script(), await withMutant(mutant, script)], [false, true]);
+  });
+}
+
+test.run();
