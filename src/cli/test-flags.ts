@@ -47,6 +47,7 @@ export interface TestFlags extends TargetFlags, FaultFlags {
   readonly faultsEvery: number;
   readonly history?: string;
   readonly report?: string;
+  readonly force?: true;
   readonly json?: true;
 }
 

@@ -31,6 +31,8 @@ import type { ClusterUnderTest } from '../harness/cluster-under-test.js';
 import { setFaults } from '../harness/series/cell-faults.js';
 import type { CellCluster } from '../harness/series/cell-run.js';
 import type { CellSettings } from '../harness/series/cells.js';
+import { type GuardOptions, TargetGuard } from '../harness/target/target-guard.js';
+import { TargetServer } from '../harness/target/target-server.js';
 import { isClusterStatus, parseStatus } from './remote/gateway-status.js';
 
 export interface TargetFlags {
@@ -46,6 +48,8 @@ export interface OpenTarget {
   readonly cluster: ClusterUnderTest;
   /** Whether the target keeps running, so that the test must remove its keys. */
   readonly livesOn: boolean;
+  /** Only for `--target`. */
+  readonly guard?: TargetGuard;
   close(): Promise<void>;
 }
 
@@ -57,11 +61,15 @@ const targetsIn = (flags: TargetFlags): number =>
 /** Whether the flags name a store that already runs. */
 export const namesTarget = (flags: TargetFlags): boolean => targetsIn(flags) > 0;
 
-/** Connects to the store that the flags name. @throws InvalidOperation for an invalid address, OperationFailed if no server replies */
-export const openTarget = async (flags: TargetFlags): Promise<OpenTarget> => {
+/**
+ * Connects to the store that the flags name.
+ *
+ * @throws InvalidOperation for an invalid address, OperationFailed if no server replies or the guard refuses the server
+ */
+export const openTarget = async (flags: TargetFlags, load: GuardOptions): Promise<OpenTarget> => {
   if (targetsIn(flags) > 1)
     throw new InvalidOperation('use only one of --config, --connect, --port and --target');
-  if (flags.target !== undefined) return openServer(flags.target);
+  if (flags.target !== undefined) return openServer(flags.target, load);
   if (flags.config !== undefined) {
     const { config } = configOf(flags.config);
     const access = clientAccess(config, process.env);
@@ -198,16 +206,27 @@ const explained = async <T>(answer: Promise<T>): Promise<T> => {
   }
 };
 
-const openServer = async (text: string): Promise<OpenTarget> => {
+const openServer = async (text: string, load: GuardOptions): Promise<OpenTarget> => {
   const { host, port, ...access } = targetAddressOf(text);
   const node: NodeAddress = { host, port };
   await askOnce(node, ['PING'], access).catch((error: Error) => {
     const isAsked = error.message.startsWith('NOAUTH') && access.password === undefined;
     throw isAsked ? new OperationFailed(`${error.message} Set RAFTKV_TARGET_PASSWORD`) : error;
   });
-  return {
-    cluster: { label: `server at ${nameOf(node)}`, nodes: [node], controls: null, swap: 'watch', access },
-    livesOn: true,
-    close: async () => undefined,
-  };
+  const server = new TargetServer({ ...access, ...node });
+  try {
+    const guard = new TargetGuard(server, load);
+    const refusal = await explained(guard.refusal());
+    if (refusal !== null) throw new OperationFailed(`${nameOf(node)} ${refusal}`);
+    const swap = (await server.hasWatch()) ? 'watch' : 'none';
+    return {
+      cluster: { label: `server at ${nameOf(node)}`, nodes: [node], controls: null, swap, access },
+      livesOn: true,
+      guard,
+      close: async () => server.close(),
+    };
+  } catch (error) {
+    server.close();
+    throw error;
+  }
 };

@@ -175,7 +175,7 @@ async function runKillLeader(run: TestRun, options: ExperimentOptions): Promise<
   return { ...result, table };
 }
 
-const VALUE_SIZES = [16, 256, 4_096, 65_536, 1_048_576] as const;
+export const VALUE_SIZES = [16, 256, 4_096, 65_536, 1_048_576] as const;
 
 async function runValueSizes(run: TestRun, options: ExperimentOptions): Promise<TestResult> {
   const durationMs = options.durationMs / VALUE_SIZES.length;

@@ -6,6 +6,7 @@
 
 import { tableLines } from '../base/display/table.js';
 import { plainCount } from '../base/text/count.js';
+import { printableLine } from '../base/text/printable.js';
 import type { CheckResult } from './check.js';
 import { guaranteesText } from './guarantees/verdict-text.js';
 import { READS } from './history/history.js';
@@ -140,6 +141,32 @@ function unsentLines({ measurements, backlogs = [] }: TestResult): readonly stri
   return [`Not sent        about ${plainCount(unsent, 'call')}: the clients did not keep up with --rate`];
 }
 
+/** Returns the commonest error of the calls, and the store's commonest error reply if that is another. A lost race is no error. */
+export function commonestErrors({ errors, errorTexts = {} }: Measurements): readonly string[] {
+  const sorted = Object.entries(errors)
+    .filter(([word]) => word !== 'conflict')
+    .sort(([, a], [, b]) => b - a);
+  const reply = sorted.find(([word]) => Object.hasOwn(errorTexts, word));
+  return sorted
+    .filter((entry, at) => at === 0 || entry === reply)
+    .map(([word, calls]) => `${plainCount(calls, 'call')}: ${printableLine(errorTexts[word] ?? word)}`);
+}
+
+/** Returns what the test has done to a store that keeps running. */
+export const harmTexts = ({ evictedKeys, leftKeys }: TestResult): readonly (readonly [string, string])[] => [
+  ...(evictedKeys === undefined
+    ? []
+    : [['Evicted', `the server evicted ${plainCount(evictedKeys, 'key')} to stay below maxmemory`] as const]),
+  ...(leftKeys === undefined
+    ? []
+    : [
+        [
+          'Keys left',
+          `up to ${plainCount(leftKeys.count, 'test key')} named ${leftKeys.prefix}:* remain, because DEL failed: ${printableLine(leftKeys.error)}`,
+        ] as const,
+      ]),
+];
+
 /** Returns PASS, or FAIL or UNDECIDED with the reasons. */
 export const verdictLine = ({ ok, isUndecided, reasons }: TestResult): string =>
   ok ? 'PASS' : `${isUndecided ? 'UNDECIDED' : 'FAIL'}: ${reasons.join('; ')}`;
@@ -184,6 +211,8 @@ export function summaryText(
     `Operations      ${measurements.operations} in ${seconds.toFixed(1)} s, ${Math.round(measurements.ok / seconds)} acknowledged per second`,
     ...(description.warmUp === undefined ? [] : [`Warm-up         ${description.warmUp}`]),
     ...unsentLines(result),
+    ...commonestErrors(measurements).map(text => `Commonest error ${text}`),
+    ...harmTexts(result).map(([label, text]) => `${label.padEnd(16)}${text}`),
     ...faultLines(result),
     ...(elections === null ? [] : [`Elections       ${elections}`]),
     readsText(reads),

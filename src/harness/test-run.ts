@@ -19,11 +19,12 @@ import { Load, type PhaseOptions } from './load/load.js';
 import type { LoadCounts } from './load/load-counters.js';
 import { type Measurements, measureHistory } from './load/measure.js';
 import type { Backlog } from './load/open-loop.js';
-import { doubtAbout, doubtAboutWrites } from './load/thin-evidence.js';
+import { doubtAbout, doubtAboutShare, doubtAboutWrites } from './load/thin-evidence.js';
 import type { LostWrite } from './lost-writes.js';
 import { type FaultMix, Nemesis } from './nemesis.js';
 import { Observer, type Timeline } from './observer.js';
 import { pause } from './pause.js';
+import { deleteKeys, type LeftKeys } from './target/clean-up.js';
 import { TestProbes } from './test-probes.js';
 import { UserFaults } from './user-faults.js';
 import type { KeyDistribution } from './workloads/key-space.js';
@@ -44,6 +45,8 @@ export interface TestOptions {
   readonly signal: AbortSignal;
   /** Deletes the keys at the end, for stores that other programs continue to use. */
   readonly cleanUp: boolean;
+  /** Set if the run measures a store that may be overloaded. A small share of acknowledged calls is then a result. */
+  readonly mayOverload?: boolean;
   /** Called every half second while load runs. */
   readonly onProgress?: (progress: TestProgress) => void;
   /** Called after the last call of the load, while the faults are still active. */
@@ -79,6 +82,10 @@ export interface TestResult {
   readonly check: CheckResult;
   readonly lost: readonly LostWrite[];
   readonly unreadKeys: readonly string[];
+  /** Present if the test could not delete all of its keys. */
+  readonly leftKeys?: LeftKeys;
+  /** Present if the server of `--target` has evicted keys during the test. */
+  readonly evictedKeys?: number;
   readonly measurements: Measurements;
   /** The calls of a fixed rate that the clients did not get to send. */
   readonly backlogs?: readonly Backlog[];
@@ -105,8 +112,6 @@ const UNCHECKED: CheckResult = {
 };
 const PROGRESS_INTERVAL_MS = 200;
 const DEFAULT_CONVERGE_MS = 30_000;
-/** Number of keys that are deleted with one command. */
-const CLEAN_UP_BATCH = 500;
 
 export class TestRun {
   readonly cluster: ClusterUnderTest;
@@ -228,13 +233,14 @@ export class TestRun {
       await this.#closeProbes();
       await this.#observer?.look();
       const timeline = (await this.#observer?.stop()) ?? null;
-      if (this.options.cleanUp) await this.#cleanUp(workloads);
+      const leftKeys = this.options.cleanUp ? await this.#cleanUp(workloads) : null;
       const startingFaults = this.#userFaults?.starting ?? [];
       const unrestoredFaults = await this.#restoreFaults();
       return {
         ...(await this.#check(untilMs, unreadKeys, timeline, table)),
         startingFaults,
         unrestoredFaults,
+        ...(leftKeys === null ? {} : { leftKeys }),
       };
     } finally {
       await this.close();
@@ -295,16 +301,18 @@ export class TestRun {
     if (broken.length > 0) reasons.push(`broken: ${broken.join(', ')}`);
     if (unreadKeys.length > 0)
       reasons.push(`${plainCount(unreadKeys.length, 'key')} could not be read at the end`);
+    const userFaults = this.#userFaults?.periods ?? [];
+    const faults = [...(this.nemesis?.periods ?? []), ...userFaults];
+    const mayFailMostly = this.options.mayOverload === true || (this.#userFaults?.starting.length ?? 0) > 0;
     const doubt =
       (check.verdict === 'undecided' ? 'the history is undecided' : null) ??
       this.#doubt ??
       doubtAbout(measurements.ok, measurements.operations) ??
       doubtAboutWrites(measurements.byOperation) ??
+      (mayFailMostly ? null : doubtAboutShare(measurements, faults)) ??
       this.probes.doubtAbout(guarantees);
     const isUndecided = doubt !== null && reasons.length === 0;
     if (doubt !== null) reasons.push(doubt);
-    const userFaults = this.#userFaults?.periods ?? [];
-    const faults = [...(this.nemesis?.periods ?? []), ...userFaults];
     return {
       ok: reasons.length === 0,
       isUndecided,
@@ -336,19 +344,8 @@ export class TestRun {
     }
   }
 
-  async #cleanUp(workloads: readonly WorkloadName[]): Promise<void> {
-    const { connect } = await import('../base/client/index.js');
+  #cleanUp(workloads: readonly WorkloadName[]): Promise<LeftKeys | null> {
     const keys = [...this.load.storeKeys(workloads), ...this.probes.leftKeys];
-    for (const node of this.cluster.nodes) {
-      // The host of a node may have left during the test.
-      const options = { ...this.cluster.access, ...node, timeoutMs: this.options.timeoutMs };
-      const connection = await connect(options).catch(() => null);
-      if (connection === null) continue;
-      for (let at = 0; at < keys.length; at += CLEAN_UP_BATCH) {
-        await connection.execute(['DEL', ...keys.slice(at, at + CLEAN_UP_BATCH)]);
-      }
-      connection.close();
-      return;
-    }
+    return deleteKeys(this.cluster, keys, this.load.prefix);
   }
 }

@@ -31,6 +31,7 @@ test.after(() => rmSync(folder, { recursive: true, force: true }));
 const PASSWORD = 'pass/word:1';
 const REDIS_PORT = await freePorts(10);
 const MILLISECONDS = 500;
+const LOAD = { clients: 4, valueBytes: 16, isForced: false };
 
 /** One operation of each workload. */
 const OPERATIONS = ['put', 'get', 'incr', 'rpush', 'sadd', 'zadd', 'zpopmin', 'xadd', 'xreadgroup', 'open'];
@@ -47,7 +48,7 @@ async function loadAll(flags: TargetFlags): Promise<void> {
 }
 
 async function load(flags: TargetFlags): Promise<TestResult> {
-  const target = await openTarget(flags);
+  const target = await openTarget(flags, LOAD);
   try {
     const run = new TestRun(target.cluster, {
       clients: 4,
@@ -71,7 +72,7 @@ async function load(flags: TargetFlags): Promise<TestResult> {
 }
 
 const failureOf = (flags: TargetFlags): Promise<unknown> =>
-  openTarget(flags).then(
+  openTarget(flags, LOAD).then(
     () => 'opened',
     error => error,
   );

@@ -1,7 +1,7 @@
 /** Tests that a test of a store proves nothing if too few calls were answered. */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { doubtAbout, doubtAboutWrites } from '../../src/harness/load/thin-evidence.js';
+import { doubtAbout, doubtAboutShare, doubtAboutWrites } from '../../src/harness/load/thin-evidence.js';
 import { reportPage } from '../../src/harness/report/page.js';
 import { description, result } from './report/sample-report.js';
 
@@ -9,6 +9,24 @@ test('few acknowledgements prove nothing, unless they are most of the calls', ()
   assert.is(doubtAbout(11, 313), 'only 11 of 313 calls were acknowledged, too few to judge the store');
   assert.match(doubtAbout(0, 0) ?? '', 'no call was acknowledged');
   assert.equal([doubtAbout(11, 20), doubtAbout(50, 5_000)], [null, null]);
+});
+
+test('a run in which almost no call was acknowledged proves nothing, unless its faults explain that', () => {
+  const runOf = (ok: number, errors: Record<string, number>) => ({
+    ...result.measurements,
+    ...{ ok: 20 * ok, operations: 2_000, errors, windowMs: 1_000 },
+    windows: Array.from({ length: 20 }, () => ({ ok, failed: 100 - ok, unknown: 0, p50Ms: 1, p99Ms: 1 })),
+  });
+  const killed = (toMs: number) => [{ kind: 'kill', line: 'kill 0', fromMs: 1_000, toMs }];
+  const slow = runOf(4, { timeout: 1_920 });
+  assert.is(
+    doubtAboutShare(slow, []),
+    'only 80 of 2000 calls were acknowledged, and no fault explains that; on a slow machine, raise --timeout',
+  );
+  assert.match(doubtAboutShare(slow, killed(2_000)) ?? '', 'only 80 of 2000');
+  assert.is(doubtAboutShare(slow, killed(19_000)), null);
+  assert.is(doubtAboutShare(runOf(10, { timeout: 1_800 }), []), null);
+  assert.is(doubtAboutShare(runOf(4, { conflict: 1_920 }), []), null);
 });
 
 test('the page of such a test says UNDECIDED', () => {

@@ -141,6 +141,22 @@ export class ServerSurvey {
     };
   }
 
+  /**
+   * Returns why a client of a single server cannot use this one, or null. The text continues the address of the server.
+   *
+   * @param flag the option that names the server
+   */
+  async unfitness(flag: string, needsWrites: boolean): Promise<string | null> {
+    const { value: mode } = await this.mode();
+    if (mode === 'sentinel')
+      return `is a sentinel: ${flag} needs the server itself, which SENTINEL MASTERS names`;
+    if (mode === 'cluster')
+      return `belongs to a Redis Cluster, whose clients go to every node: ${flag} needs a single server`;
+    const { role, master_host: host, master_port: port } = this.facts;
+    if (!needsWrites || (role !== 'slave' && role !== 'replica')) return null;
+    return `is a replica and takes no writes${host === undefined ? '' : `: its master is ${host}:${port}`}`;
+  }
+
   /** A warning for a replica that may lack data of its master, or null. */
   get staleness(): string | null {
     return this.facts.master_link_status === 'down' && !this.isRaftkv

@@ -29,6 +29,7 @@ import {
   type ExperimentName,
   type ExperimentOptions,
   runExperiment,
+  VALUE_SIZES,
 } from '../../harness/experiments.js';
 import { namedProofs } from '../../harness/guarantees/verdict-text.js';
 import { runMetadataOf } from '../../harness/report/collect-metadata.js';
@@ -129,6 +130,10 @@ const withOptions = (command: Command, kind: TestKind): Command =>
     .option(
       '--target <url>',
       'any other Redis server, such as redis://HOST:PORT; password in RAFTKV_TARGET_PASSWORD',
+    )
+    .option(
+      '--force',
+      'with --target: run although the test could evict keys of the server, or leave its own',
     )
     .option('--cluster-config <file>', 'config file of the new cluster; its addresses are not used')
     .option('--matrix <file>', 'loss rates of the links of the new cluster')
@@ -246,6 +251,7 @@ const run = async (experiment: Experiment, flags: Flags, kind: TestKind): Promis
   checkOwnNodeFlags(flags);
   if (flags.node === undefined) checkFaultFlags(experiment === 'dynamic', flags);
   checkNewClusterFlags(experiment, flags);
+  if (flags.force === true && flags.target === undefined) throw new RefusedOption('--force needs --target');
   if (flags.warmUp !== undefined && (!isSeries(experiment, flags) || flags.simulated === true))
     throw new RefusedOption(
       '--warm-up needs a real series: use it with --vary or --repeat, and without --simulated',
@@ -305,14 +311,21 @@ const testStore = async (
   const own = namesTarget(flags) ? undefined : cellsOfFlags(experiment, flags, kind, [])[0]?.settings;
   const files = filesOf(flags);
   printNotes(await unusedFileNotes(flags, null), flags);
+  const load = {
+    clients: flags.clients ?? kind.clients,
+    valueBytes: experiment === 'value-size' ? Math.max(...VALUE_SIZES) : flags.valueSize,
+    isForced: flags.force === true,
+  };
   const target =
-    own === undefined ? await openTarget(flags) : await startUnderFaults(own, startOptionsOf(flags, seed));
+    own === undefined
+      ? await openTarget(flags, load)
+      : await startUnderFaults(own, startOptionsOf(flags, seed));
   const durationMs = 1000 * (flags.seconds ?? kind.seconds);
   const progress = flags.json ? SILENT : progressLine(process.stderr);
   try {
     checkFaultsFit(flags, target.cluster.nodes.length);
     const testRun = new TestRun(target.cluster, {
-      clients: flags.clients ?? kind.clients,
+      clients: load.clients,
       seed,
       historyPath: files.history,
       timeoutMs: flags.timeout ?? DEFAULT_TIMEOUT_MS,
@@ -324,7 +337,8 @@ const testStore = async (
       cleanUp: target.livesOn,
       onProgress: now => progress.update(Math.min(1, now.elapsedMs / durationMs), progressText(now)),
     } satisfies TestOptions);
-    const result = await experimentOf(experiment, testRun, flags, workloads, durationMs);
+    const runIt = () => experimentOf(experiment, testRun, flags, workloads, durationMs);
+    const result = await (target.guard?.watch(testRun, runIt) ?? runIt());
     progress.end();
     const { startingFaults = [] } = result;
     const warmUp = own === undefined ? COLD_CLIENTS : COLD_CLUSTER;

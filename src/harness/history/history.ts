@@ -79,6 +79,7 @@ export const HISTORY_FIELDS: readonly string[] = [
   'node',
   'phase',
   'error',
+  'error_text',
   'waited_ms',
   'late_ms',
 ];

@@ -90,3 +90,40 @@ export function transfer(operation: Operation, values: Interner): Effect {
     },
   };
 }
+
+const BANK_OPERATIONS: ReadonlySet<string> = new Set(['open', 'transfer', 'balances']);
+
+const accountsIn = (words: readonly string[], operation: Operation): Accounts =>
+  JSON.parse(stateOf(words, operation)) as Accounts;
+
+const sumOf = (accounts: Accounts): number => accounts.reduce((sum, [, balance]) => sum + balance, 0);
+
+/**
+ * Finds the first read whose balances do not sum to the money with which the bank was opened. That read proves a violation without a search.
+ *
+ * @throws ModelError
+ */
+export function wrongSumIn(
+  history: readonly Operation[],
+): { readonly operations: readonly Operation[]; readonly rule: string } | null {
+  if (!history.every(({ op }) => BANK_OPERATIONS.has(op))) return null;
+  const calls = history.filter(({ ok }) => ok !== false).sort((a, b) => a.callNs - b.callNs);
+  const openings = calls.filter(({ op, ok, output }) => op === 'open' && !(ok === true && output === false));
+  const opening = openings.find(({ ok }) => ok === true) ?? openings[0];
+  if (opening === undefined) return null;
+  const state = stateOf(wordsOf(opening), opening);
+  if (openings.some(other => stateOf(wordsOf(other), other) !== state)) return null;
+  const opened = accountsIn(wordsOf(opening), opening);
+  const names = new Set(opened.map(([name]) => name));
+  // In a history of another tool, money may leave for an account outside the bank.
+  const isInside = (call: Operation): boolean => call.op !== 'transfer' || names.has(wordsOf(call)[1] ?? '');
+  if (names.size < opened.length || !calls.every(isInside)) return null;
+  for (const read of calls) {
+    if (read.op !== 'balances' || read.ok !== true || !Array.isArray(read.output)) continue;
+    const sum = sumOf(accountsIn(read.output, read));
+    if (sum === sumOf(opened)) continue;
+    const rule = `The balances sum to ${sum} instead of ${sumOf(opened)}, although a transfer only moves money.`;
+    return { operations: [opening, read], rule };
+  }
+  return null;
+}

@@ -5,6 +5,7 @@
  */
 import { clientText, isProbeCall, type Operation, stepOf } from '../history/history.js';
 import { operationText } from '../history/picture.js';
+import { wrongSumIn } from './bank.js';
 import { compileKey } from './compile.js';
 import { shrinkingOf } from './growth/growth-of.js';
 import { search } from './search.js';
@@ -181,5 +182,7 @@ const GROWS = 'The data of this key can only grow, but a later call returned les
  */
 export function evidenceIn(history: readonly Operation[]): Evidence | null {
   const operations = shrinkingOf(history);
-  return operations === null ? brokenInvariantIn(history) : { operations, rule: GROWS };
+  return operations === null
+    ? (brokenInvariantIn(history) ?? wrongSumIn(history))
+    : { operations, rule: GROWS };
 }

@@ -15,6 +15,8 @@ import type { CallOutcome, WorkloadCall } from '../workloads/workload.js';
 export interface PerformedOperation extends Operation {
   /** Why the call failed, or why its outcome is unknown. */
   readonly error?: string;
+  /** The store's error reply. */
+  readonly error_text?: string;
   /** Time that the client waited for a reply. Only for an unknown outcome. */
   readonly waited_ms?: number;
 }
@@ -72,6 +74,7 @@ export async function performCall(
   onCall?.({ client, ...made });
   const outcome = await call.perform(connection);
   const returnNs = nowNs();
+  const text = 'errorText' in outcome ? { error_text: outcome.errorText } : {};
   switch (outcome.kind) {
     case 'ok':
       return {
@@ -82,10 +85,18 @@ export async function performCall(
         ...(outcome.output === undefined ? {} : { output: outcome.output }),
       };
     case 'failed':
-      return { client, ...made, ok: false, returnNs, error: outcome.error };
+      return { client, ...made, ok: false, returnNs, error: outcome.error, ...text };
     case 'unknown': {
       const waitedMs = (returnNs - made.callNs) / 1e6;
-      return { client, ...made, ok: 'unknown', returnNs: null, error: outcome.error, waited_ms: waitedMs };
+      return {
+        client,
+        ...made,
+        ok: 'unknown',
+        returnNs: null,
+        error: outcome.error,
+        ...text,
+        waited_ms: waitedMs,
+      };
     }
   }
 }

@@ -67,6 +67,8 @@ export interface Measurements {
   readonly byPhase: readonly PhaseCounts[];
   /** Number of failed and unknown calls, by error word. */
   readonly errors: Readonly<Record<string, number>>;
+  /** The first error reply of the store with each of these words. */
+  readonly errorTexts?: Readonly<Record<string, string>>;
   /** Consecutive windows from the beginning of the run, each `windowMs` long. */
   readonly windows: readonly Window[];
   readonly windowMs: number;
@@ -152,7 +154,7 @@ export function measureHistory(path: string, untilMs: number, options: MeasureOp
 
 type RecordedLine = Pick<
   RecordedOperation,
-  'op' | 'key' | 'ok' | 'node' | 'phase' | 'error' | 'waited_ms' | 'late_ms'
+  'op' | 'key' | 'ok' | 'node' | 'phase' | 'error' | 'error_text' | 'waited_ms' | 'late_ms'
 > & {
   readonly call_ns: number;
   readonly return_ns: number | null;
@@ -162,6 +164,7 @@ type RecordedLine = Pick<
 export interface TimedCall extends Pick<RecordedOperation, 'op' | 'key' | 'node' | 'phase'> {
   readonly outcome: OutcomeName;
   readonly error: string | undefined;
+  readonly errorText?: string | undefined;
   readonly callMs: number;
   /** Time of the reply, or the time at which the client gave up. */
   readonly returnMs: number;
@@ -174,12 +177,32 @@ export function readCalls(path: string, take: (call: TimedCall) => void): void {
   const onLine = (text: string): void => {
     if (text === '') return;
     const line = JSON.parse(text) as RecordedLine;
-    const { op, key, node, phase, error, waited_ms: waitedMs = 0, late_ms: lateMs = 0 } = line;
+    const {
+      op,
+      key,
+      node,
+      phase,
+      error,
+      error_text: errorText,
+      waited_ms: waitedMs = 0,
+      late_ms: lateMs = 0,
+    } = line;
     if (phase === 'final' || phase === WARM_UP_PHASE || isProbeCall(op)) return;
     const callMs = line.call_ns / 1e6;
     const returnMs = line.return_ns === null ? callMs + waitedMs : line.return_ns / 1e6;
     const latencyMs = lateMs + returnMs - callMs;
-    take({ op, key, node, phase, outcome: outcomeName(line.ok), error, callMs, returnMs, latencyMs });
+    take({
+      op,
+      key,
+      node,
+      phase,
+      outcome: outcomeName(line.ok),
+      error,
+      errorText,
+      callMs,
+      returnMs,
+      latencyMs,
+    });
   };
   readLines(path, { onLine });
 }
@@ -200,6 +223,7 @@ class Collector {
   readonly #byOperation = new Map<string, Tally>();
   readonly #windows: Tally[] = [];
   readonly #errors: Record<string, number> = {};
+  readonly #errorTexts: Record<string, string> = {};
   readonly #acknowledgedMs: number[] = [];
   readonly #points: LatencyPoint[] = [];
   readonly #readsByKey = new Map<string, number>();
@@ -228,6 +252,7 @@ class Collector {
     tallyOf(inPhase.tallies, op).add(outcome, countedMs);
     this.#windowAt(outcome === 'unknown' ? callMs : returnMs).add(outcome, countedMs);
     if (error !== undefined) this.#errors[error] = (this.#errors[error] ?? 0) + 1;
+    if (error !== undefined && call.errorText !== undefined) this.#errorTexts[error] ??= call.errorText;
     if (outcome === 'ok') {
       this.#acknowledgedMs.push(returnMs);
       if (READS.has(op)) this.#readsByKey.set(key, (this.#readsByKey.get(key) ?? 0) + 1);
@@ -259,6 +284,7 @@ class Collector {
         operations: countsOf(tallies),
       })),
       errors: this.#errors,
+      errorTexts: this.#errorTexts,
       windows: Array.from(this.#windows, tally => (tally ?? new Tally()).summary()),
       windowMs: this.#windowMs,
       longestGap: longest,

@@ -3,8 +3,9 @@
  *
  * @module
  */
+import type { FaultPeriod } from '../../contract/faults/fault-period.js';
 import { READS } from '../history/history.js';
-import type { OperationCounts } from './measure.js';
+import type { Measurements, OperationCounts } from './measure.js';
 
 /** With fewer replies, a wrong store can look like a correct one. */
 export const MIN_ANSWERS = 50;
@@ -18,6 +19,31 @@ export function doubtAbout(acknowledged: number, calls: number): string | null {
   if (acknowledged === 0) return 'no call was acknowledged, so the test proves nothing';
   if (!areTooFew(acknowledged, calls)) return null;
   return `only ${acknowledged} of ${calls} calls were acknowledged, too few to judge the store`;
+}
+
+/** A store without faults acknowledges at least this share of the calls, unless it is overloaded or refuses the test. */
+const MIN_SHARE = 0.1;
+/** A fault also explains the failures of this time after its end, and those of the calls that were open at its start. */
+const RECOVERY_MS = 2_000;
+
+/** Returns a doubt if almost no call was acknowledged, neither in the whole run nor between its faults. */
+export function doubtAboutShare(
+  { ok, operations, errors, windows, windowMs }: Measurements,
+  faults: readonly FaultPeriod[],
+): string | null {
+  // The store has answered a transaction that lost a race.
+  if (ok >= MIN_SHARE * (operations - (errors.conflict ?? 0))) return null;
+  const calm = windows.filter((_, at) =>
+    faults.every(
+      ({ fromMs, toMs }) =>
+        (at + 1) * windowMs <= fromMs - RECOVERY_MS || at * windowMs >= toMs + RECOVERY_MS,
+    ),
+  );
+  const calls = calm.reduce((sum, window) => sum + window.ok + window.failed + window.unknown, 0);
+  const acknowledged = calm.reduce((sum, window) => sum + window.ok, 0);
+  if (calls < MIN_ANSWERS || acknowledged >= MIN_SHARE * calls) return null;
+  const advice = 2 * (errors.timeout ?? 0) > operations ? '; on a slow machine, raise --timeout' : '';
+  return `only ${ok} of ${operations} calls were acknowledged, and no fault explains that${advice}`;
 }
 
 export const NO_WRITE = 'no write was acknowledged, so the test proves nothing about writes';

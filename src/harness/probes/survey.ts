@@ -5,6 +5,7 @@
  */
 import { type CommandOutcome, passes } from '../../base/client/connection.js';
 import { plain } from '../../base/client/reply.js';
+import { withHangUpAsError } from '../target/hang-up.js';
 import type { AnyWorkloadName } from '../workloads/workload-names.js';
 import type { Connect } from './connection-pool.js';
 import type { StoreTraits } from './store-traits.js';
@@ -28,12 +29,12 @@ const NEED_LOG: readonly AnyWorkloadName[] = [
 
 /** Commands that a workload needs. None of them leaves a key. */
 const NEEDS: Readonly<Partial<Record<AnyWorkloadName, readonly string[]>>> = {
-  'list-append': ['LLEN key', 'MULTI'],
+  'list-append': ['LRANGE key 0 0', 'MULTI'],
   'set-add': ['SMEMBERS key'],
   'stream-add': ['XRANGE key - +', 'MULTI'],
-  'priority-queue': ['ZPOPMIN key'],
-  'job-queue': ['XACK key group 1-1'],
-  bank: ['WATCH key', 'MULTI'],
+  'priority-queue': ['ZPOPMIN key', 'ZRANGE key 0 0'],
+  'job-queue': ['XACK key group 1-1', 'XRANGE key - +', 'MULTI'],
+  bank: ['WATCH key', 'MGET key', 'MULTI'],
   'blocking-queue': ['BRPOP key 0.01', 'MULTI'],
   'shared-connection': ['STRLEN key', 'MULTI'],
   transactions: ['WATCH key', 'MULTI'],
@@ -106,14 +107,13 @@ async function findInfo(options: SurveyOptions): Promise<{ node: number; info: s
 }
 
 /** Each command gets a new connection, because some change its state. */
-async function ask(
-  node: number,
-  line: string,
-  { connect, key }: SurveyOptions,
-): Promise<CommandOutcome | null> {
-  const connection = await connect(node, TIMEOUT_MS);
-  if (connection === null) return null;
-  const outcome = await connection.execute(line.split(' ').map(word => (word === 'key' ? key : word)));
-  connection.close();
-  return outcome;
+function ask(node: number, line: string, { connect, key }: SurveyOptions): Promise<CommandOutcome | null> {
+  const words = line.split(' ').map(word => (word === 'key' ? key : word));
+  return withHangUpAsError(words, async () => {
+    const connection = await connect(node, TIMEOUT_MS);
+    if (connection === null) return null;
+    const outcome = await connection.execute(words);
+    connection.close();
+    return outcome;
+  });
 }

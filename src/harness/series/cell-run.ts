@@ -128,6 +128,7 @@ export async function runCell(
     convergeMs: Math.max(CONVERGE_MS, CONVERGE_TIMEOUTS * settings.config.electionTimeoutMaxMs),
     signal,
     cleanUp: false,
+    mayOverload: true,
     loadThreads,
     onLoadEnd: () => time.finish(),
     check: { isInThisThread: cluster.connect !== undefined },

@@ -57,7 +57,7 @@ const LEFT_SHARE = 0.2;
 const MAX_TAKEN = 3;
 /** Length to which a stream is trimmed: shorter than a full stream, but longer than the list of waiting jobs. */
 const TRIMMED_LENGTH = 12;
-/** Maximum number of jobs of each kind that a client remembers. */
+/** Maximum number of jobs of each kind, and of groups, that a client remembers. */
 const MAX_REMEMBERED = 100;
 const MAX_PENDING = 10_000;
 
@@ -86,6 +86,8 @@ export class JobQueueWorkload implements Workload {
   readonly #taken: Job[] = [];
   readonly #leftByOthers: Job[] = [];
   readonly #done: Job[] = [];
+  /** The groups that this client has created or found, as `KEY GROUP`. */
+  readonly #groups = new Set<string>();
 
   next({ random, keys, readShare, token }: Draw): WorkloadCall {
     const group = GROUPS[random.below(GROUPS.length)] ?? GROUPS[0];
@@ -135,7 +137,7 @@ export class JobQueueWorkload implements Workload {
       key,
       value: count === undefined ? [group, consumer, from] : [group, consumer, from, count],
       perform: connection =>
-        this.#keep({ key, group }, random, askGroup(connection, { key, group }, args, takenOf)),
+        this.#keep({ key, group }, random, this.#askGroup(connection, { key, group }, args, takenOf)),
     };
   }
 
@@ -147,7 +149,7 @@ export class JobQueueWorkload implements Workload {
         op: 'xclaim',
         key: job.key,
         value: [job.group, consumer, job.entry],
-        perform: connection => this.#keep(job, random, askGroup(connection, job, args, entriesOf)),
+        perform: connection => this.#keep(job, random, this.#askGroup(connection, job, args, entriesOf)),
       };
     }
     const count = 1 + random.below(MAX_TAKEN);
@@ -160,7 +162,7 @@ export class JobQueueWorkload implements Workload {
         this.#keep(
           { key, group },
           random,
-          askGroup(connection, { key, group }, args, reply => entriesOf(listOf(reply)[1])),
+          this.#askGroup(connection, { key, group }, args, reply => entriesOf(listOf(reply)[1])),
         ),
     };
   }
@@ -193,6 +195,25 @@ export class JobQueueWorkload implements Workload {
         return outcome;
       },
     };
+  }
+
+  /** Creates the group first, because not every store answers NOGROUP without it. A store that has lost the group gets it again. */
+  async #askGroup(
+    connection: Connection,
+    at: Omit<Job, 'entry'>,
+    args: readonly ClientArgument[],
+    outputOf: (reply: PlainReply) => readonly string[],
+  ): Promise<CallOutcome> {
+    const name = `${at.key} ${at.group}`;
+    if (!this.#groups.has(name)) {
+      const refused = await makeGroup(connection, at);
+      if (refused !== null) return refused;
+      if (this.#groups.size >= MAX_REMEMBERED) this.#groups.clear();
+      this.#groups.add(name);
+    }
+    const outcome = await ask(connection, args, outputOf);
+    if (outcome.kind === 'failed' && outcome.error === 'NOGROUP') this.#groups.delete(name);
+    return outcome;
   }
 
   async #keep(
@@ -255,17 +276,6 @@ async function makeGroup(
   if (!('refused' in made)) return null;
   const { refused } = made;
   return refused.kind === 'failed' && refused.error === 'BUSYGROUP' ? null : refused;
-}
-
-async function askGroup(
-  connection: Connection,
-  at: Omit<Job, 'entry'>,
-  args: readonly ClientArgument[],
-  outputOf: (reply: PlainReply) => readonly string[],
-): Promise<CallOutcome> {
-  const outcome = await ask(connection, args, outputOf);
-  if (outcome.kind !== 'failed' || outcome.error !== 'NOGROUP') return outcome;
-  return (await makeGroup(connection, at)) ?? ask(connection, args, outputOf);
 }
 
 /** Returns the replies, or null if the group does not exist yet. */

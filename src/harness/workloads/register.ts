@@ -33,7 +33,8 @@ export class RegisterWorkload implements Workload {
     if (random.next() < readShare) return this.read(keys.forRead(random));
     const key = keys.forWrite(random);
     const expected = this.#lastSeen.get(key);
-    if (expected === undefined || random.next() >= SWAP_SHARE) return this.write(key, draw);
+    if (expected === undefined || draw.swap === 'none' || random.next() >= SWAP_SHARE)
+      return this.write(key, draw);
     return this.#swap(key, expected, draw);
   }
 

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { ClientArgument, ClientConnection, ClientReply } from '../../base/client/index.js';
+import type { ClientArgument, ClientConnection, ClientError, ClientReply } from '../../base/client/index.js';
 import { plain } from '../../base/client/index.js';
 import type { LoadRandom } from '../../base/load-random.js';
 import type { Operation, OperationOutput } from '../history/history.js';
@@ -12,8 +12,15 @@ import type { KeySpace } from './key-space.js';
 /** Outcome of a call. `failed`: the call certainly had no effect. */
 export type CallOutcome =
   | { readonly kind: 'ok'; readonly output?: OperationOutput }
-  | { readonly kind: 'failed'; readonly error: string }
-  | { readonly kind: 'unknown'; readonly error: string };
+  | ({ readonly kind: 'failed' } & CallError)
+  | ({ readonly kind: 'unknown' } & CallError);
+
+interface CallError {
+  /** One word, such as `CLUSTERDOWN` or `timeout`. */
+  readonly error: string;
+  /** The error reply, if the store has sent one. */
+  readonly errorText?: string;
+}
 
 export interface WorkloadCall {
   readonly op: string;
@@ -32,8 +39,8 @@ export interface Draw {
   /** Share of reads, 0–1. */
   readonly readShare: number;
   readonly valueBytes: number;
-  /** Implementation of compare-and-set: one command (`ifeq`), or WATCH, GET, MULTI, SET, EXEC (`watch`). */
-  readonly swap: 'ifeq' | 'watch';
+  /** Implementation of compare-and-set: one command (`ifeq`), or WATCH, GET, MULTI, SET, EXEC (`watch`). `none`: the store has neither. */
+  readonly swap: 'ifeq' | 'watch' | 'none';
 }
 
 export interface Workload {
@@ -53,11 +60,18 @@ export async function ask(
 ): Promise<CallOutcome> {
   const outcome = await connection.execute(args);
   if (outcome.kind === 'ok') return { kind: 'ok', output: outputOf(plain(outcome.reply)) };
-  return { kind: outcome.kind, error: errorWord(outcome.error) };
+  return { kind: outcome.kind, ...callErrorOf(outcome.error) };
 }
 
 export const errorWord = (error: { readonly code: string; readonly replyCode: string | null }): string =>
   error.replyCode ?? error.code;
+
+const MAX_ERROR_TEXT = 200;
+
+const callErrorOf = (error: ClientError): CallError =>
+  error.replyCode === null
+    ? { error: error.code }
+    : { error: error.replyCode, errorText: error.message.slice(0, MAX_ERROR_TEXT) };
 
 /** Sends a preparatory command, before anything is changed. Returns the reply, or the outcome of the whole call if it had no effect. */
 export async function prepare(
@@ -66,7 +80,7 @@ export async function prepare(
 ): Promise<{ readonly reply: ClientReply } | { readonly refused: CallOutcome }> {
   const outcome = await connection.execute(args);
   if (outcome.kind === 'ok') return { reply: outcome.reply };
-  return { refused: { kind: 'failed', error: errorWord(outcome.error) } };
+  return { refused: { kind: 'failed', ...callErrorOf(outcome.error) } };
 }
 
 /** Runs the commands as one transaction. Resolves with the replies, or with null if a watched key had changed. */
@@ -80,7 +94,7 @@ export async function transact(
   const queued = commands.map(command => connection.execute(command));
   const executed = await connection.execute(['EXEC']);
   await Promise.all(queued);
-  if (executed.kind !== 'ok') return { kind: executed.kind, error: errorWord(executed.error) };
+  if (executed.kind !== 'ok') return { kind: executed.kind, ...callErrorOf(executed.error) };
   const { reply } = executed;
   if (reply.kind === 'array') return { kind: 'done', replies: reply.items };
   return { kind: 'done', replies: null };

@@ -10,6 +10,7 @@ export type Words = readonly string[];
 export interface Wire {
   readonly toStore: (words: Words) => void;
   readonly toClient: (frame: string) => void;
+  readonly hangUp: () => void;
 }
 
 /** Called for each connection. A missing handler passes everything on. */
@@ -25,6 +26,7 @@ function relay(client: net.Socket, port: number, tamper: Tamper): void {
   const wire: Wire = {
     toStore: words => void store.write(encodeRequest(words, 'utf8')),
     toClient: frame => void (frame !== '' && client.write(frame)),
+    hangUp: () => void client.destroy(),
   };
   const { request = wire.toStore, reply = wire.toClient } = tamper(wire);
   const requests = new ReplyParser();

@@ -28,6 +28,15 @@ test('money moves whole', () => {
   assert.is(verdict(opened, transfer(2, 3, 4), balances(4, 10, 0)), 'not-linearizable');
 });
 
+test('the proof of a torn read states the wrong sum, and leaves the transfers out', () => {
+  const torn = balances(6, 2, 4);
+  const [violation] = checkLinearizable([opened, transfer(2, 3, 4), transfer(4, 9, 4), torn]).violations;
+  assert.match(violation?.explanation ?? '', 'The balances sum to 6 instead of 10');
+  assert.equal(violation?.operations, [opened, torn]);
+  const outside = operation(2, 3, { op: 'transfer', value: ['a', 'elsewhere', '4'], output: true });
+  assert.is(verdict(opened, outside, balances(4, 6, 0)), 'linearizable');
+});
+
 test('the same money is not spent twice', () => {
   assert.is(verdict(opened, transfer(2, 9, 8), transfer(3, 8, 8)), 'not-linearizable');
   assert.is(verdict(opened, transfer(2, 9, 8), transfer(3, 8, 8, false)), 'linearizable');

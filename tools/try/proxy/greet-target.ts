@@ -48,22 +48,9 @@ export async function greetTarget(target: TargetServer, role: Role = 'target'): 
   const operator = await openOperator(target, CONNECT_TIMEOUT_MS, role);
   try {
     const survey = await ServerSurvey.of(words => operator.execute(words));
-    const [{ facts, program, isRaftkv }, mode] = [survey, await survey.mode()];
-    const name = printHostPort(target);
-    const refuse = (why: string): never => {
-      throw new ControlError('refused', `${name} ${why}`);
-    };
-    if (mode.value === 'sentinel') {
-      refuse(`is a sentinel: ${flag} needs the server itself, which SENTINEL MASTERS names`);
-    }
-    if (mode.value === 'cluster') {
-      refuse(`belongs to a Redis Cluster, whose clients go to every node: ${flag} needs a single server`);
-    }
-    if (role === 'target' && (facts.role === 'slave' || facts.role === 'replica')) {
-      const master =
-        facts.master_host === undefined ? '' : `: its master is ${facts.master_host}:${facts.master_port}`;
-      refuse(`is a replica and takes no writes${master}`);
-    }
+    const unfitness = await survey.unfitness(flag, role === 'target');
+    if (unfitness !== null) throw new ControlError('refused', `${printHostPort(target)} ${unfitness}`);
+    const { facts, program, isRaftkv } = survey;
     return { program, runId: facts.run_id ?? '', isRaftkv };
   } catch (error) {
     throw refusal(target, error, role);

@@ -3,6 +3,8 @@
  *
  * @module
  */
+
+import { evictsText } from '../../../../src/base/client/server-memory.js';
 import { messageOf } from '../../../../src/base/text/errors.js';
 import type { CommandArguments } from '../../../../src/store/engine/engine.js';
 import type { Copier } from './copier.js';
@@ -19,7 +21,7 @@ import {
   checkSetting,
   Unprovable,
 } from './preflight.js';
-import { evictsText, placeText } from './restore-texts.js';
+import { placeText } from './restore-texts.js';
 import { type ScriptReach, ScriptReaches } from './script-reach.js';
 import { listOf, type ServerData } from './server-data.js';
 import { readServerState, type ServerState } from './server-state.js';

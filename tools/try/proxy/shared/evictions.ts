@@ -3,10 +3,11 @@
  *
  * @module
  */
+
+import { type EvictionPolicy, SAFE_SHARE } from '../../../../src/base/client/server-memory.js';
 import type { CommandArguments } from '../../../../src/store/engine/engine.js';
-import { SAFE_SHARE } from './preflight.js';
 import type { ServerData } from './server-data.js';
-import { type EvictionPolicy, readMemory, type ServerState } from './server-state.js';
+import { readMemory, type ServerState } from './server-state.js';
 
 /** Upper limit of what the server adds to each word that it stores. */
 const BYTES_PER_WORD = 128;

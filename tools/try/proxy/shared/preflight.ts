@@ -4,35 +4,27 @@
  * @module
  */
 import { randomUUID } from 'node:crypto';
+import { evictionRisk, freeBytesOf } from '../../../../src/base/client/server-memory.js';
 import { count } from '../../../../src/base/text/count.js';
 import type { CommandArguments } from '../../../../src/store/engine/engine.js';
 import { moduleTypeOf } from './key-state.js';
 import type { LedgerEntry } from './ledger.js';
-import { evictsText, placeText } from './restore-texts.js';
+import { placeText } from './restore-texts.js';
 import type { ServerData } from './server-data.js';
-import { freeBytesOf, type ServerState } from './server-state.js';
+import type { ServerState } from './server-state.js';
 import { riskySetting } from './write-effect.js';
 
 /** Thrown instead of a write whose undo cannot be proved. The message continues "refused SET, because". */
 export class Unprovable extends Error {}
 
-/** Replies count as used memory. Below this share of `maxmemory`, even a reply with all data makes the server evict nothing. */
-export const SAFE_SHARE = 0.5;
 /** During RESTORE, the server holds the argument, the old value and the new value. */
 const RESTORE_FACTOR = 3;
 /** The types of JSON, Bloom filters and vector sets. Other dumps can be incomplete: that of a time series lacks its compaction rules. */
 const WHOLE_DUMPS = /^(?:ReJSON-RL|MBbloom--|MBbloomCF|CMSk-TYPE|TopK-TYPE|TDIS-TYPE|vectorset)$/;
 
-export function checkMemory({ policy, usedBytes, limitBytes }: ServerState): void {
-  if (policy === null) return;
-  if (policy === 'unknown') throw new Unprovable(evictsText(policy));
-  if (usedBytes === null || limitBytes === null)
-    throw new Unprovable(`${evictsText(policy)} and does not tell its free memory (INFO)`);
-  if (usedBytes < SAFE_SHARE * limitBytes) return;
-  const percent = Math.round((100 * usedBytes) / limitBytes);
-  throw new Unprovable(
-    `${evictsText(policy)} and uses ${percent} % of maxmemory, so a write or its copy could evict other keys`,
-  );
+export function checkMemory(state: ServerState): void {
+  const risk = evictionRisk(state, 'a write or its copy');
+  if (risk !== null) throw new Unprovable(risk);
 }
 
 /** Sends the commands of a restore with a key that does not exist. RESTORE is checked later, with the first key that needs it. */

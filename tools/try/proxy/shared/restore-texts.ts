@@ -7,7 +7,6 @@ import { count, grouped } from '../../../../src/base/text/count.js';
 import { printableLine } from '../../../../src/base/text/printable.js';
 import { shellCommand } from '../../../../src/base/text/shell.js';
 import type { KeptReason, RestoreResult } from './restore-keys.js';
-import type { EvictionPolicy } from './server-state.js';
 import { FUNCTIONS, type Place } from './write-effect.js';
 
 /** A message names at most this many keys. `raftkv restore-keys` names all that are in the file. */
@@ -42,11 +41,6 @@ export function planText(database: number, keys: number | null): string {
   const has = keys === null ? 'may have keys' : `has ${count(keys, 'key')}`;
   return `database ${database} ${has}; keys that the program writes are copied and restored`;
 }
-
-export const evictsText = (policy: EvictionPolicy): string =>
-  policy === 'unknown'
-    ? 'the server does not tell whether it evicts keys (INFO, CONFIG GET)'
-    : `the server evicts keys (${policy})`;
 
 export const evictedText = (keys: number): string =>
   `the server evicted ${count(keys, 'key')} to stay below maxmemory (evicted_keys)`;

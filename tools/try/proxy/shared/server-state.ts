@@ -3,25 +3,16 @@
  *
  * @module
  */
+import { fieldIn, memoryIn, type ServerMemory } from '../../../../src/base/client/server-memory.js';
 import { type DatabaseSize, sizesIn } from '../../../../src/base/client/server-survey.js';
 import { listOf, type ServerData } from './server-data.js';
 
-/** The server's `maxmemory-policy`, or `unknown` if the server does not tell whether it evicts. */
-export type EvictionPolicy = 'unknown' | `${'allkeys' | 'volatile'}-${string}`;
-
-export interface ServerState {
+export interface ServerState extends ServerMemory {
   /** Changes when the server starts again. Empty if it is not known. */
   readonly runId: string;
   /** The databases that have keys. */
   readonly databases: readonly DatabaseSize[];
   readonly keys: number;
-  /** Null if the server evicts nothing. */
-  readonly policy: EvictionPolicy | null;
-  /** `maxmemory`: infinite without a limit, null if the server does not tell. */
-  readonly limitBytes: number | null;
-  readonly usedBytes: number | null;
-  /** `evicted_keys`. */
-  readonly evicted: number | null;
   /** The longest argument that the server accepts. */
   readonly maxArgumentBytes: number;
   /** Whether the server writes `dump.rdb` by itself. Null if it does not tell. */
@@ -52,19 +43,14 @@ export async function readServerState(data: ServerData): Promise<ServerState> {
     Promise.all(SETTINGS.map(name => readSetting(data, name))),
   ]);
   const field = (name: string): string | null => fieldIn(info, name);
-  const number = (text: string | null): number | null => (text === null ? null : Number(text));
   const databases = /^# Keyspace/m.test(info) ? sizesIn(info) : await countKeys(data);
-  const limitBytes = number(field('maxmemory') ?? limit);
   const isAppending = field('aof_enabled') === '1' || append === 'yes';
   const savedAt = field('rdb_last_save_time');
   return {
     runId: field('run_id') ?? '',
     databases,
     keys: databases.reduce((sum, { keys }) => sum + keys, 0),
-    policy: limitBytes === 0 ? null : policyOf(field('maxmemory_policy') ?? policy),
-    limitBytes: limitBytes === 0 ? Number.POSITIVE_INFINITY : limitBytes,
-    usedBytes: number(field('used_memory')),
-    evicted: number(field('evicted_keys')),
+    ...memoryIn(info, limit, policy),
     // The query buffer holds the argument and the rest of its command.
     maxArgumentBytes: Math.min(Number(bulk ?? USUAL_ARGUMENT_BYTES), Number(query ?? Infinity) / 2),
     hasSavePoints: save === null ? null : save !== '',
@@ -74,15 +60,6 @@ export async function readServerState(data: ServerData): Promise<ServerState> {
     hasSaveFailed: field('rdb_last_bgsave_status') === 'err',
   };
 }
-
-/** Returns the memory that is left below `maxmemory`, or null if the server does not tell. */
-export const freeBytesOf = ({
-  limitBytes,
-  usedBytes,
-}: Pick<ServerState, 'limitBytes' | 'usedBytes'>): number | null => {
-  if (limitBytes === Number.POSITIVE_INFINITY) return limitBytes;
-  return limitBytes === null || usedBytes === null ? null : Math.max(0, limitBytes - usedBytes);
-};
 
 /** Asks only for the memory, which takes less of it. */
 export async function readMemory(data: ServerData): Promise<Pick<ServerState, 'limitBytes' | 'usedBytes'>> {
@@ -102,14 +79,6 @@ export const readInfo = (data: ServerData, ...section: readonly string[]): Promi
 export async function readSetting(data: ServerData, name: string): Promise<string | null> {
   const [, value] = listOf(await data.optional('CONFIG', 'GET', name));
   return value === undefined ? null : String(value);
-}
-
-export const fieldIn = (info: string, field: string): string | null =>
-  new RegExp(`^${field}:(\\S+)`, 'm').exec(info)?.[1] ?? null;
-
-function policyOf(name: string | null): EvictionPolicy | null {
-  if (name === 'noeviction') return null;
-  return /^(?:allkeys|volatile)-[a-z]+$/.test(name ?? '') ? (name as EvictionPolicy) : 'unknown';
 }
 
 /** Without INFO, any hash may have fields with a TTL. A user who may not call SELECT can change only the databases in this list. */

@@ -10,6 +10,7 @@
 
 import { printHostPort } from '../../../../src/base/addresses/host-port.js';
 import { plain } from '../../../../src/base/client/index.js';
+import { freeBytesOf } from '../../../../src/base/client/server-memory.js';
 import type { ServerSurvey } from '../../../../src/base/client/server-survey.js';
 import { bytesOfText } from '../../../../src/base/stored-text.js';
 import { count, grouped } from '../../../../src/base/text/count.js';
@@ -21,7 +22,7 @@ import { KIND } from '../../../../src/store/kv/rdb/value-kinds.js';
 import { greetTarget } from '../greet-target.js';
 import { placeText } from '../shared/restore-texts.js';
 import { listOf, ServerData } from '../shared/server-data.js';
-import { freeBytesOf, readMemory, readServerState, type ServerState } from '../shared/server-state.js';
+import { readMemory, readServerState, type ServerState } from '../shared/server-state.js';
 import { hasParts, readInParts } from './read-in-parts.js';
 import type { SourceData, SourceKey, SourceOptions } from './source-data.js';
 

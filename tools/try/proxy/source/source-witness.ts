@@ -5,11 +5,12 @@
  * @module
  */
 import { printHostPort } from '../../../../src/base/addresses/host-port.js';
+import { fieldIn } from '../../../../src/base/client/server-memory.js';
 import { OperationFailed } from '../../../../src/base/console/cli-error.js';
 import { count } from '../../../../src/base/text/count.js';
 import type { TargetServer } from '../open-server.js';
 import { ServerData } from '../shared/server-data.js';
-import { fieldIn, readInfo } from '../shared/server-state.js';
+import { readInfo } from '../shared/server-state.js';
 import { READ_THE_URL, type SourceGuard } from './source-guard.js';
 
 interface Counters {

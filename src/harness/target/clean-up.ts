@@ -1,0 +1,44 @@
+/**
+ * Deletes the keys of a test from a store that keeps running.
+ *
+ * @module
+ */
+import type { ClusterUnderTest } from '../cluster-under-test.js';
+import { connectTo } from '../load/socket-client.js';
+
+/** Keys that the store has not deleted for certain. Some of them may never have existed. */
+export interface LeftKeys {
+  readonly count: number;
+  /** Every key of the test begins with this text. */
+  readonly prefix: string;
+  readonly error: string;
+}
+
+/** Number of keys that are deleted with one command. */
+const BATCH = 500;
+/** The timeout of the load is too short for a batch on a busy machine. */
+const TIMEOUT_MS = 10_000;
+const ROUNDS = 2;
+
+/** Returns null if all keys are gone. After an error, the next node gets the remaining keys. */
+export async function deleteKeys(
+  { nodes, access }: ClusterUnderTest,
+  keys: readonly string[],
+  prefix: string,
+): Promise<LeftKeys | null> {
+  let deleted = 0;
+  let error = 'the store accepts no connection';
+  for (let turn = 0; turn < ROUNDS * nodes.length && deleted < keys.length; turn++) {
+    const connection = await connectTo(nodes[turn % nodes.length], { access, timeoutMs: TIMEOUT_MS });
+    while (connection !== null && deleted < keys.length) {
+      const outcome = await connection.execute(['DEL', ...keys.slice(deleted, deleted + BATCH)]);
+      if (outcome.kind !== 'ok') {
+        error = outcome.error.message;
+        break;
+      }
+      deleted += BATCH;
+    }
+    connection?.close();
+  }
+  return deleted < keys.length ? { count: keys.length - deleted, prefix, error } : null;
+}
