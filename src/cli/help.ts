@@ -26,7 +26,7 @@ Learn Raft, or test your own code:
   challenge        Test your own Raft       raftkv challenge raft --node ./raft
 
 raftkv-tui             opens the terminal UI
-raftkv COMMAND --help  shows the examples and options of a command
+raftkv COMMAND -h      shows examples and common options; --help shows all
 raftkv help all        lists all commands
 raftkv --version       prints the version; --verbose adds stack traces to errors
 `;
@@ -36,6 +36,8 @@ interface Introduction {
   readonly examples: readonly string[];
   /** Long flags, separated by spaces. Absent if the command has few options. */
   readonly common?: string;
+  /** For `-h`: shorter descriptions of some common options. */
+  readonly brief?: Readonly<Record<string, string>>;
 }
 
 const TEST_INTRODUCTION: Introduction = {
@@ -45,7 +47,15 @@ const TEST_INTRODUCTION: Introduction = {
     'static --config config.txt',
     'static --vary loss=0,0.2,0.4 --simulated',
   ],
-  common: '--seconds --clients --nodes --config --vary --seed --report',
+  common: '--seconds --clients --nodes --config --target --vary --seed --report',
+  brief: {
+    '--seconds': 'duration of the load',
+    '--nodes': 'number of nodes in the new cluster',
+    '--config': 'test the running cluster of this config file',
+    '--target': 'test another server, such as redis://HOST:PORT',
+    '--vary': 'run a series that compares values, such as loss=0,0.2',
+    '--report': 'write report.html, summary.json and the history there',
+  },
 };
 
 export const INTRODUCTIONS: Readonly<Record<string, Introduction>> = {
@@ -54,7 +64,16 @@ export const INTRODUCTIONS: Readonly<Record<string, Introduction>> = {
     common: '--nodes --port --data --memory --matrix --host --join',
   },
   client: { examples: ['config.txt put 3 2', 'get 3', 'debug all'], common: '--port --connect --json' },
-  chaos: { examples: ['config.txt upload matrix', 'edit 3 4 0.6', 'kill leader', 'revive all'] },
+  chaos: {
+    examples: [
+      'config.txt upload matrix',
+      'edit 3 4 0.6',
+      'kill leader',
+      'revive all',
+      'partition minority',
+      'heal',
+    ],
+  },
   status: { examples: ['--watch', '--connect localhost:5001 --json'], common: '--watch --connect --json' },
   hosts: { examples: ['config.txt', 'add 10.0.0.4', 'remove 10.0.0.2', 'replace 10.0.0.3 10.0.0.6'] },
   deploy: {
@@ -64,6 +83,11 @@ export const INTRODUCTIONS: Readonly<Record<string, Introduction>> = {
   try: {
     examples: ['-- npm test', '--bail -- node worker.mjs', '--report report -- pytest'],
     common: '--bail --test --faults --report --accept-all --stop-after',
+    brief: {
+      '--faults': 'kinds of fault, such as reply,outage or all',
+      '--report': 'write report.html, summary.json and junit.xml there',
+      '--accept-all': 'accept all findings; later runs fail only on new ones',
+    },
   },
   run: {
     examples: ['examples/leader-kill.chaos', 'examples --simulated --quiet'],
@@ -104,13 +128,18 @@ export const INTRODUCTIONS: Readonly<Record<string, Introduction>> = {
 
 const plain = new Help();
 
+const examplesText = (command: Command, examples: readonly string[]): string =>
+  ['Examples:', ...examples.map(example => `  raftkv ${command.name()} ${example}`)].join('\n');
+
+/** Every command has `--help` and `--verbose`. */
+const isOwnOption = ({ long }: Option): boolean => long !== '--help' && long !== '--verbose';
+
 /** Makes the help of a command begin with its examples and its common options. */
 export function introduced(command: Command, { examples, common = '' }: Introduction): Command {
-  const lines = examples.map(example => `  raftkv ${command.name()} ${example}`);
   const flags = common.split(' ');
   const isCommon = ({ long }: Option): boolean => flags.includes(long ?? '');
   return command.configureHelp({
-    commandDescription: () => `${command.description()}\n\nExamples:\n${lines.join('\n')}`,
+    commandDescription: () => `${command.description()}\n\n${examplesText(command, examples)}`,
     groupItems<Item extends Command | Option>(all: Item[], visible: Item[], groupOf: (item: Item) => string) {
       const first = visible.filter(item => 'flags' in item && isCommon(item));
       if (first.length === 0) return plain.groupItems(all, visible, groupOf);
@@ -133,4 +162,20 @@ export function allCommandsHelp(program: Command): string {
   });
   help.prepareContext({ helpWidth: process.stdout.columns });
   return help.formatHelp(program, help);
+}
+
+/** Returns the help of `-h`: the examples and the common options, on one screen of 80×24. */
+export function shortHelp(command: Command, helpWidth: number | undefined): string {
+  const { examples = [], common, brief = {} } = INTRODUCTIONS[command.name()] ?? {};
+  const options = common?.split(' ').flatMap(flag => command.options.filter(({ long }) => long === flag));
+  const help = Object.assign(new Help(), {
+    commandDescription: () => `${firstSentence(command.description())}\n\n${examplesText(command, examples)}`,
+    optionDescription: (option: Option) => brief[option.long ?? ''] ?? plain.optionDescription(option),
+    visibleArguments: () => [],
+    visibleCommands: () => [],
+    visibleOptions: () => options ?? plain.visibleOptions(command).filter(isOwnOption),
+  });
+  help.prepareContext({ helpWidth: helpWidth ?? 80 });
+  const text = help.formatHelp(command, help).replace(/^Options:$/m, 'Common options:');
+  return `${text}\nThe complete help: raftkv ${command.name()} --help\n`;
 }

@@ -14,24 +14,28 @@ import {
   RefusedOption,
   UnusableFile,
 } from '../base/console/cli-error.js';
-import { printError } from '../base/console/terminal.js';
+import { print, printError } from '../base/console/terminal.js';
 import { messageOf, systemErrorText } from '../base/text/errors.js';
 import { shellCommand } from '../base/text/shell.js';
 import { TextError } from '../base/text/text-error.js';
+import { shortHelp } from './help.js';
 
 /** Adds `--verbose` to every command, and makes commander throw errors instead of ending the process. */
-const prepare = (command: Command): void => {
+const prepare = (command: Command, isHelpShort: boolean): void => {
   command.option('--verbose', 'print stack traces of errors');
-  command.helpOption('-h, --help', 'print this help');
+  command.helpOption('-h, --help', '-h prints a short help, and --help prints this one');
+  if (isHelpShort && command.parent !== null)
+    command.outputHelp = () => print(shortHelp(command, process.stdout.columns));
   command.exitOverride();
   command.showHelpAfterError(false);
   command.configureOutput({ outputError: () => undefined });
-  for (const child of command.commands) prepare(child);
+  for (const child of command.commands) prepare(child, isHelpShort);
 };
 
 /** Returns the exit code. */
 export const runProgram = async (program: Command, argv: readonly string[]): Promise<number> => {
-  prepare(program);
+  const own = argv.includes('--') ? argv.slice(0, argv.indexOf('--')) : argv;
+  prepare(program, own.includes('-h') && !own.includes('--help'));
   try {
     refuseHostOption(commandMeant(program, argv), argv);
     await program.parseAsync(argv);

@@ -9,6 +9,7 @@ import { InvalidOperation } from '../base/console/cli-error.js';
 import { withoutPassword } from '../base/console/without-password.js';
 import { found } from '../base/text/found.js';
 import { shellCommand } from '../base/text/shell.js';
+import type { Threads } from '../cluster/common/threads/threads.js';
 import { LOCAL_CONFIG } from '../cluster/library/cluster-options.js';
 import { withRealTimes } from '../cluster/node-worker/driver-settings.js';
 import { namesIn } from '../flags/arguments.js';
@@ -47,7 +48,9 @@ export interface TestFlags extends TargetFlags, FaultFlags {
   readonly faultsEvery: number;
   readonly history?: string;
   readonly report?: string;
+  readonly threads?: Threads;
   readonly force?: true;
+  readonly details?: true;
   readonly json?: true;
 }
 
@@ -118,3 +121,7 @@ export const timingText = ({
   electionTimeoutMaxMs,
 }: ClusterConfig): string =>
   `heartbeat ${heartbeatMs} ms, election timeout ${electionTimeoutMinMs} to ${electionTimeoutMaxMs} ms`;
+
+/** Whether a person reads the result. Programs get the tables, whose lines they may parse. */
+export const wantsScreen = ({ details, json }: TestFlags): boolean =>
+  process.stdout.isTTY === true && details !== true && json !== true;

@@ -90,7 +90,7 @@ export const openTarget = async (flags: TargetFlags, load: GuardOptions): Promis
   return attach(addressesOf(status), await controlPortsOf(status, access), access);
 };
 
-type StartOptions = Pick<ClusterOptions, 'seed' | 'signal' | 'traceFile' | 'dataDirectory'>;
+type StartOptions = Pick<ClusterOptions, 'seed' | 'signal' | 'traceFile' | 'dataDirectory' | 'threads'>;
 
 export interface OwnTarget extends OpenTarget {
   readonly cluster: CellCluster;

@@ -12,7 +12,7 @@ import { ConfigError } from '../base/config/config-error.js';
 import { loadConfig } from '../base/config/load-config.js';
 import { print, printError } from '../base/console/terminal.js';
 import { isFile } from '../base/system/search-path.js';
-import type { TestFlags } from './test-flags.js';
+import { type TestFlags, wantsScreen } from './test-flags.js';
 import { namesTarget } from './test-target.js';
 
 const CONFIG = 'config.txt';
@@ -42,13 +42,10 @@ async function listeningPort(): Promise<number | null> {
   }
 }
 
-async function configNotes(isUsed: boolean, isSeries: boolean): Promise<readonly string[]> {
-  if (!isFile(CONFIG)) return [];
-  const unused = `This test does not use ${CONFIG}. For a new cluster with its settings, pass --cluster-config ${CONFIG}`;
-  // A series always starts its own clusters.
-  const port = isSeries ? null : await listeningPort();
+async function runningNotes(): Promise<readonly string[]> {
+  const port = isFile(CONFIG) ? await listeningPort() : null;
   const running = `The cluster of ${CONFIG} seems to run on port ${port}, but this test starts its own. To test the running one, pass --config ${CONFIG}`;
-  return [...(isUsed ? [] : [unused]), ...(port === null ? [] : [running])];
+  return port === null ? [] : [running];
 }
 
 /** @param varied the names of the parameters of a series; null for a single test */
@@ -62,15 +59,20 @@ export async function unusedFileNotes(
     const note = `This test does not load the file ${MATRIX}: the running cluster keeps its own. To replace it, run: raftkv chaos ${CONFIG} upload ${MATRIX}`;
     return isMatrixUnused && isOwnCluster ? [note] : [];
   }
-  const ofConfig = await configNotes(
-    flags.clusterConfig !== undefined || varied?.includes('config') === true,
-    varied !== null,
-  );
+  const isConfigUnused =
+    isFile(CONFIG) && flags.clusterConfig === undefined && varied?.includes('config') !== true;
+  // A series always starts its own clusters.
+  const running = varied === null ? await runningNotes() : [];
+  if (isConfigUnused && isMatrixUnused && varied === null && wantsScreen(flags))
+    return [`${CONFIG} and ${MATRIX} are not used; see --cluster-config and --matrix`, ...running];
+  const ofConfig = `This test does not use ${CONFIG}. For a new cluster with its settings, pass --cluster-config ${CONFIG}`;
   const ofMatrix = `This test does not use the file ${MATRIX}. For its loss rates, pass --matrix ${MATRIX}`;
-  return isMatrixUnused ? [...ofConfig, ofMatrix] : ofConfig;
+  return [...(isConfigUnused ? [ofConfig] : []), ...running, ...(isMatrixUnused ? [ofMatrix] : [])];
 }
 
-/** With `--json`, standard output carries only the JSON. */
-export function printNotes(notes: readonly string[], { json }: TestFlags): void {
-  for (const note of notes) (json ? printError : print)(`Note: ${note}`);
+/** Returns the rows of the terminal that the notes take. With `--json`, standard output carries only the JSON. */
+export function printNotes(notes: readonly string[], { json }: TestFlags): number {
+  const lines = notes.map(note => `Note: ${note}`);
+  for (const line of lines) (json ? printError : print)(line);
+  return lines.reduce((rows, line) => rows + Math.ceil(line.length / (process.stdout.columns || 80)), 0);
 }

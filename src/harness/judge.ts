@@ -92,13 +92,15 @@ export class Judge {
   }
 }
 
+export const needsWorkload = (workload: string): string => `needs --workload ${workload}`;
+
 function whyUntested(guarantee: GuaranteeName, notes: ProbeCalls): string {
   const { workload, evidence } = GUARANTEES[guarantee];
   const skipped = notes.sent('skipped').map(({ value }) => listOf(value));
   const [, reason] = skipped.find(([name]) => name === workload || name === guarantee) ?? [];
   if (reason !== undefined) return reason;
   const hasRun = notes.sent('workloads').some(({ value }) => listOf(value).includes(workload ?? ''));
-  if (workload !== undefined && !hasRun) return `needs --workload ${workload}`;
+  if (workload !== undefined && !hasRun) return needsWorkload(workload);
   if (guarantee === 'expiry' && notes.sent('clocks').length > 0) return 'the clocks of the nodes were set';
   return `no ${evidence}`;
 }

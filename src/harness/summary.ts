@@ -87,7 +87,7 @@ export function readCounts(check: CheckResult, { readsByKey }: Measurements): Re
   return counts;
 }
 
-const ms = (value: number): string => (value < 10 ? value.toFixed(2) : value.toFixed(0));
+export const millisecondsText = (value: number): string => (value < 10 ? value.toFixed(2) : value.toFixed(0));
 
 export function tableText({ title, columns, rows }: ExperimentTable): string {
   const cells = [columns, ...rows.map(row => row.map(String))];
@@ -132,13 +132,13 @@ function faultLines({
 }
 
 /** Returns the number of terms that began during the test. Null if the store does not report its leader. */
-const electionsOf = ({ timeline }: TestResult): number | null =>
+export const electionsOf = ({ timeline }: TestResult): number | null =>
   timeline?.firstTerm === undefined ? null : timeline.term - timeline.firstTerm;
 
-function unsentLines({ measurements, backlogs = [] }: TestResult): readonly string[] {
+export function unsentText({ measurements, backlogs = [] }: TestResult): string | null {
   const unsent = unsentCalls(backlogs);
-  if (!isBehind(measurements.operations, unsent)) return [];
-  return [`Not sent        about ${plainCount(unsent, 'call')}: the clients did not keep up with --rate`];
+  if (!isBehind(measurements.operations, unsent)) return null;
+  return `about ${plainCount(unsent, 'call')}: the clients did not keep up with --rate`;
 }
 
 /** Returns the commonest error of the calls, and the store's commonest error reply if that is another. A lost race is no error. */
@@ -171,6 +171,13 @@ export const harmTexts = ({ evictedKeys, leftKeys }: TestResult): readonly (read
 export const verdictLine = ({ ok, isUndecided, reasons }: TestResult): string =>
   ok ? 'PASS' : `${isUndecided ? 'UNDECIDED' : 'FAIL'}: ${reasons.join('; ')}`;
 
+export const titleLine = ({
+  title,
+  store,
+  clients,
+}: Pick<TestDescription, 'title' | 'store' | 'clients'>): string =>
+  `${title}: ${store}, ${plainCount(clients, 'client')}`;
+
 export function summaryText(
   description: Omit<TestDescription, 'circumstances' | 'command'>,
   result: TestResult,
@@ -181,6 +188,7 @@ export function summaryText(
   const reads = readCounts(check, measurements);
   const gap = measurements.longestGap;
   const elections = electionsOf(result);
+  const unsent = unsentText(result);
   const counters = tableText({
     title: 'Counters',
     columns: PHASE_COLUMNS,
@@ -200,17 +208,19 @@ export function summaryText(
     rows: measurements.byOperation.map(row => [
       row.op,
       row.timed,
-      ...[row.p50Ms, row.p99Ms, row.maxMs].map(latency => (row.timed === 0 ? '-' : ms(latency))),
+      ...[row.p50Ms, row.p99Ms, row.maxMs].map(latency =>
+        row.timed === 0 ? '-' : millisecondsText(latency),
+      ),
     ]),
   });
   const lines = [
-    `${description.title}: ${description.store}, ${plainCount(description.clients, 'client')}, seed ${description.seed}`,
+    `${titleLine(description)}, seed ${description.seed}`,
     counters,
     latency,
     ...(result.table === null ? [] : [tableText(result.table)]),
     `Operations      ${measurements.operations} in ${seconds.toFixed(1)} s, ${Math.round(measurements.ok / seconds)} acknowledged per second`,
     ...(description.warmUp === undefined ? [] : [`Warm-up         ${description.warmUp}`]),
-    ...unsentLines(result),
+    ...(unsent === null ? [] : [`Not sent        ${unsent}`]),
     ...commonestErrors(measurements).map(text => `Commonest error ${text}`),
     ...harmTexts(result).map(([label, text]) => `${label.padEnd(16)}${text}`),
     ...faultLines(result),
@@ -218,7 +228,7 @@ export function summaryText(
     readsText(reads),
     `Linearizable    ${check.verdict === 'linearizable' ? 'yes' : check.verdict} (${plainCount(check.keys, 'key')}, ${(result.checkMs / 1000).toFixed(2)} s)`,
     `Writes lost     ${result.lost.length}`,
-    `Longest gap     ${ms(lengthOf(gap))} ms without an acknowledged call, ${(gap.fromMs / 1000).toFixed(2)} s into the run`,
+    `Longest gap     ${millisecondsText(lengthOf(gap))} ms without an acknowledged call, ${(gap.fromMs / 1000).toFixed(2)} s into the run`,
     `History         ${description.history}`,
     ...Object.entries(result.skipped).map(([workload, reason]) => `Skipped         ${workload}: ${reason}`),
     guaranteesText(result.guarantees),

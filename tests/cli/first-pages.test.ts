@@ -43,7 +43,10 @@ function stepsOf(page: string): readonly Step[] {
       .slice(1)
       .map(part => {
         const [typed = '', ...shown] = part.split('\n');
-        return { typed: typed.replace(/\s+#.*/, ''), shown: shown.join('\n').trim() };
+        const text = shown.join('\n').trim();
+        // Only a terminal gets the screen with the timeline, which `screens.test.ts` compares. A pipe gets the same verdict.
+        const piped = text.includes('calls/s │') ? text.slice(text.lastIndexOf('\n') + 1) : text;
+        return { typed: typed.replace(/\s+#.*/, ''), shown: piped };
       });
   });
 }

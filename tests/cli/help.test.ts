@@ -2,7 +2,7 @@
 import { Command } from 'commander';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { FIRST_HELP, INTRODUCTIONS } from '../../src/cli/help.js';
+import { FIRST_HELP, INTRODUCTIONS, shortHelp } from '../../src/cli/help.js';
 import { loadCommands } from '../../src/cli/registry.js';
 import { raftkv } from '../helpers/serve.js';
 
@@ -30,6 +30,15 @@ test('the help of each command has its examples, then the common options, then a
     assert.ok(example > 0, command.name());
     for (const flag of first) assert.ok(placeOf(flag) > example, `${command.name()} ${flag}`);
     for (const { long } of others) assert.ok(placeOf(long) > lastCommon, `${command.name()} ${long}`);
+  }
+});
+
+test('the short help of each command fits 24 rows of 80 columns with two prompts', async () => {
+  const program = new Command('raftkv');
+  for (const command of await loadCommands(undefined)) {
+    program.addCommand(command);
+    const lines = shortHelp(command, 80).trimEnd().split('\n');
+    assert.ok(lines.length <= 22 && lines.every(line => line.length <= 80), lines.join('\n'));
   }
 });
 

@@ -29,7 +29,7 @@ async function withRedis(options: readonly string[], use: (call: Call) => Promis
   const redis = spawn('redis-server', args, { stdio: 'ignore' });
   const ended = once(redis, 'exit');
   try {
-    const connection = await eventually('redis-server', PATIENCE_MS, () =>
+    const connection = await eventually('redis-server', () =>
       connect({ host: '127.0.0.1', port: PORT, timeoutMs: PATIENCE_MS }).catch(() => undefined),
     );
     await use(async line => plain(await connection.command(line.split(' '))));

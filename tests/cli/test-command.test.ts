@@ -71,6 +71,9 @@ test('what is typed wrong is an invalid operation and starts nothing', async () 
   const lines = [
     ['test', 'nonsense'],
     ['test', 'static', '--ratio', '2'],
+    ['test', 'static', '--force'],
+    ['test', 'static', '--threads', 'one', '--simulated'],
+    ['test', 'static', '--threads', 'one', '--connect', 'localhost:1'],
     ['test', 'static', '--workload', 'none'],
     ['test', 'static', '--connect', 'nowhere'],
     ['test', 'static', '--target', 'http://localhost'],

@@ -15,11 +15,11 @@ import {
   type OwnNodeFlags,
   withOwnNodeOptions,
 } from '../../../tools/challenge/commands/own-node-flags.js';
-import { EXIT_FAILED, OperationFailed, RefusedOption } from '../../base/console/cli-error.js';
+import { OperationFailed, RefusedOption } from '../../base/console/cli-error.js';
 import { progressLine, SILENT } from '../../base/console/progress-line.js';
-import { print, printJson } from '../../base/console/terminal.js';
 import { onInterrupt } from '../../base/system/interrupts.js';
-import { outputFileOf, reportFolder, writeJsonFile, writeOutputFile } from '../../base/text/output-file.js';
+import { outputFileOf, reportFolder, writeOutputFile } from '../../base/text/output-file.js';
+import { THREADS } from '../../cluster/common/threads/threads.js';
 import { BASIC_FAULT_KINDS, FAULT_KINDS } from '../../contract/faults/fault-kinds.js';
 import { wholeNumber } from '../../flags/arguments.js';
 import { faultKindsIn } from '../../flags/fault-list.js';
@@ -31,18 +31,10 @@ import {
   runExperiment,
   VALUE_SIZES,
 } from '../../harness/experiments.js';
-import { namedProofs } from '../../harness/guarantees/verdict-text.js';
 import { runMetadataOf } from '../../harness/report/collect-metadata.js';
 import { grouped } from '../../harness/report/html.js';
-import { reportPage } from '../../harness/report/page.js';
 import { PARAMETER_NAMES } from '../../harness/series/parameters.js';
-import {
-  faultList,
-  summaryJson,
-  summaryText,
-  type TestDescription,
-  verdictLine,
-} from '../../harness/summary.js';
+import { faultList, type TestDescription } from '../../harness/summary.js';
 import {
   CONCURRENT,
   DEFAULT_FAULT_INTERVAL_MS,
@@ -70,9 +62,9 @@ import {
   timingText,
   workloadsIn,
 } from '../test-flags.js';
+import { showResult } from '../test-output.js';
 import { namesTarget, openTarget, startUnderFaults } from '../test-target.js';
 import { printNotes, unusedFileNotes } from '../unused-files.js';
-import { violationText } from './check.js';
 
 type Flags = TestFlags & OwnNodeFlags;
 
@@ -224,6 +216,13 @@ const withOptions = (command: Command, kind: TestKind): Command =>
       'append all events of the nodes to this file, as JSON lines; - is standard output',
       traceFileOf,
     )
+    .addOption(
+      new Option(
+        '--threads <how>',
+        'many (default): one thread per node of the new cluster; one: a single thread',
+      ).choices(THREADS),
+    )
+    .option('--details', 'in a terminal: print all tables instead of one screen, as in a pipe')
     .option('--json', 'print the summary as JSON')
     .action((experiment: Experiment, flags: Flags) => run(experiment, flags, kind));
 
@@ -232,7 +231,7 @@ const isSeries = (experiment: Experiment, { vary, repeat, simulated }: TestFlags
 
 /** @throws RefusedOption if an option for new clusters comes with another target */
 const checkNewClusterFlags = (experiment: Experiment, flags: Flags): void => {
-  const own = (['vary', 'repeat', 'simulated', 'matrix', 'clusterConfig'] as const).find(
+  const own = (['vary', 'repeat', 'simulated', 'matrix', 'clusterConfig', 'threads'] as const).find(
     name => flags[name] !== undefined,
   );
   const other = (['config', 'connect', 'port', 'target', 'node'] as const).find(
@@ -256,6 +255,8 @@ const run = async (experiment: Experiment, flags: Flags, kind: TestKind): Promis
     throw new RefusedOption(
       '--warm-up needs a real series: use it with --vary or --repeat, and without --simulated',
     );
+  if (flags.threads !== undefined && flags.simulated === true)
+    throw new RefusedOption('--threads needs real threads, and cannot be used with --simulated');
   const cancelling = new AbortController();
   const release = onInterrupt(() => cancelling.abort());
   try {
@@ -310,7 +311,7 @@ const testStore = async (
   const startedAt = new Date();
   const own = namesTarget(flags) ? undefined : cellsOfFlags(experiment, flags, kind, [])[0]?.settings;
   const files = filesOf(flags);
-  printNotes(await unusedFileNotes(flags, null), flags);
+  const noteRows = printNotes(await unusedFileNotes(flags, null), flags);
   const load = {
     clients: flags.clients ?? kind.clients,
     valueBytes: experiment === 'value-size' ? Math.max(...VALUE_SIZES) : flags.valueSize,
@@ -349,7 +350,7 @@ const testStore = async (
       ...(startingFaults.length === 0 ? {} : { 'starting faults': faultList(startingFaults) }),
     });
     const described = describe(experiment, flags, kind, target.cluster, seed, files.history);
-    show({ ...described, warmUp, circumstances }, result, flags);
+    showResult({ ...described, warmUp, circumstances }, result, flags, noteRows);
   } finally {
     progress.end();
     await target.close();
@@ -379,8 +380,9 @@ const experimentOf = async (
   }
 };
 
-const startOptionsOf = ({ trace, data }: TestFlags, seed: number) => ({
+const startOptionsOf = ({ trace, data, threads }: TestFlags, seed: number) => ({
   seed,
+  ...(threads === undefined ? {} : { threads }),
   ...(trace === undefined ? {} : { traceFile: trace }),
   ...(data === undefined ? {} : { dataDirectory: data }),
 });
@@ -435,34 +437,6 @@ const settingsOf = (
   keys: flags.keys,
   'size of register values': `${grouped(flags.valueSize)} bytes`,
   'unknown after': `${grouped(flags.timeout ?? DEFAULT_TIMEOUT_MS)} ms`,
+  ...(flags.threads === 'one' ? { threads: 'one for all nodes' } : {}),
   ...(experiment === 'dynamic' ? { 'a fault every': `${grouped(flags.faultsEvery)} ms` } : {}),
 });
-
-const show = (description: TestDescription, result: TestResult, flags: TestFlags): void => {
-  if (flags.report !== undefined) {
-    writeJsonFile(join(flags.report, 'summary.json'), summaryJson(description, result));
-    writeOutputFile(join(flags.report, 'report.html'), reportPage(description, result));
-  }
-  if (flags.json) printJson(summaryJson(description, result));
-  else print(resultText(description, result, flags));
-  if (!result.ok) process.exitCode = EXIT_FAILED;
-};
-
-/** The report and the JSON have more. */
-const MAX_VIOLATIONS = 2;
-const MAX_LOST = 5;
-
-const proofsOf = ({ check, guarantees, lost }: TestResult): readonly string[] => [
-  ...check.violations.slice(0, MAX_VIOLATIONS).map(violation => `${violationText(violation)}\n`),
-  ...namedProofs(guarantees).map(({ explanation }) => `${explanation}\n`),
-  ...lost.slice(0, MAX_LOST).map(({ text }) => `lost: ${text}`),
-];
-
-/** The proofs come first, so that the verdict stays on the screen. */
-const resultText = (description: TestDescription, result: TestResult, flags: TestFlags): string => {
-  const parts = [...proofsOf(result), summaryText(description, result)];
-  if (flags.report !== undefined) parts.push(`Report          ${join(flags.report, 'report.html')}`);
-  parts.push(verdictLine(result));
-  if (!result.ok) parts.push(`again with: ${description.command}`);
-  return parts.join('\n');
-};

@@ -8,6 +8,7 @@ import { copyFileSync, mkdtempSync, rmSync } from 'node:fs';
 import { availableParallelism, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { writeOutputFile } from '../../base/text/output-file.js';
+import type { Threads } from '../../cluster/common/threads/threads.js';
 import { ClusterThreads } from '../../cluster/library/cluster-threads.js';
 import { openLoadThreads } from '../../harness/load/load.js';
 import { type RunResult, type RunTask, runCell, type SeriesLoad } from '../../harness/series/cell-run.js';
@@ -54,7 +55,7 @@ export interface RealRunner extends OpenRunner {
 }
 
 /** Runs one cell at a time, because two clusters would take processor time from each other. All runs use the same threads. */
-export function realRunner(load: SeriesLoad, folders: RunnerFolders): RealRunner {
+export function realRunner(load: SeriesLoad, folders: RunnerFolders, how: Threads = 'many'): RealRunner {
   const { data } = folders;
   if (data !== null) makeDirectory(data);
   const nodeThreads = new ClusterThreads();
@@ -64,7 +65,7 @@ export function realRunner(load: SeriesLoad, folders: RunnerFolders): RealRunner
       const dataDirectory = data === null ? null : mkdtempSync(join(data, 'cell-'));
       let target: OwnTarget | undefined;
       try {
-        const options = { seed, signal, ...(dataDirectory === null ? {} : { dataDirectory }) };
+        const options = { seed, signal, threads: how, ...(dataDirectory === null ? {} : { dataDirectory }) };
         target = await startCellCluster(settings, options, nodeThreads);
         return await use(target.cluster);
       } finally {

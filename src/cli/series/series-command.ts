@@ -73,7 +73,7 @@ export async function runSeriesCommand(
   const name = typeof experiment === 'string' ? experiment : basename(experiment.path);
   const runs = plan.cells.length * plan.repeats;
   const folders = { report, data };
-  const real = simulated ? null : realRunner(plan.load, folders);
+  const real = simulated ? null : realRunner(plan.load, folders, flags.threads);
   const runner = real ?? simulatedRunner(plan.load, folders, runs);
   const warmUp = real === null ? {} : await warmUpOf(real, plan, flags, signal);
   const description: SeriesDescription = {
@@ -196,6 +196,7 @@ function sharedSettings(
   if (flags.clusterConfig !== undefined) settings.config = flags.clusterConfig;
   if (flags.matrix !== undefined) settings.matrix = flags.matrix;
   if (flags.simulated !== true) settings.data = flags.data === undefined ? 'not synced to a disk' : 'on disk';
+  if (flags.threads === 'one') settings.threads = 'one for all nodes';
   if (etcdVersion !== null) settings.etcd = `${etcdVersion}, behind the gateway and the proxy of raftkv`;
   addIfShared('each run', cell => loadText(plan, cell));
   addIfShared(

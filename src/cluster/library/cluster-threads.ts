@@ -16,7 +16,7 @@ export class ClusterThreads {
    * Works like `startCluster`, but the seed chooses the first leader. The previous cluster must have stopped.
    * @throws what `startCluster` throws
    */
-  readonly startCluster = async (options: Omit<ClusterOptions, 'threads' | 'host'>): Promise<Cluster> => {
+  readonly startCluster = async (options: Omit<ClusterOptions, 'host'>): Promise<Cluster> => {
     try {
       return await startClusterIn(this.#runtime.start, { ...options, campaignsAtStart: true });
     } catch (error) {

@@ -40,11 +40,11 @@ export function guaranteesText(verdicts: readonly GuaranteeVerdict[]): string {
 export const brokenIn = (verdicts: readonly GuaranteeVerdict[]): readonly string[] =>
   verdicts.filter(({ status }) => status === 'broken').map(({ guarantee }) => guarantee);
 
-/** Returns the first proof against each guarantee, under the guarantee's name. The checker's own result has those against linearizability. */
-export const namedProofs = (verdicts: readonly GuaranteeVerdict[]): readonly Violation[] =>
+/** Returns the first proofs against each guarantee, under the guarantee's name. The checker's own result has those against linearizability. */
+export const namedProofs = (verdicts: readonly GuaranteeVerdict[], each = 1): readonly Violation[] =>
   verdicts.flatMap(verdict => {
     if (verdict.status !== 'broken' || verdict.guarantee === 'linearizability') return [];
     return verdict.proofs
-      .slice(0, 1)
+      .slice(0, each)
       .map(proof => ({ ...proof, explanation: `${verdict.guarantee}, ${proof.explanation}` }));
   });

@@ -18,11 +18,14 @@ interface Latency {
   readonly maxMs: number;
 }
 
-export interface OperationCounts extends Latency {
-  readonly op: string;
+export interface Speed extends Latency {
   readonly ok: number;
   readonly failed: number;
   readonly unknown: number;
+}
+
+export interface OperationCounts extends Speed {
+  readonly op: string;
 }
 
 interface Window {
@@ -63,6 +66,8 @@ export interface Measurements {
   readonly toMs: number;
   /** Latency of all operations together. */
   readonly latency: Latency;
+  readonly reads?: Speed;
+  readonly writes?: Speed;
   readonly byOperation: readonly OperationCounts[];
   readonly byPhase: readonly PhaseCounts[];
   /** Number of failed and unknown calls, by error word. */
@@ -119,7 +124,7 @@ class Tally {
     if (latencyMs !== null) this.latenciesMs.push(latencyMs);
   }
 
-  summary(): Omit<OperationCounts, 'op'> {
+  summary(): Speed {
     const sorted = this.latenciesMs.sort((a, b) => a - b);
     const { ok, failed, unknown } = this;
     return {
@@ -219,6 +224,8 @@ class Collector {
   readonly #idle: readonly Gap[];
   readonly #windowMs: number;
   readonly #total = new Tally();
+  readonly #reads = new Tally();
+  readonly #writes = new Tally();
   readonly #byPhase = new Map<string, PhaseTally>();
   readonly #byOperation = new Map<string, Tally>();
   readonly #windows: Tally[] = [];
@@ -244,6 +251,7 @@ class Collector {
     this.#fromMs = Math.min(this.#fromMs, callMs);
     const countedMs = countsForLatency(call) ? latencyMs : null;
     this.#total.add(outcome, countedMs);
+    (READS.has(op) ? this.#reads : this.#writes).add(outcome, countedMs);
     tallyOf(this.#byOperation, op).add(outcome, countedMs);
     const inPhase = this.#byPhase.get(phase) ?? { tallies: new Map(), fromMs: callMs, toMs: returnMs };
     this.#byPhase.set(phase, inPhase);
@@ -276,6 +284,8 @@ class Collector {
       fromMs,
       toMs: this.#untilMs,
       latency,
+      reads: this.#reads.summary(),
+      writes: this.#writes.summary(),
       byOperation: countsOf(this.#byOperation),
       byPhase: [...this.#byPhase].map(([phase, { tallies, fromMs, toMs }]) => ({
         phase,

@@ -113,7 +113,10 @@ export class TargetGuard {
   async #stopBeforeLimit(run: TestRun, ended: AbortSignal): Promise<void> {
     while (this.#protects && !ended.aborted) {
       const memory = await this.#server.memory();
-      const shortage = this.#evictedIn(memory) > 0 ? 'the server began to evict keys' : shortageOf(memory, reserveOf(this.#options));
+      const shortage =
+        this.#evictedIn(memory) > 0
+          ? 'the server began to evict keys'
+          : shortageOf(memory, reserveOf(this.#options));
       if (shortage !== null) {
         run.doubt(`the test stopped early: ${shortage}`);
         run.load.stop();

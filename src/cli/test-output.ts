@@ -1,0 +1,76 @@
+/**
+ * Prints the result of `test` and `concurrent-test`, and writes its report.
+ *
+ * @module
+ */
+import { join } from 'node:path';
+import { EXIT_FAILED } from '../base/console/cli-error.js';
+import { print, printJson } from '../base/console/terminal.js';
+import { writeJsonFile, writeOutputFile } from '../base/text/output-file.js';
+import { namedProofs } from '../harness/guarantees/verdict-text.js';
+import { reportPage } from '../harness/report/page.js';
+import { resultScreen } from '../harness/screen/result-screen.js';
+import { summaryJson, summaryText, type TestDescription, verdictLine } from '../harness/summary.js';
+import type { TestResult } from '../harness/test-run.js';
+import { violationText } from './commands/check.js';
+import { type TestFlags, wantsScreen } from './test-flags.js';
+
+/** The report and the JSON have more. */
+const MAX_VIOLATIONS = 2;
+const MAX_LOST = 5;
+/** The typed command and the next prompt. */
+const SHELL_ROWS = 2;
+
+/** @param noteRows the rows that the test has printed before its load */
+export function showResult(
+  description: TestDescription,
+  result: TestResult,
+  flags: TestFlags,
+  noteRows: number,
+): void {
+  if (flags.report !== undefined) {
+    writeJsonFile(join(flags.report, 'summary.json'), summaryJson(description, result));
+    writeOutputFile(join(flags.report, 'report.html'), reportPage(description, result));
+  }
+  if (flags.json) printJson(summaryJson(description, result));
+  else {
+    const lines = wantsScreen(flags)
+      ? screenOf(description, result, flags, noteRows)
+      : tablesOf(description, result, flags);
+    // All proofs come first, so that the verdict stays on the screen.
+    print([...proofsOf(result), ...lines].join('\n'));
+  }
+  if (!result.ok) process.exitCode = EXIT_FAILED;
+}
+
+const proofsOf = ({ check, guarantees, lost }: TestResult): readonly string[] => [
+  ...check.violations.slice(0, MAX_VIOLATIONS).map(violation => `${violationText(violation)}\n`),
+  ...namedProofs(guarantees).map(({ explanation }) => `${explanation}\n`),
+  ...lost.slice(0, MAX_LOST).map(({ text }) => `lost: ${text}`),
+];
+
+const tablesOf = (
+  description: TestDescription,
+  result: TestResult,
+  { report }: TestFlags,
+): readonly string[] => [
+  summaryText(description, result),
+  ...(report === undefined ? [] : [`Report          ${join(report, 'report.html')}`]),
+  verdictLine(result),
+  ...(result.ok ? [] : [`again with: ${description.command}`]),
+];
+
+function screenOf(
+  description: TestDescription,
+  result: TestResult,
+  { report, history = '' }: TestFlags,
+  noteRows: number,
+): readonly string[] {
+  const files = [
+    ['History', history],
+    ['Report', report === undefined ? '' : join(report, 'report.html')],
+  ] as const;
+  // A terminal without a size reports 0.
+  const [columns, rows] = [process.stdout.columns || 80, process.stdout.rows || 24];
+  return resultScreen(description, result, files, { columns, rows: rows - SHELL_ROWS - noteRows });
+}

@@ -1,0 +1,128 @@
+/** Tests in a real terminal of 80×24 that a result and a short help fit one screen, together with the typed command and the next prompt. */
+import { mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join, resolve } from 'node:path';
+import { suite } from 'uvu';
+import * as assert from 'uvu/assert';
+import { INTRODUCTIONS } from '../../src/cli/help.js';
+import { startCluster } from '../../src/index.js';
+import { openProxy } from '../harness/guarantees/breaking-proxy.js';
+import { freePorts } from '../helpers/free-ports.js';
+import { isLong } from '../helpers/long-form.js';
+import { readProjectText } from '../helpers/project-text.js';
+import { RAFTKV } from '../helpers/serve.js';
+import { skipFile } from '../helpers/skip-file.js';
+import { hasTmux, TmuxTerminal } from '../tui/tmux-terminal.js';
+
+const test = suite('screens of 80×24');
+
+const ROOT = resolve(import.meta.dirname, '../../..');
+const PROMPT = 'prompt>';
+/** A slow machine must not leave the calls without a reply. */
+const PATIENT = '--timeout 20000';
+let folder = '';
+
+/** Like a clone, the folder has a config and a matrix, about which a test prints a note. */
+test.before(async () => {
+  folder = mkdtempSync(join(tmpdir(), 'raftkv-screens-'));
+  const config = readFileSync(join(ROOT, 'config.txt'), 'utf8');
+  writeFileSync(
+    join(folder, 'config.txt'),
+    config.replace(/^port_start: .*/m, `port_start: ${await freePorts(11)}`),
+  );
+  symlinkSync(join(ROOT, 'matrix'), join(folder, 'matrix'));
+  writeFileSync(
+    join(folder, 'raftkv'),
+    `#!/bin/sh\ncd '${folder}'\nexec '${process.execPath}' '${RAFTKV}' "$@"\n`,
+    { mode: 0o755 },
+  );
+});
+test.after(() => rmSync(folder, { recursive: true, force: true }));
+
+/** Returns what the terminal shows when the command has ended. */
+async function screenOf(line: string): Promise<string> {
+  const environment = { PATH: `${folder}:${process.env.PATH}`, PS1: `${PROMPT} `, LC_ALL: 'C.UTF-8' };
+  const terminal = new TmuxTerminal(80, 24, environment, null);
+  try {
+    await terminal.waitFor('the prompt', screen => screen.includes(PROMPT));
+    terminal.run(`raftkv ${line}`);
+    const screen = await terminal.waitFor('the next prompt', shown =>
+      shown.trimEnd().endsWith(`\n${PROMPT}`),
+    );
+    return screen.trimEnd();
+  } finally {
+    terminal.close();
+  }
+}
+
+/** The typed command is still in the first row. */
+async function wholeScreenOf(line: string): Promise<string> {
+  const screen = await screenOf(line);
+  assert.ok(screen.startsWith(`${PROMPT} raftkv ${line.split(' ')[0]}`), screen);
+  return screen;
+}
+
+const assertShows = (screen: string, patterns: readonly RegExp[]): void => {
+  for (const pattern of patterns) assert.match(screen, pattern, `${pattern}\n${screen}`);
+};
+
+const SPEEDS = [/^Reads +[\d,]+\/s +p50 +[\d.]+ ms +p99 +[\d.]+ ms$/m, /^Writes +[\d,]+\/s +p50 /m];
+
+test('test static shows what ran, how fast, and what held', async () => {
+  assertShows(await wholeScreenOf(`test static --seconds 1 --nodes 3 --threads one ${PATIENT}`), [
+    /^Note: config\.txt and matrix are not used/m,
+    /^test static: 3 nodes of its own, in memory, 1 client$/m,
+    /^ +calls\/s │/m,
+    /^Faults +none/m,
+    ...SPEEDS,
+    /^Held +.*durability/m,
+    /^Not tested +.*\d+ guarantees that need --workload all$/m,
+    /^PASS\nprompt>$/m,
+  ]);
+});
+
+test('concurrent-test dynamic marks its faults, and has the lines that the README shows', async () => {
+  const screen = await wholeScreenOf(`concurrent-test dynamic --seconds 3 --nodes 3 ${PATIENT}`);
+  assertShows(screen, [/^ +faults │ *━/m, /^Faults +\d+: [a-z]/m, ...SPEEDS, /^PASS\nprompt>$/m]);
+  const [shown = ''] = /^\$ npx raftkv concurrent-test .*?^```/ms.exec(readProjectText('README.md')) ?? [];
+  assert.not.match(shown, '…');
+  const labelsOf = (text: string) =>
+    text.match(/^(?!Errors|Not tested)[A-Z][a-z ]{10} (?=.)|calls\/s|faults │/gm);
+  assert.equal(labelsOf(shown), labelsOf(screen));
+});
+
+test('--details shows the tables', async () => {
+  const screen = await screenOf(`test static --seconds 1 --nodes 1 --threads one --details ${PATIENT}`);
+  assertShows(screen, [/^ {2}invalidation +not tested +needs --workload client-cache$/m]);
+});
+
+test('a failure ends with what broke, its shortest proof and the command', async () => {
+  const cluster = await startCluster({ nodes: 1, threads: 'one', config: { rpcTimeoutMs: 20_000 } });
+  const { nodes } = await cluster.status();
+  const proxy = await openProxy(nodes[0]?.port ?? 0, ({ toStore }) => ({
+    request: words => toStore(words[0] === 'GET' ? ['GET', 'another key'] : words),
+  }));
+  try {
+    const line = `test static --seconds 1 ${PATIENT} --target redis://127.0.0.1:${proxy.port}`;
+    const screen = await screenOf(line);
+    const [, proof = '', again = ''] =
+      /^FAIL: .*?broken: .*?\n\n(.*?)\n\nagain with: (.*)\nprompt>$/ms.exec(screen) ?? [];
+    assert.equal(proof.match(/(?<=^ {2}client \d+ at node 0 called )\w+/gm), ['put', 'get'], screen);
+    assert.is(again.replace(/\s/g, '').replace(/\d+$/, ''), `raftkv ${line} --seed`.replace(/\s/g, ''));
+  } finally {
+    proxy.close();
+    await cluster.stop();
+  }
+});
+
+test('-h shows the examples and the common options', async () => {
+  for (const name of isLong ? Object.keys(INTRODUCTIONS) : ['chaos', 'concurrent-test', 'try'])
+    assertShows(await wholeScreenOf(`${name} -h`), [
+      /^Examples:$/m,
+      /^Common options:$/m,
+      /--help\nprompt>$/,
+    ]);
+});
+
+if (hasTmux()) test.run();
+else skipFile('screens of 80×24');

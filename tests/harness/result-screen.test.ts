@@ -1,0 +1,88 @@
+/** Tests the screen of a result with more content than a short run has, and the numbers of its timeline. */
+import { test } from 'uvu';
+import * as assert from 'uvu/assert';
+import { FAULT_KINDS } from '../../src/contract/faults/fault-kinds.js';
+import { GUARANTEE_NAMES } from '../../src/harness/guarantees/guarantees.js';
+import { resultScreen } from '../../src/harness/screen/result-screen.js';
+import { throughputChart } from '../../src/harness/screen/throughput-chart.js';
+import type { TestResult } from '../../src/harness/test-run.js';
+import { description, result } from './report/sample-report.js';
+
+/** A terminal of 80×24 also shows the command, a note and the prompt. */
+const SIZE = { columns: 80, rows: 21 };
+const times = <Item>(count: number, make: (at: number) => Item): Item[] =>
+  Array.from({ length: count }, (_, at) => make(at));
+const windowOf = (ok: number) => ({ ok, failed: 0, unknown: 0, p50Ms: 1, p99Ms: 1 });
+
+const passed: TestResult = {
+  ...result,
+  ...{ ok: true, reasons: [], lost: [], skipped: {}, table: null },
+  check: { ...result.check, verdict: 'linearizable', violations: [] },
+  guarantees: GUARANTEE_NAMES.map((guarantee, at) =>
+    at < 17
+      ? { guarantee, status: 'held', evidence: 1 }
+      : { guarantee, status: 'not-tested', reason: 'no case' },
+  ),
+  measurements: {
+    ...result.measurements,
+    ...{ ok: 1_234_567, failed: 12_345, unknown: 1_234, toMs: 60_000, windows: times(60, windowOf) },
+    errors: { timeout: 1_234, CLUSTERDOWN: 1_000 },
+    errorTexts: { CLUSTERDOWN: `CLUSTERDOWN \x1b[2J${'no leader '.repeat(15)}` },
+  },
+  faults: times(90, at => ({
+    kind: FAULT_KINDS[at % FAULT_KINDS.length] ?? '',
+    ...{ line: '', fromMs: 660 * at, toMs: 660 * at + 400 },
+  })),
+};
+
+test('a pass fits the screen and names each guarantee, whatever its faults, errors and table', () => {
+  const table = { title: 'Leader killed', columns: ['round', 'gap ms'], rows: times(30, at => [at, 250]) };
+  const ofKills = { ...passed, table, faults: result.faults };
+  const long = { ...description, store: '10 nodes of its own, in memory', clients: 100, seed: 2 ** 32 - 1 };
+  for (const each of [passed, ofKills]) {
+    const lines = resultScreen(long, each, [['Report', 'report/report.html']], SIZE);
+    const text = lines.join('\n');
+    assert.ok(lines.length <= SIZE.rows && lines.every(line => line.length <= SIZE.columns), text);
+    for (const name of GUARANTEE_NAMES) assert.match(text, name);
+    assert.not.match(text, '\x1b');
+  }
+});
+
+test('a failure ends with its shortest proof, and a long proof keeps its rule and its last call', () => {
+  const proofOf = (calls: number) => ({
+    key: 'k',
+    operations: times(calls, () => result.check.violations[0]?.operations ?? []).flat(),
+    explanation: [`rule of ${calls}`, ...times(calls, at => `  call ${at + 1}`)].join('\n'),
+  });
+  const endOf = (...calls: readonly number[]): string =>
+    resultScreen(
+      description,
+      { ...result, check: { ...result.check, violations: calls.map(proofOf) } },
+      [],
+      SIZE,
+    )
+      .slice(-SIZE.rows)
+      .join('\n');
+  assert.match(
+    endOf(9, 2, 5),
+    /\nFAIL: .*\n\nrule of 2\n {2}call 1\n {2}call 2\n\nagain with: raftkv .* --seed 7$/,
+  );
+  assert.match(
+    endOf(50),
+    /^FAIL: .*\n\nrule of 50\n {2}\(35 earlier lines left out\)\n.*call 50\n\nagain with/s,
+  );
+});
+
+test('the timeline shows an outage above the fault that caused it', () => {
+  const load = { fromMs: 0, toMs: 4_000, windowMs: 1_000, windows: [200, 0, 50, 100].map(windowOf) };
+  const faults = [{ kind: 'kill', line: 'kill leader', fromMs: 1_000, toMs: 2_000 }];
+  assert.equal(throughputChart(load, faults, { margin: 9, columns: 20, barRows: 2 }), [
+    '    200 │█████',
+    'calls/s │█████     ▄▄▄▄▄█████',
+    ' faults │     ━━━━━',
+    '        │     kill',
+    '        └ 0.0 s ─────── 4.0 s',
+  ]);
+});
+
+test.run();
