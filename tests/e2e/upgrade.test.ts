@@ -19,6 +19,7 @@ import { HANG_MS } from '../helpers/hang-limit.js';
 import { releasedBuild } from '../helpers/released-build.js';
 import { releasesToTry } from '../helpers/releases.js';
 import { eventually, PATIENT_REQUESTS, type Server, startServer, workspace } from '../helpers/serve.js';
+import { WatchingWorkers, watchMissingKeys } from './watching-workers.js';
 
 /** A command of the next format level, by the level of a release. The other levels have added no command. */
 const LATER_COMMANDS: Readonly<Record<number, readonly string[]>> = {
@@ -168,14 +169,25 @@ for (const { commit, level: before } of releasesToTry(1)) {
     const opened: Redis[] = [];
     let publishAfterRise = async (): Promise<void> => {};
     let serveClients = async (): Promise<void> => {};
+    let execAfterRise = async (): Promise<void> => {};
+    const [first, , last] = endpoints;
+    assert.ok(first !== undefined && last !== undefined);
+    const workers = new WatchingWorkers(endpoints);
     try {
       assert.is(await ask('INCR', 'n'), 1);
+      await workers.commitAtEachNode();
       for (const [i, host] of HOSTS.entries()) {
         await servers[i]?.end('SIGTERM');
         servers[i] = await start(host);
         assert.is(await ask('INCR', 'n'), i + 2, `after ${host} was upgraded`);
         if (i === 0) await actOnEachOther(config);
+        await workers.commitAtEachNode();
         if (i === HOSTS.length - 1) break;
+        if (i === 1) {
+          const execAcrossVersions = await watchMissingKeys(first, last, opened);
+          await execAcrossVersions();
+          execAfterRise = await watchMissingKeys(first, last, opened);
+        }
         if (i === 1 && before >= WAITERS_LEVEL) {
           const publishAcrossVersions = await subscribeAt(endpoints, 'mixed', opened);
           await publishAcrossVersions();
@@ -204,6 +216,10 @@ for (const { commit, level: before } of releasesToTry(1)) {
       });
       await serveClients();
       await publishAfterRise();
+      await execAfterRise();
+      await workers.commitAtEachNode();
+      await workers.stop();
+      workers.assertNoLostUpdate();
       assert.is(await ask('SWAPDB', '0', '1'), 'OK');
       assert.is(await ask('GET', 'n'), null);
       await servers[2]?.end('SIGTERM');
@@ -214,6 +230,7 @@ for (const { commit, level: before } of releasesToTry(1)) {
       assert.match(refusal, before === 1 ? /cluster file of format 1\n$/ : /newer version .* run that\n$/);
     } finally {
       client.close();
+      await workers.stop();
       for (const each of opened) each.disconnect();
       await Promise.all(servers.map(server => server.end('SIGTERM')));
       space.remove();

@@ -5,10 +5,10 @@
  */
 import type { Outcome } from '../../store/engine/engine.js';
 import type { Place } from '../../store/engine/waiting/blocked-request.js';
-import type { WatchedKey } from '../../store/kv/batch/batch-builder.js';
 import type { UserAccount } from './config/users.js';
 import type { TrackedClient } from './tracking/tracked-client.js';
 import type { Transaction } from './transaction.js';
+import type { WatchedKeys } from './watched-keys.js';
 
 /** `off`: the client receives no replies until `on`. `skip`: the client receives no reply to the next command. */
 export type ReplyMode = 'on' | 'off' | 'skip';
@@ -44,7 +44,7 @@ export class ClientState {
   transaction: Transaction | null = null;
   /** The client's place in the queue of a blocking command such as BLPOP; null if the client is not blocked. */
   place: Place | null = null;
-  watched: WatchedKey[] = [];
+  watched: WatchedKeys | null = null;
   /** Null if client-side caching is off for this client. */
   tracking: TrackedClient | null = null;
   /** Only a client in the thread of its gateway has one. */
@@ -62,6 +62,11 @@ export class ClientState {
     this.user = user;
     this.connectedAtMs = nowMs;
     this.lastCommandAtMs = nowMs;
+  }
+
+  unwatch(): void {
+    this.watched?.release();
+    this.watched = null;
   }
 
   /** Number of channels and patterns. Shard channels are counted separately, as in Redis. */

@@ -29,6 +29,7 @@ import type { Tap, TapWatcher } from './tap.js';
 import type { CachingClient } from './tracking/tracked-client.js';
 import type { Tracking } from './tracking/tracking.js';
 import type { WaitingClients } from './waiting-clients.js';
+import type { MissingKeyObserver } from './watched-keys.js';
 
 /** Control of the running cluster, if this gateway belongs to one. */
 export type GatewayAdmin = Pick<ClusterHandle, 'execute' | 'status'>;
@@ -77,6 +78,8 @@ export interface GatewayServices {
   readonly pubsub: PubSub;
   readonly waiting: WaitingClients;
   readonly tracking: Tracking;
+  /** Null if the engine reports no key changes. */
+  readonly missingKeys: MissingKeyObserver | null;
   readonly clients: ReadonlyMap<number, Client>;
   readonly startedAtMs: number;
   readonly table: CommandTable;

@@ -39,6 +39,7 @@ import { SlowLog } from './slow-log.js';
 import { Tap } from './tap.js';
 import { Tracking } from './tracking/tracking.js';
 import { WaitingClients } from './waiting-clients.js';
+import { MissingKeyObserver } from './watched-keys.js';
 
 const TOO_MANY_CLIENTS = '-ERR max number of clients reached\r\n';
 const DRAIN_POLL_MS = 5;
@@ -120,6 +121,7 @@ export class Gateway {
         clients: this.#connections,
         place: () => engine.place?.() ?? null,
       }),
+      missingKeys: this.#watch.isOffered ? new MissingKeyObserver(this.#watch) : null,
       clients: this.#connections,
       startedAtMs: Date.now(),
       table: COMMAND_TABLE,

@@ -15,9 +15,6 @@ import type { Reply } from '../../store/kv/replies/reply.js';
 import { encodeCommand, type StoreCommand } from './batching/segment.js';
 import { loggedWords, type Message, messageOf } from './message.js';
 
-/** Stands among the watched keys for those of a refused WATCH. Nobody knows whether they have changed, so EXEC must abort. */
-export const REFUSED_WATCH: WatchedKey = { key: '', version: -1, database: 0 };
-
 interface OtherCommand {
   readonly args: CommandArguments;
   readonly run: () => Promise<Reply>;

@@ -23,6 +23,7 @@ interface EngineParts {
   /** The node updates this list in place. */
   readonly addresses: readonly NodeAddress[];
   readonly requests: ClientRequests;
+  readonly isOnDisk: boolean;
   /** Milliseconds of a clock that never goes back. */
   readonly now: () => number;
 }
@@ -44,6 +45,7 @@ export function nodeEngines(parts: EngineParts): EmbeddedEngines {
       listenToWaits: listener => driver.listenToWaits(listener),
       listenToChannels: listener => driver.listenToChannels(listener),
       progress: () => machine,
+      copies: () => ({ others: othersOfMajority(driver), isOnDisk: parts.isOnDisk }),
       scriptText: name => machine.scriptText(name),
       keyspace: () => machine.keyspace,
       tally: () => machine.tally,
@@ -59,6 +61,11 @@ export function nodeEngines(parts: EngineParts): EmbeddedEngines {
     },
     now,
   );
+}
+
+/** Learners belong to no majority. During a change of the members, the smaller group of voters counts. */
+function othersOfMajority({ configuration: { voters, outgoing } }: NodeDriver): number {
+  return Math.floor(Math.min(voters.length, outgoing.length || voters.length) / 2);
 }
 
 function leaderHint({ driver, addresses }: EngineParts): LeaderHint | null {

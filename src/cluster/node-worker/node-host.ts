@@ -187,6 +187,7 @@ export class NodeHost {
       ...parts,
       addresses: this.#addresses,
       requests: this.#requests(),
+      isOnDisk: spec.disk.kind === 'real',
     });
     this.#forwarded = new ForwardedReads({
       node: spec.node,

@@ -23,6 +23,7 @@ import type {
   LogProgress,
   Outcome,
   ReadConsistency,
+  WriteCopies,
 } from './engine.js';
 
 import { LatencyHistogram } from './latency-histogram.js';
@@ -45,6 +46,7 @@ export interface EmbeddedNode {
   listenToWaits(listener: WaitListener): void;
   listenToChannels(listener: ChannelListener): void;
   progress(): LogProgress;
+  copies(): WriteCopies;
   unixMs(): number;
   supply(key: string, database: number): Supply | null;
   look(words: CommandArguments, database: number): Reply;
@@ -106,6 +108,7 @@ export class EmbeddedEngines {
       listenToWaits: listener => this.#node.listenToWaits(listener),
       listenToChannels: listener => this.#node.listenToChannels(listener),
       progress: () => this.#node.progress(),
+      copies: () => this.#node.copies(),
       unixMs: () => this.#node.unixMs(),
       supply: (key, database) => this.#node.supply(key, database),
       look: (words, database) => this.#node.look(words, database),

@@ -38,6 +38,13 @@ export interface LogProgress {
   readonly lastApplied: number;
 }
 
+export interface WriteCopies {
+  /** Number of other nodes that have certainly stored the write. */
+  readonly others: number;
+  /** False if the nodes keep their logs in memory. */
+  readonly isOnDisk: boolean;
+}
+
 export interface Engine {
   /**
    * Executes the records in order, each of them completely or not at all. They become one log entry, or several transactions one after the
@@ -66,6 +73,13 @@ export interface Engine {
    * Stale reads have no order.
    */
   readonly lastSequence?: () => number | null;
+  /** Returns the versions of keys for WATCH, or an error. Absent if the commands of the store give these versions. */
+  readonly watchVersions?: ((keys: readonly string[]) => Promise<Reply>) | undefined;
+  /**
+   * Returns how many copies each acknowledged write has. Absent if a majority of the configured nodes has it, and the engine knows no more.
+   * A node applies an entry only after it has stored it, so its own copy is always among them.
+   */
+  readonly copies?: () => WriteCopies;
   /** Number of databases. */
   readonly databases: number;
   /** Called once per batch, never from within `submit` or `read`. */

@@ -51,7 +51,8 @@ export class AppliedState {
     // Without scripts, the hash must equal the hash of versions that did not support scripts.
     const { scripts } = this.context;
     const withScripts = scripts.isEmpty ? times : mix(times, scripts.hash());
-    const all = this.waiters.isUnused ? withScripts : mix(withScripts, this.waiters.hash());
+    const withWaiters = this.waiters.isUnused ? withScripts : mix(withScripts, this.waiters.hash());
+    const all = shared.watchVersions.isUnused ? withWaiters : mix(withWaiters, shared.watchVersions.hash());
     return formatHash(high ^ all, low ^ mix(all, firstSize));
   }
 }

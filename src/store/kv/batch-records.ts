@@ -33,6 +33,7 @@ export interface BatchRecord {
   readonly isTransaction: boolean;
   /** Whether the record belongs to a session, which executes it at most once. */
   readonly isOnce: boolean;
+  readonly watched: readonly { readonly key: string; readonly version: number }[];
   /** Keys of WATCH and of the commands, without duplicates. */
   readonly keys: readonly string[];
 }
@@ -66,26 +67,21 @@ function nextRecord(reader: ByteReader): BatchRecord {
     opcode = reader.u16();
   }
   const isTransaction = isGroup(opcode);
-  const keys = new Set<string>();
+  const watched = isTransaction ? readWatched(reader, opcode === OPCODE_GROUP_ACROSS) : [];
+  const keys = new Set(watched.map(({ key }) => key));
   const commands: RecordedCommand[] = [];
-  let left = 1;
-  if (isTransaction) {
-    readWatched(reader, opcode === OPCODE_GROUP_ACROSS, keys);
-    left = reader.u32();
-  }
-  for (; left > 0; left--) {
+  for (let left = isTransaction ? reader.u32() : 1; left > 0; left--) {
     const command = commandOfOpcode(isTransaction ? reader.u16() : opcode);
     const args = reader.texts();
     commands.push({ command, args });
     if (command !== undefined) for (const key of keysOf(command, args)) keys.add(key);
   }
-  return { start, end: reader.position, commands, isTransaction, isOnce, keys: [...keys] };
+  return { start, end: reader.position, commands, isTransaction, isOnce, watched, keys: [...keys] };
 }
 
-function readWatched(reader: ByteReader, isAcross: boolean, keys: Set<string>): void {
-  for (let left = reader.u32(); left > 0; left--) {
+function readWatched(reader: ByteReader, isAcross: boolean): BatchRecord['watched'] {
+  return Array.from({ length: reader.u32() }, () => {
     if (isAcross) reader.u16();
-    reader.f64();
-    keys.add(reader.text());
-  }
+    return { version: reader.f64(), key: reader.text() };
+  });
 }

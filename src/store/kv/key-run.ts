@@ -33,6 +33,8 @@ export interface KeyRunResult {
   /** One reply for each record of the batch. */
   readonly replies: readonly Reply[];
   readonly changes: ReadonlyMap<string, KeyChange>;
+  /** Keys that the run has created, also if it has removed them again. */
+  readonly created: ReadonlySet<string>;
 }
 
 export interface KeyRunOptions {
@@ -40,6 +42,8 @@ export interface KeyRunOptions {
   readonly nowMs: number;
   /** Last version given so far. It must be at least the version of every key. */
   readonly lastVersion: number;
+  /** Watched keys that have been missing since their WATCH, with the negative version that the WATCH got. */
+  readonly marked?: readonly { readonly key: string; readonly version: number }[];
   /** Seed for commands that choose at random. */
   readonly seed: number;
   /** Cache that keeps compiled scripts from run to run. */
@@ -59,6 +63,8 @@ export class KeyRun {
     const store = databases.at(0);
     beginLoad(store, keys.length);
     for (const [slot, key] of keys.entries()) loadEntry(store, { ...key, slot });
+    for (const { key, version } of options.marked ?? [])
+      databases.shared.watchVersions.add({ database: 0, key, version, watchNumber: 0 });
     databases.shared.changeCount = options.lastVersion;
     databases.shared.nowMs = options.nowMs;
     this.#state.lastApplied = options.seed;
@@ -76,11 +82,16 @@ export class KeyRun {
    */
   execute(batch: Uint8Array): KeyRunResult {
     const changed = new Set<string>();
-    this.#machine.observe({ keyChanged: key => changed.add(key), allChanged: () => undefined });
+    const created = new Set<string>();
+    this.#machine.observe({
+      keyChanged: key => changed.add(key),
+      keyEvent: (key, event) => event === 'new' && created.add(key),
+      allChanged: () => undefined,
+    });
     const { outcome, replies } = this.#machine.apply(this.#state.lastApplied + 1, 0, batch);
     if (outcome !== 'applied') throw new KvError('batch-format', `the batch was ${outcome}`);
     const changes = new Map([...changed].map(key => [key, changeOf(this.#state.databases.at(0).get(key))]));
-    return { replies, changes };
+    return { replies, changes, created };
   }
 
   /** Executes a read-only command, command name first. A hash whose fields have all expired counts as missing. */

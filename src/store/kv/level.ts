@@ -34,6 +34,8 @@ export const NODE_LIST_LEVEL = 9;
 export const CLUSTER_CHECKSUM_LEVEL = 10;
 /** Level from which PUBLISH is a write like any other, the log carries the numbers of subscribers, and scripts check all arities. */
 export const PUBSUB_LEVEL = 10;
+/** Level from which missing keys and the keys of a swapped database have versions (`store/watch-versions.ts`). */
+export const WATCH_LEVEL = 11;
 
 /** First opcodes of the later levels. Lower opcodes, and the oldest `RAFT.…` commands, belong to the first level. */
 const FIRST_OPCODE_OF_SECOND_LEVEL = 200;

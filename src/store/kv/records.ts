@@ -250,7 +250,7 @@ export class Records {
       const store = databases.at(opcode === OPCODE_GROUP_ACROSS ? reader.u16() : context.database);
       const version = reader.f64();
       const key = reader.text();
-      if ((store.head(key)?.version ?? 0) !== version || store.fields.areDue(key)) isUnchanged = false;
+      if (!store.isUnchanged(key, version)) isUnchanged = false;
     }
     return isUnchanged;
   }

@@ -238,7 +238,7 @@ export class StateMachine {
   /** Version of a key, which WATCH compares: 0 for a missing key. Every change gives the key a version that was never used before. */
   versionOf(key: string, database = 0): number {
     this.#finishHalfDone();
-    return this.#state.databases.at(database).head(key)?.version ?? 0;
+    return this.#state.databases.at(database).versionOf(key);
   }
 
   /** Returns what a blocked client could take from `key`, or null if the key is missing. This is a hint: it may include changes that are undone. */

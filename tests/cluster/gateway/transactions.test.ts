@@ -77,6 +77,15 @@ test('an empty transaction answers an empty array', async () => {
   await client.expect('+OK\r\n*0\r\n');
 });
 
+test('EXEC is aborted when a missing key was created and deleted, also within one pipeline', async () => {
+  client.command('WATCH', 'coupon');
+  await client.expect('+OK\r\n');
+  client.send(
+    encode(['SET', 'coupon', '1']) + encode(['DEL', 'coupon']) + encode(['MULTI']) + encode(['EXEC']),
+  );
+  await client.expect('+OK\r\n:1\r\n+OK\r\n*-1\r\n');
+});
+
 test('EXEC is aborted when a watched key was changed, created or removed, and only then', async () => {
   const other = await RawClient.open(server.port);
   const change = async (...args: string[]) => {

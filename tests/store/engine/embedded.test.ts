@@ -30,6 +30,7 @@ function setUp(): Setup {
     place: () => null,
     allows: () => true,
     listenToWaits: () => undefined,
+    copies: () => ({ others: 0, isOnDisk: false }),
     progress: () => ({ appliedIndex: 0, lastApplied: 0 }),
     listenToChannels: () => {},
     unixMs: () => 0,

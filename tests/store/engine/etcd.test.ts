@@ -137,6 +137,54 @@ withEtcd('a transaction is aborted when another gateway changed what was watched
   assert.equal(repliesOf(await one.read(['GET k'])), ['2']);
 });
 
+/** Watches `k` at a new gateway. Returns a function that tells whether a transaction commits. */
+async function watchAt(prefix: string): Promise<() => Promise<boolean>> {
+  const client = open(prefix);
+  const versions = await engines.at(-1)?.watchVersions(['k']);
+  assert.ok(Array.isArray(versions));
+  const watched = [{ key: 'k', version: Number(versions[0]) }];
+  return async () => Array.isArray(repliesOf(await client.transaction(watched, 'INCR paid'))[0]);
+}
+
+withEtcd(
+  'a transaction is aborted when its missing key was created and deleted, whoever did that',
+  async () => {
+    const other = open('gone/');
+    const changes = [
+      () => other.write('RPUSH k a').then(() => other.write('LPOP k')),
+      () => other.write('SET k 1', 'DEL k'),
+      () => other.transaction([], 'SET k 1', 'RENAME k j', 'DEL j'),
+      () => other.write('SET k 1').then(() => other.write('FLUSHALL')),
+      () => other.write('SET k 1 PX 1'),
+      // The expired key is still in etcd.
+      () => other.write('SET k 1', 'DEL k'),
+      () =>
+        etcd
+          .put('gone/k')
+          .value('1')
+          .then(() => etcd.delete().key('gone/k').exec()),
+    ];
+    for (const [at, change] of changes.entries()) {
+      const commits = await watchAt('gone/');
+      await change();
+      assert.is(await commits(), false, `change ${at}`);
+      if (at !== 4) assert.equal(await etcd.getAll().prefix('gone/').keys(), []);
+    }
+  },
+);
+
+withEtcd('a watch of a missing key outlasts changes of other keys, but no compaction', async () => {
+  const other = open('kept/');
+  repliesOf(await other.write('SET k 1 PX 1'));
+  const [first, second] = [await watchAt('kept/'), await watchAt('kept/')];
+  await Promise.all(Array.from({ length: 1200 }, (_, at) => etcd.put(`kept/${at}`).value('1').exec()));
+  repliesOf(await other.write('FLUSHALL'));
+  assert.is(await first(), true);
+  const { header } = await etcd.put('kept/a').value('1').exec();
+  await etcd.kv.compact({ revision: header.revision, physical: true });
+  assert.is(await second(), false);
+});
+
 withEtcd('what is too large is refused by itself, and its neighbours are executed', async () => {
   const store = open('large/');
   const many = Array.from({ length: 200 }, (_, at) => `k${at} v`).join(' ');

@@ -42,7 +42,6 @@ export class ConnectionState {
   protocol: Protocol = 2;
   replyMode: ReplyMode = 'on';
   transaction: OpenTransaction | null = null;
-  watched: readonly unknown[] = [];
   /** Whether the client waits in a blocking command. */
   isWaiting = false;
   /** Whether the client receives a line for each command that the server executes. */

@@ -20,8 +20,10 @@ export class CountingEngine implements Engine {
   reads = 0;
   /** Time from submission to outcome, recorded once per command. */
   readonly writeLatency = new LatencyHistogram();
+  readonly watchVersions: Engine['watchVersions'];
 
   constructor(engine: Engine) {
+    this.watchVersions = engine.watchVersions;
     this.#engine = engine;
     engine.onOutcome(outcome => this.#settle(outcome));
   }

@@ -13,13 +13,14 @@ import { memoryLimitOf, type Settings } from '../config/settings.js';
 import type { Client, GatewayCommand, GatewayServices } from '../gateway-command.js';
 import { permissionRefusal } from '../permission.js';
 import { fromWire, toWire } from '../wire-text.js';
+import { writeCopies } from '../write-copies.js';
 import { KEPT_PARAMETERS, type KeptParameter, OTHER_NAMES, parseSize } from './config-kept.js';
 import { dispatch } from './subcommands.js';
 
 interface Parameter {
   readonly get: (settings: Settings, engine: Engine) => string;
   /** Changes the setting. Returns an error text if the value is invalid. Undefined if the setting cannot be changed. */
-  readonly set?: (settings: Settings, value: string) => string | null;
+  readonly set?: (settings: Settings, value: string, engine: Engine) => string | null;
 }
 
 const limit = (
@@ -88,10 +89,10 @@ const REAL: readonly (readonly [string, Parameter])[] = [
     'min-replicas-to-write',
     {
       get: ({ minReplicas }) => String(minReplicas),
-      set: (settings, value) => {
+      set: (settings, value, engine) => {
         // Every write waits for a majority, whatever the setting. A lower number is stored without effect. A higher number is refused,
         // because the node could not keep that promise.
-        const max = Math.floor(settings.nodes.length / 2);
+        const max = writeCopies(engine, settings).others;
         if (!/^\d{1,5}$/.test(value) || Number(value) > max) {
           return `argument must be between 0 and ${max}, the replicas that have every write before it is acknowledged`;
         }
@@ -177,7 +178,11 @@ function get(_client: Client, args: readonly string[], { settings, engine }: Gat
 }
 
 /** Sets all parameters, or none if one of them is invalid. */
-function set(client: Client, args: readonly string[], { settings, idle, tracking }: GatewayServices): Reply {
+function set(
+  client: Client,
+  args: readonly string[],
+  { settings, engine, idle, tracking }: GatewayServices,
+): Reply {
   if (args.length % 2 === 1) return error("ERR wrong number of arguments for 'config|set' command");
   // Spring Session and other libraries turn on the events that they need when they start.
   const setsOnlyEvents = args.length === 2 && args[0]?.toLowerCase() === 'notify-keyspace-events';
@@ -195,7 +200,7 @@ function set(client: Client, args: readonly string[], { settings, idle, tracking
       ? 'duplicate parameter'
       : parameter.set === undefined
         ? "can't set immutable config"
-        : parameter.set(trial, args[at + 1] ?? '');
+        : parameter.set(trial, args[at + 1] ?? '', engine);
     seen.add(parameter);
     if (why !== null) {
       return error(`ERR CONFIG SET failed (possibly related to argument '${name}') - ${why}`);

@@ -164,7 +164,7 @@ function quit(client: Client): Reply {
 function reset(client: Client, gateway: GatewayServices): Reply {
   const { state } = client;
   state.transaction = null;
-  state.watched = [];
+  state.unwatch();
   state.database = gateway.settings.firstDatabase;
   state.readOnly = false;
   state.replyMode = 'on';

@@ -9,6 +9,7 @@ import { SYNTAX_ERROR } from '../../../store/kv/replies/error-replies.js';
 import { error, OK, type Reply, simple } from '../../../store/kv/replies/reply.js';
 import type { Client, GatewayCommand, GatewayServices } from '../gateway-command.js';
 import { toWire } from '../wire-text.js';
+import { writeCopies } from '../write-copies.js';
 
 const NOT_AN_INTEGER = error('ERR value is not an integer or out of range');
 const NOT_A_TIMEOUT = error('ERR timeout is not an integer or out of range');
@@ -21,25 +22,21 @@ function wrongNumbers(counts: readonly string[], timeout: string): Reply | undef
   return timeout.startsWith('-') ? TIMEOUT_NEGATIVE : undefined;
 }
 
-/**
- * Number of other nodes that have certainly stored every acknowledged write. Each such write is on the disks of a majority. WAIT does not
- * wait for more nodes.
- */
-const certainOthers = ({ settings }: GatewayServices): number => Math.floor(settings.nodes.length / 2);
-
 function wait(
   _client: Client,
   [count = '', timeout = '']: readonly string[],
   gateway: GatewayServices,
 ): Reply {
-  return wrongNumbers([count], timeout) ?? certainOthers(gateway);
+  return wrongNumbers([count], timeout) ?? writeCopies(gateway.engine, gateway.settings).others;
 }
 
 function waitAof(_client: Client, args: readonly string[], gateway: GatewayServices): Reply {
   const [local = '', replicas = '', timeout = ''] = args;
   const wrong = wrongNumbers([local, replicas], timeout);
   if (wrong !== undefined) return wrong;
-  return Number(local) > 1 ? NUMLOCAL : [1, certainOthers(gateway)];
+  if (Number(local) > 1) return NUMLOCAL;
+  const { others, isOnDisk } = writeCopies(gateway.engine, gateway.settings);
+  return isOnDisk ? [1, others] : [0, 0];
 }
 
 const common = { group: 'server', order: 'exclusive' } as const;
@@ -73,7 +70,7 @@ export const DURABILITY_COMMANDS: readonly GatewayCommand[] = [
     arity: 3,
     summary: 'Returns the number of other nodes that have the writes of this client',
     difference:
-      'Returns the size of a majority minus one at once, because every acknowledged write is on a majority. Never waits for more.',
+      'Returns at once: a majority of the voters minus one, because these nodes have every acknowledged write. Never waits for more, also with the timeout 0.',
     run: wait,
   },
   {
@@ -81,7 +78,8 @@ export const DURABILITY_COMMANDS: readonly GatewayCommand[] = [
     name: 'waitaof',
     arity: 4,
     summary: 'Returns the number of nodes that have the writes of this client on disk',
-    difference: 'As WAIT. With `--memory`, counts copies in memory.',
+    difference:
+      'As WAIT. The node of the client always has the write on disk. A cluster in memory returns 0 and 0.',
     run: waitAof,
   },
   {

@@ -3,13 +3,10 @@
  *
  * @module
  */
-import { error, isErrorReply, OK, type Reply } from '../../../store/kv/replies/reply.js';
+import { error, OK, type Reply } from '../../../store/kv/replies/reply.js';
 import type { Client, GatewayCommand } from '../gateway-command.js';
-import { REFUSED_WATCH, Transaction } from '../transaction.js';
-import { detached } from '../wire-text.js';
-
-/** Maximum number of keys that a connection can watch. */
-const MAX_WATCHED = 10_000;
+import { Transaction } from '../transaction.js';
+import { watch } from './watch.js';
 
 function multi({ state }: Client): Reply {
   if (state.transaction !== null) return error('ERR MULTI calls can not be nested');
@@ -20,30 +17,7 @@ function multi({ state }: Client): Reply {
 function discard({ state }: Client): Reply {
   if (state.transaction === null) return error('ERR DISCARD without MULTI');
   state.transaction = null;
-  state.watched = [];
-  return OK;
-}
-
-async function watch(client: Client, args: readonly string[]): Promise<Reply> {
-  const reply = await addWatched(client, args);
-  if (reply !== OK) client.state.watched = [REFUSED_WATCH];
-  return reply;
-}
-
-async function addWatched(client: Client, args: readonly string[]): Promise<Reply> {
-  const { state } = client;
-  if (state.watched.length + args.length > MAX_WATCHED) {
-    return error(`ERR more than ${MAX_WATCHED} watched keys`);
-  }
-  const keys = args.map(detached);
-  const [versions] = await client.read([['raft.version', ...keys]]);
-  if (versions === undefined || versions === null || typeof versions !== 'object') {
-    return error('ERR no versions were answered');
-  }
-  if (isErrorReply(versions)) return versions;
-  if ('kind' in versions) return error('ERR no versions were answered');
-  const watched = keys.map((key, at) => ({ key, version: Number(versions[at]), database: state.database }));
-  state.watched = [...state.watched, ...watched];
+  state.unwatch();
   return OK;
 }
 
@@ -74,7 +48,7 @@ export const TRANSACTION_COMMANDS: readonly GatewayCommand[] = [
     group: 'transactions',
     summary: 'Watches keys: the next EXEC executes nothing if one of them has changed',
     difference:
-      'A key that was missing, created and deleted again counts as unchanged. If the node refuses WATCH, the next EXEC gets -EXECABORT.',
+      'A missing key is watched through the log, like a write. If the node cannot confirm WATCH, it replies OK, and EXEC replies nil. At most 10,000 keys. See [the guarantees](../guarantees.md#transactions).',
     order: 'exclusive',
     run: watch,
   },
@@ -85,7 +59,7 @@ export const TRANSACTION_COMMANDS: readonly GatewayCommand[] = [
     summary: 'Unwatches all keys',
     order: 'exclusive',
     run: ({ state }) => {
-      state.watched = [];
+      state.unwatch();
       return OK;
     },
   },

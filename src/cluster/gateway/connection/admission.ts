@@ -6,7 +6,6 @@
 
 import type { CommandArguments } from '../../../store/engine/engine.js';
 import { appendCommand, checkCommand } from '../../../store/kv/admission.js';
-import type { WatchedKey } from '../../../store/kv/batch/batch-builder.js';
 import { PUBLISH, SPUBLISH } from '../../../store/kv/commands/channel-commands.js';
 import { databaseIn, SELECT } from '../../../store/kv/commands/databases.js';
 import type { Waiting } from '../../../store/kv/execution/command.js';
@@ -20,7 +19,7 @@ import {
   unknownCommand,
   wrongArity,
 } from '../../../store/kv/replies/error-replies.js';
-import { EMPTY_ARRAY, type ErrorReply, error, QUEUED } from '../../../store/kv/replies/reply.js';
+import { EMPTY_ARRAY, type ErrorReply, error, NULL_ARRAY, QUEUED } from '../../../store/kv/replies/reply.js';
 import { announcedLeader } from '../announced-nodes.js';
 import type { RecordEncoder, Segment } from '../batching/segment.js';
 import { EXEC } from '../commands/exec.js';
@@ -31,7 +30,7 @@ import type { Client, CommandEntry, GatewayCommand, GatewayServices } from '../g
 import { NO_REPLY } from '../gateway-command.js';
 import { keySlot } from '../key-slot.js';
 import { permissionRefusal } from '../permission.js';
-import { REFUSED_WATCH, type Transaction } from '../transaction.js';
+import type { Transaction } from '../transaction.js';
 import { detached } from '../wire-text.js';
 import { executeMixed, runQueued } from './mixed-transaction.js';
 
@@ -44,7 +43,6 @@ export interface ExclusiveCommand {
 const NOT_AUTHENTICATED = error('NOAUTH Authentication required.');
 const EXEC_WITHOUT_MULTI = error('ERR EXEC without MULTI');
 const EXEC_ABORTED = error('EXECABORT Transaction discarded because of previous errors.');
-const EXEC_UNGUARDED = error('EXECABORT Transaction discarded because WATCH was refused.');
 const WATCH_INSIDE_MULTI = error('ERR WATCH inside MULTI is not allowed');
 const NOT_IN_TRANSACTION = error('ERR Command not allowed inside a transaction');
 const TRANSACTION_TOO_LARGE = error('ERR transaction too large');
@@ -171,7 +169,7 @@ function roleFor(entry: CommandEntry): UserRole {
 function refuse({ state }: Client, segment: Segment, reply: ErrorReply, entry?: CommandEntry): void {
   if (entry?.kind === 'exec') {
     state.transaction = null;
-    state.watched = [];
+    state.unwatch();
     segment.addLocal(transactionAborted(reply));
     return;
   }
@@ -305,39 +303,41 @@ function admitExec(
     return null;
   }
   state.transaction = null;
-  state.watched = [];
+  const keys = watched?.all ?? [];
+  const isObserved = watched?.isObserved === true && !watched.mustAbort;
   // The store may have filled up since the commands were queued.
   const full = transaction.hasStoreCommands ? fullnessOf(gateway.settings) : null;
   if (transaction.failed) {
     segment.addLocal(EXEC_ABORTED);
-  } else if (watched.includes(REFUSED_WATCH)) {
-    segment.addLocal(EXEC_UNGUARDED);
   } else if (
     full !== null &&
     transaction.storeCommands.some(each => adds(each.command, each.args, gateway))
   ) {
     segment.addLocal(transactionAborted(full));
-  } else if (transaction.length === 0 && watched.length === 0) {
+  } else if (watched?.mustAbort === true) {
+    segment.addLocal(NULL_ARRAY);
+  } else if (transaction.length === 0 && keys.length === 0) {
     segment.addLocal(EMPTY_ARRAY);
-  } else if (transaction.others.size > 0) {
-    return { command: mixedExec(transaction, watched), args };
+  } else if (transaction.others.size > 0 || isObserved) {
+    return { command: mixedExec(transaction), args };
   } else {
     gateway.metrics.commandStats.countOther(EXEC.name);
     segment.selects = transaction.selects;
     const bytes = transaction.bytes + COMMAND_OVERHEAD_BYTES;
-    const encode: RecordEncoder = builder => transaction.encode(builder, watched);
+    const encode: RecordEncoder = builder => transaction.encode(builder, keys);
     segment.addSpecial(args, bytes, encode, transaction.storeCommands);
-    if (watched.length === 0 && transaction.storeCommands.every(({ command }) => isPublishing(command)))
+    if (keys.length === 0 && transaction.storeCommands.every(({ command }) => isPublishing(command)))
       gateway.pubsub.fallback.addTransaction(args, transaction.commands);
   }
+  state.unwatch();
   return null;
 }
 
-const mixedExec = (transaction: Transaction, watched: readonly WatchedKey[]): GatewayCommand => ({
+const mixedExec = (transaction: Transaction): GatewayCommand => ({
   ...EXEC,
   order: 'exclusive',
   isWrite: true,
-  run: (client, _args, gateway) => executeMixed(client, transaction, watched, gateway),
+  run: (client, _args, gateway) => executeMixed(client, transaction, gateway),
 });
 
 /** Handles `RAFT.ONCE session sequence command …`. */

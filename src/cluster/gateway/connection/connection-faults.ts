@@ -20,13 +20,13 @@ import type { GatewayServices } from '../gateway-command.js';
 import { keySlot } from '../key-slot.js';
 import type { ReplyState } from '../record/asked-calls.js';
 import { type Asker, withoutSecrets } from '../record/call-journal.js';
-import { REFUSED_WATCH } from '../transaction.js';
 import type { ConnectionRecord } from './connection-record.js';
 import type { Output } from './output.js';
 import { type TargetState, targetCommands } from './target-commands.js';
 
 interface WatchedState extends Asker, TargetState {
-  watched: readonly unknown[];
+  /** Absent in a proxy, whose server keeps the watched keys. */
+  unwatch?(): void;
 }
 
 /** The parts of the gateway that decide about faults and record calls. */
@@ -280,7 +280,6 @@ export class ConnectionFaults {
       return true;
     }
     giveUp(state, args);
-    if (args[0]?.toLowerCase() === 'watch') state.watched = [REFUSED_WATCH];
     segment.addLocal(faultReply(effect.code, this.#elsewhere(targets)));
     return false;
   }
@@ -383,7 +382,7 @@ function giveUp(state: WatchedState, args: CommandArguments): void {
   if (state.transaction === null) return;
   if ((args[0] ?? '').toLowerCase() === 'exec') {
     state.transaction = null;
-    state.watched = [];
+    state.unwatch?.();
   } else {
     state.transaction.failed = true;
   }

@@ -131,6 +131,7 @@ export class Connection implements Client {
       this.#output.close();
       this.#notifyEnd();
       state.place?.leave();
+      state.unwatch();
       services.tap.close(this);
       services.pubsub.leave(this);
       services.tracking.end(this);
@@ -275,7 +276,7 @@ export class Connection implements Client {
   reset(): void {
     const { state } = this;
     state.transaction = null;
-    state.watched = [];
+    state.unwatch();
     state.replyMode = 'on';
     state.place?.unblock(false);
   }

@@ -1,5 +1,6 @@
 /**
- * EXEC of a transaction that also contains gateway commands, such as PING or CONFIG, and PUBLISH below format level 10.
+ * EXEC of a transaction that also contains gateway commands, such as PING or CONFIG, and PUBLISH below format level 10. EXEC also runs here if
+ * the gateway itself observes a watched key.
  *
  * @module
  */
@@ -7,7 +8,13 @@
 import type { CommandArguments } from '../../../store/engine/engine.js';
 import { failureReply, refusal } from '../../../store/engine/outcome-replies.js';
 import type { WatchedKey } from '../../../store/kv/batch/batch-builder.js';
-import { error, isArrayReply, type Reply } from '../../../store/kv/replies/reply.js';
+import {
+  error,
+  isArrayReply,
+  isErrorReply,
+  NULL_ARRAY,
+  type Reply,
+} from '../../../store/kv/replies/reply.js';
 import type { RecordEncoder } from '../batching/segment.js';
 import { type Client, type GatewayCommand, type GatewayServices, NO_REPLY } from '../gateway-command.js';
 import { permissionRefusal } from '../permission.js';
@@ -18,9 +25,10 @@ const OVERLOADED = refusal('overloaded', 'too much is in flight; not executed');
 export async function executeMixed(
   client: Client,
   transaction: Transaction,
-  watched: readonly WatchedKey[],
   gateway: GatewayServices,
 ): Promise<Reply> {
+  const watched = await endWatch(client);
+  if (watched === null) return NULL_ARRAY;
   const needsLog = transaction.hasStoreCommands || watched.length > 0;
   const { pubsub } = gateway;
   const logged = needsLog && pubsub.canLog ? transaction.messages : undefined;
@@ -41,6 +49,17 @@ export async function executeMixed(
     replies.push(await (message === undefined ? other.run() : pubsub.receivers(message)));
   }
   return replies;
+}
+
+/** Unwatches the keys of the client, and returns them. Returns null if the gateway knows that the transaction must abort. */
+async function endWatch(client: Client): Promise<readonly WatchedKey[] | null> {
+  const { watched } = client.state;
+  // After a read, this replica has reported every acknowledged change.
+  const [read = null] =
+    watched?.isObserved === true ? await client.read([['exists', '']], 'linearizable') : [];
+  const hasEnded = client.state.watched !== watched;
+  client.state.unwatch();
+  return hasEnded || isErrorReply(read) || watched?.mustAbort === true ? null : (watched?.all ?? []);
 }
 
 /**

@@ -21,6 +21,7 @@ import { KeyRange } from './key-range.js';
 import { Keyspace, type ReadPoint } from './keyspace.js';
 import { LoadRunCompare } from './load-run-compare.js';
 import { type MemberState, MemberWatch } from './member-watch.js';
+import { versionToWatch } from './missing-keys.js';
 import { DEFAULT_PREFIX, ETCD_DEFAULTS, type EtcdOptions } from './options.js';
 import { halvesOf, type PlannedStep, stepsOf } from './plan.js';
 import { KeyFetcher } from './stored-key.js';
@@ -114,6 +115,18 @@ export class EtcdEngine implements Engine {
   read(id: BatchId, commands: readonly CommandArguments[], consistency: ReadConsistency): void {
     void this.#read(commands, consistency === 'stale').then(outcome => this.#listener({ ...outcome, id }));
   }
+
+  readonly watchVersions = async (keys: readonly string[]): Promise<Reply> => {
+    try {
+      const held = keys.filter(key => this.#range.canHold(key));
+      const fetched = await this.#fetcher.fetch(held, 0, false, this.#newest(false).untilMs);
+      const nowMs = Date.now();
+      return keys.map(key => versionToWatch(fetched, key, nowMs));
+    } catch (error) {
+      const { refusal: code, message } = failureOf(error);
+      return refusal(code, message);
+    }
+  };
 
   onOutcome(listener: (outcome: Outcome) => void): void {
     this.#listener = listener;

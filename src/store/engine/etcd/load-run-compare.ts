@@ -6,7 +6,7 @@
  */
 import type { ICompare, IRequestOp, ITxnRequest, ITxnResponse } from 'etcd3';
 import { type BatchRecord, batchOf } from '../../kv/batch-records.js';
-import { type KeyChange, KeyRun } from '../../kv/key-run.js';
+import { KeyRun, type KeyRunResult } from '../../kv/key-run.js';
 import type { Reply } from '../../kv/replies/reply.js';
 import type { ScriptHome } from '../../kv/scripts/script-home.js';
 import { NO_DEADLINE } from '../../kv/store/entry.js';
@@ -14,7 +14,8 @@ import { type DeadlineLeases, MAX_DEADLINE_MS, NO_LEASE, secondsToLive } from '.
 import type { EtcdClient } from './etcd-client.js';
 import { EtcdFailure, failureOf } from './etcd-failure.js';
 import type { KeyRange } from './key-range.js';
-import type { FetchedKeys, KeyFetcher, StoredKey } from './stored-key.js';
+import { MissingKeys } from './missing-keys.js';
+import { type FetchedKeys, isAlive, type KeyFetcher, type StoredKey } from './stored-key.js';
 import { encodeValue } from './value-format.js';
 
 /** Number of attempts after which the commands are refused, because other clients keep changing the same keys. */
@@ -28,6 +29,12 @@ const MIN_COMMIT_MS = 1_000;
 /** Approximate size of an operation without key and value. */
 const OPERATION_BYTES = 64;
 const SEEDS = 2 ** 31;
+/**
+ * One transaction of etcd cannot both create and delete a key, but WATCH must find that change in a revision. So the transaction writes a
+ * *trace*: this value, with a deadline that has passed for every clock.
+ */
+const TRACE = Buffer.alloc(0);
+const TRACE_AGE_MS = 24 * 60 * 60 * 1000;
 
 /** New state of a key. */
 interface KeyWrite {
@@ -81,19 +88,30 @@ export class LoadRunCompare {
     const nowMs = this.#now();
     const stamped = batchOf(batch, records, nowMs);
     let fetched = await certainly(this.#fetcher.fetch(keys, 0, false, untilMs));
+    const missing = new MissingKeys(
+      this.#fetcher,
+      records.flatMap(({ watched }) => watched),
+    );
     for (let attempt = 1; attempt <= MAX_ATTEMPTS && performance.now() < untilMs; attempt++) {
+      while (await missing.checkUpTo(fetched.revision, untilMs))
+        fetched = await certainly(this.#fetcher.fetch(keys, 0, false, untilMs));
       const run = new KeyRun([...fetched.keys.values()], {
         nowMs,
         lastVersion: fetched.revision,
+        marked: missing.unchangedIn(fetched, nowMs),
         seed: Math.floor(Math.random() * SEEDS),
         scripts: this.#scripts,
       });
-      const { replies, changes } = run.execute(stamped);
-      const writes = writesOf(changes, fetched.keys, this.#range.leases);
+      const result = run.execute(stamped);
+      const { replies } = result;
+      const writes = writesOf(result, fetched.keys, this.#range.leases, nowMs);
       if (writes.length === 0) return replies;
       await this.#grantLeases(writes, nowMs, untilMs);
       const response = await this.#commit(keys, fetched, writes, untilMs);
-      if (response?.succeeded === true) return replies;
+      if (response?.succeeded === true) {
+        await this.#removeTraces(writes, response, untilMs);
+        return replies;
+      }
       this.conflicts++;
       if (attempt > 1) await pause(Math.min(MAX_PAUSE_MS, attempt));
       fetched = await certainly(
@@ -103,6 +121,23 @@ export class LoadRunCompare {
       );
     }
     throw new EtcdFailure('refused', 'others keep changing these keys; not executed', 'overloaded');
+  }
+
+  /** Removes the traces that a transaction has written, unless their keys were written again. If this fails, their lease removes them. */
+  async #removeTraces(writes: readonly KeyWrite[], { header }: ITxnResponse, untilMs: number): Promise<void> {
+    const removals = writes
+      .filter(({ value }) => value === TRACE)
+      .map(
+        ({ key }): ITxnRequest => ({
+          compare: [
+            { key: this.#range.toEtcd(key), target: 'Mod', result: 'Equal', mod_revision: header.revision },
+          ],
+          success: [{ request_delete_range: { key: this.#range.toEtcd(key) } }],
+        }),
+      );
+    await Promise.allSettled(
+      removals.map(request => this.#client.repeatably(untilMs, (etcd, limit) => etcd.kv.txn(request, limit))),
+    );
   }
 
   /** Current time, which never goes back. */
@@ -205,17 +240,19 @@ export class LoadRunCompare {
   }
 }
 
-/** Returns the required writes. A key that was missing and stays missing needs none. */
 function writesOf(
-  changes: ReadonlyMap<string, KeyChange>,
+  { changes, created }: KeyRunResult,
   before: ReadonlyMap<string, StoredKey>,
   leases: DeadlineLeases,
+  nowMs: number,
 ): KeyWrite[] {
   const writes: KeyWrite[] = [];
   for (const [key, change] of changes) {
     const stored = before.get(key);
     if (change !== null)
       writes.push({ key, value: encodeValue(change.value), ...leaseFor(change.deadlineMs, stored, leases) });
+    else if (created.has(key) && !isAlive(stored, nowMs))
+      writes.push({ key, value: TRACE, ...leaseFor(nowMs - TRACE_AGE_MS, stored, leases) });
     else if (stored !== undefined) writes.push({ key, value: null, lease: NO_LEASE, grantMs: null });
   }
   return writes;

@@ -39,6 +39,8 @@ export function halvesOf({ records }: PlannedStep): PlannedStep[] {
   }));
 }
 
+const watchesMissingKey = ({ watched }: BatchRecord): boolean => watched.some(({ version }) => version < 0);
+
 function nextStep(records: readonly BatchRecord[], at: number, limits: CommandLimits): PlannedStep {
   const record = records[at];
   if (record === undefined) throw new RangeError(`no record ${at}`);
@@ -60,7 +62,9 @@ function nextStep(records: readonly BatchRecord[], at: number, limits: CommandLi
     const isPlain = refusalOfRecord(next, limits) === null && !next.commands.some(isAboutAllKeys);
     const added = next.keys.filter(key => !keys.has(key));
     const fits = keys.size + added.length <= limits.maxOperations && bytes < TRANSACTION_BYTES;
-    if (taken.length > 0 && !(isPlain && fits)) break;
+    // The check of missing keys concerns one record.
+    const isAlone = watchesMissingKey(record) || watchesMissingKey(next);
+    if (taken.length > 0 && (isAlone || !(isPlain && fits))) break;
     taken.push(next);
     for (const key of added) keys.add(key);
     bytes += next.end - next.start;

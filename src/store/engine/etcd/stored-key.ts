@@ -15,6 +15,10 @@ export interface StoredKey extends FetchedKey {
   readonly lease: string;
 }
 
+/** Returns false for a missing key, and for an expired key that etcd has not removed yet. */
+export const isAlive = (stored: StoredKey | undefined, nowMs: number): boolean =>
+  stored !== undefined && (stored.deadlineMs === NO_DEADLINE || stored.deadlineMs > nowMs);
+
 /** Keys as they were at one revision. */
 export interface FetchedKeys {
   /** etcd revision of this read. */
@@ -63,6 +67,27 @@ export class KeyFetcher {
       for (const part of fetched) for (const [key, stored] of part.keys) keys.set(key, stored);
     }
     return { revision: first.revision, keys };
+  }
+
+  /** Returns whether one of these keys was written at its revision. */
+  async wasAnyWritten(
+    reads: readonly { readonly key: string; readonly revision: number }[],
+    untilMs: number,
+  ): Promise<boolean> {
+    const responses: Promise<ITxnResponse>[] = [];
+    for (let at = 0; at < reads.length; at += this.#maxOperations) {
+      const success = reads.slice(at, at + this.#maxOperations).map(({ key, revision }) => ({
+        request_range: {
+          key: this.#range.toEtcd(key),
+          revision,
+          min_mod_revision: revision,
+          keys_only: true,
+        },
+      }));
+      responses.push(this.#client.repeatably(untilMs, (etcd, limit) => etcd.kv.txn({ success }, limit)));
+    }
+    const results = (await Promise.all(responses)).flatMap(({ responses }) => responses);
+    return results.some(({ response_range }) => response_range.kvs.length > 0);
   }
 
   /** Returns the requests for these keys, as part of a transaction. */

@@ -32,7 +32,7 @@ import { NO_PREDECESSORS, writePredecessors } from './predecessors.js';
 /** An argument as a latin1 string or as bytes. */
 export type Argument = string | Uint8Array;
 
-/** A watched key with the version that the client saw (`StateMachine.versionOf`). Version 0: the key did not exist. */
+/** A watched key with the version that the client saw (`Store.watch`). A version of 0 or below: the key did not exist. */
 export interface WatchedKey {
   readonly key: Argument;
   readonly version: number;

@@ -7,6 +7,7 @@
 import type { Command, Context } from '../execution/command.js';
 import { BY_ARGUMENTS, RENAMING, sizedBelowLevel4 } from '../execution/costs.js';
 import { NO_KEYS, ONE_KEY } from '../execution/key-places.js';
+import { WATCH_LEVEL } from '../level.js';
 import { parseInteger } from '../numbers/integer.js';
 import { DB_OUT_OF_RANGE, NOT_AN_INTEGER, SAME_OBJECT } from '../replies/error-replies.js';
 import { type ErrorReply, error, OK, type Reply } from '../replies/reply.js';
@@ -50,7 +51,10 @@ function swap(context: Context, args: readonly string[]): Reply {
   if (second === BAD_SECOND) return BAD_SECOND;
   if (typeof first !== 'number' || typeof second !== 'number') return DB_OUT_OF_RANGE;
   const { database } = context;
-  if (first !== second) context.databases.swap(first, second);
+  if (first !== second) {
+    context.meter.work += context.databases.shared.watchVersions.markCount;
+    context.databases.swap(first, second, context.level >= WATCH_LEVEL);
+  }
   context.select(database);
   return OK;
 }

@@ -30,6 +30,8 @@ export const WAIT_OPCODES = {
 export const OPCODE_RETURN = 920;
 /** Publishes a message at format levels 8 and 9: `channel message isShard [sender number]`. */
 export const OPCODE_PUBLISH = 906;
+/** Returns the versions of keys for WATCH, and marks the missing ones: `key …`. */
+export const OPCODE_WATCH = 924;
 
 export const isWaitOpcode = (opcode: number): boolean =>
   opcode >= WAIT_OPCODES.wait && opcode <= WAIT_OPCODES.accept && opcode !== OPCODE_PUBLISH;
@@ -49,6 +51,12 @@ function hold({ sessions, nowMs }: Context, [id, sequence]: readonly string[]): 
 function clock(context: Context, args: readonly string[]): Reply {
   context.databases.setAhead(Number(args[0]));
   return OK;
+}
+
+function watch({ store, databases }: Context, keys: readonly string[]): Reply {
+  const versions = keys.map(key => store.watch(key));
+  databases.shared.watchVersions.evict(keys.length);
+  return versions;
 }
 
 const waitRow = ([verb, opcode]: readonly [string, number]): Command => ({
@@ -101,6 +109,18 @@ export const LOG_COMMANDS: readonly Command[] = [
     keys: NO_KEYS,
     summary: 'Opens a session that holds its results, or releases results',
     execute: hold,
+  },
+  {
+    name: 'log.watch',
+    opcode: OPCODE_WATCH,
+    arity: -2,
+    cost: BY_ARGUMENTS,
+    access: 'write',
+    growth: 'never',
+    family: 'raft',
+    keys: NO_KEYS,
+    summary: 'Returns the versions of keys, and marks the missing ones',
+    execute: watch,
   },
   {
     name: 'log.prepare',

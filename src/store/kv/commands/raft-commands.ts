@@ -32,7 +32,7 @@ function session(context: Context, args: readonly string[]): Reply {
 }
 
 function version(context: Context, args: readonly string[]): Reply {
-  return args.map(key => context.store.head(key)?.version ?? 0);
+  return args.map(key => context.store.versionOf(key));
 }
 
 export const RAFT_COMMANDS: readonly Command[] = [
@@ -67,7 +67,7 @@ export const RAFT_COMMANDS: readonly Command[] = [
     access: 'read',
     family: 'raft',
     keys: ALL_KEYS,
-    summary: 'Returns the versions of keys, 0 for a missing key. WATCH compares these versions',
+    summary: 'Returns the versions of keys, 0 for a missing key. Each change gives a key another version',
     execute: version,
   },
 ];

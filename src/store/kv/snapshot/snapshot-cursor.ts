@@ -111,11 +111,12 @@ export class SnapshotCursor {
     this.#out.u32(SNAPSHOT_MAGIC);
     this.#out.u32(state.level);
     writeHeader(this.#out, this.header);
-    const { aheadMs } = state.databases.shared;
+    const { aheadMs, watchVersions } = state.databases.shared;
     if (aheadMs !== 0) writeClock(this.#out, aheadMs);
     if (state.parity !== 0) writeRecord(this.#out, RECORD.parity, () => this.#out.u32(state.parity));
     writeDeferred(this.#out, state.duplicates.windows());
     if (!state.waiters.isUnused) writeRecord(this.#out, RECORD.waiters, () => state.waiters.write(this.#out));
+    if (!watchVersions.isUnused) writeRecord(this.#out, RECORD.watches, () => watchVersions.write(this.#out));
     if (state.hosts !== null)
       writeRecord(this.#out, RECORD.hosts, () => this.#out.text(JSON.stringify(state.hosts)));
     writeDatabases(this.#out, this.#databases);

@@ -4,7 +4,7 @@
  * ```
  * stream  = u32 SNAPSHOT_MAGIC, u32 level (level.ts), records
  * record  = u8 kind, u32 length of the rest, rest
- * records = header, clock?, parity?, deferred…, waiters?, hosts?, (string | collection, elements… | session)…, trailer
+ * records = header, clock?, parity?, deferred…, waiters?, watches?, hosts?, (string | collection, elements… | session)…, trailer
  *
  * header      f64 lastApplied, lastTerm, logTimeMs, changeCount, keys, sessions, nextSessionId, sessionUses,
  *             text stateHash, u32 count, count × origin window
@@ -13,6 +13,8 @@
  * parity      u32 number of entries with long work, modulo 2 (fresh-stamps.ts); missing: 0
  * deferred    u32 origin, f64 highest sequence number with deferred records (duplicates.ts); missing: 0
  * waiters     the blocked clients (waiters/waiters-format.ts); missing: no client has ever waited
+ * watches     f64 number of marks so far, u32 count, count × (u16 database, f64 change of its last swap),
+ *             u32 count, count × (u16 database, text key, f64 version, f64 number) (store/watch-versions.ts); missing: no mark and no swap
  * hosts       text: the list of hosts as JSON (host-list.ts); missing: the hosts have never changed
  * string      u32 slot, f64 deadlineMs, f64 version, text key, text value
  * collection  u32 slot, f64 deadlineMs, f64 version, text key, u8 type, u32 number of elements
@@ -62,6 +64,7 @@ export const RECORD = {
   waiters: 20,
   hosts: 24,
   deferred: 25,
+  watches: 26,
 } as const;
 
 export interface SnapshotHeader {

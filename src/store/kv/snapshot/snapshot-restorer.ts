@@ -168,6 +168,9 @@ export class Restorer {
       case RECORD.waiters:
         this.#state.waiters.read(input);
         break;
+      case RECORD.watches:
+        this.#state.databases.shared.watchVersions.read(input);
+        break;
       case RECORD.hosts:
         this.#state.hosts = parseHostList(input.text());
         break;

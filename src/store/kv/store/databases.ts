@@ -10,6 +10,7 @@ import type { HashWords } from './hash-terms.js';
 import type { EntryCapture, Shared } from './shared.js';
 import { Store } from './store.js';
 import { newTally } from './tally.js';
+import { WatchVersions } from './watch-versions.js';
 
 export const DATABASE_COUNT = 16;
 
@@ -50,6 +51,7 @@ export class Databases {
     changeCount: 0,
     capture: null,
     undo: null,
+    watchVersions: new WatchVersions(),
     tally: newTally(),
   };
   /** Stores by database number. A store is created when its database is first used. */
@@ -84,7 +86,11 @@ export class Databases {
       assert(store === undefined || store.database === number, 'a database knows its number');
       store?.table.verify(this.shared.changeCount);
     }
+    this.shared.watchVersions.verify(this.#hasEntry);
   }
+
+  readonly #hasEntry = (database: number, key: string): boolean =>
+    this.at(database).valueEvenIfDue(key) !== undefined;
 
   get size(): number {
     return this.#sum(store => store.size);
@@ -127,15 +133,20 @@ export class Databases {
 
   /**
    * Swaps the keys of two databases. Versions are counted over all databases, so a watched key that now names another value also has another version.
+   *
+   * @param renewsVersions whether the keys also get new versions, which stay if the databases are swapped back
    */
-  swap(one: number, other: number): void {
+  swap(one: number, other: number, renewsVersions: boolean): void {
     const [first, second] = [this.at(one), this.at(other)];
     this.shared.undo?.save(this);
     this.#stores[one] = second;
     this.#stores[other] = first;
     first.database = other;
     second.database = one;
-    this.shared.changeCount++;
+    const change = ++this.shared.changeCount;
+    const { watchVersions, undo } = this.shared;
+    if (renewsVersions) for (const database of [one, other]) watchVersions.swapped(database, change, undo);
+    watchVersions.endExisting(this.#hasEntry, undo);
     this.shared.waited?.rearranged();
     this.shared.observer?.allChanged();
   }

@@ -9,6 +9,7 @@ import type { KeyTable } from './key-table.js';
 import type { Tally } from './tally.js';
 import type { Undo } from './undo.js';
 import type { WaitedKeys } from './waited-keys.js';
+import type { WatchVersions } from './watch-versions.js';
 
 /** A snapshot in progress. The store passes it each entry that it has not captured yet, before that entry changes. */
 export interface EntryCapture {
@@ -35,5 +36,6 @@ export interface Shared {
   capture: EntryCapture | null;
   /** Tracks the changes of the record being executed. Null if no limit can stop that record half way. */
   undo: Undo | null;
+  readonly watchVersions: WatchVersions;
   readonly tally: Tally;
 }

@@ -160,6 +160,26 @@ export class Store {
     return this.#looked(head !== undefined && !this.isDue(head)) ? head : undefined;
   }
 
+  /** Returns the version that WATCH compares, or 0 for a missing key. */
+  versionOf(key: string): number {
+    const head = this.head(key);
+    return head === undefined ? 0 : this.#shared.watchVersions.ofEntry(this.database, head.version);
+  }
+
+  /** Like `versionOf`, but marks a missing key, which then has a negative version. */
+  watch(key: string): number {
+    // An expired entry must go first, because a write would replace it without creating a key.
+    return this.headForWrite(key) === undefined
+      ? this.#shared.watchVersions.mark(this.database, key)
+      : this.versionOf(key);
+  }
+
+  /** Returns whether a key still has a version that `versionOf` or `watch` has returned. */
+  isUnchanged(key: string, version: number): boolean {
+    if (version < 0) return this.#shared.watchVersions.ofMark(this.database, key) === version;
+    return this.versionOf(key) === version && !this.fields.areDue(key);
+  }
+
   /** Like `get`, but removes an expired key. */
   getForWrite(key: string): Entry | undefined {
     const entry = this.#findEntry(key);
@@ -581,6 +601,7 @@ export class Store {
   #append(ref: number, deadlineMs: number): void {
     const { slots, log, hash } = this.#table;
     this.#tracked();
+    this.#shared.watchVersions.created(this.database, this.#table, ref, this.#shared.undo);
     log.setSlot(ref, slots.length);
     slots.push(ref);
     if (deadlineMs === NO_DEADLINE && this.#shared.observer === null && (log.flagsOf(ref) & OBJECT) === 0) {

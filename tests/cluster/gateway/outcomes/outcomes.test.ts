@@ -80,10 +80,15 @@ test('a transaction that was refused or lost answers at EXEC', async () => {
   await client.expect('+OK\r\n+QUEUED\r\n-TIMEOUT outcome unknown: lost by the test\r\n');
 });
 
-test('a WATCH that cannot be read refuses, and the next EXEC is not conditional on nothing', async () => {
-  server.engine.mode = { kind: 'refuse', code: 'no-quorum' };
-  client.command('WATCH', 'k');
-  await client.expect('-CLUSTERDOWN refused by the test\r\n');
+test('a WATCH that is refused or gets no outcome replies OK, and its EXEC replies nil', async () => {
+  for (const mode of [{ kind: 'refuse', code: 'no-quorum' }, { kind: 'lose' }] as const) {
+    server.engine.mode = mode;
+    client.command('WATCH', 'k');
+    await client.expect('+OK\r\n');
+    server.engine.mode = { kind: 'execute' };
+    for (const words of [['MULTI'], ['SET', 'k', 'v'], ['EXEC']]) client.command(...words);
+    await client.expect('+OK\r\n+QUEUED\r\n*-1\r\n');
+  }
 });
 
 test('a client that left before its outcome hurts nobody', async () => {

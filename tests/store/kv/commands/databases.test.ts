@@ -52,7 +52,7 @@ test('what was looked up ahead is not used after the database was swapped or flu
 test('a watched key is that of its own database, also after a swap', () => {
   const replica = new Replica();
   replica.run('set', 'k', 'zero');
-  const version = replica.machine.versionOf('k');
+  let version = replica.machine.versionOf('k');
   const isExecuted = (database: number): boolean => {
     replica.builder.database = 2;
     replica.builder.openGroup([{ key: 'k', version, database }]);
@@ -61,6 +61,8 @@ test('a watched key is that of its own database, also after a swap', () => {
   };
   assert.equal([isExecuted(0), isExecuted(1), isExecuted(2)], [true, false, false]);
   replica.run('swapdb', '0', '1');
+  assert.equal([isExecuted(0), isExecuted(1)], [false, false]);
+  version = replica.machine.versionOf('k', 1);
   assert.equal([isExecuted(0), isExecuted(1)], [false, true]);
 });
 

@@ -44,7 +44,7 @@ export function describeClient(client: Client): string {
     ['psub', state.subscriptions.pattern.size],
     ['ssub', state.subscriptions.shard.size],
     ['multi', state.transaction?.length ?? -1],
-    ['watch', state.watched.length],
+    ['watch', state.watched?.size ?? 0],
     ['qbuf', client.inputBytes],
     ['qbuf-free', 0],
     ['argv-mem', 0],

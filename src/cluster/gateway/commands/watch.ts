@@ -1,0 +1,71 @@
+/**
+ * WATCH gets the versions of keys. EXEC takes them to the store, which compares them.
+ *
+ * A WATCH that the node cannot confirm replies OK, and its EXEC replies nil. After an error, libraries would return the connection to their
+ * pool without UNWATCH, and a client that pipelines WATCH would not see the error.
+ *
+ * @module
+ */
+import { failureReply } from '../../../store/engine/outcome-replies.js';
+import { OPCODE_WATCH } from '../../../store/kv/commands/log-commands.js';
+import { WATCH_LEVEL } from '../../../store/kv/level.js';
+import { error, isArrayReply, isErrorReply, OK, type Reply } from '../../../store/kv/replies/reply.js';
+import type { Client, GatewayServices } from '../gateway-command.js';
+import { WatchedKeys } from '../watched-keys.js';
+import { detached } from '../wire-text.js';
+
+/** Maximum number of keys that a connection can watch. */
+const MAX_WATCHED = 10_000;
+/** No key ever has this version. */
+const NO_VERSION = Number.MAX_SAFE_INTEGER;
+/** Refusals that no retry cures. EXEC must report them, or a client would repeat its transaction for ever. */
+const LASTING_REFUSAL = /^(?:ERR|READONLY) /;
+
+export async function watch(
+  client: Client,
+  args: readonly string[],
+  gateway: GatewayServices,
+): Promise<Reply> {
+  const { state } = client;
+  const { database } = state;
+  state.watched ??= new WatchedKeys();
+  const { watched } = state;
+  const keys = [...new Set(args)].filter(key => !watched.has(database, key)).map(detached);
+  if (watched.size + keys.length > MAX_WATCHED) {
+    watched.mustAbort = true;
+    return error(`ERR more than ${MAX_WATCHED} watched keys`);
+  }
+  if (keys.length === 0 || watched.mustAbort) return OK;
+  const versions = await versionsOf(keys, client, gateway);
+  // The connection may have ended meanwhile.
+  if (state.watched !== watched) return OK;
+  if (isArrayReply(versions)) {
+    for (const [at, key] of keys.entries())
+      watched.add(database, key, Number(versions[at]), versions[at] === 0 ? gateway.missingKeys : null);
+  } else if (isErrorReply(versions) && LASTING_REFUSAL.test(versions.text)) {
+    for (const key of keys) watched.add(database, key, NO_VERSION);
+  } else watched.mustAbort = true;
+  return OK;
+}
+
+/** A read is enough for keys that exist. A missing key needs a mark in the log (`store/kv/store/watch-versions.ts`). */
+async function versionsOf(keys: readonly string[], client: Client, gateway: GatewayServices): Promise<Reply> {
+  const { engine } = gateway;
+  const { database } = client.state;
+  if (engine.watchVersions !== undefined) return engine.watchVersions(keys);
+  const canMark = engine.progress !== undefined && engine.level() >= WATCH_LEVEL;
+  if (canMark && keys.some(key => engine.supply?.(key, database) === null))
+    return mark(keys, database, gateway);
+  const [versions = null] = await client.read([['raft.version', ...keys]]);
+  return canMark && isArrayReply(versions) && versions.includes(0) ? mark(keys, database, gateway) : versions;
+}
+
+const mark = (keys: readonly string[], database: number, { submit }: GatewayServices): Promise<Reply> =>
+  new Promise(resolve =>
+    submit(
+      builder => builder.append(OPCODE_WATCH, keys),
+      ['watch', ...keys],
+      outcome => resolve(outcome?.kind === 'done' ? outcome.reply : outcome && failureReply(outcome)),
+      database,
+    ),
+  );

@@ -1,0 +1,41 @@
+/** @module Tests that WAIT and WAITAOF count only copies that certainly exist. */
+import '../../helpers/virtual/clock.js';
+import * as assert from 'node:assert/strict';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { test } from 'uvu';
+import { inCluster } from './virtual-scene.js';
+
+test(
+  'WAIT counts neither a dead voter nor a dead learner',
+  inCluster(async ({ cluster, leader, follower, connect }) => {
+    const client = await connect(leader);
+    assert.equal((await cluster.execute('delay * * 20ms')).kind, 'done');
+    const adding = cluster.execute('add 3');
+    // The new node gets no entry, so it stays a learner.
+    while ((await cluster.execute('isolate 3')).kind !== 'done') await sleep(1);
+    await cluster.waitFor(({ nodes }) => nodes[leader]?.raft?.learners.includes(3) === true);
+    await cluster.kill(3);
+    await cluster.kill(follower);
+    await client.set('a', 1);
+    assert.deepEqual((await cluster.status()).nodes[leader]?.raft?.learners, [3]);
+    assert.equal(await client.wait(2, 500), 1);
+    await assert.rejects(client.config('SET', 'min-replicas-to-write', 2), /between 0 and 1/);
+    await cluster.execute('heal');
+    await cluster.revive(3);
+    await cluster.revive(follower);
+    await adding;
+    await client.set('a', 2);
+    assert.equal(await client.wait(2, 500), 2);
+  }),
+);
+
+test(
+  'WAITAOF counts no copy in memory',
+  inCluster(async ({ follower, connect }) => {
+    const client = await connect(follower);
+    await client.set('a', 1);
+    assert.deepEqual([await client.wait(1, 0), await client.call('WAITAOF', 1, 1, 0)], [1, [0, 0]]);
+  }),
+);
+
+test.run();
