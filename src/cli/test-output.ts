@@ -12,8 +12,8 @@ import { reportPage } from '../harness/report/page.js';
 import { resultScreen } from '../harness/screen/result-screen.js';
 import { summaryJson, summaryText, type TestDescription, verdictLine } from '../harness/summary.js';
 import type { TestResult } from '../harness/test-run.js';
-import { violationText } from './commands/check.js';
 import { type TestFlags, wantsScreen } from './test-flags.js';
+import { violationText } from './violation-text.js';
 
 /** The report and the JSON have more. */
 const MAX_VIOLATIONS = 2;

@@ -14,12 +14,12 @@ import { excerpt } from '../../base/text/found.js';
 import { nameOfFile } from '../../base/text/read-text.js';
 import { TextError } from '../../base/text/text-error.js';
 import { wholeNumber } from '../../flags/arguments.js';
-import { type CheckResult, HistoryError, ModelError, type Violation } from '../../harness/check.js';
+import { type CheckResult, HistoryError, ModelError } from '../../harness/check.js';
 import { judgeHistoryFile } from '../../harness/check-file.js';
 import { brokenIn, guaranteesText, namedProofs } from '../../harness/guarantees/verdict-text.js';
 import { findsUnwrittenZero } from '../../harness/history/initial-value.js';
-import { drawOperations } from '../../harness/history/picture.js';
 import type { Judgement } from '../../harness/judge.js';
+import { violationText } from '../violation-text.js';
 
 interface CheckFlags {
   readonly seconds?: number;
@@ -154,9 +154,6 @@ const proofText = ({ violations }: CheckResult): string => {
   const rest = more > 0 ? [`and ${more} more keys`] : [];
   return [...shown, ...rest].join('\n\n');
 };
-
-export const violationText = ({ explanation, operations }: Violation): string =>
-  `${explanation}\n\n${drawOperations(operations, { width: Math.min(160, process.stdout.columns ?? 110) })}`;
 
 /** Reports an unusable history: a damaged line, an unknown operation, or a file that cannot be read. */
 const unusable = (path: string, error: unknown, flags: CheckFlags): void => {

@@ -5,9 +5,9 @@
  */
 import { type CommandOutcome, passes } from '../../base/client/connection.js';
 import { plain } from '../../base/client/reply.js';
-import { withHangUpAsError } from '../target/hang-up.js';
 import type { AnyWorkloadName } from '../workloads/workload-names.js';
 import type { Connect } from './connection-pool.js';
+import { withHangUpAsError } from './hang-up.js';
 import type { StoreTraits } from './store-traits.js';
 
 export interface Survey {

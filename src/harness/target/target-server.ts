@@ -7,7 +7,7 @@ import type { CommandOutcome, ConnectOptions } from '../../base/client/connectio
 import { type ClientConnection, ClientError, connect, plain } from '../../base/client/index.js';
 import { memoryIn, type ServerMemory } from '../../base/client/server-memory.js';
 import { listOf } from '../../base/client/server-survey.js';
-import { withHangUpAsError } from './hang-up.js';
+import { withHangUpAsError } from '../probes/hang-up.js';
 
 /** No figure depends on these replies, so a slow server gets much time. */
 const TIMEOUT_MS = 20_000;
