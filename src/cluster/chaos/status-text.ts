@@ -63,7 +63,12 @@ function countText(status: ClusterStatus, members: readonly NodeStatus[]): strin
 
 /** Says why a node does not run, or how far it has caught up. */
 function standingLines(status: ClusterStatus, member: NodeStatus): readonly string[] {
-  const { node, state, lastError, raft } = member;
+  const { node, state, lastError, raft, missingBytes } = member;
+  if (missingBytes !== undefined)
+    return [
+      `node ${node}: ${state}: ${lastError}`,
+      `node ${node}: its rebuild needs ${bytes(missingBytes)} more free disk space; the log of its host says what may be deleted`,
+    ];
   if (state === 'faulty' || state === 'down')
     return lastError === null ? [] : [`node ${node}: ${state}: ${lastError}`];
   const leading = status.nodes.find(each => each.node === status.leader)?.raft;

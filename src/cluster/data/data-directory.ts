@@ -32,6 +32,7 @@ import {
   nodeDirectoryIn,
   RealFiles,
 } from './directory-files.js';
+import type { DiskSpace } from './disk-space.js';
 import { type HostMove, type HostNames, movesBetween, withMoves, withNames } from './host-moves.js';
 import type { Residence } from './residence.js';
 
@@ -269,6 +270,11 @@ export class DataDirectory {
     this.#files.createNode(node);
     this.#replace(record);
     return record;
+  }
+
+  /** Returns null if the space is unknown. */
+  space(): DiskSpace | null {
+    return this.#files.space?.() ?? null;
   }
 
   /** Call this after the node has written its identity to its directory and before the node receives any message. */

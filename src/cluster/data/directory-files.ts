@@ -21,6 +21,7 @@ import { renameFile } from '../../store/storage/disk/rename-file.js';
 import { type Meta, MetaFile } from '../../store/storage/meta-file.js';
 import { CLUSTER_FILE, type ClusterFile, encodeClusterFile, parseClusterFile } from './cluster-file.js';
 import { DataDirectoryError } from './data-directory-error.js';
+import { type DiskSpace, diskSpaceOf } from './disk-space.js';
 
 /** A restore unpacks the backup into this directory before it moves the files up. */
 export const UNFINISHED_RESTORE = 'restore.unfinished';
@@ -45,6 +46,8 @@ export interface DirectoryFiles {
   hasNodeData(node: number): boolean;
   /** Keeps the files of a former member under another name. Returns their new path, or null if there were none. */
   setAside(node: number, why: AsideReason): string | null;
+  /** Absent or null if the space is unknown. */
+  space?(): DiskSpace | null;
 }
 
 export class RealFiles implements DirectoryFiles {
@@ -102,6 +105,10 @@ export class RealFiles implements DirectoryFiles {
     const aside = `${directory}.${why}-${Date.now()}`;
     renameFile(directory, aside);
     return aside;
+  }
+
+  space(): DiskSpace | null {
+    return diskSpaceOf(this.path);
   }
 }
 

@@ -4,6 +4,8 @@
  * @module
  */
 
+import { bytes } from '../../base/display/format.js';
+import { grouped } from '../../base/text/count.js';
 import { shellCommand } from '../../base/text/shell.js';
 import { NODE_LIST_LEVEL } from '../../store/kv/level.js';
 
@@ -14,6 +16,24 @@ export function awaitsRebuildText(node: number, files: 'lost' | 'refused', isAut
     ? 'The host rebuilds the node only when a majority works without it'
     : `Below format level ${NODE_LIST_LEVEL}, stop this host, move its data directory aside, and start the host while a majority works without it`;
   return `node ${node} does not vote or serve, because its files ${cause}. ${remedy}`;
+}
+
+/** @param deletable the folders that the cluster does not need, with their sizes */
+export function lacksRoomText(
+  node: number,
+  missingBytes: number,
+  directory: string,
+  deletable: readonly (readonly [name: string, bytes: number])[],
+): string {
+  const folders = deletable.map(([name, size]) => `${name} (${bytes(size)})`).join(', ');
+  const advice =
+    folders === ''
+      ? ''
+      : `. While a majority works without the node, you may delete these folders there: ${folders}`;
+  return (
+    `node ${node} is not rebuilt yet, because the disk of ${directory} lacks ${grouped(missingBytes)} bytes (${bytes(missingBytes)}). ` +
+    `The rebuild begins when you free that space${advice}`
+  );
 }
 
 /** Explains why a cluster of one host does not start. */

@@ -176,6 +176,7 @@ export class ClusterRuntime {
       progress: this.#progress,
       others: () => this.#others,
       logAtStart: node => this.disks.logAtStart(node),
+      missingBytes: node => this.disks.room.missingBytes(node),
     });
     this.#launcher = new NodeLauncher({
       spec,

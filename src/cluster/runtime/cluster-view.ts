@@ -27,6 +27,7 @@ interface SeenCluster {
   /** Null: all nodes run in this process. */
   readonly others: () => OtherHosts | null;
   readonly logAtStart: (node: number) => LogEnd | undefined;
+  readonly missingBytes: (node: number) => number | undefined;
 }
 
 export class ClusterView {
@@ -79,6 +80,7 @@ export class ClusterView {
     const supervised = this.#cluster.supervisor.describe(node);
     const isOutdated = supervised.state === 'faulty' && supervised.lastErrorCode === 'disk-outdated';
     const outdatedLog = isOutdated ? this.#cluster.logAtStart(node) : undefined;
+    const missingBytes = supervised.state === 'faulty' ? this.#cluster.missingBytes(node) : undefined;
     return {
       node,
       host: address.host,
@@ -89,6 +91,7 @@ export class ClusterView {
       ...supervised,
       ...(supervised.state === 'up' && this.#cluster.progress.describe(node)),
       ...(diskFault.kind === 'slow' && { diskDelayMs: diskFault.delayMs }),
+      ...(missingBytes !== undefined && { missingBytes }),
       ...(outdatedLog !== undefined && { outdatedLog }),
       ...(clock.rate !== 1 && { clockRate: clock.rate }),
     };

@@ -11,6 +11,7 @@ import { DiskWitness, type Refusal } from '../data/disk-witness.js';
 import type { NodeStart } from '../data/node-start.js';
 import { awaitsRebuildText } from '../data/rebuild-texts.js';
 import type { Placement } from './placement.js';
+import { RebuildRoom } from './rebuild-room.js';
 import type { RebuildingHost } from './rebuilding-host.js';
 import { SingleHostGrants } from './single-host-grants.js';
 
@@ -18,6 +19,7 @@ import { SingleHostGrants } from './single-host-grants.js';
 const RECORD_MS = 100;
 
 export class DiskWatch {
+  readonly room: RebuildRoom;
   readonly #runtime: RebuildingHost;
   readonly #later: ClusterTime['later'];
   /** Null with several hosts. */
@@ -30,6 +32,7 @@ export class DiskWatch {
   constructor(runtime: RebuildingHost, placement: Placement, later: ClusterTime['later']) {
     this.#runtime = runtime;
     this.#later = later;
+    this.room = new RebuildRoom(runtime);
     placement.roster.onRebuild = (node, keepsFiles) => {
       this.#rebuilding.add(node);
       runtime.board.forget(node);

@@ -19,7 +19,7 @@ export interface Grants {
 }
 
 interface Parts {
-  readonly runtime: Pick<RebuildingHost, 'supervisor' | 'spreadAddresses' | 'inTurn'>;
+  readonly runtime: Pick<RebuildingHost, 'supervisor' | 'spreadAddresses' | 'inTurn' | 'disks'>;
   readonly grants: Grants;
   readonly delay: (ms: number) => Promise<void>;
   readonly isClosed: () => boolean;
@@ -44,6 +44,7 @@ export class GrantedNodes {
     const { supervisor } = runtime;
     await this.#inTurn(async () => {
       for (const node of grants.granted) {
+        if (!runtime.disks.room.mayBegin(node)) continue;
         const mayRun = supervisor.nodes.includes(node) && supervisor.describe(node).state !== 'faulty';
         if (mayRun) await supervisor.remove(node);
         if (isClosed() || !grants.begin(node)) continue;

@@ -18,6 +18,7 @@ export interface RebuildingHost {
   readonly others: OtherHosts | null;
   readonly disks: {
     isRefused(node: number): boolean;
+    readonly room: { mayBegin(node: number): boolean };
     failed(node: number, refusal: Refusal): void;
   };
   leader(): number;

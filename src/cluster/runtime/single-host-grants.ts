@@ -88,6 +88,8 @@ export class SingleHostGrants implements Grants {
     if (this.#isClosed || report?.phase !== 'serving' || report.raft === null) return;
     await this.#withdrawNeedless(leader);
     for (const node of this.#waiting) {
+      // A learner that never starts would stay a member if the operator put the node's files back.
+      if (!this.#requests.has(node) && !runtime.disks.room.mayBegin(node)) continue;
       // An older copy of cluster.json may lack an incarnation that has voted.
       const members = report.raft.progress.filter(member => member.node === node);
       const used = [runtime.roster.get(node).record, ...members].map(({ incarnation = 0 }) => incarnation);

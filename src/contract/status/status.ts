@@ -82,6 +82,8 @@ export interface NodeStatus extends NodeFigures {
   readonly lastErrorCode?: string;
   /** Present for a faulty node whose files are intact, but out of date: the last entry that they had at its start. */
   readonly outdatedLog?: LogEnd;
+  /** Present for a faulty node whose rebuild waits until this much more space is free on its disk. */
+  readonly missingBytes?: number;
   /** Offset that was set on the node's clock. If the clock also has its own rate, the real offset has changed since. */
   readonly clockOffsetMs: number;
   /** Rate of the node's clock. Absent if the clock runs at normal speed. */
@@ -159,6 +161,8 @@ export interface ClusterStatus {
   readonly control?: readonly Endpoint[];
   /** Absent if all nodes run in one process, and in the status of older versions. */
   readonly hosts?: readonly HostStatus[];
+  /** Time at which the certificate of this host's links expires, in milliseconds since the epoch. Absent without such a certificate. */
+  readonly linkCertificateExpiresAtMs?: number;
   /** Clusters with the same link secret whose hosts have just greeted this host. Absent if there are none. */
   readonly otherClusters?: readonly OtherCluster[];
   readonly nodes: readonly NodeStatus[];

@@ -46,6 +46,7 @@ export interface NodeFacts extends Supervised {
   readonly isStalled?: true;
   readonly mailboxDepth: number;
   readonly outdatedLog?: LogEnd;
+  readonly missingBytes?: number;
   readonly lines?: readonly string[];
 }
 
@@ -261,6 +262,7 @@ function nodeStatus(facts: NodeFacts, report: NodeReport | null): NodeStatus {
     ...(facts.diskDelayMs !== undefined && { diskDelayMs: facts.diskDelayMs }),
     ...(facts.lastErrorCode !== undefined && { lastErrorCode: facts.lastErrorCode }),
     ...(facts.outdatedLog !== undefined && { outdatedLog: facts.outdatedLog }),
+    ...(facts.missingBytes !== undefined && { missingBytes: facts.missingBytes }),
     ...(facts.clockRate !== undefined && { clockRate: facts.clockRate }),
     ...(report?.gateway !== undefined && { gateway: report.gateway }),
     ...(facts.lines !== undefined && { lines: facts.lines }),

@@ -32,7 +32,7 @@ export const isRefused = ({ state, lastErrorCode }: NodeStatus): boolean =>
 
 /** Whether the host of the node rebuilds it as soon as a majority works. */
 const awaitsRebuild = ({ hosts, level = 1 }: ClusterStatus, node: NodeStatus): boolean =>
-  isRefused(node) && (hosts === undefined || level >= NODE_LIST_LEVEL);
+  isRefused(node) && node.missingBytes === undefined && (hosts === undefined || level >= NODE_LIST_LEVEL);
 
 /** Returns the voters that follow the leader, have caught up, and can store an entry. */
 export const workingVoters = (status: ClusterStatus): readonly NodeStatus[] =>
