@@ -16,7 +16,7 @@ import type { SharedFileChange, SharedFiles } from '../../store/storage/disk/sha
 import type { ClusterAction, DiskFault } from '../common/actions/action.js';
 import type { MemoryPlan } from '../common/threads/memory-plan.js';
 import type { NodeStart } from '../data/node-start.js';
-import type { RemoteRun, SocketSettings } from '../router/node-sockets.js';
+import type { RemoteRun, SocketSettings, SocketTls } from '../router/node-sockets.js';
 import type { CallReport, NodeClients, SharedClientFault } from './clients/node-clients.js';
 import type { CommandResult } from './handle.js';
 import type { NodeReport } from './status/node-report.js';
@@ -132,6 +132,7 @@ export interface NodeApi extends NodeLifecycle, NodeClients {
   /** Opens the port for direct links from other hosts. Null: the node needs none. */
   listenForNodes(settings: SocketSettings): Promise<number | null>;
   setRemoteRuns(runs: readonly RemoteRun[]): void;
+  renewLinkCertificates(tls: SocketTls): void;
   /** Updates `NodeSpec.allowedLevel`. */
   allowLevel(level: number): void;
   /** Membership changes, leadership transfers and snapshots. The first two only work on the leader. */

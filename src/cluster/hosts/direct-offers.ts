@@ -11,7 +11,8 @@ import type { Generation } from '../router/forwarding-table.js';
 import type { RemoteRun } from '../router/node-sockets.js';
 import type { ClusterRuntime } from '../runtime/cluster-runtime.js';
 import type { RunningNode } from '../supervisor/running-node.js';
-import type { LinkSecurity } from './link-security.js';
+import type { AddressBook } from './address-book.js';
+import type { LinkSecurity, LinkTls } from './link-security.js';
 
 export interface DirectOffer {
   readonly node: number;
@@ -29,6 +30,7 @@ interface OfferParts {
   readonly instance: string;
   readonly config: ClusterConfig;
   readonly security: LinkSecurity;
+  readonly book?: Pick<AddressBook, 'known'>;
   readonly runtime: Pick<ClusterRuntime, 'roster' | 'router' | 'supervisor' | 'board'>;
   readonly isLinked: (host: string) => boolean;
   readonly isRefused: (node: number) => boolean;
@@ -59,11 +61,13 @@ export class DirectOffers {
   readonly #local = new WeakMap<RunningNode, LocalRun>();
   #admitted: readonly RemoteRun[] = [];
   #lastGeneration: Generation = FIRST_GENERATION;
+  #tls: LinkTls | null;
   #runs = 0;
   #isClosed = false;
 
   constructor(parts: OfferParts) {
     this.#parts = parts;
+    this.#tls = parts.security.tls;
   }
 
   /** The offers of this host. */
@@ -95,6 +99,13 @@ export class DirectOffers {
     for (const { node, process } of this.#running()) this.#tell(node, process);
   }
 
+  /** Passes renewed certificates to the nodes. A paused node hears them after it resumes. */
+  renew(tls: LinkTls): void {
+    this.#tls = tls;
+    for (const { process } of this.#running())
+      process.rpc.call('renewLinkCertificates', [tls]).catch(() => {});
+  }
+
   close(): void {
     this.#isClosed = true;
     this.update();
@@ -108,7 +119,10 @@ export class DirectOffers {
     const { host: home, record } = runtime.roster.get(node);
     if (home !== host || record.isRemoved || !record.hasStarted) return null;
     const known = this.#admitted.find(remote => remote.node === node && remote.run === run);
-    return known ?? { node, run, host, port, generation: ++this.#lastGeneration };
+    const addresses = this.#parts.book?.known(host);
+    return (
+      known ?? { node, run, host, port, generation: ++this.#lastGeneration, ...(addresses && { addresses }) }
+    );
   }
 
   /** Returns the nodes of this host that may exchange frames. */
@@ -145,6 +159,7 @@ export class DirectOffers {
     const settings = {
       acceptedSecrets: [],
       ...security,
+      tls: this.#tls,
       host: self,
       port: isFixed ? firstPort + node : 0,
       run,

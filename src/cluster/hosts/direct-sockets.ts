@@ -10,7 +10,14 @@ import type { Socket } from 'node:net';
 import { bodyBytes, type Frame } from '../../store/node/wire/frame.js';
 import { ForwardingTable } from '../router/forwarding-table.js';
 import { messageCount } from '../router/frame-pack.js';
-import type { NodeSockets, RemoteRun, SocketParts, SocketSettings } from '../router/node-sockets.js';
+import type {
+  NodeSockets,
+  RemoteRun,
+  SocketParts,
+  SocketSettings,
+  SocketTls,
+} from '../router/node-sockets.js';
+import { AddressBook } from './address-book.js';
 import { DEFAULT_LINK_TIMES, DEFAULT_QUEUED_BYTES, LinkConnection } from './link-connection.js';
 import { LinkError } from './link-error.js';
 import { certificateRefusal } from './link-security.js';
@@ -73,6 +80,7 @@ export class DirectSockets implements NodeSockets {
   readonly #peers = new Map<number, Peer>();
   /** Connections before their greeting. */
   readonly #strangers = new Set<Connection>();
+  readonly #book = new AddressBook();
   #settings: SocketSettings | null = null;
   #listener: LinkListener | null = null;
   #isClosed = false;
@@ -102,10 +110,15 @@ export class DirectSockets implements NodeSockets {
       // The link between the hosts has the same certificates, and reports their problems.
       onRefusal: () => {},
     });
-    await listener.open();
     this.#listener = listener;
+    await listener.open();
     if (this.#isClosed) void listener.close();
     return listener.port;
+  }
+
+  renew(tls: SocketTls): void {
+    if (this.#settings !== null) this.#settings = { ...this.#settings, tls };
+    this.#listener?.renew(tls);
   }
 
   setRemoteRuns(runs: readonly RemoteRun[]): void {
@@ -116,6 +129,7 @@ export class DirectSockets implements NodeSockets {
     }
     for (const remote of runs) {
       if (this.#isClosed || this.#peers.has(remote.node)) continue;
+      if (remote.addresses !== undefined) this.#book.remember(remote.host, remote.addresses);
       this.#peers.set(remote.node, {
         remote,
         lanes: new Map(),
@@ -160,9 +174,10 @@ export class DirectSockets implements NodeSockets {
     if (settings === null || dialled.size > lanes.size || performance.now() < peer.retryAtMs) return;
     peer.retryAtMs = performance.now() + Math.min(LONGEST_RETRY_MS, FIRST_RETRY_MS * 2 ** peer.attempts);
     peer.attempts++;
+    const options = { tls: settings.tls, book: this.#book, timeoutMs: DEFAULT_LINK_TIMES.greetingMs };
     for (const lane of DIRECT_LANES.filter(one => !dialled.has(one))) {
       dialled.add(lane);
-      connectLink(remote, settings.tls, DEFAULT_LINK_TIMES.greetingMs, {
+      connectLink(remote, options, {
         onSocket: socket => {
           if (this.#peers.get(remote.node) === peer) this.#greet(settings, socket, { peer, lane });
           else socket.destroy();

@@ -22,6 +22,7 @@ import type { NodeList, OtherHosts, Placement } from '../runtime/placement.js';
 import { DRAIN_LIMIT_MS, DRAIN_ROUNDS, timeLimitOf } from '../runtime/request-time-limit.js';
 import type { RuntimeControl } from '../runtime/runtime-control.js';
 import type { RuntimeSpec, UnresolvedPop } from '../runtime/runtime-protocol.js';
+import { AddressBook } from './address-book.js';
 import { DirectOffers } from './direct-offers.js';
 import { type FaultAnswer, FaultSync } from './fault-sync.js';
 import type { FaultTable } from './fault-table.js';
@@ -32,7 +33,8 @@ import type { HostReport } from './host-report.js';
 import { type HostSurroundings, realSurroundings } from './host-surroundings.js';
 import { dismissalText, untilFounded } from './host-texts.js';
 import type { HostIdentity } from './identity.js';
-import { type LinkSecurity, linkSecurity } from './link-security.js';
+import { LinkCertificates } from './link-certificates.js';
+import { type LinkSecurity, type LinkTls, linkSecurity } from './link-security.js';
 import { LoggedNodes } from './logged-nodes.js';
 import { callOf, type NodeAction } from './node-calls.js';
 import { Publisher } from './publisher.js';
@@ -65,7 +67,10 @@ export class HostGroup implements OtherHosts {
   readonly #self: string;
   readonly #config: ClusterConfig;
   readonly #cluster: HostCluster;
-  readonly #security: LinkSecurity;
+  #security: LinkSecurity;
+  readonly #tlsFiles: HostsSpec['tls'];
+  #certificates: LinkCertificates | null = null;
+  readonly #book = new AddressBook();
   readonly #links: HostLinks;
   readonly #say: (text: string) => void;
   #remote: RemoteNodes | null = null;
@@ -88,6 +93,7 @@ export class HostGroup implements OtherHosts {
     const { growing, surroundings = realSurroundings(dataDirectory) } = options;
     this.#notifyHost = notify;
     this.#security = security;
+    this.#tlsFiles = tls;
     this.#config = config;
     this.#self = self;
     this.#say = text => {
@@ -119,6 +125,7 @@ export class HostGroup implements OtherHosts {
       seeds: join === undefined || join === self ? [] : [{ host: join, port }],
       mayProbe: () => this.#cluster.founded === null || this.#cluster.level >= HOST_LIST_LEVEL,
       security,
+      book: this.#book,
       identity: () => this.#cluster.identity(),
       formerClusterId: surroundings.former?.clusterId ?? null,
       versions: () => this.#cluster.linkVersions,
@@ -136,6 +143,21 @@ export class HostGroup implements OtherHosts {
         },
       },
     });
+  }
+
+  #watchCertificates(): void {
+    const { tls } = this.#security;
+    if (this.#tlsFiles === null || tls === null) return;
+    this.#certificates = new LinkCertificates(this.#tlsFiles, tls, {
+      onChange: renewed => this.#renew(renewed),
+      say: this.#say,
+    });
+  }
+
+  #renew(tls: LinkTls): void {
+    this.#security = { ...this.#security, tls };
+    this.#links.renew(tls);
+    this.#running?.direct.renew(tls);
   }
 
   get self(): string {
@@ -185,7 +207,7 @@ export class HostGroup implements OtherHosts {
     await Promise.allSettled(this.reached.map(host => this.#fetchReport(host)));
   }
 
-  describe(): Pick<ClusterStatus, 'hosts' | 'control'> {
+  describe(): Pick<ClusterStatus, 'hosts' | 'control' | 'linkCertificateExpiresAtMs'> {
     const servers = namesOf(this.list);
     const members = (this.#cluster.founded?.roster.residences ?? []).filter(({ isRemoved }) => !isRemoved);
     const hosts = servers.map(name => ({
@@ -193,7 +215,11 @@ export class HostGroup implements OtherHosts {
       nodes: members.filter(({ host }) => host === name).map(({ node }) => node),
       isReached: this.isReached(name),
     }));
-    return { hosts, control: controlEndpointsOf({ ...this.#config, servers }) };
+    return {
+      hosts,
+      control: controlEndpointsOf({ ...this.#config, servers }),
+      ...(this.#certificates !== null && { linkCertificateExpiresAtMs: this.#certificates.expiresAtMs }),
+    };
   }
 
   /**
@@ -202,6 +228,7 @@ export class HostGroup implements OtherHosts {
    */
   async join(): Promise<Placement> {
     await this.#links.open();
+    this.#watchCertificates();
     this.#cluster.listen();
     await untilFounded(this.#cluster, () => this.#lastRefusal, this.#say);
     this.#sendIdentity();
@@ -235,6 +262,7 @@ export class HostGroup implements OtherHosts {
       instance: this.#cluster.instance,
       config: this.#config,
       security: this.#security,
+      book: this.#book,
       runtime,
       isLinked: host => this.#links.isUp(host),
       isRefused: node => this.#cluster.isRefused(node),
@@ -290,6 +318,7 @@ export class HostGroup implements OtherHosts {
     this.#running?.publisher.close();
     this.#running?.direct.close();
     this.#running = null;
+    this.#certificates?.close();
     this.witness?.close();
     await this.#links.close();
   }

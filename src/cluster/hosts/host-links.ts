@@ -12,6 +12,7 @@ import type { Socket } from 'node:net';
 import type { Frame } from '../../store/node/wire/frame.js';
 import { describeError } from '../common/rpc/rpc.js';
 import type { LinkTimes } from '../runtime/hosts-spec.js';
+import { AddressBook } from './address-book.js';
 import { isDialer } from './dialer-choice.js';
 import { HostPeer } from './host-peer.js';
 import { decodeIdentity, type HostIdentity, refusalOf } from './identity.js';
@@ -23,7 +24,7 @@ import {
   type QueuedBytes,
 } from './link-connection.js';
 import { LinkError } from './link-error.js';
-import { certificateRefusal, type LinkSecurity } from './link-security.js';
+import { certificateRefusal, type LinkSecurity, type LinkTls } from './link-security.js';
 import { connectLink, LinkListener, MAX_STRANGERS } from './link-sockets.js';
 import { decodeMessages } from './messages-codec.js';
 import type { CallAnswer, CallRequest } from './peer-calls.js';
@@ -66,6 +67,7 @@ interface HostLinksOptions {
   readonly events: HostLinkEvents;
   readonly times?: LinkTimes;
   readonly queuedBytes?: QueuedBytes;
+  readonly book?: AddressBook;
 }
 
 const PROBE_INTERVAL_MS = 1_000;
@@ -80,6 +82,8 @@ export class HostLinks {
   readonly #redials = new Map<string, NodeJS.Timeout>();
   readonly #backoffs = new Map<string, Backoff>();
   readonly #listener: LinkListener;
+  readonly #book: AddressBook;
+  #tls: LinkTls | null;
   /** Hosts with a probe under way. */
   readonly #probed = new Set<string>();
   /** Links to removed hosts that are about to close. */
@@ -91,6 +95,8 @@ export class HostLinks {
 
   constructor(options: HostLinksOptions) {
     this.#options = options;
+    this.#book = options.book ?? new AddressBook();
+    this.#tls = options.security.tls;
     this.#refusals = new RefusalLog(options.events.onRefusal);
     this.#listener = new LinkListener({
       self: options.self,
@@ -109,6 +115,8 @@ export class HostLinks {
       const { host } = address;
       if (host === this.#options.self.host || this.#peers.has(host)) continue;
       this.#peers.set(host, this.#createPeer(host));
+      // This host may dial only much later, when DNS is down.
+      this.#book.prepare(address.address ?? host);
       if (this.#isOpen) this.#dialAll(address);
     }
   }
@@ -127,6 +135,12 @@ export class HostLinks {
       this.#leaving.delete(peer);
       peer.close();
     }, FAREWELL_MS).unref();
+  }
+
+  /** New connections get these certificates. */
+  renew(tls: LinkTls): void {
+    this.#tls = tls;
+    this.#listener.renew(tls);
   }
 
   /** Names of all other hosts. */
@@ -280,11 +294,10 @@ export class HostLinks {
     onSocket: (socket: Socket) => void,
     onError: (error: LinkError) => void,
   ): void {
-    const { security, times = DEFAULT_LINK_TIMES } = this.#options;
+    const { times = DEFAULT_LINK_TIMES } = this.#options;
     connectLink(
       { host: address.address ?? address.host, port: address.port },
-      security.tls,
-      times.greetingMs,
+      { tls: this.#tls, book: this.#book, timeoutMs: times.greetingMs },
       {
         onSocket: socket => {
           if (this.#isClosed) socket.destroy();

@@ -6,15 +6,16 @@
  */
 
 import { createHmac, timingSafeEqual } from 'node:crypto';
-import { connect, isIP, type Socket } from 'node:net';
+import { connect, isIP, type LookupFunction, type Socket } from 'node:net';
 import { checkServerIdentity, createSecureContext, TLSSocket, connect as tlsConnect } from 'node:tls';
 import { isLoopback } from '../../base/addresses/listen-addresses.js';
 import { readCertificates, readPrivateKey } from '../../base/config/pem-files.js';
 import { messageOf } from '../../base/text/errors.js';
 import type { LinkTlsFiles } from '../runtime/hosts-spec.js';
+import type { Addresses } from './address-book.js';
 import { LinkError } from './link-error.js';
 
-interface LinkTls {
+export interface LinkTls {
   readonly cert: string;
   readonly key: string;
   readonly ca: string;
@@ -82,11 +83,20 @@ function readTls({ certFile, keyFile, caFile }: LinkTlsFiles): LinkTls {
   }
 }
 
-/** Opens a socket to the host. With TLS, it only counts as connected after the host's certificate has been checked. */
-export function dial(tls: LinkTls | null, host: string, port: number): Socket {
-  if (tls === null) return connect({ host, port });
+/**
+ * Opens a socket to the host. With TLS, it only counts as connected after the host's certificate has been checked.
+ * @param addresses those of the host, if `host` is a name
+ */
+export function dial(tls: LinkTls | null, host: string, port: number, addresses: Addresses = []): Socket {
+  const [first] = addresses;
+  const lookup: LookupFunction = (_name, { all }, done) =>
+    process.nextTick(() =>
+      all ? done(null, [...addresses]) : done(null, first?.address ?? '', first?.family),
+    );
+  const target = first === undefined ? { host, port } : { host, port, lookup };
+  if (tls === null) return connect(target);
   const name = isIP(host) === 0 ? { servername: host } : {};
-  return tlsConnect({ host, port, ...name, ...tls, minVersion: 'TLSv1.2' });
+  return tlsConnect({ ...target, ...name, ...tls, minVersion: 'TLSv1.2' });
 }
 
 /**
@@ -105,7 +115,12 @@ export function certificateRefusal(socket: Socket, host: string): LinkError | nu
 
 /** Converts the error of a failed connection attempt. */
 export function dialError(error: NodeJS.ErrnoException): LinkError {
-  const isNetwork = error.syscall !== undefined || error.code === 'ECONNRESET' || error.code === 'EPIPE';
+  // A name with several addresses fails with one error for each.
+  const isNetwork =
+    error.name === 'AggregateError' ||
+    error.syscall !== undefined ||
+    error.code === 'ECONNRESET' ||
+    error.code === 'EPIPE';
   if (isNetwork) return new LinkError('unreachable', `not reached: ${error.code ?? error.message}`);
   return new LinkError('wrong-certificate', `its certificate is refused: ${error.message}`);
 }

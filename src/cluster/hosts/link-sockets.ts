@@ -3,16 +3,19 @@
  *
  * @module
  */
-import { createServer, type Server, type Socket } from 'node:net';
-import { createServer as createTlsServer } from 'node:tls';
+import { createServer, isIP, type Server, type Socket } from 'node:net';
+import { createServer as createTlsServer, Server as TlsServer } from 'node:tls';
 import { listenAddresses } from '../../base/addresses/listen-addresses.js';
 import { type Endpoint, MAX_CONFIG_NODES } from '../../base/config/cluster-config.js';
+import type { AddressBook, Addresses } from './address-book.js';
 import { LinkError } from './link-error.js';
-import { dial, dialError, type LinkSecurity } from './link-security.js';
+import { dial, dialError, type LinkSecurity, type LinkTls } from './link-security.js';
 import { LANES } from './wire.js';
 
 /** Maximum number of connections that have not sent a greeting yet. Further connections are closed immediately. */
 export const MAX_STRANGERS = 64;
+
+const MIN_VERSION = 'TLSv1.2';
 
 interface ListenerOptions {
   readonly self: Endpoint;
@@ -25,9 +28,18 @@ interface ListenerOptions {
 export class LinkListener {
   readonly #options: ListenerOptions;
   readonly #servers: Server[] = [];
+  #tls: LinkTls | null;
 
   constructor(options: ListenerOptions) {
     this.#options = options;
+    this.#tls = options.tls;
+  }
+
+  /** New connections get these certificates. Open ones keep theirs. */
+  renew(tls: LinkTls): void {
+    this.#tls = tls;
+    for (const server of this.#servers)
+      if (server instanceof TlsServer) server.setSecureContext({ ...tls, minVersion: MIN_VERSION });
   }
 
   get port(): number {
@@ -50,8 +62,9 @@ export class LinkListener {
   }
 
   #listenOn(address: string): Promise<void> {
-    const { self, tls, greetingMs, onSocket, onRefusal } = this.#options;
-    const certified = { requestCert: true, rejectUnauthorized: true, minVersion: 'TLSv1.2' } as const;
+    const { self, greetingMs, onSocket, onRefusal } = this.#options;
+    const tls = this.#tls;
+    const certified = { requestCert: true, rejectUnauthorized: true, minVersion: MIN_VERSION } as const;
     const server =
       tls === null
         ? createServer(onSocket)
@@ -92,13 +105,29 @@ interface DialEvents {
   readonly onError: (error: LinkError) => void;
 }
 
-export function connectLink(
+interface DialOptions {
+  readonly tls: LinkSecurity['tls'];
+  readonly book: AddressBook;
+  /** Begins after the lookup of the name, which takes 5 s if the first name server is dead. */
+  readonly timeoutMs: number;
+}
+
+export function connectLink(target: Endpoint, options: DialOptions, events: DialEvents): void {
+  if (isIP(target.host) !== 0) connectTo(target, [], options, events);
+  else
+    options.book.resolve(target.host).then(
+      addresses => connectTo(target, addresses, options, events),
+      (error: Error) => events.onError(new LinkError('unreachable', `not reached: ${error.message}`)),
+    );
+}
+
+function connectTo(
   { host, port }: Endpoint,
-  tls: LinkSecurity['tls'],
-  timeoutMs: number,
+  addresses: Addresses,
+  { tls, timeoutMs }: DialOptions,
   { onSocket, onError }: DialEvents,
 ): void {
-  const socket = dial(tls, host, port);
+  const socket = dial(tls, host, port, addresses);
   const fail = (error: LinkError): void => {
     clearTimeout(timer);
     socket.destroy();

@@ -120,6 +120,7 @@ export function nodeApi(parts: NodeApiParts): NodeApi {
     setAddresses,
     listenForNodes: async settings => parts.sockets?.listen(settings) ?? null,
     setRemoteRuns: runs => parts.sockets?.setRemoteRuns(runs),
+    renewLinkCertificates: tls => parts.sockets?.renew(tls),
     allowLevel: level => driver.allowLevel(level),
     control,
     setClientFaults: faults => clients.setClientFaults(faults),

@@ -3,8 +3,11 @@
  *
  * @module
  */
+import type { LookupAddress } from 'node:dns';
 import type { Frame } from '../../store/node/wire/frame.js';
 import type { Generation } from './forwarding-table.js';
+
+export type SocketTls = Readonly<Record<'cert' | 'key' | 'ca', string>>;
 
 /** Plain data, because it crosses threads. */
 export interface SocketSettings {
@@ -15,7 +18,7 @@ export interface SocketSettings {
   readonly run: string;
   readonly secret: Uint8Array;
   readonly acceptedSecrets: readonly Uint8Array[];
-  readonly tls: { readonly cert: string; readonly key: string; readonly ca: string } | null;
+  readonly tls: SocketTls | null;
 }
 
 /** One run of a node on another host that this host has admitted. */
@@ -26,11 +29,15 @@ export interface RemoteRun {
   readonly generation: Generation;
   readonly host: string;
   readonly port: number;
+  /** The last known addresses of `host`, if it is a name. */
+  readonly addresses?: readonly LookupAddress[];
 }
 
 export interface NodeSockets {
   /** Resolves with the port. @throws an error with the code `port-in-use` or `cannot-listen` */
   listen(settings: SocketSettings): Promise<number>;
+  /** New connections get these certificates. */
+  renew(tls: SocketTls): void;
   /** Closes the sockets to all other runs. */
   setRemoteRuns(runs: readonly RemoteRun[]): void;
   /** Returns false if the frame must go through the router's thread. */

@@ -59,8 +59,8 @@ export interface OtherHosts {
   readonly nodeList: NodeList | null;
   /** Null until the cluster is known. */
   readonly witness: DiskWitness | null;
-  /** The hosts and their control ports, for the status. */
-  describe(): Pick<ClusterStatus, 'hosts' | 'control'>;
+  /** The hosts, their control ports and the expiry of this host's certificate, for the status. */
+  describe(): Pick<ClusterStatus, 'hosts' | 'control' | 'linkCertificateExpiresAtMs'>;
   /** Whether this host has a connection to that one. */
   isReached(host: string): boolean;
   /** Receives a committed list of hosts from the log. */

@@ -1,7 +1,7 @@
 /** Tests the direct links between hosts with real threads, sockets and certificates. */
 
 import { once } from 'node:events';
-import { createServer } from 'node:net';
+import { type AddressInfo, createServer } from 'node:net';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { DirectSockets } from '../../../src/cluster/hosts/direct-sockets.js';
@@ -159,6 +159,27 @@ test('a host says that its direct port is taken, and serves without it', async (
   } finally {
     occupant.close();
     await hosts.close();
+  }
+});
+
+test('a node dials the addresses that its host knows, if DNS does not know the name', async () => {
+  const { sockets, send } = await endOf(0, null);
+  let isDialled = false;
+  const server = createServer(socket => {
+    isDialled = true;
+    socket.destroy();
+  });
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  try {
+    const { port } = server.address() as AddressInfo;
+    // The resolver of the system rejects an empty label without a query.
+    const [host, addresses] = ['no..name', [{ address: '127.0.0.1', family: 4 }]];
+    sockets.setRemoteRuns([{ node: 2, run: 'run 2', generation: 3, host, port, addresses }]);
+    send();
+    await until('a connection', () => isDialled);
+  } finally {
+    sockets.close();
+    server.close();
   }
 });
 

@@ -5,6 +5,7 @@
  */
 
 import type { Residence } from '../../../src/cluster/data/residence.js';
+import type { AddressBook } from '../../../src/cluster/hosts/address-book.js';
 import { type HostAddress, HostLinks } from '../../../src/cluster/hosts/host-links.js';
 import type { HostIdentity } from '../../../src/cluster/hosts/identity.js';
 import { DEFAULT_LINK_TIMES, type QueuedBytes } from '../../../src/cluster/hosts/link-connection.js';
@@ -25,6 +26,7 @@ export interface TestHostOptions {
   readonly security?: LinkSecurity;
   readonly times?: Partial<LinkTimes>;
   readonly queuedBytes?: QueuedBytes;
+  readonly book?: AddressBook;
 }
 
 export class LinkedHost {
@@ -36,7 +38,7 @@ export class LinkedHost {
   downs = 0;
 
   constructor(options: TestHostOptions) {
-    const { host, hosts, identity = {}, security, times = {}, queuedBytes } = options;
+    const { host, hosts, identity = {}, security, times = {}, queuedBytes, book } = options;
     this.name = host;
     const self = hosts.find(address => address.host === host) ?? { host, port: 0 };
     const own = identityOf(host, identity);
@@ -46,6 +48,7 @@ export class LinkedHost {
       security: security ?? secured(SECRET),
       times: { ...DEFAULT_LINK_TIMES, ...times },
       ...(queuedBytes === undefined ? {} : { queuedBytes }),
+      ...(book === undefined ? {} : { book }),
       identity: () => own,
       versions: () => ({ newest: NEWEST_LEVEL, oldest: NEWEST_LEVEL }),
       events: {

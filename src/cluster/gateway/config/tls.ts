@@ -1,5 +1,5 @@
 /**
- * The TLS certificates of a gateway. The gateway reads the files again when they change.
+ * The TLS certificates of a gateway. The gateway reads the files again when they change, and so do the links between hosts.
  *
  * @module
  */
@@ -135,10 +135,12 @@ function datesProblem({ certFile, clientCaFile }: TlsOptions, { cert, ca }: TlsM
   return first !== null && !authorities.includes(null) ? `${clientCaFile} ${first}` : null;
 }
 
+export const certificatesIn = (pem: string): readonly X509Certificate[] =>
+  [...pem.matchAll(CERTIFICATE)].map(([text]) => new X509Certificate(text));
+
 /** The date problem of each certificate in the text; null if the dates are valid. */
 const datesProblems = (pem: string): readonly (string | null)[] =>
-  [...pem.matchAll(CERTIFICATE)].map(([text]) => {
-    const { validFrom, validTo } = new X509Certificate(text);
+  certificatesIn(pem).map(({ validFrom, validTo }) => {
     if (Date.parse(validTo) < Date.now()) return `expired on ${validTo}`;
     return Date.parse(validFrom) > Date.now() ? `is not valid before ${validFrom}` : null;
   });
