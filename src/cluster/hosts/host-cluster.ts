@@ -242,7 +242,7 @@ export class HostCluster {
     const { heardOf } = this.#empty;
     const hasNodes = this.#logged.nodes !== undefined;
     const requests = this.#unrun
-      .filter(({ instance }) => instance !== this.instance)
+      .filter(listed => !this.#isGiven(listed))
       .map(({ node, incarnation }) => ({ node, after: incarnation }));
     return {
       host: self,
@@ -274,7 +274,13 @@ export class HostCluster {
   }
 
   get #given(): readonly number[] {
-    return this.#unrun.filter(({ instance }) => instance === this.instance).map(({ node }) => node);
+    return this.#unrun.filter(listed => this.#isGiven(listed)).map(({ node }) => node);
+  }
+
+  /** An incarnation begins empty only once. If its files are refused later in the same run, it may have voted, and needs a successor. */
+  #isGiven({ node, incarnation, instance }: ListedNode): boolean {
+    const hasBegun = this.isRefused(node) && this.#founded?.roster.get(node).record.incarnation === incarnation;
+    return instance === this.instance && !hasBegun;
   }
 
   /**
@@ -299,7 +305,7 @@ export class HostCluster {
 
   /** Gives a granted node its new incarnation and empty files. Its former incarnation must have stopped. Returns false if the grant has ended. */
   begin(node: number): boolean {
-    const listed = this.#unrun.find(each => each.node === node && each.instance === this.instance);
+    const listed = this.#unrun.find(each => each.node === node && this.#isGiven(each));
     if (listed === undefined || this.#dismissal !== null) return false;
     if (this.isRefused(node)) this.#founded?.roster.rebuild(node, listed.incarnation);
     else this.#founded?.roster.add(node, listed.incarnation);

@@ -125,4 +125,17 @@ test('a grown first host stops with an old disk, shows a second cluster, and fou
   }
 });
 
+test('a node that is damaged twice while its host runs gets a new incarnation each time', () =>
+  withHosts({}, async hosts => {
+    const directory = join(hosts.root, C);
+    const count = (text: string): number => hosts.notices.filter(notice => notice.includes(text)).length;
+    for (const round of [1, 2]) {
+      await hosts.at(C).kill(2);
+      rmSync(join(directory, 'node-2', 'meta'));
+      await hosts.at(C).execute('try revive 2');
+      await until('the rebuild', () => count('votes again') === round || count('is being rebuilt') > round);
+      assert.equal(DataDirectory.existing(directory).nodes[0]?.incarnation, round);
+    }
+  }));
+
 test.run();
