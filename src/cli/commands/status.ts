@@ -16,6 +16,7 @@ import { CONFIG_ARGUMENT_HELP, wholeNumber } from '../../flags/arguments.js';
 import { askCluster, type LocatedCluster, runOnControl } from '../remote/connection.js';
 import { engineText, isClusterStatus, parseStatus } from '../remote/gateway-status.js';
 import { type LocationFlags, locateCluster, withLocationOptions } from '../remote/locate-cluster.js';
+import { passesRollCall } from '../remote/roll-call.js';
 
 interface StatusFlags extends LocationFlags {
   readonly json?: true;
@@ -54,8 +55,11 @@ const run = async (path: string | undefined, flags: StatusFlags): Promise<void> 
     if (flags.json) printJson(status);
     else print(`${text}${flags.watch ? '\n' : ''}`);
     const isLed = !isClusterStatus(status) || status.leader !== null;
-    const isWhole = !isClusterStatus(status) || doAllWork(status);
-    process.exitCode = (flags.needLeader && !isLed) || (flags.needAll && !isWhole) ? EXIT_FAILED : EXIT_OK;
+    const isWhole =
+      !flags.needAll ||
+      !isClusterStatus(status) ||
+      (doAllWork(status) && (await passesRollCall(config, status)));
+    process.exitCode = (flags.needLeader && !isLed) || !isWhole ? EXIT_FAILED : EXIT_OK;
     if (!flags.watch) return;
     await sleep(WATCH_INTERVAL_MS);
   }

@@ -279,7 +279,8 @@ export class HostCluster {
 
   /** An incarnation begins empty only once. If its files are refused later in the same run, it may have voted, and needs a successor. */
   #isGiven({ node, incarnation, instance }: ListedNode): boolean {
-    const hasBegun = this.isRefused(node) && this.#founded?.roster.get(node).record.incarnation === incarnation;
+    const hasBegun =
+      this.isRefused(node) && this.#founded?.roster.get(node).record.incarnation === incarnation;
     return instance === this.instance && !hasBegun;
   }
 

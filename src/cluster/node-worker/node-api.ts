@@ -46,6 +46,7 @@ const RUNTIME_VARIABLES = [
   'messages:NODE',
   'flights',
   'followed',
+  'roll-call',
   'calls',
   'call:ID',
   'times:INDEX',

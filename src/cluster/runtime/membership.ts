@@ -194,6 +194,12 @@ export async function askLeader(
   }
 }
 
+/** Lets the leader append an empty entry. The status then shows which nodes apply it, so the leader's own verdict is not needed. */
+export function beginRollCall(runtime: ClusterRuntime, leader: number): null {
+  runtime.ask(leader, { kind: 'check-removal', node: nodeIndex(leader), isStop: true }).catch(() => {});
+  return null;
+}
+
 /** True for errors that justify a retry: there is no leader at the moment, or the leader has changed or died. */
 const isTransient = (error: unknown): boolean =>
   error instanceof ControlError &&

@@ -20,7 +20,7 @@ import type { ClusterRuntime } from './cluster-runtime.js';
 import { damageDisk, reviveNode } from './damage-disk.js';
 import type { Follower } from './follow/follower.js';
 import { transferLeadership } from './leadership.js';
-import { addNode, removeNode } from './membership.js';
+import { addNode, beginRollCall, removeNode } from './membership.js';
 
 /** Maximum number of messages to return for an animation. More arrows at once would be unreadable. */
 const MAX_FLIGHTS = 60;
@@ -85,6 +85,7 @@ export class RuntimeControl extends SupervisedControl {
     if (variable === 'conn_mat') return this.matrix();
     if (variable === 'flights') return this.#runtime.router.latestMessages(MAX_FLIGHTS);
     if (variable === 'followed') return this.#follower().watch();
+    if (variable === 'roll-call') return beginRollCall(this.#runtime, node);
     const [, other] = MESSAGES_VARIABLE.exec(variable) ?? [];
     if (other !== undefined) return this.#messages(node, Number(other));
     return asControlError(performIn(this.#runtime.supervisor.running(node), action));
