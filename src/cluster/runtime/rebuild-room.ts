@@ -10,6 +10,8 @@ import type { RebuildingHost } from './rebuilding-host.js';
 
 /** The logs of all nodes grow during the rebuild, so this share of a node's size must stay free. */
 const MARGIN_SHARE = 0.25;
+/** The folder of a former member. */
+const SET_ASIDE = /^node-\d+\.(damaged|removed|moved)-\d+$/;
 
 type Host = Pick<RebuildingHost, 'roster' | 'board'> & {
   readonly disks: Pick<RebuildingHost['disks'], 'isRefused'>;
@@ -17,8 +19,8 @@ type Host = Pick<RebuildingHost, 'roster' | 'board'> & {
 
 export class RebuildRoom {
   readonly #host: Host;
-  /** The nodes that wait, each with the folders that its last message has named. */
-  readonly #waiting = new Map<number, { readonly missingBytes: number; readonly named: string }>();
+  /** The missing bytes of each node that waits. */
+  readonly #waiting = new Map<number, number>();
 
   constructor(host: Host) {
     this.#host = host;
@@ -26,11 +28,11 @@ export class RebuildRoom {
 
   /** Undefined unless the rebuild of the node waits for space. */
   missingBytes(node: number): number | undefined {
-    return this.#needsRebuild(node) ? this.#waiting.get(node)?.missingBytes : undefined;
+    return this.#needsRebuild(node) ? this.#waiting.get(node) : undefined;
   }
 
   /**
-   * Returns false if the node needs a rebuild that does not fit, and tells the operator. Call this only when a majority works without the
+   * Returns false if the node needs a rebuild that does not fit, and tells the operator once. Call this only when a majority works without the
    * node, because the message allows deleting the node's files.
    */
   mayBegin(node: number): boolean {
@@ -41,16 +43,14 @@ export class RebuildRoom {
       this.#waiting.delete(node);
       return true;
     }
-    const deletable = [...space.folders].filter(
-      ([name, bytes]) =>
-        bytes > 0 && (name === `node-${node}` || /^node-\d+\.(damaged|removed|moved)-\d+$/.test(name)),
-    );
-    const named = deletable.map(([name]) => name).join();
-    if (this.#waiting.get(node)?.named !== named) {
+    if (!this.#waiting.has(node)) {
+      const deletable = [...space.folders].filter(
+        ([name, bytes]) => bytes > 0 && (name === `node-${node}` || SET_ASIDE.test(name)),
+      );
       const message = lacksRoomText(node, missingBytes, roster.directory?.path ?? '', deletable);
       board.event(null, { code: 'host-problem', message });
     }
-    this.#waiting.set(node, { missingBytes, named });
+    this.#waiting.set(node, missingBytes);
     return false;
   }
 
