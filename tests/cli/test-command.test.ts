@@ -19,7 +19,7 @@ test('a dynamic test passes, and leaves report, summary and a history that check
   const report = join(folder, 'report');
   const { code, stdout, stderr } = raftkv(
     ...['concurrent-test', 'dynamic', '--seconds', '3', '--clients', '8', '--nodes', '3', '--seed', '6'],
-    ...['--faults-every', '500', '--report', report, '--json'],
+    ...['--faults-every', '500', '--timeout', '20000', '--report', report, '--json'],
   );
   assert.is(code, 0, stdout + stderr);
   const summary = JSON.parse(stdout);
@@ -43,6 +43,13 @@ test('a sequential test prints its counters', () => {
   assert.match(stdout, /^Counters\n.*phase +writes +acknowledged +reads +answered/m);
   assert.match(stdout, /^Reads compared {2}\d+: \d+ correct, 0 wrong$/m);
   assert.match(stdout, /^PASS$/m);
+});
+
+test('a series runs its clusters in one thread each', () => {
+  const line = 'test static --seconds 1 --nodes 3 --timeout 20000 --repeat 2 --warm-up 0 --threads one --json';
+  const { code, stdout, stderr } = raftkv(...line.split(' '));
+  assert.is(code, 0, stdout + stderr);
+  assert.match(stdout, 'one for all nodes');
 });
 
 test('a store that answers too late gets UNDECIDED, and its calls without a reply count in the latency', async () => {

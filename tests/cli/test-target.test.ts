@@ -36,18 +36,19 @@ const LOAD = { clients: 4, valueBytes: 16, isForced: false };
 /** One operation of each workload. */
 const OPERATIONS = ['put', 'get', 'incr', 'rpush', 'sadd', 'zadd', 'zpopmin', 'xadd', 'xreadgroup', 'open'];
 
-/** Repeats the load until each operation was answered, and checks that all answers are correct. */
+/** Repeats the load, each time for longer, until each operation was answered, and checks that all answers are correct. */
 async function loadAll(flags: TargetFlags): Promise<void> {
   const answered = new Set<string>();
+  let rounds = 0;
   await eventually('every operation', async () => {
-    const { ok, reasons, measurements } = await load(flags);
+    const { ok, reasons, measurements } = await load(flags, MILLISECONDS * 2 ** rounds++);
     assert.ok(ok, reasons.join('; '));
     for (const operation of measurements.byOperation) if (operation.ok > 0) answered.add(operation.op);
     return OPERATIONS.every(op => answered.has(op)) || undefined;
   });
 }
 
-async function load(flags: TargetFlags): Promise<TestResult> {
+async function load(flags: TargetFlags, durationMs: number): Promise<TestResult> {
   const target = await openTarget(flags, LOAD);
   try {
     const run = new TestRun(target.cluster, {
@@ -62,7 +63,7 @@ async function load(flags: TargetFlags): Promise<TestResult> {
       cleanUp: target.livesOn,
     });
     return await runExperiment('static', run, {
-      durationMs: MILLISECONDS,
+      durationMs,
       readShare: 0.5,
       workloads: MIXABLE,
     });

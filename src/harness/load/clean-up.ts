@@ -4,7 +4,7 @@
  * @module
  */
 import type { ClusterUnderTest } from '../cluster-under-test.js';
-import { connectTo } from '../load/socket-client.js';
+import { connectTo } from './socket-client.js';
 
 /** Keys that the store has not deleted for certain. Some of them may never have existed. */
 export interface LeftKeys {
