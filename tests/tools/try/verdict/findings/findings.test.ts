@@ -587,6 +587,8 @@ test('two clients that both find nothing do the same work twice, unless the stor
     ['claimed-twice', true],
     'twice without faults too',
   );
+  always.call(50, 'rpush payments order-7', { connection: 3, told: '(integer) 3' });
+  assert.equal(kinds(always, always), [], 'another client does the work without a look at the key');
 });
 
 test('an update of a field is lost like that of a string, whichever command has read the field', () => {

@@ -175,6 +175,27 @@ export const lockedTwice = (record: ProgramRecord): readonly Ruling[] =>
     );
   });
 
+/** Whether the same line also does this work for a client that has not found the key empty. The key then does not guard the work. */
+function isUnguarded(
+  operations: readonly ProgramOperation[],
+  { read }: Claim,
+  work: ProgramOperation,
+): boolean {
+  const guarded = new Set(
+    operations
+      .filter(each => findsNothing(each) && placeOf(each) === placeOf(read))
+      .map(({ call }) => actorOf(call)),
+  );
+  return operations.some(
+    each =>
+      each.identity === work.identity &&
+      each.call.source === work.call.source &&
+      isExecuted(each) &&
+      each.isAnswered &&
+      !guarded.has(actorOf(each.call)),
+  );
+}
+
 /** Returns the rule for work that two clients have done twice. */
 function weightOfWork(
   record: ProgramRecord,
@@ -204,6 +225,7 @@ export const claimedTwice = (record: ProgramRecord): readonly Ruling[] =>
       const second = others.get(first.identity);
       const isOnce = record.timesExecuted(first).usual.includes(1);
       if (second === undefined || !(isOnce || isUsual)) continue;
+      if (!isOnce && isUnguarded(record.operations, one, first)) continue;
       if ([...effectsOf(record.operations, [first, second]).values()].some(each => each.changes.length === 0))
         continue;
       const text =
