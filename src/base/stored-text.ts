@@ -6,7 +6,8 @@
  */
 const decoder = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
 
-const PRINTABLE = /^[^\p{Cc}\p{Cf}\p{Zl}\p{Zp}\p{Cs}\p{Cn}\p{Co}]$/u;
+/** The length is limited, because a longer match needs too much stack. */
+const UNPRINTABLE = /["\\\p{Cc}\p{Cf}\p{Zl}\p{Zp}\p{Cs}\p{Cn}\p{Co}]{1,4096}/gu;
 const ESCAPES: Readonly<Record<string, string>> = {
   '\n': '\\n',
   '\r': '\\r',
@@ -35,19 +36,28 @@ export const textOfStart = (bytes: string): string | null =>
 
 export const escapeByte = (byte: string): string => `\\x${byte.charCodeAt(0).toString(16).padStart(2, '0')}`;
 
+const BYTE_ESCAPES = Array.from({ length: 256 }, (_, code) => String.fromCharCode(code)).map(
+  byte => ESCAPES[byte] ?? escapeByte(byte),
+);
+
 /**
  * Formats bytes for use between double quotes. Valid text stays readable, and `\xHH` replaces each byte that is not
  * text or cannot be displayed.
  */
 export function printBytes(bytes: string): string {
   const text = textOfBytes(bytes);
-  if (text === null) {
-    return bytes.replace(/[^ -~]|["\\]/g, byte => ESCAPES[byte] ?? escapeByte(byte));
-  }
+  if (text === null) return bytes.replace(/[^ !#-[\]-~]{1,4096}/g, escapeBytes);
   if (/^[ !#-[\]-~]*$/.test(text)) return text;
-  return Array.from(text, character => {
-    const short = ESCAPES[character];
-    if (short !== undefined) return short;
-    return PRINTABLE.test(character) ? character : Array.from(bytesOfText(character), escapeByte).join('');
-  }).join('');
+  return text.replace(UNPRINTABLE, run => escapeBytes(bytesOfText(run)));
+}
+
+/** A value may have megabytes of such bytes, so this writes into one buffer. */
+function escapeBytes(bytes: string): string {
+  const escaped = new Uint8Array(4 * bytes.length);
+  let length = 0;
+  for (let at = 0; at < bytes.length; at++) {
+    const text = BYTE_ESCAPES[bytes.charCodeAt(at)] ?? '';
+    for (let place = 0; place < text.length; place++) escaped[length++] = text.charCodeAt(place);
+  }
+  return decoder.decode(escaped.subarray(0, length));
 }
