@@ -8,6 +8,7 @@ import { join } from 'node:path';
 import { shippedFile } from './load-config.js';
 
 const FOLDER = 'examples';
+const INCIDENTS = 'incidents';
 const ENDING = '.chaos';
 const NAME = /^[\w-]+(?:\.chaos)?$/;
 
@@ -18,12 +19,14 @@ export interface ShippedScript {
   readonly about: string;
 }
 
-const shippedPath = (name: string): string =>
-  join(shippedFile(FOLDER), name.endsWith(ENDING) ? name : `${name}${ENDING}`);
+function shippedPath(name: string): string | undefined {
+  const file = name.endsWith(ENDING) ? name : `${name}${ENDING}`;
+  return ['', INCIDENTS].map(folder => join(shippedFile(FOLDER), folder, file)).find(existsSync);
+}
 
 /** Returns `path` if the file exists. Otherwise returns the shipped script with this name, if there is one. */
 export const scriptFileOf = (path: string): string =>
-  !existsSync(path) && NAME.test(path) && existsSync(shippedPath(path)) ? shippedPath(path) : path;
+  (!existsSync(path) && NAME.test(path) ? shippedPath(path) : undefined) ?? path;
 
 /** Returns whether the name belongs to a shipped script and not to a file of the user. */
 export const isShippedScript = (path: string): boolean => scriptFileOf(path) !== path;

@@ -60,6 +60,11 @@ test('a syntax error shows the right form', () => {
     ['expect reply is not 1 withn 5s', /within or for before a time/],
     ['expect reply lacks a b', /lacks VALUE/],
     ['repeat 2', /found the end of the file$/],
+    [
+      'clients named w lose reply',
+      /\n {2}form: clients \[WHICH\] lose reply of CALLS\n {2}example: clients lose reply of next lpush$/,
+    ],
+    ['clients eror OOM of set', /\n {2}form: clients \[WHICH\] error ERROR of CALLS\n {2}example: [^\n]*$/],
     ['nodes three', /form: nodes N/],
     ['expect reply of nobody is 1', /an earlier line has named with `as`/],
   ] as const)

@@ -1,13 +1,14 @@
 /**
- * Finds the forms of the command in a line that has a syntax error.
+ * Finds the form and the example that are nearest to a line that has a syntax error.
  *
  * @module
  */
 
 import { COMMANDS, isCommandName, usageOf } from '../language/command-table.js';
-import { CONDITION_FORMS } from '../language/form.js';
+import { CONDITION_FORMS, expandForm } from '../language/form.js';
 import { nearestName } from '../language/parse.js';
 import type { CommandSyntaxError } from '../language/syntax-error.js';
+import { isOneTypoAway } from '../language/typo.js';
 
 const SCRIPT_FORMS: ReadonlyMap<string, string> = new Map([
   ['nodes', 'nodes N'],
@@ -15,6 +16,10 @@ const SCRIPT_FORMS: ReadonlyMap<string, string> = new Map([
   ['repeat', 'repeat N … end'],
   ['at', 'at DURATION COMMAND'],
 ]);
+
+const MISSING_COST = 1;
+/** No form has more words. */
+const MAX_WORDS = 20;
 
 /** Returns the lines to show below the error; none if the line resembles no command. */
 export function rightFormsOf(line: string, { column, expected }: CommandSyntaxError): readonly string[] {
@@ -32,8 +37,44 @@ export function rightFormsOf(line: string, { column, expected }: CommandSyntaxEr
   const name = isCommandName(word) ? word : meant;
   if (name === null) return [];
   const conditions = conditionForms(name, args);
-  if (conditions.length > 0) return conditions.map(form => `form: ${form}`);
-  return [...usageOf(name).map(form => `form: ${form}`), `example: ${COMMANDS[name].examples[0]}`];
+  const typed = [name, ...args];
+  if (conditions.length > 0) return [`form: ${nearest(conditions, typed)}`];
+  const usages = usageOf(name);
+  const form = nearest(usages, typed);
+  const fitting = COMMANDS[name].examples.filter(
+    example => nearest(usages, example.toLowerCase().split(' ')) === form,
+  );
+  const examples = fitting.length === 0 ? [] : [`example: ${nearest(fitting, typed)}`];
+  return [`form: ${form}`, ...examples];
+}
+
+/** Of forms that fit equally well, returns the first. */
+function nearest(forms: readonly string[], typed: readonly string[]): string {
+  const scores = forms.map(form =>
+    Math.max(...expandForm(form).map(parts => similarity(parts, typed.slice(0, MAX_WORDS)))),
+  );
+  return forms[scores.indexOf(Math.max(...scores))] ?? '';
+}
+
+/** Aligns the words in their order. A keyword counts more than an argument, and a part that is not typed costs a little. */
+function similarity(parts: readonly string[], typed: readonly string[]): number {
+  let best: number[] = Array.from({ length: typed.length + 1 }, () => 0);
+  for (const part of parts) {
+    const before = best;
+    best = [(before[0] ?? 0) - MISSING_COST];
+    for (const [at, word] of typed.entries())
+      best.push(
+        Math.max((before[at] ?? 0) + fitOf(part, word), (before[at + 1] ?? 0) - MISSING_COST, best[at] ?? 0),
+      );
+  }
+  return best.at(-1) ?? 0;
+}
+
+function fitOf(part: string, word: string): number {
+  if (/^[A-Z]/.test(part)) return 2;
+  const keywords = part.split('|');
+  if (keywords.includes(word)) return 10;
+  return word.length > 2 && keywords.some(keyword => isOneTypoAway(word, keyword)) ? 8 : -MISSING_COST;
 }
 
 /** Returns the forms of the condition that the line has begun. */
