@@ -257,15 +257,14 @@ test('the chosen nodes also arrive over a connection', async () => {
 
 test('the live check gets the same number from a typed command', async () => {
   let result: CommandResult;
-  do result = await cluster.execute('incr counter');
+  do result = await cluster.execute('incr counter', 'tui');
   while (result.kind !== 'done');
-  const { text, data } = result;
-  const output = await assertIndependent(version => {
-    const own = { kind: 'done', text, data: inVersion(version, data as object, 'reply', 'text') } as const;
-    const ran = { line: 'incr counter', result: inVersion(version, own, '', 'text'), callNs: 0, returnNs: 1 };
-    return userCommand(ran)?.operation.output;
-  });
-  assert.ok(Number(output) >= 1);
+  // The check gets the call as data, and no text of the result.
+  assert.ok(result.call);
+  assert.is(
+    `(integer) ${userCommand({ ...result.call, callNs: 0, returnNs: 1 })?.operation.output}`,
+    result.text,
+  );
 });
 
 test('a record of calls leads to the same findings', async () => {

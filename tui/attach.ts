@@ -15,8 +15,9 @@ import type { ClientAccess } from '../src/base/config/client-access.js';
 import { AttachedControls } from '../src/cluster/chaos/remote/attached-controls.js';
 import { executeRemotely } from '../src/cluster/chaos/remote/remote-command.js';
 import { withRemoteRecordings } from '../src/cluster/chaos/remote-recordings.js';
-import type { ClusterHandle, CommandResult } from '../src/cluster/control/handle.js';
+import type { ClusterHandle, CommandResult, Sender } from '../src/cluster/control/handle.js';
 import type { ClusterStatus } from '../src/contract/status/status.js';
+import { HeldClients } from './held-clients.js';
 import { HeldSpeed } from './held-speed.js';
 
 /** Minimum interval between status requests: at most five a second, because each status over TCP costs the replying node time. */
@@ -69,6 +70,8 @@ class AttachedCluster implements ClusterHandle {
   /** The control ports of all hosts. */
   #hosts: readonly NodeAddress[];
   readonly #heldSpeed: HeldSpeed | null;
+  readonly #heldClients = new HeldClients(line => this.#ask(line));
+  #isStopping = false;
   #isStopped = false;
 
   constructor(
@@ -99,10 +102,12 @@ class AttachedCluster implements ClusterHandle {
     return new ClusterClient({ ...this.#access, nodes: this.#nodes, ...times });
   }
 
-  readonly execute = withRemoteRecordings(async line => {
-    const maySend = (await this.#heldSpeed?.allows(line)) ?? true;
-    return maySend ? this.#ask(line) : NOT_SENT;
-  });
+  execute(typed: string, sender?: Sender): Promise<CommandResult> {
+    return withRemoteRecordings(async line => {
+      const maySend = (await this.#heldSpeed?.allows(line)) ?? true;
+      return maySend && !this.#isStopping ? this.#heldClients.execute(line, sender) : NOT_SENT;
+    })(typed);
+  }
 
   async #askHosts(line: string): Promise<void> {
     if (this.#hosts.length <= 1) return;
@@ -165,7 +170,8 @@ class AttachedCluster implements ClusterHandle {
 
   /** Closes the connections. The cluster keeps running, and its time goes on. */
   async stop(): Promise<void> {
-    await this.#heldSpeed?.release();
+    this.#isStopping = true;
+    await Promise.all([this.#heldClients.release(), this.#heldSpeed?.release()]);
     this.#isStopped = true;
     for (const timer of this.#timers) clearInterval(timer);
     this.#watch.close();

@@ -4,7 +4,7 @@
  *
  * @module
  */
-import type { ClusterHandle, CommandResult } from '../src/cluster/control/handle.js';
+import type { ClusterHandle, CommandResult, Sender } from '../src/cluster/control/handle.js';
 import type { ClusterStatus } from '../src/contract/status/status.js';
 import { isForeign, isServing } from '../src/explain/view/status-facts.js';
 import { Activities } from './activities/activities.js';
@@ -32,7 +32,7 @@ export interface LiveClusterHost {
   readonly store: StateStore;
   readonly happen: (sessionEvent: SessionEvent, cause: Cause) => void;
   /** Runs a command so that it appears in the events. */
-  readonly execute: (line: string) => Promise<CommandResult>;
+  readonly execute: (line: string, sender?: Sender) => Promise<CommandResult>;
   /** Called once, when the user's own cluster first has a leader. */
   readonly serving: (activities: Activities) => void;
 }
@@ -115,6 +115,12 @@ export class LiveCluster {
   /** Passes the status of the user's own cluster to the state from now on. */
   watch(): void {
     this.#unsubscribe = this.#handle.subscribe(status => this.#heard(status), STARTING_INTERVAL_MS);
+  }
+
+  /** Passes the reply to a command of the user's own cluster to the live check. */
+  answered({ result, elapsedMs }: { readonly result: CommandResult; readonly elapsedMs: number }): void {
+    if (this.#guest === null && result.kind !== 'invalid' && result.call !== undefined)
+      this.activities.load.heard(result.call, elapsedMs);
   }
 
   /** Reads the status of the cluster on the screen. Returns null if that fails, or if the screen has got a newer status meanwhile. */

@@ -206,9 +206,13 @@ The cluster starts to record calls at your first request for them, and stops ten
 |---|---|
 | \`set a 1\` | A [Redis command](commands.md) goes to the leader. |
 | \`n2> get a\` | The Redis command goes to node 2. |
+| \`as ann multi\` | The Redis command uses the connection of the client \`ann\`. |
+| \`as w start blpop jobs 0\` | The client \`w\` waits for a job while you type other commands. |
 | \`kill 2\` | A command of the [chaos language](chaos.md) changes the cluster. |
 
-Blocking commands such as \`BLPOP\` do not wait here. For \`MULTI\` and \`SUBSCRIBE\`, use \`redis-cli\`.
+A Redis command means the same as [in a script](chaos-scripts.md#clients), also with \`--connect\`. Each one uses a new connection, so \`MULTI\` and \`SUBSCRIBE\` need a named client. \`blpop jobs 0\` gives up after some seconds, unless you leave it open with \`start\`. The Events panel shows the reply when it arrives.
+
+Your named clients close when you quit. If an attached UI is killed, the server closes them after 5 s.
 
 A slow command becomes a job, and you can type other commands meanwhile. Pasted lines run one after the other. At most ${grouped(MAX_RUNNING)} commands can wait. A line of more than ${grouped(MAX_LINE)} characters is rejected.
 

@@ -4,7 +4,9 @@
  *
  * @module
  */
-import type { ClusterHandle, CommandResult } from '../src/cluster/control/handle.js';
+import { setImmediate } from 'node:timers/promises';
+import { lateReplyTo } from '../src/cluster/chaos/open-calls.js';
+import type { ClusterHandle, CommandResult, Sender } from '../src/cluster/control/handle.js';
 import type { ClusterStatus } from '../src/contract/status/status.js';
 import { executeWithFiles } from './prompt/local-files.js';
 import { parseTest, type TestRequest } from './prompt/test-command.js';
@@ -12,7 +14,7 @@ import { timeEffectOf } from './state/expected-speed.js';
 import { actionOf } from './state/jobs.js';
 import type { SessionEvent } from './state/session-event.js';
 
-type Report = Extract<SessionEvent, { kind: 'answer' | 'progress' }>;
+type Report = Extract<SessionEvent, { kind: 'answer' | 'late-reply' | 'progress' }>;
 
 export interface CommandHost {
   /** Returns the cluster as soon as it is available; null: commands cannot be sent, or not yet. */
@@ -61,13 +63,14 @@ export class RunningCommands {
     id: number,
     line: string,
     after: Promise<CommandResult | null> | null = null,
+    sender: Sender = 'tui',
   ): Promise<CommandResult> {
     const cancel = new AbortController();
     this.#cancels.set(id, cancel);
     const before = after === null ? null : await Promise.race([after, untilAborted(cancel.signal)]);
     if (before?.kind === 'failed' && before.code === 'cancelled') cancel.abort();
     const startMs = performance.now();
-    const result = await this.#run(id, line, cancel.signal);
+    const result = await this.#run(id, line, sender, cancel.signal);
     const answer = { kind: 'answer', id, line, result, elapsedMs: performance.now() - startMs } as const;
     // The next key must not act on the speed or the nodes from before this command.
     const needsStatus = result.kind === 'done' && timeEffectOf(actionOf(line)) !== null;
@@ -77,7 +80,7 @@ export class RunningCommands {
     return result;
   }
 
-  async #run(id: number, line: string, signal: AbortSignal): Promise<CommandResult> {
+  async #run(id: number, line: string, sender: Sender, signal: AbortSignal): Promise<CommandResult> {
     const handle = (await this.#host.opening()?.catch(() => null)) ?? null;
     if (signal.aborted) return cancelled('cancelled before it was sent');
     if (handle === null)
@@ -85,7 +88,14 @@ export class RunningCommands {
     const test = parseTest(line);
     if (test?.kind === 'invalid') return test;
     if (test !== null) return this.#runTest(id, test, handle, signal);
-    const reply = executeWithFiles(handle, 'tui')(line);
+    const reply = executeWithFiles(handle, sender)(line);
+    void reply.then(async result => {
+      const late = await lateReplyTo(result, request => handle.execute(request, sender));
+      if (late === null) return;
+      // The line's own answer comes first.
+      await setImmediate();
+      this.#host.report({ kind: 'late-reply', reply: late, nowMs: Date.now() });
+    });
     const result = await Promise.race([reply, untilAborted(signal)]);
     if (result !== undefined) return result;
     switch (actionOf(line)?.kind) {

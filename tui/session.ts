@@ -9,10 +9,9 @@ import { PortTaken } from '../src/base/client/index.js';
 import { messageOf } from '../src/base/text/errors.js';
 import { internalErrorText } from '../src/base/text/internal-error.js';
 import { textFor } from '../src/base/text/printable.js';
-import type { ClusterHandle, CommandResult } from '../src/cluster/control/handle.js';
+import type { ClusterHandle, CommandResult, Sender } from '../src/cluster/control/handle.js';
 import { runLine } from './actions/prompt-input.js';
 import type { Activities } from './activities/activities.js';
-import { clockNs } from './activities/live/clock.js';
 import { MessageWatch } from './activities/message-watch.js';
 import { plays } from './activities/plays.js';
 import { type ReadEffect, readDetails } from './activities/read-details.js';
@@ -45,7 +44,6 @@ import { update } from './update.js';
 
 /** Maximum delay of the first frame while the terminal reports its background colour. Most terminals reply within a few milliseconds. */
 const FIRST_FRAME_WAIT_MS = 40;
-const NS_PER_MS = 1e6;
 
 export class UiSession {
   readonly #options: SessionOptions;
@@ -187,7 +185,7 @@ export class UiSession {
       options: this.#options,
       store: this.#store,
       happen: (sessionEvent, cause) => this.#happen(sessionEvent, cause),
-      execute: line => this.#sendLine(line),
+      execute: (line, sender) => this.#sendLine(line, sender),
       serving: activities => this.#begin(activities),
     });
     if (this.#early.length > 0) this.#store.set({ ...this.#store.state, toast: null }, 'input');
@@ -208,15 +206,8 @@ export class UiSession {
     return this.#live === null ? (this.#cluster?.opening ?? null) : Promise.resolve(this.#live.shown);
   }
 
-  /**
-   * Handles the reply to a command. The start time is moved back by one millisecond, because some time passes before
-   * the reply is processed: the command was running slightly longer than measured.
-   */
   #answered(answer: Extract<SessionEvent, { readonly kind: 'answer' }>): void {
-    const { line, result, elapsedMs } = answer;
-    const returnNs = clockNs();
-    const callNs = returnNs - (elapsedMs + 1) * NS_PER_MS;
-    this.#live?.activities.load.heard({ line, result, callNs, returnNs });
+    this.#live?.answered(answer);
     this.#happen(answer, 'input');
   }
 
@@ -229,14 +220,14 @@ export class UiSession {
     this.#store.set({ ...this.#store.state, mode }, 'input');
   }
 
-  #sendLine(line: string): Promise<CommandResult> {
+  #sendLine(line: string, sender?: Sender): Promise<CommandResult> {
     const { state, effects } = send(this.#store.state, [line], Date.now());
     this.#store.set(state, 'input');
     const [effect] = effects;
     if (effect?.kind !== 'execute') {
       return Promise.resolve({ kind: 'failed', text: 'too many commands wait', code: 'busy' });
     }
-    return this.#commands.execute(effect.id, line);
+    return this.#commands.execute(effect.id, line, null, sender);
   }
 
   /**

@@ -8,6 +8,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { textWidth } from '../src/base/display/clusters.js';
 import { count, latency } from '../src/base/display/format.js';
 import { printable } from '../src/base/display/text.js';
+import { replyHeading } from '../src/cluster/chaos/open-calls.js';
 import type { CommandResult } from '../src/cluster/control/handle.js';
 import type { ClusterStatus } from '../src/contract/status/status.js';
 import { replyOnScreen } from '../src/explain/texts/reply-on-screen.js';
@@ -35,7 +36,14 @@ import { bindingOf } from './keys/keys.js';
 import { RESULT_LINE_ROWS } from './layout/bands.js';
 import { tourPanel } from './layout/screen-layout.js';
 import type { EntryKnowledge } from './state/entry-content.js';
-import { addClusterEvents, answerCommand, removeLine, selectLines, shownLine } from './state/event-lines.js';
+import {
+  addClusterEvents,
+  addCommand,
+  answerCommand,
+  removeLine,
+  selectLines,
+  shownLine,
+} from './state/event-lines.js';
 import {
   isOlder,
   isStopped,
@@ -249,13 +257,25 @@ function takeAnswer(state: State, sessionEvent: Extract<SessionEvent, { kind: 'a
   };
   if (stepped !== null) return withStepLines(answered);
   const { kind } = state.mode;
-  const isIdle = kind === 'panels' || (kind === 'prompt' && state.line.text === '');
+  // A window would cover the steps of a script.
+  const isIdle =
+    state.script?.state !== 'running' && (kind === 'panels' || (kind === 'prompt' && state.line.text === ''));
   const isLong = lines.length > 1 || (isDone && textWidth(lines[0] ?? '') > state.columns - REPLY_MARGIN);
   if (!isLong || !isIdle || answered.jobs.some(job => job.id > id)) return answered;
   return {
     ...answered,
     mode: { kind: 'text', title: shownLine(line), lines, scroll: 0, fromPrompt: kind === 'prompt' },
   };
+}
+
+/** Gives the reply to an open call a line of its own in the events. A short list fits into that line. */
+function takeLateReply(state: State, { reply, nowMs }: Extract<SessionEvent, { kind: 'late-reply' }>): State {
+  const line = replyHeading(reply);
+  const text = shownLine(reply.text.replace(/\n */g, ' '));
+  const isDone = reply.outcome === 'done';
+  const added = addCommand(state.events, line, nowMs);
+  const events = answerCommand(added, state.events.nextId, isDone ? 'done' : 'failed', text);
+  return { ...state, events, toast: { kind: isDone ? 'good' : 'bad', line, text } };
 }
 
 /** Takes a reply with its status, and sends the next waiting step. Waiting steps do not go past a failure or past the last event. */
@@ -366,7 +386,13 @@ function takeActivity(state: State, changed: Partial<Activities>): State {
 }
 
 /** Events that come from the cluster, and not from the user. */
-const OF_THE_CLUSTER: ReadonlySet<SessionEvent['kind']> = new Set(['status', 'answer', 'phase', 'activity']);
+const OF_THE_CLUSTER: ReadonlySet<SessionEvent['kind']> = new Set([
+  'status',
+  'answer',
+  'late-reply',
+  'phase',
+  'activity',
+]);
 
 export function update(state: State, sessionEvent: SessionEvent, language: CommandLanguage): Transition {
   if (state.present !== null && OF_THE_CLUSTER.has(sessionEvent.kind)) {
@@ -389,6 +415,8 @@ export function update(state: State, sessionEvent: SessionEvent, language: Comma
       return only(takeStatus(state, sessionEvent.status));
     case 'answer':
       return takeReply(state, sessionEvent);
+    case 'late-reply':
+      return only(takeLateReply(state, sessionEvent));
     case 'size':
       return only({
         ...state,

@@ -126,7 +126,10 @@ test('client runs the other Redis commands on keys', () => {
 test('cas stores only over the old value', () => {
   good('client', 'put', 'c', 'one');
   assert.is(good('client', 'cas', 'c', 'one', 'two'), 'OK');
-  assert.is(bad('client', 'cas', 'c', 'one', 'three'), 'raftkv: the value of c is another');
+  assert.is(
+    bad('client', 'cas', 'c', 'one', 'three'),
+    'raftkv: cas changed nothing: the value of c is not one',
+  );
   assert.is(good('client', 'get', 'c'), 'two');
 });
 

@@ -61,7 +61,7 @@ test('Redis commands run on a cluster, and a revived leader is never reported in
     assert.is(await text('n1> lrange jobs 0 -1'), '1) "a b"\n2) "c"');
     assert.is(await text('ping'), 'PONG');
     assert.match(await text('set a'), /wrong number of arguments/);
-    assert.match(await text('MULTI'), /use redis-cli -h \S+ -p \d+/);
+    assert.match(await text('MULTI'), 'begin the line with `as NAME`');
     const { leader, term } = await cluster.waitFor(status => status.leader !== null);
     assert.equal(await execute(`kill ${leader}`), {
       kind: 'done',

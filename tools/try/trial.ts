@@ -10,10 +10,12 @@
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import { messageOf } from '../../src/base/text/errors.js';
+import { withoutTry } from '../../src/cluster/chaos/language/command-table.js';
+import { END_REQUEST } from '../../src/cluster/chaos/owner-requests.js';
 import { runScript, type ScriptReport, type ScriptStep } from '../../src/cluster/chaos/script/run-script.js';
-import type { Script, Statement } from '../../src/cluster/chaos/script/script.js';
+import { commandsIn, type Script, type Statement } from '../../src/cluster/chaos/script/script.js';
 import type { ClientFaultStatus } from '../../src/cluster/control/clients/client-api.js';
-import type { CommandResult } from '../../src/cluster/control/handle.js';
+import type { CommandResult, OwnedSource } from '../../src/cluster/control/handle.js';
 import type { Cluster } from '../../src/cluster/library/cluster.js';
 import type { ClientFault } from '../../src/contract/calls/client-fault.js';
 import type { RecordedEvent } from '../../src/contract/calls/recorded-call.js';
@@ -73,14 +75,25 @@ class ScriptFailed extends Error {
   }
 }
 
+/** The client faults and the record of calls belong to the program, so the script's key commands are those of the operator. */
+export const SCRIPT_SENDER: OwnedSource = { source: 'api', owner: 'try' };
+
 /** @throws ScriptFailed, ProgramMissing */
 export async function runTrial(options: TrialOptions): Promise<Trial> {
+  const { cluster, script } = options;
+  const trial = runWithScript(options);
+  const hasClients = commandsIn(script.statements).some(({ action }) => 'client' in withoutTry(action));
+  // A blocked client of this run must not take a job of the next.
+  return hasClients ? trial.finally(() => cluster.execute(END_REQUEST, SCRIPT_SENDER)) : trial;
+}
+
+async function runWithScript(options: TrialOptions): Promise<Trial> {
   const { cluster, script, program } = options;
   const [before, during] = parted(script.statements);
   const faults = new Map<number, string>();
   const steps: ScriptStep[] = [];
   const set: ClientFault[] = [];
-  const execute = options.execute ?? (line => cluster.execute(line, 'api'));
+  const execute = options.execute ?? (line => cluster.execute(line, SCRIPT_SENDER));
   const over = new AbortController();
   const runs = new ProgramRuns(program);
   const login = options.login ?? null;

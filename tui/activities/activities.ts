@@ -12,7 +12,8 @@ import { count } from '../../src/base/display/format.js';
 import { messageOf } from '../../src/base/text/errors.js';
 import { readText } from '../../src/base/text/read-text.js';
 import { parseScript, type Script } from '../../src/cluster/chaos/script/script.js';
-import type { ClusterHandle, CommandResult } from '../../src/cluster/control/handle.js';
+import { ScriptClients } from '../../src/cluster/chaos/script/script-clients.js';
+import type { ClusterHandle, CommandResult, Sender } from '../../src/cluster/control/handle.js';
 import { SCENES, sceneNamed } from '../../src/explain/tour/scenes.js';
 import { Stage } from '../../src/explain/tour/stage.js';
 import { readingMs, type SceneReport, Tour, type TourOptions } from '../../src/explain/tour/tour.js';
@@ -43,7 +44,7 @@ export interface ActivityHost extends StoreWatchHost, LoadHost, Pick<FollowWatch
   /** Shows a text in a window. */
   readonly showText: (title: string, lines: readonly string[]) => void;
   /** Runs a command so that it appears in the events. */
-  readonly execute: (line: string) => Promise<CommandResult>;
+  readonly execute: (line: string, sender?: Sender) => Promise<CommandResult>;
   readonly isShown: (panel: PanelId) => boolean;
   /** Whether the ring with the messages in flight is shown. */
   readonly isRingShown: () => boolean;
@@ -178,16 +179,21 @@ export class Activities {
       this.#note('bad', 'a script is running already');
       return;
     }
-    const { execute, show } = this.#host;
+    const { handle, show } = this.#host;
+    const clients = new ScriptClients(handle, 'tui');
+    const execute = (line: string): Promise<CommandResult> => this.#host.execute(line, clients.sender);
     this.#script = new ScriptSession({ name, script, execute, show: view => show({ script: view }) });
     const resume = await this.load.pause(check => check.view.isApart === true);
     const { state, steps } = await this.#script.run();
+    const { notes } = this.#script;
+    await clients.end();
     this.#script = null;
     resume();
     this.load.proveIfDue();
     const ran = steps.reduce((sum, { runs }) => sum + runs, 0);
     const failed = steps.find(step => step.state === 'failed');
     const way = this.#guest === null ? '' : '; esc returns to your cluster';
+    if (failed === undefined && notes.length > 0) this.#host.showText(`${name}: ${state}, with notes`, notes);
     if (failed === undefined) this.#note('good', `${name}: ${state}, ${count(ran, 'command')}${way}`);
     else this.#note('bad', `${name}, line ${failed.line}: ${failed.answer}`);
   }

@@ -4,12 +4,12 @@
  * @module
  */
 import type { ClientAccess } from '../../src/base/config/client-access.js';
-import type { ClusterHandle } from '../../src/cluster/control/handle.js';
+import type { ClusterHandle, EndedCall } from '../../src/cluster/control/handle.js';
 import type { LiveReport } from '../../src/explain/view/activity-views.js';
 import type { Activities as ActivityState, Toast } from '../state/state.js';
 import { LiveCheck } from './live/live-check.js';
 import { isChangedSince } from './live/logged-changes.js';
-import { type RanLine, userCommand } from './live/user-command.js';
+import { justEnded, userCommand } from './live/user-command.js';
 
 /** Interval for renewing the recording of calls, which the cluster stops if it is not renewed. */
 const NOTED_ANEW_MS = 5 * 60_000;
@@ -68,10 +68,11 @@ export class LoadControl {
     if (this.#isDue) this.prove();
   }
 
-  /** Passes a typed command and its reply to the live check. */
-  heard(ran: RanLine): void {
-    const command = this.#check === null || !this.#host.isProven ? null : userCommand(ran);
-    if (command !== null) this.#check?.note(command);
+  /** Passes a typed call that has just ended to the live check. */
+  heard(call: EndedCall, elapsedMs: number): void {
+    if (this.#check === null || !this.#host.isProven) return;
+    const command = userCommand(justEnded(call, elapsedMs));
+    if (command !== null) this.#check.note(command);
   }
 
   /** The automatic load rests while time stands still, so that the logs get only the user's writes. */

@@ -5,8 +5,10 @@
  */
 
 import { print } from '../../src/cluster/chaos/language/print.js';
+import { noteText } from '../../src/cluster/chaos/script/outcome-text.js';
 import { runScript } from '../../src/cluster/chaos/script/run-script.js';
 import type { Script, Statement } from '../../src/cluster/chaos/script/script.js';
+import { StepNotes } from '../../src/cluster/chaos/script/step-notes.js';
 import type { CommandResult } from '../../src/cluster/control/handle.js';
 import type { ScriptStepView, ScriptView } from '../../src/explain/view/activity-views.js';
 
@@ -26,6 +28,8 @@ export interface ScriptSessionOptions {
 }
 
 export class ScriptSession {
+  /** After the run: the checks that may have held by accident. */
+  notes: readonly string[] = [];
   readonly #options: ScriptSessionOptions;
   #view: ScriptView;
   #isStopped = false;
@@ -65,6 +69,7 @@ export class ScriptSession {
     const startMs = performance.now();
     const elapsedMs = (): number => performance.now() - startMs;
     let at = -1;
+    const notes = new StepNotes(this.#options.script);
     const report = await runScript(this.#options.script, {
       sleep: ms => new Promise(resolve => setTimeout(resolve, ms)),
       now: () => performance.now(),
@@ -75,14 +80,17 @@ export class ScriptSession {
         this.#showStep(at, { state: 'running' }, elapsedMs());
         return this.#options.execute(command);
       },
-      onStep: ({ line, command, elapsedMs: stepMs, result }) => {
-        const index = this.#view.steps.findIndex(step => step.line === line && step.command === command);
+      onStep: step => {
+        const { line, command, elapsedMs: stepMs, result } = step;
+        notes.add(step);
+        const index = this.#view.steps.findIndex(one => one.line === line && one.command === command);
         const runs = (this.#view.steps[index]?.runs ?? 0) + 1;
         const state = result.kind === 'done' ? 'done' : 'failed';
         const answer = result.text.split('\n', 1)[0] ?? '';
         this.#showStep(index, { state, runs, elapsedMs: stepMs, answer }, elapsedMs());
       },
     });
+    this.notes = notes.doubts(report.ok).map(noteText);
     const state = this.#isStopped ? 'stopped' : report.ok ? 'done' : 'failed';
     this.#show({ state, isPaused: false, elapsedMs: elapsedMs() });
     return this.#view;

@@ -5,11 +5,18 @@
  */
 
 import { createInterface } from 'node:readline';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { clockTime, latency } from '../../src/base/display/format.js';
+import { textFor } from '../../src/base/text/printable.js';
+import { needsRunningTime } from '../../src/cluster/chaos/language/command-table.js';
+import { lateReplyTo, replyHeading } from '../../src/cluster/chaos/open-calls.js';
+import { noteText } from '../../src/cluster/chaos/script/outcome-text.js';
 import { runScript } from '../../src/cluster/chaos/script/run-script.js';
+import { ScriptClients } from '../../src/cluster/chaos/script/script-clients.js';
+import { StepNotes } from '../../src/cluster/chaos/script/step-notes.js';
 import type { ClusterHandle, CommandResult } from '../../src/cluster/control/handle.js';
 import type { ClusterStatus } from '../../src/contract/status/status.js';
-import { isServing } from '../../src/explain/view/status-facts.js';
+import { isServing, standsStill } from '../../src/explain/view/status-facts.js';
 import { loadApp } from '../app/load-app.js';
 import type { Arguments } from '../arguments.js';
 import type { ScriptWithTests } from '../prompt/command-lines.js';
@@ -18,7 +25,8 @@ import { executeWithFiles } from '../prompt/local-files.js';
 import { parseTest } from '../prompt/test-command.js';
 import { RunningCommands } from '../running-commands.js';
 import { Silence } from '../silence.js';
-import { addClusterEvents, NO_EVENTS } from '../state/event-lines.js';
+import { addClusterEvents, NO_EVENTS, shownLine } from '../state/event-lines.js';
+import { actionOf } from '../state/jobs.js';
 import type { CommandLanguage } from '../state/prompt/command-language.js';
 import { withoutColon } from '../state/prompt/redis-lines.js';
 import { initialState, type SessionFacts } from '../state/state.js';
@@ -37,6 +45,9 @@ interface PlainOptions {
   readonly ended: Promise<number>;
 }
 
+/** A node answers some commands by itself, also while time stands still. */
+const STOPPED_TIME_MS = 1_000;
+
 const WELCOME =
   'Type a command and press Enter. help lists all commands, tour explains Raft, quit ends the program.';
 
@@ -51,9 +62,31 @@ async function runLine(line: string, options: PlainOptions): Promise<'go-on' | '
     else print(`${command.kind} needs the full screen`);
   }
   if (local !== null) return 'go-on';
-  const result = await (parseTest(line) === null ? executeWithFiles(handle, 'tui') : options.runTest)(line);
-  print(`${result.kind === 'done' ? '' : 'failed: '}${result.text || 'ok'}`);
+  let heading = '';
+  const answered = (parseTest(line) === null ? executeWithFiles(handle, 'tui') : options.runTest)(line).then(
+    result => {
+      print(`${heading}${result.kind === 'done' ? '' : 'failed: '}${result.text || 'ok'}`);
+      void lateReplyTo(result, request => handle.execute(request, 'tui'))?.then(reply =>
+        print(`${replyHeading(reply)}: ${reply.text}`),
+      );
+    },
+  );
+  if (!(await waitsForTime(line, answered, handle))) return 'go-on';
+  heading = `${shownLine(line)}: `;
+  print('waits, because time stands still: type `step event` or `resume all`');
   return 'go-on';
+}
+
+/** Waits until a command has its reply, or until it is clear that only a later line can let it end. */
+async function waitsForTime(line: string, answered: Promise<void>, handle: ClusterHandle): Promise<boolean> {
+  const action = actionOf(line);
+  const ended = answered.then(() => true);
+  if (action === null || !needsRunningTime(action)) return !(await ended);
+  for (;;) {
+    if (await Promise.race([ended, sleep(STOPPED_TIME_MS, false, { ref: false })])) return false;
+    const isStopped = handle.status().then(standsStill, () => false);
+    if (await Promise.race([ended.then(() => false), isStopped])) return true;
+  }
 }
 
 /**
@@ -132,7 +165,9 @@ async function run(
   { handle, args, print, ended }: HeadlessOptions,
   runTest: RunTest,
 ): Promise<number> {
-  const execute = executeWithFiles(handle, 'script');
+  const clients = new ScriptClients(handle);
+  const notes = new StepNotes(script);
+  const execute = executeWithFiles(handle, clients.sender);
   let test: string | undefined;
   const report = runScript(script, {
     onBegin: line => {
@@ -141,13 +176,23 @@ async function run(
     execute: line => (test === undefined ? execute(line) : runTest(test)),
     sleep: ms => new Promise(resolve => setTimeout(resolve, ms)),
     now: () => performance.now(),
-    onStep: ({ command, result }) => {
+    onStep: step => {
+      const { command, result } = step;
+      notes.add(step);
+      clients.follow(step, reply => {
+        notes.addReply(reply);
+        // Programs read one object for each line.
+        if (!args.json) print(`< ${replyHeading(reply)}\n${reply.text}`);
+      });
       const line = test ?? command;
       print(args.json ? JSON.stringify({ line, ...result }) : `> ${line}\n${result.text || 'OK'}`);
     },
   });
   const end = await Promise.race([report, ended]);
   if (typeof end === 'number') return end;
+  await clients.end();
+  for (const note of notes.doubts(end.ok))
+    process.stderr.write(textFor(process.stderr, `note: ${noteText(note)}\n`));
   if (end.failure === null) return 0;
   return end.failure.result.kind === 'invalid' ? 2 : 1;
 }

@@ -190,7 +190,10 @@ function lineOf(event: Omit<ClusterEvent, 'sequence'>, id: number): EventLine {
 function takeEcho(lines: EventLine[], detail: EventDetail | null): boolean {
   if (detail?.code !== 'command') return false;
   if (detail.source === 'tui') return true;
-  const at = detail.source === 'gateway' ? lines.findIndex(({ echo }) => echo === detail.line) : -1;
+  // Only the cluster knows whether `$name` is a variable, or text that it prints in quotes.
+  const bare = (text: string): string => text.replace(/"(\$\w+)"/g, '$1');
+  const isEcho = ({ echo }: EventLine): boolean => echo !== undefined && bare(echo) === bare(detail.line);
+  const at = detail.source === 'gateway' ? lines.findIndex(isEcho) : -1;
   const line = lines[at];
   if (line === undefined) return false;
   const { echo: _echo, ...heard } = line;

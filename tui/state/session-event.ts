@@ -4,6 +4,7 @@
  * @module
  */
 
+import type { LateReply } from '../../src/cluster/chaos/open-calls.js';
 import type { RecentCall } from '../../src/cluster/control/clients/recent-calls.js';
 import type { CommandResult } from '../../src/cluster/control/handle.js';
 import type { ClusterStatus } from '../../src/contract/status/status.js';
@@ -40,6 +41,8 @@ export type SessionEvent =
       /** A status that was read after the reply. The screen takes both at once, so it never shows the reply beside an older cluster. */
       readonly status?: ClusterStatus;
     }
+  /** A call that `start` has left open has its outcome. */
+  | { readonly kind: 'late-reply'; readonly reply: LateReply; readonly nowMs: number }
   | { readonly kind: 'size'; readonly columns: number; readonly rows: number }
   /** The terminal has lost its contents. */
   | { readonly kind: 'repaint' }

@@ -15,7 +15,7 @@ import { onInterrupt } from '../../base/system/interrupts.js';
 import { plainCount } from '../../base/text/count.js';
 import { outputFile, outputFileOf, reportFolder, writeOutputFile } from '../../base/text/output-file.js';
 import { shellCommand } from '../../base/text/shell.js';
-import { indented, stepText } from '../../cluster/chaos/script/outcome-text.js';
+import { indented, replyText, stepText } from '../../cluster/chaos/script/outcome-text.js';
 import type { ScriptFile } from '../../cluster/chaos/script/script-files.js';
 import { THREADS } from '../../cluster/common/threads/threads.js';
 import { writePage } from '../../explain/write-page.js';
@@ -203,6 +203,9 @@ const runFile = async (
     keeps: flags.report === undefined ? keptWithoutReport : 'report',
     onStep: step => {
       if (!flags.json && !flags.quiet) print(stepText(step));
+    },
+    onReply: reply => {
+      if (!flags.json && !flags.quiet) print(replyText(reply));
     },
   }).finally(stopListening);
   const finished = { ...ran, file, seed, simulated, startedAt, command: commandOf(file.path, seed, flags) };

@@ -9,9 +9,15 @@ import { loadMatrix } from '../../base/config/load-config.js';
 import { sizeProblem } from '../../base/config/matrix-file.js';
 import { InvalidOperation, OperationFailed } from '../../base/console/cli-error.js';
 import { bytesOfText } from '../../base/stored-text.js';
+import { messageOf } from '../../base/text/errors.js';
 import { nameOfFile } from '../../base/text/read-text.js';
 import { TYPOGRAPHIC_QUOTE } from '../../base/text/typographic-quotes.js';
-import { type Action, rowOf } from '../../cluster/chaos/language/command-table.js';
+import {
+  type Action,
+  needsRunningTime,
+  rowOf,
+  withoutTry,
+} from '../../cluster/chaos/language/command-table.js';
 import { parse } from '../../cluster/chaos/language/parse.js';
 import { print } from '../../cluster/chaos/language/print.js';
 import { lineOfArguments } from '../../cluster/chaos/language/quote.js';
@@ -57,7 +63,16 @@ export const runLine = async (config: LocatedCluster, line: string): Promise<str
   await checkSize(config, typed, action);
   const extraMs = durationOf(action);
   const execute = withRemoteRecordings(text => runOnControl(config, text, extraMs));
-  const result = await execute(print(action));
+  const sentAtMs = performance.now();
+  const result = await execute(print(action)).catch(async error => {
+    const hasWaited =
+      performance.now() - sentAtMs > config.rpcTimeoutMs && needsRunningTime(withoutTry(action));
+    const speed = hasWaited ? await runOnControl(config, 'speed').catch(() => null) : null;
+    if (speed?.data !== 0) throw error;
+    throw new OperationFailed(
+      `${messageOf(error)}, because time stands still: \`raftkv chaos resume all\` lets it go on`,
+    );
+  });
   if (result.kind !== 'done') throw new OperationFailed(result.text);
   const remark = remarkOn(line);
   return remark === null ? result.text : `${result.text}; ${remark}`;

@@ -56,6 +56,7 @@ export function runJson({
   notes,
   needs,
   steps,
+  lateReplies,
   command,
 }: FinishedRun): object {
   const { status, ...rest } = outcome;
@@ -68,6 +69,7 @@ export function runJson({
     notes,
     ...(needs !== undefined && { needs }),
     replies: steps.map(reportedStep),
+    lateReplies,
     lastEvents: lastEventsOf(outcome),
     nodesAtEnd: status.nodes.map(({ node, state, raft }) => ({
       node,

@@ -16,6 +16,7 @@ import {
   type ScriptOutcome,
 } from '../../cluster/chaos/script/run-on-cluster.js';
 import type { ScriptStep } from '../../cluster/chaos/script/run-script.js';
+import type { ScriptReply } from '../../cluster/chaos/script/script-clients.js';
 import { needsOf, type ScriptFile } from '../../cluster/chaos/script/script-files.js';
 import { type ClusterOptions, LOCAL_CONFIG } from '../../cluster/library/cluster-options.js';
 import type { Measurements } from '../../harness/load/measure.js';
@@ -26,7 +27,9 @@ import { loadStart } from '../serve/served-nodes.js';
 import { scriptLoad } from './script-load.js';
 import { ScriptTrace } from './script-trace.js';
 
-export interface RunSettings extends Pick<ClusterOptions, 'threads'>, Pick<RunOptions, 'onFault'> {
+export interface RunSettings
+  extends Pick<ClusterOptions, 'threads'>,
+    Pick<RunOptions, 'onFault' | 'onReply'> {
   readonly seed: number;
   readonly simulated?: true;
   /** Program to run as every node. */
@@ -45,6 +48,8 @@ export interface ScriptRun {
   /** The notes of the outcome, and those about the cluster. */
   readonly notes: readonly string[];
   readonly steps: readonly ScriptStep[];
+  /** The outcomes of the calls that `start` has left open. Kept like the steps. */
+  readonly lateReplies: readonly ScriptReply[];
   readonly observed: { readonly timeline: Timeline; readonly measurements: Measurements | null } | null;
   /** What the script needs beyond Raft, if a node program has failed it. */
   readonly needs?: string;
@@ -129,6 +134,7 @@ async function runOn(cluster: ScriptCluster, file: ScriptFile, settings: RunSett
     if (kind !== 'done') throw new OperationFailed(`--matrix: ${text}`);
   }
   const steps: ScriptStep[] = [];
+  const lateReplies: ScriptReply[] = [];
   const trace = settings.trace === undefined ? null : new ScriptTrace(settings.trace, file.text);
   const startedMs = monotonicMs();
   const observer =
@@ -140,6 +146,10 @@ async function runOn(cluster: ScriptCluster, file: ScriptFile, settings: RunSett
     signal,
     sleep: ms => pause(ms, signal),
     onFault: settings.onFault,
+    onReply: reply => {
+      if (keeps !== undefined) lateReplies.push(reply);
+      settings.onReply?.(reply);
+    },
     onBegin: line => trace?.begin(line),
     onStep: async step => {
       if (keeps !== undefined) steps.push(step);
@@ -152,7 +162,7 @@ async function runOn(cluster: ScriptCluster, file: ScriptFile, settings: RunSett
     throw error;
   });
   trace?.end(outcome);
-  const run = { outcome, steps, notes: outcome.notes.map(noteText) };
+  const run = { outcome, steps, lateReplies, notes: outcome.notes.map(noteText) };
   if (observer === null) return { ...run, observed: null };
   const timeline = await observer.stop();
   // A running workload has not written all of its calls. If none is running, the command is refused, which does no harm.

@@ -16,6 +16,7 @@ import { fromHome } from '../../base/text/home-path.js';
 import { nameOfFile, readText } from '../../base/text/read-text.js';
 import {
   COMMANDS,
+  effectiveAction,
   isCommandName,
   type PlainAction,
   withoutTry,
@@ -189,7 +190,7 @@ export function withScript(file: SeriesScript, change: Change, defaultConfig: Cl
   const actions = commandsIn(script.statements).map(({ action }) => withoutTry(action));
   const [load] = actions.flatMap(action => (action.kind === 'workload' ? [action.settings] : []));
   // A script that adds nodes may use matrices of different sizes.
-  const matrixSize = actions.some(({ kind }) => kind === 'add') ? undefined : nodes;
+  const matrixSize = actions.some(action => effectiveAction(action).kind === 'add') ? undefined : nodes;
   const compiled = (statements: readonly Statement[]): readonly CellStatement[] =>
     statements.map(statement =>
       statement.kind === 'repeat'

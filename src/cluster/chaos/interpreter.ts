@@ -2,6 +2,7 @@
  * Runs lines of the command language against a cluster.
  *
  * All users of a cluster share one interpreter. It holds the state of the session: names set with `let`, the random generator, and the recording.
+ * Named clients belong to the owner of their line.
  *
  * @module
  */
@@ -10,12 +11,20 @@ import { maskLogin } from '../../base/text/secrets.js';
 import { MAX_COMMAND_CHARACTERS } from '../common/events/event-text.js';
 import { ControlError } from '../common/rpc/control-error.js';
 import type { ClusterControl } from '../control/cluster-control.js';
-import type { CommandResult } from '../control/handle.js';
-import type { CommandSource } from '../runtime/runtime-protocol.js';
-import { type Action, rowOf, withoutTry } from './language/command-table.js';
+import type { CommandResult, CommandSource, EndedCall, Sender } from '../control/handle.js';
+import {
+  type Action,
+  needsRunningTime,
+  opensCall,
+  type PlainAction,
+  rowOf,
+  withoutTry,
+} from './language/command-table.js';
+import { callOutcomeOf } from './language/commands/calls.js';
 import type { LogKind } from './language/commands/command-row.js';
 import { KvFailure } from './language/commands/kv.js';
 import { ExpectationFailure } from './language/commands/session.js';
+import type { OwnerId } from './language/execution/client-owners.js';
 import {
   type CommandAnswer,
   ExecutionContext,
@@ -23,24 +32,46 @@ import {
   type Recording,
 } from './language/execution/execution-context.js';
 import type { Caller } from './language/execution/session-clients.js';
+import { TimeStandsStill, unlessTimeStandsStill } from './language/execution/stopped-time.js';
 import { helpOf, helpText } from './language/help.js';
-import { damagesLinks, parse } from './language/parse.js';
+import { damagesLinks, parse, wordsOf } from './language/parse.js';
 import { print } from './language/print.js';
-import { remarkOn } from './language/remark.js';
+import { remarkOn, remarkOnNames } from './language/remark.js';
 import { CommandSyntaxError } from './language/syntax-error.js';
+import { callOfReplyRequest, END_REQUEST, splitOwner } from './owner-requests.js';
 import { Recorder, recordingText } from './script/recorder.js';
 
 export type { InterpreterOptions } from './language/execution/execution-context.js';
 
 export interface Interpreter {
   /** Runs one line. Never rejects: syntax errors and errors of the cluster are returned as results. */
-  execute(line: string, source?: CommandSource): Promise<CommandResult>;
+  execute(line: string, sender?: Sender): Promise<CommandResult>;
   /** Stops everything that runs in the background, such as a workload. */
   close(): Promise<void>;
 }
 
 export const createInterpreter = (control: ClusterControl, options: InterpreterOptions = {}): Interpreter =>
   new LineInterpreter(control, options);
+
+/** Where a line comes from. */
+interface Origin {
+  /** An attached program names its own source. */
+  readonly source: CommandSource;
+  readonly owner: OwnerId;
+}
+
+function originOf(sender: Sender, isRemote: boolean): Origin {
+  if (typeof sender === 'string')
+    return { source: sender, owner: { kind: sender === 'gateway' ? 'single-commands' : 'local', name: '' } };
+  return { source: sender.source, owner: { kind: isRemote ? 'remote' : 'local', name: sender.owner } };
+}
+
+/** A caller that collects what its line reports. */
+interface LineCaller extends Caller {
+  readonly origin: Origin;
+  readonly notes: string[];
+  call: EndedCall | null;
+}
 
 class LineInterpreter implements Interpreter {
   readonly #context: ExecutionContext;
@@ -53,7 +84,7 @@ class LineInterpreter implements Interpreter {
       recorder: this.#recorder,
       runUnlogged: async line => {
         const action = parse(line, { nodes: control.matrix().length });
-        return action === null ? { text: '' } : this.#run(action);
+        return action === null ? { text: '' } : this.#run(action, this.#callerOf(originOf('api', false)));
       },
       execute: async line => {
         const { kind, text } = await this.execute(line);
@@ -62,56 +93,109 @@ class LineInterpreter implements Interpreter {
     });
   }
 
-  async execute(line: string, source: CommandSource = 'api'): Promise<CommandResult> {
-    const { noLinks } = this.#context.control;
-    if (noLinks !== undefined && damagesLinks(line)) {
-      return { kind: 'failed', text: noLinks, code: 'unsupported' };
+  async execute(text: string, sender: Sender = 'api'): Promise<CommandResult> {
+    const remote = sender === 'gateway' ? splitOwner(text) : null;
+    const line = remote?.line ?? text;
+    const origin = originOf(remote?.sender ?? sender, remote !== null);
+    if (line === END_REQUEST) {
+      this.#recorder.clientsEnded(await this.#context.owners.end(origin.owner));
+      return { kind: 'done', text: '' };
     }
-    const caller = source === 'script' || source === 'tui' ? 'client' : 'operator';
-    let action: Action | null;
     try {
-      const nodes = this.#context.control.matrix().length;
-      const { names, anyMessage } = this.#context;
-      action = parse(line, { nodes, names, anyMessage, isLiteral: caller === 'operator' });
+      const caller = this.#callerOf(origin, remote?.sender.isClientOld);
+      const call = callOfReplyRequest(line);
+      return await (call === null ? this.#execute(line, caller) : replyOf(call, caller));
     } catch (error) {
-      if (!(error instanceof CommandSyntaxError)) throw error;
-      return { kind: 'invalid', text: `Invalid operation: ${error.message}`, reason: error.message };
+      if (error instanceof CommandSyntaxError)
+        return { kind: 'invalid', text: `Invalid operation: ${error.message}`, reason: error.message };
+      return failureOf(error);
     }
-    if (action === null) return { kind: 'done', text: '' };
-    if (caller === 'client') this.#context.clients.beginLog();
-    const meant = source === 'tui' ? withAllClocks(action) : action;
-    const record = this.#recorder.begin(meant);
-    const answer = await this.#attempt(meant, caller);
-    const remark = answer.kind === 'done' ? remarkOn(line) : null;
-    const result = remark === null ? answer : { ...answer, text: `${answer.text}; ${remark}` };
-    record?.(result);
-    this.#note(action, result, source);
-    const isRecording = action.kind === 'record-stop' && result.kind === 'done';
-    return isRecording && source === 'gateway'
-      ? { ...result, text: recordingText(result.data as Recording) }
-      : result;
   }
 
   close(): Promise<void> {
     return this.#context.close();
   }
 
-  async #attempt(action: Action, caller: Caller): Promise<CommandResult> {
-    try {
-      const { text, data, hasFailed } = await this.#run(action, caller);
-      return { kind: 'done', text, ...(data !== undefined && { data }), ...(hasFailed && { hasFailed }) };
-    } catch (error) {
-      const code = codeOf(error);
-      if (code === null) throw error;
-      const isUndecided = error instanceof ExpectationFailure && error.isUndecided;
-      return { kind: 'failed', text: (error as Error).message, code, ...(isUndecided && { isUndecided }) };
-    }
+  /** @throws ControlError `refused` if there are too many owners */
+  #callerOf(origin: Origin, isClientOld = false): LineCaller {
+    const isClient = origin.source === 'script' || origin.source === 'tui';
+    const caller: LineCaller = {
+      origin,
+      isClientOld,
+      role: isClient ? 'client' : 'operator',
+      clients: this.#context.owners.clientsOf(origin.owner, isClient),
+      notes: [],
+      call: null,
+      note: text => caller.notes.push(text),
+      onCall: call => {
+        caller.call = call;
+      },
+    };
+    return caller;
   }
 
-  async #run(action: Action, caller: Caller = 'operator'): Promise<CommandAnswer> {
-    if (action.kind !== 'try') return rowOf(action).run(action, this.#context, caller);
-    const result = await this.#attempt(action.action, caller);
-    return result.kind === 'done' ? result : { text: `tried: ${result.text}`, hasFailed: true };
+  /** @throws CommandSyntaxError */
+  async #execute(line: string, caller: LineCaller): Promise<CommandResult> {
+    const { control, names, anyMessage } = this.#context;
+    const { source, owner } = caller.origin;
+    if (control.noLinks !== undefined && damagesLinks(line))
+      return { kind: 'failed', text: control.noLinks, code: 'unsupported' };
+    // Programs pass their users' data through the library and CHAOS.
+    const isLiteral = caller.role === 'operator' && owner.name === '';
+    const action = parse(line, { nodes: control.matrix().length, names, anyMessage, isLiteral });
+    if (action === null) return { kind: 'done', text: '' };
+    const isData = isLiteral && rowOf(withoutTry(action)).group === 'KV';
+    const onNames = isData || !line.includes('$') ? null : remarkOnNames(wordsOf(line), action, names);
+    if (onNames !== null) caller.note(onNames);
+    const isOwnUi = source === 'tui' && owner.kind === 'local';
+    const meant = isOwnUi ? withAllClocks(action) : action;
+    const record = this.#recorder.begin(meant);
+    const result = withRemarks(await this.#withLease(meant, caller), remarkOn(line), caller.notes);
+    record?.(result, caller.call);
+    const isOverGateway = owner.kind !== 'local';
+    this.#note(action, result, isOverGateway ? 'gateway' : source);
+    if (action.kind === 'record-stop' && result.kind === 'done' && isOverGateway)
+      return { ...result, text: recordingText(result.data as Recording) };
+    const { call } = caller;
+    return isOwnUi && call !== null && result.kind !== 'invalid' && !opensCall(action)
+      ? { ...result, call }
+      : result;
+  }
+
+  /** A single command keeps the clients of the earlier ones, unless it only looks at the cluster as a monitor does. */
+  #withLease(action: Action, caller: LineCaller): Promise<CommandResult> {
+    const { owner } = caller.origin;
+    const plain = withoutTry(action);
+    const work = this.#attempt(action, caller);
+    if (owner.kind !== 'single-commands' || (logKindOf(plain) === null && plain.kind !== 'wait')) return work;
+    return this.#context.owners.holdDuring(owner, rowOf(plain).takesMs?.(plain) ?? 0, work);
+  }
+
+  #attempt(action: Action, caller: LineCaller): Promise<CommandResult> {
+    return this.#run(action, caller).then(
+      ({ text, data, hasFailed }) => ({
+        kind: 'done',
+        text,
+        ...(data !== undefined && { data }),
+        ...(hasFailed && { hasFailed }),
+      }),
+      failureOf,
+    );
+  }
+
+  async #run(action: Action, caller: LineCaller): Promise<CommandAnswer> {
+    if (action.kind === 'try') {
+      const result = await this.#attempt(action.action, caller);
+      return result.kind === 'done' ? result : { text: `tried: ${result.text}`, hasFailed: true };
+    }
+    const { source, owner } = caller.origin;
+    // In the terminal UI, the user can let time go on.
+    const isAlone = source === 'script' && owner.name !== '';
+    const mayHang = isAlone && needsRunningTime(action) && this.#context.control.status().speed === 0;
+    const work = Promise.resolve(rowOf(action).run(action, this.#context, caller));
+    return mayHang
+      ? unlessTimeStandsStill(work, remedyForStoppedTime(action), this.#context, caller.clients)
+      : work;
   }
 
   /** Writes commands that changed something to the event log. */
@@ -133,6 +217,32 @@ class LineInterpreter implements Interpreter {
       failure: result.kind === 'done' ? null : failure,
     });
   }
+}
+
+async function replyOf(call: number, { clients }: Caller): Promise<CommandResult> {
+  const result = await clients.fetch(call);
+  if (result === null) throw new ControlError('bad-value', `there is no open call ${call}`);
+  return { kind: 'done', text: '', data: callOutcomeOf(result) };
+}
+
+function withRemarks(result: CommandResult, remark: string | null, notes: readonly string[]): CommandResult {
+  if (result.kind !== 'done') return result;
+  const text = [result.text, ...(remark === null ? [] : [remark]), ...notes].join('; ');
+  return { ...result, text, ...(notes.length > 0 && { note: notes.join('; ') }) };
+}
+
+function remedyForStoppedTime(action: PlainAction): string {
+  const takesStart = rowOf(action).group === 'KV' || ['transfer', 'add', 'remove'].includes(action.kind);
+  return `Write \`resume all\` before it${takesStart ? ', or begin it with `as NAME start`' : ''}`;
+}
+
+/** @throws any error that the cluster does not report */
+function failureOf(error: unknown): CommandResult {
+  const code = codeOf(error);
+  if (code === null) throw error;
+  const isUndecided =
+    error instanceof TimeStandsStill || (error instanceof ExpectationFailure && error.isUndecided);
+  return { kind: 'failed', text: (error as Error).message, code, ...(isUndecided && { isUndecided }) };
 }
 
 /** A person who slows time in the terminal UI wants to watch, so no key may expire meanwhile. */

@@ -4,6 +4,7 @@
  *
  * @module
  */
+import type { RecordedReply } from '../../contract/calls/recorded-reply.js';
 import type { ClusterStatus } from '../../contract/status/status.js';
 
 /**
@@ -11,12 +12,51 @@ import type { ClusterStatus } from '../../contract/status/status.js';
  * changed.
  */
 export type CommandResult =
-  /** `hasFailed`: the command after `try` failed, and the script continues. */
-  | { readonly kind: 'done'; readonly text: string; readonly data?: unknown; readonly hasFailed?: true }
+  /** `hasFailed`: the command after `try` failed, and the script continues. `note`: what limits the result; the text ends with it. */
+  | {
+      readonly kind: 'done';
+      readonly text: string;
+      readonly data?: unknown;
+      readonly hasFailed?: true;
+      readonly note?: string;
+      readonly call?: EndedCall;
+    }
   /** `isUndecided`: an expectation has too little evidence, and none against it. */
-  | { readonly kind: 'failed'; readonly text: string; readonly code: string; readonly isUndecided?: true }
+  | {
+      readonly kind: 'failed';
+      readonly text: string;
+      readonly code: string;
+      readonly isUndecided?: true;
+      readonly call?: EndedCall;
+    }
   /** `reason` is the text without its heading. */
   | { readonly kind: 'invalid'; readonly text: string; readonly reason?: string };
+
+/** The key command of a line with its outcome. Only the terminal UI gets it, for the live check. */
+export interface EndedCall {
+  /** The command name first, as latin1 strings. */
+  readonly args: readonly string[];
+  /** Null if the cluster has not said which node it chose. */
+  readonly node: number | null;
+  /** False inside a transaction and after SELECT. */
+  readonly isPlain: boolean;
+  /** Whether the client has asked for stale reads with READONLY. */
+  readonly mayBeStale: boolean;
+  /** Null if the outcome is unknown. */
+  readonly outcome: { readonly ok: boolean; readonly reply: RecordedReply | null } | null;
+}
+
+export type CommandSource = 'tui' | 'script' | 'gateway' | 'api';
+
+/** A source with named clients of its own, such as one run of a script. */
+export interface OwnedSource {
+  readonly source: Exclude<CommandSource, 'gateway'>;
+  /** Letters, digits, `_`, `-` and `/`. */
+  readonly owner: string;
+}
+
+/** Who sends a line. Without an owner, named clients belong to the program that has the handle. */
+export type Sender = CommandSource | OwnedSource;
 
 /** The `data` of a fault that may choose its nodes itself, such as `kill leader` or `partition random`. */
 export interface FaultTargets {
@@ -30,7 +70,7 @@ export interface FaultTargets {
 
 export interface ClusterHandle {
   /** Runs one line of the command language. Never rejects because of the user's input. */
-  execute(line: string, source?: 'tui' | 'script' | 'gateway' | 'api'): Promise<CommandResult>;
+  execute(line: string, source?: Sender): Promise<CommandResult>;
   status(): Promise<ClusterStatus>;
   /**
    * Calls the listener with the latest status, at most every `intervalMs` (minimum 50). Returns a function that ends

@@ -15,7 +15,7 @@ import type { RpcClient } from '../common/rpc/rpc.js';
 import { LONGEST_TIMER_MS } from '../common/time/real-time.js';
 import type { ClientsControl } from '../control/clients/clients-control.js';
 import { ClusterClients } from '../control/clients/cluster-clients.js';
-import type { ClusterHandle, CommandResult } from '../control/handle.js';
+import type { ClusterHandle, CommandResult, Sender } from '../control/handle.js';
 import { withReply } from '../control/old-texts.js';
 import { CaughtUp } from '../control/status/caught-up.js';
 import { hasReachableLeader, isConverged, reportsReach } from '../control/status/conditions.js';
@@ -23,7 +23,7 @@ import { MIN_STATUS_INTERVAL_MS } from '../control/status/status-feed.js';
 import { StatusWaits, type WaitOptions } from '../control/status/status-waits.js';
 import type { Subscriptions } from '../control/status/subscriptions.js';
 import type { DirectoryLock } from '../data/directory-lock.js';
-import type { ClientMethod, CommandSource, RuntimeApi } from '../runtime/runtime-protocol.js';
+import type { ClientMethod, RuntimeApi } from '../runtime/runtime-protocol.js';
 import { ClusterActions } from './cluster-actions.js';
 import { loadFinder } from './finder.js';
 import type { RuntimeProcess } from './runtime-process.js';
@@ -101,7 +101,7 @@ export class Cluster extends ClusterActions implements ClusterHandle {
    *
    * @throws NodeGone after `stop`
    */
-  execute(line: string, source: CommandSource = 'api'): Promise<CommandResult> {
+  execute(line: string, source: Sender = 'api'): Promise<CommandResult> {
     return this.#runtime.rpc.call('execute', [line, source], LONGEST_TIMER_MS);
   }
 

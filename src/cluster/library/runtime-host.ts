@@ -11,24 +11,19 @@ import { noticeOf } from '../common/events/event-text.js';
 import { exposeRpc } from '../common/rpc/rpc.js';
 import type { ClusterControl } from '../control/cluster-control.js';
 import type { ControlPort, OpenControlPort } from '../control/control-port.js';
-import type { CommandResult } from '../control/handle.js';
+import type { CommandResult, Sender } from '../control/handle.js';
 import { StatusFeed } from '../control/status/status-feed.js';
 import { GrowingControl } from '../hosts/growing-control.js';
 import { ClusterRuntime } from '../runtime/cluster-runtime.js';
 import { openPlacement } from '../runtime/placement.js';
 import { RuntimeControl } from '../runtime/runtime-control.js';
-import type {
-  CommandSource,
-  RuntimeApi,
-  RuntimeWorkerData,
-  UnresolvedPop,
-} from '../runtime/runtime-protocol.js';
+import type { RuntimeApi, RuntimeWorkerData, UnresolvedPop } from '../runtime/runtime-protocol.js';
 import type { LaunchNode } from '../supervisor/running-node.js';
 import { drainRuntime, type OpenRuntime, startRuntime, stopRuntime } from './open-runtime.js';
 
 /** Runs lines of the command language. */
 interface Interpreter {
-  execute(line: string, source: CommandSource): Promise<CommandResult>;
+  execute(line: string, source: Sender): Promise<CommandResult>;
   /** Stops commands that are still running in the background. */
   close(): Promise<void>;
 }

@@ -12,12 +12,10 @@ import type { ClusterStatus } from '../../contract/status/status.js';
 import type { AnyAction } from '../common/actions/action.js';
 import type { MemoryPlan } from '../common/threads/memory-plan.js';
 import type { Threads } from '../common/threads/threads.js';
-import type { CommandResult } from '../control/handle.js';
+import type { CommandResult, Sender } from '../control/handle.js';
 import type { Matrix } from '../router/matrix.js';
 import type { RestartPolicy } from '../supervisor/restart-policy.js';
 import type { GrowthSpec, HostsSpec } from './hosts-spec.js';
-
-export type CommandSource = 'tui' | 'script' | 'gateway' | 'api';
 
 export interface RuntimeSpec {
   /** Number of nodes with which a new cluster starts. */
@@ -96,7 +94,7 @@ export interface RuntimeApi {
   start(): Promise<void>;
   /** Resolves when every node's thread has ended. */
   stop(): Promise<readonly UnresolvedPop[]>;
-  execute(line: string, source: CommandSource): Promise<CommandResult>;
+  execute(line: string, source: Sender): Promise<CommandResult>;
   /** Starts sending status snapshots at this interval. Null stops them. */
   watch(intervalMs: number | null): void;
 }

@@ -37,7 +37,7 @@ function checkOrder(histories: readonly KeyHistory[]): HistoryVerdict {
   if (!verdict.holds || histories.some(hasEvidence)) return verdict;
   return {
     holds: false,
-    seen: 'no call has read a key after an acknowledged write, so the history proves nothing',
+    seen: 'no call has read a key after an acknowledged write, so the history proves nothing: add `get KEY`, because `expect value` enters no history',
   };
 }
 

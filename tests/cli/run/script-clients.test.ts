@@ -11,12 +11,31 @@ const HOLDS: Readonly<Record<string, string>> = {
     'put a nil; mget a b; expect reply is "nil" nil; lrange c 0 -1; expect reply is empty; expect reply is not nil',
   'a long reply is compared whole': `rpush l ${'x '.repeat(30)} é; lrange l 0 -1; expect reply contains x é; let last = reply item 31; expect $last is é`,
   'integers compare with 64 bits': 'incrby n 9007199254740992; let one = reply; incr n; expect reply > $one',
-  'a variable is one argument, and a quoted or unknown one is text':
-    'put a "x y"; get a; let v = reply; rpush l $v "$v" $w $5; lrange l 0 -1; expect reply is "x y" "$v" "$w" $5; expect value of a is $v',
+  'a variable is one argument, and a quoted one is text':
+    'put a "x y"; get a; let v = reply; rpush l $v "$v" "$w" $5; lrange l 0 -1; expect reply is "x y" "$v" "$w" $5; expect value of a is $v',
   'WATCH sees the write of another client':
     'as ann via 1 watch k; put k 1; as ann multi; as ann incr k; expect reply is QUEUED; as ann exec; expect reply is nil',
   'a transaction does not continue on a new connection':
     'as ann via 1 multi; restart 1; try as ann incr k; expect reply is refused; expect value of k is missing; as ann incr k; expect reply is 1',
+  'a client that `via` moves does not continue its transaction':
+    'as ann via 0 watch k; transfer 1; try as ann via leader multi; expect reply is refused',
+  '`via follower` keeps the node of a transaction':
+    'as ann via follower multi; repeat 8; as ann via follower incr k; expect reply is QUEUED; end; as ann exec',
+  'a call that finds no node is refused':
+    'put k 1; kill followers; wait until no leader; try via leader put k 2; expect reply is refused; try as ann via leader get k; expect reply of ann is refused',
+  'a variable is replaced in the key of a condition, in `let` and in a client fault':
+    'put k k; get k; let key = reply; let same = $key; expect value of $same is k; clients error OOM of next set $key; put other 1; try put k 2; expect reply is error OOM',
+  'a check for absence that has waited needs no note':
+    'set k 1 px 200; expect value of k is missing within 1s',
+  'a timeout of years counts as none': 'try blpop q 99999999; expect reply is unknown',
+  'a write that `start` has left open ends when time goes on':
+    'speed 0; ping; as ann start put k 1; step event; resume all; expect reply of ann is OK within 1s',
+  'a transfer can stay open during a fault':
+    'delay * * 20ms; as op start transfer 1; expect reply of op is pending; kill 1; expect reply of op is error within 30s; expect leader within 10s',
+  'a node can be cut off while it is added':
+    'delay * * 20ms; start add 3; isolate 3; expect reply is pending for 1s; heal; expect reply is OK within 30s; expect node 3 is voter within 5s',
+  'a removal that would leave no majority is refused':
+    'kill 1; wait 1s; as op start remove 2; expect reply of op is refused within 30s',
   'a client moves when its node has died': 'as ann via 2 incr k; kill 2; as ann incr k; expect reply is 2',
   'an open call is unknown when its node dies':
     'as ann via 2 start blpop q 0; kill 2; expect reply of ann is unknown within 1s',
@@ -73,6 +92,13 @@ const DOES_NOT_HOLD = [
   ['as ann start blpop q 0; expect reply is not error', 'UNDECIDED', 'the reply is pending'],
   ['expect linearizable', 'UNDECIDED', 'no key command was sent'],
   ['expect value of a is not nil', 'UNDECIDED', 'write `missing`'],
+  ['speed 0; put k 1', 'UNDECIDED', 'because time stands still'],
+  ['speed 0; expect value of k is missing', 'UNDECIDED', 'because time stands still'],
+  ['speed 0; transfer 1', 'UNDECIDED', 'because time stands still'],
+  ['speed 0; try as ann incr k; expect reply is 1', 'FAIL', 'the outcome is unknown: time stands still'],
+  ['put k 1; try multi; expect reply is OK', 'FAIL', 'the command was refused'],
+  ['put k 1; cas k 2 3', 'FAIL', 'cas changed nothing: the value of k is not 2'],
+  ['blpop q 0', 'FAIL', 'write `as NAME start`'],
   ['multi', 'FAIL', 'begin the line with `as NAME`'],
   ['get a; let v = reply', 'FAIL', 'the reply is nil'],
   ['mget a b; let v = reply', 'FAIL', '`item N`'],
@@ -92,6 +118,45 @@ test('an open call that no line checks gets a note', async () => {
   assert.match(
     (await simulateLines(['as ann start incr a'])).notes.join(),
     'line 4: no line checked how this call ended',
+  );
+});
+
+const MAY_HOLD_BY_ACCIDENT = [
+  ['put s x; as a start lpush s 1; as a get s; expect reply of a is x', 'line 5: no line checked'],
+  ['put s x; get s; as a start incr s; expect linearizable', 'line 6: no line checked'],
+  ['start transfer 1', 'line 4: no line checked'],
+  ['incr n; let token = reply; expect value of n is not $tokn', 'line 6: $tokn was read as text'],
+  ['incr n; let id = reply; expect value of job:$id is missing', 'a variable must be a whole word'],
+  ['try let v = reply; put k $v', 'line 5: $v was read as text'],
+  ['as s subscribe c; expect messages of s lack m within 2s', 'line 5: this held at the first check'],
+  ['expect value of k is missing within 2s', 'line 4: this held at the first check'],
+  [
+    'as s via 1 subscribe c; delay 0 1 50ms; publish c m; expect messages of s are empty',
+    'may still be on its way',
+  ],
+  ['as s via 1 subscribe c; as s via 2 ping', 'no longer has its SUBSCRIBE'],
+  ['as s via 1 watch a; as s via 2 watch b', 'no longer has its WATCH'],
+] as const;
+
+for (const [script, note] of MAY_HOLD_BY_ACCIDENT) {
+  test(`${script}: a note`, async () => {
+    const { outcome, notes } = await simulateLines(script.split('; '));
+    assert.is(outcome.verdict, 'PASS', outcome.failure?.result.text);
+    assert.match(notes.join(), note);
+  });
+}
+
+test('each open call reports its outcome once, in the order of arrival', async () => {
+  const { lateReplies } = await simulateLines(
+    'as never start blpop none 0; as w start blpop q 0; as a start lpush q; rpush q job; wait 1s'.split('; '),
+  );
+  assert.equal(
+    lateReplies.map(({ line, outcome }) => [line, outcome]),
+    [
+      [6, 'refused'],
+      [5, 'done'],
+      [4, 'unknown'],
+    ],
   );
 });
 

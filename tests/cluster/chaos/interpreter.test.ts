@@ -185,7 +185,11 @@ test('a cas that finds another value fails', async () => {
   const { control, interpreter } = start();
   control.answer = () => kvResult({ text: '(nil)' });
   const result = await interpreter.execute('cas k 1 2');
-  assert.equal(result, { kind: 'failed', text: 'the value of k is another', code: 'refused' });
+  assert.equal(result, {
+    kind: 'failed',
+    text: 'cas changed nothing: the value of k is not 1',
+    code: 'refused',
+  });
 });
 
 test('what changes something is noted, with its source and its failure', async () => {

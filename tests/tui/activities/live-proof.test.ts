@@ -7,6 +7,8 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
+import type { EndedCall } from '../../../src/cluster/control/handle.js';
+import { wholeReply } from '../../../src/contract/calls/recorded-reply.js';
 import { type LiveReport, NOTHING_CHECKED } from '../../../src/explain/view/activity-views.js';
 import type { Operation } from '../../../src/harness/check.js';
 import { type Cluster, startCluster } from '../../../src/index.js';
@@ -80,7 +82,8 @@ class Proof {
   async type(line: string): Promise<string> {
     const callNs = clockNs();
     const result = await this.#cluster.execute(line, 'tui');
-    const command = userCommand({ line, result, callNs, returnNs: clockNs() });
+    const call = result.kind === 'invalid' ? undefined : result.call;
+    const command = call === undefined ? null : userCommand({ ...call, callNs, returnNs: clockNs() });
     if (command !== null) this.load.note(command);
     return result.text;
   }
@@ -236,21 +239,27 @@ test('what a key held before the first command does not matter; what was read la
   assert.is(back.violation?.key, 'mine', 'a value does not come back');
 });
 
-test('typed lines are judged as what they say and were told', async () => {
-  const ran = { callNs: 1, returnNs: 2 };
-  const data = (value: string | null) => ({ value });
-  const done = (line: string, text: string, value: string | null = null) =>
-    userCommand({ line, result: { kind: 'done', text, data: data(value) }, ...ran })?.operation;
-  assert.equal(done('put a 1', 'OK')?.value, '1');
-  assert.is(done('get a', '"1"', '1')?.output, '1');
-  assert.is(done('incr n', '(integer) 12')?.output, 12);
-  assert.is(done('cas a 1 2', 'OK')?.output, true);
-  assert.is(done('via 1 get a', '(nil)')?.output, null);
-  assert.is(done('kill 1', 'killed: 1'), undefined);
-  const failed = (code: string) =>
-    userCommand({ line: 'put a 2', result: { kind: 'failed', text: '', code }, ...ran });
-  assert.is(failed('unknown')?.operation.ok, 'unknown');
-  assert.is(failed('kv-refused'), null, 'it certainly did not happen');
+test('typed calls are judged as what they say and were told', () => {
+  const judged = (line: string, outcome: EndedCall['outcome']) =>
+    userCommand({
+      args: line.split(' '),
+      node: null,
+      isPlain: true,
+      mayBeStale: false,
+      callNs: 1,
+      returnNs: 2,
+      outcome,
+    })?.operation;
+  const done = (line: string, reply: string | number | null) =>
+    judged(line, { ok: true, reply: wholeReply(reply) });
+  assert.equal(done('SET a 1', 'OK')?.value, '1');
+  assert.is(done('GET a', '1')?.output, '1');
+  assert.is(done('INCR n', 12)?.output, 12);
+  assert.is(done('SET a 2 IFEQ 1', 'OK')?.output, true);
+  assert.is(done('GET a', null)?.output, null);
+  assert.is(done('RPUSH l 1', 1), undefined);
+  assert.is(judged('SET a 2', null)?.ok, 'unknown');
+  assert.is(judged('SET a 2 IFEQ 1', { ok: false, reply: null }), undefined, 'it certainly did not happen');
 });
 
 test.run();

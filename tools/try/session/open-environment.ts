@@ -25,6 +25,7 @@ import type { RunningTarget } from '../proxy/start-target.js';
 import { type SpawnFlags, type TargetFlags, targetOptionsOf } from '../proxy/target-options.js';
 import type { SharedData } from '../proxy/target-spec.js';
 import { mayAffectNodes } from '../store-reset.js';
+import { SCRIPT_SENDER } from '../trial.js';
 
 export interface TestEnvironment {
   readonly cluster: Cluster;
@@ -123,8 +124,7 @@ async function electFirstNode(cluster: Cluster, { electionTimeoutMaxMs }: Cluste
 /** The command language is loaded late, so that the store's thread can start first. */
 async function executorOf(cluster: Cluster, file: ScriptFile | null): Promise<TestEnvironment['execute']> {
   const { scriptExecutor } = await import('../../../src/cluster/chaos/script/script-executor.js');
-  // The client faults and the record of calls belong to the program, so the script's key commands are those of the operator.
-  return scriptExecutor({ execute: line => cluster.execute(line, 'api') }, file?.path);
+  return scriptExecutor(cluster, file?.path, SCRIPT_SENDER);
 }
 
 /** Opens a proxy in front of a real server: one that already runs, or a private one. */

@@ -8,6 +8,7 @@ import { Worker } from 'node:worker_threads';
 import { codeRange } from '../../../src/base/system/address-space.js';
 import { THREAD_FLAGS } from '../../../src/base/system/thread-flags.js';
 import { type LiveReport, type LiveView, NOTHING_CHECKED } from '../../../src/explain/view/activity-views.js';
+import { CommitTimes } from './commit-times.js';
 import type { ForeignChange, LiveLoadOptions } from './live-load.js';
 import type { UserCommand } from './user-keys.js';
 
@@ -34,16 +35,13 @@ export interface LoggedChanges {
 
 /** The load needs a moment to delete its keys. Without a majority, or while time stands still, it cannot. */
 const STOP_LIMIT_MS = 2_000;
-/** Number of windows whose start index is stored: the window before the judged one, the judged window, and the current one. */
-const WINDOWS_KEPT = 3;
 
 export class LiveCheck {
   readonly #worker: Worker;
   /** Resolves with the exit code of the thread. After a violation, the thread ends by itself. */
   readonly #ended: Promise<number>;
   readonly #log: LoggedChanges;
-  /** Commit index at the start of each window, the newest last. */
-  #begun: readonly number[] = [];
+  readonly #commits = new CommitTimes();
   #view: LiveView;
   #isResting = false;
 
@@ -74,7 +72,7 @@ export class LiveCheck {
     };
     this.#worker.on('message', (message: LoadMessage) => {
       if (message.kind === 'report') update(message.report);
-      else if (message.kind === 'begun') this.#begun = [...this.#begun, log.commit()].slice(-WINDOWS_KEPT);
+      else if (message.kind === 'begun') this.#commits.note(log.commit());
       else void this.#answer(message.changed);
     });
     this.#worker.on('error', error => update({ problem: error.message }));
@@ -97,7 +95,7 @@ export class LiveCheck {
   }
 
   async #answer(changed: ForeignChange): Promise<void> {
-    const isChanged = await this.#log.isChangedSince(Math.max(1, this.#begun[0] ?? 1), changed);
+    const isChanged = await this.#log.isChangedSince(this.#commits.indexAt(changed.sinceNs), changed);
     this.#worker.postMessage({ kind: 'changed', isChanged } satisfies LoadAnswer);
   }
 

@@ -9,11 +9,13 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { type ClientConnection, connect, type NodeAddress, plain } from '../../../src/base/client/index.js';
 import type { ClientAccess } from '../../../src/base/config/client-access.js';
 import { OWN_LOAD_CLIENT, OWN_LOAD_KEY } from '../../../src/cluster/control/clients/own-load.js';
+import { wholeReply } from '../../../src/contract/calls/recorded-reply.js';
 import { type LiveReport, NOTHING_CHECKED } from '../../../src/explain/view/activity-views.js';
 import { checkLinearizable, type Operation, type Violation } from '../../../src/harness/check.js';
 import { LoadClient, performCall } from '../../../src/harness/load/load-client.js';
 import { ask, type WorkloadCall } from '../../../src/harness/workloads/workload.js';
 import { clockNs } from './clock.js';
+import { userCommand } from './user-command.js';
 import { type UserCommand, UserKeys } from './user-keys.js';
 
 export interface LiveLoadOptions {
@@ -32,7 +34,7 @@ export interface LiveLoadOptions {
   readonly report: (report: LiveReport) => void;
   /** Called when a window begins. */
   readonly begun: () => void;
-  /** Whether another client may have changed this key since the start of the window before the judged one. */
+  /** Whether another client may have changed this key since `sinceNs`. */
   readonly isChangedByOthers: (changed: ForeignChange) => Promise<boolean>;
 }
 
@@ -43,6 +45,8 @@ export interface ForeignChange {
   readonly mark: string;
   /** The user's own commands, in the form in which the log contains them. */
   readonly own: readonly (readonly string[])[];
+  /** Time of the first call that is judged. */
+  readonly sinceNs: number;
 }
 
 const MAX_CLIENTS = 8;
@@ -59,6 +63,8 @@ const TOGETHER_GAP_MS = 1_000;
 const TIMEOUT_MS = 4_000;
 const RETRY_MS = 100;
 const LAST_CALLS_MS = 300;
+/** The log has a longer value in parts, in which the check cannot find the write of another client. */
+const MAX_USER_VALUE_BYTES = 100_000;
 /** With more keys that the store has refused to delete, the load stops trying. */
 const MAX_UNDELETED = 1_000;
 /** Share of writes among the operations of the writing clients. About half of all operations are then writes. */
@@ -199,7 +205,8 @@ export class LiveLoad {
     if (this.#isStopped) return;
     const { operations, violation } = await this.#userKeys.check({
       read: key => this.#readUserKey(key),
-      isChangedByOthers: (key, own) => this.#options.isChangedByOthers({ database: 0, key, mark: '', own }),
+      isChangedByOthers: (key, own, sinceNs) =>
+        this.#options.isChangedByOthers({ database: 0, key, mark: '', own, sinceNs }),
     });
     if (this.#isStopped || (operations === 0 && violation === null)) return;
     this.#report = { ...this.#report, checked: this.#report.checked + operations, ...accusation(violation) };
@@ -207,7 +214,7 @@ export class LiveLoad {
     if (violation !== null) this.stop();
   }
 
-  /** Returns null if the key does not hold a text, or if the load was stopped. */
+  /** Returns null if the key does not hold a text, if it has a TTL, or if the load was stopped. */
   async #readUserKey(key: string): Promise<Operation | null> {
     let seen: Operation | null = null;
     await this.#persist(async connection => {
@@ -216,7 +223,15 @@ export class LiveLoad {
       if (outcome.kind !== 'ok') return outcome.error.message.startsWith('WRONGTYPE');
       const reply = plain(outcome.reply);
       const output = typeof reply === 'string' ? reply : null;
-      seen = { client: this.#nextClient++, op: 'get', key, ok: true, output, callNs, returnNs: clockNs() };
+      const returnNs = clockNs();
+      const ttl = output === null ? null : await connection.execute(['PTTL', key]);
+      if (ttl !== null && ttl.kind !== 'ok') return false;
+      if (ttl !== null && (Number(plain(ttl.reply)) !== -1 || (output ?? '').length > MAX_USER_VALUE_BYTES))
+        return true;
+      const call = { args: ['GET', key], node: null, isPlain: true, mayBeStale: false, callNs, returnNs };
+      const reader = String(this.#nextClient++);
+      seen =
+        userCommand({ ...call, outcome: { ok: true, reply: wholeReply(output) } }, reader)?.operation ?? null;
       return true;
     }, 0);
     return seen;
@@ -225,7 +240,7 @@ export class LiveLoad {
   async #check(round: Round): Promise<void> {
     const { operations, unknown, verdict, violation } = await round.close();
     if (this.#isStopped) return;
-    const isForeign = violation !== null && (await this.#isChangedByOthers(violation.key));
+    const isForeign = violation !== null && (await this.#isChangedByOthers(violation.key, round.begunNs));
     if (this.#isStopped) return;
     const before = this.#report;
     this.#report = {
@@ -242,9 +257,15 @@ export class LiveLoad {
   }
 
   /** Whether another client has changed the load's key, for example with FLUSHALL. Such a change is not a violation by the store. */
-  #isChangedByOthers(name: string): Promise<boolean> {
+  #isChangedByOthers(name: string, sinceNs: number): Promise<boolean> {
     const { database, keyOf } = this.#registers;
-    return this.#options.isChangedByOthers({ database, key: keyOf(name), mark: this.#mark, own: [] });
+    return this.#options.isChangedByOthers({
+      database,
+      key: keyOf(name),
+      mark: this.#mark,
+      own: [],
+      sinceNs,
+    });
   }
 
   /** Deletes the keys of a window that was judged, at once or together with later ones. */
@@ -389,6 +410,7 @@ const LIMITS = { maxSteps: 3_000_000, maxMemo: 500_000 };
  */
 export class Round {
   readonly keys: readonly string[];
+  readonly begunNs = clockNs();
   readonly #operations: Operation[] = [];
   #underWay = 0;
   #isClosed = false;

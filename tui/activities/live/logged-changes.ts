@@ -5,7 +5,7 @@
  */
 
 import { setTimeout as sleep } from 'node:timers/promises';
-import { quoteBytes } from '../../../src/cluster/chaos/language/quote.js';
+import { quoteText } from '../../../src/cluster/chaos/language/quote.js';
 import type { ClusterHandle } from '../../../src/cluster/control/handle.js';
 import { debugValueOf } from '../../../src/cluster/control/old-texts.js';
 import type { ForeignChange } from './live-load.js';
@@ -14,11 +14,13 @@ type Words = readonly string[];
 type Handle = Pick<ClusterHandle, 'status' | 'execute'>;
 
 /**
- * Maximum number of attempts, because nodes may be down at the moment. If no node replies to any of them, another client may have changed the
+ * Maximum number of attempts, because nodes may be down at the moment. If no majority replies to any of them, another client may have changed the
  * key: the store is not accused without proof.
  */
 const TRIES = 50;
 const GAP_MS = 200;
+/** A node lists no more changes than this. */
+const MAX_CHANGES = 20;
 
 /** Whether another client may have changed the key since this entry. */
 export async function isChangedSince(
@@ -26,20 +28,32 @@ export async function isChangedSince(
   index: number,
   { database, key, mark, own }: ForeignChange,
 ): Promise<boolean> {
-  const variable = quoteBytes(`changes:${index}:${database}:${mark}:${key}`);
+  // The node compares the text of the variable with the bytes of its keys.
+  const variable = quoteText(`changes:${index}:${database}:${mark}:${key}`);
   for (let left = TRIES; left > 0; left--) {
-    const { nodes, program } = await handle.status();
+    const { nodes, program, quorum } = await handle.status();
     // External programs do not support this request.
     if (program !== undefined) return false;
     const running = nodes.filter(({ state }) => state === 'up');
     const answers = await Promise.all(running.map(({ node }) => ask(handle, `debug ${variable} ${node}`)));
     const reported = answers.filter(answer => answer !== undefined);
-    const isForeign = (words: Words): boolean => !own.some(one => isSame(words, one));
     // Null: the log no longer contains all of these entries, which may have included such a change.
-    if (reported.length > 0) return reported.some(commands => commands === null || commands.some(isForeign));
+    if (reported.some(commands => commands === null || hasForeign(commands, own))) return true;
+    // Only a majority has every committed entry.
+    if (reported.length >= quorum) return false;
     await sleep(GAP_MS);
   }
   return true;
+}
+
+/** Each own command explains one logged command, because another client may have sent the same words. */
+function hasForeign(logged: readonly Words[], own: readonly Words[]): boolean {
+  const unused = [...own];
+  const isExplained = (words: Words): boolean => {
+    const at = unused.findIndex(one => isSame(words, one));
+    return at >= 0 && unused.splice(at, 1).length > 0;
+  };
+  return logged.length >= MAX_CHANGES || !logged.every(isExplained);
 }
 
 /** Returns null if the log no longer reaches back this far, and undefined if the node does not reply. */

@@ -14,17 +14,25 @@ export interface UserCommand {
 }
 
 export interface UserKeyAccess {
-  /** Reads the key, and retries until a node replies. Resolves with null if the key does not hold a text. */
+  /** Reads the key, and retries until a node replies. Resolves with null if the key holds no text, or can change without a command. */
   readonly read: (key: string) => Promise<Operation | null>;
-  /** Whether the log contains other changes of the key than the given commands. */
-  readonly isChangedByOthers: (key: string, own: readonly (readonly string[])[]) => Promise<boolean>;
+  /** Whether the log contains other changes of the key than the given commands, from this time on. */
+  readonly isChangedByOthers: (
+    key: string,
+    own: readonly (readonly string[])[],
+    sinceNs: number,
+  ) => Promise<boolean>;
 }
 
 interface Followed {
   operations: readonly Operation[];
   own: readonly (readonly string[])[];
-  /** Time of the last read. Its result already includes the operations that were called before. */
+  /** Time of the last read; 0: none. */
   knownNs: number;
+  /** The history begins with a value that was known at this time. */
+  fromNs: number;
+  /** Set until the first read, if the first command may have found a value with a TTL. */
+  mayExpire: boolean;
 }
 
 /** Maximum number of followed keys. Beyond it, the key with the oldest write is dropped. */
@@ -36,17 +44,20 @@ export class UserKeys {
   readonly #keys = new Map<string, Followed>();
 
   note({ operation, words }: UserCommand): void {
-    const { key } = operation;
+    const [, key = ''] = words;
     const known = this.#keys.get(key);
     this.#keys.delete(key);
     const { operations, own, knownNs } = known ?? { operations: [], own: [], knownNs: 0 };
+    const fromNs = known?.fromNs ?? operation.returnNs ?? 0;
     const late =
-      known === undefined ? firstOf(operation) : operation.callNs < knownNs ? lateOf(operation) : operation;
+      known === undefined ? firstOf(operation) : operation.callNs < fromNs ? lateOf(operation) : operation;
     if (known === undefined && late === null) return;
     this.#keys.set(key, {
       operations: late === null ? operations : [...operations, late],
       own: [...own, words],
       knownNs,
+      fromNs,
+      mayExpire: known?.mayExpire ?? (operation.op === 'get' || operation.op === 'incr'),
     });
     const [oldest] = this.#keys.keys();
     if (this.#keys.size > MAX_KEYS && oldest !== undefined) this.#keys.delete(oldest);
@@ -65,14 +76,17 @@ export class UserKeys {
         continue;
       }
       // The user may have sent further commands in the meantime.
-      const { operations, own } = this.#keys.get(key) ?? followed;
+      const { operations, own, mayExpire } = this.#keys.get(key) ?? followed;
       const { violations } = checkLinearizable([...operations, seen], LIMITS);
       const [violation = null] = violations;
-      if (violation !== null && !(await isChangedByOthers(key, own)))
+      const sinceNs = Math.min(
+        ...[...operations, seen].map(({ ok, callNs }) => (ok === true ? callNs : Infinity)),
+      );
+      if (violation !== null && !mayExpire && !(await isChangedByOthers(key, own, sinceNs)))
         return { operations: checked, violation };
       if (violation === null)
         checked += operations.filter(({ callNs }) => callNs > followed.knownNs).length + 1;
-      this.#keys.set(key, fromNowOn(seen, operations));
+      this.#keys.set(key, fromNowOn(seen, (this.#keys.get(key) ?? followed).operations));
     }
     return { operations: checked, violation: null };
   }
@@ -91,6 +105,8 @@ function fromNowOn(seen: Operation, operations: readonly Operation[]): Followed 
     operations: [...held, ...open.flatMap(operation => lateOf(operation) ?? [])],
     own: [],
     knownNs: seen.returnNs ?? 0,
+    fromNs: seen.returnNs ?? 0,
+    mayExpire: false,
   };
 }
 
@@ -106,6 +122,8 @@ function firstOf(operation: Operation): Operation | null {
       return operation;
     case 'del':
       return rest;
+    case 'append':
+      return null;
     case 'cas':
       return output === true && Array.isArray(value) ? { ...rest, op: 'put', value: value[1] ?? null } : null;
     default:

@@ -63,6 +63,18 @@ export type Action = PlainAction | TryAction;
 export const withoutTry = (action: Action): PlainAction =>
   action.kind === 'try' ? withoutTry(action.action) : action;
 
+/** Returns the command that a line runs, without `try` and `start`. */
+export function effectiveAction(action: Action): PlainAction {
+  const plain = withoutTry(action);
+  return plain.kind === 'start' ? plain.change : plain;
+}
+
+/** Whether the line ends before its call does. */
+export function opensCall(action: Action): boolean {
+  const plain = withoutTry(action);
+  return plain.kind === 'start' || (plain.kind === 'call' && plain.isOpen);
+}
+
 type AnyRow = CommandRow<PlainAction>;
 
 const ROWS: ReadonlyMap<string, AnyRow> = new Map(
@@ -78,6 +90,17 @@ export const rowOf = (action: PlainAction): AnyRow => {
   if (row === undefined) throw new TypeError(`no command has the action ${action.kind}`);
   return row;
 };
+
+/** Whether the line waits for messages between the nodes, and has no limit in real time. */
+export function needsRunningTime(action: PlainAction): boolean {
+  if (action.kind === 'expect')
+    return (
+      action.limit === null &&
+      ['available', 'unavailable', 'value', 'nothing-lost'].includes(action.condition.kind)
+    );
+  const isCall = rowOf(action).group === 'KV' && !opensCall(action);
+  return isCall || ['transfer', 'add', 'remove', 'hosts'].includes(action.kind);
+}
 
 /** Whether the action must not be sent again after a lost reply. */
 export const isOnceOnly = (action: PlainAction): boolean => {

@@ -6,10 +6,9 @@
 
 import type { ArgumentReader } from './argument-reader.js';
 import { OPERATORS, type Operator } from './operator.js';
-import { quoteBytes } from './quote.js';
 import { printReplyCondition, type ReplyCondition, readReplyCondition } from './reply-condition.js';
 import { type NodePick, printPick, readPick, variableIn } from './selector.js';
-import { lenientWord, printWord, type Word } from './word.js';
+import { printWord, readNameOrText, type Word } from './word.js';
 
 export const ROLE_WORDS = ['leader', 'follower', 'candidate', 'pre-candidate', 'voter', 'learner'] as const;
 export const STATE_WORDS = ['up', 'down', 'paused', 'faulty', 'starting', 'removed'] as const;
@@ -48,7 +47,7 @@ export type Condition =
   /** `value` is null if the key is expected to be missing. */
   | {
       readonly kind: 'value';
-      readonly key: string;
+      readonly key: Word;
       /** Reads the node's own copy, which may be stale. If absent, the value comes from a linearizable read. */
       readonly at?: NodePick;
       readonly value: Word | null;
@@ -62,6 +61,17 @@ const EXPECTED_CONDITION =
 /** Returns whether the condition judges the whole history. Such a condition is checked once instead of polled. */
 export const isOfHistory = ({ kind }: Condition): boolean =>
   kind === 'linearizable' || kind === 'not-linearizable' || kind === 'nothing-lost';
+
+/** Returns whether the condition says that something has not arrived. Such a condition also holds while that thing is on its way. */
+export function isOfAbsence(condition: Condition): boolean {
+  if (condition.kind === 'value') return (condition.value === null) !== condition.negated;
+  if (condition.kind !== 'reply' && condition.kind !== 'messages') return false;
+  const { test } = condition;
+  if (test.kind === 'state') return test.state === 'pending' && !test.negated;
+  return (
+    condition.kind === 'messages' && test.kind !== 'compare' && test.negated !== (test.items.length === 0)
+  );
+}
 
 /** Reads a condition, including those that only `expect` supports. */
 export const readExpectation = (reader: ArgumentReader): Condition => {
@@ -119,13 +129,11 @@ const readNodeIs = (reader: ArgumentReader): Condition => {
 
 const readValue = (reader: ArgumentReader): Condition => {
   reader.expectKeyword('of');
-  const key = reader.bytes('a key');
+  const key = readNameOrText(reader, 'a key');
   const at = reader.keyword('at') ? { at: readPick(reader) } : {};
   reader.expectKeyword('is');
   const negated = reader.exactKeyword('not');
-  const value = reader.exactKeyword('missing')
-    ? null
-    : lenientWord(reader.next('a value or missing'), reader.context);
+  const value = reader.exactKeyword('missing') ? null : readNameOrText(reader, 'a value or missing');
   return { kind: 'value', key, ...at, value, negated };
 };
 
@@ -174,7 +182,7 @@ export const printCondition = (condition: Condition): string => {
     case 'value': {
       const value = not(condition.negated) + printValue(condition.value);
       const at = condition.at === undefined ? '' : ` at ${printPick(condition.at)}`;
-      return `value of ${quoteBytes(condition.key)}${at} is ${value}`;
+      return `value of ${printWord(condition.key)}${at} is ${value}`;
     }
     case 'compare': {
       const of = condition.node === null ? '' : ` of ${printPick(condition.node)}`;

@@ -6,7 +6,7 @@
 import { REDIS_COMMANDS } from '../../control/clients/redis-commands.js';
 import { ArgumentReader, type ParseContext } from './argument-reader.js';
 import { type Action, COMMAND_NAMES, COMMANDS, type CommandName, isCommandName } from './command-table.js';
-import { readWithVariables } from './commands/calls.js';
+import { isChangeNext, readWithVariables } from './commands/calls.js';
 import { isBareRedis, KV_COMMANDS, parseKvCommand } from './commands/kv.js';
 import { CommandSyntaxError } from './syntax-error.js';
 import { type Token, tokenize } from './tokenizer.js';
@@ -70,7 +70,8 @@ const parseCommand = (reader: ArgumentReader): Action => {
 
 const readName = (reader: ArgumentReader): CommandName => {
   const text = reader.peekText()?.toLowerCase() ?? '';
-  if (!isCommandName(text)) {
+  // Before a node, `start` is the everyday word for `revive`.
+  if (!isCommandName(text) || (text === 'start' && !isChangeNext(reader, 1))) {
     if (OTHER_COMMENT.test(text)) reader.failHere('a command; comments begin with #');
     const near = nearestName(text);
     const next = reader.peekText(1)?.toLowerCase() ?? '';

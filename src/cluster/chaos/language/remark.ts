@@ -4,12 +4,40 @@
  * @module
  */
 
+import { found } from '../../../base/text/found.js';
+import type { Token } from './tokenizer.js';
+import { nameIn, textsIn } from './word.js';
+
 const CLOCK_WITHOUT_UNIT = /^\s*(?:try\s+)?clock\s+\S+\s+([+\u2212-]?\d[\d.,]*)(?:\s|$)/i;
 
 const PARTITION_WITHOUT_BAR = /^\s*(?:try\s+)?partition\s([^|#]*)(?:#.*)?$/i;
 
 /** Returns a remark on a line that ran, or null if the line was unambiguous. */
 export const remarkOn = (line: string): string | null => remarkOnClock(line) ?? remarkOnPartition(line);
+
+/** Returns a remark on the first word that looks like a variable, but that the parsed line has as text. */
+export function remarkOnNames(
+  tokens: readonly Token[],
+  action: object,
+  names: ReadonlySet<string>,
+): string | null {
+  const suspects = tokens.filter(({ quoted, text }) => !quoted && /\$\{?[a-z_]/i.test(text));
+  if (suspects.length === 0) return null;
+  const texts = new Set(textsIn(action));
+  for (const token of suspects) {
+    const name = nameIn(token);
+    const isReplaced = name !== null && names.has(name) && texts.has(name);
+    if (isReplaced || !(texts.has(token.bytes) || texts.has(token.text))) continue;
+    const cause =
+      name === null
+        ? 'a variable must be a whole word'
+        : names.has(name)
+          ? 'this place takes no variable'
+          : 'no `let` has set it';
+    return `${found(token.text)} was read as text, because ${cause}: put it in quotes if you mean that`;
+  }
+  return null;
+}
 
 function remarkOnPartition(line: string): string | null {
   const nodes = PARTITION_WITHOUT_BAR.exec(line)?.[1] ?? '';

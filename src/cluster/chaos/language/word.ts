@@ -29,5 +29,18 @@ export function lenientWord(token: Token, { names, isLiteral }: ParseContext): W
   return name !== null && names?.has(name) === true ? { name } : token.bytes;
 }
 
+/** Like `lenientWord`, for a word that is never stored. A program that does not know the names leaves the decision to the cluster. */
+export function readNameOrText(reader: ArgumentReader, expected: string): Word {
+  const token = reader.next(expected);
+  const name = nameIn(token);
+  return name !== null && reader.context.names?.has(name) !== false ? { name } : token.bytes;
+}
+
+/** Returns the texts in a parsed line, at all depths. */
+export function textsIn(part: unknown): readonly string[] {
+  if (typeof part === 'string') return [part];
+  return typeof part === 'object' && part !== null ? Object.values(part).flatMap(textsIn) : [];
+}
+
 export const printWord = (word: Word): string =>
   typeof word === 'string' ? quoteBytes(word) : `$${word.name}`;

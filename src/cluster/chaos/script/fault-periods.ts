@@ -51,6 +51,7 @@ type WithoutPeriod =
   | 'show-speed'
   | 'snapshot'
   | 'speed'
+  | 'start'
   | 'status'
   | 'step'
   | 'timeout'

@@ -9,10 +9,12 @@ import { excerpt } from '../../../base/text/found.js';
 import { activeFaultsOf, linesOf } from '../../../contract/faults/active-faults.js';
 import { isPassable } from '../../../contract/link-faults.js';
 import type { ClusterStatus, NodeStatus } from '../../../contract/status/status.js';
+import { replyHeading } from '../open-calls.js';
 import type { BlindCheck } from './blind-checks.js';
 import type { IdleFault } from './idle-faults.js';
 import type { LoggedFault, ScriptNote, ScriptOutcome } from './run-on-cluster.js';
 import type { ScriptStep } from './run-script.js';
+import type { ScriptReply } from './script-clients.js';
 
 /** A value may have megabytes. A longer line or answer is marked as cut. */
 const MAX_CHARACTERS = 400;
@@ -42,10 +44,15 @@ function answerLines(text: string): readonly string[] {
 export function stepText({ line, atMs, command, result }: ScriptStep): string {
   // The verdict follows with the answer of a step that failed.
   if (result.kind !== 'done') return `✗ ${placeText(atMs, line)}  ${shown(command)}`;
-  const [first = '', ...rest] = answerLines(result.text);
-  return [`✓ ${placeText(atMs, line)}  ${withAnswer(command, first)}`, ...indented(indented(rest))].join(
-    '\n',
-  );
+  return answeredText(`✓ ${placeText(atMs, line)}`, command, result.text);
+}
+
+export const replyText = (reply: ScriptReply): string =>
+  answeredText(`← ${placeText(reply.atMs, reply.line)}`, replyHeading(reply), reply.text);
+
+function answeredText(place: string, command: string, answer: string): string {
+  const [first = '', ...rest] = answerLines(answer);
+  return [`${place}  ${withAnswer(command, first)}`, ...indented(indented(rest))].join('\n');
 }
 
 export const failureLines = ({ line, command, result }: ScriptStep): readonly string[] => [
@@ -86,7 +93,9 @@ export function noteText(note: ScriptNote): string {
     case 'few-faults':
       return `line ${note.line}: \`random\` drew only ${note.drawn} of ${plainCount(note.planned, 'planned fault')}: the others found no target, or their time had passed`;
     case 'unchecked-reply':
-      return `line ${note.line}: no line checked how this call ended: add \`expect reply of ${note.client} …\``;
+      return `line ${note.line}: no line checked how this call ended: add \`expect ${replyHeading({ client: note.client || null })} …\` before the next command of its client`;
+    case 'early-check':
+      return `line ${note.line}: the message of the line before may still be on its way: add \`for 1s\``;
     case 'unchecked-calls':
       return `line ${note.line}: the check left out ${plainCount(note.calls, 'call')} of the script, for lack of a model: use \`expect reply\``;
     case 'tried-expectation':

@@ -4,16 +4,13 @@
  * @module
  */
 
-import { hideSecrets, maskLogin } from '../../../base/text/secrets.js';
 import { activeFaultsOf, linesOf } from '../../../contract/faults/active-faults.js';
-import type { CommandResult, FaultTargets } from '../../control/handle.js';
-import { printDuration } from '../language/argument-reader.js';
+import type { CommandResult, EndedCall } from '../../control/handle.js';
 import { type Action, isCommandName, rowOf, withoutTry } from '../language/command-table.js';
 import type { ExecutionContext, Recording } from '../language/execution/execution-context.js';
-import { print } from '../language/print.js';
-import { quoteBytes } from '../language/quote.js';
+import { quoteBytes, quoteText } from '../language/quote.js';
 import { parseQuietly } from '../local-files.js';
-import { drawnFaultsOf } from './fault-periods.js';
+import { type RanCommand, type TimedLine, timedLines } from './recorded-lines.js';
 
 /** Maximum number of recorded lines. Later commands are dropped, and the script ends with a note about it. */
 const MAX_LINES = 10_000;
@@ -26,7 +23,8 @@ interface Take {
   readonly path: string;
   readonly startedAt: number;
   readonly header: readonly string[];
-  readonly lines: { readonly atMs: number; readonly text: string }[];
+  /** In the order in which they began. */
+  readonly commands: (RanCommand | TimedLine)[];
   /** The last term whose leader the script sets. */
   term: number | null;
   isCut: boolean;
@@ -51,17 +49,17 @@ export class Recorder {
       path,
       startedAt: context.now(),
       header: headerOf(context),
-      lines: [],
+      commands: [],
       term: leader === null ? null : term,
       isCut: false,
     };
   }
 
   /** Call this before a command runs. Returns the function that takes its result, or null if the command is not recorded. */
-  begin(action: Action): ((result: CommandResult) => void) | null {
+  begin(action: Action): ((result: CommandResult, call: EndedCall | null) => void) | null {
     const take = this.#take;
     if (take === null || !isRecorded(action)) return null;
-    const { control, now, chosen } = this.#context();
+    const { control, now } = this.#context();
     const atMs = now() - take.startedAt;
     const { leader, term } = control.status();
     // In another run, another node may have won the election.
@@ -69,15 +67,30 @@ export class Recorder {
       take.term = term;
       add(take, atMs, 'try wait until leader', `try transfer ${leader}`);
     }
-    return result => {
-      const plain = withoutTry(action);
-      if (plain.kind === 'transfer' && result.kind === 'done') take.term = control.status().term;
-      if (plain.kind !== 'random') add(take, atMs, lineOf(action, result, chosen));
-      for (const { line, repair, fromMs, toMs } of drawnFaultsOf({ action: plain, result })) {
-        add(take, atMs + fromMs, `try ${line}`);
-        add(take, atMs + toMs, ...repair.map(text => text.replace(/^(try )?/, 'try ')));
-      }
+    const command: RanCommand = { action, atMs, end: null };
+    add(take, atMs, command);
+    return (result, call) => {
+      if (withoutTry(action).kind === 'transfer' && result.kind === 'done') take.term = control.status().term;
+      // A reply may have megabytes.
+      const kept =
+        call === null ? result : ({ kind: result.kind, text: '', code: '' } satisfies CommandResult);
+      const isUnknown = call?.outcome === null;
+      command.end = {
+        atMs: now() - take.startedAt,
+        begun: take.commands.length,
+        result: kept,
+        node: call?.node ?? null,
+        isUnknown,
+      };
     };
+  }
+
+  /** Records that an owner has closed its clients. In the script, all clients have one owner. */
+  clientsEnded(names: readonly string[]): void {
+    const take = this.#take;
+    if (take === null) return;
+    const atMs = this.#context().now() - take.startedAt;
+    add(take, atMs, ...names.map(name => `try clients named ${quoteText(name)} break`));
   }
 
   /** Stops the recording and returns it, or null if no recording was running. */
@@ -85,18 +98,17 @@ export class Recorder {
     const take = this.#take;
     if (take === null) return null;
     this.#take = null;
-    // A long command ends after those that were typed meanwhile.
-    const timed = take.lines
-      .toSorted((one, other) => one.atMs - other.atMs)
-      .map(({ atMs, text }) => `at ${printDuration(Math.round(atMs))} ${text}`);
-    const lines = [...take.header, ...timed, ...(take.isCut ? [`# cut after ${MAX_LINES} lines`] : [])];
+    const all = [...take.header, ...timedLines(take.commands, this.#context().chosen)];
+    const isCut = take.isCut || all.length > MAX_LINES;
+    const lines = [...all.slice(0, MAX_LINES), ...(isCut ? [`# cut after ${MAX_LINES} lines`] : [])];
     return { path: take.path, script: `${lines.join('\n')}\n`, lines: lines.length };
   }
 }
 
-function add(take: Take, atMs: number, ...texts: readonly string[]): void {
-  take.isCut ||= take.header.length + take.lines.length + texts.length > MAX_LINES;
-  if (!take.isCut) take.lines.push(...texts.map(text => ({ atMs, text })));
+function add(take: Take, atMs: number, ...commands: readonly (RanCommand | string)[]): void {
+  take.isCut ||= take.header.length + take.commands.length + commands.length > MAX_LINES;
+  if (!take.isCut)
+    take.commands.push(...commands.map(one => (typeof one === 'string' ? { atMs, text: one } : one)));
 }
 
 /** Returns the lines that give a new cluster the leader, the faults and the named nodes of this one. */
@@ -112,27 +124,6 @@ function headerOf(context: ExecutionContext): readonly string[] {
     ...namings.filter(line => /\d$/.test(line) && parseQuietly(line, { nodes }) !== null),
     ...linesOf(faults, nodes),
   ];
-}
-
-function lineOf(action: Action, result: CommandResult, chosen: ExecutionContext['chosen']): string {
-  const plain = withoutTry(action);
-  const targets =
-    result.kind === 'done' && plain.kind === 'partition'
-      ? (result.data as FaultTargets | undefined)
-      : undefined;
-  const text = targets?.line ?? print(withChosen(plain, chosen) as Action);
-  const mayFail = action.kind === 'try' || (result.kind !== 'done' && action.kind !== 'expect');
-  return `${mayFail ? 'try ' : ''}${hideSecrets(maskLogin(text))}`;
-}
-
-/** Copies a part of an action, with the chosen nodes in place of `random` and `follower`. */
-function withChosen(part: unknown, chosen: ExecutionContext['chosen']): unknown {
-  if (typeof part !== 'object' || part === null) return part;
-  if (Array.isArray(part)) return part.map(item => withChosen(item, chosen));
-  return (
-    chosen.get(part) ??
-    Object.fromEntries(Object.entries(part).map(([field, value]) => [field, withChosen(value, chosen)]))
-  );
 }
 
 /** Commands that only read or wait are not recorded. Waiting is implied, because every line has its time. */

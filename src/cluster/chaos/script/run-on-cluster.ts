@@ -15,6 +15,7 @@ import { IdleDisks } from './idle-disks.js';
 import { type IdleFault, IdleFaults } from './idle-faults.js';
 import { runScript, type ScriptHost, type ScriptReport, type ScriptStep } from './run-script.js';
 import { commandsIn, type Script } from './script.js';
+import { ScriptClients, type ScriptReply } from './script-clients.js';
 import { scriptExecutor } from './script-executor.js';
 import type { ScriptFile } from './script-files.js';
 import { type StepNote, StepNotes } from './step-notes.js';
@@ -26,6 +27,8 @@ export interface RunOptions extends Partial<Pick<ScriptHost, 'signal' | 'sleep' 
   readonly seed?: number | undefined;
   /** Called after each fault and each repair, with the cluster at that moment. */
   readonly onFault?: ((step: ScriptStep, status: ClusterStatus) => void) | undefined;
+  /** Called when a call that `start` has left open gets its outcome. */
+  readonly onReply?: ((reply: ScriptReply) => void) | undefined;
   /** Wraps the execution of each command, and may skip it. */
   readonly around?: (line: number, execute: () => Promise<CommandResult>) => Promise<CommandResult>;
 }
@@ -49,8 +52,7 @@ export type ScriptNote =
   | BlindCheck
   | StepNote
   /** A history was refuted, and `line` has asked for stale reads. */
-  | { readonly kind: 'stale-reads'; readonly line: number }
-  | { readonly kind: 'ambiguous'; readonly line: number; readonly remark: string };
+  | { readonly kind: 'stale-reads'; readonly line: number };
 
 export interface ScriptOutcome extends ScriptReport {
   readonly verdict: 'PASS' | 'FAIL' | 'UNDECIDED';
@@ -65,13 +67,23 @@ const MAX_LOGGED_FAULTS = 10_000;
 /** Time in which a node reports its last write. */
 const LAST_REPORT_MS = 200;
 
-export async function runOnCluster(
+export function runOnCluster(
   cluster: ScriptCluster,
+  file: Pick<ScriptFile, 'path' | 'script'>,
+  options: RunOptions,
+): Promise<ScriptOutcome> {
+  const clients = new ScriptClients(cluster);
+  return runWithClients(cluster, clients, file, options).finally(() => clients.end());
+}
+
+async function runWithClients(
+  cluster: ScriptCluster,
+  clients: ScriptClients,
   { path, script }: Pick<ScriptFile, 'path' | 'script'>,
   options: RunOptions,
 ): Promise<ScriptOutcome> {
   const { seed, around = (_, execute) => execute() } = options;
-  const execute = scriptExecutor(cluster, path);
+  const execute = scriptExecutor(cluster, path, clients.sender);
   const withSeed = (command: string): string =>
     seed !== undefined && command === `seed ${script.seed}` ? `seed ${seed}` : command;
   const idle = new IdleFaults((await cluster.status()).links);
@@ -80,7 +92,7 @@ export async function runOnCluster(
   const sleep = (ms: number): Promise<void> => new Promise(resolve => setTimeout(resolve, ms));
   const history = new UncheckedHistory();
   const blind = new BlindChecks();
-  const ofSteps = new StepNotes();
+  const ofSteps = new StepNotes(script);
   const faults: LoggedFault[] = [];
   let currentLine = 0;
   const report = await runScript(script, {
@@ -106,10 +118,14 @@ export async function runOnCluster(
       if (isHistoryCheck(step)) blind.addCheck(step, await cluster.status());
       else blind.add(step);
       await options.onStep?.(step);
+      clients.follow(step, reply => {
+        ofSteps.addReply(reply);
+        options.onReply?.(reply);
+      });
     },
   });
   const status = await cluster.status();
-  const idleFaults = idle.atEnd(status.links, idle.hasClientFaults ? await clientsOf(cluster) : null);
+  const idleFaults = idle.atEnd(status.links, idle.hasClientFaults ? await clientsOf(execute) : null);
   disks.look(status);
   if (disks.isWatching) {
     await sleep(LAST_REPORT_MS);
@@ -135,8 +151,7 @@ export async function runOnCluster(
 function* notesOnLines({ statements }: Script, report: ScriptReport): Iterable<ScriptNote> {
   const failed = verdictOf(report) === 'FAIL' ? report.failure?.action : undefined;
   const isRefuted = failed?.kind === 'expect' && failed.condition.kind === 'linearizable';
-  for (const { line, action, remark } of commandsIn(statements)) {
-    if (remark !== undefined) yield { kind: 'ambiguous', line, remark };
+  for (const { line, action } of commandsIn(statements)) {
     if (isRefuted && action.kind === 'workload' && action.settings.stale) yield { kind: 'stale-reads', line };
   }
 }
@@ -158,8 +173,8 @@ function loggedFaultsOf(step: ScriptStep): readonly LoggedFault[] {
   }));
 }
 
-async function clientsOf(cluster: ScriptCluster): Promise<ClientsStatus | null> {
-  const result = await cluster.execute('clients', 'script');
+async function clientsOf(execute: ScriptHost['execute']): Promise<ClientsStatus | null> {
+  const result = await execute('clients');
   return result.kind === 'done' ? (result.data as ClientsStatus) : null;
 }
 

@@ -7,16 +7,17 @@ import { dirname, resolve } from 'node:path';
 import { loadMatrix } from '../../../base/config/load-config.js';
 import { fromHome } from '../../../base/text/home-path.js';
 import { outputFile, writeOutputFile } from '../../../base/text/output-file.js';
-import type { ClusterHandle, CommandResult } from '../../control/handle.js';
+import type { ClusterHandle, CommandResult, Sender } from '../../control/handle.js';
 import { withFiles } from '../local-files.js';
 
 /** @param path the script; paths are relative to the current directory if there is none */
 export const scriptExecutor = (
   cluster: Pick<ClusterHandle, 'execute'>,
   path = '',
+  sender: Sender = 'script',
 ): ((line: string) => Promise<CommandResult>) => {
   const placeOf = (name: string): string => resolve(dirname(path), fromHome(name));
-  return withFiles(line => cluster.execute(line, 'script'), {
+  return withFiles(line => cluster.execute(line, sender), {
     readMatrix: name => loadMatrix(placeOf(name)),
     writeText: (name, text) => writeOutputFile(placeOf(name), text, { mode: 0o600 }),
     checkRecording: name => void outputFile(placeOf(name), 'recording'),

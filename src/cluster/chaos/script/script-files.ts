@@ -14,6 +14,7 @@ import { withSettings } from '../../../base/config/with-settings.js';
 import { OperationFailed, UnusableFile } from '../../../base/console/cli-error.js';
 import { fromHome } from '../../../base/text/home-path.js';
 import { isStandardInput, nameOfFile, readText } from '../../../base/text/read-text.js';
+import { effectiveAction } from '../language/command-table.js';
 import { rightFormsOf } from './right-forms.js';
 import { commandsIn, hasCommands, parseScript, type Script, ScriptError, type Statement } from './script.js';
 
@@ -101,7 +102,7 @@ const readScript = (path: string, options: ReadOptions): ScriptFile => {
 const checkMatrices = (statements: readonly Statement[], path: string, nodes: number): void => {
   const actions = commandsIn(statements).map(({ action }) => action);
   // A script that changes the number of nodes may use matrices of different sizes.
-  const isFixed = actions.every(({ kind }) => kind !== 'add');
+  const isFixed = actions.every(action => effectiveAction(action).kind !== 'add');
   const files = new Set(actions.flatMap(action => (action.kind === 'upload' ? [action.path] : [])));
   for (const file of files) loadMatrix(resolve(dirname(path), fromHome(file)), isFixed ? nodes : undefined);
 };

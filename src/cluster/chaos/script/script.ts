@@ -10,9 +10,9 @@ import { addSecretOfLogin } from '../../../base/text/secrets.js';
 import { isRedisCommand } from '../../control/clients/redis-commands.js';
 import { ArgumentReader, type ParseContext, printDuration } from '../language/argument-reader.js';
 import type { Action } from '../language/command-table.js';
-import { isCommandName, withoutTry } from '../language/command-table.js';
+import { effectiveAction, isCommandName } from '../language/command-table.js';
 import { parseTokens, wordsOf } from '../language/parse.js';
-import { remarkOn } from '../language/remark.js';
+import { remarkOn, remarkOnNames } from '../language/remark.js';
 import { CommandSyntaxError } from '../language/syntax-error.js';
 import type { Token } from '../language/tokenizer.js';
 import { isOneTypoAway } from '../language/typo.js';
@@ -268,10 +268,11 @@ class ScriptParser {
   #add(tokens: readonly Token[], line: number, atMs: number | null): void {
     const action = this.#parseAndName(tokens);
     this.#hasCommands ||= action.kind !== 'seed';
-    const plain = withoutTry(action);
+    const plain = effectiveAction(action);
     if (plain.kind === 'add' && plain.node.kind === 'node')
       this.#added = Math.max(this.#added, plain.node.node + 1);
-    const remark = remarkOn(tokens.map(({ text }) => text).join(' '));
+    const remark =
+      remarkOn(tokens.map(({ text }) => text).join(' ')) ?? remarkOnNames(tokens, action, this.#names);
     this.#blocks
       .at(-1)
       ?.body.push({ kind: 'command', line, atMs, action, ...(remark !== null && { remark }) });

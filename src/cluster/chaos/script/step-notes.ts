@@ -4,15 +4,19 @@
  * @module
  */
 import type { HistoryGaps } from '../../../contract/calls/script-call.js';
-import { rowOf } from '../language/command-table.js';
+import { opensCall, rowOf } from '../language/command-table.js';
+import { isOfAbsence } from '../language/condition.js';
 import type { RandomOutcome } from '../language/random-fault.js';
 import { isHistoryCheck } from './blind-checks.js';
 import type { ScriptStep } from './run-script.js';
+import { commandsIn, type Script } from './script.js';
+import type { ScriptReply } from './script-clients.js';
 
 export type StepNote = { readonly line: number } & (
   | { readonly kind: 'late'; readonly lateMs: number; readonly laterLines: number }
   | { readonly kind: 'few-faults'; readonly drawn: number; readonly planned: number }
-  | { readonly kind: 'no-reads' | 'tried-expectation' }
+  | { readonly kind: 'no-reads' | 'tried-expectation' | 'early-check' }
+  | { readonly kind: 'ambiguous'; readonly remark: string }
   | { readonly kind: 'unchecked-reply'; readonly client: string }
   | { readonly kind: 'unchecked-calls' | 'few-calls'; readonly calls: number }
 );
@@ -24,26 +28,48 @@ export class StepNotes {
   /** These maps are by line, so that a `repeat` gets one note. */
   readonly #lateMs = new Map<number, number>();
   readonly #draws = new Map<number, Pick<RandomOutcome, 'drawn' | 'planned'>>();
-  /** By client, the line of its last `start`. */
-  readonly #unchecked = new Map<string, number>();
+  readonly #remarks = new Map<number, string>();
+  readonly #earlyChecks = new Set<number>();
+  /** By client, the line of its last call, if that call was left open and no line has checked it. */
+  readonly #lastOpen = new Map<string, number>();
+  /** By line, the client of an open call that no line can check any more, because the client has sent another. */
+  readonly #unchecked = new Map<number, string>();
+  /** The same for open calls that only a check of the history has covered. That check ignores a refused call. */
+  readonly #inHistory = new Map<number, string>();
+  readonly #refusedLines = new Set<number>();
   readonly #failedExpectations = new Set<number>();
   #lastClient = '';
+  #hasJustPublished = false;
   #ofHistory: readonly StepNote[] = [];
+
+  constructor({ statements }: Script) {
+    for (const { line, remark } of commandsIn(statements))
+      if (remark !== undefined) this.#remarks.set(line, remark);
+  }
 
   add(step: ScriptStep): void {
     const { line, lateMs = 0, action, result } = step;
     if (lateMs > (this.#lateMs.get(line) ?? TOLERATED_MS)) this.#lateMs.set(line, lateMs);
     if (action.kind === 'expect' && result.kind === 'done' && result.hasFailed)
       this.#failedExpectations.add(line);
-    if (result.kind !== 'done' || result.hasFailed === true) return;
+    if (result.kind !== 'done') return;
+    if (result.note !== undefined && !this.#remarks.has(line)) this.#remarks.set(line, result.note);
+    this.#followCalls(step);
+    if (result.hasFailed === true) return;
     if (action.kind === 'random' && result.data !== undefined)
       this.#addDraws(line, result.data as RandomOutcome);
     if (isHistoryCheck(step)) this.#addCheck(line, (result.data ?? {}) as HistoryGaps);
-    this.#followReplies(step);
+    this.#followChecks(step);
+  }
+
+  addReply({ line, outcome }: ScriptReply): void {
+    if (outcome === 'refused') this.#refusedLines.add(line);
   }
 
   /** @param hasEnded whether every line has run */
   *notes(hasEnded: boolean): Iterable<StepNote> {
+    for (const [line, remark] of this.#remarks) yield { kind: 'ambiguous', line, remark };
+    for (const line of this.#earlyChecks) yield { kind: 'early-check', line };
     const [late] = this.#lateMs;
     if (late !== undefined)
       yield { kind: 'late', line: late[0], lateMs: late[1], laterLines: this.#lateMs.size - 1 };
@@ -51,8 +77,19 @@ export class StepNotes {
       if (draws.drawn < draws.planned) yield { kind: 'few-faults', line, ...draws };
     for (const line of this.#failedExpectations) yield { kind: 'tried-expectation', line };
     if (!hasEnded) return;
-    for (const [client, line] of this.#unchecked) yield { kind: 'unchecked-reply', line, client };
+    const unchecked = new Map([
+      ...this.#uncheckedCalls(),
+      ...[...this.#inHistory].filter(([line]) => this.#refusedLines.has(line)),
+    ]);
+    for (const [line, client] of unchecked) yield { kind: 'unchecked-reply', line, client };
     yield* this.#ofHistory;
+  }
+
+  /** Returns the notes that do not concern the schedule, for a runner that a person may pause. */
+  doubts(hasEnded: boolean): readonly StepNote[] {
+    return [...this.notes(hasEnded)]
+      .filter(({ kind }) => kind !== 'late')
+      .sort((one, other) => one.line - other.line);
   }
 
   #addDraws(line: number, outcome: RandomOutcome): void {
@@ -62,7 +99,11 @@ export class StepNotes {
 
   /** The last check covers all calls before it. */
   #addCheck(line: number, { uncheckedCalls, onlyCalls, lacksReads }: HistoryGaps): void {
-    if (uncheckedCalls === undefined) this.#unchecked.clear();
+    if (uncheckedCalls === undefined) {
+      for (const [open, client] of this.#uncheckedCalls()) this.#inHistory.set(open, client);
+      this.#unchecked.clear();
+      this.#lastOpen.clear();
+    }
     this.#ofHistory = [
       ...(lacksReads ? [{ kind: 'no-reads', line } as const] : []),
       ...(uncheckedCalls === undefined
@@ -72,12 +113,38 @@ export class StepNotes {
     ];
   }
 
-  #followReplies({ line, action }: ScriptStep): void {
-    if (rowOf(action).group === 'KV') this.#lastClient = action.kind === 'call' ? (action.client ?? '') : '';
-    if (action.kind === 'call' && action.isOpen) this.#unchecked.set(this.#lastClient, line);
+  #uncheckedCalls(): readonly (readonly [number, string])[] {
+    return [...this.#unchecked, ...Array.from(this.#lastOpen, ([client, line]) => [line, client] as const)];
+  }
+
+  #followCalls({ line, command, action, result, lateMs }: ScriptStep): void {
+    const isCall = rowOf(action).group === 'KV';
+    const isPlainCheck = action.kind === 'expect' && action.limit === null && lateMs === undefined;
+    if (
+      this.#hasJustPublished &&
+      isPlainCheck &&
+      action.condition.kind === 'messages' &&
+      isOfAbsence(action.condition)
+    )
+      this.#earlyChecks.add(line);
+    this.#hasJustPublished = isCall && /\bs?publish /i.test(command);
+    if (!isCall) return;
+    const client = 'client' in action ? (action.client ?? '') : '';
+    const before = this.#lastOpen.get(client);
+    if (before !== undefined) this.#unchecked.set(before, client);
+    this.#lastOpen.delete(client);
+    if (opensCall(action) && result.kind === 'done' && result.hasFailed !== true)
+      this.#lastOpen.set(client, line);
+    this.#lastClient = client;
+  }
+
+  #followChecks({ action }: ScriptStep): void {
     const stored = action.kind === 'let' ? action.value : null;
     const looked = 'condition' in action ? action.condition : stored;
-    if (looked?.kind === 'reply' || looked?.kind === 'messages')
-      this.#unchecked.delete(looked.client ?? this.#lastClient);
+    if (looked?.kind !== 'reply' && looked?.kind !== 'messages') return;
+    const client = looked.client ?? this.#lastClient;
+    this.#lastOpen.delete(client);
+    const covered = [...this.#inHistory].findLast(([, name]) => name === client);
+    if (covered !== undefined) this.#inHistory.delete(covered[0]);
   }
 }

@@ -23,12 +23,19 @@ const withinRealTime: Within = (limitMs, what, work) =>
     void work.then(resolve, reject).finally(() => clearTimeout(timer));
   });
 
-function blockingMs([name = '', ...args]: readonly string[]): number {
+/** The longest time of the command language. A longer timeout of a blocking command counts as none. */
+const LONGEST_BLOCK_MS = 24 * 3_600_000;
+
+/** Returns null for a command that does not block, and 0 for one without a timeout. */
+function blockingMs([name = '', ...args]: readonly string[]): number | null {
   const command = commandNamed(name);
   const timeoutMs =
     command !== undefined && hasRightArity(command, args.length) ? command.waiting?.timeoutMs(args) : null;
-  return typeof timeoutMs === 'number' ? timeoutMs : 0;
+  if (typeof timeoutMs !== 'number') return null;
+  return timeoutMs > LONGEST_BLOCK_MS ? 0 : timeoutMs;
 }
+
+export const isBlocking = (args: readonly string[]): boolean => blockingMs(args) !== null;
 
 interface SentRequest {
   readonly node: number;
@@ -45,7 +52,7 @@ export async function answerInTime(
   const startedAtMs = performance.now();
   try {
     if (request.kind !== 'call' || request.mode === 'open') return await answer;
-    const limitMs = Math.min(LONGEST_TIMER_MS, rpcTimeoutMs + MARGIN_MS + blockingMs(request.args));
+    const limitMs = Math.min(LONGEST_TIMER_MS, rpcTimeoutMs + MARGIN_MS + (blockingMs(request.args) ?? 0));
     return await within(limitMs, `the reply of node ${node}`, answer);
   } catch (error) {
     return { node, result: unanswered(messageOf(error), startedAtMs), isUsable: false };

@@ -1,19 +1,23 @@
 /**
- * Key commands that have a named client, or a variable among their words.
+ * Key commands that have a named client or a variable among their words, and calls that stay open.
  *
  * @module
  */
 
+import { codeOf, messageOf } from '../../../../base/text/errors.js';
+import type { KvResult } from '../../../common/actions/action.js';
+import { unanswered, unsent } from '../../../common/actions/unanswered.js';
 import { ArgumentReader } from '../argument-reader.js';
 import type { CommandAnswer, ExecutionContext } from '../execution/execution-context.js';
-import { resolvePick } from '../execution/resolve-nodes.js';
-import type { Caller } from '../execution/session-clients.js';
+import { type Picked, resolvePick } from '../execution/resolve-nodes.js';
+import type { BegunCall, Caller } from '../execution/session-clients.js';
 import { quoteBytes, words } from '../quote.js';
 import { type NodePick, printPick, readPick } from '../selector.js';
 import { tokenize } from '../tokenizer.js';
 import { lenientWord, printWord, readWord, type Word } from '../word.js';
-import { command, DATA, takesLong } from './command-row.js';
-import { answerOf, type KvAction, kvArguments, parseKvCommand, runKvAt } from './kv.js';
+import { CLUSTER_COMMANDS } from './cluster.js';
+import { type CommandRow, command, DATA, OTHER, takesLong } from './command-row.js';
+import { type KvAction, kvArguments, outcomeText, parseKvCommand, runAwaited } from './kv.js';
 
 export interface CallAction {
   readonly kind: 'call';
@@ -26,6 +30,41 @@ export interface CallAction {
   readonly words: readonly Word[];
 }
 
+const CHANGES = ['transfer', 'add', 'remove'] as const;
+
+type ClusterChange = Picked<'transfer'> | Picked<'add'> | Picked<'remove'>;
+
+/** A change of the leader or of the members, during which the next lines run. */
+export interface StartAction {
+  readonly kind: 'start';
+  /** The name under which `reply of` finds the outcome. Null: the line has no `as`. */
+  readonly client: string | null;
+  readonly change: ClusterChange;
+}
+
+export interface CallOutcome {
+  readonly outcome: 'done' | 'refused' | 'unknown';
+  readonly text: string;
+}
+
+export const callOutcomeOf = (result: KvResult): CallOutcome => ({
+  outcome: result.ok ? 'done' : result.unknown ? 'unknown' : 'refused',
+  text: outcomeText(result),
+});
+
+/** The `data` of a line with `start`: the outcome if it is known already, or else the number by which the owner can wait for it. */
+export interface StartedCall {
+  readonly started: { readonly client: string | null } & (
+    | { readonly reply: CallOutcome }
+    | { readonly call: number }
+  );
+}
+
+/** A change that fails with another error may have reached a log. */
+const CERTAIN_FAILURES: readonly unknown[] = ['bad-node', 'bad-value', 'refused', 'unsupported'];
+/** Longest wait for the thread of a new node, which the next line may want to hit. */
+const NODE_START_MS = 10_000;
+
 /** Time that `start` gives its command to reach the log, so that two blocked clients queue in the order of their lines. */
 const HEAD_START_MS = 10;
 
@@ -35,11 +74,28 @@ function checkKeyCommand({ rest, context }: ArgumentReader): void {
   ahead.end();
 }
 
+export const isChangeNext = (reader: ArgumentReader, ahead = 0): boolean =>
+  CHANGES.some(word => word === reader.peekText(ahead)?.toLowerCase());
+
+const readStart = (reader: ArgumentReader, client: string | null): StartAction => ({
+  kind: 'start',
+  client,
+  change: CLUSTER_COMMANDS[reader.choice(CHANGES, 'transfer, add or remove')].parse(reader),
+});
+
+function readNamed(reader: ArgumentReader): CallAction | StartAction {
+  const client = reader.clientName();
+  if (isChangeNext(reader)) reader.failHere('start, or a key command');
+  return isChangeNext(reader, 1) && reader.keyword('start')
+    ? readStart(reader, client)
+    : readCall(reader, client);
+}
+
 function readCall(reader: ArgumentReader, client: string | null): CallAction {
-  const readStart = (): boolean => client !== null && reader.keyword('start');
-  const startsFirst = readStart();
+  const readOpen = (): boolean => client !== null && reader.keyword('start');
+  const startsFirst = readOpen();
   const node = reader.keyword('via') ? readPick(reader) : null;
-  const isOpen = startsFirst || readStart();
+  const isOpen = startsFirst || readOpen();
   if (reader.atEnd) reader.failHere('a key command');
   checkKeyCommand(reader);
   const typed = reader.rest.map(() =>
@@ -61,28 +117,107 @@ function keyCommandOf(typed: readonly Word[], context: ExecutionContext): KvActi
   return parseKvCommand(new ArgumentReader(tokenize(line), {}));
 }
 
+/** `follower` and `random` keep the node of a client that would lose its WATCH or its subscription by a move. */
+function nodeOf(
+  { client, node: pick }: CallAction,
+  context: ExecutionContext,
+  { clients }: Caller,
+): number | null {
+  if (pick === null) return null;
+  const bound = client === null ? null : (clients.named(client)?.boundTo ?? null);
+  const { nodes, leader } = context.control.status();
+  const fits = pick.kind === 'random' || (pick.kind === 'follower' && bound !== leader);
+  const stays = fits && nodes.some(({ node, state }) => node === bound && state === 'up');
+  return resolvePick(pick, context, ({ node, state }) => state === 'up' && (!stays || node === bound));
+}
+
 async function runCall(call: CallAction, context: ExecutionContext, caller: Caller): Promise<CommandAnswer> {
   const { client: name, isOpen } = call;
-  const action = keyCommandOf(call.words, context);
-  const node = call.node === null ? null : resolvePick(call.node, context);
-  if (name === null) return runKvAt(node, action, context, caller);
-  const result = context.clients.send({ args: kvArguments(action), node, sender: { name, isOpen } });
-  if (!isOpen) return answerOf(action, await result);
+  const prepare = () => ({ action: keyCommandOf(call.words, context), node: nodeOf(call, context, caller) });
+  if (!isOpen) return runAwaited(name, prepare, caller);
+  const prepareArguments = () => {
+    const { action, node } = prepare();
+    return { args: kvArguments(action), node };
+  };
+  const begun = caller.clients.send({ name, isOpen, prepare: prepareArguments }, caller);
   // The nodes list their clients only after they have read the command, however busy the machine is.
-  const headStart = context.control.clients.status().then(() => context.sleep(HEAD_START_MS));
-  await Promise.race([result, headStart]);
-  return { text: 'sent' };
+  return leaveOpen(name, begun, context.control.clients.status(), context, caller);
+}
+
+const rowOfChange = ({ kind }: ClusterChange) => CLUSTER_COMMANDS[kind] as CommandRow<ClusterChange>;
+
+function runStart(
+  { client, change }: StartAction,
+  context: ExecutionContext,
+  caller: Caller,
+): Promise<CommandAnswer> {
+  const { clients } = caller;
+  const begun = clients.track(client, async () => {
+    const work = outcomeOfChange(change, context, caller).then(result => ({ result }));
+    // The cluster cannot take a change back.
+    return (await clients.whileOwned(work, { isAwaited: false, close: async () => {} })).result;
+  });
+  return leaveOpen(client, begun, untilStarted(change, begun, context), context, caller);
+}
+
+/** Never rejects, so that the line has the same result however soon the change fails. */
+async function outcomeOfChange(
+  change: ClusterChange,
+  context: ExecutionContext,
+  caller: Caller,
+): Promise<KvResult> {
+  const startedAtMs = performance.now();
+  const hasLeader = context.control.status().leader !== null;
+  try {
+    const { text } = await rowOfChange(change).run(change, context, caller);
+    return {
+      ...unanswered(text, startedAtMs),
+      ok: true,
+      unknown: false,
+      reply: { type: 'status', value: 'OK' },
+    };
+  } catch (error) {
+    const hasNotBegun = !hasLeader && change.kind === 'transfer' && codeOf(error) === 'no-leader';
+    const isCertain = hasNotBegun || CERTAIN_FAILURES.includes(codeOf(error));
+    return isCertain ? unsent(messageOf(error)) : unanswered(messageOf(error), startedAtMs);
+  }
+}
+
+async function untilStarted(
+  { kind, node: pick }: ClusterChange,
+  call: BegunCall,
+  context: ExecutionContext,
+): Promise<void> {
+  if (kind !== 'add' || pick.kind !== 'node') return;
+  const isUp = (): boolean =>
+    context.control.status().nodes.some(({ node, state }) => node === pick.node && state === 'up');
+  const endMs = context.now() + NODE_START_MS;
+  while (call.result === null && !isUp() && context.now() < endMs) await context.sleep(1);
+}
+
+/** @throws ControlError if the call is refused at once */
+async function leaveOpen(
+  client: string | null,
+  call: BegunCall,
+  hasArrived: Promise<unknown>,
+  { sleep }: ExecutionContext,
+  { clients }: Caller,
+): Promise<CommandAnswer> {
+  await Promise.race([call.ended, hasArrived.then(() => sleep(HEAD_START_MS))]);
+  const { result } = call;
+  const outcome = result === null ? { call: clients.keep(call) } : { reply: callOutcomeOf(result) };
+  return { text: 'sent', data: { started: { client, ...outcome } } satisfies StartedCall };
 }
 
 export const CALL_COMMANDS = {
-  as: command<CallAction>({
+  as: command<CallAction, CallAction | StartAction>({
     group: 'KV',
     forms: ['CLIENT [via NODE] [start] KVCOMMAND'],
     summary:
       'Sends a key command on the connection of a named client. With `start`, the call stays open and the next line runs.',
     examples: ['as worker via 1 start blpop jobs 0', 'as ann watch stock'],
     change: DATA,
-    parse: reader => readCall(reader, reader.clientName()),
+    parse: readNamed,
     print: ({ client, node, isOpen, words: typed }) =>
       words(
         client === null ? '' : `as ${client}`,
@@ -92,6 +227,21 @@ export const CALL_COMMANDS = {
       ),
     run: runCall,
     logs: { call: 'kv' },
+    isOnceOnly: true,
+    takesMs: takesLong,
+  }),
+  start: command<StartAction>({
+    group: 'KV',
+    forms: ['transfer NODE', 'add NODE [HOST]', 'remove NODE [force]'],
+    summary:
+      'Begins a change of the leader or of the members, and runs the next line meanwhile. After `as CLIENT`, `reply of CLIENT` has the outcome.',
+    examples: ['start transfer 2', 'start remove follower'],
+    change: OTHER,
+    parse: reader => readStart(reader, null),
+    print: ({ client, change }) =>
+      words(client === null ? '' : `as ${client}`, 'start', rowOfChange(change).print(change)),
+    run: runStart,
+    logs: { start: 'command' },
     isOnceOnly: true,
     takesMs: takesLong,
   }),

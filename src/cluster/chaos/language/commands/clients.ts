@@ -16,6 +16,13 @@ import { placeOf } from '../ordinal.js';
 import { isOneTypoAway } from '../typo.js';
 import { command } from './command-row.js';
 import {
+  knownVariablesIn,
+  printVariables,
+  replaceVariables,
+  type WithVariables,
+  withVariables,
+} from './pattern-variables.js';
+import {
   type ClientAction,
   type ClientFaultWords,
   FAULT_WORDS,
@@ -40,7 +47,7 @@ const EFFECTS = [
 const EFFECT_WORDS = 'lose, break, silence, delay, slow, error, refuse, hold, cause or run';
 
 export const CLIENT_COMMANDS = {
-  clients: command<ClientAction>({
+  clients: command<ClientAction & WithVariables>({
     group: 'clients',
     forms: [
       '',
@@ -81,9 +88,12 @@ export const CLIENT_COMMANDS = {
       'clients heal',
     ],
     change: { stays: '`clients heal` ends faults of clients' },
-    parse: reader => readClients(reader),
-    print: printClients,
-    run: runClients,
+    parse: reader => {
+      const variables = knownVariablesIn(reader);
+      return withVariables(readClients(reader), variables);
+    },
+    print: action => printVariables(printClients(action), action),
+    run: (action, context) => runClients(replaceVariables(action, context), context),
     logs: {
       'show-clients': null,
       'clients-fault': 'fault',

@@ -4,14 +4,17 @@
  * @module
  */
 
+import { GATEWAY_COMMANDS } from '../../../../base/command-names.js';
+import { printBytes } from '../../../../base/stored-text.js';
 import type { KvResult } from '../../../common/actions/action.js';
 import { ControlError } from '../../../common/rpc/control-error.js';
+import { isBlocking } from '../../../control/clients/client-timeout.js';
 import { REDIS_COMMANDS } from '../../../control/clients/redis-commands.js';
 import { replyOf } from '../../../control/old-texts.js';
 import type { ArgumentReader } from '../argument-reader.js';
 import type { CommandAnswer, ExecutionContext } from '../execution/execution-context.js';
 import { resolvePick } from '../execution/resolve-nodes.js';
-import type { Caller } from '../execution/session-clients.js';
+import type { Caller, Sending } from '../execution/session-clients.js';
 import { quoteBytes, words } from '../quote.js';
 import { type NodePick, printPick, readPick } from '../selector.js';
 import { command, DATA } from './command-row.js';
@@ -48,50 +51,80 @@ export const kvArguments = (action: KvAction): readonly string[] => {
   }
 };
 
+export const outcomeText = ({ unknown, text }: KvResult): string =>
+  unknown ? `outcome unknown: ${text}` : text;
+
 /** Thrown if the store rejected the command, or if the outcome is unknown. */
 export class KvFailure extends Error {
   override readonly name = 'KvFailure';
   readonly code: 'unknown' | 'kv-refused';
 
-  constructor(result: KvResult) {
-    super(result.unknown ? `outcome unknown: ${result.text}` : result.text);
+  constructor(result: KvResult, hint = '') {
+    super(outcomeText(result) + hint);
     this.code = result.unknown ? 'unknown' : 'kv-refused';
   }
 }
 
 /** @throws KvFailure, ControlError */
-export function answerOf(action: KvAction, result: KvResult): CommandAnswer {
-  if (!result.ok) throw new KvFailure(result);
+function answerOf(action: KvAction, result: KvResult): CommandAnswer {
+  const args = kvArguments(action);
+  const hasGivenUp = result.unknown && result.reply === undefined && isBlocking(args);
+  if (!result.ok)
+    throw new KvFailure(
+      result,
+      hasGivenUp ? '; to wait longer, write `as NAME start` before the command' : '',
+    );
   if (action.kind === 'cas' && replyOf(result)?.type === 'nil') {
-    throw new ControlError('refused', `the value of ${quoteBytes(action.key)} is another`);
+    const { key, old } = action;
+    throw new ControlError(
+      'refused',
+      `cas changed nothing: the value of ${quoteBytes(key)} is not ${quoteBytes(old)}`,
+    );
   }
-  return { text: result.text, data: result };
+  // Like redis-cli, this prints the reply of INFO and CLIENT LIST as lines.
+  const report = GATEWAY_COMMANDS.includes(args[0]?.toLowerCase() ?? '') ? (result.value ?? '') : '';
+  const text = report.includes('\n')
+    ? report.trimEnd().split(/\r?\n/).map(printBytes).join('\n')
+    : result.text;
+  return { text, data: result };
 }
 
 /** Commands that only affect later commands of the same connection. */
-export const needsConnection = (name: string): boolean =>
+const needsConnection = (name: string): boolean =>
   /^(?:auth|discard|exec|hello|monitor|multi|quit|read(?:only|write)|reset|select|[ps]?(?:un)?subscribe|(?:un)?watch)$/i.test(
     name,
   );
 
-export async function runKvAt(
-  node: number | null,
-  action: KvAction,
-  { clients }: ExecutionContext,
+/**
+ * Sends a key command and waits for its reply.
+ *
+ * @param name null: the line has no `as`
+ * @param prepare runs as a part of the call, so that its error is the outcome of the call
+ */
+export async function runAwaited(
+  name: string | null,
+  prepare: () => { readonly action: KvAction; readonly node: number | null },
   caller: Caller,
 ): Promise<CommandAnswer> {
-  const args = kvArguments(action);
-  const [name = ''] = args;
-  if (caller === 'client' && needsConnection(name))
-    throw new ControlError(
-      'bad-value',
-      `${name.toUpperCase()} needs a client that keeps its connection: begin the line with \`as NAME\``,
-    );
-  return answerOf(action, await clients.send({ args, node, sender: caller }));
+  let sent: KvAction = { kind: 'redis', args: [] };
+  const prepareArguments: Sending['prepare'] = () => {
+    const { action, node } = prepare();
+    sent = action;
+    const args = kvArguments(action);
+    const [command = ''] = args;
+    if (name === null && caller.role === 'client' && needsConnection(command))
+      throw new ControlError(
+        'bad-value',
+        `${command.toUpperCase()} needs a client that keeps its connection: begin the line with \`as NAME\``,
+      );
+    return { args, node };
+  };
+  const result = await caller.clients.send({ name, isOpen: false, prepare: prepareArguments }, caller).ended;
+  return answerOf(sent, result);
 }
 
-const runKv = (action: KvAction, context: ExecutionContext, caller: Caller): Promise<CommandAnswer> =>
-  runKvAt(null, action, context, caller);
+const runKv = (action: KvAction, _: ExecutionContext, caller: Caller): Promise<CommandAnswer> =>
+  runAwaited(null, () => ({ action, node: null }), caller);
 
 /** Commands without modifiers. `get` without a key shows the connection matrix instead of reading the store. */
 const PLAIN_COMMANDS = {
@@ -223,12 +256,7 @@ export const KV_COMMANDS = {
     },
     print: ({ node, action }) => words('via', printPick(node), printKv(action)),
     run: ({ node, action }, context, caller) =>
-      runKvAt(
-        resolvePick(node, context, () => true),
-        action,
-        context,
-        caller,
-      ),
+      runAwaited(null, () => ({ action, node: resolvePick(node, context, () => true) }), caller),
     logs: { via: 'kv' },
   }),
 };

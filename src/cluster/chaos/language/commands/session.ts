@@ -13,11 +13,19 @@ import {
 } from '../../../../contract/faults/fault-kinds.js';
 import { ControlError } from '../../../common/rpc/control-error.js';
 import { type ArgumentReader, printDuration } from '../argument-reader.js';
-import { type Condition, isOfHistory, printCondition, readCondition, readExpectation } from '../condition.js';
+import {
+  type Condition,
+  isOfAbsence,
+  isOfHistory,
+  printCondition,
+  readCondition,
+  readExpectation,
+} from '../condition.js';
 import { checkCondition } from '../execution/check-condition.js';
 import { valueOfCall } from '../execution/check-reply.js';
+import type { ExecutionContext } from '../execution/execution-context.js';
 import { awaitFreshStatus } from '../execution/fresh-status.js';
-import { pollFor } from '../execution/poll.js';
+import { type PollResult, pollFor } from '../execution/poll.js';
 import { resolvePick } from '../execution/resolve-nodes.js';
 import { quoteBytes, quoteText, words } from '../quote.js';
 import { printReplyOf, readOwner } from '../reply-condition.js';
@@ -60,6 +68,14 @@ export class ExpectationFailure extends Error {
 
 const printLimit = (limit: Limit): string =>
   limit === null ? '' : `${limit.kind} ${printDuration(limit.ms)}`;
+
+const HELD_AT_ONCE =
+  'this held at the first check, so `within` has not waited for anything: write `for` to show that it stays so';
+
+const withStoppedTime = (seen: string, { control }: ExecutionContext): string =>
+  control.status().speed === 0 && !seen.endsWith('time stands still')
+    ? `${seen}, and time stands still`
+    : seen;
 
 /** Default timeout of `wait until`. */
 const DEFAULT_WITHIN_MS = 30_000;
@@ -150,17 +166,20 @@ export const SESSION_COMMANDS = {
       const within = action.withinMs === DEFAULT_WITHIN_MS ? '' : `within ${printDuration(action.withinMs)}`;
       return words('wait until', printCondition(action.condition), within);
     },
-    run: async (action, context) => {
+    run: async (action, context, caller) => {
       if (action.kind === 'wait') {
         const addedMs = action.jitterMs === undefined ? 0 : context.random.unit() * action.jitterMs;
         await context.sleep(action.durationMs + addedMs);
         return { text: `waited ${printDuration(action.durationMs + Math.round(addedMs))}` };
       }
       const { condition, withinMs } = action;
-      const result = await pollFor(condition, withinMs, 'holds', context);
+      const result = await pollFor(condition, withinMs, 'holds', context, caller);
       if (result.holds) return { text: `${result.seen} after ${Math.round(result.elapsedMs)} ms` };
       const wanted = `${printCondition(condition)} within ${printDuration(withinMs)}`;
-      throw new ControlError('timeout', `waited for ${wanted}; seen: ${result.seen}`);
+      throw new ControlError(
+        'timeout',
+        `waited for ${wanted}; seen: ${withStoppedTime(result.seen, context)}`,
+      );
     },
     logs: { wait: null, 'wait-until': 'command' },
     takesMs: action =>
@@ -189,7 +208,7 @@ export const SESSION_COMMANDS = {
       return { kind: 'expect', condition, limit: isOfHistory(condition) ? null : readLimit(reader) };
     },
     print: ({ condition, limit }) => words('expect', printCondition(condition), printLimit(limit)),
-    run: async ({ condition, limit }, context) => {
+    run: async ({ condition, limit }, context, caller) => {
       const readsLogs =
         condition.kind === 'compare' ? condition.measure !== 'up' : condition.kind === 'converged';
       if (readsLogs) await awaitFreshStatus(context);
@@ -198,12 +217,17 @@ export const SESSION_COMMANDS = {
         seen,
         gaps,
         isUndecided = false,
-      } = limit === null
-        ? await checkCondition(condition, context)
-        : await pollFor(condition, limit.ms, limit.kind === 'within' ? 'holds' : 'fails', context);
+        isFirst = false,
+      }: Omit<PollResult, 'elapsedMs'> = limit === null
+        ? await checkCondition(condition, context, caller)
+        : await pollFor(condition, limit.ms, limit.kind === 'within' ? 'holds' : 'fails', context, caller);
+      if (holds && isFirst && limit?.kind === 'within' && isOfAbsence(condition)) caller.note(HELD_AT_ONCE);
       if (holds) return { text: seen, data: gaps };
       const wanted = words(printCondition(condition), printLimit(limit));
-      throw new ExpectationFailure(`expected ${wanted}; seen: ${seen}`, isUndecided);
+      throw new ExpectationFailure(
+        `expected ${wanted}; seen: ${limit?.kind === 'within' ? withStoppedTime(seen, context) : seen}`,
+        isUndecided,
+      );
     },
     logs: { expect: 'command' },
     takesMs: ({ limit }) => limit?.ms ?? 0,
@@ -263,11 +287,17 @@ export const SESSION_COMMANDS = {
       return { kind: 'let', name, value: readLetValue(reader) };
     },
     print: ({ name, value }) => words('let', name, '=', printLetValue(value)),
-    run: async ({ name, value }, context) => {
-      if (value.kind === 'reply') {
-        const bytes = valueOfCall(context.clients.lastCallOf(value.client), value.item);
+    run: async ({ name, value }, context, { clients }) => {
+      if (value.kind === 'reply' || value.kind === 'name') {
+        const bytes =
+          value.kind === 'name'
+            ? context.bytesOf(value)
+            : valueOfCall(clients.lastCallOf(value.client), value.item);
         context.setName(name, bytes);
-        return { text: `$${name} is ${quoteBytes(bytes)}`, data: bytes };
+        return {
+          text: `$${name} is ${quoteBytes(bytes)}`,
+          data: value.kind === 'name' && /^\d{1,15}$/.test(bytes) ? Number(bytes) : bytes,
+        };
       }
       if (value.kind === 'measure') await awaitFreshStatus(context);
       const number =

@@ -5,6 +5,7 @@
  */
 
 import type { ScriptCall, ScriptCalls } from '../../../../contract/calls/script-call.js';
+import { commandNamed } from '../../../../store/kv/commands/all-commands.js';
 import type { KvResult } from '../../../common/actions/action.js';
 
 /** At either limit the record ends, and later calls are only counted. */
@@ -18,6 +19,8 @@ export class CallLog {
   readonly #zeroMs: number;
   readonly #startsEmpty: boolean;
   readonly #calls: ScriptCall[] = [];
+  /** By the place of a call, who has sent it. */
+  readonly #owners: object[] = [];
   #dropped: ScriptCalls['dropped'] = null;
   #characters = 0;
   #lastNs = 0;
@@ -33,7 +36,7 @@ export class CallLog {
   }
 
   /** Returns the function that records the end of the call. */
-  begin(begun: Begun): (result: KvResult, node: number | null) => void {
+  begin(begun: Begun, owner: object): (result: KvResult, node: number | null) => void {
     const call = { ...begun, callNs: this.#nextNs(), end: null };
     if (this.#calls.length >= MAX_CALLS || this.#characters > MAX_CHARACTERS) {
       const { sinceNs = call.callNs, count = 0 } = this.#dropped ?? {};
@@ -42,16 +45,20 @@ export class CallLog {
     }
     for (const word of call.args) this.#characters += word.length;
     const place = this.#calls.push(call) - 1;
+    this.#owners.push(owner);
     return (result, node) => {
       this.#characters += result.text.length;
       this.#calls[place] = { ...call, node, end: this.#endOf(result) };
     };
   }
 
-  /** Returns the calls so far. */
-  snapshot(probe: (args: readonly string[]) => Promise<KvResult>): ScriptCalls {
+  /** Returns the calls so far. @param owner leaves out the reads of other owners; null: none */
+  snapshot(probe: (args: readonly string[]) => Promise<KvResult>, owner: object | null): ScriptCalls {
+    const isRead = ([name = '']: readonly string[]): boolean => commandNamed(name)?.access === 'read';
     return {
-      calls: [...this.#calls],
+      calls: this.#calls.filter(
+        ({ args }, at) => owner === null || this.#owners[at] === owner || !isRead(args),
+      ),
       startsEmpty: this.#startsEmpty,
       dropped: this.#dropped,
       read: async args => {

@@ -12,11 +12,12 @@ import type { Condition, Measure } from '../condition.js';
 import { compare } from '../operator.js';
 import { quoteBytes } from '../quote.js';
 import { checkHistory } from './check-history.js';
-import { checkReply } from './check-reply.js';
+import { checkReply, MAX_SHOWN_BYTES } from './check-reply.js';
 import type { ExecutionContext } from './execution-context.js';
 import { type Observation, undecided } from './observation.js';
 import { probeCluster, probeNode } from './probe.js';
 import { resolvePick } from './resolve-nodes.js';
+import type { Caller } from './session-clients.js';
 
 /** A key that no client uses. Deleting it goes through the log like any other write, but changes nothing. */
 const PROBE_KEY = 'raftkv:probe';
@@ -25,6 +26,7 @@ const PROBE_KEY = 'raftkv:probe';
 export const checkCondition = async (
   condition: Condition,
   context: ExecutionContext,
+  caller: Caller,
 ): Promise<Observation> => {
   const status = context.control.status();
   switch (condition.kind) {
@@ -57,24 +59,31 @@ export const checkCondition = async (
       return availability(condition, context);
     case 'value':
       return value(
-        { ...condition, value: condition.value === null ? null : context.bytesOf(condition.value) },
+        {
+          ...condition,
+          key: context.bytesOf(condition.key),
+          value: condition.value === null ? null : context.bytesOf(condition.value),
+        },
         context,
       );
     case 'linearizable':
     case 'nothing-lost':
-      return checkHistory(condition.kind, context);
+      return checkHistory(condition.kind, context, caller);
     case 'not-linearizable': {
-      const opposite = await checkCondition({ kind: 'linearizable' }, context);
+      const opposite = await checkCondition({ kind: 'linearizable' }, context, caller);
       return opposite.isUndecided === true ? opposite : { holds: !opposite.holds, seen: opposite.seen };
     }
     case 'reply':
     case 'messages':
     case 'variable':
-      return checkReply(condition, context);
+      return checkReply(condition, context, caller.clients);
   }
 };
 
 type Of<K extends Condition['kind']> = Extract<Condition, { readonly kind: K }>;
+
+/** A condition on a value, with its variables replaced. */
+type OfValue = Of<'value'> & { readonly key: string };
 
 const leaderSeen = ({ leader, term }: ClusterStatus): string =>
   leader === null ? `no leader, term ${term}` : `leader ${leader}, term ${term}`;
@@ -206,7 +215,7 @@ const availability = async (
   return { holds: result.ok === (condition.kind === 'available'), seen };
 };
 
-const value = async (condition: Of<'value'>, context: ExecutionContext): Promise<Observation> => {
+const value = async (condition: OfValue, context: ExecutionContext): Promise<Observation> => {
   if (condition.at !== undefined) return ownValue(condition, resolvePick(condition.at, context), context);
   const result = await probeCluster(['GET', condition.key], context);
   if (result.ok) return compareValue(condition, result.value, '');
@@ -217,7 +226,7 @@ const value = async (condition: Of<'value'>, context: ExecutionContext): Promise
 
 /** Checks the node's own copy of the value, which may be stale. */
 const ownValue = async (
-  condition: Of<'value'>,
+  condition: OfValue,
   node: number,
   { control }: ExecutionContext,
 ): Promise<Observation> => {
@@ -229,9 +238,10 @@ const ownValue = async (
   return { holds: false, seen: `${quoteBytes(condition.key)}${where} holds no text` };
 };
 
-const compareValue = (condition: Of<'value'>, actual: string | null, where: string): Observation => {
+const compareValue = (condition: OfValue, actual: string | null, where: string): Observation => {
   const key = quoteBytes(condition.key) + where;
-  const seen = `${key} is ${actual === null ? 'missing' : quoteBytes(actual)}`;
+  const cut = (actual?.length ?? 0) > MAX_SHOWN_BYTES ? '…' : '';
+  const seen = `${key} is ${actual === null ? 'missing' : quoteBytes(actual.slice(0, MAX_SHOWN_BYTES))}${cut}`;
   if (actual === null && condition.value === 'nil')
     return undecided(`${seen}, and \`nil\` is a text here: write \`missing\``);
   return { holds: (actual === condition.value) !== condition.negated, seen };

@@ -9,15 +9,21 @@ import type { HistoryFinding } from '../workload.js';
 import type { ExecutionContext } from './execution-context.js';
 import { type Observation, undecided } from './observation.js';
 import { probeCluster } from './probe.js';
+import type { Caller } from './session-clients.js';
 
 /** @throws ControlError `refused` if the operator asks without a workload */
 export async function checkHistory(
   question: HistoryQuestion,
   context: ExecutionContext,
+  { role, clients }: Caller,
 ): Promise<Observation> {
-  if (!context.hasWorkload && context.clients.log?.isEmpty === true)
+  const { log } = context.owners;
+  const owner = role === 'client' ? clients : null;
+  const hasCalls = log !== null && !log.isEmpty && owner?.hasCalls !== false;
+  if (!context.hasWorkload && log !== null && !hasCalls)
     return undecided('no key command was sent, and no workload was started');
-  const own = await checkOwnCalls(question, context);
+  const calls = hasCalls ? log.snapshot(args => probeCluster(args, context), owner) : null;
+  const own = calls && ((await (await context.workload()).checkCalls?.(calls, question)) ?? null);
   if (own !== null && (own.isRefuted === true || !context.hasWorkload)) return observationOf(own);
   const workload = await context.existingWorkload();
   const found = await (question === 'linearizable'
@@ -26,21 +32,6 @@ export async function checkHistory(
   if (own === null || !found.holds) return observationOf(found);
   const seen = own.holds ? `${found.seen}; of the script: ${own.seen}` : found.seen;
   return { holds: true, seen, gaps: { ...own.gaps, ...found.gaps } };
-}
-
-async function checkOwnCalls(
-  question: HistoryQuestion,
-  context: ExecutionContext,
-): Promise<HistoryFinding | null> {
-  const { log } = context.clients;
-  if (log === null || log.isEmpty) return null;
-  const runner = await context.workload();
-  return (
-    runner.checkCalls?.(
-      log.snapshot(args => probeCluster(args, context)),
-      question,
-    ) ?? null
-  );
 }
 
 const observationOf = ({ isRefuted = false, ...found }: HistoryFinding): Observation =>

@@ -16,19 +16,30 @@ import {
 } from '../reply-condition.js';
 import type { ExecutionContext } from './execution-context.js';
 import { type Observation, undecided } from './observation.js';
-import type { Call } from './session-clients.js';
+import type { Call, SessionClients } from './session-clients.js';
 
 type Items = readonly (string | null)[];
 
+export const MAX_SHOWN_BYTES = 10_000;
+
 /** @throws ControlError if the client or the variable does not exist */
-export function checkReply(condition: ReplyCondition, context: ExecutionContext): Observation {
+export function checkReply(
+  condition: ReplyCondition,
+  context: ExecutionContext,
+  clients: SessionClients,
+): Observation {
   switch (condition.kind) {
     case 'reply':
-      return checkCall(context.clients.lastCallOf(condition.client), condition.test, context);
+      return checkCall(clients.lastCallOf(condition.client), condition.test, context);
     case 'messages': {
-      const messages = context.clients.messagesOf(condition.client);
-      if (messages === null) return undecided(`${condition.client} has not subscribed`);
-      return checkItems('the messages are', messages, condition.test, context);
+      const { test } = condition;
+      const client = clients.named(condition.client);
+      if (client?.hasListened !== true) return undecided(`${condition.client} has not subscribed`);
+      const found = checkItems('the messages are', client.messages, test, context);
+      const hasFoundOne = test.kind === 'contains' && found.holds !== test.negated;
+      return client.deafBecause === null || hasFoundOne
+        ? found
+        : undecided(`${condition.client} has stopped listening: ${client.deafBecause}`);
     }
     case 'variable':
       return checkItems(`$${condition.name} is`, [context.bytesOf(condition)], condition.test, context);
@@ -41,11 +52,23 @@ const itemsOfCall = ({ result }: Call): Items | null =>
     ? itemsOf(result.reply)
     : null;
 
+/** A check may run every 25 ms, so it quotes only the beginning of a reply that has megabytes. */
+function shownItems(items: Items): string {
+  let left = MAX_SHOWN_BYTES;
+  const shown: (string | null)[] = [];
+  for (const item of items) {
+    if (left <= 0) break;
+    shown.push(item?.slice(0, left) ?? null);
+    left -= (item?.length ?? 0) + 1;
+  }
+  return `${printItems(shown)}${left < -1 || shown.length < items.length ? '…' : ''}`;
+}
+
 function callText(call: Call): string {
   const { result } = call;
   if (result === null) return 'the reply is pending';
   const items = itemsOfCall(call);
-  if (items !== null) return `the reply is ${printItems(items)}`;
+  if (items !== null) return `the reply is ${shownItems(items)}`;
   if (result.ok) return 'the reply is too long for a line without `as NAME`';
   const cause = result.reply?.type === 'error' ? `error ${result.reply.value}` : result.text;
   return `${result.unknown ? 'the outcome is unknown' : 'the command was refused'}: ${cause}`;
@@ -104,9 +127,9 @@ function checkItems(subject: string, items: Items, test: ValueTest, context: Exe
   const variables = given.flatMap(word =>
     word === null || typeof word === 'string'
       ? []
-      : `$${word.name} is ${printItems([context.bytesOf(word)])}`,
+      : `$${word.name} is ${shownItems([context.bytesOf(word)])}`,
   );
-  const seen = [`${subject} ${printItems(items)}`, ...variables].join(', ');
+  const seen = [`${subject} ${shownItems(items)}`, ...variables].join(', ');
   if (test.kind === 'compare') {
     const order = items.length === 1 ? orderOf(items[0] ?? '', wanted[0] ?? '') : null;
     if (order === null)

@@ -12,8 +12,8 @@ import { quoteBytes } from '../quote.js';
 import type { NodePick, NodeSet } from '../selector.js';
 import type { Word } from '../word.js';
 import type { OpenWorkload, WorkloadRunner } from '../workload.js';
+import { ClientOwners } from './client-owners.js';
 import { FaultLeases } from './fault-leases.js';
-import { SessionClients } from './session-clients.js';
 import { SpeedLeases } from './speed-leases.js';
 
 /** The answer of a command that succeeded. */
@@ -78,7 +78,7 @@ export class ExecutionContext {
   readonly randomRuns = new Set<() => void>();
   readonly leases: FaultLeases;
   readonly speedLeases: SpeedLeases;
-  readonly clients: SessionClients;
+  readonly owners: ClientOwners;
   /** The nodes that chance has chosen for the selectors of a command, for its recording. */
   readonly chosen = new WeakMap<object, NodePick | NodeSet>();
   /** Whether a `workload` command has started clients. */
@@ -100,7 +100,7 @@ export class ExecutionContext {
     this.sleep = options.sleep ?? (ms => new Promise(resolve => setTimeout(resolve, ms)));
     this.seed = options.seed ?? control.status().seed;
     this.random = new Random(this.seed);
-    this.clients = new SessionClients(control, this.now);
+    this.owners = new ClientOwners(control, this);
     this.leases = new FaultLeases({ execute: tools.execute, status: async () => control.status() }, this);
     this.speedLeases = new SpeedLeases(
       { get: () => control.status().speed ?? 1, set: speed => tools.execute(`speed ${speed}`) },
@@ -168,7 +168,7 @@ export class ExecutionContext {
   }
 
   async close(): Promise<void> {
-    this.clients.close();
+    this.owners.endAll();
     this.leases.endAll();
     this.speedLeases.endAll();
     const runner = await this.#workload?.catch(() => null);

@@ -4,6 +4,7 @@
  * @module
  */
 import { bytesOfText } from '../../../../base/stored-text.js';
+import { grouped } from '../../../../base/text/count.js';
 import type { CallRequest, ConnectionAnswer } from '../../../common/actions/action.js';
 import { ControlError } from '../../../common/rpc/control-error.js';
 import type { ClusterControl } from '../../../control/cluster-control.js';
@@ -14,17 +15,28 @@ interface Connection {
   readonly node: number;
   isLost: boolean;
   isListening: boolean;
-  /** The commands whose effect on later commands ends with the connection, in lower case. */
-  readonly modes: Set<string>;
+  /** The commands whose effect ends with the connection: the name in lower case, and the arguments of its first call. */
+  readonly modes: Map<string, string>;
 }
 
-const BEGINS_MODE = /^(?:auth|multi|readonly|select|watch)$/;
+export interface NamedCall {
+  readonly args: readonly string[];
+  /** Null: the node of the last call, while that node runs. */
+  readonly node: number | null;
+  readonly mode: CallRequest['mode'];
+  /** Receives a loss that does not stop the command. */
+  readonly note: (text: string) => void;
+}
+
+/** Without these modes, the next command would have another effect. */
+const PROTECTING_MODES: readonly string[] = ['auth', 'multi', 'readonly', 'select', 'watch'];
+const MODES = [...PROTECTING_MODES, 'subscribe', 'psubscribe', 'ssubscribe', 'hello', 'client tracking'];
 const ENDS_MODES: ReadonlyMap<string, readonly string[]> = new Map([
   ['exec', ['multi', 'watch']],
   ['discard', ['multi', 'watch']],
   ['unwatch', ['watch']],
   ['readwrite', ['readonly']],
-  ['reset', ['auth', 'multi', 'readonly', 'select', 'watch']],
+  ['reset', MODES],
 ]);
 const GETS_MESSAGES = /^(?:[ps]?subscribe|hello)$/;
 /** A subscriber with more messages closes its connection. */
@@ -34,14 +46,19 @@ export class NamedClient {
   /** The messages of all connections so far. */
   readonly messages: string[] = [];
   hasListened = false;
+  /** Why the client itself has stopped listening, so that it may lack messages; null: it never has. */
+  deafBecause: string | null = null;
   readonly #name: string;
   readonly #control: ClusterControl;
+  readonly #newId: () => string;
   #connection: Connection | null = null;
-  #opened = 0;
+  #node: number | null = null;
+  #closings = 0;
 
-  constructor(name: string, control: ClusterControl) {
+  constructor(name: string, control: ClusterControl, newId: () => string) {
     this.#name = name;
     this.#control = control;
+    this.#newId = newId;
   }
 
   /** Whether the next command runs at once, and in the first database. */
@@ -50,47 +67,64 @@ export class NamedClient {
     return modes === undefined || !(modes.has('multi') || modes.has('select'));
   }
 
-  /** @param via null: the node of the last call, while that node runs @throws ControlError if the command was not sent */
-  async call(
-    args: readonly string[],
-    via: number | null,
-    mode: CallRequest['mode'],
-  ): Promise<ConnectionAnswer> {
+  get acceptsStaleReads(): boolean {
+    return this.#connection?.modes.has('readonly') === true;
+  }
+
+  get isListening(): boolean {
+    return this.#connection?.isListening === true && !this.#connection.isLost;
+  }
+
+  /** The node of a connection that has a mode to lose; null: there is none. */
+  get boundTo(): number | null {
     const known = this.#connection;
-    const node = via ?? this.#usualNode();
+    return known !== null && !known.isLost && known.modes.size > 0 ? known.node : null;
+  }
+
+  /** @throws ControlError if the command was not sent */
+  async call(call: NamedCall): Promise<ConnectionAnswer> {
+    const { args, mode } = call;
+    const known = this.#connection;
+    const closings = this.#closings;
+    const node = call.node ?? this.#usualNode();
+    this.#node = node;
     if (known?.node === node && !known.isLost) {
       const answer = await this.#send(known, { kind: 'call', args, opensAs: null, mode });
-      if (answer.result !== undefined) return answer;
+      if (answer.result !== undefined || this.#closings !== closings) return answer;
     }
     // Another open call has connected meanwhile.
-    if (this.#connection !== known) return this.call(args, via, mode);
-    this.close();
-    if (known !== null && (via === null || via === known.node)) this.#reportLostModes(known, commandOf(args));
-    const id = `${this.#name} ${++this.#opened}`;
-    this.#connection = { id, node, isLost: false, isListening: false, modes: new Set() };
+    if (this.#connection !== known) return this.call(call);
+    if (known !== null) this.#leave(known, node, call);
+    this.#connection = { id: this.#newId(), node, isLost: false, isListening: false, modes: new Map() };
     return this.#send(this.#connection, { kind: 'call', args, opensAs: bytesOfText(this.#name), mode });
   }
 
-  close(): void {
-    if (this.#connection !== null) this.#drop(this.#connection);
+  /** Closes the connection. No call that is open now connects again. */
+  async close(reason: string): Promise<void> {
+    this.#closings++;
+    if (this.isListening) this.deafBecause = reason;
+    if (this.#connection !== null) await this.#drop(this.#connection);
   }
 
   /** On a new connection, the rest of a transaction would run without its protection. @throws ControlError once for each loss */
-  #reportLostModes({ node, modes }: Connection, command: string): void {
-    const lost = [...modes];
+  #leave(connection: Connection, toNode: number, { args, note }: NamedCall): void {
+    const { node, modes, isLost } = connection;
+    void this.#drop(connection);
+    const lost = [...modes.keys()];
+    const isRenewed = modes.size === 1 && modes.get(commandOf(args)) === argumentsOf(args);
     modes.clear();
-    // The script begins again with its first step.
-    if (lost.length === 0 || lost[0] === command) return;
-    const what = lost.join(' and ').toUpperCase();
-    throw new ControlError(
-      'refused',
-      `${this.#name} has lost its connection to node ${node}, and with it its ${what}`,
-    );
+    if (lost.length === 0 || isRenewed) return;
+    const how = isLost || node === toNode ? 'lost its connection to' : `moved to node ${toNode} from`;
+    const text = `${this.#name} has ${how} node ${node}, and no longer has its ${lost.join(' and ').toUpperCase()}`;
+    const firstStep = lost.find(name => PROTECTING_MODES.includes(name));
+    // A script that begins again with its first step needs no protection.
+    if (firstStep === undefined || firstStep === commandOf(args)) note(text);
+    else throw new ControlError('refused', `not sent: ${text}`);
   }
 
   #usualNode(): number {
     const status = this.#control.status();
-    const own = status.nodes.find(({ node }) => node === this.#connection?.node);
+    const own = status.nodes.find(({ node }) => node === this.#node);
     return own?.state === 'up' || own?.state === 'paused'
       ? own.node
       : (status.leader ?? bestConnected(status));
@@ -100,8 +134,8 @@ export class NamedClient {
     const { id, node, modes } = connection;
     const command = commandOf(request.args);
     // A later call may follow before the reply.
-    const beginsMode = BEGINS_MODE.test(command) && !modes.has(command);
-    if (beginsMode) modes.add(command);
+    const beginsMode = MODES.includes(command) && !modes.has(command);
+    if (beginsMode) modes.set(command, argumentsOf(request.args));
     let answer: ConnectionAnswer = { node, isUsable: false };
     try {
       answer = await this.#control.perform({ kind: 'connection', node, id, request });
@@ -109,9 +143,9 @@ export class NamedClient {
     } finally {
       const isOk = answer.result?.ok === true;
       if (beginsMode && !isOk) modes.delete(command);
-      if (answer.result !== undefined) for (const ended of ENDS_MODES.get(command) ?? []) modes.delete(ended);
+      if (answer.result !== undefined) for (const ended of modesEndedBy(request.args)) modes.delete(ended);
       if (isOk && GETS_MESSAGES.test(command) && !connection.isListening) void this.#listen(connection);
-      if (!answer.isUsable) this.#drop(connection);
+      if (!answer.isUsable) void this.#drop(connection);
     }
   }
 
@@ -121,18 +155,31 @@ export class NamedClient {
     while (!connection.isLost) {
       const { messages = [], isUsable } = await askConnection(this.#control, connection, 'listen');
       for (const message of messages) this.messages.push(message);
-      if (!isUsable || this.messages.length > MAX_MESSAGES) this.#drop(connection);
+      if (this.messages.length > MAX_MESSAGES)
+        this.deafBecause = `a client keeps at most ${grouped(MAX_MESSAGES)} messages`;
+      if (!isUsable || this.messages.length > MAX_MESSAGES) void this.#drop(connection);
     }
   }
 
-  #drop(connection: Connection): void {
+  async #drop(connection: Connection): Promise<void> {
     if (connection.isLost) return;
     connection.isLost = true;
-    void askConnection(this.#control, connection, 'close');
+    await askConnection(this.#control, connection, 'close');
   }
 }
 
-const commandOf = (args: readonly string[]): string => (args[0] ?? '').toLowerCase();
+function commandOf([name = '', subcommand = '']: readonly string[]): string {
+  const command = name.toLowerCase();
+  return command === 'client' ? `${command} ${subcommand.toLowerCase()}` : command;
+}
+
+const argumentsOf = (args: readonly string[]): string => JSON.stringify(args.slice(1));
+
+function modesEndedBy(args: readonly string[]): readonly string[] {
+  const command = commandOf(args);
+  const endsAllChannels = /^[ps]?unsubscribe$/.test(command) && args.length === 1;
+  return endsAllChannels ? [command.replace('un', '')] : (ENDS_MODES.get(command) ?? []);
+}
 
 /** Never rejects, because a node that cannot be asked has no connection either. */
 export async function askConnection(

@@ -13,6 +13,7 @@ import type { Condition } from '../condition.js';
 import { checkCondition } from './check-condition.js';
 import type { ExecutionContext } from './execution-context.js';
 import { type Observation, undecided } from './observation.js';
+import type { Caller } from './session-clients.js';
 
 const INTERVAL_MS = 25;
 /** Maximum number of checks that run at the same time. At this limit, the next check starts when another has ended. */
@@ -25,6 +26,8 @@ const STALE = undecided('no node has reported its last applied entry yet');
 
 export interface PollResult extends Observation {
   readonly elapsedMs: number;
+  /** Set if the first check has decided. */
+  readonly isFirst?: boolean;
 }
 
 /** Which result ends the polling early: `holds` stops at the first success, `fails` at the first failure. */
@@ -81,7 +84,7 @@ class Poll {
       const observation = await this.#check();
       const { elapsedMs } = this;
       if (this.isDecided || elapsedMs > answersMs) return;
-      this.last = { ...observation, elapsedMs };
+      this.last = { ...observation, elapsedMs, isFirst: this.last === null };
       this.isDecided = observation.holds === (this.#until === 'holds');
     } catch (error) {
       this.#failure ??= { error };
@@ -108,10 +111,11 @@ export async function pollFor(
   ms: number,
   until: Until,
   context: ExecutionContext,
+  caller: Caller,
 ): Promise<PollResult> {
   // `within` promises a reply in time. Only a write that fails may need its whole timeout.
   const takesLateAnswers = until === 'fails' || condition.kind === 'unavailable';
-  const poll = new Poll(checkOf(condition, until, context), until, context);
+  const poll = new Poll(checkOf(condition, until, context, caller), until, context);
   const silence = (seen: string): PollResult => ({
     ...ofSilence(condition, seen),
     elapsedMs: poll.elapsedMs,
@@ -128,14 +132,19 @@ export async function pollFor(
   return poll.last ?? silence(`no answer in this time${hasLeader ? '' : ', and there is no leader'}`);
 }
 
-function checkOf(condition: Condition, until: Until, context: ExecutionContext): () => Promise<Observation> {
+function checkOf(
+  condition: Condition,
+  until: Until,
+  context: ExecutionContext,
+  caller: Caller,
+): () => Promise<Observation> {
   const underLoad = condition.kind === 'converged' ? new CaughtUp() : null;
   const applied = underLoad !== null && until === 'holds' ? context.control.appliedIndex?.() : undefined;
   const isFresh = applied === undefined ? () => true : reportsReach(applied);
   return async () => {
     if (applied !== undefined) await applied;
     if (!isFresh(context.control.status())) return STALE;
-    const observation = await checkCondition(condition, context);
+    const observation = await checkCondition(condition, context, caller);
     const index = observation.holds ? null : (underLoad?.look(context.control.status()) ?? null);
     if (index === null) return observation;
     const at = index === 0 ? '' : `, and their states were equal at entry ${index}`;

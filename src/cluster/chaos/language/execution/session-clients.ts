@@ -1,61 +1,99 @@
 /**
- * Sends the key commands of a session, and remembers the last call of each client.
+ * The clients of one owner. Every key command passes here, and gets exactly one outcome, also if it is never sent.
  *
  * @module
  */
 import { codeOf, messageOf } from '../../../../base/text/errors.js';
 import type { ConnectionAnswer, KvResult } from '../../../common/actions/action.js';
-import { unsent } from '../../../common/actions/unanswered.js';
+import { unanswered, unsent } from '../../../common/actions/unanswered.js';
 import { ControlError } from '../../../common/rpc/control-error.js';
 import type { ClusterControl } from '../../../control/cluster-control.js';
-import { CallLog } from './call-log.js';
+import type { EndedCall } from '../../../control/handle.js';
+import type { CallLog } from './call-log.js';
 import { askConnection, NamedClient } from './named-client.js';
 
-/**
- * Who sends a key command without `as`. A script and the terminal UI are a `client` like any other. The library and `CHAOS` are the
- * `operator`, who prepares and inspects the data of other programs while their faults are set.
- */
-export type Caller = 'client' | 'operator';
+/** Who runs a line. */
+export interface Caller {
+  /**
+   * Who sends a key command without `as`. A script and the terminal UI are a `client` like any other. The library and `CHAOS` are the
+   * `operator`, who prepares and inspects the data of other programs while their faults are set.
+   */
+  readonly role: 'client' | 'operator';
+  readonly clients: SessionClients;
+  /** Whether the owner has used the named client of the line before, perhaps at another server. */
+  readonly isClientOld: boolean;
+  /** Receives what limits the result of the line. */
+  readonly note: (text: string) => void;
+  /** Receives the key command of the line, when it has its outcome. */
+  readonly onCall: (call: EndedCall) => void;
+}
 
 export interface Call {
   /** Null while the call is open. */
-  result: KvResult | null;
+  readonly result: KvResult | null;
 }
 
-interface Sending {
-  readonly args: readonly string[];
-  readonly node: number | null;
-  readonly sender: Caller | { readonly name: string; readonly isOpen: boolean };
+export interface BegunCall extends Call {
+  /** Rejects if the command was not sent. */
+  readonly ended: Promise<KvResult>;
+}
+
+export interface Sending {
+  /** Null: the line has no `as`. */
+  readonly name: string | null;
+  /** Whether the line ends without the reply. */
+  readonly isOpen: boolean;
+  /** Replaces the variables and chooses the node. @throws ControlError */
+  readonly prepare: () => { readonly args: readonly string[]; readonly node: number | null };
+}
+
+/** What the owners of one cluster share. */
+export interface SharedByOwners {
+  readonly control: ClusterControl;
+  /** Null while only the operator runs lines. */
+  readonly log: CallLog | null;
+  /** Returns a number that no other call or connection has. */
+  readonly nextId: () => number;
+}
+
+interface OpenCall {
+  readonly isAwaited: boolean;
+  /** Ends the call with an unknown outcome, and closes its connection. */
+  readonly abandon: (reason: string) => Promise<unknown>;
 }
 
 type Answer = Pick<ConnectionAnswer, 'result'> & { readonly node: number | null };
 
 /** The name of the client of all lines without `as`. */
-const UNNAMED = 'script';
+export const UNNAMED = 'script';
 /** A further name is refused. */
 const MAX_CLIENTS = 1000;
+/** A further call is refused. Of more replies that nobody has fetched, the oldest is forgotten. */
+const MAX_OPEN_CALLS = 10_000;
 
 export class SessionClients {
-  /** Null until a client runs its first line. A server that only answers its operator keeps no calls. */
-  log: CallLog | null = null;
-  readonly #control: ClusterControl;
-  readonly #now: () => number;
+  readonly #shared: SharedByOwners;
   readonly #named = new Map<string, NamedClient>();
   /** The key null has the newest call of all. */
   readonly #lastCalls = new Map<string | null, Call>();
-  #singles = 0;
+  readonly #open = new Set<OpenCall>();
+  readonly #unfetched = new Map<number, Promise<KvResult>>();
 
-  constructor(control: ClusterControl, now: () => number) {
-    this.#control = control;
-    this.#now = now;
+  constructor(shared: SharedByOwners) {
+    this.#shared = shared;
   }
 
-  beginLog(): void {
-    if (this.log !== null) return;
-    const { nodes, durable } = this.#control.status();
-    // A status may be older than the last write, and than the data that a node is loading.
-    const isEmpty = !durable && this.#lastCalls.size === 0 && nodes.every(({ keys }) => keys === 0);
-    this.log = new CallLog(this.#now, isEmpty);
+  get hasCalls(): boolean {
+    return this.#lastCalls.size > 0;
+  }
+
+  get names(): readonly string[] {
+    return [...this.#named.keys()];
+  }
+
+  /** Returns undefined if the client has sent no key command. */
+  named(name: string): NamedClient | undefined {
+    return this.#named.get(name);
   }
 
   /** @throws ControlError `bad-value` if there is none */
@@ -68,53 +106,134 @@ export class SessionClients {
     );
   }
 
-  /** Returns null if the client has never subscribed. */
-  messagesOf(name: string): readonly string[] | null {
-    const client = this.#named.get(name);
-    return client?.hasListened === true ? client.messages : null;
+  send(sending: Sending, caller: Caller): BegunCall {
+    return this.track(sending.name, () => this.#send(sending, caller));
   }
 
-  /** @throws ControlError if the command was not sent */
-  async send(sending: Sending): Promise<KvResult> {
-    const { args, node, sender } = sending;
-    const name = typeof sender === 'string' ? null : sender.name;
-    const isPlain = name === null || this.#clientNamed(name).isPlain;
-    const call: Call = { result: null };
-    this.#lastCalls.set(null, call).set(name, call);
-    const logEnd = this.log?.begin({ client: name ?? UNNAMED, node, args, isPlain });
+  /** Makes `work` the last call of a client. @param work rejects if it has had no effect */
+  track(name: string | null, work: () => Promise<KvResult>): BegunCall {
+    const keep = (result: KvResult): KvResult => {
+      call.result = result;
+      return result;
+    };
+    const call: { result: KvResult | null; readonly ended: Promise<KvResult> } = {
+      result: null,
+      ended: work().then(keep, error => {
+        keep(unsent(messageOf(error)));
+        throw error;
+      }),
+    };
+    this.#lastCalls.set(null, call);
+    if (this.#lastCalls.has(name) || this.#lastCalls.size <= MAX_CLIENTS + 1) this.#lastCalls.set(name, call);
+    return call;
+  }
+
+  /** Keeps the outcome of an open call for `fetch`, and returns its number. */
+  keep({ ended }: BegunCall): number {
+    const id = this.#shared.nextId();
+    this.#unfetched.set(
+      id,
+      ended.catch(error => unsent(messageOf(error))),
+    );
+    const [oldest = id] = this.#unfetched.keys();
+    if (this.#unfetched.size > MAX_OPEN_CALLS) this.#unfetched.delete(oldest);
+    return id;
+  }
+
+  /** Waits for the outcome of an open call. Returns null if the call is not known. */
+  async fetch(id: number): Promise<KvResult | null> {
+    const result = await this.#unfetched.get(id);
+    this.#unfetched.delete(id);
+    return result ?? null;
+  }
+
+  /** Waits for `work`, unless the owner ends first. The outcome is unknown then, and `close` runs. */
+  async whileOwned<Result>(
+    work: Promise<Result>,
+    open: { readonly isAwaited: boolean; readonly close: (reason: string) => Promise<unknown> },
+  ): Promise<Result | { readonly node: null; readonly result: KvResult }> {
+    const startedAtMs = performance.now();
+    return new Promise((resolve, reject) => {
+      const call: OpenCall = {
+        isAwaited: open.isAwaited,
+        abandon: reason => {
+          this.#open.delete(call);
+          resolve({ node: null, result: unanswered(reason, startedAtMs) });
+          return open.close(reason);
+        },
+      };
+      this.#open.add(call);
+      void work.then(resolve, reject).finally(() => this.#open.delete(call));
+    });
+  }
+
+  /**
+   * Ends calls with an unknown outcome, and closes their connections. Resolves when the nodes have closed them.
+   *
+   * @param which `awaited`: the calls for which a line waits. `waiting`: also open calls and subscribers. `all`: also idle connections
+   */
+  async close(which: 'awaited' | 'waiting' | 'all', reason: string): Promise<void> {
+    const calls = [...this.#open].filter(({ isAwaited }) => isAwaited || which !== 'awaited');
+    const clients = [...this.#named.values()].filter(
+      client => which === 'all' || (which === 'waiting' && client.isListening),
+    );
+    await Promise.all([...calls.map(call => call.abandon(reason)), ...clients.map(one => one.close(reason))]);
+  }
+
+  async #send(sending: Sending, caller: Caller): Promise<KvResult> {
+    const { name, isOpen } = sending;
+    const isForgotten = name !== null && caller.isClientOld && !this.#named.has(name);
+    const client = name === null ? null : this.#clientNamed(name);
+    if (isForgotten)
+      throw new ControlError(
+        'refused',
+        `not sent: ${name} has lost its server, and with it any WATCH, MULTI, SELECT or subscription`,
+      );
+    const { args, node } = sending.prepare();
+    if (this.#open.size >= MAX_OPEN_CALLS)
+      throw new ControlError('refused', `${MAX_OPEN_CALLS} calls are open already`);
+    const isPlain = client?.isPlain ?? true;
+    const mayBeStale = client?.acceptsStaleReads ?? false;
+    const logEnd = this.#shared.log?.begin({ client: name ?? UNNAMED, node, args, isPlain }, this);
+    const end = (result: KvResult, atNode: number | null): KvResult => {
+      logEnd?.(result, atNode);
+      const { ok, unknown, reply = null } = result;
+      caller.onCall({ args, node: atNode, isPlain, mayBeStale, outcome: unknown ? null : { ok, reply } });
+      return result;
+    };
+    const id = String(client === null ? this.#shared.nextId() : 0);
+    const work =
+      client?.call({ args, node, mode: isOpen ? 'open' : 'awaited', note: caller.note }) ??
+      this.#callOnce(id, args, node, caller.role);
+    const close = (reason: string): Promise<unknown> => client?.close(reason) ?? this.#closeAnywhere(id);
     try {
-      const answer = await this.#answerTo(sending);
+      const answer = await this.whileOwned<Answer>(work, { isAwaited: !isOpen, close });
       if (answer.result === undefined)
         throw new ControlError('refused', `node ${answer.node} refused the connection`);
-      call.result = answer.result;
-      logEnd?.(call.result, answer.node);
-      return call.result;
+      return end(answer.result, answer.node ?? node);
     } catch (error) {
-      call.result = unsent(messageOf(error));
-      logEnd?.(call.result, node);
+      end(unsent(messageOf(error)), node);
       throw error;
     }
   }
 
-  close(): void {
-    for (const client of this.#named.values()) client.close();
-  }
-
-  async #answerTo({ args, node, sender }: Sending): Promise<Answer> {
-    if (typeof sender !== 'string')
-      return this.#clientNamed(sender.name).call(args, node, sender.isOpen ? 'open' : 'awaited');
-    const answer = sender === 'client' ? await this.#callOnce(args, node) : null;
-    return answer ?? { node, result: await this.#control.perform({ kind: 'kv', node, args }) };
+  async #callOnce(
+    id: string,
+    args: readonly string[],
+    node: number | null,
+    role: Caller['role'],
+  ): Promise<Answer> {
+    const answer = role === 'client' ? await this.#callAsClient(id, args, node) : null;
+    return answer ?? { node, result: await this.#shared.control.perform({ kind: 'kv', node, args }) };
   }
 
   /** Returns null if the node cannot run clients: a Redis server behind the proxy, or a host of an older version. */
-  async #callOnce(args: readonly string[], node: number | null): Promise<Answer | null> {
-    const id = String(++this.#singles);
+  async #callAsClient(id: string, args: readonly string[], node: number | null): Promise<Answer | null> {
+    const { control } = this.#shared;
     const request = { kind: 'call', args, opensAs: UNNAMED, mode: 'single' } as const;
     try {
-      const answer = await this.#control.perform({ kind: 'connection', node, id, request });
-      if (answer.result?.unknown === true)
-        void askConnection(this.#control, { node: answer.node, id }, 'close');
+      const answer = await control.perform({ kind: 'connection', node, id, request });
+      if (answer.result?.unknown === true) void askConnection(control, { node: answer.node, id }, 'close');
       return answer;
     } catch (error) {
       if (codeOf(error) === 'unsupported') return null;
@@ -122,12 +241,21 @@ export class SessionClients {
     }
   }
 
+  /** The cluster names the node that it has chosen only with the reply. */
+  #closeAnywhere(id: string): Promise<unknown> {
+    const { control } = this.#shared;
+    return Promise.all(
+      control.status().nodes.map(({ node }) => askConnection(control, { node, id }, 'close')),
+    );
+  }
+
   #clientNamed(name: string): NamedClient {
     const known = this.#named.get(name);
     if (known !== undefined) return known;
     if (this.#named.size >= MAX_CLIENTS)
       throw new ControlError('refused', `${MAX_CLIENTS} clients have a name already`);
-    const client = new NamedClient(name, this.#control);
+    const { control, nextId } = this.#shared;
+    const client = new NamedClient(name, control, () => `${name} ${nextId()}`);
     this.#named.set(name, client);
     return client;
   }

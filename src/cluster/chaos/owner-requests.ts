@@ -1,0 +1,35 @@
+/**
+ * What an owner of clients sends beside the lines of the command language. No user types these requests.
+ *
+ * @module
+ */
+import type { OwnedSource } from '../control/handle.js';
+
+/** Closes the owner's clients. */
+export const END_REQUEST = '--end';
+
+/** Waits for the reply to an open call. */
+export const replyRequest = (call: number): string => `--reply ${call}`;
+
+/** Returns the number of the call, or null for any other line. */
+export function callOfReplyRequest(line: string): number | null {
+  const call = /^--reply (\d{1,15})$/.exec(line)?.[1];
+  return call === undefined ? null : Number(call);
+}
+
+export interface RemoteSender extends OwnedSource {
+  /** Whether the named client of the line has sent a command before. A server that does not know it has restarted, or is another host. */
+  readonly isClientOld?: boolean;
+}
+
+/** `CHAOS` carries only a line, so an attached program puts its name before the line. A server before 0.9.0 answers `invalid`. */
+export const withOwner = ({ source, owner, isClientOld = false }: RemoteSender, line: string): string =>
+  `--owner ${source} ${owner} ${isClientOld ? 'old' : 'new'} ${line}`;
+
+/** Returns null if the line names no owner. */
+export function splitOwner(text: string): { readonly sender: RemoteSender; readonly line: string } | null {
+  const [head, source, owner, age] = /^--owner (tui|script) ([\w/-]{1,100}) (old|new) /.exec(text) ?? [];
+  if (head === undefined || owner === undefined) return null;
+  const sender = { source: source === 'tui' ? 'tui' : 'script', owner, isClientOld: age === 'old' } as const;
+  return { sender, line: text.slice(head.length) };
+}
