@@ -127,9 +127,8 @@ export class Liveness {
     const { plan, group } = this.#machine;
     yield* this.#awaitCall('a write after the faults healed', this.#writeAt(group.nodes));
     const members = group.nodes.filter(node => group.isLastingMember(node));
-    const call = this.#redirects ? READ : WRITE;
     for (const node of members)
-      yield* this.#await(`a ${call[0]} at the healed node n${node.index}`, this.#callAt([node], call));
+      yield* this.#await(`a write at the healed node n${node.index}`, this.#writeAt([node]));
     const fillsDisks = plan.faults.some(fault => fault.kind === 'disk-full');
     const follower = members.find(node => node !== group.leader() && group.mayLose(node.index));
     if (!fillsDisks || follower === undefined) return;
@@ -180,11 +179,6 @@ export class Liveness {
     });
   }
 
-  /** A follower that redirects takes no write, and answers a read only after `READONLY`. */
-  get #redirects(): boolean {
-    return this.#machine.runtime.spec.config.followerWrites === 'redirect';
-  }
-
   #writeAt(nodes: readonly SimulatedNode[]): Promise<void> {
     return this.#callAt(nodes, WRITE);
   }
@@ -194,15 +188,24 @@ export class Liveness {
     let isServed = false;
     const retryAt = async ({ index }: SimulatedNode): Promise<void> => {
       while (!isServed) {
-        const connection = await this.#machine.connect(index, CALL_TIMEOUT_MS);
-        if (this.#redirects) await connection?.execute(['READONLY']);
-        const outcome = await connection?.execute(words);
-        connection?.close();
-        if (outcome?.kind === 'ok') isServed = true;
+        if (await this.#tryAt(index, words, true)) isServed = true;
         else await this.#machine.time.sleep(POLL_MS);
       }
     };
     await Promise.race(nodes.map(retryAt));
+  }
+
+  /** Resolves with whether the command was executed. */
+  async #tryAt(node: number, words: readonly string[], followsMoved: boolean): Promise<boolean> {
+    const { roster } = this.#machine.runtime;
+    const connection = await this.#machine.connect(node, CALL_TIMEOUT_MS);
+    const outcome = await connection?.execute(words);
+    connection?.close();
+    if (outcome?.kind !== 'failed' || outcome.error.replyCode !== 'MOVED') return outcome?.kind === 'ok';
+    const named = roster.nodes.find(each =>
+      outcome.error.message.endsWith(`:${roster.get(each).address.port}`),
+    );
+    return followsMoved && named !== undefined && this.#tryAt(named, words, false);
   }
 
   #awaitCall(what: string, call: Promise<void>): Phases {

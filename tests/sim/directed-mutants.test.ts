@@ -7,8 +7,13 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { withMutant } from '../../src/sim/mutants/mutant.js';
 import { MUTANTS } from '../../src/sim/mutants/mutants.js';
+import { StreamReaders } from '../../src/store/engine/waiting/stream-readers.js';
+import { readWholeFile } from '../../src/store/storage/disk/disk.js';
+import { segmentSequence } from '../../src/store/storage/segment-header.js';
+import { StorageError } from '../../src/store/storage/storage-error.js';
+import { requestOf, ScriptedStore } from '../store/engine/waiting/scripted-store.js';
 import { HEARTBEAT_MS, type Script, withLeader } from '../store/node/script/script.js';
-import type { Request, ScriptNode } from '../store/node/script/script-node.js';
+import { batchOf, type Request, type ScriptNode } from '../store/node/script/script-node.js';
 import { times } from '../store/node/script/steps.js';
 
 /** Lets a follower begin an election, although the voters have a leader. */
@@ -159,6 +164,59 @@ const SCRIPTS: Readonly<Record<string, readonly [harm: string, script: () => boo
       const read = a.read('get k');
       late.end();
       return isStale(read);
+    },
+  ],
+  'write-overtakes-write': [
+    'the second write of a connection takes effect without the first',
+    () => {
+      const { script, a, b } = withLeader();
+      const loss = script.drop({ type: 'Propose' });
+      script.ended(b.write('set first 1'));
+      loss.end();
+      const second = batchOf(['set second 1']);
+      second.follow(b.driver.lastSequence ?? 0);
+      script.ended(b.submit(second));
+      return a.value('first') === null && a.value('second') !== null;
+    },
+  ],
+  'dollar-without-catching-up': [
+    'XREAD reads from a replica that lags',
+    () => {
+      const store = new ScriptedStore();
+      store.isLagging = true;
+      new StreamReaders(store).enter(requestOf('XREAD BLOCK 0 STREAMS s $'), store.answer);
+      store.endCatchUp(false);
+      return store.looks.length > 0;
+    },
+  ],
+  'sync-error-ignored': [
+    'a power cut loses an acknowledged write',
+    () => {
+      const { a } = withLeader({ voters: 1 });
+      a.mayFail = true;
+      a.disk.holdSyncs();
+      const write = a.write('set k new');
+      a.disk.releaseSyncs({ fails: true });
+      a.restart();
+      return write.state === 'done' && !a.log.includes('set k new');
+    },
+  ],
+  'damage-ends-the-log': [
+    'a node starts without its acknowledged writes',
+    () => {
+      const { script, a } = withLeader({ voters: 1 });
+      a.write('set k damaged');
+      times(3, () => acknowledge(script, a));
+      a.crash();
+      const segment = a.disk.list().find(name => segmentSequence(name) !== null) ?? '';
+      a.disk.faulty.flipBit(segment, Buffer.from(readWholeFile(a.disk, segment)).indexOf('damaged'), 0);
+      try {
+        a.restart();
+      } catch (error) {
+        if (error instanceof StorageError) return false;
+        throw error;
+      }
+      return !a.log.includes('set k new');
     },
   ],
 };

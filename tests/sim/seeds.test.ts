@@ -73,4 +73,17 @@ test('a run fails if a damaged node never votes again', async () => {
   assert.match(violation?.message ?? '', /the damaged node n\d to vote again/);
 });
 
+test('a follower that redirects counts as serving, also if its leader keeps a harmless fault', async () => {
+  const settings = {
+    followerWrites: 'redirect',
+    clusterEnabled: 'yes',
+    afterDiskError: 'restart',
+    maxLevel: 0,
+  } as const;
+  const faults = [fault(500, 100, { kind: 'clock', node: 0, offsetMs: 5, rate: 1 })];
+  const workload = { clients: 1, operationsPerSecond: 2 };
+  const plan = faultlessPlan({ nodes: 3, safetyMs: 1_000, healOnlyQuorum: true, settings, workload, faults });
+  assert.is((await reportOf(plan, null)).violation, null);
+});
+
 test.run();

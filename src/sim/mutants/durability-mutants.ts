@@ -52,6 +52,7 @@ export const DURABILITY_MUTANTS: readonly Mutant[] = [
     name: 'sync-error-ignored',
     breaks: 'A node treats a failed sync as successful.',
     source: 'PostgreSQL fsyncgate (2018); logcabin and etcd treat it as fatal',
+    needsExactTiming: true,
     install: patches =>
       patches.method(
         FaultyDisk,
@@ -66,6 +67,7 @@ export const DURABILITY_MUTANTS: readonly Mutant[] = [
     name: 'damage-ends-the-log',
     breaks: 'Recovery silently stops at the first bad checksum, even in the middle of durable records.',
     source: 'Protocol-aware recovery (Alagappan et al. 2018)',
+    needsExactTiming: true,
     install: patches =>
       patches.staticMethod(NodeStorage, 'open', original => (disk, options) => {
         try {

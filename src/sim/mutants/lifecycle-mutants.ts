@@ -74,6 +74,7 @@ export const LIFECYCLE_MUTANTS: readonly Mutant[] = [
     name: 'dollar-without-catching-up',
     breaks: 'A lagging node resolves `$` although it could not catch up.',
     source: 'Redis, XREAD: `$` asks for entries that are added from now on',
+    needsExactTiming: true,
     install: patches =>
       patches.method(
         StreamReaders,

@@ -15,6 +15,7 @@ export const PIPELINE_MUTANTS: readonly Mutant[] = [
     name: 'write-overtakes-write',
     breaks: 'A replica executes a batch whose predecessor is missing.',
     source: SOURCE,
+    needsExactTiming: true,
     install: patches => patches.method(Duplicates, 'isComplete', () => () => true),
   },
   {
