@@ -10,9 +10,9 @@ import {
   broadcastAppend,
   broadcastHeartbeat,
   broadcastMissing,
-  hasBeenAway,
   sendAppend,
   sendMissing,
+  stepBack,
 } from './replication.js';
 import { stepDown } from './roles.js';
 import type { RaftState } from './state.js';
@@ -77,6 +77,7 @@ export function tickLeader(state: RaftState): void {
     state.electionElapsed = 0;
     if (state.config.checkQuorum) checkQuorum(state);
     state.transferee = NONE;
+    for (const { budget } of state.tracker.members) budget.resize();
   } else askEveryoneIfNeeded(state);
   if (state.role !== 'leader') return;
   if (state.heartbeatElapsed >= state.config.heartbeatTicks) {
@@ -203,9 +204,7 @@ function handleAppendReply(state: RaftState, progress: Progress, reply: AppendEn
 /** Leader and follower both skip whole terms that their logs cannot share, so probing takes at most one round trip per term. */
 function handleRejection(state: RaftState, progress: Progress, reply: AppendEntriesReply): void {
   if (progress.state === 'replicate' && state.config.repeatBytes > 0) {
-    // A probe's reply follows the rejections of all earlier messages, so those cannot cause further copies.
-    const isAway = hasBeenAway(state, progress);
-    if (isAway ? progress.backUp(reply.index, reply.hintIndex) : progress.repair(reply.index)) {
+    if (stepBack(state, progress, reply)) {
       reportStepBack(state, progress);
       sendMissing(state, progress);
     }
@@ -252,7 +251,7 @@ function adjustFlow(state: RaftState, progress: Progress, index: number): void {
       progress.becomeReplicate();
       break;
     case 'replicate':
-      progress.inflights.freeTo(index);
+      progress.freeTo(index);
       break;
   }
 }

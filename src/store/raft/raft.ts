@@ -278,6 +278,12 @@ export class Raft {
     if (this.#state.role === 'leader') resend(this.#state);
   }
 
+  /** Leader: refills the `ResendBudget` of a member, because the caller has proof that its link loses messages. */
+  lossProven(id: RaftId): void {
+    const progress = this.#state.tracker.get(id);
+    progress?.budget.refill(progress.match, progress.next);
+  }
+
   /** Number of pre-votes and elections that this node has started. */
   get campaigns(): number {
     return this.#state.campaigns;

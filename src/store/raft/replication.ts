@@ -1,6 +1,10 @@
 /**
  * Leader: sends AppendEntries, snapshots and heartbeats to the other members (paper 5.3, section 7).
  *
+ * With `repeatBytes`, the leader also sends copies of entries that may be lost, because a copy saves the round trip that would prove the loss.
+ * Each copy costs the member's `ResendBudget`. Without a budget, the leader asks with an empty message, which the member accepts or rejects.
+ * So an empty budget can cost a round trip, but never stops replication.
+ *
  * @module
  */
 
@@ -9,6 +13,7 @@ import type { RaftState } from './state.js';
 import type { Progress } from './tracker/progress.js';
 import type { Entry } from './types/entry.js';
 import { NONE, type RaftId } from './types/ids.js';
+import type { AppendEntriesReply } from './types/message.js';
 
 const NO_ENTRIES: readonly Entry[] = [];
 /** Each reply to a heartbeat repeats a probe, and each read causes a heartbeat. So a probe with more payload leaves its entries out. */
@@ -35,7 +40,12 @@ function entriesFrom(
   }
 }
 
-/** Returns the next entries for `progress`, or undefined if compaction removed them. */
+/**
+ * Returns the next entries for `progress`, or undefined if compaction removed them.
+ *
+ * A member with a full window gets an empty message. All messages in the window may be lost, and only a reply can free it. Without this
+ * message, replication to the member would stall.
+ */
 function entriesFor(state: RaftState, progress: Progress): readonly Entry[] | undefined {
   if (progress.state === 'replicate' && progress.inflights.isFull) return NO_ENTRIES;
   return entriesFrom(state, progress.next, state.log.lastIndex + 1, state.config.maxSizePerMessageBytes);
@@ -62,9 +72,16 @@ function send(state: RaftState, to: RaftId, prevLogIndex: number, entries: reado
   return true;
 }
 
-/** @returns whether something was sent */
+/**
+ * Sends a member one message: its next entries, or a snapshot if compaction has removed those or the entry before them.
+ *
+ * @param allowEmpty whether a message without entries is of use, to carry the commit index or to find a loss
+ * @returns whether something was sent
+ */
 export function sendAppend(state: RaftState, progress: Progress, allowEmpty: boolean): boolean {
+  // A probe, a snapshot or a full window waits for its reply.
   if (progress.isPaused) return false;
+  // Repeated entries alone are no reason for a message. Otherwise `sendMissing` would go on repeating them.
   if (!allowEmpty && progress.state === 'replicate' && progress.next > state.log.lastIndex) return false;
   if (progress.repeats > 0 && sendRepeating(state, progress)) return true;
   if (progress.state === 'probe' && lacksMuch(state, progress)) return sendEmptyProbe(state, progress);
@@ -78,6 +95,7 @@ export function sendAppend(state: RaftState, progress: Progress, allowEmpty: boo
   return true;
 }
 
+/** Whether a probe would carry more than `PROBE_BYTES`. The published core, without `repeatBytes`, sends the entries all the same. */
 function lacksMuch(state: RaftState, { next }: Progress): boolean {
   if (state.config.repeatBytes === 0) return false;
   const end = state.log.lastIndex + 1;
@@ -85,6 +103,7 @@ function lacksMuch(state: RaftState, { next }: Progress): boolean {
   return entries !== undefined && (next + entries.length < end || payloadBytes(entries) > PROBE_BYTES);
 }
 
+/** The entries follow when the member has accepted the probe. They may take long, so the leader sends no copies up to `catchUpTo`. */
 function sendEmptyProbe(state: RaftState, progress: Progress): boolean {
   if (!send(state, progress.id, progress.next - 1, NO_ENTRIES)) return sendSnapshot(state, progress);
   progress.flowPaused = true;
@@ -95,19 +114,25 @@ function sendEmptyProbe(state: RaftState, progress: Progress): boolean {
 /**
  * Sends the next entries, if there are any, together with all unacknowledged entries. They follow the last entry that the member certainly
  * has, so each of these messages is useful even if others get lost. Returns false, and sends nothing, if the unacknowledged entries are too
- * large, or leave no room in the message for the next entry.
+ * large, leave no room in the message for the next entry, or find the budget spent.
  */
 function sendRepeating(state: RaftState, progress: Progress): boolean {
-  const { id, match, next, inflights } = progress;
+  const { id, match, next, inflights, budget } = progress;
   const { log, config } = state;
   if (progress.state !== 'replicate' || inflights.count === 0) return false;
   if (inflights.bytes > config.repeatBytes || progress.isCatchingUp) return false;
+  if (budget.isSpent) {
+    // This message counts too, so that a loss is forgotten as soon with a spent budget as with a full one.
+    progress.repeats -= 1;
+    return false;
+  }
   const end = inflights.isFull ? next : log.lastIndex + 1;
   const entries = entriesFrom(state, match + 1, end, config.maxSizePerMessageBytes);
   const repeated = next - match - 1;
   const needed = end > next ? repeated + 1 : repeated;
   if (entries === undefined || entries.length < needed) return false;
   if (!send(state, id, match, entries)) return false;
+  budget.spend(inflights.bytes);
   progress.sent(entries.length - repeated, payloadBytes(entries.slice(repeated)));
   progress.sentCommit = log.committed;
   progress.repeats -= 1;
@@ -155,33 +180,54 @@ export function resendOnRequest(state: RaftState, id: RaftId): void {
 const isOverdue = ({ config, now }: RaftState, { inflights, waitingSince }: Progress): boolean =>
   inflights.count > 0 && now - waitingSince >= config.electionTicks;
 
-/** Whether the unacknowledged entries look like an outage of the member, and not like single lost messages. */
-export function hasBeenAway(state: RaftState, progress: Progress): boolean {
+/**
+ * Whether the unacknowledged entries look like an outage of the member, and not like single lost messages. Under loss and during a catch-up,
+ * entries are often many or old, so only both together count.
+ */
+function hasBeenAway(state: RaftState, progress: Progress): boolean {
   const { inflights, repeats, isCatchingUp } = progress;
   const isMuch = inflights.bytes > state.config.repeatBytes;
   const isOld = isOverdue(state, progress);
   return repeats > 0 || isCatchingUp ? isMuch && isOld : isMuch || isOld;
 }
 
+/**
+ * Handles a rejection in state `replicate`: the leader either sends all unacknowledged entries again at once, or probes first. A probe takes a
+ * round trip, but its reply follows the rejections of all earlier messages, so those cannot cause further copies.
+ *
+ * @returns false for a rejection without news
+ */
+export function stepBack(state: RaftState, progress: Progress, reply: AppendEntriesReply): boolean {
+  const { budget, inflights } = progress;
+  const isAway = hasBeenAway(state, progress);
+  if (!isAway && progress.hasHandled(reply.index)) return false;
+  // A rejection that is not new may be older than the last repair, whose entries are then still on their way.
+  const isNew = reply.index > progress.match && budget.refill(reply.index, progress.next);
+  if (isAway || budget.isSpent) return progress.backUp(reply.index, reply.hintIndex);
+  if (!isNew) budget.spend(inflights.bytes);
+  return progress.repair(reply.index);
+}
+
 function resendTo(state: RaftState, progress: Progress): void {
-  const { id, match, next } = progress;
+  const { id, match, next, budget } = progress;
   switch (progress.state) {
     case 'probe':
       progress.flowPaused = false;
       sendAppend(state, progress, true);
       return;
     case 'replicate':
-      if (progress.isCatchingUp || (progress.repeats === 0 && isOverdue(state, progress))) {
+      if (budget.isSpent || progress.isCatchingUp || (progress.repeats === 0 && isOverdue(state, progress))) {
         // The entries may still be on their way. If they are lost, the member rejects this message.
         send(state, id, next - 1, NO_ENTRIES);
       } else if (next > match + 1) {
         const entries = entriesFrom(state, match + 1, next, state.config.repeatBytes);
-        if (entries !== undefined) send(state, id, match, entries);
+        if (entries !== undefined && send(state, id, match, entries)) budget.spend(payloadBytes(entries));
       }
       // Deferred members may not have received all entries yet.
       sendMissing(state, progress);
       return;
     case 'snapshot':
+      // The sender of the snapshot finds its own losses.
       return;
   }
 }

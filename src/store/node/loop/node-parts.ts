@@ -98,7 +98,7 @@ export function assembleParts(
       inFlight: limits.proposalsInFlight,
       timeoutTicks: limits.proposalTimeoutTicks,
       largeBytes: limits.largeBatchBytes,
-      largeResendTicks: electionTicks,
+      electionTicks,
     },
     finish,
   );

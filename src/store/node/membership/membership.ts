@@ -331,6 +331,7 @@ export class Membership {
       }
     }
     this.#promoteLearner(nowTick);
+    this.#spareFormerSelves();
   }
 
   /** Ends all requests, because this node is no longer the leader. The next leader may still complete proposed changes. */
@@ -357,6 +358,16 @@ export class Membership {
       // The proposal was dropped. The next turn retries it.
       if (!(error instanceof RaftError) || error.code !== 'proposal-dropped') throw error;
     }
+  }
+
+  /** Stops the entries for a member whose node now answers as a learner. They would take half of the link over which that learner catches up. */
+  #spareFormerSelves(): void {
+    const raft = this.#raft;
+    if (raft.configuration.learners.length === 0) return;
+    const replicating = raft.status().progress.filter(({ state }) => state === 'replicate');
+    const isReplaced = (id: RaftId): boolean =>
+      replicating.some(other => other.isLearner && other.id > id && nodeOf(other.id) === nodeOf(id));
+    for (const { id } of replicating) if (id !== raft.id && isReplaced(id)) raft.reportUnreachable(id);
   }
 
   #promoteLearner(nowTick: number): void {

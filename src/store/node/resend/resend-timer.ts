@@ -108,6 +108,11 @@ export class ResendTimer {
     return isUnchanged && answered >= sent;
   }
 
+  /** Whether the pause before this resend was that of a doubling timer. Under loss, that holds for the first, second, fourth and so on. */
+  hasBackedOff(isLossy: boolean): boolean {
+    return !isLossy || Number.isInteger(Math.log2(this.#resends));
+  }
+
   /** Call this at the end of each turn. @returns whether the node must resend now */
   isDue(nowMs: number, { sent, answered }: Exchange, isLossy: boolean): boolean {
     const measurement = this.#measurement;

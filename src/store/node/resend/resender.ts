@@ -12,6 +12,9 @@
  * The leader appends a forwarded write only once. It answers a further copy, or an empty Propose, with the entries and the commit index that
  * the follower may have missed (`Proposer.arrive`).
  *
+ * Copies of entries and of writes cost a `ResendBudget`. All other resends are small. No reply of the leader shows that a write is lost, so a
+ * follower without a budget still resends its oldest write, but with doubling pauses.
+ *
  * @module
  */
 import type { Raft } from '../../raft/raft.js';
@@ -96,7 +99,7 @@ export class Resender {
     const areReadsLate = this.#reads.isDue(nowMs, read, isLossy);
     if (areEntriesLate) raft.resend();
     if (areReadsLate) reads.resend();
-    if (areWritesLate) proposer.resendForwarded();
+    if (areWritesLate) proposer.resendForwarded(writeTimer.hasBackedOff(isLossy));
     else if (areReadsLate && !isLeader && reads.awaitsCommit) proposer.askForCommit();
     if (isWriteLate || areReadsLate) this.#probe();
   }
@@ -105,7 +108,7 @@ export class Resender {
   answered(reading: ClockReading): void {
     const probes = this.#probes;
     const wasLossy = probes.isLossy;
-    if (probes.answered(reading, keysMsOf(this.#parts.host))) this.#votes.lossFound(this.#nowMs());
+    if (probes.answered(reading, keysMsOf(this.#parts.host))) this.#lossProven(reading.from);
     if (!probes.isLossy) return;
     for (const timer of [this.#commits, this.#writes, this.#reads]) {
       // A commit takes one round trip. A follower's request takes a second one, to the leader and back.
@@ -113,6 +116,14 @@ export class Resender {
       timer.probed(estimateMs);
       if (!wasLossy) timer.lossFound(this.#nowMs(), estimateMs);
     }
+  }
+
+  #lossProven(peer: RaftId): void {
+    const { raft, proposals } = this.#parts;
+    const { answered, sent } = proposals.exchange;
+    this.#votes.lossFound(this.#nowMs());
+    if (peer === raft.leader) proposals.budget.refill(answered, sent + 1);
+    else raft.lossProven(peer);
   }
 
   #resendVoteRequestsIfDue(): void {

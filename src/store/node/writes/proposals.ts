@@ -11,6 +11,7 @@
  */
 
 import type { Reply } from '../../kv/replies/reply.js';
+import { ResendBudget } from '../../raft/tracker/resend-budget.js';
 import { NONE, type RaftId } from '../../raft/types/ids.js';
 import type { Exchange } from '../requests/exchange.js';
 import { type BatchId, type Outcome, type RefusalCode, refused, unknown } from '../requests/outcome.js';
@@ -45,11 +46,13 @@ export interface ProposalLimits {
   readonly timeoutTicks: number;
   /** Size above which a batch is large. It enters the log in parts, so the usual round trip says nothing about it. */
   readonly largeBytes: number;
-  /** Number of ticks after which a large forwarded batch that was not applied is sent again. The time doubles with each attempt. */
-  readonly largeResendTicks: number;
+  /** A large forwarded batch that was not applied is sent again after an election timeout. The time doubles with each attempt. */
+  readonly electionTicks: number;
 }
 
 export class Proposals {
+  /** Pays for the copies of forwarded batches. */
+  readonly budget = new ResendBudget();
   readonly #limits: ProposalLimits;
   readonly #finish: (outcome: Outcome) => void;
   /** Batches by sequence number, in ascending order. */
@@ -153,15 +156,21 @@ export class Proposals {
       flight.exposed = true;
       flight.sentTo = at;
       flight.sentTerm = term;
-      flight.notBeforeTick = nowTick + this.#limits.largeResendTicks * 2 ** Math.min(flight.attempts, 4);
+      flight.notBeforeTick = nowTick + this.#limits.electionTicks * 2 ** Math.min(flight.attempts, 4);
       flight.attempts += 1;
       this.#newestSent = Math.max(this.#newestSent, sequence);
     }
     this.#unsent = this.#unsent.filter(flight => flight.sentTo === NONE);
   }
 
-  /** Returns the oldest batches that went to `leader` and are not applied yet, without large ones. Together they are not large either. */
-  toResend(leader: RaftId): readonly Uint8Array[] {
+  /**
+   * Returns the oldest batches that went to `leader` and are not applied yet, without large ones. Together they are not large either. They cost the
+   * budget.
+   *
+   * @param mustResend whether the first batch leaves even without a budget
+   */
+  takeResends(leader: RaftId, mustResend: boolean): readonly Uint8Array[] {
+    if (this.budget.isSpent && !mustResend) return [];
     const { largeBytes } = this.#limits;
     const batches: Uint8Array[] = [];
     let bytes = 0;
@@ -171,6 +180,8 @@ export class Proposals {
       bytes += data.length;
       if (bytes > largeBytes) break;
       batches.push(data);
+      this.budget.spend(data.length);
+      if (this.budget.isSpent) break;
     }
     return batches;
   }
@@ -206,6 +217,7 @@ export class Proposals {
     const flight = this.#flights.get(sequence);
     if (flight === undefined) return;
     this.#remove(flight);
+    this.budget.delivered(flight.data.length);
     // The batch may be waiting for a retry although an earlier copy succeeded.
     if (flight.sentTo === NONE) this.#unsent = this.#unsent.filter(other => other !== flight);
     if (replies === null) this.#finish(unknown(flight.id, 'executed earlier; its replies are not known'));
@@ -233,6 +245,7 @@ export class Proposals {
    * @param travelTicks time that the links add to a forwarded batch
    */
   tick(nowTick: number, self: RaftId, why: RefusalCode, travelTicks = 0): void {
+    if (nowTick % this.#limits.electionTicks === 0) this.budget.resize();
     let expired = false;
     for (const flight of this.#flights.values()) {
       if (flight.deadlineTick <= nowTick) {

@@ -157,9 +157,9 @@ export class Proposer {
     if (leader !== NONE && leader !== raft.id) this.#sendTo(leader, own, nowTick);
   }
 
-  /** Follower: sends the batches again that the leader has not committed in time. If all of them are large, only asks for the commit index. */
-  resendForwarded(): void {
-    this.#forward(this.#parts.proposals.toResend(this.#parts.raft.leader));
+  /** Follower: sends the batches again that the leader has not committed in time. If none may leave, only asks for the commit index. */
+  resendForwarded(mustResend: boolean): void {
+    this.#forward(this.#parts.proposals.takeResends(this.#parts.raft.leader, mustResend));
   }
 
   /** Follower: asks the leader for the entries and the commit index that this node may have missed. Leaders before version 0.5 ignore this. */

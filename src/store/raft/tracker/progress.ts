@@ -31,6 +31,7 @@
 import { assert } from '../types/assert.js';
 import type { RaftId } from '../types/ids.js';
 import { Inflights } from './inflights.js';
+import { ResendBudget } from './resend-budget.js';
 
 export type ProgressState = 'probe' | 'replicate' | 'snapshot';
 
@@ -67,6 +68,8 @@ export class Progress {
   deferredBytes = 0;
   /** Number of further AppendEntries that repeat the unacknowledged entries because a message was lost recently (`repeatBytes`). */
   repeats = 0;
+  /** Pays for each copy of an entry that may still be on its way. It remembers a log index, so each term has a new one. */
+  budget = new ResendBudget();
   /** Tick at which the reply to a heartbeat last caused an AppendEntries. */
   lossCheckedAt = Number.NEGATIVE_INFINITY;
   /** Rejections of messages whose `prevLogIndex` is below this index are already handled: the leader has sent everything again. */
@@ -92,6 +95,7 @@ export class Progress {
     this.recentActive = false;
     this.isSpared = false;
     this.catchUpTo = 0;
+    this.budget = new ResendBudget();
     this.#enter('probe');
   }
 
@@ -160,13 +164,25 @@ export class Progress {
    * @returns false for a rejection without news, which changes nothing
    */
   repair(rejected: number): boolean {
-    if (rejected <= this.match || rejected < this.#repairedTo) return false;
+    if (this.hasHandled(rejected)) return false;
     const repairedTo = this.next;
     this.becomeReplicate();
     this.sentCommit = Math.min(this.sentCommit, this.match);
     this.#repairedTo = repairedTo;
     this.noteLoss();
     return true;
+  }
+
+  /** In state `replicate`: whether a rejection of `prevLogIndex` = `rejected` has no news. */
+  hasHandled(rejected: number): boolean {
+    return rejected <= this.match || rejected < this.#repairedTo;
+  }
+
+  /** Records that the entries up to `index` are no longer in flight. */
+  freeTo(index: number): void {
+    const { bytes } = this.inflights;
+    this.inflights.freeTo(index);
+    this.budget.delivered(bytes - this.inflights.bytes);
   }
 
   /** Called for the reply to a heartbeat. Later rejections may concern the repeated messages, so they count again. */

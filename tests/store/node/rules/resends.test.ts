@@ -80,6 +80,25 @@ test('a resend has the oldest open batches, up to the size of a large batch', ()
   );
 });
 
+test('a follower without a budget resends only its oldest write, and under loss with doubling pauses', () => {
+  const script = quietPair();
+  const { b } = script;
+  loseProbe(script);
+  script.drop({ type: 'Propose' });
+  const writes = times(3, () => b.write(`append k ${'v'.repeat(40_000)}`));
+  const batchesOfResends = times(9, () => {
+    b.forget();
+    script.until(() => b.sent('Propose').length > 0);
+    return b.lastSent('Propose').entries.length;
+  });
+  assert.equal(batchesOfResends, [2, 1, 0, 1, 0, 0, 0, 1, 0]);
+  script.heal();
+  assert.equal(
+    writes.flatMap(write => script.ended(write).replies),
+    [40_000, 80_000, 120_000],
+  );
+});
+
 test('no timer runs while nothing waits', () => {
   const { script, b } = quietPair();
   pausesOfResends(script, 1);

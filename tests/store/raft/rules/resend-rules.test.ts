@@ -170,6 +170,43 @@ rules(
   },
 );
 
+const BUDGET_BYTES = 64 * 1024;
+const ENTRY_BYTES = BUDGET_BYTES / 4;
+
+const resentTo2 = (node: SingleNode) => resent(node).filter(([to]) => to === 2);
+
+/** Member 2 has one entry in flight, whose copies have spent its budget. */
+function withSpentBudget(): SingleNode {
+  const node = leader({ repeatBytes: BUDGET_BYTES });
+  node.propose('a'.repeat(ENTRY_BYTES));
+  for (let copy = 0; copy < 4; copy++) assert.equal(resentTo2(node), [[2, 1, 1]]);
+  return node;
+}
+
+rules('without a budget the leader only asks, until delivered bytes pay for a copy', () => {
+  const node = withSpentBudget();
+  assert.equal(resentTo2(node), [[2, 2, 0]]);
+  node.step(appendReply(2, 1, 2));
+  node.propose('b'.repeat(ENTRY_BYTES / 8));
+  assert.equal([resentTo2(node), resentTo2(node)], [[[2, 2, 1]], [[2, 3, 0]]]);
+});
+
+rules('a loss refills the budget only once for the same entries, and then the leader probes', () => {
+  const node = withSpentBudget();
+  const rejected = () => {
+    node.step(heartbeatReply(2, 1));
+    return appends(node.step(rejection(2, 1, 2, 1, 1)));
+  };
+  assert.equal(rejected(), [[2, 1, 1]]);
+  let copies = 0;
+  for (let round = 0; round < 20; round++) {
+    node.core.lossProven(raftId(2));
+    copies += rejected().filter(([, , entries]) => entries !== 0).length;
+  }
+  assert.ok(copies <= 4, `${copies} copies`);
+  assert.is(node.progress(2).state, 'probe');
+});
+
 rules('without the setting a loss is probed, and nothing is sent again', () => {
   const node = leader();
   node.propose('a');
