@@ -40,6 +40,7 @@ import { callOf, type NodeAction } from './node-calls.js';
 import { Publisher } from './publisher.js';
 import { RemoteNodes } from './remote-nodes.js';
 import { askOperationOf, serveOperation } from './serve-operation.js';
+import { StarvedLeader } from './starved-leader.js';
 
 /** Timeout of a call that another host can handle immediately. */
 const SYNC_TIMEOUT_MS = 2_000;
@@ -61,6 +62,7 @@ interface Running {
   readonly publisher: Publisher;
   readonly faults: FaultSync;
   readonly direct: DirectOffers;
+  readonly starved: StarvedLeader;
 }
 
 export class HostGroup implements OtherHosts {
@@ -116,6 +118,7 @@ export class HostGroup implements OtherHosts {
       this.#cluster.onDismissed = resolve;
     }).then(dismissal => {
       this.#running?.direct.close();
+      this.#running?.starved.close();
       void this.#links.close();
       return dismissalText(dismissal, self, dataDirectory);
     });
@@ -267,10 +270,18 @@ export class HostGroup implements OtherHosts {
       isLinked: host => this.#links.isUp(host),
       isRefused: node => this.#cluster.isRefused(node),
     });
+    const starved = new StarvedLeader(runtime);
     // A report follows each start of a node.
     const publisher = new Publisher(runtime, report => {
       direct.update();
-      this.#notify({ kind: 'report', report, disks: this.witness?.testimony(), offers: direct.own });
+      const { cpuWaitMs } = starved;
+      this.#notify({
+        kind: 'report',
+        report,
+        disks: this.witness?.testimony(),
+        offers: direct.own,
+        cpuWaitMs,
+      });
     });
     const nodes = new LoggedNodes({
       self: this.#self,
@@ -278,7 +289,7 @@ export class HostGroup implements OtherHosts {
       runtime,
       say: this.#say,
     });
-    this.#running = { nodes, runtime, control, publisher, faults, direct };
+    this.#running = { nodes, runtime, control, publisher, faults, direct, starved };
     // The command that has removed this host may run here, and its reply must leave first.
     void this.#dismissed.then(async text => {
       await control.inTurn(() => delay(LAST_REPLY_MS));
@@ -538,6 +549,7 @@ export class HostGroup implements OtherHosts {
         if (notice.disks !== undefined) this.witness?.hear(host, notice.disks);
         this.#running?.direct.hear(host, notice.offers);
         this.#receiveReport(host, notice.report);
+        this.#running?.starved.hear(host, notice.cpuWaitMs);
         return;
       default:
         this.#receiveUnknown(host, notice);

@@ -18,6 +18,8 @@ export type Notice =
       readonly report: HostReport;
       readonly disks?: Testimony | undefined;
       readonly offers?: readonly DirectOffer[];
+      /** `CpuWait.medianMs` of the host. Absent before version 0.9. */
+      readonly cpuWaitMs?: number | undefined;
     };
 
 /** Reply to a call about a node: the result, and the status of the host's nodes after the call. */

@@ -57,6 +57,8 @@ type NodeDetail =
   | { readonly code: 'rebuilt' }
   | { readonly code: 'pops-stored'; readonly count: number }
   | { readonly code: 'starved'; readonly lagMs: number }
+  /** The leader's host keeps waiting `waitMs` for a processor, so the leader hands over. */
+  | { readonly code: 'leader-starved'; readonly waitMs: number }
   | { readonly code: 'health'; readonly state: string; readonly cause: string }
   | { readonly code: 'gateway-closed' | 'members-not-replaced'; readonly error: string }
   /** `mistake` is the code of the violation. */

@@ -128,6 +128,11 @@ const ROWS: { readonly [Code in EventCode]: Row<DetailOf<Code>> } = {
     ({ lagMs }) =>
       `starved of CPU, timers are up to ${lagMs} ms late: free the machine, or raise the heartbeat and election timeouts`,
   ],
+  'leader-starved': [
+    'fault',
+    ({ waitMs }) =>
+      `its host is starved of CPU, timers are typically ${waitMs} ms late: it hands leadership over`,
+  ],
   'trace-lost': ['fault', detail => `runs without a trace: ${detail.message}`],
   'cores-sleep': ['fault', detail => `idle cores sleep: ${detail.message}`],
   'data-limit': ['alarm', message],

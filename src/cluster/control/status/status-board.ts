@@ -51,6 +51,8 @@ export interface NodeFacts extends Supervised {
 }
 
 const CRASHES: ReadonlySet<EventDetail['code']> = new Set(['killed', 'crashed', 'faulty']);
+/** Events that the server's log shows, although they are no alarms. */
+const LOGGED: ReadonlySet<EventDetail['code']> = new Set(['no-direct-link', 'leader-starved'] as const);
 /** All nodes of a machine starve together, so the log names only one of them in this time. */
 const STARVED_NOTICE_MS = 60_000;
 
@@ -87,7 +89,7 @@ export class StatusBoard {
     this.onEvent(event);
     this.onReported(event);
     const isFileRepair = detail.code === 'rebuilt' || (detail.code === 'recovery' && this.#facts.durable);
-    if (event.kind === 'alarm' || event.kind === 'crash' || isFileRepair || detail.code === 'no-direct-link')
+    if (event.kind === 'alarm' || event.kind === 'crash' || isFileRepair || LOGGED.has(detail.code))
       this.onTrouble(noticeOf(node, detail));
   }
 
