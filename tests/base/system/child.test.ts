@@ -8,6 +8,7 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { Child } from '../../../src/base/system/child.js';
 import { processInfo } from '../../../src/base/system/process-table.js';
+import { isMissingProgram } from '../../../src/base/system/search-path.js';
 import { Watchdog } from '../../../src/base/system/watchdog.js';
 import { until } from '../../cluster/echo-process.js';
 import { HANG_MS } from '../../helpers/hang-limit.js';
@@ -50,7 +51,7 @@ test('a daemon that has left the group is listed and ended with its child', asyn
 
 test('a program that does not exist ends with the error of its start', async () => {
   const { code, error } = await new Child('no-such-program', []).finished(HANG_MS);
-  assert.equal([code, error?.code], [null, 'ENOENT']);
+  assert.equal([code, isMissingProgram('no-such-program', error)], [null, true]);
 });
 
 test('the process table knows the parent, the memory and the processor time', () => {
