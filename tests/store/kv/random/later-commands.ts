@@ -11,7 +11,7 @@ import { INCREX_TEMPLATES } from './increx.js';
 import { Random, type Template } from './random.js';
 import { STREAM_DELETION_TEMPLATES } from './stream-deletions.js';
 
-const FAMILIES: Readonly<Record<string, readonly Template[]>> = {
+export const LATER_FAMILIES: Readonly<Record<string, readonly Template[]>> = {
   'fields that expire': [...HASH_FIELD_TEMPLATES, ...HASH_FIELD_TEMPLATES, ...HASH_TEMPLATES],
   'numbers within bounds': INCREX_TEMPLATES,
   'strings that are compared': COMPARED_STRING_TEMPLATES,
@@ -21,7 +21,7 @@ const FAMILIES: Readonly<Record<string, readonly Template[]>> = {
 /** Returns commands of each family. The seed determines all of them. */
 export function laterCommands(seed: number, count: number): Readonly<Record<string, readonly Words[]>> {
   return Object.fromEntries(
-    Object.entries(FAMILIES).map(([family, templates]) => {
+    Object.entries(LATER_FAMILIES).map(([family, templates]) => {
       const random = new Random(seed);
       return [family, Array.from({ length: count }, () => random.pick(templates)(random))];
     }),

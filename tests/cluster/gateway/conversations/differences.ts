@@ -1,0 +1,233 @@
+/**
+ * The one list of the harmless differences between the replies of this store and those of Redis 7.0 and 8.8. Where the two versions differ
+ * from each other, this store can follow only one. `comparable` also ignores the order of sets and maps, and the idle times of streams.
+ *
+ * @module
+ */
+import { isDeepStrictEqual } from 'node:util';
+import type { DecodedReply } from '../../../../src/base/client/decode-reply.js';
+import { CALL_SCRIPT } from '../../../../src/harness/conversations/conversation.js';
+import { type Command, isSubscription, type Turn } from '../../../../src/harness/conversations/turns.js';
+import { comparable } from '../../../store/kv/comparable.js';
+import { DUMP, type RedisVersion } from './table-data.js';
+
+export interface Situation {
+  readonly version: RedisVersion;
+  /** Age of the conversation. */
+  readonly elapsedMs: number;
+  readonly hasSubscriberLeft: boolean;
+  /** The commands of the conversation so far, as `lineOf` gives them. */
+  readonly earlier: readonly string[];
+}
+
+interface Difference {
+  readonly whyHarmless: string;
+  /** Matches `lineOf` the command. */
+  readonly commands: RegExp;
+  /** Default: both versions. */
+  readonly version?: RedisVersion;
+  /** Returns whether two unequal replies, or two parts of replies, differ only in this way. */
+  readonly explains?: (redis: DecodedReply, here: DecodedReply, situation: Situation) => boolean;
+  /** Removes what may differ from a reply, or from a part of it. */
+  readonly strip?: (items: readonly DecodedReply[]) => readonly DecodedReply[];
+  /** Returns whether the whole replies differ in this way. The stores then have different data, so the conversation ends. */
+  readonly diverges?: (redis: DecodedReply, here: DecodedReply, situation: Situation) => boolean;
+}
+
+function itemsOf(reply: DecodedReply): readonly DecodedReply[] | null {
+  if (Array.isArray(reply)) return reply;
+  return typeof reply === 'object' && reply !== null && 'items' in reply ? reply.items : null;
+}
+
+const kindOf = (reply: DecodedReply): string =>
+  typeof reply === 'object' && reply !== null && 'kind' in reply ? reply.kind : typeof reply;
+
+function textOf(reply: DecodedReply): string {
+  if (typeof reply === 'string') return reply;
+  return typeof reply === 'object' && reply !== null && 'text' in reply ? reply.text : '';
+}
+
+export const isError = (reply: DecodedReply): boolean => kindOf(reply) === 'error';
+const isNil = (reply: DecodedReply): boolean => reply === null || kindOf(reply) === 'null-array';
+const hasRun = ({ earlier }: Situation, lines: RegExp): boolean => earlier.some(line => lines.test(line));
+
+/** Returns the command in lower case, with a space after each word. */
+export const lineOf = (command: Command): string => `${command.join(' ').toLowerCase()} `;
+
+/** Redis caches the result of PFCOUNT in the bytes of the string. That write also aborts transactions and invalidates the key. */
+export const hasCachedCount = (situation: Situation): boolean => hasRun(situation, /^pfcount /);
+
+const NEWER_FIELD = /^(idmp-|[pi]ids-|nacked-count$|active-time$|inactive$)/;
+
+const DIFFERENCES: readonly Difference[] = [
+  {
+    whyHarmless: 'The reply describes the server.',
+    commands: /^hello /,
+    strip: items => items.filter((_, at) => at % 2 === 0),
+  },
+  {
+    whyHarmless: 'The two stores execute a command at different times.',
+    commands: /^h?p?(ttl|expiretime) /,
+    explains: (redis, here, { elapsedMs }) =>
+      typeof redis === 'number' &&
+      typeof here === 'number' &&
+      Math.min(redis, here) > 0 &&
+      Math.abs(redis - here) <= elapsedMs + 1_000,
+  },
+  {
+    whyHarmless: 'Each store counts a subscriber until it notices the closed connection.',
+    commands: /^s?publish /,
+    explains: (redis, here, { hasSubscriberLeft }) =>
+      hasSubscriberLeft && typeof redis === 'number' && typeof here === 'number',
+  },
+  {
+    whyHarmless: 'Redis ends the subscriptions of a client in an arbitrary order.',
+    commands: /^[ps]?unsubscribe $/,
+    strip: items =>
+      items
+        .flatMap(item => itemsOf(item) ?? [item])
+        .map(part => JSON.stringify(part))
+        .sort(),
+  },
+  {
+    whyHarmless:
+      'An aborted transaction is retried. Here, a change of a consumer group and a write that expires at once also count as changes.',
+    commands: /^exec $/,
+    diverges: (redis, here, situation) =>
+      Array.isArray(redis) &&
+      isNil(here) &&
+      hasRun(situation, /^x(group|readgroup|ack|claim|autoclaim|setid)| [ep]xat 1(000)? /),
+  },
+  {
+    whyHarmless:
+      'Only a malformed command meets this. Redis rejects it while queueing, and this store in the reply of EXEC.',
+    commands: /^(xgroup|xinfo|script|function|object) /,
+    diverges: (redis, here) =>
+      textOf(here) === 'QUEUED' && /^ERR (wrong number|unknown subcommand)/.test(textOf(redis)),
+  },
+  {
+    whyHarmless: 'Only the cache of PFCOUNT differs. The count is the same.',
+    commands: /^(exec|digest|dump|lcs|substr|get\w+|bit\w+|setbit) /,
+    diverges: (redis, here, situation) =>
+      hasCachedCount(situation) && !isNil(here) && !isError(redis) && !isError(here),
+  },
+  {
+    whyHarmless: 'Each version adds fields, which clients read by their names.',
+    commands: /^xinfo /,
+    strip: items =>
+      items.filter((item, at) => !NEWER_FIELD.test(textOf(at % 2 === 0 ? item : (items[at - 1] ?? null)))),
+  },
+  {
+    whyHarmless: 'Like Redis 8, this store knows the lag of a group in more cases.',
+    commands: /^xinfo /,
+    version: 7,
+    explains: (redis, here) => redis === null && typeof here === 'number',
+  },
+  {
+    whyHarmless: 'Like Redis 8, this store checks the arguments before it looks at the key.',
+    commands: /^bit(count|pos) /,
+    version: 7,
+    explains: (_redis, here) => /^ERR (syntax error|value is not an integer)/.test(textOf(here)),
+  },
+  {
+    whyHarmless: 'Like Redis 7.0, this store prints 17 digits. They are the same number.',
+    commands: /^(b?z|geo)/,
+    version: 8,
+    explains: (redis, here) =>
+      kindOf(redis) === kindOf(here) &&
+      /\d/.test(textOf(redis)) &&
+      /\d/.test(textOf(here)) &&
+      Math.abs(Number(textOf(redis)) - Number(textOf(here))) < 1e-16,
+  },
+  {
+    whyHarmless: 'This store writes the format of Redis 7.0, which Redis 8 restores.',
+    commands: /^dump /,
+    version: 8,
+    explains: (redis, here) => typeof redis === 'string' && typeof here === 'string',
+  },
+  {
+    whyHarmless: 'Like Redis 7.0, this store rejects a blocking command in a script, with a clear error.',
+    commands: /^(b[lr]pop|blmove|brpoplpush|bzpopm..|b[lz]mpop) /,
+    version: 8,
+    diverges: (_redis, here) => textOf(here).includes('not allowed from script'),
+  },
+];
+
+/**
+ * If several keys of a blocked client get elements at once, Redis 7.0 serves the key that was ready first. Like Redis 8, this store serves
+ * the first key of the command. So a client that Redis 7.0 judges waits for one key.
+ */
+export const waitFor = (version: RedisVersion, command: Command): Command =>
+  version === 7 && command.length === 4 ? command.toSpliced(2, 1) : command;
+
+/**
+ * A node that lags gives a new subscriber older messages, as the guarantees state. And like Redis, a node serves a blocked client until it
+ * notices that the client has left. So the node catches up before a subscription, and after a client has left.
+ */
+export function needsCurrentNode(turn: Turn): boolean {
+  return turn.kind === 'leave' || (turn.kind === 'send' && turn.commands.some(isSubscription));
+}
+
+/** Redis 8 fails a blocked client if another of its keys has got the wrong type meanwhile. Like Redis 7.0, this store serves the client. */
+export const endsAtWake = (wait: Command, redis: DecodedReply, { version }: Situation): boolean =>
+  version === 8 && wait.length === 4 && textOf(redis).startsWith('WRONGTYPE');
+
+/** Returns the command that the generator's script calls. Any other command stands for itself. */
+export const calledBy = (command: Command): Command =>
+  command[1] === CALL_SCRIPT ? command.slice(3 + Number(command[2])) : command;
+
+/** The script that dumps a key returns the name of its read, and the reply. */
+function unwrapped(
+  sent: Command,
+  redis: DecodedReply,
+  here: DecodedReply,
+): [Command, DecodedReply, DecodedReply] {
+  const [name, value = null] = itemsOf(redis) ?? [];
+  const [nameHere, valueHere = null] = itemsOf(here) ?? [];
+  const isDump = sent[1] === DUMP && typeof name === 'string' && name === nameHere;
+  return isDump ? [[name], value, valueHere] : [calledBy(sent), redis, here];
+}
+
+function agree(
+  known: readonly Difference[],
+  redis: DecodedReply,
+  here: DecodedReply,
+  situation: Situation,
+): boolean {
+  if (isDeepStrictEqual(redis, here) || known.some(({ explains }) => explains?.(redis, here, situation)))
+    return true;
+  const [expected, actual] = [itemsOf(redis), itemsOf(here)];
+  if (expected === null || actual === null || kindOf(redis) !== kindOf(here)) return false;
+  return (
+    expected.length === actual.length &&
+    expected.every((item, at) => agree(known, item, actual[at] ?? null, situation))
+  );
+}
+
+function stripped(known: readonly Difference[], reply: DecodedReply): DecodedReply {
+  const items = itemsOf(reply);
+  if (items === null) return reply;
+  const kept = known
+    .reduce((rest, { strip }) => strip?.(rest) ?? rest, items)
+    .map(item => stripped(known, item));
+  return Array.isArray(reply) ? kept : { kind: kindOf(reply) === 'set' ? 'set' : 'map', items: kept };
+}
+
+export function compareReplies(
+  sent: Command,
+  ofRedis: DecodedReply,
+  ofHere: DecodedReply,
+  situation: Situation,
+): 'same' | 'diverged' | 'wrong' {
+  if (isDeepStrictEqual(ofRedis, ofHere)) return 'same';
+  const [command, ...replies] = unwrapped(sent, ofRedis, ofHere);
+  const line = lineOf(command);
+  const known = DIFFERENCES.filter(
+    ({ commands, version = situation.version }) => version === situation.version && commands.test(line),
+  );
+  const [redis = null, here = null] = replies.map(reply => stripped(known, reply));
+  if (agree(known, redis, here, situation)) return 'same';
+  if (!isNil(redis) && isDeepStrictEqual(comparable(command, redis), comparable(command, here)))
+    return 'same';
+  return known.some(({ diverges }) => diverges?.(redis, here, situation)) ? 'diverged' : 'wrong';
+}
