@@ -16,7 +16,7 @@ import type { LostWrite } from './guarantees/missing-writes.js';
 import { ReadsAfterWrites } from './guarantees/reads-after-writes.js';
 import { isProbeCall, type Operation } from './history/history.js';
 import { RUN_KEY } from './history/run-notes.js';
-import { SCENES } from './probes/all-scenes.js';
+import { checkOfScene } from './probes/all-scenes.js';
 import { listOf, ProbeCalls } from './probes/scene.js';
 
 export interface Judgement {
@@ -73,10 +73,10 @@ export class Judge {
     const trustsClocks = notes.sent('clocks').length === 0;
     for (const [key, calls] of this.#probes) {
       if (key === RUN_KEY) continue;
-      const name = calls[0]?.op.split('/')[1];
-      const known = SCENES.find(each => each.name === name);
-      if (known === undefined) throw new ModelError(`key ${key} belongs to the unknown probe ${name}`);
-      known.scene.check(new ProbeCalls(calls, trustsClocks), findings);
+      const name = calls[0]?.op.split('/')[1] ?? '';
+      const checkScene = checkOfScene(name);
+      if (checkScene === undefined) throw new ModelError(`key ${key} belongs to the unknown probe ${name}`);
+      checkScene(new ProbeCalls(calls, trustsClocks), findings);
     }
     const guarantees = GUARANTEE_NAMES.map((guarantee): GuaranteeVerdict => {
       const verdict = findings.verdictOn(guarantee);
@@ -88,11 +88,23 @@ export class Judge {
         : verdict;
     });
     const isCutOff = notes.sent('begin').length > notes.sent('end').length;
-    return { check, lost: this.#keys.lostWrites(), guarantees, isCutOff };
+    return { check: withProbeProofs(check, guarantees), lost: this.#keys.lostWrites(), guarantees, isCutOff };
   }
 }
 
 export const needsWorkload = (workload: string): string => `needs --workload ${workload}`;
+
+/** The checker leaves out the probes, but a conversation can also prove that the store is not linearizable. */
+function withProbeProofs(check: CheckResult, verdicts: readonly GuaranteeVerdict[]): CheckResult {
+  const proofs = verdicts
+    .flatMap(verdict =>
+      verdict.guarantee === 'linearizability' && verdict.status === 'broken' ? verdict.proofs : [],
+    )
+    .filter(proof => !check.violations.includes(proof));
+  return proofs.length === 0
+    ? check
+    : { ...check, verdict: 'not-linearizable', violations: [...check.violations, ...proofs] };
+}
 
 function whyUntested(guarantee: GuaranteeName, notes: ProbeCalls): string {
   const { workload, evidence } = GUARANTEES[guarantee];

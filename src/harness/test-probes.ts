@@ -20,6 +20,8 @@ interface TestProbeOptions {
   readonly seed: number;
   readonly historyPath: string;
   readonly timeoutMs: number;
+  /** Whether other programs continue to use the store. */
+  readonly cleanUp: boolean;
 }
 
 export class TestProbes {
@@ -71,7 +73,7 @@ export class TestProbes {
       workloads: wanted.filter(name => !skipped.has(name)),
       prefix,
       nodes,
-      store,
+      store: { ...store, isOwn: !this.#options.cleanUp },
       connect,
       yields: true,
       sleep: pause,

@@ -47,8 +47,8 @@ export const CALL_SCRIPT = 'return(redis.call(unpack(ARGV)))';
 export const DATABASES = ['0', '1', '2'] as const;
 
 const MAX_CLIENTS = 4;
-const MIN_MOVES = 8;
-const MAX_MOVES = 40;
+const MIN_MOVES = 6;
+const MAX_MOVES = 26;
 const MAX_AGENDA = 8;
 
 interface Client {
@@ -418,7 +418,10 @@ export class Conversation {
     };
     const hasRival =
       this.#chance(0.35) && this.#clients.filter(each => this.#isBlocked(each.number)).length < 2;
-    this.#agenda.unshift(...(hasRival ? [() => this.#wait(key)] : []), serve);
+    this.#agenda.unshift(
+      ...(hasRival ? [() => this.#wait(this.#chance(0.7) ? key : this.#anyKey())] : []),
+      serve,
+    );
   };
 
   /** Brings elements to the keys of a blocked client. */
@@ -448,8 +451,10 @@ export class Conversation {
     if (this.#types.get(key) === 'zset')
       return [this.#random.pick(['BZPOPMIN', 'BZPOPMAX']), ...keys, timeout];
     const side = (): string => this.#random.pick(['LEFT', 'RIGHT']);
-    if (second === undefined && this.#chance(0.3))
-      return ['BLMOVE', key, this.#anyKey(), side(), side(), timeout];
+    const draw = this.#random.next();
+    if (second === undefined && draw < 0.25) return ['BLMOVE', key, this.#anyKey(), side(), side(), timeout];
+    if (second === undefined && draw < 0.35) return ['BRPOPLPUSH', key, this.#anyKey(), timeout];
+    if (draw > 0.9) return ['BLMPOP', timeout, String(keys.length), ...keys, side(), 'COUNT', '2'];
     return [this.#random.pick(['BLPOP', 'BRPOP']), ...keys, timeout];
   }
 

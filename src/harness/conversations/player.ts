@@ -119,8 +119,6 @@ export class Player {
       const node = (wanted + tried) % nodes;
       const connection = await connect(node);
       if (connection === null) continue;
-      const id = await connection.execute(['CLIENT', 'ID']);
-      if (id.kind === 'ok') this.#ids.set(client, String(plain(id.reply)));
       this.#lines.set(
         client,
         new Line(connection, node, reply => this.#report(client, { kind: 'push', reply })),
@@ -142,7 +140,9 @@ export class Player {
   }
 
   async #wait(client: number, line: Line, command: Command): Promise<void> {
-    const { inLine, nowNs } = this.#options;
+    const { inLine, nowNs, timeoutMs } = this.#options;
+    const [id] = (await line.send([['CLIENT', 'ID']], timeoutMs)) ?? [];
+    if (typeof id === 'number') this.#ids.set(client, String(id));
     const callNs = nowNs();
     this.#report(client, { kind: 'wait', command });
     line.submit([command], this.#waitTimeoutMs(), replies => {

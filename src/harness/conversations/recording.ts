@@ -29,17 +29,17 @@ function simplified(reply: DecodedReply): Reply {
 export function operationOf(event: TalkEvent, key: string, prefix: string): Operation {
   const { kind, client, node, callNs, returnNs } = event;
   const line = { client, op: `probe/${CONVERSATION_SCENE}/${kind}`, key, ok: true, callNs, returnNs, node };
-  const valueOf = (commands: readonly Command[]) =>
+  const textsFor = (commands: readonly Command[]) =>
     commands.map(words => words.join(' ').replaceAll(prefix, ''));
   const outputOf = (replies: readonly DecodedReply[]) =>
     replies.map(reply => JSON.stringify(simplified(reply)).replaceAll(prefix, ''));
-  if (kind === 'wait') return { ...line, value: valueOf([event.command]) };
+  if (kind === 'wait') return { ...line, value: textsFor([event.command]) };
   if (kind === 'wake' || kind === 'push') return { ...line, output: outputOf([event.reply]) };
   if (kind !== 'send') return line;
   const [first] = event.replies;
   const isGreeting =
     typeof first === 'object' && first !== null && 'items' in first && event.commands[0]?.[0] === 'HELLO';
-  return { ...line, value: valueOf(event.commands), output: outputOf(isGreeting ? ['…'] : event.replies) };
+  return { ...line, value: textsFor(event.commands), output: outputOf(isGreeting ? ['…'] : event.replies) };
 }
 
 const textsOf = (field: Operation['value'] | Operation['output']): readonly string[] =>

@@ -3,18 +3,22 @@
  *
  * @module
  */
+import { CONVERSATION_SCENE } from '../conversations/recording.js';
 import type { ProbeWorkloadName } from '../workloads/workload-names.js';
 import type { Scene } from './scene.js';
-import { DELETED, LEAVER, LINE, PRIORITY, TAIL } from './scenes/blocked.js';
+import { DELETED, LEAVER, TAIL } from './scenes/blocked.js';
 import { CACHE } from './scenes/cache.js';
 import { CHANNEL } from './scenes/channel.js';
+import { conversationAbout } from './scenes/conversation.js';
 import { LOCK } from './scenes/lock.js';
 import { NEIGHBOUR } from './scenes/neighbour.js';
 import { PIPELINE } from './scenes/pipeline.js';
 import { RESULT } from './scenes/result.js';
+import { RETIRED_CHECKS } from './scenes/retired.js';
 import { SESSION } from './scenes/session.js';
 import { LIMIT, PAIR, WATCH } from './scenes/transactions.js';
 import { TTL } from './scenes/ttl.js';
+import type { StoreTraits } from './store-traits.js';
 
 export interface SceneEntry {
   /** Saved histories contain this name. */
@@ -25,24 +29,40 @@ export interface SceneEntry {
   readonly atOnce?: number;
   /** Factor of the pause between two probes. Default: 1. */
   readonly rarity?: number;
-  readonly needsRaftkv?: true;
+  /** Default: all kinds. */
+  readonly stores?: readonly StoreTraits['kind'][];
 }
+
+/** The model does not know the exceptions of other engines and of old format levels. */
+const conversation = (workload: Parameters<typeof conversationAbout>[0]): SceneEntry => ({
+  name: CONVERSATION_SCENE,
+  workload,
+  scene: conversationAbout(workload),
+  stores: ['raftkv', 'other'],
+});
 
 export const SCENES: readonly SceneEntry[] = [
   { name: 'pipeline', workload: 'shared-connection', scene: PIPELINE, atOnce: 2 },
-  { name: 'neighbour', workload: 'shared-connection', scene: NEIGHBOUR, rarity: 2, needsRaftkv: true },
+  { name: 'neighbour', workload: 'shared-connection', scene: NEIGHBOUR, rarity: 2, stores: ['raftkv'] },
   { name: 'watch', workload: 'transactions', scene: WATCH },
   { name: 'pair', workload: 'transactions', scene: PAIR, rarity: 2 },
-  { name: 'limit', workload: 'transactions', scene: LIMIT, rarity: 5, needsRaftkv: true },
+  { name: 'limit', workload: 'transactions', scene: LIMIT, rarity: 5, stores: ['raftkv'] },
   { name: 'channel', workload: 'messages', scene: CHANNEL, atOnce: 2 },
   { name: 'result', workload: 'messages', scene: RESULT, atOnce: 2 },
   { name: 'lock', workload: 'locks', scene: LOCK },
   { name: 'ttl', workload: 'expiry', scene: TTL, atOnce: 4 },
   { name: 'session', workload: 'exactly-once', scene: SESSION },
   { name: 'cache', workload: 'client-cache', scene: CACHE },
-  { name: 'priority', workload: 'blocked-clients', scene: PRIORITY, rarity: 3 },
-  { name: 'line', workload: 'blocked-clients', scene: LINE, rarity: 5 },
   { name: 'leaver', workload: 'blocked-clients', scene: LEAVER, rarity: 5 },
   { name: 'deleted', workload: 'blocked-clients', scene: DELETED, rarity: 3 },
   { name: 'tail', workload: 'blocked-clients', scene: TAIL, rarity: 2 },
+  conversation('transactions'),
+  conversation('messages'),
+  conversation('expiry'),
+  conversation('client-cache'),
+  conversation('blocked-clients'),
 ];
+
+/** Returns undefined for a scene that no version up to this one has played. */
+export const checkOfScene = (name: string): Scene['check'] | undefined =>
+  SCENES.find(each => each.name === name)?.scene.check ?? RETIRED_CHECKS.get(name);

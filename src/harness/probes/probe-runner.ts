@@ -52,8 +52,7 @@ export class ProbeRunner {
     this.#site = { nodes, store, workloads, sleep, nowNs, pool, isStopping: () => this.#isStopping };
     this.#pacer = options.yields === true ? new Pacer(this.#site) : null;
     const lanes = SCENES.filter(
-      ({ workload, needsRaftkv }) =>
-        workloads.includes(workload) && (needsRaftkv !== true || store.kind === 'raftkv'),
+      ({ workload, stores }) => workloads.includes(workload) && (stores?.includes(store.kind) ?? true),
     ).flatMap(entry => Array<SceneEntry>(entry.atOnce ?? 1).fill(entry));
     this.#loops = Promise.all(lanes.map((entry, lane) => this.#repeat(entry, lane)));
     // `stop` reports the error.

@@ -2,17 +2,17 @@
 import type { GuaranteeName } from '../../../src/harness/guarantees/guarantees.js';
 import type { Tamper, Words } from './breaking-proxy.js';
 
-interface PlantedBug {
+export interface PlantedBug {
   readonly name: string;
   readonly breaks: GuaranteeName;
   /** Called once for each run. */
   readonly plant: () => Tamper;
 }
 
-type Plant = PlantedBug['plant'];
+export type Plant = PlantedBug['plant'];
 
 /** Changes the commands whose text matches. */
-const rewriting =
+export const rewriting =
   (pattern: RegExp, change: (words: Words) => Words): Plant =>
   () =>
   ({ toStore }) => ({
@@ -20,7 +20,7 @@ const rewriting =
   });
 
 /** Replaces every `nth` frame that matches. */
-const replacing =
+export const replacing =
   (pattern: RegExp, nth: number, change: (frame: string) => string): Plant =>
   () => {
     let count = 0;
@@ -72,6 +72,18 @@ const subscribingLate: Plant =
       reply: frame => toClient(isConfirmed && frame.includes('\nsubscribe') ? '' : frame),
     };
   };
+
+/** Each blocked client of a key gets the element of the one before it. */
+const repeatingPops: Plant = () => {
+  const lastReplies = new Map<string, string>();
+  return ({ toClient }) => ({
+    reply: frame => {
+      const [, key] = /^\*2\r\n\$\d+\r\n(\S+:conversation:\S+)\r\n\$/.exec(frame) ?? [];
+      toClient(lastReplies.get(key ?? '') ?? frame);
+      if (key !== undefined) lastReplies.set(key, frame);
+    },
+  });
+};
 
 /** The second read that finds nothing gets the old value. */
 const REVIVE = "return redis.call('get', KEYS[1]) or (redis.call('incr', KEYS[1] .. 'x') == 2 and '1')";
@@ -141,12 +153,15 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
   {
     name: 'the second waiter gets the first element',
     breaks: 'blocked-order',
-    plant: rewriting(/ first second$/, words => [...words.slice(0, 2), 'second', 'first']),
+    plant: rewriting(/^RPUSH \S+:conversation:\S+ 1\d\d 1\d\d$/, words => [
+      ...words.slice(0, 2),
+      ...words.slice(2).reverse(),
+    ]),
   },
   {
     name: 'two waiters get one element',
     breaks: 'blocked-delivery',
-    plant: replacing(/\nsecond\r/, 1, frame => frame.replace('$6\r\nsecond', '$5\r\nfirst')),
+    plant: repeatingPops,
   },
   {
     name: 'a client that has left takes an element',

@@ -52,7 +52,7 @@ export function virtualHistory(run: VirtualRun): Promise<readonly MemoryOperatio
         connect({ host: '127.0.0.1', port: entries[node]?.port ?? 0, timeoutMs }).catch(() => null),
       sleep: pause,
       nowNs: () => Math.round(nowMs() * 1e6),
-      store: { arrivalMs: 2 * TRAVEL_MS, mayStrain: faults.length > 0 },
+      store: { arrivalMs: 2 * TRAVEL_MS, mayStrain: faults.length > 0, isOwn: true },
     });
     const nemesis = new Nemesis({
       controls,

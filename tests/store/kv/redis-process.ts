@@ -80,6 +80,10 @@ export class RedisProcess {
     });
   }
 
+  signal(name: NodeJS.Signals): void {
+    this.#child.kill(name);
+  }
+
   /** Closes the connection of this process. No call is possible any more. */
   disconnect(): void {
     this.#socket.destroy();

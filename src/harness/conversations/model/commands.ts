@@ -343,7 +343,7 @@ export const WRITES: ReadonlyMap<string, Run> = new Map(
 
 interface BlockingPop {
   readonly type: 'list' | 'zset';
-  /** Takes from a key that has an element. */
+  /** Takes from a key that has an element. `args` are all arguments of the command. */
   readonly take: Run;
 }
 
@@ -351,7 +351,9 @@ export const BLOCKING_POPS: ReadonlyMap<string, BlockingPop> = new Map(
   Object.entries({
     BLPOP: { type: 'list', take: (db, key) => [key, pop('LEFT')(db, key, [])] },
     BRPOP: { type: 'list', take: (db, key) => [key, pop('RIGHT')(db, key, [])] },
-    BLMOVE: { type: 'list', take: move },
+    BLMOVE: { type: 'list', take: (db, key, args) => move(db, key, args.slice(1)) },
+    BRPOPLPUSH: { type: 'list', take: (db, key, args) => move(db, key, args.slice(1, 2)) },
+    BLMPOP: { type: 'list', take: (db, key, args) => [key, pop(args.at(-3) ?? '')(db, key, args.slice(-1))] },
     BZPOPMIN: { type: 'zset', take: (db, key) => [key, ...popScore(db, key, 0)] },
     BZPOPMAX: { type: 'zset', take: (db, key) => [key, ...popScore(db, key, -1)] },
   } satisfies Record<string, BlockingPop>),

@@ -66,10 +66,11 @@ export class Database {
 }
 
 /** Equal data have equal texts. */
-export const textOf = (data: unknown): string =>
-  JSON.stringify(data ?? null, (_name, value: unknown) =>
-    value instanceof Map || value instanceof Set ? [...value].map(textOf).sort() : value,
-  );
+export function textOf(data: unknown): string {
+  if (typeof data !== 'object' || data === null) return JSON.stringify(data ?? null);
+  if (data instanceof Map || data instanceof Set) return `{${[...data].map(textOf).sort()}}`;
+  return `[${Object.values(data).map(textOf)}]`;
+}
 
 /** Copies plain data with maps and sets of texts, many times faster than `structuredClone`. */
 export function copyOf<Data>(data: Data): Data {

@@ -151,8 +151,7 @@ function run(
 ): Expected {
   const [name = '', ...args] = command;
   if (name === 'PUBLISH' || name === 'SPUBLISH') return publish(step, client, command, actual, hasWrite);
-  if (BLOCKING_POPS.has(name))
-    return popAtOnce(step, { client: number, database: client.database, command })?.reply ?? null;
+  if (BLOCKING_POPS.has(name)) return popAtOnce(step, { database: client.database, command })?.reply ?? null;
   if (name === 'HELLO') return isError(actual) ? null : (actual ?? null);
   if (name === 'RESET') {
     step.world.departed.push(client);

@@ -25,20 +25,18 @@ function spoilWatches({ world }: Step, database: string, key: string): void {
     if (client.watched.has(slotOf(database, key))) client.conflict ??= key;
 }
 
-function outdateCaches(
-  { world }: Step,
-  database: string,
-  key: string,
-  writer: Client | undefined,
-  isWrite: boolean,
-): void {
-  for (const client of world.clients.values()) {
-    const { tracking, cached, outdated } = client;
-    // The broadcast of an expiry may have come long before a command meets the key.
+/** The broadcast of an expiry may have come long before a command meets the key. So only a write owes one. */
+function outdateCaches({ world }: Step, database: string, key: string, isWrite: boolean): void {
+  for (const { tracking, cached, outdated } of world.clients.values()) {
     const isBroadcast = isWrite && tracking?.[0] === 'BCAST' && tracking[2] === key;
-    const isCached = cached.delete(slotOf(database, key)) || isBroadcast;
-    if (isCached && !(client === writer && tracking?.[0] === 'NOLOOP')) outdated.add(key);
+    if (cached.delete(slotOf(database, key)) || isBroadcast) outdated.add(key);
   }
+}
+
+/** With NOLOOP, a client's own write ends the tracking of that key silently, in all databases, and also if it changes nothing. */
+function forgetOwnKey({ world }: Step, key: string, writer?: Client): void {
+  for (const { tracking, cached } of writer === undefined ? world.clients.values() : [writer])
+    if (tracking?.[0] === 'NOLOOP') for (const database of world.databases.keys()) cached.delete(slotOf(database, key));
 }
 
 /** A short TTL may end at any moment. @param isCertain whether the store's time has passed every short TTL */
@@ -58,15 +56,20 @@ export function meetKey(step: Step, database: string, key: string, looker?: Clie
   if (entries.get(key)?.ttlMs !== 0) return;
   entries.delete(key);
   step.world.subjects.set(key, 'expiry');
+  forgetOwnKey(step, key, looker);
   if (looker === undefined) {
     for (const { cached } of step.world.clients.values()) cached.delete(slotOf(database, key));
     return;
   }
-  outdateCaches(step, database, key, looker, false);
+  outdateCaches(step, database, key, false);
   countEvidence(step, 'expiry');
 }
 
-/** Runs `change`, and tells the other clients about each of the keys whose value or TTL differs afterwards. */
+/**
+ * Runs `change`, and tells the clients about each of the keys whose value or TTL differs afterwards.
+ *
+ * @param writer undefined if any client may count as the writer
+ */
 export function changeKeys(
   step: Step,
   database: string,
@@ -86,13 +89,14 @@ export function changeKeys(
   db.dropEmpty();
   for (const [at, key] of keys.entries()) {
     const entry = db.entries.get(key);
+    forgetOwnKey(step, key, writer);
     if (textOf(entry) === before[at]) continue;
     const hasTtl = (entry?.ttlMs ?? null) !== null;
     if (hasTtl && !step.rules.trustsClocks) throw new Unsure();
     const isDoomed = hasTtl && Number(entry?.ttlMs) <= SHORT_TTL_MS;
     step.world.subjects.set(key, isDoomed ? 'expiry' : (step.world.subjects.get(key) ?? 'linearizability'));
     spoilWatches(step, database, key);
-    outdateCaches(step, database, key, writer, true);
+    outdateCaches(step, database, key, true);
   }
   return reply;
 }

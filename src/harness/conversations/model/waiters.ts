@@ -18,10 +18,10 @@ const TRUSTED_NS = 1_500e6;
 const GRACE_NS = 700e6;
 const WAIT_NS = WAIT_SECONDS * 1e9;
 
-type Pop = Pick<Waiter, 'client' | 'database' | 'command'>;
+type Pop = Pick<Waiter, 'database' | 'command'>;
 
 const sourcesOf = ({ command }: Pop): readonly string[] =>
-  command[0] === 'BLMOVE' ? command.slice(1, 2) : command.slice(1, -1);
+  command[0] === 'BLMOVE' || command[0] === 'BRPOPLPUSH' ? command.slice(1, 2) : keysIn(command);
 
 const filledSources = (world: World, pop: Pop): readonly string[] =>
   sourcesOf(pop).filter(key => {
@@ -35,12 +35,13 @@ const isWaiting = ({ hasArrived, served }: Waiter): boolean => hasArrived && ser
 export const isDue = (world: World, waiter: Waiter): boolean =>
   !waiter.hasLeft && (waiter.served !== null || filledSources(world, waiter).length > 0);
 
-function take(step: Step, { client, database, command }: Pop, key: string): Expected {
+function take(step: Step, { database, command }: Pop, key: string): Expected {
   const pop = BLOCKING_POPS.get(command[0] ?? '');
   if (pop === undefined) throw new Unsure();
-  return changeKeys(step, database, keysIn(command), step.world.clients.get(client), db => {
+  // A store may count the pop of a blocked client as a write of the client that has pushed.
+  return changeKeys(step, database, keysIn(command), undefined, db => {
     db.find(key, pop.type);
-    return pop.take(db, key, command.slice(2));
+    return pop.take(db, key, command.slice(1));
   });
 }
 

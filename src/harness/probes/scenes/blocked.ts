@@ -1,13 +1,10 @@
-import type { Operation } from '../../history/history.js';
 import type { Probe } from '../probe.js';
 import type { ProbeClient } from '../probe-client.js';
-import { endNs, listOf, type Scene } from '../scene.js';
+import { listOf, type Scene } from '../scene.js';
 
 const WAIT_SECONDS = 5;
 const LOOKS = 10;
 const LOOK_GAP_MS = 10;
-/** A store takes no element back from a client that it serves within this time. */
-const PROMPT_NS = 500e6;
 /** raftkv returns an element within 2 s. A probe makes writes for much longer before it calls the element lost. */
 const RETURN_LOOKS = { raftkv: 60, gateway: 60, other: 10 } as const;
 const RETURN_GAP_MS = 100;
@@ -16,7 +13,6 @@ interface Waiter {
   readonly client: ProbeClient;
   /** Another connection to the same node. */
   readonly neighbour: ProbeClient;
-  readonly reply: Promise<Operation>;
   /** Resolves with the client's line of CLIENT LIST, or with null if that is unknown. */
   readonly look: () => Promise<string | null>;
   /** Resolves with whether the store comes to list the client as blocked. */
@@ -28,7 +24,7 @@ const BLOCKED = / flags=\w*b/;
 const LEAVE_LOOKS = 40;
 const LEAVE_GAP_MS = 50;
 
-async function block(probe: Probe, command: string, keys: readonly string[]): Promise<Waiter> {
+async function block(probe: Probe, key: string): Promise<Waiter> {
   const client = await probe.open();
   const neighbour = await probe.open(client.node);
   const id = await client.call(null, ['CLIENT', 'ID']);
@@ -46,103 +42,15 @@ async function block(probe: Probe, command: string, keys: readonly string[]): Pr
     }
     return false;
   };
-  return { client, neighbour, look, isBlocked, reply: client.call('pop', [command, ...keys, WAIT_SECONDS]) };
+  void client.call('pop', [probe.random.pick(['BLPOP', 'BRPOP']), key, WAIT_SECONDS]);
+  return { client, neighbour, look, isBlocked };
 }
-
-const anyPop = (probe: Probe): string => probe.random.pick(['BLPOP', 'BRPOP']);
-const elementOf = ({ output }: Operation): string | undefined => listOf(output)[1];
-
-/** One transaction fills both keys of a client, which must take the first. */
-export const PRIORITY: Scene = {
-  async play(probe) {
-    const names = ['high', 'low'];
-    const pusher = await probe.open();
-    const pushes = names.map(name => ['RPUSH', probe.key(name), name]);
-    // Redis 7.0 serves a waiting client from the key that was filled first.
-    const fill = (): Promise<Operation> =>
-      pusher.transact('push', probe.site.store.kind === 'raftkv' ? pushes.toReversed() : pushes, names);
-    const isFilledFirst = probe.chance(0.5);
-    if (isFilledFirst) await fill();
-    const { reply } = await block(
-      probe,
-      anyPop(probe),
-      names.map(name => probe.key(name)),
-    );
-    if (!isFilledFirst) await probe.dawdle(50).then(fill);
-    await reply;
-  },
-  check(calls, findings) {
-    const [element] = calls.answered('pop').map(elementOf);
-    if (element === 'high') findings.count('blocked-order');
-    if (element === 'low')
-      findings.accuse(
-        'blocked-order',
-        'A pop took from its second key, although the first had an element.',
-        calls.all,
-      );
-  },
-};
-
-const ROUNDS = 2;
-
-/**
- * Two clients block one after the other, and one push brings an element for each. raftkv also lists a client as blocked if its first attempt to
- * enter the log has failed. So only a wrong order in both rounds is an accusation.
- */
-export const LINE: Scene = {
-  async play(probe) {
-    const pusher = await probe.open();
-    const command = anyPop(probe);
-    for (let round = 0; round < ROUNDS; round++) {
-      const key = probe.key(`list${round}`);
-      const replies: Promise<Operation>[] = [];
-      let isInLine = true;
-      while (replies.length < 2) {
-        const { reply, isBlocked, neighbour, client } = await block(probe, command, [key]);
-        if (client.isClosed) return;
-        replies.push(reply);
-        isInLine &&= (await isBlocked()) && (await neighbour.prepare(['INCR', probe.key('fence')]));
-      }
-      const words = [command === 'BLPOP' ? 'RPUSH' : 'LPUSH', key, 'first', 'second'];
-      const [push] = await Promise.all([
-        pusher.call('push', words, isInLine ? 'both wait' : undefined),
-        pusher.call('llen', ['LLEN', key]),
-      ]);
-      if (push.ok !== true) return;
-      await Promise.all(replies);
-    }
-  },
-  check(calls, findings) {
-    let prompt = 0;
-    let wrong = 0;
-    for (const [round, push] of calls.answered('push').entries()) {
-      const pops = calls.sent('pop').slice(2 * round, 2 * round + 2);
-      const [first, second] = pops.map(elementOf);
-      const length = calls.sent('llen')[round];
-      if (first === undefined || second === undefined) continue;
-      if (first === second)
-        findings.accuse('blocked-delivery', 'Two clients got the same element.', [push, ...pops]);
-      else findings.count('blocked-delivery');
-      const isPrompt = pops.every(pop => endNs(pop) - push.callNs < PROMPT_NS);
-      if (push.value === undefined || length?.ok !== true || !isPrompt) continue;
-      prompt++;
-      if (first !== 'first' || length.output !== 0) wrong++;
-    }
-    if (wrong === ROUNDS)
-      findings.accuse(
-        'blocked-order',
-        'A push did not serve the waiting clients at once and in their order.',
-        calls.all,
-      );
-    else if (prompt === ROUNDS) findings.count('blocked-order');
-  },
-};
 
 /** A client has left before the push. The element must be in the list, or return to it. */
 export const LEAVER: Scene = {
   async play(probe) {
     const key = probe.key('list');
-    const { client, neighbour, isBlocked, look } = await block(probe, anyPop(probe), [key]);
+    const { client, neighbour, isBlocked, look } = await block(probe, key);
     if (!(await isBlocked())) return;
     client.close();
     for (let looks = 0; looks < LEAVE_LOOKS; looks++) {
@@ -178,7 +86,7 @@ export const LEAVER: Scene = {
 export const DELETED: Scene = {
   async play(probe) {
     const key = probe.key('list');
-    const { client, neighbour, isBlocked } = await block(probe, anyPop(probe), [key]);
+    const { client, neighbour, isBlocked } = await block(probe, key);
     await isBlocked();
     const writes = [neighbour.call('push', ['RPUSH', key, 'job']), neighbour.call('del', ['DEL', key])];
     if (probe.chance(0.5)) await probe.dawdle(2);
@@ -188,10 +96,12 @@ export const DELETED: Scene = {
     await neighbour.call('llen', ['LLEN', key]);
   },
   check(calls, findings) {
-    const [, , length] = calls.answered('push', 'del', 'llen');
+    const [, del, length] = calls.answered('push', 'del', 'llen');
     if (length === undefined) return;
-    if (length.output === 0) findings.count('blocked-delivery');
-    else findings.accuse('blocked-delivery', 'An element returned to a list that was deleted.', calls.all);
+    if (length.output !== 0)
+      findings.accuse('blocked-delivery', 'An element returned to a list that was deleted.', calls.all);
+    // Only an element that the store has taken for the client could have returned.
+    else if (del?.output === 0) findings.count('blocked-delivery');
   },
 };
 

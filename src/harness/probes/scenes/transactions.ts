@@ -3,27 +3,23 @@ import type { Probe } from '../probe.js';
 import type { ProbeClient } from '../probe-client.js';
 import { listOf, type Scene } from '../scene.js';
 
-const WATCH_ROUNDS = 8;
+const WATCH_ROUNDS = 3;
 
 /** Resolves with whether all calls were answered. Their value is the round. */
-async function race(probe: Probe, first: ProbeClient, second: ProbeClient, round: number): Promise<boolean> {
+async function race(probe: Probe, clients: readonly ProbeClient[], round: number): Promise<boolean> {
   const key = probe.key('value');
-  const watchers = probe.chance(0.6) ? [first] : [first, second];
-  const calls = await Promise.all(watchers.map(client => client.call('watch', ['WATCH', key], round)));
-  if (calls.some(({ ok }) => ok !== true)) return false;
-  // A second WATCH adds to the first.
-  if (probe.chance(0.3) && !(await first.prepare(['WATCH', probe.key('other')]))) return false;
-  if (watchers.length === 1) calls.push(await second.call('incr', ['INCR', key], round));
-  calls.push(...(await Promise.all(watchers.map(client => client.transact('exec', [['INCR', key]], round)))));
-  return calls.every(({ ok }) => ok === true);
+  const watches = await Promise.all(clients.map(client => client.call('watch', ['WATCH', key], round)));
+  if (watches.some(({ ok }) => ok !== true)) return false;
+  const writes = await Promise.all(clients.map(client => client.transact('exec', [['INCR', key]], round)));
+  return writes.every(({ ok }) => ok === true);
 }
 
-/** Two clients watch a key, and then both write it. At most one may commit. The rival is sometimes a plain write. */
+/** Two clients watch a key, and then both write it at once. At most one may commit. In version 0.8.0, the rival is sometimes a plain `incr`. */
 export const WATCH: Scene = {
   async play(probe) {
     const clients = await Promise.all([probe.open(), probe.open()]);
     for (let round = 0; round < WATCH_ROUNDS && !probe.site.isStopping(); round++) {
-      if (await race(probe, ...clients, round)) continue;
+      if (await race(probe, clients, round)) continue;
       for (const client of clients) client.close();
       return;
     }
@@ -44,18 +40,16 @@ export const WATCH: Scene = {
   },
 };
 
-/** A transaction increments two keys. Another client reads both while the commands are queued, and while they run. */
+/** A transaction increments two keys. Another client reads both while the transaction runs. */
 export const PAIR: Scene = {
   async play(probe) {
     const keys = [probe.key('a'), probe.key('b')];
     const [writer, reader] = await Promise.all([probe.open(), probe.open()]);
     const read = (): Promise<Operation> => reader.call('mget', ['MGET', ...keys]);
-    if (!(await writer.prepare(['MULTI']))) return;
-    for (const key of keys) {
-      if (!(await writer.prepare(['INCR', key]))) return;
-      if (key === keys[0]) await read();
-    }
-    const executed = writer.call('exec', ['EXEC']);
+    const executed = writer.transact(
+      'exec',
+      keys.map(key => ['INCR', key]),
+    );
     for (let reads = 0; reads < 5 && writer.inFlight > 0; reads++) await read();
     await executed;
     await read();

@@ -1,0 +1,127 @@
+/** Conversations accuse no correct store: 20,000 for each in the long form. In the first round, the store and the clients stall again and again. */
+import { setTimeout as sleep } from 'node:timers/promises';
+import { test } from 'uvu';
+import * as assert from 'uvu/assert';
+import { connect } from '../../../src/base/client/connection.js';
+import { LoadRandom } from '../../../src/base/load-random.js';
+import { Findings } from '../../../src/harness/guarantees/findings.js';
+import { GUARANTEE_NAMES } from '../../../src/harness/guarantees/guarantees.js';
+import { SCENES, type SceneEntry } from '../../../src/harness/probes/all-scenes.js';
+import { ConnectionPool } from '../../../src/harness/probes/connection-pool.js';
+import { Probe, type ProbeSite } from '../../../src/harness/probes/probe.js';
+import { ProbeCalls } from '../../../src/harness/probes/scene.js';
+import { RAFTKV, type StoreTraits } from '../../../src/harness/probes/store-traits.js';
+import { DEFAULT_WORKLOADS } from '../../../src/harness/workloads/workload-names.js';
+import { freePorts } from '../../helpers/free-ports.js';
+import { HANG_MS } from '../../helpers/hang-limit.js';
+import { isLong } from '../../helpers/long-form.js';
+import { LASTING_LEADER, PATIENT_REQUESTS, startServer, workspace } from '../../helpers/serve.js';
+import { isRedisInstalled, RedisProcess } from '../../store/kv/redis-process.js';
+
+const ROUNDS = isLong ? 10 : 1;
+const PER_ROUND = isLong ? 2_000 : 60;
+const AT_ONCE = isLong ? 60 : 20;
+const CONVERSATIONS = SCENES.filter(({ name }) => name === 'conversation');
+
+interface Store {
+  readonly kind: StoreTraits['kind'];
+  readonly ports: readonly number[];
+  readonly signal: (name: NodeJS.Signals) => void;
+  readonly stop: () => Promise<unknown>;
+}
+
+async function startRedis(version: number | 'valkey'): Promise<Store> {
+  const port = await freePorts(1);
+  const redis = await RedisProcess.start(port, version, ['--bind', '127.0.0.1']);
+  return { kind: 'other', ports: [port], signal: name => redis.signal(name), stop: () => redis.stop() };
+}
+
+async function startRaftkv(): Promise<Store> {
+  const port = await freePorts(3);
+  const { config, remove } = workspace(3, port, [PATIENT_REQUESTS, ...LASTING_LEADER]);
+  const server = await startServer([config, '--memory']);
+  const stop = () => server.end('SIGKILL').finally(remove);
+  return { kind: 'raftkv', ports: [port, port + 1, port + 2], signal: name => server.child.kill(name), stop };
+}
+
+/** Works like `cpulimit`. Some stalls outlast the patience of the player, and a few the timeout of a blocked client. */
+async function limitCpu({ signal }: Store, isOver: () => boolean): Promise<void> {
+  const random = new LoadRandom(1);
+  for (let cycle = 1; !isOver(); cycle++) {
+    const usualMs = cycle % 30 === 0 ? 1_500 : 200 * random.next();
+    const stallMs = cycle % 200 === 0 ? 4_500 : usualMs;
+    signal('SIGSTOP');
+    await sleep(stallMs);
+    signal('SIGCONT');
+    if (cycle % 35 === 0) Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 1_500);
+    await sleep(80);
+  }
+}
+
+async function playRound({ kind, ports }: Store, firstSeed: number, findings: Findings): Promise<void> {
+  const pool = new ConnectionPool(
+    (node, timeoutMs) => connect({ host: '127.0.0.1', port: ports[node] ?? 0, timeoutMs }),
+    HANG_MS,
+  );
+  const site: ProbeSite = {
+    nodes: ports.length,
+    store: { ...RAFTKV, kind, isOwn: true },
+    workloads: DEFAULT_WORKLOADS,
+    pool,
+    sleep,
+    nowNs: () => Math.round(performance.now() * 1e6),
+    isStopping: () => false,
+  };
+  let next = firstSeed;
+  const playSome = async (): Promise<void> => {
+    for (let seed = next++; seed < firstSeed + PER_ROUND; seed = next++) {
+      const { name, scene } = CONVERSATIONS[seed % CONVERSATIONS.length] as SceneEntry;
+      const probe = new Probe(name, `seed-${seed}`, site, new LoadRandom(seed));
+      await scene.play(probe);
+      await probe.end();
+      scene.check(new ProbeCalls(probe.operations, true), findings);
+    }
+  };
+  await Promise.all(Array.from({ length: AT_ONCE }, playSome)).finally(() => pool.close());
+}
+
+async function assertInnocent(store: Store, firstSeed: number, isLimited: boolean): Promise<void> {
+  const findings = new Findings();
+  let isOver = false;
+  const limit = isLimited ? limitCpu(store, () => isOver) : null;
+  try {
+    await playRound(store, firstSeed, findings);
+  } finally {
+    isOver = true;
+    await limit;
+    await store.stop();
+  }
+  const verdicts = GUARANTEE_NAMES.flatMap(name => findings.verdictOn(name) ?? []);
+  const proofs = verdicts.flatMap(verdict => (verdict.status === 'broken' ? verdict.proofs : []));
+  assert.not(proofs.length > 0, proofs.map(({ explanation }) => explanation).join('\n'));
+  for (const name of ['linearizability', 'isolation', 'no-message-gap', 'invalidation'] as const)
+    assert.ok(findings.verdictOn(name), `no evidence for ${name}`);
+}
+
+const STORES = [
+  ...([7, 8, 'valkey'] as const).map(version => ({
+    name: version === 'valkey' ? 'Valkey' : `Redis ${version}`,
+    isInstalled: isRedisInstalled(version),
+    start: () => startRedis(version),
+  })),
+  { name: 'this store', isInstalled: true, start: startRaftkv },
+];
+
+for (const { name, isInstalled } of STORES)
+  if (!isInstalled) process.stdout.write(`skipped: needs ${name}, which is not installed\n`);
+
+for (let round = 0; round < ROUNDS; round++) {
+  for (const [place, { name, isInstalled, start }] of STORES.entries()) {
+    const firstSeed = (round * STORES.length + place) * PER_ROUND;
+    (isInstalled ? test : test.skip)(`${PER_ROUND} seeds from ${firstSeed} do not accuse ${name}`, async () =>
+      assertInnocent(await start(), firstSeed, round === 0),
+    );
+  }
+}
+
+test.run();

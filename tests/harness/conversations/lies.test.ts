@@ -1,0 +1,150 @@
+/** The generator and the model know none of these bugs. Each stands for a kind that Redis or a store like it has had. */
+import { test } from 'uvu';
+import * as assert from 'uvu/assert';
+import { Tracking } from '../../../src/cluster/gateway/tracking/tracking.js';
+import type { GuaranteeName } from '../../../src/harness/guarantees/guarantees.js';
+import { judgeHistory } from '../../../src/harness/judge.js';
+import type { AnyWorkloadName } from '../../../src/harness/workloads/workload-names.js';
+import { type Mutant, withMutant } from '../../../src/sim/mutants/mutant.js';
+import type { Tamper, Words } from '../guarantees/breaking-proxy.js';
+import { type Plant, replacing, rewriting } from '../guarantees/planted-bugs.js';
+import { virtualHistory } from '../guarantees/virtual-run.js';
+
+/** A search ends at the first seed that shows the bug, so no test depends on one seed. */
+const MAX_SEEDS = 60;
+const MAX_PROOF_LINES = 14;
+
+async function assertCaught(
+  breaks: GuaranteeName,
+  workloads: readonly AnyWorkloadName[],
+  plant?: Plant,
+): Promise<void> {
+  for (let seed = 1; seed <= MAX_SEEDS; seed++) {
+    const history = await virtualHistory({
+      seed,
+      load: { workloads, clients: 0 },
+      ...(plant && { tamper: plant() }),
+    });
+    const verdict = judgeHistory(history.filter(({ op }) => op.includes('conversation'))).guarantees.find(
+      ({ guarantee }) => guarantee === breaks,
+    );
+    if (verdict?.status !== 'broken') continue;
+    const proof = verdict.proofs[0]?.explanation ?? '';
+    assert.match(proof, /\n {2}expected: .+\n {2}actual: .+$/);
+    assert.ok(proof.split('\n').length <= MAX_PROOF_LINES, proof);
+    return;
+  }
+  assert.unreachable(`no run has broken ${breaks}`);
+}
+
+/** Runs Lua around a command, which is `call()` there. */
+const scripted =
+  (lua: string) =>
+  (words: Words): Words => [
+    'EVAL',
+    `local function call() return redis.call(unpack(ARGV)) end ${lua}`,
+    '1',
+    words[1] ?? '',
+    ...words,
+  ];
+
+const losingFirstMessage: Tamper = ({ toClient }) => {
+  let isNew = false;
+  return {
+    reply: frame => {
+      const isMessage = /\np?message\r/.test(frame);
+      if (!(isMessage && isNew)) toClient(frame);
+      isNew = /\np?subscribe\r/.test(frame) || (isNew && !isMessage);
+    },
+  };
+};
+
+const endingChannelForAll: Plant = () => {
+  const ended = new Set<string>();
+  return ({ toStore, toClient }) => ({
+    request: words => {
+      if (words[0] === 'UNSUBSCRIBE') for (const channel of words.slice(1)) ended.add(channel);
+      toStore(words);
+    },
+    reply: frame => toClient(ended.has(/\nmessage\r\n.*\r\n(.*)\r/.exec(frame)?.[1] ?? '') ? '' : frame),
+  });
+};
+
+const LIES: readonly (readonly [string, GuaranteeName, AnyWorkloadName, Plant])[] = [
+  [
+    'a push wakes no blocked client',
+    'blocked-delivery',
+    'blocked-clients',
+    rewriting(/^B[LR]POP .* 4$/, words => words.with(1, 'nothing').toSpliced(2, words.length - 3)),
+  ],
+  [
+    'a write clears the TTL',
+    'expiry',
+    'expiry',
+    rewriting(
+      /^(INCR|APPEND|HSET|[LR]PUSH|SADD) /,
+      scripted("local r = call() redis.call('persist', KEYS[1]) return r"),
+    ),
+  ],
+  ['SET keeps the TTL', 'expiry', 'expiry', rewriting(/^SET \S+ \S+$/, words => [...words, 'KEEPTTL'])],
+  [
+    'EXPIRE revives a key',
+    'expiry',
+    'expiry',
+    rewriting(/^EXPIRE /, scripted("redis.call('set', KEYS[1], 'old', 'nx') return call()")),
+  ],
+  [
+    'the confirmation of SUBSCRIBE lacks its count',
+    'subscribe-then-read',
+    'messages',
+    replacing(/\np?subscribe\r/, 1, frame => frame.replace(/:\d+\r\n$/, '')),
+  ],
+  ['the first message is lost', 'no-message-gap', 'messages', () => losingFirstMessage],
+  ['one unsubscriber ends the channel for all', 'no-message-gap', 'messages', endingChannelForAll],
+  ['an invalidation is lost', 'invalidation', 'client-cache', replacing(/\ninvalidate\r/, 1, () => '')],
+  [
+    'a write goes to the wrong database',
+    'linearizability',
+    'transactions',
+    rewriting(/^SELECT/, () => ['SELECT', '0']),
+  ],
+  [
+    'DISCARD executes',
+    'linearizability',
+    'transactions',
+    () =>
+      ({ toStore, toClient }) => {
+        const sent: string[] = [];
+        return {
+          request: words => {
+            sent.push(words[0] ?? '');
+            toStore(words[0] === 'DISCARD' ? ['EXEC'] : words);
+          },
+          reply: frame => toClient(sent.shift() === 'DISCARD' ? '+OK\r\n' : frame),
+        };
+      },
+  ],
+];
+
+for (const [name, breaks, workload, plant] of LIES)
+  test(`${breaks} is broken if ${name}`, () => assertCaught(breaks, [workload], plant));
+
+const SILENT_EXPIRY: Mutant = {
+  name: 'silent-expiry',
+  breaks: 'An expiry sends no invalidation.',
+  source: 'the documentation of CLIENT TRACKING',
+  install: patches =>
+    patches.method(
+      Tracking,
+      'keyChanged',
+      original =>
+        function (key, event) {
+          if (event !== 'expired') original.call(this, key, event);
+        },
+    ),
+};
+
+test('invalidation is broken if an expiry sends none', () =>
+  withMutant(SILENT_EXPIRY, () => assertCaught('invalidation', ['expiry', 'client-cache'])));
+
+test.run();

@@ -1,0 +1,170 @@
+/** Handwritten conversations at the edges of the model. Each allowed one has a twin that is not. */
+import { test } from 'uvu';
+import * as assert from 'uvu/assert';
+import { LoadRandom } from '../../../src/base/load-random.js';
+import { Conversation, TOPICS } from '../../../src/harness/conversations/conversation.js';
+import { brokenIn } from '../../../src/harness/guarantees/verdict-text.js';
+import type { Operation } from '../../../src/harness/history/history.js';
+import { judgeHistory } from '../../../src/harness/judge.js';
+
+/** A line is `[@MS] CLIENT KIND`, `[@MS] CLIENT KIND REPLY` or `[@MS] CLIENT COMMAND; … -> REPLIES`. Client N is at node N. */
+function historyOf(store: 'raftkv' | 'other', lines: readonly string[]): readonly Operation[] {
+  let ms = 0;
+  const calls = lines.map(line => {
+    const [, at, client, rest = ''] = /^(?:@(\d+) )?(\d) (.*)$/.exec(line) ?? [];
+    ms = at === undefined ? ms + 1 : Number(at);
+    const who = { client: Number(client), node: Number(client), callNs: ms * 1e6, returnNs: ms * 1e6 + 1 };
+    const [commands = '', replies] = rest.split(' -> ');
+    const outputOf = (json: string) =>
+      (JSON.parse(`[${json}]`) as unknown[]).map(each => JSON.stringify(each));
+    if (replies !== undefined)
+      return { ...who, op: 'send', value: commands.split('; '), output: outputOf(replies) };
+    const [op = '', ...words] = rest.split(' ');
+    return op === 'wait'
+      ? { ...who, op, value: [words.join(' ')] }
+      : { ...who, op, output: outputOf(words.join(' ')) };
+  });
+  const first = { client: 0, op: 'store', value: [store, 'nodes'], callNs: 0, returnNs: 0 };
+  return [first, ...calls].map(call => ({
+    ...call,
+    op: `probe/conversation/${call.op}`,
+    key: 'k',
+    ok: true,
+  }));
+}
+
+const brokenAt = (store: 'raftkv' | 'other', ...lines: readonly string[]): string =>
+  brokenIn(judgeHistory(historyOf(store, lines)).guarantees).join();
+
+const broken = (...lines: readonly string[]): string => brokenAt('other', ...lines);
+
+const evidenceOf = (name: string, ...lines: readonly string[]): number => {
+  const verdict = judgeHistory(historyOf('other', lines)).guarantees.find(each => each.guarantee === name);
+  return verdict?.status === 'held' ? verdict.evidence : 0;
+};
+
+test('a seed repeats its conversation, and another seed does not', () => {
+  const turnsOf = (seed: number): string => {
+    const options = { random: new LoadRandom(seed), prefix: 'p:', nodes: 3, topics: TOPICS };
+    const conversation = new Conversation({ ...options, protocols: [2, 3] });
+    return JSON.stringify(Array.from({ length: 200 }, () => conversation.next(() => false)));
+  };
+  assert.is(turnsOf(1), turnsOf(1));
+  assert.is.not(turnsOf(1), turnsOf(2));
+  assert.match(turnsOf(1), /,null]$/);
+});
+
+test('a proof has the commands that matter, with the expected and the actual reply', () => {
+  const { guarantees } = judgeHistory(
+    historyOf('other', [
+      '1 SET a 7; DEL a -> "OK", 1',
+      '1 SET a 1 EX 1000 -> "OK"',
+      '2 RPUSH b x -> 1',
+      '2 INCR a -> 2',
+      '1 GET a -> "2"',
+      '1 TTL a -> -1',
+    ]),
+  );
+  assert.equal(
+    guarantees.flatMap(each => (each.status === 'broken' ? each.proofs[0]?.explanation.split('\n') : [])),
+    [
+      'key "k": TTL a got a wrong reply.',
+      '  at 2.000 ms, client 1 at node 1 sent SET a 1 EX 1000 → "OK"',
+      '  at 4.000 ms, client 2 at node 2 sent INCR a → 2',
+      '  at 6.000 ms, client 1 at node 1 sent TTL a → -1',
+      '  expected: 800 to 1005',
+      '  actual:   -1',
+    ],
+  );
+});
+
+test('a wrong reply also makes the history not linearizable', () => {
+  const { check } = judgeHistory(historyOf('other', ['1 SET a 1 -> "OK"', '2 GET a -> null']));
+  assert.equal([check.verdict, check.violations.length], ['not-linearizable', 1]);
+});
+
+test('a refusal or a missing command ends a conversation, and an error about the data does not', () => {
+  assert.is(broken('1 SET a 1 -> {"error":"CLUSTERDOWN"}', '1 GET a -> "2"'), '');
+  assert.is(broken('1 COPY a b -> {"error":"ERR unknown command"}', '1 GET a -> "2"'), '');
+  assert.is(broken('1 SET a 1; GET a -> "OK", {"error":"WRONGTYPE"}'), 'linearizability');
+});
+
+test('a transaction may always abort, but must after a key was created and deleted', () => {
+  const watch = '1 WATCH a -> "OK"';
+  const change = '2 SET a 1; DEL a -> "OK", 1';
+  const exec = (reply: string) => `1 MULTI; INCR b; EXEC -> "OK", "QUEUED", ${reply}`;
+  assert.is(broken(watch, change, exec('[1]')), 'isolation');
+  assert.is(broken(watch, '2 DEL a -> 0', exec('[1]')), '');
+  assert.is(broken(watch, exec('null'), '2 GET b -> null'), '');
+  assert.is(broken(watch, exec('null'), '2 GET b -> "1"'), 'linearizability');
+  assert.equal(
+    [evidenceOf('isolation', watch, exec('null')), evidenceOf('isolation', watch, change, exec('null'))],
+    [0, 1],
+  );
+});
+
+test('a short TTL may end at any moment, but only once, and before the store has passed it', () => {
+  const set = '1 SET a 1 PX 20 -> "OK"';
+  assert.is(broken(set, '@9000 1 GET a -> "1"', '1 INCR a -> 1'), '');
+  assert.is(broken(set, '1 GET a -> null', '1 GET a -> "1"'), 'expiry');
+  assert.is(broken(set, '0 lapse', '1 INCR a -> 2'), 'expiry');
+  assert.is(broken(set, '1 PERSIST a -> 1', '0 lapse', '1 INCR a -> 2'), '');
+});
+
+test('an invalidation is missing only after its client has caught up, and a further one is harmless', () => {
+  const change = ['1 CLIENT TRACKING ON; GET a -> "OK", null', '2 SET a 1 -> "OK"'];
+  const push = '1 push ["invalidate",["a"]]';
+  assert.is(broken(...change, '@9000 2 GET a -> "1"'), '');
+  assert.is(broken(...change, '1 caught-up'), 'invalidation');
+  assert.is(broken(...change, push, push, '1 caught-up'), '');
+  assert.is(evidenceOf('invalidation', ...change, push, push), 1);
+});
+
+test('with NOLOOP, an own write that changes nothing ends the tracking of its key', () => {
+  const read = '1 SET a 1; CLIENT TRACKING ON NOLOOP; GET a -> "OK", "OK", "1"';
+  const change = ['2 DEL a -> 1', '1 caught-up'];
+  assert.is(broken(read, '1 SET a 1 -> "OK"', ...change), '');
+  assert.is(broken(read, ...change), 'invalidation');
+});
+
+test('a message may stay at a node of raftkv only if its count allows that', () => {
+  const subscribe = '1 SUBSCRIBE news1 -> ["subscribe","news1",1]';
+  assert.is(brokenAt('raftkv', subscribe, '2 PUBLISH news1 m -> 0', '1 caught-up'), '');
+  assert.is(brokenAt('raftkv', subscribe, '2 PUBLISH news1 m -> 1', '1 caught-up'), 'no-message-gap');
+});
+
+test('only raftkv may give a new subscriber an older message', () => {
+  const lines = [
+    '2 PUBLISH news1 m -> 0',
+    '1 SUBSCRIBE news1 -> ["subscribe","news1",1]',
+    '1 push ["message","news1","m"]',
+  ];
+  assert.equal([brokenAt('raftkv', ...lines), broken(...lines)], ['', 'message-order']);
+});
+
+const WAIT = ['1 wait BLPOP a 4', '1 blocked', '1 in-line'];
+
+test('nil is a lost wake-up only if the push came in time, and the node has worked', () => {
+  const nil = (ms: number) => `@${ms} 1 wake null`;
+  assert.is(broken(...WAIT, '2 RPUSH a x -> 1', '@1500 1 caught-up', nil(4_010)), 'blocked-delivery');
+  assert.is(broken(...WAIT, '2 RPUSH a x -> 1', nil(4_010)), '');
+  assert.is(broken(...WAIT, '@3900 2 RPUSH a x -> 1', '1 caught-up', nil(4_010)), '');
+  assert.is(brokenAt('raftkv', ...WAIT, '2 RPUSH a x -> 1', '@1500 1 caught-up', nil(5_100)), '');
+  assert.is(evidenceOf('blocked-delivery', ...WAIT, '2 RPUSH a x -> 1', nil(4_010)), 0);
+  assert.is(evidenceOf('blocked-delivery', ...WAIT, '2 RPUSH a x -> 1', '1 wake ["a","x"]'), 1);
+});
+
+test('a later client may overtake one that is not in line, or that has lost its connection', () => {
+  const overtake = ['2 wait BLPOP a 4', '2 in-line', '3 RPUSH a x -> 1', '2 wake ["a","x"]'];
+  assert.is(broken(...WAIT, ...overtake, '0 all-present'), 'blocked-order');
+  assert.is(broken(...WAIT.slice(0, 2), ...overtake, '0 all-present'), '');
+  assert.is(broken(...WAIT, ...overtake), '');
+});
+
+test('the probes that only version 0.8.0 plays are still judged', () => {
+  const pop = { client: 0, op: 'probe/priority/pop', key: 'k', ok: true, callNs: 0, returnNs: 1 };
+  assert.equal(brokenIn(judgeHistory([{ ...pop, output: ['k', 'low'] }]).guarantees), ['blocked-order']);
+  assert.equal(brokenIn(judgeHistory([{ ...pop, op: 'probe/line/pop' }]).guarantees), []);
+});
+
+test.run();
