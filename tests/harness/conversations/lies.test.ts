@@ -6,6 +6,7 @@ import type { GuaranteeName } from '../../../src/harness/guarantees/guarantees.j
 import { judgeHistory } from '../../../src/harness/judge.js';
 import type { AnyWorkloadName } from '../../../src/harness/workloads/workload-names.js';
 import { type Mutant, withMutant } from '../../../src/sim/mutants/mutant.js';
+import { WatchVersions } from '../../../src/store/kv/store/watch-versions.js';
 import type { Tamper, Words } from '../guarantees/breaking-proxy.js';
 import { type Plant, replacing, rewriting } from '../guarantees/planted-bugs.js';
 import { virtualHistory } from '../guarantees/virtual-run.js';
@@ -146,5 +147,17 @@ const SILENT_EXPIRY: Mutant = {
 
 test('invalidation is broken if an expiry sends none', () =>
   withMutant(SILENT_EXPIRY, () => assertCaught('invalidation', ['expiry', 'client-cache'])));
+
+const FORGETFUL_WATCH: Mutant = {
+  name: 'forgetful-watch',
+  breaks: 'WATCH misses a key that is created and deleted again.',
+  source: 'version 0.8.0',
+  install: patches => {
+    for (const method of ['created', 'verify'] as const) patches.method(WatchVersions, method, () => () => {});
+  },
+};
+
+test('isolation is broken if WATCH misses a key that came and went', () =>
+  withMutant(FORGETFUL_WATCH, () => assertCaught('isolation', ['transactions'])));
 
 test.run();
