@@ -220,13 +220,14 @@ export function clusterMetrics(status: ClusterStatus, host?: string): Promise<st
     labelNames: ['host'],
   });
   for (const { name, isReached } of status.hosts ?? []) recordReached({ host: name }, isReached ? 1 : 0);
-  if (status.linkCertificateExpiresAtMs !== undefined) {
-    new Gauge({
-      name: 'raftkv_link_certificate_expiry_timestamp_seconds',
-      help: 'Unix time at which the certificate of this host’s links, or its authority, expires',
-      registers,
-    }).set(status.linkCertificateExpiresAtMs / 1000);
-  }
+  const expiry = new Gauge({
+    name: 'raftkv_link_certificate_expiry_timestamp_seconds',
+    help: 'Unix time at which the certificate of this host’s links, or its authority, expires',
+    registers,
+  });
+  // The default sample of 0 would look like an expired certificate.
+  if (status.linkCertificateExpiresAtMs === undefined) expiry.remove();
+  else expiry.set(status.linkCertificateExpiresAtMs / 1000);
   const gone = new Set(status.nodes.filter(node => hasLeftWithHost(status, node)).map(({ node }) => node));
   const links = status.links.filter(({ from, to }) => from !== to && own.has(from) && !gone.has(to));
   for (const { name, help, read } of LINK_METRICS) {

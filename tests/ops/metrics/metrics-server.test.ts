@@ -100,6 +100,10 @@ test('the page about metrics lists each with its type, and no other', async () =
   assert.equal(listed.toSorted(), told.toSorted());
 });
 
+test('a cluster without link certificates reports no expiry', async () => {
+  assert.not.match(await (await ask('/metrics')).text(), /^raftkv_link_certificate_expiry/m);
+});
+
 test('health is 200 while there is a leader and 503 while there is none', async () => {
   const healthy = await ask('/health');
   assert.is(healthy.status, 200);
