@@ -48,8 +48,12 @@ function isSelected(cell: Cell, at: number): boolean {
   );
 }
 
-async function withHosts(use: (hosts: ThreeHosts) => Promise<void>, build?: string): Promise<void> {
-  const hosts = new ThreeHosts(PORT);
+async function withHosts(
+  use: (hosts: ThreeHosts) => Promise<void>,
+  build?: string,
+  settings: readonly string[] = [],
+): Promise<void> {
+  const hosts = new ThreeHosts(PORT, settings);
   try {
     for (const host of ALL) hosts.launch(host, build);
     await hosts.settle();
@@ -272,28 +276,32 @@ const withOneSlot = isLong ? releasedBuild('aaa15de') : null;
 inLongForm(withOneSlot === null ? test.skip : story)(
   'a rolling upgrade from 0.7.0 and back rebuilds no intact node, and 0.7.0 knows what the new witness has seen',
   () =>
-    withHosts(async hosts => {
-      const before = hosts.image(2);
-      for (const host of ALL) {
-        await hosts.end([host], 'SIGTERM');
-        hosts.launch(host);
+    withHosts(
+      async hosts => {
+        const before = hosts.image(2);
+        for (const host of ALL) {
+          await hosts.end([host], 'SIGTERM');
+          hosts.launch(host);
+          await hosts.settle();
+        }
+        await hosts.end(ALL, 'SIGTERM');
+        hosts.putImage(
+          2,
+          damaged(hosts.image(2), { file: 'node directory', damage: 'older copy', older: before, share: 0 }),
+        );
+        hosts.launch(2, withOneSlot ?? '');
+        await hosts.until('0.7.0 refuses the copy', () => hosts.said(2).includes('its own host has seen'));
+        hosts.launch(1, withOneSlot ?? '');
+        hosts.launch(0);
         await hosts.settle();
-      }
-      await hosts.end(ALL, 'SIGTERM');
-      hosts.putImage(
-        2,
-        damaged(hosts.image(2), { file: 'node directory', damage: 'older copy', older: before, share: 0 }),
-      );
-      hosts.launch(2, withOneSlot ?? '');
-      await hosts.until('0.7.0 refuses the copy', () => hosts.said(2).includes('its own host has seen'));
-      hosts.launch(1, withOneSlot ?? '');
-      hosts.launch(0);
-      await hosts.settle();
-      assert.equal(
-        ALL.map(host => hosts.keptAside(host).length),
-        [0, 0, 1],
-      );
-    }, withOneSlot ?? ''),
+        assert.equal(
+          ALL.map(host => hosts.keptAside(host).length),
+          [0, 0, 1],
+        );
+      },
+      withOneSlot ?? '',
+      ['max_level: 10'],
+    ),
 );
 
 test.run();

@@ -16,9 +16,14 @@ export class ThreeHosts {
   readonly #acknowledged: string[] = [];
   #writes = 0;
 
-  constructor(port: number) {
+  /** @param settings further lines of the config */
+  constructor(port: number, settings: readonly string[] = []) {
     this.#port = port;
-    this.#space = workspace(1, port, [`servers: ${ALL.map(addressOf).join(' ')}`, 'snapshot_entries: 100']);
+    this.#space = workspace(1, port, [
+      `servers: ${ALL.map(addressOf).join(' ')}`,
+      'snapshot_entries: 100',
+      ...settings,
+    ]);
   }
 
   dataOf(host: number): string {
