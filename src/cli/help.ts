@@ -36,6 +36,8 @@ interface Introduction {
   readonly examples: readonly string[];
   /** Long flags, separated by spaces. Absent if the command has few options. */
   readonly common?: string;
+  /** For `-h`: a summary of the operations that `--help` lists. */
+  readonly operations?: string;
   /** For `-h`: shorter descriptions of some common options. */
   readonly brief?: Readonly<Record<string, string>>;
 }
@@ -63,7 +65,12 @@ export const INTRODUCTIONS: Readonly<Record<string, Introduction>> = {
     examples: ['config.txt --matrix matrix', '--nodes 3 --memory --port 6379'],
     common: '--nodes --port --data --memory --matrix --host --join',
   },
-  client: { examples: ['config.txt put 3 2', 'get 3', 'debug all'], common: '--port --connect --json' },
+  client: {
+    examples: ['config.txt put 3 2', 'get 3', 'debug all'],
+    common: '--port --connect --json',
+    operations:
+      'Operations: get KEY, put KEY VALUE, del KEY, cas KEY OLD NEW, incr KEY, scan [PREFIX], debug VARIABLE, partition COUNT, or a Redis command.',
+  },
   chaos: {
     examples: [
       'config.txt upload matrix',
@@ -166,10 +173,13 @@ export function allCommandsHelp(program: Command): string {
 
 /** Returns the help of `-h`: the examples and the common options, on one screen of 80×24. */
 export function shortHelp(command: Command, helpWidth: number | undefined): string {
-  const { examples = [], common, brief = {} } = INTRODUCTIONS[command.name()] ?? {};
+  const { examples = [], common, operations, brief = {} } = INTRODUCTIONS[command.name()] ?? {};
   const options = common?.split(' ').flatMap(flag => command.options.filter(({ long }) => long === flag));
   const help = Object.assign(new Help(), {
-    commandDescription: () => `${firstSentence(command.description())}\n\n${examplesText(command, examples)}`,
+    commandDescription: () =>
+      [firstSentence(command.description()), examplesText(command, examples), operations ?? []]
+        .flat()
+        .join('\n\n'),
     optionDescription: (option: Option) => brief[option.long ?? ''] ?? plain.optionDescription(option),
     visibleArguments: () => [],
     visibleCommands: () => [],

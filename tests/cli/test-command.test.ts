@@ -46,7 +46,8 @@ test('a sequential test prints its counters', () => {
 });
 
 test('a series runs its clusters in one thread each', () => {
-  const line = 'test static --seconds 1 --nodes 3 --timeout 20000 --repeat 2 --warm-up 0 --threads one --json';
+  const line =
+    'test static --seconds 1 --nodes 3 --timeout 20000 --repeat 2 --warm-up 0 --threads one --json';
   const { code, stdout, stderr } = raftkv(...line.split(' '));
   assert.is(code, 0, stdout + stderr);
   assert.match(stdout, 'one for all nodes');
