@@ -7,7 +7,10 @@ import { join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { connect, plain } from '../../src/base/client/index.js';
+import { LoadRandom } from '../../src/base/load-random.js';
 import { openTarget } from '../../src/cli/test-target.js';
+import { JobQueueWorkload } from '../../src/harness/workloads/job-queue.js';
+import { KeySpace } from '../../src/harness/workloads/key-space.js';
 import { openProxy, type Tamper } from '../harness/guarantees/breaking-proxy.js';
 import { freePorts } from '../helpers/free-ports.js';
 import { eventually, hasProgram, RAFTKV } from '../helpers/serve.js';
@@ -163,12 +166,23 @@ test('behind a proxy that hangs up, the test skips what the proxy lacks, and nam
     assert.match(output, /^PASS$/m, output);
   }));
 
-test('the job queue creates its groups, although the store reports no missing group', () =>
-  withRedis([], async () => {
-    const output = await outputOf('--seconds 1 --workload job-queue --ratio 0', ({ toClient }) => ({
-      reply: frame => toClient(/^-NOGROUP .* in XREADGROUP/.test(frame) ? '*0\r\n' : frame),
-    }));
-    assert.match(output, /^PASS$/m, output);
+test('the job queue creates a group before it reads from it, because not every store reports a missing group', () =>
+  withRedis([], async call => {
+    const connection = await connect({ host: '127.0.0.1', port: PORT, timeoutMs: PATIENCE_MS });
+    const writes = KeySpace.memory(5);
+    const keys = new KeySpace({
+      prefix: 'jobs:',
+      keys: 5,
+      distribution: 'uniform',
+      writesPerKey: 60,
+      writes,
+    });
+    const draw = { random: new LoadRandom(1, 0), keys, readShare: 0, valueBytes: 16, swap: 'watch' } as const;
+    const workload = new JobQueueWorkload();
+    for (let at = 0; at < 50; at++) await workload.next({ ...draw, token: `j${at}` }).perform(connection);
+    const info = String(await call('INFO everything'));
+    assert.match(info, 'cmdstat_xreadgroup');
+    assert.not.match(info, 'errorstat_NOGROUP');
   }));
 
 if (hasProgram('redis-server')) test.run();
