@@ -5,16 +5,19 @@
  */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
+import { Segment } from '../../src/cluster/gateway/batching/segment.js';
 import { withMutant } from '../../src/sim/mutants/mutant.js';
 import { MUTANTS } from '../../src/sim/mutants/mutants.js';
 import { StreamReaders } from '../../src/store/engine/waiting/stream-readers.js';
+import { commandNamed } from '../../src/store/kv/commands/all-commands.js';
+import { isErrorReply } from '../../src/store/kv/replies/reply.js';
 import { readWholeFile } from '../../src/store/storage/disk/disk.js';
 import { segmentSequence } from '../../src/store/storage/segment-header.js';
 import { StorageError } from '../../src/store/storage/storage-error.js';
 import { requestOf, ScriptedStore } from '../store/engine/waiting/scripted-store.js';
-import { HEARTBEAT_MS, type Script, withLeader } from '../store/node/script/script.js';
+import { HEARTBEAT_MS, Script, withLeader } from '../store/node/script/script.js';
 import { batchOf, type Request, type ScriptNode } from '../store/node/script/script-node.js';
-import { times } from '../store/node/script/steps.js';
+import { LONG_SCRIPT, times } from '../store/node/script/steps.js';
 
 /** Lets a follower begin an election, although the voters have a leader. */
 const stand = (node: ScriptNode, other: ScriptNode): void => node.receive(other, { type: 'TimeoutNow' });
@@ -217,6 +220,48 @@ const SCRIPTS: Readonly<Record<string, readonly [harm: string, script: () => boo
         throw error;
       }
       return !a.log.includes('set k new');
+    },
+  ],
+  'answers-of-clocks-ignored': [
+    'one wrong clock sets the time of the cluster',
+    () => {
+      const { script, a } = new Script();
+      a.clockOffsetMs = 60_000;
+      script.elect(a);
+      acknowledge(script, a);
+      return a.driver.unixMs > script.nowMs + 1000;
+    },
+  ],
+  'expired-lock-granted': [
+    'a client gets a lock that has expired',
+    () => {
+      const { script, a } = withLeader();
+      const late = script.hold({ type: 'AppendEntriesReply' });
+      const lock = a.write('set lock me nx px 500');
+      script.advance(600);
+      late.end();
+      return lock.replies?.some(reply => !isErrorReply(reply)) === true;
+    },
+  ],
+  'snapshots-ignore-work': [
+    'a start would repeat all long scripts',
+    () => {
+      const { a } = withLeader({ voters: 1, limits: { snapshotSteps: 1_000_000 } });
+      times(10, () => a.write(LONG_SCRIPT));
+      return a.status.raft.snapshotIndex === 0;
+    },
+  ],
+  'rewind-swaps-replies': [
+    'the reply to PING overtakes the replies before it',
+    () => {
+      const segment = new Segment();
+      const incr = commandNamed('incr');
+      assert.ok(incr);
+      times(3, () => segment.add(incr, ['n'], 1));
+      segment.addLocal('PONG');
+      segment.deferFrom(1);
+      segment.rewind();
+      return segment.locals[0]?.after !== 3;
     },
   ],
 };

@@ -86,4 +86,10 @@ test('a follower that redirects counts as serving, also if its leader keeps a ha
   assert.is((await reportOf(plan, null)).violation, null);
 });
 
+test('the observers read replies that arrive in pieces', async () => {
+  const workload = { clients: 1, operationsPerSecond: 2, observers: true } as const;
+  const plan = faultlessPlan({ nodes: 3, safetyMs: 1_500, network: { split: 1 }, workload });
+  assert.is((await reportOf(plan, null)).violation, null);
+});
+
 test.run();

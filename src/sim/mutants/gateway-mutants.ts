@@ -27,6 +27,7 @@ export const GATEWAY_MUTANTS: readonly Mutant[] = [
     name: 'rewind-swaps-replies',
     breaks: 'A gateway that sends a segment again puts its own replies in the wrong places.',
     source: 'Redis answers the commands of a connection in order',
+    needsExactTiming: true,
     install: patches =>
       patches.method(
         Segment,

@@ -26,6 +26,7 @@ export const LIFECYCLE_MUTANTS: readonly Mutant[] = [
     name: 'expired-lock-granted',
     breaks: 'A node grants a lock whose TTL has run out on its way through the log.',
     source: 'Redis: a TTL starts when its command runs',
+    needsExactTiming: true,
     install: patches =>
       patches.method(
         StateMachine,
@@ -102,6 +103,7 @@ export const LIFECYCLE_MUTANTS: readonly Mutant[] = [
     breaks:
       'A node counts only entries and bytes until its next snapshot, so a start repeats all long scripts.',
     source: 'Raft dissertation 5.1.2: when to snapshot',
+    needsExactTiming: true,
     install: patches => patches.getter(Applier, 'stepsSinceSnapshot', () => 0),
   },
   {

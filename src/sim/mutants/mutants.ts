@@ -171,6 +171,7 @@ const CLOCK_MUTANTS: readonly Mutant[] = [
     name: 'answers-of-clocks-ignored',
     breaks: 'The leader never receives the clock times of the other nodes.',
     source: 'A new leader that nobody has told the time has only its own clock',
+    needsExactTiming: true,
     install: patches => patches.method(LogClock, 'answered', () => () => undefined),
   },
 ];

@@ -58,8 +58,11 @@ export function observeSubscribers(cluster: ObservedCluster): void {
         last = number;
       };
       const socket = machine.socketTo(index);
+      let unfinished = '';
       socket.on('data', bytes => {
-        for (const [, digits] of String(bytes).matchAll(/news-(\d+)/g)) receive(Number(digits));
+        const lines = (unfinished + String(bytes)).split('\n');
+        unfinished = lines.pop() ?? '';
+        for (const line of lines) if (line.startsWith('news-')) receive(Number(line.slice('news-'.length)));
       });
       socket.write('SUBSCRIBE news\r\n');
     },
