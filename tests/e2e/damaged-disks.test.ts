@@ -203,6 +203,10 @@ story('a host with damaged files on a full disk says so, and is rebuilt when spa
       await says(/cluster\.json is damaged, and the disk is full/);
       // This is enough for cluster.json and its copy, but not for the first files of a node.
       truncateSync(filler, statSync(filler).size - 8192);
+      await says(/node 1 is not rebuilt yet, because the disk of .* lacks/);
+      assert.equal(hosts.keptAside(VICTIM), []);
+      // The old files are so small that this passes for room, but a new node needs more.
+      truncateSync(filler, statSync(filler).size - 12_288);
       await says(/node cannot start, because the disk is full/);
       rmSync(filler);
       await hosts.settle();

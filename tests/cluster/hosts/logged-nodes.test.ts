@@ -53,6 +53,7 @@ function setUp(list = LIST, hasLostNode = false) {
       revive: async (node: number) => calls.add('revive', node),
       start: async (node: number) => calls.add('start', node, 'as', roster.get(node).record.incarnation),
     },
+    disks: { room: { mayBegin: () => true } },
     drain: async () => [],
     spreadAddresses: () => calls.add('addresses'),
     inTurn: (work: () => Promise<void>) => {
