@@ -27,7 +27,6 @@ export class PromptSession {
   readonly #handle: ClusterHandle;
   readonly #commands: RunningCommands;
   #load: LiveLoad | null = null;
-  #commit = 0;
 
   constructor(handle: ClusterHandle) {
     this.#handle = handle;
@@ -52,7 +51,7 @@ export class PromptSession {
       isNumeric: false,
       isApart: true,
       before: null,
-      begun: () => commits.note(this.#commit),
+      begun: () => void this.#handle.status().then(({ commit }) => commits.note(commit)),
       isChangedByOthers: changed => isChangedSince(this.#handle, commits.indexAt(changed.sinceNs), changed),
       report: report => {
         this.report = report;
@@ -69,7 +68,6 @@ export class PromptSession {
   /** Types a line key by key, and lets time pass. */
   async type(line: string, thenMs = 100): Promise<void> {
     const status = await this.#handle.status();
-    this.#commit = status.commit;
     this.#load?.rest(status.speed === 0);
     this.#happen({ kind: 'status', status });
     if (this.state.mode.kind !== 'panels') this.#press('escape', '');

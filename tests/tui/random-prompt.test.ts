@@ -212,6 +212,7 @@ const ACCUSED_BEFORE: Readonly<Record<string, string>> = {
   'a cas whose connection is refused': 'put a 1;·;clients refuse connections;cas a 1 2;clients heal',
   'the same words from an open call': 'put a 1;·;incr a;as ann start incr a',
   'a key that is not ASCII': 'put é 1;·;as ann start put é 2',
+  'a missing key that another client creates': 'del a;·;as ann start put a 1',
   'a TTL that ends long after its command': 'put a 1;expire a 12;·;·;·',
   'a stale read that the client has asked for':
     'transfer 0;put a 1;as old via 2 readonly;isolate 2;put a 2;as old get a;heal',

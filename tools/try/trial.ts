@@ -81,10 +81,13 @@ export const SCRIPT_SENDER: OwnedSource = { source: 'api', owner: 'try' };
 /** @throws ScriptFailed, ProgramMissing */
 export async function runTrial(options: TrialOptions): Promise<Trial> {
   const { cluster, script } = options;
-  const trial = runWithScript(options);
   const hasClients = commandsIn(script.statements).some(({ action }) => 'client' in withoutTry(action));
-  // A blocked client of this run must not take a job of the next.
-  return hasClients ? trial.finally(() => cluster.execute(END_REQUEST, SCRIPT_SENDER)) : trial;
+  try {
+    return await runWithScript(options);
+  } finally {
+    // A blocked client of this run must not take a job of the next.
+    if (hasClients) await cluster.execute(END_REQUEST, SCRIPT_SENDER);
+  }
 }
 
 async function runWithScript(options: TrialOptions): Promise<Trial> {

@@ -65,6 +65,8 @@ test('a syntax error shows the right form', () => {
       /\n {2}form: clients \[WHICH\] lose reply of CALLS\n {2}example: clients lose reply of next lpush$/,
     ],
     ['clients eror OOM of set', /\n {2}form: clients \[WHICH\] error ERROR of CALLS\n {2}example: [^\n]*$/],
+    ['start blpop jobs 0', /form: as CLIENT/],
+    ['start 2', /form: revive NODES/],
     ['nodes three', /form: nodes N/],
     ['expect reply of nobody is 1', /an earlier line has named with `as`/],
   ] as const)

@@ -7,6 +7,7 @@ import { withOwner } from '../../../src/cluster/chaos/owner-requests.js';
 import { runOnCluster } from '../../../src/cluster/chaos/script/run-on-cluster.js';
 import { parseScript } from '../../../src/cluster/chaos/script/script.js';
 import type { Cluster } from '../../../src/index.js';
+import { attach } from '../../../tui/attach.js';
 import { HeldClients } from '../../../tui/held-clients.js';
 import { withVirtualCluster } from '../../helpers/virtual/cluster.js';
 
@@ -62,6 +63,28 @@ test('a client that another server does not know is refused once', () =>
     host = 'other';
     assert.match((await held.execute('as ann incr k')).text, 'ann has lost its server');
     assert.is((await held.execute('as ann incr k')).text, '(integer) 1');
+    await held.release();
+  }));
+
+test('an attached UI sends its commands as a client, and its clients end with it', () =>
+  withVirtualCluster({}, async cluster => {
+    const [address] = (await cluster.status()).nodes;
+    assert.ok(address);
+    const attached = await attach(address, {}, true);
+    const typed = async (line: string): Promise<string> => (await attached.execute(line, 'tui')).text;
+    for (const line of ['incr n', 'let x = reply', 'set v $x', 'as w start blpop q 0']) await typed(line);
+    assert.is(await typed('get v'), '"1"');
+    assert.is(await typed('publish c hi'), '(integer) 0');
+    await attached.stop();
+    assert.not((await cluster.clients.list()).clients.some(({ name }) => name === 'w'));
+  }));
+
+test('a server that knows no owners gets the plain line', () =>
+  withVirtualCluster({}, async cluster => {
+    // Only `CHAOS` reads the owner of a line.
+    const held = new HeldClients(line => cluster.execute(line, 'api'));
+    for (const expected of ['(integer) 1', '(integer) 2'])
+      assert.is((await held.execute('incr n')).text, expected);
     await held.release();
   }));
 

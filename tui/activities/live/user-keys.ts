@@ -99,10 +99,10 @@ const byAge = ([, one]: [string, Followed], [, other]: [string, Followed]): numb
 function fromNowOn(seen: Operation, operations: readonly Operation[]): Followed {
   const value = typeof seen.output === 'string' ? seen.output : null;
   const { output: _, ...read } = seen;
-  const held: readonly Operation[] = value === null ? [] : [{ ...read, op: 'put', value }];
+  const held: Operation = value === null ? { ...read, op: 'del' } : { ...read, op: 'put', value };
   const open = operations.filter(({ ok, returnNs }) => ok === 'unknown' || (returnNs ?? 0) > seen.callNs);
   return {
-    operations: [...held, ...open.flatMap(operation => lateOf(operation) ?? [])],
+    operations: [held, ...open.flatMap(operation => lateOf(operation) ?? [])],
     own: [],
     knownNs: seen.returnNs ?? 0,
     fromNs: seen.returnNs ?? 0,

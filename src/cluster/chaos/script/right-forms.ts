@@ -34,7 +34,8 @@ export function rightFormsOf(line: string, { column, expected }: CommandSyntaxEr
   const scriptForm = SCRIPT_FORMS.get(word);
   if (scriptForm !== undefined) return [`form: ${scriptForm}`];
   const meant = expected.includes('`as NAME`') ? 'as' : nearestName(word);
-  const name = isCommandName(word) ? word : meant;
+  const isOtherStart = word === 'start' && /revive|`as NAME`/.test(expected);
+  const name = isCommandName(word) && !isOtherStart ? word : meant;
   if (name === null) return [];
   const conditions = conditionForms(name, args);
   const typed = [name, ...args];

@@ -67,13 +67,17 @@ const MAX_LOGGED_FAULTS = 10_000;
 /** Time in which a node reports its last write. */
 const LAST_REPORT_MS = 200;
 
-export function runOnCluster(
+export async function runOnCluster(
   cluster: ScriptCluster,
   file: Pick<ScriptFile, 'path' | 'script'>,
   options: RunOptions,
 ): Promise<ScriptOutcome> {
   const clients = new ScriptClients(cluster);
-  return runWithClients(cluster, clients, file, options).finally(() => clients.end());
+  try {
+    return await runWithClients(cluster, clients, file, options);
+  } finally {
+    await clients.end();
+  }
 }
 
 async function runWithClients(
