@@ -7,13 +7,12 @@
  * - **A proven loss** refills the budget, but only when the peer has answered something that was first sent after the last refill. The copies
  *   before that refill have then left the link, so they cannot pile up, even while the loss lasts.
  *
- * A full budget is a quarter of what the link has delivered in the last election timeout. So the link needs little time for it, however fast it is.
+ * A full budget is what the link has delivered in the last election timeout. So any link carries it within that time, however slow the link is.
  *
  * @module
  */
 
 const MIN_SIZE_BYTES = 64 * 1024;
-const SHARE_OF_PERIOD = 1 / 4;
 const SHARE_OF_DELIVERED = 1 / 8;
 
 export class ResendBudget {
@@ -40,7 +39,7 @@ export class ResendBudget {
 
   /** Call this once per election timeout. */
   resize(): void {
-    this.#sizeBytes = Math.max(MIN_SIZE_BYTES, SHARE_OF_PERIOD * this.#periodBytes);
+    this.#sizeBytes = Math.max(MIN_SIZE_BYTES, this.#periodBytes);
     this.#bytes = Math.min(this.#bytes, this.#sizeBytes);
     this.#periodBytes = 0;
   }
