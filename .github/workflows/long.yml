@@ -14,7 +14,24 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        part: [store, cluster, e2e, harness, sim, tools, rest, node-24, node-versions, bare, wine, speed, mutants]
+        part:
+          [
+            store,
+            cluster,
+            e2e,
+            harness,
+            sim,
+            tools,
+            rest,
+            node-24,
+            node-versions,
+            bare,
+            wine,
+            speed,
+            mutants-1,
+            mutants-2,
+            seeds,
+          ]
     runs-on: ubuntu-latest
     timeout-minutes: 60
     container:
