@@ -104,6 +104,8 @@ export class Conversation {
       ...[...this.topics, ...focus].flatMap(topic => this.#movesOf(topic)),
     ];
     for (const topic of focus) this.#plan(() => this.#movesOf(topic)[0]?.(this.#anyKey()));
+    // One turn gives a short test its first evidence about the order of keys.
+    if (focus.includes('blocking')) this.#plan(() => this.#popAtOnce(this.#anyKey()));
   }
 
   /** Returns null at the end. @param isBlocked tells whether a client's `wait` has no reply yet */
@@ -239,7 +241,7 @@ export class Conversation {
     ]);
   }
 
-  /** Lets a key expire while others may watch or cache it. Any command may be the first to meet the expired key. */
+  /** Lets keys expire while others may watch or cache one. Any command may be the first to meet an expired key. */
   readonly #doom: Move = key => {
     const observers = [
       ...(this.topics.has('tracking') ? [this.#cacheOnly] : []),
@@ -249,19 +251,28 @@ export class Conversation {
     const ttlMs = this.#random.pick(observe === undefined ? [1, 1, 20] : [40, SHORT_TTL_MS]);
     const client = this.#speaker();
     if (client.isInTransaction) return;
-    if (this.#types.get(key) === 'string' && this.#chance(0.6))
-      this.#send(client, ['SET', key, String(++this.#lastValue), 'PX', String(ttlMs)]);
-    else this.#send(client, this.#fillCommand(key), ['PEXPIRE', key, String(ttlMs)]);
+    const keys = [...this.keys.filter(other => other !== key && this.#chance(0.5)), key];
+    const dooms = keys.flatMap(each =>
+      this.#types.get(each) === 'string' && this.#chance(0.7)
+        ? [['SET', each, String(++this.#lastValue), 'PX', String(ttlMs)]]
+        : [this.#fillCommand(each), ['PEXPIRE', each, String(ttlMs)]],
+    );
+    this.#send(client, ...dooms);
     this.#shortTtlMs = Math.max(this.#shortTtlMs, ttlMs);
     const observer = observe?.(key);
     this.#agenda.unshift(() => {
       if (this.#shortTtlMs > 0) this.#turns.push({ kind: 'lapse', ttlMs: this.#shortTtlMs });
       this.#shortTtlMs = 0;
       if (observer !== undefined && observe === this.#watchOnly) this.#commit(observer, this.#anyKey());
-      const first = this.#random.pick([this.#data.read(key), this.#data.write(key), this.#ttlCommand(key)]);
-      this.#send(this.#speaker(), first, this.#data.dump(key), ['TTL', key]);
+      this.#send(this.#speaker(), ...keys.flatMap(each => this.#meetingCommands(each)));
     });
   };
+
+  #meetingCommands(key: string): readonly Command[] {
+    const first = this.#random.pick([this.#data.read(key), this.#data.write(key), this.#ttlCommand(key)]);
+    const second = this.#chance(0.5) ? [this.#ttlCommand(key)] : [];
+    return [first, ...second, this.#data.dump(key), ['TTL', key]];
+  }
 
   // Transactions
 
@@ -441,8 +452,8 @@ export class Conversation {
 
   /** A blocking command that finds its element, or soon gives up. */
   readonly #popAtOnce: Move = key => {
-    const second = this.#anyKey();
-    const fills = this.#chance(0.7) ? [this.#fillCommand(second), this.#fillCommand(key)] : [];
+    const second = this.#random.any(this.keys.filter(other => other !== key)) ?? key;
+    const fills = this.#chance(0.8) ? [this.#fillCommand(second), this.#fillCommand(key)] : [];
     this.#send(this.#speaker(), ...fills, this.#popCommand(key, '0.01', second));
   };
 

@@ -31,6 +31,12 @@ export class Findings {
     this.add(guarantee, { key, operations, explanation });
   }
 
+  /** Whether a proof whose last call begins at this time would be among those that the verdict shows. */
+  wouldShow(guarantee: GuaranteeName, callNs: number): boolean {
+    const last = this.#broken.get(guarantee)?.proofs[MAX_PROOFS - 1];
+    return last === undefined || callNs < endOf(last);
+  }
+
   /** A key counts as one violation. */
   add(guarantee: GuaranteeName, violation: Violation): void {
     const broken = this.#broken.get(guarantee) ?? { keys: new Set<string>(), proofs: [] };

@@ -134,7 +134,10 @@ function check(calls: ProbeCalls, findings: Findings): void {
   for (const [guarantee, count] of referee.evidence) findings.count(guarantee, count);
   const { finding } = referee;
   if (finding === null) return;
-  const proof = shortProof([...events.keys()].slice(0, referee.taken), finding, rules);
+  const taken = [...events.keys()].slice(0, referee.taken);
+  // A short proof costs many runs of the model.
+  const isShown = findings.wouldShow(finding.guarantee, taken.at(-1)?.callNs ?? 0);
+  const proof = isShown ? shortProof(taken, finding, rules) : taken;
   findings.add(finding.guarantee, {
     key: note.key,
     operations: proof.flatMap(event => events.get(event) ?? []),
