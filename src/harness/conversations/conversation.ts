@@ -40,7 +40,7 @@ export interface ConversationOptions {
 }
 
 /** A TTL of up to this length may end at any moment. All others outlast the conversation. */
-export const SHORT_TTL_MS = 300;
+export const SHORT_TTL_MS = 500;
 /** The keys without their prefix. No other word of a command is the same. */
 export const KEY_NAMES: readonly string[] = ['a', 'b', 'c'];
 export const CALL_SCRIPT = 'return(redis.call(unpack(ARGV)))';
@@ -79,13 +79,16 @@ export class Conversation {
   #lastValue = 100;
   /** The database of new clients. */
   readonly #home: string;
+  /** The clients of one node share other state than those of two. So this share of the clients connects to `#homeNode`. */
+  readonly #closeness: number;
+  readonly #homeNode: number;
   #shortTtlMs = 0;
 
   constructor(options: ConversationOptions) {
     const { random, prefix, topics, focus = [], data = coreData } = options;
     this.#options = options;
     this.#random = random;
-    this.topics = new Set([...focus, ...topics.filter(() => this.#chance(0.4))]);
+    this.topics = new Set([...focus, ...topics.filter(() => this.#chance(0.45))]);
     const usual: DataType = random.pick(
       this.topics.has('blocking') ? ['list', 'list', 'zset'] : ['string', 'string', ...DATA_TYPES],
     );
@@ -95,6 +98,8 @@ export class Conversation {
     );
     this.#data = data({ random, keys: this.#types });
     this.#home = this.topics.has('databases') ? random.pick(DATABASES) : '0';
+    this.#closeness = random.pick([0, 0.6, 1]);
+    this.#homeNode = random.below(options.nodes);
     this.#movesLeft = MIN_MOVES + random.below(MAX_MOVES - MIN_MOVES);
     this.#moves = [
       this.#write,
@@ -248,22 +253,26 @@ export class Conversation {
       ...(this.topics.has('transactions') ? [this.#watchOnly] : []),
     ];
     const observe = this.#chance(0.8) ? this.#random.any(observers) : undefined;
-    const ttlMs = this.#random.pick(observe === undefined ? [1, 1, 20] : [40, SHORT_TTL_MS]);
-    const client = this.#speaker();
-    if (client.isInTransaction) return;
+    const ttlMs = this.#random.pick(observe === undefined ? [1, 1, 20] : [40, 150, SHORT_TTL_MS]);
     const keys = [...this.keys.filter(other => other !== key && this.#chance(0.5)), key];
     const dooms = keys.flatMap(each =>
       this.#types.get(each) === 'string' && this.#chance(0.7)
         ? [['SET', each, String(++this.#lastValue), 'PX', String(ttlMs)]]
         : [this.#fillCommand(each), ['PEXPIRE', each, String(ttlMs)]],
     );
-    this.#send(client, ...dooms);
+    // The observer sets the TTL itself, so that it is ready to look at the key before its end.
+    const observer = observe?.(key, dooms);
+    if (observer === undefined)
+      this.#send(
+        this.#speaker(each => !each.isInTransaction),
+        ...dooms,
+      );
     this.#shortTtlMs = Math.max(this.#shortTtlMs, ttlMs);
-    const observer = observe?.(key);
     this.#agenda.unshift(() => {
       if (this.#shortTtlMs > 0) this.#turns.push({ kind: 'lapse', ttlMs: this.#shortTtlMs });
       this.#shortTtlMs = 0;
       if (observer !== undefined && observe === this.#watchOnly) this.#commit(observer, this.#anyKey());
+      if (observe === this.#cacheOnly) this.#audit(key);
       this.#send(this.#speaker(), ...keys.flatMap(each => this.#meetingCommands(each)));
     });
   };
@@ -276,10 +285,16 @@ export class Conversation {
 
   // Transactions
 
-  readonly #watchOnly = (key: string): Client => {
+  readonly #watchOnly = (key: string, before: readonly Command[] = []): Client => {
     const client = this.#speaker(each => !each.isInTransaction);
     const more = this.#chance(0.3) ? [['WATCH', this.#anyKey()]] : [];
-    this.#send(client, ['WATCH', key], ...more, ...(this.#chance(0.5) ? [this.#data.read(key)] : []));
+    this.#send(
+      client,
+      ...before,
+      ['WATCH', key],
+      ...more,
+      ...(this.#chance(0.5) ? [this.#data.read(key)] : []),
+    );
     return client;
   };
 
@@ -334,8 +349,18 @@ export class Conversation {
     const names = this.#chance(0.25) ? [anyName(), anyName()] : [anyName()];
     this.#send(subscriber, [`${kind}SUBSCRIBE`, ...names]);
     subscriber.subscriptions = [...subscriber.subscriptions, ...names.map(name => [kind, name] as const)];
-    this.#plan(() => this.#publish(''));
+    const publish = (): void => this.#publish('');
+    if (this.#chance(0.6)) this.#plan(publish);
+    else this.#plan(() => this.#visit(kind, names), publish, publish);
   };
+
+  /** Another client shares a subscription for a moment. */
+  #visit(kind: string, names: readonly string[]): void {
+    const guest = this.#speaker(each => !each.isInTransaction && each.subscriptions.length === 0);
+    this.#send(guest, [`${kind}SUBSCRIBE`, ...names]);
+    if (this.topics.has('disconnects') && this.#chance(0.5)) this.#disconnect(guest);
+    else this.#send(guest, [`${kind}UNSUBSCRIBE`, ...names]);
+  }
 
   readonly #unsubscribe: Move = key => {
     const client = this.#random.any(
@@ -385,7 +410,7 @@ export class Conversation {
 
   // Tracking
 
-  readonly #cacheOnly = (key: string): Client | undefined => {
+  readonly #cacheOnly = (key: string, before: readonly Command[] = []): Client | undefined => {
     if (!this.#options.protocols.includes(3)) return undefined;
     const fits = (each: Client): boolean => each.protocol === 3 && !each.isInTransaction;
     const tracker = this.#clients.find(each => fits(each) && this.#canSpeak(each) && each.tracking !== 'off');
@@ -400,6 +425,8 @@ export class Conversation {
       client.tracking = mode.includes('OPTIN') ? 'opt-in' : 'on';
     }
     const consent = client.tracking === 'opt-in' ? [['CLIENT', 'CACHING', 'YES']] : [];
+    // A store may send a further invalidation if a read travels with a write, which would hide a missing one.
+    if (before.length > 0) this.#send(client, ...before);
     this.#send(client, ...consent, this.#chance(0.5) ? this.#data.dump(key) : this.#data.read(key));
     return client;
   };
@@ -516,7 +543,8 @@ export class Conversation {
     const number = ++this.#lastNumber;
     const client: Client = { number, protocol, subscriptions: [], tracking: 'off', isInTransaction: false };
     this.#clients.push(client);
-    this.#turns.push({ kind: 'connect', client: number, node: this.#random.below(this.#options.nodes) });
+    const node = this.#chance(this.#closeness) ? this.#homeNode : this.#random.below(this.#options.nodes);
+    this.#turns.push({ kind: 'connect', client: number, node });
     if (protocol === 3) this.#send(client, ['HELLO', '3']);
     if (this.#home !== '0') this.#send(client, ['SELECT', this.#home]);
     return client;

@@ -1,4 +1,4 @@
-/** Conversations accuse no correct store: 20,000 for each in the long form. In the first round, the store and the clients stall again and again. */
+/** Conversations accuse no correct store: 20,000 for each in the long form. In every tenth round, the store and the clients stall again and again. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
@@ -18,8 +18,8 @@ import { isLong } from '../../helpers/long-form.js';
 import { LASTING_LEADER, PATIENT_REQUESTS, startServer, workspace } from '../../helpers/serve.js';
 import { isRedisInstalled, RedisProcess } from '../../store/kv/redis-process.js';
 
-const ROUNDS = isLong ? 10 : 1;
-const PER_ROUND = isLong ? 2_000 : 60;
+const ROUNDS = isLong ? 20 : 1;
+const PER_ROUND = isLong ? 1_000 : 60;
 const AT_ONCE = isLong ? 60 : 20;
 const CONVERSATIONS = SCENES.filter(({ name }) => name === 'conversation');
 
@@ -119,7 +119,7 @@ for (let round = 0; round < ROUNDS; round++) {
   for (const [place, { name, isInstalled, start }] of STORES.entries()) {
     const firstSeed = (round * STORES.length + place) * PER_ROUND;
     (isInstalled ? test : test.skip)(`${PER_ROUND} seeds from ${firstSeed} do not accuse ${name}`, async () =>
-      assertInnocent(await start(), firstSeed, round === 0),
+      assertInnocent(await start(), firstSeed, round % 10 === 0),
     );
   }
 }

@@ -153,7 +153,8 @@ const FORGETFUL_WATCH: Mutant = {
   breaks: 'WATCH misses a key that is created and deleted again.',
   source: 'version 0.8.0',
   install: patches => {
-    for (const method of ['created', 'verify'] as const) patches.method(WatchVersions, method, () => () => {});
+    for (const method of ['created', 'verify'] as const)
+      patches.method(WatchVersions, method, () => () => {});
   },
 };
 

@@ -36,7 +36,8 @@ function outdateCaches({ world }: Step, database: string, key: string, isWrite: 
 /** With NOLOOP, a client's own write ends the tracking of that key silently, in all databases, and also if it changes nothing. */
 function forgetOwnKey({ world }: Step, key: string, writer?: Client): void {
   for (const { tracking, cached } of writer === undefined ? world.clients.values() : [writer])
-    if (tracking?.[0] === 'NOLOOP') for (const database of world.databases.keys()) cached.delete(slotOf(database, key));
+    if (tracking?.[0] === 'NOLOOP')
+      for (const database of world.databases.keys()) cached.delete(slotOf(database, key));
 }
 
 /** A short TTL may end at any moment. @param isCertain whether the store's time has passed every short TTL */
