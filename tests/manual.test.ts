@@ -7,7 +7,7 @@ import { readProjectText } from './helpers/project-text.js';
 
 const ROOT = resolve(import.meta.dirname, '../..');
 const MANUAL = readdirSync(join(ROOT, 'docs'), { recursive: true, encoding: 'utf8' })
-  .filter(name => name.endsWith('.md') && !name.startsWith('decisions'))
+  .filter(name => name.endsWith('.md'))
   .map(name => `docs/${name.replaceAll(sep, '/')}`);
 
 const read = (page: string): string => readProjectText(join(ROOT, page));
@@ -30,9 +30,9 @@ const anchorsOf = (page: string): readonly string[] =>
   );
 
 test('every link leads to a file, and to a heading if it names one', () => {
-  const links = [...MANUAL, 'README.md', 'ARCHITECTURE.md', 'CONTRIBUTING.md', 'CHANGELOG.md'].flatMap(
-    linksOf,
-  );
+  const decisions = readdirSync(join(ROOT, 'decisions')).map(name => `decisions/${name}`);
+  const others = ['README.md', 'ARCHITECTURE.md', 'CONTRIBUTING.md', 'CHANGELOG.md', ...decisions];
+  const links = [...MANUAL, ...others].flatMap(linksOf);
   const broken = links.filter(
     ({ target, anchor }) =>
       !existsSync(join(ROOT, target)) || (anchor !== undefined && !anchorsOf(target).includes(anchor)),

@@ -102,8 +102,8 @@ ${frame.trimEnd()}
 \`\`\`
 
 - **The header** names the term and the leader. It says \`writable\`, or \`NO WRITES\` and the reason.
-- **Nodes** shows each node's value of the key that you wrote last. Here n3 still has the old value.
-- **Links** shows which links lose messages. While no link has a fault, this panel gives its room to the Log.
+- **Nodes** draws the nodes as a ring, or as islands during a partition. Below each node stands its value of the key that you wrote last. Here n3 still has the old value.
+- **Links** shows which links lose messages. While no link has a fault, the Log panel takes its place.
 - **Keys** compares each stored key on all replicas.
 - **Events** lists what the cluster has done, and your commands with their replies.
 - **The line below the panels** names the active faults.
@@ -154,9 +154,9 @@ set price 10  ✓ forwarded  ✓ appended  · stored by a majority  · committed
 Next: the entry from n1 to n2.
 \`\`\`
 
-\`◇\` is the write in flight, and the arrow in the ring is the next message. In a small ring, \`◂\` also marks its receiver. \`◆\` marks the write in each log, and the nodes that have stored it. \`✓\` marks the nodes that have applied it. Heartbeats and the commands of other clients pass unseen, and [the built-in load](#the-built-in-load) rests. A write to ten nodes is answered after about ten steps.
+\`◇\` is the write in flight, and the arrow in the ring is the next message. In a small ring, \`◂\` also marks its receiver. \`◆\` marks the write in each log, and the nodes that have stored it. \`✓\` marks the nodes that have applied it. The steps skip heartbeats and the commands of other clients, and [the built-in load](#the-built-in-load) pauses. A write to ten nodes is answered after about ten steps.
 
-The story is about the entry, so it goes on after the client's timeout. It ends when the reachable nodes have applied the entry, or when no log has it any more. If time runs for 30 seconds after the client has its reply, the story ends too.
+The steps follow the write's log entry, so they continue even after the client has timed out. They end when all reachable nodes have applied the entry, or when no log has it any more. They also end if you let time run for 30 seconds after the client's reply.
 
 The Raft core of each node reports why it commits, refuses a vote, steps down or overwrites an entry. The steps give that reason. They also tell how a follower catches up: the leader steps back in its log, or sends a snapshot. If a node is paused or its disk is full, one step says so.
 
@@ -178,13 +178,13 @@ Three experiments show why Raft has its rules. Start each with \`raftkv-tui --no
 
 A step normally delivers messages without letting time pass. If no message of your command is in flight, time passes until the next event, for at most 10 seconds. While time stands still, your command does not time out, and [no key expires](chaos.md#slow-down-time).
 
-\`3\` shows all steps among the other events. If you press \`.\` faster than the steps run, the presses wait, and end at the last step.
+\`3\` shows all steps among the other events. If you press \`.\` faster than the steps run, the presses are queued. Those that remain after the last step are dropped.
 
 Only the newest command is followed. If there is nothing to follow, \`.\` delivers the next message of any kind, as \`,\` always does. \`P\` lets time go on.
 
 Following needs a cluster whose nodes all run on one host. With \`--connect\`, the program waits at most ten minutes for the reply to a command.
 
-With \`--connect\`, stopped or slowed time ends with the program. If the program is killed or suspended, time goes on after five seconds, because the program holds [a lease](chaos.md#leases). Only a speed that \`--exec\` sets stays. While time stands still, the server's \`/health\` returns 503, and its log says so.
+With \`--connect\`, the cluster returns to its earlier speed when you quit. If the program is killed or suspended, that happens after five seconds, when its [lease](chaos.md#leases) expires. Only a speed that you set with \`--exec\` outlasts the program. While time stands still, the server's \`/health\` returns 503, and its log says so.
 
 ### While time runs
 
@@ -224,7 +224,7 @@ ${localChapter()}
 
 Type \`:test static --seconds 10\`, and kill a node while the test runs. The result says PASS or FAIL, and lists your kill under \`Set by others\`.
 
-A test reports every fault that was active while it ran, whoever set it. It removes your faults for its final reads, and then sets them again. [The harness](harness.md) explains the result.
+[The harness](harness.md#faults-that-you-set) explains how a test treats your faults, and how to read the result.
 
 ### The built-in load
 

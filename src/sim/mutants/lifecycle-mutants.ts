@@ -19,7 +19,7 @@ export const LIFECYCLE_MUTANTS: readonly Mutant[] = [
   {
     name: 'late-query-sets-clock',
     breaks: 'A follower adopts the time in a message, however long the message has waited.',
-    source: 'docs/decisions/0010-log-time.md',
+    source: 'decisions/0010-log-time.md',
     install: patches => patches.method(LogClock, 'isDelayed', () => () => false),
   },
   {
@@ -89,7 +89,7 @@ export const LIFECYCLE_MUTANTS: readonly Mutant[] = [
   {
     name: 'stop-without-draining',
     breaks: 'A node stops as planned while its pops are in flight.',
-    source: 'docs/decisions/0009-waiting.md',
+    source: 'decisions/0009-waiting.md',
     install: patches => patches.getter(BlockedClients, 'unresolved', () => []),
   },
   {

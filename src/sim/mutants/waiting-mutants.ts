@@ -14,7 +14,7 @@ import { Reservations } from '../../store/kv/waiters/reservations.js';
 import { Waiters } from '../../store/kv/waiters/waiters.js';
 import type { Mutant } from './mutant.js';
 
-const DECISION = 'docs/decisions/0009-waiting.md';
+const DECISION = 'decisions/0009-waiting.md';
 
 export const WAITING_MUTANTS: readonly Mutant[] = [
   {

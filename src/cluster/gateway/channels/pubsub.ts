@@ -1,5 +1,5 @@
 /**
- * Pub/Sub at one node (`docs/decisions/0016-pubsub.md`).
+ * Pub/Sub at one node (`decisions/0016-pubsub.md`).
  *
  * - PUBLISH is a write. Each node delivers the message when it applies the record (`log-feed.ts`).
  * - A subscription begins at once. Its confirmation waits until the log has the new count (`announcer.ts`), so each node can count the

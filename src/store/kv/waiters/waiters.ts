@@ -1,5 +1,5 @@
 /**
- * The blocked clients of all nodes, as part of the replicated state (`docs/decisions/0009-waiting.md`).
+ * The blocked clients of all nodes, as part of the replicated state (`decisions/0009-waiting.md`).
  *
  * Each node has a room. This class executes the records of the rooms, and notices when a node fails. A node that does not claim a result in time
  * is silent until its next record. A node that has started again has lost its clients. `dispatcher.ts` serves the clients.
