@@ -15,7 +15,7 @@ export const RULE_SEEDS: Readonly<Record<string, number>> = {
 
 /** For mutants in runs with all kinds of fault. */
 export const KNOWN_SEEDS: Readonly<Record<string, number>> = {
-  'learner-counts': 6,
+  'learner-counts': 2,
   'leader-counts-itself-before-sync': 1,
   'draws-by-itself': 1,
   'own-vote-before-sync': 2,
