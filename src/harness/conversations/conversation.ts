@@ -23,7 +23,7 @@ export const TOPICS = [
 ] as const;
 export type Topic = (typeof TOPICS)[number];
 
-export interface ConversationOptions {
+interface ConversationOptions {
   readonly random: LoadRandom;
   /** Beginning of every key and channel. It must have no meaning in a pattern. */
   readonly prefix: string;

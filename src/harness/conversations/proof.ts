@@ -54,7 +54,7 @@ export function shortProof(events: readonly Event[], finding: Finding, rules: Ru
   for (let count = spare().length; count > 1 && !tryWithout(spare().slice(0, count)); count--);
   for (const group of spare().toReversed()) tryWithout([group]);
   groups = groups.flatMap(group => group.map(event => [event]));
-  const sequels = groups.slice(0, -1).filter(([event]) => event?.kind === 'push');
+  const sequels = groups.slice(0, -1).filter(([event]) => /^(push|wake|in-line)$/.test(event?.kind ?? ''));
   for (const group of sequels) tryWithout([group]);
   return groups.flat();
 }

@@ -2,7 +2,7 @@
 import type { GuaranteeName } from '../../../src/harness/guarantees/guarantees.js';
 import type { Tamper, Words } from './breaking-proxy.js';
 
-export interface PlantedBug {
+interface PlantedBug {
   readonly name: string;
   readonly breaks: GuaranteeName;
   /** Called once for each run. */
