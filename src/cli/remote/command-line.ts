@@ -61,14 +61,16 @@ export const runLine = async (config: LocatedCluster, line: string): Promise<str
   const typed = parseLine(line);
   const action = withInlineMatrix(typed);
   await checkSize(config, typed, action);
-  const extraMs = durationOf(action);
+  const needsTime = needsRunningTime(withoutTry(action));
+  // A `transfer` may take a day while it makes progress, but it makes none in stopped time.
+  const isStuck = needsTime && durationOf(action) > 0 && (await isTimeStopped(config));
+  const extraMs = isStuck ? 0 : durationOf(action);
   const execute = withRemoteRecordings(text => runOnControl(config, text, extraMs));
   const sentAtMs = performance.now();
   const result = await execute(print(action)).catch(async error => {
     const hasWaited =
-      performance.now() - sentAtMs > config.rpcTimeoutMs && needsRunningTime(withoutTry(action));
-    const speed = hasWaited ? await runOnControl(config, 'speed').catch(() => null) : null;
-    if (speed?.data !== 0) throw error;
+      performance.now() - sentAtMs > config.rpcTimeoutMs || messageOf(error).startsWith('outcome unknown');
+    if (!hasWaited || !needsTime || !(await isTimeStopped(config))) throw error;
     throw new OperationFailed(
       `${messageOf(error)}, because time stands still: \`raftkv chaos resume all\` lets it go on`,
     );
@@ -77,6 +79,9 @@ export const runLine = async (config: LocatedCluster, line: string): Promise<str
   const remark = remarkOn(line);
   return remark === null ? result.text : `${result.text}; ${remark}`;
 };
+
+const isTimeStopped = async (config: LocatedCluster): Promise<boolean> =>
+  (await runOnControl(config, 'speed').catch(() => null))?.data === 0;
 
 /** Returns the connection matrix of a running cluster. @throws OperationFailed */
 export const readMatrix = async (config: LocatedCluster): Promise<readonly (readonly number[])[]> =>

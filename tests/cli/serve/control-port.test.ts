@@ -124,4 +124,12 @@ test('keys are not at this port', async () => {
   assert.match(await ask(CONTROL_PORT, 'INFO'), /# Server/);
 });
 
+test('a transfer in stopped time ends, and names the cause', async () => {
+  await chaos('wait until converged');
+  await chaos('speed 0');
+  const failure = await runLine({ ...config, rpcTimeoutMs: 1_000 }, 'transfer follower').catch(String);
+  await chaos('speed 1');
+  assert.match(failure, /outcome unknown.*because time stands still/);
+});
+
 test.run();
