@@ -4,6 +4,7 @@
  * @module
  */
 
+import { setTimeout as delay } from 'node:timers/promises';
 import { print } from '../../src/cluster/chaos/language/print.js';
 import { noteText } from '../../src/cluster/chaos/script/outcome-text.js';
 import { runScript } from '../../src/cluster/chaos/script/run-script.js';
@@ -20,6 +21,9 @@ function stepsOf(statements: readonly Statement[], depth = 0): ScriptStepView[] 
   });
 }
 
+/** These lines may take minutes, and need not end before their script does. */
+const ONLY_WAITS = /^(?:try )?(?:wait|expect) /;
+
 export interface ScriptSessionOptions {
   readonly name: string;
   readonly script: Script;
@@ -33,6 +37,9 @@ export class ScriptSession {
   readonly #options: ScriptSessionOptions;
   #view: ScriptView;
   #isStopped = false;
+  /** Whether the current step must end before the script can. */
+  #isChanging = false;
+  readonly #interruption = new AbortController();
   /** Number of steps that may still start while the script is paused. */
   #allowed = 0;
   #wake: () => void = () => {};
@@ -59,9 +66,10 @@ export class ScriptSession {
     this.#wake();
   }
 
-  /** Cancels the script after the current step. */
+  /** Cancels the script: at once if it waits, or else after the current step. */
   stop(): void {
     this.#isStopped = true;
+    if (!this.#isChanging) this.#interruption.abort();
     this.#wake();
   }
 
@@ -70,18 +78,23 @@ export class ScriptSession {
     const elapsedMs = (): number => performance.now() - startMs;
     let at = -1;
     const notes = new StepNotes(this.#options.script);
+    const { signal } = this.#interruption;
     const report = await runScript(this.#options.script, {
-      sleep: ms => new Promise(resolve => setTimeout(resolve, ms)),
+      signal,
+      sleep: ms => delay(ms, undefined, { signal }).catch(() => {}),
       now: () => performance.now(),
       execute: async command => {
         at = this.#nextStep(at, command);
         await this.#gate();
         if (this.#isStopped) return { kind: 'failed', text: 'stopped', code: 'stopped' };
         this.#showStep(at, { state: 'running' }, elapsedMs());
+        this.#isChanging = !ONLY_WAITS.test(command);
         return this.#options.execute(command);
       },
       onStep: step => {
         const { line, command, elapsedMs: stepMs, result } = step;
+        this.#isChanging = false;
+        if (this.#isStopped) this.#interruption.abort();
         notes.add(step);
         const index = this.#view.steps.findIndex(one => one.line === line && one.command === command);
         const runs = (this.#view.steps[index]?.runs ?? 0) + 1;

@@ -182,7 +182,7 @@ export const ACTIVITY_KEYS: readonly KeyBinding[] = [
     keys: ['c'],
     scopes: ['session'],
     action: 'script-stop',
-    summary: 'cancel the script after the current step',
+    summary: 'cancel the script; a step that changes something ends first',
     footer: 'cancel',
   },
 ];

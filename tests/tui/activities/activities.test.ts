@@ -240,4 +240,41 @@ test('a cancelled script ends before the next step', async () => {
   assert.equal(ran, ['put a 1']);
 });
 
+for (const line of ['wait 60m', 'at 60m put a 2', 'expect leader for 60m', 'try wait until no leader']) {
+  test(`a cancelled script does not wait for the end of \`${line}\``, async () => {
+    const ran: string[] = [];
+    const session = new ScriptSession({
+      name: 'long',
+      script: parseScript(`${line}\nput a 3\n`),
+      execute: command => new Promise(() => ran.push(command)),
+      show: () => {},
+    });
+    const ended = session.run();
+    await turn();
+    session.stop();
+    assert.is((await ended).state, 'stopped');
+    assert.not.match(ran.join(), 'put');
+  });
+}
+
+test('a cancelled script gets the result of the change that it has begun', async () => {
+  let end = (): void => {};
+  const session = new ScriptSession({
+    name: 'change',
+    script: parseScript('restart 1\nwait 60m\n'),
+    execute: () =>
+      new Promise(resolve => {
+        end = () => resolve({ kind: 'done', text: 'restarted: 1' });
+      }),
+    show: () => {},
+  });
+  const ended = session.run();
+  await turn();
+  session.stop();
+  await turn();
+  end();
+  const { state, steps } = await ended;
+  assert.equal([state, steps[0]?.answer], ['stopped', 'restarted: 1']);
+});
+
 test.run();
