@@ -27,6 +27,10 @@ const HOLDS: Readonly<Record<string, string>> = {
     'put k k; get k; let key = reply; let same = $key; expect value of $same is k; clients error OOM of next set $key; put other 1; try put k 2; expect reply is error OOM',
   'a check for absence that has waited needs no note':
     'set k 1 px 200; expect value of k is missing within 1s',
+  'a subscriber that has its connection lacks a message without a note':
+    'as s via 1 subscribe c; restart 1; wait 100ms; as s subscribe c; publish d m; expect messages of s lack m for 1s',
+  'a client does not turn its replies off, because later calls would get the wrong ones':
+    'put k 1; put j 2; try as ann start client reply skip; expect reply is refused; try as ann CLIENT REPLY OFF; expect reply is refused; as ann get k; expect reply is 1; as ann client reply on',
   'a timeout of years counts as none': 'try blpop q 99999999; expect reply is unknown',
   'a write that `start` has left open ends when time goes on':
     'speed 0; ping; as ann start put k 1; step event; resume all; expect reply of ann is OK within 1s',
@@ -136,6 +140,16 @@ const MAY_HOLD_BY_ACCIDENT = [
   ],
   ['as s via 1 subscribe c; as s via 2 ping', 'no longer has its SUBSCRIBE'],
   ['as s via 1 watch a; as s via 2 watch b', 'no longer has its WATCH'],
+  [
+    'as s via 1 subscribe c; restart 1; publish c m; expect messages of s are empty for 1s',
+    'line 7: s has lost its connection',
+  ],
+  [
+    'as s psubscribe c*; clients named s break; publish c m; expect messages of s lack m for 1s',
+    'line 7: s has lost its connection',
+  ],
+  ['incr n; let v = reply; get none; try let v = reply; expect $v = 1', 'line 7: $v keeps its earlier value'],
+  ['put a 1; kill 1; try transfer 1; expect reply is OK', 'line 7: this is the reply to an earlier call'],
 ] as const;
 
 for (const [script, note] of MAY_HOLD_BY_ACCIDENT) {

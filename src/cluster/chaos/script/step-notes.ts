@@ -39,6 +39,8 @@ export class StepNotes {
   readonly #refusedLines = new Set<number>();
   readonly #failedExpectations = new Set<number>();
   #lastClient = '';
+  /** The line of a `transfer`, `add` or `remove` without `start` that has failed since the last call. */
+  #failedChange: number | null = null;
   #hasJustPublished = false;
   #ofHistory: readonly StepNote[] = [];
 
@@ -55,7 +57,10 @@ export class StepNotes {
     if (result.kind !== 'done') return;
     if (result.note !== undefined && !this.#remarks.has(line)) this.#remarks.set(line, result.note);
     this.#followCalls(step);
-    if (result.hasFailed === true) return;
+    if (result.hasFailed === true) {
+      if (['transfer', 'add', 'remove'].includes(action.kind)) this.#failedChange = line;
+      return;
+    }
     if (action.kind === 'random' && result.data !== undefined)
       this.#addDraws(line, result.data as RandomOutcome);
     if (isHistoryCheck(step)) this.#addCheck(line, (result.data ?? {}) as HistoryGaps);
@@ -129,6 +134,7 @@ export class StepNotes {
       this.#earlyChecks.add(line);
     this.#hasJustPublished = isCall && /\bs?publish /i.test(command);
     if (!isCall) return;
+    this.#failedChange = null;
     const client = 'client' in action ? (action.client ?? '') : '';
     const before = this.#lastOpen.get(client);
     if (before !== undefined) this.#unchecked.set(before, client);
@@ -138,10 +144,15 @@ export class StepNotes {
     this.#lastClient = client;
   }
 
-  #followChecks({ action }: ScriptStep): void {
+  #followChecks({ line, action }: ScriptStep): void {
     const stored = action.kind === 'let' ? action.value : null;
     const looked = 'condition' in action ? action.condition : stored;
     if (looked?.kind !== 'reply' && looked?.kind !== 'messages') return;
+    if (looked.client === null && this.#failedChange !== null)
+      this.#remarks.set(
+        line,
+        `this is the reply to an earlier call: line ${this.#failedChange} has a reply only with \`start\``,
+      );
     const client = looked.client ?? this.#lastClient;
     this.#lastOpen.delete(client);
     const covered = [...this.#inHistory].findLast(([, name]) => name === client);

@@ -23,10 +23,11 @@ import {
 } from '../condition.js';
 import { checkCondition } from '../execution/check-condition.js';
 import { valueOfCall } from '../execution/check-reply.js';
-import type { ExecutionContext } from '../execution/execution-context.js';
+import type { CommandAnswer, ExecutionContext } from '../execution/execution-context.js';
 import { awaitFreshStatus } from '../execution/fresh-status.js';
 import { type PollResult, pollFor } from '../execution/poll.js';
 import { resolvePick } from '../execution/resolve-nodes.js';
+import type { Caller } from '../execution/session-clients.js';
 import { quoteBytes, quoteText, words } from '../quote.js';
 import { printReplyOf, readOwner } from '../reply-condition.js';
 import { type NodePick, printPick, readPick } from '../selector.js';
@@ -71,6 +72,13 @@ const printLimit = (limit: Limit): string =>
 
 const HELD_AT_ONCE =
   'this held at the first check, so `within` has not waited for anything: write `for` to show that it stays so';
+
+/** A client without its subscription lacks every message, whatever the store does. */
+function noteLostSubscription(condition: Condition, { clients, note }: Caller): void {
+  if (condition.kind !== 'messages' || !isOfAbsence(condition)) return;
+  if (clients.named(condition.client)?.hasLostSubscription === true)
+    note(`${condition.client} has lost its connection, and no longer has its subscription`);
+}
 
 const withStoppedTime = (seen: string, { control }: ExecutionContext): string =>
   control.status().speed === 0 && !seen.endsWith('time stands still')
@@ -122,6 +130,30 @@ function printLetValue(value: LetValue): string {
   if (value.kind === 'reply')
     return words(printReplyOf(value.client), value.item === null ? '' : `item ${value.item}`);
   return value.kind === 'measure' ? value.measure : printPick(value);
+}
+
+async function store(
+  name: string,
+  value: LetValue,
+  context: ExecutionContext,
+  { clients }: Caller,
+): Promise<CommandAnswer> {
+  if (value.kind === 'reply' || value.kind === 'name') {
+    const bytes =
+      value.kind === 'name'
+        ? context.bytesOf(value)
+        : valueOfCall(clients.lastCallOf(value.client), value.item);
+    context.setName(name, bytes);
+    return {
+      text: `$${name} is ${quoteBytes(bytes)}`,
+      data: value.kind === 'name' && /^\d{1,15}$/.test(bytes) ? Number(bytes) : bytes,
+    };
+  }
+  if (value.kind === 'measure') await awaitFreshStatus(context);
+  const number =
+    value.kind === 'measure' ? context.control.status()[value.measure] : resolvePick(value, context);
+  context.setName(name, String(number));
+  return { text: `$${name} is ${number}`, data: number };
 }
 
 const readName = (reader: ArgumentReader): string => {
@@ -222,6 +254,7 @@ export const SESSION_COMMANDS = {
         ? await checkCondition(condition, context, caller)
         : await pollFor(condition, limit.ms, limit.kind === 'within' ? 'holds' : 'fails', context, caller);
       if (holds && isFirst && limit?.kind === 'within' && isOfAbsence(condition)) caller.note(HELD_AT_ONCE);
+      if (holds) noteLostSubscription(condition, caller);
       if (holds) return { text: seen, data: gaps };
       const wanted = words(printCondition(condition), printLimit(limit));
       throw new ExpectationFailure(
@@ -287,24 +320,12 @@ export const SESSION_COMMANDS = {
       return { kind: 'let', name, value: readLetValue(reader) };
     },
     print: ({ name, value }) => words('let', name, '=', printLetValue(value)),
-    run: async ({ name, value }, context, { clients }) => {
-      if (value.kind === 'reply' || value.kind === 'name') {
-        const bytes =
-          value.kind === 'name'
-            ? context.bytesOf(value)
-            : valueOfCall(clients.lastCallOf(value.client), value.item);
-        context.setName(name, bytes);
-        return {
-          text: `$${name} is ${quoteBytes(bytes)}`,
-          data: value.kind === 'name' && /^\d{1,15}$/.test(bytes) ? Number(bytes) : bytes,
-        };
-      }
-      if (value.kind === 'measure') await awaitFreshStatus(context);
-      const number =
-        value.kind === 'measure' ? context.control.status()[value.measure] : resolvePick(value, context);
-      context.setName(name, String(number));
-      return { text: `$${name} is ${number}`, data: number };
-    },
+    run: ({ name, value }, context, caller) =>
+      store(name, value, context, caller).catch(error => {
+        // After `try`, a later check would take the old value for the new one.
+        if (context.names.has(name)) caller.note(`$${name} keeps its earlier value`);
+        throw error;
+      }),
     logs: { let: 'command' },
   }),
   say: command<{ readonly kind: 'say'; readonly text: string }>({

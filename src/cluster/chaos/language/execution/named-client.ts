@@ -75,6 +75,11 @@ export class NamedClient {
     return this.#connection?.isListening === true && !this.#connection.isLost;
   }
 
+  get hasLostSubscription(): boolean {
+    const known = this.#connection;
+    return known?.isLost === true && [...known.modes.keys()].some(mode => mode.endsWith('subscribe'));
+  }
+
   /** The node of a connection that has a mode to lose; null: there is none. */
   get boundTo(): number | null {
     const known = this.#connection;
@@ -84,6 +89,11 @@ export class NamedClient {
   /** @throws ControlError if the command was not sent */
   async call(call: NamedCall): Promise<ConnectionAnswer> {
     const { args, mode } = call;
+    if (commandOf(args) === 'client reply' && /^(?:off|skip)$/i.test(args[2] ?? ''))
+      throw new ControlError(
+        'refused',
+        `not sent: after CLIENT REPLY OFF or SKIP, ${this.#name} could not match replies to commands`,
+      );
     const known = this.#connection;
     const closings = this.#closings;
     const node = call.node ?? this.#usualNode();
