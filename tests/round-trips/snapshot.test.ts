@@ -51,6 +51,15 @@ for (const [chunks, roundTripMs, roundTrips, chunkBytes] of [
   });
 }
 
+for (const roundTripMs of [10_000, 25_000]) {
+  test(`a snapshot arrives although a round trip of ${roundTripMs} ms outlasts the first transfer`, () => {
+    const { script, a, c } = lagging(128, roundTripMs);
+    script.until(() => c.events('snapshot-installed').length > 0, 10 * roundTripMs);
+    assert.is(c.machine.keyCount, a.machine.keyCount);
+    assert.ok(a.events('snapshot-sent').length > 1);
+  });
+}
+
 test('a follower that stalls has at most 128 chunks in flight, and gets none twice', () => {
   const script = lagging(900, 40);
   script.until(() => script.a.events('snapshot-sent').length > 0);

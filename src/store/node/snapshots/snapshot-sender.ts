@@ -29,7 +29,7 @@ export interface SenderLimits {
   readonly chunksInFlight: number;
   /** Longest silence before an empty chunk. */
   readonly probeMs: number;
-  /** Number of ticks without progress after which the transfer is given up. */
+  /** Number of ticks without a reply after which the transfer is given up. */
   readonly giveUpTicks: number;
 }
 
@@ -64,7 +64,7 @@ export class SnapshotSender {
   #hasLost = false;
   #shortestMs = Number.POSITIVE_INFINITY;
   #lastSentMs = 0;
-  #progressTick: number;
+  #replyTick: number;
 
   constructor(link: Link, reader: SnapshotReader, limits: SenderLimits, nowTick: number) {
     this.to = link.to;
@@ -72,7 +72,7 @@ export class SnapshotSender {
     this.#reader = reader;
     this.#limits = limits;
     this.#firstNumber = link.nextNumber();
-    this.#progressTick = nowTick;
+    this.#replyTick = nowTick;
   }
 
   /** Index of the snapshot. */
@@ -103,6 +103,8 @@ export class SnapshotSender {
     { transfer, offset, refused }: SnapshotChunkReply,
     nowTick: number,
   ): 'going' | 'complete' | 'refused' {
+    // A reply to an earlier transfer counts, too. Otherwise no transfer would outlast a round trip that is longer than the limit.
+    this.#replyTick = nowTick;
     if (transfer < this.#firstNumber) return 'going';
     if (refused) return 'refused';
     if (offset >= this.#reader.dataBytes) return 'complete';
@@ -110,10 +112,7 @@ export class SnapshotSender {
     const chunk = this.#unanswered[position];
     if (chunk === undefined) return 'going';
     this.#unanswered.splice(0, position + 1);
-    if (offset > this.#acknowledged) {
-      this.#progressTick = nowTick;
-      this.#adaptWindow(this.#link.nowMs() - chunk.sentMs);
-    }
+    if (offset > this.#acknowledged) this.#adaptWindow(this.#link.nowMs() - chunk.sentMs);
     // The offset goes back if the follower has restarted.
     this.#acknowledged = offset;
     this.#sent = Math.max(this.#sent, offset);
@@ -121,10 +120,10 @@ export class SnapshotSender {
     return 'going';
   }
 
-  /** @returns false if there was no progress for too long */
+  /** @returns false if the follower has been silent for too long */
   tick(nowTick: number): boolean {
     const { giveUpTicks, probeMs } = this.#limits;
-    if (nowTick - this.#progressTick >= giveUpTicks) return false;
+    if (nowTick - this.#replyTick >= giveUpTicks) return false;
     const silenceMs = this.#link.nowMs() - this.#lastSentMs;
     if (silenceMs >= Math.min(probeMs, LATE_ROUND_TRIPS * this.#shortestMs)) this.#send(new Uint8Array(0));
     return true;
