@@ -30,7 +30,9 @@ jobs:
             speed,
             mutants-1,
             mutants-2,
+            mutants-3,
             seeds,
+            hosts,
           ]
     runs-on: ubuntu-latest
     timeout-minutes: 60
