@@ -154,7 +154,7 @@ set price 10  ✓ forwarded  ✓ appended  · stored by a majority  · committed
 Next: the entry from n1 to n2.
 \`\`\`
 
-\`◇\` is the write in flight, and the arrow in the ring is the next message. In a small ring, \`◂\` also marks its receiver. \`◆\` marks the write in each log, and the nodes that have stored it. \`✓\` marks the nodes that have applied it. The steps skip heartbeats and the commands of other clients, and [the built-in load](#the-built-in-load) pauses. A write to ten nodes is answered after about ten steps.
+\`◇\` is the write in flight, and the arrow in the ring is the next message. If the terminal has few rows, a \`◂\` beside a node marks the receiver of that message. \`◆\` marks the write in each log, and the nodes that have stored it. \`✓\` marks the nodes that have applied it. The steps skip heartbeats and the commands of other clients, and [the built-in load](#the-built-in-load) pauses. A write to ten nodes is answered after about ten steps.
 
 The steps follow the write's log entry, so they continue even after the client has timed out. They end when all reachable nodes have applied the entry, or when no log has it any more. They also end if you let time run for 30 seconds after the client's reply.
 
@@ -176,7 +176,7 @@ Three experiments show why Raft has its rules. Start each with \`raftkv-tui --no
 | Why does a write vanish? | \`P\`, \`:isolate 0\`, \`:n0> set a 1\`, then \`.\` until the client has timed out. \`H\`, then \`.\` to the end. |
 | Why does a candidate lose? | \`:isolate 1\`, \`:set a 1\`, \`P\`, \`H\`, \`K\`, then \`.\`. The timers are random. After \`K\`, \`:filter 2 * PreVote\` keeps n2 from winning until you press \`H\`. |
 
-A step normally delivers messages without letting time pass. If no message of your command is in flight, time passes until the next event, for at most 10 seconds. While time stands still, your command does not time out, and [no key expires](chaos.md#slow-down-time).
+A step normally delivers messages without letting time pass. If no message of your command is in flight, the cluster's time runs until something happens to your command, but for at most 10 seconds. While time stands still, your command does not time out, and [no key expires](chaos.md#slow-down-time).
 
 \`3\` shows all steps among the other events. If you press \`.\` faster than the steps run, the presses are queued. Those that remain after the last step are dropped.
 
@@ -184,7 +184,7 @@ Only the newest command is followed. If there is nothing to follow, \`.\` delive
 
 Following needs a cluster whose nodes all run on one host. With \`--connect\`, the program waits at most ten minutes for the reply to a command.
 
-With \`--connect\`, the cluster returns to its earlier speed when you quit. If the program is killed or suspended, that happens after five seconds, when its [lease](chaos.md#leases) expires. Only a speed that you set with \`--exec\` outlasts the program. While time stands still, the server's \`/health\` returns 503, and its log says so.
+With \`--connect\`, the cluster returns to its earlier speed when you quit. If the program is killed or suspended, that happens after five seconds, when its [lease](chaos.md#leases) expires. Only a speed that you set with \`--exec\` outlasts the program. While time stands still, the server's \`/health\` returns 503, and the server logs that time stands still.
 
 ### While time runs
 
@@ -194,7 +194,7 @@ A write takes milliseconds, so the ring replays its recorded messages slowly, an
 
 ### After a write
 
-Select a write in the Events panel and press Enter. A window says which nodes stored the write, and when it was committed. \`L\` lists your calls, and then those of all clients. In a shell, \`raftkv status --calls\` does the same.
+Select a write in the Events panel and press Enter. A window says which nodes stored the write, and when it was committed. \`L\` shows one list of recent calls: first the commands that you typed, then those of other clients, with slow and unanswered ones on top. In a shell, \`raftkv status --calls\` prints the calls of the clients.
 
 The cluster starts to record calls at your first request for them, and stops ten minutes after your last request.
 
@@ -210,7 +210,7 @@ The cluster starts to record calls at your first request for them, and stops ten
 | \`as w start blpop jobs 0\` | The client \`w\` waits for a job while you type other commands. |
 | \`kill 2\` | A command of the [chaos language](chaos.md) changes the cluster. |
 
-A Redis command means the same as [in a script](chaos-scripts.md#clients), also with \`--connect\`. Each one uses a new connection, so \`MULTI\` and \`SUBSCRIBE\` need a named client. \`blpop jobs 0\` gives up after some seconds, unless you leave it open with \`start\`. The Events panel shows the reply when it arrives.
+A Redis command means the same as [in a chaos script](chaos-scripts.md#clients), also with \`--connect\`. Each one uses a new connection, so \`MULTI\` and \`SUBSCRIBE\` need a named client. \`blpop jobs 0\` gives up after \`rpc_timeout\` plus 3 s, unless you leave it open with \`start\`. The Events panel shows the reply when it arrives.
 
 Your named clients close when you quit. If an attached UI is killed, the server closes them after 5 s.
 
