@@ -35,8 +35,6 @@ function blockingMs([name = '', ...args]: readonly string[]): number | null {
   return timeoutMs > LONGEST_BLOCK_MS ? 0 : timeoutMs;
 }
 
-export const isBlocking = (args: readonly string[]): boolean => blockingMs(args) !== null;
-
 interface SentRequest {
   readonly node: number;
   readonly request: ConnectionRequest;

@@ -8,7 +8,6 @@ import { GATEWAY_COMMANDS } from '../../../../base/command-names.js';
 import { printBytes } from '../../../../base/stored-text.js';
 import type { KvResult } from '../../../common/actions/action.js';
 import { ControlError } from '../../../common/rpc/control-error.js';
-import { isBlocking } from '../../../control/clients/client-timeout.js';
 import { REDIS_COMMANDS } from '../../../control/clients/redis-commands.js';
 import { replyOf } from '../../../control/old-texts.js';
 import type { ArgumentReader } from '../argument-reader.js';
@@ -64,6 +63,11 @@ export class KvFailure extends Error {
     this.code = result.unknown ? 'unknown' : 'kv-refused';
   }
 }
+
+/** Decides only a hint. The command table would bring the whole store into every program that parses a line. */
+const isBlocking = ([name = '', ...args]: readonly string[]): boolean =>
+  /^b(?:[lr]pop|lmove|rpoplpush|zpopm(?:in|ax)|[lz]mpop)$/i.test(name) ||
+  (/^xread/i.test(name) && args.some(word => /^block$/i.test(word)));
 
 /** @throws KvFailure, ControlError */
 function answerOf(action: KvAction, result: KvResult): CommandAnswer {
