@@ -12,6 +12,8 @@ import { say } from './results.js';
 const PAGES = {
   bench: 'docs/performance.md',
   speed: 'README.md',
+  'fresh-speed': 'README.md',
+  fresh: 'docs/performance.md',
   stores: 'docs/performance.md',
   work: 'docs/performance.md',
   drops: 'docs/performance.md',

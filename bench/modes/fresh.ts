@@ -1,70 +1,75 @@
 /**
- * Measures what the first clients of a new cluster experience: 20,000 SETs right after the start of three durable nodes, compared with the
- * same number after the code has been compiled. New client processes send both loads.
+ * Measures the cluster that users start: five new, durable nodes in one process with the shipped settings, beside five new members of etcd.
+ * The first round of a start is cold, and the fifth is warm.
  *
  * @module
  */
-import { leaderPort } from '../cluster-leader.js';
 import type { BenchFlags } from '../flags.js';
+import { describeMachine } from '../machine.js';
+import { versionNumberOf } from '../peers/peer.js';
+import { writeIntoReadme } from '../readme.js';
 import { keepResult, say } from '../results.js';
-import { DEFAULT_LOAD, type MeasuredLoad, measureLoad, warmUp } from '../run-load.js';
-import { serve } from '../serve.js';
-import { showSpread, spreadOf, thousands } from '../statistics/spread.js';
+import { thousands } from '../statistics/spread.js';
+import { type FreshStore, measureFreshStart, type StoreRounds } from '../stores/fresh-start.js';
+import { figureTable, freshReadmeLines, type Row, ratiosOf } from '../stores/tables.js';
 
-const OPERATIONS = 20_000;
-const WITHIN_MS = 60_000;
-const ROUNDS = 3;
-/** Number of warm measurements. One load takes only half a second, so a single result would vary too much. */
-const WARM_TURNS = 5;
-const FLOOR = 0.6;
-const GOAL = 0.8;
+const NODES = 5;
+const STARTS = 3;
+const ROUNDS = 5;
+const WRITES_PER_ROUND = 6_000;
+const QUICK_WRITES_PER_ROUND = 200;
 
-interface Round {
-  readonly first: number;
-  readonly warm: number;
+/** Each row has one figure for each start. */
+function rowsOf(stores: readonly FreshStore[], measured: readonly StoreRounds[]): readonly Row[] {
+  const row = (load: Row['load'], round: number, store: FreshStore): Row => ({
+    load,
+    store,
+    rounds: measured.filter(one => one.store === store).flatMap(({ rounds }) => rounds[round] ?? []),
+  });
+  return [
+    ...stores.map(store => row('cold', 0, store)),
+    ...stores.map(store => row('warm', ROUNDS - 1, store)),
+  ];
+}
+
+async function measureStarts(stores: readonly FreshStore[], flags: BenchFlags): Promise<StoreRounds[]> {
+  const { port, build, quick } = flags;
+  const common = { port, build, writesPerRound: quick ? QUICK_WRITES_PER_ROUND : WRITES_PER_ROUND };
+  // Stores of one node, which are then thrown away, warm the load generator up for both protocols.
+  const protocols = stores.filter(store => store === 'process' || store === 'etcd');
+  await measureFreshStart({ ...common, stores: protocols, nodes: 1, rounds: 2 });
+  const usualStarts = quick ? 1 : STARTS;
+  const starts = flags.roundsGiven ? flags.rounds : usualStarts;
+  const measured: StoreRounds[] = [];
+  for (let start = 0; start < starts; start++) {
+    say(`start ${start + 1} of ${starts}`);
+    const order = start % 2 === 0 ? stores : stores.toReversed();
+    for (const one of await measureFreshStart({ ...common, stores: order, nodes: NODES, rounds: ROUNDS })) {
+      const shown = one.store === 'etcd' ? one.rounds.filter((_, at) => at % (ROUNDS - 1) === 0) : one.rounds;
+      say(`  ${one.store}: ${shown.map(({ perSecond }) => `${thousands(perSecond)}/s`).join(', ')}`);
+      measured.push(one);
+    }
+  }
+  return measured;
 }
 
 export async function benchFresh(flags: BenchFlags): Promise<void> {
-  const rounds: Round[] = [];
-  for (let round = 0; round < (flags.roundsGiven ? flags.rounds : ROUNDS); round++) {
-    const one = await measureFresh(flags);
-    rounds.push(one);
-    say(`fresh ${thousands(one.first)}/s, warm ${thousands(one.warm)}/s`);
-  }
-  const ratio = spreadOf(rounds.map(({ first, warm }) => first / warm));
-  const measure = `first ${thousands(OPERATIONS)} SETs of a fresh cluster / warm rate`;
-  const shown = showSpread(ratio, 2);
-  flags.targets.add({ measure, value: ratio.median, shown, better: 'higher', floor: FLOOR, goal: GOAL });
-  const row = `| ${measure} | ${shown} | ≥ ${FLOOR} ${mark(ratio.median >= FLOOR)} | ≥ ${GOAL} ${mark(ratio.median >= GOAL)} |`;
-  const lines = ['| measure | ratio | floor | goal |', '|---|---|---|---|', row];
-  process.stdout.write(flags.json ? `${JSON.stringify(rounds)}\n` : `${lines.join('\n')}\n`);
-  const bars = (['first', 'warm'] as const).map(name => ({ name, values: rounds.map(one => one[name]) }));
-  const plot = { title: `SET, ${thousands(OPERATIONS)} at a time`, unit: 'operations/s', bars };
-  say(`kept in ${keepResult('fresh', rounds, [plot])}`);
-  if (ratio.median < FLOOR) process.exitCode = 1;
-}
-
-const mark = (isReached: boolean): string => (isReached ? '✓' : '✗');
-
-async function measureFresh(flags: BenchFlags): Promise<Round> {
-  const store = await serve({ nodes: 3, durable: true, portStart: flags.port });
-  try {
-    const ports = [await leaderPort(store.ports)];
-    const load = { ...DEFAULT_LOAD, ports, connections: flags.connections, pipeline: 1 };
-    const send = (): Promise<MeasuredLoad> =>
-      measureLoad([store.pid], {
-        ...load,
-        command: 'fill',
-        keys: OPERATIONS,
-        warmupMs: 0,
-        durationMs: WITHIN_MS,
-      });
-    const { perSecond: first } = await send();
-    await warmUp({ ...load, command: 'set', durationMs: 0 });
-    const warm: number[] = [];
-    for (let turn = 0; turn < WARM_TURNS; turn++) warm.push((await send()).perSecond);
-    return { first, warm: spreadOf(warm).median };
-  } finally {
-    await store.stop();
-  }
+  const etcd = flags.against.includes('etcd') ? versionNumberOf('etcd') : undefined;
+  if (flags.readme && (etcd === undefined || flags.build !== null || flags.quick))
+    throw new Error('--readme needs etcd, and takes neither --build nor --quick');
+  // The stores that a ratio compares with `process` run next to it.
+  const stores: readonly FreshStore[] = [
+    ...(etcd === undefined ? [] : (['etcd'] as const)),
+    'process',
+    ...(flags.build === null ? [] : (['otherProcess'] as const)),
+    'oneThread',
+  ];
+  const rows = rowsOf(stores, await measureStarts(stores, flags));
+  const ratios = ratiosOf(rows);
+  for (const target of ratios.rows) flags.targets.add(target);
+  const figures = `${describeMachine()} etcd ${etcd ?? 'absent'}.\n\n${figureTable(rows)}`;
+  process.stdout.write(flags.json ? `${JSON.stringify(rows)}\n` : `${figures}\n\n${ratios.table()}\n`);
+  if (flags.readme && writeIntoReadme('fresh', `${figures}\n\n${ratios.figures()}`))
+    writeIntoReadme('fresh-speed', freshReadmeLines(rows), 0);
+  say(`kept in ${keepResult('fresh', { etcd, rows })}`);
 }

@@ -7,10 +7,10 @@
 import type { BenchFlags } from '../flags.js';
 import { describeMachine } from '../machine.js';
 import { DelayedNetwork } from '../network/delayed-network.js';
-import { versionOf } from '../peers/peer.js';
+import { versionNumberOf } from '../peers/peer.js';
 import { writeIntoReadme } from '../readme.js';
 import { keepResult, say } from '../results.js';
-import { DEFAULT_LOAD, measureLoadHere } from '../run-load.js';
+import { DEFAULT_LOAD } from '../run-load.js';
 import {
   type Contender,
   etcdMembers,
@@ -18,15 +18,8 @@ import {
   replicatedRedis,
   threeHosts,
 } from '../stores/contenders.js';
-import {
-  figureTable,
-  type LoadName,
-  type Round,
-  type Row,
-  ratiosOf,
-  readmeLines,
-  type StoreName,
-} from '../stores/tables.js';
+import { measureRound, type Round } from '../stores/round.js';
+import { figureTable, type Row, ratiosOf, readmeLines, type StoreName } from '../stores/tables.js';
 
 const CLIENTS = 64;
 const ROUNDS = 5;
@@ -34,16 +27,19 @@ const ROUND_MS = 1_000;
 /** Time in which the connections of a round get going. */
 const RUN_UP_MS = 100;
 /** Code that runs once for each batch becomes warm only after some 10,000 batches. */
-const WARM_UP_MS: Readonly<Record<LoadName, number>> = {
+const WARM_UP_MS = {
   writes: 8_000,
   reads: 3_000,
   single: 28_000,
   distant: 38_000,
-};
+} as const;
 const SHORT_WARM_UP_MS = 700;
 const PORTS_PER_STORE = 10;
 
+type LoadName = keyof typeof WARM_UP_MS;
+
 interface Turn extends Row {
+  readonly load: LoadName;
   readonly contender: Contender;
 }
 
@@ -52,8 +48,7 @@ async function measure({ load, store, contender }: Turn, durationMs: number): Pr
   const { host, port } = await contender.leader();
   const clients = load === 'writes' || load === 'reads' ? CLIENTS : 1;
   const connections = store === 'sharedEtcd' ? 1 : clients;
-  const before = process.cpuUsage();
-  const result = await measureLoadHere(contender.pids, {
+  return measureRound(`${store}, ${load}`, contender.pids, {
     ...DEFAULT_LOAD,
     ...contender.client,
     host,
@@ -64,9 +59,6 @@ async function measure({ load, store, contender }: Turn, durationMs: number): Pr
     warmupMs: RUN_UP_MS,
     durationMs,
   });
-  const { user, system } = process.cpuUsage(before);
-  if (result.errors > 0) throw new Error(`${store}, ${load}: ${result.firstError}`);
-  return { ...result, clientMicroseconds: (user + system) / result.allOperations };
 }
 
 type Stores = Partial<Record<StoreName, Contender>>;
@@ -137,9 +129,6 @@ async function withDelay(flags: BenchFlags): Promise<readonly Row[]> {
     network.close();
   }
 }
-
-const versionNumberOf = (program: string): string | undefined =>
-  versionOf(program)?.match(/\d+\.\d+\.\d+/)?.[0];
 
 export async function benchStores(flags: BenchFlags): Promise<void> {
   const etcd = flags.against.includes('etcd') ? versionNumberOf('etcd') : undefined;

@@ -127,10 +127,11 @@ async function connectToHost(host: string, port: number): Promise<StoreConnectio
 
 /** Uses six ports, starting at `port`. */
 export async function startDistantEtcd(network: DelayedNetwork | null, port: number): Promise<DistantStore> {
-  const { clientPorts, pids, stop } = await startEtcd(port, async peerPort => {
+  const advertise = async (peerPort: number): Promise<number> => {
     const entry = await network?.relay({ host: LOOPBACK, port: 0 }, { host: LOOPBACK, port: peerPort });
     return entry?.port ?? peerPort;
-  });
+  };
+  const { clientPorts, pids, stop } = await startEtcd(port, { advertise });
   return {
     pids,
     address: member => ({ host: LOOPBACK, port: clientPorts[member] ?? port }),

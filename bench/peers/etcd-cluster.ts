@@ -1,5 +1,5 @@
 /**
- * Three etcd members on loopback. Each has its own data directory and syncs every entry, as is the default.
+ * Members of etcd on loopback. Each has its own data directory and syncs every entry, as is the default.
  *
  * @module
  */
@@ -10,21 +10,24 @@ import { callEtcd } from './etcd-call.js';
 import { decodeStatus, STATUS_PATH } from './etcd-protocol.js';
 import type { Peer } from './peer.js';
 
-const MEMBERS = 3;
 const LIFETIME_MS = 900_000;
 
-/**
- * Uses six ports, starting at `port`.
- * @param advertise returns the port at which the other members reach a member that listens on `peerPort`
- */
+interface EtcdOptions {
+  /** Default: 3. */
+  readonly count?: number;
+  /** Returns the port at which the other members reach a member that listens on `peerPort`. */
+  readonly advertise?: (peerPort: number) => Promise<number>;
+}
+
+/** Uses two ports for each member, starting at `port`. */
 export async function startEtcd(
   port: number,
-  advertise = async (peerPort: number): Promise<number> => peerPort,
+  { count = 3, advertise = async peerPort => peerPort }: EtcdOptions = {},
 ): Promise<Peer & { readonly clientPorts: readonly number[] }> {
   const scratch = scratchFolder('etcd');
   const clientPort = (member: number): number => port + 2 * member;
   const peerPort = (member: number): number => clientPort(member) + 1;
-  const members = Array.from({ length: MEMBERS }, (_, member) => member);
+  const members = Array.from({ length: count }, (_, member) => member);
   const advertised = await Promise.all(members.map(member => advertise(peerPort(member))));
   const peerUrl = (member: number): string => `http://127.0.0.1:${advertised[member]}`;
   const cluster = members.map(member => `m${member}=${peerUrl(member)}`).join(',');

@@ -20,6 +20,9 @@ export class EtcdLoad {
   #firstError: string | null = null;
   #measuring = false;
   #stopped = false;
+  /** Number of keys that a fill has sent, and the function that ends the load before its time. */
+  #filled = 0;
+  #end: () => void = () => {};
 
   constructor(options: LoadOptions) {
     this.#options = options;
@@ -27,8 +30,8 @@ export class EtcdLoad {
   }
 
   async run(): Promise<LoadResult> {
-    const { connections, ports, host, pipeline, warmupMs, durationMs } = this.#options;
-    const path = this.#options.command === 'set' ? PUT_PATH : RANGE_PATH;
+    const { command, connections, ports, host, pipeline, warmupMs, durationMs } = this.#options;
+    const path = command === 'get' ? RANGE_PATH : PUT_PATH;
     for (let turn = 0; turn < connections; turn++) {
       const session: GrpcConnection = new GrpcConnection(host, ports[turn % ports.length] ?? 0, path, {
         onReply: elapsedMs => this.#replied(session, elapsedMs),
@@ -38,20 +41,35 @@ export class EtcdLoad {
       for (let i = 0; i < pipeline; i++) this.#call(session);
       session.flush();
     }
-    await new Promise(resolve => setTimeout(resolve, warmupMs));
+    if (command !== 'fill') await new Promise(resolve => setTimeout(resolve, warmupMs));
     this.#measuring = true;
     const startedAt = performance.now();
-    await new Promise(resolve => setTimeout(resolve, durationMs));
+    await this.#until(durationMs);
     const seconds = (performance.now() - startedAt) / 1000;
     this.#stopped = true;
     for (const session of this.#sessions) session.close();
     return this.#result(seconds);
   }
 
+  /** Waits for the end of the load. A fill that has not finished by then counts as an error. */
+  #until(durationMs: number): Promise<void> {
+    return new Promise(resolve => {
+      const timer = setTimeout(() => {
+        if (this.#options.command === 'fill') this.#fail('the time was too short');
+        resolve();
+      }, durationMs);
+      this.#end = () => {
+        clearTimeout(timer);
+        resolve();
+      };
+    });
+  }
+
   #call(session: GrpcConnection): void {
     const { keys, command } = this.#options;
-    const key = Math.floor(Math.random() * keys);
-    session.call(command === 'set' ? encodePut(`key:${key}`, this.#value) : encodeRange(`key:${key}`));
+    const key = command === 'fill' ? this.#filled++ : Math.floor(Math.random() * keys);
+    if (key >= keys) return;
+    session.call(command === 'get' ? encodeRange(`key:${key}`) : encodePut(`key:${key}`, this.#value));
   }
 
   #replied(session: GrpcConnection, elapsedMs: number): void {
@@ -61,6 +79,7 @@ export class EtcdLoad {
       this.#histogram.record(Math.max(1, Math.round(elapsedMs * 1000)));
       this.#operations++;
     }
+    if (this.#options.command === 'fill' && this.#operations === this.#options.keys) this.#end();
     this.#call(session);
   }
 
@@ -68,6 +87,8 @@ export class EtcdLoad {
     if (this.#stopped) return;
     this.#errors++;
     this.#firstError ??= message;
+    // A failed call is not repeated, so the fill cannot finish.
+    if (this.#options.command === 'fill') this.#end();
   }
 
   #result(seconds: number): LoadResult {

@@ -32,6 +32,9 @@ export function versionOf(program: string): string | null {
   }
 }
 
+export const versionNumberOf = (program: string): string | undefined =>
+  versionOf(program)?.match(/\d+\.\d+\.\d+/)?.[0];
+
 /** Returns the ID of a process that has ended, or undefined if all are running. */
 export const endedProcess = ({ pids }: Pick<Peer, 'pids'>): number | undefined =>
   pids.find(pid => {

@@ -29,7 +29,7 @@ export interface Contender {
   stop(): Promise<void>;
 }
 
-const programOf = (build: string | null): string =>
+export const programOf = (build: string | null): string =>
   build === null ? THIS_BUILD : join(build, 'src/cli/main.js');
 
 const membersOf = (store: DistantStore) => ({

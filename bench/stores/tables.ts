@@ -1,17 +1,19 @@
 /**
- * Turns the rounds of the mode `stores` into the tables of the manual, the lines of the README, and the goals.
+ * Turns the rounds of the modes `stores` and `fresh` into the tables of the manual, the lines of the README, and the goals.
  *
  * @module
  */
-import type { MeasuredLoad } from '../run-load.js';
 import { type Spread, showSpread, spreadOf, thousands } from '../statistics/spread.js';
 import { Targets } from '../targets.js';
+import type { Round } from './round.js';
 
 const LOAD_TITLES = {
   writes: 'writes, 64 clients',
   reads: 'reads, 64 clients',
   single: 'writes, one client',
   distant: 'writes, one client, 1 ms per link',
+  cold: 'cold writes',
+  warm: 'warm writes',
 } as const;
 
 const STORE_TITLES = {
@@ -20,17 +22,13 @@ const STORE_TITLES = {
   sharedEtcd: 'etcd, one shared connection',
   redis: 'Redis',
   process: 'raftkv, one process',
+  oneThread: 'raftkv, `--threads one`',
   otherHosts: 'other build, three hosts',
   otherProcess: 'other build, one process',
 } as const;
 
-export type LoadName = keyof typeof LOAD_TITLES;
+type LoadName = keyof typeof LOAD_TITLES;
 export type StoreName = keyof typeof STORE_TITLES;
-
-export interface Round extends MeasuredLoad {
-  /** CPU time of the load generator per operation. With a delay, it includes the relays. */
-  readonly clientMicroseconds: number;
-}
 
 export interface Row {
   readonly load: LoadName;
@@ -91,7 +89,10 @@ const RATIOS: readonly Ratio[] = [
   ['writes', 'cpuMicroseconds', 'hosts', 'process', 1.25],
   ['single', 'p50Ms', 'hosts', 'etcd', 1],
   ['distant', 'p50Ms', 'hosts', 'etcd', 1],
-  ...(['writes', 'single'] as const).flatMap(load =>
+  ['cold', 'perSecond', 'process', 'etcd', 1],
+  ['warm', 'perSecond', 'process', 'etcd', 2.5],
+  ['warm', 'cpuMicroseconds', 'process', 'oneThread'],
+  ...(['writes', 'single', 'cold', 'warm'] as const).flatMap(load =>
     (['perSecond', 'cpuMicroseconds'] as const).flatMap((figure): Ratio[] => [
       [load, figure, 'hosts', 'otherHosts'],
       [load, figure, 'process', 'otherProcess'],
@@ -107,7 +108,7 @@ export function ratiosOf(rows: readonly Row[]): Targets {
     const ratios = valuesOf(rows, load, theirs, figure).map(
       (value, round) => (own[round] ?? Number.NaN) / value,
     );
-    if (ratios.length === 0) continue;
+    if (ratios.length === 0 || own.length === 0) continue;
     const spread = spreadOf(ratios);
     targets.add({
       measure: `${FIGURE_TITLES[figure]} of ${LOAD_TITLES[load]}: ${STORE_TITLES[ours]} ÷ ${STORE_TITLES[theirs]}`,
@@ -134,5 +135,20 @@ export function readmeLines(rows: readonly Row[]): string {
     `| writes of 64 clients | ${rate('writes', 'hosts')} | ${rate('writes', 'etcd', 'sharedEtcd')} | ${rate('writes', 'redis')} |`,
     `| linearizable reads of 64 clients | ${rate('reads', 'hosts')} | ${rate('reads', 'etcd', 'sharedEtcd')} | – |`,
     `| a write of one client | ${time('hosts')} | ${time('etcd')} | ${time('redis')} |`,
+  ].join('\n');
+}
+
+export function freshReadmeLines(rows: readonly Row[]): string {
+  const line = (title: string, load: LoadName): string => {
+    const rates = (['process', 'oneThread', 'etcd'] as const).map(
+      store => `${thousands(spreadOf(valuesOf(rows, load, store, 'perSecond')).median)}/s`,
+    );
+    return `| ${title} | ${rates.join(' | ')} |`;
+  };
+  return [
+    '| | raftkv | with `--threads one` | etcd |',
+    '|---|---|---|---|',
+    line('the first 6,000 writes', 'cold'),
+    line('after 24,000 writes', 'warm'),
   ].join('\n');
 }
