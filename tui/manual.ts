@@ -19,33 +19,34 @@ import { digitOf, PANEL_TITLES, PANELS, type PanelId } from './state/state.js';
 const KEPT_SECONDS = (MAX_SAMPLES * STEP_MS) / 1000;
 
 const PANEL_NOTES: Readonly<Record<PanelId, string>> = {
-  nodes: 'The role of each node. The overview draws a ring, and the other view a table.',
-  links: 'The connection matrix. Rows send, and columns receive.',
-  events: `The last ${grouped(MAX_EVENT_LINES)} reports of the cluster, and your commands with their replies.`,
-  log: 'The log of each node. Each cell is one entry, and its digit is the term.',
-  roles: 'The role of each node over time. A time without a status from the cluster stays blank.',
+  nodes:
+    'The role of each node. The overview draws a ring, and the view with tables (`V`) has one row for each node.',
+  links: 'The fault of each link. The row is the sending node, and the column the receiving node.',
+  events: `The last ${grouped(MAX_EVENT_LINES)} events of the cluster, such as elections, and your commands with their replies.`,
+  log: 'The log of each node. Each cell is one entry, and shows the last digit of its term.',
+  roles: 'The role of each node over time. A gap means that the cluster reported nothing then.',
   load: `Writes, reads, latency, messages and lost messages in the last ${KEPT_SECONDS} seconds.`,
   store:
-    'The stored keys. The overview compares them on all replicas. The other view shows the values of the leader.',
+    'The stored keys. The overview compares them on all replicas. The view with tables shows the values of the leader.',
   session: 'The steps of a running script (`--script FILE`, `:run FILE`), and their results.',
   messages: 'The last messages of the selected link, and whether they arrived.',
   clients: 'The connected clients, and the faults between clients and nodes.',
 };
 
-/** The tables of keystrokes: where the keys work. */
-const KEY_PLACES: readonly (readonly [place: string, scope: KeyScope])[] = [
-  ['everywhere', 'panels'],
-  ['Nodes, Log, Roles', 'nodes'],
-  ['Links', 'links'],
-  ['Events', 'events'],
-  ['Keys', 'store'],
-  ['Session', 'session'],
-  ['Messages', 'messages'],
-  ['Clients', 'clients'],
-  ['stopped time', 'stopped'],
-  ['the past, a replay', 'replay'],
-  ['the past', 'past'],
-  ['the tour', 'tour'],
+/** The tables of keystrokes. Each caption says where its keys work, and what they act on. */
+const KEY_TABLES: readonly (readonly [caption: string, scope: KeyScope])[] = [
+  ['Everywhere', 'panels'],
+  ['Nodes, Log and Roles panels: the selected node', 'nodes'],
+  ['Links panel: the selected link', 'links'],
+  ['Events panel', 'events'],
+  ['Keys panel', 'store'],
+  ['Session panel: the running script', 'session'],
+  ['Messages panel', 'messages'],
+  ['Clients panel: the selected client', 'clients'],
+  ['While time stands still', 'stopped'],
+  ['In the past, and in a replay', 'replay'],
+  ['Only in the past', 'past'],
+  ['During the tour', 'tour'],
 ];
 
 function cell(text: string): string {
@@ -65,16 +66,19 @@ const keyNames = (keys: string): string =>
     .map(key => (key === 'or' ? key : `\`${cell(key)}\``))
     .join(' ');
 
-function keystrokeTable(): string {
-  const rows = KEY_PLACES.flatMap(([place, scope]) =>
-    bindingsOf(scope).map(
-      binding => `| ${place} | ${keyNames(shownKeys(binding))} | ${cell(binding.summary)} |`,
+function keystrokeTable(caption: string, keystrokes: typeof PROMPT_KEYS): string {
+  const rows = keystrokes.map(({ keys, summary }) => `| ${keyNames(keys)} | ${cell(summary)} |`);
+  return [`### ${caption}`, '', '| keystroke | does |', '|---|---|', ...rows].join('\n');
+}
+
+function keystrokeTables(): string {
+  const tables = KEY_TABLES.map(([caption, scope]) =>
+    keystrokeTable(
+      caption,
+      bindingsOf(scope).map(binding => ({ keys: shownKeys(binding), summary: binding.summary })),
     ),
   );
-  const ofPrompt = PROMPT_KEYS.map(
-    ({ keys, summary }) => `| the command line | ${keyNames(keys)} | ${cell(summary)} |`,
-  );
-  return ['| where | keystroke | does |', '|---|---|---|', ...rows, ...ofPrompt].join('\n');
+  return [...tables, keystrokeTable('On the command line', PROMPT_KEYS)].join('\n\n');
 }
 
 function localChapter(): string {
@@ -102,21 +106,19 @@ ${frame.trimEnd()}
 \`\`\`
 
 - **The header** names the term and the leader. It says \`writable\`, or \`NO WRITES\` and the reason.
-- **Nodes** draws the nodes as a ring, or as islands during a partition. Below each node stands its value of the key that you wrote last. Here n3 still has the old value.
+- **Nodes** draws the nodes in a ring. During a partition, it draws a frame around each group of connected nodes. Below each node stands its value of the key that you wrote last. Here n3 still has the old value.
 - **Links** shows which links lose messages. While no link has a fault, the Log panel takes its place.
-- **Keys** compares each stored key on all replicas.
-- **Events** lists what the cluster has done, and your commands with their replies.
 - **The line below the panels** names the active faults.
 
-Each panel has a digit in its corner. The digit selects the panel and enlarges it, and Escape makes it small again. \`z\` shows the selected panel alone. \`V\` switches between this overview and a view with dense tables. The program remembers the view.
+Each [panel](#panels) has a digit in its corner. Press the digit to select and enlarge the panel, and Escape to make it small again. \`z\` shows the selected panel alone. \`V\` switches between this *overview* and a view with dense tables. The next start uses the view that you chose last.
 
 ### Partitions
 
-Type \`:partition minority\`. The Nodes panel now draws one island for each group of nodes that can still exchange messages. The top of an island says how many nodes it has, and whether it accepts writes. The bottom gives the reason.
+Type \`:partition minority\` to split the network. The Nodes panel now draws one frame, an *island*, for each group of nodes that can still exchange messages.
 
 An island accepts writes only if it has a majority of all nodes and a leader. The nodes of a smaller island become pre-candidates: they ask each other for pre-votes, but never get enough. \`H\` heals all links.
 
-If the screen is too narrow for all islands, the smallest islands share one frame. If some nodes can still reach both sides, as after \`:bridge\`, the panel keeps its ring. The ring marks only the cut links of the leader, and the Links panel shows all of them.
+A partial partition has no islands: after \`:bridge\`, for example, one node still reaches both halves. The Nodes panel then draws all nodes in one ring, and marks only the leader's cut links. The Links panel shows all cut links.
 
 ### Compare the replicas
 
@@ -124,27 +126,27 @@ Type \`:hset user name Ada\`. The Keys panel shows the beginning of the value, a
 
 | mark | meaning |
 |---|---|
-| \`●\`, or the plain value | The replica has the same value as the newest replica. The newest replica is the one that has applied the most log entries. |
+| \`●\`, or in a wide panel the value itself | The replica has the same value as the newest replica. The newest replica is the one that has applied the most log entries. |
 | \`≠\` | The replica has another value, another expiry time, or no such key. |
 | \`?\` | The replica did not reply, so its value is unknown. |
 
 The comparison uses a digest of the whole value. It therefore also finds a difference that the panel has no room to show. The replicas are read about once a second, and not at exactly the same moment. So a key that changes all the time can be marked \`≠\` in a healthy cluster.
 
-Press \`7\` to scroll through the keys. Enter shows the selected value, and \`w\` shows it on each replica.
+Press \`7\` to select a key, and \`w\` to see its value on each replica.
 
 ### Find a key
 
 Type \`:browse order:\` to list the keys that begin with \`order:\`. In the Keys panel, \`/\` finds the keys that contain a text.
 
-A search goes through all keys of the database. While it runs, the panel says how far it has come, such as \`searched 10,000 of 30,009\`. Escape cancels it. The panel lists about 200 keys at most, and says so if there are more.
+A search goes through all keys of the database, and Escape cancels it. The panel lists about 200 keys at most.
 
 ## Follow a write, a read or an election
 
-1. Press \`P\`. Time stands still.
+1. Press \`P\`. The cluster's time stands still: no timer fires, and no message arrives.
 2. Type \`:n3> set price 10\`. This sends the write to node 3.
 3. Press \`.\` several times.
 
-Each press goes to the next event of your write. The Events panel explains the steps so far, and two lines below it say how far the write has come:
+Each press of \`.\` is one *step*: the cluster runs until the next event of your write. The Events panel explains the steps so far, and two lines below it say how far the write has come:
 
 \`\`\`
 3. n0 has stored entry 35 (2 of 6 needed copies).
@@ -154,11 +156,18 @@ set price 10  ✓ forwarded  ✓ appended  · stored by a majority  · committed
 Next: the entry from n1 to n2.
 \`\`\`
 
-\`◇\` is the write in flight, and the arrow in the ring is the next message. If the terminal has few rows, a \`◂\` beside a node marks the receiver of that message. \`◆\` marks the write in each log, and the nodes that have stored it. \`✓\` marks the nodes that have applied it. The steps skip heartbeats and the commands of other clients, and [the built-in load](#the-built-in-load) pauses. A write to ten nodes is answered after about ten steps.
+| symbol | meaning during the steps |
+|---|---|
+| \`◇\` | A message that carries your write is on its way. |
+| an arrow between two nodes | This message arrives next. In a small terminal, \`◂\` marks its receiver instead. |
+| \`◆\` | This node has stored the write. |
+| \`✓\` | This node has applied the write. |
 
-The steps follow the write's log entry, so they continue even after the client has timed out. They end when all reachable nodes have applied the entry, or when no log has it any more. They also end if you let time run for 30 seconds after the client's reply.
+The steps skip heartbeats and the commands of other clients. [The built-in load](#the-built-in-load) pauses meanwhile.
 
-The Raft core of each node reports why it commits, refuses a vote, steps down or overwrites an entry. The steps give that reason. They also tell how a follower catches up: the leader steps back in its log, or sends a snapshot. If a node is paused or its disk is full, one step says so.
+A write can still commit after its client has timed out. So you can keep stepping until all reachable nodes have applied the write, or until no log has the write any more.
+
+The steps also give the reason for a decision, for example why a node refuses a vote or overwrites an entry.
 
 Between two steps, you can interfere:
 
@@ -172,31 +181,27 @@ Three experiments show why Raft has its rules. Start each with \`raftkv-tui --no
 
 | question | do |
 |---|---|
-| Why must an old entry wait? | \`P\`, \`:set a 1\`, then \`.\` until a majority has stored the entry. \`K\`, then \`.\` to the end. |
-| Why does a write vanish? | \`P\`, \`:isolate 0\`, \`:n0> set a 1\`, then \`.\` until the client has timed out. \`H\`, then \`.\` to the end. |
-| Why does a candidate lose? | \`:isolate 1\`, \`:set a 1\`, \`P\`, \`H\`, \`K\`, then \`.\`. The timers are random. After \`K\`, \`:filter 2 * PreVote\` keeps n2 from winning until you press \`H\`. |
+| Why can a new leader not commit its predecessor's entry at once? | \`P\`, \`:set a 1\`, then \`.\` until a majority has stored the entry. \`K\`, then \`.\` to the end. |
+| Why is a write to an isolated leader lost? | \`P\`, \`:isolate 0\`, \`:n0> set a 1\`, then \`.\` until the client has timed out. \`H\` heals the links. Then \`.\` to the end. |
+| Why does n1 lose an election after it has missed a write? | \`:isolate 1\`, \`:set a 1\`, \`P\`, \`H\`, \`K\`, then \`.\`. Election timeouts are random, so n2 may win before n1 tries. To prevent that, type \`:filter 2 * PreVote\` after \`K\`: it drops n2's requests for pre-votes until you press \`H\`. |
 
-A step normally delivers messages without letting time pass. If no message of your command is in flight, the cluster's time runs until something happens to your command, but for at most 10 seconds. While time stands still, your command does not time out, and [no key expires](chaos.md#slow-down-time).
+While time stands still, your command does not time out, and [no key expires](chaos.md#slow-down-time). A step that has to wait for a timer, such as an election timeout, [lets up to 10 seconds pass](../../src/cluster/README.md#the-steps-of-a-followed-command).
 
-\`3\` shows all steps among the other events. If you press \`.\` faster than the steps run, the presses are queued. Those that remain after the last step are dropped.
+\`.\` follows only your newest command. If no command or election is in progress, \`.\` delivers the next message between any two nodes, even a heartbeat. The comma key always takes such a single-message step. Press \`3\` to read all steps so far in the Events panel, and \`P\` to let time run again.
 
-Only the newest command is followed. If there is nothing to follow, \`.\` delivers the next message of any kind, as \`,\` always does. \`P\` lets time go on.
-
-Following needs a cluster whose nodes all run on one host. With \`--connect\`, the program waits at most ten minutes for the reply to a command.
-
-With \`--connect\`, the cluster returns to its earlier speed when you quit. If the program is killed or suspended, that happens after five seconds, when its [lease](chaos.md#leases) expires. Only a speed that you set with \`--exec\` outlasts the program. While time stands still, the server's \`/health\` returns 503, and the server logs that time stands still.
+Steps work only if all nodes run on one machine.
 
 ### While time runs
 
-A write takes milliseconds, so the ring replays its recorded messages slowly, and its corner says \`replay\`. A lost message ends at a \`✕\`. The values in the ring are always the current ones.
+At full speed, a write is too fast to watch. So after you type a write, the Nodes panel replays its messages in slow motion, and says \`replay\` in its corner. A lost message ends at a \`✕\`. The values below the nodes are not replayed: they are always the current ones.
 
-\`%\` slows the whole cluster down, and \`*\` speeds it up again. In a slow cluster, the ring shows each message as it travels.
+\`%\` slows the whole cluster down, and \`*\` speeds it up again. In a slowed cluster, the Nodes panel shows each message as it travels.
 
 ### After a write
 
-Select a write in the Events panel and press Enter. A window says which nodes stored the write, and when it was committed. \`L\` shows one list of recent calls: first the commands that you typed, then those of other clients, with slow and unanswered ones on top. In a shell, \`raftkv status --calls\` prints the calls of the clients.
+Select a write in the Events panel and press Enter. A window says which nodes stored the write, and when it was committed.
 
-The cluster starts to record calls at your first request for them, and stops ten minutes after your last request.
+\`L\` lists recent Redis commands: first those that you typed, then those of other clients, with slow and unanswered ones on top. In a shell, \`raftkv status --calls\` prints the clients' commands. The cluster records other clients' commands only from the first time that you ask for this list. It stops ten minutes after you last asked.
 
 ## Type commands
 
@@ -207,14 +212,14 @@ The cluster starts to record calls at your first request for them, and stops ten
 | \`set a 1\` | A [Redis command](commands.md) goes to the leader. |
 | \`n2> get a\` | The Redis command goes to node 2. |
 | \`as ann multi\` | The Redis command uses the connection of the client \`ann\`. |
-| \`as w start blpop jobs 0\` | The client \`w\` waits for a job while you type other commands. |
+| \`as w start blpop jobs 0\` | The client \`w\` waits in \`BLPOP\` while you type other commands. |
 | \`kill 2\` | A command of the [chaos language](chaos.md) changes the cluster. |
 
-A Redis command means the same as [in a chaos script](chaos-scripts.md#clients), also with \`--connect\`. Each one uses a new connection, so \`MULTI\` and \`SUBSCRIBE\` need a named client. \`blpop jobs 0\` gives up after \`rpc_timeout\` plus 3 s, unless you leave it open with \`start\`. The Events panel shows the reply when it arrives.
+By default, each Redis command uses a new connection. \`MULTI\` and \`SUBSCRIBE\` therefore need a named client, such as \`as ann\`, which keeps its connection until you quit. \`as\` and \`start\` work as [in a chaos script](chaos-scripts.md#clients).
 
-Your named clients close when you quit. If an attached UI is killed, the server closes them after 5 s.
+Without \`start\`, even \`blpop jobs 0\` gives up after the config's \`rpc_timeout\` plus 3 s. With \`start\`, the command keeps waiting, and the Events panel shows the reply when it arrives.
 
-A slow command becomes a job, and you can type other commands meanwhile. Pasted lines run one after the other. At most ${grouped(MAX_RUNNING)} commands can wait. A line of more than ${grouped(MAX_LINE)} characters is rejected.
+A slow command, such as a test, runs in the background as a *job*, and you can type other commands meanwhile. Pasted lines run one after the other. At most ${grouped(MAX_RUNNING)} commands can be unfinished at once. A line of more than ${grouped(MAX_LINE)} characters is rejected.
 
 The terminal UI adds these commands:
 
@@ -224,19 +229,19 @@ ${localChapter()}
 
 Type \`:test static --seconds 10\`, and kill a node while the test runs. The result says PASS or FAIL, and lists your kill under \`Set by others\`.
 
-[The harness](harness.md#faults-that-you-set) explains how a test treats your faults, and how to read the result.
+[The harness](harness.md#faults-that-you-set) explains how a test treats your faults.
 
 ### The built-in load
 
-On a new cluster in memory, a light load reads and writes one key in database 15. A checker tests whether the replies are linearizable. It also checks the replies to your own commands. If a reply is wrong, the view freezes and shows the operations that prove the error.
+When \`raftkv-tui\` starts its own cluster in memory, it also starts a light background load, which reads and writes one key in database 15. A checker tests whether the replies to this load and to your own commands are linearizable. If a reply is wrong, the view freezes and shows the operations that prove the error.
 
-\`--idle\` turns this load off. So do \`--data\`, \`--connect\`, \`--readonly\`, \`--trace\`, \`--exec\`, \`--script\`, \`--node\` and \`--no-gateway\`. \`:load 200\` starts a checked load on any cluster. It uses temporary keys that begin with \`~live:\`.
+\`--idle\` turns this load off. So do \`--data\`, \`--connect\`, \`--readonly\`, \`--trace\`, \`--exec\`, \`--script\`, \`--node\` and \`--no-gateway\`. On any cluster, \`:load 200\` starts 200 operations a second, with the same checker. That load uses temporary keys that begin with \`~live:\`.
 
 ## Guided tour
 
 \`T\` opens a menu of scenes and scripts. The whole tour takes about 15 minutes.
 
-Each scene runs on five new nodes with slow elections, and your own cluster keeps running. Time stops while you read, but TTLs keep real time. The tour's ring shows each node's term (\`t2\`) and value (\`=90\`).
+Each scene of the tour starts five new nodes, whose election timeouts are long enough to watch. Your own cluster keeps running. The tour stops its nodes while you read an explanation, but keys still expire in real time. The Nodes panel shows each node's term and stored value: \`t2\` is term 2, and \`=90\` is the value 90.
 
 With \`--trace\`, the tour uses your own cluster, so that the trace contains it.
 
@@ -246,11 +251,11 @@ Press \`[\` to see the cluster as it was a moment ago. You can go back for up to
 
 Stored values and clients are not recorded. Their panels keep showing the present, and say so. A command that you type always affects the present.
 
-\`raftkv-tui --replay TRACE\` plays a [trace](../../src/explain/README.md#trace-format). \`raftkv-tui\`, \`raftkv serve\` and \`raftkv sim\` write one with \`--trace FILE\`. A replay shows no load and no election timers. The replay of a simulation also shows no links.
+\`raftkv-tui --replay TRACE\` plays a [trace](../../src/explain/README.md#trace-format). \`raftkv-tui\`, \`raftkv serve\` and \`raftkv sim\` write one with \`--trace FILE\`. A replay does not show throughput, latency or election timers. The replay of a trace from \`raftkv sim\` also does not show the faults of links.
 
 ## Share a recording
 
-- \`W\` writes one HTML page that plays the last ten minutes, or the replay. The page needs no network.
+- \`W\` writes one HTML page that plays the cluster's last ten minutes. With \`--replay\`, the page plays the trace instead. The page needs no network.
 - \`raftkv replay TRACE --html FILE\` makes the same page from a trace, with every message and vote.
 - \`raftkv run SCRIPT --html FILE\` makes the page of a [script](chaos-scripts.md). The first comment of the script becomes the introduction. Each \`say "…"\` becomes a caption. In a script without \`say\`, the comments become the captions.
 - \`--cast FILE\` records the terminal for asciinema.
@@ -262,47 +267,53 @@ Stored values and clients are not recorded. Their panels keep showing the presen
 | \`--nodes 5\`, \`--port auto\` | Override [the config](config.md). |
 | \`--data DIR\` | Keeps the data on disk instead of in memory. |
 | \`--connect HOST:PORT\` | Shows a cluster that is already running. With \`--readonly\`, the program changes nothing. |
-| \`--no-gateway\` | Opens no TCP port. \`:load\`, tests and the window with a whole value need the ports. |
+| \`--no-gateway\` | Opens no TCP port. \`:load\` and \`:test\` then fail, and the Keys panel cannot show a whole value. |
 | \`--node PROGRAM\` | Runs [your own node](../learn/own-node.md). |
-| \`--exec 'A; B'\` | Runs commands, also \`:test\`, \`:tour\` and \`:scene\`. Exits with 1 at the first failure. |
+| \`--exec 'A; B'\` | Runs the commands A and B, and exits. They may include \`:test\`, \`:tour\` and \`:scene\`. The first failure ends the program with exit code 1. |
 | \`--plain\` | Prints and reads lines of text, for screen readers. |
 | \`--no-color\`, \`--ascii\` | Suit simple terminals. |
 
 Without a terminal, the program prints status lines. Its [exit codes](cli.md) are those of \`raftkv\`. After signal n, the exit code is 128 + n.
 
+### Connect to a running cluster
+
+With \`--connect\`, the program waits at most ten minutes for the reply to a command. If the program is killed, the server closes the program's named clients after 5 s.
+
+If you slow or stop the time of that cluster, it returns to its earlier speed when you quit. If the program is killed or suspended, the server [restores the speed](chaos.md#leases) after 5 s. Only a speed that you set with \`--exec\` stays after the program ends. While time stands still, the server's \`/health\` endpoint returns 503, and the server logs the reason.
+
 ## Panels
 
-The terminal needs at least ${MIN_COLUMNS}×${MIN_ROWS} characters, and the overview needs 70×20. \`?\` explains the selected panel, and Enter explains the selected item in it.
+The terminal needs at least ${MIN_COLUMNS}×${MIN_ROWS} characters, and the overview needs 70×20.
 
 ${panelTable()}
 
 | panel | symbol | meaning |
 |---|---|---|
 | Nodes | \`★\` \`●\` \`◐\` \`◌\` | leader, follower, candidate, [pre-candidate](glossary.md#raft) |
-| Nodes | \`‖\` \`✖\` \`!\` | paused, down, out of service |
+| Nodes | \`‖\` \`✖\` \`!\` | paused, down, and kept down because of repeated crashes or a bad disk |
 | Nodes | \`learner\` | The node is new or being rebuilt, and has no vote yet. |
-| Nodes | \`loading\`, \`draining\`, \`differs\` | The node runs, but does not serve its data. |
-| Nodes | \`•\` \`∘\` | All messages of one link, and their replies. |
+| Nodes | \`loading\`, \`draining\`, \`differs\` | The node is catching up after its start, is about to stop, or has data that is known to be wrong. |
+| Nodes | \`•\` \`∘\` | Traffic between two nodes: \`•\` stands for all requests, and \`∘\` for all replies. |
 | Nodes | \`match\`, \`next\` | The leader's matchIndex and nextIndex for the node. |
 | Links | \`·\` | The link has no fault. |
 | Links | \`6\` or \`.6\` | The link loses 60 % of its messages. |
-| Links | \`✕\` \`≡\` | The link is cut, or holds its messages back. |
+| Links | \`✕\` \`≡\` | The link is cut, or \`:clog\` holds its messages back. |
 | Links | \`d\` \`f\` | The link has a delay, or any other fault. |
-| Log | \`…\` | Equal entries that the panel leaves out. |
+| Log | \`…\` | Entries that the panel leaves out, because the logs do not differ there. |
 | Log | \`·\` | An entry that a snapshot has replaced. |
-| Log | an inverted entry | The node does not know that the entry is committed. |
+| Log | an entry in inverse video | The node does not know that the entry is committed. |
 | Log | \`◆\` | The write that you follow. |
 | Log | an entry in the colour of errors | The leader will replace this entry. |
 
-Each node reports on its own, so the rows of two nodes can be a moment apart.
+Each node reports its status separately. So a panel can show two nodes as they were at slightly different moments.
 
 ## Keystrokes
 
 A keystroke that changes the cluster sends a command, which the Events panel shows. The program asks first if the keystroke would leave the cluster without a majority, or would delete data in memory.
 
-The first column says where a keystroke works: everywhere, while a certain panel is selected, or in a situation such as stopped time. Some keystrokes have several rows. For example, \`H\` heals all links, but while the Clients panel is selected, it removes the client faults instead.
+If two tables list the same keystroke, the more specific table applies. For example, in the Clients panel, \`H\` removes the client faults instead of healing the links.
 
-${keystrokeTable()}
+${keystrokeTables()}
 
 ## Settings
 

@@ -103,13 +103,13 @@ export const ACTIVITY_KEYS: readonly KeyBinding[] = [
     keys: [','],
     scopes: ['replay'],
     action: 'replay-event-back',
-    summary: 'previous change',
+    summary: 'previous recorded moment',
   },
   {
     keys: ['.'],
     scopes: ['replay'],
     action: 'replay-event-on',
-    summary: 'next change',
+    summary: 'next recorded moment',
   },
   {
     keys: ['<'],
@@ -182,7 +182,7 @@ export const ACTIVITY_KEYS: readonly KeyBinding[] = [
     keys: ['c'],
     scopes: ['session'],
     action: 'script-stop',
-    summary: 'cancel the script; a step that changes something ends first',
+    summary: 'cancel the script, but let a running change finish',
     footer: 'cancel',
   },
 ];

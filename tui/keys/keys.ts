@@ -23,7 +23,7 @@ export const KEYS: readonly KeyBinding[] = [
     keys: ['?'],
     scopes: ['panels'],
     action: 'help',
-    summary: 'show the keys of this panel; then tab: all keys and commands',
+    summary: 'show the help for this panel; tab then shows all help',
     footer: 'help',
   },
   { keys: [':'], scopes: ['panels'], action: 'prompt', summary: 'type a command', footer: 'command' },
@@ -96,7 +96,7 @@ export const KEYS: readonly KeyBinding[] = [
     keys: ['m'],
     scopes: ['links'],
     action: 'metric',
-    summary: 'show loss, delay, drops/s, messages/s',
+    summary: 'switch between loss, delay, drops/s and messages/s',
     footer: 'metric',
   },
   {
@@ -110,7 +110,7 @@ export const KEYS: readonly KeyBinding[] = [
     keys: ['e'],
     scopes: ['events'],
     action: 'filter-kind',
-    summary: 'show all, elections, faults, commands, trouble',
+    summary: 'switch between all, elections, faults, commands and trouble',
     footer: 'kind',
   },
   {
@@ -140,7 +140,7 @@ export const KEYS: readonly KeyBinding[] = [
     keys: ['o'],
     scopes: ['nodes', 'store', 'clients'],
     action: 'order-reverse',
-    summary: 'reverse the order',
+    summary: 'reverse the order of the rows',
   },
   {
     keys: ['y'],
@@ -198,7 +198,7 @@ export const KEYS: readonly KeyBinding[] = [
     keys: ['u'],
     scopes: ['panels'],
     action: 'undo',
-    summary: 'undo the last change made here',
+    summary: 'undo your last change to the cluster',
     footer: 'undo',
   },
   {
@@ -246,7 +246,7 @@ export const KEYS: readonly KeyBinding[] = [
     keys: ['ctrl-c'],
     scopes: ['panels', 'overlay', 'confirm'],
     action: 'interrupt',
-    summary: 'quit; twice: without a question',
+    summary: 'quit; press twice to skip the confirmation',
   },
   { keys: ['q'], scopes: ['panels'], action: 'quit', summary: 'quit', footer: 'quit' },
   {

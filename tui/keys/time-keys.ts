@@ -10,7 +10,7 @@ export const TIME_KEYS: readonly KeyBinding[] = [
     keys: ['['],
     scopes: ['panels'],
     action: 'replay-step-back',
-    summary: 'go back one step; ] goes forward',
+    summary: 'view the past, one event back; ] goes forward',
   },
   {
     keys: ['{'],

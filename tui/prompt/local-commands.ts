@@ -114,7 +114,7 @@ const LOCAL_COMMANDS: readonly LocalSpec[] = [
   {
     name: 'run',
     form: 'FILE|NAME',
-    summary: 'Runs your script here, or a shipped script on a new cluster.',
+    summary: 'Runs FILE on this cluster, or the example NAME on a new one.',
     words: SCRIPT_NAMES,
     parse: rest => (rest === '' ? null : { kind: 'run', path: rest }),
   },
@@ -161,7 +161,13 @@ const LOCAL_COMMANDS: readonly LocalSpec[] = [
     words: THEME_CHOICES,
     parse: parseTheme,
   },
-  { name: 'keys', form: '', summary: 'Lists the keys.', words: [], parse: bare({ kind: 'keys' }) },
+  {
+    name: 'keys',
+    form: '',
+    summary: 'Lists the keystrokes. With a pattern, it is the Redis command.',
+    words: [],
+    parse: bare({ kind: 'keys' }),
+  },
   { name: 'quit', form: '', summary: 'Ends the program.', words: [], parse: bare({ kind: 'quit' }) },
 ];
 
