@@ -60,6 +60,10 @@ const patternOf = (shown: string): RegExp => {
   );
 };
 
+/** Times, counts and the results of a script's steps differ from run to run. The rest of each line must match. */
+const steadyLinesOf = (text: string): readonly string[] =>
+  text.split('\n').map(line => line.replace(/ — .*/, '').replace(/ *\d[\d.,]*/g, ' N'));
+
 /** Creates a folder that looks like a clone, with its own `npx` and browser. */
 function newClone(): string {
   const folder = mkdtempSync(join(tmpdir(), 'raftkv-readme-'));
@@ -92,7 +96,11 @@ async function runPage(page: string, folder: string): Promise<void> {
     const output = read(`${at}.log`);
     const showsFailure = /^(?:✗|FAIL)/m.test(shown);
     assert.is(Number(read(`${at}.code`)), showsFailure ? 1 : 0, `${typed}\n${output}`);
-    if (shown !== '') assert.match(output, patternOf(shown), `${typed}\n${output}`);
+    if (/raftkv (?:run|challenge) /.test(typed) && !shown.includes('…')) {
+      const printed = steadyLinesOf(output);
+      const missing = steadyLinesOf(shown).filter(line => !printed.includes(line));
+      assert.equal(missing, [], `${typed}\n${output}`);
+    } else if (shown !== '') assert.match(output, patternOf(shown), `${typed}\n${output}`);
   }
   assert.ok(existsSync(join(folder, 'raftkv-data', 'cluster.json')));
 }
