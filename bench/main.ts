@@ -1,5 +1,5 @@
 /**
- * `npm run bench [-- MODE] [OPTIONS]`: see `docs/performance.md`.
+ * `npm run bench [-- MODE] [OPTIONS]`: see `bench/README.md`.
  *
  * Without a mode, the program measures everything that has a performance target (`targets`) and prints the table of the targets with ✓ and
  * ✗. It then measures the targets of the storage.
@@ -185,7 +185,7 @@ function reportTargets(): void {
   if (!targets.allFloorsReached) process.exitCode = 1;
 }
 
-const plain = values.readme ? ['table', 'stores', 'peers', 'try', 'memory'] : ['targets', 'storage'];
+const plain = values.readme ? ['table', 'fresh', 'stores', 'peers', 'try', 'memory'] : ['targets', 'storage'];
 const modes = positionals.length === 0 ? plain : positionals.slice(0, 1);
 const seconds = values.seconds === '' ? (values.quick ? 1.5 : 5) : Number(values.seconds);
 const flags: BenchFlags = {

@@ -10,16 +10,16 @@ import { busyText, watchOthers } from './busy-machine.js';
 import { say } from './results.js';
 
 const PAGES = {
-  bench: 'docs/performance.md',
+  bench: 'bench/figures.md',
   speed: 'README.md',
   'fresh-speed': 'README.md',
   fresh: 'docs/performance.md',
   stores: 'docs/performance.md',
-  work: 'docs/performance.md',
-  drops: 'docs/performance.md',
-  model: 'docs/performance.md',
-  network: 'docs/performance.md',
-  pubsub: 'docs/performance.md',
+  work: 'bench/figures.md',
+  drops: 'bench/figures.md',
+  model: 'bench/figures.md',
+  network: 'bench/figures.md',
+  pubsub: 'bench/figures.md',
   try: 'bench/README.md',
   memory: 'docs/operate/sizing.md',
   build: 'bench/README.md',

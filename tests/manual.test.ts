@@ -32,7 +32,7 @@ const anchorsOf = (page: string): readonly string[] =>
 test('every link leads to a file, and to a heading if it names one', () => {
   const decisions = readdirSync(join(ROOT, 'decisions')).map(name => `decisions/${name}`);
   const others = ['README.md', 'ARCHITECTURE.md', 'CONTRIBUTING.md', 'CHANGELOG.md', ...decisions];
-  const links = [...MANUAL, ...others].flatMap(linksOf);
+  const links = [...MANUAL, ...others, 'bench/README.md', 'bench/figures.md'].flatMap(linksOf);
   const broken = links.filter(
     ({ target, anchor }) =>
       !existsSync(join(ROOT, target)) || (anchor !== undefined && !anchorsOf(target).includes(anchor)),
@@ -72,7 +72,8 @@ test('the first screen of the README has both commands and the picture, and CI r
 test('the figures of speed in the README are those of the measured tables', () => {
   const list = /^## Speed\n(.*?)^## /ms.exec(read('README.md'))?.[1] ?? '';
   const figures = list.match(/[\d,]+\/s|\d\.\d\d/g) ?? [];
-  const cells: readonly string[] = read('docs/performance.md').match(/(?<=\| )[\d,.]+(?:\/s)?/g) ?? [];
+  const tables = read('docs/performance.md') + read('bench/figures.md');
+  const cells: readonly string[] = tables.match(/(?<=\| )[\d,.]+(?:\/s)?/g) ?? [];
   assert.ok(figures.length >= 2);
   assert.equal(
     figures.filter(figure => !cells.includes(figure)),

@@ -1,5 +1,5 @@
 /**
- * Measures throughput and latency of three nodes, durable and in memory, for the table in docs/performance.md.
+ * Measures throughput and latency of three nodes, durable and in memory, for the table in bench/figures.md.
  *
  * @module
  */
@@ -16,14 +16,17 @@ import { markdownTable, type Row } from '../table.js';
 /** `npm run bench -- nodes` measures other sizes. */
 const NODES = 3;
 
+/** The manual takes this load from the mode `stores`. */
+const isInStores = (row: Row): boolean => row.durable && row.command === 'set' && row.pipeline === 1;
+
 export async function benchTable(flags: BenchFlags): Promise<void> {
   const rows: Row[] = [];
   for (const durable of [true, false]) {
     rows.push(...(await measure(NODES, durable, flags)));
   }
-  const table = `${describeMachine()}\n\n${markdownTable(rows)}`;
-  if (flags.readme) writeIntoReadme('bench', table);
-  process.stdout.write(flags.json ? `${JSON.stringify(rows)}\n` : `${table}\n`);
+  const tableOf = (some: readonly Row[]): string => `${describeMachine()}\n\n${markdownTable(some)}`;
+  if (flags.readme) writeIntoReadme('bench', tableOf(rows.filter(row => !isInStores(row))));
+  process.stdout.write(flags.json ? `${JSON.stringify(rows)}\n` : `${tableOf(rows)}\n`);
   say(`kept in ${keepResult('table', rows, [plotOf(rows)])}`);
   const failed = rows.find(row => row.errors > 0);
   if (failed === undefined) return;
