@@ -106,7 +106,7 @@ ${frame.trimEnd()}
 \`\`\`
 
 - **The header** names the term and the leader. It says \`writable\`, or \`NO WRITES\` and the reason.
-- **Nodes** draws the nodes in a ring. During a partition, it draws a frame around each group of connected nodes. Below each node stands its value of the key that you wrote last. Here n3 still has the old value.
+- **Nodes** draws the nodes in a circle. During a partition, as here, it instead draws a frame around each group of connected nodes. Below each node stands its value of the key that you wrote last. Here n3 still has the old value.
 - **Links** shows which links lose messages. While no link has a fault, the Log panel takes its place.
 - **The line below the panels** names the active faults.
 
@@ -279,7 +279,7 @@ Without a terminal, the program prints status lines. Its [exit codes](cli.md) ar
 
 With \`--connect\`, the program waits at most ten minutes for the reply to a command. If the program is killed, the server closes the program's named clients after 5 s.
 
-If you slow or stop the time of that cluster, it returns to its earlier speed when you quit. If the program is killed or suspended, the server [restores the speed](chaos.md#leases) after 5 s. Only a speed that you set with \`--exec\` stays after the program ends. While time stands still, the server's \`/health\` endpoint returns 503, and the server logs the reason.
+If you slow or stop the time of that cluster, it returns to the speed from before your first change when you quit. If the program is killed or suspended, the server [restores the speed](chaos.md#leases) after 5 s. Only a speed that you set with \`--exec\` stays after the program ends. While time stands still, the server's \`/health\` endpoint returns 503, and the server logs the reason.
 
 ## Panels
 
