@@ -11,5 +11,8 @@ export function setUint53(view: DataView, position: number, value: number): void
 }
 
 export function getUint53(view: DataView, position: number): number {
-  return view.getUint32(position, true) + view.getUint32(position + 4, true) * HIGH;
+  const low = view.getUint32(position, true);
+  const high = view.getUint32(position + 4, true);
+  // V8 stores a sum with a large product as a floating-point number. Every entry and message would then get another hidden class.
+  return high === 0 ? low : low + high * HIGH;
 }
