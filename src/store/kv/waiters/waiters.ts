@@ -31,6 +31,8 @@ export const SILENCE_MS = 3_600_000;
 /** Raft ids that are equal modulo this number belong to the same node (`node/peer-id.ts`). So there are at most this many rooms. */
 const NODES = 256;
 const BUFFER_BYTES = 4096;
+/** Holds the waits while they are hashed. A new buffer for each hash would cost more than the hash. */
+const hashInput = new ByteWriter(BUFFER_BYTES, BUFFER_BYTES);
 /** Positions of the words in a record. Every job of a queue passes here, and an index costs much less than a rest pattern. */
 const WORD = { floor: 0, released: 1, id: 2, claims: 3, timeout: 4, opcode: 5, firstArgument: 6 } as const;
 
@@ -292,9 +294,9 @@ export class Waiters {
   }
 
   #computeHash(): number {
-    const out = new ByteWriter(BUFFER_BYTES, BUFFER_BYTES);
-    this.write(out);
-    return hashBytes(out.memory, 0, out.length);
+    hashInput.truncate(0);
+    this.write(hashInput);
+    return hashBytes(hashInput.memory, 0, hashInput.length);
   }
 }
 
