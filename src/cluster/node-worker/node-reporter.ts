@@ -110,17 +110,7 @@ export class NodeReporter {
     this.#reportedLeader = this.#driver.leader;
     this.#reportedDisk = trouble.ofDisk;
     this.#reportedDifferent = trouble.hasOtherHash;
-    const gateway = this.#parts.gateway();
-    const problem = trouble.worst;
-    const timerLagMs = this.#parts.timerLag.lagMs;
-    const report: NodeReport = {
-      ...this.#measure(),
-      ...(gateway !== null && { gateway: gateway.counters() }),
-      ...(dataLimit.isReached && { isFull: true }),
-      ...(timerLagMs !== undefined && { timerLagMs }),
-      ...(problem !== undefined && { trouble: problem }),
-    };
-    place.emit({ kind: 'report', report });
+    place.emit({ kind: 'report', report: this.#measure() });
   }
 
   #hasUrgentNews(): boolean {
@@ -168,7 +158,10 @@ export class NodeReporter {
   }
 
   #measure(): NodeReport {
-    const { engines, now } = this.#parts;
+    const { engines, now, dataLimit, trouble, timerLag } = this.#parts;
+    const gateway = this.#parts.gateway();
+    const problem = trouble.worst;
+    const timerLagMs = timerLag.lagMs;
     const mark = this.#currentMark();
     this.#isQuiet = mark === this.#mark;
     this.#mark = mark;
@@ -195,6 +188,10 @@ export class NodeReporter {
       writes: engines.writes,
       reads: engines.reads,
       writeLatency: engines.writeLatency.take(),
+      ...(gateway !== null && { gateway: gateway.counters() }),
+      ...(dataLimit.isReached && { isFull: true }),
+      ...(timerLagMs !== undefined && { timerLagMs }),
+      ...(problem !== undefined && { trouble: problem }),
     };
   }
 
