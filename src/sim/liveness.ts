@@ -9,6 +9,7 @@ import { Violation, type ViolationKind } from './checks/violation.js';
 import type { FaultRunner } from './fault-runner.js';
 import type { Machine } from './machine/machine.js';
 import type { SimulatedNode } from './machine/simulated-node.js';
+import { LeaderChange } from './observers/leader-change.js';
 import type { Observers } from './observers/observers.js';
 import { observeRemoval } from './observers/planned-removal.js';
 import type { Fault } from './plan/plan.js';
@@ -81,6 +82,7 @@ export class Liveness {
     yield* this.#rebuildDamaged();
     yield* this.#serveEverywhere();
     if (plan.faults.some(({ kind }) => kind === 'remove')) yield* this.#removeBesideWrites();
+    if (plan.healOnlyQuorum) yield* this.#changeLeader();
     const dead = plan.healOnlyQuorum ? this.#minority() : [];
     this.#faults.impose({ kind: 'crash', nodes: dead.map(({ index }) => index), atMs: 0, forMs: 0 });
     this.#observers.healed();
@@ -145,6 +147,11 @@ export class Liveness {
     if (node === undefined) return;
     yield* this.#await(`the removal of n${node.index}`, observeRemoval(this.#machine, node));
     yield* this.#healAll();
+  }
+
+  /** A minority that has not heard of the new leader must give no wrong answer. */
+  *#changeLeader(): Phases {
+    yield* this.#await('a change of the leader', new LeaderChange(this.#machine, this.#faults).observe());
   }
 
   *#serveWithout(faulty: readonly SimulatedNode[], faults: string): Phases {

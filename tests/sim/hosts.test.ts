@@ -30,7 +30,7 @@ for (const seed of SEEDS) {
 
 test('in these seeds, hosts join, leave, move and lose their disks', () => {
   const expected =
-    'add cut-removal damage-disk end found harm-cache lose-disk move-all readdress reinstall remove return-volume revert-disk revive-founders sleep unmount-all upgrade wake';
+    'add cut-removal damage-disk damage-node end found harm-cache lose-disk move-all readdress reinstall remove return-volume revert-disk revive-founders sleep unmount-all upgrade wake';
   assert.equal([...kinds].sort(), expected.split(' '));
 });
 

@@ -1,8 +1,9 @@
 /**
- * Damages the files of one stopped host, and lets the cluster recover without an operator.
+ * Damages the files of one stopped host or node, and lets the cluster recover without an operator.
  *
  * @module
  */
+import { nodeOf } from '../../store/node/peer-id.js';
 import { pick, type Random } from '../random.js';
 import { DAMAGES, type Damage, type DiskImage, damaged, type FileKind, filesOf } from './disk-damage.js';
 import type { Machine, MachineRoom } from './machine-room.js';
@@ -22,6 +23,9 @@ export const SIMULATED_FILES = [
 /** Their older copy is from after the stop of the lagging hosts, so only the other files of the host can expose it. */
 export const RECENTLY_COPIED: readonly FileKind[] = ['synced', 'newest segment', 'node directory'];
 
+const NODE_FILES: readonly FileKind[] = ['meta', 'newest segment', 'snapshot', 'node directory'];
+const NODE_DAMAGES = 2;
+
 const WRITES = 3;
 /** Long enough for the hosts to greet each other and to elect a leader. */
 const ELECTION_MS = 5_000;
@@ -32,6 +36,8 @@ export interface DiskTrial {
   readonly end: 'clean stop' | 'crash';
   /** Whether a minority misses the last writes, and is alone with the damaged host at first. */
   readonly hasLaggards: boolean;
+  /** Whether the damaged host and the lagging ones start a second time before the others return. */
+  readonly restarts?: boolean;
 }
 
 export function drawDiskTrial(random: Random): DiskTrial {
@@ -41,6 +47,7 @@ export function drawDiskTrial(random: Random): DiskTrial {
     damage: file === 'whole disk' ? 'older copy' : pick(random, DAMAGES),
     end: pick(random, ['clean stop', 'crash'] as const),
     hasLaggards: random.chance(0.7),
+    restarts: random.chance(0.4),
   };
 }
 
@@ -74,8 +81,48 @@ export async function runDiskTrial(
   for (const machine of [victim, ...laggards]) room.start(machine);
   await room.run(ELECTION_MS);
   const said = [...(victim.server?.said ?? [])];
+  if (trial.hasLaggards && trial.restarts === true) {
+    for (const machine of [victim, ...laggards]) await end(machine);
+    for (const machine of [victim, ...laggards]) room.start(machine);
+    await room.run(ELECTION_MS);
+  }
   await operator.settle();
   return said;
+}
+
+/** Damages the files of a stopped node while its host goes on. The second damage often hits an incarnation that began in this run of the host. */
+export async function runNodeTrial(
+  room: MachineRoom,
+  operator: Operator,
+  victim: Machine,
+  random: Random,
+): Promise<void> {
+  const { server, disk } = victim;
+  if (server === null) return;
+  const node = pick(random, [...server.nodes.keys()]);
+  const execute = async (line: string): Promise<void> => {
+    let isDone = false;
+    void server.execute(line).then(() => {
+      isDone = true;
+    });
+    await room.until(line, () => isDone);
+  };
+  for (let round = 0; round < NODE_DAMAGES; round++) {
+    const older = disk.nodeImage(node);
+    await awaitWrites(room);
+    for (const { member } of server.nodes.values())
+      if (nodeOf(member.id) === node) room.checks.harmed.add(member.id);
+    await execute(`kill ${node}`);
+    const harm = {
+      file: pick(random, NODE_FILES),
+      damage: pick(random, DAMAGES),
+      older,
+      share: random.unit(),
+    };
+    disk.putNodeImage(node, damaged(disk.nodeImage(node), harm));
+    await execute(`revive ${node}`);
+    await operator.settle();
+  }
 }
 
 /** Afterwards all hosts have seen a later start of the victim, or only later entries. */

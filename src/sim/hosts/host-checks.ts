@@ -25,6 +25,7 @@ export type HostViolationKind =
   | 'crashed'
   | 'list-invalid'
   | 'write-lost'
+  | 'stale-read'
   | 'no-progress';
 
 export class HostViolation extends Error {

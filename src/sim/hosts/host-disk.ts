@@ -125,6 +125,20 @@ export class HostDisk implements DirectoryFiles {
   putImage(image: DiskImage): void {
     this.root = new MemoryDisk();
     this.#nodes.clear();
+    this.#addFiles(image);
+  }
+
+  /** Replaces the files of one node with an image that has only these. */
+  putNodeImage(node: number, image: DiskImage): void {
+    this.#nodes.delete(node);
+    this.#addFiles(image);
+  }
+
+  nodeImage(node: number): DiskImage {
+    return new Map([...this.image()].filter(([path]) => path.startsWith(`node-${node}/`)));
+  }
+
+  #addFiles(image: DiskImage): void {
     for (const [path, bytes] of image) {
       const [, node, name = path] = /^node-(\d+)\/(.*)/.exec(path) ?? [];
       const disk = node === undefined ? this.root : this.diskOf(Number(node));

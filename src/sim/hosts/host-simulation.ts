@@ -6,8 +6,8 @@
  */
 
 import { HOST_LIST_LEVEL } from '../../store/kv/level.js';
-import { pick } from '../random.js';
-import { drawDiskTrial, runDiskTrial } from './disk-trial.js';
+import { pick, randomFor } from '../random.js';
+import { drawDiskTrial, runDiskTrial, runNodeTrial } from './disk-trial.js';
 import { HostViolation } from './host-checks.js';
 import { HOST_TRIALS } from './host-trials.js';
 import { type Machine, MachineRoom } from './machine-room.js';
@@ -15,6 +15,10 @@ import { Operator } from './operator.js';
 
 /** Short runs reach their trial cheaply, and long runs pile changes up. */
 const EPISODES = [0, 1, 1, 3];
+const NODE_TRIAL_CHANCE = 0.3;
+/** The links compress the chunks of a snapshot with this value. */
+const LARGE_VALUE = 'value'.repeat(2_000);
+const LARGE_VALUE_CHANCE = 0.3;
 const MOST_STEPS = 3;
 const FEWEST_HOSTS = 3;
 const MOST_HOSTS = 6;
@@ -42,12 +46,15 @@ export async function simulateHosts(seed: number): Promise<HostRun> {
 class Story {
   readonly room: MachineRoom;
   readonly steps: HostRun['steps'][number][] = [];
+  readonly #seed: number;
   readonly #operator: Operator;
   readonly #opening: 'upgrade' | 'founders-leave' | 'plain';
 
   constructor(seed: number) {
     const room = new MachineRoom(seed);
+    this.#seed = seed;
     this.room = room;
+    if (randomFor(seed, 'types').chance(LARGE_VALUE_CHANCE)) room.firstValue = LARGE_VALUE;
     this.#opening = pick(room.random, ['upgrade', 'founders-leave', 'plain', 'plain', 'plain'] as const);
     const servers = Array.from({ length: FEWEST_HOSTS }, () => room.newAddress());
     const maxLevel = this.#opening === 'upgrade' ? HOST_LIST_LEVEL : 0;
@@ -71,6 +78,7 @@ class Story {
       await this.#wake();
     }
     await (this.room.random.chance(0.5) ? this.#damageDisk() : this.#hostTrial());
+    await this.#mayDamageNode();
     this.room.hasFaults = false;
     await this.#step('end', null, () => operator.checkWrites());
   }
@@ -157,6 +165,16 @@ class Story {
       changes.filter(([, isSafe]) => isSafe),
     );
     await this.#step(kind, machine, work);
+  }
+
+  async #mayDamageNode(): Promise<void> {
+    const operator = this.#operator;
+    const random = randomFor(this.#seed, 'disk');
+    if (!random.chance(NODE_TRIAL_CHANCE)) return;
+    const victim = pick(random, operator.members);
+    await this.#step('damage-node', victim, () =>
+      operator.withoutFaults(() => runNodeTrial(this.room, operator, victim, random)),
+    );
   }
 
   async #damageDisk(): Promise<void> {

@@ -1,10 +1,11 @@
 /**
- * The machines of a simulation of hosts, with their network, a client that writes, and power losses at random times.
+ * The machines of a simulation of hosts, with their network, a client that writes and reads, and power losses at random times.
  *
  * @module
  */
 import zlib from 'node:zlib';
-import { connect } from '../../base/client/connection.js';
+import { type CommandOutcome, connect } from '../../base/client/connection.js';
+import { plain } from '../../base/client/index.js';
 import { type ClusterConfig, DEFAULT_CONFIG } from '../../base/config/cluster-config.js';
 import { afterMicrotasks, VirtualTime } from '../machine/virtual-time.js';
 import { pick, type Random, randomFor } from '../random.js';
@@ -58,6 +59,9 @@ export class MachineRoom {
   /** The keys of all acknowledged writes. */
   readonly acknowledged: string[] = [];
   hasFaults = false;
+  /** The value of the writes until one is acknowledged. */
+  firstValue = 'value';
+  readonly #readers: Random;
   #writes = 0;
   #addresses = 0;
 
@@ -66,6 +70,7 @@ export class MachineRoom {
     this.time.sockets.splitWrites(SPLIT_WRITES, randomFor(seed, 'network'));
     this.random = randomFor(seed, 'plan');
     this.noise = randomFor(seed, 'faults');
+    this.#readers = randomFor(seed, 'clients');
   }
 
   /** Runs `work` in virtual time, which passes only in `run` and `until`. @throws HostViolation */
@@ -154,16 +159,35 @@ export class MachineRoom {
 
   async #write(): Promise<void> {
     this.time.queue.after(WRITE_EVERY_MS, () => void this.#write());
+    if (this.nodes.length === 0) return;
+    const key = `key-${++this.#writes}`;
+    if (
+      (
+        await this.#callAnyNode(this.noise, [
+          'SET',
+          key,
+          this.acknowledged.length === 0 ? this.firstValue : 'value',
+        ])
+      )?.kind !== 'ok'
+    )
+      return;
+    this.acknowledged.push(key);
+    const outcome = await this.#callAnyNode(this.#readers, ['GET', key]);
+    if (outcome?.kind === 'ok' && plain(outcome.reply) === null)
+      this.checks.fail('stale-read', `a read has missed the acknowledged ${key}`);
+  }
+
+  async #callAnyNode(random: Random, words: readonly string[]): Promise<CommandOutcome | undefined> {
     const addresses = this.servers.flatMap(server =>
       [...server.nodes.keys()].map(node => server.host.runtime.roster.get(node).address),
     );
-    if (addresses.length === 0) return;
-    const key = `key-${++this.#writes}`;
-    const client = await connect({ ...pick(this.noise, addresses), timeoutMs: CONFIG.rpcTimeoutMs }).catch(
+    if (addresses.length === 0) return undefined;
+    const client = await connect({ ...pick(random, addresses), timeoutMs: CONFIG.rpcTimeoutMs }).catch(
       () => null,
     );
-    if ((await client?.execute(['SET', key, 'value']))?.kind === 'ok') this.acknowledged.push(key);
+    const outcome = await client?.execute(words);
     client?.close();
+    return outcome;
   }
 
   #injectFault(): void {
