@@ -3,6 +3,7 @@
  *
  * @module
  */
+import type { LinkError } from '../../cluster/hosts/link-error.js';
 import { type HostList, listedNode } from '../../store/kv/host-list.js';
 import { hostListProblem } from '../../store/node/membership/host-list-check.js';
 import { incarnationOf, membersOf, nodeOf } from '../../store/node/peer-id.js';
@@ -23,6 +24,8 @@ export type HostViolationKind =
   | 'intact-disk-refused'
   /** An error that nothing catches would end the server. */
   | 'crashed'
+  /** A host has ended a link for invalid data, although the network changes no byte. */
+  | 'link-garbled'
   | 'list-invalid'
   | 'write-lost'
   | 'stale-read'
@@ -90,6 +93,11 @@ export class HostChecks {
     if (known !== entry)
       this.fail('two-histories', `entry ${index} is of ${known}, but ${nameOf(id)} has ${entry}`);
     this.#history.set(index, entry);
+  }
+
+  linkClosed(error: LinkError | null): void {
+    if (error?.code === 'garbage' || error?.code === 'frame-too-long')
+      this.fail('link-garbled', `a host has ended a link: ${error.message}`);
   }
 
   /** Checks the whole list of a node after an entry. */

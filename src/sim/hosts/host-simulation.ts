@@ -5,7 +5,9 @@
  * @module
  */
 
+import { LinkConnection } from '../../cluster/hosts/link-connection.js';
 import { HOST_LIST_LEVEL } from '../../store/kv/level.js';
+import { Patches } from '../mutants/mutant.js';
 import { pick, randomFor } from '../random.js';
 import { drawDiskTrial, runDiskTrial, runNodeTrial } from './disk-trial.js';
 import { HostViolation } from './host-checks.js';
@@ -34,11 +36,24 @@ export interface HostRun {
 export async function simulateHosts(seed: number): Promise<HostRun> {
   const story = new Story(seed);
   let violation: HostRun['violation'] = null;
+  // A host connects again without a word, which would hide a bug of the protocol.
+  const patches = new Patches();
+  patches.method(
+    LinkConnection,
+    'close',
+    close =>
+      function (error) {
+        story.room.checks.linkClosed(error);
+        close.call(this, error);
+      },
+  );
   try {
     await story.room.operate(() => story.play());
   } catch (error) {
     if (!(error instanceof HostViolation)) throw error;
     violation = { kind: error.kind, message: error.message };
+  } finally {
+    patches.undo();
   }
   return { seed, steps: story.steps, acknowledged: story.room.acknowledged.length, violation };
 }
