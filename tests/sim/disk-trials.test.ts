@@ -7,7 +7,12 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { DAMAGES } from '../../src/sim/hosts/disk-damage.js';
-import { type DiskTrial, runDiskTrial, SIMULATED_FILES } from '../../src/sim/hosts/disk-trial.js';
+import {
+  type DiskTrial,
+  runDiskTrial,
+  runNodeTrial,
+  SIMULATED_FILES,
+} from '../../src/sim/hosts/disk-trial.js';
 import type { MachineRoom } from '../../src/sim/hosts/machine-room.js';
 import { incarnationOf } from '../../src/store/node/peer-id.js';
 import { withThreeHosts } from '../cluster/hosts/simulated-hosts.js';
@@ -54,6 +59,16 @@ for (const [at, trial] of TRIALS.entries()) {
   test(`${trial.file}: ${trial.damage}, after a ${trial.end}${trial.hasLaggards ? ', with a lagging peer' : ''}`, () =>
     check(1 + Math.floor(at / STRIDE), trial));
 }
+
+test('an old copy stays refused when its host and the lagging peer start again', () =>
+  check(1, { file: 'whole disk', damage: 'older copy', end: 'crash', hasLaggards: true, restarts: true }));
+
+test('a node that is damaged twice while its host runs votes again', () =>
+  withThreeHosts({}, async ({ room, operator, c }) => {
+    await runNodeTrial(room, operator, c.machine, room.random);
+    await operator.checkWrites();
+    assert.is(rebuildsIn(room), 2);
+  }));
 
 test('a cluster that stays at format level 9 has the same checks', async () => {
   await check(1, { file: 'whole disk', damage: 'older copy', end: 'crash', hasLaggards: true }, 9);
