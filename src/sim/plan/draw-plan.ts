@@ -212,7 +212,18 @@ function drawFaults(random: Random, frame: PlanOutline): Fault[] {
       faults.push({ atMs: Math.round(atMs), forMs: Math.round(forMs), ...drawFault(random, kind, frame) });
     }
   }
-  return withinAtlas([...faults, ...frame.sequences], frame.nodes).sort((a, b) => a.atMs - b.atMs);
+  const all = withinAtlas([...faults, ...frame.sequences], frame.nodes);
+  return (frame.nodes < 5 ? withFlipBeforeRemovals(all) : all).sort((a, b) => a.atMs - b.atMs);
+}
+
+/** Removals can leave a small group with no node to spare, and then no bit could be flipped any more. So the first flip comes first. */
+function withFlipBeforeRemovals(faults: readonly Fault[]): Fault[] {
+  const flip = faults.find(({ kind }) => kind === 'bit-flip');
+  const removal = faults.find(({ kind }) => kind === 'remove');
+  const latestMs = Math.floor((removal?.atMs ?? Number.POSITIVE_INFINITY) / 2);
+  return faults.map(fault =>
+    fault === flip && fault.atMs >= 2 * latestMs ? { ...fault, atMs: latestMs } : fault,
+  );
 }
 
 /** Limits the bit flips to a minority of the nodes, because a damaged node may never come back. */
