@@ -12,7 +12,8 @@ import { commandNamed } from '../../../src/store/kv/commands/all-commands.js';
 import type { Reply } from '../../../src/store/kv/replies/reply.js';
 import { LogClock } from '../../../src/store/node/clock/log-clock.js';
 import { nodeIndex } from '../../../src/store/node/peer-id.js';
-import { Cluster, repliesOf } from './cluster.js';
+import type { Frame } from '../../../src/store/node/wire/frame.js';
+import { Cluster, PERFECT, repliesOf } from './cluster.js';
 
 const HOUR_MS = 3_600_000;
 /** The cluster's own clock starts a quarter of an hour after the start of 1970. */
@@ -53,6 +54,45 @@ test('a wrong clock is of no account when its node comes to lead', () => {
   cluster.until(() => cluster.leader() === next, 'the other to lead');
   cluster.execute(next, ['incr', 'n']);
   assert.is(cluster.get(next, 'k'), 'v');
+});
+
+/** Holds the frames of one node back, and then delivers them all at once. */
+class StallingCluster extends Cluster {
+  stall = { node: -1, untilMs: 0 };
+
+  protected override deliver(frame: Frame, delayMs: number): void {
+    const heldMs = frame.from === this.stall.node ? this.stall.untilMs - this.nowMs : 0;
+    super.deliver(frame, Math.max(delayMs, heldMs));
+  }
+}
+
+test('a follower whose replies were late lets no key expire early when it comes to lead', () => {
+  for (let stallMs = 1_000; stallMs < 2_000; stallMs += 200) {
+    const cluster = new StallingCluster({ seed: 33 });
+    const first = cluster.awaitLeader();
+    const next = (first + 1) % 3;
+    cluster.execute(first, ['set', 'lock', 'me', 'ex', '60']);
+    const deadlineMs = cluster.nowMs + 60_000;
+    cluster.run(3_000);
+    cluster.stall = { node: next, untilMs: cluster.nowMs + stallMs };
+    cluster.run(stallMs + 1_000);
+    const earlyMs = deadlineMs - cluster.nowMs - Number(read(cluster, next, 'PTTL', 'lock'));
+    assert.ok(earlyMs < 100, `after a stall of ${stallMs} ms, the follower's TTL is ${earlyMs} ms short`);
+    cluster.control(first, { kind: 'transfer', to: nodeIndex(next) });
+    cluster.until(() => cluster.leader() === next, 'the other to lead');
+    cluster.run(Math.floor(deadlineMs - cluster.nowMs - 100));
+    assert.is(cluster.get(next, 'lock'), 'me');
+  }
+});
+
+test('a follower behind a long link has the time of the leader', () => {
+  const cluster = new Cluster({ seed: 34 });
+  const leader = cluster.awaitLeader();
+  const far = (leader + 1) % 3;
+  cluster.link = (from, to) => (from === far || to === far ? { ...PERFECT, delayMs: 120 } : PERFECT);
+  cluster.run(5_000);
+  const wrongMs = cluster.driver(far).unixMs - cluster.driver(leader).unixMs;
+  assert.ok(Math.abs(wrongMs) < 10, `the follower's time is ${wrongMs} ms off`);
 });
 
 for (const [where, drop] of [

@@ -54,6 +54,11 @@ const ROUND_MS = 1000;
 const TOLERANCE_MS = 250;
 /** Replies that took longer are too inaccurate and are ignored. */
 const MAX_ROUND_TRIP_MS = 1000;
+/**
+ * The assumed travel time of a query grows by at most this much from one query to the next. A late reply usually shows a stall and not a long
+ * link. The follower's time would then be ahead, and keys would expire early if it came to lead.
+ */
+const TRAVEL_GROWTH_MS = 50;
 /** Maximum age of a reading. It covers several rounds, because some replies may get lost. */
 const READING_AGE_MS = 5 * ROUND_MS;
 /** The difference to Unix time changes only by whole seconds, so that small differences between clocks never change it. */
@@ -101,6 +106,8 @@ export class LogClock {
   readonly #readings = new Map<RaftId, Reading>();
   /** Leader: number of queries to each node since its last timely reply. */
   readonly #unanswered = new Map<RaftId, number>();
+  /** Leader: travel time that the last query to each node assumed. */
+  readonly #travelMs = new Map<RaftId, number>();
   /** Follower: log time and term of the last query, and the number of queries in a row that seemed delayed. */
   #heardMs = 0;
   #heardTerm = 0;
@@ -152,6 +159,7 @@ export class LogClock {
     this.leaderTime.forget();
     this.#readings.clear();
     this.#unanswered.clear();
+    this.#travelMs.clear();
     this.#leadsSinceMs = keysMsOf(this.#parts.host);
     if (this.#leadsSinceMs - this.#reportedAtMs > REPORTED_AGE_MS) this.#distanceMs = null;
     this.#agree();
@@ -236,11 +244,13 @@ export class LogClock {
     const askedMs = queryStamp(options.epoch, Math.floor(monotonicMs));
     for (const to of raft.configuration.voters) {
       if (to === raft.id) continue;
-      const underWayMs = Math.floor((this.#readings.get(to)?.roundTripMs ?? 0) / 2);
+      const measuredMs = Math.floor((this.#readings.get(to)?.roundTripMs ?? 0) / 2);
+      const travelMs = Math.min(measuredMs, (this.#travelMs.get(to) ?? 0) + TRAVEL_GROWTH_MS);
+      this.#travelMs.set(to, travelMs);
       const unanswered = this.#unanswered.get(to) ?? 0;
       const sendsTime = this.isKnown && unanswered < UNANSWERED_MAX;
       if (sendsTime) this.#unanswered.set(to, unanswered + 1);
-      const logTimeMs = sendsTime ? this.nowMs + underWayMs : 0;
+      const logTimeMs = sendsTime ? this.nowMs + travelMs : 0;
       const unixMs = sendsTime ? logTimeMs - this.#aheadMs : 0;
       outbox.add({ type: 'ClockQuery', from: raft.id, to, term: raft.term, askedMs, logTimeMs, unixMs });
     }
