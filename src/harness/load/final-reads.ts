@@ -4,10 +4,17 @@
  * @module
  */
 import type { KeySpace } from '../workloads/key-space.js';
-import type { Workload } from '../workloads/workload.js';
+import type { Workload, WorkloadCall } from '../workloads/workload.js';
 import type { LoadClient } from './load-client.js';
 
-const TRIES_OF_A_KEY = 20;
+/** Each read has its own tries, because it may have to try every node if only the leader replies. */
+const TRIES_OF_A_READ = 20;
+
+async function succeeds(reader: LoadClient, read: WorkloadCall): Promise<boolean> {
+  for (let tries = 0; tries < TRIES_OF_A_READ; tries++)
+    if ((await reader.call(() => read)) === 'ok') return true;
+  return false;
+}
 
 /** Closes the reader at the end. @returns the keys that could not be read; stops early when there are `maxUnread` of them */
 export async function readKeys(
@@ -19,11 +26,11 @@ export async function readKeys(
   const unread: string[] = [];
   try {
     for (const { key, workload } of used) {
-      let tries = 0;
       for (const read of [...(workload.moreFinalReads?.(key) ?? []), workload.finalRead(key)]) {
-        while (tries < TRIES_OF_A_KEY && (await reader.call(() => read)) !== 'ok') tries++;
+        if (await succeeds(reader, read)) continue;
+        unread.push(key);
+        break;
       }
-      if (tries === TRIES_OF_A_KEY) unread.push(key);
       if (unread.length >= maxUnread) break;
     }
   } finally {
