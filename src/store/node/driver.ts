@@ -395,10 +395,10 @@ export class NodeDriver {
     // The ticks that passed come before the messages. Only the tick at which a timeout ends comes after them, since a message may restart that
     // timeout.
     if (inputs.depth > 0) {
-      for (let due = raft.ticksUntilDue; due > 1 && ticks > 0; due--, ticks--) ticker.tick();
+      for (let due = raft.ticksUntilDue; due > 1 && ticks > 0; due--, ticks--) ticker.tick(this.#roleChanges);
     }
     for (const frame of inputs.takeFrames()) this.#inbound.take(frame);
-    for (; ticks > 0; ticks--) ticker.tick();
+    for (; ticks > 0; ticks--) ticker.tick(this.#roleChanges);
     this.#control.work();
     this.#roleChanges.notice();
     this.#inbound.releaseReads();

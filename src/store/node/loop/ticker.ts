@@ -28,7 +28,7 @@ export class Ticker {
     this.#schedule = schedule;
   }
 
-  tick(): void {
+  tick(roleChanges: { notice(): void }): void {
     const { heartbeatTicks, eachTick, eachHeartbeat, eachHeartbeatOfLeader } = this.#schedule;
     this.#clock.tick += 1;
     const nowTick = this.#clock.tick;
@@ -37,6 +37,8 @@ export class Ticker {
     if (nowTick % heartbeatTicks !== 0) return;
     for (const task of eachHeartbeat) task.beat(nowTick);
     if (this.#raft.role !== 'leader') return;
+    // The node may have won its election in this turn. The tasks of a leader must not run with the state of an earlier term.
+    roleChanges.notice();
     for (const task of eachHeartbeatOfLeader) task.beat(nowTick);
   }
 }

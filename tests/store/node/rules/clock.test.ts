@@ -2,6 +2,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { queryStamp } from '../../../../src/store/node/clock/query-stamps.js';
+import { HEARTBEAT_TICKS } from '../cluster.js';
 import { ELECTION_MS, HEARTBEAT_MS, Script, withLeader } from '../script/script.js';
 import type { ScriptNode } from '../script/script-node.js';
 import { assertAbout, statesOf, times } from '../script/steps.js';
@@ -224,6 +225,22 @@ test('a restarted leader takes no time from replies to its earlier start', () =>
   script.advance(HEARTBEAT_MS);
   for (const [node, reading] of late) a.receive(node, reading);
   assert.is(errorOf(script, a), 0);
+});
+
+test('a new leader waits for the other clocks, although a heartbeat is due in the turn in which it wins', () => {
+  const { script, a, c } = new Script();
+  a.clockOffsetMs = HOUR_MS;
+  script.drop({ from: c, type: 'RequestVoteReply' });
+  a.disk.holdSyncs();
+  a.control({ kind: 'campaign' });
+  const write = script.together(() => {
+    // Its own vote becomes durable last.
+    a.disk.releaseSyncs();
+    a.tick(HEARTBEAT_TICKS);
+    return a.write('set k v');
+  });
+  assert.is(script.ended(write).state, 'done');
+  assertAbout(a.driver.logTimeMs - script.nowMs, 0, 500);
 });
 
 test.run();
