@@ -109,9 +109,11 @@ export class Group {
     const control = driver.control.bind(driver);
     driver.control = (request, done) => {
       if (request.kind !== 'add' && request.kind !== 'remove') return control(request, done);
+      // A retry may only confirm what an earlier leader has proposed, while the other voters still worked.
+      const mayBeRetry = this.#changes.has(driver);
       const change = this.#changes.ask(driver.term);
       const problemOf =
-        request.kind === 'remove' && request.force !== true
+        request.kind === 'remove' && request.force !== true && !mayBeRetry
           ? watchRemoval(this.nodes, request.node, driver.configuration.voters)
           : null;
       control(request, result => {
