@@ -271,6 +271,11 @@ export class Invariants {
       () => `n${other} and n${node} both led in term ${term}`,
     );
     this.#leaders.set(term, node);
+    this.#demand(
+      view.votes.has(term),
+      'election-not-durable',
+      () => `n${node} leads in term ${term}, but has not stored its own vote`,
+    );
     this.#checkElected(node, term);
     view.leads = true;
     view.leaderUnchecked = true;

@@ -194,7 +194,9 @@ export function countVote(state: RaftState, answer: RequestVoteReply): void {
   } else if (state.role === 'pre-candidate') {
     state.witness.decided({ kind: 'pre-vote-won' });
     requestVotes(state, 'usual');
-  } else {
+  } else if (state.tracker.hasReplied(state.id)) {
+    // The other votes alone are not enough. A leader whose term is not durable could crash, win the same term again, and write other entries
+    // with the same index and term.
     const votes = state.tracker.grantedVotes;
     becomeLeader(state);
     const firstEntry = { index: state.log.lastIndex, term: state.log.lastTerm };

@@ -228,9 +228,8 @@ test('a restarted leader takes no time from replies to its earlier start', () =>
 });
 
 test('a new leader waits for the other clocks, although a heartbeat is due in the turn in which it wins', () => {
-  const { script, a, c } = new Script();
+  const { script, a } = new Script();
   a.clockOffsetMs = HOUR_MS;
-  script.drop({ from: c, type: 'RequestVoteReply' });
   a.disk.holdSyncs();
   a.control({ kind: 'campaign' });
   const write = script.together(() => {
