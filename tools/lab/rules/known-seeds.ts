@@ -20,5 +20,5 @@ export const KNOWN_SEEDS: Readonly<Record<string, number>> = {
   'draws-by-itself': 1,
   'own-vote-before-sync': 2,
   'term-not-stored': 2,
-  'election-by-half': 1,
+  'election-by-half': 2,
 };
