@@ -3,20 +3,18 @@ import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { Group } from '../../src/sim/machine/group.js';
 
-const REMOVE = { kind: 'remove', node: 2, force: false };
-
 /** Returns three voters, and the accusations against their leaders. */
 function watchedGroup() {
   const nodes = [0, 1, 2].map(index => ({ index, life: 'up', generation: 1 }));
   const accusations: string[] = [];
   const coverage = { add: () => {} };
   const group = new Group(3, coverage as never, nodes as never, message => accusations.push(message));
-  /** Asks a new leader, which has not applied an entry of its term yet, for the removal of node 2. */
-  const remove = (term: number, result: object): void => {
+  /** Asks a new leader, which has not applied an entry of its term yet, for the removal of a node. */
+  const remove = (term: number, result: object, node = 2): void => {
     const control = (_request: object, done: (result: object) => void): void => done(result);
     const driver = { term, appliedTerm: term - 1, configuration: { voters: [1, 2, 3] }, control };
     group.watchChanges(driver as never);
-    driver.control(REMOVE, () => {});
+    driver.control({ kind: 'remove', node, force: false }, () => {});
   };
   const crash = (index: number): void => {
     nodes[index] = { index, life: 'down', generation: 2 };
@@ -37,6 +35,14 @@ test('a retry may confirm a removal that was proposed before that voter went dow
   crash(1);
   remove(3, { ok: true, index: 9 });
   assert.equal(accusations, []);
+});
+
+test('the open removal of another node excuses nothing', () => {
+  const { accusations, remove, crash } = watchedGroup();
+  remove(2, { ok: false, code: 'timeout' }, 0);
+  crash(1);
+  remove(3, { ok: true, index: 9 });
+  assert.is(accusations.length, 1);
 });
 
 test.run();

@@ -13,6 +13,8 @@ import type { SimulationCoverage } from '../coverage.js';
 import type { SimulatedNode } from './simulated-node.js';
 
 interface OpenChange {
+  /** Node that the change removes. Null if it adds one. */
+  readonly removed: number | null;
   /** Term in which the change was requested. */
   readonly term: number;
   /** Whether the leader has given up the change. */
@@ -30,8 +32,8 @@ class OpenChanges {
   readonly #open = new Set<OpenChange>();
 
   /** Records a request to the leader of `term`. Call one of the returned functions when the leader replies. */
-  ask(term: number): { readonly decided: () => void; readonly givenUp: () => void } {
-    const change: OpenChange = { term, isGivenUp: false };
+  ask(term: number, removed: number | null): { readonly decided: () => void; readonly givenUp: () => void } {
+    const change: OpenChange = { removed, term, isGivenUp: false };
     this.#open.add(change);
     return {
       decided: () => this.#open.delete(change),
@@ -45,6 +47,11 @@ class OpenChanges {
   has(leader: NodeDriver | null): boolean {
     if (leader !== null) this.#settle(leader);
     return this.#open.size > 0;
+  }
+
+  /** Returns whether a removal of this node is still undecided, as far as this leader can tell. */
+  removes(node: number, leader: NodeDriver): boolean {
+    return this.has(leader) && [...this.#open].some(({ removed }) => removed === node);
   }
 
   #settle({ term, appliedTerm, appliedIndex, lastIndex }: NodeDriver): void {
@@ -110,10 +117,10 @@ export class Group {
     driver.control = (request, done) => {
       if (request.kind !== 'add' && request.kind !== 'remove') return control(request, done);
       // A retry may only confirm what an earlier leader has proposed, while the other voters still worked.
-      const mayBeRetry = this.#changes.has(driver);
-      const change = this.#changes.ask(driver.term);
+      const isRetry = this.#changes.removes(request.node, driver);
+      const change = this.#changes.ask(driver.term, request.kind === 'remove' ? request.node : null);
       const problemOf =
-        request.kind === 'remove' && request.force !== true && !mayBeRetry
+        request.kind === 'remove' && request.force !== true && !isRetry
           ? watchRemoval(this.nodes, request.node, driver.configuration.voters)
           : null;
       control(request, result => {
