@@ -41,8 +41,11 @@ const SCRIPTS: Readonly<Record<string, readonly string[]>> = {
   'a follower with a full disk serves reads': ['let f = follower', 'disk $f full', 'put a 2', 'via $f get a'],
   'a disk fault outlasts a restart': [
     'disk 2 eio',
-    'restart 2',
     'try put a 1',
+    'expect node 2 is faulty within 20s',
+    // Any write ends the node, perhaps before its start is complete.
+    'try revive 2',
+    'try put a 2',
     'expect node 2 is faulty within 20s',
   ],
 };
