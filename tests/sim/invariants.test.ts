@@ -98,6 +98,11 @@ const BROKEN: readonly (readonly [ViolationKind, string, (story: EventList) => v
     story => story.startAll().elect(0, 1).observe(1, { ev: 'leader', term: 1 }),
   ],
   ['election-not-durable', 'a leader with too few durable votes', story => story.startAll().elect(0, 1, [1])],
+  [
+    'election-not-durable',
+    'a leader whose own vote is not durable',
+    story => story.startAll().term(0, 1).elect(0, 1, [1, 2]),
+  ],
   ['vote-changed', 'two votes in a term', story => story.startAll().vote(2, 1, 0).vote(2, 1, 1)],
   [
     'vote-changed',
