@@ -47,6 +47,7 @@ export const COVERED = [
   'operation-unknown',
   'item-taken',
   'served-beside-faults',
+  'read-behind-new-leader',
 ] as const;
 
 export type Covered = (typeof COVERED)[number];

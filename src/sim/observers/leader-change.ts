@@ -149,6 +149,7 @@ export class LeaderChange {
 
   async #checkRead(node: SimulatedNode): Promise<void> {
     const outcome = await this.#call(node, ['GET', KEY]);
+    if (outcome !== undefined) this.#machine.coverage.add('read-behind-new-leader');
     if (outcome?.kind === 'ok' && plain(outcome.reply) !== 'new')
       this.#machine.fail('not-linearizable', `a read at n${node.index} has missed a write at the new leader`);
   }
