@@ -21,6 +21,8 @@ interface Reading {
 /** A reply has at most this many elements, however short the earlier ones were. */
 const MAX_ELEMENTS = 500;
 const BYTES_PER_ELEMENT = 16;
+/** HPTTL sends the fields of a reply back. The server holds them in its query buffer and as arguments, which takes several times their size. */
+const HASH_COPIES = 4;
 
 const READERS: Readonly<Record<string, (reading: Reading) => Promise<Commands>>> = {
   string: readString,
@@ -31,7 +33,7 @@ const READERS: Readonly<Record<string, (reading: Reading) => Promise<Commands>>>
       ['ZADD', reading.key, ...pairs.map((_, at) => pairs[at ^ 1] ?? '')],
     ]),
   hash: reading =>
-    scan(reading, 'HSCAN', async pairs => [
+    scan({ ...reading, stepBytes: reading.stepBytes / HASH_COPIES }, 'HSCAN', async pairs => [
       ['HSET', reading.key, ...pairs],
       ...(await fieldTtls(reading, pairs)),
     ]),

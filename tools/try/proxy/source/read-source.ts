@@ -273,6 +273,8 @@ class SourceReader {
     // A key that expired on the way would be cut off.
     const isThere = value.length > 0 && (await this.#data.call('EXISTS', key)) === 1;
     if (isThere) this.#add({ database, key, type, value }, ttl);
+    // Each type has its own commands. At the first call of a command, Redis 7 and 8 allocate about 24 KB for its latency histogram.
+    if (this.#mayEvict) this.#sizeSteps(await readMemory(this.#data));
   }
 
   #add(key: Omit<SourceKey, 'ttlMs'>, ttl: number): void {
