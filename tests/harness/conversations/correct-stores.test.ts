@@ -22,6 +22,8 @@ const ROUNDS = isLong ? 20 : 1;
 const PER_ROUND = isLong ? 1_000 : 60;
 const AT_ONCE = isLong ? 60 : 20;
 const CONVERSATIONS = SCENES.filter(({ name }) => name === 'conversation');
+/** All rounds share the ports, because a reservation lasts until the process ends. */
+const PORT = await freePorts(3);
 
 interface Store {
   readonly kind: StoreTraits['kind'];
@@ -31,17 +33,15 @@ interface Store {
 }
 
 async function startRedis(version: number | 'valkey'): Promise<Store> {
-  const port = await freePorts(1);
-  const redis = await RedisProcess.start(port, version, ['--bind', '127.0.0.1']);
-  return { kind: 'other', ports: [port], signal: name => redis.signal(name), stop: () => redis.stop() };
+  const redis = await RedisProcess.start(PORT, version, ['--bind', '127.0.0.1']);
+  return { kind: 'other', ports: [PORT], signal: name => redis.signal(name), stop: () => redis.stop() };
 }
 
 async function startRaftkv(): Promise<Store> {
-  const port = await freePorts(3);
-  const { config, remove } = workspace(3, port, [PATIENT_REQUESTS, ...LASTING_LEADER]);
+  const { config, remove } = workspace(3, PORT, [PATIENT_REQUESTS, ...LASTING_LEADER]);
   const server = await startServer([config, '--memory']);
   const stop = () => server.end('SIGKILL').finally(remove);
-  return { kind: 'raftkv', ports: [port, port + 1, port + 2], signal: name => server.child.kill(name), stop };
+  return { kind: 'raftkv', ports: [PORT, PORT + 1, PORT + 2], signal: name => server.child.kill(name), stop };
 }
 
 /** Works like `cpulimit`. Some stalls outlast the patience of the player, and a few the timeout of a blocked client. */
