@@ -63,6 +63,8 @@ const ENVIRONMENT = {
   PATH: process.env.PATH?.split(':')
     .filter(path => !path.endsWith('node_modules/.bin'))
     .join(':'),
+  // A registry behind a proxy may need the certificates that the runner has set aside.
+  NODE_EXTRA_CA_CERTS: process.env.NODE_EXTRA_CA_CERTS ?? process.env.TEST_REGISTRY_CA_CERTS,
   npm_config_prefer_offline: 'true',
   npm_config_audit: 'false',
   npm_config_allow_git: 'all',
@@ -211,8 +213,8 @@ async function hasRegistry(): Promise<boolean> {
   try {
     await run(cache, 'npm', 'view', 'piscina', 'version', '--cache', cache, '--fetch-retries', '0');
     return true;
-  } catch {
-    process.stdout.write("skipped: needs npm's registry, which does not answer\n");
+  } catch (error) {
+    process.stdout.write(`skipped: needs npm's registry, which does not answer\n${error}\n`);
     return false;
   } finally {
     rmSync(cache, { recursive: true, force: true });

@@ -51,8 +51,14 @@ export function runInProcess(
   return new Promise(resolve => {
     const child = spawn(process.execPath, [RUN_FILES], {
       // With NODE_EXTRA_CA_CERTS, every Node.js process reads all certificates when it starts, which takes three times as long as the rest
-      // of the start. Tests only connect to their own servers.
-      env: { ...process.env, FORCE_COLOR: '0', NODE_EXTRA_CA_CERTS: undefined, TEST_NO_SKIPS: undefined },
+      // of the start. Only the tests that install packages need them.
+      env: {
+        ...process.env,
+        FORCE_COLOR: '0',
+        NODE_EXTRA_CA_CERTS: undefined,
+        TEST_REGISTRY_CA_CERTS: process.env.NODE_EXTRA_CA_CERTS,
+        TEST_NO_SKIPS: undefined,
+      },
       stdio: ['ignore', 'pipe', 'pipe', 'pipe'],
       // Creates a separate process group. Windows has none, and would open a console window for each program that a test starts. There,
       // Node.js ends the children of a process together with that process.
