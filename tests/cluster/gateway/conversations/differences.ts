@@ -57,6 +57,10 @@ export const lineOf = (command: Command): string => `${command.join(' ').toLower
 /** Redis caches the result of PFCOUNT in the bytes of the string. That write also aborts transactions and invalidates the key. */
 export const hasCachedCount = (situation: Situation): boolean => hasRun(situation, /^pfcount /);
 
+/** The first byte of a dump is its type, and the last eight bytes are its checksum. */
+const isDumpOfSet = (reply: DecodedReply): boolean => textOf(reply).startsWith('\x02');
+const sortedBytesOf = (dump: DecodedReply): string => [...textOf(dump).slice(0, -8)].sort().join('');
+
 const NEWER_FIELD = /^(idmp-|[pi]ids-|nacked-count$|active-time$|inactive$)/;
 
 const DIFFERENCES: readonly Difference[] = [
@@ -138,6 +142,18 @@ const DIFFERENCES: readonly Difference[] = [
       /\d/.test(textOf(redis)) &&
       /\d/.test(textOf(here)) &&
       Math.abs(Number(textOf(redis)) - Number(textOf(here))) < 1e-16,
+  },
+  {
+    whyHarmless: 'Redis returns the keys in an arbitrary order.',
+    commands: /^scan /,
+    strip: items => (items.every(item => typeof item === 'string') ? items.toSorted() : items),
+  },
+  {
+    whyHarmless: 'Redis dumps the members of a set in an arbitrary order.',
+    commands: /^dump /,
+    version: 7,
+    explains: (redis, here) =>
+      isDumpOfSet(redis) && isDumpOfSet(here) && sortedBytesOf(redis) === sortedBytesOf(here),
   },
   {
     whyHarmless: 'This store writes the format of Redis 7.0, which Redis 8 restores.',
