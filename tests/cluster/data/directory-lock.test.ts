@@ -188,7 +188,8 @@ test.after(() => rmSync(dirname(library), { recursive: true, force: true }));
 withoutLinks(
   'where the file system has no symbolic links the lock is a file, and holds as well',
   async () => {
-    const preload = ['env', `LD_PRELOAD=${library}`];
+    // `env` would take the path of Node.js for a variable if that path has an equals sign.
+    const preload = ['sh', '-c', 'export LD_PRELOAD="$0"; exec "$@"', library];
     const held = await start(preload);
     assert.equal(held.said, 'held');
     assert.ok(lstatSync(join(path, 'lock')).isFile());

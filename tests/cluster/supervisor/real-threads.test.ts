@@ -8,6 +8,7 @@
  */
 import * as assert from 'node:assert/strict';
 import { existsSync, readdirSync } from 'node:fs';
+import { stat } from 'node:fs/promises';
 import { test } from 'uvu';
 import { Random } from '../../../src/base/random.js';
 import { ClusterThreads } from '../../../src/cluster/library/cluster-threads.js';
@@ -204,6 +205,8 @@ withProc('a node in memory that restarts again and again leaves no removed files
 
 withProc('nodes with files, each start in a new thread', () =>
   withDirectory(async dataDirectory => {
+    // The first asynchronous file operation starts the four threads of libuv, which never end.
+    await stat('.');
     const before = usage();
     await withCluster({ seed: SEED, config: CONFIG, dataDirectory }, survivesFaults);
     await assertReturned(before, { memoryMb: 120 });
