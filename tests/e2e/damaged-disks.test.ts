@@ -190,6 +190,22 @@ story('after a crash of all hosts in a write, two of them serve, and each logs i
   }),
 );
 
+story('a host without space for the snapshot that it needs says so, serves reads, and catches up later', () =>
+  withHosts(async hosts => {
+    await hosts.end([VICTIM], 'SIGKILL');
+    // The other hosts compact their logs after 100 entries.
+    await hosts.write(KEEPER, 250);
+    await withFullDisk(hosts, hosts.image(VICTIM), async filler => {
+      hosts.launch(VICTIM);
+      await hosts.until('the full host says so', () => hosts.said(VICTIM).includes('disk-full'));
+      await hosts.until('a write', async () => (await hosts.ask(KEEPER, 'SET', 'k', 'new')) === 'OK');
+      await hosts.until('the full host reads', async () => (await hosts.ask(VICTIM, 'GET', 'k')) === 'new');
+      rmSync(filler);
+      await hosts.settle();
+    });
+  }),
+);
+
 story('a host with damaged files on a full disk says so, and is rebuilt when space is free', () =>
   withHosts(async hosts => {
     await hosts.end([VICTIM], 'SIGKILL');

@@ -235,8 +235,9 @@ export class AppendPipeline {
     return this.#failure;
   }
 
+  /** A follower that needs a snapshot gets no entries, so only the snapshot can find its disk full. */
   get isFull(): boolean {
-    return this.#isFull;
+    return this.#isFull || this.#snapshots.lacksSpace;
   }
 
   /** Size of the entries that are not durable yet, in bytes. */
@@ -306,9 +307,9 @@ export class AppendPipeline {
       this.#write(work);
     }
     this.#isPumping = false;
-    if (this.#isFull === this.#saidFull) return;
-    this.#saidFull = this.#isFull;
-    this.#observer.full(this.#isFull);
+    if (this.isFull === this.#saidFull) return;
+    this.#saidFull = this.isFull;
+    this.#observer.full(this.isFull);
   }
 
   /** Retries after the disk was full. */

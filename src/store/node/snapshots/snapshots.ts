@@ -73,6 +73,8 @@ export class Snapshots {
   #nowTick = 0;
   #notBeforeTick = 0;
   #writesAtSnapshot = 0;
+  /** Commit index at the last time that a leader's snapshot did not fit on the disk. */
+  #fullAtCommit: number | null = null;
   /** Last audit before a transfer. It counts until `untilTick` also for newer snapshots, which may follow faster than audits. */
   #audited = { index: 0, untilTick: 0 };
 
@@ -115,6 +117,14 @@ export class Snapshots {
 
   get hasWork(): boolean {
     return this.#maker.hasWork;
+  }
+
+  /**
+   * Whether the node cannot catch up, because the leader's snapshot did not fit on the disk. Only a new commit index ends this state: the
+   * first chunks of each retry may fit, and another leader may send entries instead.
+   */
+  get lacksSpace(): boolean {
+    return this.#fullAtCommit === this.#parts.raft.commitIndex;
   }
 
   request(done: ControlDone): void {
@@ -331,6 +341,8 @@ export class Snapshots {
 
   #receivingFailed(chunk: SnapshotChunk, error: Error): void {
     this.#inbox.abandon();
+    if (error instanceof DiskError && error.code === 'disk-full')
+      this.#fullAtCommit = this.#parts.raft.commitIndex;
     this.#parts.host.event({ code: 'snapshot-not-installed', error: error.message });
     this.#reply(chunk, 0, true);
   }

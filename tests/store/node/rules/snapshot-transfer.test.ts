@@ -148,6 +148,37 @@ test('a snapshot that the core ignores blocks no later one, also after an instal
   assertCatchesUp(script);
 });
 
+test('a follower without space for the snapshot is read-only until it has caught up, and says so once', () => {
+  const { script, c } = lagging();
+  c.disk.becomes('full');
+  script.advance(2 * TIMEOUT_MS);
+  assert.equal([c.status.readOnly, c.write('set k v').state], [true, 'read-only']);
+  c.disk.becomes('ok');
+  const loss = script.drop(LATER_CHUNKS);
+  script.advance(ELECTION_MS);
+  assert.ok(c.status.readOnly, 'the first chunks do not prove that the snapshot fits');
+  loss.end();
+  script.until(() => c.status.keys === 10);
+  assert.equal(
+    [c.status.readOnly, c.events('disk-full').length, c.events('disk-free').length],
+    [false, 1, 1],
+  );
+  assertCatchesUp(script);
+});
+
+test('a follower without space for the snapshot takes writes again if another leader sends entries', () => {
+  const { script, b, c } = lagging();
+  c.disk.becomes('full');
+  script.until(() => c.status.readOnly);
+  script.drop({ type: 'SnapshotChunk' });
+  c.disk.becomes('ok');
+  script.elect(b);
+  script.until(() => c.status.keys === 10);
+  const write = c.write('set k v');
+  script.ended(write);
+  assert.equal([write.state, c.events('snapshot-installed')], ['done', []]);
+});
+
 test('an accepted snapshot waits for a full disk, and no other snapshot is made meanwhile', () => {
   const { script, a, c, whole } = byHand();
   c.disk.holdSyncs('bulk');
