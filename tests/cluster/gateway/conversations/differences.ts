@@ -8,6 +8,8 @@ import { isDeepStrictEqual } from 'node:util';
 import type { DecodedReply } from '../../../../src/base/client/decode-reply.js';
 import { CALL_SCRIPT } from '../../../../src/harness/conversations/conversation.js';
 import { type Command, isSubscription, type Turn } from '../../../../src/harness/conversations/turns.js';
+import { RdbReader } from '../../../../src/store/kv/rdb/rdb-reader.js';
+import { isDump } from '../../../../src/store/kv/rdb/restore.js';
 import { comparable } from '../../../store/kv/comparable.js';
 import { DUMP, type RedisVersion } from './table-data.js';
 
@@ -57,9 +59,14 @@ export const lineOf = (command: Command): string => `${command.join(' ').toLower
 /** Redis caches the result of PFCOUNT in the bytes of the string. That write also aborts transactions and invalidates the key. */
 export const hasCachedCount = (situation: Situation): boolean => hasRun(situation, /^pfcount /);
 
-/** The first byte of a dump is its type, and the last eight bytes are its checksum. */
-const isDumpOfSet = (reply: DecodedReply): boolean => textOf(reply).startsWith('\x02');
-const sortedBytesOf = (dump: DecodedReply): string => [...textOf(dump).slice(0, -8)].sort().join('');
+/** The first byte of a dump is its type. */
+const isDumpOfSet = (reply: DecodedReply): boolean =>
+  textOf(reply).startsWith('\x02') && isDump(textOf(reply));
+
+function sortedMembersOf(dump: DecodedReply): string[] {
+  const reader = new RdbReader(textOf(dump).slice(1));
+  return Array.from({ length: reader.count() }, () => reader.text()).sort();
+}
 
 const NEWER_FIELD = /^(idmp-|[pi]ids-|nacked-count$|active-time$|inactive$)/;
 
@@ -153,7 +160,9 @@ const DIFFERENCES: readonly Difference[] = [
     commands: /^dump /,
     version: 7,
     explains: (redis, here) =>
-      isDumpOfSet(redis) && isDumpOfSet(here) && sortedBytesOf(redis) === sortedBytesOf(here),
+      isDumpOfSet(redis) &&
+      isDumpOfSet(here) &&
+      isDeepStrictEqual(sortedMembersOf(redis), sortedMembersOf(here)),
   },
   {
     whyHarmless: 'This store writes the format of Redis 7.0, which Redis 8 restores.',
@@ -200,8 +209,8 @@ function unwrapped(
 ): [Command, DecodedReply, DecodedReply] {
   const [name, value = null] = itemsOf(redis) ?? [];
   const [nameHere, valueHere = null] = itemsOf(here) ?? [];
-  const isDump = sent[1] === DUMP && typeof name === 'string' && name === nameHere;
-  return isDump ? [[name], value, valueHere] : [calledBy(sent), redis, here];
+  const isWrapped = sent[1] === DUMP && typeof name === 'string' && name === nameHere;
+  return isWrapped ? [[name], value, valueHere] : [calledBy(sent), redis, here];
 }
 
 function agree(
