@@ -247,9 +247,11 @@ async function underHarness(machines: Machines, password: string, work: () => Pr
 async function followManual(machines: Machines, counter: Counter): Promise<void> {
   const step = async (name: string, work: () => Promise<unknown>, limitMs = MAX_PAUSE_MS): Promise<void> => {
     counter.takePauseMs();
+    const beganMs = performance.now();
     await work();
+    const seconds = Math.round((performance.now() - beganMs) / 1000);
     const pauseMs = counter.takePauseMs();
-    process.stdout.write(`${name}: the longest pause of the writes was ${pauseMs} ms\n`);
+    process.stdout.write(`${name} took ${seconds} s: the longest pause of the writes was ${pauseMs} ms\n`);
     assert.ok(pauseMs <= limitMs, `${name} paused the writes for ${pauseMs} ms`);
   };
   const follow = (heading: string) => () => machines.follow(blockOf('change-hosts.md', heading));
