@@ -165,7 +165,8 @@ function remember(made, client) {
     recent.findIndex(each => each.made.call.isAnswered),
     recent.findIndex(each => each.made.about.file === undefined),
   ].find(at => at !== -1);
-  recent.splice(spare ?? 0, 1);
+  // If all calls wait, the oldest and the newest stay: a dropped call may precede a burst of calls, or follow many blocked ones.
+  recent.splice(spare ?? MAX_RECENT / 2, 1);
 }
 
 /** @type {WeakSet<object>} the clients that have sent MULTI, but not yet EXEC */

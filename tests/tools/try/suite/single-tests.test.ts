@@ -68,7 +68,7 @@ inLongForm(test)(
 inLongForm(test)('a dropped call is named, however many calls come after it', () => {
   const tests = `const other = redis.duplicate();
 after(() => other.disconnect());
-test('marks', { timeout: 3000 }, () => Promise.all([shop.mark(redis), ...Array.from({ length: 100 }, (_, at) => new Promise(done => setTimeout(done, at)).then(() => other.ping()))]));`;
+test('marks', { timeout: 3000 }, () => Promise.all([shop.mark(redis), ...Array.from({ length: 100 }, () => other.ping())]));`;
   return inProject(projectWith(TWO_WRITES, tests, LOSES_CALLS), async project => {
     const [first] = (await project.try(`${REPLIES} --runs 1`, COMMAND)).findings;
     assert.equal([first?.kind, first?.isDroppedCall], ['hang', true]);
