@@ -11,6 +11,7 @@ import { type Command, isSubscription, type Turn } from '../../../../src/harness
 import { RdbReader } from '../../../../src/store/kv/rdb/rdb-reader.js';
 import { isDump } from '../../../../src/store/kv/rdb/restore.js';
 import { comparable } from '../../../store/kv/comparable.js';
+import { SCRIPTS, shaOf } from './other-commands.js';
 import { DUMP, type RedisVersion } from './table-data.js';
 
 export interface Situation {
@@ -33,7 +34,12 @@ interface Difference {
   /** Removes what may differ from a reply, or from a part of it. */
   readonly strip?: (items: readonly DecodedReply[]) => readonly DecodedReply[];
   /** Returns whether the whole replies differ in this way. The stores then have different data, so the conversation ends. */
-  readonly diverges?: (redis: DecodedReply, here: DecodedReply, situation: Situation) => boolean;
+  readonly diverges?: (
+    redis: DecodedReply,
+    here: DecodedReply,
+    situation: Situation,
+    command: Command,
+  ) => boolean;
 }
 
 function itemsOf(reply: DecodedReply): readonly DecodedReply[] | null {
@@ -58,6 +64,9 @@ export const lineOf = (command: Command): string => `${command.join(' ').toLower
 
 /** Redis caches the result of PFCOUNT in the bytes of the string. That write also aborts transactions and invalidates the key. */
 export const hasCachedCount = (situation: Situation): boolean => hasRun(situation, /^pfcount /);
+
+const hasRunReadOnly = (script: string, { earlier }: Situation): boolean =>
+  earlier.some(line => line.startsWith(lineOf(['eval_ro', script])));
 
 /** The first byte of a dump is its type. */
 const isDumpOfSet = (reply: DecodedReply): boolean =>
@@ -115,6 +124,14 @@ const DIFFERENCES: readonly Difference[] = [
     commands: /^(xgroup|xinfo|script|function|object) /,
     diverges: (redis, here) =>
       textOf(here) === 'QUEUED' && /^ERR (wrong number|unknown subcommand)/.test(textOf(redis)),
+  },
+  {
+    whyHarmless:
+      'EVAL_RO runs on one node, so it loads no script. Redis may also forget a script, and a client then sends the text again.',
+    commands: /^(script exists|evalsha|evalsha_ro) /,
+    diverges: (_redis, here, situation, command) =>
+      (isDeepStrictEqual(here, [0]) || textOf(here).startsWith('NOSCRIPT')) &&
+      SCRIPTS.some(script => command.includes(shaOf(script)) && hasRunReadOnly(script, situation)),
   },
   {
     whyHarmless: 'Only the cache of PFCOUNT differs. The count is the same.',
@@ -254,5 +271,5 @@ export function compareReplies(
   if (agree(known, redis, here, situation)) return 'same';
   if (!isNil(redis) && isDeepStrictEqual(comparable(command, redis), comparable(command, here)))
     return 'same';
-  return known.some(({ diverges }) => diverges?.(redis, here, situation)) ? 'diverged' : 'wrong';
+  return known.some(({ diverges }) => diverges?.(redis, here, situation, command)) ? 'diverged' : 'wrong';
 }

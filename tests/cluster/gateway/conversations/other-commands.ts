@@ -13,8 +13,11 @@ const text = (r: Random) => r.pick(['ohmytext', 'mynewtext', '', '5']);
 
 /** What DUMP of Redis 7.0 returns for the string "bar". */
 const DUMPED = '\x00\x03bar\n\x00\xe6\xbeI`\xeef\xfd\x17';
-const SCRIPTS = ["return redis.call('APPEND', KEYS[1], ARGV[1])", "return redis.pcall('STRLEN', KEYS[1])"];
-const shaOf = (script: string): string => createHash('sha1').update(script).digest('hex');
+export const SCRIPTS = [
+  "return redis.call('APPEND', KEYS[1], ARGV[1])",
+  "return redis.pcall('STRLEN', KEYS[1])",
+];
+export const shaOf = (script: string): string => createHash('sha1').update(script).digest('hex');
 const LIBRARY = `#!lua name=pair
   redis.register_function('push', function(keys, args) return redis.call('RPUSH', keys[1], args[1]) end)
   redis.register_function{
