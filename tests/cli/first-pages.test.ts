@@ -96,8 +96,10 @@ async function runPage(page: string, folder: string): Promise<void> {
     const output = read(`${at}.log`);
     const showsFailure = /^(?:✗|FAIL)/m.test(shown);
     assert.is(Number(read(`${at}.code`)), showsFailure ? 1 : 0, `${typed}\n${output}`);
-    if (/raftkv (?:run|challenge) /.test(typed) && !shown.includes('…')) {
-      const printed = steadyLinesOf(output);
+    const hasGaps = page === FIRST_STEPS && shown.includes('…');
+    if (/raftkv (?:run|challenge|serve|try) /.test(typed) && !hasGaps) {
+      // The folder links to the examples, so a source line has the path of the repository.
+      const printed = steadyLinesOf(output.replaceAll(`${ROOT}/`, ''));
       const missing = steadyLinesOf(shown).filter(line => !printed.includes(line));
       assert.equal(missing, [], `${typed}\n${output}`);
     } else if (shown !== '') assert.match(output, patternOf(shown), `${typed}\n${output}`);
