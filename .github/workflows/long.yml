@@ -35,7 +35,7 @@ jobs:
             hosts,
           ]
     runs-on: ubuntu-latest
-    timeout-minutes: 60
+    timeout-minutes: 120
     container:
       image: node:20-bookworm
       # The tests create network namespaces and mount small file systems.

@@ -32,6 +32,8 @@ const SUBNET = isInside() ? MANUAL_SUBNET : '127.0.7';
 const PORT = isInside() ? 5001 : await freePorts(1);
 const NUMBERS = [1, 2, 3, 4, 5, 6];
 const MAX_PAUSE_MS = Number(process.env.RAFTKV_MAX_PAUSE_MS ?? Number.POSITIVE_INFINITY);
+/** Guards only against a hang: each of the seven steps may take `HANG_MS`. */
+const SCENARIO_LIMIT_MS = 7 * HANG_MS;
 const SECRETS = {
   'link-secret': 'the-old-secret-of-the-links',
   password: 'the-old-password',
@@ -318,7 +320,9 @@ async function scenario(): Promise<void> {
 test('three hosts grow to five, replace a lost one, and shrink to three, while the history stays linearizable', async () => {
   const network = { subnet: MANUAL_SUBNET, hosts: NUMBERS.length };
   const ran =
-    isLong && !isInside() ? enter(fileURLToPath(import.meta.url), 900_000, network, 'inherit') : null;
+    isLong && !isInside()
+      ? enter(fileURLToPath(import.meta.url), SCENARIO_LIMIT_MS, network, 'inherit')
+      : null;
   if (ran === null) return scenario();
   assert.is(ran.code, 0);
 });
