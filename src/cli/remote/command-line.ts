@@ -24,6 +24,7 @@ import { lineOfArguments } from '../../cluster/chaos/language/quote.js';
 import { remarkOn } from '../../cluster/chaos/language/remark.js';
 import { CommandSyntaxError } from '../../cluster/chaos/language/syntax-error.js';
 import { withRemoteRecordings } from '../../cluster/chaos/remote-recordings.js';
+import { commandFormsOf } from '../../cluster/chaos/script/right-forms.js';
 import { matrixOf } from '../../cluster/control/old-texts.js';
 import { type LocatedCluster, runOnControl } from './connection.js';
 
@@ -48,7 +49,9 @@ const parseLine = (line: string): Action => {
     if (action === null) throw new InvalidOperation('expected a command');
     return action;
   } catch (error) {
-    throw error instanceof CommandSyntaxError ? new InvalidOperation(error.message) : error;
+    if (!(error instanceof CommandSyntaxError)) throw error;
+    const [form] = commandFormsOf(line, error);
+    throw new InvalidOperation(form === undefined ? error.message : `${error.message}\n${form}`);
   }
 };
 

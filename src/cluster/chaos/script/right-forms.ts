@@ -49,6 +49,12 @@ export function rightFormsOf(line: string, { column, expected }: CommandSyntaxEr
   return [`form: ${form}`, ...examples];
 }
 
+/** Like `rightFormsOf`, for a line outside a script. The forms that only scripts have would mislead there. */
+export function commandFormsOf(line: string, error: CommandSyntaxError): readonly string[] {
+  const word = /^\s*(?:try\s+)?(\S*)/.exec(line.toLowerCase())?.[1] ?? '';
+  return SCRIPT_FORMS.has(word) ? [] : rightFormsOf(line, error);
+}
+
 /** Of forms that fit equally well, returns the first. */
 function nearest(forms: readonly string[], typed: readonly string[]): string {
   const scores = forms.map(form =>
