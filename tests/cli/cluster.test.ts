@@ -188,7 +188,7 @@ test('status for people and as JSON', () => {
   const text = good('status');
   assert.match(
     text,
-    /^leader \d · term \d+ · commit \d+ · 5 of 5 up, 3 needed · durable · format level 11$/m,
+    /^leader \d · term \d+ · commit \d+ · 5 of 5 up, 3 needed · durable · format level 12$/m,
   );
   // A busy machine adds these lines.
   assert.is(text.split('\n').filter(line => !line.includes('starved of CPU')).length, 9, text);
