@@ -9,8 +9,8 @@ import { reportOf } from '../../src/sim/campaign/seed-report.js';
 import { Patches } from '../../src/sim/mutants/mutant.js';
 import { mutantNamed } from '../../src/sim/mutants/mutants.js';
 import { fault, faultlessPlan } from '../../src/sim/scenarios/scenario.js';
-import { ReadService } from '../../src/store/node/reads/read-service.js';
 import { Proposals } from '../../src/store/node/writes/proposals.js';
+import { Raft } from '../../src/store/raft/raft.js';
 
 /** The timing decides whether a run shows a bug. */
 const SEEDS = 12;
@@ -45,7 +45,7 @@ async function violationWith(plant: (patches: Patches) => void): Promise<string>
 }
 
 test('a run fails if a leader keeps its lease after a transfer', async () => {
-  const message = await violationWith(patches => patches.method(ReadService, 'forfeitLease', () => () => {}));
+  const message = await violationWith(patches => patches.getter(Raft, 'hasGivenUpLease', () => false));
   assert.match(message, 'has missed a write at the new leader');
 });
 

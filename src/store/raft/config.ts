@@ -29,15 +29,15 @@ export interface RaftConfig {
    */
   readonly concedes?: boolean;
   /**
-   * How the leader confirms reads. `lease-based` answers without a round of messages while the lease holds. This is safe only if all clocks
-   * run at the same speed and no node restarts within an election timeout, and it needs `checkQuorum`. Default `safe`.
-   */
-  readonly readOnly?: 'safe' | 'lease-based';
-  /**
-   * After its start, this node ignores vote requests for this many ticks, except those of a leadership transfer. A leader with a lease relies
-   * on its voters not to elect another leader, and a restarted voter no longer knows that leader. Default 0.
+   * Length of the promise on which a leader's lease relies (`RaftState.isBoundByPromise`), in ticks. Default 0: the node promises nothing, so
+   * no leader may use a lease.
    */
   readonly votesAfterTicks?: number;
+  /**
+   * With `asyncStorageWrites`: vote requests leave before the candidate's term and log are durable. This can lose committed entries, and exists
+   * because the traces of etcd-io/raft expect it. Only for tests. Default false.
+   */
+  readonly earlyVoteRequests?: boolean;
   /** Maximum size of the entries in one AppendEntries, in bytes. One entry is always sent, whatever its size. Default no limit. */
   readonly maxSizePerMessageBytes?: number;
   /** Maximum number of unacknowledged AppendEntries with entries per follower. Default 256. */
@@ -115,8 +115,8 @@ export function resolveConfig(config: RaftConfig): ResolvedConfig {
     preVote: true,
     checkQuorum: true,
     concedes: true,
-    readOnly: 'safe',
     votesAfterTicks: 0,
+    earlyVoteRequests: false,
     maxSizePerMessageBytes: Number.POSITIVE_INFINITY,
     maxInflightMessages: 256,
     maxInflightBytes: Number.POSITIVE_INFINITY,
@@ -139,9 +139,6 @@ export function resolveConfig(config: RaftConfig): ResolvedConfig {
   }
   if (resolved.electionTicks <= resolved.heartbeatTicks) {
     throw new RaftError('invalid-config', 'electionTicks must be greater than heartbeatTicks');
-  }
-  if (resolved.readOnly === 'lease-based' && !resolved.checkQuorum) {
-    throw new RaftError('invalid-config', 'lease-based reads need checkQuorum');
   }
   return resolved;
 }

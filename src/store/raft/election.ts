@@ -9,41 +9,34 @@ import { becomeCandidate, becomeFollower, becomeLeader, becomePreCandidate } fro
 import type { RaftState } from './state.js';
 import type { RefusalReason } from './types/decision.js';
 import { NONE } from './types/ids.js';
-import type { Message, RequestVote, RequestVoteReply } from './types/message.js';
-
-const SCAN_BYTES = 1 << 20;
+import type { RequestVote, RequestVoteReply } from './types/message.js';
 
 /** Returns whether a committed membership change is not applied yet. This node may then not know all voters. */
-function hasUnappliedConfChange(state: RaftState): boolean {
-  const { log } = state;
-  let from = log.applied + 1;
-  while (from <= log.committed) {
-    const entries = log.entries(from, log.committed + 1, SCAN_BYTES);
-    if (entries.some(entry => entry.type !== 'normal')) return true;
-    from += entries.length;
-  }
-  return false;
-}
+const hasUnappliedConfChange = ({ log }: RaftState): boolean =>
+  log.changesBetween(log.applied, log.committed).length > 0;
 
 /** `transfer` starts a real election at once, even if the other members still receive messages from the old leader. */
 export type Campaign = 'usual' | 'transfer';
 
 /** Starts an election, because the election timer expired or another node requested it. */
 export function startElection(state: RaftState, campaign: Campaign): void {
-  if (state.role === 'leader' || !state.isPromotable || hasUnappliedConfChange(state)) return;
+  if (state.mayCampaign && isFreeToCampaign(state, campaign)) beginCampaign(state, campaign);
+}
+
+function isFreeToCampaign(state: RaftState, campaign: Campaign): boolean {
+  if (campaign === 'usual' && state.isBoundByPromise) return false;
+  return state.role !== 'leader' && state.isEligible && !hasUnappliedConfChange(state);
+}
+
+function beginCampaign(state: RaftState, campaign: Campaign): void {
   if (campaign === 'usual' && state.config.preVote) requestPreVotes(state);
   else requestVotes(state, campaign);
 }
 
-/**
- * Ends the election timeout on request. A leader's lease may rely on this node not voting, for itself either, during `votesAfterTicks`.
- * The timeout then ends as soon as that promise does.
- */
+/** Ends the election timeout on request. A node that is bound by its promise only gets the shortest timeout. */
 export function endElectionTimeout(state: RaftState): void {
-  const { now, config, leader, electionElapsed } = state;
-  const isBound =
-    now < config.votesAfterTicks || (leader !== NONE && electionElapsed < config.votesAfterTicks);
-  if (isBound) state.electionTimeout = Math.min(state.electionTimeout, config.electionTicks);
+  if (state.isBoundByPromise)
+    state.electionTimeout = Math.min(state.electionTimeout, state.config.electionTicks);
   else startElection(state, 'usual');
 }
 
@@ -62,18 +55,26 @@ function askVoters(state: RaftState, type: RequestVote['type'], term: number, fo
   const lastLogTerm = state.log.lastTerm;
   state.voteRequest = { type, from: state.id, term, lastLogIndex, lastLogTerm, forced };
   state.campaigns += 1;
-  for (const to of state.tracker.voters) {
-    // The node's own vote counts once it is durable.
-    if (to === state.id) state.sendAfterAppend(reply(state, { type, from: to }, term, false));
-    else state.send({ type, from: state.id, to, term, lastLogIndex, lastLogTerm, forced });
-  }
+  // The node's own vote counts once it is durable.
+  state.sendAfterAppend(reply(state, { type, from: state.id }, term, false));
+  sendVoteRequests(state);
 }
 
-/** Candidate or pre-candidate: repeats its request to the voters that have not replied. To a voter, the copy is a late duplicate. */
-export function resendVoteRequests(state: RaftState): void {
+/** In synchronous mode, the caller stores the term and the log before it sends any message. */
+const holdsVoteRequests = ({ config }: RaftState): boolean =>
+  config.asyncStorageWrites && !config.earlyVoteRequests;
+
+/**
+ * Candidate or pre-candidate: asks the voters that have not replied. To a voter, a repeated request is a late duplicate.
+ *
+ * No request leaves before the node's own vote, which shows that its term and its log are durable. Otherwise the node could restart with a
+ * shorter log, campaign in the same term again, and count the votes for its longer log.
+ */
+export function sendVoteRequests(state: RaftState): void {
   const { role, voteRequest, tracker } = state;
   const isCampaigning = role === 'candidate' || role === 'pre-candidate';
   if (!isCampaigning || voteRequest === null) return;
+  if (holdsVoteRequests(state) && !tracker.hasReplied(state.id)) return;
   for (const to of tracker.voters) {
     if (to !== state.id && !tracker.hasReplied(to)) state.send({ ...voteRequest, to });
   }
@@ -94,21 +95,20 @@ function reportRefusal({ witness }: RaftState, request: RequestVote, reason: Ref
   witness.decided({ kind: 'vote-refused', candidate, term, isPreVote: type === 'PreVote', reason });
 }
 
-/** Voters ignore other candidates for one election timeout after the last message from their leader (paper, section 6). */
-export function ignoresInLease(state: RaftState, request: RequestVote): boolean {
-  const { config, leader, electionElapsed } = state;
-  const isInLease = config.checkQuorum && leader !== NONE && electionElapsed < config.electionTicks;
-  if (request.forced || !isInLease) return false;
-  reportRefusal(state, request, { why: 'hears-leader', leader });
-  return true;
+/** Returns whether this node ignores a vote request, including its term. */
+export function ignoresCandidate(state: RaftState, request: RequestVote): boolean {
+  const reason = request.forced ? null : reasonToIgnore(state, request);
+  if (reason !== null) reportRefusal(state, request, reason);
+  return reason !== null;
 }
 
-/** Returns whether the message is a vote request that this node ignores because it has just started (`votesAfterTicks`). */
-export function ignoresTooEarly(state: RaftState, message: Message): boolean {
-  if (state.now >= state.config.votesAfterTicks) return false;
-  if ((message.type !== 'RequestVote' && message.type !== 'PreVote') || message.forced) return false;
-  reportRefusal(state, message, { why: 'just-started' });
-  return true;
+function reasonToIgnore(state: RaftState, request: RequestVote): RefusalReason | null {
+  const { config, leader, electionElapsed, promisedTo } = state;
+  if (state.isBoundByPromise)
+    return promisedTo === NONE ? { why: 'just-started' } : { why: 'hears-leader', leader: promisedTo };
+  // This rule only keeps a working leader in office (paper, section 6). No lease relies on it.
+  const hearsLeader = config.checkQuorum && leader !== NONE && electionElapsed < config.electionTicks;
+  return hearsLeader && request.term > state.term ? { why: 'hears-leader', leader } : null;
 }
 
 /**
@@ -160,11 +160,9 @@ export function answerVote(state: RaftState, request: RequestVote): void {
  */
 function campaignAsLastResort(state: RaftState): void {
   const haveOthersFailed = state.electionElapsed >= 2 * state.config.electionTicks;
-  if (state.role === 'leader' || !haveOthersFailed || !state.isEligible || hasUnappliedConfChange(state))
-    return;
+  if (!haveOthersFailed || !isFreeToCampaign(state, 'usual')) return;
   state.electionElapsed = 0;
-  if (state.config.preVote) requestPreVotes(state);
-  else requestVotes(state, 'usual');
+  beginCampaign(state, 'usual');
 }
 
 /**
@@ -176,17 +174,24 @@ const HASTE = 8;
 /**
  * Brings this node's own election forward. A pre-vote request was rejected because the candidate lacks entries that this node received
  * earlier (`thrift.ts`). This node also misses the leader and can win, so its longer random timeout must not delay the election.
+ * The next message from a leader restarts the whole timeout.
  */
 function hastenCampaign(state: RaftState): void {
   const { config, role, electionElapsed, electionTimeout } = state;
   if (config.thriftyBytes === 0 || role !== 'follower') return;
-  const soon = electionElapsed + 1 + Math.floor(Math.max(0, electionTimeout - electionElapsed) / HASTE);
-  state.electionTimeout = Math.min(electionTimeout, soon);
+  const remaining = 1 + Math.floor(Math.max(0, electionTimeout - electionElapsed) / HASTE);
+  state.electionElapsed = Math.max(electionElapsed, electionTimeout - remaining);
 }
 
 /** Counts a reply to a candidate or pre-candidate. The reply belongs to the current phase of the election. */
 export function countVote(state: RaftState, answer: RequestVoteReply): void {
+  const hasBecomeDurable = answer.from === state.id && !state.tracker.hasReplied(state.id);
   const outcome = state.tracker.recordVote(answer.from, !answer.reject);
+  if (hasBecomeDurable && holdsVoteRequests(state)) {
+    // The voters get a whole timeout for their own fsync.
+    state.electionElapsed = 0;
+    sendVoteRequests(state);
+  }
   if (outcome === 'pending' || (outcome === 'lost' && !state.config.concedes)) return;
   if (outcome === 'lost') {
     state.witness.decided({ kind: 'defeated' });

@@ -127,6 +127,7 @@ export function handleFromLeader(
   state: RaftState,
   message: AppendEntries | Heartbeat | InstallSnapshot,
 ): void {
+  state.renewPromise(message.from);
   switch (message.type) {
     case 'AppendEntries':
       handleAppend(state, message);
@@ -143,7 +144,7 @@ export function handleFromLeader(
 /** Counts one tick of the election timer, for followers, candidates and pre-candidates. */
 export function tickElection(state: RaftState): void {
   state.electionElapsed += 1;
-  if (state.electionElapsed < state.electionTimeout || !state.isPromotable) return;
+  if (state.electionElapsed < state.electionTimeout || !state.isPromotable || state.isBoundByPromise) return;
   state.electionElapsed = 0;
   startElection(state, 'usual');
 }
@@ -177,8 +178,7 @@ export function stepFollower(state: RaftState, message: Message): void {
       startElection(state, 'transfer');
       return;
     case 'ForgetLeader':
-      // With lease-based reads, the leader relies on its followers not to vote for another node.
-      if (state.config.readOnly !== 'lease-based') state.leader = NONE;
+      if (!state.isBoundByPromise) state.leader = NONE;
       return;
     default:
   }

@@ -7,7 +7,7 @@
 
 import { awaitCommit, notifiesCommitOnTick } from './commit-notice.js';
 import { type RaftConfig, resolveConfig } from './config.js';
-import { endElectionTimeout, resendVoteRequests } from './election.js';
+import { endElectionTimeout, sendVoteRequests } from './election.js';
 import { tickElection } from './follower.js';
 import { tickLeader } from './leader.js';
 import { RaftLog } from './log/log.js';
@@ -56,6 +56,7 @@ export class Raft {
       state.term = hardState.term;
       state.vote = hardState.vote;
     }
+    log.commitSupersededChanges();
     if (resolved.applied > 0) log.appliedTo(resolved.applied, 0);
     becomeFollower(state, state.term, NONE);
     this.#state = state;
@@ -87,6 +88,11 @@ export class Raft {
   /** Whether this leader drops all proposals, because it transfers its leadership. */
   get isTransferring(): boolean {
     return this.#state.transferee !== NONE;
+  }
+
+  /** Whether this leader has told another node to campaign at once. The message may arrive late, so no lease holds for the rest of the term. */
+  get hasGivenUpLease(): boolean {
+    return this.#state.leaseGivenUp;
   }
 
   get commitIndex(): number {
@@ -179,6 +185,7 @@ export class Raft {
     const state = this.#state;
     if (state.role !== 'follower' || state.leader !== leader || state.term !== term) return false;
     state.electionElapsed = 0;
+    state.renewPromise(leader);
     return true;
   }
 
@@ -291,7 +298,7 @@ export class Raft {
 
   /** Candidate or pre-candidate: asks the voters again that have not replied. */
   resendVoteRequests(): void {
-    resendVoteRequests(this.#state);
+    sendVoteRequests(this.#state);
   }
 
   /** Leader: sends a member its unacknowledged entries and the commit index again, because the member reports that it still waits for them. */

@@ -20,19 +20,6 @@ function answer(state: RaftState, to: RaftId, index: number, context: string): v
   awaitCommit(state, to, index);
 }
 
-/**
- * Returns whether the leader's lease is valid (dissertation 6.4.1). After a message from the leader, voters reject other candidates for one
- * election timeout. The lease therefore starts when the leader *sent* the last heartbeat that a quorum has echoed. It is two ticks shorter
- * than the election timeout because the nodes do not tick at the same moment, and a tenth shorter because clocks run at different speeds. A
- * node that was told to start an election does not wait, so a leadership transfer ends the lease.
- */
-function hasLease(state: RaftState): boolean {
-  const { readOnly, electionTicks } = state.config;
-  if (readOnly !== 'lease-based' || state.leaseGivenUp) return false;
-  const lengthTicks = electionTicks - 2 - Math.floor(electionTicks / 10);
-  return state.now - state.reads.confirmedAt <= lengthTicks;
-}
-
 /** Number of ticks after which the leader also asks the members that it did not ask at first. */
 const TIMEOUT_TICKS = 2;
 
@@ -80,7 +67,7 @@ export const readPoint = (state: RaftState): number => Math.max(state.log.commit
 
 /** @returns false if the request was answered at once */
 function needsConfirmation(state: RaftState, request: ReadRequest): boolean {
-  if (hasLease(state) || state.tracker.isSoleVoter) {
+  if (state.tracker.isSoleVoter) {
     answer(state, request.from, readPoint(state), request.context);
     return false;
   }

@@ -282,9 +282,7 @@ function hasEverything({ log, transferee }: RaftState, progress: Progress): bool
  * `isThrifty`, deferred members get none.
  */
 export function broadcastHeartbeat(state: RaftState, isThrifty = false): void {
-  const { reads, config } = state;
-  if (config.readOnly === 'lease-based') reads.beat(state.now, state.id);
-  const readSequence = reads.heartbeatPosition;
+  const readSequence = state.reads.heartbeatPosition;
   for (const progress of state.tracker.members) {
     if (progress.id === state.id || (isThrifty && progress.isDeferred)) continue;
     const commit = Math.min(progress.match, state.log.committed);

@@ -51,6 +51,10 @@ export class RaftState {
 
   /** Ticks since this node started. */
   now = 0;
+  /** Tick at which the promise to a leader ends. No change of the term or the role resets it. */
+  #promisedUntil: number;
+  /** The leader that has got this promise. `NONE` after a start, because the node may have promised before its restart. */
+  promisedTo: RaftId = NONE;
 
   /** Number of pre-votes and elections that this node has started. */
   campaigns = 0;
@@ -82,6 +86,21 @@ export class RaftState {
     this.config = config;
     this.log = log;
     this.tracker = new Tracker(config.id);
+    this.#promisedUntil = config.votesAfterTicks;
+  }
+
+  /** Call this for each message from the leader of the current term, before the node replies. */
+  renewPromise(leader: RaftId): void {
+    this.#promisedUntil = this.now + this.config.votesAfterTicks;
+    this.promisedTo = leader;
+  }
+
+  /**
+   * Whether a leader's lease may rely on this node (dissertation 6.4.1). The node then neither votes nor campaigns, in any term. Only a
+   * leadership transfer is exempt, because the leader gives up its lease first.
+   */
+  get isBoundByPromise(): boolean {
+    return this.now < this.#promisedUntil;
   }
 
   /** @throws RaftError `invariant-violated` */

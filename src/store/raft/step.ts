@@ -4,14 +4,7 @@
  *
  * @module
  */
-import {
-  answerVote,
-  countVote,
-  ignoresInLease,
-  ignoresTooEarly,
-  refuseVote,
-  startElection,
-} from './election.js';
+import { answerVote, countVote, ignoresCandidate, refuseVote, startElection } from './election.js';
 import { handleFromLeader, stepFollower } from './follower.js';
 import { stepLeader } from './leader.js';
 import { entriesBytes } from './log/entry-size.js';
@@ -63,7 +56,9 @@ function stepCandidate(state: RaftState, message: Message): void {
       if (state.role === 'candidate') countVote(state, message);
       return;
     case 'PreVoteReply':
-      if (state.role === 'pre-candidate') countVote(state, message);
+      // A granted pre-vote repeats the term of its request.
+      if (state.role === 'pre-candidate' && (message.reject || message.term === state.term + 1))
+        countVote(state, message);
       return;
     default:
   }
@@ -98,7 +93,8 @@ export function checkOrigin(state: RaftState, message: Message): void {
 }
 
 export function stepMessage(state: RaftState, message: Message): void {
-  if (ignoresTooEarly(state, message)) return;
+  const isVoteRequest = message.type === 'RequestVote' || message.type === 'PreVote';
+  if (isVoteRequest && ignoresCandidate(state, message)) return;
   const { term } = message;
   // Term 0 marks a local or forwarded message, whose term must not be compared.
   if (term !== 0 && term !== state.term) {
@@ -146,10 +142,6 @@ function stepRole(state: RaftState, message: Message): void {
 function admitHigher(state: RaftState, message: Message): boolean {
   switch (message.type) {
     case 'PreVote':
-      return !ignoresInLease(state, message);
-    case 'RequestVote':
-      if (ignoresInLease(state, message)) return false;
-      adoptTerm(state, message, NONE);
       return true;
     case 'PreVoteReply':
       if (message.reject) adoptTerm(state, message, NONE);

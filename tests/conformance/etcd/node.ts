@@ -54,6 +54,8 @@ export class TraceNode {
     this.storage.available = this.#newest;
     this.isAsync = settings.asyncStorageWrites === true;
     this.core = new Raft({ ...settings, id, applied: bootstrap?.index ?? 0 }, this.storage);
+    // A node of etcd promises nothing at its start, so that promise runs out first.
+    for (let tick = 0; tick < (settings.votesAfterTicks ?? 0); tick++) this.core.tick();
   }
 
   get newestSnapshot(): Snapshot {

@@ -9,10 +9,8 @@ import type { Checkpoints } from '../apply/checkpoints.js';
 import { type ControlDone, type ControlResult, controlFailed } from '../control.js';
 import { RollCall, type RollCallParts } from '../membership/roll-call.js';
 import { type NodeIndex, nodeOf } from '../peer-id.js';
-import type { ReadService } from '../reads/read-service.js';
 
 interface Parts extends RollCallParts {
-  readonly reads: Pick<ReadService, 'forfeitLease'>;
   readonly checkpoints: Pick<Checkpoints, 'isOutvoted'>;
   readonly transfer: Transfer;
 }
@@ -49,7 +47,7 @@ export class HandOver {
   /** Call this in each turn. */
   work(): void {
     if (this.#request === null) return;
-    const { raft, checkpoints, transfer, reads, clock, options } = this.#parts;
+    const { raft, checkpoints, transfer, clock, options } = this.#parts;
     const { excluded, rollCall, term, done } = this.#request;
     if (raft.role !== 'leader' || raft.term !== term) {
       this.#fail(controlFailed('not-leader', 'leadership was lost'));
@@ -66,7 +64,6 @@ export class HandOver {
     if (successor === undefined) return;
     this.#request = null;
     transfer.start(successor, clock.tick + 2 * options.electionTicks, done);
-    reads.forfeitLease();
     raft.transferLeadership(successor);
   }
 

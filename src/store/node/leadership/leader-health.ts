@@ -9,7 +9,6 @@ import type { Host } from '../host.js';
 import { appendEmptyEntry } from '../membership/roll-call.js';
 import { nodeOf } from '../peer-id.js';
 import type { Phases } from '../phase.js';
-import type { ReadService } from '../reads/read-service.js';
 import type { DiskLag } from './disk-lag.js';
 import type { HandOver } from './hand-over.js';
 
@@ -22,7 +21,6 @@ interface Parts {
   readonly options: ResolvedOptions;
   readonly phases: Phases;
   readonly pipeline: { readonly isFull: boolean; stalledTicks(nowTick: number): number };
-  readonly reads: Pick<ReadService, 'forfeitLease'>;
   readonly handOver: HandOver;
   readonly diskLag: DiskLag;
 }
@@ -65,7 +63,7 @@ export class LeaderHealth {
    * continue. A failed transfer is retried after an election timeout.
    */
   #handOverFromStuckDisk(nowTick: number): void {
-    const { options, raft, host, reads } = this.#parts;
+    const { options, raft, host } = this.#parts;
     const { configuration, progress } = raft.status();
     const { voters } = configuration;
     const stored = progress.find(({ id }) => id === raft.id)?.match ?? 0;
@@ -77,7 +75,6 @@ export class LeaderHealth {
     if (target === undefined || able.length * 2 <= voters.length) return;
     this.#nextHandOverTick = nowTick + options.electionTicks;
     host.event({ code: 'disk-transfer', to: nodeOf(target.id) });
-    reads.forfeitLease();
     raft.transferLeadership(target.id);
   }
 }

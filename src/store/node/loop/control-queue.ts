@@ -13,7 +13,6 @@ import type { HandOver, Transfer } from '../leadership/hand-over.js';
 import type { Membership } from '../membership/membership.js';
 import { RollCall } from '../membership/roll-call.js';
 import { type NodeIndex, nodeOf } from '../peer-id.js';
-import type { ReadService } from '../reads/read-service.js';
 import type { Snapshots } from '../snapshots/snapshots.js';
 
 interface Request {
@@ -29,7 +28,6 @@ interface Parts {
   readonly options: ResolvedOptions;
   readonly clock: { readonly tick: number };
   readonly raft: Raft;
-  readonly reads: ReadService;
   readonly snapshots: Snapshots;
   readonly membership: Membership;
   readonly transfer: Transfer;
@@ -122,7 +120,7 @@ export class ControlQueue {
   }
 
   #transfer(to: NodeIndex, done: ControlDone): void {
-    const { raft, machine, transfer, reads, clock, options } = this.#parts;
+    const { raft, machine, transfer, clock, options } = this.#parts;
     const target = raft.configuration.voters.find(id => nodeOf(id) === to);
     if (target === undefined) {
       done(controlFailed('bad-node', `node ${to} is no voter`));
@@ -132,7 +130,6 @@ export class ControlQueue {
       done({ ok: true, index: machine.lastApplied });
     } else {
       transfer.start(target, clock.tick + 2 * options.electionTicks, done);
-      reads.forfeitLease();
       raft.transferLeadership(target);
     }
   }

@@ -41,7 +41,6 @@ type Parts = Pick<
   | 'outbox'
   | 'watch'
   | 'proposals'
-  | 'reads'
   | 'applier'
   | 'snapshots'
   | 'pipeline'
@@ -180,11 +179,11 @@ export class Inbound {
   /** These requests are never forwarded. Otherwise two nodes that take each other for the leader would forward them forever. */
   #forLeader(message: NodeMessage & { readonly type: 'ReadIndex' | 'TransferLeader' }): void {
     if (this.#parts.raft.role !== 'leader') return;
-    if (message.type === 'TransferLeader') this.#parts.reads.forfeitLease();
-    else if (!this.#parts.logClock.isKnown) {
+    if (message.type === 'ReadIndex' && !this.#parts.logClock.isKnown) {
       if (this.#earlyReads.length < EARLY_READS_MAX) this.#earlyReads.push(message);
       return;
-    } else this.#parts.proposer.passDeadlines();
+    }
+    this.#parts.proposer.passDeadlines();
     this.#core.step(message);
   }
 

@@ -169,9 +169,9 @@ export function assembleParts(
     finish,
   });
   const transfer = new Transfer();
-  const handOver = new HandOver({ raft, clock, options, reads, checkpoints, transfer });
+  const handOver = new HandOver({ raft, clock, options, checkpoints, transfer });
   const diskLag = new DiskLag({ raft, host, roundTrips });
-  const health = new LeaderHealth({ raft, host, options, phases, pipeline, reads, handOver, diskLag });
+  const health = new LeaderHealth({ raft, host, options, phases, pipeline, handOver, diskLag });
   const timeouts = new RequestTimeouts({
     raft,
     machine,

@@ -42,14 +42,12 @@ const showsTime = ({ commands }: PendingRead): boolean =>
  * Leader lease (dissertation 6.4.1): for some time after a quorum has replied, no other node can have been elected.
  *
  * The lease starts *before* the confirmed round of messages began, on the leader's monotonic clock. It is shorter than the time in which
- * voters reject candidates, so that clocks may drift. After a leadership transfer, a follower may start an election at any time, because the
- * message may arrive late. A transfer therefore ends leases for the rest of the term.
+ * voters reject candidates, so that clocks may drift.
  */
 export class Lease {
   readonly #durationMs: number;
   #term = 0;
   #untilMs = Number.NEGATIVE_INFINITY;
-  #forfeitedTerm = 0;
 
   /**
    * The lease is two ticks shorter. A follower may receive a heartbeat just before its next tick, and a follower whose tick was late takes
@@ -67,12 +65,8 @@ export class Lease {
     this.#term = term;
   }
 
-  forfeit(term: number): void {
-    this.#forfeitedTerm = term;
-  }
-
   holds(term: number, nowMs: number): boolean {
-    return term === this.#term && term !== this.#forfeitedTerm && nowMs < this.#untilMs;
+    return term === this.#term && nowMs < this.#untilMs;
   }
 }
 
@@ -204,10 +198,6 @@ export class ReadService {
     this.#reads.retryAll();
   }
 
-  forfeitLease(): void {
-    this.#lease.forfeit(this.#parts.raft.term);
-  }
-
   /** Executes all reads that the current state allows. */
   run(): void {
     const { machine } = this.#parts;
@@ -275,7 +265,7 @@ export class ReadService {
   #hasLease(): boolean {
     const { raft, host, options, logClock } = this.#parts;
     const isReady = options.leaseReads && raft.role === 'leader' && logClock.isKnown;
-    return isReady && this.#lease.holds(raft.term, host.monotonicMs());
+    return isReady && !raft.hasGivenUpLease && this.#lease.holds(raft.term, host.monotonicMs());
   }
 
   #answerInOrder(runnable: readonly PendingRead[]): void {

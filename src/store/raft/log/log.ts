@@ -10,6 +10,7 @@ import type { Snapshot } from '../types/snapshot.js';
 import { entriesBytes, prefixWithin } from './entry-size.js';
 import type { LogReader } from './log-reader.js';
 
+const SCAN_BYTES = 1 << 20;
 const NO_ENTRIES: readonly Entry[] = [];
 
 /** Last position at which two logs may still agree (see `RaftLog.findConflict`). */
@@ -162,6 +163,26 @@ export class RaftLog {
     if (index <= this.committed) return;
     assert(index <= this.lastIndex, 'commit index is beyond the last entry: the log was lost or damaged');
     this.committed = index;
+  }
+
+  /**
+   * Call this at a start. Commits every membership change but the last, because a leader appends a change only after it has applied the
+   * previous one. A torn write can keep these entries and lose the commit index behind them. The node would then count the voters of two
+   * changes ago, whose majority need not overlap with the current one.
+   */
+  commitSupersededChanges(): void {
+    this.commitTo(this.changesBetween(this.committed, this.lastIndex).at(-2) ?? 0);
+  }
+
+  /** Returns the indexes of the membership changes after `after`, up to and including `last`. */
+  changesBetween(after: number, last: number): readonly number[] {
+    const indexes: number[] = [];
+    for (let from = after + 1; from <= last; ) {
+      const entries = this.entries(from, last + 1, SCAN_BYTES);
+      for (const { type, index } of entries) if (type !== 'normal') indexes.push(index);
+      from += entries.length;
+    }
+    return indexes;
   }
 
   /**

@@ -20,18 +20,6 @@ test('an election names its votes and its cause, and the former leader names the
   assert.equal(b.events('step-down')[0]?.reason, { why: 'no-majority' });
 });
 
-test('a candidate leads only when its own vote is durable, although the other votes are a majority', () => {
-  const { a, b, c } = new Script();
-  a.disk.holdSyncs();
-  a.control({ kind: 'campaign' });
-  assert.equal([b.status.raft.vote, c.status.raft.vote], [a.node, a.node]);
-  assert.is(a.driver.role, 'candidate');
-  // After a crash, it could win this term again, and send other entries with the same index and term.
-  assert.equal(a.sent('AppendEntries'), []);
-  a.disk.releaseSyncs();
-  assert.is(a.driver.role, 'leader');
-});
-
 test('the randomness of the host chooses the election timeout, which mixed configs make at least 170 ms', () => {
   const short = { electionTicks: 5, mixedConfigs: true };
   for (const [random, options, timeoutMs] of [

@@ -14,7 +14,7 @@ test('each setting has its documented default', () => {
     preVote: true,
     checkQuorum: true,
     concedes: true,
-    readOnly: 'safe',
+    earlyVoteRequests: false,
     votesAfterTicks: 0,
     maxSizePerMessageBytes: NO_LIMIT,
     maxInflightMessages: 256,

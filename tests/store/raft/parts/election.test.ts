@@ -4,7 +4,7 @@ import * as assert from 'uvu/assert';
 import {
   answerVote,
   endElectionTimeout,
-  resendVoteRequests,
+  sendVoteRequests,
   startElection,
 } from '../../../../src/store/raft/election.js';
 import { type Entry, type Message, raftId } from '../../../../src/store/raft/index.js';
@@ -63,13 +63,18 @@ test('a leader starts no election, and neither does a node that should not lead'
 });
 
 test('a requested election waits for the shortest timeout while a lease may rely on this node', () => {
-  for (const [now, leader, electionElapsed, isBound] of [
-    [4, 0, 9, true],
-    [5, 0, 0, false],
-    [5, 2, 4, true],
-    [5, 2, 5, false],
+  for (const [leader, ticks, isBound] of [
+    [0, 4, true],
+    [0, 5, false],
+    [2, 4, true],
+    [2, 5, false],
   ] as const) {
-    const state = Object.assign(new Bench({ votesAfterTicks: 5 }).state, { now, leader, electionElapsed });
+    const { state } = new Bench({ votesAfterTicks: 5 });
+    if (leader !== 0) {
+      state.now = 100;
+      stepMessage(state, heartbeat(leader, state.term));
+    }
+    state.now += ticks;
     endElectionTimeout(state);
     const expected = isBound ? ['follower', leader, 10] : ['pre-candidate', 0, 15];
     assert.equal([state.role, state.leader, state.electionTimeout], expected);
@@ -98,10 +103,10 @@ function candidate(): Bench {
 test('a candidate asks again only the other voters that have not replied, and only during its campaign', () => {
   const bench = candidate();
   for (const reply of [voteReply(2, 2), voteReply(4, 2, true)]) stepMessage(bench.state, reply);
-  resendVoteRequests(bench.state);
+  sendVoteRequests(bench.state);
   assert.equal(bench.sent(), ['3: RequestVote', '5: RequestVote']);
   stepMessage(bench.state, append(2, 2, [1, 1]));
-  resendVoteRequests(bench.state);
+  sendVoteRequests(bench.state);
   assert.equal(bench.sent(), []);
 });
 
@@ -196,7 +201,7 @@ test('a follower that refuses a pre-vote for a shorter log waits only an eighth 
     const { state } = new Bench({ thriftyBytes: 10 });
     Object.assign(state, { role, electionElapsed, electionTimeout: 100 });
     answerVote(state, voteRequest(3, 1, [0, 0], type));
-    assert.equal([state.role, state.electionTimeout], [role, timeout]);
+    assert.equal([state.role, 20 + state.electionTimeout - state.electionElapsed], [role, timeout]);
   }
 });
 

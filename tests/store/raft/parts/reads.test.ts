@@ -1,9 +1,8 @@
-/** @module Tests whom a leader asks to confirm a read, for how long its lease holds, and what it reports about reads. */
+/** @module Tests whom a leader asks to confirm a read, and what it reports about reads. */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { NONE, raftId } from '../../../../src/store/raft/index.js';
 import { askMore, confirmReads, readIndex, releaseDeferredReads } from '../../../../src/store/raft/reads.js';
-import { broadcastHeartbeat } from '../../../../src/store/raft/replication.js';
 import { heartbeatReply, type NodeOptions } from '../single-node.js';
 import { type Bench, leading } from './bench.js';
 
@@ -21,34 +20,6 @@ function thrifty(options: NodeOptions = {}): Bench {
   bench.state.now = 100;
   return bench;
 }
-
-test('a lease is two ticks and a tenth shorter than the election timeout, from the newest confirmed round', () => {
-  for (const [now, answers] of [
-    [110 + 25, 1],
-    [110 + 26, 0],
-  ] as const) {
-    const bench = leading({ readOnly: 'lease-based', electionTicks: 30 });
-    const { state } = bench;
-    for (const tick of [100, 110, 120]) {
-      state.now = tick;
-      broadcastHeartbeat(state);
-    }
-    confirmReads(state, heartbeatReply(2, 1, 2));
-    state.now = now;
-    read(bench, 'r');
-    assert.is(state.readStates.length, answers);
-  }
-});
-
-test('heartbeats ask for an echo until their newest round is confirmed', () => {
-  const { state } = leading({ readOnly: 'lease-based' });
-  for (let round = 0; round < 2; round++) broadcastHeartbeat(state);
-  const positions = [0, 1, 2].map(echo => {
-    confirmReads(state, heartbeatReply(2, 1, echo));
-    return state.reads.heartbeatPosition;
-  });
-  assert.equal(positions, [2, 2, 0]);
-});
 
 test('an older echo does not take back a newer one, and an echo of nothing confirms no later read', () => {
   const bench = leading({ voters: [1, 2, 3, 4, 5] });

@@ -339,7 +339,7 @@ rules('forget-leader: only a follower forgets, and nothing else changes', () => 
   leader.lead(2);
   leader.core.forgetLeader();
   assert.is(leader.core.leader, 1);
-  const lease = new SingleNode({ term: 1, checkQuorum: true, readOnly: 'lease-based' });
+  const lease = new SingleNode({ term: 1, checkQuorum: true, votesAfterTicks: ELECTION_TICKS });
   lease.step(heartbeat(2, 1));
   lease.core.forgetLeader();
   assert.is(lease.core.leader, 2);

@@ -89,7 +89,6 @@ const badConfigs: readonly [name: string, options: object][] = [
   ['heartbeats as rare as elections', { electionTicks: 5, heartbeatTicks: 5 }],
   ['no messages in flight', { maxInflightMessages: 0 }],
   ['a limit that is no number', { maxUncommittedBytes: Number.NaN }],
-  ['leases without check-quorum', { readOnly: 'lease-based', checkQuorum: false }],
 ];
 
 for (const [name, options] of badConfigs) {

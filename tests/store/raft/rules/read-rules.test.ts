@@ -199,66 +199,6 @@ rules('a read whose quorum shrinks is confirmed by the next echo', () => {
   assert.equal(contexts(node.readStates), ['r']);
 });
 
-// Leases
-
-/** The election timeout is 10 ticks, so a lease is valid for 7 ticks after the heartbeat was sent. */
-const withLease = (): SingleNode => leader({ readOnly: 'lease-based', checkQuorum: true });
-
-/** Sends a round of heartbeats, to which follower 2 replies. */
-function beatAndEcho(node: SingleNode): void {
-  const [beat] = ofType(node.tick(1), 'Heartbeat');
-  node.step(heartbeatReply(2, 1, beat?.readSequence ?? 0));
-}
-
-rules('lease: no answer at once before a heartbeat was echoed', () => {
-  const node = withLease();
-  read(node, 'r');
-  assert.equal(node.readStates, []);
-  node.step(heartbeatReply(2, 1, 99));
-  assert.equal(contexts(node.readStates), ['r'], 'but a round of messages still does it');
-});
-
-rules('lease: while it holds reads are answered at once, when it ran out not', () => {
-  const node = withLease();
-  beatAndEcho(node);
-  assert.equal(read(node, 'a'), []);
-  assert.equal(contexts(node.readStates), ['a']);
-  for (let tick = 0; tick < 7; tick += 1) node.tick(1);
-  read(node, 'b');
-  assert.equal(contexts(node.readStates), ['a', 'b']);
-  node.tick(1);
-  read(node, 'c');
-  assert.equal(contexts(node.readStates), ['a', 'b']);
-});
-
-rules('lease: it counts from when the heartbeat was sent, not from when its echo came', () => {
-  const node = withLease();
-  const [beat] = ofType(node.tick(1), 'Heartbeat');
-  node.tick(8);
-  node.step(heartbeatReply(2, 1, beat?.readSequence ?? 0));
-  read(node, 'r');
-  assert.equal(node.readStates, []);
-});
-
-rules('lease: who was told to campaign at once sticks to nobody', () => {
-  const node = withLease();
-  beatAndEcho(node);
-  node.core.transferLeadership(raftId(2));
-  node.flush();
-  read(node, 'r');
-  assert.equal(node.readStates, []);
-});
-
-rules('lease: a new leadership starts without', () => {
-  const node = withLease();
-  beatAndEcho(node);
-  node.step(heartbeat(3, 5));
-  node.lead(2);
-  node.acknowledge(2);
-  read(node, 'r');
-  assert.equal(node.readStates, []);
-});
-
 // The queue alone
 
 rules('requests beyond the limit are dropped, and there is room again when the others are answered', () => {

@@ -121,23 +121,25 @@ rules('sync: the own vote and the own acknowledgement count with advance', () =>
   assert.is(node.core.commitIndex, 1, 'advance counts once');
 });
 
-rules('async: votes and acknowledgements ride with the storage work, requests leave at once', () => {
+rules('async: vote requests leave only after the own vote is stored, also repeated ones', () => {
   const node = asyncNode();
   node.core.campaign();
+  node.core.resendVoteRequests();
   const { messages } = node.core.ready();
   assert.equal(
     messages.map(one => [one.type, one.to]),
-    [
-      ['RequestVote', 2],
-      ['RequestVote', 3],
-      ['StorageAppend', APPEND_THREAD],
-    ],
+    [['StorageAppend', APPEND_THREAD]],
   );
   const [work] = ofType(messages, 'StorageAppend');
   assert.equal(work?.hardState, { term: 1, vote: 1, commit: 0 });
   assert.equal(
     work?.responses.map(one => [one.type, one.to]),
     [['RequestVoteReply', 1]],
+  );
+  for (const response of work?.responses ?? []) node.core.step(response);
+  assert.equal(
+    ofType(node.core.ready().messages, 'RequestVote').map(one => one.to),
+    [2, 3],
   );
 });
 
