@@ -201,7 +201,10 @@ test('a follower that refuses a pre-vote for a shorter log waits only an eighth 
     const { state } = new Bench({ thriftyBytes: 10 });
     Object.assign(state, { role, electionElapsed, electionTimeout: 100 });
     answerVote(state, voteRequest(3, 1, [0, 0], type));
-    assert.equal([state.role, 20 + state.electionTimeout - state.electionElapsed], [role, timeout]);
+    assert.equal(
+      [state.role, electionElapsed + state.electionTimeout - state.electionElapsed],
+      [role, timeout],
+    );
   }
 });
 
