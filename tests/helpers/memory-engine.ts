@@ -121,10 +121,6 @@ export class MemoryEngine implements Engine {
     return this.machine.readWords(words, this.unixMs(), database);
   }
 
-  scriptText(name: string): string | undefined {
-    return this.machine.scriptText(name);
-  }
-
   keyspace(): readonly Keyspace[] {
     return this.machine.keyspace;
   }

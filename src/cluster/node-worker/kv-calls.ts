@@ -71,7 +71,7 @@ export class KvCalls {
   }
 
   #sizeRefusal(command: Command, args: readonly string[]): ErrorReply | null {
-    return this.#isDataFull() && mayGrow(command, args) ? DATA_FULL : null;
+    return this.#isDataFull() && mayGrow(command, args, this.#engine.level()) ? DATA_FULL : null;
   }
 }
 

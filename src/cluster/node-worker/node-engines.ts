@@ -46,7 +46,6 @@ export function nodeEngines(parts: EngineParts): EmbeddedEngines {
       listenToChannels: listener => driver.listenToChannels(listener),
       progress: () => machine,
       copies: () => ({ others: othersOfMajority(driver), isOnDisk: parts.isOnDisk }),
-      scriptText: name => machine.scriptText(name),
       keyspace: () => machine.keyspace,
       tally: () => machine.tally,
       leader: () => leaderHint(parts),

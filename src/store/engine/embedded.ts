@@ -50,7 +50,6 @@ export interface EmbeddedNode {
   unixMs(): number;
   supply(key: string, database: number): Supply | null;
   look(words: CommandArguments, database: number): Reply;
-  scriptText(name: string): string | undefined;
   keyspace(): readonly Keyspace[];
   tally(): Readonly<Tally>;
   leader(): LeaderHint | null;
@@ -112,7 +111,6 @@ export class EmbeddedEngines {
       unixMs: () => this.#node.unixMs(),
       supply: (key, database) => this.#node.supply(key, database),
       look: (words, database) => this.#node.look(words, database),
-      scriptText: name => this.#node.scriptText(name),
       keyspace: () => this.#node.keyspace(),
       tally: () => this.#node.tally(),
       leader: () => this.#node.leader(),

@@ -111,8 +111,6 @@ export interface Engine {
    * this at once.
    */
   readonly look?: (words: CommandArguments, database: number) => Reply;
-  /** Returns the text of a loaded script by its SHA-1. Absent or undefined if this engine does not know it. */
-  readonly scriptText?: (name: string) => string | undefined;
   /** Returns the number of keys in this replica. Absent if this engine does not count them. */
   readonly keyspace?: () => readonly Keyspace[];
   /** Returns counts of the results of reads. Absent if this engine does not count them. */

@@ -14,6 +14,7 @@ import { ScriptCalls } from '../../../src/store/kv/commands/scripting/call-comma
 import type { Context } from '../../../src/store/kv/execution/command.js';
 import { type Command, type CommandFamily, keysOf } from '../../../src/store/kv/execution/command.js';
 import { mayGrow } from '../../../src/store/kv/growth.js';
+import { NEWEST_LEVEL } from '../../../src/store/kv/level.js';
 import { isErrorReply, type Reply } from '../../../src/store/kv/replies/reply.js';
 import type { ProgramOperation } from '../../../tools/try/verdict/findings/operation.js';
 import { isTaken } from '../../../tools/try/verdict/findings/operation.js';
@@ -140,7 +141,7 @@ export function callFacts(words: readonly string[]): string {
     ? (keys as [string, string[]][]).map(([key, each]) => `${key}: ${each.join(' ')}`).join(', ')
     : String(keys);
   return [
-    mayGrow(command, args) ? 'adds' : 'never adds',
+    mayGrow(command, args, NEWEST_LEVEL) ? 'adds' : 'never adds',
     isTaken(unheard(command)) ? 'takes' : 'keeps',
     scriptCost(words),
     events(command, words),

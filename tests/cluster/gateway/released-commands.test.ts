@@ -42,6 +42,8 @@ const CORRECTIONS: readonly (readonly [wrong: string, right: string, commands: s
   ['s: RW access update', 's: RW delete', 'xdelex'],
   ['s: RW access update', 's: RW update delete', 'xackdel'],
   ['known to faults | -', 'known to faults | subcommands', 'module'],
+  // The state machine checks each command of a script.
+  ['adds |', 'never adds |', 'eval evalsha fcall'],
   // A monitoring tool needs no admin role.
   ['admin 0 0 0 @admin @dangerous', '0 0 0 @admin', 'latency slowlog'],
 ];
@@ -56,7 +58,8 @@ const nameOf = ({ subject }: Fact): string => subject.split(' ')[0] ?? '';
 function corrected(fact: Fact): string {
   const [wrong, right] =
     CORRECTIONS.find(([, , commands]) => commands.split(' ').includes(nameOf(fact))) ?? [];
-  return wrong === undefined || right === undefined ? fact.released : fact.released.replace(wrong, right);
+  if (wrong === undefined || right === undefined || fact.released.startsWith(right)) return fact.released;
+  return fact.released.replace(wrong, right);
 }
 
 test('COMMAND, events, costs, limits and the lists of clients are those of the release', () => {

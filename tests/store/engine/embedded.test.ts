@@ -36,7 +36,6 @@ function setUp(): Setup {
     unixMs: () => 0,
     supply: () => null,
     look: () => null,
-    scriptText: () => undefined,
     keyspace: () => [],
     tally: newTally,
     leader: () => ({ node: 1, host: 'h', port: 5002 }),

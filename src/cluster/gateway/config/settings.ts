@@ -3,6 +3,8 @@
  *
  * @module
  */
+import { DATA_FULL, OVER_MAXMEMORY } from '../../../store/kv/replies/error-replies.js';
+import type { ErrorReply } from '../../../store/kv/replies/reply.js';
 import { ALL_EVENTS, parseEventClasses } from './key-events.js';
 import {
   DEFAULT_GATEWAY_LIMITS,
@@ -62,6 +64,15 @@ export interface Settings {
 /** Returns the effective limit for the data of the cluster, for comparison with the data size; 0 means no limit. */
 export const memoryLimitOf = ({ maxMemoryBytes, dataLimitBytes }: Settings): number =>
   Math.min(maxMemoryBytes || dataLimitBytes, dataLimitBytes || maxMemoryBytes);
+
+/**
+ * Returns the error for commands that would add data, or null if there is room. The limit comes from the config, or from CONFIG SET
+ * maxmemory on this gateway.
+ */
+export function fullnessOf({ isDataFull, maxMemoryBytes, dataBytes }: Settings): ErrorReply | null {
+  if (isDataFull()) return DATA_FULL;
+  return maxMemoryBytes > 0 && dataBytes() >= maxMemoryBytes ? OVER_MAXMEMORY : null;
+}
 
 /** Undoes every `CONFIG SET`. */
 export function restoreSettings(settings: Settings): void {

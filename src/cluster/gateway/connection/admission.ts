@@ -12,19 +12,13 @@ import type { Waiting } from '../../../store/kv/execution/command.js';
 import { type Command, hasRightArity, keysOf } from '../../../store/kv/execution/command.js';
 import { mayGrow } from '../../../store/kv/growth.js';
 import { levelRefusal } from '../../../store/kv/level.js';
-import {
-  DATA_FULL,
-  OVER_MAXMEMORY,
-  transactionAborted,
-  unknownCommand,
-  wrongArity,
-} from '../../../store/kv/replies/error-replies.js';
+import { transactionAborted, unknownCommand, wrongArity } from '../../../store/kv/replies/error-replies.js';
 import { EMPTY_ARRAY, type ErrorReply, error, NULL_ARRAY, QUEUED } from '../../../store/kv/replies/reply.js';
 import { announcedLeader } from '../announced-nodes.js';
 import type { RecordEncoder, Segment } from '../batching/segment.js';
 import { EXEC } from '../commands/exec.js';
 import { hasSubcommands, subcommandsOf } from '../commands/subcommands.js';
-import { memoryLimitOf, type Settings } from '../config/settings.js';
+import { fullnessOf, memoryLimitOf } from '../config/settings.js';
 import type { UserRole } from '../config/users.js';
 import type { Client, CommandEntry, GatewayCommand, GatewayServices } from '../gateway-command.js';
 import { NO_REPLY } from '../gateway-command.js';
@@ -237,17 +231,8 @@ function isFull(transaction: Transaction, bytes: number, { settings }: GatewaySe
   return transaction.length >= MAX_TRANSACTION_COMMANDS || transaction.bytes + bytes > maxBytes;
 }
 
-/**
- * Returns the error for commands that would add data, or null if there is room. The limit comes from the config, or from CONFIG SET
- * maxmemory on this gateway.
- */
-function fullnessOf({ isDataFull, maxMemoryBytes, dataBytes }: Settings): ErrorReply | null {
-  if (isDataFull()) return DATA_FULL;
-  return maxMemoryBytes > 0 && dataBytes() >= maxMemoryBytes ? OVER_MAXMEMORY : null;
-}
-
 const adds = (command: Command, args: CommandArguments, { engine }: GatewayServices): boolean =>
-  mayGrow(command, args.slice(1), name => (engine.scriptText === undefined ? null : engine.scriptText(name)));
+  mayGrow(command, args.slice(1), engine.level());
 
 /** Checks the number of arguments, the role, the sizes and, with redirection, whether this node is the right one for the command. */
 function storeRefusal(

@@ -52,7 +52,7 @@ inMemory('EXEC is refused whole when there is no room any more for what it would
   assert.is(await answer('EXEC'), '*1\r\n:0');
 });
 
-inMemory('a script runs if none of the commands that it names adds anything', async () => {
+inMemory('a script runs unless its first change would add data', async () => {
   assert.is(await answer('SET', 'lock', 'me'), '+OK');
   const sha = (await answer('SCRIPT', 'LOAD', RELEASE)).split('\r\n')[1] ?? '';
   const adding = (await answer('SCRIPT', 'LOAD', "local c = redis.call; return c('set', KEYS[1], 1)")).split(
@@ -63,11 +63,11 @@ inMemory('a script runs if none of the commands that it names adds anything', as
   assert.is(await answer('EVALSHA', sha, '1', 'lock', 'me'), ':1');
   assert.match(await answer('EVALSHA', 'a'.repeat(40), '0'), /^-NOSCRIPT /);
   assert.is(await answer('EVAL', RELEASE, '1', 'lock', 'me'), ':0');
-  assert.is(await answer('EVALSHA', adding ?? '', '1', 'lock'), `-${OOM}`);
-  assert.is(await answer('EVAL', "return redis.call('incr', KEYS[1])", '1', 'a'), `-${OOM}`);
-  assert.is(await answer('EVAL', 'return redis.call(ARGV[1], KEYS[1])', '1', 'a', 'incr'), `-${OOM}`);
+  assert.match(await answer('EVALSHA', adding ?? '', '1', 'lock'), /^-OOM /);
+  assert.match(await answer('EVAL', "return redis.call('incr', KEYS[1])", '1', 'a'), /^-OOM /);
+  assert.match(await answer('EVAL', 'return redis.call(ARGV[1], KEYS[1])', '1', 'a', 'incr'), /^-OOM /);
   const stored = 'local call = redis.call; return call(ARGV[1], KEYS[1], 1)';
-  assert.is(await answer('EVAL', stored, '1', 'a', 'set'), `-${OOM}`);
+  assert.match(await answer('EVAL', stored, '1', 'a', 'set'), /^-OOM /);
   assert.is(await answer('EVAL', 'return {pcall(function() return 7 end)}', '0'), '*2\r\n:1\r\n:7');
   assert.is(await answer('EXISTS', 'a', 'lock'), ':0');
 });
@@ -80,6 +80,22 @@ inMemory('of a family only the subcommands that add are refused', async () => {
   assert.is(await answer('XGROUP', 'CREATE', 'stream', 'other', '0'), `-${OOM}`);
   assert.is(await answer('XGROUP', 'DESTROY', 'stream', 'group'), ':1');
   assert.is(await answer('GET', 'missing'), '$-1');
+});
+
+inMemory('a script or function that has taken a job may record that, whatever its text is', async () => {
+  const finish = "local call = redis.call; return call('sadd', 'done', call('lpop', 'jobs'))";
+  await answer('RPUSH', 'jobs', 'a', 'b', 'c');
+  await answer(
+    'FUNCTION',
+    'LOAD',
+    `#!lua name=queue\nredis.register_function('finish', function() ${finish} end)`,
+  );
+  await fill();
+  assert.is(await answer('EVAL', finish, '0'), ':1');
+  assert.is(await answer('FCALL', 'finish', '0'), ':1');
+  await answer('MULTI');
+  await answer('EVAL', finish, '0');
+  assert.is(await answer('EXEC'), '*1\r\n:1');
 });
 
 test.run();
