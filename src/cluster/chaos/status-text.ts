@@ -134,6 +134,11 @@ export const statusText = (status: ClusterStatus): string => {
   const starved = members.flatMap(({ node, timerLagMs }) =>
     timerLagMs === undefined ? [] : [`node ${node}: starved of CPU, timers are up to ${timerLagMs} ms late`],
   );
+  const failedSnapshots = members.flatMap(({ node, snapshotError }) =>
+    snapshotError === undefined
+      ? []
+      : [`node ${node}: could not make a snapshot, so its log grows: ${snapshotError}`],
+  );
   return [
     headline,
     ...others,
@@ -141,6 +146,7 @@ export const statusText = (status: ClusterStatus): string => {
     ...majorityLines(status),
     ...standings,
     ...troubles,
+    ...failedSnapshots,
     ...starved,
     ...phases,
     ...links,

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { readdirSync, statfsSync, statSync } from 'node:fs';
+import { readdirSync, type StatsFs, statfsSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 
 export interface DiskSpace {
@@ -19,12 +19,27 @@ export function diskSpaceOf(directory: string): DiskSpace | null {
     const names = readdirSync(directory).filter(name => /^node-\d/.test(name));
     const folders = new Map(names.sort().map(name => [name, folderBytes(join(directory, name))]));
     // This comes last, so that a folder that has just been deleted counts as free space.
-    const { blocks, bavail, bsize } = statfsSync(directory);
-    return blocks === 0 ? null : { freeBytes: bavail * bsize, folders };
+    const freeBytes = freeBytesAt(directory);
+    return freeBytes === null ? null : { freeBytes, folders };
   } catch {
     return null;
   }
 }
+
+/** Returns null if the file system does not say how large it is. */
+export function freeBytesAt(directory: string): number | null {
+  try {
+    return freeBytesOf(statfsSync(directory));
+  } catch {
+    return null;
+  }
+}
+
+type BlockCounts = Pick<StatsFs, 'blocks' | 'bavail' | 'bsize'> & { readonly frsize?: number };
+
+/** The unit of the counts is `frsize`, which older versions of Node.js do not report. On most file systems it equals `bsize`. */
+export const freeBytesOf = ({ blocks, bavail, bsize, frsize }: BlockCounts): number | null =>
+  blocks === 0 ? null : bavail * (frsize || bsize);
 
 /** Nodes and operators delete files meanwhile. */
 function folderBytes(folder: string): number {

@@ -27,6 +27,7 @@ import { Pace, TRAVEL_SHARE } from '../common/time/pace.js';
 import { PassedTime } from '../common/time/passed-time.js';
 import { TraceFile } from '../common/trace-file.js';
 import type { NodeAddress, NodeApi, NodeSpec } from '../control/node-protocol.js';
+import { freeBytesAt } from '../data/disk-space.js';
 import { nodeStartOf } from '../data/node-start.js';
 import { DRAINED_LIMIT_MS } from '../runtime/request-time-limit.js';
 import { Backups } from './backups.js';
@@ -412,6 +413,7 @@ export class NodeHost {
       gatewayMessage: message => {
         if (!this.#forwarded.take(message)) this.#takeGatewayMessage(message);
       },
+      freeBytes: () => this.#freeBytes(),
       diskProblem: () => (this.#disk.lacksFiles ? healthOf('data-missing').cause : null),
       trace: trace === null && rig === undefined ? null : traceEvent,
       ...(rig !== undefined && { verifiesEntry: rig.verifiesEntry }),
@@ -423,6 +425,15 @@ export class NodeHost {
       },
       removed: () => this.#place.emit({ kind: 'event', detail: { code: 'left' } }),
     };
+  }
+
+  /** The nodes of a host share its disk, and make their snapshots at about the same time. */
+  #freeBytes(): number {
+    const { disk, node } = this.#spec;
+    if (disk.kind !== 'real' || this.#place.rig !== undefined) return Number.POSITIVE_INFINITY;
+    const host = this.#addresses.find(address => address.node === node)?.host;
+    const neighbours = this.#addresses.filter(address => address.host === host && address.node !== node);
+    return (freeBytesAt(disk.directory) ?? Number.POSITIVE_INFINITY) / (1 + neighbours.length);
   }
 
   /** Runs one turn. An error only ends this node, not the other nodes in this thread. */

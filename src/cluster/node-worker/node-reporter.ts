@@ -162,6 +162,7 @@ export class NodeReporter {
     const gateway = this.#parts.gateway();
     const problem = trouble.worst;
     const timerLagMs = timerLag.lagMs;
+    const { snapshotError } = this.#driver;
     const mark = this.#currentMark();
     this.#isQuiet = mark === this.#mark;
     this.#mark = mark;
@@ -191,6 +192,7 @@ export class NodeReporter {
       ...(gateway !== null && { gateway: gateway.counters() }),
       ...(dataLimit.isReached && { isFull: true }),
       ...(timerLagMs !== undefined && { timerLagMs }),
+      ...(snapshotError !== null && { snapshotError }),
       ...(problem !== undefined && { trouble: problem }),
     };
   }
@@ -220,7 +222,7 @@ export class NodeReporter {
   #currentMark(): string {
     const { writes, reads } = this.#parts.engines;
     const isStarved = this.#parts.timerLag.lagMs !== undefined;
-    return `${this.#driver.progressMark} ${writes} ${reads} ${this.#clients} ${isStarved}`;
+    return `${this.#driver.progressMark} ${writes} ${reads} ${this.#clients} ${isStarved} ${this.#driver.snapshotError}`;
   }
 
   #takeSyncs(): void {

@@ -46,6 +46,8 @@ export interface NodeFigures {
   readonly busy: number;
   /** Present while the node keeps missing its timers for lack of CPU: the longest of its last delays. */
   readonly timerLagMs?: number;
+  /** Present while the node fails to make a snapshot, and so cannot shorten its log. */
+  readonly snapshotError?: string;
   readonly mailboxDepth: number;
   readonly clients: number;
   readonly keys: number;

@@ -284,6 +284,11 @@ export class NodeDriver {
     return this.#parts.pipeline.isFull;
   }
 
+  /** Why the last snapshot has failed, so that the log keeps growing. Null if it has succeeded. */
+  get snapshotError(): string | null {
+    return this.#parts.snapshots.failure;
+  }
+
   /** Level that the cluster has reached, as far as this node has applied the log. */
   get level(): number {
     return this.#parts.machine.level;

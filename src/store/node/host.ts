@@ -79,6 +79,8 @@ export interface Host {
   readonly gatewayMessage?: (message: GatewayMessage) => void;
   /** Returns why the disk must not be written to, if the host knows a reason. The node then rejects writes. */
   readonly diskProblem?: () => string | null;
+  /** Returns this node's share of the free space on its disk. Infinite or absent if that is unknown. */
+  readonly freeBytes?: () => number;
   /** Whether the node checks the invariants of its whole state after it has applied an entry. Absent in production, because that takes long. */
   readonly verifiesEntry?: (index: number) => boolean;
   /** Receives trace events. If null, no events are created. */

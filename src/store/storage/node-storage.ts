@@ -128,6 +128,11 @@ export class NodeStorage {
     this.#log.demandFormat(format);
   }
 
+  /** Lets the next entries begin a new segment, so that `compact` can remove the current one. */
+  endSegment(): void {
+    this.#log.endSegment();
+  }
+
   /**
    * Stores entries and hard state. The entries replace existing ones from their first index on. `done(null)` means that they and everything
    * appended before are durable. After `disk-full` nothing was stored, and the same call may be repeated. Any other error is final. The

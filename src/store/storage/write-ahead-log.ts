@@ -72,6 +72,8 @@ export class WriteAheadLog {
   #format: number;
   /** Whether the active segment is recorded as durable. Only then may writes to it be acknowledged. */
   #isNoted = true;
+  /** Sequence number of the last segment that `endSegment` has ended. */
+  #endedSegment = -1;
 
   constructor(disk: Disk, identity: StorageIdentity, limits: LogLimits, start: LogStart, note: SegmentNote) {
     this.#disk = disk;
@@ -98,6 +100,11 @@ export class WriteAheadLog {
   /** Call this before you append entries that an older program would not understand. They go to a segment that such a program rejects. */
   demandFormat(format: number): void {
     if (format > this.#format) this.#format = format;
+  }
+
+  /** Lets the next entries begin a new segment. */
+  endSegment(): void {
+    this.#endedSegment = this.#active.header.sequence;
   }
 
   /** Set permanently after a failed write or sync. */
@@ -202,7 +209,8 @@ export class WriteAheadLog {
     const moves = batch.entries.length > 0 || restart !== null;
     const below = moves && firstIndex < this.#active.header.firstIndex;
     const isNewer = this.#format > this.#active.header.format;
-    if (!below && !isNewer && this.#active.position < this.#limits.segmentBytes) return;
+    const hasEnded = moves && this.#endedSegment === this.#active.header.sequence;
+    if (!below && !isNewer && !hasEnded && this.#active.position < this.#limits.segmentBytes) return;
     const previousTerm = restart?.index === firstIndex - 1 ? restart.term : this.index.term(firstIndex - 1);
     this.#rotate(firstIndex, previousTerm ?? 0);
   }

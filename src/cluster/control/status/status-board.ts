@@ -52,7 +52,11 @@ export interface NodeFacts extends Supervised {
 
 const CRASHES: ReadonlySet<EventDetail['code']> = new Set(['killed', 'crashed', 'faulty']);
 /** Events that the server's log shows, although they are no alarms. */
-const LOGGED: ReadonlySet<EventDetail['code']> = new Set(['no-direct-link', 'leader-starved'] as const);
+const LOGGED: ReadonlySet<EventDetail['code']> = new Set([
+  'no-direct-link',
+  'leader-starved',
+  'snapshot-not-made',
+] as const);
 /** All nodes of a machine starve together, so the log names only one of them in this time. */
 const STARVED_NOTICE_MS = 60_000;
 
@@ -260,6 +264,7 @@ function nodeStatus(facts: NodeFacts, report: NodeReport | null): NodeStatus {
     reads: report?.reads ?? 0,
     ...(isUp && report?.phase !== undefined && { phase: report.phase }),
     ...(isUp && report?.timerLagMs !== undefined && { timerLagMs: report.timerLagMs }),
+    ...(isUp && report?.snapshotError !== undefined && { snapshotError: report.snapshotError }),
     ...(isUp && facts.isBehind === true && { isBehind: true }),
     ...(facts.diskDelayMs !== undefined && { diskDelayMs: facts.diskDelayMs }),
     ...(facts.lastErrorCode !== undefined && { lastErrorCode: facts.lastErrorCode }),

@@ -97,6 +97,7 @@ export class Inbound {
     switch (message.type) {
       case 'Propose':
         proposer.arrive(message);
+        if (message.entries.length > 0) snapshots.forwardedBy(message.from);
         return;
       case 'ProposeRefused':
         this.#notAppended(message);

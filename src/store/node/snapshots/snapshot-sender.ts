@@ -85,6 +85,11 @@ export class SnapshotSender {
     return this.#acknowledged;
   }
 
+  /** Number of bytes that have left, without copies. */
+  get sentBytes(): number {
+    return this.#sent;
+  }
+
   get totalBytes(): number {
     return this.#reader.dataBytes;
   }

@@ -23,6 +23,8 @@ import { membersOf, nodeOf } from '../peer-id.js';
 import { DIFFERS, type Phases } from '../phase.js';
 import type { Tracer } from '../trace/tracer.js';
 import type { SnapshotChunk, SnapshotChunkReply } from '../wire/messages.js';
+import { Forwarders } from './forwarders.js';
+import { LogRoom } from './log-room.js';
 import { SlowFollowers } from './slow-followers.js';
 import { SnapshotInbox } from './snapshot-inbox.js';
 import { type LogTail, SnapshotMaker } from './snapshot-maker.js';
@@ -32,6 +34,11 @@ const GIVE_UP_ELECTIONS = 6;
 /** A restarted node leads only in a later term, so the numbers of its chunks still rise. */
 const CHUNK_NUMBERS_PER_TERM = 2 ** 24;
 const RETRY_ELECTIONS = 4;
+/** The pause after a failed snapshot or a refused transfer grows with the wasted bytes, so that retries cost about 1 MB a second. */
+const RETRY_BYTES_A_MS = 1_000;
+const RETRY_MAX_MS = 60_000;
+/** Time for which a follower counts as a forwarder, and for which it can delay a snapshot. */
+const FORWARDER_ELECTIONS = 2;
 /** Amount by which the log must grow, as a share of a large state, before the state is written again. */
 const LOG_SHARE_OF_STATE = 1;
 
@@ -65,6 +72,10 @@ export class Snapshots {
   readonly #parts: SnapshotParts;
   readonly #senders = new Map<RaftId, SnapshotSender>();
   readonly #slowFollowers: SlowFollowers;
+  /** For each follower that has refused a snapshot, the tick at which the core learns that. It requests no other transfer until then. */
+  readonly #refusals = new Map<RaftId, number>();
+  readonly #forwarders: Forwarders;
+  readonly #room: LogRoom;
   readonly #inbox: SnapshotInbox;
   readonly #maker: SnapshotMaker;
   #chunkCount = 0;
@@ -73,6 +84,8 @@ export class Snapshots {
   #nowTick = 0;
   #notBeforeTick = 0;
   #writesAtSnapshot = 0;
+  #dueSinceTick: number | null = null;
+  #failure: string | null = null;
   /** Commit index at the last time that a leader's snapshot did not fit on the disk. */
   #fullAtCommit: number | null = null;
   /** Last audit before a transfer. It counts until `untilTick` also for newer snapshots, which may follow faster than audits. */
@@ -83,6 +96,8 @@ export class Snapshots {
     const { storage, machine, host, options, applier, tracer } = parts;
     const { limits, electionTicks } = options;
     this.#slowFollowers = new SlowFollowers(electionTicks * GIVE_UP_ELECTIONS);
+    this.#forwarders = new Forwarders(parts.raft, electionTicks * FORWARDER_ELECTIONS);
+    this.#room = new LogRoom(host, machine);
     this.#inbox = new SnapshotInbox(storage, electionTicks * GIVE_UP_ELECTIONS, () => host.wake());
     this.#maker = new SnapshotMaker({
       storage,
@@ -92,6 +107,7 @@ export class Snapshots {
       tail: index => this.#tail(index),
       wake: () => host.wake(),
       made: (index, hash) => {
+        this.#failure = null;
         tracer.snapshot(index, hash);
         host.event({ code: 'snapshot-made', index });
       },
@@ -113,6 +129,11 @@ export class Snapshots {
   /** Progress of the snapshot that `id` receives. Undefined if there is no transfer. */
   transferTo(id: RaftId): Pick<SnapshotSender, 'acknowledged' | 'totalBytes'> | undefined {
     return this.#senders.get(id);
+  }
+
+  /** Why the last snapshot of this node has failed. Null if it has succeeded. */
+  get failure(): string | null {
+    return this.#failure;
   }
 
   get hasWork(): boolean {
@@ -145,11 +166,8 @@ export class Snapshots {
     const isIgnored = this.#inbox.installing !== null && !this.#isAccepted && !this.#parts.raft.hasReady();
     if (isIgnored) this.#inbox.drop();
     this.#finishReceived();
-    if (this.#isDue()) {
-      this.#parts.applier.snapshotTaken();
-      this.#writesAtSnapshot = this.#parts.applier.writes;
-      this.#maker.begin();
-    }
+    if (this.#isDue()) this.#beginUnlessAwaited();
+    else this.#dueSinceTick = null;
     this.#maker.work();
   }
 
@@ -202,11 +220,21 @@ export class Snapshots {
     if (sender === undefined) return;
     const result = sender.reply(message, nowTick);
     if (result === 'going') this.#pump(sender);
-    else this.#finishSender(message.from, result === 'complete');
+    else if (result === 'complete') this.#finishSender(message.from, true);
+    else {
+      this.#endSender(message.from);
+      this.#refusals.set(message.from, nowTick + this.#pauseTicks(1, sender.sentBytes));
+    }
+  }
+
+  /** Call this when a follower has forwarded writes. */
+  forwardedBy(id: RaftId): void {
+    this.#forwarders.add(id, this.#nowTick);
   }
 
   leaderChanged(): void {
     if (this.#parts.raft.role === 'leader') return;
+    this.#refusals.clear();
     for (const to of [...this.#senders.keys()]) this.#endSender(to);
   }
 
@@ -218,6 +246,7 @@ export class Snapshots {
       if (this.#parts.phases.allows('copy') && sender.tick(nowTick)) this.#pump(sender);
       else this.#finishSender(to, false);
     }
+    for (const [to, dueTick] of this.#refusals) if (nowTick >= dueTick) this.#finishSender(to, false);
     this.#slowFollowers.tick(nowTick, () => this.#parts.raft.status());
   }
 
@@ -274,6 +303,15 @@ export class Snapshots {
   #endSender(to: RaftId): void {
     this.#senders.get(to)?.close();
     this.#senders.delete(to);
+    this.#refusals.delete(to);
+  }
+
+  #pauseTicks(minElections: number, wastedBytes: number): number {
+    const { electionTicks, tickMs } = this.#parts.options;
+    return Math.max(
+      minElections * electionTicks,
+      Math.min(RETRY_MAX_MS, wastedBytes / RETRY_BYTES_A_MS) / tickMs,
+    );
   }
 
   // ── receiving ───────────────────────────────────────────────────────────────────────────────────────────────
@@ -316,6 +354,7 @@ export class Snapshots {
     const state = this.#inbox.installed(snapshot);
     if (state === null) throw new StorageError('snapshot-missing', `no state for index ${snapshot.index}`);
     this.#maker.abandon();
+    this.#failure = null;
     machine.restore(state);
     this.#parts.phases.rebuilt();
     applier.installed(snapshot.confState, snapshot.index);
@@ -362,11 +401,32 @@ export class Snapshots {
 
   // ── making ──────────────────────────────────────────────────────────────────────────────────────────────────
 
+  #beginUnlessAwaited(): void {
+    const { applier, storage, options } = this.#parts;
+    this.#dueSinceTick ??= this.#nowTick;
+    const mayWait = this.#nowTick - this.#dueSinceTick < options.electionTicks * FORWARDER_ELECTIONS;
+    if (
+      mayWait &&
+      this.#forwarders.awaitTransfer(this.#nowTick) &&
+      !this.#room.isUsedUp(applier.bytesSinceSnapshot)
+    )
+      return;
+    this.#dueSinceTick = null;
+    // Compaction removes only whole segments, and those of the usual size could fill a small disk.
+    if (this.#room.tailBytes < options.limits.logTailBytes) storage.endSegment();
+    applier.snapshotTaken();
+    this.#writesAtSnapshot = applier.writes;
+    this.#maker.begin();
+  }
+
   #isDue(): boolean {
     const { applier, storage, machine, options } = this.#parts;
     if (this.#maker.isBusy || this.#inbox.installing !== null || machine.isWithinEntry) return false;
     // A node that differs keeps its last snapshot and its log, from which a start may restore the right data.
     if (this.#nowTick < this.#notBeforeTick || !this.#parts.phases.allows('copy')) return false;
+    // A backup is copying the state.
+    if (machine.isSnapshotting) return false;
+    if (this.#failure !== null || this.#room.isUsedUp(applier.bytesSinceSnapshot)) return true;
     const steps = applier.stepsSinceSnapshot - options.limits.snapshotSteps;
     if (steps > 0 && steps > REPLAY_STEPS_A_BYTE * machine.byteSize) return true;
     const { snapshotLogBytes, snapshotLogEntries, largeStateBytes } = options.limits;
@@ -384,14 +444,20 @@ export class Snapshots {
   #tail(index: number): LogTail {
     const { machine, options } = this.#parts;
     const { logTailEntries, logTailBytes } = options.limits;
-    const needed = index - this.#slowFollowers.neededAfter;
-    if (needed <= 0) return { entries: logTailEntries, bytes: logTailBytes };
-    return { entries: Math.max(needed, logTailEntries), bytes: Math.max(machine.byteSize, logTailBytes) };
+    const forReceivers = index - this.#slowFollowers.neededAfter;
+    const forForwarders = index - this.#forwarders.neededAfter(this.#nowTick);
+    const bytes = forReceivers > 0 ? Math.max(machine.byteSize, logTailBytes) : logTailBytes;
+    return {
+      entries: Math.max(logTailEntries, forReceivers, forForwarders),
+      bytes: Math.min(bytes, this.#room.tailBytes),
+    };
   }
 
   #creationFailed(error: Error): void {
-    this.#notBeforeTick = this.#nowTick + this.#parts.options.electionTicks * RETRY_ELECTIONS;
-    this.#parts.host.event({ code: 'snapshot-not-made', error: error.message });
+    this.#notBeforeTick = this.#nowTick + this.#pauseTicks(RETRY_ELECTIONS, this.#parts.machine.byteSize);
+    const isRetry = this.#failure !== null;
+    this.#failure = error.message;
+    if (!isRetry) this.#parts.host.event({ code: 'snapshot-not-made', error: error.message });
   }
 }
 

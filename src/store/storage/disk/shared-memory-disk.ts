@@ -1,7 +1,7 @@
 /**
  * A disk in shared memory that outlives the thread that uses it. Clusters without files use it.
  *
- * Each file is one growable `SharedArrayBuffer` whose first 8 bytes contain the file's size. The owner (the supervisor) keeps the table of
+ * Each file is one `SharedArrayBuffer` whose first 8 bytes contain the file's size. The owner (the supervisor) keeps the table of
  * names, and the node's thread reports every change through `onChange`, in order. When the thread ends, the owner first takes all changes
  * still in the queue (`receiveMessageOnPort` until it is empty), then passes the table to the next thread. Nothing written is lost, as when
  * a process ends and its machine keeps running.
@@ -38,7 +38,11 @@ type GrowableConstructor = new (
 
 const SIZE_BYTES = 8;
 const CAPACITY_START = 64 << 10;
-const FILE_BYTES_MAX = 1 << 30;
+/**
+ * Node.js 20 limits growable buffers and views to 4 GiB. So a file above this size gets a buffer of fixed size, whose pages also take memory
+ * only when they are written, and no view covers a whole file.
+ */
+const GROWABLE_BYTES_MAX = 1 << 30;
 /** Maximum number of removed files' contents that are kept for new files, for each use. The garbage collector gets the rest. */
 const SPARE_CONTENTS_MAX = 8;
 
@@ -74,13 +78,13 @@ export class SharedMemoryDisk implements Disk {
   readonly #opened = new Map<SharedArrayBuffer, OpenedContent>();
 
   /**
-   * `files` is the owner's current table. Writes beyond `fileBytesMax` (default 1 GiB) fail with `disk-full`. A file takes memory only as it
+   * `files` is the owner's current table. Writes beyond `fileBytesMax` (default: no limit) fail with `disk-full`. A file takes memory only as it
    * grows, but reserves addresses for `firstReserveBytes`. A file that outgrows them is copied to a larger buffer.
    */
   constructor(
     files: SharedFiles,
     onChange: (change: SharedFileChange) => void,
-    { fileBytesMax = FILE_BYTES_MAX, firstReserveBytes = fileBytesMax }: FileSizes = {},
+    { fileBytesMax = Number.POSITIVE_INFINITY, firstReserveBytes = GROWABLE_BYTES_MAX }: FileSizes = {},
   ) {
     this.#files = new Map(files);
     this.#onChange = onChange;
@@ -106,7 +110,7 @@ export class SharedMemoryDisk implements Disk {
       throw new DiskError('already-exists', name, `file ${name} exists already`);
     }
     const spare = this.#spares[use].pop();
-    const content = spare ?? this.#newContent(CAPACITY_START, this.#firstReserveBytes);
+    const content = spare ?? this.#newContent(name, CAPACITY_START, this.#firstReserveBytes);
     new Float64Array(content, 0, 1)[0] = 0;
     this.#change({ kind: 'put', name, content, ...(spare === undefined ? {} : { isReused: true }) });
     return this.#handle(name, content, use);
@@ -136,10 +140,15 @@ export class SharedMemoryDisk implements Disk {
     this.#onChange(change);
   }
 
-  #newContent(bytes: number, reserveBytes: number): SharedArrayBuffer {
-    return new (SharedArrayBuffer as unknown as GrowableConstructor)(bytes, {
-      maxByteLength: SIZE_BYTES + Math.min(reserveBytes, this.#fileBytesMax),
-    });
+  #newContent(name: string, bytes: number, reserveBytes: number): SharedArrayBuffer {
+    const maxByteLength = SIZE_BYTES + Math.min(reserveBytes, this.#fileBytesMax);
+    try {
+      if (reserveBytes > GROWABLE_BYTES_MAX) return new SharedArrayBuffer(maxByteLength);
+      return new (SharedArrayBuffer as unknown as GrowableConstructor)(bytes, { maxByteLength });
+    } catch (error) {
+      if (!(error instanceof RangeError)) throw error;
+      throw new DiskError('disk-full', name, `no memory is left for file ${name}`);
+    }
   }
 
   /** Copies a file to a buffer with room for `size` bytes. The owner learns of the copy before the next write. */
@@ -147,8 +156,11 @@ export class SharedMemoryDisk implements Disk {
     if (size > this.#fileBytesMax)
       throw new DiskError('disk-full', name, `file ${name} reached its largest size`);
     const old = opened.content;
-    const content = this.#newContent(old.byteLength, 2 * size);
-    new Uint8Array(content).set(new Uint8Array(old));
+    const content = this.#newContent(name, old.byteLength, 2 * size);
+    for (let offset = 0; offset < old.byteLength; offset += GROWABLE_BYTES_MAX) {
+      const length = Math.min(GROWABLE_BYTES_MAX, old.byteLength - offset);
+      new Uint8Array(content, offset, length).set(new Uint8Array(old, offset, length));
+    }
     opened.content = content;
     this.#opened.delete(old);
     this.#opened.set(content, opened);
@@ -206,7 +218,6 @@ class SharedMemoryFile implements DiskFile {
   readonly #opened: OpenedContent;
   readonly #enlarge: (size: number) => void;
   #size: Float64Array;
-  #bytes: Uint8Array;
 
   constructor(name: string, opened: OpenedContent, enlarge: (size: number) => void, onClose: () => void) {
     this.name = name;
@@ -214,16 +225,12 @@ class SharedMemoryFile implements DiskFile {
     this.#opened = opened;
     this.#enlarge = enlarge;
     this.#size = new Float64Array(opened.content, 0, 1);
-    this.#bytes = new Uint8Array(opened.content, SIZE_BYTES);
   }
 
   /** Returns the buffer, which any handle of the file may have replaced. */
   #content(): SharedArrayBuffer & GrowableBuffer {
     const { content } = this.#opened;
-    if (this.#size.buffer !== content) {
-      this.#size = new Float64Array(content, 0, 1);
-      this.#bytes = new Uint8Array(content, SIZE_BYTES);
-    }
+    if (this.#size.buffer !== content) this.#size = new Float64Array(content, 0, 1);
     return content as SharedArrayBuffer & GrowableBuffer;
   }
 
@@ -235,7 +242,7 @@ class SharedMemoryFile implements DiskFile {
 
   read(target: Uint8Array, position: number): number {
     const length = Math.max(0, Math.min(target.length, this.size() - position));
-    target.set(this.#view(position + length).subarray(position, position + length));
+    if (length > 0) target.set(this.#view(position, position + length));
     return length;
   }
 
@@ -244,15 +251,15 @@ class SharedMemoryFile implements DiskFile {
     const size = this.size();
     if (bytes.length === 0) return;
     this.#reserve(end);
-    if (position > size) this.#bytes.fill(0, size, position);
-    this.#bytes.set(bytes, position);
+    if (position > size) this.#view(size, position).fill(0);
+    this.#view(position, end).set(bytes);
     if (end > size) this.#size[0] = end;
   }
 
   truncate(size: number): void {
     const old = this.size();
     this.#reserve(size);
-    if (size > old) this.#bytes.fill(0, old, size);
+    if (size > old) this.#view(old, size).fill(0);
     this.#size[0] = size;
   }
 
@@ -282,12 +289,9 @@ class SharedMemoryFile implements DiskFile {
     const content = this.#content();
     if (needed > content.byteLength)
       content.grow(Math.min(Math.max(needed, content.byteLength * 2), content.maxByteLength));
-    this.#view(size);
   }
 
-  /** Returns the content at its current size, which another handle may have increased. */
-  #view(size: number): Uint8Array {
-    if (size > this.#bytes.length) this.#bytes = new Uint8Array(this.#content(), SIZE_BYTES);
-    return this.#bytes;
+  #view(start: number, end: number): Uint8Array {
+    return new Uint8Array(this.#opened.content, SIZE_BYTES + start, end - start);
   }
 }

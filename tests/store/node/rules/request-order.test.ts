@@ -65,7 +65,7 @@ test('a read without its read index runs just before the write behind it, but a 
 });
 
 test('a read is refused if a snapshot contains the write behind it', () => {
-  const { script, a, b } = withLeader({ limits: { snapshotLogEntries: 5, logTailEntries: 1 } });
+  const { script, a, b } = withLeader({ limits: { snapshotLogEntries: 5, logTailBytes: 1 } });
   const cut = script.drop({ to: b });
   const read = b.read('get k');
   writeBehindReads(b, 'set k new');
@@ -81,7 +81,7 @@ test('a node below format level 10 offers no order', () => {
 });
 
 test('a snapshot ends only the batches that it contains, and the later calls go on in order', () => {
-  const { script, a, b } = withLeader({ limits: { snapshotLogEntries: 5, logTailEntries: 1 } });
+  const { script, a, b } = withLeader({ limits: { snapshotLogEntries: 5, logTailBytes: 1 } });
   const cut = script.drop({ to: b });
   const contained = b.write('incr k');
   const loss = script.drop({ from: b, type: 'Propose' });

@@ -159,4 +159,36 @@ test('a node that stops discards its unfinished snapshot', () => {
   assert.equal([request.state, a.disk.list(), a.disk.openSnapshotFiles], ['stopping', files, 0]);
 });
 
+test('a node retries a failed snapshot without further writes, and reports the failure once', () => {
+  const { script, a } = filled();
+  a.disk.becomes('full');
+  a.control(SNAPSHOT);
+  script.advance(10 * ELECTION_MS);
+  assert.equal([typeof a.driver.snapshotError, a.events('snapshot-not-made').length], ['string', 1]);
+  a.disk.becomes('ok');
+  script.until(() => a.entries.length === 2);
+  assert.is(a.driver.snapshotError, null);
+});
+
+test('overwrites never fill a disk that is smaller than one usual segment of the log', () => {
+  const sizeOf = (name: string): number => {
+    const file = a.disk.open(name, 'log');
+    const size = file.size();
+    file.close();
+    return size;
+  };
+  const freeBytes = (): number => a.disk.list().reduce((free, name) => free - sizeOf(name), 2_000_000);
+  const { script, a } = withLeader({
+    voters: 1,
+    segmentBytes: 16 << 20,
+    host: { freeBytes, verifiesEntry: () => false },
+  });
+  for (let count = 0; count < 120; count++) {
+    a.write(`set key${count % 4} ${'v'.repeat(50_000)}`);
+    assert.ok(freeBytes() > a.machine.byteSize, `no snapshot fits after write ${count}`);
+  }
+  assert.ok(a.events('snapshot-made').length < 30);
+  assert.is(keysAfterCrash(script), 4);
+});
+
 test.run();

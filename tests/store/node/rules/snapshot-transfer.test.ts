@@ -210,7 +210,7 @@ test('committed entries are applied and answered before a snapshot replaces the 
 });
 
 test('a snapshot makes the sent writes of its receiver unknown, and the unsent ones go on', () => {
-  const { script, a, c } = withLeader({ limits: { ...limits, proposalsInFlight: 1 } });
+  const { script, a, c } = withLeader({ limits: { ...limits, proposalsInFlight: 1, logTailBytes: 1 } });
   const loss = script.drop({ to: c });
   const writes = [c.write('incr n'), c.write('incr n')];
   lagBehindSnapshot(script, c);
@@ -300,7 +300,7 @@ test('a refusal ends its transfer, but no later one, and a newer snapshot starts
   a.control({ kind: 'snapshot' });
   const refusal = { ...c.lastSent('SnapshotChunkReply'), refused: true };
   a.receive(c, refusal);
-  script.until(() => a.events('snapshot-sent').length === 2, ELECTION_MS);
+  script.until(() => a.events('snapshot-sent').length === 2, 2 * ELECTION_MS);
   a.receive(c, refusal);
   assert.equal([a.status.snapshotTransfers, a.status.snapshotsSent], [1, 0]);
   assertCatchesUp(script);
@@ -421,6 +421,44 @@ test('locks that wait to be applied do not hold up a snapshot', () => {
   c.receive(a, snapshotOf(a));
   c.resume();
   assert.equal([locks.at(-1)?.state, c.status.keys], ['done', 16]);
+});
+
+test('the pause after a refused transfer grows with its bytes, and the follower catches up afterwards', () => {
+  const { script, a, c } = withLeader({ limits: { logTailEntries: 1 } });
+  a.write('setrange large 900000 v');
+  script.advance(2 * HEARTBEAT_MS);
+  lagBehindSnapshot(script, c);
+  c.disk.becomes('full');
+  script.advance(2_500);
+  assert.is(a.events('snapshot-sent').length, 3);
+  c.disk.becomes('ok');
+  assertCatchesUp(script);
+});
+
+for (const needsSnapshot of [false, true]) {
+  test(`writes that a follower forwards before it gets ${needsSnapshot ? 'a snapshot' : 'entries'} keep their replies`, () => {
+    const { script, a, c } = withLeader({ limits: { ...limits, snapshotLogEntries: 15 } });
+    if (needsSnapshot) lagBehindSnapshot(script, c);
+    const loss = script.drop({ to: c });
+    const writes = times(40, () => c.write('incr n'));
+    script.advance(HEARTBEAT_MS);
+    loss.end();
+    assert.equal(
+      writes.map(write => script.ended(write).replies?.[0]),
+      times(40, count => count + 1),
+    );
+    script.until(() => a.driver.lastIndex - a.status.raft.snapshotIndex <= 15, HEARTBEAT_MS);
+  });
+}
+
+test('a follower that forwards writes and never gets its snapshot delays compaction only for a while', () => {
+  const { script, a, c } = lagging({ limits: { ...limits, snapshotLogEntries: 15 } });
+  script.drop({ from: c, where: ({ type }) => type !== 'Propose' });
+  for (let ms = 0; ms < 4 * ELECTION_MS; ms += 5) {
+    c.write('incr n');
+    script.advance(5);
+  }
+  assert.ok(a.events('snapshot-made').length > 1);
 });
 
 test.run();

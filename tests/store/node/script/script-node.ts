@@ -32,6 +32,7 @@ export interface NodeOptions extends Partial<Omit<DriverOptions, 'node' | 'raftI
   readonly level?: number;
   /** `StorageOptions.chance`. */
   readonly chance?: number;
+  readonly segmentBytes?: number;
   /** Replaces members of the host. */
   readonly host?: Partial<Host>;
 }
@@ -274,7 +275,13 @@ export class ScriptNode {
   }
 
   #open(given: NodeOptions): void {
-    const { level = NEWEST_LEVEL, chance, host, ...options } = { ...this.#world.options, ...given };
+    const {
+      level = NEWEST_LEVEL,
+      chance,
+      segmentBytes = 64 * 1024,
+      host,
+      ...options
+    } = { ...this.#world.options, ...given };
     const { node, id: raftId } = this;
     this.storage = NodeStorage.open(this.disk.faulty, {
       clusterId: 'test',
@@ -283,7 +290,7 @@ export class ScriptNode {
       raftId,
       format: level,
       ...(chance === undefined ? {} : { chance }),
-      segmentBytes: 64 * 1024,
+      segmentBytes,
       initialMembers: {
         voters: this.#world.founders,
         outgoing: [],

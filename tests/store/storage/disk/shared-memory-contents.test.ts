@@ -7,6 +7,7 @@ import {
   type SharedFileChange,
   SharedMemoryDisk,
 } from '../../../../src/store/storage/disk/shared-memory-disk.js';
+import { needsPosix } from '../../../helpers/needs-posix.js';
 import { Calls } from '../../../helpers/stubs.js';
 import { codeOf } from '../fixture.js';
 import { ascii, putFile } from '../stored-files.js';
@@ -269,5 +270,19 @@ test('the owner learns which buffers are reused, so that it counts their memory 
   for (const name of ['b', 'c']) disk.create(name, 'log').close();
   assert.equal(reused, [false, true, false]);
 });
+
+needsPosix(test, 'Windows reserves memory for untouched pages')(
+  'a file can exceed 4 GiB, the limit of a view in Node.js 20',
+  () => {
+    const size = 2 ** 32 + KIB;
+    // A file that the test has not filled takes no memory.
+    const content = new SharedArrayBuffer(size + KIB);
+    new Float64Array(content, 0, 1)[0] = size;
+    const file = new SharedMemoryDisk(new Map([['snapshot', content]]), () => {}).open('snapshot', 'bulk');
+    file.write(ascii('end'), size);
+    const read = new Uint8Array(3);
+    assert.equal([file.read(read, size), [...read], file.size()], [3, [...ascii('end')], size + 3]);
+  },
+);
 
 test.run();

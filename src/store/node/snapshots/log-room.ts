@@ -1,0 +1,48 @@
+/**
+ * Fits the log to the free space of a small disk. Only a snapshot shortens the log, so the log must never take the space of the next one.
+ *
+ * The *room* is the node's share of the free space, less one snapshot. It shrinks as the log grows, and as other programs fill the disk.
+ *
+ * @module
+ */
+import type { StateMachine } from '../../kv/state-machine.js';
+import type { Host } from '../host.js';
+
+/** Growth of the log between two measurements. */
+const STEP_BYTES = 128 * 1024;
+/** Shares of the room for the log after the last snapshot, and for the log before it. The rest takes the writes during the next snapshot. */
+const NEW_LOG_SHARE = 1 / 2;
+const TAIL_SHARE = 1 / 8;
+/** Without any room, the log must still grow by this share of the state. Otherwise the node would write nothing but snapshots. */
+const MIN_SHARE_OF_STATE = 1 / 8;
+
+export class LogRoom {
+  readonly #host: Pick<Host, 'freeBytes'>;
+  readonly #machine: StateMachine;
+  #measuredAtBytes = 0;
+  #roomBytes = Number.POSITIVE_INFINITY;
+
+  constructor(host: Pick<Host, 'freeBytes'>, machine: StateMachine) {
+    this.#host = host;
+    this.#machine = machine;
+  }
+
+  /** Size of the log that may stay behind a snapshot. */
+  get tailBytes(): number {
+    return TAIL_SHARE * this.#measure();
+  }
+
+  /** @param logBytes size of the log after the last snapshot */
+  isUsedUp(logBytes: number): boolean {
+    if (Math.abs(logBytes - this.#measuredAtBytes) >= STEP_BYTES) {
+      this.#measuredAtBytes = logBytes;
+      this.#roomBytes = this.#measure();
+    }
+    if (logBytes < STEP_BYTES || logBytes < NEW_LOG_SHARE * this.#roomBytes) return false;
+    return logBytes >= MIN_SHARE_OF_STATE * this.#machine.byteSize;
+  }
+
+  #measure(): number {
+    return Math.max(0, (this.#host.freeBytes?.() ?? Number.POSITIVE_INFINITY) - this.#machine.byteSize);
+  }
+}
