@@ -5,6 +5,7 @@
  * @module
  */
 
+import { withLaterNodes } from '../../src/cluster/router/inherited-faults.js';
 import { linkSettings } from '../../src/contract/link-faults.js';
 import type { ClusterStatus, NodeStatus } from '../../src/contract/status/status.js';
 import { changeOf } from './command-changes.js';
@@ -89,7 +90,7 @@ export function linesBack(
 ): string[] {
   switch (change) {
     case 'links':
-      return linkLines(links, status.links);
+      return linkLines(withLaterNodes(links, status.nodes.length), status.links);
     case 'nodes':
       return nodeLines(nodes, status);
     case 'leader':

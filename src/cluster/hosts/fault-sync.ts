@@ -55,7 +55,7 @@ export class FaultSync {
     this.#options = options;
     // The initial faults of this host count as its first change, so later changes override them.
     const links = faultyLinks(options.router);
-    if (links.length > 0) this.#table = { changes: 1, host: options.self, links };
+    if (links.length > 0) this.#table = { changes: 1, host: options.self, links, nodes: options.router.size };
   }
 
   get table(): FaultTable {
@@ -135,7 +135,15 @@ export class FaultSync {
     const changes = this.#table.changes + 1;
     const links = faultyLinks(router);
     const slowsClocks = speed.get() < 1 && speed.hasRealClocks !== true;
-    this.#table = { changes, host: self, links, clients: clients.faults, speed: speed.get(), slowsClocks };
+    this.#table = {
+      changes,
+      host: self,
+      links,
+      ...(links.length > 0 && { nodes: router.size }),
+      clients: clients.faults,
+      speed: speed.get(),
+      slowsClocks,
+    };
   }
 
   #adopt(table: FaultTable): void {

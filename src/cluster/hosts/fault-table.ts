@@ -4,9 +4,11 @@
  *
  * @module
  */
+
 import type { ClientFault } from '../../contract/calls/client-fault.js';
 import { PERFECT_LINK } from '../../contract/link-faults.js';
 import type { FaultyLink } from '../router/faulty-links.js';
+import { inheritedFaults } from '../router/inherited-faults.js';
 import type { Router } from '../router/router.js';
 
 export interface FaultTable {
@@ -18,6 +20,8 @@ export interface FaultTable {
   readonly host: string;
   /** Links that are not perfect. */
   readonly links: readonly FaultyLink[];
+  /** Number of nodes that `links` covers. Later nodes inherit their faults. Absent without faulty links, and in older versions. */
+  readonly nodes?: number;
   /** Faults between clients and nodes. Absent in tables from older versions. */
   readonly clients?: readonly ClientFault[];
   /** Speed of time between the nodes. Absent: 1. */
@@ -35,8 +39,8 @@ export const isSameVersion = (one: FaultTable, other: FaultTable): boolean =>
   one.changes === other.changes && one.host === other.host;
 
 /** Applies the table to every link of the router. If the table has no faults at all, all held messages are delivered. */
-export function applyFaults(router: Router, { links }: FaultTable): void {
-  const size = Math.max(router.size, ...links.map(({ from, to }) => Math.max(from, to) + 1));
+export function applyFaults(router: Router, { links, nodes = router.size }: FaultTable): void {
+  const size = Math.max(nodes, ...links.map(({ from, to }) => Math.max(from, to) + 1));
   router.grow(size);
   const faulty = new Map(links.map(({ from, to, faults }) => [from * size + to, faults]));
   for (let from = 0; from < size; from++) {
@@ -44,5 +48,8 @@ export function applyFaults(router: Router, { links }: FaultTable): void {
       if (from !== to) router.setFaults(from, to, faulty.get(from * size + to) ?? PERFECT_LINK);
     }
   }
+  for (let node = size; node < router.size; node++)
+    for (const { from, to, faults } of inheritedFaults(node, router.faults.bind(router)))
+      router.setFaults(from, to, faults);
   if (links.length === 0) router.releaseHeld();
 }

@@ -5,7 +5,10 @@
  */
 import type { PackedMessage } from './frame-pack.js';
 
-/** Limits of a queue. Above either limit, the queue drops its oldest messages, like the buffers of a real network. */
+/**
+ * Limits of a queue. A full queue drops new messages, like the buffers of a real network. If it dropped the oldest, no message of a
+ * busy link would stay until it is due.
+ */
 export interface QueueLimits {
   readonly messages: number;
   readonly bytes: number;
@@ -40,17 +43,23 @@ export class LinkQueue {
     return this.#held;
   }
 
-  /** Adds a copy of the message. Returns the messages that were dropped to stay within the limits. */
-  hold(message: PackedMessage, dueMs: number): readonly PackedMessage[] {
+  /** Adds a copy of the message. @returns false if the queue is full */
+  hold(message: PackedMessage, dueMs: number): boolean {
+    const limits = this.#limits;
+    if (this.#held.length >= limits.messages || this.#bytes + message.bytes.length > limits.bytes)
+      return false;
     // Search from the end, because a new message nearly always comes last.
     let place = this.#held.length;
     while (place > 0 && (this.#held[place - 1]?.dueMs ?? 0) > dueMs) place--;
     const { kind, bytes, id } = message;
     this.#held.splice(place, 0, { kind, bytes: bytes.slice(), id, dueMs });
     this.#bytes += message.bytes.length;
-    return this.#held.length <= this.#limits.messages && this.#bytes <= this.#limits.bytes
-      ? []
-      : this.#dropOldest();
+    return true;
+  }
+
+  /** Makes all messages due at `dueMs` or earlier. They keep their order. */
+  bringForward(dueMs: number): void {
+    this.#held = this.#held.map(message => (message.dueMs > dueMs ? { ...message, dueMs } : message));
   }
 
   /** Removes and returns all messages that are due at `nowMs`, in order. */
@@ -81,16 +90,6 @@ export class LinkQueue {
 
   takeAll(): readonly PackedMessage[] {
     return this.#take(this.#held.length);
-  }
-
-  #dropOldest(): readonly PackedMessage[] {
-    let count = 0;
-    let bytes = this.#bytes;
-    while (this.#held.length - count > this.#limits.messages || bytes > this.#limits.bytes) {
-      bytes -= this.#held[count]?.bytes.length ?? 0;
-      count++;
-    }
-    return this.#take(count);
   }
 
   #take(count: number): readonly PackedMessage[] {

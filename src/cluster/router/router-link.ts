@@ -22,6 +22,8 @@ export type DropReason = 'drop' | 'filter' | 'overflow' | 'node-down' | 'mailbox
 /** Returns the travel time of a message of this type, in addition to the faults of its link. Null: see `admit`. */
 export type TravelMs = (kind: number) => number | null;
 
+export const longestDelayMs = ({ delayMs, jitterMs }: LinkFaults): number => delayMs + jitterMs;
+
 const NO_TIME: TravelMs = () => 0;
 
 /** The faults that `decide` and `admit` apply. The compiler rejects a new fault until it stands here. */
@@ -64,6 +66,17 @@ export class RouterLink {
     this.#perfect = isPerfect(next);
     this.#filteredKinds.clear();
     for (const kind of next.filtered) this.#filteredKinds.add(this.#language.numberOf(kind) ?? -1);
+  }
+
+  /**
+   * Applies a shorter delay to the held messages too, because new messages wait behind them. While the link reorders, messages that
+   * hold up no others keep their time, so that a script can let one message arrive late.
+   */
+  shortenWaits(nowMs: number): void {
+    const latestMs = nowMs + longestDelayMs(this.#faults);
+    if (this.#faults.reorder > 0 && this.#inOrderDueMs <= latestMs) return;
+    this.queue.bringForward(latestMs);
+    this.#inOrderDueMs = Math.min(this.#inOrderDueMs, latestMs);
   }
 
   countSent(messages: number, bytes: number): void {
@@ -150,9 +163,8 @@ export class RouterLink {
     onDrop: (reason: DropReason, message: PackedMessage) => void,
   ): void {
     this.#counters.delayed++;
-    for (const dropped of this.queue.hold(message, dueMs)) {
-      this.#counters.dropped++;
-      onDrop('overflow', dropped);
-    }
+    if (this.queue.hold(message, dueMs)) return;
+    this.#counters.dropped++;
+    onDrop('overflow', message);
   }
 }

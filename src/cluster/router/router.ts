@@ -12,7 +12,7 @@
  */
 
 import { Random } from '../../base/random.js';
-import type { LinkFaults } from '../../contract/link-faults.js';
+import { isPerfect, type LinkFaults } from '../../contract/link-faults.js';
 import type { LinkCounters } from '../../contract/status/status.js';
 import { nodeIndex } from '../../store/node/peer-id.js';
 import { bodyBytes, type Frame } from '../../store/node/wire/frame.js';
@@ -20,10 +20,11 @@ import type { DeliveredMessage } from '../common/actions/action.js';
 import type { Pace } from '../common/time/pace.js';
 import type { Forwarded, ForwardingTable, Generation } from './forwarding-table.js';
 import { messageCount, type PackedMessage, packFrame } from './frame-pack.js';
+import { inheritedFaults } from './inherited-faults.js';
 import { DEFAULT_QUEUE_LIMITS, type QueuedMessage, type QueueLimits } from './link-queue.js';
 import { type MessageLanguage, RAFT_LANGUAGE } from './message-language.js';
 import { copiesOf, type MessageListener, MessageTap, type SeenMessages } from './message-tap.js';
-import { type DropReason, RouterLink } from './router-link.js';
+import { type DropReason, longestDelayMs, RouterLink } from './router-link.js';
 
 /** Delivers a frame to a node. Returns false if the node's mailbox is full and the frame is lost. */
 export type Deliver = (frame: Frame) => boolean;
@@ -94,7 +95,7 @@ export class Router {
     this.#limits = options.limits ?? DEFAULT_QUEUE_LIMITS;
     this.language = options.language ?? RAFT_LANGUAGE;
     this.#tap = new MessageTap(options.now, options.schedule, this.language, () => this.#tableAll());
-    this.grow(options.size);
+    this.#addLinks(options.size);
   }
 
   get size(): number {
@@ -110,8 +111,16 @@ export class Router {
     return { messages, dropped: this.#dropped };
   }
 
-  /** Adds rows and columns of perfect links. Existing links do not change. */
+  /** Adds the links of new nodes, with the faults that they inherit. Existing links do not change. */
   grow(size: number): void {
+    for (let node = this.size; node < size; node++) {
+      this.#addLinks(node + 1);
+      for (const { from, to, faults } of inheritedFaults(node, this.faults.bind(this)))
+        if (!isPerfect(faults)) this.setFaults(from, to, faults);
+    }
+  }
+
+  #addLinks(size: number): void {
     while (this.#links.length < size) this.#links.push([]);
     for (const row of this.#links) {
       while (row.length < size) row.push(new RouterLink(this.#limits, this.language));
@@ -194,12 +203,14 @@ export class Router {
     this.#release(from, to, link, []);
   }
 
-  /** Changes faults of a link. When a clog ends, the link releases its messages, except for those that still have a delay. */
+  /** Changes faults of a link. When a clog or a delay ends, the link releases the messages that the other does not hold. */
   setFaults(from: number, to: number, faults: Partial<LinkFaults>): void {
     const link = this.#link(from, to);
-    const wasClogged = link.faults.clogged;
+    const before = link.faults;
     link.set(faults);
-    if (wasClogged && !link.faults.clogged) {
+    const isFaster = longestDelayMs(link.faults) < longestDelayMs(before);
+    if (isFaster) link.shortenWaits(this.#pacedMs());
+    if ((before.clogged || isFaster) && !link.faults.clogged) {
       this.#release(from, to, link, link.queue.takeDue(this.#pacedMs()));
       if (link.queue.length > 0) this.#wakeAt(link.queue.nextDueMs);
     }

@@ -14,6 +14,7 @@ import { MAILBOX_LIMITS } from '../../../src/cluster/router/mailbox.js';
 import { RUNTIME_LINK } from '../../../src/cluster/router/mailbox-counts.js';
 import { createNodeFlags, NodeFlags } from '../../../src/cluster/router/node-flags.js';
 import { createPeerPorts, peerBehind, WAKE_UP } from '../../../src/cluster/router/peer-port.js';
+import { REORDER_LAG_MS } from '../../../src/cluster/router/router-link.js';
 import { nodeIndex } from '../../../src/store/node/peer-id.js';
 import type { Frame } from '../../../src/store/node/wire/frame.js';
 import { frameOf, RouterHarness } from '../router-harness.js';
@@ -71,28 +72,28 @@ forwarding('every link between two threads of the process is free as long as it 
 
 forwarding('a link that holds messages is not free before they have gone', () => {
   const { harness, table } = tabled();
-  harness.router.setFaults(0, 1, { delayMs: 50 });
+  harness.router.setFaults(0, 1, { delayMs: 50, reorder: 1 });
   harness.send(0, 1, [1]);
   harness.router.setFaults(0, 1, { delayMs: 0 });
+  harness.router.setFaults(0, 1, { reorder: 0 });
   assert.equal(table.receiver(0, 1), null);
   harness.advance(49);
   assert.equal(table.receiver(0, 1), null);
-  harness.advance(1);
+  harness.advance(1 + REORDER_LAG_MS);
   assert.deepEqual(harness.numbers(), [1]);
   assert.equal(table.receiver(0, 1), 12);
 });
 
-forwarding('the end of a clog frees the link, and so does releasing everything', () => {
+forwarding('the end of a clog frees the link, and so does the end of a delay', () => {
   const { harness, table } = tabled();
   harness.router.setFaults(0, 1, { clogged: true });
   harness.router.setFaults(1, 0, { delayMs: 1_000 });
   harness.send(0, 1, [1]);
   harness.send(1, 0, [2]);
   harness.router.setFaults(0, 1, { clogged: false });
-  harness.router.setFaults(1, 0, { delayMs: 0 });
   assert.equal(table.receiver(0, 1), 12);
   assert.equal(table.receiver(1, 0), null);
-  harness.router.releaseHeld();
+  harness.router.setFaults(1, 0, { delayMs: 0 });
   assert.equal(free(table), ALL);
 });
 

@@ -3,8 +3,11 @@
  *
  * @module
  */
+
 import * as assert from 'node:assert/strict';
 import { suite } from 'uvu';
+import { applyFaults } from '../../../src/cluster/hosts/fault-table.js';
+import { faultyLinks } from '../../../src/cluster/router/faulty-links.js';
 import { REORDER_LAG_MS } from '../../../src/cluster/router/router-link.js';
 import type { LinkFaults } from '../../../src/contract/link-faults.js';
 import { frameOf, RouterHarness, range } from '../router-harness.js';
@@ -142,14 +145,14 @@ router('a filter stops the named kinds only', () => {
   assert.deepEqual(harness.drops, [{ from: 0, to: 1, reason: 'filter', kind: 'AppendEntries' }]);
 });
 
-router('a full link drops its oldest messages and counts them', () => {
+router('a full link drops new messages and counts them', () => {
   const harness = new RouterHarness(2, 1, { limits: { messages: 10, bytes: 1_000_000 } });
   harness.router.setFaults(0, 1, { clogged: true });
   harness.send(0, 1, range(25));
   assert.equal(harness.router.counters(0, 1).dropped, 15);
   assert.equal(harness.drops.filter(drop => drop.reason === 'overflow').length, 15);
   harness.router.setFaults(0, 1, { clogged: false });
-  assert.deepEqual(harness.numbers(), [15, 16, 17, 18, 19, 20, 21, 22, 23, 24]);
+  assert.deepEqual(harness.numbers(), range(10));
 });
 
 router('the byte limit of a link holds as well', () => {
@@ -157,7 +160,7 @@ router('the byte limit of a link holds as well', () => {
   harness.router.setFaults(0, 1, { clogged: true });
   harness.send(0, 1, range(8));
   harness.router.setFaults(0, 1, { clogged: false });
-  assert.deepEqual(harness.numbers(), [3, 4, 5, 6, 7]);
+  assert.deepEqual(harness.numbers(), range(5));
 });
 
 router('healing a long delay frees the link at once', () => {
@@ -165,19 +168,40 @@ router('healing a long delay frees the link at once', () => {
   harness.router.setFaults(0, 1, { delayMs: 60_000 });
   harness.send(0, 1, [1]);
   harness.router.setFaults(0, 1, { delayMs: 0 });
-  harness.router.releaseHeld();
   harness.send(0, 1, [2]);
   assert.deepEqual(harness.numbers(), [1, 2]);
 });
 
-router('without being told, messages stay behind those still delayed', () => {
+router('a shorter delay also applies to the held messages, which keep their order', () => {
   const harness = new RouterHarness(2, 1);
-  harness.router.setFaults(0, 1, { delayMs: 100 });
+  harness.router.setFaults(0, 1, { delayMs: 60_000 });
   harness.send(0, 1, [1]);
-  harness.router.setFaults(0, 1, { delayMs: 0 });
+  harness.router.setFaults(0, 1, { delayMs: 100 });
   harness.send(0, 1, [2]);
-  harness.advance(150);
+  harness.advance(99);
+  assert.deepEqual(harness.numbers(), []);
+  harness.advance(1);
   assert.deepEqual(harness.numbers(), [1, 2]);
+});
+
+router('a delayed link that gets more than it can hold still delivers what it holds', () => {
+  const harness = new RouterHarness(2, 1, { limits: { messages: 10, bytes: 1_000_000 } });
+  harness.router.setFaults(0, 1, { delayMs: 20 });
+  for (const number of range(30)) {
+    harness.send(0, 1, [number]);
+    harness.advance(1);
+  }
+  assert.deepEqual(harness.numbers(), range(10));
+});
+
+router('a host that joins extends the table of the others to its own node', () => {
+  const { router: old } = new RouterHarness(3, 1);
+  for (const other of [0, 1]) old.setFaults(other, 2, { drop: 1 });
+  const { router: joined } = new RouterHarness(4, 1);
+  applyFaults(joined, { changes: 1, host: 'a', links: faultyLinks(old), nodes: 3 });
+  old.grow(4);
+  assert.equal(joined.faults(3, 2).drop, 1);
+  assert.deepEqual(faultyLinks(joined), faultyLinks(old));
 });
 
 router('a message to a node that is down is lost and counted', () => {
@@ -191,16 +215,16 @@ router('a message to a node that is down is lost and counted', () => {
   assert.deepEqual(harness.numbers(), [3]);
 });
 
-router('a node added at run time gets perfect links, the others keep their faults', () => {
-  const harness = new RouterHarness(2, 1);
+router('a node added at run time does not get the fault of a single link', () => {
+  const harness = new RouterHarness(3, 1);
   harness.router.setFaults(0, 1, { drop: 1 });
   harness.send(0, 1, [1]);
-  harness.router.grow(3);
-  harness.attach(2);
+  harness.router.grow(4);
+  harness.attach(3);
   assert.equal(harness.router.faults(0, 1).drop, 1);
   assert.equal(harness.router.counters(0, 1).sent, 1);
-  harness.send(0, 2, [2]);
-  harness.send(2, 1, [3]);
+  harness.send(0, 3, [2]);
+  harness.send(3, 1, [3]);
   assert.deepEqual(harness.numbers(), [2, 3]);
 });
 

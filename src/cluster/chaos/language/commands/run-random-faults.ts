@@ -15,6 +15,7 @@ import { isPerfect, linkSettings } from '../../../../contract/link-faults.js';
 import type { LinkStatus } from '../../../../contract/status/status.js';
 import { ControlError } from '../../../common/rpc/control-error.js';
 import type { FaultTargets } from '../../../control/handle.js';
+import { withLaterNodes } from '../../../router/inherited-faults.js';
 import type { CommandAnswer, ExecutionContext } from '../execution/execution-context.js';
 import type { DrawnFault, RandomOutcome } from '../random-fault.js';
 import { membersOf } from './shape-links.js';
@@ -181,7 +182,7 @@ const linkFault = (
   line,
   repair: repairOf(before, control.status().links),
   lift: async () => {
-    const changes = before
+    const changes = withLaterNodes(before, control.matrix().length)
       .filter(({ from, to }) => from !== to)
       .map(({ from, to, faults }) => Promise.resolve(control.perform({ kind: 'link', from, to, faults })));
     await whereReached(Promise.all(changes), []);
