@@ -5,7 +5,7 @@
  */
 import { join } from 'node:path';
 import { EXIT_FAILED } from '../base/console/cli-error.js';
-import { print, printJson } from '../base/console/terminal.js';
+import { printJson, printResult } from '../base/console/terminal.js';
 import { writeJsonFile, writeOutputFile } from '../base/text/output-file.js';
 import { namedProofs } from '../harness/guarantees/verdict-text.js';
 import { reportPage } from '../harness/report/page.js';
@@ -38,7 +38,7 @@ export function showResult(
       ? screenOf(description, result, flags, noteRows)
       : tablesOf(description, result, flags);
     // All proofs come first, so that the verdict stays on the screen.
-    print([...proofsOf(result), ...lines].join('\n'));
+    printResult([...proofsOf(result), ...lines].join('\n'));
   }
   if (!result.ok) process.exitCode = EXIT_FAILED;
 }

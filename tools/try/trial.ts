@@ -11,6 +11,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { messageOf } from '../../src/base/text/errors.js';
 import { withoutTry } from '../../src/cluster/chaos/language/command-table.js';
+import { print } from '../../src/cluster/chaos/language/print.js';
 import { END_REQUEST } from '../../src/cluster/chaos/owner-requests.js';
 import { runScript, type ScriptReport, type ScriptStep } from '../../src/cluster/chaos/script/run-script.js';
 import { commandsIn, type Script, type Statement } from '../../src/cluster/chaos/script/script.js';
@@ -125,7 +126,7 @@ async function runWithScript(options: TrialOptions): Promise<Trial> {
     signal?: AbortSignal,
   ): Promise<ScriptReport> =>
     runScript(
-      { ...script, statements },
+      { ...script, statements: statements.map(inStandardForm) },
       {
         execute,
         sleep: ms => sleep(ms, undefined, signal === undefined ? {} : { signal }),
@@ -212,6 +213,10 @@ function unlessAborted(error: unknown): null {
 
 const isTimed = (statement: Statement): boolean =>
   statement.kind === 'repeat' || statement.atMs !== null || statement.action.kind.startsWith('wait');
+
+/** The search generates most lines, so findings and saved scripts have one spelling for each fault. */
+const inStandardForm = (statement: Statement): Statement =>
+  statement.kind === 'command' ? { ...statement, text: print(statement.action) } : statement;
 
 /** Splits the statements into those that run before the program starts and those that run at the same time as the program. */
 function parted(statements: readonly Statement[]): readonly [readonly Statement[], readonly Statement[]] {

@@ -5,7 +5,6 @@
  */
 
 import { setTimeout as delay } from 'node:timers/promises';
-import { print } from '../../src/cluster/chaos/language/print.js';
 import { noteText } from '../../src/cluster/chaos/script/outcome-text.js';
 import { runScript } from '../../src/cluster/chaos/script/run-script.js';
 import type { Script, Statement } from '../../src/cluster/chaos/script/script.js';
@@ -16,8 +15,8 @@ import type { ScriptStepView, ScriptView } from '../../src/explain/view/activity
 function stepsOf(statements: readonly Statement[], depth = 0): ScriptStepView[] {
   return statements.flatMap(statement => {
     if (statement.kind === 'repeat') return stepsOf(statement.body, depth + 1);
-    const command = print(statement.action);
-    return [{ line: statement.line, command, depth, state: 'waiting', runs: 0, elapsedMs: 0, answer: '' }];
+    const { line, text: command } = statement;
+    return [{ line, command, depth, state: 'waiting', runs: 0, elapsedMs: 0, answer: '' }];
   });
 }
 
@@ -83,8 +82,10 @@ export class ScriptSession {
       signal,
       sleep: ms => delay(ms, undefined, { signal }).catch(() => {}),
       now: () => performance.now(),
+      onBegin: line => {
+        at = this.#view.steps.findIndex(step => step.line === line);
+      },
       execute: async command => {
-        at = this.#nextStep(at, command);
         await this.#gate();
         if (this.#isStopped) return { kind: 'failed', text: 'stopped', code: 'stopped' };
         this.#showStep(at, { state: 'running' }, elapsedMs());
@@ -92,31 +93,20 @@ export class ScriptSession {
         return this.#options.execute(command);
       },
       onStep: step => {
-        const { line, command, elapsedMs: stepMs, result } = step;
+        const { elapsedMs: stepMs, result } = step;
         this.#isChanging = false;
         if (this.#isStopped) this.#interruption.abort();
         notes.add(step);
-        const index = this.#view.steps.findIndex(one => one.line === line && one.command === command);
-        const runs = (this.#view.steps[index]?.runs ?? 0) + 1;
+        const runs = (this.#view.steps[at]?.runs ?? 0) + 1;
         const state = result.kind === 'done' ? 'done' : 'failed';
         const answer = result.text.split('\n', 1)[0] ?? '';
-        this.#showStep(index, { state, runs, elapsedMs: stepMs, answer }, elapsedMs());
+        this.#showStep(at, { state, runs, elapsedMs: stepMs, answer }, elapsedMs());
       },
     });
     this.notes = notes.doubts(report.ok).map(noteText);
     const state = this.#isStopped ? 'stopped' : report.ok ? 'done' : 'failed';
     this.#show({ state, isPaused: false, elapsedMs: elapsedMs() });
     return this.#view;
-  }
-
-  /**
-   * Returns the next step with this command. If there is none after the previous step, the search restarts at the top,
-   * because the script may repeat its steps.
-   */
-  #nextStep(before: number, command: string): number {
-    const { steps } = this.#view;
-    const after = steps.findIndex((step, index) => index > before && step.command === command);
-    return after === -1 ? steps.findIndex(step => step.command === command) : after;
   }
 
   async #gate(): Promise<void> {

@@ -4,6 +4,7 @@
  *
  * @module
  */
+import { type Verdict, verdictAtStart, wrapResultLine } from '../display/result-lines.js';
 import { printBytes, textOfBytes } from '../stored-text.js';
 import { dataFor, jsonFor, printable, textFor } from '../text/printable.js';
 
@@ -20,6 +21,28 @@ export const print = (text: string): void => {
   const stream = isOutputReserved ? process.stderr : process.stdout;
   stream.write(line(textFor(stream, text)));
 };
+
+const VERDICT_COLOURS: Readonly<Record<Verdict, number>> = { PASS: 32, FAIL: 31, UNDECIDED: 33 };
+
+/** Prints the result of a test or script. A terminal gets a coloured verdict, and lines that break between words. */
+export function printResult(text: string): void {
+  const stream = isOutputReserved ? process.stderr : process.stdout;
+  if (stream.isTTY !== true) {
+    print(text);
+    return;
+  }
+  const coloured = (row: string): string => {
+    const verdict = stream.hasColors() ? verdictAtStart(row) : null;
+    return verdict === null
+      ? row
+      : `\x1b[1;${VERDICT_COLOURS[verdict]}m${verdict}\x1b[0m${row.slice(verdict.length)}`;
+  };
+  const rows = textFor(stream, text)
+    .split('\n')
+    .flatMap(row => wrapResultLine(row, stream.columns || 80));
+  // A break must not put a command for the CI server at the start of a line.
+  stream.write(line(rows.map(row => coloured(textFor(stream, row))).join('\n')));
+}
 
 /** Prints data of a store, or a command for the CI server, which the filter must not change. */
 export const printData = (text: string): void =>

@@ -10,7 +10,7 @@ import { basename, join } from 'node:path';
 import { Command, Option } from 'commander';
 import { startTimeoutOption } from '../../../tools/challenge/commands/own-node-flags.js';
 import { EXIT_FAILED, EXIT_INTERRUPTED, InvalidOperation } from '../../base/console/cli-error.js';
-import { print, printJson } from '../../base/console/terminal.js';
+import { print, printJson, printResult } from '../../base/console/terminal.js';
 import { onInterrupt } from '../../base/system/interrupts.js';
 import { plainCount } from '../../base/text/count.js';
 import { outputFile, outputFileOf, reportFolder, writeOutputFile } from '../../base/text/output-file.js';
@@ -202,16 +202,16 @@ const runFile = async (
     signal: interrupt.signal,
     keeps: flags.report === undefined ? keptWithoutReport : 'report',
     onStep: step => {
-      if (!flags.json && !flags.quiet) print(stepText(step));
+      if (!flags.json && !flags.quiet) printResult(stepText(step));
     },
     onReply: reply => {
-      if (!flags.json && !flags.quiet) print(replyText(reply));
+      if (!flags.json && !flags.quiet) printResult(replyText(reply));
     },
   }).finally(stopListening);
   const finished = { ...ran, file, seed, simulated, startedAt, command: commandOf(file.path, seed, flags) };
   const report = reportOf(finished);
   if (report !== null) results.push(report);
-  if (!flags.json) print(verdictText(finished));
+  if (!flags.json) printResult(verdictText(finished));
   if (!flags.json && seeds !== undefined) print(searchText(seeds));
   const shrunk = flags.shrink === undefined ? undefined : await shrink(finished, flags);
   if (flags.json) printJson({ ...runJson(finished), seeds, shrunk });

@@ -73,7 +73,7 @@ function kindOf({ action }: ScriptStep): 'fault' | 'repair' | 'other' {
 }
 
 function withChosenNodes({ action, command, result }: ScriptStep): string {
-  if (result.kind !== 'done' || result.data === undefined || !/\b(random|follower)\b/.test(command))
+  if (result.kind !== 'done' || result.data === undefined || !/\b(random|follower)\b/.test(print(action)))
     return command;
   if (action.kind === 'let' && action.value.kind !== 'reply')
     return `let ${action.name} = ${Number(result.data)}`;

@@ -12,6 +12,7 @@ import { MAX_COMMAND_CHARACTERS } from '../common/events/event-text.js';
 import { ControlError } from '../common/rpc/control-error.js';
 import type { ClusterControl } from '../control/cluster-control.js';
 import type { CommandResult, CommandSource, EndedCall, Sender } from '../control/handle.js';
+import { runWithFaultNotes } from './fault-notes.js';
 import {
   type Action,
   needsRunningTime,
@@ -192,7 +193,7 @@ class LineInterpreter implements Interpreter {
     // In the terminal UI, the user can let time go on.
     const isAlone = source === 'script' && owner.name !== '';
     const mayHang = isAlone && needsRunningTime(action) && this.#context.control.status().speed === 0;
-    const work = Promise.resolve(rowOf(action).run(action, this.#context, caller));
+    const work = runWithFaultNotes(action, this.#context, caller);
     return mayHang
       ? unlessTimeStandsStill(work, remedyForStoppedTime(action), this.#context, caller.clients)
       : work;

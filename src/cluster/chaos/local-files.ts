@@ -4,8 +4,10 @@
  * @module
  */
 
+import { sizeProblem } from '../../base/config/matrix-file.js';
 import { count } from '../../base/text/count.js';
 import { codeOf, messageOf } from '../../base/text/errors.js';
+import { ControlError } from '../common/rpc/control-error.js';
 import type { CommandResult } from '../control/handle.js';
 import type { ParseContext } from './language/argument-reader.js';
 import type { Action } from './language/command-table.js';
@@ -39,7 +41,14 @@ export const withFiles =
         return await execute(line);
       }
       const matrix: Action = { kind: 'matrix', rows: files.readMatrix(inner.path) };
-      return await execute(print(action.kind === 'try' ? { kind: 'try', action: matrix } : matrix));
+      const result = await execute(print(action.kind === 'try' ? { kind: 'try', action: matrix } : matrix));
+      // Only the size can be wrong, and a column of the inline matrix would mean nothing to the user.
+      const current = result.kind === 'invalid' ? await execute('matrix') : null;
+      if (current?.kind !== 'done' || !Array.isArray(current.data)) return result;
+      throw new ControlError(
+        'bad-matrix',
+        `${inner.path}: ${sizeProblem(matrix.rows.length, current.data.length)}`,
+      );
     } catch (error) {
       return action.kind === 'try'
         ? { kind: 'done', text: messageOf(error), hasFailed: true }

@@ -75,9 +75,18 @@ export class RuntimeControl extends SupervisedControl {
     connection: action => this.#connection(action),
   };
 
+  /**
+   * The fault holds even if the node does not reply: a paused or busy node finds the call in its queue, and a node that ends gets the
+   * fault from the roster at its next start.
+   */
   async #sendToNode(action: ClusterAction<'clock' | 'disk'>): Promise<void> {
     const process = this.#runtime.supervisor.process(action.node);
-    if (process !== null) await asControlError(performIn(process, action));
+    if (process === null) return;
+    const performed = asControlError(performIn(process, action)).catch((error: ControlError) => {
+      if (error.code !== 'timeout' && error.code !== 'node-down') throw error;
+    });
+    if (process.isPaused) performed.catch(() => {});
+    else await performed;
   }
 
   async #debug(action: ClusterAction<'debug'>): Promise<unknown> {

@@ -5,6 +5,10 @@ import { simulateLines } from './simulate-lines.js';
 
 /** Lines are separated by semicolons. Node 0 leads. */
 const HOLDS: Readonly<Record<string, string>> = {
+  'the line after `start transfer` interrupts a transfer that has begun':
+    'as op start transfer 1; kill 1; expect reply of op is error within 30s; expect leader is 0',
+  'the line after `start remove` runs during the removal':
+    'start remove 2; expect reply is pending; expect reply is OK within 30s; pause 1',
   'a Redis command needs no prefix':
     'rpush jobs a b; via 1 lrange jobs 0 -1; expect reply is a b; SET k v; expect reply is ok; del k jobs; expect reply is 2',
   'nil, an empty list and their names as values differ':
@@ -129,6 +133,10 @@ const MAY_HOLD_BY_ACCIDENT = [
   ['put s x; as a start lpush s 1; as a get s; expect reply of a is x', 'line 5: no line checked'],
   ['put s x; get s; as a start incr s; expect linearizable', 'line 6: no line checked'],
   ['start transfer 1', 'line 4: no line checked'],
+  ['start transfer 1; wait 1s; kill 2', 'line 6: `transfer 1` had ended before this fault'],
+  ['add 3; add 4; partition 0,1,2 | 3,4; add 5', 'line 7: the links of node 5 lack the fault of link 0 → 3'],
+  ['delay 1 2 10ms; start add 3', 'line 5: the links of node 3 lack the fault of link 1 → 2'],
+  ['info replication; expect reply lacks role:master', 'line 5: this check compares whole items'],
   ['incr n; let token = reply; expect value of n is not $tokn', 'line 6: $tokn was read as text'],
   ['incr n; let id = reply; expect value of job:$id is missing', 'a variable must be a whole word'],
   ['try let v = reply; put k $v', 'line 5: $v was read as text'],
@@ -159,6 +167,27 @@ for (const [script, note] of MAY_HOLD_BY_ACCIDENT) {
     assert.match(notes.join(), note);
   });
 }
+
+test('a step has its line as it was written', async () => {
+  const { steps } = await simulateLines(['at 1s  CUT n1 0 # one way', "set 'a' 1", 'wait 1000ms']);
+  assert.equal(
+    steps.slice(2).map(({ command }) => command),
+    ['CUT n1 0', "set 'a' 1", 'wait 1000ms'],
+  );
+});
+
+test('the store is not blamed for the FLUSHALL of the script', async () => {
+  const { outcome } = await simulateLines(
+    'workload counter; wait 500ms; flushall; wait 500ms; expect linearizable'.split('; '),
+  );
+  assert.is(outcome.verdict, 'UNDECIDED');
+  assert.match(outcome.failure?.result.text ?? '', 'FLUSHALL');
+});
+
+test('an uploaded matrix of another size is reported with both sizes', async () => {
+  const { outcome } = await simulateLines(['upload matrix']);
+  assert.is(outcome.failure?.result.text, 'matrix: the matrix is 10×10, the cluster has 3 nodes');
+});
 
 test('each open call reports its outcome once, in the order of arrival', async () => {
   const { lateReplies } = await simulateLines(

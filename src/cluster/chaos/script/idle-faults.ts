@@ -110,6 +110,7 @@ function missedBy(step: ScriptStep, hasLinks: boolean): IdleFault['missed'] | nu
     case 'random':
       return drawnFaultsOf(step).length === 0 ? 'node' : null;
     case 'kill':
+    case 'restart':
     case 'pause':
       return result.data === undefined ? 'node' : null;
     default:

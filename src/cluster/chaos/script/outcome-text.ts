@@ -163,10 +163,12 @@ function clusterLines(status: ClusterStatus): readonly string[] {
 
 /** Returns the faults so far, the last events and the table of nodes. */
 export function circumstanceLines(outcome: ScriptOutcome): readonly string[] {
-  const events = lastEventsOf(outcome).map(({ atMs, node, text }) => {
-    const time = atMs < 0 ? 'at start' : seconds(atMs);
-    return `${time.padStart(10)}  ${node === null ? '' : `node ${node}: `}${shown(text)}`;
-  });
+  const events = lastEventsOf(outcome)
+    .filter(({ atMs }) => atMs > 0)
+    .map(
+      ({ atMs, node, text }) =>
+        `${seconds(atMs).padStart(10)}  ${node === null ? '' : `node ${node}: `}${shown(text)}`,
+    );
   return [
     ...faultLines(outcome.faults),
     ...(events.length === 0 ? [] : ['last events:', ...events]),

@@ -27,6 +27,7 @@ export interface ScriptHost {
 export interface ScriptStep {
   /** Line number in the file, starting at 1. */
   readonly line: number;
+  /** The command as it was written. */
   readonly command: string;
   /** The parsed command, without `try`. */
   readonly action: PlainAction;
@@ -98,11 +99,10 @@ class ScriptRun {
     const { now, sleep, execute, onBegin, onStep, signal } = this.#host;
     const early = (statement.atMs ?? 0) - (now() - blockStartedAt);
     if (early > 0) await sleep(early);
-    const { action } = statement;
-    const command = print(action);
+    const { action, text: command } = statement;
     onBegin?.(statement.line);
     const began = now();
-    const result = await untilAbort(() => this.#perform(statement, () => execute(command)), signal);
+    const result = await untilAbort(() => this.#perform(statement, () => execute(print(action))), signal);
     const step: ScriptStep = {
       line: statement.line,
       command,

@@ -27,6 +27,8 @@ export interface CommandStatement {
    */
   readonly atMs: number | null;
   readonly action: Action;
+  /** The words of the command as they were written, without `at` and without a comment. */
+  readonly text: string;
   /** How an ambiguous argument was interpreted. */
   readonly remark?: string;
 }
@@ -98,6 +100,13 @@ interface Block {
   lastAtMs: number;
 }
 
+type SourceLine = Pick<CommandStatement, 'line' | 'text'>;
+
+const written = (tokens: readonly Token[], { line, text }: SourceLine): SourceLine => ({
+  line,
+  text: tokens.map(({ start, end }) => text.slice(start, end)).join(' '),
+});
+
 class ScriptParser {
   readonly #context: ParseContext;
   readonly #errors: CommandSyntaxError[] = [];
@@ -120,7 +129,7 @@ class ScriptParser {
     const lines = text.replace(/^\uFEFF/, '').split(/\r?\n/);
     for (const [index, line] of lines.entries()) {
       addSecretOfLogin(line);
-      this.#attempt(index + 1, () => this.#readLine(line, index + 1));
+      this.#attempt(index + 1, () => this.#readLine({ text: line, line: index + 1 }));
       if (this.#errors.length >= MAX_ERRORS) break;
     }
     const open = this.#blocks.at(-1);
@@ -154,7 +163,8 @@ class ScriptParser {
     return new CommandSyntaxError(error.column, `${error.expected} (${cause})`, error.found);
   }
 
-  #readLine(text: string, line: number): void {
+  #readLine(source: SourceLine): void {
+    const { text, line } = source;
     const tokens = wordsOf(text);
     if (tokens.length === 0) return;
     const reader = new ArgumentReader(tokens, this.#parseContext());
@@ -162,11 +172,11 @@ class ScriptParser {
     else if (reader.keyword('config')) this.#readSetting(reader, line);
     else if (reader.keyword('repeat')) this.#openRepeat(reader, line);
     else if (reader.keyword('end')) this.#closeRepeat(reader);
-    else if (reader.peekIs('seed') && this.#isHeader()) this.#readSeed(tokens, line);
-    else if (reader.keyword('at')) this.#readAt(reader, tokens, line);
+    else if (reader.peekIs('seed') && this.#isHeader()) this.#readSeed(tokens, source);
+    else if (reader.keyword('at')) this.#readAt(reader, tokens, source);
     else {
       this.#checkScriptWord(reader);
-      this.#add(tokens, line, null);
+      this.#add(tokens, source, null);
     }
   }
 
@@ -209,10 +219,10 @@ class ScriptParser {
     this.#settings.push({ line, key, value });
   }
 
-  #readSeed(tokens: readonly Token[], line: number): void {
+  #readSeed(tokens: readonly Token[], source: SourceLine): void {
     const action = parseTokens(tokens, this.#parseContext());
     if (action.kind === 'seed') this.#seed = action.seed;
-    this.#blocks.at(-1)?.body.push({ kind: 'command', line, atMs: null, action });
+    this.#blocks.at(-1)?.body.push({ kind: 'command', ...written(tokens, source), atMs: null, action });
   }
 
   #openRepeat(reader: ArgumentReader, line: number): void {
@@ -239,7 +249,7 @@ class ScriptParser {
     this.#blocks.at(-1)?.body.push({ kind: 'repeat', line: repeatLine, times, body });
   }
 
-  #readAt(reader: ArgumentReader, tokens: readonly Token[], line: number): void {
+  #readAt(reader: ArgumentReader, tokens: readonly Token[], source: SourceLine): void {
     const place = reader.peek()?.start ?? 0;
     const atMs = reader.durationMs();
     const block = this.#blocks.at(-1);
@@ -249,7 +259,7 @@ class ScriptParser {
     }
     if (block !== undefined) block.lastAtMs = atMs;
     if (reader.atEnd) reader.failHere('a command');
-    this.#add(tokens.slice(2), line, atMs);
+    this.#add(tokens.slice(2), source, atMs);
   }
 
   /** A name counts even if the rest of its line is wrong, so that one mistake causes one error. */
@@ -265,7 +275,7 @@ class ScriptParser {
     }
   }
 
-  #add(tokens: readonly Token[], line: number, atMs: number | null): void {
+  #add(tokens: readonly Token[], source: SourceLine, atMs: number | null): void {
     const action = this.#parseAndName(tokens);
     this.#hasCommands ||= action.kind !== 'seed';
     const plain = effectiveAction(action);
@@ -273,8 +283,12 @@ class ScriptParser {
       this.#added = Math.max(this.#added, plain.node.node + 1);
     const remark =
       remarkOn(tokens.map(({ text }) => text).join(' ')) ?? remarkOnNames(tokens, action, this.#names);
-    this.#blocks
-      .at(-1)
-      ?.body.push({ kind: 'command', line, atMs, action, ...(remark !== null && { remark }) });
+    this.#blocks.at(-1)?.body.push({
+      kind: 'command',
+      ...written(tokens, source),
+      atMs,
+      action,
+      ...(remark !== null && { remark }),
+    });
   }
 }

@@ -3,9 +3,11 @@
  *
  * @module
  */
+
 import type { HistoryGaps } from '../../../contract/calls/script-call.js';
 import { opensCall, rowOf } from '../language/command-table.js';
 import { isOfAbsence } from '../language/condition.js';
+import { print } from '../language/print.js';
 import type { RandomOutcome } from '../language/random-fault.js';
 import { isHistoryCheck } from './blind-checks.js';
 import type { ScriptStep } from './run-script.js';
@@ -122,7 +124,7 @@ export class StepNotes {
     return [...this.#unchecked, ...Array.from(this.#lastOpen, ([client, line]) => [line, client] as const)];
   }
 
-  #followCalls({ line, command, action, result, lateMs }: ScriptStep): void {
+  #followCalls({ line, action, result, lateMs }: ScriptStep): void {
     const isCall = rowOf(action).group === 'KV';
     const isPlainCheck = action.kind === 'expect' && action.limit === null && lateMs === undefined;
     if (
@@ -132,7 +134,7 @@ export class StepNotes {
       isOfAbsence(action.condition)
     )
       this.#earlyChecks.add(line);
-    this.#hasJustPublished = isCall && /\bs?publish /i.test(command);
+    this.#hasJustPublished = isCall && /\bs?publish /i.test(print(action));
     if (!isCall) return;
     this.#failedChange = null;
     const client = 'client' in action ? (action.client ?? '') : '';

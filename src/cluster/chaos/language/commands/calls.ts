@@ -7,6 +7,7 @@
 import { codeOf, messageOf } from '../../../../base/text/errors.js';
 import type { KvResult } from '../../../common/actions/action.js';
 import { unanswered, unsent } from '../../../common/actions/unanswered.js';
+import { ControlError } from '../../../common/rpc/control-error.js';
 import { ArgumentReader } from '../argument-reader.js';
 import type { CommandAnswer, ExecutionContext } from '../execution/execution-context.js';
 import { type Picked, resolvePick } from '../execution/resolve-nodes.js';
@@ -64,6 +65,8 @@ export interface StartedCall {
 const CERTAIN_FAILURES: readonly unknown[] = ['bad-node', 'bad-value', 'refused', 'unsupported'];
 /** Longest wait for the thread of a new node, which the next line may want to hit. */
 const NODE_START_MS = 10_000;
+/** A change first asks the nodes for their state, and then sends its request to the leader. Each node answers calls in order. */
+const CALLS_TO_BEGIN = 2;
 
 /** Time that `start` gives its command to reach the log, so that two blocked clients queue in the order of their lines. */
 const HEAD_START_MS = 10;
@@ -141,23 +144,34 @@ async function runCall(call: CallAction, context: ExecutionContext, caller: Call
   };
   const begun = caller.clients.send({ name, isOpen, prepare: prepareArguments }, caller);
   // The nodes list their clients only after they have read the command, however busy the machine is.
-  return leaveOpen(name, begun, context.control.clients.status(), context, caller);
+  const hasArrived = context.control.clients.status().then(() => context.sleep(HEAD_START_MS));
+  return leaveOpen(name, begun, hasArrived, caller);
 }
 
 const rowOfChange = ({ kind }: ClusterChange) => CLUSTER_COMMANDS[kind] as CommandRow<ClusterChange>;
 
-function runStart(
+async function runStart(
   { client, change }: StartAction,
   context: ExecutionContext,
   caller: Caller,
 ): Promise<CommandAnswer> {
-  const { clients } = caller;
+  const { clients, role } = caller;
+  const { leader } = context.control.status();
   const begun = clients.track(client, async () => {
     const work = outcomeOfChange(change, context, caller).then(result => ({ result }));
     // The cluster cannot take a change back.
     return (await clients.whileOwned(work, { isAwaited: false, close: async () => {} })).result;
   });
-  return leaveOpen(client, begun, untilStarted(change, begun, context), context, caller);
+  // A transfer notices its own end a little later than the status does.
+  const hasMoved = (): boolean =>
+    change.kind === 'transfer' && ![null, leader].includes(context.control.status().leader);
+  const hasEnded = (): boolean => begun.result !== null || hasMoved();
+  if (role === 'client') clients.startedChange = { line: rowOfChange(change).print(change), hasEnded };
+  const answer = await leaveOpen(client, begun, untilStarted(change, begun, context), caller);
+  // A single command has no later line that would show the failure.
+  if (role === 'operator' && client === null && begun.result?.ok === false)
+    throw new ControlError(begun.result.unknown ? 'timeout' : 'refused', outcomeText(begun.result));
+  return answer;
 }
 
 /** Never rejects, so that the line has the same result however soon the change fails. */
@@ -183,12 +197,16 @@ async function outcomeOfChange(
   }
 }
 
+/** Waits until the change has reached the nodes. It lets no further time pass, because a whole change may take only 2 ms. */
 async function untilStarted(
   { kind, node: pick }: ClusterChange,
   call: BegunCall,
   context: ExecutionContext,
 ): Promise<void> {
-  if (kind !== 'add' || pick.kind !== 'node') return;
+  if (kind !== 'add' || pick.kind !== 'node') {
+    for (let round = 0; round < CALLS_TO_BEGIN; round++) await context.control.clients.status();
+    return;
+  }
   const isUp = (): boolean =>
     context.control.status().nodes.some(({ node, state }) => node === pick.node && state === 'up');
   const endMs = context.now() + NODE_START_MS;
@@ -200,10 +218,9 @@ async function leaveOpen(
   client: string | null,
   call: BegunCall,
   hasArrived: Promise<unknown>,
-  { sleep }: ExecutionContext,
   { clients }: Caller,
 ): Promise<CommandAnswer> {
-  await Promise.race([call.ended, hasArrived.then(() => sleep(HEAD_START_MS))]);
+  await Promise.race([call.ended, hasArrived]);
   const { result } = call;
   const outcome = result === null ? { call: clients.keep(call) } : { reply: callOutcomeOf(result) };
   return { text: 'sent', data: { started: { client, ...outcome } } satisfies StartedCall };

@@ -81,13 +81,13 @@ const resume = async ({ nodes }: OnNodes<'resume'>, context: ExecutionContext): 
   return time === null || isPaused ? onNodes('resume', nodes, context) : { text: time };
 };
 
-/** Checks the state of all nodes before it changes the first one, so a rejected command changes nothing. */
-const applyTo = async (
-  verb: Verb,
+/** A command checks all its nodes before it changes the first one, so that it changes nothing if it is rejected. */
+const checkStates = (
+  verb: string,
+  { from, otherwise }: VerbRule,
   nodes: readonly number[],
   { control }: ExecutionContext,
-): Promise<void> => {
-  const { from, otherwise } = VERBS[verb];
+): void => {
   const statuses = control.status().nodes;
   for (const node of nodes) {
     const state = statuses.find(status => status.node === node)?.state ?? 'removed';
@@ -95,6 +95,11 @@ const applyTo = async (
       throw new ControlError(otherwise, `cannot ${verb} node ${node}: it is ${state}`);
     }
   }
+};
+
+const applyTo = async (verb: Verb, nodes: readonly number[], context: ExecutionContext): Promise<void> => {
+  const { control } = context;
+  checkStates(verb, VERBS[verb], nodes, context);
   const outcomes = await Promise.allSettled(nodes.map(async node => control.perform({ kind: verb, node })));
   const failed = outcomes.find(outcome => outcome.status === 'rejected');
   if (failed !== undefined) throw failed.reason;
@@ -134,7 +139,9 @@ export const NODE_COMMANDS = {
     parse: reader => ({ kind: 'restart', nodes: readNodeSet(reader) }),
     print: printOnNodes,
     run: async (action, context) => {
-      const nodes = resolveSet(action.nodes, context);
+      const nodes = resolveSet(action.nodes, context, ({ state }) => VERBS.kill.from.includes(state));
+      if (nodes.length === 0) return { text: 'no node to restart' };
+      checkStates('restart', VERBS.kill, nodes, context);
       for (const node of nodes) {
         await applyTo('kill', [node], context);
         await context.control.perform({ kind: 'revive', node });
@@ -186,6 +193,7 @@ export const NODE_COMMANDS = {
       if (leader !== null && nodes.includes(leader)) {
         throw new ControlError('refused', `node ${leader} leads: a leader has no election timeout`);
       }
+      checkStates('time out', VERBS.pause, nodes, context);
       const request = { kind: 'campaign' } as const;
       await Promise.all(nodes.map(async node => control.perform({ kind: 'request', node, request })));
       return { text: nodes.length === 0 ? 'no node to time out' : `timed out: ${nodes.join(',')}` };

@@ -22,7 +22,7 @@ import {
   readExpectation,
 } from '../condition.js';
 import { checkCondition } from '../execution/check-condition.js';
-import { valueOfCall } from '../execution/check-reply.js';
+import { lacksOnlyAsItem, valueOfCall } from '../execution/check-reply.js';
 import type { CommandAnswer, ExecutionContext } from '../execution/execution-context.js';
 import { awaitFreshStatus } from '../execution/fresh-status.js';
 import { type PollResult, pollFor } from '../execution/poll.js';
@@ -69,6 +69,8 @@ export class ExpectationFailure extends Error {
 
 const printLimit = (limit: Limit): string =>
   limit === null ? '' : `${limit.kind} ${printDuration(limit.ms)}`;
+
+const PART_OF_ITEM = 'this check compares whole items, and the text is a part of one';
 
 const HELD_AT_ONCE =
   'this held at the first check, so `within` has not waited for anything: write `for` to show that it stays so';
@@ -254,6 +256,8 @@ export const SESSION_COMMANDS = {
         ? await checkCondition(condition, context, caller)
         : await pollFor(condition, limit.ms, limit.kind === 'within' ? 'holds' : 'fails', context, caller);
       if (holds && isFirst && limit?.kind === 'within' && isOfAbsence(condition)) caller.note(HELD_AT_ONCE);
+      if (holds && 'test' in condition && lacksOnlyAsItem(condition, context, caller.clients))
+        caller.note(PART_OF_ITEM);
       if (holds) noteLostSubscription(condition, caller);
       if (holds) return { text: seen, data: gaps };
       const wanted = words(printCondition(condition), printLimit(limit));

@@ -203,7 +203,7 @@ export const SHAPE_COMMANDS = {
         await context.control.perform({ kind: 'heal' });
         return { text: 'all links are perfect' };
       }
-      const nodes = resolveSet(set, context);
+      const nodes = resolveSet(set, context, isMember);
       await onEveryLink(nodes, PERFECT_LINK, context);
       return { text: `links of ${nodes.join(',')} are perfect` };
     },

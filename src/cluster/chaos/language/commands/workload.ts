@@ -88,6 +88,8 @@ const startWorkload = async (
 ): Promise<CommandAnswer> => {
   const runner = await context.workload();
   if (runner.isRunning) throw new ControlError('refused', 'a workload is running: workload stop ends it');
+  const { log } = context.owners;
+  if (!context.hasWorkload && log !== null) log.flush = null;
   context.hasWorkload = true;
   await runner.start(settings);
   const { workloads, clients, rate } = settings;

@@ -14,7 +14,11 @@ const MAX_CHARACTERS = 16 * 1024 * 1024;
 
 type Begun = Omit<ScriptCall, 'callNs' | 'end'>;
 
+const FLUSHES: readonly string[] = ['FLUSHALL', 'FLUSHDB', 'SWAPDB'];
+
 export class CallLog {
+  /** The name of a call since the start of the first workload that may have deleted its keys. */
+  flush: string | null = null;
   readonly #now: () => number;
   readonly #zeroMs: number;
   readonly #startsEmpty: boolean;
@@ -37,6 +41,8 @@ export class CallLog {
 
   /** Returns the function that records the end of the call. */
   begin(begun: Begun, owner: object): (result: KvResult, node: number | null) => void {
+    const name = begun.args[0]?.toUpperCase() ?? '';
+    if (FLUSHES.includes(name)) this.flush = name;
     const call = { ...begun, callNs: this.#nextNs(), end: null };
     if (this.#calls.length >= MAX_CALLS || this.#characters > MAX_CHARACTERS) {
       const { sinceNs = call.callNs, count = 0 } = this.#dropped ?? {};

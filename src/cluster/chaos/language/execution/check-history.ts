@@ -29,6 +29,11 @@ export async function checkHistory(
   const found = await (question === 'linearizable'
     ? workload.checkLinearizable()
     : workload.checkNothingLost());
+  if (found.isRefuted === true && log?.flush != null) {
+    const cause = `the script's own ${log.flush} may have deleted the keys of the workload`;
+    // The writes are gone for certain, but the history of the workload lacks the call that would explain its reads.
+    return question === 'linearizable' ? undecided(cause) : { holds: false, seen: `${cause}: ${found.seen}` };
+  }
   if (own === null || !found.holds) return observationOf(found);
   const seen = own.holds ? `${found.seen}; of the script: ${own.seen}` : found.seen;
   return { holds: true, seen, gaps: { ...own.gaps, ...found.gaps } };

@@ -46,6 +46,24 @@ export function checkReply(
   }
 }
 
+/** Whether a `lacks` names a part of one item that has several words or lines, such as a line of `INFO`. */
+export function lacksOnlyAsItem(
+  condition: ReplyCondition,
+  context: ExecutionContext,
+  clients: SessionClients,
+): boolean {
+  const { test } = condition;
+  if (test.kind !== 'contains' || !test.negated) return false;
+  const sought = test.items.map(word => (word === null ? 'nil' : context.bytesOf(word))).join(' ');
+  const items =
+    condition.kind === 'variable'
+      ? [context.bytesOf(condition)]
+      : condition.kind === 'reply'
+        ? itemsOfCall(clients.lastCallOf(condition.client))
+        : clients.named(condition.client)?.messages;
+  return items?.some(item => item?.includes(sought) === true && /\W/.test(item.replace(sought, ''))) === true;
+}
+
 /** Returns null unless the call has succeeded, and its whole reply is known. */
 const itemsOfCall = ({ result }: Call): Items | null =>
   result?.ok === true && result.reply !== undefined && isWholeReply(result.reply)

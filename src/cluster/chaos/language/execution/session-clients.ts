@@ -72,6 +72,8 @@ const MAX_CLIENTS = 1000;
 const MAX_OPEN_CALLS = 10_000;
 
 export class SessionClients {
+  /** The last change that `start` has begun, until a fault follows it. */
+  startedChange: { readonly line: string; readonly hasEnded: () => boolean } | null = null;
   readonly #shared: SharedByOwners;
   readonly #named = new Map<string, NamedClient>();
   /** The key null has the newest call of all. */

@@ -1,0 +1,59 @@
+/**
+ * Adds a note to a line if a fault misses what the lines around it suggest: a started change, or an added node.
+ *
+ * @module
+ */
+import { hasFault, isPassable, LINK_FAULT_NAMES, PERFECT_LINK } from '../../contract/link-faults.js';
+import type { ClusterStatus } from '../../contract/status/status.js';
+import { effectiveAction, type PlainAction, rowOf } from './language/command-table.js';
+import type { CommandAnswer, ExecutionContext } from './language/execution/execution-context.js';
+import { isMember } from './language/execution/resolve-nodes.js';
+import type { Caller } from './language/execution/session-clients.js';
+import { startsFault } from './script/fault-periods.js';
+
+export async function runWithFaultNotes(
+  action: PlainAction,
+  context: ExecutionContext,
+  caller: Caller,
+): Promise<CommandAnswer> {
+  const { clients, note } = caller;
+  const { control } = context;
+  const row = rowOf(action);
+  const change = clients.startedChange;
+  if (change !== null && startsFault(action)) {
+    if (change.hasEnded())
+      note(`\`${change.line}\` had ended before this fault: a \`delay\` before it makes it last longer`);
+    clients.startedChange = null;
+  }
+  const answer = await row.run(action, context, caller);
+  // A script that has checked the outcome aims no later fault at the change.
+  if ('condition' in action && action.condition.kind === 'reply' && change?.hasEnded() === true)
+    clients.startedChange = null;
+  if (row.change === 'links' && startsFault(action) && control.matrix().length === 1)
+    note('a single node has no links, and a node that is added later does not get this fault');
+  const effective = effectiveAction(action);
+  if (effective.kind === 'add' && effective.node.kind === 'node') {
+    const escaped = escapedFaultNote(effective.node.node, control.status());
+    if (escaped !== null) note(escaped);
+  }
+  return answer;
+}
+
+/** Returns a note if the links of `added` lack the fault of a link between two other members, such as a partition. */
+function escapedFaultNote(added: number, { nodes, links }: ClusterStatus): string | null {
+  const members = nodes.filter(isMember).map(({ node }) => node);
+  if (!members.includes(added)) return null;
+  const faultsOf = (from: number, to: number) =>
+    links[from * Math.sqrt(links.length) + to]?.faults ?? PERFECT_LINK;
+  const escaped = links.find(({ from, to, faults }) => {
+    if (!members.includes(from) || !members.includes(to)) return false;
+    const detour = [faultsOf(from, added), faultsOf(added, to)];
+    if (!isPassable(faults)) return detour.every(isPassable);
+    return LINK_FAULT_NAMES.some(
+      name => hasFault(faults, name) && !detour.some(link => hasFault(link, name)),
+    );
+  });
+  return escaped === undefined
+    ? null
+    : `the links of node ${added} lack the fault of link ${escaped.from} → ${escaped.to}: to cover the new node, set the fault again`;
+}
