@@ -251,7 +251,7 @@ export class FaultRunner {
     const { roster } = runtime;
     const isFree = roster.has(index) ? roster.get(index).record.isRemoved : index === roster.size;
     if (!isFree || runtime.view.leader() === null) return 'impossible';
-    return this.#await(fault, again, this.#changeMembers(addNode(runtime, index)));
+    return this.#await(fault, again, this.#changeMembers(runtime.inTurn(() => addNode(runtime, index))));
   }
 
   #remove(fault: Fault, node: SimulatedNode, again: () => void): Attempt {
@@ -261,7 +261,7 @@ export class FaultRunner {
     return this.#await(fault, again, this.#changeMembers(removeNode(runtime, node.index, false)));
   }
 
-  /** Changes do not wait for each other, like those that operators request at different hosts. */
+  /** Removals do not wait for other changes, like those that operators request at different hosts. */
   async #changeMembers(command: Promise<void>): Promise<boolean> {
     const { group } = this.#machine;
     group.openCommands++;

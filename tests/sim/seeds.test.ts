@@ -68,7 +68,7 @@ test('a run fails if a damaged node never votes again', async () => {
   const sound = await reportOf(plan, null);
   assert.equal([sound.violation, 'node-refused-its-files' in sound.coverage], [null, true]);
   const patches = new Patches();
-  patches.method(SingleHostGrants, 'wake', () => () => {});
+  patches.method(SingleHostGrants, 'refused', () => () => {});
   const { violation } = await reportOf(plan, null).finally(() => patches.undo());
   assert.match(violation?.message ?? '', /the damaged node n\d to vote again/);
 });

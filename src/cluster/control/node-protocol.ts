@@ -114,6 +114,8 @@ export interface NodeApi extends NodeLifecycle, NodeClients {
   perform(action: ActionInNode): unknown;
   /** Takes no new work from clients, and waits up to `limitMs` for the work in flight. Resolves with the commands of the unresolved pops. */
   drain(limitMs: number, graceMs: number): Promise<readonly string[]>;
+  /** Takes work from clients again. Does nothing unless the node has drained. */
+  reopen(): Promise<void>;
   /**
    * Ends the node's work for good, and stores its unresolved pops, so that its next start returns their elements. Only `stop` may follow.
    * Resolves with the commands of these pops, and with whether it has stored them.

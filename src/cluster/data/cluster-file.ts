@@ -26,6 +26,8 @@ export interface NodeRecord {
    */
   readonly hasStarted: boolean;
   readonly isRemoved: boolean;
+  /** A later incarnation that a single host has asked the log for. It is never given out again, even if it never starts. */
+  readonly lastUsed?: number;
 }
 
 /** Content of `cluster.json`. */

@@ -346,8 +346,12 @@ export class DataDirectory {
   }
 
   removeNode(node: number): void {
+    this.amendNode(node, { isRemoved: true });
+  }
+
+  amendNode(node: number, change: Partial<NodeRecord>): void {
     const known = this.#content.nodes.find(record => record.node === node);
-    if (known !== undefined) this.#replace({ ...known, isRemoved: true });
+    if (known !== undefined) this.#replace({ ...known, ...change });
   }
 
   #replaceLost(): void {

@@ -14,9 +14,10 @@ import { nodeIndex } from '../../store/node/peer-id.js';
 import type { HostChange } from '../common/actions/action.js';
 import { ControlError } from '../common/rpc/control-error.js';
 import type { Residence } from '../data/residence.js';
+import { askLeader } from '../runtime/ask-leader.js';
 import type { ClusterRuntime } from '../runtime/cluster-runtime.js';
 import { handOver } from '../runtime/leadership.js';
-import { askLeader, leaderSoon, removeNode } from '../runtime/membership.js';
+import { leaderSoon, removeNode } from '../runtime/membership.js';
 import type { HostGroup } from './host-group.js';
 import { listRequest, nextHostList, readdressedList } from './next-host-list.js';
 
@@ -34,6 +35,7 @@ export async function changeHosts(
   try {
     return await carryOut(runtime, group, change);
   } catch (error) {
+    if (change.keepsData === true) await runtime.reopen(before);
     const removed = before.filter(node => !members().includes(node));
     if (
       change.keepsData === true ||

@@ -399,6 +399,10 @@ export class HostGroup implements OtherHosts {
     return Array.isArray(pops) ? pops : [];
   }
 
+  async reopen(node: number): Promise<void> {
+    await this.callHost(this.#hostOf(node), 'reopen', [node], DRAIN_LIMIT_MS);
+  }
+
   #hostOf(node: number): string {
     return this.#started().runtime.roster.get(node).host;
   }

@@ -5,6 +5,7 @@
  * @module
  */
 
+import { codeOf } from '../../base/text/errors.js';
 import type { EventDetail } from '../../contract/status/event-detail.js';
 import type { ClusterStatus } from '../../contract/status/status.js';
 import { namesOf } from '../../store/kv/host-list.js';
@@ -23,6 +24,7 @@ import { LONGEST_TIMER_MS } from '../common/time/real-time.js';
 import type { ClientsControl } from '../control/clients/clients-control.js';
 import type { ClusterControl } from '../control/cluster-control.js';
 import type { Matrix } from '../router/matrix.js';
+import { unknownOutcome } from '../runtime/ask-leader.js';
 import type { ClusterRuntime } from '../runtime/cluster-runtime.js';
 import type { RuntimeControl } from '../runtime/runtime-control.js';
 import { changeHosts } from './change-hosts.js';
@@ -129,7 +131,10 @@ export class HostsControl implements ClusterControl {
     }
     if (host === this.#group.self) await this.#local.perform({ kind: 'add', node, host });
     // That host gives up when the node makes no progress, and the call fails when the link breaks.
-    else await this.#group.callHost(host, 'add', [node], LONGEST_TIMER_MS);
+    else
+      await this.#group.callHost(host, 'add', [node], LONGEST_TIMER_MS).catch((error: unknown) => {
+        throw codeOf(error) === 'timeout' ? unknownOutcome(error) : error;
+      });
   }
 
   async #kv(action: ClusterAction<'kv'>): Promise<KvResult> {

@@ -10,10 +10,11 @@ import { type HostList, listedNode } from '../../store/kv/host-list.js';
 import type { ControlRequest } from '../../store/node/control.js';
 import { nodeIndex } from '../../store/node/peer-id.js';
 import { ControlError } from '../common/rpc/control-error.js';
+import { askLeader, CHANGE_TIME_LIMIT_MS, RETRY_MS } from '../runtime/ask-leader.js';
 import type { ClusterRuntime } from '../runtime/cluster-runtime.js';
 import { GrantedNodes } from '../runtime/granted-nodes.js';
 import { handOver } from '../runtime/leadership.js';
-import { askLeader, CHANGE_TIME_LIMIT_MS, RETRY_MS, repairMembership } from '../runtime/membership.js';
+import { repairMembership } from '../runtime/membership.js';
 import type { NodeList } from '../runtime/placement.js';
 import type { HostCluster } from './host-cluster.js';
 import { listRequest, nextVersion, removalRequest, withNewIncarnation } from './next-host-list.js';
@@ -68,7 +69,9 @@ export class LoggedNodes implements NodeList {
     const { self, cluster } = this.#parts;
     await this.commit(base => {
       if (cluster.granted.includes(node)) return null;
-      if (listedNode(base, node)?.isRemoved === false)
+      // A node that the list has on this host has not begun: an earlier run of the host was interrupted.
+      const listed = listedNode(base, node);
+      if (listed?.isRemoved === false && listed.host !== self)
         throw new ControlError('node-up', `node ${node} exists already`);
       return listRequest(nextVersion(withNewIncarnation(base, node, self, cluster.instance)));
     });
@@ -150,6 +153,9 @@ export class LoggedNodes implements NodeList {
         await askLeader(runtime, { kind: 'retire', node: nodeIndex(node), incarnation });
       } catch (error) {
         const code = codeOf(error);
+        // An older leader has no such member, or has only taken the roll call.
+        const isRetired = code === 'bad-node' || code === 'unsupported';
+        if (!isRetired) await runtime.reopen([node]);
         if (code === 'refused') {
           this.#sayOnce(
             `node ${node} keeps its data and its vote until the cluster can rebuild it: ${messageOf(error)}`,
@@ -157,8 +163,7 @@ export class LoggedNodes implements NodeList {
           await delay(AFTER_ROLL_CALL_MS);
           continue;
         }
-        // The node is no member, or a leader before version 0.7 has only taken the roll call.
-        if (code !== 'bad-node' && code !== 'unsupported') throw error;
+        if (!isRetired) throw error;
       }
       cluster.markRetired(node, incarnation);
     }

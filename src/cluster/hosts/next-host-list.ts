@@ -65,7 +65,7 @@ export const listRequest = (list: HostList): Extract<ControlRequest, { kind: 'ho
   leaving: (list.nodes ?? []).filter(({ isRemoved }) => isRemoved).map(({ node }) => nodeIndex(node)),
 });
 
-/** Returns the request that removes a node. A forced removal takes one entry, because it may leave no majority for a second one. */
+/** Returns the request that removes a node. */
 export const removalRequest = (
   base: HostList,
   node: number,

@@ -61,13 +61,14 @@ export async function serveOperation(
   if (operation === 'add') return control.perform({ kind: 'add', node: Number(node), host: null });
   const action = actionOf({ operation, args });
   const isRequest = operation === 'ask' || NEWER_REQUESTS.has(operation);
-  if (action === null && !isRequest && operation !== 'drain') {
+  if (action === null && !isRequest && operation !== 'drain' && operation !== 'reopen') {
     throw new ControlError('unsupported', `this host cannot ${operation}`);
   }
   if (!runtime.roster.isLocal(Number(node))) {
     throw new ControlError('bad-node', `node ${node} does not live on this host`);
   }
   if (operation === 'drain') return runtime.drain([Number(node)]);
+  if (operation === 'reopen') return runtime.reopen([Number(node)]);
   return action === null
     ? runtime.ask(Number(node), request as ControlRequest)
     : control.perform<ActionKind>(action);

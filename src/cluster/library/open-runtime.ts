@@ -32,7 +32,7 @@ export async function startRuntime({ runtime, local, control, group }: OpenRunti
   // If this campaign fails, the election timeouts still run.
   if (spec.campaignsAtStart === true && spec.nodes > 1 && runtime.status().term === 0)
     runtime.ask(firstCandidateOf(spec), { kind: 'campaign' }).catch(() => {});
-  void repairMembership(runtime);
+  if (runtime.others !== null) void repairMembership(runtime);
   group()?.followLog();
 }
 

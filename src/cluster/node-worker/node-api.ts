@@ -35,6 +35,7 @@ export interface NodeApiParts {
   readonly control: (request: ControlRequest) => Promise<ControlResult>;
   readonly setAddresses: (addresses: readonly NodeAddress[]) => void;
   readonly drain: NodeApi['drain'];
+  readonly reopen: NodeApi['reopen'];
   readonly storeUnresolved: NodeApi['storeUnresolved'];
   readonly stop: () => Promise<void>;
 }
@@ -98,6 +99,7 @@ export function nodeApi(parts: NodeApiParts): NodeApi {
   };
   return {
     drain,
+    reopen: parts.reopen,
     storeUnresolved: parts.storeUnresolved,
     stop,
     perform: action => performWith<ActionKind>(action, actions),

@@ -99,6 +99,8 @@ export class NodeHost {
   #isOtherFull = false;
   #gateway: NodeGateway | null = null;
   #cancelWakeUp: () => void = () => {};
+  /** The last draining. Null while the node takes work from clients. */
+  #drained: Promise<readonly string[]> | null = null;
   #reopening: NodeJS.Timeout | undefined;
   #isReleased = false;
   #hasEnded = false;
@@ -265,6 +267,7 @@ export class NodeHost {
         control: request => this.#control(request),
         setAddresses: addresses => this.#setAddresses(addresses),
         drain: (limitMs, graceMs) => this.#drain(gateway, limitMs, graceMs),
+        reopen: () => this.#reopen(gateway),
         storeUnresolved: () => this.#storeUnresolved(gateway),
         stop: () => this.#stop(),
       }),
@@ -509,28 +512,40 @@ export class NodeHost {
     this.#isOtherFull = others.some(({ isUp, isFull }) => isUp === true && isFull === true);
   }
 
-  #control(request: ControlRequest): Promise<ControlResult> {
-    return new Promise(resolve => {
+  async #control(request: ControlRequest): Promise<ControlResult> {
+    const result = await new Promise<ControlResult>(resolve => {
       this.#driver.control(request, resolve);
       this.#loop.wake();
     });
+    // The next command must not find the removed node among the voters of the status.
+    if (request.kind === 'remove' && !this.#hasEnded) this.#reporter.report();
+    return result;
   }
 
   #drain(gateway: NodeGateway, limitMs: number, graceMs: number): Promise<readonly string[]> {
-    const setPhase = (isDraining: boolean): void => {
-      this.#driver.drain(isDraining);
-      this.#reporter.report();
-    };
     clearTimeout(this.#reopening);
-    this.#reopening = setTimeout(() => {
-      if (this.#hasEnded || !this.#driver.isRunning) return;
-      gateway.reopen().then(
-        () => setPhase(false),
-        (error: Error) => this.#place.fail(error),
-      );
-    }, limitMs + DRAINED_LIMIT_MS).unref();
-    setPhase(true);
-    return gateway.drain(limitMs, graceMs);
+    this.#reopening = setTimeout(() => void this.#reopen(gateway), limitMs + DRAINED_LIMIT_MS).unref();
+    this.#setDraining(true);
+    this.#drained = gateway.drain(limitMs, graceMs);
+    return this.#drained;
+  }
+
+  async #reopen(gateway: NodeGateway): Promise<void> {
+    const drained = this.#drained;
+    // The port closes only in the course of the draining.
+    await drained;
+    if (drained === null || drained !== this.#drained || this.#hasEnded || !this.#driver.isRunning) return;
+    this.#drained = null;
+    clearTimeout(this.#reopening);
+    await gateway.reopen().then(
+      () => this.#setDraining(false),
+      (error: Error) => this.#place.fail(error),
+    );
+  }
+
+  #setDraining(isDraining: boolean): void {
+    this.#driver.drain(isDraining);
+    this.#reporter.report();
   }
 
   async #storeUnresolved(gateway: NodeGateway): ReturnType<NodeApi['storeUnresolved']> {

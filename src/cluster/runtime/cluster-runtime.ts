@@ -67,6 +67,8 @@ export class ClusterRuntime {
   follower: Follower | null;
   readonly view: ClusterView;
   readonly disks: DiskWatch;
+  /** Nodes whose last change has ended without an `OK`. Its repetition succeeds even if nothing is left to do. */
+  readonly interrupted = new Set<number>();
   /** Called for every report of a node in this process. */
   onReport: (node: number, report: NodeReport) => void = () => {};
   /** Called when the state or the role of a node, the leader, the membership or the speed has changed, until the cluster stops. */
@@ -240,6 +242,15 @@ export class ClusterRuntime {
   async drain(nodes: readonly number[] = this.supervisor.nodes): Promise<readonly UnresolvedPop[]> {
     const drained = await Promise.all(nodes.map(node => this.#drain(node).catch(() => null)));
     return drained.flatMap(pops => pops ?? []);
+  }
+
+  /** Lets drained nodes of any host serve again. Never rejects: a node that misses the call reopens after `DRAINED_LIMIT_MS`. */
+  async reopen(nodes: readonly number[]): Promise<void> {
+    const reopen = async (node: number): Promise<void> => {
+      if (this.#others !== null && !this.roster.isLocal(node)) await this.#others.reopen(node);
+      else await this.supervisor.process(node)?.rpc.call('reopen', [], DRAIN_LIMIT_MS);
+    };
+    await Promise.allSettled(nodes.map(reopen));
   }
 
   /** Drains the nodes of this process before `stop`, and lets them store their unresolved pops. Resolves with the pops that are not stored. */

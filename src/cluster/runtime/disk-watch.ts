@@ -14,6 +14,7 @@ import type { Placement } from './placement.js';
 import { RebuildRoom } from './rebuild-room.js';
 import type { RebuildingHost } from './rebuilding-host.js';
 import { SingleHostGrants } from './single-host-grants.js';
+import { SingleHostMembers } from './single-host-members.js';
 
 /** A single host stores the progress of its nodes as often as linked hosts exchange it. */
 const RECORD_MS = 100;
@@ -23,7 +24,11 @@ export class DiskWatch {
   readonly #runtime: RebuildingHost;
   readonly #later: ClusterTime['later'];
   /** Null with several hosts. */
-  #single: { readonly witness: DiskWitness; readonly grants: SingleHostGrants } | null = null;
+  #single: {
+    readonly witness: DiskWitness;
+    readonly grants: SingleHostGrants;
+    readonly members: SingleHostMembers;
+  } | null = null;
   readonly #starts = new Map<number, NodeStart>();
   /** Nodes that have begun again with empty files, and do not vote yet. */
   readonly #rebuilding = new Set<number>();
@@ -43,9 +48,9 @@ export class DiskWatch {
     const witness = new DiskWitness(placement.clusterId, placement.witnessDisk ?? null, (node, refusal) => {
       void runtime.supervisor.fail(node, refusal.message, refusal.code);
       runtime.board.event(null, { code: 'host-problem', message: awaitsRebuildText(node, 'refused') });
-      grants.wake();
+      grants.refused(node);
     });
-    this.#single = { witness, grants };
+    this.#single = { witness, grants, members: new SingleHostMembers(runtime, later) };
   }
 
   get #witness(): DiskWitness | null {
@@ -72,6 +77,7 @@ export class DiskWatch {
     if (raft === null) return;
     if (raft.lacksVote !== true && this.#rebuilding.delete(node))
       this.#runtime.board.event(node, { code: 'rebuilt' });
+    this.#single?.members.reported(node);
     this.#witness?.applied(node, raft.applied);
     if (this.#single === null || !this.#mayRevert) return;
     this.#cancelRecord ??= this.#later(() => {
@@ -103,6 +109,7 @@ export class DiskWatch {
   close(): void {
     this.#cancelRecord?.();
     this.#single?.grants.close();
+    this.#single?.members.close();
     this.#single?.witness.close();
   }
 

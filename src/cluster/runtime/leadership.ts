@@ -7,6 +7,7 @@ import { codeOf } from '../../base/text/errors.js';
 import type { ClusterStatus } from '../../contract/status/status.js';
 import { nodeIndex } from '../../store/node/peer-id.js';
 import { waitUntil } from '../common/rpc/wait-until.js';
+import { isUnanswered, unknownOutcome } from './ask-leader.js';
 import { leadingRaft, progressOf, STALL_LIMIT_MS, whileCatchingUp } from './catch-up.js';
 import type { ClusterRuntime } from './cluster-runtime.js';
 
@@ -25,9 +26,13 @@ export async function transferLeadership(runtime: ClusterRuntime, to: number): P
   await untilClose(runtime, to);
   const old = runtime.leader();
   if (to === old) return;
-  await runtime.ask(old, { kind: 'transfer', to: nodeIndex(to) });
-  const hasMoved = () => ![null, old].includes(runtime.status().leader);
-  await waitUntil(`node ${to} to be seen as the leader`, hasMoved, NEW_LEADER_SEEN_LIMIT_MS);
+  try {
+    await runtime.ask(old, { kind: 'transfer', to: nodeIndex(to) });
+    const hasMoved = () => ![null, old].includes(runtime.status().leader);
+    await waitUntil(`node ${to} to be seen as the leader`, hasMoved, NEW_LEADER_SEEN_LIMIT_MS);
+  } catch (error) {
+    throw isUnanswered(error) ? unknownOutcome(error) : error;
+  }
 }
 
 /**
@@ -54,7 +59,7 @@ async function untilClose(runtime: ClusterRuntime, node: number): Promise<void> 
   await whileCatchingUp(() => runtime.status(), node, isOver, stallLimitMs);
 }
 
-/** Asks `leader` to hand over, and returns whether it did. After a failure the caller goes on, and the nodes then elect a leader. */
+/** Asks `leader` to hand over, and returns whether it did. */
 export async function handOver(
   runtime: ClusterRuntime,
   leader: number,

@@ -1,31 +1,32 @@
 /**
  * Adds and removes nodes of a running cluster. This includes the node's thread, port and links as well as its Raft
- * membership.
+ * membership. Each command can be repeated: it goes on from the state of the log.
  *
  * @module
  */
 
 import { setTimeout as delay } from 'node:timers/promises';
-import { codeOf } from '../../base/text/errors.js';
+import { codeOf, messageOf } from '../../base/text/errors.js';
 import type { ClusterStatus } from '../../contract/status/status.js';
-import type { ControlRequest } from '../../store/node/control.js';
 import { isMajority, noMajorityText } from '../../store/node/membership/remaining-majority.js';
 import { nodeIndex } from '../../store/node/peer-id.js';
 import { ControlError } from '../common/rpc/control-error.js';
 import { describeError } from '../common/rpc/rpc.js';
+import { askLeader, RETRY_MS, unknownOutcome } from './ask-leader.js';
 import { leadingRaft, STALL_LIMIT_MS, whileCatchingUp } from './catch-up.js';
 import type { ClusterRuntime } from './cluster-runtime.js';
 import { handOver } from './leadership.js';
+import type { UnresolvedPop } from './runtime-protocol.js';
+import { dismissIfAbsent, incarnationsIn } from './single-host-members.js';
 import { unresolvedPopsText } from './unresolved-pops.js';
 
-/** Timeout for committing a membership change, including elections in the meantime. */
-export const CHANGE_TIME_LIMIT_MS = 15_000;
 /**
  * Timeout for an election, long enough for a busy machine. Without a majority there is no leader, and the caller gets
  * an error after this time.
  */
 const ELECTION_TIME_LIMIT_MS = 3_000;
-export const RETRY_MS = 50;
+/** A leaving node may lead again and again, because a handover fails or its successor dies. */
+const HANDOVER_ATTEMPTS = 3;
 const REPAIR_RETRY_MS = 5_000;
 
 /**
@@ -35,10 +36,45 @@ const REPAIR_RETRY_MS = 5_000;
  *   stays, and the change may still take effect
  */
 export async function addNode(runtime: ClusterRuntime, node: number): Promise<void> {
-  checkAddable(runtime, node);
+  const { roster, interrupted } = runtime;
+  const next = Math.max(...roster.nodes) + 1;
+  if (node !== next && !roster.has(node))
+    throw new ControlError('bad-node', `the next node to add is ${next}, not ${node}`);
   await leaderSoon(runtime);
+  const exists = (): boolean => roster.has(node) && !roster.get(node).record.isRemoved;
+  // The log may have removed this incarnation, which must never join again.
+  if (exists() && runtime.others === null) await dismissIfAbsent(runtime, node);
+  if (exists() && !interrupted.has(node) && votes(runtime.status(), node))
+    throw new ControlError('node-up', `node ${node} exists already`);
+  await noteInterruption(runtime, node, async () => {
+    if (!exists()) await startNewMember(runtime, node);
+    // The host of the node may give it another incarnation meanwhile.
+    while (!(await join(runtime, node)))
+      if (!exists())
+        throw new ControlError('node-down', `another command has removed node ${node} meanwhile`);
+  });
+}
+
+/** Runs a change, and remembers an unknown outcome until a command has reported a success. */
+async function noteInterruption<Result>(
+  { interrupted }: ClusterRuntime,
+  node: number,
+  change: () => Promise<Result>,
+): Promise<Result> {
+  try {
+    const result = await change();
+    interrupted.delete(node);
+    return result;
+  } catch (error) {
+    if (codeOf(error) === 'timeout') interrupted.add(node);
+    throw error;
+  }
+}
+
+async function startNewMember(runtime: ClusterRuntime, node: number): Promise<void> {
   const nodeList = runtime.others?.nodeList ?? null;
-  if (nodeList === null) runtime.roster.add(node);
+  const logged = incarnationsIn(leadingRaft(runtime.status()), node);
+  if (nodeList === null) runtime.roster.add(node, runtime.roster.nextIncarnation(node, logged));
   else await nodeList.add(node);
   runtime.router.grow(node + 1);
   try {
@@ -50,7 +86,6 @@ export async function addNode(runtime: ClusterRuntime, node: number): Promise<vo
     throw error;
   }
   runtime.spreadAddresses();
-  await join(runtime, node);
 }
 
 /**
@@ -62,32 +97,66 @@ export async function removeNode(runtime: ClusterRuntime, node: number, force: b
   const { record } = runtime.roster.get(node);
   // Version 0.5 could mark a voter as removed.
   const isVoter = leadingRaft(runtime.status())?.voters.includes(node) === true;
-  if (record.isRemoved && (runtime.others === null || runtime.others.nodeList === null || !isVoter))
+  if (record.isRemoved && !isVoter) {
+    if (runtime.interrupted.delete(node)) return;
     throw new ControlError('node-down', `node ${node} is removed already`);
-  await leaderSoon(runtime);
-  // The removal repeats this check. But a node that stays must not lose its leadership and its clients first.
-  if (!force) await checkRemoval(runtime, node);
-  if ((await leaderSoon(runtime)) === node) await handOver(runtime, node);
-  // The leader refuses to remove the last voter.
-  const isLastVoter = leadingRaft(runtime.status())?.voters.every(voter => voter === node) === true;
-  const pops = isLastVoter ? [] : await runtime.drain([node]);
+  }
+  const pops = await noteInterruption(runtime, node, () => leaveGroup(runtime, node, force));
+  // For a node on another host, that host ends the thread when it receives the change.
+  if (runtime.supervisor.nodes.includes(node) && runtime.roster.isLocal(node))
+    await runtime.supervisor.remove(node);
+  try {
+    if ((runtime.others?.nodeList ?? null) === null) runtime.roster.remove(node);
+  } catch (error) {
+    // The log has the removal, so this is no refusal. The next start corrects the file.
+    runtime.board.event(null, { code: 'host-problem', message: messageOf(error) });
+  }
+  runtime.spreadAddresses();
+  if (pops.length > 0)
+    throw new ControlError('unresolved-pops', `node ${node} was removed with ${unresolvedPopsText(pops)}`);
+}
+
+/** Takes the node out of the Raft group, and resolves with its unresolved pops. After a failure, the node serves its clients again. */
+async function leaveGroup(
+  runtime: ClusterRuntime,
+  node: number,
+  force: boolean,
+): Promise<readonly UnresolvedPop[]> {
+  for (let attempt = 0; attempt < HANDOVER_ATTEMPTS; attempt++) {
+    await leaderSoon(runtime);
+    // The removal repeats this check. But a node that stays must not lose its leadership and its clients first.
+    const isLastVoter = leadingRaft(runtime.status())?.voters.every(voter => voter === node) === true;
+    if (!force || isLastVoter) await checkRemoval(runtime, node);
+    if ((await leaderSoon(runtime)) === node && !(await handOver(runtime, node))) continue;
+    try {
+      return await drainAndRemove(runtime, node, force);
+    } catch (error) {
+      await runtime.reopen([node]);
+      if (codeOf(error) !== 'refused' || runtime.view.leader() !== node) throw error;
+    }
+  }
+  throw new ControlError(
+    'refused',
+    `node ${node} stays: it is the leader, and no other voter has taken over`,
+  );
+}
+
+async function drainAndRemove(
+  runtime: ClusterRuntime,
+  node: number,
+  force: boolean,
+): Promise<readonly UnresolvedPop[]> {
+  const pops = await runtime.drain([node]);
   // Only a member can return the elements, once it reaches a majority again.
   if (pops.length > 0 && !force) {
     const remedy = `Repair its links, or accept the loss with "remove ${node} force"`;
     throw new ControlError('refused', `node ${node} stays: it has ${unresolvedPopsText(pops)}. ${remedy}`);
   }
   const nodeList = runtime.others?.nodeList ?? null;
-  // A forced removal may leave no majority for a second entry.
-  const demotes = !force && runtime.roster.directory !== null;
-  if (nodeList === null) await askLeader(runtime, { kind: 'remove', node: nodeIndex(node), force, demotes });
+  if (nodeList === null)
+    await askLeader(runtime, { kind: 'remove', node: nodeIndex(node), force, demotes: !force });
   else await nodeList.remove(node, force);
-  // For a node on another host, that host ends the thread when it receives the change.
-  if (runtime.supervisor.nodes.includes(node) && runtime.roster.isLocal(node))
-    await runtime.supervisor.remove(node);
-  if (nodeList === null) runtime.roster.remove(node);
-  runtime.spreadAddresses();
-  if (pops.length > 0)
-    throw new ControlError('unresolved-pops', `node ${node} was removed with ${unresolvedPopsText(pops)}`);
+  return pops;
 }
 
 /** @throws ControlError `refused` if no majority of the remaining voters works */
@@ -95,6 +164,8 @@ async function checkRemoval(runtime: ClusterRuntime, node: number): Promise<void
   try {
     await askLeader(runtime, { kind: 'check-removal', node: nodeIndex(node) });
   } catch (error) {
+    // A leader before version 0.10 fails for a node that has already left the Raft group.
+    if (codeOf(error) === 'bad-node') return;
     if (codeOf(error) !== 'unsupported') throw error;
     // The leader runs an older version, so the status must decide.
     const status = runtime.status();
@@ -116,10 +187,11 @@ async function replaceLostMembers(runtime: ClusterRuntime): Promise<void> {
       record.incarnation > 0
     );
   });
-  for (const node of replaced) await join(runtime, node);
+  // A learner that is stuck must not hold up the others.
+  await Promise.all(replaced.map(node => join(runtime, node)));
 }
 
-/** Replaces lost members in the background, because this needs a leader and there may be none for a while. */
+/** One of several hosts: replaces lost members in the background, because this needs a leader and there may be none for a while. */
 export async function repairMembership(runtime: ClusterRuntime): Promise<void> {
   for (let isFirstTry = true; ; isFirstTry = false) {
     try {
@@ -133,28 +205,38 @@ export async function repairMembership(runtime: ClusterRuntime): Promise<void> {
   }
 }
 
-async function join(runtime: ClusterRuntime, node: number): Promise<void> {
+function votes(status: ClusterStatus, node: number): boolean {
+  const raft = leadingRaft(status);
+  if (raft === null || raft.joint || raft.promoting?.includes(node) === true) return false;
+  return raft.voters.includes(node) && !raft.learners.includes(node);
+}
+
+/** Resolves with true when the node's promotion is finished, and with false if its incarnation has ended before. */
+async function join(runtime: ClusterRuntime, node: number): Promise<boolean> {
   const { incarnation } = runtime.roster.get(node).record;
   // A host that was down hears of a removal or of a later incarnation only when its links are up.
-  const isRemoved = (): boolean => {
+  const hasEnded = (): boolean => {
     const { record } = runtime.roster.get(node);
     return record.isRemoved || record.incarnation !== incarnation;
   };
-  await askLeader(runtime, { kind: 'add', node: nodeIndex(node), incarnation }, isRemoved);
-  const votes = (status: ClusterStatus): boolean => {
-    const raft = leadingRaft(status);
-    return raft !== null && !raft.joint && raft.voters.includes(node) && !raft.learners.includes(node);
-  };
-  if (
-    await whileCatchingUp(
-      () => runtime.status(),
-      node,
-      status => votes(status) || isRemoved(),
-    )
-  )
-    return;
-  const message = `node ${node} has come no closer to the leader for ${STALL_LIMIT_MS / 1000} s. It stays a learner, and votes once it has caught up`;
-  throw new ControlError('timeout', message);
+  const add = (): Promise<number> =>
+    askLeader(runtime, { kind: 'add', node: nodeIndex(node), incarnation }, hasEnded).catch(
+      (error: unknown) => {
+        // The node runs already, so no failure is a refusal.
+        throw unknownOutcome(error);
+      },
+    );
+  const index = await add();
+  // An older status may show the vote of a former incarnation.
+  const isOver = (status: ClusterStatus): boolean =>
+    hasEnded() || (votes(status, node) && (leadingRaft(status)?.applied ?? 0) >= index);
+  if (!(await whileCatchingUp(() => runtime.status(), node, isOver))) {
+    const message = `outcome unknown: node ${node} has come no closer to the leader for ${STALL_LIMIT_MS / 1000} s. It stays a learner, and votes once it has caught up`;
+    throw new ControlError('timeout', message);
+  }
+  // The leader may be a new one. It answers when a majority of the voters has stored the commit of the promotion.
+  await add();
+  return !hasEnded();
 }
 
 /** Returns the leader. Waits for a running election, for example after the previous change. @throws ControlError `no-leader` */
@@ -164,43 +246,8 @@ export async function leaderSoon(runtime: ClusterRuntime): Promise<number> {
   return runtime.leader();
 }
 
-function checkAddable(runtime: ClusterRuntime, node: number): void {
-  const next = Math.max(...runtime.roster.nodes) + 1;
-  if (node === next) return;
-  const known = runtime.roster.nodes.includes(node);
-  if (known && runtime.roster.get(node).record.isRemoved) return;
-  if (known) throw new ControlError('node-up', `node ${node} exists already`);
-  throw new ControlError('bad-node', `the next node to add is ${next}, not ${node}`);
-}
-
-/**
- * Sends the change to the current leader until it is in force. A change that is already in force counts as success.
- * @param isNeedless ends the retries
- */
-export async function askLeader(
-  runtime: ClusterRuntime,
-  request: ControlRequest,
-  isNeedless: () => boolean = () => false,
-): Promise<void> {
-  const endMs = performance.now() + CHANGE_TIME_LIMIT_MS;
-  while (!isNeedless()) {
-    try {
-      await runtime.ask(runtime.leader(), request);
-      return;
-    } catch (error) {
-      if (performance.now() > endMs || !isTransient(error)) throw error;
-    }
-    await delay(RETRY_MS);
-  }
-}
-
 /** Lets the leader append an empty entry. The status then shows which nodes apply it, so the leader's own verdict is not needed. */
 export function beginRollCall(runtime: ClusterRuntime, leader: number): null {
   runtime.ask(leader, { kind: 'check-removal', node: nodeIndex(leader), isStop: true }).catch(() => {});
   return null;
 }
-
-/** True for errors that justify a retry: there is no leader at the moment, or the leader has changed or died. */
-const isTransient = (error: unknown): boolean =>
-  error instanceof ControlError &&
-  (error.code === 'no-leader' || error.code === 'node-down' || error.code === 'timeout');

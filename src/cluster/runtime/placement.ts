@@ -73,6 +73,8 @@ export interface OtherHosts {
   ask(node: number, request: ControlRequest): Promise<number>;
   /** Lets a node finish its clients' work before its removal. Resolves with its unresolved pops. @throws ControlError */
   drain(node: number): Promise<readonly UnresolvedPop[]>;
+  /** Lets a drained node serve again. @throws ControlError */
+  reopen(node: number): Promise<void>;
 }
 
 /** Changes the nodes in the log's list of hosts. The roster has followed when a method resolves. All methods throw ControlError. */

@@ -1,5 +1,5 @@
 /**
- * What the rebuild of a node needs from the runtime.
+ * What the rebuild of a node, and the end of a removed one, need from the runtime.
  *
  * @module
  */
@@ -21,6 +21,8 @@ export interface RebuildingHost {
     readonly room: { mayBegin(node: number): boolean };
     failed(node: number, refusal: Refusal): void;
   };
+  readonly view: { leader(): number | null };
+  readonly interrupted: Set<number>;
   leader(): number;
   ask(node: number, request: ControlRequest): Promise<number>;
   inTurn<Result>(action: () => Promise<Result>): Promise<Result>;

@@ -14,7 +14,7 @@ export const DRAIN_GRACE_MS = 500;
 export const DRAIN_ROUNDS = 4;
 /** Time in which a node must store the pops that are still unresolved. */
 export const STORE_POPS_LIMIT_MS = 3_000;
-/** A node that still runs this long after it has drained serves again, because its removal has failed. */
+/** A node that still runs this long after it has drained serves again, because the host that was removing it has died. */
 export const DRAINED_LIMIT_MS = 20_000;
 
 export const timeLimitOf = ({ kind }: ControlRequest): number =>

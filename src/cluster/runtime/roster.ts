@@ -149,12 +149,31 @@ export class Roster {
     return this.isLocal(node) && this.#directory?.hasLost(this.get(node).record) === true;
   }
 
+  /** Returns an incarnation that the node has never had. @param logged its incarnations in the log */
+  nextIncarnation(node: number, logged: readonly number[] = []): number {
+    const { incarnation = -1, lastUsed = -1 } = this.#entries.get(node)?.record ?? {};
+    return Math.max(incarnation, lastUsed, ...logged) + 1;
+  }
+
+  /** Call this before the log gets an incarnation that may never start. */
+  markUsed(node: number, incarnation: number): void {
+    if (incarnation >= this.nextIncarnation(node)) this.#amend(node, { lastUsed: incarnation });
+  }
+
+  /** Lets a removed node of this process run again, with its incarnation and its files. */
+  recall(node: number): void {
+    this.#amend(node, { isRemoved: false });
+    this.onChange(node);
+  }
+
+  #amend(node: number, change: Partial<NodeRecord>): void {
+    const resident = this.get(node);
+    this.#directory?.amendNode(node, change);
+    this.#entries.set(node, { ...resident, record: { ...resident.record, ...change } });
+  }
+
   /** Adds a new node, or a former node as a new member, to this process. @param incarnation default: the next one */
-  add(
-    node: number,
-    incarnation = (this.#entries.get(node)?.record.incarnation ?? -1) + 1,
-    aside?: AsideReason,
-  ): void {
+  add(node: number, incarnation = this.nextIncarnation(node), aside?: AsideReason): void {
     const record = { node, incarnation, hasStarted: false, isRemoved: false };
     this.#directory?.addNode(node, incarnation, aside);
     this.#enter(record, this.#self ?? this.#founderHost(node));

@@ -8,8 +8,10 @@ import { messageOf } from '../../base/text/errors.js';
 import { nodeIndex } from '../../store/node/peer-id.js';
 import { ControlError } from '../common/rpc/control-error.js';
 import type { ClusterTime } from '../common/time/cluster-time.js';
+import { askLeaderOnce } from './ask-leader.js';
 import { GrantedNodes, type Grants } from './granted-nodes.js';
 import type { RebuildingHost } from './rebuilding-host.js';
+import { incarnationsIn } from './single-host-members.js';
 
 const LOOK_MS = 500;
 
@@ -54,8 +56,13 @@ export class SingleHostGrants implements Grants {
     return true;
   }
 
-  /** Call this when a node is refused. */
-  wake(): void {
+  /** Call this when a node is refused. An earlier request for it may have been withdrawn since. */
+  refused(node: number): void {
+    this.#requests.delete(node);
+    this.#wake();
+  }
+
+  #wake(): void {
     if (!this.#isClosed) this.#cancelLook ??= this.#later(() => void this.#look(), LOOK_MS);
   }
 
@@ -77,7 +84,7 @@ export class SingleHostGrants implements Grants {
       this.#report(error);
     }
     this.#cancelLook = null;
-    if (this.#waiting.length > 0 || this.#requests.size > 0) this.wake();
+    if (this.#waiting.length > 0 || this.#requests.size > 0) this.#wake();
   }
 
   async #askLeader(): Promise<void> {
@@ -86,28 +93,29 @@ export class SingleHostGrants implements Grants {
     const report = runtime.board.lastReport(leader);
     // A leader that still replays its log does not know all members.
     if (this.#isClosed || report?.phase !== 'serving' || report.raft === null) return;
-    await this.#withdrawNeedless(leader);
+    this.#forgetNeedless();
     for (const node of this.#waiting) {
       // A learner that never starts would stay a member if the operator put the node's files back.
       if (!this.#requests.has(node) && !runtime.disks.room.mayBegin(node)) continue;
       // An older copy of cluster.json may lack an incarnation that has voted.
-      const members = report.raft.progress.filter(member => member.node === node);
-      const used = [runtime.roster.get(node).record, ...members].map(({ incarnation = 0 }) => incarnation);
-      const request = this.#requests.get(node) ?? { incarnation: Math.max(...used) + 1, isGranted: false };
+      const logged = incarnationsIn(report.raft, node);
+      if (logged.length === 0) continue;
+      const request = this.#requests.get(node) ?? {
+        incarnation: runtime.roster.nextIncarnation(node, logged),
+        isGranted: false,
+      };
+      runtime.roster.markUsed(node, request.incarnation);
       this.#requests.set(node, request);
-      await runtime.ask(leader, { kind: 'add', node: nodeIndex(node), incarnation: request.incarnation });
+      await askLeaderOnce(runtime, { kind: 'add', node: nodeIndex(node), incarnation: request.incarnation });
       request.isGranted = true;
     }
   }
 
-  /** Removes the learner of a node that an operator has meanwhile repaired, removed or added again. */
-  async #withdrawNeedless(leader: number): Promise<void> {
+  /** Drops the request of a node that an operator has meanwhile repaired, removed or added again. `SingleHostMembers` removes its learner. */
+  #forgetNeedless(): void {
     for (const [node, { incarnation }] of this.#requests) {
       const current = this.#runtime.roster.get(node).record.incarnation;
-      if (current < incarnation && this.#waiting.includes(node)) continue;
-      if (current !== incarnation)
-        await this.#runtime.ask(leader, { kind: 'retire', node: nodeIndex(node), incarnation });
-      this.#requests.delete(node);
+      if (current >= incarnation || !this.#waiting.includes(node)) this.#requests.delete(node);
     }
   }
 

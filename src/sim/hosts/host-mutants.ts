@@ -133,8 +133,10 @@ export const HOST_MUTANTS: readonly Mutant[] = [
         Membership,
         'remove',
         original =>
-          function (node, rollCall, deadlineTick, done, options) {
-            original.call(this, node, rollCall, deadlineTick, done, { ...options, demotes: false });
+          function (request, rollCall, deadlineTick, done) {
+            // A forced removal takes one entry if nobody answers the roll call.
+            Object.defineProperties(rollCall, { poll: { value: () => [] }, hasTimedOut: { value: true } });
+            original.call(this, { ...request, force: true }, rollCall, deadlineTick, done);
           },
       ),
   },

@@ -26,12 +26,13 @@ export type ControlRequest =
   | { readonly kind: 'add'; readonly node: NodeIndex; readonly incarnation: number }
   /**
    * `refused` if no majority of the remaining voters works, unless `force` is set. From format level 9 on, the same entry sets the `list`.
-   * With `demotes`, a voter first becomes a learner, so that the removal survives a power cut.
+   * The leader refuses to remove itself. The removal of a node that is no member succeeds.
    */
   | {
       readonly kind: 'remove';
       readonly node: NodeIndex;
       readonly force?: boolean;
+      /** A leader before version 0.10 makes a voter a learner first only if this is set. */
       readonly demotes?: boolean;
       readonly list?: HostList;
     }
@@ -39,6 +40,8 @@ export type ControlRequest =
   | { readonly kind: 'retire'; readonly node: NodeIndex; readonly incarnation: number }
   /** Fails as `remove` would, and changes nothing. With `isStop`, the node still counts among the voters. */
   | { readonly kind: 'check-removal'; readonly node: NodeIndex; readonly isStop?: boolean }
+  /** `refused` if the node is a member. A majority confirms the answer. */
+  | { readonly kind: 'check-absence'; readonly node: NodeIndex }
   /** `refused` if no majority of the voters works without the nodes of the host. Changes nothing. */
   | { readonly kind: 'check-host-removal'; readonly leaving: LeavingHost }
   /**

@@ -54,7 +54,7 @@ import {
 import type { Frame } from './wire/frame.js';
 import { EarlierWaits, INTERNAL_BATCH } from './writes/earlier-waits.js';
 
-type Lifecycle = 'running' | 'stopped' | 'faulty' | 'removed';
+type Lifecycle = 'running' | 'stopped' | 'faulty';
 
 export class NodeDriver {
   readonly #parts: NodeParts;
@@ -408,17 +408,17 @@ export class NodeDriver {
     this.#roleChanges.notice();
     this.#inbound.releaseReads();
     proposer.propose(clock.tick);
-    membership.propose();
+    membership.work();
     reads.ask();
     this.#parts.diskLag.work();
     this.#core.run();
+    membership.work();
     checkOwnStarts(this.#parts);
     reads.run();
     this.#followPhase();
     snapshots.work();
     resender.resendIfDue();
     outbox.flush();
-    if (membership.hasLeft) this.#end('removed', 'the node was removed from the cluster');
   }
 
   #followPhase(): void {
@@ -483,7 +483,7 @@ export class NodeDriver {
   }
 
   #end(lifecycle: Lifecycle, why: string): void {
-    const { proposals, reads, membership, transfer, snapshots, host } = this.#parts;
+    const { proposals, reads, membership, transfer, snapshots } = this.#parts;
     this.#lifecycle = lifecycle;
     proposals.abandon('stopping', why);
     reads.abandon('stopping', why);
@@ -493,6 +493,5 @@ export class NodeDriver {
     this.#control.abandon(why);
     snapshots.abandonRequests();
     if (lifecycle !== 'faulty') snapshots.close();
-    if (lifecycle === 'removed') host.removed();
   }
 }

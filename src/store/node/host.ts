@@ -91,7 +91,7 @@ export interface Host {
   wake(): void;
   /** Called once, when the node has failed and stopped. */
   fault(error: Error): void;
-  /** Called once, when the node is no longer a member and has stopped. */
+  /** Called when the node applies its own removal. It answers its peers until the host stops it, because they may not know of the removal yet. */
   removed(): void;
 }
 

@@ -5,6 +5,7 @@
  * @module
  */
 
+import { type CommittedEntry, learnCommit } from './commit-hint.js';
 import { awaitCommit, notifiesCommitOnTick } from './commit-notice.js';
 import { type RaftConfig, resolveConfig } from './config.js';
 import { endElectionTimeout, sendVoteRequests } from './election.js';
@@ -322,6 +323,11 @@ export class Raft {
       else state.send(message);
     }
     return appends;
+  }
+
+  /** Commits the log up to an entry that a peer knows to be committed, if the log has that entry. */
+  learnCommit(entry: CommittedEntry): void {
+    learnCommit(this.#state, entry);
   }
 
   /** Reports that the last message to `id` was probably lost. */

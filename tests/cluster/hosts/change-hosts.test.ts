@@ -64,6 +64,9 @@ function setUp(list = LIST, level = 9) {
       })),
     }),
     leader: () => state.leader,
+    view: { leader: () => state.leader },
+    interrupted: new Set<number>(),
+    reopen: async () => {},
     drain: async (nodes: readonly number[]): Promise<{ node: number; command: string }[]> => {
       step('drain', ...nodes);
       return [];

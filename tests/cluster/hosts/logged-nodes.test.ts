@@ -55,6 +55,7 @@ function setUp(list = LIST, hasLostNode = false) {
     },
     disks: { room: { mayBegin: () => true } },
     drain: async () => [],
+    reopen: async () => {},
     spreadAddresses: () => calls.add('addresses'),
     inTurn: (work: () => Promise<void>) => {
       calls.add('turn');

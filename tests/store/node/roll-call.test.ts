@@ -43,7 +43,7 @@ test('a removal is refused exactly if the remaining voters lack a running majori
 test('the refusal names the count and the node, and `force` overrides it', () => {
   const { cluster, leader, follower } = started(3);
   cluster.cut([leader, follower(2)]);
-  const refusal = cluster.control(leader, { kind: 'remove', node: nodeIndex(leader) });
+  const refusal = cluster.control(leader, { kind: 'remove', node: follower(2) });
   assert.match(refusal.ok ? '' : refusal.message, new RegExp(`1 of 2 voters.*node ${follower(1)}.*force`));
   assert.is(codeOf(cluster.control(leader, { kind: 'remove', node: follower(2), force: true })), 'ok');
   assert.is(cluster.driver(leader).configuration.voters.length, 2);

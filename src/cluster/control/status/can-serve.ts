@@ -4,7 +4,7 @@
  * @module
  */
 
-import type { ClusterStatus, NodeStatus } from '../../../contract/status/status.js';
+import type { ClusterStatus, NodeStatus, RaftStatus } from '../../../contract/status/status.js';
 import { hasReachableLeader, isCut } from './conditions.js';
 
 /** Whether the node runs, has caught up since its start, does not drain, is not stalled, and has the right data. Older versions report no phase. */
@@ -18,17 +18,17 @@ export function canServe(status: ClusterStatus, node: NodeStatus): boolean {
   return hasReachableLeader(status) && !isCut(status, leader, node.node);
 }
 
+export type Members = Pick<RaftStatus, 'voters' | 'learners' | 'promoting'>;
+
 /**
  * Whether the running incarnation of the node votes. A node that is both a voter and a learner has lost the data of its vote. The node may
  * report that before the leader does.
  *
  * @param members the members as the leader reports them
  */
-export const hasVote = (
-  members: Record<'voters' | 'learners', readonly number[]>,
-  { node, raft }: NodeStatus,
-): boolean =>
+export const hasVote = (members: Members, { node, raft }: NodeStatus): boolean =>
   members.voters.includes(node) &&
   !members.learners.includes(node) &&
+  members.promoting?.includes(node) !== true &&
   raft?.learners.includes(node) !== true &&
   raft?.lacksVote !== true;

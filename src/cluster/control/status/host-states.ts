@@ -17,8 +17,8 @@ export type HostRole = 'added' | 'learner' | 'voter' | 'empty';
 
 export function roleOfHost(status: ClusterStatus, { nodes }: HostStatus): HostRole {
   if (nodes.length === 0) return 'empty';
-  const { voters, learners } = membersOf(status);
-  if (nodes.some(node => learners.includes(node))) return 'learner';
+  const { voters, learners, promoting = [] } = membersOf(status);
+  if (nodes.some(node => learners.includes(node) || promoting.includes(node))) return 'learner';
   return nodes.some(node => voters.includes(node)) ? 'voter' : 'added';
 }
 
@@ -41,7 +41,7 @@ export interface HostRow extends HostStatus {
 export function hostRows(status: ClusterStatus): readonly HostRow[] {
   const members = status.nodes.filter(({ state }) => state !== 'removed');
   const onlyHost = { name: members[0]?.host ?? '', nodes: members.map(({ node }) => node), isReached: true };
-  const { voters, learners } = membersOf(status);
+  const group = membersOf(status);
   return (status.hosts ?? [onlyHost]).map(host => {
     const own = members.filter(({ node }) => host.nodes.includes(node));
     const serving = own.filter(node => canServe(status, node));
@@ -51,8 +51,8 @@ export function hostRows(status: ClusterStatus): readonly HostRow[] {
       isLeader: host.nodes.some(node => node === status.leader),
       canServe: serving.length > 0,
       problem: serving.length > 0 ? '' : problemOf(status, host, own[0]),
-      voters: host.nodes.filter(node => voters.includes(node)).length,
-      servingVoters: serving.filter(node => hasVote({ voters, learners }, node)).length,
+      voters: host.nodes.filter(node => group.voters.includes(node)).length,
+      servingVoters: serving.filter(node => hasVote(group, node)).length,
     };
   });
 }

@@ -7,15 +7,15 @@ import { isDiskProblem } from '../../../contract/status/node-health.js';
 import type { ClusterStatus, NodeStatus } from '../../../contract/status/status.js';
 import { NODE_LIST_LEVEL } from '../../../store/kv/level.js';
 import { needsRebuild } from '../../data/node-start.js';
-import { canServe, hasVote } from './can-serve.js';
+import { canServe, hasVote, type Members } from './can-serve.js';
 
 /** Returns the members as the leader knows them, or else as the node that has applied most. */
-export function membersOf(status: ClusterStatus): Record<'voters' | 'learners', readonly number[]> {
+export function membersOf(status: ClusterStatus): Members {
   const reports = status.nodes.flatMap(({ raft }) => raft ?? []);
   const [newest] = reports.toSorted((one, other) => other.applied - one.applied);
-  const { voters = [], learners = [] } =
-    status.nodes.find(({ node }) => node === status.leader)?.raft ?? newest ?? {};
-  return { voters, learners };
+  return (
+    status.nodes.find(({ node }) => node === status.leader)?.raft ?? newest ?? { voters: [], learners: [] }
+  );
 }
 
 /** Whether the node runs and votes. */

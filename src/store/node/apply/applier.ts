@@ -129,7 +129,7 @@ export class Applier {
   readonly #queue = new ApplyQueue();
   /** Membership at the last applied index. */
   #configuration: ConfState;
-  #membershipIndex = 0;
+  #membershipIndex: number;
   /** Payload applied since the last snapshot, in bytes. */
   #bytes = 0;
   /** Work since the last snapshot, in steps of Lua. */
@@ -143,13 +143,14 @@ export class Applier {
   constructor(parts: ApplierParts, configuration: ConfState) {
     this.#parts = parts;
     this.#configuration = configuration;
+    this.#membershipIndex = parts.machine.lastApplied;
   }
 
   get configuration(): ConfState {
     return this.#configuration;
   }
 
-  /** Index of the last membership change that this node applied. */
+  /** Index of the last membership change that this node applied, or of the snapshot that has its membership. 0 if there is neither. */
   get membershipIndex(): number {
     return this.#membershipIndex;
   }

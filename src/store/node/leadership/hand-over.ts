@@ -89,7 +89,8 @@ export class Transfer {
   }
 
   start(target: RaftId, deadlineTick: number, done: ControlDone): void {
-    this.#end(controlFailed('refused', 'another transfer was asked for'));
+    // The earlier target may already have got its `TimeoutNow`.
+    this.#end(controlFailed('timeout', 'another transfer was asked for'));
     this.#target = target;
     this.#done = done;
     this.#deadlineTick = deadlineTick;

@@ -93,19 +93,16 @@ export class ControlQueue {
         membership.add(request.node, request.incarnation, deadlineTick, done);
         return;
       case 'remove':
-        membership.remove(
-          request.node,
-          request.force ? null : new RollCall(this.#parts),
-          deadlineTick,
-          done,
-          request,
-        );
+        membership.remove(request, new RollCall(this.#parts), deadlineTick, done);
         return;
       case 'retire':
         membership.retire(request, new RollCall(this.#parts), deadlineTick, done);
         return;
       case 'check-removal':
         membership.checkRemoval(request, new RollCall(this.#parts), deadlineTick, done);
+        return;
+      case 'check-absence':
+        membership.checkAbsence(request.node, deadlineTick, done);
         return;
       case 'check-host-removal':
         membership.checkHostRemoval(request.leaving, new RollCall(this.#parts), deadlineTick, done);

@@ -7,7 +7,7 @@
 import type { RaftId } from '../../raft/types/ids.js';
 import { ownReading } from '../clock/query-stamps.js';
 import { NodeError } from '../node-error.js';
-import { membersOf, nodeOf } from '../peer-id.js';
+import { nodeOf } from '../peer-id.js';
 import { decodeMessage } from '../wire/codec.js';
 import type { Frame } from '../wire/frame.js';
 import { MessageFrame } from '../wire/message-frame.js';
@@ -48,7 +48,6 @@ type Parts = Pick<
   | 'resender'
   | 'logClock'
   | 'roundTrips'
-  | 'membership'
   | 'checkpoints'
   | 'gatewayMessages'
 >;
@@ -92,7 +91,7 @@ export class Inbound {
   }
 
   readonly #receive = (message: NodeMessage): void => {
-    const { proposer, snapshots, checkpoints, membership, raft, watch, pipeline, logClock } = this.#parts;
+    const { proposer, snapshots, checkpoints, raft, watch, pipeline, logClock } = this.#parts;
     if (!ROUTINE.has(message.type)) this.nonRoutineCount += 1;
     switch (message.type) {
       case 'Propose':
@@ -112,7 +111,10 @@ export class Inbound {
         checkpoints.receive(message);
         return;
       case 'Removed':
-        membership.onRemovedNotice();
+        // The sender may be a deposed leader that has never heard of this node.
+        return;
+      case 'CommitHint':
+        raft.learnCommit(message);
         return;
       case 'ClockQuery':
         logClock.asked(message);
@@ -134,8 +136,8 @@ export class Inbound {
         return;
       case 'RequestVote':
       case 'PreVote':
-        if (this.#isFormerMember(message.from)) this.#notifyRemoved(message.from);
-        else this.#core.step(message);
+        this.#core.step(message);
+        if (!raft.configuration.voters.includes(raft.id)) this.#hintCommit(message.from);
         return;
       case 'AppendEntries':
         checkHistory(this.#parts, message);
@@ -151,7 +153,8 @@ export class Inbound {
         return;
       case 'RequestVoteReply':
       case 'PreVoteReply':
-        if (!message.reject) this.#granted(message);
+        if (message.reject) this.#hintCommit(message.from);
+        else this.#granted(message);
         this.#core.step(message);
         return;
       case 'AppendEntriesReply':
@@ -197,18 +200,16 @@ export class Inbound {
   }
 
   /**
-   * Returns whether `id` has been removed from the cluster. Only a leader that has applied an entry of its own term can be certain: it knows
-   * all memberships committed before, and raft ids are never reused.
+   * Tells a peer that this node's membership is committed (`raft/commit-hint.ts`). The peer may count other voters: it has asked a node
+   * without a vote, or it rejects this candidate and may never campaign itself.
    */
-  #isFormerMember(id: RaftId): boolean {
-    const { raft, machine } = this.#parts;
-    const { role, term, configuration } = raft;
-    return role === 'leader' && machine.lastTerm === term && !membersOf(configuration).has(id);
-  }
-
-  #notifyRemoved(to: RaftId): void {
+  #hintCommit(to: RaftId): void {
     const { raft, outbox, applier } = this.#parts;
-    outbox.add({ type: 'Removed', from: raft.id, to, term: raft.term, index: applier.membershipIndex });
+    if (applier.membershipIndex === 0) return;
+    const index = Math.max(applier.membershipIndex, raft.firstIndex - 1);
+    const logTerm = raft.termAt(index);
+    if (logTerm !== undefined)
+      outbox.add({ type: 'CommitHint', from: raft.id, to, term: raft.term, index, logTerm });
   }
 }
 

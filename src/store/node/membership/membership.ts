@@ -8,9 +8,11 @@
  * A new list of hosts travels as the context of a membership change, as the address of a member does in etcd. The core accepts a change only
  * when all earlier ones are applied, so the list that the leader has compared it with is the list that it replaces.
  *
- * A node stores that an entry is committed only with a later entry. After a power cut, it may therefore still need the vote of a removed
- * member. So a voter first becomes a learner, which still answers vote requests. The commit of its removal then proves that a majority has
- * stored the commit of the demotion.
+ * A node stores that an entry is committed only with a later entry. After a power cut, it may therefore count the former voters. So the
+ * leader appends an entry after each change, and answers when that entry is committed: a majority of the new voters has then stored the
+ * commit of the change. The same entry proves that this node still leads, so a request that needs no change waits for one too.
+ *
+ * A voter becomes a learner before its removal, and answers vote requests until the removal is committed. The hosts may then stop it at once.
  *
  * @module
  */
@@ -34,7 +36,7 @@ import type { DriverEvent, Host } from '../host.js';
 import { incarnationOf, membersOf, type NodeIndex, nodeIndex, nodeOf, raftIdOf } from '../peer-id.js';
 import { hostListProblem } from './host-list-check.js';
 import { isMajority, type Leaving, neededText, noMajorityText } from './remaining-majority.js';
-import type { RollCall } from './roll-call.js';
+import { appendEmptyEntry, type RollCall } from './roll-call.js';
 
 /** Maximum number of waiting changes. Further changes are rejected. */
 const PENDING_MAX = 64;
@@ -47,6 +49,8 @@ interface RemovalGuard {
   readonly leaving: Leaving;
   readonly nodes: readonly NodeIndex[];
   readonly rollCall: RollCall;
+  /** Whether the removal takes place even without a working majority. */
+  readonly force?: boolean;
 }
 
 interface PendingChange {
@@ -61,10 +65,18 @@ interface PendingChange {
   readonly list?: HostList | undefined;
   /** The version that `list` replaces, if that is not the previous number. */
   readonly follows?: number | undefined;
-  /** Whether a voter becomes a learner before it is removed. */
-  readonly demotes?: boolean | undefined;
-  /** Whether the proposal at `index` is only that first step. */
-  isDemoting?: boolean;
+  /** Whether the request only takes the roll call of `guard`. */
+  readonly isCheck?: boolean;
+  /** Returns why the request is refused with this membership, or null. */
+  readonly problem?: (configuration: ConfState) => string | null;
+  /** What the last proposal was. */
+  step?: 'demotion' | 'change';
+  /** Set if no majority may work after the change: a forced removal, or a list that stops a host but changes no voter. */
+  endsWhenApplied?: boolean;
+  /** Whether the entry that confirms the answer is due or appended. */
+  isConfirming?: boolean;
+  /** Log index of the change, once it is applied. */
+  appliedAt?: number;
   /** Nodes that must have no vote when the list is set. */
   readonly leaving?: readonly NodeIndex[];
   readonly done: ControlDone;
@@ -78,28 +90,24 @@ export class Membership {
   readonly #host: Host;
   readonly #machine: Machine;
   readonly #pending: PendingChange[] = [];
-  /** Commit index at the last tick. A learner whose log has passed this index keeps up. */
-  #commitSeen = 0;
-
-  #isMember: boolean;
-  #hasLeft = false;
+  /** Commit index at the last heartbeat of this leader. A learner whose log has passed this index keeps up. */
+  #commitSeen = Number.POSITIVE_INFINITY;
+  /** This leader gives no answer until it has applied the entry at this index. It appends that entry if no client does. */
+  #confirmingIndex = 0;
+  #promoting: readonly RaftId[] = [];
+  #configuration: ConfState;
 
   /** `configuration` is the membership at the start. */
   constructor(raft: Raft, host: Host, machine: Machine, configuration: ConfState) {
     this.#machine = machine;
     this.#raft = raft;
     this.#host = host;
-    this.#isMember = membersOf(configuration).has(raft.id);
+    this.#configuration = configuration;
   }
 
-  /** Whether this node was a member and no longer is. */
-  get hasLeft(): boolean {
-    return this.#hasLeft;
-  }
-
-  /** Called when a leader reports that this node is no longer a member. */
-  onRemovedNotice(): void {
-    this.#hasLeft = true;
+  /** Leader: the voters whose promotion a power cut could still make a majority forget. */
+  get promoting(): readonly RaftId[] {
+    return this.#promoting;
   }
 
   add(node: NodeIndex, incarnation: number, deadlineTick: number, done: ControlDone): void {
@@ -109,22 +117,22 @@ export class Membership {
     this.#enqueue({ operations, done, deadlineTick, index: 0 });
   }
 
-  /**
-   * Removes all incarnations of the node.
-   * @param rollCall null: also if no majority of the remaining voters works
-   */
+  /** Removes all incarnations of the node. */
   remove(
-    node: NodeIndex,
-    rollCall: RollCall | null,
+    { node, list, force = false }: Request<'remove'>,
+    rollCall: RollCall,
     deadlineTick: number,
     done: ControlDone,
-    { list, demotes }: Pick<Request<'remove'>, 'list' | 'demotes'> = {},
   ): void {
-    const operations = (now: ConfState): readonly ConfChangeOperation[] | null =>
-      this.#removals(idsOfNode(now, node), list);
-    const change = { operations, list, demotes, done, deadlineTick, index: 0 };
-    if (list !== undefined && idsOfNode(this.#raft.configuration, node).length === 0) this.#enqueue(change);
-    else this.#enqueueRemoval({ node }, rollCall, change);
+    this.#enqueue({
+      operations: now => this.#removals(idsOfNode(now, node), list),
+      problem: now => lastVoterProblem(now, node) ?? this.#leaderProblem(idsOfNode(now, node)),
+      guard: { leaving: { node }, nodes: [node], rollCall, force },
+      list,
+      done,
+      deadlineTick: deadlineTick + rollCall.timeoutTicks,
+      index: 0,
+    });
   }
 
   /** Removes one incarnation of the node, if it is a member. */
@@ -137,10 +145,28 @@ export class Membership {
     const id = raftIdOf(node, incarnation);
     const operations = (now: ConfState): readonly ConfChangeOperation[] | null =>
       membersOf(now).has(id) ? [{ kind: 'remove', id }] : null;
-    const change = { operations, demotes: true, done, deadlineTick, index: 0 };
-    if (id === this.#raft.id) done(controlFailed('refused', `node ${node} is the leader`));
-    else if (this.#raft.configuration.voters.includes(id)) this.#enqueueRemoval({ node }, rollCall, change);
-    else this.#enqueue(change);
+    const isLearner = this.#raft.configuration.learners.includes(id);
+    this.#enqueue({
+      operations,
+      problem: () => this.#leaderProblem([id]),
+      guard: { leaving: { node }, nodes: isLearner ? [] : [node], rollCall },
+      done,
+      deadlineTick: deadlineTick + rollCall.timeoutTicks,
+      index: 0,
+    });
+  }
+
+  /** A leader that left could not tell the others that its removal is committed, and they would wait for its vote. */
+  #leaderProblem(leaving: readonly RaftId[]): string | null {
+    const { id } = this.#raft;
+    return leaving.includes(id) ? `node ${nodeOf(id)} is the leader` : null;
+  }
+
+  /** Fails if an incarnation of the node is a member. Changes nothing. */
+  checkAbsence(node: NodeIndex, deadlineTick: number, done: ControlDone): void {
+    const problem = (now: ConfState): string | null =>
+      idsOfNode(now, node).length === 0 ? null : `node ${node} is a member`;
+    this.#enqueue({ operations: () => null, problem, done, deadlineTick, index: 0 });
   }
 
   /** Fails as `remove` would, and changes nothing. */
@@ -150,7 +176,8 @@ export class Membership {
     deadlineTick: number,
     done: ControlDone,
   ): void {
-    this.#enqueueRemoval(leaving, rollCall, { operations: () => null, done, deadlineTick, index: 0 });
+    const { node } = leaving;
+    this.#check({ leaving, nodes: [node], rollCall }, now => lastVoterProblem(now, node), deadlineTick, done);
   }
 
   /** Fails if no majority of the voters works without the nodes of the host. Changes nothing. */
@@ -158,15 +185,24 @@ export class Membership {
     const nodes = leaving.residences
       .filter(({ host }) => host === leaving.host)
       .map(({ node }) => nodeIndex(node));
-    if (this.#raft.configuration.voters.every(id => nodes.includes(nodeOf(id)))) {
-      done(controlFailed('refused', `host ${leaving.host} has the last voters`));
-      return;
-    }
+    const problem = ({ voters }: ConfState): string | null =>
+      voters.every(id => nodes.includes(nodeOf(id))) ? `host ${leaving.host} has the last voters` : null;
+    this.#check({ leaving, nodes, rollCall }, problem, deadlineTick, done);
+  }
+
+  #check(
+    guard: RemovalGuard,
+    problem: (configuration: ConfState) => string | null,
+    deadlineTick: number,
+    done: ControlDone,
+  ): void {
     this.#enqueue({
       operations: () => null,
-      guard: { leaving, nodes, rollCall },
+      isCheck: true,
+      problem,
+      guard,
       done,
-      deadlineTick: deadlineTick + rollCall.timeoutTicks,
+      deadlineTick: deadlineTick + guard.rollCall.timeoutTicks,
       index: 0,
     });
   }
@@ -175,7 +211,16 @@ export class Membership {
     const isLeaving = (id: RaftId): boolean => leaving.includes(nodeOf(id));
     const operations = (now: ConfState): readonly ConfChangeOperation[] | null =>
       this.#removals(now.learners.filter(isLeaving), list);
-    this.#enqueue({ operations, list, leaving, follows, done, deadlineTick, index: 0 });
+    this.#enqueue({
+      operations,
+      list,
+      leaving,
+      follows,
+      endsWhenApplied: true,
+      done,
+      deadlineTick,
+      index: 0,
+    });
   }
 
   #removals(ids: readonly RaftId[], list: HostList | undefined): readonly ConfChangeOperation[] | null {
@@ -187,12 +232,9 @@ export class Membership {
     return ids.map(id => ({ kind: 'remove', id }));
   }
 
-  /** A new leader may first have to apply older entries, or to raise the level. */
-  #canJudge({ list }: PendingChange): boolean {
-    const { hosts, level, lastTerm } = this.#machine;
-    if (list === undefined) return hosts?.nodes === undefined || lastTerm === this.#raft.term;
-    const needed = list.nodes === undefined ? HOST_LIST_LEVEL : NODE_LIST_LEVEL;
-    return lastTerm === this.#raft.term && level >= needed;
+  /** The leader may first have to raise the level. */
+  #hasLevelFor(list: HostList): boolean {
+    return this.#machine.level >= (list.nodes === undefined ? HOST_LIST_LEVEL : NODE_LIST_LEVEL);
   }
 
   /** Returns why the change does not fit the list of hosts, or null. */
@@ -236,88 +278,114 @@ export class Membership {
     return kind === 'remove' ? !isCurrent : isCurrent;
   }
 
-  #enqueueRemoval(leaving: Request<'check-removal'>, rollCall: RollCall | null, change: PendingChange): void {
-    const { node } = leaving;
-    const { configuration } = this.#raft;
-    if (idsOfNode(configuration, node).length === 0) {
-      change.done(controlFailed('bad-node', `node ${node} is no member`));
-    } else if (configuration.voters.every(id => nodeOf(id) === node)) {
-      change.done(controlFailed('refused', `node ${node} is the last voter`));
-    } else if (rollCall === null) {
-      this.#enqueue(change);
-    } else {
-      const deadlineTick = change.deadlineTick + rollCall.timeoutTicks;
-      this.#enqueue({ ...change, guard: { leaving, nodes: [node], rollCall }, deadlineTick });
-    }
-  }
-
-  /** Returns whether enough of the remaining voters have answered. Refuses the first pending change if the time for that is over. */
-  #leavesMajority({ leaving, nodes, rollCall }: RemovalGuard): boolean {
+  /** Returns whether enough of the remaining voters have answered, or the refusal if the time for that is over. */
+  #majorityWithout({ leaving, nodes, rollCall }: RemovalGuard): 'works' | 'pending' | ControlResult {
     const { voters } = this.#raft.configuration;
     const remaining = voters.filter(id => !nodes.includes(nodeOf(id)));
-    if (remaining.length === voters.length) return true;
+    if (remaining.length === voters.length) return 'works';
     const working = rollCall.poll();
     const silent = remaining.filter(id => !working.includes(id));
     const { isStop = false } = leaving;
     const answered = remaining.length - silent.length;
-    if (isMajority(answered, isStop ? voters.length : remaining.length)) return true;
-    if (!rollCall.hasTimedOut) return false;
+    if (isMajority(answered, isStop ? voters.length : remaining.length)) return 'works';
+    if (!rollCall.hasTimedOut) return 'pending';
     // The stop of nodes that do not work costs nothing, and a restart may repair them.
-    if (isStop && working.every(id => !nodes.includes(nodeOf(id)))) return true;
+    if (isStop && working.every(id => !nodes.includes(nodeOf(id)))) return 'works';
     const message = isStop
       ? neededText(leaving, voters.length, answered, silent.map(nodeOf))
       : noMajorityText(leaving, remaining.length, silent.map(nodeOf));
-    this.#pending.shift()?.done(controlFailed('refused', message));
-    return false;
+    return controlFailed('refused', message);
   }
 
-  /** Proposes the next change. Call this in each turn of a leader. */
-  propose(): void {
-    const change = this.#pending[0];
-    if (change === undefined || change.index > 0 || this.#raft.role !== 'leader') return;
+  /** Takes the next step of the waiting changes. Call this in each turn, before and after the node applies entries. */
+  work(): void {
+    const raft = this.#raft;
+    if (raft.role !== 'leader') return;
+    if (this.#promoting.length > 0 && this.#isConfirmed) this.#promoting = [];
+    for (let change = this.#pending[0]; change !== undefined; change = this.#pending[0]) {
+      const result = this.#advance(change);
+      if (result === null) break;
+      this.#pending.shift();
+      change.done(result);
+    }
+    if (raft.lastIndex < this.#confirmingIndex) appendEmptyEntry(raft);
+  }
+
+  /** Whether this leader has applied the changes of all earlier leaders, and has one set of voters. */
+  get #knowsMembers(): boolean {
+    return this.#machine.lastTerm === this.#raft.term && this.#raft.configuration.outgoing.length === 0;
+  }
+
+  get #isConfirmed(): boolean {
+    return this.#knowsMembers && this.#machine.lastApplied >= this.#confirmingIndex;
+  }
+
+  /** Returns the answer to the request, or null if it must wait. */
+  #advance(change: PendingChange): ControlResult | null {
+    if (change.appliedAt !== undefined)
+      return this.#isConfirmed || change.endsWhenApplied === true
+        ? { ok: true, index: change.appliedAt }
+        : null;
+    if (change.index > 0 || !this.#knowsMembers) return null;
+    const result = this.#proposeStep(change);
+    if (result === null || change.isCheck === true) return result;
+    // The log may still have an earlier attempt at this change, and a newer leader may have other members.
+    if (change.isConfirming !== true) this.#confirmingIndex = this.#raft.lastIndex + 1;
+    change.isConfirming = true;
+    return this.#isConfirmed ? result : null;
+  }
+
+  /** Proposes the next entry of the change if it can. Returns a result if the change is refused, or needs no entry. */
+  #proposeStep(change: PendingChange): ControlResult | null {
+    const { guard, list } = change;
     const { configuration } = this.#raft;
-    if (configuration.outgoing.length > 0) return;
-    if (change.guard !== undefined && !this.#leavesMajority(change.guard)) return;
+    const problem = change.problem?.(configuration) ?? null;
+    if (problem !== null) return controlFailed('refused', problem);
     const operations = change.operations(configuration);
-    if (operations === null) {
-      this.#pending.shift();
-      change.done({ ok: true, index: this.#raft.appliedIndex });
-      return;
-    }
-    if (!this.#canJudge(change)) return;
+    const success = { ok: true, index: this.#raft.appliedIndex } as const;
+    if (operations === null && change.isCheck !== true) return success;
+    const majority = guard === undefined ? 'works' : this.#majorityWithout(guard);
+    if (majority === 'pending') return null;
+    if (majority !== 'works' && guard?.force !== true) return majority;
+    if (operations === null) return success;
+    if (list !== undefined && !this.#hasLevelFor(list)) return null;
     const refusal = this.#refusalOf(change, operations);
-    // A leader that demoted itself could not take the second step.
-    const isOtherVoter = ({ id }: ConfChangeOperation): boolean =>
-      id !== this.#raft.id && configuration.voters.includes(id);
-    const demoted = change.demotes === true ? operations.find(isOtherVoter) : undefined;
-    change.isDemoting = demoted !== undefined;
-    if (refusal !== null) {
-      this.#pending.shift();
-      change.done(refusal);
-    } else if (demoted !== undefined) {
-      this.#tryPropose(change, { transition: 'auto', operations: [{ kind: 'add-learner', id: demoted.id }] });
-    } else if (change.list === undefined) {
-      this.#tryPropose(change, { transition: 'auto', operations });
+    if (refusal !== null) return refusal;
+    const voter = operations.find(({ kind, id }) => kind === 'remove' && configuration.voters.includes(id));
+    if (guard !== undefined && voter !== undefined && majority === 'works') {
+      this.#tryPropose(change, 'demotion', {
+        transition: 'auto',
+        operations: [{ kind: 'add-learner', id: voter.id }],
+      });
     } else {
-      const context = new TextEncoder().encode(JSON.stringify(change.list));
-      this.#tryPropose(change, { transition: 'auto', operations, context });
+      const context = list === undefined ? {} : { context: new TextEncoder().encode(JSON.stringify(list)) };
+      if (majority !== 'works') change.endsWhenApplied = true;
+      this.#tryPropose(change, 'change', {
+        transition: 'auto',
+        operations,
+        ...context,
+      });
     }
+    return null;
   }
 
   /** Called when `configuration` takes effect with the entry or snapshot at `index`. */
   changed(configuration: ConfState, index: number): void {
+    const { id, role, lastIndex } = this.#raft;
+    const before = this.#configuration;
+    this.#configuration = configuration;
     this.#host.event(votersEvent(configuration));
-    const isMember = membersOf(configuration).has(this.#raft.id);
-    if (this.#isMember && !isMember) this.#hasLeft = true;
-    this.#isMember = isMember;
+    if (membersOf(before).has(id) && !membersOf(configuration).has(id)) this.#host.removed();
+    if (role !== 'leader') return;
+    this.#confirmingIndex = lastIndex + 1;
+    this.#promoting = [
+      ...this.#promoting,
+      ...configuration.voters.filter(voter => !before.voters.includes(voter)),
+    ];
     const change = this.#pending[0];
     if (change?.index !== index) return;
-    if (change.isDemoting === true) {
-      change.index = 0;
-      return;
-    }
-    this.#pending.shift();
-    change.done({ ok: true, index });
+    if (change.step === 'demotion') change.index = 0;
+    else change.appliedAt = index;
   }
 
   /** Called once per heartbeat interval: handles deadlines, rejected proposals and learners. */
@@ -330,14 +398,20 @@ export class Membership {
         change.done(controlFailed('timeout', 'the change was not made within the time limit'));
       }
     }
+    // A transfer drops the entry that leaves joint consensus. The core proposes it again after the next applied entry.
+    const { configuration, appliedIndex, lastIndex } = this.#raft;
+    if (configuration.outgoing.length > 0 && appliedIndex === lastIndex) appendEmptyEntry(this.#raft);
     this.#promoteLearner(nowTick);
     this.#spareFormerSelves();
   }
 
   /** Ends all requests, because this node is no longer the leader. The next leader may still complete proposed changes. */
   abandon(): void {
+    this.#commitSeen = Number.POSITIVE_INFINITY;
+    this.#confirmingIndex = 0;
+    this.#promoting = [];
     for (const change of this.#pending.splice(0)) {
-      if (change.index > 0) change.done(controlFailed('timeout', 'leadership was lost'));
+      if (change.step !== undefined) change.done(controlFailed('timeout', 'leadership was lost'));
       else change.done(controlFailed('not-leader', 'leadership was lost'));
     }
   }
@@ -350,10 +424,11 @@ export class Membership {
     this.#pending.push(change);
   }
 
-  #tryPropose(change: PendingChange, confChange: ConfChange): void {
+  #tryPropose(change: PendingChange, step: Required<PendingChange>['step'], confChange: ConfChange): void {
     try {
       this.#raft.proposeConfChange(confChange);
       change.index = this.#raft.lastIndex;
+      change.step = step;
     } catch (error) {
       // The proposal was dropped. The next turn retries it.
       if (!(error instanceof RaftError) || error.code !== 'proposal-dropped') throw error;
@@ -371,6 +446,8 @@ export class Membership {
   }
 
   #promoteLearner(nowTick: number): void {
+    // The commit index of a new leader may be far behind until it has committed an entry.
+    if (this.#machine.lastTerm !== this.#raft.term) return;
     const caughtUp = this.#commitSeen;
     this.#commitSeen = this.#raft.commitIndex;
     if (this.#pending.length > 0 || this.#raft.role !== 'leader') return;
@@ -381,8 +458,12 @@ export class Membership {
       if (progress.match < caughtUp) continue;
       const { id } = progress;
       if (!this.#isListed({ kind: 'add-voter', id })) continue;
+      // A later incarnation replaces this one, whose files are lost.
+      const mayVote = (now: ConfState): boolean =>
+        now.learners.includes(id) && idsOfNode(now, nodeOf(id)).every(other => other <= id);
+      if (!mayVote(configuration)) continue;
       const operations = (now: ConfState): readonly ConfChangeOperation[] | null =>
-        now.learners.includes(id) ? promotion(now, id) : null;
+        mayVote(now) ? promotion(now, id) : null;
       const deadlineTick = nowTick + 1000;
       this.#enqueue({ operations, done: () => {}, deadlineTick, index: 0 });
       return;
@@ -395,6 +476,9 @@ function promotion(configuration: ConfState, id: RaftId): readonly ConfChangeOpe
   const former = idsOfNode(configuration, nodeOf(id)).filter(other => other !== id);
   return [{ kind: 'add-voter', id }, ...former.map(other => ({ kind: 'remove' as const, id: other }))];
 }
+
+const lastVoterProblem = ({ voters }: ConfState, node: NodeIndex): string | null =>
+  voters.every(id => nodeOf(id) === node) ? `node ${node} is the last voter` : null;
 
 function votersEvent({ voters, outgoing, learners }: ConfState): DriverEvent {
   const nodes = (ids: readonly RaftId[]): readonly number[] => ids.map(id => nodeOf(id));

@@ -53,6 +53,8 @@ export interface RaftStatus {
   readonly joint: boolean;
   /** Present while this member is no voter. `voters` may still list the node, for its former incarnation. */
   readonly lacksVote?: true;
+  /** Leader: the new voters whose promotion is not finished. Absent if there is none. */
+  readonly promoting?: readonly number[];
   /** Progress of the members. Empty except on the leader. */
   readonly progress: readonly FollowerProgress[];
   /** Terms of the last entries, oldest first. The last term belongs to `lastIndex`. */
@@ -128,6 +130,7 @@ function describeRaft(parts: NodeParts): RaftStatus {
   const termOf = (index: number): number => raft.termAt(index) ?? 0;
   const tailTerms = termsOfTail(termOf, status.firstIndex, status.lastIndex);
   const olderTerms = termStarts(termOf, status.firstIndex, status.lastIndex - tailTerms.length);
+  const { promoting } = parts.membership;
   const refusals = parts.decisions.refusalsSince(status.term);
   return {
     level: machine.level,
@@ -147,6 +150,7 @@ function describeRaft(parts: NodeParts): RaftStatus {
     learners: nodesOf([...configuration.learners, ...configuration.learnersNext]),
     joint: configuration.outgoing.length > 0,
     ...(configuration.voters.includes(status.id) ? {} : { lacksVote: true }),
+    ...(promoting.length === 0 ? {} : { promoting: nodesOf(promoting) }),
     progress: status.progress.map(progress => describeFollower(progress, snapshots)),
     tailTerms,
     ...(olderTerms.length === 0 ? {} : { olderTerms }),

@@ -105,6 +105,10 @@ function encodeFields(out: ByteWriter, message: NodeMessage): void {
       out.u53(message.index);
       out.text(message.hash);
       return;
+    case 'CommitHint':
+      out.u53(message.index);
+      out.u53(message.logTerm);
+      return;
     case 'Removed':
       out.u53(message.index);
       return;
@@ -210,6 +214,7 @@ type CoreKind = Exclude<
   | 'SnapshotChunkReply'
   | 'ProposeRefused'
   | 'StateHash'
+  | 'CommitHint'
   | 'Removed'
   | 'ClockQuery'
   | 'ClockReading'
@@ -244,6 +249,8 @@ function decodeDriverFields(
       return { type, from, to, term, epoch: input.u53(), sequence: input.u53() };
     case 'StateHash':
       return { type, from, to, term, index: input.u53(), hash: input.text(HASH_LENGTH_MAX) };
+    case 'CommitHint':
+      return { type, from, to, term, index: input.u53(), logTerm: input.u53() };
     case 'Removed':
       return { type, from, to, term, index: input.u53() };
     case 'ClockQuery': {

@@ -59,6 +59,7 @@ export const MESSAGE_KINDS = [
   'ClockReading',
   'Publish',
   'PublishReply',
+  'CommitHint',
 ] as const;
 
 export type MessageKind = (typeof MESSAGE_KINDS)[number];

@@ -49,7 +49,14 @@ export interface StateHash extends Envelope {
   readonly hash: string;
 }
 
-/** Sent by a leader whose applied membership, at `index`, no longer contains the receiver. Raft ids are never reused. */
+/** The entry with this `index` and `logTerm` is committed. Versions before 0.10 drop this message. */
+export interface CommitHint extends Envelope {
+  readonly type: 'CommitHint';
+  readonly index: number;
+  readonly logTerm: number;
+}
+
+/** Leaders before version 0.10 send this to a candidate that they do not have as a member. The receiver ignores it. */
 export interface Removed extends Envelope {
   readonly type: 'Removed';
   readonly index: number;
@@ -100,6 +107,7 @@ export type NodeMessage =
   | SnapshotChunkReply
   | ProposeRefused
   | StateHash
+  | CommitHint
   | Removed
   | ClockQuery
   | ClockReading

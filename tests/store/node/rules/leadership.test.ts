@@ -68,7 +68,7 @@ test('a transfer ends with the next one, or at its deadline if another node has 
   const transfers = [c, b].map(({ node }) => a.control({ kind: 'transfer', to: node }));
   script.elect(c);
   assertAbout(
-    script.until(() => statesOf(...transfers) === 'refused timeout'),
+    script.until(() => statesOf(...transfers) === 'timeout timeout'),
     2 * ELECTION_MS,
   );
 });

@@ -30,7 +30,7 @@ const listWithNodes = (version: number, ...incarnations: readonly (number | 'rem
   })),
 });
 
-test('changes enter the log one at a time, each ends with its own entry, and a repeated one needs none', () => {
+test('changes enter the log one at a time, each ends with its own entry, and an empty entry confirms each answer', () => {
   const { script, a, d, e } = withLeader();
   const { lastIndex } = a.driver;
   script.hold({ type: 'AppendEntriesReply' });
@@ -39,7 +39,7 @@ test('changes enter the log one at a time, each ends with its own entry, and a r
   script.heal();
   assert.equal(
     changes.map(change => script.ended(change).index),
-    [lastIndex + 1, lastIndex + 2, lastIndex + 2],
+    [lastIndex + 1, lastIndex + 3, lastIndex + 5],
   );
   assert.equal(a.events('voters')[0], { code: 'voters', voters: [0, 1, 2], outgoing: [], learners: [3] });
 });
@@ -106,11 +106,10 @@ test('a new node does not take the memberships before its own for a removal', ()
   script.ended(a.control(remove(c)));
   a.control(add(d));
   script.until(() => d.status.isVoter);
-  script.drop({ type: 'Removed' });
-  script.elect(d);
-  d.control(remove(d));
+  assert.is(d.removals, 0);
+  a.control(remove(d));
   script.advance(ELECTION_MS);
-  assert.equal([d.removals, d.driver.isRunning], [1, false]);
+  assert.is(d.removals, 1);
 });
 
 test('a new incarnation replaces the former one in one joint change', () => {
@@ -160,22 +159,6 @@ test('a host may leave only if a majority of the voters on the other hosts works
   );
   assert.is(check('x', 'x x x x x').message, 'host x has the last voters');
   assert.is(a.status.raft.voters.length, 5);
-});
-
-test('only a leader that has applied its own term tells a candidate that it is no member', () => {
-  const { script, a, b, d, e } = withLeader();
-  e.crash();
-  a.control(add(e));
-  script.advance(HEARTBEAT_MS);
-  const request = { type: 'PreVote', lastLogIndex: 0, lastLogTerm: 0, forced: false } as const;
-  script.hold({ type: 'AppendEntriesReply' });
-  script.elect(b);
-  for (const node of [a, b]) node.receive(d, request);
-  script.heal();
-  for (const member of [a, e]) b.receive(member, request);
-  assert.equal([a.sent('Removed'), b.sent('Removed')], [[], []]);
-  b.receive(d, request);
-  assert.is(d.removals, 1);
 });
 
 test('a list must be the next version, and a refused one does not hold up the next', () => {
@@ -231,14 +214,15 @@ test('a removal sets its list also for a node that has never joined, but the las
   assert.equal([a.control({ kind: 'remove', node: b.node, list }).state, a.machine.hosts], ['done', list]);
 });
 
-test('a voter that is demoted or retired first becomes a learner, and the request ends with its removal', () => {
+test('a voter that is removed or retired first becomes a learner, and the request ends with its removal', () => {
   const node = nodeIndex(2);
   for (const request of [
-    { kind: 'remove', node, demotes: true },
+    { kind: 'remove', node },
+    { kind: 'remove', node, force: true },
     { kind: 'retire', node, incarnation: 0 },
   ] as const) {
     const { script, a } = withLeader();
-    assert.is(script.ended(a.control(request)).index, a.driver.lastIndex);
+    assert.is(script.ended(a.control(request)).index, a.driver.lastIndex - 1);
     assert.equal(
       a.events('voters').map(({ voters, learners }) => `${voters} / ${learners}`),
       ['0,1 / 2', '0,1 / '],
