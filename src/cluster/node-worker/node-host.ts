@@ -292,8 +292,8 @@ export class NodeHost {
         this.#loop.wake();
         return reported;
       },
-      answer: ({ from, number }, bytes) => {
-        this.#driver.answer(from, number, bytes);
+      answer: (question, bytes) => {
+        this.#driver.answer(question, bytes);
         this.#loop.wake();
       },
       listen: listener => {

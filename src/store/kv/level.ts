@@ -36,6 +36,8 @@ export const CLUSTER_CHECKSUM_LEVEL = 10;
 export const PUBSUB_LEVEL = 10;
 /** Level from which missing keys and the keys of a swapped database have versions (`store/watch-versions.ts`). */
 export const WATCH_LEVEL = 11;
+/** Level from which the reply to a ReadIndex request has the leader's log time. */
+export const READ_TIME_LEVEL = 12;
 
 /** First opcodes of the later levels. Lower opcodes, and the oldest `RAFT.…` commands, belong to the first level. */
 const FIRST_OPCODE_OF_SECOND_LEVEL = 200;

@@ -24,7 +24,7 @@ import type { Context } from './execution/command.js';
 import { type Command, hasRightArity, type PausingReply } from './execution/command.js';
 import { ENTRY_STEPS } from './execution/entry-budget.js';
 import { ReadPipeline } from './execution/read-pipeline.js';
-import { finish } from './execution/steps.js';
+import { finish, isSteps } from './execution/steps.js';
 import { LONG_WORK_STEPS, type Parity, parityOf } from './fresh-stamps.js';
 import { type HostList, verifyHostList } from './host-list.js';
 import { KvError } from './kv-error.js';
@@ -514,11 +514,25 @@ export class StateMachine {
     return pipeline.begin(context, command, args);
   }
 
-  /** Runs `begin`, whose reads share the limits of one entry. */
+  /** Returns the result of `begin`, or undefined if that read has seen a key or field that is alive here but expires by `timeMs`. */
+  beginIfValidAt(timeMs: number, begin: () => Reply | PausingReply): Reply | PausingReply | undefined {
+    const { horizon, nowMs } = this.#state.databases.shared;
+    horizon.open(nowMs);
+    const begun = begin();
+    if (horizon.close() > timeMs) return begun;
+    if (isSteps(begun)) begun.return(null);
+    return undefined;
+  }
+
+  /** Runs `begin`, whose reads share the limits of one entry. If it returns null, its reads count as neither hits nor misses. */
   inPipeline<Result>(begin: () => Result): Result {
+    const { tally } = this.#state.databases.shared;
+    const { hits, misses } = tally;
     this.#pipeline = new ReadPipeline();
     try {
-      return begin();
+      const result = begin();
+      if (result === null) Object.assign(tally, { hits, misses });
+      return result;
     } finally {
       this.#pipeline = null;
     }

@@ -25,6 +25,7 @@ import type { Comparison, HashCheckpoint } from './apply/checkpoints.js';
 import { KeepAlive } from './apply/keep-alive.js';
 import type { ControlDone, ControlRequest } from './control.js';
 import { type DriverOptions, resolveOptions } from './driver-options.js';
+import type { GatewayMessage } from './host.js';
 import { ControlQueue } from './loop/control-queue.js';
 import { CoreLoop } from './loop/core-loop.js';
 import { checkOwnStarts } from './loop/disk-check.js';
@@ -70,6 +71,8 @@ export class NodeDriver {
   /** Whether the phase allowed replies at the end of the last turn. */
   #mayReply = true;
   #readId = 0;
+  /** Whether the last turn has ended the wait of requests for the time. */
+  #hasLearnedTime = false;
 
   /** @throws NodeError `invalid-option`, RaftError `invalid-config` */
   constructor(options: DriverOptions, given: DriverParts) {
@@ -190,8 +193,8 @@ export class NodeDriver {
   }
 
   /** Replies to a message from another node's gateway. */
-  answer(node: NodeIndex, number: number, bytes: Uint8Array): void {
-    if (this.#lifecycle === 'running') this.#parts.gatewayMessages.answer(node, number, bytes);
+  answer(question: GatewayMessage, bytes: Uint8Array): void {
+    if (this.#lifecycle === 'running') this.#parts.gatewayMessages.answer(question, bytes);
   }
 
   /** Call this when the clocks of a majority were set, perhaps including this node's clock. The node then reads all clocks again. */
@@ -413,6 +416,7 @@ export class NodeDriver {
     this.#parts.diskLag.work();
     this.#core.run();
     membership.work();
+    this.#hasLearnedTime = this.#parts.logClock.caughtUp();
     checkOwnStarts(this.#parts);
     reads.run();
     this.#followPhase();
@@ -435,7 +439,7 @@ export class NodeDriver {
     const { raft, applier, inputs, pipeline, snapshots, proposer, reads } = this.#parts;
     const hasInput = raft.hasReady() || inputs.depth > 0 || pipeline.hasDurable;
     const isWorking = applier.hasWork || snapshots.hasWork || reads.hasWork;
-    return hasInput || isWorking || proposer.hasWork;
+    return hasInput || isWorking || proposer.hasWork || this.#hasLearnedTime;
   }
 
   #refusalOfWrite(id: BatchId, bytes: number): Outcome | null {

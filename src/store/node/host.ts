@@ -5,6 +5,7 @@
  */
 
 import type { StepDownReason } from '../raft/types/decision.js';
+import type { RaftId } from '../raft/types/ids.js';
 import type { NodeIndex } from './peer-id.js';
 import type { Outcome } from './requests/outcome.js';
 import type { Trace } from './trace/trace.js';
@@ -48,6 +49,8 @@ export interface GatewayMessage {
   readonly kind: 'message' | 'answer';
   /** A reply has the number of the message to which it replies. */
   readonly number: number;
+  /** The start of the node that has asked. Each start numbers its messages from 1. */
+  readonly asker: { readonly id: RaftId; readonly epoch: number };
   /** Valid only until the receiving function returns. */
   readonly bytes: Uint8Array;
 }

@@ -170,9 +170,11 @@ export function stepFollower(state: RaftState, message: Message): void {
         state.send({ ...message, from, to: state.leader, term: 0 });
       }
       return;
-    case 'ReadIndexReply':
-      state.readStates.push({ index: message.index, context: message.context });
+    case 'ReadIndexReply': {
+      const { index, context, timeMs } = message;
+      state.readStates.push(timeMs === undefined ? { index, context } : { index, context, timeMs });
       return;
+    }
     case 'TimeoutNow':
       // A transfer skips the pre-vote: the old leader is still alive, so the other members would reject it.
       startElection(state, 'transfer');

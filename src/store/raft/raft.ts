@@ -14,7 +14,6 @@ import { tickLeader } from './leader.js';
 import { RaftLog } from './log/log.js';
 import type { LogReader } from './log/log-reader.js';
 import { applyConfChange, restoreConfiguration } from './membership.js';
-import { readPoint } from './reads.js';
 import { ReadyBuilder } from './ready-builder.js';
 import { broadcastCommitted, resend, resendOnRequest } from './replication.js';
 import { becomeFollower } from './roles.js';
@@ -248,20 +247,6 @@ export class Raft {
     stepMessage(this.#state, { type: 'ReadIndex', from: id, to: id, term: 0, context });
   }
 
-  /**
-   * Leader: sets the lowest index for later reads. `index` is in the log, but need not be committed. Use this if clients already know about
-   * that entry, so that later reads must see its effect.
-   */
-  readsFrom(index: number): void {
-    const { role, reads } = this.#state;
-    if (role === 'leader') reads.floor = Math.max(reads.floor, index);
-  }
-
-  /** Leader: index at which a new read would be answered. */
-  get readPoint(): number {
-    return readPoint(this.#state);
-  }
-
   /** Asks the leader to transfer leadership to `to`. The attempt lasts for one election timeout, and the leader rejects proposals meanwhile. */
   transferLeadership(to: RaftId): void {
     stepMessage(this.#state, { type: 'TransferLeader', from: to, to: this.#state.id, term: 0 });
@@ -273,9 +258,9 @@ export class Raft {
     stepMessage(this.#state, { type: 'ForgetLeader', from: id, to: id, term: 0 });
   }
 
-  /** Leader: records that `id` waits for the commit of all current log entries and must get the commit index at once (`lazyCommitNotice`). */
-  awaitsCommit(id: RaftId): void {
-    if (this.#state.role === 'leader') awaitCommit(this.#state, id);
+  /** Leader: records that `id` waits for the commit of `index`, by default the last entry, and must get the commit index at once (`lazyCommitNotice`). */
+  awaitsCommit(id: RaftId, index?: number): void {
+    if (this.#state.role === 'leader') awaitCommit(this.#state, id, index);
   }
 
   /**

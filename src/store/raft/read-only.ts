@@ -33,8 +33,6 @@ export class ReadOnly implements AckedIndexes {
   /** Newest position assigned so far. */
   #newest = 0;
   readonly #acked = new Map<RaftId, number>();
-  /** Lowest index at which new reads are answered. */
-  floor = 0;
   /** Requests that wait until the leader commits the first entry of its own term. */
   #early: ReadRequest[] = [];
   /** Tick since which reads have been waiting for replies from a bare majority. Null if none are waiting or all members were asked. */
@@ -95,7 +93,6 @@ export class ReadOnly implements AckedIndexes {
   reset(): void {
     this.#pending = [];
     this.#early = [];
-    this.floor = 0;
     this.thriftySince = null;
     this.asksEveryone = false;
     this.#acked.clear();

@@ -62,16 +62,13 @@ export function readIndex(state: RaftState, request: ReadRequest): void {
   } else if (needsConfirmation(state, request)) ask(state);
 }
 
-/** Index at which a new read is answered. */
-export const readPoint = (state: RaftState): number => Math.max(state.log.committed, state.reads.floor);
-
 /** @returns false if the request was answered at once */
 function needsConfirmation(state: RaftState, request: ReadRequest): boolean {
   if (state.tracker.isSoleVoter) {
-    answer(state, request.from, readPoint(state), request.context);
+    answer(state, request.from, state.log.committed, request.context);
     return false;
   }
-  state.reads.add(request, readPoint(state), state.id);
+  state.reads.add(request, state.log.committed, state.id);
   return true;
 }
 

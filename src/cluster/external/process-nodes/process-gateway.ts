@@ -12,7 +12,7 @@ import type { UserAccount } from '../../../base/config/users.js';
 import type { Engine, LeaderHint } from '../../../store/engine/engine.js';
 import type { Limits } from '../../../store/kv/limits.js';
 import type { GatewayMessage } from '../../../store/node/host.js';
-import { nodeIndex } from '../../../store/node/peer-id.js';
+import { nodeIndex, raftIdOf } from '../../../store/node/peer-id.js';
 import type { ClusterAction, ConnectionAnswer, KvResult } from '../../common/actions/action.js';
 import { clientLimits } from '../../common/threads/client-limits.js';
 import type { ClientBoard, RunningGateway } from '../../control/clients/client-board.js';
@@ -38,18 +38,20 @@ export class GatewayHub {
   /** Adds the gateway of `node`. It receives messages from its call of `listen` until `leave`. */
   join(node: number): OtherGateways {
     const from = nodeIndex(node);
+    // The hub outlives the nodes, so its numbers never repeat.
+    const self = { id: raftIdOf(from), epoch: 0 };
     return {
       broadcast: bytes => {
         const others = [...this.#listeners].filter(([other]) => other !== node);
         const number = ++this.#lastNumber;
         // Replies must arrive after the sender knows the number of its message.
         setImmediate(() => {
-          for (const [, listener] of others) listener({ from, kind: 'message', number, bytes });
+          for (const [, listener] of others) listener({ from, kind: 'message', number, asker: self, bytes });
         });
         return { number, to: others.map(([other]) => other) };
       },
-      answer: ({ from: to, number }, bytes) =>
-        this.#listeners.get(to)?.({ from, kind: 'answer', number, bytes }),
+      answer: ({ from: to, number, asker }, bytes) =>
+        this.#listeners.get(to)?.({ from, kind: 'answer', number, asker, bytes }),
       listen: listener => this.#listeners.set(node, listener),
     };
   }

@@ -144,7 +144,7 @@ async function backup(
  * applied those writes.
  */
 async function begin(client: Client, backups: BackupSource, isConnected: () => boolean): Promise<Reply> {
-  const [reached = null] = await client.read([['DBSIZE']], 'linearizable');
+  const [reached = null] = await client.read([['exists', '']], 'linearizable');
   if (isErrorReply(reached)) return reached;
   return JSON.stringify(await backups.begin(isConnected));
 }

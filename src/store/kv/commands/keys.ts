@@ -62,11 +62,11 @@ function* removeManyKeys(context: Context, keys: readonly string[]): PausingRepl
 
 const exists: Begin = (context, keys) =>
   keys.length > LONG_ELEMENTS
-    ? countPresent(context, keys)
+    ? firstStep(countPresent(context, keys))
     : keys.filter(key => context.store.head(key) !== undefined).length;
 
 function* countPresent({ store }: Context, keys: readonly string[]): PausingReply {
-  const moment = store.moment();
+  const moment = store.moment(keys);
   try {
     let present = 0;
     for (const [at, key] of keys.entries()) {

@@ -36,7 +36,7 @@ export function* answerKeys(
   keys: readonly string[],
   answer: (value: Value | undefined) => Reply,
 ): PausingReply {
-  const moment = store.moment();
+  const moment = store.moment(keys);
   try {
     return yield* answerInSteps(keys, key => answer(moment.valueOf(key)));
   } finally {

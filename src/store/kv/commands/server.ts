@@ -31,7 +31,7 @@ export const SERVER_COMMANDS: readonly Command[] = [
     family: 'server',
     keys: NO_KEYS,
     summary: 'Returns the number of keys in the database',
-    execute: context => context.store.size,
+    execute: context => context.store.countKeys(),
   },
   {
     name: 'flushall',

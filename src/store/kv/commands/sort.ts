@@ -251,7 +251,7 @@ function* listOf(store: Store, value: Sortable | undefined, options: Sorting): P
 type Found = readonly (string | null)[];
 
 function* find(store: Store, value: Sortable | undefined, options: Sorting): Pausing<Found | ErrorReply> {
-  const moment = store.moment();
+  const moment = store.moment(options.by === null && options.gets.length === 0 ? [] : undefined);
   try {
     return yield* choose(new LookUps(moment, options.maxBytes), value, options);
   } finally {

@@ -3,10 +3,12 @@
  *
  * @module
  */
+
 import { assert } from '../assert.js';
 import { mix } from '../values/content-hash.js';
 import type { ChangeObserver } from './change-observer.js';
 import type { HashWords } from './hash-terms.js';
+import { ReadHorizon } from './read-horizon.js';
 import type { EntryCapture, Shared } from './shared.js';
 import { Store } from './store.js';
 import { newTally } from './tally.js';
@@ -52,6 +54,7 @@ export class Databases {
     capture: null,
     undo: null,
     watchVersions: new WatchVersions(),
+    horizon: new ReadHorizon(),
     tally: newTally(),
   };
   /** Stores by database number. A store is created when its database is first used. */

@@ -38,6 +38,11 @@ export class FieldExpiry {
     return this.#keys.size === 0 ? null : (this.#keys.at([0])[0]?.[1] ?? null);
   }
 
+  /** Like `nextDeadlineMs`, for the hash at `key`. */
+  nextDeadlineOf(key: string): number | null {
+    return this.#keys.scoreOf(key) ?? null;
+  }
+
   /** Number of hashes that have fields with a TTL. */
   get size(): number {
     return this.#keys.size;

@@ -6,6 +6,7 @@
 
 import type { ChangeObserver } from './change-observer.js';
 import type { KeyTable } from './key-table.js';
+import type { ReadHorizon } from './read-horizon.js';
 import type { Tally } from './tally.js';
 import type { Undo } from './undo.js';
 import type { WaitedKeys } from './waited-keys.js';
@@ -37,5 +38,6 @@ export interface Shared {
   /** Tracks the changes of the record being executed. Null if no limit can stop that record half way. */
   undo: Undo | null;
   readonly watchVersions: WatchVersions;
+  readonly horizon: ReadHorizon;
   readonly tally: Tally;
 }

@@ -76,8 +76,20 @@ export class Store {
     return this.#table.hash.words(this.#shared.changeCount);
   }
 
-  /** Returns the current content, which later changes do not affect. Call its `end` when done. */
-  moment(): FrozenView {
+  /** Like `size`, for the reply to a client. */
+  countKeys(): number {
+    this.#shared.horizon.sawGroup(this.nextDeadlineMs);
+    return this.size;
+  }
+
+  /**
+   * Returns the current content, which later changes do not affect. Call its `end` when done.
+   * @param keys the only keys that the caller will look up, if it knows them
+   */
+  moment(keys?: readonly string[]): FrozenView {
+    const { horizon } = this.#shared;
+    if (keys === undefined) horizon.sawGroup(this.nextDeadlineMs);
+    else if (horizon.isOpen) for (const key of keys) this.peek(key);
     return new FrozenView(this.#table, this.#shared.nowMs, this.#shared.changeCount);
   }
 
@@ -125,7 +137,12 @@ export class Store {
     this.#table.count(ref);
   }
 
-  isDue({ deadlineMs }: EntryHead): boolean {
+  isDue({ key, deadlineMs }: EntryHead): boolean {
+    const { horizon } = this.#shared;
+    if (horizon.isOpen) {
+      horizon.saw(deadlineMs);
+      horizon.sawGroup(this.fields.nextDeadlineOf(key));
+    }
     return deadlineMs !== NO_DEADLINE && deadlineMs <= this.#shared.nowMs;
   }
 
@@ -207,6 +224,7 @@ export class Store {
     const table = this.#table;
     const ref = table.index.find(key, start, end, hash);
     const deadlineMs = ref === NO_REF ? Number.NEGATIVE_INFINITY : table.deadlineOf(ref);
+    this.#shared.horizon.saw(deadlineMs);
     if (!this.#looked(deadlineMs === NO_DEADLINE || deadlineMs > this.#shared.nowMs)) return undefined;
     const value = table.valueOf(ref);
     return typeof value === 'string' ? value : null;

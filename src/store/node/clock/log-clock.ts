@@ -121,7 +121,10 @@ export class LogClock {
     this.leaderTime = new LeaderTime(parts);
   }
 
-  /** False after a start, until a leader has sent the log time. If this node itself leads: until it has read the clocks of a majority. */
+  /**
+   * False after a start, until a leader has sent the log time. If this node itself leads: until it has applied an entry of its term, and has
+   * read the clocks of a majority.
+   */
   get isKnown(): boolean {
     return this.#distanceMs !== null;
   }
@@ -164,6 +167,17 @@ export class LogClock {
     if (this.#leadsSinceMs - this.#reportedAtMs > REPORTED_AGE_MS) this.#distanceMs = null;
     this.#agree();
     this.#ask();
+  }
+
+  get #hasAppliedTerm(): boolean {
+    return this.#parts.machine.lastTerm === this.#parts.raft.term;
+  }
+
+  /** Call this after entries were applied. @returns whether this leader has learned the time, so that requests can continue */
+  caughtUp(): boolean {
+    if (this.isKnown || this.#parts.raft.role !== 'leader' || !this.#hasAppliedTerm) return false;
+    this.#agree();
+    return this.isKnown;
   }
 
   /** Discards the readings of the other clocks and queries them again. */
@@ -301,6 +315,8 @@ export class LogClock {
   #follow(unixMs: number): void {
     const { host, machine } = this.#parts;
     if (this.#distanceMs === null) {
+      // An entry of an earlier term may still change the offset.
+      if (!this.#hasAppliedTerm) return;
       this.#aheadMs = machine.aheadMs;
       this.#distanceMs = Math.max(unixMs + this.#aheadMs, machine.logTimeMs - keysMsOf(host));
     }

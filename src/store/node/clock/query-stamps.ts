@@ -10,16 +10,17 @@ import type { ClockReading } from '../wire/messages.js';
 
 /** About 35 years. */
 const RANGE_MS = 2 ** 40;
-const RANGES = 4095;
+/** 2^52 divided by the golden ratio, and odd. Its multiples modulo 2^52 lie far apart, and do not repeat (Fibonacci hashing). */
+const SPREAD = 0x9e3779b97f4a7n;
 
 /** Older versions add nothing, so the first range stays theirs. */
-const offsetOf = (epoch: number): number => (1 + (epoch % RANGES)) * RANGE_MS;
+const offsetOf = (epoch: number): number => RANGE_MS + Number(BigInt.asUintN(52, BigInt(epoch) * SPREAD));
 
 /** Returns the `askedMs` of a query that this start sends at a whole millisecond of its monotonic clock. */
 export const queryStamp = (epoch: number, monotonicMs: number): number => offsetOf(epoch) + monotonicMs;
 
 /** Returns the reading with the monotonic time of its query, or null if another start has sent that query. */
-export function ownReading(epoch: number, reading: ClockReading): ClockReading | null {
+export function ownReading(epoch: number, reading: ClockReading, nowMs: number): ClockReading | null {
   const askedMs = reading.askedMs - offsetOf(epoch);
-  return askedMs >= 0 && askedMs < RANGE_MS ? { ...reading, askedMs } : null;
+  return askedMs >= 0 && askedMs <= nowMs ? { ...reading, askedMs } : null;
 }

@@ -126,7 +126,8 @@ export class CoreLoop {
 
   #take(ready: Ready): void {
     this.#roleChanges.notice();
-    for (const { index, context } of ready.readStates) this.#parts.reads.confirmed(context, index);
+    for (const { index, context, timeMs } of ready.readStates)
+      this.#parts.reads.confirmed(context, index, timeMs);
     for (const message of ready.messages) this.#route(message);
     this.#parts.tracer.commit(this.#parts.raft.commitIndex);
   }
@@ -147,6 +148,9 @@ export class CoreLoop {
         return;
       case 'InstallSnapshot':
         snapshots.send(message, clock.tick);
+        return;
+      case 'ReadIndexReply':
+        this.#deliver(this.#parts.reads.withTime(message));
         return;
       default:
         this.#deliver(message);

@@ -6,6 +6,7 @@
 
 import type { RaftId } from '../../raft/types/ids.js';
 import { ownReading } from '../clock/query-stamps.js';
+import { keysMsOf } from '../host.js';
 import { NodeError } from '../node-error.js';
 import { nodeOf } from '../peer-id.js';
 import { decodeMessage } from '../wire/codec.js';
@@ -83,7 +84,7 @@ export class Inbound {
 
   #clockRead(message: ClockReading): void {
     const { options, logClock, roundTrips, resender } = this.#parts;
-    const reading = ownReading(options.epoch, message);
+    const reading = ownReading(options.epoch, message, keysMsOf(this.#parts.host));
     if (reading === null) return;
     logClock.answered(reading);
     roundTrips.answered(reading);
@@ -187,7 +188,6 @@ export class Inbound {
       if (this.#earlyReads.length < EARLY_READS_MAX) this.#earlyReads.push(message);
       return;
     }
-    this.#parts.proposer.passDeadlines();
     this.#core.step(message);
   }
 

@@ -158,6 +158,8 @@ export function assembleParts(
   });
   const clock = { tick: 0 };
   const reads: ReadService = new ReadService({
+    clock,
+    pipeline,
     proposals,
     phases,
     raft,

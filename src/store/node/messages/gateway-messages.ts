@@ -48,10 +48,8 @@ export class GatewayMessages {
     return { number, to: others.map(nodeOf) };
   }
 
-  /** Replies to a message, if the other node has not restarted since. */
-  answer(node: NodeIndex, number: number, bytes: Uint8Array): void {
-    const to = this.#heard.get(node);
-    if (to === undefined) return;
+  /** Replies to a message. The other node drops the reply if it has restarted since. */
+  answer({ asker: to, number }: GatewayMessage, bytes: Uint8Array): void {
     const { id: from } = this.#raft;
     this.#outbox.add({ type: 'PublishReply', from, to: to.id, term: 0, epoch: to.epoch, number, bytes });
   }
@@ -61,7 +59,9 @@ export class GatewayMessages {
     const { from: id, epoch, number, bytes } = message;
     const from = nodeOf(id);
     if (message.type === 'PublishReply') {
-      return epoch === this.#epoch ? { from, kind: 'answer', number, bytes } : null;
+      return epoch === this.#epoch
+        ? { from, kind: 'answer', number, asker: { id: message.to, epoch }, bytes }
+        : null;
     }
     const last = this.#heard.get(from);
     if (last !== undefined && last.id === id && last.epoch === epoch) {
@@ -71,6 +71,6 @@ export class GatewayMessages {
       return null;
     }
     this.#heard.set(from, { id, epoch, number });
-    return { from, kind: 'message', number, bytes };
+    return { from, kind: 'message', number, asker: { id, epoch }, bytes };
   }
 }

@@ -6,12 +6,14 @@
  */
 
 import type { PausingReply } from '../../kv/execution/command.js';
-import { isReply } from '../../kv/execution/steps.js';
+import { isReply, isSteps } from '../../kv/execution/steps.js';
 import { KvError } from '../../kv/kv-error.js';
+import { READ_TIME_LEVEL } from '../../kv/level.js';
 import { error, type Reply } from '../../kv/replies/reply.js';
 import type { StateMachine } from '../../kv/state-machine.js';
 import type { Raft } from '../../raft/raft.js';
 import { NONE } from '../../raft/types/ids.js';
+import type { ReadIndexReply } from '../../raft/types/message.js';
 import { type LogClock, QUERY_LEVEL } from '../clock/log-clock.js';
 import { COMMON_VOTE_DELAY_MS, type ResolvedOptions } from '../driver-options.js';
 import type { Host } from '../host.js';
@@ -26,6 +28,7 @@ import {
 } from '../requests/outcome.js';
 import type { Proposals } from '../writes/proposals.js';
 import type { Proposer } from '../writes/proposer.js';
+import { ExpiryWait } from './expiry-wait.js';
 import { LongReads } from './long-reads.js';
 import { type PendingRead, type ReadProgress, Reads } from './reads.js';
 
@@ -34,6 +37,8 @@ const CLOCK_DRIFT_FACTOR = 0.8;
 const LOADING_READ = -1;
 /** Commands whose reply can contain a remaining time or an idle time. */
 const SHOWS_TIME = /^(?:h?p?ttl|xpending|xinfo|(?:eval|evalsha|fcall)(?:_ro)?)$/i;
+
+const UNLOGGED_EXPIRY = error('CLUSTERDOWN a key has expired, but the cluster cannot write that to its log');
 
 const showsTime = ({ commands }: PendingRead): boolean =>
   commands.some(([name = '']) => SHOWS_TIME.test(name));
@@ -71,6 +76,8 @@ export class Lease {
 }
 
 export interface ReadParts {
+  readonly clock: { readonly tick: number };
+  readonly pipeline: { readonly isFull: boolean };
   readonly phases: Phases;
   readonly raft: Raft;
   readonly machine: StateMachine;
@@ -91,8 +98,13 @@ export class ReadService {
   readonly #added: PendingRead[] = [];
   /** Reads that need no other node. The next turn executes them. */
   #immediate: PendingRead[] = [];
-  /** Confirmed reads whose predecessor has no outcome yet. The timeout of that batch limits their wait. */
-  #behindWrites: PendingRead[] = [];
+  /** Confirmed reads that wait for the outcome of their predecessor, or for an expiry. The timeout of that batch, or `#expiry`, limits their wait. */
+  #held: PendingRead[] = [];
+  readonly #expiry: ExpiryWait;
+  /** The read that has last begun to wait for an expiry. */
+  #expiring: PendingRead | null = null;
+  /** Leader: the newest time that a read of any node has got. */
+  #readTimeMs = 0;
   /** Sequence number of the newest batch that earlier reads must not see. 0 if no such read waits. */
   #barrier = 0;
   /** Whether the limit of requests in flight was reached at the last `ask`. A reply later in that turn may have made room. */
@@ -104,6 +116,7 @@ export class ReadService {
     this.#parts = parts;
     const { raftId, epoch, electionTicks, tickMs, mixedConfigs, limits } = parts.options;
     this.#lease = new Lease(electionTicks, tickMs, mixedConfigs ? COMMON_VOTE_DELAY_MS : undefined);
+    this.#expiry = new ExpiryWait(limits.readTimeoutTicks);
     this.#reads = new Reads({ contextsInFlight: limits.readContextsInFlight }, `${raftId}.${epoch}.`);
     if (!parts.phases.isLoaded)
       this.#reads.add({
@@ -113,11 +126,12 @@ export class ReadService {
         lastSequence: Number.POSITIVE_INFINITY,
         predecessor: 0,
         deadlineTick: Number.POSITIVE_INFINITY,
+        timeMs: 0,
       });
   }
 
   get waiting(): number {
-    return this.#reads.count + this.#behindWrites.length + this.#immediate.length + this.#long.count;
+    return this.#reads.count + this.#held.length + this.#immediate.length + this.#long.count;
   }
 
   /** Whether the next turn has work to do. */
@@ -135,18 +149,17 @@ export class ReadService {
   }
 
   add(
-    { id, commands, database, lastSequence, predecessor }: Omit<PendingRead, 'deadlineTick'>,
+    { id, commands, database, lastSequence, predecessor }: Omit<PendingRead, 'deadlineTick' | 'timeMs'>,
     consistency: ReadConsistency,
     nowTick: number,
   ): void {
     const deadlineTick = nowTick + this.#parts.options.limits.readTimeoutTicks;
-    const read = { id, commands, database, lastSequence, predecessor, deadlineTick };
+    const read = { id, commands, database, lastSequence, predecessor, deadlineTick, timeMs: 0 };
     this.#added.push(read);
     if (consistency === 'stale') this.#immediate.push(read);
-    else if (consistency === 'lease' && this.#hasLease()) {
-      this.#parts.proposer.passDeadlines();
-      this.#reads.addConfirmed(read, this.#parts.raft.readPoint);
-    } else this.#reads.add(read);
+    else if (consistency === 'lease' && this.#hasLease())
+      this.#reads.addConfirmed(read, this.#parts.raft.commitIndex, this.#takeReadTime());
+    else this.#reads.add(read);
   }
 
   /** Call this before a turn counts its ticks, which have passed before the newest reads arrived. */
@@ -160,7 +173,7 @@ export class ReadService {
     const { raft, host, proposer, logClock } = this.#parts;
     this.#wasWindowFull = this.#reads.isWindowFull;
     if (raft.leader === NONE || (raft.role === 'leader' && !logClock.isKnown)) return;
-    proposer.passDeadlines();
+    proposer.passDeadlines(Number.POSITIVE_INFINITY);
     if (!this.#reads.needsContext) return;
     if (this.#lacksTime()) logClock.leaderTime.ask();
     else raft.readIndex(this.#reads.startContext(host.monotonicMs()));
@@ -184,8 +197,26 @@ export class ReadService {
     if (context !== null) this.#parts.raft.readIndex(context);
   }
 
-  confirmed(context: string, index: number): void {
-    const startedMs = this.#reads.confirmed(context, index);
+  /** Leader: completes the reply to another node's read. An older node cannot take the time, so it waits for the entry with that time. */
+  withTime(reply: ReadIndexReply): ReadIndexReply {
+    const { raft, machine, proposer } = this.#parts;
+    const timeMs = this.#takeReadTime();
+    const timeIndex = proposer.passDeadlines(timeMs);
+    if (timeIndex > reply.index) raft.awaitsCommit(reply.to, timeIndex);
+    if (machine.level >= READ_TIME_LEVEL) return { timeMs, ...reply };
+    return timeIndex > reply.index ? { ...reply, index: timeIndex } : reply;
+  }
+
+  #takeReadTime(): number {
+    const { logClock } = this.#parts;
+    const timeMs = logClock.isKnown ? logClock.nowMs : 0;
+    this.#readTimeMs = Math.max(this.#readTimeMs, timeMs);
+    return timeMs;
+  }
+
+  /** @param timeMs absent at the leader itself, and below `READ_TIME_LEVEL` */
+  confirmed(context: string, index: number, timeMs = this.#takeReadTime()): void {
+    const startedMs = this.#reads.confirmed(context, index, timeMs);
     const { raft } = this.#parts;
     if (startedMs !== null && raft.role === 'leader') this.#lease.confirmed(raft.term, startedMs);
   }
@@ -200,7 +231,9 @@ export class ReadService {
 
   /** Executes all reads that the current state allows. */
   run(): void {
-    const { machine } = this.#parts;
+    const { machine, proposer } = this.#parts;
+    // The entries of this turn may have brought up the next deadline for which a read waits.
+    if (this.#readTimeMs > machine.logTimeMs) proposer.passDeadlines(this.#readTimeMs);
     const { lastApplied, isWithinEntry, isHalfDone } = machine;
     // Other nodes may already have acknowledged the rest of an unfinished entry, so reads at its index must wait.
     const reached = isWithinEntry ? lastApplied - 1 : lastApplied;
@@ -224,23 +257,29 @@ export class ReadService {
 
   /**
    * Call this before the first record of this node's batch. Executes the earlier reads, even without their read index. The leader appended the
-   * batch after they had begun, so the state contains every write that was acknowledged by then.
+   * batch after they had begun, so the state contains every write that was acknowledged by then. The time of the batch is new enough too.
    */
   runBefore(sequence: number): void {
-    this.#answerInOrder(this.#reads.takeBefore(Math.min(sequence, this.#barrier)));
+    const barrier = Math.min(sequence, this.#barrier);
+    const earlier = this.#reads.takeBefore(barrier);
+    for (const read of [...this.#held, ...earlier]) if (read.lastSequence < barrier) read.timeMs = 0;
+    this.#expiring = null;
+    this.#answerInOrder(earlier);
   }
 
   /** Called when a snapshot has replaced the state. Refuses the reads that must not see this node's batches up to `sequence`. */
   superseded(sequence: number): void {
     const barrier = Math.min(sequence, this.#barrier);
-    const tooOld = this.#behindWrites.filter(read => read.lastSequence < barrier);
-    this.#behindWrites = this.#behindWrites.filter(read => read.lastSequence >= barrier);
+    const tooOld = this.#held.filter(read => read.lastSequence < barrier);
+    this.#held = this.#held.filter(read => read.lastSequence >= barrier);
     for (const { id } of [...tooOld, ...this.#reads.takeBefore(barrier)])
       this.#parts.finish(refused(id, 'loading', 'a snapshot has replaced the state that the read needs'));
   }
 
   extendDeadlines(): void {
     this.#reads.extendDeadlines();
+    for (const read of this.#held) read.deadlineTick += 1;
+    if (this.#held.length > 0) this.#expiry.extend();
   }
 
   tick(nowTick: number): void {
@@ -252,7 +291,7 @@ export class ReadService {
 
   abandon(code: RefusalCode, message: string): void {
     for (const { id } of [
-      ...this.#behindWrites.splice(0),
+      ...this.#held.splice(0),
       ...this.#reads.takeAll(),
       ...this.#immediate,
       ...this.#long.takeAll(),
@@ -269,11 +308,21 @@ export class ReadService {
   }
 
   #answerInOrder(runnable: readonly PendingRead[]): void {
-    const reads = this.#behindWrites.length === 0 ? runnable : [...this.#behindWrites.splice(0), ...runnable];
+    const reads = this.#held.length === 0 ? runnable : [...this.#held.splice(0), ...runnable];
+    let awaitsExpiry = false;
     for (const read of reads) {
-      if (this.#parts.proposals.has(read.predecessor)) this.#behindWrites.push(read);
-      else this.#answer(read);
+      if (awaitsExpiry || this.#parts.proposals.has(read.predecessor)) {
+        this.#held.push(read);
+        continue;
+      }
+      awaitsExpiry = (read === this.#expiring && this.#mayAwaitExpiry(read)) || !this.#answer(read);
+      if (awaitsExpiry) this.#held.push(read);
     }
+  }
+
+  #mayAwaitExpiry({ deadlineTick }: PendingRead): boolean {
+    const { machine, clock, pipeline } = this.#parts;
+    return !pipeline.isFull && clock.tick < deadlineTick && this.#expiry.lasts(machine.logTimeMs, clock.tick);
   }
 
   /** A read that `runBefore` executes may have no reply from the leader yet. The stamp of the following batch is new enough for that read. */
@@ -283,24 +332,43 @@ export class ReadService {
     return hasTime || !this.#needsLeaderTime(read) ? logClock.nowMs : machine.logTimeMs;
   }
 
-  #answer(read: PendingRead, isStale = false): void {
+  /** @returns false if the read waits for an expiry */
+  #answer(read: PendingRead, isStale = false): boolean {
     const { id, commands, database } = read;
     const { machine, logClock, phases } = this.#parts;
     if (!isStale) phases.isLoaded = true;
-    if (id === LOADING_READ) return;
+    if (id === LOADING_READ) return true;
     if (!phases.allows('reply')) {
       this.#parts.finish(refused(id, 'differs', DIFFERS));
-      return;
+      return true;
     }
     const nowMs = isStale ? logClock.nowMs : this.#timeOf(read);
-    const begun = machine.inPipeline(() =>
-      commands.map(words => beginOne(machine, words, { nowMs, database, isStale })),
-    );
+    const begun = machine.inPipeline(() => this.#begin(read, { nowMs, database, isStale }));
+    if (begun === null) return false;
     this.served += commands.length;
     const { lastApplied: index, lastTerm: term } = machine;
     const replies = begun.filter(isReply);
     if (replies.length === begun.length) this.#parts.finish({ kind: 'done', id, replies, index, term });
     else this.#long.add({ id, replies: begun, index, term });
+    return true;
+  }
+
+  /** Returns null if the read waits for an expiry. A read has the commands of many clients, so only those that see an expired key may fail. */
+  #begin(read: PendingRead, point: ReadPoint): (Reply | PausingReply)[] | null {
+    const { machine, clock } = this.#parts;
+    const { commands, timeMs } = read;
+    if (timeMs <= machine.logTimeMs || timeMs < (machine.nextExpiryMs() ?? Number.POSITIVE_INFINITY))
+      return commands.map(words => beginOne(machine, words, point));
+    const valid = commands.map(words =>
+      machine.beginIfValidAt(timeMs, () => beginOne(machine, words, point)),
+    );
+    const begun = valid.map(reply => (reply === undefined ? UNLOGGED_EXPIRY : reply));
+    if (!valid.includes(undefined)) return begun;
+    this.#expiry.begin(machine.logTimeMs, clock.tick);
+    if (!this.#mayAwaitExpiry(read)) return begun;
+    for (const steps of begun.filter(isSteps)) steps.return(null);
+    this.#expiring = read;
+    return null;
   }
 }
 

@@ -23,6 +23,8 @@ export interface PendingRead {
   /** Sequence number of a batch that must have its outcome first, or 0. */
   readonly predecessor: number;
   deadlineTick: number;
+  /** The leader's log time at some moment after the read arrived. The read must return no key that has expired by then. 0 if unknown. */
+  timeMs: number;
 }
 
 interface Context {
@@ -104,12 +106,17 @@ export class Reads {
   }
 
   /** Adds a read that may be executed once `index` is applied. That confirms all earlier reads too. */
-  addConfirmed(read: PendingRead, index: number): void {
+  addConfirmed(read: PendingRead, index: number, timeMs: number): void {
     this.#count += 1;
     const earlier = [...this.#contexts.flatMap(({ reads }) => reads), ...this.#fresh];
     this.#contexts = [];
     this.#fresh = [];
-    this.#confirmed.push({ index, number: null, reads: [...earlier, read] });
+    this.#confirm({ index, number: null, reads: [...earlier, read] }, timeMs);
+  }
+
+  #confirm(group: ConfirmedReads, timeMs: number): void {
+    for (const read of group.reads) read.timeMs = timeMs;
+    this.#confirmed.push(group);
   }
 
   /** Whether reads wait for a request, and another request may be in flight. */
@@ -136,10 +143,10 @@ export class Reads {
   }
 
   /** @returns the time at which the confirmed context was created, or null if no read waits for that context */
-  confirmed(context: string, index: number): number | null {
+  confirmed(context: string, index: number, timeMs: number): number | null {
     const position = this.#contexts.findIndex(({ name }) => name === context);
     const served = this.#contexts.splice(0, position + 1);
-    for (const { number, reads } of served) this.#confirmed.push({ index, number, reads });
+    for (const { number, reads } of served) this.#confirm({ index, number, reads }, timeMs);
     return served.at(-1)?.startedMs ?? null;
   }
 

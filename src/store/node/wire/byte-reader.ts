@@ -68,6 +68,11 @@ export class ByteReader {
     return count;
   }
 
+  /** Reads a last field that older versions do not send. */
+  optionalU53(): number | undefined {
+    return this.#bytes.length - this.#position >= 8 ? this.u53() : undefined;
+  }
+
   /** Checks that no bytes follow. */
   end(): void {
     if (this.#position !== this.#bytes.length) {

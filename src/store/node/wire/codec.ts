@@ -100,6 +100,7 @@ function encodeFields(out: ByteWriter, message: NodeMessage): void {
     case 'ReadIndexReply':
       out.u53(message.index);
       out.text(message.context);
+      if (message.timeMs !== undefined) out.u53(message.timeMs);
       return;
     case 'StateHash':
       out.u53(message.index);
@@ -201,8 +202,11 @@ function decodeFields(type: MessageKind, head: Head, input: ByteReader): NodeMes
       return { type, from, to, term, entries: decodeEntries(input, null) };
     case 'ReadIndex':
       return { type, from, to, term, context: input.text(CONTEXT_LENGTH_MAX) };
-    case 'ReadIndexReply':
-      return { type, from, to, term, index: input.u53(), context: input.text(CONTEXT_LENGTH_MAX) };
+    case 'ReadIndexReply': {
+      const reply = { type, from, to, term, index: input.u53(), context: input.text(CONTEXT_LENGTH_MAX) };
+      const timeMs = input.optionalU53();
+      return timeMs === undefined ? reply : { timeMs, ...reply };
+    }
     default:
       return decodeDriverFields(type, head, input);
   }

@@ -33,6 +33,9 @@ import type { DueBatch, Proposals } from './proposals.js';
 /** Maximum size of one append step or one Propose message. */
 const STEP_BYTES_MAX = 1024 * 1024;
 
+/** A leader keeps batches for this many append steps until it knows the time. It drops further batches, and their nodes resend them. */
+const EARLY_STEPS_MAX = 16;
+
 /** Position of an entry in the log. */
 interface Position {
   readonly term: number;
@@ -136,8 +139,10 @@ export class Proposer {
     if (isIdle && this.#window.open === undefined && this.#postponed.length === 0) return;
     this.#awaitsWork = this.isWorking;
     if (this.#awaitsWork) return;
-    // This takes only a short time: the first replies to a new leader contain the time.
-    if (raft.role === 'leader' && !logClock.isKnown) return;
+    if (raft.role === 'leader' && !logClock.isKnown) {
+      this.#arrivals = groupsOf(arrivals).slice(0, EARLY_STEPS_MAX).flat();
+      return;
+    }
     this.#arrivals = [];
     if (machine.lastTerm === raft.term) proposals.termApplied();
     const own = proposals.toSend(nowTick);
@@ -207,16 +212,18 @@ export class Proposer {
   }
 
   /**
-   * Leader: called before each read. Keys that have expired by now must be gone for this read and all later ones. Replicas remove keys only
-   * according to the log, so an entry with the current time must come first.
+   * Leader: logs the current time if something has expired by `timeMs`, because replicas remove keys only according to the log. One such entry
+   * is in flight at a time, so that reads cannot fill a log that commits nothing.
+   *
+   * @returns the index of the entry with that time, or 0 if none is needed or the log takes none
    */
-  passDeadlines(): void {
+  passDeadlines(timeMs: number): number {
     const { raft, machine, logClock } = this.#parts;
+    if (raft.role !== 'leader' || !logClock.isKnown || this.#isClosed()) return 0;
     const dueMs = machine.nextExpiryMs();
-    if (dueMs === null || raft.role !== 'leader' || !logClock.isKnown || dueMs > logClock.nowMs) return;
-    const hasPassed = (): boolean => this.#stamped.term === raft.term && this.#stamped.timeMs >= dueMs;
-    if (!hasPassed() && !this.#isClosed()) this.#tick();
-    if (hasPassed()) raft.readsFrom(this.#stamped.index);
+    if (dueMs === null || dueMs > Math.min(timeMs, logClock.nowMs)) return 0;
+    const hasPassed = this.#stamped.term === raft.term && this.#stamped.timeMs >= dueMs;
+    return hasPassed || this.#tick() ? this.#stamped.index : 0;
   }
 
   /** Returns whether the entry is in the log of this leader and not yet applied. */

@@ -92,6 +92,8 @@ export interface ReadIndexReply extends Envelope {
   readonly type: 'ReadIndexReply';
   readonly index: number;
   readonly context: string;
+  /** The leader's driver may add its log time. The core only passes the time on. */
+  readonly timeMs?: number;
 }
 
 /** `from` is the node that is to become leader, also when a follower forwards the message. */

@@ -24,6 +24,8 @@ export interface SoftState {
 export interface ReadState {
   readonly index: number;
   readonly context: string;
+  /** From the leader's `ReadIndexReply`. */
+  readonly timeMs?: number;
 }
 
 export interface Ready {

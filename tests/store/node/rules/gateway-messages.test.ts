@@ -9,23 +9,34 @@ const bytes = Uint8Array.of(7);
 
 function listening() {
   const heard: string[] = [];
-  const gatewayMessage = ({ kind, number, from }: GatewayMessage) =>
-    heard.push(`${kind} ${number} from ${from}`);
+  const messages: GatewayMessage[] = [];
+  const gatewayMessage = (message: GatewayMessage) => {
+    messages.push(message);
+    heard.push(`${message.kind} ${message.number} from ${message.from}`);
+  };
   const { a, b, c } = withLeader({ host: { gatewayMessage } });
-  return { a, b, c, heard };
+  return { a, b, c, heard, messages };
 }
 
 test('a broadcast reaches all other members, and an answer reaches only the start that has asked', () => {
-  const { a, b, c, heard } = listening();
+  const { a, b, c, heard, messages } = listening();
   assert.equal(b.driver.broadcast(bytes), { number: 1, to: [0, 2] });
   b.wake();
-  a.driver.answer(b.node, 1, bytes);
-  a.driver.answer(c.node, 1, bytes);
+  const [question] = messages;
+  assert.ok(question);
+  a.driver.answer(question, bytes);
   a.wake();
+  assert.equal(heard.splice(0), ['message 1 from 1', 'message 1 from 1', 'answer 1 from 0']);
   b.restart();
-  c.driver.answer(b.node, 1, bytes);
+  b.driver.broadcast(bytes);
+  b.wake();
+  c.driver.answer(question, bytes);
   c.wake();
-  assert.equal(heard, ['message 1 from 1', 'message 1 from 1', 'answer 1 from 0']);
+  assert.equal(
+    heard,
+    ['message 1 from 1', 'message 1 from 1'],
+    'the new start has asked with the same number',
+  );
   b.driver.stop();
   assert.is(b.driver.broadcast(bytes), null);
 });

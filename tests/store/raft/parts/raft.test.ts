@@ -5,15 +5,7 @@ import { decodeConfChange, type Message, type Role, raftId } from '../../../../s
 import { assert as check } from '../../../../src/store/raft/types/assert.js';
 import type { Decision } from '../../../../src/store/raft/types/decision.js';
 import { change } from '../group.js';
-import {
-  appendReply,
-  codeOf,
-  confState,
-  heartbeat,
-  heartbeatReply,
-  ofType,
-  SingleNode,
-} from '../single-node.js';
+import { appendReply, codeOf, confState, heartbeat, ofType, SingleNode } from '../single-node.js';
 import { inRole, leader } from '../standing-nodes.js';
 
 const routes = (messages: readonly Message[]): readonly string[] =>
@@ -96,16 +88,6 @@ test('a leader takes no quiet heartbeat, not even its own', () => {
   assert.not.ok(leader().core.onLeaderContact(raftId(1), 1));
 });
 
-test('the read point of a leader only rises, and reads are answered at it', () => {
-  const node = leader();
-  for (const text of ['a', 'b']) node.propose(text);
-  assert.is(node.core.readPoint, 1);
-  for (const index of [3, 2]) node.core.readsFrom(index);
-  node.core.readIndex('r');
-  node.step(heartbeatReply(2, 1, 1));
-  assert.equal([node.core.readPoint, node.readStates], [3, [{ index: 3, context: 'r' }]]);
-});
-
 test('a node that does not lead ignores the hints for a leader', () => {
   for (const role of ['follower', 'candidate'] satisfies Role[]) {
     const { core } = inRole(role, {
@@ -115,11 +97,10 @@ test('a node that does not lead ignores the hints for a leader', () => {
       deferCommitNotice: true,
       lazyCommitNotice: true,
     });
-    core.readsFrom(2);
     core.resend();
     core.resendTo(raftId(2));
     core.awaitsCommit(raftId(2));
-    assert.equal([core.takeCatchUp(), core.readPoint, core.hasReady()], [[], 1, false]);
+    assert.equal([core.takeCatchUp(), core.hasReady()], [[], false]);
   }
 });
 

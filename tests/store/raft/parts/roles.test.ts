@@ -26,7 +26,7 @@ test('a former leader keeps nothing of its leadership, and keeps its vote only w
       uncommittedBytes: 9,
       owesCommitNotice: true,
     });
-    Object.assign(reads, { floor: 2, thriftySince: 5, asksEveryone: true });
+    Object.assign(reads, { thriftySince: 5, asksEveryone: true });
     reads.add({ from: state.id, context: 'r' }, 1, state.id);
     awaitingCommit.set(raftId(2), [1]);
     tracker.recordVote(raftId(2), true);
@@ -36,7 +36,7 @@ test('a former leader keeps nothing of its leadership, and keeps its vote only w
     assert.equal([state.electionElapsed, state.heartbeatElapsed, state.electionTimeout], [0, 0, 15]);
     assert.equal([state.transferee, state.pendingConfIndex, state.uncommittedBytes], [0, 0, 0]);
     assert.equal([state.leaseGivenUp, state.owesCommitNotice, awaitingCommit.size], [false, false, 0]);
-    assert.equal([reads.floor, reads.thriftySince, reads.asksEveryone], [0, null, false]);
+    assert.equal([reads.thriftySince, reads.asksEveryone], [null, false]);
     assert.is(reads.heartbeatPosition, 0);
     assert.equal([reads.ackedIndex(state.id), tracker.grantedVotes], [undefined, []]);
     assert.equal([bench.those('isSpared'), bench.those('isDeferred')], [[], []]);

@@ -188,7 +188,7 @@ function setrange(context: Context, args: readonly string[]): Reply {
 }
 
 function mget(context: Context, keys: readonly string[]): Reply | PausingReply {
-  if (keys.length > LONG_ELEMENTS) return getMany(context, keys);
+  if (keys.length > LONG_ELEMENTS) return firstStep(getMany(context, keys));
   return keys.map(key => {
     const value = context.string(key);
     return value === WRONG ? NIL : (value ?? NIL);
