@@ -16,7 +16,7 @@ import {
 import { join, resolve } from 'node:path';
 import type { Disk } from '../../store/storage/disk/disk.js';
 import { DryRunDisk } from '../../store/storage/disk/dry-run-disk.js';
-import { makeDirectory, OWNER_ENTERS, syncDirectory } from '../../store/storage/disk/make-directory.js';
+import { makeDataDirectory, syncDirectory } from '../../store/storage/disk/make-directory.js';
 import { renameFile } from '../../store/storage/disk/rename-file.js';
 import { type Meta, MetaFile } from '../../store/storage/meta-file.js';
 import { CLUSTER_FILE, type ClusterFile, encodeClusterFile, parseClusterFile } from './cluster-file.js';
@@ -58,7 +58,9 @@ export class RealFiles implements DirectoryFiles {
   }
 
   create(): void {
-    makeDirectory(this.path, OWNER_ENTERS);
+    makeDataDirectory(this.path);
+    // A process may have died between the renaming of a file and this sync.
+    syncDirectory(this.path);
     if (!existsSync(join(this.path, UNFINISHED_RESTORE))) return;
     const what = `${this.path} holds a restore that was cut short: run raftkv restore again`;
     throw new DataDirectoryError('no-cluster', what);
@@ -90,7 +92,7 @@ export class RealFiles implements DirectoryFiles {
   }
 
   createNode(node: number): void {
-    makeDirectory(nodeDirectoryIn(this.path, node), OWNER_ENTERS);
+    makeDataDirectory(nodeDirectoryIn(this.path, node));
     syncDirectory(this.path);
   }
 

@@ -27,7 +27,7 @@ import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { isWindows } from '../../base/system/windows.js';
 import { codeOf } from '../../base/text/errors.js';
-import { makeDirectory, OWNER_ENTERS } from '../../store/storage/disk/make-directory.js';
+import { makeDataDirectory } from '../../store/storage/disk/make-directory.js';
 import { renameFile } from '../../store/storage/disk/rename-file.js';
 import { type Owner, otherOwnerOf, returnFiles } from './directory-owner.js';
 import { reasonOf } from './file-reasons.js';
@@ -100,7 +100,7 @@ export class DirectoryLock {
    */
   static acquire(directory: string): Promise<DirectoryLock> {
     return usable(directory, () => {
-      makeDirectory(directory, OWNER_ENTERS);
+      makeDataDirectory(directory);
       return lock(directory);
     });
   }

@@ -19,7 +19,7 @@ import { UNFINISHED_RESTORE } from '../../cluster/data/directory-files.js';
 import { DirectoryLock, DirectoryUnusable, isLockFile } from '../../cluster/data/directory-lock.js';
 import { formerClusterOf, HEARD_OF_CLUSTER, START_EMPTY } from '../../cluster/data/empty-directory.js';
 import { NEWEST_LEVEL } from '../../store/kv/level.js';
-import { makeDirectory, OWNER_ENTERS } from '../../store/storage/disk/make-directory.js';
+import { makeDataDirectory } from '../../store/storage/disk/make-directory.js';
 import { RealDisk } from '../../store/storage/disk/real-disk.js';
 import { renameFile } from '../../store/storage/disk/rename-file.js';
 import { BackupFileError } from './backup-error.js';
@@ -112,7 +112,7 @@ async function inPlace<Result>(
  */
 function makeUsable(path: string): string | null {
   try {
-    return makeDirectory(path, OWNER_ENTERS);
+    return makeDataDirectory(path);
   } catch (error) {
     throw new DirectoryUnusable(path, error);
   }

@@ -173,6 +173,8 @@ function reopenDirectory(
     const message = 'one of the two slots did not match its checksum';
     reports.push({ code: 'meta-repaired', message, place: { file: META_FILE } });
   }
+  // A process may have died between the creation or renaming of a file and this sync.
+  disk.syncDirectory();
   const end = readSyncedEnd(disk);
   // Directories of older versions have neither random epochs nor this file.
   if (end === null && meta.skipped !== undefined) {
@@ -220,12 +222,16 @@ function joinLogAndSnapshot(
   for (const file of found.damaged) disk.remove(file);
   const undelivered = new UndeliveredFile(disk, identity, meta.starts + 1, reports);
   const log = new WriteAheadLog(disk, identity, limits, recovered, metaFile);
-  if (restart !== null) restartBehind(log, restart, reports);
+  if (restart !== null) restartBehind(log.index, restart, reports);
+  const hardState = reconcileHardState(recovered.hardState, log.index, snapshot, reports);
+  // Compaction keeps only the newest segment for certain.
+  const isStored = recovered.isHardStateInLast && hardState?.term === recovered.hardState?.term;
+  if (restart !== null || (hardState !== null && !isStored)) log.repair(restart, hardState);
   const recovery: StorageRecovery = {
     created: false,
     starts: startCountOf(start),
     ...epochsOf(start),
-    hardState: reconcileHardState(recovered.hardState, log.index, snapshot, reports),
+    hardState,
     confState: snapshot?.confState ?? meta.initialMembers,
     snapshot,
     firstIndex: log.index.first,
@@ -275,12 +281,10 @@ function checkCommit(commit: number, last: number): void {
 }
 
 /** Completes an interrupted installation: a crash occurred after a received snapshot was stored and before the log was restarted after it. */
-function restartBehind(log: WriteAheadLog, snapshot: Snapshot, reports: RecoveryReport[]): void {
+function restartBehind(log: LogIndex, snapshot: Snapshot, reports: RecoveryReport[]): void {
   const { index, term } = snapshot;
-  const { last } = log.index;
-  log.append({ marker: { index, term }, entries: [], hardState: null }, error => {
-    if (error !== null) throw error;
-  });
+  const { last } = log;
+  log.reset(index, term);
   reports.push({
     code: 'snapshot-ahead',
     message: `the log ended at ${last} and was restarted after the snapshot`,

@@ -34,6 +34,8 @@ import { applyMarker, type LogStart } from './write-ahead-log.js';
 export interface RecoveredLog extends LogStart {
   /** Newest snapshot that is durable according to the log. */
   readonly marker: SnapshotMarker | null;
+  /** False if a crash during a rotation has left the newest segment without a hard state. */
+  readonly isHardStateInLast: boolean;
 }
 
 /** Data that is known to be durable from other sources than the log. */
@@ -73,6 +75,8 @@ export function recoverLog(
       if (!usable) throw damaged(header, scan, replay.index);
       if (isLast) {
         demandSyncedEnd(header, scan, replay.index, durable);
+        const syncedOffset = durable.end?.segment === header.sequence ? durable.end.offset : 0;
+        writeAgain(file, bytes, Math.max(syncedOffset, replay.syncedOffset), scan.end);
         const active = reopenLast(file, header, scan, replay.index, reports);
         return { ...replay.result(), headers, active };
       }
@@ -167,7 +171,10 @@ function readHeader(
 
 class Replay {
   readonly index: LogIndex;
+  /** Offset up to which the last segment is durable, according to its records. */
+  syncedOffset = 0;
   #hardState: HardState | null = null;
+  #isHardStateInLast = false;
   #marker: SnapshotMarker | null = null;
   #chain: number | null = null;
 
@@ -184,15 +191,24 @@ class Replay {
       });
     }
     const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
+    this.syncedOffset = 0;
+    this.#isHardStateInLast = false;
     const scan = scanRecords(bytes, header.salt, record => {
+      this.syncedOffset = record.synced;
+      this.#isHardStateInLast ||= record.type === RecordType.hardState;
       this.#record(header, view, record);
     });
     this.#chain = scan.chain;
     return scan;
   }
 
-  result(): { index: LogIndex; hardState: HardState | null; marker: SnapshotMarker | null } {
-    return { index: this.index, hardState: this.#hardState, marker: this.#marker };
+  result(): Omit<RecoveredLog, 'headers' | 'active'> {
+    return {
+      index: this.index,
+      hardState: this.#hardState,
+      marker: this.#marker,
+      isHardStateInLast: this.#isHardStateInLast,
+    };
   }
 
   #record(header: SegmentHeader, view: DataView, record: RecordView): void {
@@ -256,6 +272,14 @@ function demandSyncedEnd(
   if (end?.segment !== header.sequence || scan.end >= end.offset) return;
   const message = `${end.offset - scan.end} synced bytes are missing at the end of the log`;
   throw new StorageError('log-short', message, place);
+}
+
+/**
+ * Overwrites the bytes that no successful fsync is known to cover with themselves. After a failed fsync, Linux keeps such pages in its cache
+ * and marks them as clean, so another fsync would succeed without storing them.
+ */
+function writeAgain(file: DiskFile, bytes: Uint8Array, from: number, to: number): void {
+  if (from < to) file.write(bytes.subarray(from, to), from);
 }
 
 /** Truncates a torn tail and syncs the rest, which may be only in the system's cache. */

@@ -65,14 +65,14 @@ export class SegmentWriter {
   finish(): void {
     if (this.#allocated > this.position) this.file.truncate(this.position);
     this.#allocated = this.position;
-    if (this.synced < this.position) this.#syncNow();
-    this.synced = this.position;
+    if (this.synced < this.position) this.syncNow();
   }
 
   /** Any error is final here, even a full disk, because the content of the file is unknown. */
-  #syncNow(): void {
+  syncNow(): void {
     try {
       this.file.syncNow();
+      this.synced = this.position;
     } catch (error) {
       throw new DiskError('disk-io', this.file.name, `the sync failed: ${String(error)}`);
     }

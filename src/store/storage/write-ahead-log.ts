@@ -72,6 +72,8 @@ export class WriteAheadLog {
   #format: number;
   /** Whether the active segment is recorded as durable. Only then may writes to it be acknowledged. */
   #isNoted = true;
+  /** Records that recovery has inferred, and that are not on the disk yet. */
+  #repair: LogBatch | null = null;
   /** Sequence number of the last segment that `endSegment` has ended. */
   #endedSegment = -1;
 
@@ -125,6 +127,7 @@ export class WriteAheadLog {
     this.#checkContiguous(batch);
     const needsSync = this.#promisesMore(batch);
     try {
+      this.#writeRepair();
       this.#write(batch);
     } catch (error) {
       done(this.#refused(error));
@@ -132,6 +135,26 @@ export class WriteAheadLog {
     }
     if (needsSync) this.#commit.add(done);
     else this.#commit.follow(done);
+  }
+
+  /**
+   * Stores what recovery has inferred. On a full disk the node still starts, but appends and removes nothing until these records are durable.
+   * @throws DiskError for any other error of the disk
+   */
+  repair(marker: SnapshotMarker | null, hardState: HardState | null): void {
+    this.#repair = { marker, entries: [], hardState };
+    try {
+      this.#writeRepair();
+    } catch (error) {
+      if (!(error instanceof DiskError) || error.code !== 'disk-full') throw error;
+    }
+  }
+
+  #writeRepair(): void {
+    if (this.#repair === null) return;
+    this.#write(this.#repair);
+    this.#active.syncNow();
+    this.#repair = null;
   }
 
   /** Returns the log entries `[from, to)`, limited to `maxBytes` of data, but at least one. Throws `log-damaged`. */
@@ -144,7 +167,7 @@ export class WriteAheadLog {
   compact(index: number): void {
     this.index.compactTo(Math.min(index, this.index.last));
     this.#cache.compactTo(index);
-    this.#segments.removeUpTo(this.index, index);
+    if (this.#repair === null) this.#segments.removeUpTo(this.index, index);
   }
 
   /** Keeps the `synced` file up to date from now on. */
@@ -206,7 +229,7 @@ export class WriteAheadLog {
     const { marker } = batch;
     const restart = marker !== null && restartsLog(this.index, marker) ? marker : null;
     const firstIndex = batch.entries[0]?.index ?? (restart?.index ?? this.index.last) + 1;
-    const moves = batch.entries.length > 0 || restart !== null;
+    const moves = batch.entries.length > 0 || marker !== null;
     const below = moves && firstIndex < this.#active.header.firstIndex;
     const isNewer = this.#format > this.#active.header.format;
     const hasEnded = moves && this.#endedSegment === this.#active.header.sequence;

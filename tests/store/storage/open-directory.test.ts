@@ -144,7 +144,10 @@ test('a later start finds the log and the first members, and stores its number',
     reports: [],
   });
   assert.equal([snapshots.newest, metaOf(disk)?.starts, disk.openNames], [null, 5, ['wal1']]);
-  assert.is(disk.takeChanges(), 'syncNow wal1; write meta 0+4096; syncNow meta');
+  assert.is(
+    disk.takeChanges(),
+    'syncDirectory; write wal1 0+328; syncNow wal1; write meta 0+4096; syncNow meta',
+  );
 });
 
 test('a snapshot gives the members and the least commit index, and the entries before it stay', () => {
@@ -283,7 +286,7 @@ test('the log restarts for good after a snapshot that is ahead of it or contradi
     const { recovery, log } = open(disk);
     assert.equal([recovery.firstIndex, recovery.lastIndex, log.index.term(index)], [index + 1, index, term]);
     assert.equal(codesAndPlaces(recovery.reports), [{ code: 'snapshot-ahead', index }]);
-    assert.match(disk.takeChanges(), 'write wal1 280+48; sync wal1; write meta');
+    assert.match(disk.takeChanges(), 'write wal1 280+104; syncNow wal1; write meta');
     const again = open(disk).recovery;
     assert.equal([again.reports, again.lastIndex], [[], index]);
   }

@@ -54,7 +54,11 @@ test('recovery finds all entries, the last hard state and the last marker, in se
   );
   putFile(disk.memory, 'meta', new Uint8Array(1));
   const { index, headers, active, ...rest } = recover({ segment: 3 });
-  assert.equal(rest, { hardState: hardState(3, 2, 1), marker: { index: 2, term: 2 } });
+  assert.equal(rest, {
+    hardState: hardState(3, 2, 1),
+    marker: { index: 2, term: 2 },
+    isHardStateInLast: false,
+  });
   assert.equal([index.first, index.last, [0, 1, 2, 3].map(at => index.term(at))], [1, 3, [0, 1, 2, 3]]);
   assert.equal(
     [1, 2, 3].map(at => index.position(at)),
@@ -131,7 +135,7 @@ test('a torn end of the newest segment is cut durably and reported', () => {
   cut(2, 176 + 30);
   const { index, active } = recover();
   assert.equal([index.last, active.position], [3, 176]);
-  assert.is(disk.takeChanges(), 'truncate wal2 176; syncNow wal2');
+  assert.is(disk.takeChanges(), 'write wal2 0+176; truncate wal2 176; syncNow wal2');
   assert.equal(codesAndPlaces(reports), [{ code: 'torn-tail', file: segmentName(2), offset: 176, index: 4 }]);
   assert.match(reports[0]?.message ?? '', /^30 bytes /);
 });
@@ -172,7 +176,7 @@ test('a newest segment with a short or zero header is removed durably, if it was
     putFile(disk.memory, segmentName(2), bytes);
     const { headers, index } = recover({ segment: 1 });
     assert.equal([headers.length, index.last, disk.openNames], [1, 2, ['wal1']]);
-    assert.is(disk.takeChanges(), 'remove wal2; syncDirectory; syncNow wal1');
+    assert.is(disk.takeChanges(), 'remove wal2; syncDirectory; write wal1 0+224; syncNow wal1');
     assert.equal(codesAndPlaces(reports), [{ code: 'segment-discarded', file: segmentName(2), offset: 0 }]);
   }
 });
@@ -212,7 +216,7 @@ test('segments before the last hole are removed if the snapshot reaches the segm
   const { disk, reports, recover } = setUp(FIRST, { ...SECOND, sequence: 3 }, after, { firstIndex: 10 });
   const { index, headers } = recover({ snapshotIndex: 8 });
   assert.equal([index.first, index.last, headers.map(({ sequence }) => sequence)], [9, 9, [5, 6]]);
-  assert.is(disk.takeChanges(), 'remove wal1; remove wal3; syncDirectory; syncNow wal6');
+  assert.is(disk.takeChanges(), 'remove wal1; remove wal3; syncDirectory; write wal6 0+128; syncNow wal6');
   const removed = [1, 3].map(sequence => ({ code: 'leftover-removed', file: segmentName(sequence) }));
   assert.equal(codesAndPlaces(reports), removed);
 });

@@ -32,6 +32,15 @@ export function makeDirectory(path: string, mode?: number): string | null {
   return made ?? directory;
 }
 
+/** Like `makeDirectory`, for clients' data: only the owner may enter the new directories, and their names are durable. */
+export function makeDataDirectory(path: string): string | null {
+  const topmost = makeDirectory(path, OWNER_ENTERS);
+  if (topmost === null) return null;
+  for (let made = resolve(path); made !== dirname(topmost); made = dirname(made))
+    syncDirectory(dirname(made));
+  return topmost;
+}
+
 /** @throws any error of `stat`, except that the path does not exist */
 const isDirectory = (path: string): boolean =>
   statSync(path, { throwIfNoEntry: false })?.isDirectory() ?? false;

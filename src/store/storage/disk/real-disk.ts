@@ -16,7 +16,7 @@ import {
   readSync,
   writeSync,
 } from 'node:fs';
-import { dirname, join, resolve } from 'node:path';
+import { join, resolve } from 'node:path';
 import {
   closedError,
   type Disk,
@@ -26,7 +26,7 @@ import {
   type FileUse,
   type SyncDone,
 } from './disk.js';
-import { makeDirectory, OWNER_ENTERS, syncDirectory } from './make-directory.js';
+import { makeDataDirectory, syncDirectory } from './make-directory.js';
 import { OpenFile } from './open-files.js';
 import { finishRemovals, isRemovedFile, removeFile } from './remove-file.js';
 import { renameFile } from './rename-file.js';
@@ -49,8 +49,7 @@ export class RealDisk implements Disk {
     this.directory = resolve(directory);
     this.syncMode = mode;
     attempt(this.directory, () => {
-      const made = makeDirectory(this.directory, OWNER_ENTERS);
-      if (made !== null) syncNewDirectories(made, this.directory);
+      makeDataDirectory(this.directory);
       finishRemovals(this.directory);
     });
   }
@@ -184,14 +183,6 @@ class RealFile implements DiskFile {
     } catch (error) {
       return diskError(this.name, error);
     }
-  }
-}
-
-/** Makes the names of the directories from `first` to `last` durable, each in its parent. */
-function syncNewDirectories(first: string, last: string): void {
-  for (let directory = last; ; directory = dirname(directory)) {
-    syncDirectory(dirname(directory));
-    if (directory === first || directory === dirname(directory)) return;
   }
 }
 
