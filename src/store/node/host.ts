@@ -31,6 +31,8 @@ export type DriverEvent =
   | { readonly code: 'data-damaged'; readonly index: number }
   | { readonly code: 'snapshot-made' | 'snapshot-installed'; readonly index: number }
   | { readonly code: 'snapshot-sent'; readonly index: number; readonly to: number }
+  /** The leader's last audit has ended in a tie. */
+  | { readonly code: 'snapshot-withheld'; readonly to: number }
   | {
       readonly code: 'snapshot-not-made' | 'snapshot-not-installed' | 'snapshot-damaged';
       readonly error: string;

@@ -115,6 +115,7 @@ test('a leader whose disk does not answer for election timeouts hands leadership
 test('a vote and an acknowledgement leave only after they are durable', () => {
   const cluster = new Cluster({ seed: 57 });
   const leader = cluster.awaitLeader();
+  cluster.converge();
   const followers = [0, 1, 2].filter(node => node !== leader);
   for (const node of followers) cluster.member(node).faulty.setFault({ kind: 'slow', ms: 500 });
   const id = cluster.submit(leader, ['set', 'k', 'v']);

@@ -85,6 +85,11 @@ const ROWS: { readonly [Code in EventCode]: Row<DetailOf<Code>> } = {
 
   'snapshot-made': ['snapshot', ({ index }) => `made a snapshot at index ${index}`],
   'snapshot-sent': ['snapshot', ({ index, to }) => `sends a snapshot at index ${index} to n${to}`],
+  'snapshot-withheld': [
+    'alarm',
+    ({ to }) =>
+      `sends no snapshot to n${to}, because the nodes have different data and no majority shows which is right: stop the nodes that you distrust, and restart the others`,
+  ],
   'snapshot-installed': ['snapshot', ({ index }) => `installed a snapshot at index ${index}`],
   'snapshot-not-made': ['fault', ({ error }) => `could not make a snapshot: ${error}`],
   'snapshot-not-installed': ['fault', ({ error }) => `could not take a snapshot: ${error}`],

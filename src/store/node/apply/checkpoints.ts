@@ -230,6 +230,8 @@ export class Checkpoints {
   }
 
   receive({ index, from, hash }: StateHash): void {
+    // The late hash of a replaced incarnation says nothing about its successor.
+    if (!membersOf(this.#parts.raft.configuration).has(from)) return;
     if (hash !== REQUEST) this.#compare(index, from, hash);
     else if (this.#parts.raft.role === 'leader') this.#beginAudit();
     else if (from === this.#parts.raft.leader) this.#await(index);

@@ -128,7 +128,9 @@ export function assembleParts(
     },
     confState,
   );
+  const roundTrips = new RoundTrips(raft, host);
   const snapshots = new Snapshots({
+    roundTrips,
     phases,
     checkpoints,
     raft,
@@ -142,7 +144,6 @@ export function assembleParts(
   });
   const isDiskAwaited = (): boolean => raft.countsOnOwnDisk || proposer.hasLargeBatches;
   const pipeline = createPipeline(options, given, { proposals, snapshots }, isDiskAwaited);
-  const roundTrips = new RoundTrips(raft, host);
   const logClock = new LogClock({ raft, machine, host, outbox, options });
   const proposer = new Proposer({
     raft,

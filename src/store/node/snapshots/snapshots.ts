@@ -4,7 +4,6 @@
  * @module
  */
 import type { StateMachine } from '../../kv/state-machine.js';
-import type { Raft } from '../../raft/raft.js';
 import type { Entry } from '../../raft/types/entry.js';
 import type { RaftId } from '../../raft/types/ids.js';
 import type { HardState, InstallSnapshot } from '../../raft/types/message.js';
@@ -14,10 +13,8 @@ import type { NodeStorage } from '../../storage/node-storage.js';
 import type { SnapshotReader } from '../../storage/snapshot-reader.js';
 import { StorageError } from '../../storage/storage-error.js';
 import type { Applier } from '../apply/applier.js';
-import type { Checkpoints } from '../apply/checkpoints.js';
 import type { ControlDone } from '../control.js';
-import type { ResolvedOptions } from '../driver-options.js';
-import { type Host, pacedMsOf } from '../host.js';
+import { pacedMsOf } from '../host.js';
 import type { Outbox } from '../messages/outbox.js';
 import { membersOf, nodeOf } from '../peer-id.js';
 import { DIFFERS, type Phases } from '../phase.js';
@@ -26,6 +23,7 @@ import type { SnapshotChunk, SnapshotChunkReply } from '../wire/messages.js';
 import { Forwarders } from './forwarders.js';
 import { LogRoom } from './log-room.js';
 import { SlowFollowers } from './slow-followers.js';
+import { SnapshotAudit, type SnapshotAuditParts } from './snapshot-audit.js';
 import { SnapshotInbox } from './snapshot-inbox.js';
 import { type LogTail, SnapshotMaker } from './snapshot-maker.js';
 import { SnapshotSender } from './snapshot-sender.js';
@@ -55,17 +53,13 @@ const SHARE_OF_LARGE_COMMANDS = 1 / 4;
  */
 const REPLAY_STEPS_A_BYTE = 32;
 
-export interface SnapshotParts {
+export interface SnapshotParts extends SnapshotAuditParts {
   readonly phases: Phases;
-  readonly checkpoints: Checkpoints;
-  readonly raft: Raft;
   readonly storage: NodeStorage;
   readonly machine: StateMachine;
   readonly applier: Applier;
   readonly outbox: Outbox;
   readonly tracer: Tracer;
-  readonly host: Host;
-  readonly options: ResolvedOptions;
 }
 
 export class Snapshots {
@@ -88,13 +82,13 @@ export class Snapshots {
   #failure: string | null = null;
   /** Commit index at the last time that a leader's snapshot did not fit on the disk. */
   #fullAtCommit: number | null = null;
-  /** Last audit before a transfer. It counts until `untilTick` also for newer snapshots, which may follow faster than audits. */
-  #audited = { index: 0, untilTick: 0 };
+  readonly #audit: SnapshotAudit;
 
   constructor(parts: SnapshotParts) {
     this.#parts = parts;
     const { storage, machine, host, options, applier, tracer } = parts;
     const { limits, electionTicks } = options;
+    this.#audit = new SnapshotAudit(parts);
     this.#slowFollowers = new SlowFollowers(electionTicks * GIVE_UP_ELECTIONS);
     this.#forwarders = new Forwarders(parts.raft, electionTicks * FORWARDER_ELECTIONS);
     this.#room = new LogRoom(host, machine);
@@ -177,7 +171,10 @@ export class Snapshots {
   send(message: InstallSnapshot, nowTick: number): void {
     const { raft, options, outbox, host } = this.#parts;
     this.#endSender(message.to);
-    if (!this.#parts.phases.allows('copy') || this.#awaitsAudit()) {
+    if (
+      !this.#parts.phases.allows('copy') ||
+      !this.#audit.allows(message.to, this.#parts.storage.snapshot()?.index ?? 0)
+    ) {
       raft.reportSnapshot(message.to, false);
       return;
     }
@@ -241,6 +238,7 @@ export class Snapshots {
   tick(nowTick: number): void {
     this.#nowTick = nowTick;
     this.#inbox.tick(nowTick);
+    this.#audit.tick(nowTick);
     for (const [to, sender] of this.#senders) {
       this.#slowFollowers.receives(to, sender.index, nowTick);
       if (this.#parts.phases.allows('copy') && sender.tick(nowTick)) this.#pump(sender);
@@ -254,19 +252,6 @@ export class Snapshots {
     for (const to of [...this.#senders.keys()]) this.#endSender(to);
     this.#inbox.abandon();
     this.#maker.abandon();
-  }
-
-  /** Has the newest snapshot audited, if two members besides this node and the receiver could outvote it. The core asks again later. */
-  #awaitsAudit(): boolean {
-    const { raft, storage, checkpoints, options } = this.#parts;
-    const index = storage.snapshot()?.index ?? 0;
-    const hasAudits = Number.isFinite(options.limits.auditTicks) && membersOf(raft.configuration).size > 3;
-    if (!hasAudits || index <= this.#audited.index || this.#nowTick < this.#audited.untilTick) return false;
-    if (!checkpoints.isAwaited)
-      checkpoints.request(() => {
-        this.#audited = { index, untilTick: this.#nowTick + options.electionTicks };
-      });
-    return true;
   }
 
   #openNewest(): SnapshotReader | null {

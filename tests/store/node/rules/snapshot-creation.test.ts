@@ -48,7 +48,8 @@ test('a snapshot has only applied entries, with their term and their membership'
   const { script, a, b, d } = withLeader({ limits: { logTailEntries: 1 } });
   d.crash();
   a.control({ kind: 'add', node: d.node, incarnation: 0 });
-  script.advance(HEARTBEAT_MS);
+  // The next leader takes writes at once only if it has learned the log time.
+  script.advance(1000);
   const { appliedIndex: index, term, configuration: confState } = b.driver;
   script.drop({ type: 'AppendEntriesReply' });
   script.elect(b);

@@ -330,14 +330,43 @@ test('a leader with wrong data ends its transfer, and starts no other', () => {
   assert.is(c.status.keys, 0);
 });
 
-test('with more than three members, an audit precedes a transfer', () => {
+const AUDITED = { ...limits, auditTicks: 100_000 };
+
+test('an audit precedes a transfer', () => {
   for (const voters of [3, 4]) {
-    const { script, a } = lagging({ voters, limits: { ...limits, auditTicks: 100_000 } });
+    const { script, a } = lagging({ voters, limits: AUDITED });
     script.drop({ type: 'StateHash' });
     script.advance(ELECTION_MS);
-    assert.is(a.events('snapshot-sent').length, voters === 3 ? 1 : 0);
+    assert.equal(a.events('snapshot-sent'), []);
     assertCatchesUp(script);
   }
+});
+
+test('no audit delays the snapshot that a majority needs', () => {
+  for (const voters of [3, 5])
+    for (const fault of ['crash', 'full']) {
+      const { script, a, c } = lagging({ voters, limits: AUDITED });
+      for (const node of voters === 3 ? [script.b] : [script.d, script.e]) {
+        if (fault === 'crash') node.crash();
+        else node.disk.becomes('full');
+      }
+      script.until(() => c.status.keys === a.status.keys, 5 * HEARTBEAT_MS);
+    }
+});
+
+test('after a tie, no copy of the leader outvotes the other node until the operator has decided', () => {
+  const { script, a, b, c } = withLeader({ limits: AUDITED });
+  corrupt(script, b);
+  lagBehindSnapshot(script, c);
+  script.advance(TIMEOUT_MS);
+  script.ended(a.control({ kind: 'audit' }));
+  assert.equal(
+    [b.driver.phase, a.events('snapshot-sent'), a.events('snapshot-withheld').length],
+    ['serving', [], 1],
+  );
+  b.crash();
+  a.restart();
+  script.until(() => c.status.keys > 1 && c.status.keys === a.status.keys);
 });
 
 test('a leader replaces a snapshot whose header or data is damaged', () => {
