@@ -76,7 +76,10 @@ test('recovery finds all entries, the last hard state and the last marker, in se
     [active.header, active.position, active.chain],
     [segments[2]?.header, 224, segments[2]?.chain],
   );
-  assert.equal([reports, disk.takeChanges(), disk.openNames], [[], 'syncNow wal3', ['wal3']]);
+  assert.equal(
+    [reports, disk.takeChanges(), disk.openNames],
+    [[], 'write wal3 0+224; syncNow wal3', ['wal3']],
+  );
 });
 
 test('a log without records has no hard state and no marker, and begins where its header says', () => {

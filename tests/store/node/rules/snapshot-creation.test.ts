@@ -2,7 +2,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { ListValue } from '../../../../src/store/kv/values/list-value.js';
-import { ELECTION_MS, HEARTBEAT_MS, type Script, withLeader } from '../script/script.js';
+import { ELECTION_MS, type Script, withLeader } from '../script/script.js';
 import type { NodeOptions } from '../script/script-node.js';
 import { assertAbout, LONG_SCRIPT, longTransaction, statesOf, times } from '../script/steps.js';
 
