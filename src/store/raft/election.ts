@@ -189,7 +189,7 @@ export function countVote(state: RaftState, answer: RequestVoteReply): void {
   const outcome = state.tracker.recordVote(answer.from, !answer.reject);
   if (hasBecomeDurable && holdsVoteRequests(state)) {
     // The voters get a whole timeout for their own fsync.
-    state.electionElapsed = 0;
+    if (state.role === 'candidate') state.electionElapsed = 0;
     sendVoteRequests(state);
   }
   if (outcome === 'pending' || (outcome === 'lost' && !state.config.concedes)) return;
