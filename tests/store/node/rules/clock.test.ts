@@ -1,7 +1,8 @@
 /** Tests which clocks a node believes. A wrong log time expires keys early or keeps them too long. */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { queryStamp } from '../../../../src/store/node/clock/query-stamps.js';
+import { ownReading, queryStamp, queryStamp } from '../../../../src/store/node/clock/query-stamps.js';
+import { raftId } from '../../../../src/store/raft/types/ids.js';
 import { HEARTBEAT_TICKS } from '../cluster.js';
 import { ELECTION_MS, HEARTBEAT_MS, Script, withLeader } from '../script/script.js';
 import type { ScriptNode } from '../script/script-node.js';
@@ -240,6 +241,13 @@ test('a new leader waits for the other clocks, although a heartbeat is due in th
   });
   assert.is(script.ended(write).state, 'done');
   assertAbout(a.driver.logTimeMs - script.nowMs, 0, 500);
+});
+
+test('no start takes the reply to a query of an earlier start for its own', () => {
+  const dayMs = 86_400_000;
+  const reading = { type: 'ClockReading', from: raftId(2), to: raftId(1), term: 1, askedMs: queryStamp(7, 50), unixMs: 1 } as const;
+  assert.is(ownReading(7, reading, dayMs)?.askedMs, 50);
+  for (let epoch = 8; epoch < 10_000; epoch++) assert.is(ownReading(epoch, reading, dayMs), null);
 });
 
 test.run();
