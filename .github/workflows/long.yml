@@ -33,6 +33,9 @@ jobs:
             mutants-3,
             seeds,
             hosts,
+            changes-1,
+            changes-2,
+            changes-3,
           ]
     runs-on: ubuntu-latest
     timeout-minutes: 120

@@ -116,7 +116,7 @@ export class DataDirectory {
     const content = files.read();
     if (content === null) {
       files.create();
-      demandNoNodes(directory);
+      if (files instanceof RealFiles) demandNoNodes(directory);
       const nodes = Array.from({ length: founders }, (_, node) => founder(node));
       const created = new DataDirectory(files, { format: level, clusterId: randomUUID(), founders, nodes });
       for (const { node } of nodes) created.#files.createNode(node);

@@ -13,6 +13,7 @@ import type { Disk } from '../../store/storage/disk/disk.js';
 import { RealDisk } from '../../store/storage/disk/real-disk.js';
 import type { NodeFacts } from '../control/status/status-board.js';
 import { DataDirectory } from '../data/data-directory.js';
+import type { DirectoryFiles } from '../data/directory-files.js';
 import type { DiskWitness } from '../data/disk-witness.js';
 import { Roster } from './roster.js';
 import type { RuntimeSpec, UnresolvedPop } from './runtime-protocol.js';
@@ -31,10 +32,14 @@ export interface Placement {
 }
 
 /** Opens the data of a cluster whose nodes all run in this process. @throws DataDirectoryError */
-export function openPlacement(spec: RuntimeSpec): Placement {
+export function openPlacement(
+  spec: RuntimeSpec,
+  simulated?: { readonly files: DirectoryFiles; readonly witnessDisk: Disk },
+): Placement {
   const { config, nodes: founders, dataDirectory, seed } = spec;
   const level = newestLevelOf(config);
-  const directory = dataDirectory === null ? null : DataDirectory.open(dataDirectory, founders, '', level);
+  const place = simulated?.files ?? dataDirectory;
+  const directory = place === null ? null : DataDirectory.open(place, founders, '', level);
   // All members run in this process, so all of them support this level.
   directory?.raiseLevel(level);
   return {
@@ -42,7 +47,7 @@ export function openPlacement(spec: RuntimeSpec): Placement {
     level,
     roster: new Roster({ config, founders, directory, self: null }),
     durable: directory !== null,
-    ...(directory === null ? {} : { witnessDisk: new RealDisk(directory.path) }),
+    ...(directory === null ? {} : { witnessDisk: simulated?.witnessDisk ?? new RealDisk(directory.path) }),
     others: null,
   };
 }

@@ -16,7 +16,7 @@ const LOOK_MS = 200;
 type Repair =
   /** The log has no incarnation of the node. */
   | { readonly kind: 'dismiss'; readonly node: number }
-  /** The roster has the node as removed, but the last other voter needs its vote to learn that. Versions up to 0.9 could leave this state. */
+  /** The roster has the node as removed, but the last other voter needs its vote to learn that. A forced removal, or any one before version 0.10, can leave this state. */
   | { readonly kind: 'recall'; readonly node: number }
   /** `add`: an older version has given out an incarnation without the log. `retire`: no node runs as this learner, or ever will. */
   | { readonly kind: 'add' | 'retire'; readonly node: number; readonly incarnation: number };

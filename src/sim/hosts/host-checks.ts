@@ -54,6 +54,11 @@ export class HostChecks {
   committed: HostList | null = null;
   /** The nodes whose files were damaged or reverted. */
   readonly harmed = new Set<RaftId>();
+  /** The members at the highest index that any node has applied. */
+  #newest: { readonly index: number; readonly members: ReadonlySet<RaftId> } = {
+    index: 0,
+    members: new Set(),
+  };
   #clusterId: string | null = null;
   readonly #history = new Map<number, string>();
   readonly #starts = new Set<string>();
@@ -101,7 +106,8 @@ export class HostChecks {
   }
 
   /** Checks the whole list of a node after an entry. */
-  listed(list: HostList | null, configuration: ConfState): void {
+  listed(list: HostList | null, configuration: ConfState, index: number): void {
+    if (index > this.#newest.index) this.#newest = { index, members: membersOf(configuration) };
     if (list === null) return;
     const problem = hostListProblem(list, membersOf(configuration));
     if (problem !== null) this.fail('list-invalid', `version ${list.version} of the list: ${problem}`);
@@ -113,7 +119,9 @@ export class HostChecks {
     const list = this.committed;
     const host = list?.hosts.find(each => each.id === hostId);
     const listed = listedNode(list, nodeOf(id));
-    const hasLeft = list !== null && host === undefined;
+    // A single host has no id, and no list.
+    const hasLeft =
+      hostId < 0 && list === null ? !this.#newest.members.has(id) : list !== null && host === undefined;
     const isOver =
       listed !== undefined &&
       (listed.isRemoved || listed.incarnation > incarnationOf(id) || (hasMoved && host?.name !== address));

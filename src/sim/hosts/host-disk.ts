@@ -12,7 +12,7 @@ import {
 } from '../../cluster/data/cluster-file.js';
 import { type DirectoryFiles, readableMeta } from '../../cluster/data/directory-files.js';
 import type { HostSurroundings } from '../../cluster/hosts/host-surroundings.js';
-import { readWholeFile } from '../../store/storage/disk/disk.js';
+import { type Disk, readWholeFile } from '../../store/storage/disk/disk.js';
 import { MemoryDisk } from '../../store/storage/disk/memory-disk.js';
 import type { Meta } from '../../store/storage/meta-file.js';
 import type { Random } from '../random.js';
@@ -84,6 +84,11 @@ export class HostDisk implements DirectoryFiles {
     this.onSetAside(node);
     this.#nodes.delete(node);
     return `node-${node}.aside`;
+  }
+
+  /** Returns the disk for one run of a node. */
+  openNode(node: number): Disk {
+    return this.diskOf(node);
   }
 
   diskOf(node: number): MemoryDisk {

@@ -59,6 +59,7 @@ export class MachineRoom {
   /** The keys of all acknowledged writes. */
   readonly acknowledged: string[] = [];
   hasFaults = false;
+  hasClient = true;
   /** The value of the writes until one is acknowledged. */
   firstValue = 'value';
   readonly #readers: Random;
@@ -159,7 +160,7 @@ export class MachineRoom {
 
   async #write(): Promise<void> {
     this.time.queue.after(WRITE_EVERY_MS, () => void this.#write());
-    if (this.nodes.length === 0) return;
+    if (!this.hasClient || this.nodes.length === 0) return;
     const key = `key-${++this.#writes}`;
     if (
       (

@@ -31,7 +31,7 @@ export class Operator {
   /** Waits until every member that is awake votes, has caught up and is linked to the others. Their services start again until then. */
   async settle(): Promise<void> {
     await this.#awaitVoters(0);
-    // A node stores that a change of the members is committed only with a later entry. Until then, it needs the former majority after a restart.
+    // A change of the members is finished when a later entry is committed.
     await this.#awaitVoters(this.#room.leader?.driver.lastIndex ?? 0);
   }
 

@@ -1,5 +1,5 @@
 /**
- * One run of `raftkv serve --host`. It opens the real host in a simulated process, and shows the checks what its nodes do.
+ * One run of `raftkv serve`. It opens the real host in a simulated process, and shows the checks what its nodes do.
  *
  * @module
  */
@@ -19,6 +19,10 @@ import {
 } from '../../cluster/library/open-runtime.js';
 import type { NodeRig } from '../../cluster/node-worker/node-place.js';
 import { InThreadNode } from '../../cluster/node-worker/one-thread/in-thread-node.js';
+import { ClusterRuntime } from '../../cluster/runtime/cluster-runtime.js';
+import { openPlacement } from '../../cluster/runtime/placement.js';
+import { RuntimeControl } from '../../cluster/runtime/runtime-control.js';
+import type { RuntimeSpec } from '../../cluster/runtime/runtime-protocol.js';
 import type { NodeExit } from '../../cluster/supervisor/node-worker.js';
 import type { LaunchNode } from '../../cluster/supervisor/running-node.js';
 import { hostNamed } from '../../store/kv/host-list.js';
@@ -44,6 +48,8 @@ export interface ServerStart {
   /** The files that state that the cluster exists. */
   statedBy?: readonly string[];
   disk: HostDisk;
+  /** Whether all nodes of the cluster run here, without `--host`. */
+  isSingle?: boolean;
 }
 
 export interface WatchedNode {
@@ -109,20 +115,30 @@ export class Server implements VirtualProcess {
     });
   }
 
-  async #start({ address, config, join, statedBy = [], disk }: ServerStart): Promise<void> {
+  async #start({ address, config, join, statedBy = [], disk, isSingle }: ServerStart): Promise<void> {
     const time = this.#time.ofCluster;
     const hosts = { self: address, statedBy, secret: null, tls: null, ...(join !== null && { join }) };
     const seed = Math.floor(this.#time.random.unit() * 2 ** 31);
     const spec = { ...SIMULATED_SPEC, nodes: config.nodesPerServer, config, seed, hosts };
     const parts = { notify: this.#notify, execute: this.execute, launchNode: this.#launch, time };
-    this.#opened = await openHost(spec, hosts, {
-      ...parts,
-      surroundings: disk.surroundings(time.later, this.#time.random),
-    });
+    this.#opened =
+      isSingle === true
+        ? this.#openSingle({ ...spec, hosts: null })
+        : await openHost(spec, hosts, {
+            ...parts,
+            surroundings: disk.surroundings(time.later, this.#time.random),
+          });
     this.#opened.runtime.board.onTrouble = ({ text }) => this.said.push(text);
     this.#checks.entered(address, disk.read()?.clusterId ?? '');
     await startRuntime(this.#opened);
     disk.heardOf = null;
+  }
+
+  #openSingle(spec: RuntimeSpec): OpenRuntime {
+    const placement = openPlacement(spec, { files: this.#disk, witnessDisk: this.#disk.root });
+    const runtime = new ClusterRuntime(spec, placement, this.execute, this.#launch, this.#time.ofCluster);
+    const local = new RuntimeControl(runtime);
+    return { runtime, local, control: local, group: () => null };
   }
 
   readonly #notify: NotifyHost = (code, text) => {
@@ -174,7 +190,7 @@ export class Server implements VirtualProcess {
     let machine: StateMachine;
     let hasApplied = true;
     return {
-      disk: this.#disk.diskOf(node),
+      disk: this.#disk.openNode(node),
       segmentBytes: SEGMENT_BYTES,
       chance: this.#time.random.unit(),
       isShared: this.#hasOneThread,
@@ -194,7 +210,8 @@ export class Server implements VirtualProcess {
       },
       turned: () => {
         const driver = this.nodes.get(node)?.driver;
-        if (hasApplied && driver !== undefined) checks.listed(machine.hosts, driver.configuration);
+        if (hasApplied && driver !== undefined)
+          checks.listed(machine.hosts, driver.configuration, driver.appliedIndex);
         hasApplied = false;
       },
     };

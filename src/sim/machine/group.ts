@@ -177,9 +177,15 @@ export class Group {
 
   /**
    * Returns the memberships that a member uses now, or may use after a restart. A restarted node knows only what was durable, so it may use an
-   * earlier membership for a while.
+   * earlier membership for a while. That excuses nothing once a majority of the newest voters has stored their commit.
    */
   #configurations(): ConfState[] {
+    const newest = this.#newest;
+    const { voters } = newest.configuration;
+    const knowing = nodesOf(voters).filter(
+      voter => (this.nodes[voter]?.disk.durableIndex ?? 0) >= newest.index,
+    );
+    if (2 * knowing.length > voters.length) return [newest.configuration];
     const members = nodesOf(everybodyIn(this.#newest.configuration));
     const floors = members.map(member => this.nodes[member]).filter(node => !isGone(node));
     const floor = Math.min(...floors.map(node => node?.disk.durableIndex ?? 0));

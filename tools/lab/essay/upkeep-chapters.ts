@@ -103,7 +103,7 @@ export const UPKEEP_CHAPTERS: readonly RuleChapter[] = [
     after: [
       `If two lists differ by one node, their majorities always overlap. This way comes from chapter 4 of [Ongaro’s dissertation](${DISSERTATION}). The paper itself allows any change, through a phase called {word!joint consensus}: during it, every decision needs a majority of the old list and a majority of the new one.`,
       'In the paper, a node counts by a new list as soon as the entry is in its log. The store in this figure waits until the entry is committed.',
-      'The leader can be removed too. It adds the entry like any other, and leads until that entry is committed. Then it steps down, and the remaining members elect a new leader.',
+      'The leader can be removed too. In the paper, it adds the entry like any other, and leads until that entry is committed. Then it steps down, and the remaining members elect a new leader. This store hands the leadership over first.',
     ],
   },
 ];

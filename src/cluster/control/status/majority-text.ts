@@ -43,6 +43,13 @@ export function missingMajorityText(status: ClusterStatus): string | null {
   const members = nodes.filter(
     ({ node, state }) => state !== 'removed' && (voters.length === 0 || voters.includes(node)),
   );
+  const removed = voters.filter(voter =>
+    nodes.some(({ node, state }) => node === voter && state === 'removed'),
+  );
+  // A node campaigns only when it has applied all changes that it knows as committed. A single host starts the removed node again.
+  const campaigns = members.some(({ raft }) => raft?.role === 'pre-candidate' || raft?.role === 'candidate');
+  if (leader === null && status.hosts !== undefined && campaigns && 2 * removed.length >= voters.length)
+    return `the voters still need the vote of the removed ${named('node', removed)}. ${recoveryText(status, [])}`;
   // A node that replays its log passes through its earlier rebuilds.
   const isHalfRebuilt = ({ node, state, raft }: NodeStatus): boolean =>
     state === 'up' && learners.includes(node) && raft?.lacksVote === true && raft.applied >= raft.commit;

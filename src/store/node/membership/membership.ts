@@ -49,8 +49,6 @@ interface RemovalGuard {
   readonly leaving: Leaving;
   readonly nodes: readonly NodeIndex[];
   readonly rollCall: RollCall;
-  /** Whether the removal takes place even without a working majority. */
-  readonly force?: boolean;
 }
 
 interface PendingChange {
@@ -65,6 +63,8 @@ interface PendingChange {
   readonly list?: HostList | undefined;
   /** The version that `list` replaces, if that is not the previous number. */
   readonly follows?: number | undefined;
+  /** Whether the removal takes place even without a working majority, which then cannot confirm it. */
+  readonly force?: boolean;
   /** Whether the request only takes the roll call of `guard`. */
   readonly isCheck?: boolean;
   /** Returns why the request is refused with this membership, or null. */
@@ -92,8 +92,9 @@ export class Membership {
   readonly #pending: PendingChange[] = [];
   /** Commit index at the last heartbeat of this leader. A learner whose log has passed this index keeps up. */
   #commitSeen = Number.POSITIVE_INFINITY;
-  /** This leader gives no answer until it has applied the entry at this index. It appends that entry if no client does. */
+  /** A leader gives no answer until it has applied the entry at this index. It appends that entry if no client does. */
   #confirmingIndex = 0;
+  /** Followers track this too, because the next leader may have to finish the promotion. */
   #promoting: readonly RaftId[] = [];
   #configuration: ConfState;
 
@@ -107,7 +108,7 @@ export class Membership {
 
   /** Leader: the voters whose promotion a power cut could still make a majority forget. */
   get promoting(): readonly RaftId[] {
-    return this.#promoting;
+    return this.#raft.role === 'leader' ? this.#promoting : [];
   }
 
   add(node: NodeIndex, incarnation: number, deadlineTick: number, done: ControlDone): void {
@@ -127,7 +128,9 @@ export class Membership {
     this.#enqueue({
       operations: now => this.#removals(idsOfNode(now, node), list),
       problem: now => lastVoterProblem(now, node) ?? this.#leaderProblem(idsOfNode(now, node)),
-      guard: { leaving: { node }, nodes: [node], rollCall, force },
+      // A forced removal takes one entry. But a list stops the node at once, so a demotion comes first if a majority can commit both.
+      ...(force && list === undefined ? {} : { guard: { leaving: { node }, nodes: [node], rollCall } }),
+      force,
       list,
       done,
       deadlineTick: deadlineTick + rollCall.timeoutTicks,
@@ -300,8 +303,10 @@ export class Membership {
   /** Takes the next step of the waiting changes. Call this in each turn, before and after the node applies entries. */
   work(): void {
     const raft = this.#raft;
-    if (raft.role !== 'leader') return;
     if (this.#promoting.length > 0 && this.#isConfirmed) this.#promoting = [];
+    // Another leader may have cut the log.
+    this.#confirmingIndex = Math.min(this.#confirmingIndex, raft.lastIndex + 1);
+    if (raft.role !== 'leader') return;
     for (let change = this.#pending[0]; change !== undefined; change = this.#pending[0]) {
       const result = this.#advance(change);
       if (result === null) break;
@@ -311,7 +316,7 @@ export class Membership {
     if (raft.lastIndex < this.#confirmingIndex) appendEmptyEntry(raft);
   }
 
-  /** Whether this leader has applied the changes of all earlier leaders, and has one set of voters. */
+  /** Whether this node has applied the changes of all earlier leaders, and has one set of voters. */
   get #knowsMembers(): boolean {
     return this.#machine.lastTerm === this.#raft.term && this.#raft.configuration.outgoing.length === 0;
   }
@@ -346,7 +351,7 @@ export class Membership {
     if (operations === null && change.isCheck !== true) return success;
     const majority = guard === undefined ? 'works' : this.#majorityWithout(guard);
     if (majority === 'pending') return null;
-    if (majority !== 'works' && guard?.force !== true) return majority;
+    if (majority !== 'works' && change.force !== true) return majority;
     if (operations === null) return success;
     if (list !== undefined && !this.#hasLevelFor(list)) return null;
     const refusal = this.#refusalOf(change, operations);
@@ -371,17 +376,15 @@ export class Membership {
 
   /** Called when `configuration` takes effect with the entry or snapshot at `index`. */
   changed(configuration: ConfState, index: number): void {
-    const { id, role, lastIndex } = this.#raft;
+    const { id, lastIndex } = this.#raft;
     const before = this.#configuration;
     this.#configuration = configuration;
     this.#host.event(votersEvent(configuration));
     if (membersOf(before).has(id) && !membersOf(configuration).has(id)) this.#host.removed();
-    if (role !== 'leader') return;
     this.#confirmingIndex = lastIndex + 1;
-    this.#promoting = [
-      ...this.#promoting,
-      ...configuration.voters.filter(voter => !before.voters.includes(voter)),
-    ];
+    // A promotion through joint consensus goes on with the change that leaves it.
+    if (before.outgoing.length === 0)
+      this.#promoting = configuration.voters.filter(voter => !before.voters.includes(voter));
     const change = this.#pending[0];
     if (change?.index !== index) return;
     if (change.step === 'demotion') change.index = 0;
@@ -395,7 +398,7 @@ export class Membership {
       if (change.index > 0 && change.index <= this.#machine.lastApplied) change.index = 0;
       if (change.deadlineTick <= nowTick) {
         this.#pending.shift();
-        change.done(controlFailed('timeout', 'the change was not made within the time limit'));
+        change.done(unconfirmed(change, 'the change was not made within the time limit'));
       }
     }
     // A transfer drops the entry that leaves joint consensus. The core proposes it again after the next applied entry.
@@ -408,10 +411,8 @@ export class Membership {
   /** Ends all requests, because this node is no longer the leader. The next leader may still complete proposed changes. */
   abandon(): void {
     this.#commitSeen = Number.POSITIVE_INFINITY;
-    this.#confirmingIndex = 0;
-    this.#promoting = [];
     for (const change of this.#pending.splice(0)) {
-      if (change.step !== undefined) change.done(controlFailed('timeout', 'leadership was lost'));
+      if (change.step !== undefined) change.done(unconfirmed(change, 'leadership was lost'));
       else change.done(controlFailed('not-leader', 'leadership was lost'));
     }
   }
@@ -470,6 +471,10 @@ export class Membership {
     }
   }
 }
+
+/** Returns the answer to a request that ends before a majority has confirmed it. */
+const unconfirmed = ({ force, appliedAt }: PendingChange, why: string): ControlResult =>
+  force === true && appliedAt !== undefined ? { ok: true, index: appliedAt } : controlFailed('timeout', why);
 
 /** Makes the learner a voter and removes the former incarnations of its node. */
 function promotion(configuration: ConfState, id: RaftId): readonly ConfChangeOperation[] {

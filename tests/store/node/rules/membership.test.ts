@@ -218,7 +218,7 @@ test('a voter that is removed or retired first becomes a learner, and the reques
   const node = nodeIndex(2);
   for (const request of [
     { kind: 'remove', node },
-    { kind: 'remove', node, force: true },
+    { kind: 'remove', node, force: true, list: listWithNodes(1, 0, 0, 'removed') },
     { kind: 'retire', node, incarnation: 0 },
   ] as const) {
     const { script, a } = withLeader();
