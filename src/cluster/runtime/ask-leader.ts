@@ -12,6 +12,8 @@ import type { RebuildingHost } from './rebuilding-host.js';
 /** Timeout for committing a membership change, including elections in the meantime. */
 export const CHANGE_TIME_LIMIT_MS = 15_000;
 export const RETRY_MS = 50;
+/** Time for a deposed leader to give its own answer, which may be a certain one. */
+const DEPOSED_LIMIT_MS = 2_000;
 
 const UNKNOWN = 'outcome unknown: ';
 
@@ -69,8 +71,8 @@ export async function askLeaderOnce(runtime: Runtime, request: ControlRequest): 
   const reply = runtime.ask(leader, request);
   let isOver = false;
   const watch = async (): Promise<never> => {
-    do await delay(RETRY_MS);
-    while (!isOver && !isReplaced(runtime, leader));
+    for (let deposedMs = 0; !isOver && deposedMs < DEPOSED_LIMIT_MS; await delay(RETRY_MS))
+      if (isReplaced(runtime, leader)) deposedMs += RETRY_MS;
     throw new ControlError('timeout', `node ${leader} has lost its leadership before it answered`);
   };
   try {

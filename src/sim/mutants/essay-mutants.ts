@@ -35,6 +35,8 @@ function removeAtOnce(patches: Patches): void {
     'control',
     original =>
       function (request, done) {
+        // With an answer, the lab would stop the removed node.
+        if (request.kind === 'check-absence') return;
         const ids =
           request.kind === 'remove'
             ? this.configuration.voters.filter(id => nodeOf(id) === request.node)
@@ -43,7 +45,7 @@ function removeAtOnce(patches: Patches): void {
           original.call(this, request, done);
           return;
         }
-        // The operator gets no answer, because the lab would then stop the removed node.
+        // The operator gets no answer either.
         const state = stateOf({ id: this.leader });
         const change: ConfChange = {
           transition: 'auto',
