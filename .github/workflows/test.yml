@@ -1,4 +1,4 @@
-# Runs the README's test command and the portable tier on each supported system. `.ci/run` has the full suite, which needs Debian.
+# Runs the static checks, and the README's test command and the portable tier on each supported system. `.ci/run` has the full suite, which needs Debian.
 name: test
 
 on:
@@ -14,6 +14,18 @@ concurrency:
   cancel-in-progress: true
 
 jobs:
+  check:
+    runs-on: ubuntu-latest
+    timeout-minutes: 15
+    steps:
+      - uses: actions/checkout@v6
+      - uses: actions/setup-node@v6
+        with:
+          node-version: "24"
+          cache: npm
+      - run: npm ci
+      - run: npm run check
+
   test:
     strategy:
       fail-fast: false
