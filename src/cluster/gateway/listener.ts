@@ -7,7 +7,13 @@ import { createServer, type Server, type ServerOpts, type Socket } from 'node:ne
 import { createServer as createTlsServer, Server as TlsServer } from 'node:tls';
 import { listenAddresses } from '../../base/addresses/listen-addresses.js';
 import { descriptorOf } from './client-descriptors.js';
-import { CertificateWatch, readTlsMaterial, type TlsMaterial, type TlsOptions } from './config/tls.js';
+import {
+  CertificateWatch,
+  gatewayHandshakeProblem,
+  readTlsMaterial,
+  type TlsMaterial,
+  type TlsOptions,
+} from './config/tls.js';
 import { GatewayError } from './gateway-error.js';
 import type { GatewayMetrics } from './metrics/metrics.js';
 
@@ -81,7 +87,7 @@ export class Listener {
     const failure = failures.find(({ code }) => code === 'port-in-use') ?? failures[0];
     if (failure !== undefined && (this.#servers.length === 0 || failure.code === 'port-in-use'))
       throw failure;
-    if (tls !== null && material !== null) this.#watchCertificates(tls, material);
+    if (tls !== null && material !== null) this.#watchCertificates(tls, material, host);
     return chosen;
   }
 
@@ -145,10 +151,11 @@ export class Listener {
     return server;
   }
 
-  #watchCertificates(options: TlsOptions, material: TlsMaterial): void {
+  #watchCertificates(options: TlsOptions, material: TlsMaterial, host: string): void {
     const { metrics, notify } = this.#options;
     this.#certificates?.close();
     this.#certificates = new CertificateWatch(options, material, {
+      tryOut: (renewed, current) => gatewayHandshakeProblem(renewed, current, host),
       onChange: changed => {
         metrics.tlsReloads++;
         for (const server of this.#servers) {

@@ -151,7 +151,7 @@ export class HostGroup implements OtherHosts {
   #watchCertificates(): void {
     const { tls } = this.#security;
     if (this.#tlsFiles === null || tls === null) return;
-    this.#certificates = new LinkCertificates(this.#tlsFiles, tls, {
+    this.#certificates = new LinkCertificates(this.#self, this.#tlsFiles, tls, {
       onChange: renewed => this.#renew(renewed),
       say: this.#say,
     });
@@ -328,6 +328,7 @@ export class HostGroup implements OtherHosts {
     this.#running?.nodes.close();
     this.#running?.publisher.close();
     this.#running?.direct.close();
+    this.#running?.starved.close();
     this.#running = null;
     this.#certificates?.close();
     this.witness?.close();

@@ -5,6 +5,7 @@
  * @module
  */
 import { CertificateWatch, certificatesIn } from '../gateway/config/tls.js';
+import { handshakeProblem } from '../gateway/config/trial-handshake.js';
 import type { LinkTlsFiles } from '../runtime/hosts-spec.js';
 import type { LinkTls } from './link-security.js';
 
@@ -30,7 +31,14 @@ export class LinkCertificates {
   /** The days that were left at the last warning. Null: these certificates have had no warning. */
   #warnedDays: number | null = null;
 
-  constructor(files: LinkTlsFiles, first: LinkTls, { onChange, say }: Events, lookMs = LOOK_MS) {
+  /** @param host name under which the other hosts know this one */
+  constructor(
+    host: string,
+    files: LinkTlsFiles,
+    first: LinkTls,
+    { onChange, say }: Events,
+    lookMs = LOOK_MS,
+  ) {
     this.#say = text => say(`certificates of the host links: ${text}`);
     this.#expiry = expiryOf(files, first);
     const { certFile, keyFile, caFile } = files;
@@ -38,6 +46,8 @@ export class LinkCertificates {
       { certFile, keyFile, clientCaFile: caFile, reloadIntervalMs: lookMs },
       first,
       {
+        // A host both dials and accepts links.
+        tryOut: tls => handshakeProblem({ ...tls, requestCert: true }, { ...tls, host }),
         onChange: ({ cert, key, ca }) => {
           const tls = { cert: String(cert), key: String(key), ca: String(ca) };
           this.#expiry = expiryOf(files, tls);

@@ -4,6 +4,7 @@ import { X509Certificate } from 'node:crypto';
 import { copyFileSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'uvu';
+import { gatewayHandshakeProblem } from '../../../src/cluster/gateway/config/tls.js';
 import { LinkCertificates } from '../../../src/cluster/hosts/link-certificates.js';
 import { clusterMetrics } from '../../../src/ops/metrics/cluster-metrics.js';
 import { eventually, hasProgram } from '../../helpers/serve.js';
@@ -64,6 +65,7 @@ withOpenssl('the warning names the file that expires first, and bad files replac
   const said: string[] = [];
   let changes = 0;
   const certificates = new LinkCertificates(
+    A,
     { ...own, caFile: authority.caFile },
     { ...pemOf(own), ca: authority.ca },
     { onChange: () => changes++, say: text => void said.push(text) },
@@ -81,6 +83,54 @@ withOpenssl('the warning names the file that expires first, and bad files replac
     assert.equal(said.filter(text => text.includes('ca.pem expires on')).length, 1);
   } finally {
     certificates.close();
+    authority.remove();
+  }
+});
+
+withOpenssl('a host adopts only files with which it could link to itself', async () => {
+  const authority = new Authority();
+  const names = [`IP:${A}`];
+  const own = authority.issue('host', names);
+  const said: string[] = [];
+  let changes = 0;
+  const events = { onChange: () => changes++, say: (text: string) => void said.push(text) };
+  const certificates = new LinkCertificates(
+    A,
+    { ...own, caFile: authority.caFile },
+    { ...pemOf(own), ca: authority.ca },
+    events,
+    10,
+  );
+  try {
+    for (const [reason, renew] of [
+      [/client certificate: INVALID_PURPOSE/, () => authority.issue('host', names, 2, 'serverAuth')],
+      [/certificate purpose/, () => authority.issue('host', names, 2, 'clientAuth')],
+      [/does not match/, () => authority.issue('host', [`IP:${B}`])],
+      [/self.signed/, () => authority.selfSigned('host', names)],
+    ] as const) {
+      renew();
+      await until(String(reason), () => changes > 0 || said.some(text => reason.test(text)));
+      assert.equal(changes, 0);
+    }
+    authority.issue('host', names);
+    await until('the renewal', () => changes === 1);
+  } finally {
+    certificates.close();
+    authority.remove();
+  }
+});
+
+withOpenssl('the certificate of a gateway must allow servers, and keep the name of its host', async () => {
+  const authority = new Authority();
+  try {
+    const named = pemOf(authority.issue('named', [`IP:${A}`], 2, 'serverAuth'));
+    const unnamed = pemOf(authority.issue('unnamed', ['DNS:store.example']));
+    const ofClient = pemOf(authority.issue('client', [`IP:${A}`], 2, 'clientAuth'));
+    assert.equal(await gatewayHandshakeProblem(named, named, A), null);
+    assert.equal(await gatewayHandshakeProblem(unnamed, unnamed, A), null);
+    assert.match(String(await gatewayHandshakeProblem(unnamed, named, A)), /does not match/);
+    assert.match(String(await gatewayHandshakeProblem(ofClient, named, A)), /purpose/);
+  } finally {
     authority.remove();
   }
 });

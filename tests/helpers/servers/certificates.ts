@@ -41,12 +41,18 @@ export class Authority {
   }
 
   /** @param days validity; a negative number creates an expired certificate */
-  issue(name: string, hosts: readonly string[], days = 2): Certificate {
+  issue(
+    name: string,
+    hosts: readonly string[],
+    days = 2,
+    purpose?: 'serverAuth' | 'clientAuth',
+  ): Certificate {
     const certFile = this.#file(`${name}.pem`);
     const keyFile = this.#file(`${name}.key`);
     const request = this.#file(`${name}.csr`);
     const extensions = this.#file(`${name}.ext`);
-    writeFileSync(extensions, `subjectAltName=${hosts.join(',')}\n`);
+    const usage = purpose === undefined ? '' : `extendedKeyUsage=${purpose}\n`;
+    writeFileSync(extensions, `subjectAltName=${hosts.join(',')}\n${usage}`);
     openssl('req', ...KEY, '-keyout', keyFile, '-out', request, '-subj', `/CN=${name}`);
     const signer = ['-CA', this.caFile, '-CAkey', this.#keyFile, '-CAcreateserial'];
     const validity = days < 0 && hasBothEnds() ? EXPIRED : ['-days', String(days)];

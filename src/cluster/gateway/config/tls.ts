@@ -5,10 +5,11 @@
  */
 
 import { X509Certificate } from 'node:crypto';
-import { createSecureContext, type SecureContextOptions } from 'node:tls';
+import { checkServerIdentity, createSecureContext, type SecureContextOptions } from 'node:tls';
 import type { ClusterConfig } from '../../../base/config/cluster-config.js';
 import { readCertificates, readPrivateKey } from '../../../base/config/pem-files.js';
 import { GatewayError } from '../gateway-error.js';
+import { handshakeProblem } from './trial-handshake.js';
 
 export interface TlsOptions {
   /** Paths of the certificate and its private key, both in PEM format. */
@@ -57,7 +58,30 @@ function readFiles(certFile: string, keyFile: string, clientCaFile: string | nul
   }
 }
 
+/**
+ * Tries the new certificate of a gateway. The gateway knows neither the authorities of its clients, nor the names that they use. So the trial
+ * trusts the certificate itself, and demands the name `host` only if the current certificate has it.
+ */
+export function gatewayHandshakeProblem(
+  { cert, key }: TlsMaterial,
+  current: TlsMaterial,
+  host: string,
+): Promise<string | null> {
+  const isNamed =
+    checkServerIdentity(host, new X509Certificate(String(current.cert)).toLegacyObject()) === undefined;
+  return handshakeProblem(
+    { cert, key },
+    {
+      ca: new X509Certificate(String(cert)).toString(),
+      allowPartialTrustChain: true,
+      checkServerIdentity: (_, peer) => (isNamed ? checkServerIdentity(host, peer) : undefined),
+    },
+  );
+}
+
 export interface CertificateEvents {
+  /** Resolves with the reason why a handshake with the new files fails, or with null. */
+  readonly tryOut: (material: TlsMaterial, current: TlsMaterial) => Promise<string | null>;
   /** Called with new certificates. They apply to new connections; open connections keep the old ones. */
   readonly onChange: (material: TlsMaterial) => void;
   /** Called when the current files cannot be used, perhaps only for a moment. The previous certificate stays in use. */
@@ -74,6 +98,8 @@ export class CertificateWatch {
   #current: TlsMaterial;
   #problem: string | null = null;
   #reported: string | null = null;
+  #isLooking = false;
+  #isClosed = false;
 
   constructor(options: TlsOptions, material: TlsMaterial, events: CertificateEvents) {
     this.#options = options;
@@ -81,31 +107,39 @@ export class CertificateWatch {
     this.#current = material;
     const problem = datesProblem(options, material);
     if (problem !== null) events.report(`${problem}: clients will refuse it`);
-    this.#timer = setInterval(() => this.#look(), options.reloadIntervalMs ?? RELOAD_INTERVAL_MS);
+    this.#timer = setInterval(() => void this.#look(), options.reloadIntervalMs ?? RELOAD_INTERVAL_MS);
     this.#timer.unref();
   }
 
   close(): void {
+    this.#isClosed = true;
     clearInterval(this.#timer);
   }
 
-  #look(): void {
+  async #look(): Promise<void> {
+    if (this.#isLooking) return;
+    this.#isLooking = true;
     try {
       const material = readTlsMaterial(this.#options);
-      if (JSON.stringify(material) !== JSON.stringify(this.#current)) this.#replace(material);
+      if (JSON.stringify(material) !== JSON.stringify(this.#current)) await this.#replace(material);
       this.#problem = null;
     } catch (error) {
       this.#events.onFailure();
       this.#sayIfItStays(error instanceof Error ? error.message : String(error));
     }
+    this.#isLooking = false;
   }
 
-  /** @throws GatewayError if the dates of the new certificate are invalid and those of the current one are valid */
-  #replace(material: TlsMaterial): void {
+  /** @throws GatewayError if the new files cannot be used */
+  async #replace(material: TlsMaterial): Promise<void> {
     const problem = datesProblem(this.#options, material);
-    if (problem !== null && datesProblem(this.#options, this.#current) === null) {
+    // An expired authority of the clients must not keep the gateway from renewing its own certificate.
+    if (problem !== null && datesProblem(this.#options, this.#current) === null)
       throw new GatewayError('bad-certificate', 0, problem);
-    }
+    const refusal = await this.#events.tryOut(material, this.#current);
+    if (this.#isClosed) return;
+    if (refusal !== null)
+      throw new GatewayError('bad-certificate', 0, `${this.#options.certFile} fails a handshake: ${refusal}`);
     this.#current = material;
     this.#reported = null;
     this.#events.onChange(material);
