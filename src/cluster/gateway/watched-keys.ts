@@ -7,12 +7,15 @@ import type { WatchedKey } from '../../store/kv/batch/batch-builder.js';
 import type { ChangeObserver } from '../../store/kv/store/change-observer.js';
 import type { KeyWatch } from './key-watch.js';
 
+/** No key ever has this version. */
+export const NO_VERSION = Number.MAX_SAFE_INTEGER;
+
 const nameOf = (database: number, key: string): string => `${database} ${key}`;
 
 export class WatchedKeys {
   readonly #keys = new Map<string, WatchedKey>();
   #observer: MissingKeyObserver | null = null;
-  /** Whether EXEC replies nil without asking the store: the node could not confirm a WATCH, or has seen a change. */
+  /** Whether EXEC replies nil without asking the store: the client has watched too many keys, or the node has seen a change. */
   mustAbort = false;
 
   get size(): number {
@@ -47,8 +50,8 @@ export class WatchedKeys {
 }
 
 /**
- * Below format level 11, a missing key has the version 0, also after it was created and deleted again. The gateway then observes such keys in
- * its own replica. It misses a key that is both created and deleted while EXEC is on its way to the log.
+ * Below format level 11, and for a read-only user, a missing key has the version 0, also after it was created and deleted again. The gateway
+ * then observes such keys in its own replica. It misses a key that is both created and deleted while EXEC is on its way to the log.
  */
 export class MissingKeyObserver implements ChangeObserver {
   readonly needsOnlyKeys = true;

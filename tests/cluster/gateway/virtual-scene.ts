@@ -1,15 +1,17 @@
 /** @module Three nodes in virtual time, with ioredis clients that do not reconnect. */
-import { Redis } from 'ioredis';
+import { Redis, type RedisOptions } from 'ioredis';
 import type { Cluster } from '../../../src/cluster/library/cluster.js';
 import { withVirtualCluster } from '../../helpers/virtual/cluster.js';
 import { portOf } from '../cluster-helpers.js';
+
+type Login = Pick<RedisOptions, 'username' | 'password'>;
 
 export interface Scene {
   readonly cluster: Cluster;
   readonly leader: number;
   readonly follower: number;
   readonly other: number;
-  connect(node: number): Promise<Redis>;
+  connect(node: number, login?: Login): Promise<Redis>;
 }
 
 export const inCluster =
@@ -18,8 +20,8 @@ export const inCluster =
     withVirtualCluster(options, async cluster => {
       const clients: Redis[] = [];
       const leader = await cluster.waitForLeader();
-      const connect = async (node: number): Promise<Redis> => {
-        const client = new Redis(await portOf(cluster, node), { retryStrategy: () => null });
+      const connect = async (node: number, login: Login = {}): Promise<Redis> => {
+        const client = new Redis(await portOf(cluster, node), { retryStrategy: () => null, ...login });
         clients.push(client.on('error', () => {}));
         await client.ping();
         return client;

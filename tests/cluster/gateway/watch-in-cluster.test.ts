@@ -5,6 +5,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { Redis } from 'ioredis';
 import { test } from 'uvu';
 import { WATCH_LEVEL } from '../../../src/store/kv/level.js';
+import { accountOf } from '../../helpers/accounts.js';
 import { inCluster } from './virtual-scene.js';
 
 const commits = async (client: Redis): Promise<boolean> =>
@@ -78,6 +79,16 @@ for (const maxLevel of [WATCH_LEVEL - 1, WATCH_LEVEL]) {
   );
 
   test(
+    `at level ${maxLevel}, EXEC reports an outage that begins after WATCH`,
+    inCluster(async ({ cluster, follower, connect }) => {
+      const client = await connect(follower);
+      await client.watch('coupon');
+      await cluster.execute(`isolate ${follower}`);
+      await assert.rejects(commits(client), /CLUSTERDOWN|TIMEOUT/);
+    }, options),
+  );
+
+  test(
     `at level ${maxLevel}, a watch outlasts a failover`,
     inCluster(async ({ cluster, leader, follower, other, connect }) => {
       const [changed, unchanged] = [await connect(follower), await connect(follower)];
@@ -91,7 +102,7 @@ for (const maxLevel of [WATCH_LEVEL - 1, WATCH_LEVEL]) {
 }
 
 test(
-  'a WATCH that finds no majority replies OK, and only its own EXEC replies nil',
+  'a WATCH that finds no majority replies OK, and only its own EXEC fails: with an error while the outage lasts',
   inCluster(async ({ cluster, follower, connect }) => {
     const [early, late, unwatching] = [
       await connect(follower),
@@ -106,7 +117,7 @@ test(
       unwatching.watch('stock'),
     ]);
     assert.deepEqual(replies, ['OK', 'OK', 'OK']);
-    assert.equal(await commits(early), false);
+    await assert.rejects(commits(early), /CLUSTERDOWN/);
     await unwatching.unwatch();
     await cluster.execute('heal');
     await late.watch('stock');
@@ -141,6 +152,24 @@ test(
     await client.unwatch();
     assert.equal(await commits(client), true);
   }),
+);
+
+test(
+  'the watches of a read-only user abort no other transaction, and still notice a change',
+  inCluster(
+    async ({ leader, connect }) => {
+      const writer = await connect(leader, { username: 'writer', password: 'secret' });
+      const reader = await connect(leader, { username: 'reader', password: 'secret' });
+      await writer.watch('order');
+      await reader.watch(Array.from({ length: 2_500 }, (_, at) => String(at).padEnd(4_000)));
+      assert.notEqual(await reader.multi().get('order').exec(), null);
+      assert.equal(await commits(writer), true);
+      await reader.watch('order');
+      await createAndDelete(writer, 'order');
+      assert.equal(await reader.multi().get('order').exec(), null);
+    },
+    { users: [accountOf('writer', 'read-write', 'secret'), accountOf('reader', 'read-only', 'secret')] },
+  ),
 );
 
 test.run();

@@ -28,16 +28,20 @@ const withEtcd = hasEtcd ? withOpenssl : test.skip;
 /** Creates the users. `app` has full access below `allowed/`. */
 async function enableUsers(
   endpoint: string,
-  credentials: { ca: string; cert: string; key: string },
+  credentials?: { ca: string; cert: string; key: string },
 ): Promise<void> {
-  const etcd = new Etcd3({
-    hosts: [`https://${endpoint}`],
-    credentials: {
-      rootCertificate: Buffer.from(credentials.ca),
-      certChain: Buffer.from(credentials.cert),
-      privateKey: Buffer.from(credentials.key),
-    },
-  });
+  const etcd = new Etcd3(
+    credentials === undefined
+      ? { hosts: [endpoint] }
+      : {
+          hosts: [`https://${endpoint}`],
+          credentials: {
+            rootCertificate: Buffer.from(credentials.ca),
+            certChain: Buffer.from(credentials.cert),
+            privateKey: Buffer.from(credentials.key),
+          },
+        },
+  );
   const root = await etcd.user('root').create('root password');
   await etcd.role('root').create();
   await root.addRole('root');
@@ -181,5 +185,49 @@ withOpenssl('a certificate must be for the address that is called', async () => 
 });
 
 if (!hasEtcd) test.skip('there is no etcd on this machine', () => undefined);
+
+withPlainEtcd(
+  'EXEC streams a long history of missing keys, also for a user who may read only the prefix',
+  async () => {
+    const members = await EtcdMembers.start(1);
+    const { endpoints } = members;
+    await enableUsers(endpoints[0] ?? '');
+    const root = new Etcd3({ hosts: [...endpoints], auth: { username: 'root', password: 'root password' } });
+    const reads = async (): Promise<number> => {
+      const metrics = await (await fetch(`http://${endpoints[0]}/metrics`)).text();
+      return Number(/^etcd_(?:debugging_)?mvcc_range_total (\S+)/m.exec(metrics)?.[1]);
+    };
+    const keys = Array.from({ length: 40 }, (_, at) => `seat${at}`);
+    const engines = ['root', 'app'].map(
+      username =>
+        new EtcdEngine({ endpoints, prefix: 'allowed/', username, password: `${username} password` }),
+    );
+    try {
+      for (const engine of engines) {
+        await engine.start();
+        await engine.untilLed(HANG_MS);
+        const client = new EngineClient(engine);
+        const costs: number[] = [];
+        for (const changed of ['allowed/other', 'allowed/seat7', 'another/seat7']) {
+          const versions = await engine.watchVersions(keys);
+          assert.ok(Array.isArray(versions));
+          await Promise.all(keys.map(key => root.put(`allowed/${key}-price`).value('1').exec()));
+          await root.put(changed).value('1');
+          await root.delete().key(changed);
+          const before = await reads();
+          const watched = keys.map((key, at) => ({ key, version: Number(versions[at]) }));
+          const [reply] = repliesOf(await client.transaction(watched, 'INCR paid'));
+          assert.is(Array.isArray(reply), changed !== 'allowed/seat7', changed);
+          costs.push((await reads()) - before);
+        }
+        // On a busy machine, a single stream may count as silent.
+        assert.ok(Math.min(...costs) < 10 * keys.length, String(costs));
+      }
+    } finally {
+      for (const each of [root, ...engines]) each.close();
+      await members.stop();
+    }
+  },
+);
 
 test.run();

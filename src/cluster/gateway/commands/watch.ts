@@ -1,25 +1,23 @@
 /**
  * WATCH gets the versions of keys. EXEC takes them to the store, which compares them.
  *
- * A WATCH that the node cannot confirm replies OK, and its EXEC replies nil. After an error, libraries would return the connection to their
- * pool without UNWATCH, and a client that pipelines WATCH would not see the error.
+ * A WATCH that the node cannot confirm replies OK. After an error, libraries would return the connection to their pool without UNWATCH, and a
+ * client that pipelines WATCH would not see the error. Its EXEC still goes to the store, with a version that cannot match. So EXEC replies nil
+ * only if the store works again. Otherwise it reports the outage, and ends the client's loop of retries.
  *
  * @module
  */
 import { failureReply } from '../../../store/engine/outcome-replies.js';
 import { OPCODE_WATCH } from '../../../store/kv/commands/log-commands.js';
 import { WATCH_LEVEL } from '../../../store/kv/level.js';
-import { error, isArrayReply, isErrorReply, OK, type Reply } from '../../../store/kv/replies/reply.js';
+import { error, isArrayReply, OK, type Reply } from '../../../store/kv/replies/reply.js';
 import type { Client, GatewayServices } from '../gateway-command.js';
-import { WatchedKeys } from '../watched-keys.js';
+import { permissionRefusal } from '../permission.js';
+import { NO_VERSION, WatchedKeys } from '../watched-keys.js';
 import { detached } from '../wire-text.js';
 
 /** Maximum number of keys that a connection can watch. */
 const MAX_WATCHED = 10_000;
-/** No key ever has this version. */
-const NO_VERSION = Number.MAX_SAFE_INTEGER;
-/** Refusals that no retry cures. EXEC must report them, or a client would repeat its transaction for ever. */
-const LASTING_REFUSAL = /^(?:ERR|READONLY) /;
 
 export async function watch(
   client: Client,
@@ -42,9 +40,7 @@ export async function watch(
   if (isArrayReply(versions)) {
     for (const [at, key] of keys.entries())
       watched.add(database, key, Number(versions[at]), versions[at] === 0 ? gateway.missingKeys : null);
-  } else if (isErrorReply(versions) && LASTING_REFUSAL.test(versions.text)) {
-    for (const key of keys) watched.add(database, key, NO_VERSION);
-  } else watched.mustAbort = true;
+  } else for (const key of keys) watched.add(database, key, NO_VERSION);
   return OK;
 }
 
@@ -53,7 +49,9 @@ async function versionsOf(keys: readonly string[], client: Client, gateway: Gate
   const { engine } = gateway;
   const { database } = client.state;
   if (engine.watchVersions !== undefined) return engine.watchVersions(keys);
-  const canMark = engine.progress !== undefined && engine.level() >= WATCH_LEVEL;
+  // All users share the limited memory of the marks. A read-only user must not push out those of writers.
+  const mayWrite = permissionRefusal(client.state, 'read-write', 'watch') === null;
+  const canMark = mayWrite && engine.progress !== undefined && engine.level() >= WATCH_LEVEL;
   if (canMark && keys.some(key => engine.supply?.(key, database) === null))
     return mark(keys, database, gateway);
   const [versions = null] = await client.read([['raft.version', ...keys]]);

@@ -19,6 +19,7 @@ import type { RecordEncoder } from '../batching/segment.js';
 import { type Client, type GatewayCommand, type GatewayServices, NO_REPLY } from '../gateway-command.js';
 import { permissionRefusal } from '../permission.js';
 import type { Transaction } from '../transaction.js';
+import { NO_VERSION } from '../watched-keys.js';
 
 const OVERLOADED = refusal('overloaded', 'too much is in flight; not executed');
 
@@ -59,7 +60,9 @@ async function endWatch(client: Client): Promise<readonly WatchedKey[] | null> {
     watched?.isObserved === true ? await client.read([['exists', '']], 'linearizable') : [];
   const hasEnded = client.state.watched !== watched;
   client.state.unwatch();
-  return hasEnded || isErrorReply(read) || watched?.mustAbort === true ? null : (watched?.all ?? []);
+  if (hasEnded || watched?.mustAbort === true) return null;
+  const keys = watched?.all ?? [];
+  return isErrorReply(read) ? keys.map(key => ({ ...key, version: NO_VERSION })) : keys;
 }
 
 /**

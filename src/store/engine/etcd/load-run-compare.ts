@@ -13,6 +13,7 @@ import { NO_DEADLINE } from '../../kv/store/entry.js';
 import { type DeadlineLeases, MAX_DEADLINE_MS, NO_LEASE, secondsToLive } from './deadline-lease.js';
 import type { EtcdClient } from './etcd-client.js';
 import { EtcdFailure, failureOf } from './etcd-failure.js';
+import { History } from './history.js';
 import type { KeyRange } from './key-range.js';
 import { MissingKeys } from './missing-keys.js';
 import { type FetchedKeys, isAlive, type KeyFetcher, type StoredKey } from './stored-key.js';
@@ -82,6 +83,19 @@ export class LoadRunCompare {
    * @throws EtcdFailure; except for `unknown`, the records were certainly not executed and never will be
    */
   async run(batch: Uint8Array, records: readonly BatchRecord[]): Promise<readonly Reply[]> {
+    const history = new History(this.#client, this.#range);
+    try {
+      return await this.#run(batch, records, history);
+    } finally {
+      history.close();
+    }
+  }
+
+  async #run(
+    batch: Uint8Array,
+    records: readonly BatchRecord[],
+    history: History,
+  ): Promise<readonly Reply[]> {
     const untilMs = performance.now() + this.#limits.timeoutMs;
     const keys = [...new Set(records.flatMap(record => record.keys))];
     // All attempts use the same time, so that a repeated EXPIRE has the same deadline and therefore the same lease.
@@ -90,6 +104,7 @@ export class LoadRunCompare {
     let fetched = await certainly(this.#fetcher.fetch(keys, 0, false, untilMs));
     const missing = new MissingKeys(
       this.#fetcher,
+      history,
       records.flatMap(({ watched }) => watched),
     );
     for (let attempt = 1; attempt <= MAX_ATTEMPTS && performance.now() < untilMs; attempt++) {
