@@ -116,6 +116,8 @@ export interface NodeApi extends NodeLifecycle, NodeClients {
   drain(limitMs: number, graceMs: number): Promise<readonly string[]>;
   /** Takes work from clients again. Does nothing unless the node has drained. */
   reopen(): Promise<void>;
+  /** After `drain`, waits up to `limitMs` for the clients that read their replies slowly. */
+  sendReplies(limitMs: number): Promise<void>;
   /**
    * Ends the node's work for good, and stores its unresolved pops, so that its next start returns their elements. Only `stop` may follow.
    * Resolves with the commands of these pops, and with whether it has stored them.

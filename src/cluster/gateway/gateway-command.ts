@@ -116,6 +116,8 @@ export interface GatewayCommand extends CommandDescription {
   readonly role?: UserRole;
   /** Whether CLIENT PAUSE treats the command as a write. If undefined, CLIENT PAUSE never holds the command. */
   readonly isWrite?: true;
+  /** Whether the client may wait for an element, as in BLPOP. */
+  readonly blocks?: true;
   /** Whether clients can send the command before they authenticate. */
   readonly withoutAuth?: boolean;
   /** Store command that is queued in place of this command between MULTI and EXEC. */

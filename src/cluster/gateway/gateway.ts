@@ -228,6 +228,28 @@ export class Gateway {
     return waiting.unresolved;
   }
 
+  /** Call this after `drain`. Resolves when the system has taken the replies for slow readers, or after `limitMs`. */
+  async sendReplies(limitMs: number): Promise<void> {
+    const endMs = performance.now() + limitMs;
+    const isSending = (): boolean =>
+      [...this.#connections.values()].some(
+        ({ owesReply, isSending, state }) => owesReply && isSending && !state.isListening,
+      );
+    while (!this.#isClosed && isSending() && performance.now() < endMs) await delay(DRAIN_POLL_MS);
+  }
+
+  /**
+   * Closes each connection after its replies in flight, and keeps accepting new ones. Operators and the named clients of scripts stay, because
+   * they have chosen this node. @returns the number of these connections
+   */
+  dismissClients(): number {
+    const clients = [...this.#connections.values()].filter(
+      ({ state }) => state.observer === null && !state.isOperator,
+    );
+    for (const client of clients) client.dismiss();
+    return clients.length;
+  }
+
   /** The commands of the unresolved pops, and the ids of those that are in the log. */
   get unresolved(): { readonly commands: readonly string[]; readonly waits: readonly number[] } {
     const { waiting } = this.#services;

@@ -59,6 +59,8 @@ export const openGateway: OpenNodeGateway = async context => {
     connection: (action, onSent) => local.perform(action, onSent),
     hold: isHeld => gateway.hold(isHeld),
     drain: (limitMs, graceMs) => gateway.drain(limitMs, graceMs),
+    sendReplies: limitMs => gateway.sendReplies(limitMs),
+    dismissClients: () => gateway.dismissClients(),
     unresolved: () => gateway.unresolved,
     reopen: () => gateway.reopen(),
     close: () => gateway.close(),

@@ -13,7 +13,12 @@ import { ExecutionProgress, sharedProgress } from '../../store/kv/progress.js';
 import { NodeGone, RpcClient } from '../common/rpc/rpc.js';
 import { threadEntry } from '../common/threads/thread-entry.js';
 import { inNewThread, type StartTask, type ThreadTask } from '../common/threads/thread-task.js';
-import { DRAIN_LIMIT_MS, DRAIN_ROUNDS, STORE_POPS_LIMIT_MS } from '../runtime/request-time-limit.js';
+import {
+  DRAIN_LIMIT_MS,
+  DRAIN_ROUNDS,
+  SLOW_READERS_LIMIT_MS,
+  STORE_POPS_LIMIT_MS,
+} from '../runtime/request-time-limit.js';
 import type {
   RuntimeApi,
   RuntimeChange,
@@ -56,7 +61,7 @@ export class RuntimeProcess {
     this.#stopLimitMs =
       STOP_TIME_LIMIT_MS +
       STORE_POPS_LIMIT_MS +
-      (spec.hosts === null ? DRAIN_LIMIT_MS : DRAIN_ROUNDS * DRAIN_LIMIT_MS + HAND_OVER_LIMIT_MS);
+      (spec.hosts === null ? SLOW_READERS_LIMIT_MS : DRAIN_ROUNDS * DRAIN_LIMIT_MS + HAND_OVER_LIMIT_MS);
     const control = new MessageChannel();
     const status = new MessageChannel();
     this.rpc = new RpcClient<RuntimeApi>(control.port1, 'the runtime', CALL_TIMEOUT_MS);

@@ -36,6 +36,7 @@ export interface NodeApiParts {
   readonly setAddresses: (addresses: readonly NodeAddress[]) => void;
   readonly drain: NodeApi['drain'];
   readonly reopen: NodeApi['reopen'];
+  readonly sendReplies: NodeApi['sendReplies'];
   readonly storeUnresolved: NodeApi['storeUnresolved'];
   readonly stop: () => Promise<void>;
 }
@@ -123,6 +124,7 @@ export function nodeApi(parts: NodeApiParts): NodeApi {
     setAddresses,
     listenForNodes: async settings => parts.sockets?.listen(settings) ?? null,
     setRemoteRuns: runs => parts.sockets?.setRemoteRuns(runs),
+    sendReplies: parts.sendReplies,
     renewLinkCertificates: tls => parts.sockets?.renew(tls),
     allowLevel: level => driver.allowLevel(level),
     control,

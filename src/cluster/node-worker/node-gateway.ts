@@ -28,6 +28,10 @@ export interface NodeGateway {
   hold(isHeld: boolean): void;
   /** Takes no new work, and waits up to `limitMs` for the work in flight. Resolves with the commands of the unresolved pops. */
   drain(limitMs: number, graceMs: number): Promise<readonly string[]>;
+  /** After `drain`, waits up to `limitMs` for the clients that read their replies slowly. */
+  sendReplies(limitMs: number): Promise<void>;
+  /** Closes the connections of applications after their replies in flight, and returns their number. */
+  dismissClients(): number;
   /** Returns the commands of the unresolved pops, and the ids of those that are in the log. */
   unresolved(): { readonly commands: readonly string[]; readonly waits: readonly number[] };
   /** Takes work again after `drain`. */

@@ -33,6 +33,7 @@ import { DRAINED_LIMIT_MS } from '../runtime/request-time-limit.js';
 import { Backups } from './backups.js';
 import { type DataLimit, dataLimitOf } from './data-limit.js';
 import { driverSettings, nodeTiming } from './driver-settings.js';
+import { FormerLeader } from './former-leader.js';
 import { ForwardedReads } from './forwarded-reads.js';
 import { HashKeeper } from './hash-keeper.js';
 import { IdleCores } from './idle-cores.js';
@@ -92,6 +93,7 @@ export class NodeHost {
   readonly #engines: EmbeddedEngines;
   readonly #kv: KvCalls;
   readonly #forwarded: ForwardedReads;
+  readonly #formerLeader: FormerLeader;
   readonly #loop: NodeLoop;
   readonly #reporter: NodeReporter;
   /** Shared with the gateway and updated in place. */
@@ -120,6 +122,9 @@ export class NodeHost {
     this.#messages = this.#trace === null ? null : new MessageTrace(this.#trace, spec.node, this.#pace);
     this.#addresses = [...spec.addresses];
     this.#clock = new NodeClock(spec.clock, this.#pace, time);
+    this.#formerLeader = new FormerLeader(spec.config.electionTimeoutMaxMs, () =>
+      this.#clock.paced.monotonicMs(),
+    );
     this.#passed = new PassedTime(spec.passedTime);
     const diskRandom = new Random(deriveSeed(spec.seed, spec.incarnation));
     this.#disk = openNodeDisk(
@@ -268,6 +273,7 @@ export class NodeHost {
         setAddresses: addresses => this.#setAddresses(addresses),
         drain: (limitMs, graceMs) => this.#drain(gateway, limitMs, graceMs),
         reopen: () => this.#reopen(gateway),
+        sendReplies: limitMs => gateway.sendReplies(limitMs),
         storeUnresolved: () => this.#storeUnresolved(gateway),
         stop: () => this.#stop(),
       }),
@@ -471,9 +477,23 @@ export class NodeHost {
     // The report of a new leader ends a failover, so it does not wait.
     if (isStopped || (isNewReign && leader !== NONE)) this.#reporter.report();
     else this.#reporter.reportIfDue();
+    if (this.#formerLeader.mustDisconnect(this.#driver.role === 'leader', this.#takesWrites))
+      this.#dismissClients();
     this.#place.links.turnEnded?.();
     this.#place.rig?.turned(hasMore);
     return hasMore;
+  }
+
+  /** Only the runtime knows whether the node is stalled. It says so in the node's address. */
+  readonly #takesWrites = (): boolean =>
+    this.#driver.leader !== NONE &&
+    !this.#driver.isReadOnly &&
+    !this.#disk.lacksFiles &&
+    this.#addresses.find(({ node }) => node === this.#spec.node)?.canServe !== false;
+
+  #dismissClients(): void {
+    const count = this.#gateway?.dismissClients() ?? 0;
+    if (count > 0) this.#place.emit({ kind: 'event', detail: { code: 'clients-dismissed', count } });
   }
 
   /**

@@ -39,6 +39,7 @@ import {
   DRAIN_GRACE_MS,
   DRAIN_LIMIT_MS,
   DRAIN_ROUNDS,
+  SLOW_READERS_LIMIT_MS,
   STORE_POPS_LIMIT_MS,
   timeLimitOf,
 } from './request-time-limit.js';
@@ -279,6 +280,7 @@ export class ClusterRuntime {
   async #drain(node: number): Promise<readonly UnresolvedPop[] | null> {
     if (this.#others !== null && !this.roster.isLocal(node)) return this.#others.drain(node);
     const isAlone = this.#others === null;
+    const readersEndMs = performance.now() + SLOW_READERS_LIMIT_MS;
     const endMs = performance.now() + (isAlone ? 1 : DRAIN_ROUNDS) * DRAIN_LIMIT_MS;
     // Without a leader, only pops are worth the whole time.
     let limitMs = isAlone && this.view.leader() === null ? DRAIN_LIMIT_MS / 10 : DRAIN_LIMIT_MS;
@@ -295,6 +297,13 @@ export class ClusterRuntime {
       limitMs = leftMs < DRAIN_LIMIT_MS / 10 ? 0 : Math.min(leftMs, DRAIN_LIMIT_MS);
       graceMs = 0;
     }
+    const readersMs = readersEndMs - performance.now();
+    // Unresolved pops must reach the disk first.
+    if (commands?.length === 0 && readersMs > 0 && this.supervisor.describe(node).state === 'up')
+      await this.supervisor
+        .running(node)
+        .rpc.call('sendReplies', [readersMs], readersMs)
+        .catch(() => {});
     return commands?.map(command => ({ node, command })) ?? null;
   }
 

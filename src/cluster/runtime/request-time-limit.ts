@@ -12,6 +12,8 @@ export const DRAIN_LIMIT_MS = 3_000;
 export const DRAIN_GRACE_MS = 500;
 /** A node of one of several hosts gets `DRAIN_LIMIT_MS` up to this often while its pops are unresolved. */
 export const DRAIN_ROUNDS = 4;
+/** Time from the start of draining in which slow readers get their replies. Docker kills a container 10 s after its SIGTERM. */
+export const SLOW_READERS_LIMIT_MS = 8_000;
 /** Time in which a node must store the pops that are still unresolved. */
 export const STORE_POPS_LIMIT_MS = 3_000;
 /** A node that still runs this long after it has drained serves again, because the host that was removing it has died. */

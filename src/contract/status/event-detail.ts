@@ -55,7 +55,7 @@ type NodeDetail =
   /** `keepsFiles`: the old files were moved aside. */
   | { readonly code: 'rebuilding'; readonly node: number; readonly keepsFiles: boolean }
   | { readonly code: 'rebuilt' }
-  | { readonly code: 'pops-stored'; readonly count: number }
+  | { readonly code: 'pops-stored' | 'clients-dismissed'; readonly count: number }
   | { readonly code: 'starved'; readonly lagMs: number }
   /** The leader's host keeps waiting `waitMs` for a processor, so the leader hands over. */
   | { readonly code: 'leader-starved'; readonly waitMs: number }

@@ -121,6 +121,10 @@ const ROWS: { readonly [Code in EventCode]: Row<DetailOf<Code>> } = {
   ],
   rebuilt: ['membership', () => 'has caught up, and votes again'],
   health: ['alarm', healthText],
+  'clients-dismissed': [
+    'fault',
+    ({ count }) => `no longer leads and takes no writes, so it closes its client connections (${count})`,
+  ],
   'pops-stored': [
     'alarm',
     ({ count }) =>

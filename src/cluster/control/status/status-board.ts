@@ -56,6 +56,7 @@ const LOGGED: ReadonlySet<EventDetail['code']> = new Set([
   'no-direct-link',
   'leader-starved',
   'snapshot-not-made',
+  'clients-dismissed',
 ] as const);
 /** All nodes of a machine starve together, so the log names only one of them in this time. */
 const STARVED_NOTICE_MS = 60_000;

@@ -216,6 +216,7 @@ const waitingCommand = (command: Command, waiting: Waiting): GatewayCommand => (
   group: 'connection',
   summary: command.summary,
   order: 'exclusive',
+  blocks: true,
   isWrite: true,
   run: ({ state }, words, gateway) => {
     const result = gateway.waiting.wait(state, command, waiting, words);

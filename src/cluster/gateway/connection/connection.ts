@@ -46,7 +46,7 @@ const FULL_PIPELINE_WAIT_MS = 2000;
 /** A connection that holds less input than this is not closed when all connections together exceed their limit. */
 const SMALL_INPUT_BYTES = 64 * 1024;
 const SHOWN_NAME_CHARACTERS = 12;
-/** Time that a client has to close its side after the gateway has ended the connection. The gateway then destroys the socket. */
+/** Time that a client has to close its side after the system has taken the last reply. The gateway then destroys the socket. */
 const LINGER_MS = 1000;
 
 /**
@@ -156,9 +156,12 @@ export class Connection implements Client {
   }
 
   get isServed(): boolean {
-    return (
-      this.#activity !== 'idle' || this.#pipeline.isInFlight || this.#output.blocked || this.outputBytes > 0
-    );
+    return this.#activity !== 'idle' || this.#pipeline.isInFlight || this.isSending;
+  }
+
+  /** Whether the system has not taken all written replies yet. */
+  get isSending(): boolean {
+    return this.#output.blocked || this.outputBytes > 0;
   }
 
   get consistency(): ReadConsistency {
@@ -199,6 +202,18 @@ export class Connection implements Client {
     this.endAfterReply();
     if (this.#activity === 'held') this.#activity = 'idle';
     this.#advance();
+  }
+
+  /** Like `drain`, but a blocked client also loses its place. It gets no reply and no element. */
+  dismiss(): void {
+    const { place } = this.state;
+    if (place !== null) {
+      this.state.place = null;
+      this.#activity = 'idle';
+      this.endAfterReply();
+      place.leave();
+    }
+    this.drain();
   }
 
   /** Whether a command is in flight, or the system has not taken all replies yet. */
@@ -375,8 +390,9 @@ export class Connection implements Client {
   #processInput(): void {
     while (!this.#isExecuting && this.#phase === 'open' && !this.#output.blocked) {
       this.sendInvalidations();
-      if (this.#mustPause()) break;
-      if (!this.#pipeline.next.isEmpty) this.#startSegment();
+      if (this.#hasInputEnded && this.#mustWaitForOthers) this.#dropRest();
+      else if (this.#mustPause()) break;
+      else if (!this.#pipeline.next.isEmpty) this.#startSegment();
       else if (this.#held !== null) this.#runExclusive(this.#held);
       else if (this.#failure !== null) this.#fail(this.#failure);
       else if (!this.#nextSegment()) break;
@@ -424,11 +440,28 @@ export class Connection implements Client {
     return this.#watch === null || !(this.#watch.faults.isLost || this.#watch.faults.hasNext);
   }
 
+  /** Whether the next command of the store writes. Undefined if the next command is not one of the store. */
+  get #isWriteNext(): boolean | undefined {
+    const segment = this.#pipeline.next;
+    return segment.commands.length > 0 ? segment.hasWrite : this.#held?.command.isWrite;
+  }
+
+  /** Whether the next command is a blocking one, or CLIENT PAUSE holds it. */
+  get #mustWaitForOthers(): boolean {
+    if (this.#pipeline.next.isEmpty && this.#held?.command.blocks === true) return true;
+    const isWrite = this.#isWriteNext;
+    return isWrite !== undefined && this.#services.pause.holds(isWrite);
+  }
+
+  /** A client that has closed its side may be gone. A command that waits could take an element much later, which nobody would receive. */
+  #dropRest(): void {
+    this.#activity = 'idle';
+    this.endAfterReply();
+  }
+
   /** Whether CLIENT PAUSE holds the next command. The store's commands also wait for confirmations, so that PUBLISH follows UNSUBSCRIBE. */
   #mustPause(): boolean {
-    const segment = this.#pipeline.next;
-    const isSegmentNext = segment.commands.length > 0;
-    const isWrite = isSegmentNext ? segment.hasWrite : this.#held?.command.isWrite;
+    const isWrite = this.#isWriteNext;
     const isHeld = isWrite !== undefined && (this.#output.isWithheld || this.#services.pause.holds(isWrite));
     this.#activity = isHeld ? 'held' : 'idle';
     return isHeld;
@@ -444,17 +477,24 @@ export class Connection implements Client {
     metrics.heldInputBytes += held - this.#heldBytes;
     this.#heldBytes = held;
     const isOver = metrics.heldInputBytes > settings.limits.totalInputBytes;
+    // The gateway must keep reading from a blocked client, so only a disconnection limits its input.
+    if (this.state.isWaiting && this.#input.isFull && (isOver || held > settings.limits.outputLimitBytes))
+      this.cutOff(`which has sent ${held} bytes while it was blocked`);
     if (!isOver || held < SMALL_INPUT_BYTES || this.#isExecuting || this.#phase !== 'open') return;
     this.#output.write(HELD_TOO_MUCH);
     this.endAfterReply();
   }
 
   /**
-   * Whether the client reads no replies while there is room for its further commands. Many clients send a whole pipeline before they read.
-   * Both sides would wait for ever if the gateway stopped reading too.
+   * Whether the gateway reads on beyond the usual limit, for one of two reasons:
+   *
+   * - The client reads no replies. Many clients send a whole pipeline first, so both sides would wait for ever.
+   * - A command waits. Only reading shows that its client has left.
    */
   get #buffersPipeline(): boolean {
-    if (this.#output.unreadMs === 0 || !this.state.authenticated) return false;
+    const isWaiting =
+      this.state.isWaiting || this.#activity === 'held' || this.#held?.command.blocks === true;
+    if ((this.#output.unreadMs === 0 && !isWaiting) || !this.state.authenticated) return false;
     return this.#input.heldBytes <= this.#services.settings.limits.outputLimitBytes;
   }
 
@@ -706,6 +746,12 @@ export class Connection implements Client {
     if (this.#socket.writableEnded) return;
     this.#socket.resume();
     this.#socket.end();
-    setTimeout(() => this.#socket.destroy(), LINGER_MS).unref();
+    const destroyIn = (ms: number) => setTimeout(() => this.#socket.destroy(), ms).unref();
+    if (this.#socket.writableLength === 0) {
+      destroyIn(LINGER_MS);
+      return;
+    }
+    const stall = setTimeout(() => this.cutOff(), this.#services.settings.limits.outputStallMs).unref();
+    this.#socket.once('finish', () => destroyIn(LINGER_MS)).once('close', () => clearTimeout(stall));
   }
 }
