@@ -65,7 +65,8 @@ interface Trial {
   readonly faults: (links: LongLinks) => readonly string[];
   readonly push?: Push;
   readonly config?: Parameters<typeof withLongLinks>[0]['config'];
-  readonly hasErrors?: true;
+  /** Text of an error that must occur. Absent if no call may fail. */
+  readonly error?: string;
 }
 
 const TRIALS: readonly Trial[] = [
@@ -103,17 +104,22 @@ const TRIALS: readonly Trial[] = [
     name: 'timeouts',
     faults: ({ leader }) => [`isolate ${leader}`, 'wait 300ms', 'heal'],
     config: { rpcTimeoutMs: 500 },
-    hasErrors: true,
+    error: 'TIMEOUT',
+  },
+  {
+    name: 'a short cut, for which the leader keeps its log',
+    faults: ({ leader, followers }) => [`edit ${leader} ${followers[0]} 1`, 'heal'],
+    config: { snapshotEntries: 60 },
   },
   {
     name: 'a snapshot',
-    faults: ({ leader, followers }) => [`edit ${leader} ${followers[0]} 1`, 'heal'],
-    config: { snapshotEntries: 60 },
-    hasErrors: true,
+    faults: ({ leader, followers }) => [`edit ${leader} ${followers[0]} 1`, 'wait 900ms', 'heal'],
+    config: { snapshotEntries: 60, rpcTimeoutMs: 5000 },
+    error: 'a snapshot replaced',
   },
 ];
 
-for (const { name, faults, push = plainPush, config, hasErrors = false } of TRIALS) {
+for (const { name, faults, push = plainPush, config, error } of TRIALS) {
   test(`shared connections keep their order through ${name}`, () =>
     withLongLinks({ delayMs: 20, config: { ...TIMERS, ...config } }, async links => {
       const nodes = [links.leader, links.followers[0] ?? 0].flatMap(node => [node, node]);
@@ -134,7 +140,10 @@ for (const { name, faults, push = plainPush, config, hasErrors = false } of TRIA
       const errors = histories
         .flat()
         .flatMap(({ outcome }) => (outcome.kind === 'ok' ? [] : [outcome.error.message]));
-      assert.is(errors.length > 0, hasErrors, errors[0]);
+      assert.ok(
+        error === undefined ? errors.length === 0 : errors.some(text => text.includes(error)),
+        errors[0],
+      );
     }));
 }
 

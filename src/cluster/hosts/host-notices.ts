@@ -18,7 +18,7 @@ export type Notice =
       readonly report: HostReport;
       readonly disks?: Testimony | undefined;
       readonly offers?: readonly DirectOffer[];
-      /** `CpuWait.medianMs` of the host. Absent before version 0.9. */
+      /** `StarvedLeader.cpuWaitMs` of the host. Absent before version 0.9. */
       readonly cpuWaitMs?: number | undefined;
     };
 

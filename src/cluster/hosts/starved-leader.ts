@@ -2,16 +2,16 @@
  * Moves the leadership away from this host if the host stays starved of CPU and another host does not. Every write waits for the leader, but
  * no write waits for a starved minority.
  *
- * The hosts report their waits to each other (`CpuWait`). A host before version 0.9 reports none, so it takes over nothing.
+ * The hosts report their waits to each other. A host before version 0.9 reports none, so it takes over nothing.
  *
  * @module
  */
 import type { NodeStatus } from '../../contract/status/status.js';
+import { TimerLag } from '../common/time/timer-lag.js';
 import { canServe, hasVote } from '../control/status/can-serve.js';
 import { leadingRaft } from '../runtime/catch-up.js';
 import type { ClusterRuntime } from '../runtime/cluster-runtime.js';
 import { handOver } from '../runtime/leadership.js';
-import { CpuWait } from './cpu-wait.js';
 
 /** A shorter wait is not worth an election. */
 const STARVED_MS = 20;
@@ -24,10 +24,18 @@ const REPORT_AGE_MS = 2_000;
  * would then go round.
  */
 const PATIENCE_MS = { first: 5_000, max: 600_000 };
+/** The pauses vary by the usual period of a CPU quota. With equal pauses, the timer could always be due just when the process may run. */
+const PAUSE_MS = { min: 50, range: 100, step: 37 };
+
+function usedMs(): number {
+  const { user, system } = process.cpuUsage();
+  return (user + system) / 1000;
+}
 
 export class StarvedLeader {
   readonly #runtime: ClusterRuntime;
-  readonly #own = new CpuWait(() => this.#check());
+  readonly #own: TimerLag;
+  #timer = this.#sampleLater(1);
   readonly #others = new Map<string, { readonly waitMs: number; readonly atMs: number }>();
   /** For each possible successor, the time since which it is one. */
   #sinceMs = new Map<number, number>();
@@ -36,11 +44,12 @@ export class StarvedLeader {
 
   constructor(runtime: ClusterRuntime) {
     this.#runtime = runtime;
+    this.#own = new TimerLag(runtime.spec.config.heartbeatMs, () => performance.now());
   }
 
   /** What this host reports. */
   get cpuWaitMs(): number | undefined {
-    return this.#own.medianMs;
+    return this.#own.typicalMs;
   }
 
   hear(host: string, waitMs: number | undefined): void {
@@ -48,7 +57,20 @@ export class StarvedLeader {
   }
 
   close(): void {
-    this.#own.close();
+    clearTimeout(this.#timer);
+  }
+
+  /** The host needs a timer of its own, because a follower sets hardly any. */
+  #sampleLater(count: number): NodeJS.Timeout {
+    const pauseMs = PAUSE_MS.min + ((count * PAUSE_MS.step) % PAUSE_MS.range);
+    const [dueMs, usedBeforeMs] = [performance.now() + pauseMs, usedMs()];
+    return setTimeout(() => {
+      const lateMs = Math.round(performance.now() - dueMs);
+      // Work of this process, such as a long script, also delays the timer. Another leader would have the same work.
+      this.#own.add(lateMs > usedMs() - usedBeforeMs ? lateMs : 0);
+      this.#timer = this.#sampleLater(count + 1);
+      this.#check();
+    }, pauseMs);
   }
 
   #check(): void {

@@ -4,6 +4,7 @@
  * @module
  */
 
+import { isWell } from '../../contract/status/node-health.js';
 import type { ClusterStatus } from '../../contract/status/status.js';
 import { ControlError } from '../common/rpc/control-error.js';
 import { LONGEST_TIMER_MS } from '../common/time/real-time.js';
@@ -28,8 +29,7 @@ export async function awaitLoaded(cluster: Pick<Cluster, 'status' | 'waitFor'>, 
   const isHeard = (status: ClusterStatus): boolean => {
     const raft = leadingRaft(status);
     return loading(status).some(
-      ({ node, health }) =>
-        raft !== null && health?.state === 'ok' && progressOf(raft, node)?.active === true,
+      one => raft !== null && isWell(one) && progressOf(raft, one.node)?.active === true,
     );
   };
   let status = await cluster.status();
@@ -61,8 +61,7 @@ export async function awaitServing(cluster: Pick<Cluster, 'waitFor'>, self: stri
       ({ host, state }) => state === 'up' && (self === null || host === self),
     );
     if (running.length === 0 && futureVoters(status, self).length > 0) return false;
-    const hasHealthyNode = running.some(({ health }) => (health?.state ?? 'ok') === 'ok');
-    return !hasHealthyNode || running.some(node => canServe(status, node));
+    return !running.some(isWell) || running.some(node => canServe(status, node));
   };
   await cluster.waitFor(isReady, { timeoutMs: LONGEST_TIMER_MS });
 }

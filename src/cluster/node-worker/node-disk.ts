@@ -184,6 +184,7 @@ class MeasuredFile extends ForwardingFile {
       syncs.record(now() - startedAtMs);
       done(error);
     });
+    activity.diskCallReturns();
   }
 
   /** Blocks the thread, so it needs a clock that goes on. */

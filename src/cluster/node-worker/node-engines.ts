@@ -4,7 +4,7 @@
  * @module
  */
 
-import { healthOf } from '../../contract/status/node-health.js';
+import { type HealthProblem, healthOf } from '../../contract/status/node-health.js';
 import { EmbeddedEngines, type EmbeddedNode } from '../../store/engine/embedded.js';
 import type { LeaderHint } from '../../store/engine/engine.js';
 import type { StateMachine } from '../../store/kv/state-machine.js';
@@ -12,14 +12,13 @@ import type { NodeDriver } from '../../store/node/driver.js';
 import { nodeOf } from '../../store/node/peer-id.js';
 import { NONE } from '../../store/raft/types/ids.js';
 import type { NodeAddress } from '../control/node-protocol.js';
-import type { NodeTrouble } from './node-trouble.js';
 
 export type ClientRequests = Pick<EmbeddedNode, 'submit' | 'read'>;
 
 interface EngineParts {
   readonly driver: NodeDriver;
   readonly machine: StateMachine;
-  readonly trouble: NodeTrouble;
+  readonly trouble: () => HealthProblem | undefined;
   /** The node updates this list in place. */
   readonly addresses: readonly NodeAddress[];
   readonly requests: ClientRequests;
@@ -52,8 +51,8 @@ export function nodeEngines(parts: EngineParts): EmbeddedEngines {
       level: () => driver.level,
       describe: () => ({
         phase: driver.phase,
-        healthState: healthOf(trouble.worst).state,
-        healthCause: healthOf(trouble.worst).cause,
+        healthState: healthOf(trouble()).state,
+        healthCause: healthOf(trouble()).cause,
         ...driver.status(),
         stateHash: driver.stateHash,
       }),

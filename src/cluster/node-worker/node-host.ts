@@ -7,7 +7,12 @@
 import { randomBytes } from 'node:crypto';
 import { deriveSeed, Random } from '../../base/random.js';
 import { codeOf, messageOf } from '../../base/text/errors.js';
-import { healthOf } from '../../contract/status/node-health.js';
+import {
+  type HealthProblem,
+  healthOf,
+  isDiskProblem,
+  ownProblem,
+} from '../../contract/status/node-health.js';
 import type { EmbeddedEngines } from '../../store/engine/embedded.js';
 import { ExecutionProgress } from '../../store/kv/progress.js';
 import type { StateMachine } from '../../store/kv/state-machine.js';
@@ -25,6 +30,7 @@ import type { NodeStorage } from '../../store/storage/node-storage.js';
 import { clientLimits } from '../common/threads/client-limits.js';
 import { Pace, TRAVEL_SHARE } from '../common/time/pace.js';
 import { PassedTime } from '../common/time/passed-time.js';
+import { TimerLag } from '../common/time/timer-lag.js';
 import { TraceFile } from '../common/trace-file.js';
 import type { NodeAddress, NodeApi, NodeSpec } from '../control/node-protocol.js';
 import { freeBytesAt } from '../data/disk-space.js';
@@ -47,8 +53,6 @@ import type { NodeGateway, OpenNodeGateway, OtherGateways } from './node-gateway
 import { type LoopHooks, NodeLoop } from './node-loop.js';
 import type { NodePlace } from './node-place.js';
 import { NodeReporter } from './node-reporter.js';
-import { NodeTrouble } from './node-trouble.js';
-import { TimerLag } from './timer-lag.js';
 
 /**
  * Sets a random hash key. Clients choose their keys, and without a secret hash key they could cause collisions on
@@ -167,7 +171,7 @@ export class NodeHost {
       starvation: {
         ticksUntilElection: () => this.#driver.ticksUntilElection,
         onLostTime: () => this.#driver.missedHeartbeat(),
-        onLate: lateMs => timerLag.add(lateMs),
+        onLate: lateMs => timerLag.addIfMissed(lateMs),
       },
     };
     const mayWrite = (): boolean => !this.#hasEnded && !this.#disk.lacksFiles;
@@ -189,9 +193,8 @@ export class NodeHost {
     const { dataLimitMb } = spec.config;
     this.#dataLimit = dataLimitOf(dataLimitMb, spec.memory, () => this.#machine.byteSize);
     const parts = { driver: this.#driver, machine: this.#machine, disk: this.#disk, now };
-    const trouble = new NodeTrouble({ hashes: this.#hashes, dataLimit: this.#dataLimit, ...parts });
     this.#engines = nodeEngines({
-      trouble,
+      trouble: () => this.#trouble(this.#dataLimit.isReached),
       ...parts,
       addresses: this.#addresses,
       requests: this.#requests(),
@@ -224,7 +227,7 @@ export class NodeHost {
     this.#reporter = new NodeReporter({
       place,
       ...parts,
-      trouble,
+      trouble: this.#trouble,
       engines: this.#engines,
       dataLimit: this.#dataLimit,
       pace: this.#pace,
@@ -484,11 +487,18 @@ export class NodeHost {
     return hasMore;
   }
 
+  readonly #trouble = (isMemoryFull: boolean): HealthProblem | undefined =>
+    ownProblem({
+      lacksFiles: this.#disk.lacksFiles,
+      isDiskFull: this.#driver.isReadOnly,
+      differs: this.#hashes.isDifferent || this.#driver.phase === 'differs',
+      isMemoryFull,
+    });
+
   /** Only the runtime knows whether the node is stalled. It says so in the node's address. */
   readonly #takesWrites = (): boolean =>
     this.#driver.leader !== NONE &&
-    !this.#driver.isReadOnly &&
-    !this.#disk.lacksFiles &&
+    !isDiskProblem(this.#trouble(false)) &&
     this.#addresses.find(({ node }) => node === this.#spec.node)?.canServe !== false;
 
   #dismissClients(): void {

@@ -6,7 +6,7 @@
  */
 import { type EventLoopUtilization, performance } from 'node:perf_hooks';
 import { getHeapStatistics } from 'node:v8';
-import type { DiskProblem } from '../../contract/status/node-health.js';
+import type { HealthProblem } from '../../contract/status/node-health.js';
 import type { EmbeddedEngines } from '../../store/engine/embedded.js';
 import { LatencySum } from '../../store/engine/latency-histogram.js';
 import type { StateMachine } from '../../store/kv/state-machine.js';
@@ -15,14 +15,13 @@ import type { NodePhase } from '../../store/node/phase.js';
 import { NONE, type RaftId } from '../../store/raft/types/ids.js';
 import type { Role } from '../../store/raft/types/ready.js';
 import type { Pace } from '../common/time/pace.js';
+import type { TimerLag } from '../common/time/timer-lag.js';
 import type { NodeReport } from '../control/status/node-report.js';
 import type { NodeFlags } from '../router/node-flags.js';
 import type { DataLimit } from './data-limit.js';
 import type { NodeDisk } from './node-disk.js';
 import type { NodeGateway } from './node-gateway.js';
 import type { NodePlace } from './node-place.js';
-import type { NodeTrouble } from './node-trouble.js';
-import type { TimerLag } from './timer-lag.js';
 
 /** After this time without activity, the node sends another report, because the last one still shows it as busy. */
 const IDLE_REPORT_MS = 2_000;
@@ -46,7 +45,7 @@ interface ReporterParts {
   readonly engines: EmbeddedEngines;
   readonly disk: NodeDisk;
   readonly dataLimit: DataLimit;
-  readonly trouble: NodeTrouble;
+  readonly trouble: (isMemoryFull: boolean) => HealthProblem | undefined;
   readonly pace: Pace;
   readonly timerLag: TimerLag;
   /** Returns null until the node's port is open. */
@@ -75,8 +74,8 @@ export class NodeReporter {
   #reportedRole: Role = 'follower';
   #reportedPhase: NodePhase = 'loading';
   #reportedLeader: RaftId = NONE;
-  #reportedDisk: DiskProblem | undefined;
-  #reportedDifferent: boolean;
+  /** Without a full memory, which takes too long to measure in each turn. */
+  #reportedTrouble: HealthProblem | undefined;
   #reportedHostsVersion = 0;
 
   constructor(parts: ReporterParts) {
@@ -84,7 +83,7 @@ export class NodeReporter {
     this.#driver = parts.driver;
     this.#flags = parts.place.flags;
     this.#intervalMs = parts.place.spec.reportIntervalMs;
-    this.#reportedDifferent = parts.trouble.hasOtherHash;
+    this.#reportedTrouble = parts.trouble(false);
   }
 
   /** Call this after each turn. */
@@ -108,8 +107,7 @@ export class NodeReporter {
     this.#reportedPhase = this.#driver.phase;
     this.#reportedRole = this.#driver.role;
     this.#reportedLeader = this.#driver.leader;
-    this.#reportedDisk = trouble.ofDisk;
-    this.#reportedDifferent = trouble.hasOtherHash;
+    this.#reportedTrouble = trouble(false);
     place.emit({ kind: 'report', report: this.#measure() });
   }
 
@@ -120,8 +118,7 @@ export class NodeReporter {
       driver.role !== this.#reportedRole ||
       driver.leader !== this.#reportedLeader ||
       driver.phase !== this.#reportedPhase ||
-      trouble.ofDisk !== this.#reportedDisk ||
-      trouble.hasOtherHash !== this.#reportedDifferent
+      trouble(false) !== this.#reportedTrouble
     );
   }
 
@@ -160,7 +157,7 @@ export class NodeReporter {
   #measure(): NodeReport {
     const { engines, now, dataLimit, trouble, timerLag } = this.#parts;
     const gateway = this.#parts.gateway();
-    const problem = trouble.worst;
+    const problem = trouble(dataLimit.isReached);
     const timerLagMs = timerLag.lagMs;
     const { snapshotError } = this.#driver;
     const mark = this.#currentMark();

@@ -10,7 +10,9 @@ const WORK = 0;
 /** Number of writes and syncs in progress. */
 const DISK_CALLS = 1;
 const DISK_WAITS_ENDED = 2;
-export const ACTIVITY_WORDS = 3;
+/** 1 while the thread itself is within a call of the disk. */
+const BLOCKED = 3;
+export const ACTIVITY_WORDS = 4;
 
 /** Two samples have the same number only if the same wait or the same work has lasted from one to the other. */
 export interface ActivitySample {
@@ -18,6 +20,7 @@ export interface ActivitySample {
   readonly work: number | null;
   /** Null if no write or sync of the log is in progress. */
   readonly diskWait: number | null;
+  readonly isBlocked: boolean;
 }
 
 export class NodeActivity {
@@ -33,10 +36,17 @@ export class NodeActivity {
 
   diskCallBegins(): void {
     Atomics.add(this.#words, DISK_CALLS, 1);
+    Atomics.store(this.#words, BLOCKED, 1);
+  }
+
+  /** A sync may go on in the background. */
+  diskCallReturns(): void {
+    Atomics.store(this.#words, BLOCKED, 0);
   }
 
   /** A write only reaches the page cache, so it says nothing about a sync that is still in progress. */
   diskCallEnds(call: 'write' | 'sync'): void {
+    this.diskCallReturns();
     const isLast = Atomics.sub(this.#words, DISK_CALLS, 1) === 1;
     if (isLast || call === 'sync') Atomics.add(this.#words, DISK_WAITS_ENDED, 1);
   }
@@ -47,6 +57,7 @@ export class NodeActivity {
     return {
       work: (work & 1) === 1 ? work : null,
       diskWait: Atomics.load(this.#words, DISK_CALLS) === 0 ? null : ended,
+      isBlocked: Atomics.load(this.#words, BLOCKED) === 1,
     };
   }
 }

@@ -4,10 +4,11 @@
  * @module
  */
 
+import { isFit } from '../../contract/status/node-health.js';
 import type { ClusterStatus, LinkStatus, LogEnd } from '../../contract/status/status.js';
 import type { Pace } from '../common/time/pace.js';
 import type { NodeAddress } from '../control/node-protocol.js';
-import { canServe, isFit } from '../control/status/can-serve.js';
+import { canServe } from '../control/status/can-serve.js';
 import { OtherClusters } from '../control/status/other-clusters.js';
 import type { NodeFacts, StatusBoard } from '../control/status/status-board.js';
 import type { Router } from '../router/router.js';

@@ -11,6 +11,7 @@ import type { RaftStatus } from '../../contract/status/status.js';
 import type { ClusterTime } from '../common/time/cluster-time.js';
 import type { NodeFacts, StatusBoard } from '../control/status/status-board.js';
 import type { ActivitySample, NodeActivity } from '../router/node-activity.js';
+import { CatchUpMeter, progressOf } from './catch-up.js';
 
 const LOOK_MS = 500;
 /** A follower may learn the commit index only with the next heartbeat, so both limits grow with long heartbeat intervals. */
@@ -33,8 +34,9 @@ export interface ProgressParts {
 interface Watched {
   readonly activity: NodeActivity;
   sample: ActivitySample;
-  /** Changes with each applied entry, and with each received part of a snapshot. */
-  mark: string;
+  applied: number;
+  /** Measures the progress since the node has applied an entry. */
+  meter: CatchUpMeter;
   isInLongWork: boolean;
   /** Time for which the node has lacked a committed entry, without progress. */
   idleMs: number;
@@ -99,7 +101,7 @@ export class ProgressWatch {
     for (const [node, { activity }] of this.#watched)
       if (activities.get(node) !== activity) this.#watched.delete(node);
     for (const [node, activity] of activities) {
-      const watched = this.#watched.get(node) ?? newWatched(activity);
+      const watched = this.#watched.get(node) ?? newWatched(node, activity);
       this.#watched.set(node, watched);
       const wasStalled = watched.isStalled;
       this.#lookAtThread(watched, passedMs);
@@ -121,37 +123,43 @@ export class ProgressWatch {
     const { work, diskWait } = watched.sample;
     watched.sample = watched.activity.sample();
     const isInLongWait = diskWait !== null && diskWait === watched.sample.diskWait;
-    watched.diskWaitMs = isInLongWait ? watched.diskWaitMs + passedMs : 0;
-    watched.isInLongWork = !isInLongWait && work !== null && work === watched.sample.work;
+    watched.isInLongWork =
+      !(isInLongWait && watched.sample.isBlocked) && work !== null && work === watched.sample.work;
+    // A busy thread does not learn that a sync in the background has ended.
+    watched.diskWaitMs = isInLongWait
+      ? watched.diskWaitMs + passedMs / (watched.isInLongWork ? PATIENCE : 1)
+      : 0;
   }
 
   #lookAtLog(node: number, watched: Watched, passedMs: number, leader: RaftStatus | null): void {
     const report = this.#parts.board.lastReport(node);
     const applied = report?.raft?.applied ?? 0;
-    // The leader may also list the node's former incarnation, which confirms nothing.
-    const members = (leader?.progress ?? []).filter(member => member.node === node);
-    const snapshotBytes = Math.max(0, ...members.map(member => member.snapshotBytes ?? 0));
-    const mark = `${applied} ${snapshotBytes}`;
+    const member = leader === null ? undefined : progressOf(leader, node);
+    if (applied !== watched.applied) watched.meter = new CatchUpMeter(node);
+    const hasAdvanced = watched.meter.hasAdvanced(leader) || applied !== watched.applied;
     // The status already names the cause for a node without a leader, or with a full disk.
     const shouldAdvance =
-      members.length > 0 &&
+      member !== undefined &&
       applied < (leader?.commit ?? 0) &&
       report?.raft?.leader === leader?.leader &&
       !isDiskProblem(report?.trouble);
-    const isExcused = watched.isInLongWork || members.some(({ state }) => state === 'snapshot');
-    watched.idleMs =
-      shouldAdvance && mark === watched.mark ? watched.idleMs + passedMs / (isExcused ? PATIENCE : 1) : 0;
-    watched.mark = mark;
+    // The leader may first have to make the snapshot.
+    const needsSnapshot =
+      member?.state === 'snapshot' || (member?.state === 'probe' && member.next < (leader?.firstIndex ?? 0));
+    const patience = watched.isInLongWork || needsSnapshot ? PATIENCE : 1;
+    watched.idleMs = shouldAdvance && !hasAdvanced ? watched.idleMs + passedMs / patience : 0;
+    watched.applied = applied;
     // A disk that finishes one sync now and then must not make the node healthy each time.
-    const staysStalled = watched.isStalled && snapshotBytes === 0 && this.#isBehind(node);
+    const staysStalled = watched.isStalled && (member?.snapshotBytes ?? 0) === 0 && this.#isBehind(node);
     watched.isStalled = staysStalled || Math.max(watched.idleMs, watched.diskWaitMs) >= this.#stalledMs;
   }
 }
 
-const newWatched = (activity: NodeActivity): Watched => ({
+const newWatched = (node: number, activity: NodeActivity): Watched => ({
   activity,
-  sample: { work: null, diskWait: null },
-  mark: '',
+  sample: { work: null, diskWait: null, isBlocked: false },
+  applied: -1,
+  meter: new CatchUpMeter(node),
   isInLongWork: false,
   idleMs: 0,
   diskWaitMs: 0,

@@ -1,5 +1,5 @@
 /**
- * The health of a node. The log, the status, `/health`, the metrics and `INFO` all show this one state.
+ * Decides whether a node is well. Other modules only measure. The log, the status, `/health`, the metrics and `INFO` all show this one state.
  *
  * @module
  */
@@ -28,8 +28,11 @@ const CAUSES: Readonly<Record<HealthProblem, string>> = {
   stalled: 'this node makes no progress; check its disk, its processor and its links',
 };
 
-export const healthOf = (trouble: HealthProblem | undefined): NodeHealth =>
-  trouble === undefined ? { state: 'ok', cause: '' } : { state: trouble, cause: CAUSES[trouble] ?? trouble };
+/** A problem that the node has reported may be the cause of its stall. Only a full memory never is. */
+export function healthOf(own: HealthProblem | undefined, isStalled = false): NodeHealth {
+  const state = isStalled && (own === undefined || own === 'memory-full') ? 'stalled' : own;
+  return state === undefined ? { state: 'ok', cause: '' } : { state, cause: CAUSES[state] ?? state };
+}
 
 /** A stalled node refuses nothing: the outcome of its writes is unknown. */
 export const healthText = ({ state, cause }: Record<'state' | 'cause', string>): string =>
@@ -37,3 +40,38 @@ export const healthText = ({ state, cause }: Record<'state' | 'cause', string>):
 
 export const isDiskProblem = (state: unknown): state is DiskProblem =>
   DISK_PROBLEMS.some(problem => problem === state);
+
+/** What a node knows about itself. */
+type OwnSigns = Readonly<Record<'lacksFiles' | 'isDiskFull' | 'differs' | 'isMemoryFull', boolean>>;
+
+/** Returns the most serious problem. */
+export function ownProblem({
+  lacksFiles,
+  isDiskFull,
+  differs,
+  isMemoryFull,
+}: OwnSigns): HealthProblem | undefined {
+  if (lacksFiles) return 'data-missing';
+  if (isDiskFull) return 'disk-full';
+  if (differs) return 'state-differs';
+  return isMemoryFull ? 'memory-full' : undefined;
+}
+
+interface Judged {
+  readonly state: string;
+  /** Older versions report neither a health nor a phase. */
+  readonly health?: NodeHealth;
+  readonly phase?: string;
+}
+
+/** Whether the node runs without any problem. */
+export const isWell = ({ state, health }: Judged): boolean =>
+  state === 'up' && (health?.state ?? 'ok') === 'ok';
+
+const isAdvancing = ({ state, health }: Judged): boolean => state === 'up' && health?.state !== 'stalled';
+
+/** Whether the node can store an entry, and so counts for a majority. */
+export const canStore = (node: Judged): boolean => isAdvancing(node) && !isDiskProblem(node.health?.state);
+
+/** Whether the node can answer clients: it has caught up since its start, does not drain, is not stalled, and has the right data. */
+export const isFit = (node: Judged): boolean => isAdvancing(node) && (node.phase ?? 'serving') === 'serving';

@@ -11,7 +11,7 @@
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import { canServe } from '../../cluster/control/status/can-serve.js';
 import { isDisputed } from '../../cluster/control/status/other-clusters.js';
-import { isDiskProblem } from '../../contract/status/node-health.js';
+import { canStore, isDiskProblem } from '../../contract/status/node-health.js';
 import type { ClusterStatus } from '../../contract/status/status.js';
 import { clusterMetrics, METRICS_CONTENT_TYPE, metricsOfStart } from './cluster-metrics.js';
 
@@ -144,9 +144,7 @@ export function healthOf(cluster: ClusterStatus, host: string | undefined): Heal
   // An external program may have no leader.
   const needsLeader = program === undefined || nodes.some(({ raft }) => raft !== null);
   const isServing = needsLeader ? leader !== null : up >= quorum;
-  const writable = nodes.filter(
-    ({ state, health }) => state === 'up' && health?.state !== 'stalled' && !isDiskProblem(health?.state),
-  );
+  const writable = nodes.filter(canStore);
   const sick = nodes.filter(({ state, health }) => state !== 'removed' && (health?.state ?? 'ok') !== 'ok');
   const isOwn = (node: { readonly host: string }): boolean => host === undefined || node.host === host;
   const hasOwnDiskTrouble = sick.some(node => isOwn(node) && isDiskProblem(node.health?.state));

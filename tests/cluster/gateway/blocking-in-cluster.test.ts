@@ -315,7 +315,7 @@ for (const producerAt of ['follower', 'leader'] as const) {
 test(
   'a client behind others reaches the log although its node gets no further command',
   inCluster(async ({ leader, follower, other, connect }) => {
-    const clients = await Promise.all([follower, follower, other].map(connect));
+    const clients = await Promise.all([follower, follower, other].map(node => connect(node)));
     const popped: Promise<unknown>[] = [];
     for (const client of clients) {
       popped.push(client.blpop('jobs', 60));

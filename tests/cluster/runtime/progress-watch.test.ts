@@ -6,9 +6,9 @@ import { NodeActivity } from '../../../src/cluster/router/node-activity.js';
 import { ProgressWatch } from '../../../src/cluster/runtime/progress-watch.js';
 
 /** Node 1 has applied entry 5 of 9, and sends no further report. */
-function withSilentFollower() {
-  const progress = [{ node: 1, state: 'replicate' }];
-  const reports = [{ applied: 9, commit: 9, progress }, { applied: 5 }];
+function withSilentFollower(state = 'replicate') {
+  const progress = [{ node: 1, state, match: 5, next: 6 }];
+  const reports = [{ applied: 9, commit: 9, firstIndex: 8, lastIndex: 9, progress }, { applied: 5 }];
   const activity = new NodeActivity();
   let timer = { action: (): void => {}, delayMs: 0 };
   const watch = new ProgressWatch({
@@ -54,6 +54,22 @@ test('many short turns without progress are no long script', () => {
     activity.setWorking(false);
   }
   assert.equal(after(0).isStalled, true);
+});
+
+test('a sync in the background raises no alarm during a long script, but afterwards', () => {
+  const { activity, after } = withSilentFollower();
+  activity.setWorking(true);
+  activity.diskCallBegins();
+  activity.diskCallReturns();
+  assert.deepEqual(after(45_000), {});
+  activity.setWorking(false);
+  assert.equal(after(5_000).isStalled, true);
+});
+
+test('a node may wait for a snapshot that the leader has not made yet, but not for ever', () => {
+  const { after } = withSilentFollower('probe');
+  assert.deepEqual(after(45_000), { isBehind: true });
+  assert.equal(after(20_000).isStalled, true);
 });
 
 test.run();

@@ -4,12 +4,9 @@
  * @module
  */
 
+import { isFit } from '../../../contract/status/node-health.js';
 import type { ClusterStatus, NodeStatus, RaftStatus } from '../../../contract/status/status.js';
 import { hasReachableLeader, isCut } from './conditions.js';
-
-/** Whether the node runs, has caught up since its start, does not drain, is not stalled, and has the right data. Older versions report no phase. */
-export const isFit = ({ state, health, phase = 'serving' }: NodeStatus): boolean =>
-  state === 'up' && phase === 'serving' && health?.state !== 'stalled';
 
 /** Whether the node is fit, follows the leader of a majority, and has links to and from that leader. */
 export function canServe(status: ClusterStatus, node: NodeStatus): boolean {

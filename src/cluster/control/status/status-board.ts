@@ -6,7 +6,7 @@
 
 import type { Endpoint } from '../../../base/config/cluster-config.js';
 import type { EventDetail, LoggedEvent, Notice } from '../../../contract/status/event-detail.js';
-import { type HealthProblem, healthOf, isDiskProblem } from '../../../contract/status/node-health.js';
+import { healthOf, isDiskProblem } from '../../../contract/status/node-health.js';
 import type {
   ClusterEvent,
   ClusterStatus,
@@ -132,8 +132,8 @@ export class StatusBoard {
 
   /** Call this when a node of any host has stalled, or has recovered. */
   stallChanged(node: number, isStalled: boolean): void {
-    const trouble = troubleOf(isStalled, this.lastReport(node));
-    this.onTrouble(noticeOf(node, { code: 'health', ...healthOf(trouble) }));
+    const health = healthOf(this.lastReport(node)?.trouble, isStalled);
+    this.onTrouble(noticeOf(node, { code: 'health', ...health }));
   }
 
   #noticeStarved(node: number, lagMs: number): void {
@@ -228,12 +228,6 @@ export class StatusBoard {
   }
 }
 
-/** A problem that the node has reported may be the cause of its stall. Only a full memory never is. */
-function troubleOf(isStalled: boolean, report: NodeReport | null): HealthProblem | undefined {
-  const reported = report?.trouble;
-  return isStalled && (reported === undefined || reported === 'memory-full') ? 'stalled' : reported;
-}
-
 /** The optional fields come last, because V8 adds each field behind a spread on a slow path. */
 function nodeStatus(facts: NodeFacts, report: NodeReport | null): NodeStatus {
   const isUp = facts.state === 'up';
@@ -243,7 +237,7 @@ function nodeStatus(facts: NodeFacts, report: NodeReport | null): NodeStatus {
     port: facts.port,
     state: facts.state,
     health: isUp
-      ? healthOf(troubleOf(facts.isStalled === true, report))
+      ? healthOf(report?.trouble, facts.isStalled)
       : { state: 'down', cause: facts.lastError ?? `the node is ${facts.state}` },
     raft: report?.raft ?? null,
     sinceMs: facts.sinceMs,

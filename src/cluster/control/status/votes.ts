@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { isDiskProblem } from '../../../contract/status/node-health.js';
+import { canStore, isWell } from '../../../contract/status/node-health.js';
 import type { ClusterStatus, NodeStatus } from '../../../contract/status/status.js';
 import { NODE_LIST_LEVEL } from '../../../store/kv/level.js';
 import { needsRebuild } from '../../data/node-start.js';
@@ -37,19 +37,13 @@ const awaitsRebuild = ({ hosts, level = 1 }: ClusterStatus, node: NodeStatus): b
 /** Returns the voters that follow the leader, have caught up, and can store an entry. */
 export const workingVoters = (status: ClusterStatus): readonly NodeStatus[] =>
   status.nodes.filter(
-    node =>
-      isVoter(status, node) &&
-      canServe(status, node) &&
-      node.isBehind !== true &&
-      !isDiskProblem(node.health?.state),
+    node => isVoter(status, node) && canServe(status, node) && node.isBehind !== true && canStore(node),
   );
 
 /** Returns the nodes of a host that do not vote yet, and will do so without an operator. @param host null: all hosts */
 export function futureVoters(status: ClusterStatus, host: string | null): readonly number[] {
   const isOnItsWay = (node: NodeStatus): boolean =>
-    node.state === 'starting' ||
-    awaitsRebuild(status, node) ||
-    (node.state === 'up' && node.health?.state === 'ok' && !isVoter(status, node));
+    node.state === 'starting' || awaitsRebuild(status, node) || (isWell(node) && !isVoter(status, node));
   const known = status.nodes.filter(node => host === null || node.host === host);
   // A node without data starts when the log has given it a new incarnation.
   const listed = status.hosts?.find(({ name }) => name === host)?.nodes ?? [];
