@@ -170,6 +170,8 @@ export class Snapshots {
   /** Sends the newest snapshot to `message.to`, as the core requested. The message itself is not sent. */
   send(message: InstallSnapshot, nowTick: number): void {
     const { raft, options, outbox, host } = this.#parts;
+    // The node may have lost its leadership later in the same turn. Its chunks would then pass for those of the next leader.
+    if (raft.role !== 'leader' || raft.term !== message.term) return;
     this.#endSender(message.to);
     if (
       !this.#parts.phases.allows('copy') ||

@@ -490,4 +490,26 @@ test('a follower that forwards writes and never gets its snapshot delays compact
   assert.ok(a.events('snapshot-made').length > 1);
 });
 
+test('a leader that is deposed in the same turn sends no snapshot in the new term', () => {
+  const { script, a, b, c } = lagging();
+  const replies = script.hold({ from: c });
+  const { term } = a.driver;
+  script.advance(HEARTBEAT_MS);
+  const depose = (): void => a.receive(b, { type: 'HeartbeatReply', term: term + 1, readSequence: 0 });
+  const rejection = {
+    index: a.driver.lastIndex,
+    reject: true,
+    hintIndex: c.driver.lastIndex,
+    hintTerm: term,
+  };
+  script.together(() => {
+    a.receive(c, { type: 'AppendEntriesReply', ...rejection });
+    a.receive(c, { type: 'HeartbeatReply', readSequence: 0 });
+    depose();
+  });
+  replies.end();
+  assert.is(a.driver.role, 'follower');
+  assert.is(a.sent('SnapshotChunk').length, 0);
+});
+
 test.run();
