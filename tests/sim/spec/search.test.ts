@@ -1,0 +1,23 @@
+/** Tests within the smallest bounds that the rules of the specification suffice, and that each is needed. `npm run test:spec` goes further. */
+import { test } from 'uvu';
+import * as assert from 'uvu/assert';
+import { RULE_NAMES } from '../../../src/sim/spec/rules.js';
+import { NEEDED_WITHIN, SMALL } from './configurations.js';
+import { search } from './search.js';
+
+for (const [name, bounds] of Object.entries(SMALL)) {
+  test(`${name}: no state has any harm`, () => {
+    const { states, counterexample } = search(bounds);
+    assert.is(counterexample, null);
+    assert.ok(states > 1000, `only ${states} states`);
+  });
+}
+
+for (const name of RULE_NAMES) {
+  test(`without ${name}, numbered steps lead to harm`, () => {
+    const { counterexample } = search(NEEDED_WITHIN[name], name);
+    assert.match(counterexample ?? '', new RegExp(`^ +\\d+\\. .* <- breaks ${name}$`, 'm'));
+  });
+}
+
+test.run();
