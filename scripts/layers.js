@@ -96,7 +96,8 @@ export const ENTRY_POINTS = [
 export const PARTS = [
   { folder: 'src/store/raft', imports: '' },
   { folder: 'src/store/lua', imports: '' },
-  { folder: 'src/store/kv', imports: 'src/store/lua' },
-  { folder: 'src/store/storage', imports: 'node:' },
-  { folder: 'src/store/node', imports: 'src/store/kv src/store/raft src/store/storage' },
+  { folder: 'src/store/kv', imports: 'src/store/lua src/store/thresholds' },
+  { folder: 'src/store/storage', imports: 'src/store/thresholds node:' },
+  { folder: 'src/store/node', imports: 'src/store/kv src/store/raft src/store/storage src/store/thresholds' },
+  { folder: 'src/sim/spec', imports: '' },
 ];

@@ -7,6 +7,7 @@
  *
  * @module
  */
+import { INLINE_BYTES_MAX, WORDS_AT_ONCE } from '../thresholds.js';
 import type { AppliedState } from './applied-state.js';
 import { assert } from './assert.js';
 import { isGroup, OPCODE_GROUP_ACROSS, OPCODE_ONCE } from './batch/batch.js';
@@ -32,13 +33,11 @@ import type { ExecutionProgress } from './progress.js';
 import { transactionAborted, WRONG_TYPE, wrongArity } from './replies/error-replies.js';
 import { isLimitError } from './replies/limit-errors.js';
 import { type ErrorReply, NIL, NULL_ARRAY, OK, type Reply } from './replies/reply.js';
-import { INLINE_BYTES_MAX } from './store/key-table.js';
 import { KEPT_DEADLINE } from './store/store.js';
 import { TextBytes } from './store/text-bytes.js';
 import { Undo } from './store/undo.js';
 
-/** A transaction pauses when its commands have had this many words, or taken this many steps, since the last pause. */
-const WORDS_AT_ONCE = 2048;
+/** A transaction pauses when its commands have taken this many steps since the last pause. */
 const STEPS_AT_ONCE = 1_000_000;
 
 function opcodeOf(name: string): number {

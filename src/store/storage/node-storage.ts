@@ -6,6 +6,7 @@
  *
  * @module
  */
+import { CACHE_BYTES, CACHED_ENTRIES } from '../thresholds.js';
 import { type Disk, DiskError } from './disk/disk.js';
 import type { LargeEntries } from './entry-cache.js';
 import type { ConfState, Entry, HardState, Snapshot, StorageIdentity } from './model.js';
@@ -44,8 +45,7 @@ export interface StorageOptions extends StorageIdentity {
 const SEGMENT_BYTES = 16 << 20;
 /** Measured: this shortens an append with its sync by a third to a half. Larger values gain nothing. */
 const PREALLOCATE_BYTES = 256 << 10;
-const CACHE_BYTES = 512 << 10;
-const LARGE_ENTRIES: LargeEntries = { entries: 32, bytes: 16 << 20 };
+const LARGE_ENTRIES_BYTES = 16 << 20;
 const NO_LARGE_ENTRIES: LargeEntries = { entries: 0, bytes: 0 };
 
 export class NodeStorage {
@@ -75,7 +75,10 @@ export class NodeStorage {
       segmentBytes: options.segmentBytes ?? SEGMENT_BYTES,
       preallocateBytes: options.preallocateBytes ?? PREALLOCATE_BYTES,
       cacheBytes: options.cacheBytes ?? CACHE_BYTES,
-      largeEntries: options.cacheBytes === undefined ? LARGE_ENTRIES : NO_LARGE_ENTRIES,
+      largeEntries:
+        options.cacheBytes === undefined
+          ? { entries: CACHED_ENTRIES, bytes: LARGE_ENTRIES_BYTES }
+          : NO_LARGE_ENTRIES,
     };
     const { format = NEWEST_FORMAT } = options;
     const opened = openDirectory(disk, { ...options, format }, limits);

@@ -12,6 +12,7 @@
  * @module
  */
 
+import { LONG_TEXT, PART_BYTES, SECTION_BYTES } from '../../thresholds.js';
 import type { AppliedState } from '../applied-state.js';
 import { violated } from '../assert.js';
 import type { BegunBatch } from '../batch/batch-parts.js';
@@ -38,12 +39,7 @@ import {
 } from './snapshot-format.js';
 import { writeString } from './snapshot-strings.js';
 
-/** Size at which a section of encoded records ends. Collections are written in parts of about `PART_BYTES`. */
-const SECTION_BYTES = 128 * 1024;
 const SECTION_BYTES_START = 4 * 1024;
-const PART_BYTES = 32 * 1024;
-/** Length from which a string value is not encoded at once. */
-const LONG_TEXT = 64 * 1024;
 
 interface OpenCollection {
   readonly table: KeyTable;

@@ -4,6 +4,7 @@
  * @module
  */
 
+import { INLINE_BYTES_MAX } from '../../thresholds.js';
 import { AppliedState } from '../applied-state.js';
 import { ByteReader } from '../bytes/byte-reader.js';
 import { parseHostList } from '../host-list.js';
@@ -11,7 +12,6 @@ import { KvError } from '../kv-error.js';
 import { FIRST_LEVEL, NEWEST_LEVEL } from '../level.js';
 import type { Session } from '../sessions.js';
 import { DATABASE_COUNT } from '../store/databases.js';
-import { INLINE_BYTES_MAX } from '../store/key-table.js';
 import { beginLoad, loadEntry, loadText, type StoredEntry } from '../store/loading.js';
 import { hashBytes, hashText } from '../values/content-hash.js';
 import { type CollectionValue, collectionTypeNumbered } from '../values/value-types.js';

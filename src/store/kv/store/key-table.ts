@@ -18,8 +18,6 @@ import { Objects } from './objects.js';
 import { SlotSet } from './slot-set.js';
 import { StoreHash } from './store-hash.js';
 
-/** Maximum length of a string stored in the log. Longer strings are objects, because entries are copied when they move. */
-export const INLINE_BYTES_MAX = 16 * 1024;
 const NOTHING = new Uint8Array(0);
 
 /** Slot, version and deadline of an entry in a snapshot. */

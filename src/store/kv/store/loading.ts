@@ -3,10 +3,11 @@
  *
  * @module
  */
+import { INLINE_BYTES_MAX } from '../../thresholds.js';
 import type { Value } from '../values/value-types.js';
 import { NO_REF } from './entry-log.js';
 import type { FieldExpiry } from './field-expiry.js';
-import { INLINE_BYTES_MAX, type KeyTable, type LoadedPlace } from './key-table.js';
+import type { KeyTable, LoadedPlace } from './key-table.js';
 import { TextBytes } from './text-bytes.js';
 
 /** An entry as a snapshot stores it. */

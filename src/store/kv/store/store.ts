@@ -7,6 +7,7 @@
  * @module
  */
 
+import { APPENDED_BYTES_MAX, INLINE_BYTES_MAX } from '../../thresholds.js';
 import { hashText } from '../values/content-hash.js';
 import type { ListEnd } from '../values/list-edit.js';
 import { PagedText, type Patch, patched, type ReadableText } from '../values/paged-text.js';
@@ -16,7 +17,7 @@ import { HASHED, NO_REF, OBJECT } from './entry-log.js';
 import { FieldExpiry, moveFieldDeadlines } from './field-expiry.js';
 import { FrozenView } from './frozen-view.js';
 import type { HashWords } from './hash-terms.js';
-import { INLINE_BYTES_MAX, KeyTable } from './key-table.js';
+import { KeyTable } from './key-table.js';
 import { DEADLINE_OVERHEAD, KEY_OVERHEAD } from './memory-bytes.js';
 import type { Shared } from './shared.js';
 import { SlotSet } from './slot-set.js';
@@ -29,8 +30,6 @@ export const KEPT_DEADLINE = Number.NEGATIVE_INFINITY;
 
 const GONE = 'del';
 const EXPIRED = 'expired';
-/** Length from which a string that was appended to becomes an object. In the log, each further append would copy it. */
-const APPENDED_BYTES_MAX = 2048;
 const NOTHING = new Uint8Array(0);
 
 /** Shared by all stores. Their content is read before a method returns. */

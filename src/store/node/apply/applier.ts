@@ -17,6 +17,7 @@ import { EMPTY_DATA, type Entry } from '../../raft/types/entry.js';
 import type { RaftId } from '../../raft/types/ids.js';
 import type { StorageApply, StorageApplyReply } from '../../raft/types/message.js';
 import type { ConfState } from '../../raft/types/snapshot.js';
+import { PAUSE_STEPS } from '../../thresholds.js';
 import { NodeError } from '../node-error.js';
 import type { Tracer } from '../trace/tracer.js';
 import type { Proposals } from '../writes/proposals.js';
@@ -67,9 +68,6 @@ class ApplyQueue {
     return finished;
   }
 }
-
-/** Time of one turn in steps of Lua, about 10 ms. Then the node handles its messages, such as heartbeats, before it continues the entry. */
-const PAUSE_STEPS = 1_000_000;
 
 /** Steps that count as one command in the budget of a turn, so that a turn ends after a long script. */
 const STEPS_OF_A_COMMAND = 1000;

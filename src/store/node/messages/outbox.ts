@@ -4,6 +4,7 @@
  * @module
  */
 
+import { FRAME_BYTES_MAX } from '../../thresholds.js';
 import type { Host } from '../host.js';
 import { type NodeIndex, nodeOf } from '../peer-id.js';
 import { ByteWriter } from '../wire/byte-writer.js';
@@ -11,9 +12,6 @@ import { encodeMessage, kindNumber } from '../wire/codec.js';
 import type { Frame, QuietHeartbeat } from '../wire/frame.js';
 import { MessageFrame, plainBytes } from '../wire/message-frame.js';
 import type { NodeMessage } from '../wire/messages.js';
-
-/** A frame is sent once its body exceeds this size. The body is thus at most this size plus one message. */
-const FRAME_BYTES_MAX = 1024 * 1024;
 
 class PendingFrame {
   readonly to: NodeIndex;

@@ -4,6 +4,7 @@
  * @module
  */
 
+import { INLINE_BYTES_MAX } from '../../../thresholds.js';
 import { ownText } from '../../bytes/latin1.js';
 import type { Begin, Command, Context, PausingReply } from '../../execution/command.js';
 import { WRONG } from '../../execution/context.js';
@@ -24,7 +25,6 @@ import {
 } from '../../replies/error-replies.js';
 import { type ErrorReply, NIL, OK, type Reply } from '../../replies/reply.js';
 import { NO_DEADLINE } from '../../store/entry.js';
-import { INLINE_BYTES_MAX } from '../../store/key-table.js';
 import type { Value } from '../../values/value-types.js';
 import { MILLISECONDS, parseFutureDeadline, SECONDS, type TimeUnit } from '../deadline.js';
 import { answerKeys, changeInSteps, WORDS_CHANGED_IN_A_STEP } from '../many-words.js';
