@@ -1,16 +1,18 @@
 /**
  * Runs a plan from beginning to end on the simulated machine.
  *
- * 1. Safety phase: all faults of the plan happen, and the invariants are checked after every event.
+ * 1. Safety phase: all faults of the plan happen, and the judge checks every step.
  * 2. Liveness phase: a healthy majority must serve, and all its nodes must reach the same state.
  * 3. The harness judges the history of the clients.
  *
  * @module
  */
+import { setThresholds, USUAL_THRESHOLDS } from '../store/thresholds.js';
 import { Violation } from './checks/violation.js';
 import { FaultRunner } from './fault-runner.js';
 import { Liveness, type Phases } from './liveness.js';
 import { Machine, type MachineOptions } from './machine/machine.js';
+import { thresholdsOf } from './machine/node-settings.js';
 import { Observers } from './observers/observers.js';
 import type { Plan } from './plan/plan.js';
 import { PlannedLoad } from './planned-load.js';
@@ -53,7 +55,9 @@ export class Simulation {
   #stormAt = STORM_EVENTS;
   #stormCheckedMs = 0;
 
+  /** The thresholds of the plan hold for the whole thread until `run` returns, or `end` is called. */
   constructor(plan: Plan, options: SimulationOptions = {}) {
+    setThresholds(thresholdsOf(plan));
     const machine = new Machine(plan, options);
     this.machine = machine;
     this.#trace = new TraceRecorder(options.onTraceLine ?? null);
@@ -64,12 +68,13 @@ export class Simulation {
   }
 
   async run(): Promise<SimulationResult> {
-    const { plan, time, coverage, invariants, failWith } = this.machine;
+    const { plan, time, coverage, failWith } = this.machine;
     for (const name of UNCAUGHT) process.on(name, failWith);
     await time.within(() => this.#runPhases()).catch(failWith);
     // Node.js reports unhandled rejections only when its event loop runs.
     await new Promise(resolve => setImmediate(resolve));
     for (const name of UNCAUGHT) process.off(name, failWith);
+    this.end();
     const violation = this.machine.violation?.data ?? null;
     return {
       plan,
@@ -77,12 +82,16 @@ export class Simulation {
       vacuous: violation === null ? this.#vacuous() : null,
       simulatedMs: time.now(),
       events: time.queue.scheduled,
-      checks: invariants.checks,
+      checks: this.machine.checks,
       operations: this.load.history.length,
       traceHash: this.#trace.hash,
       coverage: coverage.counts(),
       lastEvents: this.#trace.lastLines(),
     };
+  }
+
+  end(): void {
+    setThresholds(USUAL_THRESHOLDS);
   }
 
   async #runPhases(): Promise<void> {

@@ -83,11 +83,13 @@ test('vacuous runs do not count as passed, and holes are named', () => {
   assert.match(text, /1500 simulated seconds per real second and core/);
 });
 
-test('a hunt takes the first seed that fails only with the mutant, and reports the seeds that fail without it', async () => {
+test('a hunt takes the first seed that fails as expected and only with the mutant, and reports the seeds that fail without it', async () => {
   const [caught, survivor] = MUTANTS;
   assert.ok(caught && survivor);
-  const violation = { kind: 'alarm', atMs: 1, message: 'made up' } as const;
+  const violation = { kind: 'durable-vote', atMs: 1, message: 'made up' } as const;
+  const crash = { kind: 'crashed', atMs: 1, message: 'TypeError' } as const;
   const play = async ({ seed, mutant }: SeedTask): Promise<SeedReport> => {
+    if (seed === 1 && mutant !== null) return { ...QUIET, seed, violation: crash };
     const fails = seed === 2 || (mutant === caught.name && seed >= 4);
     return { ...QUIET, seed, violation: fails ? violation : null };
   };

@@ -18,6 +18,7 @@ import { requestOf, ScriptedStore } from '../store/engine/waiting/scripted-store
 import { HEARTBEAT_MS, Script, withLeader } from '../store/node/script/script.js';
 import { batchOf, type Request, type ScriptNode } from '../store/node/script/script-node.js';
 import { LONG_SCRIPT, times } from '../store/node/script/steps.js';
+import { RARE_MUTANTS } from './schedules/mutants.js';
 
 /** Lets a follower begin an election, although the voters have a leader. */
 const stand = (node: ScriptNode, other: ScriptNode): void => node.receive(other, { type: 'TimeoutNow' });
@@ -268,8 +269,8 @@ const SCRIPTS: Readonly<Record<string, readonly [harm: string, script: () => boo
 
 const DIRECTED = MUTANTS.filter(({ needsExactTiming }) => needsExactTiming);
 
-test('exactly the mutants that need exact timing have a script', () => {
-  assert.equal(Object.keys(SCRIPTS).sort(), DIRECTED.map(({ name }) => name).sort());
+test('exactly the mutants that need exact timing have a script or schedules', () => {
+  assert.equal([...Object.keys(SCRIPTS), ...RARE_MUTANTS].sort(), DIRECTED.map(({ name }) => name).sort());
 });
 
 for (const [name, [harm, script]] of Object.entries(SCRIPTS)) {

@@ -6,6 +6,8 @@
 import { readFileSync } from 'node:fs';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
+import { HOST_MUTANTS } from '../../src/sim/hosts/host-mutants.js';
+import { EXPECTED_KINDS } from '../../src/sim/mutants/expected-kinds.js';
 import { withMutant } from '../../src/sim/mutants/mutant.js';
 import { MUTANTS, mutantNamed } from '../../src/sim/mutants/mutants.js';
 import { drawPlan } from '../../src/sim/plan/draw-plan.js';
@@ -14,8 +16,8 @@ import { simulate } from '../../src/sim/simulation.js';
 
 /** Nearly every run meets these rules at its first election or write. */
 const AT_ONCE = [
-  ['vote-before-sync', 'election-not-durable'],
-  ['commit-without-quorum', 'commit-not-durable'],
+  ['request-before-sync', 'durable-request'],
+  ['commit-without-quorum', 'commit-quorum'],
   ['duplicates-executed', 'applied-twice'],
 ] as const;
 const SEEDS = 30;
@@ -53,11 +55,18 @@ test('there are enough of them, each with a name of its own and a source', () =>
   }
 });
 
+test('each mutant of the seeds has its expected kinds, and a crash is none of them', () => {
+  const all = [...MUTANTS, ...HOST_MUTANTS];
+  for (const { name, needsExactTiming } of all) assert.ok(needsExactTiming ?? EXPECTED_KINDS[name], name);
+  for (const [name, kinds] of Object.entries(EXPECTED_KINDS))
+    assert.ok(all.some(mutant => mutant.name === name) && !kinds.includes('crashed'), name);
+});
+
 test('the README counts the two groups of mutants', () => {
   const page = readFileSync(new URL('../../../src/sim/README.md', import.meta.url), 'utf8');
   const directed = MUTANTS.filter(({ needsExactTiming }) => needsExactTiming).length;
   assert.match(page, `| ordinary seeds | ${MUTANTS.length - directed} |`);
-  assert.match(page, `| directed scripts | ${directed} |`);
+  assert.match(page, `| directed scripts or hostile schedules | ${directed} |`);
 });
 
 test.run();

@@ -8,7 +8,7 @@ import { shrinkPlan } from '../../src/sim/shrink.js';
 import { simulateWith } from '../../src/sim/simulate-with.js';
 import type { SimulationResult } from '../../src/sim/simulation.js';
 
-const mutant = mutantNamed('vote-not-stored') ?? null;
+const mutant = mutantNamed('sync-does-nothing') ?? null;
 
 /** A short run with few operations, because reducing it takes many runs. */
 const SMALL = {
@@ -22,7 +22,7 @@ const SMALL = {
 async function findFailingPlan(): Promise<Plan> {
   for (let seed = 1; seed <= 200; seed += 1) {
     const plan = drawPlan(seed, SMALL);
-    if (plan.faults.length > 10 && (await simulateWith(mutant, plan)).violation?.kind === 'vote-changed')
+    if (plan.faults.length > 10 && (await simulateWith(mutant, plan)).violation?.kind === 'term-rises')
       return plan;
   }
   throw new Error('no seed fails');
@@ -37,12 +37,12 @@ test('a failing plan becomes a small one that fails in the same way', async () =
   const plan = failingPlan;
   const shrunk = await shrink(plan, 150);
   assert.ok(shrunk);
-  assert.is(shrunk.result.violation?.kind, 'vote-changed');
+  assert.is(shrunk.result.violation?.kind, 'term-rises');
   assert.ok(shrunk.plan.faults.length <= 2, `${shrunk.plan.faults.length} faults are left`);
   assert.ok(shrunk.plan.safetyMs < plan.safetyMs);
   assert.ok(shrunk.plan.workload.clients <= plan.workload.clients);
   assert.ok(shrunk.runs <= 150);
-  const again = parsePlan(formatPlan({ plan: shrunk.plan, mutant: 'vote-not-stored' }));
+  const again = parsePlan(formatPlan({ plan: shrunk.plan, mutant: 'sync-does-nothing' }));
   assert.is((await simulateWith(mutant, again.plan)).traceHash, shrunk.result.traceHash);
 });
 

@@ -3,11 +3,13 @@
  *
  * @module
  */
+
 import { EXIT_FAILED, InvalidOperation } from '../../base/console/cli-error.js';
 import { print, printJson } from '../../base/console/terminal.js';
 import { plainCount } from '../../base/text/count.js';
 import { HOST_MUTANTS } from '../../sim/hosts/host-mutants.js';
 import { type HostRun, simulateHosts } from '../../sim/hosts/host-simulation.js';
+import { isExpected } from '../../sim/mutants/expected-kinds.js';
 import { type Mutant, withMutant } from '../../sim/mutants/mutant.js';
 import { partOf, type SimFlags, seedsOf } from './flags.js';
 import { announceSeeds } from './progress.js';
@@ -54,13 +56,15 @@ async function campaign(
 ): Promise<Record<'runs' | 'failed', readonly HostRun[]>> {
   const first = flags.seed ?? flags.from;
   const count = flags.seed === undefined ? seedsOf(flags) : 1;
+  const hasFailed = ({ violation }: HostRun): boolean =>
+    mutant === null ? violation !== null : isExpected(mutant, violation);
   const runs: HostRun[] = [];
   for (let seed = first; seed < first + count; seed++) {
     const run = await withMutant(mutant, () => simulateHosts(seed));
     runs.push(run);
-    if (run.violation !== null && !flags.keepGoing) break;
+    if (hasFailed(run) && !flags.keepGoing) break;
   }
-  return { runs, failed: runs.filter(({ violation }) => violation !== null) };
+  return { runs, failed: runs.filter(hasFailed) };
 }
 
 async function huntMutants(flags: SimFlags): Promise<void> {

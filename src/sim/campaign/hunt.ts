@@ -5,6 +5,7 @@
  */
 
 import type { ViolationKind } from '../checks/violation.js';
+import { isExpected } from '../mutants/expected-kinds.js';
 import type { Mutant } from '../mutants/mutant.js';
 import type { PlanOptions } from '../plan/draw-plan.js';
 import type { SeedReport, SeedTask } from './seed-report.js';
@@ -42,7 +43,7 @@ export interface HuntResult {
   readonly failures: readonly SeedReport[];
 }
 
-/** A seed counts only if its run passes without the mutant. */
+/** A seed counts only if its violation is of an expected kind, and its run passes without the mutant. */
 export async function huntMutants(mutants: readonly Mutant[], options: HuntOptions): Promise<HuntResult> {
   const { firstSeed, seeds, plan, play } = options;
   const controlRuns = new Map<number, Promise<SeedReport>>();
@@ -58,7 +59,7 @@ export async function huntMutants(mutants: readonly Mutant[], options: HuntOptio
       spent.runs += 1;
       spent.simulatedMs += simulatedMs;
       spent.elapsedMs += elapsedMs;
-      if (violation !== null && (await passesWithoutMutant(seed)))
+      if (violation !== null && isExpected(mutant, violation) && (await passesWithoutMutant(seed)))
         return { mutant, caught: { seed, ...violation }, ...spent };
     }
     return { mutant, caught: null, ...spent };

@@ -3,19 +3,27 @@
  *
  * @module
  */
-export type ViolationKind =
-  | 'election-safety'
+import type { Harm } from '../spec/protocol.js';
+import type { RuleName } from '../spec/rules.js';
+
+/** What the lab shows after it has turned a rule off. */
+type Damage =
   | 'election-not-durable'
   | 'leader-append-only'
-  | 'leader-completeness'
   | 'log-matching'
-  | 'state-machine-safety'
   | 'commit-not-durable'
-  | 'commit-went-back'
   | 'committed-entry-truncated'
   | 'vote-changed'
   | 'term-went-back'
-  | 'acknowledged-entry-lost'
+  | 'acknowledged-entry-lost';
+
+export type ViolationKind =
+  | RuleName
+  | Harm
+  | Damage
+  | 'commit-went-back'
+  /** A node has refused a write that is executed, or acknowledged one that is not. */
+  | 'wrong-outcome'
   | 'applied-twice'
   | 'applied-out-of-order'
   | 'state-differs'

@@ -1,6 +1,6 @@
 /**
  * The real runtime, with its supervisor, router, nodes and gateways, on simulated time, randomness, disks and wires. Seeds, scripts, series and
- * the lab all run on this machine. It checks the invariants of the nodes after every event.
+ * the lab all run on this machine. It holds every step of the nodes to the specification.
  *
  * @module
  */
@@ -17,10 +17,11 @@ import { NodeError } from '../../store/node/node-error.js';
 import type { Frame } from '../../store/node/wire/frame.js';
 import { DiskError } from '../../store/storage/disk/disk.js';
 import { StorageError } from '../../store/storage/storage-error.js';
-import { Invariants, recoveredLog } from '../checks/invariants.js';
 import { LogTimes } from '../checks/log-times.js';
+import { Replicas } from '../checks/replicas.js';
 import { asViolation, Violation, type ViolationKind } from '../checks/violation.js';
 import { SimulationCoverage } from '../coverage.js';
+import { JudgedDrivers } from '../judge/judged-drivers.js';
 import type { Plan } from '../plan/plan.js';
 import { randomFor } from '../random.js';
 import { Group } from './group.js';
@@ -31,6 +32,8 @@ import { type NextRound, VirtualTime } from './virtual-time.js';
 
 export interface MachineOptions {
   readonly nextRound?: NextRound;
+  /** False lets a run go on after a step that breaks a rule, so that its damage shows. Default true. */
+  readonly judgesSteps?: boolean;
   /** File to which the runtime and the nodes append all events. */
   readonly traceFile?: string | undefined;
   /** Runs the `CHAOS` commands of clients. */
@@ -45,6 +48,9 @@ const ALARMS: ReadonlySet<EventDetail['code']> = new Set([
   'pops-rejected',
 ] as const);
 
+/** A lease is safe while the rate of each clock is off by at most this share. */
+const LEASE_DRIFT = 0.1;
+
 const NO_INTERPRETER = async (): Promise<CommandResult> => ({
   kind: 'invalid',
   text: 'a plan takes no commands',
@@ -57,7 +63,6 @@ export class Machine {
   readonly runtime: ClusterRuntime;
   readonly control: RuntimeControl;
   readonly group: Group;
-  readonly invariants: Invariants;
   readonly logTimes: LogTimes;
   readonly coverage = new SimulationCoverage();
   /** The first violation. */
@@ -67,9 +72,14 @@ export class Machine {
   /** Passes a frame from its sender to the router. */
   route = (frame: Frame, toRouter: (frame: Frame) => void): void => toRouter(frame);
   readonly #nodes: SimulatedNode[] = [];
+  readonly #replicas: Replicas;
+  readonly #drivers: JudgedDrivers;
   readonly #listeners: NodeListener[];
 
-  constructor(plan: Plan, { nextRound, traceFile, execute = NO_INTERPRETER }: MachineOptions = {}) {
+  constructor(
+    plan: Plan,
+    { nextRound, traceFile, judgesSteps = true, execute = NO_INTERPRETER }: MachineOptions = {},
+  ) {
     const time = new VirtualTime(plan.seed, nextRound);
     this.plan = plan;
     this.time = time;
@@ -99,9 +109,17 @@ export class Machine {
     roster.onChange = node => {
       if (roster.get(node).record.isRemoved) this.#node(node).retire();
     };
-    this.invariants = new Invariants(time.now, node => this.group.votersSeenBy(node));
+    this.#replicas = new Replicas(time.now);
+    const founders = this.#nodes.slice(0, plan.nodes).map(({ raftId }) => raftId);
+    this.#drivers = new JudgedDrivers(founders, (kind, message) => this.fail(kind, message));
     this.logTimes = new LogTimes(time.now, node => roster.get(node).clock);
     this.#listeners = [this.#checks()];
+    if (judgesSteps) this.listen({ created: (_, driver) => this.#drivers.watch(driver) });
+  }
+
+  /** Number of checked events and steps. */
+  get checks(): number {
+    return this.#replicas.checks + this.#drivers.judge.steps;
   }
 
   /** What a listener throws counts as a violation. */
@@ -188,20 +206,19 @@ export class Machine {
   }
 
   #checks(): NodeListener {
-    const { invariants, coverage } = this;
+    const { coverage } = this;
     return {
-      renewed: ({ index }) => invariants.forget(index),
-      recovered: ({ index }, storage) => {
+      recovered: (_, storage) => {
         if (storage.recovery.reports.some(({ code }) => code === 'torn-tail')) coverage.add('torn-tail-cut');
-        invariants.recovered(index, recoveredLog(storage));
       },
       started: (_, driver) => this.group.watchChanges(driver),
       traced: ({ index }, event) => {
         coverage.observe(event);
-        invariants.observe(index, event);
+        this.#replicas.observe(index, event);
       },
       turned: ({ index, driver }) => {
-        invariants.turnEnded(index);
+        if (Math.abs(this.runtime.roster.get(index).clock.rate - 1) > LEASE_DRIFT)
+          this.#drivers.judgesLeases = false;
         if (driver !== null) this.logTimes.observe(index, driver);
       },
       exited: ({ index, life, isDamaged }, { error }) => {

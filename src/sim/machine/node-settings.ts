@@ -8,7 +8,8 @@ import { type ClusterConfig, DEFAULT_CONFIG } from '../../base/config/cluster-co
 import { tickLimits } from '../../cluster/node-worker/driver-settings.js';
 import type { RuntimeSpec } from '../../cluster/runtime/runtime-protocol.js';
 import { DEFAULT_RESTART_POLICY } from '../../cluster/supervisor/restart-policy.js';
-import type { DriverOptions } from '../../store/node/driver-options.js';
+import type { DriverLimits, DriverOptions } from '../../store/node/driver-options.js';
+import { USUAL_THRESHOLDS } from '../../store/thresholds.js';
 import { type Plan, workloadsOf } from '../plan/plan.js';
 import { LOOPBACK } from './memory-network.js';
 
@@ -20,6 +21,46 @@ const SMALL_PARTS = { largeBatchBytes: 300, snapshotChunkBytes: 2048 };
 const PARTS_OF_LARGE_VALUES = { largeBatchBytes: 64 * 1024, snapshotChunkBytes: 32 * 1024 };
 /** In runs with observers, only work causes snapshots. */
 const PACED_BY_WORK = { snapshotLogEntries: 100_000, snapshotSteps: 500_000 };
+
+const SMALL_THRESHOLDS: typeof USUAL_THRESHOLDS = {
+  STEP_ELEMENTS: 2,
+  SEEN_IN_A_STEP: 4,
+  CHANGED_IN_A_STEP: 2,
+  LONG_ELEMENTS: 2,
+  WORDS_AT_ONCE: 4,
+  PAUSE_STEPS: 1000,
+  INLINE_BYTES_MAX: 24,
+  APPENDED_BYTES_MAX: 12,
+  SECTION_BYTES: 64,
+  PART_BYTES: 16,
+  LONG_TEXT: 32,
+  FRAME_BYTES_MAX: 512,
+  CACHE_BYTES: 2048,
+  CACHED_ENTRIES: 2,
+};
+const SMALL_LIMITS: Partial<DriverLimits> = {
+  applyCommandsPerTurn: 4,
+  unappliedBytes: 256,
+  inflightMessages: 16,
+  inflightBytes: 8192,
+  repeatBytes: 1024,
+  thriftyBytes: 128,
+  unstoredBytes: 16_384,
+  uncommittedBytes: 16_384,
+  proposalsInFlight: 16,
+  readContextsInFlight: 4,
+  logTailBytes: 1024,
+  snapshotSliceBytes: 64,
+  snapshotChunksInFlight: 8,
+};
+
+const hasLargeValues = ({ workload }: Plan): boolean => workloadsOf(workload).includes('shared-connection');
+
+/** Large values would take thousands of turns each. */
+const isShrunk = (plan: Plan): boolean => plan.smallThresholds === true && !hasLargeValues(plan);
+
+export const thresholdsOf = (plan: Plan): typeof USUAL_THRESHOLDS =>
+  isShrunk(plan) ? SMALL_THRESHOLDS : USUAL_THRESHOLDS;
 
 function configOf({ tickMs, electionTicks, heartbeatTicks = 1, ...plan }: Plan): ClusterConfig {
   return {
@@ -97,7 +138,8 @@ function plannedOptions(plan: Plan, { node, limits }: DriverOptions): Partial<Dr
       ...tickLimits(electionTicks * REQUEST_ELECTIONS, plan.tickMs),
       logTailEntries: Math.max(1, plan.tailEntries),
       stateHashEvery: 8,
-      ...(workloadsOf(plan.workload).includes('shared-connection') ? PARTS_OF_LARGE_VALUES : SMALL_PARTS),
+      ...(hasLargeValues(plan) ? PARTS_OF_LARGE_VALUES : SMALL_PARTS),
+      ...(isShrunk(plan) && SMALL_LIMITS),
       ...(plan.workload.observers && PACED_BY_WORK),
     },
   };

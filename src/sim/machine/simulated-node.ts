@@ -39,6 +39,8 @@ export interface NodeListener {
   /** The node starts under a new identity, with empty files. */
   renewed?(node: SimulatedNode): void;
   recovered?(node: SimulatedNode, storage: NodeStorage): void;
+  /** The driver has had no input yet. */
+  created?(node: SimulatedNode, driver: NodeDriver): void;
   /** The node's port is open. */
   started?(node: SimulatedNode, driver: NodeDriver): void;
   traced?(node: SimulatedNode, event: TraceEvent): void;
@@ -226,6 +228,7 @@ export class SimulatedNode {
       started: (driver, loop) => {
         this.#driver = driver;
         this.#loop = loop;
+        tell(listener => listener.created?.(this, driver));
       },
       trace: event => tell(listener => listener.traced?.(this, event)),
       verifiesEntry: entry => {

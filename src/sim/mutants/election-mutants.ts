@@ -160,6 +160,21 @@ export const ELECTION_MUTANTS: readonly Mutant[] = [
       ),
   },
   {
+    name: 'request-before-sync',
+    breaks: 'A candidate asks for votes before its term and its log are durable.',
+    source: 'This store up to version 0.9: late votes elected a node that lacked a committed entry',
+    install: patches =>
+      patches.method(
+        RaftState,
+        'hardState',
+        original =>
+          function () {
+            Object.assign(this.config, { earlyVoteRequests: true });
+            return original.call(this);
+          },
+      ),
+  },
+  {
     name: 'any-message-resets-timer',
     breaks: 'Every message restarts the election timer, even vote requests of a node that cannot win.',
     source: 'Raft paper, Figure 2, Followers: only AppendEntries of the leader or a granted vote',

@@ -5,6 +5,7 @@
  */
 
 import { NodeDriver } from '../../store/node/driver.js';
+import { RaftLog } from '../../store/raft/log/log.js';
 import { jointCommitted } from '../../store/raft/tracker/quorum.js';
 import { Tracker } from '../../store/raft/tracker/tracker.js';
 import type { ConfState } from '../../store/raft/types/snapshot.js';
@@ -31,6 +32,14 @@ export const MEMBERSHIP_MUTANTS: readonly Mutant[] = [
     breaks: 'Snapshots contain the initial membership instead of the current one.',
     source: 'Raft dissertation 5.1; async-raft dba24036',
     install: staleMembershipInSnapshots,
+  },
+  {
+    name: 'torn-batch-forgets-members',
+    breaks:
+      'A starting node trusts its stored commit index, although its log has two changes of the members beyond it.',
+    source: 'This store up to version 0.9: two of five nodes elected a second leader',
+    needsExactTiming: true,
+    install: patches => patches.method(RaftLog, 'commitSupersededChanges', () => () => undefined),
   },
   {
     name: 'removal-ignores-dead-voters',

@@ -13,7 +13,7 @@ export interface Mutant {
   readonly breaks: string;
   /** The source of the rule, or a known system that had this bug. */
   readonly source: string;
-  /** Set if too few seeds meet the situation in which the rule matters. A script in `tests/sim/directed-mutants.test.ts` creates it. */
+  /** Set if too few seeds meet the situation in which the rule matters. A directed script or a hostile schedule in `tests/sim` creates it. */
   readonly needsExactTiming?: true;
   /** Breaks the rule in this process. */
   readonly install: (patches: Patches) => void;

@@ -2,6 +2,7 @@ import { EmbeddedEngines } from '../../store/engine/embedded.js';
 import { Raft } from '../../store/raft/raft.js';
 import { ReadOnly } from '../../store/raft/read-only.js';
 import { RaftState } from '../../store/raft/state.js';
+import { NONE } from '../../store/raft/types/ids.js';
 import { watchCores } from './core-patches.js';
 import type { Mutant, Patches } from './mutant.js';
 
@@ -42,6 +43,35 @@ function reuseReadContexts(patches: Patches): void {
           context: state.context === shared(this) ? (newest.get(this) ?? state.context) : state.context,
         }));
         return { ...ready, readStates };
+      },
+  );
+}
+
+/** Rejecting a pre-vote shortens the timeout itself, and the end of a timeout ignores the promise. */
+function hastenBeyondPromise(patches: Patches): void {
+  const ticking = new WeakSet<RaftState>();
+  patches.getter(RaftState, 'isBoundByPromise', (state, original) => !ticking.has(state) && original());
+  patches.method(
+    Raft,
+    'tick',
+    original =>
+      function () {
+        ticking.add(this.inspect());
+        original.call(this);
+        ticking.delete(this.inspect());
+      },
+  );
+  patches.method(
+    Raft,
+    'step',
+    original =>
+      function (message) {
+        const state = this.inspect();
+        const { electionElapsed } = state;
+        original.call(this, message);
+        if (message.type !== 'PreVote' || state.electionElapsed <= electionElapsed) return;
+        state.electionTimeout -= state.electionElapsed - electionElapsed;
+        state.electionElapsed = electionElapsed;
       },
   );
 }
@@ -97,6 +127,27 @@ export const READ_MUTANTS: readonly Mutant[] = [
             return original.call(this, id, this.heartbeatPosition, quorum);
           },
       ),
+  },
+  {
+    name: 'new-term-ends-promise',
+    breaks: 'A follower forgets its promise together with its leader, when any message has a higher term.',
+    source: 'This store up to version 0.9: a lease read was stale',
+    needsExactTiming: true,
+    install: patches =>
+      patches.getter(
+        RaftState,
+        'isBoundByPromise',
+        ({ leader, now, config }, original) =>
+          original() && (leader !== NONE || now < config.votesAfterTicks),
+      ),
+  },
+  {
+    name: 'haste-ends-promise',
+    breaks:
+      'A follower that has rejected a pre-vote keeps its shortened timeout, and campaigns during its promise.',
+    source: 'This store up to version 0.9: a lease read was stale',
+    needsExactTiming: true,
+    install: hastenBeyondPromise,
   },
   {
     name: 'timeout-means-refused',

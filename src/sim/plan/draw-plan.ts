@@ -109,6 +109,7 @@ export function drawPlan(seed: number, options: PlanOptions = {}): Plan {
     tickMs: 50,
     electionTicks: drawElectionTicks(random),
     ...config,
+    ...(randomFor(seed, 'plan', 5).chance(0.5) && { smallThresholds: true }),
     safetyMs,
     network: {
       encoded: random.chance(0.5),

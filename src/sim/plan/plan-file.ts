@@ -78,6 +78,7 @@ export function parsePlan(text: string): PlanFile {
       ? { electionTicksOfNodes: root.counts('electionTicksOfNodes', 2) }
       : {}),
     ...(root.has('leaseReads') ? { leaseReads: root.flag('leaseReads') } : {}),
+    ...(root.has('smallThresholds') && { smallThresholds: root.flag('smallThresholds') }),
     ...(root.has('settings') && { settings: settingsOf(root.fields('settings')) }),
     safetyMs: root.number('safetyMs'),
     network: networkOf(root.fields('network')),

@@ -128,6 +128,8 @@ export interface Plan {
   readonly electionTicksOfNodes?: readonly number[];
   /** Whether the clients' reads of registers use the leader's lease. */
   readonly leaseReads?: boolean;
+  /** Whether small data take the paths of large data (`machine/node-settings.ts`). */
+  readonly smallThresholds?: boolean;
   /** Default: those of the default config. */
   readonly settings?: PlanSettings;
   /** For scripts and series: the config of a real node, which replaces the ticks and limits of the plan. Plan files do not have it. */

@@ -376,6 +376,11 @@ export class NodeDriver {
     return describeVariable(variable, raft, storage, machine, () => this.status());
   }
 
+  /** Only for the simulator's judge. */
+  inspect(): NodeParts {
+    return this.#parts;
+  }
+
   get newestRequests(): NewestRequests {
     const { raftId, epoch } = this.#parts.options;
     return { batch: { origin: raftId, epoch, sequence: this.#sequence }, readId: this.#readId };

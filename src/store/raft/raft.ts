@@ -68,6 +68,11 @@ export class Raft {
     this.#state.verify();
   }
 
+  /** Only for the simulator's judge. */
+  inspect(): RaftState {
+    return this.#state;
+  }
+
   get id(): RaftId {
     return this.#state.id;
   }

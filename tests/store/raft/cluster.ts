@@ -1,16 +1,24 @@
 /**
- * A group of Raft cores with a network and disks that tests control step by step. The safety rules of Raft are checked at every step.
+ * A group of Raft cores with a network and disks that tests control step by step. The specification judges every step.
  *
  * The cores run in asynchronous mode. Writes complete in order when the test requests it, and a crash loses incomplete ones. There is no
  * randomness.
  *
  * @module
  */
+
+import { Violation } from '../../../src/sim/checks/violation.js';
+import { Judge, withEntries } from '../../../src/sim/judge/judge.js';
+import { JudgedCore } from '../../../src/sim/judge/judged-core.js';
+import { JudgedMember } from '../../../src/sim/judge/judged-member.js';
+import { Log } from '../../../src/sim/spec/log.js';
 import {
   type ConfChange,
   decodeConfChange,
   type Entry,
   type Message,
+  NONE,
+  type PeerMessage,
   Raft,
   type RaftConfig,
   RaftError,
@@ -21,7 +29,6 @@ import {
   type StorageApply,
 } from '../../../src/store/raft/index.js';
 import { MemoryLog } from './memory-log.js';
-import { SafetyChecker } from './safety-checker.js';
 import { confState } from './single-node.js';
 
 export interface ClusterOptions extends Partial<Omit<RaftConfig, 'id' | 'applied'>> {
@@ -31,7 +38,7 @@ export interface ClusterOptions extends Partial<Omit<RaftConfig, 'id' | 'applied
 }
 
 /** All nodes start from a snapshot at index 1. New nodes therefore need a snapshot to learn the members. */
-const BOOT = { index: 1, term: 1 };
+const BOOT = { index: 1, term: 0 };
 
 export class ClusterNode {
   readonly id: RaftId;
@@ -41,13 +48,39 @@ export class ClusterNode {
   readonly appendWork: StorageAppend[] = [];
   readonly applyWork: StorageApply[] = [];
   readStates: ReadState[] = [];
-  readonly #newCore: () => Raft;
+  readonly judged: JudgedMember;
+  readonly #settings: Omit<RaftConfig, 'id' | 'applied'>;
 
-  constructor(id: RaftId, settings: Omit<RaftConfig, 'id' | 'applied'>, voters: readonly number[]) {
+  constructor(id: RaftId, settings: Omit<RaftConfig, 'id' | 'applied'>, judge: Judge) {
+    const { voters } = judge.world.committed.members;
     this.id = id;
+    this.judged = new JudgedMember(judge, id);
+    this.#settings = settings;
     if (voters.includes(id)) this.storage.start({ ...BOOT, confState: confState(voters) });
-    this.#newCore = () => new Raft({ ...settings, id, applied: this.storage.firstIndex() - 1 }, this.storage);
     this.core = this.#newCore();
+  }
+
+  #newCore(): Raft {
+    const core = new Raft(
+      { ...this.#settings, id: this.id, applied: this.storage.firstIndex() - 1 },
+      this.storage,
+    );
+    this.judged.recovered(this.storage);
+    new JudgedCore(this.judged, core, this.#settings.votesAfterTicks ?? 0).look();
+    return core;
+  }
+
+  /** Crashes during the oldest write. Its snapshot and its first `count` entries reach the disk, but its hard state does not. */
+  tear(count: number): void {
+    const { storage } = this;
+    const { snapshot = null, entries = [] } = this.appendWork[0] ?? {};
+    if (snapshot !== null) storage.applySnapshot(snapshot);
+    storage.append(entries.slice(0, count));
+    // The real storage also raises the term to that of the last entry.
+    const term = storage.term(storage.lastIndex()) ?? 0;
+    if (term > (storage.hardState?.term ?? 0))
+      storage.hardState = { term, vote: NONE, commit: storage.hardState?.commit ?? 0 };
+    this.crash();
   }
 
   crash(): void {
@@ -70,7 +103,7 @@ export class Cluster {
   inFlight: Message[] = [];
   /** Decides whether a message arrives. Called when the message is delivered. */
   canPass: (message: Message) => boolean = () => true;
-  readonly safety = new SafetyChecker();
+  readonly judge: Judge;
 
   constructor(options: ClusterOptions) {
     const { size, voters, ...rest } = options;
@@ -84,7 +117,14 @@ export class Cluster {
       asyncStorageWrites: true,
       ...rest,
     };
-    this.nodes = all.map(id => new ClusterNode(raftId(id), settings, voters ?? all));
+    this.judge = new Judge({
+      log: Log.empty({ voters: voters ?? all, outgoing: [] }).with(BOOT.term, ''),
+      nameOf: id => `node ${id}`,
+      fail: (kind, message) => {
+        throw new Violation(kind, 0, message);
+      },
+    });
+    this.nodes = all.map(id => new ClusterNode(raftId(id), settings, this.judge));
   }
 
   node(id: number): ClusterNode {
@@ -110,14 +150,16 @@ export class Cluster {
       node.readStates.push(...ready.readStates);
       for (const message of ready.messages) this.#route(node, message);
     }
-    this.safety.check(this.nodes);
   }
 
   #route(node: ClusterNode, message: Message): void {
     if (message.type === 'StorageAppend') node.appendWork.push(message);
     else if (message.type === 'StorageApply') node.applyWork.push(message);
     else if (message.to === node.id) this.step(node, message);
-    else this.inFlight.push(message);
+    else {
+      node.judged.sent(message as PeerMessage);
+      this.inFlight.push(message);
+    }
   }
 
   /** Passes a message to the core like a driver. Errors of single messages are not bugs of the node. */
@@ -144,6 +186,7 @@ export class Cluster {
       node.storage.available = work.snapshot;
     }
     node.storage.append(work.entries);
+    node.judged.stored(work);
     for (const response of work.responses) this.#route(node, response);
     this.pump(node);
     return true;
@@ -166,8 +209,11 @@ export class Cluster {
   #apply(node: ClusterNode, entry: Entry): void {
     // A snapshot that was installed in the meantime already contains this entry.
     if (entry.index <= (node.storage.available?.index ?? 0)) return;
-    this.safety.applied(node, entry);
+    const log = withEntries(this.judge.world.committed, [entry]);
+    this.judge.take({ kind: 'learn', node: node.id, term: node.core.term, log, prefix: log });
     if (entry.type !== 'normal') node.core.applyConfChange(decodeConfChange(entry), entry.index);
+    // The core already has the members of a later snapshot.
+    if (entry.index < node.core.firstIndex) return;
     const configuration = node.core.configuration;
     node.storage.available = { index: entry.index, term: entry.term, confState: configuration };
   }

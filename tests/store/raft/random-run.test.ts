@@ -2,7 +2,7 @@
  * Tests random schedules with lost, repeated and reordered messages, slow disks, crashes, partitions, compaction, membership changes,
  * leadership transfers and reads.
  *
- * Safety is checked at every step. At the end all faults stop, and the group must recover.
+ * The specification judges every step. At the end all faults stop, and the group must recover.
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
@@ -24,18 +24,10 @@ function randomOf(seed: number): (below: number) => number {
 
 type Random = (below: number) => number;
 
-interface PendingRead {
-  readonly node: ClusterNode;
-  readonly context: string;
-  /** Highest index that any node had applied when the read started. */
-  readonly atLeast: number;
-}
-
 class Schedule {
   readonly cluster: Cluster;
   readonly #random: Random;
   readonly #hasMembership: boolean;
-  #reads: PendingRead[] = [];
   #count = 0;
   answeredReads = 0;
 
@@ -60,7 +52,7 @@ class Schedule {
     else if (choice < 720) cluster.completeApply(node);
     else if (choice < 860) cluster.tick(node);
     else this.#disturb(node, choice);
-    this.#checkReads();
+    for (const { readStates } of cluster.nodes) this.answeredReads += readStates.splice(0).length;
   }
 
   #disturb(node: ClusterNode, choice: number): void {
@@ -125,25 +117,8 @@ class Schedule {
   }
 
   #read(node: ClusterNode): void {
-    const context = `r${this.#count}`;
-    const atLeast = this.cluster.safety.highestApplied;
-    this.#reads.push({ node, context, atLeast });
-    node.core.readIndex(context);
+    node.core.readIndex(`r${this.#count}`);
     this.cluster.pump(node);
-  }
-
-  #checkReads(): void {
-    if (this.#reads.length > 50) this.#reads = this.#reads.slice(-50);
-    for (const { node, context, atLeast } of this.#reads) {
-      const answer = node.readStates.find(one => one.context === context);
-      if (answer === undefined) continue;
-      assert.ok(answer.index >= atLeast, `read ${context} at ${answer.index}, applied was ${atLeast}`);
-      this.answeredReads += 1;
-    }
-    this.#reads = this.#reads.filter(
-      ({ node, context }) => !node.readStates.some(one => one.context === context),
-    );
-    for (const node of this.cluster.nodes) if (node.readStates.length > 100) node.readStates = [];
   }
 
   /** Ends all faults. The group must elect a leader within a few election timeouts, and all nodes must reach the same log. */
@@ -228,7 +203,7 @@ for (const [name, options, hasMembership] of settings) {
     for (let seed = FIRST_SEED; seed < FIRST_SEED + RUNS; seed += 1) {
       const schedule = runOnce(seed, options, hasMembership);
       reads += schedule.answeredReads;
-      applied += schedule.cluster.safety.highestApplied;
+      applied += schedule.cluster.judge.world.committed.index;
     }
     assert.ok(reads > 0, 'no read was ever answered: the schedule is too rough to show anything');
     assert.ok(applied > 20 * RUNS, `only ${applied} entries were applied in ${RUNS} runs`);

@@ -192,7 +192,7 @@ export class Projector {
       lanes: this.#session.lanes.take(),
       operations: verdict.operations,
       unjudged: verdict.unjudged === 'all' ? 'all' : verdict.unjudged.map(utf8Of),
-      checks: simulation.machine.invariants.checks,
+      checks: simulation.machine.checks,
       leaders,
       kills: this.#session.kills,
       card: this.#session.card,

@@ -24,6 +24,7 @@ import { exerciseOf } from '../exercises/exercises.js';
 import { type Act, type Experiment, isDirected, planOf } from '../experiment/experiment.js';
 import { actionOf, droppedMessage } from './act-kinds.js';
 import { BackgroundLoad } from './background-load.js';
+import { watchLogDamage } from './damage/log-damage.js';
 import { labControl } from './lab-control.js';
 import { CallLog } from './logs/call-log.js';
 import { FlightLog } from './logs/flight-log.js';
@@ -93,7 +94,9 @@ export class LabSession {
     if (story !== null) installPaperRaft(this.#patches, story.setting);
     mutant?.install(this.#patches);
     const plan = planOf(experiment, story?.setting ?? null);
+    const showsDamage = mutant !== null || story !== null;
     const simulation = new Simulation(plan, {
+      judgesSteps: !showsDamage,
       nextRound: options.nextRound,
       execute: line => this.#interpreter.execute(line, 'gateway'),
     });
@@ -103,6 +106,7 @@ export class LabSession {
     this.simulation = simulation;
     this.machine = machine;
     this.time = time;
+    if (showsDamage) watchLogDamage(machine);
     machine.listen({
       traced: ({ index }, event) => {
         this.#observe(index, event);
@@ -332,6 +336,7 @@ export class LabSession {
   /** Turns the rule on again. */
   end(): void {
     this.#patches.undo();
+    this.simulation.end();
   }
 
   #observe(node: number, event: TraceEvent): void {

@@ -11,7 +11,7 @@ import {
   type SyncDone,
 } from '../../../../src/store/storage/disk/disk.js';
 import { type DiskFault, FaultyDisk } from '../../../../src/store/storage/disk/faulty-disk.js';
-import { MemoryDisk } from '../../../../src/store/storage/disk/memory-disk.js';
+import { type CrashPolicy, MemoryDisk } from '../../../../src/store/storage/disk/memory-disk.js';
 
 interface Files {
   readonly open: Set<DiskFile>;
@@ -100,10 +100,10 @@ export class ScriptDisk extends MemoryDisk {
     return new ScriptFile(super.open(name, use), use, this.#files);
   }
 
-  override crash(): void {
+  override crash(policy?: CrashPolicy): void {
     this.#files.open.clear();
     this.#files.heldUses.clear();
     this.#files.heldSyncs.length = 0;
-    super.crash();
+    super.crash(policy);
   }
 }

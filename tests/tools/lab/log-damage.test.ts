@@ -1,13 +1,14 @@
 /**
- * Tests each invariant with a hand-written trace that violates it, and with one that does not.
+ * Tests each kind of damage with a hand-written trace that has it, and with one that does not.
  *
  * @module
  */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { Invariants, type RecoveredLog } from '../../src/sim/checks/invariants.js';
-import { Violation, type ViolationKind } from '../../src/sim/checks/violation.js';
-import type { TraceEvent } from '../../src/store/node/trace/trace.js';
+import { Replicas } from '../../../src/sim/checks/replicas.js';
+import { Violation, type ViolationKind } from '../../../src/sim/checks/violation.js';
+import type { TraceEvent } from '../../../src/store/node/trace/trace.js';
+import { LogDamage, type RecoveredLog } from '../../../tools/lab/session/damage/log-damage.js';
 
 const VOTERS = [0, 1, 2];
 const EMPTY: RecoveredLog = { base: 0, snapshotIndex: 0, entries: [] };
@@ -16,18 +17,20 @@ const idOf = (node: number): number => node + 1;
 
 /** Writes a trace step by step. */
 class EventList {
-  readonly #invariants = new Invariants(
+  readonly #replicas = new Replicas(() => 1234);
+  readonly #damage = new LogDamage(
     () => 1234,
     () => VOTERS,
   );
 
   observe(node: number, event: TraceEvent): this {
-    this.#invariants.observe(node, event);
+    this.#replicas.observe(node, event);
+    this.#damage.observe(node, event);
     return this;
   }
 
   start(node: number, { term = 0, vote = 0, found = EMPTY } = {}): this {
-    this.#invariants.recovered(node, found);
+    this.#damage.recovered(node, found);
     return this.observe(node, {
       ev: 'start',
       term,
@@ -57,7 +60,7 @@ class EventList {
   }
 
   turnEnded(node: number): this {
-    this.#invariants.turnEnded(node);
+    this.#damage.turnEnded(node);
     return this;
   }
 
@@ -79,7 +82,7 @@ class EventList {
   }
 
   forget(node: number): this {
-    this.#invariants.forget(node);
+    this.#damage.forget(node);
     return this;
   }
 }

@@ -1,17 +1,17 @@
 /**
- * Checks the invariants of the store after every event, using only the traces of the nodes.
- *
- * The invariants are those of figure 3 in the Raft paper: election safety, leader append-only, log matching, leader completeness, and state machine
- * safety. In addition: no vote or acknowledgement is ever taken back, no entry is applied twice or out of order, and equal indexes mean equal states.
+ * Finds the damage that follows when the lab turns a rule off, using only the traces of the nodes: a broken property of figure 3 in the Raft
+ * paper, or a vote or acknowledgement that is taken back. The simulator's judge would stop at the first wrong step, before anything is lost.
  *
  * @module
  */
-import { nodeOf } from '../../store/node/peer-id.js';
-import { entryHash, type TraceEvent } from '../../store/node/trace/trace.js';
-import { NONE, type RaftId } from '../../store/raft/types/ids.js';
-import type { NodeStorage } from '../../store/storage/node-storage.js';
+
+import { Violation, type ViolationKind } from '../../../../src/sim/checks/violation.js';
+import type { Machine } from '../../../../src/sim/machine/machine.js';
+import { nodeOf } from '../../../../src/store/node/peer-id.js';
+import { entryHash, type TraceEvent } from '../../../../src/store/node/trace/trace.js';
+import { NONE, type RaftId } from '../../../../src/store/raft/types/ids.js';
+import type { NodeStorage } from '../../../../src/store/storage/node-storage.js';
 import { EMPTY_PREFIX, LogView } from './log-view.js';
-import { Violation, type ViolationKind } from './violation.js';
 
 /** A log entry that a node found when it recovered. */
 export interface FoundEntry {
@@ -28,7 +28,7 @@ export interface RecoveredLog {
 }
 
 /** Returns the log that a starting node has found. */
-export function recoveredLog(storage: NodeStorage): RecoveredLog {
+function recoveredLog(storage: NodeStorage): RecoveredLog {
   const base = storage.firstIndex() - 1;
   const entries: FoundEntry[] = [];
   while (base + entries.length < storage.lastIndex()) {
@@ -41,7 +41,6 @@ export function recoveredLog(storage: NodeStorage): RecoveredLog {
 interface NodeView {
   readonly log: LogView;
   commit: number;
-  applied: number;
   /** Highest index that is durable and was acknowledged to other nodes. */
   acked: number;
   leads: boolean;
@@ -70,7 +69,17 @@ const onDisk = (what: string, holders: readonly number[], voters: readonly numbe
   return `${what} is ${where}; a majority of ${namesOf(voters)} must have it`;
 };
 
-export class Invariants {
+export function watchLogDamage(machine: Machine): void {
+  const damage = new LogDamage(machine.time.now, node => machine.group.votersSeenBy(node));
+  machine.listen({
+    renewed: ({ index }) => damage.forget(index),
+    recovered: ({ index }, storage) => damage.recovered(index, recoveredLog(storage)),
+    traced: ({ index }, event) => damage.observe(index, event),
+    turned: ({ index }) => damage.turnEnded(index),
+  });
+}
+
+export class LogDamage {
   readonly #nodes = new Map<number, NodeView>();
   readonly #leaders = new Map<number, number>();
   /** All entries that any node ever knew to be committed. */
@@ -79,20 +88,12 @@ export class Invariants {
   readonly #commitTerms: number[] = [];
   /** Hash of the log prefix by (index, term). It must be the same on all nodes. */
   readonly #prefixes = new Map<number, number>();
-  readonly #executed = new Map<string, number>();
-  readonly #states = new Map<number, string>();
   readonly #votersSeenBy: VotersSeenBy;
   readonly #nowMs: () => number;
-  /** Number of checks. */
-  checks = 0;
 
   constructor(nowMs: () => number, votersSeenBy: VotersSeenBy) {
     this.#nowMs = nowMs;
     this.#votersSeenBy = votersSeenBy;
-  }
-
-  get committedIndex(): number {
-    return this.#committed.lastIndex;
   }
 
   /** Must be called when a node restarts, before its `start` event. `found` is what recovery found. */
@@ -119,7 +120,6 @@ export class Invariants {
       this.#fail('acknowledged-entry-lost', `n${node} acknowledged entry ${index} and has it no more`);
     }
     view.commit = found.snapshotIndex;
-    view.applied = found.snapshotIndex;
     view.leads = false;
   }
 
@@ -129,7 +129,6 @@ export class Invariants {
   }
 
   observe(node: number, event: TraceEvent): void {
-    this.checks += 1;
     const view = this.#view(node);
     switch (event.ev) {
       case 'start':
@@ -162,14 +161,13 @@ export class Invariants {
         this.#commits(node, view, event.index);
         return;
       case 'apply':
-        this.#applied(node, view, event);
+        this.#applied(node, event);
         return;
       case 'snapshot':
       case 'state':
-        this.#compareState(node, event.index, event.state);
         return;
       case 'install':
-        this.#installed(node, view, event.index, event.state);
+        this.#installed(node, view, event.index);
         return;
     }
   }
@@ -198,7 +196,6 @@ export class Invariants {
       view = {
         log: new LogView(),
         commit: 0,
-        applied: 0,
         acked: 0,
         leads: false,
         term: 0,
@@ -382,43 +379,16 @@ export class Invariants {
     );
   }
 
-  #applied(node: number, view: NodeView, event: TraceEvent & { readonly ev: 'apply' }): void {
-    const { index, term, hash, client, seq, effect } = event;
-    this.#demand(
-      index === view.applied + 1,
-      'applied-out-of-order',
-      () => `n${node} applies ${index} after ${view.applied}`,
-    );
-    view.applied = index;
+  #applied(node: number, { index, term, hash }: FoundEntry): void {
     const entry = this.#committed.at(index);
     this.#demand(
       entry !== undefined && entry.term === term && entry.hash === hash,
       'state-machine-safety',
       () => `n${node} applies another entry at ${index} than was committed`,
     );
-    if (!effect || client === null) return;
-    const key = `${client}/${seq}`;
-    const before = this.#executed.get(key);
-    this.#demandOfCommitted(
-      before === undefined || before === index,
-      'applied-twice',
-      [before ?? index, index],
-      () => `n${node} has executed the same request twice, in entries ${before} and ${index}`,
-    );
-    this.#executed.set(key, index);
   }
 
-  #compareState(node: number, index: number, state: string): void {
-    const known = this.#states.get(index);
-    this.#demand(
-      known === undefined || known === state,
-      'state-differs',
-      () => `n${node} has state ${state} at ${index}, others had ${known}`,
-    );
-    this.#states.set(index, state);
-  }
-
-  #installed(node: number, view: NodeView, index: number, state: string): void {
+  #installed(node: number, view: NodeView, index: number): void {
     const prefix = this.#committed.prefixAt(index);
     this.#demand(
       prefix !== undefined,
@@ -427,8 +397,6 @@ export class Invariants {
     );
     if (view.log.prefixAt(index) !== prefix) view.log.restart(index, prefix ?? EMPTY_PREFIX);
     view.commit = Math.max(view.commit, index);
-    view.applied = index;
     view.acked = Math.max(view.acked, index);
-    this.#compareState(node, index, state);
   }
 }

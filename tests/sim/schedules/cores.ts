@@ -1,0 +1,117 @@
+/**
+ * Raft cores without drivers, as the subject of a hostile schedule.
+ *
+ * @module
+ */
+import { pick, type Random } from '../../../src/sim/random.js';
+import { type ConfChange, type Message, raftId } from '../../../src/store/raft/index.js';
+import { Cluster, type ClusterNode } from '../../store/raft/cluster.js';
+import type { Parcel, Subject } from './schedule.js';
+
+function drawCluster(random: Random): Cluster {
+  const size = pick(random, [3, 3, 4, 5]);
+  const checkQuorum = random.chance(0.7);
+  return new Cluster({
+    size,
+    voters: [1, 2, 3, 4, 5].slice(0, pick(random, [1, 2, 3, size, size, size])),
+    drawElectionTimeout: () => 10 + random.below(10),
+    heartbeatTicks: 2,
+    preVote: random.chance(0.6),
+    checkQuorum,
+    votesAfterTicks: checkQuorum && random.chance(0.5) ? 10 : 0,
+    disableProposalForwarding: true,
+    deferCommitNotice: true,
+    lazyCommitNotice: random.chance(0.7),
+    spareAnswers: checkQuorum,
+    repeatBytes: pick(random, [0, 8, 200]),
+    thriftyBytes: checkQuorum ? pick(random, [0, 20, 20]) : 0,
+    maxSizePerMessageBytes: pick(random, [1, 1000]),
+    maxInflightMessages: pick(random, [2, 256]),
+    maxCommittedBytesPerReady: pick(random, [1, 1000]),
+  });
+}
+
+function drawChange(random: Random, size: number): ConfChange {
+  const operations = Array.from({ length: pick(random, [0, 1, 1, 1, 2, 3]) }, () => ({
+    kind: pick(random, ['add-voter', 'add-voter', 'add-learner', 'remove'] as const),
+    id: raftId(1 + random.below(size)),
+  }));
+  return { transition: pick(random, ['auto', 'auto', 'auto', 'explicit'] as const), operations };
+}
+
+function actionsOn(cluster: Cluster, random: Random): ((node: ClusterNode, leader: ClusterNode) => void)[] {
+  let count = 0;
+  const restart = (node: ClusterNode): void => {
+    if (random.chance(0.5)) node.crash();
+    else node.tear(pick(random, [0, 1, 2, 100, 100]));
+    node.restart();
+  };
+  return [
+    (_, leader) => cluster.propose(leader, `v${count++}`),
+    (...nodes) => pick(random, nodes).core.readIndex(`r${count++}`),
+    node => {
+      for (const { core } of cluster.nodes) core.forgetLeader();
+      node.core.campaign();
+    },
+    restart,
+    () => cluster.nodes.filter(({ appendWork }) => appendWork.length > 0).forEach(restart),
+    (_, leader) => restart(leader),
+    (node, leader) => leader.core.transferLeadership(node.id),
+    (_, leader) => cluster.proposeConfChange(leader, drawChange(random, cluster.nodes.length)),
+    ({ core }) => {
+      for (let ticks = random.below(22); ticks > 0; ticks--) core.tick();
+    },
+    (...nodes) => {
+      const { storage, core } = pick(random, nodes);
+      if (storage.available !== null && storage.available.index <= core.appliedIndex)
+        storage.compactTo(storage.available);
+    },
+    (node, leader) => {
+      leader.core.resend();
+      leader.core.resendTo(node.id);
+      node.core.resendVoteRequests();
+    },
+    (node, leader) => leader.core.reportSnapshot(node.id, random.chance(0.5)),
+    node => {
+      const { core } = pick(random, cluster.nodes);
+      const index = core.commitIndex;
+      node.core.learnCommit({ term: core.term, index, logTerm: core.termAt(index) ?? 0 });
+    },
+    // The driver lets such a node campaign only as a last resort.
+    ({ core }) => {
+      core.mayCampaign = random.chance(0.7);
+    },
+  ];
+}
+
+export function drawCores(random: Random): Subject {
+  const cluster = drawCluster(random);
+  const nodeAt = (node: number): ClusterNode => cluster.node(node + 1);
+  // Otherwise one write has the effects of several messages.
+  const writesEachMessage = random.chance(0.5);
+  const parcelOf = (message: Message): Parcel => ({
+    from: message.from - 1,
+    to: message.to - 1,
+    deliver: () => {
+      const receiver = cluster.node(message.to);
+      cluster.step(receiver, message);
+      if (writesEachMessage) cluster.pump(receiver);
+    },
+  });
+  return {
+    judge: cluster.judge,
+    size: cluster.nodes.length,
+    actions: actionsOn(cluster, random).map(action => (node, leader) => action(nodeAt(node), nodeAt(leader))),
+    leads: node => nodeAt(node).core.role === 'leader',
+    tick: () => {
+      for (const node of cluster.nodes) cluster.tick(node);
+    },
+    work: (index, { disk, thread }) => {
+      const node = nodeAt(index);
+      cluster.pump(node);
+      while ((!disk && cluster.completeWrite(node)) || (!thread && cluster.completeApply(node)))
+        if (random.chance(0.1)) break;
+      return cluster.inFlight.splice(0).map(parcelOf);
+    },
+  };
+}

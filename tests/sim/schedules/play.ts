@@ -1,0 +1,28 @@
+import { asViolation, type Violation } from '../../../src/sim/checks/violation.js';
+import { type Random, randomFor } from '../../../src/sim/random.js';
+import type { World } from '../../../src/sim/spec/protocol.js';
+import { drawCores } from './cores.js';
+import { Drivers } from './drivers.js';
+import { Schedule } from './schedule.js';
+
+const SUBJECTS = { cores: drawCores, drivers: (random: Random) => new Drivers(random) };
+
+export type SubjectName = keyof typeof SUBJECTS;
+
+export const SUBJECT_NAMES = Object.keys(SUBJECTS) as readonly SubjectName[];
+
+/** The same seed always gives the same schedule. */
+export function play(
+  name: SubjectName,
+  seed: number,
+): { readonly violation: Violation | null; readonly world: World } {
+  const random = randomFor(seed, 'faults');
+  const subject = SUBJECTS[name](random);
+  const { world } = subject.judge;
+  try {
+    new Schedule(subject, random).play();
+    return { violation: null, world };
+  } catch (error) {
+    return { violation: asViolation(error, 0), world };
+  }
+}
