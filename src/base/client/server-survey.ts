@@ -55,7 +55,9 @@ export async function ask(execute: Execute, ...words: readonly string[]): Promis
   if (outcome.kind === 'ok') return { kind: 'yes', reply: plain(outcome.reply) };
   const { replyCode, message } = outcome.error;
   if (replyCode === 'NOPERM') return { kind: 'forbidden', why: lackOf(words, message) };
-  if (replyCode === 'ERR' || replyCode === 'NOPROTO') return { kind: 'no', message };
+  // An error code is in capitals. miniredis sends some errors without one.
+  const hasNoCode = replyCode !== null && /[a-z]/.test(replyCode);
+  if (replyCode === 'ERR' || replyCode === 'NOPROTO' || hasNoCode) return { kind: 'no', message };
   throw outcome.error;
 }
 
@@ -132,6 +134,11 @@ export class ServerSurvey {
     if (mode === 'sentinel' || mode === 'cluster') return { value: mode, gap: null };
     if (mode !== undefined || enabled !== undefined)
       return { value: enabled === '1' ? 'cluster' : 'standalone', gap: null };
+    // miniredis answers CLUSTER SLOTS for the sake of cluster clients, so HELLO counts first.
+    const hello = await this.ask('HELLO', '2');
+    const stated = hello.kind === 'yes' ? fieldsIn(hello.reply).mode : undefined;
+    if (stated === 'standalone' || stated === 'cluster' || stated === 'sentinel')
+      return { value: stated, gap: null };
     const slots = await this.ask('CLUSTER', 'SLOTS');
     if (slots.kind === 'forbidden')
       return { value: 'standalone', gap: `${slots.why}, so other masters of a Redis Cluster may be missing` };
