@@ -25,6 +25,7 @@ import {
   MIXABLE,
 } from '../harness/workloads/workload-names.js';
 import type { FaultFlags } from './fault-flags.js';
+import { withFreshOutputs } from './fresh-outputs.js';
 import type { TargetFlags } from './test-target.js';
 
 export interface TestFlags extends TargetFlags, FaultFlags {
@@ -73,9 +74,9 @@ export const workloadsIn = (text: string): readonly AnyWorkloadName[] => {
 
 export const newSeed = (): number => Math.floor(Math.random() * 2 ** 32);
 
-/** Returns the command line of this process, with the seed that repeats it. */
+/** Returns the command line of this process, with the seed that repeats it and with new paths for its files. */
 export function commandWithSeed(flags: TestFlags, seed: number): string {
-  const words = process.argv.slice(2).map(withoutPassword);
+  const words = withFreshOutputs(process.argv.slice(2)).map(withoutPassword);
   const seeded = flags.seed === undefined ? ['--seed', String(seed)] : [];
   return shellCommand(['raftkv', ...words, ...seeded]);
 }

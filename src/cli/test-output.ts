@@ -3,10 +3,12 @@
  *
  * @module
  */
+
 import { join } from 'node:path';
 import { EXIT_FAILED } from '../base/console/cli-error.js';
 import { printJson, printResult } from '../base/console/terminal.js';
 import { writeJsonFile, writeOutputFile } from '../base/text/output-file.js';
+import { shortestFirst } from '../harness/guarantees/findings.js';
 import { namedProofs } from '../harness/guarantees/verdict-text.js';
 import { reportPage } from '../harness/report/page.js';
 import { resultScreen } from '../harness/screen/result-screen.js';
@@ -44,7 +46,9 @@ export function showResult(
 }
 
 const proofsOf = ({ check, guarantees, lost }: TestResult): readonly string[] => [
-  ...check.violations.slice(0, MAX_VIOLATIONS).map(violation => `${violationText(violation)}\n`),
+  ...shortestFirst(check.violations)
+    .slice(0, MAX_VIOLATIONS)
+    .map(violation => `${violationText(violation)}\n`),
   ...namedProofs(guarantees).map(({ explanation }) => `${explanation}\n`),
   ...lost.slice(0, MAX_LOST).map(({ text }) => `lost: ${text}`),
 ];

@@ -41,7 +41,7 @@ export async function runExperiment(
     throw new RangeError(`${name} needs a cluster that takes commands; this store accepts only load`);
   }
   await run.begin();
-  await run.probes.start(options.workloads);
+  await run.probes.survey(options.workloads);
   switch (name) {
     case 'static':
       await runPhases(run, options);
@@ -64,10 +64,15 @@ const PHASES: readonly { readonly name: string; readonly share: number }[] = [
   { name: 'put-then-get', share: 0.15 },
   { name: 'mixed', share: 0.6 },
 ];
+/** With probes, the phases of `--workload register` measure the speed in this share of the duration. The search for bugs gets the rest. */
+const SPEED_SHARE = 0.35;
+const CONVERSATION_SHARE = 0.3;
 
 function phaseOf(name: string, durationMs: number, options: ExperimentOptions): PhaseOptions {
   const workloads: readonly AnyWorkloadName[] =
-    name === 'put' || name === 'get' || name === 'put-then-get' ? [name] : options.workloads;
+    name === 'put' || name === 'get' || name === 'put-then-get' || name === 'register'
+      ? [name]
+      : options.workloads;
   const { readShare, rate, clientNodes, allMove = false } = options;
   return {
     name,
@@ -81,13 +86,31 @@ function phaseOf(name: string, durationMs: number, options: ExperimentOptions): 
 }
 
 async function runPhases(run: TestRun, options: ExperimentOptions): Promise<void> {
-  const phases = options.isMixedOnly === true ? [{ name: 'mixed', share: 1 }] : PHASES;
-  for (const { name, share } of phases) await run.phase(phaseOf(name, options.durationMs * share, options));
+  const play = (name: string, share: number) => run.phase(phaseOf(name, options.durationMs * share, options));
+  if (options.isMixedOnly === true) return play('mixed', 1);
+  if (!run.probes.hasScenes) {
+    for (const { name, share } of PHASES) await play(name, share);
+    return;
+  }
+  for (const { name, share } of PHASES) await play(name === 'mixed' ? 'register' : name, SPEED_SHARE * share);
+  if (!run.probes.hasConversations) return play('mixed', 1 - SPEED_SHARE);
+  await play('mixed', 1 - SPEED_SHARE - CONVERSATION_SHARE);
+  await run.converse(options.durationMs * CONVERSATION_SHARE);
 }
 
 async function runDynamic(run: TestRun, options: ExperimentOptions): Promise<TestResult> {
   const { signal } = run.options;
-  await Promise.all([runPhases(run, options), run.nemesis?.run(options.durationMs, signal)]);
+  const phases = runPhases(run, options);
+  if (options.isMixedOnly === true || !run.probes.hasScenes)
+    await Promise.all([phases, run.nemesis?.run(options.durationMs, signal)]);
+  else {
+    // Each phase waits for its last reply, so the search may begin late. It must still meet faults.
+    const ended = new AbortController();
+    await Promise.all([
+      phases.finally(() => ended.abort()),
+      run.nemesis?.run(Number.POSITIVE_INFINITY, AbortSignal.any([signal, ended.signal])),
+    ]);
+  }
   return run.finish();
 }
 
@@ -179,6 +202,7 @@ export const VALUE_SIZES = [16, 256, 4_096, 65_536, 1_048_576] as const;
 
 async function runValueSizes(run: TestRun, options: ExperimentOptions): Promise<TestResult> {
   const durationMs = options.durationMs / VALUE_SIZES.length;
+  run.probes.start();
   for (const bytes of VALUE_SIZES) {
     const phase = phaseOf('put-then-get', durationMs, options);
     await run.phase({ ...phase, name: `${bytes} bytes`, valueBytes: bytes });

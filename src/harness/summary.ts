@@ -8,6 +8,8 @@ import { tableLines } from '../base/display/table.js';
 import { plainCount } from '../base/text/count.js';
 import { printableLine } from '../base/text/printable.js';
 import type { CheckResult } from './check.js';
+import { endingsText } from './conversations/endings.js';
+import { isConversation } from './conversations/recording.js';
 import { guaranteesText } from './guarantees/verdict-text.js';
 import { READS } from './history/history.js';
 import { lengthOf, type Measurements, type OperationCounts, type PhaseCounts } from './load/measure.js';
@@ -142,14 +144,23 @@ export function unsentText({ measurements, backlogs = [] }: TestResult): string 
 }
 
 /** Returns the commonest error of the calls, and the store's commonest error reply if that is another. A lost race is no error. */
-export function commonestErrors({ errors, errorTexts = {} }: Measurements): readonly string[] {
+export function commonestErrors({
+  errors,
+  errorTexts = {},
+  unknownErrors = {},
+}: Measurements): readonly string[] {
   const sorted = Object.entries(errors)
     .filter(([word]) => word !== 'conflict')
     .sort(([, a], [, b]) => b - a);
   const reply = sorted.find(([word]) => Object.hasOwn(errorTexts, word));
   return sorted
     .filter((entry, at) => at === 0 || entry === reply)
-    .map(([word, calls]) => `${plainCount(calls, 'call')}: ${printableLine(errorTexts[word] ?? word)}`);
+    .map(([word, calls]) => {
+      // A transaction that fails before its EXEC has no effect, and so counts as refused.
+      const unknown = unknownErrors[word] ?? 0;
+      const parts = unknown > 0 && unknown < calls ? ` (${calls - unknown} refused, ${unknown} unknown)` : '';
+      return `${plainCount(calls, 'call')}: ${printableLine(errorTexts[word] ?? word)}${parts}`;
+    });
 }
 
 /** Returns what the test has done to a store that keeps running. */
@@ -178,12 +189,63 @@ export const titleLine = ({
 }: Pick<TestDescription, 'title' | 'store' | 'clients'>): string =>
   `${title}: ${store}, ${plainCount(clients, 'client')}`;
 
+/** Names the commands that the conversations have left out, or returns nothing. */
+export function lackTexts({ conversations }: TestResult): readonly string[] {
+  const { skipped = [] } = conversations ?? {};
+  const named = skipped.filter(feature => !skipped.some(other => feature.startsWith(`${other} `)));
+  return named.length === 0 ? [] : [`the store lacks ${named.join(', ')}`];
+}
+
+/** Returns the operations in groups that were measured alike. Each note continues a title. */
+export function operationGroups({
+  measurements,
+  hasProbes,
+}: TestResult): readonly (readonly [note: string, rows: readonly OperationCounts[]])[] {
+  const { speed, byOperation } = measurements;
+  if (speed === undefined) return [[hasProbes === true ? ', beside probes' : '', byOperation]];
+  const others = byOperation.filter(({ op }) => speed.byOperation.every(row => row.op !== op));
+  const alone = [', in the speed phases', speed.byOperation] as const;
+  return others.length === 0 ? [alone] : [alone, [', of other operations beside probes', others]];
+}
+
+const latencyTables = (result: TestResult): readonly string[] =>
+  operationGroups(result).map(([note, rows]) =>
+    tableText({
+      title: `Latency, including calls that timed out${note}`,
+      columns: ['operation', 'count', 'p50 ms', 'p99 ms', 'max ms'],
+      rows: rows.map(row => [
+        row.op,
+        row.timed,
+        ...[row.p50Ms, row.p99Ms, row.maxMs].map(ms => (row.timed === 0 ? '-' : millisecondsText(ms))),
+      ]),
+    }),
+  );
+
+/** Returns the acknowledged calls per second, in the speed phases if the test has any. */
+export function callsPerSecond(measurements: Measurements): number {
+  const { speed, ok } = measurements;
+  const calls = speed === undefined ? ok : speed.reads.ok + speed.writes.ok;
+  return Math.round((1000 * calls) / Math.max(1, lengthOf(speed ?? measurements)));
+}
+
+function operationsLine(measurements: Measurements): string {
+  const { operations, speed } = measurements;
+  const covered = speed === undefined ? '' : ` in the speed phases (${speed.phases.join(', ')})`;
+  return `Operations      ${operations} in ${(lengthOf(measurements) / 1000).toFixed(1)} s, ${callsPerSecond(measurements)} acknowledged per second${covered}`;
+}
+
+function linearizableText({ verdict, violations }: CheckResult): string {
+  if (verdict === 'linearizable') return 'yes';
+  return verdict === 'not-linearizable' && violations.every(isConversation)
+    ? 'no, a reply was wrong'
+    : verdict;
+}
+
 export function summaryText(
   description: Omit<TestDescription, 'circumstances' | 'command'>,
   result: TestResult,
 ): string {
   const { measurements, check } = result;
-  const seconds = Math.max(0.001, (measurements.toMs - measurements.fromMs) / 1000);
   const phases = measurements.byPhase.map(phaseSummary);
   const reads = readCounts(check, measurements);
   const gap = measurements.longestGap;
@@ -202,23 +264,12 @@ export function summaryText(
       row.unknown,
     ]),
   });
-  const latency = tableText({
-    title: 'Latency, including calls that timed out',
-    columns: ['operation', 'count', 'p50 ms', 'p99 ms', 'max ms'],
-    rows: measurements.byOperation.map(row => [
-      row.op,
-      row.timed,
-      ...[row.p50Ms, row.p99Ms, row.maxMs].map(latency =>
-        row.timed === 0 ? '-' : millisecondsText(latency),
-      ),
-    ]),
-  });
   const lines = [
     `${titleLine(description)}, seed ${description.seed}`,
     counters,
-    latency,
+    ...latencyTables(result),
     ...(result.table === null ? [] : [tableText(result.table)]),
-    `Operations      ${measurements.operations} in ${seconds.toFixed(1)} s, ${Math.round(measurements.ok / seconds)} acknowledged per second`,
+    operationsLine(measurements),
     ...(description.warmUp === undefined ? [] : [`Warm-up         ${description.warmUp}`]),
     ...(unsent === null ? [] : [`Not sent        ${unsent}`]),
     ...commonestErrors(measurements).map(text => `Commonest error ${text}`),
@@ -226,11 +277,13 @@ export function summaryText(
     ...faultLines(result),
     ...(elections === null ? [] : [`Elections       ${elections}`]),
     readsText(reads),
-    `Linearizable    ${check.verdict === 'linearizable' ? 'yes' : check.verdict} (${plainCount(check.keys, 'key')}, ${(result.checkMs / 1000).toFixed(2)} s)`,
+    `Linearizable    ${linearizableText(check)} (${plainCount(check.keys, 'key')}, ${(result.checkMs / 1000).toFixed(2)} s)`,
+    ...(result.conversations === undefined ? [] : [`Played          ${endingsText(result.conversations)}`]),
     `Writes lost     ${result.lost.length}`,
     `Longest gap     ${millisecondsText(lengthOf(gap))} ms without an acknowledged call, ${(gap.fromMs / 1000).toFixed(2)} s into the run`,
     `History         ${description.history}`,
     ...Object.entries(result.skipped).map(([workload, reason]) => `Skipped         ${workload}: ${reason}`),
+    ...lackTexts(result).map(text => `Skipped         ${text}`),
     guaranteesText(result.guarantees),
   ];
   return lines.join('\n');

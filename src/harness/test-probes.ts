@@ -3,16 +3,21 @@
  *
  * @module
  */
+
 import type { ClusterUnderTest } from './cluster-under-test.js';
+import type { TimedEnding } from './conversations/endings.js';
+import { endingOf } from './conversations/recording.js';
 import { GUARANTEES, type GuaranteeVerdict } from './guarantees/guarantees.js';
 import { HistoryWriter } from './history/history-file.js';
 import { runNote } from './history/run-notes.js';
 import type { Load } from './load/load.js';
 import { connectTo } from './load/socket-client.js';
 import { pause } from './pause.js';
+import { conversationScenes, scenesFor } from './probes/all-scenes.js';
 import type { Connect } from './probes/connection-pool.js';
-import { ProbeRunner } from './probes/probe-runner.js';
-import { type Survey, surveyStore } from './probes/survey.js';
+import { MAX_CONVERSATIONS } from './probes/crowd.js';
+import { type ProbeOptions, ProbeRunner } from './probes/probe-runner.js';
+import { type Survey, sampleKeysOf, surveyStore } from './probes/survey.js';
 import { type AnyWorkloadName, isProbeWorkload } from './workloads/workload-names.js';
 import { WORKLOADS } from './workloads/workloads.js';
 
@@ -22,18 +27,23 @@ interface TestProbeOptions {
   readonly timeoutMs: number;
   /** Whether other programs continue to use the store. */
   readonly cleanUp: boolean;
+  readonly signal: AbortSignal;
 }
 
 export class TestProbes {
   /** The workloads that the store cannot run, with the reasons. */
   skipped: Survey['skipped'] = new Map();
+  readonly endings: TimedEnding[] = [];
+  /** Limits the conversations that run at once in their own phase. */
+  maxConversations = MAX_CONVERSATIONS;
   readonly #cluster: ClusterUnderTest;
   readonly #load: Load;
   readonly #options: TestProbeOptions;
   #writer: HistoryWriter | null = null;
+  #plan: ProbeOptions | null = null;
   #runner: ProbeRunner | null = null;
   #wanted: readonly AnyWorkloadName[] = [];
-  #started: Promise<void> | null = null;
+  #surveyed: Promise<void> | null = null;
 
   constructor(cluster: ClusterUnderTest, load: Load, options: TestProbeOptions) {
     this.#cluster = cluster;
@@ -42,16 +52,48 @@ export class TestProbes {
   }
 
   get leftKeys(): readonly string[] {
-    return this.#runner?.leftKeys ?? [];
+    const ofSurvey = this.#plan?.store.lacks === undefined ? [] : sampleKeysOf(this.#surveyKey);
+    return [...ofSurvey, ...(this.#runner?.leftKeys ?? [])];
   }
 
-  /** Finds out which of the workloads the store can run, and starts their probes. Only the first call counts. */
-  start(workloads: readonly AnyWorkloadName[]): Promise<void> {
-    this.#started ??= this.#start(workloads);
-    return this.#started;
+  get #surveyKey(): string {
+    return `${this.#load.prefix}:survey`;
   }
 
-  async #start(wanted: readonly AnyWorkloadName[]): Promise<void> {
+  /** The commands that the conversations leave out. */
+  get lacks(): readonly string[] {
+    return this.#plan?.store.lacks ?? [];
+  }
+
+  get hasScenes(): boolean {
+    return this.#plan !== null && scenesFor(this.#plan.workloads, this.#plan.store.kind).length > 0;
+  }
+
+  get hasConversations(): boolean {
+    return this.#plan !== null && conversationScenes(this.#plan.workloads, this.#plan.store.kind).length > 0;
+  }
+
+  get haveStarted(): boolean {
+    return this.#runner !== null;
+  }
+
+  /** Finds out which of the workloads the store can run. Only the first call counts. */
+  survey(workloads: readonly AnyWorkloadName[]): Promise<void> {
+    this.#surveyed ??= this.#survey(workloads);
+    return this.#surveyed;
+  }
+
+  /** Starts the probes of the surveyed workloads. They run until `stop`. */
+  start(): void {
+    if (this.#plan !== null && this.hasScenes) this.#runner ??= new ProbeRunner(this.#plan);
+  }
+
+  /** Adds many conversations to the probes, until `isOver`. */
+  async converse(isOver: () => boolean): Promise<void> {
+    await this.#runner?.converse(this.maxConversations, isOver);
+  }
+
+  async #survey(wanted: readonly AnyWorkloadName[]): Promise<void> {
     const writer = new HistoryWriter(this.#options.historyPath);
     this.#writer = writer;
     this.#wanted = wanted;
@@ -63,12 +105,12 @@ export class TestProbes {
     const nodes = this.#cluster.nodes.length;
     const connect: Connect = (node, timeoutMs) =>
       connectTo(this.#cluster.nodes[node], { ...this.#cluster, timeoutMs });
-    const { store, skipped } = await surveyStore(wanted, { nodes, connect, key: `${prefix}:survey` });
+    const { store, skipped } = await surveyStore(wanted, { nodes, connect, key: this.#surveyKey });
     this.skipped = skipped;
     for (const entry of skipped) writer.write(runNote('skipped', entry));
     if (store.kind !== 'raftkv')
       writer.write(runNote('skipped', ['atomicity', 'needs the limits of a raftkv node']));
-    this.#runner = new ProbeRunner({
+    this.#plan = {
       ...this.#options,
       workloads: wanted.filter(name => !skipped.has(name)),
       prefix,
@@ -78,8 +120,12 @@ export class TestProbes {
       yields: true,
       sleep: pause,
       nowNs: () => this.#load.nowNs(),
-      record: operation => writer.write(operation),
-    });
+      record: operation => {
+        writer.write(operation);
+        const ending = endingOf(operation);
+        if (ending !== null) this.endings.push(ending);
+      },
+    };
   }
 
   /** Returns a doubt if none of the chosen workloads has tested anything, otherwise null. */
@@ -99,7 +145,7 @@ export class TestProbes {
 
   /** @param graceMs time for the last probes to finish */
   async stop(graceMs?: number): Promise<void> {
-    await this.#runner?.stop(graceMs);
+    await this.#runner?.stop(graceMs, this.#options.signal);
   }
 
   /** Completes the history. */

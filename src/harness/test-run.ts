@@ -11,6 +11,8 @@ import type { FaultPeriod } from '../contract/faults/fault-period.js';
 import { type CheckResult, HistoryError, ModelError } from './check.js';
 import { type CheckFileOptions, judgeChecked, judgeHistoryFile } from './check-file.js';
 import type { ClusterUnderTest } from './cluster-under-test.js';
+import { type ConversationCounts, countEndings, doubtAboutEndings } from './conversations/endings.js';
+import { isConversation } from './conversations/recording.js';
 import type { GuaranteeVerdict } from './guarantees/guarantees.js';
 import { brokenIn } from './guarantees/verdict-text.js';
 import type { Judgement } from './judge.js';
@@ -18,7 +20,7 @@ import { deleteKeys, type LeftKeys } from './load/clean-up.js';
 import type { LoadThreads } from './load/load.js';
 import { Load, type PhaseOptions } from './load/load.js';
 import type { LoadCounts } from './load/load-counters.js';
-import { type Measurements, measureHistory } from './load/measure.js';
+import { type Gap, type Measurements, measureHistory } from './load/measure.js';
 import type { Backlog } from './load/open-loop.js';
 import { doubtAbout, doubtAboutShare, doubtAboutWrites } from './load/thin-evidence.js';
 import type { LostWrite } from './lost-writes.js';
@@ -28,7 +30,7 @@ import { pause } from './pause.js';
 import { TestProbes } from './test-probes.js';
 import { UserFaults } from './user-faults.js';
 import type { KeyDistribution } from './workloads/key-space.js';
-import { loadWorkloadsIn, type WorkloadName } from './workloads/workload-names.js';
+import { isProbeWorkload, loadWorkloadsIn, type WorkloadName } from './workloads/workload-names.js';
 
 export interface TestOptions {
   readonly clients: number;
@@ -72,13 +74,22 @@ export interface ExperimentTable {
 export interface TestResult {
   /** Whether no guarantee is broken, every key could be read, and there was something to check. */
   readonly ok: boolean;
-  /** Whether `ok` is false only because too few calls were acknowledged. */
+  /** Whether `ok` is false only because the test has seen too little. */
   readonly isUndecided: boolean;
   /** The reasons if `ok` is false. */
   readonly reasons: readonly string[];
   readonly guarantees: readonly GuaranteeVerdict[];
   /** The workloads that the store cannot run, with the reasons. */
   readonly skipped: Readonly<Record<string, string>>;
+  /** Whether probes have run beside the clients. Only `measurements.speed` is then free of their load. */
+  readonly hasProbes?: boolean;
+  /** Present if the workloads have conversations. */
+  readonly conversations?: ConversationCounts & {
+    /** The commands and options that the store lacks. */
+    readonly skipped: readonly string[];
+    /** Their own phase, which follows the measured load. */
+    readonly phase: Gap | null;
+  };
   readonly check: CheckResult;
   readonly lost: readonly LostWrite[];
   readonly unreadKeys: readonly string[];
@@ -126,6 +137,8 @@ export class TestRun {
   readonly #convergeMs: number;
   readonly #backlogs: Backlog[] = [];
   readonly #expectationsBroken: string[] = [];
+  readonly #phasesWithoutProbes: string[] = [];
+  #conversationPhase: Gap | null = null;
   #doubt: string | null = null;
   /** Null if the store does not support faults. */
   readonly #userFaults: UserFaults | null;
@@ -182,22 +195,40 @@ export class TestRun {
     return this.load.nowNs() / 1e6;
   }
 
-  /** Runs one phase of load. `beside` runs at the same time and may take longer. */
+  /** Runs one phase of load. The probes start with the first phase that names one of them. `beside` runs at the same time and may take longer. */
   async phase(phase: PhaseOptions, beside?: () => Promise<void>): Promise<void> {
-    await this.probes.start(phase.workloads);
+    await this.probes.survey(phase.workloads);
     const workloads = loadWorkloadsIn(phase.workloads.filter(name => !this.probes.skipped.has(name)));
     for (const name of workloads) this.#workloads.add(name);
     if (this.options.signal.aborted) return;
+    if (phase.workloads.some(isProbeWorkload) && !this.load.isStopped) this.probes.start();
+    if (!this.probes.haveStarted) this.#phasesWithoutProbes.push(phase.name);
+    const [backlogs] = await this.#withProgress(
+      phase.name,
+      Promise.all([this.load.run({ ...phase, workloads }), beside?.()]),
+    );
+    this.#backlogs.push(...backlogs);
+  }
+
+  /** Runs many conversations in place of the load. This must be the last phase. */
+  async converse(durationMs: number): Promise<void> {
+    if (this.load.isStopped) return;
+    const fromMs = this.nowMs();
+    const isOver = (): boolean => this.load.isStopped || this.nowMs() >= fromMs + durationMs;
+    await this.#withProgress('conversations', this.probes.converse(isOver));
+    this.#conversationPhase = { fromMs, toMs: this.nowMs() };
+  }
+
+  async #withProgress<Result>(phase: string, work: Promise<Result>): Promise<Result> {
     const timer = setInterval(() => {
       this.options.onProgress?.({
-        phase: phase.name,
+        phase,
         elapsedMs: performance.now() - this.#startedAt,
         counts: this.load.counts(),
       });
     }, PROGRESS_INTERVAL_MS);
     try {
-      const [backlogs] = await Promise.all([this.load.run({ ...phase, workloads }), beside?.()]);
-      this.#backlogs.push(...backlogs);
+      return await work;
     } finally {
       clearInterval(timer);
     }
@@ -219,7 +250,7 @@ export class TestRun {
 
   /** Removes all faults, reads every key, and checks the history. This ends the run. */
   async finish(table: ExperimentTable | null = null): Promise<TestResult> {
-    const untilMs = this.nowMs();
+    const untilMs = this.#conversationPhase?.fromMs ?? this.nowMs();
     try {
       await this.options.onLoadEnd?.();
       const [hasConverged] = await Promise.all([this.#healAll(), this.probes.stop()]);
@@ -292,10 +323,17 @@ export class TestRun {
     const startedAt = performance.now();
     const { check, lost, guarantees } = await this.#judge();
     const checkMs = performance.now() - startedAt;
-    const measurements = measureHistory(historyPath, untilMs);
+    const hasProbes = this.probes.haveStarted;
+    const measurements = measureHistory(historyPath, untilMs, {
+      speedPhases: hasProbes ? this.#phasesWithoutProbes : [],
+    });
     const reasons = [...this.#expectationsBroken];
-    if (this.options.signal.aborted) reasons.push('the test was interrupted');
-    if (check.verdict === 'not-linearizable') reasons.push(`the history is ${check.verdict}`);
+    if (check.verdict === 'not-linearizable')
+      reasons.push(
+        check.violations.every(isConversation)
+          ? 'the store sent a wrong reply'
+          : `the history is ${check.verdict}`,
+      );
     if (lost.length > 0) reasons.push(`${lost.length} acknowledged writes are lost`);
     const broken = brokenIn(guarantees);
     if (broken.length > 0) reasons.push(`broken: ${broken.join(', ')}`);
@@ -303,13 +341,20 @@ export class TestRun {
       reasons.push(`${plainCount(unreadKeys.length, 'key')} could not be read at the end`);
     const userFaults = this.#userFaults?.periods ?? [];
     const faults = [...(this.nemesis?.periods ?? []), ...userFaults];
-    const mayFailMostly = this.options.mayOverload === true || (this.#userFaults?.starting.length ?? 0) > 0;
+    const hasStartingFaults = (this.#userFaults?.starting.length ?? 0) > 0;
+    const mayFailMostly = this.options.mayOverload === true || hasStartingFaults;
+    const conversations = countEndings(
+      this.probes.endings,
+      hasStartingFaults ? [{ fromMs: 0, toMs: this.nowMs() }] : faults,
+    );
     const doubt =
+      (this.options.signal.aborted ? 'the test was interrupted' : null) ??
       (check.verdict === 'undecided' ? 'the history is undecided' : null) ??
       this.#doubt ??
       doubtAbout(measurements.ok, measurements.operations) ??
       doubtAboutWrites(measurements.byOperation) ??
       (mayFailMostly ? null : doubtAboutShare(measurements, faults)) ??
+      (this.options.mayOverload === true ? null : doubtAboutEndings(conversations)) ??
       this.probes.doubtAbout(guarantees);
     const isUndecided = doubt !== null && reasons.length === 0;
     if (doubt !== null) reasons.push(doubt);
@@ -319,6 +364,10 @@ export class TestRun {
       reasons,
       guarantees,
       skipped: Object.fromEntries(this.probes.skipped),
+      hasProbes,
+      ...(this.probes.hasConversations && {
+        conversations: { ...conversations, skipped: this.probes.lacks, phase: this.#conversationPhase },
+      }),
       check,
       lost,
       unreadKeys,

@@ -66,7 +66,10 @@ const assertShows = (screen: string, patterns: readonly RegExp[]): void => {
   for (const pattern of patterns) assert.match(screen, pattern, `${pattern}\n${screen}`);
 };
 
-const SPEEDS = [/^Reads +[\d,]+\/s +p50 +[\d.]+ ms +p99 +[\d.]+ ms$/m, /^Writes +[\d,]+\/s +p50 /m];
+const SPEEDS = [
+  /^Reads +[\d,]+\/s +p50 +[\d.]+ ms +p99 +[\d.]+ ms( +GET in the speed phase)?$/m,
+  /^Writes +[\d,]+\/s +p50 /m,
+];
 
 test('test static shows what ran, how fast, and what held', async () => {
   assertShows(await wholeScreenOf(`test static --seconds 1 --nodes 3 --threads one ${PATIENT}`), [

@@ -129,6 +129,25 @@ test('a node of a Redis Cluster is refused', () =>
     assert.match(await refusalOf(TARGET, { isForced: true }), 'belongs to a Redis Cluster');
   }));
 
+test('a mock that lists its own slots and sends errors without a code is accepted', () =>
+  withRedis([], async () => {
+    const proxy = await openProxy(PORT, ({ toStore, toClient }) => ({
+      request: words => {
+        if (words[0] === 'CLUSTER') toClient('*1\r\n*2\r\n:0\r\n:16383\r\n');
+        else if (words.join() === 'INFO') toClient('+connected_clients:1\r\n');
+        else if (words[0] === 'INFO' || words[0] === 'CONFIG') toClient('-section is not supported\r\n');
+        else toStore(words);
+      },
+    }));
+    assert.is(await refusalOf(`redis://127.0.0.1:${proxy.port}`).finally(proxy.close), 'accepted');
+  }));
+
+test('the conversations stay below the limit of connections', () =>
+  withRedis(['--maxclients', '50'], async call => {
+    assert.match(await outputOf('--seconds 2 --rate 50 --workload transactions', () => ({})), /^Played /m);
+    assert.match(String(await call('INFO stats')), /^rejected_connections:0\r$/m);
+  }));
+
 test('the test stops before a cache is full, and deletes its keys', () =>
   withRedis(['--maxmemory', '40mb', '--maxmemory-policy', 'allkeys-lru'], async call => {
     await call('SET user 1');

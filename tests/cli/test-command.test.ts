@@ -29,8 +29,10 @@ test('a dynamic test passes, and leaves report, summary and a history that check
   assert.ok(summary.faults.length > 0, 'faults were applied');
   assert.equal(
     summary.phases.map(({ phase }: { phase: string }) => phase),
-    ['put', 'get', 'put-then-get', 'mixed'],
+    ['put', 'get', 'put-then-get', 'register', 'mixed'],
   );
+  assert.ok(summary.conversations.played > 0);
+  assert.match(summary.command, `${report}-2`);
   assert.ok(summary.reads.compared > 0 && summary.reads.wrong === 0);
   assert.equal(JSON.parse(readFileSync(join(report, 'summary.json'), 'utf8')).seed, 6);
   assert.match(readFileSync(join(report, 'report.html'), 'utf8'), /^<!doctype html>/);

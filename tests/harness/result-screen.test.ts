@@ -39,7 +39,29 @@ test('a pass fits the screen and names each guarantee, whatever its faults, erro
   const table = { title: 'Leader killed', columns: ['round', 'gap ms'], rows: times(30, at => [at, 250]) };
   const ofKills = { ...passed, table, faults: result.faults };
   const long = { ...description, store: '10 nodes of its own, in memory', clients: 100, seed: 2 ** 32 - 1 };
-  for (const each of [passed, ofKills]) {
+  const figures = { ok: 123_456, failed: 0, unknown: 0, timed: 1, p50Ms: 1.25, p99Ms: 1_234, maxMs: 0 };
+  const speed = { phases: [], fromMs: 0, toMs: 10_000, reads: figures, writes: figures, byOperation: [] };
+  const early = (['error', 'no-reply', 'fault', 'stopped'] as const).map(kind => ({
+    kind,
+    commands: ['HSET'],
+    count: 1_000,
+  }));
+  const withPhases = {
+    ...passed,
+    measurements: { ...passed.measurements, speed },
+    conversations: {
+      played: 9_000,
+      complete: 5_000,
+      early,
+      skipped: [],
+      phase: { fromMs: 60_000, toMs: 80_000 },
+    },
+  };
+  assert.match(
+    resultScreen(long, withPhases, [], SIZE).join('\n'),
+    /^Reads +12,346\/s +p50 1.25 ms .* speed phase$/m,
+  );
+  for (const each of [passed, ofKills, withPhases]) {
     const lines = resultScreen(long, each, [['Report', 'report/report.html']], SIZE);
     const text = lines.join('\n');
     assert.ok(lines.length <= SIZE.rows && lines.every(line => line.length <= SIZE.columns), text);
@@ -82,6 +104,19 @@ test('the timeline shows an outage above the fault that caused it', () => {
     ' faults │     ━━━━━',
     '        │     kill',
     '        └ 0.0 s ─────── 4.0 s',
+  ]);
+});
+
+test('the timeline marks the phases, and shows no outage after the load', () => {
+  const load = { fromMs: 0, toMs: 3_000, windowMs: 1_000, windows: [80, 80, 40].map(windowOf) };
+  const phases = [
+    { name: 'one', toMs: 2_000 },
+    { name: 'two', toMs: 3_000 },
+    { name: 'last', toMs: 5_000 },
+  ];
+  assert.equal(throughputChart(load, [], { margin: 6, columns: 30, barRows: 1 }, phases), [
+    '80/s │████████████▄▄▄▄▄▄············',
+    '     └ 0.0 s ─one─┴two──┴last─ 5.0 s',
   ]);
 });
 

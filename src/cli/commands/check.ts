@@ -16,6 +16,7 @@ import { TextError } from '../../base/text/text-error.js';
 import { wholeNumber } from '../../flags/arguments.js';
 import { type CheckResult, HistoryError, ModelError } from '../../harness/check.js';
 import { judgeHistoryFile } from '../../harness/check-file.js';
+import { isConversation } from '../../harness/conversations/recording.js';
 import { brokenIn, guaranteesText, namedProofs } from '../../harness/guarantees/verdict-text.js';
 import { findsUnwrittenZero } from '../../harness/history/initial-value.js';
 import type { Judgement } from '../../harness/judge.js';
@@ -144,7 +145,7 @@ const verdictText = (path: string, result: CheckResult, elapsedMs: number): stri
       return `${path}: undecided (${counts}): no result for ${keys.join(', ')}${rest}; ${hint}`;
     }
     case 'not-linearizable':
-      return `${path}: NOT linearizable (${counts})\n\n${proofText(result)}`;
+      return `${path}: ${result.violations.every(isConversation) ? 'a WRONG reply' : 'NOT linearizable'} (${counts})\n\n${proofText(result)}`;
   }
 };
 

@@ -5,9 +5,11 @@
  *
  * @module
  */
+
 import type { LoadRandom } from '../../base/load-random.js';
 import { coreData, DATA_TYPES, type DataSource, type DataType, type Stage } from './data-source.js';
 import { type Command, type Turn, WAIT_SECONDS } from './turns.js';
+import { featureOf } from './vocabulary.js';
 
 /** `databases` includes RESET, which selects database 0. */
 export const TOPICS = [
@@ -35,8 +37,8 @@ interface ConversationOptions {
   /** Each client draws one. Only a client with RESP3 tracks keys. */
   readonly protocols: readonly [2 | 3, ...(2 | 3)[]];
   readonly data?: (stage: Stage) => DataSource;
-  /** Ends the conversation early. */
-  readonly isStopping?: () => boolean;
+  /** The conversation leaves out these commands (`featureOf`). */
+  readonly lacks?: readonly string[] | undefined;
 }
 
 /** A TTL of up to this length may end at any moment. All others outlast the conversation. */
@@ -116,7 +118,6 @@ export class Conversation {
   /** Returns null at the end. @param isBlocked tells whether a client's `wait` has no reply yet */
   next(isBlocked: (client: number) => boolean): Turn | null {
     this.#isBlocked = isBlocked;
-    if (this.#options.isStopping?.() === true) return null;
     while (this.#turns.length === 0 && this.#movesLeft >= 0) {
       if (this.#movesLeft-- === 0) for (const key of this.keys) this.#audit(key);
       else if (this.#agenda.length > 0 && this.#chance(0.75)) this.#agenda.shift()?.();
@@ -156,7 +157,7 @@ export class Conversation {
     if (this.#chance(0.3)) this.#plan(() => this.#audit(key));
   };
 
-  readonly #read: Move = key => this.#send(this.#speaker(), this.#data.read(key));
+  readonly #read: Move = key => this.#send(this.#speaker(), this.#readCommand(key));
 
   readonly #audit: Move = key => this.#send(this.#speaker(), this.#data.dump(key), ['TTL', key]);
 
@@ -165,20 +166,75 @@ export class Conversation {
     this.#send(client, ...this.#someCommands(client, key));
   };
 
+  /** Draws the state in which a client will find the key: as it is, missing, filled, or filled with a TTL. */
+  readonly #prepare: Move = key => {
+    const draw = this.#random.next();
+    if (draw < 0.2) this.#send(this.#speaker(), ['DEL', key]);
+    else if (draw < 0.4 && this.topics.has('ttls'))
+      this.#send(this.#speaker(), this.#fillCommand(key), this.#ttlCommand(key));
+    else if (draw < 0.65) this.#send(this.#speaker(), this.#fillCommand(key));
+  };
+
   /** Changes a key in any way that the topics allow. */
   readonly #change: Move = key => {
     const draw = this.#random.next();
-    if (draw < 0.15 && this.topics.has('ttls')) this.#send(this.#speaker(), this.#ttlCommand(key));
-    else if (draw < 0.3 && this.topics.has('transactions')) this.#transact(key);
+    if (draw < 0.25 && this.topics.has('ttls')) this.#send(this.#speaker(), this.#ttlCommand(key));
+    else if (draw < 0.35 && this.topics.has('transactions')) this.#transact(key);
     else if (draw < 0.45) this.#send(this.#speaker(), this.#fillCommand(key));
-    else if (draw < 0.7) {
-      this.#send(this.#speaker(), this.#fillCommand(key));
-      this.#send(this.#speaker(), ['DEL', key]);
+    else if (draw < 0.65) {
+      if (this.#chance(0.7)) this.#send(this.#speaker(), this.#fillCommand(key));
+      this.#send(this.#speaker(), this.#removeCommand(key));
     } else this.#write(key);
   };
 
   #writeCommand(key: string): Command {
     return this.#mayScript(this.#data.write(key));
+  }
+
+  #readCommand(key: string): Command {
+    const command = this.#chance(0.3) ? this.#data.dump(key) : this.#data.read(key);
+    return this.#mayScript(command, this.#random.pick(['EVAL', 'EVAL', 'EVAL_RO']));
+  }
+
+  /** Deletes the key, moves it away, or takes all that `#fillCommand` has put into it. */
+  #removeCommand(key: string): Command {
+    const lastValues = [0, 1, 2, 3].map(age => String(this.#lastValue - age));
+    const emptying: Record<DataType, Command> = {
+      string: ['GETDEL', key],
+      list: this.#random.pick([
+        ['LPOP', key, '9'],
+        ['RPOP', key, '9'],
+        ['LTRIM', key, '1', '0'],
+      ]),
+      hash: ['HDEL', key, 'x', 'y', 'z'],
+      set: ['SREM', key, 'x', 'y', 'z', ...lastValues],
+      zset: this.#random.pick([
+        ['ZREMRANGEBYSCORE', key, '-99', '99'],
+        ['ZREM', key, ...lastValues],
+      ]),
+    };
+    const deleting = this.#random.pick([
+      ['DEL', key],
+      ['UNLINK', key],
+      ['RENAME', key, this.#anyKey()],
+    ]);
+    return this.#mayScript(this.#chance(0.6) ? emptying[this.#types.get(key) ?? 'string'] : deleting);
+  }
+
+  /** What this write does depends on whether the key exists. */
+  #conditionalCommand(key: string): Command {
+    const value = String(++this.#lastValue);
+    const commands: Record<DataType, Command> = {
+      string: this.#random.pick([
+        ['SETNX', key, value],
+        ['SET', key, value, this.#random.pick(['NX', 'XX', 'KEEPTTL'])],
+      ]),
+      list: [this.#random.pick(['LPUSHX', 'RPUSHX']), key, value],
+      hash: ['HSETNX', key, 'x', value],
+      set: ['COPY', this.#anyKey(), key],
+      zset: ['RENAMENX', this.#anyKey(), key],
+    };
+    return this.#mayScript(commands[this.#types.get(key) ?? 'string']);
   }
 
   /** The key exists afterwards, unless it has another type or a client waits for it. */
@@ -195,10 +251,11 @@ export class Conversation {
     return this.#mayScript(commands[this.#types.get(key) ?? 'string']);
   }
 
-  #mayScript(command: Command): Command {
+  #mayScript(command: Command, verb = 'EVAL'): Command {
     if (!this.topics.has('scripts') || !this.#chance(0.25)) return command;
+    if (command[0]?.startsWith('EVAL') || !this.#isKnown(command) || !this.#isKnown([verb])) return command;
     const keys = this.keys.filter(key => command.includes(key));
-    return ['EVAL', CALL_SCRIPT, String(keys.length), ...keys, ...command];
+    return [verb, CALL_SCRIPT, String(keys.length), ...keys, ...command];
   }
 
   #someCommands(client: Client, key: string): readonly Command[] {
@@ -207,8 +264,8 @@ export class Conversation {
       const draw = this.#random.next();
       if (draw < 0.12 && this.topics.has('ttls')) return this.#ttlCommand(own);
       if (draw < 0.25 && this.topics.has('subscriptions') && client.subscriptions.length === 0)
-        return this.#publishCommand();
-      return at > 0 && draw > 0.65 ? this.#data.read(own) : this.#writeCommand(own);
+        return this.#mayScript(this.#publishCommand());
+      return draw > (at === 0 ? 0.85 : 0.65) ? this.#readCommand(own) : this.#writeCommand(own);
     });
   }
 
@@ -217,8 +274,10 @@ export class Conversation {
   readonly #setTtl: Move = key => {
     const fill = this.#chance(0.6) ? [this.#fillCommand(key)] : [];
     this.#send(this.#speaker(), ...fill, this.#ttlCommand(key));
+    const writes = (): readonly Command[] =>
+      this.#chance(0.25) ? [this.#removeCommand(key), this.#fillCommand(key)] : [this.#writeCommand(key)];
     this.#plan(
-      () => this.#send(this.#speaker(), this.#writeCommand(key), [this.#random.pick(['TTL', 'PTTL']), key]),
+      () => this.#sendInParts(this.#speaker(), ...writes(), [this.#random.pick(['TTL', 'PTTL']), key]),
       () => this.#audit(this.#chance(0.5) ? key : this.#anyKey()),
     );
   };
@@ -232,7 +291,7 @@ export class Conversation {
       ['SETEX', key, seconds, value],
       ['GETEX', key, ...this.#random.pick([['EX', seconds], ['PERSIST'], []])],
     ];
-    return this.#random.pick<Command>([
+    const command = this.#random.pick<Command>([
       ['EXPIRE', key, seconds],
       ['EXPIRE', key, seconds],
       ['PEXPIRE', key, `${seconds}000`],
@@ -244,6 +303,7 @@ export class Conversation {
       ]),
       ...(this.#types.get(key) === 'string' ? ofStrings : []),
     ]);
+    return this.#mayScript(command);
   }
 
   /** Lets keys expire while others may watch or cache one. Any command may be the first to meet an expired key. */
@@ -278,7 +338,12 @@ export class Conversation {
   };
 
   #meetingCommands(key: string): readonly Command[] {
-    const first = this.#random.pick([this.#data.read(key), this.#data.write(key), this.#ttlCommand(key)]);
+    const first = this.#random.pick([
+      this.#readCommand(key),
+      this.#writeCommand(key),
+      this.#conditionalCommand(key),
+      this.#ttlCommand(key),
+    ]);
     const second = this.#chance(0.5) ? [this.#ttlCommand(key)] : [];
     return [first, ...second, this.#data.dump(key), ['TTL', key]];
   }
@@ -287,25 +352,20 @@ export class Conversation {
 
   readonly #watchOnly = (key: string, before: readonly Command[] = []): Client => {
     const client = this.#speaker(each => !each.isInTransaction);
-    const more = this.#chance(0.3) ? [['WATCH', this.#anyKey()]] : [];
-    this.#send(
-      client,
-      ...before,
-      ['WATCH', key],
-      ...more,
-      ...(this.#chance(0.5) ? [this.#data.read(key)] : []),
-    );
+    const keys = this.#chance(0.4) ? this.#insert([key], this.#anyKey()) : [key];
+    const watches = this.#chance(0.5) ? [['WATCH', ...keys]] : keys.map(each => ['WATCH', each]);
+    this.#send(client, ...before, ...watches, ...(this.#chance(0.5) ? [this.#readCommand(key)] : []));
     return client;
   };
 
   readonly #watch: Move = key => {
-    if (this.#chance(0.3)) this.#send(this.#speaker(), ['DEL', key]);
+    this.#prepare(key);
     const client = this.#watchOnly(key);
     this.#plan(
       () => this.#change(this.#chance(0.85) ? key : this.#anyKey()),
       () => {
-        if (this.#canSpeak(client) && !client.isInTransaction && this.#chance(0.1))
-          this.#send(client, ['UNWATCH']);
+        if (this.#canSpeak(client) && !client.isInTransaction && this.#chance(0.2))
+          this.#send(client, this.#random.pick([['UNWATCH'], ['WATCH', this.#anyKey()]]));
         this.#commit(client, key);
       },
     );
@@ -316,7 +376,7 @@ export class Conversation {
   /** The client's next commands are queued, while the others go on. */
   readonly #begin: Move = key => {
     const client = this.#speaker(each => !each.isInTransaction);
-    this.#send(client, ['MULTI'], this.#writeCommand(key));
+    this.#send(client, ['MULTI'], ...this.#mayDisturb([this.#writeCommand(key)], key));
     client.isInTransaction = true;
     this.#plan(
       () => this.#random.pick([this.#audit, this.#change])(key),
@@ -326,13 +386,24 @@ export class Conversation {
 
   #commit(client: Client, key: string, commands?: readonly Command[]): void {
     if (!this.#canSpeak(client)) return;
+    const body = commands ?? this.#someCommands(client, key);
     const opening = client.isInTransaction ? [] : [['MULTI']];
-    const rare = [['GET'], ...(this.topics.has('blocking') ? [this.#popCommand(key, '0')] : [])];
-    const extra = this.#chance(0.12) ? [this.#random.any(rare) ?? []] : [];
-    const end = this.#chance(0.07) ? 'DISCARD' : 'EXEC';
+    const end = this.#chance(0.07) && this.#isKnown(['DISCARD']) ? 'DISCARD' : 'EXEC';
     client.isInTransaction = false;
-    this.#send(client, ...opening, ...(commands ?? this.#someCommands(client, key)), ...extra, [end]);
+    if (this.#isKnown(['MULTI'])) this.#send(client, ...opening, ...this.#mayDisturb(body, key), [end]);
+    else this.#send(client, ...body);
     if (this.#chance(0.4)) this.#plan(() => this.#audit(key));
+  }
+
+  /** Adds to a transaction a command that the store rejects at once, one that fails in EXEC, or one that must not block there. */
+  #mayDisturb(commands: readonly Command[], key: string): readonly Command[] {
+    if (!this.#chance(0.18)) return commands;
+    const odd = this.#random.pick<Command>([
+      [this.#random.pick(['GET', 'SET', 'DEL'])],
+      ['LSET', key, '99', 'x'],
+      ...(this.topics.has('blocking') ? [this.#popCommand(key, '0')] : []),
+    ]);
+    return this.#insert(commands, odd);
   }
 
   // Subscriptions
@@ -420,18 +491,30 @@ export class Conversation {
       client.tracking = 'off';
     }
     if (client.tracking === 'off') {
-      const mode = this.#random.pick<Command>([[], [], [], ['NOLOOP'], ['OPTIN'], ['BCAST', 'PREFIX', key]]);
-      this.#send(client, ['CLIENT', 'TRACKING', 'ON', ...mode]);
-      client.tracking = mode.includes('OPTIN') ? 'opt-in' : 'on';
+      const mode = this.#random.pick<Command>([
+        [],
+        [],
+        [],
+        ['NOLOOP'],
+        ['OPTIN'],
+        ['OPTOUT'],
+        ['BCAST', 'PREFIX', key],
+      ]);
+      const command = ['CLIENT', 'TRACKING', 'ON', ...mode];
+      this.#send(client, command);
+      if (this.#isKnown(command)) client.tracking = mode.includes('OPTIN') ? 'opt-in' : 'on';
     }
     const consent = client.tracking === 'opt-in' ? [['CLIENT', 'CACHING', 'YES']] : [];
     // A store may send a further invalidation if a read travels with a write, which would hide a missing one.
     if (before.length > 0) this.#send(client, ...before);
-    this.#send(client, ...consent, this.#chance(0.5) ? this.#data.dump(key) : this.#data.read(key));
+    const read = this.topics.has('ttls') && this.#chance(0.1) ? ['TTL', key] : this.#readCommand(key);
+    if (consent.length === 0 && this.#chance(0.15)) this.#commit(client, key, [read]);
+    else this.#send(client, ...consent, read);
     return client;
   };
 
   readonly #cache: Move = key => {
+    if (this.#chance(0.5)) this.#prepare(key);
     const client = this.#cacheOnly(key);
     this.#plan(() =>
       client !== undefined && this.#chance(0.25) ? this.#commit(client, key) : this.#change(key),
@@ -448,6 +531,7 @@ export class Conversation {
     const second = this.#chance(0.5) ? this.#random.any(others) : undefined;
     if (this.#chance(0.7)) this.#send(client, ['DEL', key, ...(second === undefined ? [] : [second])]);
     const command = this.#popCommand(key, String(WAIT_SECONDS), second);
+    if (!this.#isKnown(command)) return;
     this.#turns.push({ kind: 'wait', client: client.number, command });
     const serve = (): void => {
       if (!this.#isBlocked(client.number)) return;
@@ -471,9 +555,20 @@ export class Conversation {
     if (second !== undefined && draw < 0.6)
       this.#commit(client, key, [this.#fillCommand(second), this.#fillCommand(key)]);
     else if (draw < 0.15) this.#commit(client, key, [this.#fillCommand(key), this.#writeCommand(key)]);
-    else if (draw < 0.35 && other !== key) {
-      const move = this.#types.get(key) === 'list' ? 'RPOPLPUSH' : 'RENAME';
-      this.#send(client, this.#fillCommand(other), [this.#random.pick(['RENAME', 'COPY', move]), other, key]);
+    else if (draw < 0.5 && other !== key) {
+      const moves: readonly Command[] =
+        this.#types.get(key) === 'list'
+          ? [
+              ['RPOPLPUSH', other, key],
+              ['LMOVE', other, key, 'LEFT', 'RIGHT'],
+            ]
+          : [['ZUNIONSTORE', key, '1', other]];
+      const move = this.#random.pick<Command>([
+        [this.#random.pick(['RENAME', 'RENAMENX']), other, key],
+        ['COPY', other, key],
+        ...moves,
+      ]);
+      this.#sendInParts(client, this.#fillCommand(other), this.#mayScript(move));
     } else this.#send(client, this.#fillCommand(this.#chance(0.7) ? key : (second ?? key)), ...look);
   }
 
@@ -492,7 +587,16 @@ export class Conversation {
     const draw = this.#random.next();
     if (second === undefined && draw < 0.25) return ['BLMOVE', key, this.#anyKey(), side(), side(), timeout];
     if (second === undefined && draw < 0.35) return ['BRPOPLPUSH', key, this.#anyKey(), timeout];
-    if (draw > 0.9) return ['BLMPOP', timeout, String(keys.length), ...keys, side(), 'COUNT', '2'];
+    if (draw > 0.9)
+      return [
+        'BLMPOP',
+        timeout,
+        String(keys.length),
+        ...keys,
+        side(),
+        'COUNT',
+        this.#random.pick(['1', '2', '9']),
+      ];
     return [this.#random.pick(['BLPOP', 'BRPOP']), ...keys, timeout];
   }
 
@@ -556,7 +660,23 @@ export class Conversation {
   }
 
   #send(client: Client, ...commands: readonly Command[]): void {
-    this.#turns.push({ kind: 'send', client: client.number, commands });
+    const known = commands.filter(command => this.#isKnown(command));
+    if (known.length > 0) this.#turns.push({ kind: 'send', client: client.number, commands: known });
+  }
+
+  /** Draws the place at which the client awaits the replies, if any. */
+  #sendInParts(client: Client, ...commands: readonly Command[]): void {
+    const at = this.#random.below(commands.length);
+    this.#send(client, ...commands.slice(0, at));
+    this.#send(client, ...commands.slice(at));
+  }
+
+  #isKnown(command: Command): boolean {
+    return this.#options.lacks?.includes(featureOf(command)) !== true;
+  }
+
+  #insert<Item>(items: readonly Item[], item: Item): readonly Item[] {
+    return items.toSpliced(this.#random.below(items.length + 1), 0, item);
   }
 
   /** The newest plans come first. A full agenda drops the oldest. */

@@ -3,7 +3,9 @@
  *
  * @module
  */
+
 import type { Conversation } from './conversation.js';
+import type { Ending } from './endings.js';
 import { Player, type PlayerOptions } from './player.js';
 import type { TalkEvent, Turn } from './turns.js';
 
@@ -17,23 +19,25 @@ export interface ConversationJudge {
   awaited(): readonly number[];
 }
 
-/** Resolves with false if an unknown outcome or a lost connection has ended the conversation. */
+/** Resolves with null if the last turn or the judge has ended the conversation. */
 export async function converse(
   conversation: Conversation,
   judge: ConversationJudge,
   options: Omit<PlayerOptions, 'report'>,
-): Promise<boolean> {
+  isStopping: () => boolean = () => false,
+): Promise<Ending | null> {
   const player = new Player({ ...options, report: event => judge.take(event) });
   try {
     while (judge.state === 'open' && player.isCertain) {
       const turn = conversation.next(player.isBlocked);
       if (turn === null) break;
+      if (isStopping()) return { kind: 'stopped' };
       await judge.prepare?.(turn);
       await player.play(turn);
       await player.settle(() => judge.awaited());
     }
     if (judge.state === 'suspects') await player.callRoll();
-    return player.isCertain;
+    return player.failure;
   } finally {
     player.close();
   }

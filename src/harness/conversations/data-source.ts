@@ -93,6 +93,12 @@ const FORMS: Readonly<Record<DataType | 'any', { readonly writes: Forms; readonl
   },
 };
 
+/** Every form that `coreData` draws. */
+export const DATA_FORMS: readonly string[] = Object.values(FORMS).flatMap(({ writes, reads }) => [
+  ...writes,
+  ...reads,
+]);
+
 /** Redis changes the encoding of a collection for a value of more than 64 bytes. */
 const ODD_VALUES: Forms = ['', 'text', '007', 'a\r\nb', 'long'.repeat(17)];
 

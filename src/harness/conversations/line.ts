@@ -23,6 +23,8 @@ interface Exchange {
 export class Line {
   readonly node: number;
   readonly connection: ClientConnection;
+  /** The name of the command whose reply has not come in time. */
+  unanswered: string | undefined;
   readonly #write: (bytes: Buffer) => void;
   readonly #onPush: (push: DecodedReply) => void;
   readonly #frames = new ReplyFrames();
@@ -51,7 +53,10 @@ export class Line {
     }
     const isMarked = commands.some(isSubscription);
     this.#hasSubscribed ||= isMarked;
-    const timer = setTimeout(() => this.connection.close(), timeoutMs);
+    const timer = setTimeout(() => {
+      this.unanswered = (commands[this.#exchange?.replies.length ?? 0] ?? commands[0])?.[0];
+      this.connection.close();
+    }, timeoutMs);
     this.#exchange = {
       replies: [],
       count: isMarked ? null : commands.length,

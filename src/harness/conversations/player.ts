@@ -3,9 +3,11 @@
  *
  * @module
  */
+
 import type { ClientConnection } from '../../base/client/connection.js';
 import type { DecodedReply } from '../../base/client/decode-reply.js';
 import { type PlainReply, plain } from '../../base/client/reply.js';
+import type { Ending } from './endings.js';
 import { Line } from './line.js';
 import { type Command, type Fact, type TalkEvent, type Turn, WAIT_SECONDS } from './turns.js';
 
@@ -51,6 +53,7 @@ export class Player {
   #held: TalkEvent[] | null = null;
   #onEvent: (() => void) | null = null;
   #hasFailed = false;
+  #isUnreachable = false;
 
   constructor(options: PlayerOptions) {
     this.#options = options;
@@ -59,6 +62,15 @@ export class Player {
   /** False after an unknown outcome or a lost connection. The conversation must then end. */
   get isCertain(): boolean {
     return !this.#hasFailed && [...this.#lines.values()].every(line => !line.connection.closed);
+  }
+
+  /** Why the player is not certain, or null. */
+  get failure(): Ending | null {
+    const closed = [...this.#lines.values()].filter(line => line.connection.closed);
+    const command = closed.find(line => line.unanswered !== undefined)?.unanswered;
+    if (command !== undefined) return { kind: 'no-reply', command };
+    if (closed.length > 0 || this.#isUnreachable) return { kind: 'disconnected' };
+    return this.#hasFailed ? { kind: 'no-reply' } : null;
   }
 
   /** Whether the client's `wait` has no reply yet. */
@@ -126,6 +138,7 @@ export class Player {
       return;
     }
     this.#hasFailed = true;
+    this.#isUnreachable = true;
   }
 
   async #send(client: number, line: Line, commands: readonly Command[]): Promise<void> {

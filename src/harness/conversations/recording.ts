@@ -3,8 +3,10 @@
  *
  * @module
  */
+
 import type { DecodedReply } from '../../base/client/decode-reply.js';
 import { type Operation, stepOf } from '../history/history.js';
+import { ENDING_KINDS, type Ending, type TimedEnding } from './endings.js';
 import type { Reply } from './model/replies.js';
 import type { Command, TalkEvent } from './turns.js';
 
@@ -58,3 +60,42 @@ export function eventOf(operation: Operation): TalkEvent<Reply> | null {
   const note = NOTES.find(each => each === kind);
   return note === undefined ? null : { kind: note, ...when };
 }
+
+const END = `probe/${CONVERSATION_SCENE}/end`;
+const MAX_ERROR_LENGTH = 100;
+
+/** The last line of a conversation. Its times span the whole conversation. */
+export function endingLine(
+  { kind, command = '', error = '' }: Ending,
+  key: string,
+  callNs: number,
+  returnNs: number,
+): Operation {
+  return {
+    client: 0,
+    op: END,
+    key,
+    value: [kind, command, error.slice(0, MAX_ERROR_LENGTH)],
+    ok: true,
+    callNs,
+    returnNs,
+  };
+}
+
+/** Returns null for any other line. */
+export function endingOf({ op, value, callNs, returnNs }: Operation): TimedEnding | null {
+  const [name, command, error] = op === END ? textsOf(value) : [];
+  const kind = ENDING_KINDS.find(each => each === name);
+  if (kind === undefined) return null;
+  return {
+    kind,
+    command: command || undefined,
+    error: error || undefined,
+    fromMs: callNs / 1e6,
+    toMs: (returnNs ?? callNs) / 1e6,
+  };
+}
+
+/** Whether a proof is a conversation. Its commands have one order, so it shows a wrong reply and no race. */
+export const isConversation = ({ operations }: { readonly operations: readonly Operation[] }): boolean =>
+  operations[0]?.op.startsWith(`probe/${CONVERSATION_SCENE}/`) === true;

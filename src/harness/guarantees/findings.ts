@@ -6,20 +6,29 @@
 import type { Violation } from '../check.js';
 import type { Operation } from '../history/history.js';
 import { proofLines } from '../linearizability/explain.js';
-import type { GuaranteeName, GuaranteeVerdict } from './guarantees.js';
+import { GUARANTEES, type GuaranteeName, type GuaranteeVerdict } from './guarantees.js';
 
 /** Further violations of a guarantee are only counted. */
 const MAX_PROOFS = 3;
 
 const endOf = ({ operations }: Violation): number => operations.at(-1)?.callNs ?? 0;
 
+export const shortestFirst = (proofs: readonly Violation[]): readonly Violation[] =>
+  proofs.toSorted((a, b) => a.operations.length - b.operations.length);
+
 export class Findings {
   readonly #evidence = new Map<GuaranteeName, number>();
+  readonly #confirmed = new Set<GuaranteeName>();
   readonly #broken = new Map<GuaranteeName, { readonly keys: Set<string>; proofs: Violation[] }>();
 
   /** Counts situations in which a wrong store would have shown itself. */
   count(guarantee: GuaranteeName, situations = 1): void {
     this.#evidence.set(guarantee, (this.#evidence.get(guarantee) ?? 0) + situations);
+  }
+
+  /** Notes the `success` that the guarantee needs. */
+  confirm(guarantee: GuaranteeName): void {
+    this.#confirmed.add(guarantee);
   }
 
   /** @param rule a sentence that says what the operations prove */
@@ -31,18 +40,15 @@ export class Findings {
     this.add(guarantee, { key, operations, explanation });
   }
 
-  /** Whether a proof whose last call begins at this time would be among those that the verdict shows. */
-  wouldShow(guarantee: GuaranteeName, callNs: number): boolean {
-    const last = this.#broken.get(guarantee)?.proofs[MAX_PROOFS - 1];
-    return last === undefined || callNs < endOf(last);
-  }
-
   /** A key counts as one violation. */
   add(guarantee: GuaranteeName, violation: Violation): void {
     const broken = this.#broken.get(guarantee) ?? { keys: new Set<string>(), proofs: [] };
     this.#broken.set(guarantee, broken);
     broken.keys.add(violation.key);
-    broken.proofs = [...broken.proofs, violation].sort((a, b) => endOf(a) - endOf(b)).slice(0, MAX_PROOFS);
+    const proofs = [...broken.proofs, violation].sort((a, b) => endOf(a) - endOf(b));
+    const [shortest] = shortestFirst(proofs);
+    if (proofs.length > MAX_PROOFS) proofs.splice(proofs.at(-1) === shortest ? -2 : -1, 1);
+    broken.proofs = proofs;
   }
 
   /** Returns null if there is neither a proof nor evidence. */
@@ -51,6 +57,10 @@ export class Findings {
     if (broken !== undefined)
       return { guarantee, status: 'broken', violations: broken.keys.size, proofs: broken.proofs };
     const evidence = this.#evidence.get(guarantee) ?? 0;
-    return evidence > 0 ? { guarantee, status: 'held', evidence } : null;
+    if (evidence === 0) return null;
+    const { success } = GUARANTEES[guarantee];
+    return success === undefined || this.#confirmed.has(guarantee)
+      ? { guarantee, status: 'held', evidence }
+      : { guarantee, status: 'not-tested', reason: `no ${success}` };
   }
 }

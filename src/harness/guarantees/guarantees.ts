@@ -10,6 +10,8 @@ interface Guarantee {
   readonly evidence: string;
   /** The workload that creates these situations on purpose. Absent if every workload does. */
   readonly workload?: string;
+  /** What the test must also see once, because a store that refuses its work would pass those situations. */
+  readonly success?: string;
 }
 
 const TABLE = {
@@ -17,13 +19,21 @@ const TABLE = {
   durability: { evidence: 'writes before a final read' },
   'no-stale-reads': { evidence: 'reads after a write' },
   'at-most-once': { evidence: 'appends that were read back', workload: 'shared-connection' },
-  refusals: { evidence: 'refused writes before a read' },
-  isolation: { evidence: 'transactions that met another call', workload: 'transactions' },
-  atomicity: { evidence: 'transactions that a limit stopped', workload: 'transactions' },
+  refusals: { evidence: 'refused writes before a read', success: 'write was acknowledged' },
+  isolation: {
+    evidence: 'transactions that met another call',
+    workload: 'transactions',
+    success: 'watched transaction committed',
+  },
+  atomicity: {
+    evidence: 'transactions that a limit stopped',
+    workload: 'transactions',
+    success: 'transaction committed',
+  },
   'connection-order': { evidence: 'calls behind a call in flight', workload: 'shared-connection' },
   'exactly-once': { evidence: 'answered retries', workload: 'exactly-once' },
   expiry: { evidence: 'keys seen before and after their end', workload: 'expiry' },
-  locks: { evidence: 'attempts to take a held lock', workload: 'locks' },
+  locks: { evidence: 'attempts to take a held lock', workload: 'locks', success: 'client got a lock' },
   'blocked-order': { evidence: 'choices between keys or clients', workload: 'blocked-clients' },
   'blocked-delivery': { evidence: 'pushes to a waiting client', workload: 'blocked-clients' },
   'blocked-return': { evidence: 'pushes after a waiting client has left', workload: 'blocked-clients' },
@@ -41,7 +51,7 @@ export const GUARANTEE_NAMES = Object.keys(TABLE) as readonly GuaranteeName[];
 
 export type GuaranteeVerdict = { readonly guarantee: GuaranteeName } & (
   | { readonly status: 'held'; readonly evidence: number }
-  /** `proofs` has the earliest of the violations. */
+  /** `proofs` has the earliest of the violations, and the shortest. */
   | { readonly status: 'broken'; readonly violations: number; readonly proofs: readonly Violation[] }
   | { readonly status: 'not-tested'; readonly reason: string }
 );

@@ -56,6 +56,7 @@ export class KeyHistories {
       const violation = this.#violations.get(key);
       if (violation !== undefined) nameViolation(violation, history, findings);
       const { writes, final } = history;
+      if (writes.some(({ ok }) => ok === true)) findings.confirm('refusals');
       if (final === null) continue;
       findings.count('durability', acknowledgedBefore(final, writes).length);
       findings.count(

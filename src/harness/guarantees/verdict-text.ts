@@ -3,8 +3,10 @@
  *
  * @module
  */
+
 import { plainCount } from '../../base/text/count.js';
 import type { Violation } from '../check.js';
+import { shortestFirst } from './findings.js';
 import { GUARANTEES, type GuaranteeVerdict } from './guarantees.js';
 
 const NAME_WIDTH = 21;
@@ -40,11 +42,11 @@ export function guaranteesText(verdicts: readonly GuaranteeVerdict[]): string {
 export const brokenIn = (verdicts: readonly GuaranteeVerdict[]): readonly string[] =>
   verdicts.filter(({ status }) => status === 'broken').map(({ guarantee }) => guarantee);
 
-/** Returns the first proofs against each guarantee, under the guarantee's name. The checker's own result has those against linearizability. */
+/** Returns the shortest proofs against each guarantee, under the guarantee's name. The checker's own result has those against linearizability. */
 export const namedProofs = (verdicts: readonly GuaranteeVerdict[], each = 1): readonly Violation[] =>
   verdicts.flatMap(verdict => {
     if (verdict.status !== 'broken' || verdict.guarantee === 'linearizability') return [];
-    return verdict.proofs
+    return shortestFirst(verdict.proofs)
       .slice(0, each)
       .map(proof => ({ ...proof, explanation: `${verdict.guarantee}, ${proof.explanation}` }));
   });

@@ -145,6 +145,10 @@ export class Load {
     this.#counters.stop();
   }
 
+  get isStopped(): boolean {
+    return this.#counters.stopped;
+  }
+
   /** Allows calls again, for later phases. */
   resume(): void {
     this.#counters.resume();

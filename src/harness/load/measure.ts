@@ -57,6 +57,14 @@ export interface PhaseCounts {
   readonly operations: readonly OperationCounts[];
 }
 
+/** The figures of the phases in which no probe has run. */
+export interface SpeedAlone extends Gap {
+  readonly phases: readonly string[];
+  readonly reads: Speed;
+  readonly writes: Speed;
+  readonly byOperation: readonly OperationCounts[];
+}
+
 export interface Measurements {
   readonly operations: number;
   readonly ok: number;
@@ -70,8 +78,12 @@ export interface Measurements {
   readonly writes?: Speed;
   readonly byOperation: readonly OperationCounts[];
   readonly byPhase: readonly PhaseCounts[];
+  /** Present if probes have run beside some phases only. */
+  readonly speed?: SpeedAlone;
   /** Number of failed and unknown calls, by error word. */
   readonly errors: Readonly<Record<string, number>>;
+  /** Those of these calls whose outcome is unknown. */
+  readonly unknownErrors?: Readonly<Record<string, number>>;
   /** The first error reply of the store with each of these words. */
   readonly errorTexts?: Readonly<Record<string, string>>;
   /** Consecutive windows from the beginning of the run, each `windowMs` long. */
@@ -124,6 +136,11 @@ class Tally {
     if (latencyMs !== null) this.latenciesMs.push(latencyMs);
   }
 
+  addAll(other: Tally): void {
+    for (const outcome of Object.values(NAMES)) this[outcome] += other[outcome];
+    for (const latencyMs of other.latenciesMs) this.latenciesMs.push(latencyMs);
+  }
+
   summary(): Speed {
     const sorted = this.latenciesMs.sort((a, b) => a - b);
     const { ok, failed, unknown } = this;
@@ -144,6 +161,8 @@ export interface MeasureOptions {
   readonly offsetMs?: number;
   /** Periods in which the clients were stopped on purpose. They do not count as gaps. Sorted, without overlaps. */
   readonly idle?: readonly Gap[];
+  /** The phases that `speed` covers. */
+  readonly speedPhases?: readonly string[];
 }
 
 /**
@@ -154,7 +173,8 @@ export interface MeasureOptions {
 export function measureHistory(path: string, untilMs: number, options: MeasureOptions = {}): Measurements {
   const collector = new Collector(untilMs, options);
   readCalls(path, call => collector.take(call));
-  return collector.result();
+  const speed = collector.speedIn(options.speedPhases ?? []);
+  return { ...collector.result(), ...(speed !== null && { speed }) };
 }
 
 type RecordedLine = Pick<
@@ -230,6 +250,7 @@ class Collector {
   readonly #byOperation = new Map<string, Tally>();
   readonly #windows: Tally[] = [];
   readonly #errors: Record<string, number> = {};
+  readonly #unknownErrors: Record<string, number> = {};
   readonly #errorTexts: Record<string, string> = {};
   readonly #acknowledgedMs: number[] = [];
   readonly #points: LatencyPoint[] = [];
@@ -260,6 +281,8 @@ class Collector {
     tallyOf(inPhase.tallies, op).add(outcome, countedMs);
     this.#windowAt(outcome === 'unknown' ? callMs : returnMs).add(outcome, countedMs);
     if (error !== undefined) this.#errors[error] = (this.#errors[error] ?? 0) + 1;
+    if (error !== undefined && outcome === 'unknown')
+      this.#unknownErrors[error] = (this.#unknownErrors[error] ?? 0) + 1;
     if (error !== undefined && call.errorText !== undefined) this.#errorTexts[error] ??= call.errorText;
     if (outcome === 'ok') {
       this.#acknowledgedMs.push(returnMs);
@@ -294,6 +317,7 @@ class Collector {
         operations: countsOf(tallies),
       })),
       errors: this.#errors,
+      unknownErrors: this.#unknownErrors,
       errorTexts: this.#errorTexts,
       windows: Array.from(this.#windows, tally => (tally ?? new Tally()).summary()),
       windowMs: this.#windowMs,
@@ -301,6 +325,24 @@ class Collector {
       gaps: gaps.filter(gap => lengthOf(gap) >= GAP_MS),
       points: this.#points.sort((a, b) => a.atMs - b.atMs),
       readsByKey: this.#readsByKey,
+    };
+  }
+
+  speedIn(phases: readonly string[]): SpeedAlone | null {
+    const parts = phases.flatMap(phase => this.#byPhase.get(phase) ?? []);
+    if (parts.length === 0) return null;
+    const [reads, writes, byOperation] = [new Tally(), new Tally(), new Map<string, Tally>()];
+    for (const [op, tally] of parts.flatMap(({ tallies }) => [...tallies])) {
+      (READS.has(op) ? reads : writes).addAll(tally);
+      tallyOf(byOperation, op).addAll(tally);
+    }
+    return {
+      phases,
+      fromMs: Math.min(...parts.map(({ fromMs }) => fromMs)),
+      toMs: Math.max(...parts.map(({ toMs }) => toMs)),
+      reads: reads.summary(),
+      writes: writes.summary(),
+      byOperation: countsOf(byOperation),
     };
   }
 

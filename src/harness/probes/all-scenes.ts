@@ -4,7 +4,7 @@
  * @module
  */
 import { CONVERSATION_SCENE } from '../conversations/recording.js';
-import type { ProbeWorkloadName } from '../workloads/workload-names.js';
+import type { AnyWorkloadName, ProbeWorkloadName } from '../workloads/workload-names.js';
 import type { Scene } from './scene.js';
 import { DELETED, LEAVER, TAIL } from './scenes/blocked.js';
 import { CACHE } from './scenes/cache.js';
@@ -62,6 +62,15 @@ export const SCENES: readonly SceneEntry[] = [
   conversation('client-cache'),
   conversation('blocked-clients'),
 ];
+
+export const scenesFor = (
+  workloads: readonly AnyWorkloadName[],
+  kind: StoreTraits['kind'],
+): readonly SceneEntry[] =>
+  SCENES.filter(({ workload, stores }) => workloads.includes(workload) && (stores?.includes(kind) ?? true));
+
+export const conversationScenes: typeof scenesFor = (workloads, kind) =>
+  scenesFor(workloads, kind).filter(({ name }) => name === CONVERSATION_SCENE);
 
 /** Returns undefined for a scene that no version up to this one has played. */
 export const checkOfScene = (name: string): Scene['check'] | undefined =>

@@ -3,10 +3,12 @@
  *
  * @module
  */
+
 import { LoadRandom } from '../../base/load-random.js';
 import type { Operation } from '../history/history.js';
-import { SCENES, type SceneEntry } from './all-scenes.js';
+import { conversationScenes, type SceneEntry, scenesFor } from './all-scenes.js';
 import { type Connect, ConnectionPool } from './connection-pool.js';
+import { Crowd } from './crowd.js';
 import { Pacer } from './pacer.js';
 import { Probe, type ProbeSite } from './probe.js';
 
@@ -31,8 +33,13 @@ const MIN_TIMEOUT_MS = 6_000;
 /** Time for the last probes to finish. Their connections then close. */
 const GRACE_MS = 2_000;
 const STEP_MS = 50;
+const UNPACED_PROBES = 3;
 /** Keeps the random numbers apart from those of the load's clients. */
 const FIRST_STREAM = 0x4000_0000;
+const FIRST_CROWD_STREAM = 0x5000_0000;
+/** Without it, a short outage would end more conversations than a store plays in seconds. */
+const REST_AFTER_FAILURE_MS = 500;
+const CROWD_STEP_MS = 10;
 
 export class ProbeRunner {
   /** The keys that their probes could not delete for certain. */
@@ -41,6 +48,10 @@ export class ProbeRunner {
   readonly #site: ProbeSite;
   readonly #loops: Promise<unknown>;
   readonly #pacer: Pacer | null;
+  #crowd: Crowd | null = null;
+  readonly #conversations: Promise<void>[] = [];
+  /** Set when the grace is over. The conversations of the crowd then take no further turn. */
+  #isOverdue = false;
   #running = 0;
   #isStopping = false;
 
@@ -51,37 +62,80 @@ export class ProbeRunner {
     this.#options = options;
     this.#site = { nodes, store, workloads, sleep, nowNs, pool, isStopping: () => this.#isStopping };
     this.#pacer = options.yields === true ? new Pacer(this.#site) : null;
-    const lanes = SCENES.filter(
-      ({ workload, stores }) => workloads.includes(workload) && (stores?.includes(store.kind) ?? true),
-    ).flatMap(entry => Array<SceneEntry>(entry.atOnce ?? 1).fill(entry));
+    const lanes = scenesFor(workloads, store.kind).flatMap(entry =>
+      Array<SceneEntry>(entry.atOnce ?? 1).fill(entry),
+    );
     this.#loops = Promise.all(lanes.map((entry, lane) => this.#repeat(entry, lane)));
     // `stop` reports the error.
     this.#loops.catch(() => undefined);
   }
 
+  /** Starts many conversations at once, until `isOver`. The last ones run on until `stop`. */
+  async converse(maxAtOnce: number, isOver: () => boolean): Promise<void> {
+    const { seed, prefix, workloads, store, sleep, nowNs } = this.#options;
+    const entries = conversationScenes(workloads, store.kind);
+    const site = { ...this.#site, isStopping: () => this.#isOverdue };
+    const crowd = new Crowd(maxAtOnce);
+    this.#crowd = crowd;
+    for (const startNs = nowNs(); !isOver(); await sleep(CROWD_STEP_MS)) {
+      while (entries.length > 0 && crowd.hasRoom((nowNs() - startNs) / 1e6)) {
+        const number = crowd.enter();
+        const { name, scene } = entries[number % entries.length] as SceneEntry;
+        const probe = new Probe(
+          name,
+          `${prefix}:${name}:${number}`,
+          site,
+          new LoadRandom(seed, FIRST_CROWD_STREAM + number),
+        );
+        const played = this.#play(scene, probe).then(async writeMs => {
+          if (writeMs === null) await this.#rest(REST_AFTER_FAILURE_MS);
+          crowd.leave(writeMs);
+        });
+        // `stop` reports the error.
+        played.catch(() => undefined);
+        this.#conversations.push(played);
+      }
+    }
+  }
+
   /** Starts no further probe. Resolves when all calls are recorded. */
-  async stop(graceMs = GRACE_MS): Promise<void> {
+  async stop(graceMs = GRACE_MS, signal?: AbortSignal): Promise<void> {
+    const { sleep, pool } = this.#site;
     this.#isStopping = true;
-    for (let ms = 0; ms < graceMs && this.#running > 0; ms += STEP_MS) await this.#site.sleep(STEP_MS);
-    this.#site.pool.close();
-    await this.#loops;
+    for (let ms = 0; ms < graceMs && this.#running > 0; ms += STEP_MS) await sleep(STEP_MS);
+    this.#isOverdue = true;
+    // Only its timeout tells a command that hangs from one that the end of the test has cut off.
+    const isAwaited = (): boolean =>
+      graceMs > 0 && (this.#crowd?.running ?? 0) > 0 && signal?.aborted !== true;
+    for (let ms = 0; ms < pool.timeoutMs && isAwaited(); ms += STEP_MS) await sleep(STEP_MS);
+    pool.close();
+    await Promise.all([this.#loops, ...this.#conversations]);
+  }
+
+  /** Returns the duration of the probe's last write, or null if a key may remain. */
+  async #play(scene: SceneEntry['scene'], probe: Probe): Promise<number | null> {
+    const { record, nowNs } = this.#options;
+    this.#running++;
+    await scene.play(probe);
+    const playedNs = nowNs();
+    const writeMs = (await probe.end()) ? (nowNs() - playedNs) / 1e6 : null;
+    if (writeMs === null) this.leftKeys.push(...probe.storeKeys);
+    for (const operation of probe.operations) record(operation);
+    this.#running--;
+    return writeMs;
   }
 
   async #repeat({ name, scene, rarity = 1 }: SceneEntry, lane: number): Promise<void> {
-    const { seed, prefix, record, nowNs, pauseMs = DEFAULT_PAUSE_MS } = this.#options;
+    const { seed, prefix, pauseMs = DEFAULT_PAUSE_MS } = this.#options;
     const random = new LoadRandom(seed, FIRST_STREAM + lane);
     for (let number = 0; ; number++) {
       await this.#rest(2 * random.next() * pauseMs * (number === 0 ? 1 : rarity));
-      if (this.#pacer !== null) await this.#pacer.turn();
+      // A short test must play each scene, and again if a fault has spoiled it.
+      if (this.#pacer !== null && number >= UNPACED_PROBES) await this.#pacer.turn();
       if (this.#isStopping) return;
       const probe = new Probe(name, `${prefix}:${name}:${lane}.${number}`, this.#site, random);
-      this.#running++;
-      await scene.play(probe);
-      const playedNs = nowNs();
-      if (await probe.end()) this.#pacer?.ended((nowNs() - playedNs) / 1e6);
-      else this.leftKeys.push(...probe.storeKeys);
-      for (const operation of probe.operations) record(operation);
-      this.#running--;
+      const writeMs = await this.#play(scene, probe);
+      if (writeMs !== null) this.#pacer?.ended(writeMs);
     }
   }
 

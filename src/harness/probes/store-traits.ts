@@ -9,6 +9,8 @@ export interface StoreTraits {
   readonly kind: 'raftkv' | 'gateway' | 'other';
   readonly hasScripts: boolean;
   readonly hasResp3: boolean;
+  /** The commands of conversations that the store does not have (`featureOf`). */
+  readonly lacks?: readonly string[];
   /** Longest time from a client's write until the node reads the command. Only a simulated network has such a bound. */
   readonly arrivalMs: number | null;
   /** Whether probes may use a second database, and writes may use up the work of a whole log entry, which causes a snapshot. */

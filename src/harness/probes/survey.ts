@@ -3,9 +3,12 @@
  *
  * @module
  */
+
 import { type CommandOutcome, passes } from '../../base/client/connection.js';
 import { plain } from '../../base/client/reply.js';
+import { sampleCommands } from '../conversations/vocabulary.js';
 import type { AnyWorkloadName } from '../workloads/workload-names.js';
+import { conversationScenes } from './all-scenes.js';
 import type { Connect } from './connection-pool.js';
 import { withHangUpAsError } from './hang-up.js';
 import type { StoreTraits } from './store-traits.js';
@@ -76,14 +79,41 @@ export async function surveyStore(
       skipped.set(name, `INFO shows no Raft log of format level ${CHECKED_LEVEL}`);
   }
   const hasResp3 = kind === 'other' ? hello?.kind === 'ok' : true;
+  const hasConversations =
+    conversationScenes(
+      workloads.filter(name => !skipped.has(name)),
+      kind,
+    ).length > 0;
   const store = {
     kind,
+    ...(kind === 'other' && hasConversations && { lacks: await findLacks(node, options) }),
     hasScripts: !isRejected(script ?? null),
     hasResp3,
     arrivalMs: null,
     mayStrain: false,
   };
   return { store, skipped };
+}
+
+/** The ways in which servers say that they lack a command or an option. Any other error is a failure, which the conversations then meet. */
+const LACKING =
+  /^NOPERM|unknown|unsupported|not (supported|implemented|allowed)|disabled|syntax|wrong number of arg/i;
+const SAMPLES_AT_ONCE = 12;
+
+/** The keys that a survey with this key may write. */
+export const sampleKeysOf = (key: string): readonly [string, string] => [`{${key}}:a`, `{${key}}:b`];
+
+async function findLacks(node: number, options: SurveyOptions): Promise<readonly string[]> {
+  const samples = sampleCommands(...sampleKeysOf(options.key)).entries();
+  const lacks: string[] = [];
+  const askSome = async (): Promise<void> => {
+    for (const [feature, words] of samples) {
+      const outcome = await ask(node, words.join(' '), options);
+      if (outcome?.kind === 'failed' && LACKING.test(outcome.error.message)) lacks.push(feature);
+    }
+  };
+  await Promise.all(Array.from({ length: SAMPLES_AT_ONCE }, askSome));
+  return lacks.sort();
 }
 
 /** In doubt, the store counts as a gateway, which promises least. */

@@ -7,11 +7,21 @@
 import { plainCount } from '../../base/text/count.js';
 import { shellCommand } from '../../base/text/shell.js';
 import type { Violation } from '../check.js';
+import { endingsText } from '../conversations/endings.js';
+import { isConversation } from '../conversations/recording.js';
 import { namedProofs, verdictCells } from '../guarantees/verdict-text.js';
 import { clientText, READS } from '../history/history.js';
 import { intervalsOf, operationText } from '../history/picture.js';
 import { lengthOf } from '../load/measure.js';
-import { phaseSummary, type ReadCounts, readCounts, type TestDescription } from '../summary.js';
+import {
+  callsPerSecond,
+  lackTexts,
+  operationGroups,
+  phaseSummary,
+  type ReadCounts,
+  readCounts,
+  type TestDescription,
+} from '../summary.js';
 import type { TestResult } from '../test-run.js';
 import { timeScale } from './chart.js';
 import { framed, type Tile } from './frame.js';
@@ -29,6 +39,8 @@ function violationsHtml(violations: readonly Violation[]): string {
 }
 
 function violationHtml({ key, operations, explanation }: Violation): string {
+  if (isConversation({ operations }))
+    return `<article class="violation"><h3>Key ${escapeHtml(key)}</h3><pre>${escapeHtml(explanation)}</pre></article>`;
   const [summary = ''] = explanation.split('\n', 1);
   const shown = operations.slice(-MAX_ROWS);
   const rows = shown.map(operation => {
@@ -58,8 +70,12 @@ const MAX_LOST = 100;
 
 export function reportPage(description: TestDescription, result: TestResult): string {
   const { measurements, timeline, faults, ok, reasons, check } = result;
-  const scale = timeScale(measurements.fromMs, Math.max(measurements.toMs, measurements.fromMs + 1));
-  const over: OverTime = { scale, faults, measurements, timeline };
+  const conversations = result.conversations?.phase ?? null;
+  const scale = timeScale(
+    measurements.fromMs,
+    Math.max((conversations ?? measurements).toMs, measurements.fromMs + 1),
+  );
+  const over: OverTime = { scale, faults, measurements, timeline, conversations };
   const { store, clients, seed, circumstances } = description;
   return framed({
     ...(result.isUndecided && { verdict: 'UNDECIDED' }),
@@ -87,7 +103,6 @@ const VERDICTS = { linearizable: 'yes', 'not-linearizable': 'no', undecided: 'un
 const capital = (text: string): string => text.slice(0, 1).toUpperCase() + text.slice(1);
 
 function tilesOf({ check, measurements, lost, faults }: TestResult): readonly Tile[] {
-  const seconds = Math.max(0.001, (measurements.toMs - measurements.fromMs) / 1000);
   const reads = readCounts(check, measurements);
   const isLinearizable = check.verdict === 'linearizable';
   return [
@@ -95,7 +110,10 @@ function tilesOf({ check, measurements, lost, faults }: TestResult): readonly Ti
     { name: 'acknowledged writes lost', value: lost.length, tone: lost.length === 0 ? 'good' : 'bad' },
     readsTile(reads),
     { name: 'operations', value: measurements.operations },
-    { name: 'acknowledged per second', value: Math.round(measurements.ok / seconds) },
+    {
+      name: `acknowledged per second${measurements.speed === undefined ? '' : ', without probes'}`,
+      value: callsPerSecond(measurements),
+    },
     { name: 'longest gap', value: `${grouped(Math.round(lengthOf(measurements.longestGap)))} ms` },
     { name: 'faults', value: faults.length },
     { name: 'unknown outcomes', value: measurements.unknown },
@@ -127,15 +145,19 @@ function verdictSection({ ok, reasons, check, lost, guarantees }: TestResult): r
   return [{ id: 'verdict', title: 'Verdict', body: parts.join('') }];
 }
 
-function guaranteesHtml({ guarantees, skipped }: TestResult): string {
+function guaranteesHtml(result: TestResult): string {
+  const { guarantees, skipped, conversations } = result;
+  const notes = conversations === undefined ? [] : [endingsText(conversations), ...lackTexts(result)];
   const workloads = Object.entries(skipped);
   return [
     table(['guarantee', 'verdict', 'evidence or reason'], guarantees.map(verdictCells), 'By guarantee'),
+    ...notes.map(text => `<p>${escapeHtml(capital(text))}.</p>`),
     workloads.length === 0 ? '' : table(['workload', 'reason'], workloads, 'Skipped workloads'),
   ].join('');
 }
 
-function countersHtml({ measurements, table: experiment }: TestResult): string {
+function countersHtml(result: TestResult): string {
+  const { measurements, table: experiment } = result;
   const phases = measurements.byPhase
     .map(phaseSummary)
     .map(row => [
@@ -151,14 +173,17 @@ function countersHtml({ measurements, table: experiment }: TestResult): string {
   return [
     experiment === null ? '' : table(experiment.columns, experiment.rows, experiment.title),
     table(['phase', 'writes', 'acknowledged', 'reads', 'answered', 'refused', 'unknown'], phases, 'By phase'),
-    operationsTable(measurements),
+    ...operationGroups(result).map(([note, byOperation]) => operationsTable({ byOperation }, note)),
     errors.length === 0
       ? ''
       : table(['reason', 'calls'], errors, 'Why calls were rejected or have an unknown outcome'),
   ].join('');
 }
 
-export function operationsTable({ byOperation }: TestResult['measurements']): string {
+export function operationsTable(
+  { byOperation }: Pick<TestResult['measurements'], 'byOperation'>,
+  note = '',
+): string {
   const rows = byOperation.map(row => [
     row.op,
     READS.has(row.op) ? 'read' : 'write',
@@ -168,7 +193,7 @@ export function operationsTable({ byOperation }: TestResult['measurements']): st
     ...[row.p50Ms, row.p99Ms, row.maxMs].map(ms => (row.timed === 0 ? '-' : Number(ms.toFixed(2)))),
   ]);
   const columns = ['operation', 'kind', 'acknowledged', 'refused', 'unknown', 'p50 ms', 'p99 ms', 'max ms'];
-  return table(columns, rows, 'By operation');
+  return table(columns, rows, `By operation${note}`);
 }
 
 function repeatHtml({ command, history }: TestDescription): string {

@@ -99,6 +99,8 @@ function matrixHtml(changes: readonly MatrixChange[]): string {
 }
 
 export interface OverTime {
+  /** The phase of the conversations, which follows the measured phases. */
+  readonly conversations?: { readonly fromMs: number; readonly toMs: number } | null;
   readonly scale: TimeScale;
   /** Moment at which the page opens. Default: the beginning. */
   readonly momentMs?: number;
@@ -136,9 +138,10 @@ export const timelineData = ({ scale, faults, timeline }: OverTime): string =>
 
 function chartsSection(over: OverTime): Section {
   const { scale, faults, measurements, timeline } = over;
+  const last = over.conversations ? [{ phase: 'conversations', operations: [], ...over.conversations }] : [];
   const parts = [momentHtml(scale, over.momentMs)];
   if (measurements !== null && measurements.byPhase.length > 1)
-    parts.push(phaseLane(measurements.byPhase, scale));
+    parts.push(phaseLane([...measurements.byPhase, ...last], scale));
   if (faults.length > 0) parts.push(faultLane(faults, scale));
   if (measurements !== null) {
     parts.push(heading('Latency'), choicesHtml(measurements), latencyChart(measurements, faults, scale));

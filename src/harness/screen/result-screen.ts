@@ -3,11 +3,14 @@
  *
  * @module
  */
+
 import { textWidth } from '../../base/display/clusters.js';
 import { tableLines } from '../../base/display/table.js';
 import { fit, printable, wrap } from '../../base/display/text.js';
 import { count, grouped } from '../../base/text/count.js';
 import { hideSecrets } from '../../base/text/secrets.js';
+import { endingsText } from '../conversations/endings.js';
+import { shortestFirst } from '../guarantees/findings.js';
 import { GUARANTEES, type GuaranteeVerdict } from '../guarantees/guarantees.js';
 import { namedProofs } from '../guarantees/verdict-text.js';
 import { needsWorkload } from '../judge.js';
@@ -16,6 +19,7 @@ import {
   commonestErrors,
   electionsOf,
   harmTexts,
+  lackTexts,
   millisecondsText,
   type TestDescription,
   titleLine,
@@ -23,7 +27,7 @@ import {
   verdictLine,
 } from '../summary.js';
 import type { ExperimentTable, TestResult } from '../test-run.js';
-import { throughputChart } from './throughput-chart.js';
+import { type ChartPhase, throughputChart } from './throughput-chart.js';
 
 export interface ScreenSize {
   readonly columns: number;
@@ -95,7 +99,8 @@ function faultsText(result: TestResult): string {
 }
 
 function loadFacts(result: TestResult): readonly Fact[] {
-  const { ok, failed, unknown, fromMs, toMs, reads, writes, longestGap } = result.measurements;
+  const { ok, failed, unknown, longestGap, speed: alone } = result.measurements;
+  const { fromMs, toMs, reads, writes } = alone ?? result.measurements;
   const seconds = Math.max(0.001, (toMs - fromMs) / 1000);
   const cellsOf = (speed: Speed | undefined): readonly string[] =>
     speed === undefined || speed.timed === 0
@@ -115,12 +120,28 @@ function loadFacts(result: TestResult): readonly Fact[] {
     ['Calls', `${outcomes}; longest gap ${grouped(lengthOf(longestGap))} ms`, 1],
     ['Errors', commonestErrors(result.measurements).join('; '), 1],
     ['Not sent', unsentText(result) ?? ''],
-    ['Reads', ofReads],
-    ['Writes', ofWrites],
+    ['Reads', ofReads + coverageOf(result, 'GET')],
+    ['Writes', ofWrites + coverageOf(result, 'SET')],
   ];
 }
 
-function guaranteeFacts({ guarantees, skipped }: TestResult): readonly Fact[] {
+function coverageOf({ measurements, hasProbes }: TestResult, command: string): string {
+  if (measurements.speed !== undefined) return `   ${command} in the speed phase`;
+  return hasProbes === true ? '   slowed by probes' : '';
+}
+
+function phasesOf({ measurements: { speed, toMs }, conversations }: TestResult): readonly ChartPhase[] {
+  if (speed === undefined) return [];
+  const last = conversations?.phase ?? null;
+  return [
+    { name: 'speed', toMs: speed.toMs },
+    { name: 'mixed+probes', toMs },
+    ...(last === null ? [] : [{ name: 'conversations', toMs: last.toMs }]),
+  ];
+}
+
+function guaranteeFacts(result: TestResult): readonly Fact[] {
+  const { guarantees, skipped, conversations, measurements } = result;
   const namesOf = (verdicts: readonly GuaranteeVerdict[]): string =>
     verdicts.map(({ guarantee }) => guarantee).join(', ');
   const withStatus = (wanted: GuaranteeVerdict['status']) =>
@@ -131,8 +152,16 @@ function guaranteeFacts({ guarantees, skipped }: TestResult): readonly Fact[] {
       verdict.reason === needsWorkload(GUARANTEES[verdict.guarantee].workload ?? ''),
   );
   const folded = leftOut.length > MAX_NAMED_LEFT_OUT ? leftOut : [];
+  // A later write hides most refused writes, and an aborted transaction also counts as refused.
+  const untestedText = ({ guarantee }: GuaranteeVerdict): string =>
+    guarantee === 'refusals' && measurements.failed > 0 && result.ok
+      ? 'refusals (no refused call could show it)'
+      : guarantee;
   const untested = [
-    namesOf(withStatus('not-tested').filter(verdict => !folded.includes(verdict))),
+    withStatus('not-tested')
+      .filter(verdict => !folded.includes(verdict))
+      .map(untestedText)
+      .join(', '),
     folded.length === 0 ? '' : `${folded.length} guarantees that need --workload all`,
   ];
   const reasons = [...new Set(Object.values(skipped))].map(
@@ -142,10 +171,11 @@ function guaranteeFacts({ guarantees, skipped }: TestResult): readonly Fact[] {
         .join(', ')}: ${reason}`,
   );
   return [
+    ['Played', conversations === undefined ? '' : endingsText(conversations), 2],
     ['BROKEN', namesOf(withStatus('broken'))],
     ['Held', namesOf(withStatus('held'))],
     ['Not tested', untested.filter(text => text !== '').join(', and ')],
-    ['Skipped', reasons.join('; '), 1],
+    ['Skipped', [...reasons, ...lackTexts(result)].join('; '), 2],
   ];
 }
 
@@ -171,7 +201,7 @@ function summaryLines(
   const notes = `seed ${description.seed}; the figures are cold; --details shows all tables`;
   const sections = [
     hanging(titleLine(description), columns),
-    throughputChart(result.measurements, result.faults, chart),
+    throughputChart(result.measurements, result.faults, chart, phasesOf(result)),
     linesOf(loadFacts(result)),
     result.table === null ? [] : tableOf(result.table, layout.tableRows),
     linesOf([...guaranteeFacts(result), ...harmTexts(result), ...files, ['Notes', notes]]),
@@ -197,9 +227,7 @@ function proofLinesWithin(proof: string, { columns, rows }: ScreenSize): readonl
 /** Returns the proofs of a failure, the shortest first. */
 function proofsOf({ guarantees, check, lost }: TestResult): readonly string[] {
   const violations = [...namedProofs(guarantees, Number.POSITIVE_INFINITY), ...check.violations];
-  const texts = violations
-    .sort((a, b) => a.operations.length - b.operations.length)
-    .map(({ explanation }) => explanation);
+  const texts = shortestFirst(violations).map(({ explanation }) => explanation);
   return [...texts, ...lost.map(({ text }) => `lost: ${text}`)];
 }
 

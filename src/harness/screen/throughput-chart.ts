@@ -16,8 +16,19 @@ export interface ChartSize {
 
 type Load = Pick<Measurements, 'windows' | 'windowMs' | 'fromMs' | 'toMs'>;
 
+/** A phase begins where the one before it ends. The last one may follow the load. */
+export interface ChartPhase {
+  readonly name: string;
+  readonly toMs: number;
+}
+
 const BARS = ' ▁▂▃▄▅▆▇█';
+/** Marks the time after the load. An empty column would look like an outage. */
+const UNMEASURED = '·';
 const STEPS_PER_ROW = BARS.length - 1;
+
+const columnOf = (ms: number, { fromMs, toMs }: Load, columns: number): number =>
+  Math.round((columns * (ms - fromMs)) / (toMs - fromMs));
 
 /** Returns the rate of each column. A window counts for a column as far as the two overlap. */
 function ratesOf({ windows, windowMs, fromMs, toMs }: Load, columns: number): readonly number[] {
@@ -48,13 +59,15 @@ function barRowsOf(rates: readonly number[], peak: number, rows: number): readon
 
 /** Returns a row that marks the faults. A second row names them, if at least half of the names fit. */
 function faultRowsOf(faults: readonly FaultPeriod[], load: Load, columns: number): readonly string[] {
-  const columnOf = (ms: number): number =>
-    Math.round((columns * (ms - load.fromMs)) / (load.toMs - load.fromMs));
+  if (2 * faults.length > columns) {
+    const gapMs = (load.toMs - load.fromMs) / faults.length;
+    return [`one every ${(gapMs / 1000).toFixed(1)} s, too many to draw`.slice(0, columns)];
+  }
   const marks = Array<string>(columns).fill(' ');
   const spans: { readonly first: number; end: number; readonly kinds: Set<string> }[] = [];
   for (const { kind, fromMs, toMs } of [...faults].sort((a, b) => a.fromMs - b.fromMs)) {
-    const first = Math.max(0, Math.min(columns - 1, columnOf(fromMs)));
-    const end = Math.max(first + 1, columnOf(toMs));
+    const first = Math.max(0, Math.min(columns - 1, columnOf(fromMs, load, columns)));
+    const end = Math.max(first + 1, columnOf(toMs, load, columns));
     marks.fill('━', first, end);
     const last = spans.at(-1);
     if (last === undefined || first >= last.end) spans.push({ first, end, kinds: new Set([kind]) });
@@ -77,29 +90,45 @@ function faultRowsOf(faults: readonly FaultPeriod[], load: Load, columns: number
 }
 
 /** The times count from the start of the run, like those of a proof. */
-function axisOf({ fromMs, toMs }: Load, columns: number): string {
-  const seconds = (ms: number): string => `${(ms / 1000).toFixed(toMs < 100_000 ? 1 : 0)} s`;
-  const [first, last] = [` ${seconds(fromMs)} `, ` ${seconds(toMs)}`];
-  return first.padEnd(columns - last.length, '─') + last;
+const secondsText = (ms: number, { toMs }: Load): string =>
+  `${(ms / 1000).toFixed(toMs < 100_000 ? 1 : 0)} s`;
+
+/** Marks the start of each phase, with as much of its name as fits. */
+function axisOf(phases: readonly ChartPhase[], whole: Load, columns: number): string {
+  const last = ` ${secondsText(whole.toMs, whole)}`;
+  const named = phases.reduce(
+    (axis, { name, toMs }, at) => {
+      // The last name keeps its room, even if its mark then stands a little early.
+      const reserved = at === phases.length - 1 ? 0 : 1 + (phases.at(-1)?.name.length ?? 0);
+      const end = Math.min(columnOf(toMs, whole, columns), columns - last.length - reserved);
+      return `${axis}${at === 0 ? '─' : '┴'}${name}`.padEnd(end, '─').slice(0, end);
+    },
+    ` ${secondsText(whole.fromMs, whole)} `,
+  );
+  return named.padEnd(columns - last.length, '─') + last;
 }
 
 export function throughputChart(
   load: Load,
   faults: readonly FaultPeriod[],
   { margin, columns, barRows }: ChartSize,
+  phases: readonly ChartPhase[] = [],
 ): readonly string[] {
   if (load.toMs <= load.fromMs) return [];
-  const rates = ratesOf(load, columns);
+  const whole = { ...load, toMs: phases.at(-1)?.toMs ?? load.toMs };
+  const rates = ratesOf(load, Math.max(1, columnOf(load.toMs, whole, columns)));
   const peak = Math.max(...rates);
   const row = (label: string, edge: string, cells: string): string =>
     `${label.padStart(margin - 2)} ${edge}${cells}`.trimEnd();
   const labels = barRows === 1 ? [`${compact(peak)}/s`] : [compact(peak), 'calls/s'];
   const labelOf = (at: number): string => labels[at] ?? (at === barRows - 1 ? '0' : '');
   return [
-    ...barRowsOf(rates, peak, barRows).map((cells, at) => row(labelOf(at), '│', cells)),
-    ...(faults.length === 0 ? [] : faultRowsOf(faults, load, columns)).map((cells, at) =>
+    ...barRowsOf(rates, peak, barRows).map((cells, at) =>
+      row(labelOf(at), '│', at === barRows - 1 ? cells.padEnd(columns, UNMEASURED) : cells),
+    ),
+    ...(faults.length === 0 ? [] : faultRowsOf(faults, whole, columns)).map((cells, at) =>
       row(at === 0 ? 'faults' : '', '│', cells),
     ),
-    row('', '└', axisOf(load, columns)),
+    row('', '└', axisOf(phases, whole, columns)),
   ];
 }

@@ -22,6 +22,7 @@ export interface GuardOptions {
 const MEGABYTE = 2 ** 20;
 const LOOK_EVERY_MS = 100;
 const TRIES = 3;
+const CONNECTION_BYTES = 65_536;
 /** The excepted errors say nothing about the next call. */
 const LASTING_ERROR = /^(?!(?:CLUSTERDOWN|LOADING|TRYAGAIN|BUSY)$)/;
 
@@ -30,7 +31,9 @@ const LASTING_ERROR = /^(?!(?:CLUSTERDOWN|LOADING|TRYAGAIN|BUSY)$)/;
  * buffers, and up to three values in them. The rest is for the large values of the probes.
  */
 const reserveOf = ({ clients, valueBytes }: GuardOptions): number =>
-  4 * MEGABYTE + 40 * valueBytes + clients * (65_536 + 3 * valueBytes);
+  4 * MEGABYTE + 40 * valueBytes + clients * (CONNECTION_BYTES + 3 * valueBytes);
+
+const CONNECTIONS_PER_CONVERSATION = 6;
 
 const megabytes = (bytes: number): string => `${(bytes / MEGABYTE).toFixed(1)} MiB`;
 
@@ -39,6 +42,7 @@ export class TargetGuard {
   readonly #options: GuardOptions;
   /** Whether the test must stay below `maxmemory`, because the server has keys of others. */
   #protects = false;
+  #freeConnections = Number.POSITIVE_INFINITY;
   #start: ServerMemory | null = null;
 
   constructor(server: TargetServer, options: GuardOptions) {
@@ -53,6 +57,8 @@ export class TargetGuard {
    */
   async refusal(): Promise<string | null> {
     const survey = await ServerSurvey.of(this.#server.execute);
+    const { maxclients, connected_clients: connected = 0 } = survey.facts;
+    if (Number(maxclients) > 0) this.#freeConnections = Number(maxclients) - Number(connected);
     const key = `t${Date.now().toString(36)}:check`;
     const unfit = (await survey.unfitness('--target', true)) ?? (await this.#rejection(['GET', key]));
     if (unfit !== null) return unfit;
@@ -66,6 +72,7 @@ export class TargetGuard {
 
   /** Runs the experiment, and adds to its result what the server's memory has done to it. */
   async watch(run: TestRun, experiment: () => Promise<TestResult>): Promise<TestResult> {
+    run.probes.maxConversations = Math.min(run.probes.maxConversations, this.#roomForConversations());
     const ended = new AbortController();
     const watching = this.#stopBeforeLimit(run, ended.signal);
     const result = await experiment().finally(() => ended.abort());
@@ -76,6 +83,13 @@ export class TargetGuard {
     // The checker cannot tell an evicted key from a lost write.
     const cause = `the server evicted ${count(evictedKeys, 'key')}, so a missing value proves no bug`;
     return { ...result, evictedKeys, isUndecided: true, reasons: [cause, ...result.reasons] };
+  }
+
+  /** The conversations of their own phase get a third of the connections and of the memory that the server has left. */
+  #roomForConversations(): number {
+    const freeBytes = (this.#start && freeBytesOf(this.#start)) ?? Number.POSITIVE_INFINITY;
+    const connections = Math.min(this.#freeConnections, freeBytes / CONNECTION_BYTES);
+    return Math.max(1, Math.floor(connections / 3 / CONNECTIONS_PER_CONVERSATION));
   }
 
   #evictedIn({ evicted }: ServerMemory): number {

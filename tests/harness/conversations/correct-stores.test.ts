@@ -28,13 +28,21 @@ const PORT = await freePorts(3);
 interface Store {
   readonly kind: StoreTraits['kind'];
   readonly ports: readonly number[];
+  /** Redis 7.0 loses an invalidation if a blocked client takes an element from a tracked key. So its conversations have only one of these topics. */
+  readonly losesInvalidations?: boolean;
   readonly signal: (name: NodeJS.Signals) => void;
   readonly stop: () => Promise<unknown>;
 }
 
 async function startRedis(version: number | 'valkey'): Promise<Store> {
   const redis = await RedisProcess.start(PORT, version, ['--bind', '127.0.0.1']);
-  return { kind: 'other', ports: [PORT], signal: name => redis.signal(name), stop: () => redis.stop() };
+  return {
+    kind: 'other',
+    ports: [PORT],
+    losesInvalidations: version === 7,
+    signal: name => redis.signal(name),
+    stop: () => redis.stop(),
+  };
 }
 
 async function startRaftkv(): Promise<Store> {
@@ -58,7 +66,11 @@ async function limitCpu({ signal }: Store, isOver: () => boolean): Promise<void>
   }
 }
 
-async function playRound({ kind, ports }: Store, firstSeed: number, findings: Findings): Promise<void> {
+async function playRound(
+  { kind, ports, losesInvalidations }: Store,
+  firstSeed: number,
+  findings: Findings,
+): Promise<void> {
   const pool = new ConnectionPool(
     (node, timeoutMs) => connect({ host: '127.0.0.1', port: ports[node] ?? 0, timeoutMs }),
     HANG_MS,
@@ -75,8 +87,11 @@ async function playRound({ kind, ports }: Store, firstSeed: number, findings: Fi
   let next = firstSeed;
   const playSome = async (): Promise<void> => {
     for (let seed = next++; seed < firstSeed + PER_ROUND; seed = next++) {
-      const { name, scene } = CONVERSATIONS[seed % CONVERSATIONS.length] as SceneEntry;
-      const probe = new Probe(name, `seed-${seed}`, site, new LoadRandom(seed));
+      const { name, scene, workload } = CONVERSATIONS[seed % CONVERSATIONS.length] as SceneEntry;
+      const tracks = workload === 'client-cache' || (workload !== 'blocked-clients' && seed % 2 === 0);
+      const leftOut = losesInvalidations === true && (tracks ? 'blocked-clients' : 'client-cache');
+      const workloads = DEFAULT_WORKLOADS.filter(each => each !== leftOut);
+      const probe = new Probe(name, `seed-${seed}`, { ...site, workloads }, new LoadRandom(seed));
       await scene.play(probe);
       await probe.end();
       scene.check(new ProbeCalls(probe.operations, true), findings);

@@ -13,7 +13,6 @@ import { virtualHistory } from '../guarantees/virtual-run.js';
 
 /** A search ends at the first seed that shows the bug, so no test depends on one seed. */
 const MAX_SEEDS = 60;
-const MAX_PROOF_LINES = 14;
 
 async function assertCaught(
   breaks: GuaranteeName,
@@ -32,7 +31,6 @@ async function assertCaught(
     if (verdict?.status !== 'broken') continue;
     const proof = verdict.proofs[0]?.explanation ?? '';
     assert.match(proof, /\n {2}expected: .+\n {2}actual: .+$/);
-    assert.ok(proof.split('\n').length <= MAX_PROOF_LINES, proof);
     return;
   }
   assert.unreachable(`no run has broken ${breaks}`);
@@ -71,6 +69,24 @@ const endingChannelForAll: Plant = () => {
   });
 };
 
+/** Ends the transaction at a malformed command, so that the later commands run. The client still sees a queue and its abort. */
+const runningAfterError: Tamper = ({ toStore, toClient }) => {
+  const replies: (string | null)[] = [];
+  let isSpoilt = false;
+  return {
+    request: words => {
+      const [name = ''] = words;
+      const isMalformed = words.length === 1 && /^(GET|SET|DEL)/.test(name);
+      const pretended = { EXEC: '-EXECABORT\r\n', DISCARD: '+OK\r\n' }[name];
+      if (isMalformed) replies.push('-ERR malformed\r\n');
+      else replies.push(isSpoilt ? (pretended ?? '+QUEUED\r\n') : null);
+      isSpoilt = isMalformed || (isSpoilt && pretended === undefined);
+      toStore(isMalformed ? ['DISCARD'] : words);
+    },
+    reply: frame => toClient(replies.shift() ?? frame),
+  };
+};
+
 const LIES: readonly (readonly [string, GuaranteeName, AnyWorkloadName, Plant])[] = [
   [
     'a push wakes no blocked client',
@@ -99,6 +115,13 @@ const LIES: readonly (readonly [string, GuaranteeName, AnyWorkloadName, Plant])[
     'subscribe-then-read',
     'messages',
     replacing(/\np?subscribe\r/, 1, frame => frame.replace(/:\d+\r\n$/, '')),
+  ],
+  ['the commands behind a rejected one run', 'linearizability', 'transactions', () => runningAfterError],
+  [
+    'a script reads another key',
+    'linearizability',
+    'transactions',
+    rewriting(/^EVAL\S* .* (GET|LLEN|HGETALL|SMEMBERS) \S+$/, words => words.with(-1, 'nothing')),
   ],
   ['the first message is lost', 'no-message-gap', 'messages', () => losingFirstMessage],
   ['one unsubscriber ends the channel for all', 'no-message-gap', 'messages', endingChannelForAll],

@@ -1,8 +1,11 @@
 /** Handwritten conversations at the edges of the model. Each allowed one has a twin that is not. */
+
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { LoadRandom } from '../../../src/base/load-random.js';
 import { Conversation, TOPICS } from '../../../src/harness/conversations/conversation.js';
+import { unscripted } from '../../../src/harness/conversations/model/keys.js';
+import { featureOf, sampleCommands } from '../../../src/harness/conversations/vocabulary.js';
 import { brokenIn } from '../../../src/harness/guarantees/verdict-text.js';
 import type { Operation } from '../../../src/harness/history/history.js';
 import { judgeHistory } from '../../../src/harness/judge.js';
@@ -54,7 +57,7 @@ test('a seed repeats its conversation, and another seed does not', () => {
   assert.match(turnsOf(1), /,null]$/);
 });
 
-test('a proof has the commands that matter, with the expected and the actual reply', () => {
+test('a proof has every command up to the wrong reply, with the expected and the actual reply', () => {
   const { guarantees } = judgeHistory(
     historyOf('other', [
       '1 SET a 7; DEL a -> "OK", 1',
@@ -63,15 +66,20 @@ test('a proof has the commands that matter, with the expected and the actual rep
       '2 INCR a -> 2',
       '1 GET a -> "2"',
       '1 TTL a -> -1',
+      '2 DEL a -> 1',
     ]),
   );
   assert.equal(
     guarantees.flatMap(each => (each.status === 'broken' ? each.proofs[0]?.explanation.split('\n') : [])),
     [
       'key "k": TTL a got a wrong reply.',
-      '  at 2.000 ms, client 1 at node 1 sent SET a 1 EX 1000 → "OK"',
-      '  at 4.000 ms, client 2 at node 2 sent INCR a → 2',
-      '  at 6.000 ms, client 1 at node 1 sent TTL a → -1',
+      '  clients:  A at node 1, B at node 2',
+      '  0.001 s  A: SET a 7 → "OK"; DEL a → 1',
+      '  0.002 s  A: SET a 1 EX 1000 → "OK"',
+      '  0.003 s  B: RPUSH b x → 1',
+      '  0.004 s  B: INCR a → 2',
+      '  0.005 s  A: GET a → "2"',
+      '  0.006 s  A: TTL a → -1',
       '  expected: 800 to 1005',
       '  actual:   -1',
     ],
@@ -97,10 +105,51 @@ test('a transaction may always abort, but must after a key was created and delet
   assert.is(broken(watch, '2 DEL a -> 0', exec('[1]')), '');
   assert.is(broken(watch, exec('null'), '2 GET b -> null'), '');
   assert.is(broken(watch, exec('null'), '2 GET b -> "1"'), 'linearizability');
+  const commit = [watch, exec('[1]')];
+  assert.is(evidenceOf('isolation', watch, exec('null'), ...commit), 0);
+  assert.is(evidenceOf('isolation', watch, change, exec('null'), ...commit), 1);
+  assert.is(evidenceOf('isolation', watch, change, exec('null'), exec('[1]')), 0, 'no watched commit');
+});
+
+test('an invalidation inside the reply of EXEC breaks no other guarantee', () => {
+  assert.is(broken('1 MULTI; PERSIST a; EXEC -> "OK", "QUEUED", [["invalidate",["a"]]]'), 'invalidation');
+});
+
+test('the survey has a sample of every command, and a conversation leaves out those that a store lacks', () => {
+  const featuresWithout = (lacks: readonly string[]): ReadonlySet<string> => {
+    const features = new Set<string>();
+    const topics = TOPICS.filter(topic => topic !== 'databases');
+    for (let seed = 0; seed < 300; seed++) {
+      const conversation = new Conversation({
+        random: new LoadRandom(seed),
+        prefix: 'p:',
+        nodes: 1,
+        topics,
+        protocols: [3],
+        lacks,
+      });
+      const next = () => conversation.next(client => client === 1 && seed % 2 === 0);
+      for (let turn = next(); turn !== null; turn = next()) {
+        if (turn.kind === 'wait') features.add(featureOf(turn.command));
+        if (turn.kind === 'send')
+          for (const command of turn.commands) features.add(featureOf(unscripted(command)));
+      }
+    }
+    return features;
+  };
+  const [all, samples] = [featuresWithout([]), sampleCommands('a', 'b')];
+  assert.equal([...all].filter(feature => !samples.has(feature)).sort(), [
+    'CLIENT CACHING YES',
+    'EXEC',
+    'HELLO',
+  ]);
+  const lacks = ['COPY', 'EXPIRE NX', 'BLMPOP COUNT', 'LPOP count'];
+  const rest = featuresWithout(lacks);
   assert.equal(
-    [evidenceOf('isolation', watch, exec('null')), evidenceOf('isolation', watch, change, exec('null'))],
-    [0, 1],
+    lacks.filter(feature => all.has(feature) && !rest.has(feature)),
+    lacks,
   );
+  assert.ok(rest.has('EXPIRE') && rest.has('LPOP'));
 });
 
 test('a short TTL may end at any moment, but only once, and before the store has passed it', () => {

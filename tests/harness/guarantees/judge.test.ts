@@ -82,6 +82,31 @@ test('an invalidation ahead of the old value does not count', () => {
   assert.is(statusOf('invalidation', ...calls, call('cache/invalidation', 5, 5)), 'held');
 });
 
+test('a store that refuses its work gives no evidence', () => {
+  const race = (output: readonly string[] | null) => [
+    call('watch/exec', 0, 2, { value: 0, output }),
+    call('watch/exec', 1, 3, { client: 1, value: 0, output: null }),
+  ];
+  assert.equal(
+    [statusOf('isolation', ...race(null)), statusOf('isolation', ...race(['1']))],
+    ['not-tested', 'held'],
+  );
+  const overrun = [
+    call('limit/overrun', 0, 1, { key: 'l', ok: false }),
+    call('limit/get', 2, 3, { key: 'l', output: null }),
+  ];
+  assert.is(statusOf('atomicity', ...overrun, ...race(null)), 'not-tested');
+  assert.is(statusOf('atomicity', ...overrun, ...race(['1'])), 'held');
+  const denied = call('lock/take', 4, 5, { client: 1, output: null });
+  assert.is(statusOf('locks', call('lock/take', 0, null), denied), 'not-tested');
+  assert.is(statusOf('locks', call('lock/take', 0, 1, { output: 'OK' }), denied), 'held');
+  const change = [
+    call('cache/get', 0, 1, { output: 'old' }),
+    call('cache/change', 3, 4, { client: 1, value: 'new' }),
+  ];
+  assert.is(statusOf('invalidation', ...change, call('cache/invalidation', 2, 2)), 'not-tested');
+});
+
 test('a probe of a newer version is rejected, not ignored', () => {
   assert.throws(() => judgeHistory([call('future/get', 0, 1)]), /unknown probe future/);
 });

@@ -35,7 +35,7 @@ async function assertCaught(guarantee: GuaranteeName, run: VirtualRun): Promise<
     const { guarantees } = judgeHistory(await virtualHistory({ seed, load: loadFor(guarantee), ...run }));
     const verdict = guarantees.find(each => each.guarantee === guarantee);
     if (verdict?.status !== 'broken') continue;
-    assert.match(verdict.proofs[0]?.explanation ?? '', /client \d+ at node [0-2] /);
+    assert.match(verdict.proofs[0]?.explanation ?? '', /(client \d+|A) at node [0-2]\b/);
     return;
   }
   assert.unreachable(`no run has broken ${guarantee}`);

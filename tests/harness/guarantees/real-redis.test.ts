@@ -1,4 +1,5 @@
 /** Runs `concurrent-test` against a real Redis, directly and behind a proxy that breaks a promise. */
+
 import { type ChildProcess, execFile, spawn } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -7,6 +8,7 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { connect, plain } from '../../../src/base/client/index.js';
 import type { TestResult } from '../../../src/harness/test-run.js';
+import { DEFAULT_WORKLOADS } from '../../../src/harness/workloads/workload-names.js';
 import { freePorts } from '../../helpers/free-ports.js';
 import { HANG_MS } from '../../helpers/hang-limit.js';
 import { eventually, hasProgram, RAFTKV, raftkv } from '../../helpers/serve.js';
@@ -53,8 +55,11 @@ const untilFailed = (workloads: string, tamper: Tamper): Promise<TestResult> =>
   });
 
 test('Redis passes without the workload that it lacks, and keeps no key', async () => {
-  const { reasons, skipped } = await runTest('all');
-  assert.equal([reasons, skipped], [[], { 'exactly-once': 'the store rejects RAFT.SESSION' }]);
+  // Redis 7.0 loses an invalidation if these two workloads meet.
+  for (const leftOut of ['client-cache', 'blocked-clients']) {
+    const { reasons, skipped } = await runTest(DEFAULT_WORKLOADS.filter(name => name !== leftOut).join());
+    assert.equal([reasons, skipped], [[], { 'exactly-once': 'the store rejects RAFT.SESSION' }]);
+  }
   const connection = await reach();
   const keys = plain(await connection.command(['KEYS', '*']));
   connection.close();

@@ -8,7 +8,16 @@ import { type Command, isSubscription, type TalkEvent } from '../turns.js';
 import { BLOCKING_POPS, WRITES } from './commands.js';
 import { keysIn, mayExpire, runDataCommand, unscripted } from './keys.js';
 import { changeSubscriptions, checkComplete, publish, receive } from './messages.js';
-import { type Expected, isError, isList, matches, type Reply, replyText, Unsure } from './replies.js';
+import {
+  type Expected,
+  isError,
+  isList,
+  matches,
+  type Reply,
+  replyText,
+  UnexpectedError,
+  Unsure,
+} from './replies.js';
 import { admitWaiters, checkPace, noteCaughtUp, popAtOnce, serveWaiters, wake } from './waiters.js';
 import { type Client, Contradiction, countEvidence, newClient, type Step, slotOf } from './world.js';
 
@@ -80,10 +89,11 @@ function send(step: Step, speaker: Speaker, commands: readonly Command[], replie
   for (const [at, command] of commands.entries()) {
     const actual = replies[at];
     if (isSubscription(command)) {
-      if (replies.some(isError)) throw new Unsure();
+      const error = replies.find(isError);
+      if (error !== undefined) throw new UnexpectedError(error, command[0]);
       check(step, command, changeSubscriptions(step, client, command, replies), replies);
     } else if (client.queued !== null && command[0] !== 'EXEC' && command[0] !== 'DISCARD') {
-      // Conversations leave out the key of GET to cause this error.
+      // Conversations leave out the key of a command to cause this error.
       const isMalformed = command.length === 1;
       client.queued.push(command);
       client.hasQueueError ||= isMalformed;
@@ -106,36 +116,42 @@ function endTransaction(client: Client): void {
 }
 
 function execute(step: Step, speaker: Speaker, actual: Reply | undefined): void {
-  const { queued, hasQueueError, conflict } = speaker.client;
+  const { queued, hasQueueError, conflict, watched } = speaker.client;
+  step.world.hasCommittedWatch ||= watched.size > 0 && isList(actual);
   endTransaction(speaker.client);
   if (queued === null) throw new Unsure();
-  const contradiction = (rule: string, expected: Expected, names: readonly string[]): Contradiction =>
+  const contradiction = (rule: string, expected: Expected): Contradiction =>
     new Contradiction({
       guarantee: 'isolation',
       rule,
       expected: replyText(expected),
       actual: replyText(actual),
-      names,
     });
   if (hasQueueError) {
     const abort = { error: 'EXECABORT' };
-    if (actual === null || matches(abort, actual)) return;
-    throw contradiction('A transaction ran although one of its commands was rejected.', abort, []);
+    if (actual === null || matches(abort, actual, 'EXEC')) return;
+    throw contradiction('A transaction ran although one of its commands was rejected.', abort);
   }
-  if (isError(actual)) throw new Unsure();
+  if (isError(actual)) throw new UnexpectedError(actual, 'EXEC');
   // An aborted transaction is harmless, whatever its cause.
   if (actual === null) {
     if (conflict !== null) countEvidence(step, 'isolation');
     return;
   }
   if (conflict !== null)
-    throw contradiction('A transaction committed although its watched key had changed.', null, [conflict]);
+    throw contradiction('A transaction committed although its watched key had changed.', null);
   if (!isList(actual) || actual.length !== queued.length)
     throw contradiction(
       'EXEC did not answer each queued command.',
       queued.map(([name]) => `reply of ${name}`),
-      [],
     );
+  if (actual.some(item => isList(item) && item[0] === 'invalidate'))
+    throw new Contradiction({
+      guarantee: 'invalidation',
+      rule: 'EXEC got a wrong reply, with an invalidation inside it.',
+      expected: 'one reply for each queued command',
+      actual: replyText(actual),
+    });
   const hasWrite = queued.some(command => WRITES.has(unscripted(command)[0] ?? ''));
   for (const [at, command] of queued.entries())
     check(step, command, run(step, speaker, command, actual[at], hasWrite), actual[at]);
@@ -149,8 +165,9 @@ function run(
   actual: Reply | undefined,
   hasWrite: boolean,
 ): Expected {
-  const [name = '', ...args] = command;
-  if (name === 'PUBLISH' || name === 'SPUBLISH') return publish(step, client, command, actual, hasWrite);
+  const [name = '', ...args] = unscripted(command);
+  if (name === 'PUBLISH' || name === 'SPUBLISH')
+    return publish(step, client, [name, ...args], actual, hasWrite);
   if (BLOCKING_POPS.has(name)) return popAtOnce(step, { database: client.database, command })?.reply ?? null;
   if (name === 'HELLO') return isError(actual) ? null : (actual ?? null);
   if (name === 'RESET') {
@@ -180,14 +197,12 @@ function watch(step: Step, client: Client, keys: readonly string[]): void {
 }
 
 function check(step: Step, command: Command, expected: Expected, actual: Reply | undefined): void {
-  if (matches(expected, actual)) return;
-  const keys = keysIn(command);
+  if (matches(expected, actual, unscripted(command)[0])) return;
   throw new Contradiction({
     guarantee: guaranteeOf(step, unscripted(command)),
     rule: `${unscripted(command).join(' ')} got a wrong reply.`,
     expected: replyText(expected),
     actual: replyText(actual),
-    names: keys.length > 0 ? keys : command.slice(1, 2),
   });
 }
 

@@ -5,7 +5,7 @@
  */
 import type { GuaranteeName } from '../../guarantees/guarantees.js';
 import type { Command } from '../turns.js';
-import { type Expected, isError, isList, type Reply, replyText, Unsure } from './replies.js';
+import { type Expected, isError, isList, type Reply, replyText, UnexpectedError, Unsure } from './replies.js';
 import { type Client, Contradiction, countEvidence, type Delivery, type Step } from './world.js';
 
 /** Knows `*`, `?` and `[2]`. */
@@ -76,7 +76,7 @@ export function publish(
 }
 
 export function receive(step: Step, client: Client, push: Reply): void {
-  if (isError(push)) throw new Unsure();
+  if (isError(push)) throw new UnexpectedError(push);
   const [kind, subject] = isList(push) ? push : [];
   if (kind === 'invalidate') invalidate(step, client, subject ?? null);
   else if (typeof kind === 'string' && /^[ps]?message$/.test(kind)) receiveMessage(step, client, push);
@@ -116,8 +116,7 @@ function receiveMessage(step: Step, client: Client, push: Reply): void {
 }
 
 function unexpected(guarantee: GuaranteeName, rule: string, push: Reply): Contradiction {
-  const names = isList(push) ? push.slice(1, -1).map(String) : [];
-  return new Contradiction({ guarantee, rule, expected: 'nothing more', actual: replyText(push), names });
+  return new Contradiction({ guarantee, rule, expected: 'nothing more', actual: replyText(push) });
 }
 
 const missingMessage = ({ deliveries }: Client): Delivery | undefined =>
@@ -133,11 +132,10 @@ export function checkComplete(client: Client): void {
   const actual = 'nothing';
   if (push !== undefined) {
     const rule = 'A subscriber missed a message, and stayed connected.';
-    const names = push.slice(1, -1);
-    throw new Contradiction({ guarantee: 'no-message-gap', rule, expected: replyText(push), actual, names });
+    throw new Contradiction({ guarantee: 'no-message-gap', rule, expected: replyText(push), actual });
   }
   if (key === undefined) return;
   const rule = 'A cached key changed, and its connected client got no invalidation.';
   const expected = replyText(['invalidate', [key]]);
-  throw new Contradiction({ guarantee: 'invalidation', rule, expected, actual, names: [key] });
+  throw new Contradiction({ guarantee: 'invalidation', rule, expected, actual });
 }

@@ -10,7 +10,7 @@ import { MAX_AGE_MS } from './commands.js';
 import { copyOf, textOf } from './database.js';
 import { applyEvent } from './events.js';
 import { missesPush } from './messages.js';
-import { isError, type Reply, Unsure } from './replies.js';
+import { isError, type Reply, UnexpectedError, Unsure } from './replies.js';
 import { isDue } from './waiters.js';
 import { Contradiction, emptyWorld, type Finding, type Rules, type World } from './world.js';
 
@@ -22,6 +22,8 @@ export class Referee {
   state: 'open' | 'over' | 'suspects' = 'open';
   /** The number of events that the model has taken. A finding is about the last of them. */
   taken = 0;
+  /** Why the model has stopped following the conversation. */
+  doubt: Unsure | null = null;
   readonly #rules: Rules;
   #worlds: readonly World[] = [emptyWorld()];
   #finding: Finding | null = null;
@@ -35,16 +37,15 @@ export class Referee {
     return this.state === 'over' ? this.#finding : null;
   }
 
-  /** Also gives a finding that awaits the roll call. */
-  get suspicion(): Finding | null {
-    return this.#finding;
-  }
-
   /** Counts only the situations that every world has had. */
   get evidence(): readonly (readonly [GuaranteeName, number])[] {
     const leastOf = (name: GuaranteeName): number =>
       Math.min(...this.#worlds.map(({ evidence }) => evidence.get(name) ?? 0));
     return [...(this.#worlds[0]?.evidence.keys() ?? [])].map(name => [name, leastOf(name)]);
+  }
+
+  get hasCommittedWatch(): boolean {
+    return this.#worlds.every(world => world.hasCommittedWatch);
   }
 
   /** Returns the clients that lack a reply or a push, in the world in which fewest do. */
@@ -55,7 +56,7 @@ export class Referee {
 
   take(event: TalkEvent<Reply>): void {
     if (this.state === 'suspects') {
-      if (event.kind === 'wake' && isError(event.reply)) this.#giveUp();
+      if (event.kind === 'wake' && isError(event.reply)) this.#giveUp(new UnexpectedError(event.reply));
       if (event.kind === 'all-present') this.state = 'over';
     }
     if (this.state !== 'open') return;
@@ -66,11 +67,12 @@ export class Referee {
       this.#explain(event);
     } catch (error) {
       if (!(error instanceof Unsure)) throw error;
-      this.#giveUp();
+      this.#giveUp(error);
     }
   }
 
-  #giveUp(): void {
+  #giveUp(doubt: Unsure): void {
+    this.doubt = doubt;
     this.#finding = null;
     this.state = 'over';
   }

@@ -19,6 +19,16 @@ export type Expected =
 /** The model cannot tell what a correct store does from here on. The conversation ends without an accusation. */
 export class Unsure extends Error {}
 
+/** The store has sent an error that the data do not explain. `message` is that error. */
+export class UnexpectedError extends Unsure {
+  readonly command: string | undefined;
+
+  constructor({ error }: { readonly error: string }, command?: string) {
+    super(error);
+    this.command = command;
+  }
+}
+
 /** Errors that depend only on the data. Any other error may be a refusal, a limit, or a command that the store lacks. */
 const ABOUT_DATA = /WRONGTYPE|not an integer|no such key|index out of range/;
 
@@ -27,12 +37,12 @@ export const isList = (reply: Expected | undefined): reply is readonly Reply[] =
 export const isError = (reply: Expected | undefined): reply is { readonly error: string } =>
   typeof reply === 'object' && reply !== null && 'error' in reply;
 
-/** @throws Unsure if the store has not executed the command */
-export function matches(expected: Expected, actual: Reply | undefined): boolean {
+/** @throws UnexpectedError if the store has not executed the command of this name */
+export function matches(expected: Expected, actual: Reply | undefined, name?: string): boolean {
   if (isError(actual)) {
     if (ABOUT_DATA.test(actual.error)) return isError(expected);
     if (isError(expected) && actual.error.startsWith(expected.error)) return true;
-    throw new Unsure();
+    throw new UnexpectedError(actual, name);
   }
   if (typeof expected !== 'object' || expected === null) return expected === actual;
   if ('from' in expected)
@@ -41,7 +51,7 @@ export function matches(expected: Expected, actual: Reply | undefined): boolean 
   if ('scored' in expected) return matches(expected.scored, actual.flat());
   if ('unordered' in expected)
     return matches(groupsOf(expected.unordered, expected.width), groupsOf(actual, expected.width));
-  return expected.length === actual.length && expected.every((item, at) => matches(item, actual[at]));
+  return expected.length === actual.length && expected.every((item, at) => matches(item, actual[at], name));
 }
 
 const groupsOf = (items: readonly Reply[], width: number): readonly string[] =>

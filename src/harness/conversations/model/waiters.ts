@@ -149,7 +149,6 @@ export function wake(step: Step, waiter: Waiter, actual: Reply): void {
       rule,
       expected,
       actual: replyText(actual),
-      names: keysIn(command),
     });
   };
   world.waiters = world.waiters.filter(other => other !== waiter);
@@ -171,7 +170,7 @@ export function wake(step: Step, waiter: Waiter, actual: Reply): void {
     callNs - (served?.sinceNs ?? waiter.confirmedNs) > (served === null ? TRUSTED_NS : PROMPT_NS)
   )
     throw new Unsure();
-  if (!matches(served?.reply ?? null, actual)) {
+  if (!matches(served?.reply ?? null, actual, command[0])) {
     if (world.woken.some(other => replyText(other) === replyText(actual)))
       throw contradiction('blocked-delivery', 'Two blocked clients got the same element.');
     throw contradiction('blocked-order', 'A blocked client got an element that was not next for it.');

@@ -66,6 +66,8 @@ export interface World {
   /** For each key that has been written, the guarantee that a wrong reply about it breaks. */
   readonly subjects: Map<string, GuaranteeName>;
   readonly evidence: Map<GuaranteeName, number>;
+  /** Whether a transaction with a watched key has committed. */
+  hasCommittedWatch: boolean;
 }
 
 export const emptyWorld = (): World => ({
@@ -77,6 +79,7 @@ export const emptyWorld = (): World => ({
   published: [],
   subjects: new Map(),
   evidence: new Map(),
+  hasCommittedWatch: false,
 });
 
 export const newClient = (node: number): Client => ({
@@ -128,8 +131,6 @@ export interface Finding {
   readonly rule: string;
   readonly expected: string;
   readonly actual: string;
-  /** The keys or channels that matter. */
-  readonly names: readonly string[];
 }
 
 /** No correct store in this world causes the event. */

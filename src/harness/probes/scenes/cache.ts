@@ -112,7 +112,10 @@ function check(calls: ProbeCalls, findings: Findings): void {
     const write = calls.sent('change')[round];
     if (write === undefined || !isOutdated(read, write)) continue;
     if (invalidations.some(({ client, callNs }) => callNs > cachedNs(read, client === read.client))) {
-      findings.count('invalidation');
+      // An invalidation ahead of the change is harmless, but a store could send it after every read.
+      const nextNs = calls.sent('get')[round + 1]?.callNs ?? Number.POSITIVE_INFINITY;
+      if (invalidations.some(({ callNs }) => callNs > write.callNs && callNs < nextNs))
+        findings.count('invalidation');
       continue;
     }
     const signs = calls.answered('caught-up', 'connected').filter(sign => endedBefore(write, sign));

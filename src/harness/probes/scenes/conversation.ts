@@ -3,14 +3,16 @@
  *
  * @module
  */
+
 import { ModelError } from '../../check.js';
 import { Conversation, DATABASES, type Topic } from '../../conversations/conversation.js';
 import { type ConversationJudge, converse } from '../../conversations/converse.js';
+import type { Ending } from '../../conversations/endings.js';
 import { Referee } from '../../conversations/model/referee.js';
-import type { Reply } from '../../conversations/model/replies.js';
+import { type Reply, UnexpectedError } from '../../conversations/model/replies.js';
 import type { Rules } from '../../conversations/model/world.js';
-import { proofText, shortProof } from '../../conversations/proof.js';
-import { CONVERSATION_SCENE, eventOf, operationOf } from '../../conversations/recording.js';
+import { proofText } from '../../conversations/proof.js';
+import { CONVERSATION_SCENE, endingLine, eventOf, operationOf } from '../../conversations/recording.js';
 import type { TalkEvent } from '../../conversations/turns.js';
 import type { Findings } from '../../guarantees/findings.js';
 import type { Operation } from '../../history/history.js';
@@ -54,7 +56,7 @@ async function play(probe: Probe, focus: readonly Topic[]): Promise<void> {
     topics: topicsAt(site),
     focus,
     protocols,
-    isStopping,
+    lacks: store.lacks,
   });
   for (const each of conversation.keys) probe.storeKeys.add(each);
   const nowNs = probe.nowNs();
@@ -81,19 +83,35 @@ async function play(probe: Probe, focus: readonly Topic[]): Promise<void> {
       if (event !== null) referee.take(event);
     },
   };
-  const isCertain = await converse(conversation, judge, {
-    nodes,
-    knowsNodes,
-    connect: node => pool.take(node),
-    release: (node, connection) => pool.give(node, connection),
-    scratchKey: probe.key('scratch'),
-    inLine: isRaftkv ? random.pick(['retried', 'never']) : 'listed',
-    ttlSlackMs: TTL_SLACK_MS[store.kind],
-    timeoutMs: pool.timeoutMs,
-    nowNs: () => probe.nowNs(),
-  });
-  probe.mayWriteLate ||= !isCertain || referee.state !== 'open';
+  const interruption = await converse(
+    conversation,
+    judge,
+    {
+      nodes,
+      knowsNodes,
+      connect: node => pool.take(node),
+      release: (node, connection) => pool.give(node, connection),
+      scratchKey: probe.key('scratch'),
+      inLine: isRaftkv ? random.pick(['retried', 'never']) : 'listed',
+      ttlSlackMs: TTL_SLACK_MS[store.kind],
+      timeoutMs: pool.timeoutMs,
+      nowNs: () => probe.nowNs(),
+    },
+    isStopping,
+  );
+  // A closed pool has cut the connections of the conversation.
+  const ending =
+    endingBy(referee) ?? (interruption !== null && pool.isClosed ? { kind: 'stopped' } : interruption);
+  probe.operations.push(endingLine(ending ?? { kind: 'complete' }, key, nowNs, probe.nowNs()));
+  probe.mayWriteLate ||= ending !== null;
   if (conversation.topics.has('databases')) await clearDatabases(probe);
+}
+
+function endingBy({ finding, doubt }: Referee): Ending | null {
+  if (finding !== null) return { kind: 'wrong' };
+  if (doubt instanceof UnexpectedError)
+    return { kind: 'error', command: doubt.command, error: doubt.message };
+  return doubt === null ? null : { kind: 'unpredictable' };
 }
 
 async function clearDatabases(probe: Probe): Promise<void> {
@@ -132,12 +150,10 @@ function check(calls: ProbeCalls, findings: Findings): void {
   const events = eventsIn(calls);
   for (const event of events.keys()) referee.take(event);
   for (const [guarantee, count] of referee.evidence) findings.count(guarantee, count);
+  if (referee.hasCommittedWatch) findings.confirm('isolation');
   const { finding } = referee;
   if (finding === null) return;
-  const taken = [...events.keys()].slice(0, referee.taken);
-  // A short proof costs many runs of the model.
-  const isShown = findings.wouldShow(finding.guarantee, taken.at(-1)?.callNs ?? 0);
-  const proof = isShown ? shortProof(taken, finding, rules) : taken;
+  const proof = [...events.keys()].slice(0, referee.taken);
   findings.add(finding.guarantee, {
     key: note.key,
     operations: proof.flatMap(event => events.get(event) ?? []),

@@ -69,6 +69,7 @@ function check(calls: ProbeCalls, findings: Findings): void {
       else findings.accuse('locks', 'A client was denied a lock that nobody held.', earlier);
       continue;
     }
+    findings.confirm('locks');
     const rival = attempts.find(
       other =>
         other !== attempt && isGranted(other) && !mayPrecede(other, attempt) && !mayPrecede(attempt, other),

@@ -109,6 +109,7 @@ function check(calls: ProbeCalls, findings: Findings): void {
   for (const call of calls.answered('get')) checkValue(call, calls.sent('set'), findings);
   if (calls.answered('final').length === 0) return;
   findings.count('at-most-once', calls.answered('append').length);
+  if (calls.answered('append').length > 0) findings.confirm('refusals');
   findings.count('refusals', appends.filter(({ ok }) => ok === false).length);
 }
 

@@ -5,6 +5,8 @@ import { listOf, type Scene } from '../scene.js';
 
 const WATCH_ROUNDS = 3;
 
+const hasCommitted = ({ output }: Operation): boolean => Array.isArray(output);
+
 /** Resolves with whether all calls were answered. Their value is the round. */
 async function race(probe: Probe, clients: readonly ProbeClient[], round: number): Promise<boolean> {
   const key = probe.key('value');
@@ -25,6 +27,10 @@ export const WATCH: Scene = {
     }
   },
   check(calls, findings) {
+    if (calls.answered('exec').some(hasCommitted)) {
+      findings.confirm('isolation');
+      findings.confirm('atomicity');
+    }
     for (const round of new Set(calls.all.map(({ value }) => value))) {
       const isOwn = ({ value }: Operation): boolean => value === round;
       const writes = calls.answered('incr', 'exec').filter(isOwn);
@@ -55,6 +61,8 @@ export const PAIR: Scene = {
     await read();
   },
   check(calls, findings) {
+    const commits = calls.answered('exec').filter(hasCommitted).length;
+    if (commits > 0) findings.confirm('atomicity');
     const reads = calls.answered('mget');
     const torn = reads.find(({ output }) => new Set(listOf(output)).size > 1);
     if (torn !== undefined)
@@ -62,7 +70,7 @@ export const PAIR: Scene = {
         ...calls.sent('exec'),
         torn,
       ]);
-    else if (reads.length > 1) findings.count('isolation', calls.answered('exec').length);
+    else if (reads.length > 1) findings.count('isolation', commits);
   },
 };
 

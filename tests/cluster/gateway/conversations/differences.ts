@@ -27,6 +27,8 @@ interface Difference {
   readonly whyHarmless: string;
   /** Matches `lineOf` the command. */
   readonly commands: RegExp;
+  /** Set if the difference exists only inside a script. */
+  readonly inScript?: true;
   /** Default: both versions. */
   readonly version?: RedisVersion;
   /** Returns whether two unequal replies, or two parts of replies, differ only in this way. */
@@ -99,6 +101,19 @@ const DIFFERENCES: readonly Difference[] = [
     commands: /^s?publish /,
     explains: (redis, here, { hasSubscriberLeft }) =>
       hasSubscriberLeft && typeof redis === 'number' && typeof here === 'number',
+  },
+  {
+    whyHarmless:
+      'A script must have the same result on every node, so it counts no subscribers. They get the message.',
+    commands: /^s?publish /,
+    inScript: true,
+    explains: (redis, here) => typeof redis === 'number' && here === 0,
+  },
+  {
+    whyHarmless: 'PFCOUNT writes no cache here, so a read-only script may call it.',
+    commands: /^pfcount /,
+    inScript: true,
+    explains: redis => textOf(redis).includes('not allowed from read-only scripts'),
   },
   {
     whyHarmless: 'Redis ends the subscriptions of a client in an arbitrary order.',
@@ -265,7 +280,8 @@ export function compareReplies(
   const [command, ...replies] = unwrapped(sent, ofRedis, ofHere);
   const line = lineOf(command);
   const known = DIFFERENCES.filter(
-    ({ commands, version = situation.version }) => version === situation.version && commands.test(line),
+    ({ commands, inScript, version = situation.version }) =>
+      version === situation.version && (inScript !== true || command !== sent) && commands.test(line),
   );
   const [redis = null, here = null] = replies.map(reply => stripped(known, reply));
   if (agree(known, redis, here, situation)) return 'same';

@@ -130,11 +130,11 @@ export class TwoStores {
       syncRedis: () => this.#syncRedis(),
       syncNode: async node => this.#nodes[node]?.command(['DEL', 'no key']),
     });
-    const isCertain = await converse(conversation, judge, { ...playerAt(this.#ports), scratchKey });
+    const ending = await converse(conversation, judge, { ...playerAt(this.#ports), scratchKey });
     await judge.finish();
     const { finding, transcript, compared } = judge;
     const difference = finding === null ? null : `seed ${seed}: ${finding}\n    ${transcript.join('\n    ')}`;
-    return { difference, isComplete: isCertain && !judge.hasDiverged, compared };
+    return { difference, isComplete: ending === null && !judge.hasDiverged, compared };
   }
 
   close(): void {

@@ -1,0 +1,111 @@
+/** Runs whole tests in virtual time: their phases, and what their verdicts rest on. */
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { test } from 'uvu';
+import * as assert from 'uvu/assert';
+import { connect } from '../../src/base/client/connection.js';
+import { LOCAL_CONFIG } from '../../src/cluster/library/cluster-options.js';
+import { runExperiment } from '../../src/harness/experiments.js';
+import { parseHistory } from '../../src/harness/history/history.js';
+import { lackTexts, verdictLine } from '../../src/harness/summary.js';
+import { type TestResult, TestRun } from '../../src/harness/test-run.js';
+import { withSimulatedCluster } from '../../src/sim/cluster/simulated-cluster.js';
+import { faultlessPlan } from '../../src/sim/scenarios/scenario.js';
+import { openProxy, type Tamper } from './guarantees/breaking-proxy.js';
+
+const folder = mkdtempSync(join(tmpdir(), 'raftkv-phases-'));
+const historyPath = join(folder, 'history.jsonl');
+test.after(() => rmSync(folder, { recursive: true, force: true }));
+
+function runTest(experiment: 'static' | 'dynamic', tamper: Tamper = () => ({})): Promise<TestResult> {
+  rmSync(historyPath, { force: true });
+  const plan = faultlessPlan({
+    seed: 1,
+    nodes: experiment === 'static' ? 1 : 3,
+    config: LOCAL_CONFIG,
+    workload: { clients: 0 },
+  });
+  return withSimulatedCluster({ plan }, async ({ underTest }) => {
+    const nodes = await Promise.all(
+      underTest.nodes.map(async node => ({ ...node, port: (await openProxy(node.port, tamper)).port })),
+    );
+    const run = new TestRun(
+      { ...underTest, nodes, connect: (node, timeoutMs) => connect({ ...node, timeoutMs }) },
+      {
+        ...{ clients: 4, seed: 1, historyPath, timeoutMs: 600, distribution: 'uniform', valueBytes: 8 },
+        ...{ faultIntervalMs: 200, signal: new AbortController().signal, cleanUp: true },
+        faults: { kinds: ['delay'] },
+        check: { isInThisThread: true },
+      },
+    );
+    run.probes.maxConversations = 12;
+    return runExperiment(experiment, run, {
+      durationMs: 1_000,
+      readShare: 0.5,
+      rate: 300,
+      workloads: ['counter', 'transactions'],
+    });
+  });
+}
+
+/** A foreign store, which answers these commands with this frame. */
+const answering =
+  (commands: RegExp, answer: string): Tamper =>
+  ({ toStore, toClient }) => ({
+    request: words => toStore(commands.test(words.join(' ')) ? ['REPLACED'] : words),
+    reply: frame => {
+      if (frame.includes('raft_node:')) toClient('+another store\r\n');
+      else toClient(/replaced/i.test(frame) ? answer : frame);
+    },
+  });
+
+test('no probe runs while the speed is measured, probes then meet the load, and faults reach the conversations', async () => {
+  const { reasons, measurements, conversations, faults } = await runTest('dynamic');
+  const { speed, reads, writes } = measurements;
+  const phase = conversations?.phase;
+  assert.equal(reasons, []);
+  assert.ok(speed && phase && reads && writes);
+  const history = parseHistory(readFileSync(historyPath, 'utf8')).filter(({ key }) => key !== 'run');
+  const startsOf = (name: string) =>
+    history.filter(({ op }) => op.startsWith(name)).map(({ callNs }) => callNs / 1e6);
+  assert.ok(startsOf('probe/').every(ms => ms >= speed.toMs));
+  assert.ok(startsOf('probe/watch').some(ms => ms < Math.max(...startsOf('incr'))));
+  assert.ok(startsOf('probe/conversation/store').filter(ms => Math.abs(ms - phase.fromMs) < 1).length >= 12);
+  assert.ok(faults.some(({ toMs }) => toMs > phase.fromMs));
+  assert.not(speed.byOperation.some(({ op }) => op === 'incr'));
+  assert.equal([reads.ok + writes.ok, measurements.toMs], [measurements.ok, phase.fromMs]);
+  assert.is(conversations?.played, startsOf('probe/conversation/store').length);
+});
+
+test('a store is UNDECIDED if a common command fails or hangs', async () => {
+  assert.match(
+    verdictLine(await runTest('static', answering(/^TTL /, '-ERR broken\r\n'))),
+    /^UNDECIDED: .* "ERR broken" \(TTL\)$/,
+  );
+  assert.match(
+    verdictLine(await runTest('static', answering(/^TTL /, ''))),
+    /^UNDECIDED: .* got no reply \(TTL\)$/,
+  );
+});
+
+test('conversations reach their ends without the commands that a store lacks', async () => {
+  const result = await runTest(
+    'static',
+    answering(/^(TTL|COPY) |^SET .* KEEPTTL/, '-ERR unknown command\r\n'),
+  );
+  assert.equal(
+    [result.reasons, result.conversations?.early.filter(({ kind }) => kind === 'error')],
+    [[], []],
+  );
+  assert.equal(lackTexts(result), ['the store lacks COPY, SET KEEPTTL, SET NX KEEPTTL, SET XX KEEPTTL, TTL']);
+});
+
+test('the verdict calls a wrong reply a wrong reply', async () => {
+  assert.match(
+    verdictLine(await runTest('static', answering(/^(LRANGE|HGETALL|SMEMBERS) /, ':7\r\n'))),
+    /^FAIL: the store sent a wrong reply;/,
+  );
+});
+
+test.run();
