@@ -1,7 +1,7 @@
 /** Tests which clocks a node believes. A wrong log time expires keys early or keeps them too long. */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { ownReading, queryStamp, queryStamp } from '../../../../src/store/node/clock/query-stamps.js';
+import { ownReading, queryStamp } from '../../../../src/store/node/clock/query-stamps.js';
 import { raftId } from '../../../../src/store/raft/types/ids.js';
 import { HEARTBEAT_TICKS } from '../cluster.js';
 import { ELECTION_MS, HEARTBEAT_MS, Script, withLeader } from '../script/script.js';

@@ -350,7 +350,8 @@ test('no audit delays the snapshot that a majority needs', () => {
         if (fault === 'crash') node.crash();
         else node.disk.becomes('full');
       }
-      script.until(() => c.status.keys === a.status.keys, 5 * HEARTBEAT_MS);
+      const request = voters === 3 ? c.read('get key0') : a.write('set k v');
+      assert.is(script.ended(request, 5 * HEARTBEAT_MS).state, 'done');
     }
 });
 
