@@ -152,6 +152,58 @@ test('a lock that another client wants expires at the script that renews it, and
   );
 });
 
+/** Client 1 renews a lock, and client 2 needs it for a moment. */
+function lockRun(order: 'owner first' | 'rival first' | 'taken over' | 'still taken'): Recording {
+  const recording = new Recording();
+  const take = (ms: number, connection: number, told = 'OK') =>
+    recording.call(ms, `set lock t${connection} nx ex 9`, { connection, told });
+  const free = (ms: number, connection: number) => recording.call(ms, 'evalsha def 1 lock', { connection });
+  const visit = (ms: number) => take(ms, 2) && free(ms + 10, 2);
+  if (order === 'rival first') visit(0);
+  take(20, 1);
+  if (order === 'taken over') visit(200);
+  if (order === 'still taken') take(590, 2);
+  recording.call(600, 'evalsha abc 1 lock', { connection: 1 });
+  Object.assign(recording.events.at(-1) ?? {}, { held: { fault: 7, forMs: 500 } });
+  if (order === 'still taken') free(610, 2);
+  if (order === 'owner first') take(610, 2, '(nil)');
+  free(700, 1);
+  if (order === 'owner first') visit(710);
+  return recording;
+}
+
+test('a takeover is tried in both orders until the rival has come and gone, or else leaves a doubt', () => {
+  type Order = Parameters<typeof lockRun>[0];
+  const triesOf = (baseline: Order, ...runs: Order[]) => {
+    const search = new Search(['expire'], lockRun(baseline).events, { expiringKeysIn });
+    const next = () => search.next(({ line }) => line.includes('takeover'));
+    const tries: string[] = [];
+    for (let attempt = next(); attempt !== null; attempt = next()) {
+      assert.is(attempt.lines.at(-1), 'clients cause takeover at next evalsha');
+      tries.push(attempt.lines.some(line => line.includes('hold')) ? 'swapped' : 'plain');
+      search.report(attempt, {
+        events: lockRun(runs.shift() ?? 'rival first').events,
+        wasInjected: true,
+        hasFailed: false,
+      });
+    }
+    return [...tries, ...(search.doubts().length === 0 ? [] : ['doubt'])];
+  };
+  assert.equal(triesOf('owner first', 'taken over'), ['plain']);
+  assert.equal(triesOf('rival first', 'taken over'), ['swapped']);
+  assert.equal(triesOf('owner first', 'rival first', 'still taken', 'taken over'), [
+    'plain',
+    'swapped',
+    'swapped',
+  ]);
+  assert.equal(
+    triesOf('owner first', ...Array<Order>(9).fill('owner first')),
+    Array(4).fill('plain'),
+    'the rival may await the renewal',
+  );
+  assert.is(triesOf('owner first').at(-1), 'doubt');
+});
+
 test('a key expires only at calls that find it with a TTL, and not on a shared server', () => {
   const recording = new Recording()
     .call(0, 'set a 1 ex 60')

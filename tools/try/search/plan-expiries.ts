@@ -3,49 +3,12 @@
  *
  * @module
  */
-import { isEmptyReply } from '../../../src/contract/calls/recorded-reply.js';
-import { type ProgramCall, sharesKey } from './calls.js';
-import { memoized } from './grouping.js';
+import type { ProgramCall } from './calls.js';
 import { isDelete, tokenCheckBefore } from './lock-releases.js';
-import { takesLock } from './plan-extra-orders.js';
 import { cause, planStrike, type SeenRun, spread, strike } from './plan-faults.js';
+import { holdsWantedLock } from './plan-takeovers.js';
 import { type PlannedFault, RANK } from './planned-fault.js';
-import { type Site, scriptOf } from './sites.js';
-
-/** Whether the call concerns a lock that its connection has taken, and that another connection asks for later. */
-function holdsWantedLock(call: ProgramCall, calls: readonly ProgramCall[]): boolean {
-  const { connection } = call.event;
-  const at = calls.indexOf(call);
-  const isTake = (other: ProgramCall): boolean => sharesKey(other, call) && takesLock(other);
-  const own = calls.slice(0, at).findLast(other => isTake(other) && !isEmptyReply(other.event.reply));
-  return (
-    own?.event.connection === connection &&
-    calls.slice(at).some(other => isTake(other) && other.event.connection !== connection)
-  );
-}
-
-/** Whether the owner of a lock goes on with it after this script. */
-const renews = (call: ProgramCall, calls: readonly ProgramCall[]): boolean =>
-  scriptOf(call) !== '' &&
-  calls
-    .slice(calls.indexOf(call) + 1)
-    .some(other => other.event.connection === call.event.connection && sharesKey(other, call));
-
-const lockKeysIn = memoized(
-  ({ calls }: SeenRun) => new Set(calls.filter(takesLock).flatMap(({ keys }) => keys)),
-);
-
-/** Lets a lock expire while its DEL or its renewal is on its way. @param own the calls of the site at which a key has a TTL */
-export function planTakeover(site: Site, own: readonly ProgramCall[], run: SeenRun): readonly PlannedFault[] {
-  const call = own.find(
-    each =>
-      each.keys.some(key => lockKeysIn(run).has(key)) &&
-      (isDelete(each) || renews(each, run.calls)) &&
-      holdsWantedLock(each, run.calls),
-  );
-  const kind = call !== undefined && isDelete(call) ? 'order' : 'expire';
-  return planStrike(kind, site, strike('first', RANK.promising, cause('takeover'), call), run);
-}
+import type { Site } from './sites.js';
 
 /** @param own the calls of the site at which a key has a TTL */
 export function planExpiries(site: Site, own: readonly ProgramCall[], run: SeenRun): readonly PlannedFault[] {

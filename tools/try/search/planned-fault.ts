@@ -6,7 +6,7 @@
 
 import { printClients } from '../../../src/cluster/chaos/language/commands/print-clients.js';
 import type { ClientEffect, ClientFault } from '../../../src/contract/calls/client-fault.js';
-import type { CallAddress } from './calls.js';
+import type { CallAddress, ProgramCall } from './calls.js';
 import type { FaultKind } from './fault-kinds.js';
 import type { Site } from './sites.js';
 
@@ -40,6 +40,14 @@ export interface PlannedFault {
   readonly pauseMs?: number;
   /** Set if the fault must not be combined with others. */
   readonly isAlone?: true;
+  /** Only for a step that needs lucky timing. Returns null unless the calls of its run show that it has missed its aim. */
+  readonly missIn?: (calls: readonly ProgramCall[]) => Miss | null;
+}
+
+interface Miss {
+  readonly next?: PlannedFault;
+  /** Why the verdict is undecided unless a later try succeeds. */
+  readonly doubt?: string;
 }
 
 export const lineOf = (fault: Omit<ClientFault, 'id' | 'clients' | 'setAtMs'>): string =>

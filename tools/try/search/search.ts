@@ -15,11 +15,12 @@ import { Ledger } from './ledger.js';
 import { ownCallTest } from './own-calls.js';
 import { planCallers } from './plan-callers.js';
 import { planConnections, planIdleBreak } from './plan-connections.js';
-import { planExpiries, planTakeover } from './plan-expiries.js';
+import { planExpiries } from './plan-expiries.js';
 import { planAroundRetry, planLateLocks } from './plan-extra-orders.js';
 import { planFaults, type SeenRun } from './plan-faults.js';
 import { planLaterOrders, planOrders } from './plan-orders.js';
 import { planScriptReload } from './plan-script-reload.js';
+import { planTakeover } from './plan-takeovers.js';
 import { type PlannedFault, RANK } from './planned-fault.js';
 import { planSecondRequests } from './rewrites.js';
 import { type Site, Sites } from './sites.js';
@@ -122,6 +123,8 @@ export class Search {
   /** Runs that have survived an order, with the calls of each site. */
   readonly #leads: { readonly run: SeenRun; readonly calls: ReadonlyMap<Site, readonly ProgramCall[]> }[] =
     [];
+  /** The doubts of the steps that have missed their aim so far. */
+  readonly #doubts = new Map<string, string>();
   #furtherTries = 0;
   #laterSites = 0;
   #laterOrders = 0;
@@ -210,6 +213,7 @@ export class Search {
       this.#retried.add(step);
       return;
     }
+    if (this.#hasMissedAim(step, events, wasInjected)) return;
     this.#results.set(step, hasFailed ? 'failed' : wasInjected ? 'survived' : 'missed');
     const isTest = this.#options.suite?.unit !== undefined;
     if (isTest && hasFailed && lines.length === 1)
@@ -228,6 +232,24 @@ export class Search {
       this.#laterOrders += this.#add(orders.slice(0, MAX_LATER_ORDERS - this.#laterOrders));
     }
     this.#laterSites += this.#planSites(run, sites);
+  }
+
+  /** Replaces such a step with its next try. */
+  #hasMissedAim(step: PlannedFault, events: readonly RecordedEvent[], wasInjected: boolean): boolean {
+    if (step.missIn === undefined) return false;
+    const calls = callsIn(events);
+    // A record without the call that the fault has held is incomplete, and shows no miss.
+    const miss = wasInjected && calls.every(({ event }) => event.held == null) ? null : step.missIn(calls);
+    this.#doubts.delete(step.aim);
+    if (miss === null) return false;
+    if (miss.doubt !== undefined) this.#doubts.set(step.aim, miss.doubt);
+    this.#results.delete(step);
+    this.#results.set(miss.next ?? step, miss.next === undefined ? 'missed' : 'left');
+    return true;
+  }
+
+  doubts(): readonly string[] {
+    return [...this.#doubts.values()];
   }
 
   get coverage(): Coverage {

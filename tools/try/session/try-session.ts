@@ -287,6 +287,7 @@ export class TrySession {
         await this.#drive(judge.probeSecondWrites());
         await this.#searchWhole({
           next: () => rest.next(),
+          doubts: () => rest.doubts(),
           report: (attempt, result) => rest.report(attempt, result),
         });
       }

@@ -343,6 +343,7 @@ export class SuiteSearch {
     return {
       next: () => search.next(stage && (step => stage(step, search))),
       report: (attempt, result) => search.report(attempt, result),
+      doubts: () => search.doubts(),
       combination: seed => (stepsLeft(this.coverage) === 0 ? search.combination(seed) : null),
     };
   }

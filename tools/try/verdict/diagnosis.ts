@@ -5,6 +5,7 @@
  */
 
 import { textOfBytes } from '../../../src/base/stored-text.js';
+import { expiryOf } from '../../../src/contract/calls/client-fault.js';
 import { wordText } from '../../../src/contract/calls/word-text.js';
 import { commandNamed } from '../../../src/store/kv/commands/all-commands.js';
 import type { SeenCall } from '../hook-report.js';
@@ -243,7 +244,10 @@ function faultAndEnd(failed: FailedRun): Finding {
   const { record, run } = failed;
   const calls = callsIn(run.events);
   const fired = firedFaultsIn(run);
-  const held = racedCallIn(calls, run.injections);
+  // A hold before a takeover only decides who gets the lock first.
+  const held = fired.some(each => expiryOf(each) === 'takeover')
+    ? undefined
+    : racedCallIn(calls, run.injections);
   const fault =
     fired.find(({ id }) => id === held?.event.held?.fault) ?? fired.at(-1) ?? run.injections.at(-1);
   const subjects = requestsFor(

@@ -35,6 +35,8 @@ export interface Plan {
   report(attempt: Attempt, result: AttemptResult): void;
   /** Draws several faults that the program has survived. */
   combination?(seed: number): Attempt | null;
+  /** Why a search without a finding proves too little. */
+  doubts?(): readonly string[];
 }
 
 export interface JudgeOptions extends ListOptions {
@@ -95,6 +97,7 @@ export class Judge {
   readonly #slow = new Map<Attempt, JudgedFinding>();
   /** The units that the search has given a run. `--runs` may end it before the others. */
   readonly #searched = new Set<string | undefined>();
+  readonly #plans = new Set<Plan>();
   readonly #postponed: SearchRequest[] = [];
 
   constructor(options: JudgeOptions) {
@@ -136,6 +139,7 @@ export class Judge {
 
   /** Runs the attempts of the plan. Several searches may share a plan, one for each job. */
   *search(plan: Plan): Runs<void> {
+    this.#plans.add(plan);
     for (let next = this.#next(plan); next !== undefined; next = this.#next(plan)) {
       const { attempt } = next;
       const request = { ...next, hung: this.#hung };
@@ -256,7 +260,10 @@ export class Judge {
     const counts = { findings, unused, runs: this.#runs, hasFaultFired: this.#hasFaultFired };
     if (worst?.status === 'fail') return { ...counts, verdict: 'fail', doubt: null };
     const open = findings.filter(({ status }) => status === 'undecided');
-    const doubt = open[0]?.finding.doubt ?? (this.#hasFaultFired ? null : NO_FAULT);
+    const doubt =
+      open[0]?.finding.doubt ??
+      [...this.#plans].flatMap(plan => plan.doubts?.() ?? [])[0] ??
+      (this.#hasFaultFired ? null : NO_FAULT);
     return { ...counts, verdict: doubt === null ? 'pass' : 'undecided', doubt };
   }
 

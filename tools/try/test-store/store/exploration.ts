@@ -197,6 +197,7 @@ export class Exploration {
   #planOf(search: Search): Plan {
     return {
       next: () => search.next(),
+      doubts: () => search.doubts(),
       report: (attempt, result) => {
         search.report(attempt, this.#hasWaited ? { ...result, events: [] } : result);
         this.#hasWaited = false;
