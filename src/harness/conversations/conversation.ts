@@ -134,7 +134,7 @@ export class Conversation {
       case 'short-ttls':
         return [this.#doom];
       case 'transactions':
-        return [this.#watch, this.#transact, this.#begin];
+        return [this.#watch, this.#watch, this.#transact, this.#begin];
       case 'subscriptions':
         return [this.#subscribe, this.#publish, this.#unsubscribe];
       case 'tracking':
@@ -178,7 +178,8 @@ export class Conversation {
   /** Changes a key in any way that the topics allow. */
   readonly #change: Move = key => {
     const draw = this.#random.next();
-    if (draw < 0.25 && this.topics.has('ttls')) this.#send(this.#speaker(), this.#ttlCommand(key));
+    if (draw < 0.15 && this.topics.has('ttls')) this.#send(this.#speaker(), this.#ttlCommand(key));
+    else if (draw < 0.3 && this.topics.has('ttls')) this.#send(this.#speaker(), ['EXPIRE', key, '3000']);
     else if (draw < 0.35 && this.topics.has('transactions')) this.#transact(key);
     else if (draw < 0.45) this.#send(this.#speaker(), this.#fillCommand(key));
     else if (draw < 0.65) {
@@ -361,14 +362,17 @@ export class Conversation {
   readonly #watch: Move = key => {
     this.#prepare(key);
     const client = this.#watchOnly(key);
-    this.#plan(
+    const steps = [
       () => this.#change(this.#chance(0.85) ? key : this.#anyKey()),
       () => {
         if (this.#canSpeak(client) && !client.isInTransaction && this.#chance(0.2))
           this.#send(client, this.#random.pick([['UNWATCH'], ['WATCH', this.#anyKey()]]));
         this.#commit(client, key);
       },
-    );
+    ];
+    // Another write in between would abort the transaction anyway, and so hide a change that the store has missed.
+    if (this.#chance(0.5)) for (const step of steps) step();
+    else this.#plan(...steps);
   };
 
   readonly #transact: Move = key => this.#commit(this.#speaker(), key);
