@@ -53,9 +53,27 @@ export interface Arguments {
 
 export type ParsedArguments =
   | { readonly kind: 'run'; readonly args: Arguments }
-  | { readonly kind: 'help' }
+  | { readonly kind: 'help'; readonly text: string }
   | { readonly kind: 'version' }
   | { readonly kind: 'error'; readonly reason: string };
+
+const SHORT_USAGE = `Start a Raft cluster and show it in the terminal.
+
+usage: raftkv-tui [CONFIG] [options]
+
+  CONFIG               config file (default: ./config.txt, else 10 nodes)
+  --nodes N            number of nodes, instead of the one in the config
+  --port N             first port of the nodes, or auto for free ports
+  --data DIR           keep the data in DIR instead of in memory
+  --connect HOST:PORT  connect to a running cluster instead of starting one
+  --readonly           disable all keys and commands that change the cluster
+  --script FILE        run the commands in FILE when there is a leader
+  --exec 'A; B'        run commands, print their output and exit
+  --plain              print and read lines of text, for screen readers
+  --help               show all options
+
+Press ? for the keys. Any Redis client can connect to the ports of the nodes.
+`;
 
 export const USAGE = `Start a Raft cluster and show it in the terminal.
 
@@ -248,7 +266,7 @@ export function parseArguments(argv: readonly string[]): ParsedArguments {
   try {
     checkOptions(argv);
     const { values, positionals } = parseArgs({ args: [...argv], options: OPTIONS, allowPositionals: true });
-    if (values.help) return { kind: 'help' };
+    if (values.help) return { kind: 'help', text: argv.includes('--help') ? USAGE : SHORT_USAGE };
     if (values.version) return { kind: 'version' };
     checkConfigName(positionals[0]);
     if (positionals.length > 1) throw new Error(`expected one CONFIG, found ${positionals.join(' ')}`);

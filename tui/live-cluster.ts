@@ -4,6 +4,7 @@
  *
  * @module
  */
+import { setTimeout as delay } from 'node:timers/promises';
 import type { ClusterHandle, CommandResult, Sender } from '../src/cluster/control/handle.js';
 import type { ClusterStatus } from '../src/contract/status/status.js';
 import { isForeign, isServing } from '../src/explain/view/status-facts.js';
@@ -26,6 +27,8 @@ const STARTING_INTERVAL_MS = 50;
 const GUEST_INTERVAL_MS = 100;
 /** Interval at other times. Each snapshot is copied between threads with all its links and events. */
 const RUNNING_INTERVAL_MS = 250;
+
+const LAST_STATUS_MS = 1_000;
 
 export interface LiveClusterHost {
   readonly options: Pick<SessionOptions, 'access' | 'traceFile' | 'isProven'>;
@@ -134,6 +137,14 @@ export class LiveCluster {
     this.#readAtMs = status.atMs;
     if (this.#guest === null) this.#restLoad(status);
     return status;
+  }
+
+  /** Reads the status of the user's own cluster at the end of the program; null: it has not replied in time. */
+  lastStatus(): Promise<ClusterStatus | null> {
+    return Promise.race([
+      this.#handle.status().catch(() => null),
+      delay(LAST_STATUS_MS, null, { ref: false }),
+    ]);
   }
 
   /** Ends the subscriptions at once, and resolves when the activities have ended. */

@@ -106,9 +106,9 @@ ${frame.trimEnd()}
 \`\`\`
 
 - **The header** names the term and the leader. It says \`writable\`, or \`NO WRITES\` and the reason.
-- **Nodes** draws the nodes in a circle. During a partition, as here, it instead draws a frame around each group of connected nodes. Below each node stands its value of the key that you wrote last. Here n3 still has the old value.
-- **Links** shows which links lose messages. While no link has a fault, the Log panel takes its place.
-- **The line below the panels** names the active faults.
+- **Nodes** draws the nodes in a circle. During a partition, as here, it instead draws a frame around each group of connected nodes. Below each node stands its value of the key that you wrote last. A current value is green, and an old one is orange and marked \`old\`, as here on n3.
+- **Links** shows which links lose messages. While no link has a fault, a small screen gives its place to the Log panel.
+- **The lower edge of the panels** names the active faults.
 
 Each [panel](#panels) has a digit in its corner. Press the digit to select and enlarge the panel, and Escape to make it small again. \`z\` shows the selected panel alone. \`V\` switches between this *overview* and a view with dense tables. The next start uses the view that you chose last.
 
@@ -227,7 +227,7 @@ ${localChapter()}
 
 ## Test the cluster on the screen
 
-Type \`:test static --seconds 10\`, and kill a node while the test runs. The result says PASS or FAIL, and lists your kill under \`Set by others\`.
+Type \`:test static --seconds 10\`, and kill a node while the test runs. A window shows [the same result as in a shell](harness.md#read-the-result), and counts your kill as \`set by others\`.
 
 [The harness](harness.md#faults-that-you-set) explains how a test treats your faults.
 
@@ -277,7 +277,9 @@ Without a terminal, the program prints status lines. Its [exit codes](cli.md) ar
 
 ### Connect to a running cluster
 
-With \`--connect\`, the program waits at most ten minutes for the reply to a command. If the program is killed, the server closes the program's named clients after 5 s.
+With \`--connect\`, the program asks before a keystroke causes a fault. Only Ctrl-Y confirms, so a word that you type without the colon does no harm. Faults stay when you quit, and the program lists them.
+
+The program waits at most ten minutes for the reply to a command. Its [named clients](chaos.md#who-owns-a-named-client) end with it.
 
 If you slow or stop the time of that cluster, it returns to the speed from before your first change when you quit. If the program is killed or suspended, the server [restores the speed](chaos.md#leases) after 5 s. Only a speed that you set with \`--exec\` stays after the program ends. While time stands still, the server's \`/health\` endpoint returns 503, and the server logs the reason.
 

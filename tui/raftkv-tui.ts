@@ -15,7 +15,7 @@ import { textFor } from '../src/base/text/printable.js';
 import type { ClusterHandle } from '../src/cluster/control/handle.js';
 import { versionText } from '../src/store/version-text.js';
 import { ReplayPlayer } from './activities/replay/recorded-cluster.js';
-import { type Arguments, isProven, parseArguments, USAGE } from './arguments.js';
+import { type Arguments, isProven, parseArguments } from './arguments.js';
 import type { HeadlessTour } from './headless/headless-tour.js';
 import { type ClusterPlan, planCluster, type SessionSource } from './open-cluster.js';
 import { type ScriptWithTests, scriptOf, tourOf } from './prompt/command-lines.js';
@@ -164,7 +164,7 @@ async function main(): Promise<number> {
   const parsed = parseArguments(process.argv.slice(2));
   switch (parsed.kind) {
     case 'help':
-      process.stdout.write(USAGE);
+      process.stdout.write(parsed.text);
       return 0;
     case 'version':
       process.stdout.write(`${versionText()}\n`);

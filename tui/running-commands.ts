@@ -4,10 +4,12 @@
  *
  * @module
  */
+
 import { setImmediate } from 'node:timers/promises';
 import { lateReplyTo } from '../src/cluster/chaos/open-calls.js';
 import type { ClusterHandle, CommandResult, Sender } from '../src/cluster/control/handle.js';
 import type { ClusterStatus } from '../src/contract/status/status.js';
+import type { ScreenSize } from '../src/harness/screen/result-screen.js';
 import { executeWithFiles } from './prompt/local-files.js';
 import { parseTest, type TestRequest } from './prompt/test-command.js';
 import { timeEffectOf } from './state/expected-speed.js';
@@ -22,6 +24,8 @@ export interface CommandHost {
   readonly report: (report: Report) => void;
   /** Reads the current status of the cluster on the screen; null: the screen has a newer one, or none could be read. */
   readonly readStatus?: () => Promise<ClusterStatus | null>;
+  /** Returns the room for the result of a test. Absent without a screen. */
+  readonly room?: () => ScreenSize;
   /** Pauses the automatic load. @returns a function that resumes it */
   readonly pauseLoad: () => Promise<() => void>;
 }
@@ -73,7 +77,8 @@ export class RunningCommands {
     const result = await this.#run(id, line, sender, cancel.signal);
     const answer = { kind: 'answer', id, line, result, elapsedMs: performance.now() - startMs } as const;
     // The next key must not act on the speed or the nodes from before this command.
-    const needsStatus = result.kind === 'done' && timeEffectOf(actionOf(line)) !== null;
+    const action = actionOf(line);
+    const needsStatus = result.kind === 'done' && (action?.kind === 'kill' || timeEffectOf(action) !== null);
     const status = needsStatus ? await this.#host.readStatus?.() : null;
     this.#cancels.delete(id);
     this.#host.report(status == null ? answer : { ...answer, status });
@@ -122,7 +127,7 @@ export class RunningCommands {
       this.#host.report({ kind: 'progress', id, progress, takesMs });
     const running = this.#host.pauseLoad().then(async resume => {
       const { runTest } = await import('./activities/harness-test.js');
-      return runTest(test, { handle, signal, onProgress }).finally(resume);
+      return runTest(test, { handle, signal, onProgress, room: this.#host.room }).finally(resume);
     });
     this.#test = running;
     return running.finally(() => {

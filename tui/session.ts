@@ -4,6 +4,7 @@
  *
  * @module
  */
+
 import { setTimeout as delay } from 'node:timers/promises';
 import { PortTaken } from '../src/base/client/index.js';
 import { messageOf } from '../src/base/text/errors.js';
@@ -21,6 +22,7 @@ import type { MountedApp } from './app/mount.js';
 import { summaryOf } from './headless/summary.js';
 import { FullScreen } from './ink-workarounds/full-screen.js';
 import { KeyStream } from './ink-workarounds/key-stream.js';
+import { windowRoom } from './layout/screen-layout.js';
 import { LiveCluster } from './live-cluster.js';
 import { planConnect, type SessionSource } from './open-cluster.js';
 import { loadView, saveView } from './prompt/view-file.js';
@@ -68,6 +70,7 @@ export class UiSession {
     opening: () => (this.#isEnding ? null : this.#shownCluster()),
     report: report => (report.kind === 'answer' ? this.#answered(report) : this.#happen(report, 'status')),
     readStatus: async () => (await this.#live?.readStatus()) ?? null,
+    room: () => windowRoom(this.#store.state),
     pauseLoad: async () => (await this.#live?.activities.load.pause(() => true)) ?? (() => {}),
   });
   readonly #ticker = new Ticker(
@@ -392,8 +395,13 @@ export class UiSession {
     this.#terminal.release();
     this.#options.cast?.close();
     await activitiesEnd;
+    // The screen may be frozen, and a cancelled test has just removed its faults.
+    const last = state.facts.isAttached ? await this.#live?.lastStatus() : null;
     await this.#cluster?.stop();
     this.#terminal.close();
-    return summaryOf(state, Date.now() - this.#startedAtMs);
+    return summaryOf(
+      { ...state, status: last ?? (state.present ?? state).live.status },
+      Date.now() - this.#startedAtMs,
+    );
   }
 }

@@ -16,6 +16,7 @@ import type { TourView } from '../src/explain/view/activity-views.js';
 import type { EntryAt } from '../src/explain/view/selected.js';
 import { leaderKills } from '../src/explain/view/status-facts.js';
 import { ACTIONS } from './actions/actions.js';
+import { askIfAttached } from './actions/attached-keys.js';
 import { callsKey } from './actions/calls-input.js';
 import { filterKey } from './actions/filter-input.js';
 import { helpKey } from './actions/help-input.js';
@@ -34,7 +35,8 @@ import { sendWaitingStep } from './actions/time-actions.js';
 import { explainEntry } from './explain/explain-entry.js';
 import { bindingOf } from './keys/keys.js';
 import { RESULT_LINE_ROWS } from './layout/bands.js';
-import { tourPanel } from './layout/screen-layout.js';
+import { tourPanel, windowRoom } from './layout/screen-layout.js';
+import { parseTest } from './prompt/test-command.js';
 import type { EntryKnowledge } from './state/entry-content.js';
 import {
   addClusterEvents,
@@ -111,7 +113,9 @@ function keyPressed(state: State, key: KeyPress, around: Surroundings): Transiti
     case 'help':
       return helpKey(state, state.mode, key) ?? boundKey(state, key, around);
     case 'panels':
-      return withoutOldAnswer(state, at => ownKey(at, key, around) ?? boundKey(at, key, around));
+      return withoutOldAnswer(state, at =>
+        askIfAttached(at, ownKey(at, key, around) ?? boundKey(at, key, around)),
+      );
     case 'confirm':
     case 'offer':
       return boundKey(state, key, around);
@@ -262,10 +266,18 @@ function takeAnswer(state: State, sessionEvent: Extract<SessionEvent, { kind: 'a
     state.script?.state !== 'running' && (kind === 'panels' || (kind === 'prompt' && state.line.text === ''));
   const isLong = lines.length > 1 || (isDone && textWidth(lines[0] ?? '') > state.columns - REPLY_MARGIN);
   if (!isLong || !isIdle || answered.jobs.some(job => job.id > id)) return answered;
-  return {
-    ...answered,
-    mode: { kind: 'text', title: shownLine(line), lines, scroll: 0, fromPrompt: kind === 'prompt' },
-  };
+  const mode = {
+    kind: 'text',
+    title: shownLine(line),
+    lines,
+    scroll: 0,
+    fromPrompt: kind === 'prompt',
+  } as const;
+  if (parseTest(line) === null || lines.length === 1) return { ...answered, mode };
+  // The first line of a test is its short reply. The result ends with the verdict, so the window shows its end.
+  const screen = lines.slice(1);
+  const scroll = Math.max(0, screen.length - windowRoom(answered).rows);
+  return { ...answered, mode: { ...mode, lines: screen, scroll, isResult: true } };
 }
 
 /** Gives the reply to an open call a line of its own in the events. A short list fits into that line. */

@@ -66,20 +66,31 @@ export const pauseNode: ActionHandler = (state, key, around) => {
     : losing('pause')(state, key, around);
 };
 
-/** Revives a node that is down. A running node is restarted, which makes it unavailable for a moment. */
-export const reviveNode: ActionHandler = (state, key, around) => {
-  const nodeState = targetOf(state)?.node.state;
-  const isGone = nodeState === 'down' || nodeState === 'faulty';
-  return isGone
-    ? onNode(node => `revive ${node}`)(state, key, around)
-    : losing('restart')(state, key, around);
+/** Revives the selected node if it is dead, or else the node that died last. */
+export const reviveNode: ActionHandler = (state, _key, { nowMs }) => {
+  const selected = state.node;
+  // The status does not show a kill that still runs, so the command waits for it.
+  if (['kill leader', `kill ${selected}`].includes(state.jobs.at(-1)?.line ?? ''))
+    return sendUndoable(state, [`revive ${selected}`], nowMs, true);
+  const dead = ((state.frozen ? state.live.status : state.status)?.nodes ?? [])
+    .filter(node => node.state === 'down' || node.state === 'faulty')
+    .sort((one, other) => other.sinceMs - one.sinceMs);
+  const target = dead.find(({ node }) => node === selected) ?? dead[0];
+  if (target === undefined) return note(state, `no node is down; :restart ${selected} restarts n${selected}`);
+  return sendUndoable(state, [`revive ${target.node}`], nowMs);
 };
 
+/** Also selects the leader, so that `r` revives it. */
 export const killLeader: ActionHandler = (state, _key, around) => {
   const { status } = state;
   if (status === null) return only(state);
   if (status.leader === null) return note(state, 'there is no leader to kill');
-  return sendGuarded(state, ['kill leader'], effectOfLosing(status, [status.leader]), around);
+  return sendGuarded(
+    { ...state, node: status.leader },
+    ['kill leader'],
+    effectOfLosing(status, [status.leader]),
+    around,
+  );
 };
 
 /** Removes all faults from the links. Undo restores them. */

@@ -8,7 +8,7 @@
 import { count } from '../../src/base/display/format.js';
 import { DATA } from '../../src/cluster/chaos/language/commands/command-row.js';
 import { userKeys } from '../../src/explain/view/status-facts.js';
-import { sendUndoable } from '../state/send.js';
+import { send, sendUndoable } from '../state/send.js';
 import type { State } from '../state/state.js';
 import { type ActionHandler, only, type Transition, withEffect } from '../state/step.js';
 
@@ -57,6 +57,8 @@ export const answerYes: ActionHandler = (state, _key, around) => {
   if (mode.kind !== 'confirm') return only(state);
   if (mode.effect === 'quit') return withEffect(unasked(state), { kind: 'quit' });
   if (mode.effect === 'tour') return playTour(unasked(state), mode.scene);
+  if (mode.effect === 'undo')
+    return send({ ...unasked(state), undo: state.undo.slice(0, -1) }, mode.lines, around.nowMs);
   return sendUndoable(unasked(state), mode.lines, around.nowMs);
 };
 

@@ -3,6 +3,7 @@
  *
  * @module
  */
+
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -13,7 +14,8 @@ import { controlsOf } from '../../src/cluster/chaos/harness-controls.js';
 import type { ClusterHandle, CommandResult } from '../../src/cluster/control/handle.js';
 import { runExperiment } from '../../src/harness/experiments.js';
 import { namedProofs } from '../../src/harness/guarantees/verdict-text.js';
-import { summaryText, verdictLine } from '../../src/harness/summary.js';
+import { resultScreen, type ScreenSize } from '../../src/harness/screen/result-screen.js';
+import { verdictLine } from '../../src/harness/summary.js';
 import * as kinds from '../../src/harness/test-kinds.js';
 import { type TestResult, TestRun } from '../../src/harness/test-run.js';
 import type { TestRequest } from '../prompt/test-command.js';
@@ -22,11 +24,14 @@ export interface TestSurroundings {
   readonly handle: ClusterHandle;
   readonly signal: AbortSignal;
   readonly onProgress: (text: string, takesMs: number) => void;
+  readonly room?: (() => ScreenSize) | undefined;
 }
+
+const WITHOUT_SCREEN: ScreenSize = { columns: 100, rows: 100 };
 
 const refused = (text: string): CommandResult => ({ kind: 'failed', text, code: 'test' });
 
-/** The first line of the reply is the verdict, and the others are the summary. Never rejects. */
+/** The first line of the reply is the verdict, and the others are the result screen. Never rejects. */
 export async function runTest(request: TestRequest, around: TestSurroundings): Promise<CommandResult> {
   let folder: string | null = null;
   try {
@@ -40,18 +45,16 @@ export async function runTest(request: TestRequest, around: TestSurroundings): P
 }
 
 function headline(result: TestResult): string {
-  const { ok, fromMs, toMs } = result.measurements;
-  const perSecond = Math.round((1000 * ok) / Math.max(1, toMs - fromMs));
   const { length } = result.startingFaults ?? [];
   const under = length === 0 ? '' : `; ${count(length, 'starting fault')}`;
   const added = result.userFaults?.length ?? 0;
   const meanwhile = added === 0 ? '' : `; ${count(added, 'fault')} set meanwhile`;
-  return `${verdictLine(result)}${under}${meanwhile}; ${grouped(perSecond)} calls/s`;
+  return `${verdictLine(result)}${under}${meanwhile}; ${grouped(result.measurements.ok)} calls acknowledged`;
 }
 
 async function runWithHistory(
   { command, experiment, options }: TestRequest,
-  { handle, signal, onProgress }: TestSurroundings,
+  { handle, signal, onProgress, room }: TestSurroundings,
   historyPath: string,
 ): Promise<CommandResult> {
   const status = await handle.status();
@@ -97,18 +100,17 @@ async function runWithHistory(
     throw error;
   });
   const title = `${command} ${experiment}`;
-  const history = `not saved; raftkv ${title} --connect ${nodes[0]?.host}:${nodes[0]?.port} --report DIR saves one`;
-  const summary = summaryText({ title, store: label, nodes: nodes.length, clients, seed, history }, result);
-  const lost = result.lost.slice(0, 5).map(({ text }) => `lost: ${text}`);
-  const proofs = namedProofs(result.guarantees).map(({ explanation }) => explanation);
-  const isOnlyCancelled =
-    signal.aborted && result.check.verdict === 'linearizable' && lost.length + proofs.length === 0;
-  const text = [
-    isOnlyCancelled ? 'cancelled, so there is no verdict' : headline(result),
-    summary,
-    ...lost,
-    ...proofs,
-  ].join('\n');
-  if (result.ok) return { kind: 'done', text };
-  return { kind: 'failed', text, code: isOnlyCancelled ? 'cancelled' : 'test' };
+  const hasFindings =
+    result.check.verdict !== 'linearizable' || result.lost.length + namedProofs(result.guarantees).length > 0;
+  if (signal.aborted && !hasFindings)
+    return { kind: 'failed', text: 'cancelled, so there is no verdict', code: 'cancelled' };
+  const again = [`:${title}`, ...Object.entries({ ...options, '--seed': seed }).flat()].join(' ');
+  const screen = resultScreen(
+    { title, command: again, store: label, clients, seed, lacksDetails: true },
+    result,
+    [],
+    room?.() ?? WITHOUT_SCREEN,
+  );
+  const text = [headline(result), ...screen].join('\n');
+  return result.ok ? { kind: 'done', text } : { kind: 'failed', text, code: 'test' };
 }

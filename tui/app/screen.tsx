@@ -79,11 +79,11 @@ function Advice() {
   if (stepped !== null) return <FollowBar record={stepped} />;
   if (hasJobLine(state)) return <JobLine />;
   if (hasWelcome(state)) return <Welcome />;
-  return hasCheckLine(state) ? (
-    <Box paddingLeft={1} flexShrink={0} flexDirection="column">
-      <CheckLine />
+  return (
+    <Box height={1} paddingLeft={1} flexShrink={0} flexDirection="column">
+      {hasCheckLine(state) && <CheckLine />}
     </Box>
-  ) : null;
+  );
 }
 
 function Content() {
@@ -111,8 +111,12 @@ function Content() {
         <Box position="absolute" {...area} alignItems="flex-end">
           <Overlay area={area} />
         </Box>
+        {faults.length > 0 && (
+          <Box position="absolute" width={columns} marginTop={area.height - 1}>
+            <FaultLine faults={faults} />
+          </Box>
+        )}
       </Box>
-      {faults.length > 0 && <FaultLine faults={faults} />}
       <Advice />
       {hasResultLine && <ResultLine width={columns} />}
       <Prompt hasResultLine={hasResultLine} />

@@ -1,20 +1,21 @@
 import { Box } from 'ink';
 import { count } from '../../src/base/display/format.js';
 import { printable } from '../../src/base/display/text.js';
-import { Styled } from '../components/styled.js';
 import { useTheme } from '../hooks/use-app-state.js';
 import { Spans } from '../ink-workarounds/spans.js';
 import { span } from '../pictures/rows.js';
 
-/** Names the active faults for as long as they last. Events only say when a fault began, and scroll away. */
+/**
+ * Names the active faults for as long as they last. Events only say when a fault began, and scroll away. The line lies on the lower edge
+ * of the panels, so that a fault takes no row from them.
+ */
 export function FaultLine({ faults }: { readonly faults: readonly string[] }) {
   const { glyphs } = useTheme();
+  const label = { ...span(` ${count(faults.length, 'fault')} `, 'warning'), inverse: true };
+  const names = faults.map(printable).join(` ${glyphs.separator} `);
   return (
-    <Box height={1} flexShrink={0} paddingX={1} columnGap={1}>
-      <Box flexShrink={0}>
-        <Styled as="warning" inverse>{` ${count(faults.length, 'fault')} `}</Styled>
-      </Box>
-      <Spans row={[span(faults.map(printable).join(` ${glyphs.separator} `), 'warning')]} />
+    <Box height={1} width="100%" paddingX={2}>
+      <Spans row={[label, span(` ${names} `, 'warning')]} />
     </Box>
   );
 }

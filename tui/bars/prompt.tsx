@@ -3,6 +3,7 @@ import { maskLogin } from '../../src/base/text/secrets.js';
 import { Line } from '../components/line.js';
 import { Styled } from '../components/styled.js';
 import { useAppState } from '../hooks/use-app-state.js';
+import { yesKey } from '../keys/keys.js';
 import { filteredList } from '../state/state.js';
 import { CommandLine } from './command-line.js';
 import { PanelNames } from './panel-names.js';
@@ -20,7 +21,7 @@ export function Prompt({ hasResultLine }: { readonly hasResultLine: boolean }) {
     case 'offer':
       return (
         <Line as="warning" inverse>
-          {' y or n? '}
+          {` ${yesKey(state)} or n? `}
         </Line>
       );
     case 'filter': {

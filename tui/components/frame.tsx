@@ -46,7 +46,7 @@ export function Frame(props: PropsWithChildren<FrameProps>) {
           <Spacer />
           {note ? <Spans row={[SPACE, note, SPACE]} /> : null}
         </FitRow>
-        {corner === undefined ? null : <Styled as={edge}>{` ${corner} `}</Styled>}
+        {corner === undefined ? null : <Styled as={edge}>{`[${corner}]`}</Styled>}
       </Box>
     </Box>
   );

@@ -1,11 +1,27 @@
 /**
- * Creates the three lines that remain on the normal screen after the program has ended.
+ * Creates the lines that remain on the normal screen after the program has ended.
  *
  * @module
  */
 
 import { count, duration } from '../../src/base/display/format.js';
+import { printable } from '../../src/base/display/text.js';
+import type { ClusterStatus } from '../../src/contract/status/status.js';
+import { activeFaults } from '../../src/explain/view/faults.js';
 import type { State } from '../state/state.js';
+
+/** An attached cluster keeps its faults after this program. */
+function remainingFaults(status: ClusterStatus): readonly string[] {
+  const stopped = status.nodes.filter(
+    ({ state }) => state === 'down' || state === 'faulty' || state === 'paused',
+  );
+  const faults = [...stopped.map(({ node, state }) => `n${node} ${state}`), ...activeFaults(status)];
+  if (faults.length === 0) return ['  no fault remains'];
+  return [
+    `  faults that remain: ${printable(faults.join('; '))}`,
+    '  `raftkv chaos` ends them, for example with `revive all`, `resume all` or `heal`',
+  ];
+}
 
 export function summaryOf(state: State, ranMs: number): readonly string[] {
   const { facts, phase, status, events } = state;
@@ -20,5 +36,6 @@ export function summaryOf(state: State, ranMs: number): readonly string[] {
     `raftkv: ${count(status.nodes.length, 'node')} for ${duration(ranMs)}, ${facts.store}, seed ${status.seed}`,
     `  term ${status.term}, ${leader}, ${entries} committed, ${count(crashes, 'restart')} of nodes`,
     `  ${count(commands.length, 'command')} from here, ${failed} failed`,
+    ...(facts.isAttached ? remainingFaults(status) : []),
   ];
 }

@@ -99,7 +99,8 @@ export type KeyScope =
   | 'panels'
   | PanelId
   | 'overlay'
-  | 'confirm';
+  | 'confirm'
+  | 'confirm-attached';
 
 export interface KeyBinding {
   /** Key names as the input decoder returns them. */

@@ -30,6 +30,7 @@ export const KEY_SECTIONS: readonly {
   { title: 'The past of a live cluster', scope: 'past', note: 'additional key' },
   { title: 'Windows', scope: 'overlay', note: 'over the panels' },
   { title: 'Questions', scope: 'confirm', note: 'before changes that cannot be undone or stop clients' },
+  { title: 'Questions with --connect', scope: 'confirm-attached', note: 'before a key causes a fault' },
 ];
 
 export function bindingsOf(scope: KeyScope): readonly KeyBinding[] {

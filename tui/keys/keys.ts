@@ -40,7 +40,7 @@ export const KEYS: readonly KeyBinding[] = [
     keys: ['r'],
     scopes: NODE_PANELS,
     action: 'revive',
-    summary: 'start or restart the node from its disk',
+    summary: 'revive the node; if it runs, the node that died last',
     footer: 'revive',
   },
   {
@@ -244,7 +244,7 @@ export const KEYS: readonly KeyBinding[] = [
   { keys: ['ctrl-z'], scopes: ['panels', 'overlay'], action: 'suspend', summary: 'suspend; fg resumes' },
   {
     keys: ['ctrl-c'],
-    scopes: ['panels', 'overlay', 'confirm'],
+    scopes: ['panels', 'overlay', 'confirm', 'confirm-attached'],
     action: 'interrupt',
     summary: 'quit; press twice to skip the confirmation',
   },
@@ -258,9 +258,10 @@ export const KEYS: readonly KeyBinding[] = [
     shown: 'esc',
   },
   { keys: ['y', 'Y'], scopes: ['confirm'], action: 'yes', summary: 'yes, do it', footer: 'yes', shown: 'y' },
+  { keys: ['ctrl-y'], scopes: ['confirm-attached'], action: 'yes', summary: 'yes, do it', footer: 'yes' },
   {
     keys: ['n', 'N', 'escape', 'enter', 'q'],
-    scopes: ['confirm'],
+    scopes: ['confirm', 'confirm-attached'],
     action: 'no',
     summary: 'no',
     footer: 'no',
@@ -314,17 +315,14 @@ export const CHANGING_ACTIONS: readonly ActionName[] = [
 
 /** The parts of the state that determine which keys are valid. */
 export type KeyContext = Pick<State, 'mode' | 'focus' | 'tour' | 'replay'> &
-  Partial<Pick<State, 'status' | 'isAfterTour' | 'jobs'>>;
+  Partial<Pick<State, 'status' | 'isAfterTour' | 'jobs' | 'facts'>>;
 
-function scopesOf({
-  mode,
-  focus,
-  tour,
-  replay,
-  status,
-  isAfterTour,
-  jobs = [],
-}: KeyContext): readonly KeyScope[] {
+/** Returns the key that confirms the current question. Ordinary typing must not confirm a change of an attached cluster. */
+export const yesKey = ({ mode, facts }: KeyContext): 'y' | 'ctrl-y' =>
+  facts?.isAttached === true && mode.kind === 'confirm' && mode.effect !== 'quit' ? 'ctrl-y' : 'y';
+
+function scopesOf(context: KeyContext): readonly KeyScope[] {
+  const { mode, focus, tour, replay, status, isAfterTour, jobs = [] } = context;
   switch (mode.kind) {
     case 'panels':
       // Keys that act on nodes have no effect in a recording.
@@ -345,7 +343,7 @@ function scopesOf({
       return ['overlay'];
     case 'confirm':
     case 'offer':
-      return ['confirm'];
+      return [yesKey(context) === 'y' ? 'confirm' : 'confirm-attached'];
     case 'prompt':
     case 'reverse-search':
     case 'filter':

@@ -35,8 +35,6 @@ export interface LayoutInput {
   readonly reserved: number;
   /** Number of these rows that are reserved only for a while. The choice of panels ignores them, so that no panel moves when they change. */
   readonly borrowed: number;
-  /** Whether a line names the active faults. The panels below the nodes give up this row. */
-  readonly hasFaults: boolean;
   /** Whether there is room and load for the load line. */
   readonly hasLoad: boolean;
   /** Panel beside the events on a wide screen; null: none. */
@@ -195,15 +193,14 @@ export function layoutOf(
   const { columns, rows, focus, zoomed, reserved } = input;
   if (columns < MIN_COLUMNS || rows < MIN_ROWS) return { kind: 'too-small' };
   const hasResultLine = rows >= RESULT_LINE_ROWS;
-  const faults = Number(input.hasFaults);
-  const available = rows - 3 - reserved - faults - (hasResultLine ? 1 : 0);
-  const top = topBand(input, available + faults);
+  const available = rows - 3 - reserved - (hasResultLine ? 1 : 0);
+  const top = topBand(input, available);
   const rest = available - top.height;
   const alone = [panels(available, [focus, columns])];
   const choices = [
     ...(arrange === undefined ? [] : [arrange(input, available)]),
     ...(input.scene === null ? [] : [[tourBand(input, input.scene, available)]]),
-    [top, ...lowerBands({ ...input, borrowed: input.borrowed + faults }, rest)],
+    [top, ...lowerBands(input, rest)],
     ...(rest >= neededUnderNodes(input) ? [[top, panels(rest, [focus, columns])]] : []),
   ];
   const bands = zoomed ? alone : (choices.find(choice => isPlaced(choice, focus)) ?? alone);

@@ -59,14 +59,15 @@ type Heights = readonly (readonly [PanelId, number])[];
 const stacked = (width: number, heights: Heights): readonly PlacedPanel[] =>
   heights.map(([panel, height]) => ({ panel, width, height }));
 
-/** Divides the column beside the ring. A healthy matrix gives its room to the log. */
+/** Divides the column beside the ring. A healthy matrix gives its room to the log, unless both fit. */
 function sideHeights(
   { nodes, focus, columns }: LayoutInput,
   { enlarged, needsMatrix }: OverviewChoices,
   height: number,
 ): Heights {
   const logHeight = nodes + TABLE_FRAME;
-  const showsMatrix = needsMatrix && focus !== 'log';
+  const isRoomy = enlarged === null && height >= MAX_RING_HEIGHT && height > 2 * logHeight;
+  const showsMatrix = isRoomy || (needsMatrix && focus !== 'log');
   const linksHeight = showsMatrix ? logHeight + 1 : LINKS_SUMMARY_HEIGHT;
   const spare = height - linksHeight;
   const isWide = columns >= WIDE_COLUMNS;

@@ -11,7 +11,7 @@ import { isOverview } from '../state/overview.js';
 import type { PanelId, State } from '../state/state.js';
 import { type Layout, layoutOf, RESULT_LINE_ROWS } from './bands.js';
 import { captionHeight, isCrowded } from './caption-lines.js';
-import { FRAME_WIDTH } from './frame-size.js';
+import { FRAME_HEIGHT, FRAME_WIDTH } from './frame-size.js';
 import { type OverviewChoices, overviewBands } from './overview-bands.js';
 import { followBarRows, listedRecord, stepLines } from './step-lines.js';
 
@@ -40,13 +40,13 @@ export function hasCheckLine(state: State): boolean {
   );
 }
 
-/** Number of rows between the panels and the command line. */
+/** Number of rows between the panels and the command line. The row for a job or the live check stays without them, so that no panel jumps. */
 function reservedRows(state: State): number {
   if (state.tour !== null) return captionHeight(state);
   const stepped = steppedRecord(state);
   if (stepped !== null) return followBarRows(state, stepped);
   if (hasJobLine(state)) return 1;
-  return hasWelcome(state) ? WELCOME_ROWS : Number(hasCheckLine(state));
+  return hasWelcome(state) ? WELCOME_ROWS : 1;
 }
 
 /** Whether the screen shows a trace, which contains no load. */
@@ -107,11 +107,10 @@ function computeLayout(state: State): Layout {
       focus,
       zoomed: zoomed || isCrowded(state),
       reserved,
-      // The welcome text goes away, and the line of the live check comes and goes.
+      // The welcome text and the bar of a followed command go away.
       borrowed: state.tour === null ? reserved : 0,
       hasLoad:
         (!hasWelcome(state) || rows >= RESULT_LINE_ROWS) && state.replay === null && state.tour === null,
-      hasFaults: faultsOf(state).length > 0,
       scene:
         state.tour === null ? null : focus === 'log' || focus === 'roles' ? focus : tourPanel(state.tour),
       extra: extraPanel(state),
@@ -120,6 +119,17 @@ function computeLayout(state: State): Layout {
       ? (input, available) => overviewBands(input, overviewChoices(state), available)
       : undefined,
   );
+}
+
+/** A window wraps its text at this width, including its frame. */
+const MAX_TEXT_WIDTH = 100;
+
+/** Returns the room for text in a window over the panels. */
+export function windowRoom(state: State): { readonly columns: number; readonly rows: number } {
+  const layout = layoutFor(state);
+  const height =
+    layout.kind === 'panels' ? layout.bands.reduce((sum, band) => sum + band.height, 0) : state.rows;
+  return { columns: Math.min(state.columns, MAX_TEXT_WIDTH) - FRAME_WIDTH, rows: height - FRAME_HEIGHT };
 }
 
 /** Whether a panel is currently on the screen. */

@@ -1,27 +1,37 @@
 import { useMemo } from 'react';
 import { textWidth } from '../../src/base/display/clusters.js';
+import { verdictAtStart } from '../../src/base/display/result-lines.js';
 import { printable, wrap } from '../../src/base/display/text.js';
+import { useAppState } from '../hooks/use-app-state.js';
 import { FRAME_HEIGHT, FRAME_WIDTH } from '../layout/frame-size.js';
-import { rowWidth, span } from '../pictures/rows.js';
+import { windowRoom } from '../layout/screen-layout.js';
+import { type Row, rowWidth, span } from '../pictures/rows.js';
 import type { OverlayProps } from './overlay-props.js';
 import { ScrollWindow } from './scroll-window.js';
 import { withoutSlivers } from './window.js';
 
 const MIN_WIDTH = 40;
-const WRAP_WIDTH = 100;
+const VERDICT_STYLES = { PASS: 'good', FAIL: 'bad', UNDECIDED: 'warning' } as const;
+
+function resultRow(line: string): Row {
+  const verdict = verdictAtStart(line);
+  return verdict === null
+    ? [span(line)]
+    : [span(verdict, VERDICT_STYLES[verdict]), span(line.slice(verdict.length))];
+}
 
 /** Whether a line contains columns. Such lines are not wrapped, because wrapping would destroy their alignment. */
 const isTabular = (line: string): boolean => /\S {2,}\S/.test(line) || line.startsWith('  ');
 
 /** An explanation or a long reply. */
-export function TextWindow({ mode: { title, lines, scroll }, area }: OverlayProps<'text'>) {
-  const room = Math.min(area.width, WRAP_WIDTH) - FRAME_WIDTH;
+export function TextWindow({ mode: { title, lines, scroll, isResult }, area }: OverlayProps<'text'>) {
+  const room = windowRoom(useAppState()).columns;
   const rows = useMemo(
     () =>
       lines
         .flatMap(line => (isTabular(line) ? [printable(line)] : wrap(printable(line), room)))
-        .map(line => [span(line)]),
-    [lines, room],
+        .map(line => (isResult ? resultRow(line) : [span(line)])),
+    [lines, room, isResult],
   );
   const needed = rows.reduce((max, row) => Math.max(max, rowWidth(row)), textWidth(title) + 2);
   return (

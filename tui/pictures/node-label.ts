@@ -43,7 +43,7 @@ function valueSpan({ state, theme }: View, node: number, width: number): Span | 
   const standing = state.phase.kind === 'silent' ? 'unknown' : standingOf(state.replicas, shown, node);
   const mark = width >= MIN_WORDY_WIDTH ? 'old ' : theme.glyphs.differs;
   const text = (standing === 'differs' ? mark : '') + valueText(shown.values[node]);
-  const styles = { same: 'accent', differs: 'warning', unknown: 'dim' } as const;
+  const styles = { same: 'good', differs: 'warning', unknown: 'dim' } as const;
   return span(fit(text, width - 1).trimEnd(), styles[standing]);
 }
 

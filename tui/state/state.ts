@@ -110,13 +110,13 @@ export type Mode =
   | { readonly kind: 'reverse-search'; readonly query: string; readonly position: number }
   /** The typed text filters the focused panel. */
   | { readonly kind: 'filter'; readonly line: Line }
-  /** A question before an action. `y` sends the lines. */
+  /** A question before an action. A yes sends the lines. */
   | {
       readonly kind: 'confirm';
       readonly question: string;
       readonly lines: readonly string[];
-      /** Action to perform instead of sending lines. */
-      readonly effect?: 'quit' | 'tour';
+      /** Action to perform instead of sending lines. `undo`: the lines undo the last change. */
+      readonly effect?: 'quit' | 'tour' | 'undo';
       /** Scene of the tour to play; empty: the whole tour. */
       readonly scene?: string;
       /** The last key that had no effect during the question. */
@@ -146,6 +146,8 @@ export type Mode =
       readonly lines: readonly string[];
       readonly scroll: number;
       readonly fromPrompt: boolean;
+      /** Set for the result of a test, whose verdict has a colour. */
+      readonly isResult?: true;
       /** The explained entry. Its content is added when it arrives. */
       readonly entry?: EntryAt;
       /** The shown key. Its content is added when it arrives. */

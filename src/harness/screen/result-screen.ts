@@ -35,6 +35,12 @@ export interface ScreenSize {
   readonly rows: number;
 }
 
+interface ScreenDescription
+  extends Pick<TestDescription, 'title' | 'command' | 'store' | 'clients' | 'seed'> {
+  /** Set by the terminal UI, whose tests have no `--details`. */
+  readonly lacksDetails?: true;
+}
+
 /** A label and its text. A list is cut after `maxLines` if the screen is tight. */
 type Fact = readonly [label: string, text: string, maxLines?: number];
 
@@ -189,7 +195,7 @@ function tableOf({ title, columns, rows }: ExperimentTable, maxRows: number): re
 
 /** @param files labels and paths of the files that the test has written */
 function summaryLines(
-  description: TestDescription,
+  description: ScreenDescription,
   result: TestResult,
   files: readonly Fact[],
   columns: number,
@@ -198,7 +204,7 @@ function summaryLines(
   const linesOf = (facts: readonly Fact[]): readonly string[] =>
     facts.filter(([, text]) => text !== '').flatMap(fact => factLines(fact, columns, layout));
   const chart = { margin: MARGIN, columns: columns - MARGIN - 1, barRows: layout.barRows };
-  const notes = `seed ${description.seed}; the figures are cold; --details shows all tables`;
+  const notes = `seed ${description.seed}; the figures are cold${description.lacksDetails ? '' : '; --details shows all tables'}`;
   const sections = [
     hanging(titleLine(description), columns),
     throughputChart(result.measurements, result.faults, chart, phasesOf(result)),
@@ -236,7 +242,7 @@ function proofsOf({ guarantees, check, lost }: TestResult): readonly string[] {
  * and has the command that repeats the run.
  */
 export function resultScreen(
-  description: TestDescription,
+  description: ScreenDescription,
   result: TestResult,
   files: readonly Fact[],
   size: ScreenSize,
