@@ -11,7 +11,6 @@ import { say } from './results.js';
 
 const PAGES = {
   bench: 'bench/figures.md',
-  speed: 'README.md',
   'fresh-speed': 'README.md',
   fresh: 'docs/performance.md',
   stores: 'docs/performance.md',

@@ -227,7 +227,7 @@ ${localChapter()}
 
 ## Test the cluster on the screen
 
-Type \`:test static --seconds 10\`, and kill a node while the test runs. A window shows [the same result as in a shell](harness.md#read-the-result), and counts your kill as \`set by others\`.
+Type \`:test static --seconds 10\`, and kill a node while the test runs. A window shows [the same result as in a shell](harness.md#read-the-result), and lists your kill under \`By others\`.
 
 [The harness](harness.md#faults-that-you-set) explains how a test treats your faults.
 

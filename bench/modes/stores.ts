@@ -19,7 +19,7 @@ import {
   threeHosts,
 } from '../stores/contenders.js';
 import { measureRound, type Round } from '../stores/round.js';
-import { figureTable, type Row, ratiosOf, readmeLines, type StoreName } from '../stores/tables.js';
+import { figureTable, type Row, ratiosOf, type StoreName } from '../stores/tables.js';
 
 const CLIENTS = 64;
 const ROUNDS = 5;
@@ -144,7 +144,6 @@ export async function benchStores(flags: BenchFlags): Promise<void> {
   const versions = `etcd ${etcd ?? 'absent'}, Redis ${redis ?? 'absent'}.`;
   const figures = `${describeMachine()} ${versions}\n\n${figureTable(rows)}`;
   process.stdout.write(flags.json ? `${JSON.stringify(rows)}\n` : `${figures}\n\n${ratios.table()}\n`);
-  if (flags.readme && writeIntoReadme('stores', `${figures}\n\n${ratios.figures()}`))
-    writeIntoReadme('speed', readmeLines(rows), 0);
+  if (flags.readme) writeIntoReadme('stores', `${figures}\n\n${ratios.figures()}`);
   say(`kept in ${keepResult('stores', { etcd, redis, rows })}`);
 }

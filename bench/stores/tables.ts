@@ -122,22 +122,6 @@ export function ratiosOf(rows: readonly Row[]): Targets {
   return targets;
 }
 
-/** etcd counts with the faster of its two clients. */
-export function readmeLines(rows: readonly Row[]): string {
-  const median = (load: LoadName, store: StoreName, figure: Figure): number =>
-    spreadOf(valuesOf(rows, load, store, figure)).median;
-  const rate = (load: LoadName, ...stores: readonly StoreName[]): string =>
-    `${thousands(Math.max(...stores.map(store => median(load, store, 'perSecond'))))}/s`;
-  const time = (store: StoreName): string => `${median('single', store, 'p50Ms').toFixed(2)} ms`;
-  return [
-    '| | raftkv | etcd | Redis with `WAIT 1` |',
-    '|---|---|---|---|',
-    `| writes of 64 clients | ${rate('writes', 'hosts')} | ${rate('writes', 'etcd', 'sharedEtcd')} | ${rate('writes', 'redis')} |`,
-    `| linearizable reads of 64 clients | ${rate('reads', 'hosts')} | ${rate('reads', 'etcd', 'sharedEtcd')} | – |`,
-    `| a write of one client | ${time('hosts')} | ${time('etcd')} | ${time('redis')} |`,
-  ].join('\n');
-}
-
 export function freshReadmeLines(rows: readonly Row[]): string {
   const line = (title: string, load: LoadName): string => {
     const rates = (['process', 'oneThread', 'etcd'] as const).map(

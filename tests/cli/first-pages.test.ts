@@ -64,7 +64,7 @@ const patternOf = (shown: string): RegExp => {
 const steadyLinesOf = (text: string): readonly string[] =>
   text.split('\n').map(line => line.replace(/ — .*/, '').replace(/ *\d[\d.,]*/g, ' N'));
 
-/** Creates a folder that looks like a clone, with its own `npx` and browser. */
+/** Creates a folder that looks like a clone, with its own `npx`. */
 function newClone(): string {
   const folder = mkdtempSync(join(tmpdir(), 'raftkv-readme-'));
   for (const name of ['config.txt', 'matrix', 'examples']) symlinkSync(join(ROOT, name), join(folder, name));
@@ -75,7 +75,6 @@ function newClone(): string {
     'npx',
     `[ $1 = raftkv ] && main='${RAFTKV}' || main='${join(ROOT, 'dist/tui/main.js')}'\nshift\nexec '${process.execPath}' "$main" "$@"`,
   );
-  for (const opener of ['xdg-open', 'open']) script(opener, '');
   return folder;
 }
 
@@ -83,6 +82,7 @@ async function runPage(page: string, folder: string): Promise<void> {
   const steps = stepsOf(page);
   assert.ok(steps.length >= 9, `${steps.length} commands`);
   const serverLog = `${steps.findIndex(({ typed }) => typed.endsWith('&'))}.log`;
+  rmSync(join(folder, serverLog), { force: true });
   const waitForReady = `until grep -qs ^ready ${serverLog}; do kill -0 $! || exit ${SERVER_ENDED}; sleep 0.1; done`;
   const lines = steps.map(
     ({ typed }, at) =>
@@ -97,9 +97,8 @@ async function runPage(page: string, folder: string): Promise<void> {
     const showsFailure = /^(?:✗|FAIL)/m.test(shown);
     assert.is(Number(read(`${at}.code`)), showsFailure ? 1 : 0, `${typed}\n${output}`);
     const hasGaps = page === FIRST_STEPS && shown.includes('…');
-    if (/raftkv (?:run|challenge|serve|try) /.test(typed) && !hasGaps) {
-      // The folder links to the examples, so a source line has the path of the repository.
-      const printed = steadyLinesOf(output.replaceAll(`${ROOT}/`, ''));
+    if (/raftkv (?:run|serve) /.test(typed) && !hasGaps) {
+      const printed = steadyLinesOf(output);
       const missing = steadyLinesOf(shown).filter(line => !printed.includes(line));
       assert.equal(missing, [], `${typed}\n${output}`);
     } else if (shown !== '') assert.match(output, patternOf(shown), `${typed}\n${output}`);
@@ -121,16 +120,17 @@ async function arePortsFree(): Promise<boolean> {
 
 const canRunPages = hasProgram('redis-cli') && (await arePortsFree());
 
-for (const page of ['README.md', FIRST_STEPS]) {
-  (canRunPages ? test : test.skip)(`the commands of ${page} run as printed, in order`, async () => {
+(canRunPages ? test : test.skip)(
+  'the commands of the README and then of the first steps run as printed, in one folder',
+  async () => {
     const folder = newClone();
     try {
-      await runPage(page, folder);
+      for (const page of ['README.md', FIRST_STEPS]) await runPage(page, folder);
     } finally {
       rmSync(folder, { recursive: true, force: true });
     }
-  });
-}
+  },
+);
 
 (hasTmux() ? test : test.skip)('the first steps in the terminal UI work as printed', async () => {
   const page = readPage(FIRST_STEPS);

@@ -32,7 +32,7 @@ test('a test reports the faults that the user sets while it runs, and leaves the
     screen.press('C');
     await screen.untilAnswered();
     const reply = screen.replies.get(line) ?? '';
-    assert.match(reply, /Faults +3: 0 injected by the test, 3 set by others/);
+    assert.match(reply, /Faults +3 \(3 set by others\)/);
     for (const fault of [...lasting, `pause ${other}`]) assert.match(reply, fault);
     const { nodes, links } = await cluster.status();
     assert.equal(

@@ -102,15 +102,18 @@ async function runWithHistory(
   const title = `${command} ${experiment}`;
   const hasFindings =
     result.check.verdict !== 'linearizable' || result.lost.length + namedProofs(result.guarantees).length > 0;
-  if (signal.aborted && !hasFindings)
-    return { kind: 'failed', text: 'cancelled, so there is no verdict', code: 'cancelled' };
+  const isOnlyCancelled = signal.aborted && !hasFindings;
   const again = [`:${title}`, ...Object.entries({ ...options, '--seed': seed }).flat()].join(' ');
   const screen = resultScreen(
     { title, command: again, store: label, clients, seed, lacksDetails: true },
     result,
-    [],
+    [['By others', (result.userFaults ?? []).map(({ line }) => line).join('; '), 1]],
     room?.() ?? WITHOUT_SCREEN,
   );
-  const text = [headline(result), ...screen].join('\n');
-  return result.ok ? { kind: 'done', text } : { kind: 'failed', text, code: 'test' };
+  const text = [isOnlyCancelled ? 'cancelled, so there is no verdict' : headline(result), ...screen].join(
+    '\n',
+  );
+  return result.ok
+    ? { kind: 'done', text }
+    : { kind: 'failed', text, code: isOnlyCancelled ? 'cancelled' : 'test' };
 }

@@ -128,7 +128,7 @@ export class DataDirectory {
     if (content.founders !== founders) {
       throw new DataDirectoryError(
         'wrong-size',
-        `${directory} holds a cluster that began with ${plainCount(content.founders, 'node')}, not ${founders}`,
+        `${directory} holds a cluster that began with ${plainCount(content.founders, 'node')}, not ${founders}: use the config of its first start, or begin a new cluster in another folder with --data`,
       );
     }
     const opened = new DataDirectory(files, content);

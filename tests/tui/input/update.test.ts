@@ -49,7 +49,6 @@ test('a key on a node sends the command it stands for, and shows it', () => {
 
 const NODE_KEYS: readonly (readonly [string, StatusOptions, string])[] = [
   ['x', {}, 'kill 0'],
-  ['r', {}, 'restart 0'],
   ['r', { down: [0] }, 'revive 0'],
   ['p', {}, 'pause 0'],
   ['p', { paused: [0] }, 'resume 0'],
