@@ -27,17 +27,14 @@ export interface FinishedRun extends ScriptRun {
   readonly command: string;
 }
 
-/** The line that failed, and the first line of its answer. */
-const SUMMARY_LINES = 2;
-
 /** The circumstances and the proof of a failure come first, so that the verdict stays on the screen. */
 export function verdictText({ outcome, file, seed, notes, command }: FinishedRun): string {
   const { ok, verdict, expectations, steps, elapsedMs, failure } = outcome;
   const seconds = (elapsedMs / 1000).toFixed(1);
   const counts = `${plainCount(steps, 'step')}, ${plainCount(expectations, 'expectation')} held, ${seconds} s, seed ${seed}`;
   const failed = failure === null ? [] : failureLines(failure);
-  const summary = failed.slice(0, SUMMARY_LINES);
-  const proof = failed.length > SUMMARY_LINES ? failed.slice(1) : [];
+  // The failed line stays with the verdict, and so does an answer of one line.
+  const [summary, proof] = failed.length > 2 ? [failed.slice(0, 1), failed.slice(1)] : [failed, []];
   const before = ok ? [] : [...circumstanceLines(outcome), ...proof];
   const after = [
     ...summary,
