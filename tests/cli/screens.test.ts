@@ -99,6 +99,14 @@ test('--details shows the tables', async () => {
   assertShows(screen, [/^ {2}invalidation +not tested +needs --workload client-cache$/m]);
 });
 
+test('a failed script ends with its proof and its verdict', async () => {
+  const lines = ['nodes 3', 'isolate follower', 'workload register stale', 'wait 2s', 'expect linearizable'];
+  writeFileSync(join(folder, 'stale.chaos'), lines.join('\n'));
+  assertShows(await screenOf('run stale.chaos --simulated'), [
+    /called get .*^FAIL stale.chaos: .*^ {2}line 5: expect linearizable$/ms,
+  ]);
+});
+
 test('a failure ends with what broke, its shortest proof and the command', async () => {
   const cluster = await startCluster({ nodes: 1, threads: 'one', config: { rpcTimeoutMs: 20_000 } });
   const { nodes } = await cluster.status();

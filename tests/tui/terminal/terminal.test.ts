@@ -179,7 +179,7 @@ step('resizes: every size is drawn whole, and below the smallest it says so', as
   }
   await terminal.waitFor('80x24', screen => {
     const [, edge = ''] = screen.split('\n');
-    return edge.length === 80 && edge.startsWith('┏━ Nodes ') && edge.endsWith(' 2 ─┐');
+    return edge.length === 80 && edge.startsWith('┏━ Nodes ') && edge.endsWith('[2]─┐');
   });
   terminal.resize(50, 12);
   await terminal.waitFor('the message of a small terminal', screen =>
