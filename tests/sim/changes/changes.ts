@@ -15,8 +15,8 @@ export interface Change {
   readonly voters: number;
   /** The voters afterwards. */
   readonly wanted: readonly number[];
-  /** A node that is missing for a while, although it votes before and afterwards. */
-  readonly replaced?: number;
+  /** A node on which no majority can count meanwhile: it is replaced, or it shares its host. */
+  readonly unreliable?: number;
   readonly prepare?: (stage: Stage) => Promise<void>;
   /** Absent for a change that the cluster makes by itself. */
   readonly line?: string;
@@ -71,7 +71,7 @@ function changesOf(voters: number): readonly Change[] {
     wanted: upTo(last),
   };
   const rebuild = {
-    replaced: last,
+    unreliable: last,
     prepare: loseFiles(last),
     isFinished: hasJoined(last),
     wanted: upTo(voters),
@@ -92,6 +92,14 @@ function changesOf(voters: number): readonly Change[] {
     },
   ];
   const fromTwo = [
+    {
+      name: 'add a node to a host',
+      ...several,
+      line: `add ${voters} ${lastHost}`,
+      already: /exists already/,
+      wanted: upTo(voters + 1),
+      unreliable: voters,
+    },
     { name: 'remove a follower', ...one, ...remove },
     { name: 'remove the leader', ...one, ...remove, prepare: leadsLast },
     { name: 'transfer', ...one, line: `transfer ${last}`, wanted: upTo(voters) },
@@ -101,7 +109,7 @@ function changesOf(voters: number): readonly Change[] {
       ...several,
       ...removeHost,
       line: `host replace ${lastHost} ${NEW_HOST}`,
-      replaced: last,
+      unreliable: last,
       ...joins(last),
     },
   ];

@@ -67,10 +67,12 @@ export async function runTrial(trial: Trial): Promise<readonly TakenStep[]> {
 }
 
 /** Whether a majority of the old voters and one of the new voters work without the node. */
-function canSpare({ voters, wanted, replaced }: Change, node: number): boolean {
+function canSpare({ voters, wanted, unreliable }: Change, node: number): boolean {
+  // A new node that shares a host takes the last old node with it.
+  const stopped = node === unreliable ? voters - 1 : node;
   const old = Array.from({ length: voters }, (_, each) => each);
   return [old, wanted].every(
-    group => 2 * group.filter(each => each !== node && each !== replaced).length > group.length,
+    group => 2 * group.filter(each => each !== stopped && each !== unreliable).length > group.length,
   );
 }
 
