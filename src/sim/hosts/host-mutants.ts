@@ -12,6 +12,7 @@ import { LANES } from '../../cluster/hosts/wire.js';
 import { DiskWatch } from '../../cluster/runtime/disk-watch.js';
 import { hostNamed } from '../../store/kv/host-list.js';
 import { Membership } from '../../store/node/membership/membership.js';
+import { Raft } from '../../store/raft/raft.js';
 import { NodeStorage } from '../../store/storage/node-storage.js';
 import { SyncedFile } from '../../store/storage/synced-file.js';
 import type { Mutant } from '../mutants/mutant.js';
@@ -128,7 +129,8 @@ export const HOST_MUTANTS: readonly Mutant[] = [
     name: 'removal-without-demotion',
     breaks: 'A removed voter stops before a majority has stored the commit of its removal.',
     source: 'version 0.6.0',
-    install: patches =>
+    install: patches => {
+      let removedAt = 0;
       patches.method(
         Membership,
         'remove',
@@ -136,9 +138,22 @@ export const HOST_MUTANTS: readonly Mutant[] = [
           function (request, rollCall, deadlineTick, done) {
             // A forced removal takes one entry if nobody answers the roll call.
             Object.defineProperties(rollCall, { poll: { value: () => [] }, hasTimedOut: { value: true } });
-            original.call(this, { ...request, force: true }, rollCall, deadlineTick, done);
+            original.call(this, { ...request, force: true }, rollCall, deadlineTick, result => {
+              if (result.ok) removedAt = result.index;
+              done(result);
+            });
           },
-      ),
+      );
+      // No empty entry confirms the removal either.
+      patches.method(
+        Raft,
+        'propose',
+        original =>
+          function (data) {
+            if (data.length > 0 || this.lastIndex !== removedAt) original.call(this, data);
+          },
+      );
+    },
   },
   {
     name: 'cluster-forgotten',

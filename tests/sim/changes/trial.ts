@@ -31,7 +31,7 @@ export interface TakenStep extends Step {
   readonly event: number;
 }
 
-export function majoritiesOf(
+function majoritiesOf(
   nodes: readonly number[],
   size = Math.floor(nodes.length / 2) + 1,
 ): readonly (readonly number[])[] {
