@@ -120,9 +120,8 @@ export class Resender {
 
   #lossProven(peer: RaftId): void {
     const { raft, proposals } = this.#parts;
-    const { answered, sent } = proposals.exchange;
     this.#votes.lossFound(this.#nowMs());
-    if (peer === raft.leader) proposals.budget.refill(answered, sent + 1);
+    if (peer === raft.leader) proposals.lossProven();
     else raft.lossProven(peer);
   }
 

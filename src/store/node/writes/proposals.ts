@@ -63,6 +63,10 @@ export class Proposals {
   #bytes = 0;
   /** Highest sequence number that has left for a leader. */
   #newestSent = 0;
+  /** The batches up to this sequence number left before a proven loss. */
+  #suspectTo = 0;
+  /** The batches up to this sequence number have had their copy outside the budget. */
+  #repairedTo = 0;
   /** Lowest sequence number for which the window had no room in this turn. */
   #firstBeyondWindow = Number.POSITIVE_INFINITY;
   /** Whether batches that went to a former leader wait for their retry. */
@@ -163,25 +167,38 @@ export class Proposals {
     this.#unsent = this.#unsent.filter(flight => flight.sentTo === NONE);
   }
 
+  /** Call this when a message to or from the leader was certainly lost. */
+  lossProven(): void {
+    const { answered, sent } = this.exchange;
+    this.#suspectTo = sent;
+    this.budget.refill(answered, sent + 1);
+  }
+
   /**
    * Returns the oldest batches that went to `leader` and are not applied yet, without large ones. Together they are not large either. They cost the
    * budget.
    *
+   * A cut can lose more than a budget, and proves a loss only once. So each batch from before a proven loss gets one copy without a budget.
+   * These copies cannot pile up, because the next ones leave only when the last ones are applied.
+   *
    * @param mustResend whether the first batch leaves even without a budget
    */
   takeResends(leader: RaftId, mustResend: boolean): readonly Uint8Array[] {
-    if (this.budget.isSpent && !mustResend) return [];
+    const { answered } = this.exchange;
+    const isRepair = this.budget.isSpent && answered >= this.#repairedTo && answered < this.#suspectTo;
+    if (this.budget.isSpent && !mustResend && !isRepair) return [];
     const { largeBytes } = this.#limits;
     const batches: Uint8Array[] = [];
     let bytes = 0;
     for (const { sentTo, data, sequence } of this.#flights.values()) {
-      if (sequence > this.#newestSent) break;
+      if (sequence > (isRepair ? this.#suspectTo : this.#newestSent)) break;
       if (sentTo !== leader || data.length > largeBytes) continue;
       bytes += data.length;
       if (bytes > largeBytes) break;
       batches.push(data);
       this.budget.spend(data.length);
-      if (this.budget.isSpent) break;
+      if (isRepair) this.#repairedTo = sequence;
+      else if (this.budget.isSpent) break;
     }
     return batches;
   }

@@ -269,4 +269,17 @@ test('a leader resends at the time that it has named to its host, without a tick
   assert.is(write.state, 'done');
 });
 
+for (const bytes of [10, 8_000]) {
+  test(`all writes of ${bytes} bytes that a cut has lost reach the leader, although their resends have spent the budget`, () => {
+    const { script, b } = withLeader({ host: { verifiesEntry: () => false } });
+    for (let round = 0; round < 3; round++) {
+      const cut = script.drop({ from: b });
+      const writes = times(300, () => b.write(`set k ${'v'.repeat(bytes)}`));
+      script.advance(2 * ELECTION_MS);
+      cut.end();
+      assert.equal([...new Set(writes.map(write => script.ended(write).state))], ['done']);
+    }
+  });
+}
+
 test.run();
