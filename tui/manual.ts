@@ -262,22 +262,19 @@ Stored values and clients are not recorded. Their panels keep showing the presen
 
 ## Options
 
+\`raftkv-tui --help\` lists all options, including \`--plain\` for screen readers.
+
 | option | effect |
 |---|---|
-| \`--nodes 5\`, \`--port auto\` | Override [the config](config.md). |
-| \`--data DIR\` | Keeps the data on disk instead of in memory. |
-| \`--connect HOST:PORT\` | Shows a cluster that is already running. With \`--readonly\`, the program changes nothing. |
 | \`--no-gateway\` | Opens no TCP port. \`:load\` and \`:test\` then fail, and the Keys panel cannot show a whole value. |
 | \`--node PROGRAM\` | Runs [your own node](../learn/own-node.md). |
 | \`--exec 'A; B'\` | Runs the commands A and B, and exits. They may include \`:test\`, \`:tour\` and \`:scene\`. The first failure ends the program with exit code 1. |
-| \`--plain\` | Prints and reads lines of text, for screen readers. |
-| \`--no-color\`, \`--ascii\` | Suit simple terminals. |
 
 Without a terminal, the program prints status lines. Its [exit codes](cli.md) are those of \`raftkv\`. After signal n, the exit code is 128 + n.
 
 ### Connect to a running cluster
 
-With \`--connect\`, the program asks before a keystroke causes a fault. Only Ctrl-Y confirms, so a word that you type without the colon does no harm. Faults stay when you quit, and the program lists them.
+With \`--connect HOST:PORT\`, the program asks before a keystroke causes a fault. Only Ctrl-Y confirms, so a word that you type without the colon does no harm. Faults stay when you quit, and the program lists them. With \`--readonly\`, it changes nothing.
 
 The program waits at most ten minutes for the reply to a command. Its [named clients](chaos.md#who-owns-a-named-client) end with it.
 

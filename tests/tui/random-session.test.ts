@@ -241,7 +241,8 @@ test('a test runs under the faults that it finds, names them, and leaves them as
     while (!session.replies.has(line)) await delay(50);
     const reply = session.replies.get(line) ?? '';
     assert.match(reply, /^PASS/, reply);
-    for (const fault of ['edit 3 4 0.2', 'delay * * 1ms', `kill ${dead}`]) assert.match(reply, fault);
+    for (const fault of ['edit 3 4 0.2', 'delay * * 1ms', `kill ${dead}`])
+      assert.match(reply.replace(/\n +/g, ' '), fault);
     assert.equal(faultsOf(await session.hear()), before);
   } finally {
     await session.cluster.stop();
