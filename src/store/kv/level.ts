@@ -38,6 +38,8 @@ export const PUBSUB_LEVEL = 10;
 export const WATCH_LEVEL = 11;
 /** Level from which the reply to a ReadIndex request has the leader's log time. */
 export const READ_TIME_LEVEL = 12;
+/** Level from which a node says with its hash that its state is an unconfirmed copy. */
+export const COPY_MARK_LEVEL = 12;
 
 /** First opcodes of the later levels. Lower opcodes, and the oldest `RAFT.…` commands, belong to the first level. */
 const FIRST_OPCODE_OF_SECOND_LEVEL = 200;

@@ -151,6 +151,9 @@ export function answerVote(state: RaftState, request: RequestVote): void {
   if (request.type === 'RequestVote') {
     state.electionElapsed = 0;
     state.vote = request.from;
+  } else {
+    // The real request follows after the candidate's fsync. An own campaign in that time would split the vote.
+    state.electionDelay = Math.min(2 * state.syncTicks, state.config.electionTicks);
   }
 }
 

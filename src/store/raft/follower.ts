@@ -143,8 +143,10 @@ export function handleFromLeader(
 
 /** Counts one tick of the election timer, for followers, candidates and pre-candidates. */
 export function tickElection(state: RaftState): void {
+  if (state.electionElapsed === 0) state.electionDelay = 0;
   state.electionElapsed += 1;
-  if (state.electionElapsed < state.electionTimeout || !state.isPromotable || state.isBoundByPromise) return;
+  const isDue = state.electionElapsed >= state.electionTimeout + state.electionDelay;
+  if (!isDue || !state.isPromotable || state.isBoundByPromise) return;
   state.electionElapsed = 0;
   startElection(state, 'usual');
 }

@@ -232,6 +232,11 @@ export class Raft {
     this.#state.mayCampaign = isAllowed;
   }
 
+  /** Reports how long the last fsync has taken. A wrong value can only delay an election, by at most one timeout. */
+  set syncTicks(ticks: number) {
+    this.#state.syncTicks = ticks;
+  }
+
   /** Sets the receiver of this node's decisions and their reasons. */
   set witness(witness: Witness) {
     this.#state.witness = witness;

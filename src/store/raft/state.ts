@@ -48,6 +48,10 @@ export class RaftState {
   heartbeatElapsed = 0;
   /** Random election timeout in ticks, drawn again at each change of role. */
   electionTimeout = 0;
+  /** Ticks that are added to the running timeout, because a node with this node's pre-vote may still be storing its term. */
+  electionDelay = 0;
+  /** Duration of this node's last fsync. It stands in for that of the other nodes. */
+  syncTicks = 0;
 
   /** Ticks since this node started. */
   now = 0;

@@ -7,6 +7,7 @@
  * @module
  */
 import { CACHE_BYTES, CACHED_ENTRIES } from '../thresholds.js';
+import { CopyMark } from './copy-mark.js';
 import { type Disk, DiskError } from './disk/disk.js';
 import type { LargeEntries } from './entry-cache.js';
 import type { ConfState, Entry, HardState, Snapshot, StorageIdentity } from './model.js';
@@ -52,12 +53,18 @@ export class NodeStorage {
   /** Result of opening the directory. */
   readonly recovery: StorageRecovery;
   readonly undelivered: UndeliveredFile;
+  readonly copyMark: CopyMark;
   /** Whether others can revert or cut the disk (`StorageOptions.chance`). */
   readonly mayRevert: boolean;
   readonly #log: WriteAheadLog;
   readonly #snapshots: SnapshotStore;
 
-  private constructor({ log, snapshots, undelivered, recovery }: OpenedDirectory, mayRevert: boolean) {
+  private constructor(
+    { log, snapshots, undelivered, recovery }: OpenedDirectory,
+    mayRevert: boolean,
+    copyMark: CopyMark,
+  ) {
+    this.copyMark = copyMark;
     if (mayRevert) log.recordSyncs();
     this.mayRevert = mayRevert;
     this.#log = log;
@@ -82,7 +89,7 @@ export class NodeStorage {
     };
     const { format = NEWEST_FORMAT } = options;
     const opened = openDirectory(disk, { ...options, format }, limits);
-    return new NodeStorage(opened, options.chance !== undefined);
+    return new NodeStorage(opened, options.chance !== undefined, new CopyMark(disk));
   }
 
   initialState(): { readonly hardState: HardState | null; readonly confState: ConfState } {

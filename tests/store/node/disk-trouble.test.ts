@@ -124,4 +124,20 @@ test('a vote and an acknowledgement leave only after they are durable', () => {
   assert.is(cluster.awaitOutcome(id).kind, 'done');
 });
 
+test('slow disks do not split the vote, although a candidate asks only after its fsync', () => {
+  let terms = 0;
+  for (let seed = 1; seed <= 10; seed++) {
+    const cluster = new Cluster({ seed, size: 5 });
+    const old = cluster.awaitLeader();
+    cluster.converge();
+    for (const { faulty } of cluster.nodes) faulty.setFault({ kind: 'slow', ms: 170 });
+    cluster.execute(old, ['set', 'k', 'v']);
+    cluster.run(500);
+    const { term } = cluster.driver(old);
+    cluster.kill(old);
+    terms += cluster.driver(cluster.awaitLeader()).term - term;
+  }
+  assert.ok(terms <= 12, `ten elections have needed ${terms} terms`);
+});
+
 test.run();

@@ -88,7 +88,7 @@ const ROWS: { readonly [Code in EventCode]: Row<DetailOf<Code>> } = {
   'snapshot-withheld': [
     'alarm',
     ({ to }) =>
-      `sends no snapshot to n${to}, because the nodes have different data and no majority shows which is right: stop the nodes that you distrust, and restart the others`,
+      `sends no snapshot to n${to}, because the nodes have different data and no majority shows which is right: stop the node that you distrust, and rebuild it`,
   ],
   'snapshot-installed': ['snapshot', ({ index }) => `installed a snapshot at index ${index}`],
   'snapshot-not-made': ['fault', ({ error }) => `could not make a snapshot: ${error}`],

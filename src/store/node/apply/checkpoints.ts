@@ -6,14 +6,16 @@
  * - A cluster with few writes seldom reaches one. So the leader also names an index regularly, and at this *audit* every member sends its hash to all
  *   others. Each node then knows whether it differs itself.
  * - Before a node hands its state to others, it requests an audit at once.
+ * - A node that has installed a snapshot only repeats the sender's state. It is no second witness until an audit has confirmed that state.
  *
  * @module
  */
 
-import { ATOMIC_LEVEL } from '../../kv/level.js';
+import { ATOMIC_LEVEL, COPY_MARK_LEVEL } from '../../kv/level.js';
 import type { StateMachine } from '../../kv/state-machine.js';
 import type { Raft } from '../../raft/raft.js';
 import { NONE, type RaftId } from '../../raft/types/ids.js';
+import type { NodeStorage } from '../../storage/node-storage.js';
 import { type ControlDone, controlFailed } from '../control.js';
 import type { ResolvedOptions } from '../driver-options.js';
 import type { Host } from '../host.js';
@@ -42,6 +44,8 @@ export interface Comparison {
   readonly isTie?: true;
 }
 
+type Report = Pick<StateHash, 'hash' | 'isCopy'>;
+
 /**
  * The hashes of the members by log index.
  *
@@ -49,7 +53,7 @@ export interface Comparison {
  * faster than the others would be compared with only some of them.
  */
 class StateHashes<Member extends number> {
-  readonly #byIndex = new Map<number, Map<Member, string>>();
+  readonly #byIndex = new Map<number, Map<Member, Report>>();
   readonly #results = new Map<Member, Comparison>();
   #newest = 0;
 
@@ -62,12 +66,12 @@ class StateHashes<Member extends number> {
   add(
     index: number,
     member: Member,
-    hash: string,
+    report: Report,
     memberCount = Number.POSITIVE_INFINITY,
   ): readonly Member[] {
-    const hashes = this.#byIndex.get(index) ?? new Map<Member, string>();
+    const hashes = this.#byIndex.get(index) ?? new Map<Member, Report>();
     const isRepeated = hashes.has(member);
-    hashes.set(member, hash);
+    hashes.set(member, report);
     this.#byIndex.set(index, hashes);
     const previous = this.#newest;
     this.#newest = Math.max(index, previous);
@@ -80,12 +84,19 @@ class StateHashes<Member extends number> {
     return news;
   }
 
+  /** Returns whether all members have the hash of `member` at `index`, or a majority without the copies has it. */
+  confirms(index: number, member: Member, memberCount: number): boolean {
+    const reports = this.#byIndex.get(index);
+    const equal = [...(reports?.values() ?? [])].filter(({ hash }) => hash === reports?.get(member)?.hash);
+    return equal.length >= memberCount || 2 * witnessedHashes(equal).length > memberCount;
+  }
+
   #evaluate(index: number): readonly Member[] {
     const hashes = this.#byIndex.get(index);
     if (hashes === undefined || hashes.size < 2) return [];
-    const usual = usualHash(hashes.values());
+    const usual = usualHash(witnessedHashes([...hashes.values()]));
     const news: Member[] = [];
-    for (const [member, hash] of hashes) {
+    for (const [member, { hash }] of hashes) {
       const last = this.#results.get(member);
       if (last !== undefined && last.index > index) continue;
       const isDifferent = hash !== usual;
@@ -99,6 +110,13 @@ class StateHashes<Member extends number> {
   }
 }
 
+/** Returns a hash for each witness. Copies count once together, and only if no other member has their hash. */
+function witnessedHashes(reports: readonly Report[]): readonly string[] {
+  const hashes = reports.filter(({ isCopy }) => isCopy !== true).map(({ hash }) => hash);
+  for (const { hash } of reports) if (!hashes.includes(hash)) hashes.push(hash);
+  return hashes;
+}
+
 /** Returns the most frequent hash, or null if no hash is more frequent than all others. */
 export function usualHash(hashes: Iterable<string>): string | null {
   const counts = new Map<string, number>();
@@ -108,6 +126,7 @@ export function usualHash(hashes: Iterable<string>): string | null {
 }
 
 export interface CheckpointParts {
+  readonly storage: NodeStorage;
   readonly phases: Phases;
   readonly raft: Raft;
   readonly machine: StateMachine;
@@ -225,14 +244,15 @@ export class Checkpoints {
     // No member can have applied more than the leader's log, so none has passed this index.
     const index = this.#parts.raft.lastIndex;
     this.#skippedAudits = 0;
-    this.#broadcast(index, REQUEST);
+    this.#broadcast(index, { hash: REQUEST });
     this.#await(index);
   }
 
-  receive({ index, from, hash }: StateHash): void {
+  receive(message: StateHash): void {
+    const { index, from, hash } = message;
     // The late hash of a replaced incarnation says nothing about its successor.
     if (!membersOf(this.#parts.raft.configuration).has(from)) return;
-    if (hash !== REQUEST) this.#compare(index, from, hash);
+    if (hash !== REQUEST) this.#compare(index, from, message);
     else if (this.#parts.raft.role === 'leader') this.#beginAudit();
     else if (from === this.#parts.raft.leader) this.#await(index);
   }
@@ -247,8 +267,8 @@ export class Checkpoints {
     const hash = this.#parts.machine.hash();
     this.#awaited = this.#awaited.filter(later => later > index);
     this.audited = { index, hash };
-    this.#broadcast(index, hash);
-    this.#compare(index, this.#parts.raft.id, hash);
+    this.#broadcast(index, this.#reportOf(hash));
+    this.#compare(index, this.#parts.raft.id, this.#reportOf(hash));
   }
 
   #checkpoint(index: number): void {
@@ -259,21 +279,30 @@ export class Checkpoints {
     const { leader, id, role, term } = raft;
     // The audit at the same index reports the hash.
     if (this.#awaited.includes(index)) return;
-    if (role === 'leader') this.#compare(index, id, hash);
-    else if (leader !== NONE) outbox.add({ type: 'StateHash', from: id, to: leader, term, index, hash });
+    if (role === 'leader') this.#compare(index, id, this.#reportOf(hash));
+    else if (leader !== NONE)
+      outbox.add({ type: 'StateHash', from: id, to: leader, term, index, ...this.#reportOf(hash) });
   }
 
-  #broadcast(index: number, hash: string): void {
+  #reportOf(hash: string): Report {
+    const { storage, machine } = this.#parts;
+    return storage.copyMark.isSet && machine.level >= COPY_MARK_LEVEL ? { hash, isCopy: true } : { hash };
+  }
+
+  #broadcast(index: number, report: Report): void {
     const { raft, outbox } = this.#parts;
     const { id: from, term, configuration } = raft;
     for (const to of membersOf(configuration))
-      if (to !== from) outbox.add({ type: 'StateHash', from, to, term, index, hash });
+      if (to !== from) outbox.add({ type: 'StateHash', from, to, term, index, ...report });
   }
 
-  #compare(index: number, member: RaftId, hash: string): void {
-    const { raft, host } = this.#parts;
+  #compare(index: number, member: RaftId, report: Report): void {
+    const { raft, host, storage, options } = this.#parts;
     const before = this.comparison;
-    const nodes = this.#hashes.add(index, nodeOf(member), hash, membersOf(raft.configuration).size);
+    const memberCount = membersOf(raft.configuration).size;
+    const nodes = this.#hashes.add(index, nodeOf(member), report, memberCount);
+    const isAboutCopy = storage.copyMark.isSet && index >= (storage.snapshot()?.index ?? 0);
+    if (isAboutCopy && this.#hashes.confirms(index, options.node, memberCount)) storage.copyMark.clear();
     const { comparison } = this;
     if (comparison !== undefined && comparison !== before) this.#compared(comparison);
     if (nodes.length > 0 && raft.role === 'leader') host.event({ code: 'state-differs', index, nodes });

@@ -100,7 +100,8 @@ export class CoreLoop {
    * @throws NodeError `disk-io` if the disk has failed
    */
   storageDone(): void {
-    const { pipeline, tracer, clock } = this.#parts;
+    const { pipeline, tracer, clock, raft, options } = this.#parts;
+    raft.syncTicks = Math.floor(pipeline.syncMs / options.tickMs);
     for (const work of pipeline.takeDurable(clock.tick)) {
       tracer.durable(work);
       if (work.snapshot !== null) this.#installed(work.snapshot);
@@ -187,6 +188,7 @@ function isPeerMessage(message: Message): message is PeerMessage {
 }
 
 interface AppendObserver {
+  readonly nowMs: () => number;
   /** Called when work became durable, or failed, outside `pump`. */
   readonly wake: () => void;
   /** Returns false if nothing depends on more work becoming durable. The driver may then notice it with the next event. */
@@ -225,6 +227,9 @@ export class AppendPipeline {
   #isPumping = false;
   #unstoredBytes = 0;
   #progressTick = 0;
+  /** Time that the last entries or the last term have taken to become durable. */
+  syncMs = 0;
+  #writtenTerm = 0;
 
   /** The disk counts as behind when more than `bytesMax` bytes are not durable. */
   constructor(storage: NodeStorage, snapshots: Snapshots, bytesMax: number, observer: AppendObserver) {
@@ -335,8 +340,14 @@ export class AppendPipeline {
 
   #write(work: StorageAppend): void {
     this.#writing.push(work);
-    const done: StoreDone = error => this.#done(work, error);
     const { snapshot, entries, hardState } = work;
+    const needsSync = entries.length > 0 || work.term > this.#writtenTerm;
+    this.#writtenTerm = Math.max(this.#writtenTerm, work.term);
+    const startMs = this.#observer.nowMs();
+    const done: StoreDone = error => {
+      if (needsSync) this.syncMs = this.#observer.nowMs() - startMs;
+      this.#done(work, error);
+    };
     this.#storage.demandFormat(levelOfEntries(entries));
     if (snapshot === null) this.#storage.append(entries, hardState, done);
     else this.#snapshots.install(snapshot, entries, hardState, done);

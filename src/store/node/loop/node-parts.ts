@@ -15,7 +15,7 @@ import { LogClock } from '../clock/log-clock.js';
 import { RoundTrips } from '../clock/round-trips.js';
 import type { ResolvedOptions } from '../driver-options.js';
 import { commonVoteDelayTicks } from '../driver-options.js';
-import type { Host } from '../host.js';
+import { type Host, pacedMsOf } from '../host.js';
 import { DiskLag } from '../leadership/disk-lag.js';
 import { HandOver, Transfer } from '../leadership/hand-over.js';
 import { LeaderHealth } from '../leadership/leader-health.js';
@@ -90,7 +90,7 @@ export function assembleParts(
   const outbox = new Outbox(node, host);
   const tracer = createTracer(given);
   const phases = new Phases({ raft, host, options });
-  const checkpoints = new Checkpoints({ phases, raft, machine, outbox, host, tracer, options });
+  const checkpoints = new Checkpoints({ storage, phases, raft, machine, outbox, host, tracer, options });
   const { confState } = storage.initialState();
   const membership = new Membership(raft, host, machine, confState);
   const proposals = new Proposals(
@@ -281,6 +281,7 @@ function createPipeline(
   isAwaited: () => boolean,
 ): AppendPipeline {
   return new AppendPipeline(storage, snapshots, limits.unstoredBytes, {
+    nowMs: () => pacedMsOf(host),
     wake: () => host.wake(),
     isAwaited,
     full: full => {

@@ -1,6 +1,6 @@
 /**
- * Leader: decides whether a snapshot may leave. The receiver gets the leader's data, so later audits count that data twice. A wrong leader and
- * its copy would then outvote a right node.
+ * Leader: decides whether a snapshot may leave. The snapshot replaces the receiver's data, so the leader's data should be right. No doubt holds
+ * back a snapshot on which commits depend.
  *
  * @module
  */
@@ -11,7 +11,10 @@ import type { RoundTrips } from '../clock/round-trips.js';
 import type { ResolvedOptions } from '../driver-options.js';
 import type { Host } from '../host.js';
 import { appendEmptyEntry } from '../membership/roll-call.js';
-import { nodeOf } from '../peer-id.js';
+import { membersOf, nodeOf } from '../peer-id.js';
+
+/** Number of election timeouts between the empty entries of a leader that withholds a snapshot. */
+const PROBE_ELECTIONS = 4;
 
 export interface SnapshotAuditParts {
   readonly raft: Raft;
@@ -29,6 +32,7 @@ export class SnapshotAudit {
   #commitIndex = 0;
   /** Last tick at which this leader has committed an entry, or had none to commit. */
   #progressTick = 0;
+  #nextProbeTick = 0;
   #hasReportedTie = false;
 
   constructor(parts: SnapshotAuditParts) {
@@ -46,14 +50,15 @@ export class SnapshotAudit {
   /** Starts an audit if one is needed. The core asks for the snapshot at `index` again after the next heartbeat. */
   allows(to: RaftId, index: number): boolean {
     const { raft, checkpoints, host } = this.#parts;
-    const { voters } = raft.configuration;
-    const isTied = checkpoints.comparison?.isTie === true && voters.length > 1;
+    const isTied = checkpoints.comparison?.isTie === true && raft.configuration.voters.length > 1;
+    // Only two members besides this node and the receiver can outvote this node.
+    const needsAudit = membersOf(raft.configuration).size > 3 && !this.#isAudited(index);
+    this.#hasReportedTie &&= isTied;
+    if ((!isTied && !needsAudit) || this.#lacksMajority) return true;
     if (isTied && !this.#hasReportedTie) host.event({ code: 'snapshot-withheld', to: nodeOf(to) });
     this.#hasReportedTie = isTied;
-    if (isTied) return false;
-    const hasWitness = voters.some(id => id !== raft.id && id !== to);
-    if (!hasWitness || this.#isAudited(index) || this.#lacksMajority) return true;
-    if (!checkpoints.isAwaited) this.#begin(index);
+    this.#probeMajority();
+    if (needsAudit && !checkpoints.isAwaited) this.#begin(index);
     return false;
   }
 
@@ -69,10 +74,16 @@ export class SnapshotAudit {
     return this.#nowTick - this.#progressTick >= 2 * commitTicks;
   }
 
+  /** An idle log would not show whether a majority works. */
+  #probeMajority(): void {
+    const { raft, options } = this.#parts;
+    if (raft.commitIndex < raft.lastIndex || this.#nowTick < this.#nextProbeTick) return;
+    this.#nextProbeTick = this.#nowTick + PROBE_ELECTIONS * options.electionTicks;
+    appendEmptyEntry(raft);
+  }
+
   #begin(index: number): void {
-    const { raft, checkpoints, options } = this.#parts;
-    // An idle log would not show whether a majority works.
-    if (raft.commitIndex === raft.lastIndex) appendEmptyEntry(raft);
+    const { checkpoints, options } = this.#parts;
     checkpoints.request(() => {
       this.#audited = { index, untilTick: this.#nowTick + options.electionTicks };
     });

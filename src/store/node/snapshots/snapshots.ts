@@ -332,7 +332,10 @@ export class Snapshots {
     if (received === null || received.chunk.snapshot.index !== snapshot.index) {
       throw new StorageError('snapshot-missing', `the snapshot at index ${snapshot.index} is not here`);
     }
-    this.#parts.storage.installSnapshot(received.receiver, entries, hardState, done);
+    const { storage } = this.#parts;
+    const error = storage.copyMark.set();
+    if (error === null) storage.installSnapshot(received.receiver, entries, hardState, done);
+    else done(error);
   }
 
   /** Called when the snapshot is durable: restores the state machine from it. */

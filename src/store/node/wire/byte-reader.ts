@@ -73,6 +73,11 @@ export class ByteReader {
     return this.#bytes.length - this.#position >= 8 ? this.u53() : undefined;
   }
 
+  /** Reads a last flag that is sent only if it is set. */
+  optionalFlag(): boolean {
+    return this.#bytes[this.#position] === 1 && this.flag();
+  }
+
   /** Checks that no bytes follow. */
   end(): void {
     if (this.#position !== this.#bytes.length) {

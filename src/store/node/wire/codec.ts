@@ -105,6 +105,7 @@ function encodeFields(out: ByteWriter, message: NodeMessage): void {
     case 'StateHash':
       out.u53(message.index);
       out.text(message.hash);
+      if (message.isCopy === true) out.u8(1);
       return;
     case 'CommitHint':
       out.u53(message.index);
@@ -252,7 +253,15 @@ function decodeDriverFields(
     case 'ProposeRefused':
       return { type, from, to, term, epoch: input.u53(), sequence: input.u53() };
     case 'StateHash':
-      return { type, from, to, term, index: input.u53(), hash: input.text(HASH_LENGTH_MAX) };
+      return {
+        type,
+        from,
+        to,
+        term,
+        index: input.u53(),
+        hash: input.text(HASH_LENGTH_MAX),
+        ...(input.optionalFlag() && { isCopy: true }),
+      };
     case 'CommitHint':
       return { type, from, to, term, index: input.u53(), logTerm: input.u53() };
     case 'Removed':

@@ -245,7 +245,14 @@ test('a new leader waits for the other clocks, although a heartbeat is due in th
 
 test('no start takes the reply to a query of an earlier start for its own', () => {
   const dayMs = 86_400_000;
-  const reading = { type: 'ClockReading', from: raftId(2), to: raftId(1), term: 1, askedMs: queryStamp(7, 50), unixMs: 1 } as const;
+  const reading = {
+    type: 'ClockReading',
+    from: raftId(2),
+    to: raftId(1),
+    term: 1,
+    askedMs: queryStamp(7, 50),
+    unixMs: 1,
+  } as const;
   assert.is(ownReading(7, reading, dayMs)?.askedMs, 50);
   for (let epoch = 8; epoch < 10_000; epoch++) assert.is(ownReading(epoch, reading, dayMs), null);
 });

@@ -332,12 +332,12 @@ test('a leader with wrong data ends its transfer, and starts no other', () => {
 
 const AUDITED = { ...limits, auditTicks: 100_000 };
 
-test('an audit precedes a transfer', () => {
+test('with more than three members, an audit precedes a transfer', () => {
   for (const voters of [3, 4]) {
     const { script, a } = lagging({ voters, limits: AUDITED });
     script.drop({ type: 'StateHash' });
     script.advance(ELECTION_MS);
-    assert.equal(a.events('snapshot-sent'), []);
+    assert.is(a.events('snapshot-sent').length, voters === 3 ? 1 : 0);
     assertCatchesUp(script);
   }
 });
@@ -355,19 +355,35 @@ test('no audit delays the snapshot that a majority needs', () => {
     }
 });
 
-test('after a tie, no copy of the leader outvotes the other node until the operator has decided', () => {
+test('after a tie, a snapshot leaves only for a majority, and the copy outvotes nobody', () => {
   const { script, a, b, c } = withLeader({ limits: AUDITED });
   corrupt(script, b);
+  const absence = script.isolate(c);
   lagBehindSnapshot(script, c);
+  script.ended(a.control({ kind: 'audit' }));
+  absence.end();
+  script.advance(TIMEOUT_MS);
+  assert.equal([a.events('snapshot-sent'), a.events('snapshot-withheld').length], [[], 1]);
+  script.isolate(b);
+  script.until(() => c.status.keys === a.status.keys);
+  script.ended(a.control({ kind: 'audit' }));
+  for (const node of script.nodes) node.restart();
+  script.heal();
   script.advance(TIMEOUT_MS);
   script.ended(a.control({ kind: 'audit' }));
-  assert.equal(
-    [b.driver.phase, a.events('snapshot-sent'), a.events('snapshot-withheld').length],
-    ['serving', [], 1],
-  );
-  b.crash();
-  a.restart();
-  script.until(() => c.status.keys > 1 && c.status.keys === a.status.keys);
+  for (const { driver } of script.nodes)
+    assert.equal([driver.phase, driver.comparison?.isTie], ['serving', true]);
+});
+
+test('a copy is a witness again once an audit has confirmed it', () => {
+  const { script, a, b, c } = lagging({ limits: AUDITED });
+  assertCatchesUp(script);
+  script.advance(ELECTION_MS);
+  script.ended(a.control({ kind: 'audit' }));
+  c.restart();
+  corrupt(script, b);
+  script.ended(a.control({ kind: 'audit' }));
+  assert.is(b.driver.phase, 'differs');
 });
 
 test('a leader replaces a snapshot whose header or data is damaged', () => {
