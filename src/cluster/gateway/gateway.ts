@@ -79,7 +79,8 @@ export class Gateway {
     });
     this.#watch = new KeyWatch(engine);
     this.#batches = new Batches(engine, this.#settings, this.#metrics, options.requestTimeoutMs);
-    const catchUp = () => catchUpReplica(this.#batches, COMMAND_TABLE, engine);
+    const catchUp = (keys?: readonly string[], database?: number) =>
+      catchUpReplica(this.#batches, COMMAND_TABLE, engine, keys, database);
     this.#pubsub = new PubSub({
       settings: this.#settings,
       watch: this.#watch,
@@ -112,7 +113,8 @@ export class Gateway {
         batches: this.#batches,
         watch: this.#watch,
         engine,
-        catchUp: done => void catchUp().then(({ isCaughtUp, refusal }) => done(isCaughtUp, refusal)),
+        catchUp: (database, done, keys) =>
+          void catchUp(keys, database).then(({ isCaughtUp, refusal }) => done(isCaughtUp, refusal)),
         requestTimeoutMs: options.requestTimeoutMs ?? 0,
       }),
       tracking: new Tracking({

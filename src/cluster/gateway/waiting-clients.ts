@@ -29,7 +29,7 @@ export interface WaitingParts {
   readonly batches: Batches;
   readonly watch: KeyWatch;
   readonly engine: Pick<Engine, 'supply' | 'look' | 'place' | 'level' | 'allows' | 'listenToWaits'>;
-  readonly catchUp: WaitingStore['catchUp'];
+  readonly catchUp: (database: number, ...request: Parameters<WaitingStore['catchUp']>) => void;
   readonly requestTimeoutMs: number;
 }
 
@@ -100,7 +100,7 @@ function storeOf(parts: WaitingParts, database: number): WaitingStore {
     supply: key => engine.supply?.(key, database) ?? null,
     look: words => engine.look?.(words, database) ?? null,
     refusal: () => phaseRefusal(engine),
-    catchUp,
+    catchUp: (done, keys) => catchUp(database, done, keys),
     submit: (encode, words, done, urgency) =>
       submitRecord(batches, encode, words, outcome => done(resultOf(outcome)), database, urgency),
     soon: action => queueMicrotask(() => behindEntry(engine, action)),

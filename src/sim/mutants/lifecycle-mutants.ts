@@ -81,8 +81,8 @@ export const LIFECYCLE_MUTANTS: readonly Mutant[] = [
         StreamReaders,
         'catchUp',
         original =>
-          function (done) {
-            original.call(this, () => done(true));
+          function (done, keys) {
+            original.call(this, () => done(true), keys);
           },
       ),
   },

@@ -5,7 +5,7 @@
  */
 import type { CommandArguments, Engine, Outcome, ReadConsistency } from '../../../store/engine/engine.js';
 import { failureReply, refusal } from '../../../store/engine/outcome-replies.js';
-import type { ErrorReply, Reply } from '../../../store/kv/replies/reply.js';
+import { type ErrorReply, isErrorReply, type Reply } from '../../../store/kv/replies/reply.js';
 import type { Batches } from '../batching/batches.js';
 import { Segment } from '../batching/segment.js';
 import type { Submitter } from '../batching/submitter.js';
@@ -51,17 +51,24 @@ export function runRead(
 
 const CANNOT_CATCH_UP = refusal('read-only', 'this node cannot write to its disk, so it gets no new entries');
 
-/** Waits until this replica has applied all acknowledged writes. A result with a refusal means that a retry is useless for now. */
+/**
+ * Waits until this replica has applied all acknowledged writes, and the expiry of those `keys` whose time is up. A result with a refusal means
+ * that a retry is useless for now.
+ */
 export async function catchUpReplica(
   batches: Batches,
   table: CommandTable,
   engine: Pick<Engine, 'progress'>,
+  keys: readonly string[] = [],
+  database = 0,
 ): Promise<{ readonly isCaughtUp: boolean; readonly refusal?: ErrorReply }> {
   const result = { isRead: false, isBehind: false };
-  await runRead(batches, table, [['exists', '']], 'linearizable', 0, index => {
+  const words = keys.length === 0 ? ['exists', ''] : ['exists', ...keys];
+  const [reply = null] = await runRead(batches, table, [words], 'linearizable', database, index => {
     result.isRead = true;
     // The leader executes the reads of a node with a full disk.
     result.isBehind = (engine.progress?.().lastApplied ?? index) < index;
   });
+  if (keys.length > 0 && result.isRead && isErrorReply(reply)) return { isCaughtUp: false, refusal: reply };
   return result.isBehind ? { isCaughtUp: false, refusal: CANNOT_CATCH_UP } : { isCaughtUp: result.isRead };
 }

@@ -82,8 +82,8 @@ export class StreamReaders {
   }
 
   /** Before a client starts to read, this replica must know everything that any node acknowledged before the client arrived. */
-  catchUp(done: (isCaughtUp: boolean, refusal?: Reply) => void): void {
-    this.#store.catchUp(done);
+  catchUp(done: (isCaughtUp: boolean, refusal?: Reply) => void, keys: readonly string[]): void {
+    this.#store.catchUp(done, keys);
   }
 
   #findStart(reader: Reader): void {
@@ -99,7 +99,7 @@ export class StreamReaders {
       reader.words = [command.name, ...(waiting.fixed?.(args, words => this.#store.look(words)) ?? args)];
       this.#read(reader, true);
       if (reader.isLate) this.#finish(reader, NULL_ARRAY);
-    });
+    }, reader.keys);
   }
 
   /** If the key is not a stream, a new client gets an error, while a client that already waits continues to wait. */

@@ -43,8 +43,11 @@ export interface WaitingStore {
     done: (result: SubmitResult) => void,
     urgency?: Urgency,
   ): void;
-  /** Calls `done` with true when this replica has applied everything that any node acknowledged before the call, or with false if that fails. */
-  catchUp(done: (isCaughtUp: boolean, refusal?: Reply) => void): void;
+  /**
+   * Calls `done` with true when this replica has applied everything that any node acknowledged before the call, or with false if that fails.
+   * @param keys the replica has then also removed those of these keys that had expired
+   */
+  catchUp(done: (isCaughtUp: boolean, refusal?: Reply) => void, keys?: readonly string[]): void;
   /** Returns the error for every command while the node may not use its data, otherwise null. */
   refusal(): ErrorReply | null;
   /** Level that the cluster has reached. */

@@ -143,8 +143,9 @@ export class ReadService {
     return this.#reads.exchange;
   }
 
-  /** Whether a read has its read index, but this node does not know yet that the index is committed. */
+  /** Whether a confirmed read waits for the commit of its read index, or of an expiry. */
   get awaitsCommit(): boolean {
+    if (this.#expiring !== null && this.#held.includes(this.#expiring)) return true;
     return this.#reads.needsMoreThan(this.#parts.raft.commitIndex);
   }
 
@@ -202,9 +203,11 @@ export class ReadService {
     const { raft, machine, proposer } = this.#parts;
     const timeMs = this.#takeReadTime();
     const timeIndex = proposer.passDeadlines(timeMs);
-    if (timeIndex > reply.index) raft.awaitsCommit(reply.to, timeIndex);
-    if (machine.level >= READ_TIME_LEVEL) return { timeMs, ...reply };
-    return timeIndex > reply.index ? { ...reply, index: timeIndex } : reply;
+    const hasTime = machine.level >= READ_TIME_LEVEL;
+    // This leader may have applied the entry with the time since the request arrived.
+    const index = Math.max(reply.index, timeIndex, machine.lastApplied);
+    if (index > reply.index && (timeIndex > 0 || !hasTime)) raft.awaitsCommit(reply.to, index);
+    return hasTime ? { timeMs, ...reply } : { ...reply, index };
   }
 
   #takeReadTime(): number {

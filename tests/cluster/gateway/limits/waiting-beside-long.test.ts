@@ -45,7 +45,7 @@ test('XREAD BLOCK is answered when the transaction is done, which goes on in ste
       level: () => 1,
     },
     requestTimeoutMs: 0,
-    catchUp: done => done(true),
+    catchUp: (_database, done) => done(true),
   });
   const command = commandNamed('xread');
   assert.ok(command?.waiting);

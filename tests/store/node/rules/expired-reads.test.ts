@@ -154,4 +154,13 @@ test('a leader that still replays its log does not forget a step of the clocks',
   assert.equal(a.write('set lock bob nx ex 600', 'ttl lock').replies, [null, 600]);
 });
 
+test('an older follower gets the index of an expiry that the leader has applied during the confirmation', () => {
+  const { script, a, b } = withToken({ level: 11 });
+  const confirmations = script.hold({ type: 'HeartbeatReply' });
+  b.read('get token');
+  script.advance(1);
+  confirmations.end();
+  assert.equal([a.value('token'), a.lastSent('ReadIndexReply').index], [null, a.driver.appliedIndex]);
+});
+
 test.run();
