@@ -7,10 +7,10 @@
 /** For the rules that have their own faults. The default is 1. */
 export const RULE_SEEDS: Readonly<Record<string, number>> = {
   'vote-ignores-log-length': 8,
-  'two-votes-in-a-term': 2,
+  'two-votes-in-a-term': 1,
   'commit-on-append': 2,
   'heartbeat-commits-unmatched': 4,
-  'directory-not-synced': 4,
+  'directory-not-synced': 7,
 };
 
 /** For mutants in runs with all kinds of fault. */
