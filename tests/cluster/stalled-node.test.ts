@@ -88,7 +88,7 @@ test('a voter that receives a snapshot for long is not stalled, but counts for n
     const late = (leader + 1) % 3;
     await run(cluster, `pause ${late}`);
     for (let key = 0; key < 40; key++) await cluster.command(['SET', `${key}`, 'x'.repeat(400_000)]);
-    await run(cluster, `snapshot ${leader}`, `delay ${leader} ${late} 2s`, `resume ${late}`);
+    await run(cluster, `snapshot ${leader}`, `delay ${leader} ${late} 3s`, `resume ${late}`);
     let transferMs = 0;
     for (
       let status = await cluster.status();

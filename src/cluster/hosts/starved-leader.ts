@@ -34,7 +34,7 @@ function usedMs(): number {
 
 export class StarvedLeader {
   readonly #runtime: ClusterRuntime;
-  readonly #own: TimerLag;
+  readonly #own = new TimerLag(() => performance.now());
   #timer = this.#sampleLater(1);
   readonly #others = new Map<string, { readonly waitMs: number; readonly atMs: number }>();
   /** For each possible successor, the time since which it is one. */
@@ -44,7 +44,6 @@ export class StarvedLeader {
 
   constructor(runtime: ClusterRuntime) {
     this.#runtime = runtime;
-    this.#own = new TimerLag(runtime.spec.config.heartbeatMs, () => performance.now());
   }
 
   /** What this host reports. */

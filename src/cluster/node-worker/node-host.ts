@@ -159,7 +159,7 @@ export class NodeHost {
     const { starts, epoch } = this.#storage.recovery;
     this.#random = new Random(deriveSeed(spec.seed, starts));
     this.#disk.setFault(spec.diskFault);
-    const timerLag = new TimerLag(spec.config.heartbeatMs, now);
+    const timerLag = new TimerLag(now, spec.config.heartbeatMs);
     const hooks: LoopHooks = {
       collect: () => place.links.collect?.(),
       turn: () => this.#turn(),

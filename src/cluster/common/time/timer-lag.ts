@@ -19,7 +19,7 @@ export class TimerLag {
   readonly #now: () => number;
   readonly #samples: { readonly atMs: number; readonly lateMs: number }[] = [];
 
-  constructor(heartbeatMs: number, now: () => number) {
+  constructor(now: () => number, heartbeatMs = 0) {
     this.#missMs = Math.max(heartbeatMs, MISS_MIN_MS);
     this.#windowMs = Math.max(WINDOW_MS, 10 * heartbeatMs);
     this.#now = now;
