@@ -4,11 +4,12 @@
  *
  * @module
  */
-import { readFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { rename, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { hashText } from '../../store/kv/values/content-hash.js';
 import { type HashCheckpoint, usualHash } from '../../store/node/apply/checkpoints.js';
+import { COPY_MARK_FILE } from '../../store/storage/copy-mark.js';
 import type { DataDirectory } from './data-directory.js';
 
 const FILE = 'state-hashes';
@@ -58,10 +59,18 @@ export function hashEvidence(directory: DataDirectory): HashEvidence {
   const files = directory.nodes
     .filter(({ isRemoved }) => !isRemoved)
     .map(({ node }) => ({ node, ...readStoredHashes(directory.nodeDirectory(node)) }));
-  const usual = usualHashes(files.filter(({ differsAt }) => differsAt === null));
+  const agreeing = files.filter(({ differsAt }) => differsAt === null);
+  const usual = usualHashes(agreeing);
+  // A node and its copies agree while the other side of a tie is down. That does not decide the tie.
+  const copies = agreeing.filter(({ node }) =>
+    existsSync(join(directory.nodeDirectory(node), COPY_MARK_FILE)),
+  );
+  const lacksWitness = copies.length > 0 && agreeing.length - copies.length < 2;
+  const tie = files.find(({ differsAt, isOutvoted }) => differsAt !== null && isOutvoted !== true);
+  const tiedAt = lacksWitness ? tie?.differsAt : null;
   const different = new Map<number, number>();
   for (const { node, hashes, differsAt } of files) {
-    const index = differsAt ?? hashes.find(({ index, hash }) => usual.get(index) !== hash)?.index;
+    const index = differsAt ?? tiedAt ?? hashes.find(({ index, hash }) => usual.get(index) !== hash)?.index;
     if (index !== undefined) different.set(node, index);
   }
   // A node that differs is no witness against the others.

@@ -5,7 +5,7 @@
  */
 import { type Disk, DiskError } from './disk/disk.js';
 
-const FILE = 'unconfirmed';
+export const COPY_MARK_FILE = 'unconfirmed';
 
 export class CopyMark {
   readonly #disk: Disk;
@@ -13,7 +13,7 @@ export class CopyMark {
 
   constructor(disk: Disk) {
     this.#disk = disk;
-    this.#isSet = disk.list().includes(FILE);
+    this.#isSet = disk.list().includes(COPY_MARK_FILE);
   }
 
   get isSet(): boolean {
@@ -23,7 +23,7 @@ export class CopyMark {
   /** Returns null if the mark is durable. */
   set(): DiskError | null {
     return errorOf(() => {
-      if (!this.#disk.list().includes(FILE)) this.#disk.create(FILE, 'log').close();
+      if (!this.#disk.list().includes(COPY_MARK_FILE)) this.#disk.create(COPY_MARK_FILE, 'log').close();
       this.#isSet = true;
       this.#disk.syncDirectory();
     });
@@ -33,7 +33,7 @@ export class CopyMark {
   clear(): void {
     this.#isSet = false;
     errorOf(() => {
-      this.#disk.remove(FILE);
+      this.#disk.remove(COPY_MARK_FILE);
       this.#disk.syncDirectory();
     });
   }

@@ -9,7 +9,12 @@ import {
   readStoredHashes,
   writeStoredHashes,
 } from '../../../src/cluster/data/stored-hashes.js';
+import { HashKeeper } from '../../../src/cluster/node-worker/hash-keeper.js';
+import { CopyMark } from '../../../src/store/storage/copy-mark.js';
+import { RealDisk } from '../../../src/store/storage/disk/real-disk.js';
 import { needsPosix } from '../../helpers/needs-posix.js';
+import { withLeader } from '../../store/node/script/script.js';
+import { corrupt, lagBehindSnapshot } from '../../store/node/script/steps.js';
 import { folderForEach } from './patches.js';
 import { storeHashes } from './stopped-nodes.js';
 
@@ -65,6 +70,29 @@ test('a node that knows that it differs has no vote, and neither has a removed n
   await storeHashes(directory, 2, { 1: 'x' });
   directory.removeNode(2);
   assert.deepEqual(evidenceOf(directory), { expected: { 1: 'a' }, different: { 1: 7 } });
+});
+
+test('a copy decides no tie against a node that has stopped', async () => {
+  const { script, a, b, c } = withLeader({ limits: { logTailEntries: 1, auditTicks: 100_000 } });
+  corrupt(script, b);
+  const absence = script.isolate(c);
+  lagBehindSnapshot(script, c);
+  script.ended(a.control({ kind: 'audit' }));
+  absence.end();
+  script.isolate(b);
+  script.until(() => c.status.keys === a.status.keys);
+  script.ended(a.control({ kind: 'audit' }));
+  const directory = DataDirectory.open(folder.path, 3);
+  const marks = [a, b, c].map(({ node }) => new CopyMark(new RealDisk(directory.nodeDirectory(node))));
+  for (const { node, driver, storage } of [a, b, c]) {
+    if (storage.copyMark.isSet) marks[node]?.set();
+    const keeper = new HashKeeper(directory.nodeDirectory(node), () => true);
+    keeper.note(driver.audited, driver.comparison);
+    await keeper.written();
+  }
+  assert.deepEqual([...hashEvidence(directory).different.keys()], [0, 1, 2]);
+  marks[c.node]?.clear();
+  assert.deepEqual([...hashEvidence(directory).different.keys()], [b.node]);
 });
 
 test.run();
