@@ -14,14 +14,14 @@ import { nodeIndex } from '../../store/node/peer-id.js';
 import type { HostChange } from '../common/actions/action.js';
 import { ControlError } from '../common/rpc/control-error.js';
 import type { Residence } from '../data/residence.js';
-import { askLeader } from '../runtime/ask-leader.js';
+import { askLeader, UNKNOWN } from '../runtime/ask-leader.js';
 import type { ClusterRuntime } from '../runtime/cluster-runtime.js';
 import { handOver } from '../runtime/leadership.js';
 import { leaderSoon, removeNode } from '../runtime/membership.js';
 import type { HostGroup } from './host-group.js';
 import { listRequest, nextHostList, readdressedList } from './next-host-list.js';
 
-/** @throws ControlError, whose message says so if nodes were removed before the failure */
+/** @throws ControlError, with the code `timeout` if nodes were removed before the failure, because a refusal changes nothing */
 export async function changeHosts(
   runtime: ClusterRuntime,
   group: HostGroup,
@@ -46,7 +46,8 @@ export async function changeHosts(
       throw error;
     const done = `these nodes of ${change.remove} are removed: ${removed.join(', ')}`;
     const remedy = 'The host may still be in the list: run the command again when a majority works';
-    throw new ControlError(error.code, `${done}, but then: ${error.message}. ${remedy}`);
+    const cause = error.message.replace(UNKNOWN, '');
+    throw new ControlError('timeout', `${UNKNOWN}${done}, but then: ${cause}. ${remedy}`);
   }
 }
 

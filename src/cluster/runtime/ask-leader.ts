@@ -15,7 +15,7 @@ export const RETRY_MS = 50;
 /** Time for a deposed leader to give its own answer, which may be a certain one. */
 const DEPOSED_LIMIT_MS = 2_000;
 
-const UNKNOWN = 'outcome unknown: ';
+export const UNKNOWN = 'outcome unknown: ';
 
 type Runtime = Pick<RebuildingHost, 'leader' | 'ask'>;
 

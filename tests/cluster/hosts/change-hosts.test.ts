@@ -171,8 +171,8 @@ test('a failure names the nodes that this command has removed before it', async 
   const refusal = new ControlError('refused', 'no majority');
   failAt('remove 3', refusal);
   const message =
-    /^these nodes of b are removed: 1, but then: no majority\. The host may still be in the list/;
-  await assert.rejects(change(FORCED), { code: 'refused', message });
+    /^outcome unknown: these nodes of b are removed: 1, but then: no majority\. The host may still be in the list/;
+  await assert.rejects(change(FORCED), { code: 'timeout', message });
   await assert.rejects(change(FORCED), refusal);
   const other = setUp();
   other.state.onStep = () => {

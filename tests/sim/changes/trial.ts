@@ -142,8 +142,7 @@ class Command {
 
   #checkFailure(): void {
     const reply = this.#reply;
-    // The removal of a host names the part that is done.
-    if (reply?.kind !== 'failed' || /outcome unknown|are removed: /.test(reply.text)) return;
+    if (reply?.kind !== 'failed' || /outcome unknown/.test(reply.text)) return;
     const { leader, nodes } = this.#stage.room;
     const { voters = [], learners = [] } = leader?.driver.configuration ?? {};
     const draining = nodes.filter(({ driver }) => driver.phase === 'draining');
