@@ -12,6 +12,7 @@ test('the nodes of a leaving host that are down leave first', async () => {
   const residences = ['a', 'b', 'b', 'b'].map((host, node) => residence(node, host));
   const runtime = {
     others: null,
+    interrupted: new Set<number>(),
     roster: { residences, get: () => ({ record: { isRemoved: false } }), remove: () => {} },
     supervisor: { nodes: [] },
     status: () => ({ leader: 0, nodes: states.map((state, node) => ({ node, state, raft: null })) }),
