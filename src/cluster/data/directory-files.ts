@@ -92,8 +92,8 @@ export class RealFiles implements DirectoryFiles {
   }
 
   createNode(node: number): void {
-    makeDataDirectory(nodeDirectoryIn(this.path, node));
-    syncDirectory(this.path);
+    // A process may have died before it synced an existing directory.
+    if (makeDataDirectory(nodeDirectoryIn(this.path, node)) === null) syncDirectory(this.path);
   }
 
   hasNodeData(node: number): boolean {

@@ -91,11 +91,20 @@ const COMMANDS = [
   'let old = leader',
 ];
 
+/** A command keeps its spelling for the output. */
+function meaningOf(source: string) {
+  const { statements, ...header } = parseScript(source);
+  return [
+    header,
+    statements.map(each => (each.kind === 'command' ? { ...each, text: each.text.toLowerCase() } : each)),
+  ];
+}
+
 test('a script', () => {
   fc.assert(
     fc.property(fc.subarray(COMMANDS, { minLength: 1 }), saving, fc.boolean(), (lines, saved, shouts) => {
       const typed = shouts ? lines.map(line => (/^(put|let)/.test(line) ? line : line.toUpperCase())) : lines;
-      assert.equal(parseScript(saved(typed)), parseScript(lines.join('\n')), typed.join('\n'));
+      assert.equal(meaningOf(saved(typed)), meaningOf(lines.join('\n')), typed.join('\n'));
     }),
     { numRuns: 1000 },
   );

@@ -100,8 +100,13 @@ test('the data of a node without a cluster file is damage, but an unused or form
   writeFileSync(join(folder.path, 'node-0', 'meta'), '');
   const damaged = { code: 'cluster-file-damaged', message: /has the data of node-0, but no cluster.json/ };
   assert.throws(() => DataDirectory.existing(files), damaged);
-  assert.throws(() => DataDirectory.open(files, 3), damaged);
-  assert.equal(calls.take(), 'create');
+  assert.throws(() => DataDirectory.open(folder.path, 3), damaged);
+  assert.throws(
+    () => DataDirectory.existing(folder.path),
+    damaged,
+    'the failed start has written no cluster file',
+  );
+  assert.equal(calls.take(), '');
 });
 
 test('an intact directory opens without a change, up to the allowed level', () => {
