@@ -114,7 +114,7 @@ export class JudgedDrivers {
     intercept(host, 'outcome', answer => outcome => {
       const read = open.get(outcome.id);
       open.delete(outcome.id);
-      if (read !== undefined && outcome.kind === 'done') this.#answered(raft.id, read, outcome.index);
+      if (read !== undefined && outcome.kind === 'done') this.#answered(parts, read, outcome.index);
       answer(outcome);
     });
   }
@@ -137,10 +137,13 @@ export class JudgedDrivers {
     }
   }
 
-  #answered(node: number, { read, confirmedAt, rule }: ClientRead, index: number): void {
+  #answered({ raft, machine }: NodeParts, { read, confirmedAt, rule }: ClientRead, begun: number): void {
     const { judge } = this;
+    const node = raft.id;
+    // Another node may have acknowledged the rest of an unfinished entry.
+    const index = Math.min(begun, machine.lastApplied - Number(machine.isWithinEntry));
     // A committed entry that was appended after the read began follows all that was committed then.
-    const hasNewerEntry = (judge.appendedAt.get(judge.world.committed.upTo(index)) ?? 0) >= read.number;
+    const hasNewerEntry = (judge.appendedAt.get(judge.world.committed.upTo(begun)) ?? 0) >= read.number;
     if (index >= confirmedAt || hasNewerEntry) return;
     if (Number.isFinite(confirmedAt))
       judge.accuse(

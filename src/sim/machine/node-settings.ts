@@ -22,13 +22,13 @@ const PARTS_OF_LARGE_VALUES = { largeBatchBytes: 64 * 1024, snapshotChunkBytes: 
 /** In runs with observers, only work causes snapshots. */
 const PACED_BY_WORK = { snapshotLogEntries: 100_000, snapshotSteps: 500_000 };
 
-const SMALL_THRESHOLDS: typeof USUAL_THRESHOLDS = {
+export const SMALL_THRESHOLDS: typeof USUAL_THRESHOLDS = {
   STEP_ELEMENTS: 2,
   SEEN_IN_A_STEP: 4,
   CHANGED_IN_A_STEP: 2,
   LONG_ELEMENTS: 2,
   WORDS_AT_ONCE: 4,
-  PAUSE_STEPS: 1000,
+  PAUSE_STEPS: 200,
   INLINE_BYTES_MAX: 24,
   APPENDED_BYTES_MAX: 12,
   SECTION_BYTES: 64,

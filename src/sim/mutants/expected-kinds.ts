@@ -6,8 +6,8 @@
  */
 import type { Mutant } from './mutant.js';
 
-/** A mutant that only a directed script catches needs no row. */
-export const EXPECTED_KINDS: Readonly<Record<string, readonly string[]>> = {
+/** A mutant that only a directed script catches needs no row. A pattern stands for the message of one check in the store itself. */
+export const EXPECTED_KINDS: Readonly<Record<string, readonly (string | RegExp)[]>> = {
   'vote-before-sync': ['durable-vote', 'durable-request', 'one-campaign'],
   'vote-not-stored': ['one-vote', 'durable-vote', 'durable-request'],
   'term-not-stored': ['one-vote', 'durable-vote', 'durable-request'],
@@ -51,7 +51,7 @@ export const EXPECTED_KINDS: Readonly<Record<string, readonly string[]>> = {
   'each-draws-for-itself': ['state-differs'],
   'served-before-commit': ['taken-twice'],
   'last-ready-key': ['wrong-order'],
-  'served-a-command-late': ['signal-missed'],
+  'served-a-command-late': ['signal-missed', /the clients of each changed key are served/],
   'returns-to-deleted-key': ['guarantee-broken'],
   'dead-waiter-keeps-job': ['item-lost'],
   'result-of-pop-dropped': ['item-lost'],
@@ -73,8 +73,8 @@ export const EXPECTED_KINDS: Readonly<Record<string, readonly string[]>> = {
   'batch-shares-stamp': ['lock-too-short'],
   'replay-is-published': ['old-news'],
   'stop-without-draining': ['item-lost'],
-  'differing-node-answers': ['not-linearizable'],
-  'snapshot-unchecked': ['alarm', 'state-differs'],
+  'differing-node-answers': ['state-differs'],
+  'snapshot-unchecked': ['state-differs', /snapshot is damaged: state hash/],
   'full-leader-stays': ['no-progress'],
   'subscription-begins-late': ['message-missed', 'guarantee-broken'],
   'busy-cache-not-invalidated': ['guarantee-broken'],
@@ -91,5 +91,10 @@ export const EXPECTED_KINDS: Readonly<Record<string, readonly string[]>> = {
   'cluster-forgotten': ['founded-twice'],
 };
 
-export const isExpected = ({ name }: Mutant, violation: { readonly kind: string } | null): boolean =>
-  violation !== null && EXPECTED_KINDS[name]?.includes(violation.kind) === true;
+export function isExpected({ name }: Mutant, violation: Record<'kind' | 'message', string> | null): boolean {
+  if (violation === null) return false;
+  const kinds = EXPECTED_KINDS[name] ?? [];
+  return kinds.some(kind =>
+    kind instanceof RegExp ? kind.test(violation.message) : kind === violation.kind,
+  );
+}

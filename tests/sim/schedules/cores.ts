@@ -39,6 +39,11 @@ function drawChange(random: Random, size: number): ConfChange {
   return { transition: pick(random, ['auto', 'auto', 'auto', 'explicit'] as const), operations };
 }
 
+function compact({ storage, core }: ClusterNode): void {
+  if (storage.available !== null && storage.available.index <= core.appliedIndex)
+    storage.compactTo(storage.available);
+}
+
 function actionsOn(cluster: Cluster, random: Random): ((node: ClusterNode, leader: ClusterNode) => void)[] {
   let count = 0;
   const restart = (node: ClusterNode): void => {
@@ -47,7 +52,11 @@ function actionsOn(cluster: Cluster, random: Random): ((node: ClusterNode, leade
     node.restart();
   };
   return [
-    (_, leader) => cluster.propose(leader, `v${count++}`),
+    (_, leader) => {
+      // A probe leaves long entries out.
+      for (let left = pick(random, [1, 1, 4]); left > 0; left--)
+        cluster.propose(leader, `v${count++}`.padEnd(random.chance(0.1) ? 1100 : 0));
+    },
     (...nodes) => pick(random, nodes).core.readIndex(`r${count++}`),
     node => {
       for (const { core } of cluster.nodes) core.forgetLeader();
@@ -61,11 +70,8 @@ function actionsOn(cluster: Cluster, random: Random): ((node: ClusterNode, leade
     ({ core }) => {
       for (let ticks = random.below(22); ticks > 0; ticks--) core.tick();
     },
-    (...nodes) => {
-      const { storage, core } = pick(random, nodes);
-      if (storage.available !== null && storage.available.index <= core.appliedIndex)
-        storage.compactTo(storage.available);
-    },
+    (...nodes) => compact(pick(random, nodes)),
+    (node, leader) => leader.core.reportUnreachable(node.id),
     (node, leader) => {
       leader.core.resend();
       leader.core.resendTo(node.id);
@@ -89,6 +95,7 @@ export function drawCores(random: Random): Subject {
   const nodeAt = (node: number): ClusterNode => cluster.node(node + 1);
   // Otherwise one write has the effects of several messages.
   const writesEachMessage = random.chance(0.5);
+  const compactionChance = pick(random, [0, 0, 0.1, 1]);
   const parcelOf = (message: Message): Parcel => ({
     from: message.from - 1,
     to: message.to - 1,
@@ -111,6 +118,7 @@ export function drawCores(random: Random): Subject {
       cluster.pump(node);
       while ((!disk && cluster.completeWrite(node)) || (!thread && cluster.completeApply(node)))
         if (random.chance(0.1)) break;
+      if (random.chance(compactionChance)) compact(node);
       return cluster.inFlight.splice(0).map(parcelOf);
     },
   };

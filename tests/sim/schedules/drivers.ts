@@ -61,6 +61,10 @@ export class Drivers implements Subject {
   readonly #sent: Parcel[] = [];
   /** The open requests, each with the least count that it may return. */
   readonly #open = new Map<Request, number>();
+  /** Chance that a leader gets a read in each tick. Only frequent reads meet the end of a lease. */
+  readonly #readChance: number;
+  /** Chance that a node loses power just after a vote or a snapshot, before a later sync can hide a missing one. */
+  readonly #crashChance: number;
   #count = 0;
   #ticks = 0;
   #violation: Violation | null = null;
@@ -71,6 +75,8 @@ export class Drivers implements Subject {
     const nodes = Array.from({ length: this.size }, (_, node) => nodeIndex(node));
     this.founders = nodes.slice(0, pick(random, [1, 2, 3, 3, 5, 5])).map(node => raftIdOf(node));
     this.options = drawOptions(random);
+    this.#readChance = pick(random, [0, 0.3, 1]);
+    this.#crashChance = pick(random, [0, 0, 0.3]);
     this.#judged = new JudgedDrivers(this.founders, (kind, message) => {
       this.#violation = new Violation(kind, 0, message);
     });
@@ -95,6 +101,8 @@ export class Drivers implements Subject {
     const fastTicks = Math.floor(this.#ticks * FAST_CLOCK) - Math.floor((this.#ticks - 1) * FAST_CLOCK);
     for (const node of this.#nodes)
       if (!node.isPaused) node.tick(this.#fastNodes.includes(node) ? fastTicks : 1);
+    for (const node of this.#nodes)
+      if (this.leads(node.node) && this.#random.chance(this.#readChance)) this.#read(node);
   }
 
   work(index: number, { disk, thread }: Frozen): readonly Parcel[] {
@@ -106,7 +114,9 @@ export class Drivers implements Subject {
     else if (this.#random.chance(0.3)) node.disk.finishSyncs();
     else node.disk.releaseSyncs();
     for (const event of node.trace) this.#replicas.observe(index, event);
+    const hasStored = node.trace.some(({ ev }) => ev === 'vote' || ev === 'install' || ev === 'snapshot');
     node.forget();
+    if (hasStored && this.#random.chance(this.#crashChance)) this.#restart(node);
     this.#checkReplies();
     return this.#sent.splice(0);
   }

@@ -139,9 +139,10 @@ export class Schedule {
     for (const parcel of old) if (this.#random.chance(0.5)) parcel.deliver();
   };
 
-  /** Cuts the leader off, together with the node. */
+  /** Cuts the leader off, together with the node, and often lets its lease run out. */
   readonly #isolate: Action = (...side) => {
     for (const [from, links] of this.#isHeld.entries())
       for (const to of this.#nodes) links[to] = side.includes(from) !== side.includes(to);
+    if (this.#random.chance(0.5)) this.#passTicks(12);
   };
 }

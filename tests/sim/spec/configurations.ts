@@ -20,19 +20,19 @@ export const SMALL = {
 } satisfies Record<string, Bounds>;
 
 export const LARGE: readonly Bounds[] = [
-  { ...THREE, terms: 3, slowElections: true },
+  { ...THREE, writes: 1, slowElections: true, tornWrites: true },
   { ...THREE, terms: 4, writes: 1, tornWrites: true },
   { nodes: 5, voters: 5, terms: 3 },
   { ...THREE, changes: 1, slowElections: true },
   { ...THREE, changes: 2, joint: true, tornWrites: true },
   { ...THREE, terms: 3, changes: 2 },
-  { ...THREE, nodes: 4, changes: 2 },
+  { ...THREE, nodes: 4, changes: 1, joint: true },
   { ...PAIR, terms: 3, changes: 3 },
   { ...THREE, terms: 3, read: 'quorum' },
-  { ...THREE, terms: 3, read: 'lease' },
+  { nodes: 2, voters: 2, terms: 3, read: 'lease' },
   { ...THREE, changes: 1, read: 'lease' },
   { ...PAIR, joint: true, read: 'quorum' },
-  { ...PAIR, joint: true, read: 'lease' },
+  { ...PAIR, read: 'lease' },
 ];
 
 /** The bounds within which the loss of each rule does harm. */
