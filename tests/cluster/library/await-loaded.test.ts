@@ -15,7 +15,7 @@ async function waitedMs(stallMs: number, active: boolean, state = 'ok'): Promise
   const status = async (): Promise<ClusterStatus> => {
     const leader = { node: 0, host: 'other', phase: 'serving', raft: { progress: [{ node: 1, active }] } };
     const phase = nowMs < stallMs ? 'loading' : 'serving';
-    const own = { node: 1, host: 'self', phase, health: { state }, raft: { applied: 7 } };
+    const own = { node: 1, host: 'self', state: 'up', phase, health: { state }, raft: { applied: 7 } };
     return { leader: 0, nodes: [leader, own] } as unknown as ClusterStatus;
   };
   const waitFor: Parameters<typeof awaitLoaded>[0]['waitFor'] = async (holds, options) => {
