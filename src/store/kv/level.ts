@@ -40,6 +40,8 @@ export const WATCH_LEVEL = 11;
 export const READ_TIME_LEVEL = 12;
 /** Level from which a node says with its hash that its state is an unconfirmed copy. */
 export const COPY_MARK_LEVEL = 12;
+/** Level from which a script in a full store may begin with a move between lists. */
+export const FULL_MOVE_LEVEL = 12;
 
 /** First opcodes of the later levels. Lower opcodes, and the oldest `RAFT.…` commands, belong to the first level. */
 const FIRST_OPCODE_OF_SECOND_LEVEL = 200;

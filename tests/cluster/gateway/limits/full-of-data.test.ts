@@ -98,4 +98,15 @@ inMemory('a script or function that has taken a job may record that, whatever it
   assert.is(await answer('EXEC'), '*1\r\n:1');
 });
 
+inMemory('a script may begin by moving a job, but an empty queue gives it no room', async () => {
+  const take = (move: string) =>
+    answer('EVAL', `redis.call(${move}) return redis.call('incr', 'taken')`, '0');
+  await answer('RPUSH', 'jobs', 'a', 'b');
+  await fill();
+  assert.is(await take("'rpoplpush', 'jobs', 'active'"), ':1');
+  assert.is(await take("'lmove', 'jobs', 'active', 'left', 'left'"), ':2');
+  assert.match(await take("'rpoplpush', 'jobs', 'active'"), /^-OOM /);
+  assert.is(await answer('LLEN', 'active'), ':2');
+});
+
 test.run();

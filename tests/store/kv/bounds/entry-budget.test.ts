@@ -89,6 +89,18 @@ test('in a full store, a script cannot begin with a command that adds data', () 
   assert.is(replica.run('eval', "return redis.call('lpush', 'taken', redis.call('lpop', 'jobs'))", '0'), 1);
 });
 
+test('from level 12 on, a script in a full store may begin with a move, and the reserve bounds it', () => {
+  const take = "redis.call('rpoplpush', 'jobs', 'taken')";
+  const endless = `${take} for i = 1, 1e9 do redis.call('setbit', i, ${LAST_BIT}, 1) end`;
+  for (const level of [11, 12]) {
+    const replica = limited(4, true, level);
+    replica.run('lpush', 'jobs', 'job');
+    assert.ok(isOom(replica.run('eval', endless, '0')));
+    assert.equal([replica.machine.keyCount, replica.run('llen', 'jobs')], [1, 1]);
+    assert.is(isOom(replica.run('eval', take, '0')), level === 11);
+  }
+});
+
 test('at level 5, commands are rejected while the replies of their entry are too large, except those that put elements back', () => {
   const replica = new Replica(undefined, 5);
   assert.is(replica.run('set', 'k', 'x'.repeat(MIB)), OK);

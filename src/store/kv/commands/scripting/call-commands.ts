@@ -9,7 +9,7 @@ import { callSteps, growthSteps, weightOf } from '../../execution/charging.js';
 import type { Context } from '../../execution/command.js';
 import { type Command, hasRightArity, isGrowing, keysOf } from '../../execution/command.js';
 import { executeAlive } from '../../execution/execute-alive.js';
-import { PUBSUB_LEVEL } from '../../level.js';
+import { FULL_MOVE_LEVEL, PUBSUB_LEVEL } from '../../level.js';
 import { DEFAULT_LIMITS, keyTooLong, valueTooLong } from '../../limits.js';
 import { DATA_FULL, wrongArity } from '../../replies/error-replies.js';
 import { isLimitError } from '../../replies/limit-errors.js';
@@ -118,7 +118,7 @@ export class ScriptCalls implements ScriptCommands {
       return error(`ERR ${words[0]} command is not allowed with BLOCK option from scripts`);
     }
     const mayAdd = context.isBounded && isGrowing(command, args);
-    const fullness = mayAdd ? this.#fullness() : null;
+    const fullness = mayAdd ? this.#fullness(command) : null;
     if (fullness !== null) return fullness;
     const { machine } = context.runner;
     const steps = callSteps(context, command, args);
@@ -160,10 +160,16 @@ export class ScriptCalls implements ScriptCommands {
     });
   }
 
-  /** As in Redis, a script that has written goes on in a full store. Here it stops at the end of the reserve. */
-  #fullness(): ErrorReply | null {
-    const { budget } = this.#context;
-    return budget.wasFull && !this.#hasWritten ? DATA_FULL : budget.growthRefusal(this.#hasWritten);
+  /**
+   * As in Redis, a script that has written goes on in a full store. Here it stops at the end of the reserve.
+   *
+   * A move is a pop and then a push, so it may use the reserve too. Otherwise an idle worker could never take a job from a full queue.
+   */
+  #fullness({ traits }: Command): ErrorReply | null {
+    const { budget, level } = this.#context;
+    const mayUseReserve =
+      this.#hasWritten || (level >= FULL_MOVE_LEVEL && traits?.includes('moves-element') === true);
+    return budget.wasFull && !mayUseReserve ? DATA_FULL : budget.growthRefusal(mayUseReserve);
   }
 
   mayRun(words: readonly string[]): boolean | null {
