@@ -7,7 +7,7 @@
 import { bytes } from '../../base/display/format.js';
 import { tableLines } from '../../base/display/table.js';
 import { plainCount } from '../../base/text/count.js';
-import { healthText } from '../../contract/status/node-health.js';
+import { hasProblem, healthText } from '../../contract/status/node-health.js';
 import type { ClusterStatus, NodeStatus } from '../../contract/status/status.js';
 import { canServe } from '../control/status/can-serve.js';
 import { type HostRow, hasLeftWithHost, roleOfHost } from '../control/status/host-states.js';
@@ -119,9 +119,7 @@ export const statusText = (status: ClusterStatus): string => {
   ]);
   const standings = members.flatMap(member => standingLines(status, member));
   const troubles = members.flatMap(({ node, state, health }) =>
-    state !== 'up' || health === undefined || health.state === 'ok'
-      ? []
-      : [`node ${node}: ${healthText(health)}`],
+    state === 'up' && hasProblem(health) ? [`node ${node}: ${healthText(health)}`] : [],
   );
   const phases = members.flatMap(({ node, phase = 'serving' }) =>
     phase === 'serving' ? [] : [`node ${node}: phase ${phase}`],

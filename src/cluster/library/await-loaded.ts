@@ -18,6 +18,12 @@ const UNHEARD_LIMIT_MS = 2_000;
 /** The nodes of a host join one after the other, and one of them already serves. */
 const VOTE_LIMIT_MS = 10_000;
 
+function nullAtTimeout(error: unknown): null {
+  if (error instanceof ControlError && error.code === 'timeout') return null;
+  throw error;
+}
+
+/** `whileCatchingUp` does not fit here: it measures what a node has stored, and a restarted node must still apply that. */
 export async function awaitLoaded(cluster: Pick<Cluster, 'status' | 'waitFor'>, self: string): Promise<void> {
   const loading = ({ nodes }: ClusterStatus) =>
     nodes.filter(({ host, phase }) => host === self && phase === 'loading');
@@ -40,14 +46,10 @@ export async function awaitLoaded(cluster: Pick<Cluster, 'status' | 'waitFor'>, 
       wasHeard ||= isHeard(next);
       return progress(next) !== before;
     };
-    try {
-      status = await cluster.waitFor(hasAdvanced, { timeoutMs: UNHEARD_LIMIT_MS });
-      stalledMs = 0;
-    } catch (error) {
-      if (!(error instanceof ControlError) || error.code !== 'timeout') throw error;
-      if (!wasHeard) return;
-      stalledMs += UNHEARD_LIMIT_MS;
-    }
+    const advanced = await cluster.waitFor(hasAdvanced, { timeoutMs: UNHEARD_LIMIT_MS }).catch(nullAtTimeout);
+    if (advanced === null && !wasHeard) return;
+    stalledMs = advanced === null ? stalledMs + UNHEARD_LIMIT_MS : 0;
+    status = advanced ?? status;
   }
 }
 
@@ -76,9 +78,5 @@ export async function awaitVote(
 ): Promise<void> {
   const haveVotes = (status: ClusterStatus): boolean => futureVoters(status, self).length === 0;
   if (haveVotes(await cluster.status())) return;
-  try {
-    await cluster.waitFor(haveVotes, { timeoutMs: VOTE_LIMIT_MS });
-  } catch (error) {
-    if (!(error instanceof ControlError) || error.code !== 'timeout') throw error;
-  }
+  await cluster.waitFor(haveVotes, { timeoutMs: VOTE_LIMIT_MS }).catch(nullAtTimeout);
 }

@@ -1,5 +1,6 @@
 /**
- * Decides whether a node is well. Other modules only measure. The log, the status, `/health`, the metrics and `INFO` all show this one state.
+ * Decides whether a node is well. The inputs are the node's own signs, and the stalls that `ProgressWatch` finds.
+ * The log, the status, `/health`, the metrics and `INFO` all show this one state.
  *
  * @module
  */
@@ -45,16 +46,11 @@ export const isDiskProblem = (state: unknown): state is DiskProblem =>
 type OwnSigns = Readonly<Record<'lacksFiles' | 'isDiskFull' | 'differs' | 'isMemoryFull', boolean>>;
 
 /** Returns the most serious problem. */
-export function ownProblem({
-  lacksFiles,
-  isDiskFull,
-  differs,
-  isMemoryFull,
-}: OwnSigns): HealthProblem | undefined {
-  if (lacksFiles) return 'data-missing';
-  if (isDiskFull) return 'disk-full';
-  if (differs) return 'state-differs';
-  return isMemoryFull ? 'memory-full' : undefined;
+export function ownProblem(signs: OwnSigns): HealthProblem | undefined {
+  if (signs.lacksFiles) return 'data-missing';
+  if (signs.isDiskFull) return 'disk-full';
+  if (signs.differs) return 'state-differs';
+  return signs.isMemoryFull ? 'memory-full' : undefined;
 }
 
 interface Judged {
@@ -64,9 +60,11 @@ interface Judged {
   readonly phase?: string;
 }
 
+export const hasProblem = (health: NodeHealth | undefined): health is NodeHealth =>
+  health !== undefined && health.state !== 'ok';
+
 /** Whether the node runs without any problem. */
-export const isWell = ({ state, health }: Judged): boolean =>
-  state === 'up' && (health?.state ?? 'ok') === 'ok';
+export const isWell = ({ state, health }: Judged): boolean => state === 'up' && !hasProblem(health);
 
 const isAdvancing = ({ state, health }: Judged): boolean => state === 'up' && health?.state !== 'stalled';
 

@@ -11,7 +11,7 @@
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
 import { canServe } from '../../cluster/control/status/can-serve.js';
 import { isDisputed } from '../../cluster/control/status/other-clusters.js';
-import { canStore, isDiskProblem } from '../../contract/status/node-health.js';
+import { canStore, hasProblem, isDiskProblem } from '../../contract/status/node-health.js';
 import type { ClusterStatus } from '../../contract/status/status.js';
 import { clusterMetrics, METRICS_CONTENT_TYPE, metricsOfStart } from './cluster-metrics.js';
 
@@ -145,7 +145,7 @@ export function healthOf(cluster: ClusterStatus, host: string | undefined): Heal
   const needsLeader = program === undefined || nodes.some(({ raft }) => raft !== null);
   const isServing = needsLeader ? leader !== null : up >= quorum;
   const writable = nodes.filter(canStore);
-  const sick = nodes.filter(({ state, health }) => state !== 'removed' && (health?.state ?? 'ok') !== 'ok');
+  const sick = nodes.filter(({ state, health }) => state !== 'removed' && hasProblem(health));
   const isOwn = (node: { readonly host: string }): boolean => host === undefined || node.host === host;
   const hasOwnDiskTrouble = sick.some(node => isOwn(node) && isDiskProblem(node.health?.state));
   // The nodes of an external program report neither a phase nor their leader.
