@@ -93,8 +93,10 @@ function keyPressed(state: State, key: KeyPress, around: Surroundings): Transiti
   if (isOver && isTypedAhead(state, key))
     return promptKey({ ...state, mode: { kind: 'prompt' } }, key, around);
   switch (state.mode.kind) {
-    case 'prompt':
-      return promptKey(state, key, around);
+    case 'prompt': {
+      const typed = promptKey(state, key, around);
+      return state.mode.isPrefilled ? askIfAttached(state, typed) : typed;
+    }
     case 'reverse-search':
       return reverseSearchKey(state, key, around);
     case 'filter':

@@ -42,6 +42,7 @@ export function askIfAttached(state: State, pressed: Transition): Transition {
   return only({
     ...state,
     node: pressed.state.node,
+    line: pressed.state.line,
     mode: { kind: 'confirm', question, lines, ...(isUndo && { effect: 'undo' }) },
   });
 }

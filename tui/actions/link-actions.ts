@@ -75,7 +75,12 @@ export const typeLoss: ActionHandler = (state, _key, { nowMs }) => {
   const { link, zeroKeyMs } = state;
   const isDecimalPoint = zeroKeyMs !== null && nowMs - zeroKeyMs < DECIMAL_POINT_MS;
   const text = `edit ${link.from} ${link.to} ${isDecimalPoint ? '0.' : ''}`;
-  return only({ ...state, mode: { kind: 'prompt' }, line: setLine(EMPTY_LINE, text), zeroKeyMs: null });
+  return only({
+    ...state,
+    mode: { kind: 'prompt', isPrefilled: true },
+    line: setLine(EMPTY_LINE, text),
+    zeroKeyMs: null,
+  });
 };
 
 export const cutLink: ActionHandler = (state, _key, around) => setLoss(state, 1, around);

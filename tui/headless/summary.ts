@@ -5,22 +5,29 @@
  */
 
 import { count, duration } from '../../src/base/display/format.js';
-import { printable } from '../../src/base/display/text.js';
+import { printable, wrap } from '../../src/base/display/text.js';
 import type { ClusterStatus } from '../../src/contract/status/status.js';
 import { activeFaults } from '../../src/explain/view/faults.js';
 import type { State } from '../state/state.js';
 
 /** An attached cluster keeps its faults after this program. */
-function remainingFaults(status: ClusterStatus): readonly string[] {
+function remainingFaults(status: ClusterStatus, columns: number): readonly string[] {
   const stopped = status.nodes.filter(
     ({ state }) => state === 'down' || state === 'faulty' || state === 'paused',
   );
   const faults = [...stopped.map(({ node, state }) => `n${node} ${state}`), ...activeFaults(status)];
   if (faults.length === 0) return ['  no fault remains'];
   return [
-    `  faults that remain: ${printable(faults.join('; '))}`,
-    '  `raftkv chaos` ends them, for example with `revive all`, `resume all` or `heal`',
-  ];
+    `faults that remain: ${printable(faults.join('; '))}`,
+    'end them with `raftkv chaos`: revive all, resume all, heal, clients heal,',
+    'disk NODE ok, clock NODE 0s',
+  ].flatMap(line => wrap(line, columns - 2).map(part => `  ${part}`));
+}
+
+function scriptFailure({ script }: State): readonly string[] {
+  const failed = script?.steps.find(({ state }) => state === 'failed');
+  if (script === null || failed === undefined) return [];
+  return [printable(`  ${script.name} did not pass line ${failed.line}`)];
 }
 
 export function summaryOf(state: State, ranMs: number): readonly string[] {
@@ -36,6 +43,7 @@ export function summaryOf(state: State, ranMs: number): readonly string[] {
     `raftkv: ${count(status.nodes.length, 'node')} for ${duration(ranMs)}, ${facts.store}, seed ${status.seed}`,
     `  term ${status.term}, ${leader}, ${entries} committed, ${count(crashes, 'restart')} of nodes`,
     `  ${count(commands.length, 'command')} from here, ${failed} failed`,
-    ...(facts.isAttached ? remainingFaults(status) : []),
+    ...(facts.isAttached ? remainingFaults(status, state.columns) : []),
+    ...scriptFailure(state),
   ];
 }

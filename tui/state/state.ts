@@ -105,7 +105,8 @@ export type Phase =
 /** Receiver of the next keys. */
 export type Mode =
   | { readonly kind: 'panels' }
-  | { readonly kind: 'prompt' }
+  /** `isPrefilled`: a key other than the colon has opened the line, and has written the start of a command. */
+  | { readonly kind: 'prompt'; readonly isPrefilled?: true }
   /** Backward search in the history. `position` is the position of the shown match in the history's lines. */
   | { readonly kind: 'reverse-search'; readonly query: string; readonly position: number }
   /** The typed text filters the focused panel. */

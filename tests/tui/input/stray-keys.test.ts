@@ -40,6 +40,13 @@ test('only Ctrl-Y confirms, also if the fault costs the majority', () => {
   }
 });
 
+test('a number with a dot cuts no link without a question', () => {
+  const user = attached().type('2.1').press('enter');
+  assert.equal(user.sent(), []);
+  assert.equal(user.press('ctrl-y').sent(), ['edit 0 1 1']);
+  assert.equal(user.answered({ kind: 'done', text: '' }).type(':heal').press('enter').sent(), ['heal']);
+});
+
 test('an undo that kills asks too, and then counts as done', () => {
   const user = attached({ down: [1] })
     .press('r')
@@ -77,6 +84,24 @@ test('the summary names the faults that an attached cluster keeps', () => {
   const { state } = attached({ down: [3], drops: [[0, 1, 1]] });
   assert.match(summaryOf(state, 0).join('\n'), 'faults that remain: n3 down; cut 0→1');
   assert.match(summaryOf(attached().state, 0).join('\n'), 'no fault remains');
+  assert.ok(summaryOf({ ...state, columns: 80 }, 0).every(({ length }) => length <= 80));
+});
+
+test('the summary ends with the line at which a script has failed', () => {
+  const user = new User();
+  const steps = [
+    {
+      line: 4,
+      command: 'expect leader',
+      elapsedMs: 1,
+      state: 'failed',
+      answer: 'no leader',
+      runs: 1,
+      depth: 0,
+    },
+  ] as const;
+  const script = { name: 'a.chaos', steps, isPaused: false, state: 'failed', elapsedMs: 1 } as const;
+  assert.is(summaryOf({ ...user.state, script }, 0).at(-1), '  a.chaos did not pass line 4');
 });
 
 test('faults, jobs and the prompt take no row from the panels', () => {
