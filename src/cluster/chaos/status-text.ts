@@ -16,7 +16,7 @@ import { otherClusterText } from '../control/status/other-clusters.js';
 import { isLearner, membersOf } from '../control/status/votes.js';
 import { linkLines } from './link-lines.js';
 
-function roleOf(node: NodeStatus, status: ClusterStatus): string {
+export function roleOf(node: NodeStatus, status: ClusterStatus): string {
   if (isLearner(status, node)) return 'learner';
   return node.state === 'up' ? (node.raft?.role ?? '-') : '-';
 }
@@ -88,6 +88,21 @@ function standingLines(status: ClusterStatus, member: NodeStatus): readonly stri
   return [...lines, `node ${node}: receives a snapshot, ${bytes(transfer.snapshotBytes)}${total} so far`];
 }
 
+function injectedLines({
+  node,
+  diskFault = null,
+  clockOffsetMs = 0,
+  clockRate = 1,
+}: NodeStatus): readonly string[] {
+  const faults = [
+    ...(diskFault === null ? [] : [`disk ${diskFault}`]),
+    ...(clockOffsetMs === 0 && clockRate === 1
+      ? []
+      : [`clock offset ${clockOffsetMs} ms, rate ${clockRate}`]),
+  ];
+  return faults.map(fault => `node ${node}: injected fault: ${fault}`);
+}
+
 function majorityLines(status: ClusterStatus): readonly string[] {
   // An external program need not report its voters.
   if (status.program !== undefined) return [];
@@ -147,6 +162,7 @@ export const statusText = (status: ClusterStatus): string => {
     ...failedSnapshots,
     ...starved,
     ...phases,
+    ...members.flatMap(injectedLines),
     ...links,
   ].join('\n');
 };

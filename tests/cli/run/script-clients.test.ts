@@ -1,6 +1,7 @@
 /** Tests the key commands of a script as clients: their connections, their faults, their replies and their history. */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
+import { circumstanceLines } from '../../../src/cluster/chaos/script/outcome-text.js';
 import { simulateLines } from './simulate-lines.js';
 
 /** Lines are separated by semicolons. Node 0 leads. */
@@ -104,6 +105,7 @@ const DOES_NOT_HOLD = [
   ['speed 0; expect value of k is missing', 'UNDECIDED', 'because time stands still'],
   ['speed 0; transfer 1', 'UNDECIDED', 'because time stands still'],
   ['speed 0; try as ann incr k; expect reply is 1', 'FAIL', 'the outcome is unknown: time stands still'],
+  ['start transfer 1; kill 1; wait 5s; expect reply is OK', 'FAIL', 'the outcome is unknown: the target'],
   ['put k 1; try multi; expect reply is OK', 'FAIL', 'the command was refused'],
   ['put k 1; cas k 2 3', 'FAIL', 'cas changed nothing: the value of k is not 2'],
   ['blpop q 0', 'FAIL', 'write `as NAME start`'],
@@ -121,6 +123,11 @@ for (const [script, verdict, cause] of DOES_NOT_HOLD) {
     assert.match(outcome.failure?.result.text ?? '', cause);
   });
 }
+
+test('the table of a failure shows a node without a vote as a learner', async () => {
+  const { outcome } = await simulateLines(['start add 3', 'isolate 3', 'wait 1s', 'expect no leader']);
+  assert.match(circumstanceLines(outcome).join('\n'), /3 +up +learner/);
+});
 
 test('an open call that no line checks gets a note', async () => {
   assert.match(

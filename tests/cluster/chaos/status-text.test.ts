@@ -11,6 +11,19 @@ test('nodes that were removed are not counted among those that could be up', () 
   assert.match(statusText(control.status()), '3 of 4 up');
 });
 
+test('injected faults of disks and clocks are named, also on a node that does not run', () => {
+  for (const state of ['up', 'paused', 'down'] as const) {
+    const status = new FakeControl(3).status();
+    const nodes = status.nodes.map(each =>
+      each.node === 2 ? { ...each, state, diskFault: 'slow' as const, clockOffsetMs: 5000 } : each,
+    );
+    assert.equal(statusText({ ...status, nodes }).match(/.*injected.*/g), [
+      'node 2: injected fault: disk slow',
+      'node 2: injected fault: clock offset 5000 ms, rate 1',
+    ]);
+  }
+});
+
 /** Returns the lines below the table of four nodes and the line about the voters. */
 function linesWith(faultsOf: (from: number, to: number) => Partial<LinkFaults>): readonly string[] {
   const status = new FakeControl(4).status();

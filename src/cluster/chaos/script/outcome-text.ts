@@ -10,6 +10,7 @@ import { activeFaultsOf, linesOf } from '../../../contract/faults/active-faults.
 import { isPassable } from '../../../contract/link-faults.js';
 import type { ClusterStatus, NodeStatus } from '../../../contract/status/status.js';
 import { replyHeading } from '../open-calls.js';
+import { roleOf } from '../status-text.js';
 import type { BlindCheck } from './blind-checks.js';
 import type { IdleFault } from './idle-faults.js';
 import type { LoggedFault, ScriptNote, ScriptOutcome } from './run-on-cluster.js';
@@ -126,15 +127,16 @@ export const lastEventsOf = ({ status, elapsedMs }: ScriptOutcome) =>
     .slice(-MAX_EVENTS)
     .map(({ atMs, node, text }) => ({ atMs: elapsedMs - (status.atMs - atMs), node, text }));
 
-function nodeRow({ node, state, raft }: NodeStatus, { links }: ClusterStatus): readonly string[] {
+function nodeRow(member: NodeStatus, status: ClusterStatus): readonly string[] {
+  const { node, state, raft } = member;
   const live = state === 'up' ? raft : null;
-  const cutOff = links.flatMap(({ from, to, faults }) =>
+  const cutOff = status.links.flatMap(({ from, to, faults }) =>
     from === node && to !== node && !isPassable(faults) ? [to] : [],
   );
   const cells = [
     node,
     state,
-    live?.role,
+    roleOf(member, status),
     live?.leader,
     raft?.term,
     raft?.lastIndex,

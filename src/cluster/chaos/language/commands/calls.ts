@@ -193,7 +193,9 @@ async function outcomeOfChange(
   } catch (error) {
     const hasNotBegun = !hasLeader && change.kind === 'transfer' && codeOf(error) === 'no-leader';
     const isCertain = hasNotBegun || CERTAIN_FAILURES.includes(codeOf(error));
-    return isCertain ? unsent(messageOf(error)) : unanswered(messageOf(error), startedAtMs);
+    if (isCertain) return unsent(messageOf(error));
+    // The result has a flag for an unknown outcome, so its text is only the cause.
+    return unanswered(messageOf(error).replace(/^outcome unknown: /, ''), startedAtMs);
   }
 }
 
