@@ -43,6 +43,24 @@ export interface FailoverPeriod {
   readonly toMs: number | null;
 }
 
+const ABSENT_STATES: ReadonlySet<string> = new Set(['starting', 'paused', 'down', 'faulty']);
+
+/** Returns the periods in which a node was not up, or the cluster was electing a new leader. Their cause may be outside the cluster. */
+export function outagesIn({
+  roles,
+  failovers = [],
+}: Pick<Timeline, 'roles' | 'failovers'>): readonly { readonly fromMs: number; readonly toMs: number }[] {
+  const absences = roles.flatMap(changes =>
+    changes.flatMap(({ role, atMs }, at) =>
+      ABSENT_STATES.has(role) ? { fromMs: atMs, toMs: changes[at + 1]?.atMs } : [],
+    ),
+  );
+  return [...absences, ...failovers].map(({ fromMs, toMs }) => ({
+    fromMs,
+    toMs: toMs ?? Number.POSITIVE_INFINITY,
+  }));
+}
+
 const DEFAULT_INTERVAL_MS = 100;
 const MAX_EVENTS = 5_000;
 const MAX_MATRICES = 300;

@@ -25,7 +25,7 @@ import type { Backlog } from './load/open-loop.js';
 import { doubtAbout, doubtAboutShare, doubtAboutWrites } from './load/thin-evidence.js';
 import type { LostWrite } from './lost-writes.js';
 import { type FaultMix, Nemesis } from './nemesis.js';
-import { Observer, type Timeline } from './observer.js';
+import { Observer, outagesIn, type Timeline } from './observer.js';
 import { pause } from './pause.js';
 import { TestProbes } from './test-probes.js';
 import { UserFaults } from './user-faults.js';
@@ -345,7 +345,9 @@ export class TestRun {
     const mayFailMostly = this.options.mayOverload === true || hasStartingFaults;
     const conversations = countEndings(
       this.probes.endings,
-      hasStartingFaults ? [{ fromMs: 0, toMs: this.nowMs() }] : faults,
+      hasStartingFaults
+        ? [{ fromMs: 0, toMs: this.nowMs() }]
+        : [...faults, ...outagesIn(timeline ?? { roles: [] })],
     );
     const doubt =
       (this.options.signal.aborted ? 'the test was interrupted' : null) ??

@@ -6,6 +6,7 @@ import {
   type Ending,
   endingsText,
 } from '../../../src/harness/conversations/endings.js';
+import { outagesIn } from '../../../src/harness/observer.js';
 
 const times = (count: number, ending: Ending) =>
   Array.from({ length: count }, () => ({ ...ending, fromMs: 10_000, toMs: 11_000 }));
@@ -38,6 +39,15 @@ test('the conversations that the test has stopped count for neither side', () =>
     );
   assert.is(doubtWith(5), null);
   assert.match(doubtWith(6) ?? '', '6 got no reply');
+});
+
+test('a node that is down excuses a lost connection, whoever has stopped it', () => {
+  const kindWith = (...changes: readonly (readonly [number, string])[]) => {
+    const roles = [changes.map(([atMs, role]) => ({ atMs, role, term: 1 }))];
+    return countEndings(times(1, { kind: 'disconnected' }), outagesIn({ roles })).early[0]?.kind;
+  };
+  assert.is(kindWith([0, 'follower'], [500, 'down']), 'fault');
+  assert.is(kindWith([0, 'down'], [500, 'follower']), 'disconnected');
 });
 
 test('the text begins with the failures of the store, and joins those with one cause', () => {
