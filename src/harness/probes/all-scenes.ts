@@ -38,6 +38,7 @@ const conversation = (workload: Parameters<typeof conversationAbout>[0]): SceneE
   name: CONVERSATION_SCENE,
   workload,
   scene: conversationAbout(workload),
+  rarity: 1.5,
   stores: ['raftkv', 'other'],
 });
 
