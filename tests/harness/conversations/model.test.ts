@@ -3,7 +3,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { LoadRandom } from '../../../src/base/load-random.js';
-import { Conversation, TOPICS } from '../../../src/harness/conversations/conversation.js';
+import { CALL_SCRIPT, Conversation, TOPICS } from '../../../src/harness/conversations/conversation.js';
 import { unscripted } from '../../../src/harness/conversations/model/keys.js';
 import { featureOf, sampleCommands } from '../../../src/harness/conversations/vocabulary.js';
 import { brokenIn } from '../../../src/harness/guarantees/verdict-text.js';
@@ -201,6 +201,22 @@ test('nil is a lost wake-up only if the push came in time, and the node has work
   assert.is(brokenAt('raftkv', ...WAIT, '2 RPUSH a x -> 1', '@1500 1 caught-up', nil(5_100)), '');
   assert.is(evidenceOf('blocked-delivery', ...WAIT, '2 RPUSH a x -> 1', nil(4_010)), 0);
   assert.is(evidenceOf('blocked-delivery', ...WAIT, '2 RPUSH a x -> 1', '1 wake ["a","x"]'), 1);
+});
+
+test('Redis may let a client wait on only if ZUNIONSTORE has overwritten a key of another type', () => {
+  const wait = ['2 ZADD b 1 x -> 1', '1 wait BZPOPMAX a 4', '1 blocked', '1 in-line'];
+  const sleepsAfter = (line: string) => [...wait, line, '@1500 1 caught-up', '@4010 1 wake null'];
+  const exec = (commands: string, replies = '1, 1') =>
+    sleepsAfter(`2 MULTI; ${commands}; EXEC -> "OK", "QUEUED", "QUEUED", [${replies}]`);
+  const overwrite = 'SADD a y; ZUNIONSTORE a 1 b';
+  assert.is(broken(...sleepsAfter(`2 ${overwrite} -> 1, 1`)), '');
+  assert.is(broken(...exec(overwrite)), '');
+  assert.is(broken(...exec(`SADD a y; EVAL ${CALL_SCRIPT} 2 a b ZUNIONSTORE a 1 b`)), '');
+  assert.is(brokenAt('raftkv', ...exec(overwrite)), 'blocked-delivery');
+  assert.is(broken(...exec('SADD c y; ZUNIONSTORE a 1 b')), 'blocked-delivery');
+  assert.is(broken(...exec('ZADD a 1 y; ZUNIONSTORE a 1 b')), 'blocked-delivery');
+  assert.is(broken(...exec('SADD a y; COPY b a REPLACE')), 'blocked-delivery');
+  assert.is(broken(...exec('SADD a y; RENAME b a', '1, "OK"')), 'blocked-delivery');
 });
 
 test('a later client may overtake one that is not in line, or that has lost its connection', () => {

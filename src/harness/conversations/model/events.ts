@@ -18,7 +18,15 @@ import {
   UnexpectedError,
   Unsure,
 } from './replies.js';
-import { admitWaiters, checkPace, noteCaughtUp, popAtOnce, serveWaiters, wake } from './waiters.js';
+import {
+  admitWaiters,
+  checkOverwrite,
+  checkPace,
+  noteCaughtUp,
+  popAtOnce,
+  serveWaiters,
+  wake,
+} from './waiters.js';
 import { type Client, Contradiction, countEvidence, newClient, type Step, slotOf } from './world.js';
 
 /** A client with its number. */
@@ -153,8 +161,10 @@ function execute(step: Step, speaker: Speaker, actual: Reply | undefined): void 
       actual: replyText(actual),
     });
   const hasWrite = queued.some(command => WRITES.has(unscripted(command)[0] ?? ''));
-  for (const [at, command] of queued.entries())
+  for (const [at, command] of queued.entries()) {
+    checkOverwrite(step, speaker.client.database, unscripted(command));
     check(step, command, run(step, speaker, command, actual[at], hasWrite), actual[at]);
+  }
 }
 
 /** Returns the expected reply. */

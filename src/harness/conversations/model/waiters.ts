@@ -122,6 +122,21 @@ function checkTypes(step: Step, waiter: Waiter): void {
   if (keysIn(waiter.command).some(key => (entries.get(key)?.type ?? type) !== type)) throw new Unsure();
 }
 
+/**
+ * Redis 7.0 to 8.8 and Valkey 9.1 wake a client only when they add its key (`dbAdd` in db.c). RENAME and COPY delete their target and add
+ * it again, but ZUNIONSTORE overwrites it in place. Inside a transaction, `checkTypes` never sees the type that the key had before.
+ *
+ * @throws Unsure if the command is about to overwrite a key of another type for which a client waits
+ */
+export function checkOverwrite({ world, rules }: Step, database: string, [name, key = '']: Command): void {
+  if (rules.isRaftkv || name !== 'ZUNIONSTORE') return;
+  const type = world.databases.get(database)?.get(key)?.type ?? 'zset';
+  const isAwaited = world.waiters.some(
+    waiter => isWaiting(waiter) && waiter.database === database && sourcesOf(waiter).includes(key),
+  );
+  if (type !== 'zset' && isAwaited) throw new Unsure();
+}
+
 /** @throws Unsure if a wait may have ended by its timeout, or lost its element, before this `send` has returned */
 export function checkPace(
   { world, rules, callNs }: Step,

@@ -229,6 +229,19 @@ export function needsCurrentNode(turn: Turn): boolean {
 export const endsAtWake = (wait: Command, redis: DecodedReply, { version }: Situation): boolean =>
   version === 8 && wait.length === 4 && textOf(redis).startsWith('WRONGTYPE');
 
+const STORES_LIST = /^sort .* store (\S+) /;
+const STORES_SORTED_SET = /^(?:z\w+store|geosearchstore|georadius.* store(?:dist)?) (\S+) /;
+
+/**
+ * Redis wakes nobody if a command stores its result over a key of another type. This store serves the client. So the conversation ends if
+ * Redis has stored elements for a client, and that client still waits there.
+ */
+export function endsAtStore(wait: Command, command: Command, redis: DecodedReply): boolean {
+  const stores = wait[0]?.startsWith('BZ') ? STORES_SORTED_SET : STORES_LIST;
+  const target = stores.exec(lineOf(calledBy(command)))?.[1];
+  return target !== undefined && wait.includes(target) && typeof redis === 'number' && redis > 0;
+}
+
 /** Returns the command that the generator's script calls. Any other command stands for itself. */
 export const calledBy = (command: Command): Command =>
   command[1] === CALL_SCRIPT ? command.slice(3 + Number(command[2])) : command;

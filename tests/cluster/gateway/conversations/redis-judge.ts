@@ -16,6 +16,7 @@ import {
 import {
   calledBy,
   compareReplies,
+  endsAtStore,
   endsAtWake,
   hasCachedCount,
   lineOf,
@@ -178,6 +179,8 @@ export class RedisJudge implements ConversationJudge {
     if (result === 'diverged') this.hasDiverged = true;
     else if (result === 'wrong')
       this.finding = `${show(command)}\n  redis: ${show(redis)}\n  here:  ${show(here)}`;
+    for (const [number, { wait }] of this.#clients)
+      this.hasDiverged ||= this.#redis.isBlocked(number) && endsAtStore(wait, command, redis);
   }
 
   #situation(): Situation {
