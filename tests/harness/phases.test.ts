@@ -10,6 +10,7 @@ import { runExperiment } from '../../src/harness/experiments.js';
 import { parseHistory } from '../../src/harness/history/history.js';
 import { lackTexts, verdictLine } from '../../src/harness/summary.js';
 import { type TestResult, TestRun } from '../../src/harness/test-run.js';
+import type { AnyWorkloadName } from '../../src/harness/workloads/workload-names.js';
 import { withSimulatedCluster } from '../../src/sim/cluster/simulated-cluster.js';
 import { faultlessPlan } from '../../src/sim/scenarios/scenario.js';
 import { openProxy, type Tamper } from './guarantees/breaking-proxy.js';
@@ -18,7 +19,11 @@ const folder = mkdtempSync(join(tmpdir(), 'raftkv-phases-'));
 const historyPath = join(folder, 'history.jsonl');
 test.after(() => rmSync(folder, { recursive: true, force: true }));
 
-function runTest(experiment: 'static' | 'dynamic', tamper: Tamper = () => ({})): Promise<TestResult> {
+function runTest(
+  experiment: 'static' | 'dynamic',
+  tamper: Tamper = () => ({}),
+  workloads: readonly AnyWorkloadName[] = ['counter', 'transactions'],
+): Promise<TestResult> {
   rmSync(historyPath, { force: true });
   const plan = faultlessPlan({
     seed: 1,
@@ -44,7 +49,7 @@ function runTest(experiment: 'static' | 'dynamic', tamper: Tamper = () => ({})):
       durationMs: 1_000,
       readShare: 0.5,
       rate: 300,
-      workloads: ['counter', 'transactions'],
+      workloads,
     });
   });
 }
@@ -99,6 +104,17 @@ test('conversations reach their ends without the commands that a store lacks', a
     [[], []],
   );
   assert.equal(lackTexts(result), ['the store lacks COPY, SET KEEPTTL, SET NX KEEPTTL, SET XX KEEPTTL, TTL']);
+});
+
+test('an error inside the reply of EXEC acknowledges nothing, and a full store lacks no command', async () => {
+  const refusal = ['EVAL', "return redis.error_reply('OOM command not allowed when memory is full')", '0'];
+  const full: Tamper = ({ toStore, toClient }) => ({
+    request: words => toStore(/^(RPUSH|XADD|PUBLISH)$/.test(words[0] ?? '') ? refusal : words),
+    reply: frame => toClient(frame.includes('raft_node:') ? '+another store\r\n' : frame),
+  });
+  const result = await runTest('static', full, ['list-append', 'stream-add', 'messages']);
+  assert.match(verdictLine(result), /^UNDECIDED: .*"OOM /);
+  assert.equal(lackTexts(result), []);
 });
 
 test('the verdict calls a wrong reply a wrong reply', async () => {

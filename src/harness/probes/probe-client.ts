@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { ClientError } from '../../base/client/client-error.js';
 import type { ClientConnection, CommandOutcome } from '../../base/client/connection.js';
 import { type PlainReply, plain } from '../../base/client/reply.js';
 import type { ClientArgument } from '../../base/client/request.js';
@@ -34,6 +35,13 @@ function resultOf(outcome: CommandOutcome, returnNs: number): Omit<Call, 'callNs
   return outcome.kind === 'failed'
     ? { ok: false, returnNs, error }
     : { ok: 'unknown', returnNs: null, error };
+}
+
+/** A transaction in which a command has failed is not acknowledged. Its other commands may have had an effect. */
+function unknownIfPartial(outcome: CommandOutcome): CommandOutcome {
+  if (outcome.kind !== 'ok' || outcome.reply.kind !== 'array') return outcome;
+  const failure = outcome.reply.items.find(item => item.kind === 'error');
+  return failure === undefined ? outcome : { kind: 'unknown', error: new ClientError('reply', failure.text) };
 }
 
 export class ProbeClient {
@@ -74,6 +82,20 @@ export class ProbeClient {
 
   /** Sends MULTI, the commands and EXEC at once, and records them as one call. */
   transact(step: string | null, commands: readonly Words[], value?: Value): Promise<Operation> {
+    return this.#transact(step, commands, value, unknownIfPartial);
+  }
+
+  /** Like `transact`, for commands of which one is meant to fail. */
+  transactWithError(step: string, commands: readonly Words[]): Promise<Operation> {
+    return this.#transact(step, commands, undefined, outcome => outcome);
+  }
+
+  #transact(
+    step: string | null,
+    commands: readonly Words[],
+    value: Value,
+    correct: (outcome: CommandOutcome) => CommandOutcome,
+  ): Promise<Operation> {
     const callNs = this.#recorder.nowNs();
     let opening: CommandOutcome | undefined;
     this.#connection?.submit(['MULTI'], outcome => {
@@ -82,7 +104,9 @@ export class ProbeClient {
     for (const words of commands) this.#connection?.submit(words, () => {});
     // After a refused MULTI, the commands may have run one by one.
     return this.#send(step, ['EXEC'], value, callNs, outcome =>
-      opening === undefined || opening.kind === 'ok' ? outcome : { kind: 'unknown', error: opening.error },
+      opening === undefined || opening.kind === 'ok'
+        ? correct(outcome)
+        : { kind: 'unknown', error: opening.error },
     );
   }
 

@@ -97,7 +97,7 @@ export async function surveyStore(
 
 /** The ways in which servers say that they lack a command or an option. Any other error is a failure, which the conversations then meet. */
 const LACKING =
-  /^NOPERM|unknown|unsupported|not (supported|implemented|allowed)|disabled|syntax|wrong number of arg/i;
+  /^NOPERM|unknown|unsupported|not (supported|implemented)|(?<!^OOM .*)not allowed|disabled|syntax|wrong number of arg/i;
 const SAMPLES_AT_ONCE = 12;
 
 /** The keys that a survey with this key may write. */

@@ -48,6 +48,7 @@ export class BlockingQueueWorkload implements Workload {
         listKeysOf(key).map(list => ['LRANGE', list, 0, -1]),
       );
       if (outcome.kind !== 'done') return outcome;
+      if (outcome.replies?.some(({ kind }) => kind === 'error')) return { kind: 'unknown', error: 'no-list' };
       return {
         kind: 'ok',
         output: (outcome.replies ?? []).flatMap(jobs => strings(plain(jobs)).toReversed()),

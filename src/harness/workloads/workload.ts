@@ -3,7 +3,8 @@
  *
  * @module
  */
-import type { ClientArgument, ClientConnection, ClientError, ClientReply } from '../../base/client/index.js';
+import { ClientError } from '../../base/client/client-error.js';
+import type { ClientArgument, ClientConnection, ClientReply } from '../../base/client/index.js';
 import { plain } from '../../base/client/index.js';
 import type { LoadRandom } from '../../base/load-random.js';
 import type { Operation, OperationOutput } from '../history/history.js';
@@ -83,7 +84,10 @@ export async function prepare(
   return { refused: { kind: 'failed', ...callErrorOf(outcome.error) } };
 }
 
-/** Runs the commands as one transaction. Resolves with the replies, or with null if a watched key had changed. */
+/**
+ * Runs the commands as one transaction. Resolves with the replies, or with null if a watched key had changed.
+ * A caller sends its write first. If that command fails inside EXEC, the others still run, so the outcome is unknown.
+ */
 export async function transact(
   connection: ClientConnection,
   commands: readonly (readonly ClientArgument[])[],
@@ -96,8 +100,11 @@ export async function transact(
   await Promise.all(queued);
   if (executed.kind !== 'ok') return { kind: executed.kind, ...callErrorOf(executed.error) };
   const { reply } = executed;
-  if (reply.kind === 'array') return { kind: 'done', replies: reply.items };
-  return { kind: 'done', replies: null };
+  if (reply.kind !== 'array') return { kind: 'done', replies: null };
+  const [first] = reply.items;
+  if (first?.kind === 'error')
+    return { kind: 'unknown', ...callErrorOf(new ClientError('reply', first.text)) };
+  return { kind: 'done', replies: reply.items };
 }
 
 export const stringOrNull = (reply: ReturnType<typeof plain>): OperationOutput =>

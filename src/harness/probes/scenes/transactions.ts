@@ -85,7 +85,7 @@ export const LIMIT: Scene = {
     const client = await probe.open();
     if (probe.chance(0.5)) await client.call('overrun', ['EVAL', OVERRUN, 2, key, scratch, BEYOND_LIMIT]);
     else
-      await client.transact('overrun', [
+      await client.transactWithError('overrun', [
         ['INCR', key],
         ['SETRANGE', scratch, BEYOND_LIMIT, 'x'],
       ]);
