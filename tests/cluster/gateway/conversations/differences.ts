@@ -135,6 +135,21 @@ const DIFFERENCES: readonly Difference[] = [
   },
   {
     whyHarmless:
+      'A BITFIELD whose writes all overflow still creates or extends its string. Only this store counts that as a change.',
+    commands: /^exec $/,
+    diverges: (redis, here, situation) =>
+      Array.isArray(redis) && isNil(here) && hasRun(situation, /^bitfield .* overflow fail /),
+  },
+  {
+    whyHarmless: 'Both stores reject a malformed write in a read-only script. Each names another reason.',
+    commands: /^xgroup /,
+    inScript: true,
+    explains: (redis, here) =>
+      /^ERR (Wrong number of args|Unknown Redis command)/.test(textOf(redis)) &&
+      textOf(here).includes('not allowed from read-only scripts'),
+  },
+  {
+    whyHarmless:
       'Only a malformed command meets this. Redis rejects it while queueing, and this store in the reply of EXEC.',
     commands: /^(xgroup|xinfo|script|function|object) /,
     diverges: (redis, here) =>
