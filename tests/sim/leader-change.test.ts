@@ -46,7 +46,7 @@ async function violationWith(plant: (patches: Patches) => void): Promise<string>
 
 test('a run fails if a leader keeps its lease after a transfer', async () => {
   const message = await violationWith(patches => patches.getter(Raft, 'hasGivenUpLease', () => false));
-  assert.match(message, 'has missed a write at the new leader');
+  assert.match(message, 'has no lease for the rest of its term');
 });
 
 test('a run fails if a node with a full disk refuses a write that it has forwarded', async () => {

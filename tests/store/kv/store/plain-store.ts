@@ -62,6 +62,10 @@ class PlainStore {
     return this.#shared.aheadMs;
   }
 
+  countKeys(): number {
+    return this.size;
+  }
+
   get size(): number {
     return this.#slots.length;
   }
