@@ -27,19 +27,21 @@ function splitVoteRate(nodes: number, share: number): number {
 
 /**
  * Section 9.4. The dissertation counts two delays, those of the vote. A failover has two more: the old leader's last heartbeat and the new
- * leader's first one must arrive. A pre-vote adds a round trip.
+ * leader's first one must arrive. A pre-vote adds a round trip. A request leaves after the candidate's disk write, so that write adds to
+ * the time in which votes can split, and to the voter's write.
  */
 function expectedMs({ nodes, delayMs, diskWriteMs, preVote, config }: CellResult['settings']): number {
   const oneWayMs = delayMs + LINK_MS + (delayMs > 0 ? ROUTER_MS : 0);
   const rangeMs = config.electionTimeoutMaxMs - config.electionTimeoutMinMs;
   const firstTimeoutMs = config.electionTimeoutMinMs + rangeMs / nodes;
-  const splitVotes = 1 / (1 - splitVoteRate(nodes, oneWayMs / rangeMs)) - 1;
+  const requestMs = diskWriteMs + oneWayMs;
+  const splitVotes = 1 / (1 - splitVoteRate(nodes, requestMs / rangeMs)) - 1;
   const messagesMs = (preVote ? 6 : 4) * oneWayMs;
   return (
-    splitVotes * (firstTimeoutMs + oneWayMs) +
+    splitVotes * (firstTimeoutMs + requestMs) +
     firstTimeoutMs +
     messagesMs +
-    diskWriteMs -
+    2 * diskWriteMs -
     config.heartbeatMs / 2
   );
 }
