@@ -135,10 +135,10 @@ const DIFFERENCES: readonly Difference[] = [
   },
   {
     whyHarmless:
-      'A BITFIELD whose writes all overflow still creates or extends its string. Only this store counts that as a change.',
+      'Only this store counts a SETBIT that changes no bit, or a BITFIELD whose writes all overflow, as a change.',
     commands: /^exec $/,
     diverges: (redis, here, situation) =>
-      Array.isArray(redis) && isNil(here) && hasRun(situation, /^bitfield .* overflow fail /),
+      Array.isArray(redis) && isNil(here) && hasRun(situation, /^setbit |^bitfield .* overflow fail /),
   },
   {
     whyHarmless: 'Both stores reject a malformed write in a read-only script. Each names another reason.',
@@ -196,6 +196,16 @@ const DIFFERENCES: readonly Difference[] = [
       /\d/.test(textOf(redis)) &&
       /\d/.test(textOf(here)) &&
       Math.abs(Number(textOf(redis)) - Number(textOf(here))) < 1e-16,
+  },
+  {
+    whyHarmless:
+      'Like Redis 7.0, this store sorts an empty string as 0. SORT with GET and STORE creates such strings.',
+    commands: /^sort(_ro)? /,
+    version: 8,
+    diverges: (redis, here, situation) =>
+      textOf(redis).includes('converted into double') &&
+      !isError(here) &&
+      hasRun(situation, /^sort .* get .* store /),
   },
   {
     whyHarmless: 'Redis returns the keys in an arbitrary order.',
