@@ -67,6 +67,8 @@ export const lineOf = (command: Command): string => `${command.join(' ').toLower
 /** Redis caches the result of PFCOUNT in the bytes of the string. That write also aborts transactions and invalidates the key. */
 export const hasCachedCount = (situation: Situation): boolean => hasRun(situation, /^pfcount /);
 
+const withoutCache = (reply: DecodedReply): string => textOf(reply).slice(0, 8) + textOf(reply).slice(16);
+
 const hasRunReadOnly = (script: string, { earlier }: Situation): boolean =>
   earlier.some(line => line.startsWith(lineOf(['eval_ro', script])));
 
@@ -170,6 +172,13 @@ const DIFFERENCES: readonly Difference[] = [
       hasCachedCount(situation) && !isNil(here) && !isError(redis) && !isError(here),
   },
   {
+    whyHarmless:
+      'A HyperLogLog whose magic bytes were overwritten still has the cache of PFCOUNT in bytes 8 to 15.',
+    commands: /^get /,
+    explains: (redis, here, situation) =>
+      hasCachedCount(situation) && textOf(redis).length > 16 && withoutCache(redis) === withoutCache(here),
+  },
+  {
     whyHarmless: 'Each version adds fields, which clients read by their names.',
     commands: /^xinfo /,
     strip: items =>
@@ -206,6 +215,16 @@ const DIFFERENCES: readonly Difference[] = [
       textOf(redis).includes('converted into double') &&
       !isError(here) &&
       hasRun(situation, /^sort .* get .* store /),
+  },
+  {
+    whyHarmless: 'Like Redis 7.0, this store creates no consumer for a claim that gets no entry.',
+    commands: /^xinfo consumers /,
+    version: 8,
+    diverges: (redis, here, situation) =>
+      Array.isArray(redis) &&
+      Array.isArray(here) &&
+      redis.length > here.length &&
+      hasRun(situation, /^x(auto)?claim /),
   },
   {
     whyHarmless: 'Redis returns the keys in an arbitrary order.',
