@@ -174,7 +174,7 @@ const DIFFERENCES: readonly Difference[] = [
   {
     whyHarmless:
       'A HyperLogLog whose magic bytes were overwritten still has the cache of PFCOUNT in bytes 8 to 15.',
-    commands: /^get /,
+    commands: /^m?get /,
     explains: (redis, here, situation) =>
       hasCachedCount(situation) && textOf(redis).length > 16 && withoutCache(redis) === withoutCache(here),
   },
