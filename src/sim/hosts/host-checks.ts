@@ -5,12 +5,16 @@
  */
 import type { LinkError } from '../../cluster/hosts/link-error.js';
 import { type HostList, listedNode } from '../../store/kv/host-list.js';
+import type { NodeDriver } from '../../store/node/driver.js';
 import { hostListProblem } from '../../store/node/membership/host-list-check.js';
 import { incarnationOf, membersOf, nodeOf } from '../../store/node/peer-id.js';
 import type { RaftId } from '../../store/raft/types/ids.js';
 import type { ConfState } from '../../store/raft/types/snapshot.js';
+import type { ViolationKind } from '../checks/violation.js';
+import { JudgedDrivers } from '../judge/judged-drivers.js';
 
 export type HostViolationKind =
+  | ViolationKind
   /** Two nodes of one cluster id have applied different entries at an index. */
   | 'two-histories'
   | 'founded-twice'
@@ -22,14 +26,10 @@ export type HostViolationKind =
   | 'stopped-without-entry'
   /** A node has failed, or its host has refused it, although nothing has damaged or reverted its files. */
   | 'intact-disk-refused'
-  /** An error that nothing catches would end the server. */
-  | 'crashed'
   /** A host has ended a link for invalid data, although the network changes no byte. */
   | 'link-garbled'
   | 'list-invalid'
-  | 'write-lost'
-  | 'stale-read'
-  | 'no-progress';
+  | 'write-lost';
 
 export class HostViolation extends Error {
   override readonly name = 'HostViolation';
@@ -60,6 +60,9 @@ export class HostChecks {
     members: new Set(),
   };
   #clusterId: string | null = null;
+  #judged: JudgedDrivers | null = null;
+  /** The specification trusts the disks, so it says nothing after a node has started on harmed files. */
+  #trustsDisks = true;
   readonly #history = new Map<number, string>();
   readonly #starts = new Set<string>();
   readonly #begun = new Set<RaftId>();
@@ -86,6 +89,15 @@ export class HostChecks {
     const start = `${nameOf(id)} with epoch ${epoch}`;
     if (this.#starts.has(start)) this.fail('epoch-reused', `${start} starts a second time`);
     this.#starts.add(start);
+  }
+
+  /** Lets the judge check each step of the node. Call this before its first input. */
+  watch({ id }: Member, driver: NodeDriver): void {
+    if (this.harmed.has(id)) this.#trustsDisks = false;
+    this.#judged ??= new JudgedDrivers(driver.configuration.voters, (kind, message) => {
+      if (this.#trustsDisks) this.fail(kind, message);
+    });
+    if (this.#trustsDisks) this.#judged.watch(driver);
   }
 
   refused(id: RaftId, reason: string): void {

@@ -202,7 +202,10 @@ export class Server implements VirtualProcess {
         if (isEmpty) checks.beganEmpty(member);
         checks.started(member, storage.recovery.epoch);
       },
-      started: driver => this.nodes.set(node, { member, driver, machine }),
+      started: driver => {
+        checks.watch(member, driver);
+        this.nodes.set(node, { member, driver, machine });
+      },
       trace: event => {
         if (event.ev !== 'apply') return;
         checks.applied(member, event.index, event.term, event.hash);
