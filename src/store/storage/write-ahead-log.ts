@@ -66,6 +66,8 @@ export class WriteAheadLog {
   readonly #note: SegmentNote;
   readonly #commit = new GroupCommit(() => this.#active);
   readonly #encoder = new RecordEncoder();
+  /** Index of the last entry at the start. */
+  readonly #recoveredIndex: number;
   #hardState: HardState | null;
   #active: SegmentWriter;
   /** Minimum format of the segment for the next records. */
@@ -83,6 +85,7 @@ export class WriteAheadLog {
     this.#identity = identity;
     this.#limits = limits;
     this.index = start.index;
+    this.#recoveredIndex = start.index.last;
     this.#segments = new SegmentFiles(disk, start.headers);
     this.#cache = new EntryCache(limits.cacheBytes, limits.largeEntries);
     this.#hardState = start.hardState;
@@ -202,11 +205,15 @@ export class WriteAheadLog {
     return restartsLog(this.index, marker) ? marker.index : this.index.last;
   }
 
-  /** Returns whether the batch needs a sync. No reply depends on a new commit index alone, so that needs no sync of its own. */
+  /**
+   * Returns whether the batch needs a sync. The acknowledgement of an entry also promises the commit index that came with it, and one sync
+   * covers both. So a commit index needs a sync of its own only for recovered entries, whose write may have torn before that index.
+   */
   #promisesMore(batch: LogBatch): boolean {
     if (batch.entries.length > 0 || batch.marker !== null) return true;
     const { hardState } = batch;
     if (hardState === null) return false;
+    if ((this.#hardState?.commit ?? 0) < this.#recoveredIndex) return true;
     return hardState.term !== this.#hardState?.term || hardState.vote !== (this.#hardState?.vote ?? -1);
   }
 

@@ -102,6 +102,7 @@ function changesOf(voters: number): readonly Change[] {
     },
     { name: 'remove a follower', ...one, ...remove },
     { name: 'remove the leader', ...one, ...remove, prepare: leadsLast },
+    { name: 'remove by force', ...one, ...remove, line: `remove ${last} force` },
     { name: 'transfer', ...one, line: `transfer ${last}`, wanted: upTo(voters) },
     { name: 'remove a host', ...several, ...removeHost, prepare: leadsLast },
     {

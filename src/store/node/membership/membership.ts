@@ -63,7 +63,7 @@ interface PendingChange {
   readonly list?: HostList | undefined;
   /** The version that `list` replaces, if that is not the previous number. */
   readonly follows?: number | undefined;
-  /** Whether the removal takes place even without a working majority, which then cannot confirm it. */
+  /** Whether the removal takes place even without a working majority. */
   readonly force?: boolean;
   /** Whether the request only takes the roll call of `guard`. */
   readonly isCheck?: boolean;
@@ -71,8 +71,8 @@ interface PendingChange {
   readonly problem?: (configuration: ConfState) => string | null;
   /** What the last proposal was. */
   step?: 'demotion' | 'change';
-  /** Set if no majority may work after the change: a forced removal, or a list that stops a host but changes no voter. */
-  endsWhenApplied?: boolean;
+  /** Set for a list that changes no voter. It may stop a host, and no majority may work afterwards. */
+  readonly endsWhenApplied?: boolean;
   /** Whether the entry that confirms the answer is due or appended. */
   isConfirming?: boolean;
   /** Log index of the change, once it is applied. */
@@ -325,10 +325,18 @@ export class Membership {
     return this.#knowsMembers && this.#machine.lastApplied >= this.#confirmingIndex;
   }
 
+  /**
+   * A forced removal may leave no working majority, but only if an even number of voters remains. Each majority of those is also one of the
+   * former voters, so it elects a leader whichever voters its nodes count.
+   */
+  #needsNoConfirmation({ force, endsWhenApplied }: PendingChange): boolean {
+    return endsWhenApplied === true || (force === true && this.#raft.configuration.voters.length % 2 === 0);
+  }
+
   /** Returns the answer to the request, or null if it must wait. */
   #advance(change: PendingChange): ControlResult | null {
     if (change.appliedAt !== undefined)
-      return this.#isConfirmed || change.endsWhenApplied === true
+      return this.#isConfirmed || this.#needsNoConfirmation(change)
         ? { ok: true, index: change.appliedAt }
         : null;
     if (change.index > 0 || !this.#knowsMembers) return null;
@@ -364,7 +372,6 @@ export class Membership {
       });
     } else {
       const context = list === undefined ? {} : { context: new TextEncoder().encode(JSON.stringify(list)) };
-      if (majority !== 'works') change.endsWhenApplied = true;
       this.#tryPropose(change, 'change', {
         transition: 'auto',
         operations,
@@ -398,7 +405,7 @@ export class Membership {
       if (change.index > 0 && change.index <= this.#machine.lastApplied) change.index = 0;
       if (change.deadlineTick <= nowTick) {
         this.#pending.shift();
-        change.done(unconfirmed(change, 'the change was not made within the time limit'));
+        change.done(controlFailed('timeout', 'the change was not made within the time limit'));
       }
     }
     // A transfer drops the entry that leaves joint consensus. The core proposes it again after the next applied entry.
@@ -412,7 +419,7 @@ export class Membership {
   abandon(): void {
     this.#commitSeen = Number.POSITIVE_INFINITY;
     for (const change of this.#pending.splice(0)) {
-      if (change.step !== undefined) change.done(unconfirmed(change, 'leadership was lost'));
+      if (change.step !== undefined) change.done(controlFailed('timeout', 'leadership was lost'));
       else change.done(controlFailed('not-leader', 'leadership was lost'));
     }
   }
@@ -471,10 +478,6 @@ export class Membership {
     }
   }
 }
-
-/** Returns the answer to a request that ends before a majority has confirmed it. */
-const unconfirmed = ({ force, appliedAt }: PendingChange, why: string): ControlResult =>
-  force === true && appliedAt !== undefined ? { ok: true, index: appliedAt } : controlFailed('timeout', why);
 
 /** Makes the learner a voter and removes the former incarnations of its node. */
 function promotion(configuration: ConfState, id: RaftId): readonly ConfChangeOperation[] {

@@ -135,4 +135,34 @@ test('the promotion of a learner does not remove a later incarnation of its node
   script.until(() => c.status.isVoter);
 });
 
+test('a follower whose torn write has kept only the confirming entry stores the commit before it acknowledges', () => {
+  const { script, a, b, c } = withLeader({ voters: 2 });
+  script.ended(a.control(add(c)));
+  const promotion = a.driver.lastIndex + 1;
+  const knowsOfCommit = (message: NodeMessage) => 'commit' in message && message.commit >= promotion;
+  script.drop({ to: c, where: knowsOfCommit });
+  const toB = script.drop({ to: b, where: knowsOfCommit });
+  script.until(() => a.driver.lastIndex > promotion);
+  b.storage.append(a.entries.slice(-1), null, () => {});
+  b.restart();
+  toB.end();
+  script.until(() => a.status.raft.promoting === undefined);
+  electAfterPowerCut(script, b, c);
+});
+
+for (const [voters, state] of [
+  [3, 'done'],
+  [4, 'timeout'],
+  [5, 'done'],
+] as const) {
+  test(`an unconfirmed forced removal of one of ${voters} voters succeeds only if the majority keeps its size`, () => {
+    const { script, a, b } = withLeader({ voters });
+    const removal = a.driver.lastIndex + 1;
+    script.drop({ where: message => 'commit' in message && message.commit >= removal });
+    assert.is(script.ended(a.control({ kind: 'remove', node: b.node, force: true })).state, state);
+    if (state === 'done')
+      electAfterPowerCut(script, ...script.nodes.filter(node => node !== b).slice(-(voters + 1) / 2));
+  });
+}
+
 test.run();
