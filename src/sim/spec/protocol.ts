@@ -54,6 +54,8 @@ export interface World {
   /** Both lists are by term. */
   readonly elections: (Election | undefined)[];
   readonly leaders: (Leader | undefined)[];
+  /** The committed log with which the cluster began. */
+  readonly first: Log;
   /** The longest log that any node has taken for committed. */
   committed: Log;
   lastRead: Read;
@@ -107,7 +109,14 @@ export const HARMS = {
 export type Harm = keyof typeof HARMS;
 
 export function newWorld(log: Log): World {
-  return { nodes: [], elections: [], leaders: [], committed: log, lastRead: { number: 0, committed: log } };
+  return {
+    nodes: [],
+    elections: [],
+    leaders: [],
+    first: log,
+    committed: log,
+    lastRead: { number: 0, committed: log },
+  };
 }
 
 export function nodeIn({ nodes, committed }: World, node: number): Node {

@@ -92,8 +92,12 @@ export const RULES = {
     commit: ({ leaders }, { term, index }) => leaders[term]?.log.upTo(index).term === term,
   },
   'learn-committed': {
-    says: 'A node takes for committed only what a leader has committed.',
-    learn: ({ committed }, { prefix }) => committed.startsWith(prefix),
+    says: 'A node takes for committed only what a leader of at most its own term has committed.',
+    learn: ({ committed, leaders, first }, { term, prefix }) =>
+      committed.startsWith(prefix) &&
+      (first.startsWith(prefix) ||
+        leaders.findLast(each => each && each.term <= term && each.commit.index >= prefix.index) !==
+          undefined),
   },
 
   // ── members ──

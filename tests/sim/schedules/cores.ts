@@ -40,6 +40,8 @@ function drawChange(random: Random, size: number): ConfChange {
 }
 
 function compact({ storage, core }: ClusterNode): void {
+  // The core demands this of its caller (`types/ready.ts`).
+  if (storage.hardState?.term !== core.term) return;
   if (storage.available !== null && storage.available.index <= core.appliedIndex)
     storage.compactTo(storage.available);
 }

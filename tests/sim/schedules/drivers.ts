@@ -11,6 +11,7 @@ import { pick, type Random } from '../../../src/sim/random.js';
 import { incarnationOf, nodeIndex, raftIdOf } from '../../../src/store/node/peer-id.js';
 import type { Frame } from '../../../src/store/node/wire/frame.js';
 import type { RaftId } from '../../../src/store/raft/types/ids.js';
+import type { FileUse } from '../../../src/store/storage/disk/disk.js';
 import { batchOf, type NodeOptions, type Request, ScriptNode } from '../../store/node/script/script-node.js';
 import type { Action, Frozen, Parcel, Subject } from './schedule.js';
 
@@ -65,6 +66,8 @@ export class Drivers implements Subject {
   readonly #readChance: number;
   /** Chance that a node loses power just after a vote or a snapshot, before a later sync can hide a missing one. */
   readonly #crashChance: number;
+  /** If only the log freezes, snapshots overtake it. */
+  readonly #frozenFiles: readonly FileUse[];
   #count = 0;
   #ticks = 0;
   #violation: Violation | null = null;
@@ -77,6 +80,7 @@ export class Drivers implements Subject {
     this.options = drawOptions(random);
     this.#readChance = pick(random, [0, 0.3, 1]);
     this.#crashChance = pick(random, [0, 0, 0.3]);
+    this.#frozenFiles = random.chance(0.5) ? ['log'] : ['log', 'bulk'];
     this.#judged = new JudgedDrivers(this.founders, (kind, message) => {
       this.#violation = new Violation(kind, 0, message);
     });
@@ -110,7 +114,7 @@ export class Drivers implements Subject {
     // A node takes its last ticks before it pauses, as a real host does.
     this.#runTurns(node);
     node.isPaused = thread;
-    if (disk) for (const use of ['log', 'bulk'] as const) node.disk.holdSyncs(use);
+    if (disk) for (const use of this.#frozenFiles) node.disk.holdSyncs(use);
     else if (this.#random.chance(0.3)) node.disk.finishSyncs();
     else node.disk.releaseSyncs();
     for (const event of node.trace) this.#replicas.observe(index, event);

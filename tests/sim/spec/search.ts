@@ -21,11 +21,12 @@ interface SearchResult {
   readonly counterexample: string | null;
 }
 
-function copyOf({ nodes, elections, leaders, committed, lastRead }: World): World {
+function copyOf({ nodes, elections, leaders, first, committed, lastRead }: World): World {
   return {
     nodes: nodes.map(({ term, log, promise }) => ({ term, log, promise })),
     elections: elections.map(each => each && { requests: each.requests.slice(), votes: each.votes.slice() }),
     leaders: leaders.map(each => each && { ...each, acks: each.acks.slice(), heard: each.heard.slice() }),
+    first,
     committed,
     lastRead,
   };

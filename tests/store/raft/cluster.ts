@@ -73,11 +73,11 @@ export class ClusterNode {
   /** Crashes during the oldest write. Its snapshot and its first `count` entries reach the disk, but its hard state does not. */
   tear(count: number): void {
     const { storage } = this;
-    const { snapshot = null, entries = [] } = this.appendWork[0] ?? {};
+    const { snapshot = null, entries = [], term: written = 0 } = this.appendWork[0] ?? {};
     if (snapshot !== null) storage.applySnapshot(snapshot);
     storage.append(entries.slice(0, count));
-    // The real storage also raises the term to that of the last entry.
-    const term = storage.term(storage.lastIndex()) ?? 0;
+    // The real storage also raises the term to that of the last entry. A real node stores the term before it takes a snapshot.
+    const term = Math.max(storage.term(storage.lastIndex()) ?? 0, snapshot === null ? 0 : written);
     if (term > (storage.hardState?.term ?? 0))
       storage.hardState = { term, vote: NONE, commit: storage.hardState?.commit ?? 0 };
     this.crash();

@@ -10,7 +10,13 @@ import type { StateMachine } from '../../kv/state-machine.js';
 import type { Raft } from '../../raft/raft.js';
 import type { Entry } from '../../raft/types/entry.js';
 import { RaftError } from '../../raft/types/errors.js';
-import type { HardState, Message, PeerMessage, StorageAppend } from '../../raft/types/message.js';
+import type {
+  HardState,
+  Message,
+  PeerMessage,
+  StorageAppend,
+  StorageApply,
+} from '../../raft/types/message.js';
 import type { Ready } from '../../raft/types/ready.js';
 import type { Snapshot } from '../../raft/types/snapshot.js';
 import type { NodeStorage } from '../../storage/node-storage.js';
@@ -57,6 +63,11 @@ export class CoreLoop {
   readonly #roleChanges: RoleChanges;
   /** Whether the last turn left committed entries to this one. */
   #hasPostponed = false;
+  /**
+   * Committed entries that wait until the term in which the node has learned of their commit is durable. Otherwise a snapshot could carry
+   * them into an earlier term, and the node would acknowledge them to a leader that has other entries.
+   */
+  readonly #awaitingTerm: { readonly term: number; readonly work: StorageApply }[] = [];
 
   constructor(parts: Parts, roleChanges: RoleChanges) {
     this.#parts = parts;
@@ -104,6 +115,7 @@ export class CoreLoop {
     raft.syncTicks = Math.floor(pipeline.syncMs / options.tickMs);
     for (const work of pipeline.takeDurable(clock.tick)) {
       tracer.durable(work);
+      this.#releaseCommitted();
       if (work.snapshot !== null) this.#installed(work.snapshot);
       for (const response of work.responses) {
         tracer.told(response);
@@ -134,7 +146,7 @@ export class CoreLoop {
   }
 
   #route(message: Message): void {
-    const { tracer, pipeline, snapshots, applier, clock } = this.#parts;
+    const { tracer, pipeline, snapshots, raft, clock } = this.#parts;
     switch (message.type) {
       case 'StorageAppend':
         if (message.snapshot !== null) {
@@ -145,7 +157,8 @@ export class CoreLoop {
         pipeline.push(message);
         return;
       case 'StorageApply':
-        applier.push(message);
+        this.#awaitingTerm.push({ term: raft.term, work: message });
+        this.#releaseCommitted();
         return;
       case 'InstallSnapshot':
         snapshots.send(message, clock.tick);
@@ -155,6 +168,15 @@ export class CoreLoop {
         return;
       default:
         this.#deliver(message);
+    }
+  }
+
+  #releaseCommitted(): void {
+    const { pipeline, applier } = this.#parts;
+    const waiting = this.#awaitingTerm;
+    while (waiting[0] !== undefined && waiting[0].term <= pipeline.durableTerm) {
+      applier.push(waiting[0].work);
+      waiting.shift();
     }
   }
 
@@ -230,6 +252,7 @@ export class AppendPipeline {
   /** Time that the last entries or the last term have taken to become durable. */
   syncMs = 0;
   #writtenTerm = 0;
+  #durableTerm: number;
 
   /** The disk counts as behind when more than `bytesMax` bytes are not durable. */
   constructor(storage: NodeStorage, snapshots: Snapshots, bytesMax: number, observer: AppendObserver) {
@@ -237,6 +260,12 @@ export class AppendPipeline {
     this.#snapshots = snapshots;
     this.#bytesMax = bytesMax;
     this.#observer = observer;
+    this.#durableTerm = storage.recovery.hardState?.term ?? 0;
+  }
+
+  /** After any crash, the node starts in this term or a later one. */
+  get durableTerm(): number {
+    return this.#durableTerm;
   }
 
   /** The first error other than a full disk. */
@@ -357,6 +386,7 @@ export class AppendPipeline {
     if (error === null) {
       this.#writing.shift();
       for (const entry of work.entries) this.#unstoredBytes -= entry.data.length;
+      this.#durableTerm = Math.max(this.#durableTerm, work.term);
       this.#durable.push(work);
     } else if (error.code === 'disk-full' && this.#writing.at(-1) === work) {
       this.#writing.pop();

@@ -103,7 +103,8 @@ export class Inbound {
         this.#notAppended(message);
         return;
       case 'SnapshotChunk':
-        snapshots.receiveChunk(message);
+        // The file becomes durable beside the log, and must not overtake the term. A heartbeat brings the term, and the leader retries.
+        if (message.term <= pipeline.durableTerm) snapshots.receiveChunk(message);
         return;
       case 'SnapshotChunkReply':
         snapshots.receiveReply(message, this.#parts.clock.tick);

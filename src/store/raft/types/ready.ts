@@ -6,6 +6,8 @@
  * synchronous mode the caller stores `hardState`, `entries` and `snapshot`, then sends `messages`, applies `committedEntries`, and calls
  * `advance()`.
  *
+ * In both modes, a snapshot must not become durable before the term in which the core has handed it out, or its entries.
+ *
  * @module
  */
 import type { Entry } from './entry.js';
