@@ -7,12 +7,12 @@
  *
  * @module
  */
-import { setThresholds, USUAL_THRESHOLDS } from '../store/thresholds.js';
+import { setSmallThresholds } from '../store/thresholds.js';
 import { Violation } from './checks/violation.js';
 import { FaultRunner } from './fault-runner.js';
 import { Liveness, type Phases } from './liveness.js';
 import { Machine, type MachineOptions } from './machine/machine.js';
-import { thresholdsOf } from './machine/node-settings.js';
+import { isShrunk } from './machine/node-settings.js';
 import { Observers } from './observers/observers.js';
 import type { Plan } from './plan/plan.js';
 import { PlannedLoad } from './planned-load.js';
@@ -57,7 +57,7 @@ export class Simulation {
 
   /** The thresholds of the plan hold for the whole thread until `run` returns, or `end` is called. */
   constructor(plan: Plan, options: SimulationOptions = {}) {
-    setThresholds(thresholdsOf(plan));
+    setSmallThresholds(isShrunk(plan));
     const machine = new Machine(plan, options);
     this.machine = machine;
     this.#trace = new TraceRecorder(options.onTraceLine ?? null);
@@ -91,7 +91,7 @@ export class Simulation {
   }
 
   end(): void {
-    setThresholds(USUAL_THRESHOLDS);
+    setSmallThresholds(false);
   }
 
   async #runPhases(): Promise<void> {

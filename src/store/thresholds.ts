@@ -1,9 +1,32 @@
 /**
  * The sizes from which the store takes another path to the same result. They are constant in a real cluster. The simulator shrinks them, so
- * that its small data reach the paths of large data.
+ * that its small data reach the paths of large data. This file has the sizes that several files need; the others call `shrinkable`.
  *
  * @module
  */
+
+/** Assigns `size(threshold, smallSize)` to each threshold of a file, always in the same order. */
+type Resize = (size: (current: number, small: number) => number) => void;
+
+const switches: ((isSmall: boolean) => void)[] = [];
+
+/** Declares thresholds. Call this when their file loads. */
+export function shrinkable(resize: Resize): void {
+  const usual: number[] = [];
+  resize(current => {
+    usual.push(current);
+    return current;
+  });
+  switches.push(isSmall => {
+    let at = 0;
+    resize((current, small) => (isSmall ? small : (usual[at++] ?? current)));
+  });
+}
+
+/** Only for the simulator. It affects all nodes of the thread, so call it while none exists. */
+export function setSmallThresholds(isSmall: boolean): void {
+  for (const set of switches) set(isSmall);
+}
 
 /** Number of elements handled in one step, which takes at most two milliseconds. */
 export let STEP_ELEMENTS = 1024;
@@ -34,39 +57,19 @@ export let CACHE_BYTES = 512 * 1024;
 /** Number of the newest entries that stay in memory even above that size. */
 export let CACHED_ENTRIES = 32;
 
-export const USUAL_THRESHOLDS = {
-  STEP_ELEMENTS,
-  SEEN_IN_A_STEP,
-  CHANGED_IN_A_STEP,
-  LONG_ELEMENTS,
-  WORDS_AT_ONCE,
-  PAUSE_STEPS,
-  INLINE_BYTES_MAX,
-  APPENDED_BYTES_MAX,
-  SECTION_BYTES,
-  PART_BYTES,
-  LONG_TEXT,
-  FRAME_BYTES_MAX,
-  CACHE_BYTES,
-  CACHED_ENTRIES,
-};
-
-/** Only for the simulator. It affects all nodes of the thread, so call it while none exists. */
-export function setThresholds(sizes: typeof USUAL_THRESHOLDS): void {
-  ({
-    STEP_ELEMENTS,
-    SEEN_IN_A_STEP,
-    CHANGED_IN_A_STEP,
-    LONG_ELEMENTS,
-    WORDS_AT_ONCE,
-    PAUSE_STEPS,
-    INLINE_BYTES_MAX,
-    APPENDED_BYTES_MAX,
-    SECTION_BYTES,
-    PART_BYTES,
-    LONG_TEXT,
-    FRAME_BYTES_MAX,
-    CACHE_BYTES,
-    CACHED_ENTRIES,
-  } = sizes);
-}
+shrinkable(size => {
+  STEP_ELEMENTS = size(STEP_ELEMENTS, 2);
+  SEEN_IN_A_STEP = size(SEEN_IN_A_STEP, 4);
+  CHANGED_IN_A_STEP = size(CHANGED_IN_A_STEP, 2);
+  LONG_ELEMENTS = size(LONG_ELEMENTS, 2);
+  WORDS_AT_ONCE = size(WORDS_AT_ONCE, 4);
+  PAUSE_STEPS = size(PAUSE_STEPS, 200);
+  INLINE_BYTES_MAX = size(INLINE_BYTES_MAX, 24);
+  APPENDED_BYTES_MAX = size(APPENDED_BYTES_MAX, 12);
+  SECTION_BYTES = size(SECTION_BYTES, 64);
+  PART_BYTES = size(PART_BYTES, 16);
+  LONG_TEXT = size(LONG_TEXT, 32);
+  FRAME_BYTES_MAX = size(FRAME_BYTES_MAX, 512);
+  CACHE_BYTES = size(CACHE_BYTES, 2048);
+  CACHED_ENTRIES = size(CACHED_ENTRIES, 2);
+});

@@ -6,7 +6,13 @@
  *
  * @module
  */
-const BYTES_A_TURN = 512 * 1024;
+import { shrinkable } from '../../store/thresholds.js';
+
+let BYTES_A_TURN = 512 * 1024;
+
+shrinkable(size => {
+  BYTES_A_TURN = size(BYTES_A_TURN, 256);
+});
 
 export class LongInput {
   #bytes = 0;

@@ -9,7 +9,6 @@ import { tickLimits } from '../../cluster/node-worker/driver-settings.js';
 import type { RuntimeSpec } from '../../cluster/runtime/runtime-protocol.js';
 import { DEFAULT_RESTART_POLICY } from '../../cluster/supervisor/restart-policy.js';
 import type { DriverLimits, DriverOptions } from '../../store/node/driver-options.js';
-import { USUAL_THRESHOLDS } from '../../store/thresholds.js';
 import { type Plan, workloadsOf } from '../plan/plan.js';
 import { LOOPBACK } from './memory-network.js';
 
@@ -22,22 +21,6 @@ const PARTS_OF_LARGE_VALUES = { largeBatchBytes: 64 * 1024, snapshotChunkBytes: 
 /** In runs with observers, only work causes snapshots. */
 const PACED_BY_WORK = { snapshotLogEntries: 100_000, snapshotSteps: 500_000 };
 
-export const SMALL_THRESHOLDS: typeof USUAL_THRESHOLDS = {
-  STEP_ELEMENTS: 2,
-  SEEN_IN_A_STEP: 4,
-  CHANGED_IN_A_STEP: 2,
-  LONG_ELEMENTS: 2,
-  WORDS_AT_ONCE: 4,
-  PAUSE_STEPS: 200,
-  INLINE_BYTES_MAX: 24,
-  APPENDED_BYTES_MAX: 12,
-  SECTION_BYTES: 64,
-  PART_BYTES: 16,
-  LONG_TEXT: 32,
-  FRAME_BYTES_MAX: 512,
-  CACHE_BYTES: 2048,
-  CACHED_ENTRIES: 2,
-};
 const SMALL_LIMITS: Partial<DriverLimits> = {
   applyCommandsPerTurn: 4,
   unappliedBytes: 256,
@@ -57,10 +40,7 @@ const SMALL_LIMITS: Partial<DriverLimits> = {
 const hasLargeValues = ({ workload }: Plan): boolean => workloadsOf(workload).includes('shared-connection');
 
 /** Large values would take thousands of turns each. */
-const isShrunk = (plan: Plan): boolean => plan.smallThresholds === true && !hasLargeValues(plan);
-
-export const thresholdsOf = (plan: Plan): typeof USUAL_THRESHOLDS =>
-  isShrunk(plan) ? SMALL_THRESHOLDS : USUAL_THRESHOLDS;
+export const isShrunk = (plan: Plan): boolean => plan.smallThresholds === true && !hasLargeValues(plan);
 
 function configOf({ tickMs, electionTicks, heartbeatTicks = 1, ...plan }: Plan): ClusterConfig {
   return {

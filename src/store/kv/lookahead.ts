@@ -8,6 +8,7 @@
  * @module
  */
 
+import { shrinkable } from '../thresholds.js';
 import { FIRST_COMMAND_OPCODE } from './batch/batch.js';
 import { commandOfOpcode } from './commands/all-commands.js';
 import { type EntryLog, NO_REF } from './store/entry-log.js';
@@ -15,7 +16,11 @@ import type { KeyIndex } from './store/key-index.js';
 import type { KeyTable } from './store/key-table.js';
 
 /** Maximum number of commands to look ahead. With more, the first entries would leave the processor cache before they are used. */
-export const LOOKAHEAD = 256;
+export let LOOKAHEAD = 256;
+
+shrinkable(size => {
+  LOOKAHEAD = size(LOOKAHEAD, 4);
+});
 
 /** Hash value for a key that was not looked up. */
 export const NOT_LOOKED_AT = 0;

@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { shrinkable } from '../thresholds.js';
 
 export { CHANGED_IN_A_STEP, LONG_ELEMENTS, SEEN_IN_A_STEP, STEP_ELEMENTS } from '../thresholds.js';
 
@@ -10,9 +11,14 @@ export { CHANGED_IN_A_STEP, LONG_ELEMENTS, SEEN_IN_A_STEP, STEP_ELEMENTS } from 
 export type Pausing<Result> = Generator<undefined, Result>;
 
 /** Number of bytes of a string that takes as long as `LONG_ELEMENTS` elements. */
-export const LONG_BYTES = 1024 * 1024;
+export let LONG_BYTES = 1024 * 1024;
 /** Size in bytes from which a dump may hold `LONG_ELEMENTS` elements. */
-export const LONG_DUMP = LONG_BYTES / 8;
+export let LONG_DUMP = LONG_BYTES / 8;
+
+shrinkable(size => {
+  LONG_BYTES = size(LONG_BYTES, 256);
+  LONG_DUMP = size(LONG_DUMP, 32);
+});
 
 /** Runs all remaining steps at once. */
 export function resultOf<Result>(steps: Pausing<Result>): Result {

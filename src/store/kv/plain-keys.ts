@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { shrinkable } from '../thresholds.js';
 import type { Context, PausingReply } from './execution/command.js';
 import { Lookahead } from './lookahead.js';
 import { STEP_ELEMENTS } from './pausing.js';
@@ -10,7 +11,11 @@ import { OK, type Reply } from './replies/reply.js';
 import type { Store } from './store/store.js';
 
 /** Number of keys handled in one step, which takes about a millisecond. */
-const KEYS_IN_A_STEP = 2 * STEP_ELEMENTS;
+let KEYS_IN_A_STEP = 2 * STEP_ELEMENTS;
+
+shrinkable(size => {
+  KEYS_IN_A_STEP = size(KEYS_IN_A_STEP, 2);
+});
 
 const ahead = new Lookahead();
 

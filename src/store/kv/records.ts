@@ -7,7 +7,7 @@
  *
  * @module
  */
-import { INLINE_BYTES_MAX, WORDS_AT_ONCE } from '../thresholds.js';
+import { INLINE_BYTES_MAX, shrinkable, WORDS_AT_ONCE } from '../thresholds.js';
 import type { AppliedState } from './applied-state.js';
 import { assert } from './assert.js';
 import { isGroup, OPCODE_GROUP_ACROSS, OPCODE_ONCE } from './batch/batch.js';
@@ -38,7 +38,11 @@ import { TextBytes } from './store/text-bytes.js';
 import { Undo } from './store/undo.js';
 
 /** A transaction pauses when its commands have taken this many steps since the last pause. */
-const STEPS_AT_ONCE = 1_000_000;
+let STEPS_AT_ONCE = 1_000_000;
+
+shrinkable(size => {
+  STEPS_AT_ONCE = size(STEPS_AT_ONCE, 200);
+});
 
 function opcodeOf(name: string): number {
   const command = [...STRING_COMMANDS, ...COUNTER_COMMANDS, ...KEY_COMMANDS].find(each => each.name === name);

@@ -3,17 +3,23 @@
  *
  * @module
  */
+import { shrinkable } from '../thresholds.js';
 import { type Pausing, SEEN_IN_A_STEP, STEP_ELEMENTS } from './pausing.js';
 
-const COMPARED_IN_A_STEP = 8 * STEP_ELEMENTS;
+let COMPARED_IN_A_STEP = 8 * STEP_ELEMENTS;
 /** Number of neighbours up to which insertion sort is as fast as merging. */
 const SORTED_BY_INSERTION = 8;
 /** Number of positions moved in one step. */
-const MOVED_IN_A_STEP = 64 * STEP_ELEMENTS;
+let MOVED_IN_A_STEP = 64 * STEP_ELEMENTS;
 /** Numbers are sorted byte by byte (radix sort). */
 const BYTES = 8;
 const BYTE_VALUES = 256;
 const SIGN = 0x8000_0000;
+
+shrinkable(size => {
+  COMPARED_IN_A_STEP = size(COMPARED_IN_A_STEP, 4);
+  MOVED_IN_A_STEP = size(MOVED_IN_A_STEP, 4);
+});
 
 /** Like `toSorted`, in steps. Equal items keep their order. */
 export function* sortInSteps<Item>(

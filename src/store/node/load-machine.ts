@@ -3,13 +3,19 @@
  *
  * @module
  */
+
 import { AppliedState } from '../kv/applied-state.js';
 import { NEWEST_LEVEL } from '../kv/level.js';
 import { Restorer } from '../kv/snapshot/snapshot-restorer.js';
 import { StateMachine } from '../kv/state-machine.js';
 import type { NodeStorage } from '../storage/node-storage.js';
+import { shrinkable } from '../thresholds.js';
 
-const READ_BYTES = 1024 * 1024;
+let READ_BYTES = 1024 * 1024;
+
+shrinkable(size => {
+  READ_BYTES = size(READ_BYTES, 100);
+});
 
 /**
  * @param level level that the cluster is known to have reached

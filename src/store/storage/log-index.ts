@@ -6,6 +6,7 @@
  *
  * @module
  */
+import { shrinkable } from '../thresholds.js';
 export interface EntryPosition {
   readonly sequence: number;
   readonly offset: number;
@@ -17,7 +18,11 @@ interface TermRun {
   readonly term: number;
 }
 
-const CAPACITY_START = 1024;
+let CAPACITY_START = 1024;
+
+shrinkable(size => {
+  CAPACITY_START = size(CAPACITY_START, 4);
+});
 
 export class LogIndex {
   #sequences = new Uint32Array(CAPACITY_START);

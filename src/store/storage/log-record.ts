@@ -9,6 +9,7 @@
  *
  * @module
  */
+import { shrinkable } from '../thresholds.js';
 import type { Entry, EntryType, HardState, RaftId } from './model.js';
 import { getUint53, setUint53 } from './numbers.js';
 import { RECORD_HEAD_BYTES, RecordType, type RecordView, recordBytes, sealRecord } from './record.js';
@@ -16,9 +17,14 @@ import { RECORD_HEAD_BYTES, RecordType, type RecordView, recordBytes, sealRecord
 export const ENTRY_HEAD_BYTES = 16;
 const HARD_STATE_BYTES = 24;
 const MARKER_BYTES = 16;
-const BUFFER_BYTES_START = 4 << 10;
+let BUFFER_BYTES_START = 4 << 10;
 /** Maximum size of a buffer that is kept between batches. */
-const KEPT_BUFFER_BYTES_MAX = 4 << 20;
+let KEPT_BUFFER_BYTES_MAX = 4 << 20;
+
+shrinkable(size => {
+  BUFFER_BYTES_START = size(BUFFER_BYTES_START, 128);
+  KEPT_BUFFER_BYTES_MAX = size(KEPT_BUFFER_BYTES_MAX, 512);
+});
 
 const RECORD_TYPE_OF: Readonly<Record<EntryType, number>> = {
   normal: RecordType.normal,

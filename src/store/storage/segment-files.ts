@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { shrinkable } from '../thresholds.js';
 import type { Disk, DiskFile } from './disk/disk.js';
 import type { LogIndex } from './log-index.js';
 import { decodeEntry, ENTRY_HEAD_BYTES } from './log-record.js';
@@ -13,7 +14,11 @@ import { segmentName } from './segment-header.js';
 import { StorageError } from './storage-error.js';
 
 /** Maximum size of one read from the disk, unless a single entry is larger. */
-const READ_BYTES_MAX = 1 << 20;
+let READ_BYTES_MAX = 1 << 20;
+
+shrinkable(size => {
+  READ_BYTES_MAX = size(READ_BYTES_MAX, 256);
+});
 
 export class SegmentFiles {
   readonly #disk: Disk;

@@ -4,6 +4,7 @@
  * @module
  */
 
+import { shrinkable } from '../thresholds.js';
 import { DiskError, type DiskFile } from './disk/disk.js';
 import type { SegmentHeader } from './segment-header.js';
 import type { StorageError } from './storage-error.js';
@@ -11,9 +12,13 @@ import type { SyncedFile } from './synced-file.js';
 
 const ZEROS = new Uint8Array(256 << 10);
 /** Minimum size of a write for which the file is extended without zeros ahead, which would only be written twice. */
-const LARGE_WRITE_BYTES = 128 << 10;
+let LARGE_WRITE_BYTES = 128 << 10;
 /** Number of zeros after a large write. Another large write may follow, so it starts small and doubles each time. */
 const FIRST_AHEAD_BYTES = 16 << 10;
+
+shrinkable(size => {
+  LARGE_WRITE_BYTES = size(LARGE_WRITE_BYTES, 256);
+});
 
 /** Tracks where the records of a segment end and which part is durable. */
 export class SegmentWriter {

@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { shrinkable } from '../thresholds.js';
 import { checksum, reseeding } from './checksum.js';
 import { type Disk, DiskError, type DiskFile, type SyncDone } from './disk/disk.js';
 import type { Snapshot, StorageIdentity } from './model.js';
@@ -19,10 +20,15 @@ import { StorageError } from './storage-error.js';
  * Number of bytes after which the file is synced. Frequent small syncs keep the last sync short, and also the time for which syncs of the
  * log wait.
  */
-const SYNC_EVERY_BYTES = 1 << 20;
+let SYNC_EVERY_BYTES = 1 << 20;
 const BLOCK_BYTES_START = 4 << 10;
 /** Maximum amount of data written ahead of a slow disk. */
-const UNSYNCED_BYTES_MAX = 4 << 20;
+let UNSYNCED_BYTES_MAX = 4 << 20;
+
+shrinkable(size => {
+  SYNC_EVERY_BYTES = size(SYNC_EVERY_BYTES, 512);
+  UNSYNCED_BYTES_MAX = size(UNSYNCED_BYTES_MAX, 2048);
+});
 
 const reseedBlock = reseeding(BLOCK_BYTES);
 

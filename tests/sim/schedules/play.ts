@@ -1,8 +1,7 @@
 import { asViolation, type Violation } from '../../../src/sim/checks/violation.js';
-import { SMALL_THRESHOLDS } from '../../../src/sim/machine/node-settings.js';
 import { type Random, randomFor } from '../../../src/sim/random.js';
 import type { World } from '../../../src/sim/spec/protocol.js';
-import { setThresholds, USUAL_THRESHOLDS } from '../../../src/store/thresholds.js';
+import { setSmallThresholds } from '../../../src/store/thresholds.js';
 import { drawCores } from './cores.js';
 import { Drivers } from './drivers.js';
 import { Schedule } from './schedule.js';
@@ -19,7 +18,7 @@ export function play(
   seed: number,
 ): { readonly violation: Violation | null; readonly world: World } {
   const random = randomFor(seed, 'faults');
-  if (random.chance(0.3)) setThresholds(SMALL_THRESHOLDS);
+  setSmallThresholds(random.chance(0.3));
   const subject = SUBJECTS[name](random);
   const { world } = subject.judge;
   try {
@@ -28,6 +27,6 @@ export function play(
   } catch (error) {
     return { violation: asViolation(error, 0), world };
   } finally {
-    setThresholds(USUAL_THRESHOLDS);
+    setSmallThresholds(false);
   }
 }

@@ -18,6 +18,7 @@ import { assert } from '../../../store/kv/assert.js';
 import { BatchBuilder } from '../../../store/kv/batch/batch-builder.js';
 import { DEFERRED } from '../../../store/kv/execution/entry-budget.js';
 import type { Reply } from '../../../store/kv/replies/reply.js';
+import { shrinkable } from '../../../store/thresholds.js';
 import { fullnessOf, memoryLimitOf, type Settings } from '../config/settings.js';
 import type { GatewayMetrics } from '../metrics/metrics.js';
 import { BATCH_INTERVAL_MS, FULL_BATCH_BYTES, Lane } from './lane.js';
@@ -43,17 +44,24 @@ interface BatchInFlight {
 /**
  * Writes of at least this size have a queue of their own, so that small writes of other connections pass them.
  */
-export const BULK_BYTES = 256 * 1024;
+export let BULK_BYTES = 256 * 1024;
 /** A batch of large writes accepts no further segment above this size, because the nodes apply the whole batch in one step. */
-const BULK_BATCH_BYTES = 1024 * 1024;
+let BULK_BATCH_BYTES = 1024 * 1024;
 
 /** Maximum number of reads per batch. Reads carry no data, so this only limits how long one batch keeps the event loop busy. */
-const READS_PER_BATCH = 16_384;
+let READS_PER_BATCH = 16_384;
 
 /** A batch of this many short reads stays far below the limits at which the store defers reads. */
-const FEW_READS = 256;
+let FEW_READS = 256;
 const AFTER_FEW_READS: Receipt = { sequence: 0, mayPrecedeWrite: true };
 const AFTER_MANY_READS: Receipt = { sequence: 0, mayPrecedeWrite: false };
+
+shrinkable(size => {
+  BULK_BYTES = size(BULK_BYTES, 128);
+  BULK_BATCH_BYTES = size(BULK_BATCH_BYTES, 512);
+  READS_PER_BATCH = size(READS_PER_BATCH, 4);
+  FEW_READS = size(FEW_READS, 2);
+});
 
 /** Number of batches in flight if they wait for a processor: long reads, and all batches of an engine that has no log. */
 const BUSY_DEPTH = 3;

@@ -6,23 +6,30 @@
  *
  * @module
  */
+import { shrinkable } from '../../../store/thresholds.js';
 
 /** About the time of a commit on one busy host. If a reply takes longer, the node has time for another batch. */
 export const BATCH_INTERVAL_MS = 2;
 
 /** From this size on, the content of a batch costs more than the batch itself. Half the size of the batches in flight is then enough. */
-export const LARGE_BATCH_BYTES = 16 * 1024;
+export let LARGE_BATCH_BYTES = 16 * 1024;
 
 /**
  * A batch of several segments stays below this size. The leader would split a larger one into parts, which every node joins again.
  */
-export const FULL_BATCH_BYTES = 240 * 1024;
+export let FULL_BATCH_BYTES = 240 * 1024;
 /**
  * Full batches gain nothing by waiting, so only a window of bytes limits how many are in flight. The window begins at this size. It grows while
  * replies come in time, and shrinks while they are late, because the timeout of a request runs only in flight.
  */
-export const FULL_IN_FLIGHT_BYTES = 3 * 1024 * 1024;
+export let FULL_IN_FLIGHT_BYTES = 3 * 1024 * 1024;
 const MAX_WINDOW_BYTES = 32 * 1024 * 1024;
+
+shrinkable(size => {
+  LARGE_BATCH_BYTES = size(LARGE_BATCH_BYTES, 64);
+  FULL_BATCH_BYTES = size(FULL_BATCH_BYTES, 120);
+  FULL_IN_FLIGHT_BYTES = size(FULL_IN_FLIGHT_BYTES, 2048);
+});
 
 interface Sized {
   readonly segment: { readonly bytes: number };

@@ -3,14 +3,19 @@
  *
  * @module
  */
+import { shrinkable } from '../../../store/thresholds.js';
 import { type Announcement, kindOf, nameOf, type Topic, topicOf } from './announcement.js';
 import { SUBSCRIPTION_KINDS, type Subscriptions } from './subscriptions.js';
 
 /** An announcement takes no further topic above this size. The remaining topics go into the next announcements. */
-const ANNOUNCEMENT_BYTES = 128 * 1024;
+let ANNOUNCEMENT_BYTES = 128 * 1024;
 const TOPIC_BYTES = 16;
 /** At this number of announcements in flight, further changes wait and share the next announcement. */
 const IN_FLIGHT_MAX = 1024;
+
+shrinkable(size => {
+  ANNOUNCEMENT_BYTES = size(ANNOUNCEMENT_BYTES, 32);
+});
 
 export interface AnnouncerParts {
   readonly node: number;

@@ -5,12 +5,17 @@
  * @module
  */
 
+import { shrinkable } from '../../../store/thresholds.js';
 import type { ParserLimits } from '../resp/limits.js';
 import { RequestParser } from '../resp/parser.js';
 
 /** Above this number of buffered chunks, small chunks are joined. They would need more memory for bookkeeping than for their data. */
-const MAX_WAITING_CHUNKS = 256;
+let MAX_WAITING_CHUNKS = 256;
 const JOINED_CHUNK_BYTES = 8 * 1024;
+
+shrinkable(size => {
+  MAX_WAITING_CHUNKS = size(MAX_WAITING_CHUNKS, 4);
+});
 
 export class Input {
   readonly #parser: RequestParser;

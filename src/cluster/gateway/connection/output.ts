@@ -4,8 +4,10 @@
  *
  * @module
  */
+
 import type { Socket } from 'node:net';
 import type { Reply } from '../../../store/kv/replies/reply.js';
+import { shrinkable } from '../../../store/thresholds.js';
 import type { Span } from '../channels/subscriptions.js';
 import type { GatewayLimits } from '../config/options.js';
 import { type LineFaults, SOUND_LINE } from '../faults/client-faults.js';
@@ -14,9 +16,13 @@ import { isLong, type Protocol, ReplyWriter } from '../resp/writer.js';
 import { WithheldOutput } from './withheld-output.js';
 
 /** Approximate size of the pieces in which replies are passed to the socket. */
-const PIECE_CHARACTERS = 256 * 1024;
+let PIECE_CHARACTERS = 256 * 1024;
 /** Interval at which a blocked output checks whether its client reads. */
 const STALL_CHECK_MS = 50;
+
+shrinkable(size => {
+  PIECE_CHARACTERS = size(PIECE_CHARACTERS, 64);
+});
 
 export interface OutputEvents {
   /** Called when the client has read enough. More commands can then be executed. */

@@ -10,16 +10,23 @@
 import type { Outcome, ReadConsistency } from '../../../store/engine/engine.js';
 import { assert } from '../../../store/kv/assert.js';
 import { DEFERRED } from '../../../store/kv/execution/entry-budget.js';
+import { shrinkable } from '../../../store/thresholds.js';
 import type { Batches } from '../batching/batches.js';
 import { BATCH_INTERVAL_MS } from '../batching/lane.js';
 import { Segment } from '../batching/segment.js';
 import type { Predecessors, Receipt, Submitter } from '../batching/submitter.js';
 
 /** At these limits, further commands wait in the connection's input. */
-const MAX_SEGMENTS = 256;
-const MAX_COMMANDS = 16 * 1024;
+let MAX_SEGMENTS = 256;
+let MAX_COMMANDS = 16 * 1024;
 /** A query can have a reply of any size, and the gateway cannot withhold the replies of commands in flight from a slow client's buffer. */
-const MAX_QUERIES = 1024;
+let MAX_QUERIES = 1024;
+
+shrinkable(size => {
+  MAX_SEGMENTS = size(MAX_SEGMENTS, 4);
+  MAX_COMMANDS = size(MAX_COMMANDS, 16);
+  MAX_QUERIES = size(MAX_QUERIES, 4);
+});
 
 export interface PipelineOwner {
   /** Called with the outcome of `Pipeline.oldest`, as in `Submitter.settle`. */

@@ -11,6 +11,7 @@
  *
  * @module
  */
+import { shrinkable } from '../../../store/thresholds.js';
 import { splitInline } from './inline.js';
 import { ARGUMENT_OVERHEAD_BYTES, DEFAULT_PARSER_LIMITS, type ParserLimits } from './limits.js';
 import { ProtocolError, showByte } from './protocol-error.js';
@@ -27,13 +28,19 @@ const INCOMPLETE = -2;
 /** Maximum number of digits in a length. All numbers of this size are exact in JavaScript; longer ones are invalid input. */
 const MAX_LENGTH_DIGITS = 15;
 /** A command with more arguments than this takes the parser's argument array with it, so that no long array stays in memory. */
-const MANY_WORDS = 64;
-const FIRST_BULK_BUFFER_BYTES = 4096;
+let MANY_WORDS = 64;
+let FIRST_BULK_BUFFER_BYTES = 4096;
 /**
  * After this many bytes of an argument, the parser allocates memory for the whole argument and copies the rest only once. The operating
  * system provides the memory only as it is written.
  */
-const PREALLOCATION_THRESHOLD_BYTES = 512 * 1024;
+let PREALLOCATION_THRESHOLD_BYTES = 512 * 1024;
+
+shrinkable(size => {
+  MANY_WORDS = size(MANY_WORDS, 4);
+  FIRST_BULK_BUFFER_BYTES = size(FIRST_BULK_BUFFER_BYTES, 8);
+  PREALLOCATION_THRESHOLD_BYTES = size(PREALLOCATION_THRESHOLD_BYTES, 32);
+});
 
 /** An argument that spans chunks. */
 interface PartialBulk {

@@ -6,6 +6,7 @@
  *
  * @module
  */
+
 import { formatDouble } from '../../../store/kv/numbers/double.js';
 import {
   isArrayReply,
@@ -17,6 +18,7 @@ import {
   type SetReply,
   type TaggedReply,
 } from '../../../store/kv/replies/reply.js';
+import { shrinkable } from '../../../store/thresholds.js';
 
 export type Protocol = 2 | 3;
 
@@ -25,15 +27,22 @@ const BULK_HEADERS = Array.from({ length: CACHED_HEADERS }, (_, length) => `$${l
 const INTEGERS = Array.from({ length: CACHED_HEADERS }, (_, value) => `:${value}\r\n`);
 
 /** A reply with at least this many items, or a text with at least this many characters, is written in pieces. */
-const LONG_ITEMS = 2048;
-const LONG_CHARACTERS = 512 * 1024;
+let LONG_ITEMS = 2048;
+let LONG_CHARACTERS = 512 * 1024;
 /** Approximate length of one piece. */
-const PIECE_CHARACTERS = 128 * 1024;
+let PIECE_CHARACTERS = 128 * 1024;
 
 type Aggregate = readonly Reply[] | MapReply | SetReply | PairsReply | NamedReply;
 
 /** Text of this length is passed to `onFull` even in the middle of a reply, so that no string grows without limit. */
-const FULL_CHARACTERS = 1024 * 1024;
+let FULL_CHARACTERS = 1024 * 1024;
+
+shrinkable(size => {
+  LONG_ITEMS = size(LONG_ITEMS, 4);
+  LONG_CHARACTERS = size(LONG_CHARACTERS, 64);
+  PIECE_CHARACTERS = size(PIECE_CHARACTERS, 32);
+  FULL_CHARACTERS = size(FULL_CHARACTERS, 128);
+});
 
 export class ReplyWriter {
   protocol: Protocol = 2;

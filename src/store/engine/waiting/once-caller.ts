@@ -11,13 +11,18 @@ import { type Command, keysOf } from '../../kv/execution/command.js';
 import { levelOfOpcode } from '../../kv/level.js';
 import { error, isErrorReply, type Reply, replySize } from '../../kv/replies/reply.js';
 import { MAX_RESULTS_PER_SESSION } from '../../kv/sessions.js';
+import { shrinkable } from '../../thresholds.js';
 import { ENDED, ENDED_EXPOSED, retryDelayMs } from './blocked-request.js';
 import type { SubmitResult, WaitingStore } from './waiting-store.js';
 
 /** Maximum number of commands in flight. It is below the number of results that a session keeps, so that the reply to a retry still exists. */
 const MAX_UNDER_WAY = MAX_RESULTS_PER_SESSION / 2;
 /** Size of the results that this node has seen, from which it releases them. */
-const RELEASE_BYTES = 256 * 1024;
+let RELEASE_BYTES = 256 * 1024;
+
+shrinkable(size => {
+  RELEASE_BYTES = size(RELEASE_BYTES, 64);
+});
 
 const OUTCOME_UNKNOWN = error('TIMEOUT outcome unknown: the session was forgotten while it was retried');
 const WITHDRAWN = error('CLUSTERDOWN the command was withdrawn before it was executed');

@@ -4,6 +4,7 @@
  * @module
  */
 
+import { shrinkable } from '../../thresholds.js';
 import { ByteWriter } from '../bytes/byte-writer.js';
 import { KvError } from '../kv-error.js';
 import { NEWEST_LEVEL, ORDERED_LEVEL } from '../level.js';
@@ -40,8 +41,13 @@ export interface WatchedKey {
   readonly database?: number;
 }
 
-const INITIAL_BYTES = 16 * 1024;
-const RETAINED_BYTES = 1024 * 1024;
+let INITIAL_BYTES = 16 * 1024;
+let RETAINED_BYTES = 1024 * 1024;
+
+shrinkable(size => {
+  INITIAL_BYTES = size(INITIAL_BYTES, 64);
+  RETAINED_BYTES = size(RETAINED_BYTES, 256);
+});
 
 /** Collects records. `finish` returns them as a batch and starts the next batch. */
 export class BatchBuilder {

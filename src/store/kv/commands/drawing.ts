@@ -5,6 +5,7 @@
  * @module
  */
 
+import { shrinkable } from '../../thresholds.js';
 import type { Context } from '../execution/command.js';
 import { parseInteger } from '../numbers/integer.js';
 import { type Pausing, SEEN_IN_A_STEP, STEP_ELEMENTS } from '../pausing.js';
@@ -37,7 +38,11 @@ const OUT_OF_RANGE = error(`ERR value is out of range, value must between -${MAX
  */
 const FEW = 8;
 /** Number of elements per step if all elements are removed. The steps are larger because other log entries wait for the command. */
-const TAKEN_IN_A_STEP = 8 * SEEN_IN_A_STEP;
+let TAKEN_IN_A_STEP = 8 * SEEN_IN_A_STEP;
+
+shrinkable(size => {
+  TAKEN_IN_A_STEP = size(TAKEN_IN_A_STEP, 4);
+});
 
 export const isFew = (count: number, size: number): boolean => FEW * count <= size;
 

@@ -3,13 +3,18 @@
  *
  * @module
  */
+import { shrinkable } from '../../thresholds.js';
 import type { Context, PausingReply } from '../execution/command.js';
 import { LONG_ELEMENTS, type Pausing, STEP_ELEMENTS } from '../pausing.js';
 import type { Reply } from '../replies/reply.js';
 import type { Value } from '../values/value-types.js';
 
 /** Number of keys, or of keys and values, that one step changes. A step takes a few milliseconds, even if clients are notified of each key. */
-export const WORDS_CHANGED_IN_A_STEP = 2 * STEP_ELEMENTS;
+export let WORDS_CHANGED_IN_A_STEP = 2 * STEP_ELEMENTS;
+
+shrinkable(size => {
+  WORDS_CHANGED_IN_A_STEP = size(WORDS_CHANGED_IN_A_STEP, 4);
+});
 
 /**
  * Replies to each word.

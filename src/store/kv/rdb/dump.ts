@@ -8,6 +8,7 @@
  * @module
  */
 
+import { shrinkable } from '../../thresholds.js';
 import { EMPTY_LISTPACK_BYTES, elementBytes, littleEndian, writeListpack } from '../bytes/listpack.js';
 import { formatScore } from '../numbers/double.js';
 import { type Pausing, STEP_ELEMENTS } from '../pausing.js';
@@ -28,7 +29,11 @@ import { EXPIRING_RDB_VERSION, KIND, NODE, RDB_VERSION } from './value-kinds.js'
 const LIST_NODE_BYTES = 8192;
 const ITEM_OVERHEAD = 8;
 /** Number of bytes that one step writes or adds to the checksum. */
-const STEP_BYTES = 256 * 1024;
+let STEP_BYTES = 256 * 1024;
+
+shrinkable(size => {
+  STEP_BYTES = size(STEP_BYTES, 16);
+});
 
 /** @param aheadMs log time minus Unix time; the dump contains Unix times as deadlines of hash fields */
 export function dump(value: Value, aheadMs = 0): string {

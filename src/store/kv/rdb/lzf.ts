@@ -11,6 +11,7 @@
  *
  * @module
  */
+import { shrinkable } from '../../thresholds.js';
 import type { Pausing } from '../pausing.js';
 
 const SLOTS = 2 ** 16;
@@ -31,7 +32,11 @@ export function compressLzf(input: Uint8Array): Buffer | null {
 }
 
 /** Number of bytes compressed in one step. */
-const STEP_BYTES = 32 * 1024;
+let STEP_BYTES = 32 * 1024;
+
+shrinkable(size => {
+  STEP_BYTES = size(STEP_BYTES, 16);
+});
 
 /** Like `compressLzf`, in steps, for very long inputs. */
 export function* compressInSteps(input: Uint8Array): Pausing<Buffer | null> {

@@ -6,6 +6,7 @@
  * @module
  */
 
+import { shrinkable } from '../../thresholds.js';
 import { readListpack, readLittleEndian } from '../bytes/listpack.js';
 import { parseDouble } from '../numbers/double.js';
 import { CHANGED_IN_A_STEP, type Pausing, resultOf, STEP_ELEMENTS } from '../pausing.js';
@@ -29,7 +30,11 @@ import { isKnownKind, isKnownVersion, isValkeyVersion, KIND, NODE } from './valu
 const FOOT_BYTES = 10;
 const CHECKSUM_BYTES = 8;
 /** Number of bytes added to the checksum in one step. */
-const STEP_BYTES = 256 * 1024;
+let STEP_BYTES = 256 * 1024;
+
+shrinkable(size => {
+  STEP_BYTES = size(STEP_BYTES, 16);
+});
 
 /** `known`: only the versions that levels up to 7 accept. */
 export type DumpVersions = 'known' | 'any';

@@ -4,6 +4,7 @@
  * @module
  */
 
+import { shrinkable } from '../../thresholds.js';
 import { assert } from '../assert.js';
 import { mix } from '../values/content-hash.js';
 import type { ChangeObserver } from './change-observer.js';
@@ -18,7 +19,11 @@ export const DATABASE_COUNT = 16;
 
 /** Number of entries that `tidy` may move to free memory: per change since the last call, and per call. */
 const MOVED_A_CHANGE = 4;
-const MOVED_AT_ONCE = 4096;
+let MOVED_AT_ONCE = 4096;
+
+shrinkable(size => {
+  MOVED_AT_ONCE = size(MOVED_AT_ONCE, 4);
+});
 
 type StoreMaker = (shared: Shared, number: number) => Store;
 

@@ -15,6 +15,7 @@
  *
  * @module
  */
+import { shrinkable } from '../../thresholds.js';
 import { violated } from '../assert.js';
 import { chunkMemory } from './chunk-memory.js';
 import { copyBytes, writeText } from './text-bytes.js';
@@ -43,8 +44,8 @@ export const VERSION = 5;
 export const HEAP_PLACE = 7;
 export const HEADER_BYTES = 32;
 
-const CHUNK_BYTES = 1024 * 1024;
-const FIRST_CHUNK_BYTES = 2048;
+let CHUNK_BYTES = 1024 * 1024;
+let FIRST_CHUNK_BYTES = 2048;
 /** Number of 8-byte units in a chunk, as a power of two. */
 const UNIT_BITS = 17;
 const UNITS = (1 << UNIT_BITS) - 1;
@@ -53,6 +54,11 @@ const CHUNKS_MAX = 1 << (32 - UNIT_BITS);
 const SPARE_CHUNKS = 4;
 /** Share of live bytes below which emptying a chunk is worth the work. */
 const LIVE_SHARE_MIN = 0.75;
+
+shrinkable(size => {
+  CHUNK_BYTES = size(CHUNK_BYTES, 512);
+  FIRST_CHUNK_BYTES = size(FIRST_CHUNK_BYTES, 128);
+});
 
 const sizeOf = (keyBytes: number, valueBytes: number): number =>
   (HEADER_BYTES + keyBytes + valueBytes + 7) & -8;

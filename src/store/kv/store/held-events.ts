@@ -6,17 +6,23 @@
  *
  * @module
  */
+import { shrinkable } from '../../thresholds.js';
 import { SEEN_IN_A_STEP } from '../pausing.js';
 import type { ChangeObserver } from './change-observer.js';
 
 /** The store makes a new copy of the key for each event. From this length on, the events of one key share one copy. */
-const LONG_KEY = 64;
+let LONG_KEY = 64;
 /** Number of events from which an observer that needs only the changed keys gets each key once. */
-const MANY_EVENTS = 1024;
+let MANY_EVENTS = 1024;
 /** Memory of the events of one record: as much as Redis keeps for a subscriber that does not read. */
 const HELD_BYTES_MAX = 32 * 1024 * 1024;
 const EVENT_BYTES = 128;
 const NO_ARGUMENTS: readonly string[] = [];
+
+shrinkable(size => {
+  LONG_KEY = size(LONG_KEY, 4);
+  MANY_EVENTS = size(MANY_EVENTS, 2);
+});
 
 const bytesOf = (words: readonly string[]): number => words.reduce((sum, word) => sum + 16 + word.length, 0);
 

@@ -6,6 +6,7 @@
  *
  * @module
  */
+import { shrinkable } from '../../thresholds.js';
 import { hashBytes, hashText } from '../values/content-hash.js';
 import type { Value } from '../values/value-types.js';
 import {
@@ -41,13 +42,18 @@ const COUNTED = 4;
 const CHANGING = 6;
 
 /** Maximum number of waiting entries. When it is reached, all of them are hashed, which takes a few milliseconds. */
-const WAITING_MAX = 16_384;
+let WAITING_MAX = 16_384;
 /**
  * Number of characters hashed at once. A longer text is hashed in pieces between commands, because it is often replaced before the hash is needed.
  */
-const LONG_TEXT = 256 * 1024;
+let LONG_TEXT = 256 * 1024;
 /** Mean number of writes per key from which deferring the hash saves time. */
 const WRITES_A_KEY_MIN = 2;
+
+shrinkable(size => {
+  WAITING_MAX = size(WAITING_MAX, 4);
+  LONG_TEXT = size(LONG_TEXT, 32);
+});
 
 /** The structures that hold the entries. */
 export interface HashedEntries {

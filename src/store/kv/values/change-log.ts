@@ -7,12 +7,17 @@
  *
  * @module
  */
+import { shrinkable } from '../../thresholds.js';
 import type { Collection, Tracked } from './collection.js';
 
 /** Estimated memory of a logged change, without the texts that it keeps. */
 const CHANGE_BYTES = 128;
-const MIN_LOG_BYTES = 4096;
+let MIN_LOG_BYTES = 4096;
 const LOG_SHARE = 1 / 8;
+
+shrinkable(size => {
+  MIN_LOG_BYTES = size(MIN_LOG_BYTES, 256);
+});
 
 interface Logged<Value> extends Pick<Collection, 'size' | 'byteSize'> {
   changes: Changes<Value> | null;

@@ -6,6 +6,7 @@
  *
  * @module
  */
+import { shrinkable } from '../../thresholds.js';
 import { BLOCK_BYTES, hashBlocks, room } from './vector-hash.js';
 
 const R1 = 0x01000193;
@@ -18,7 +19,11 @@ const R7 = Math.imul(R6, R1);
 const R8 = Math.imul(R7, R1);
 
 /** Length from which data is copied, piece by piece, into the memory of the vector instructions. Shorter data is hashed in place. */
-const LONG = 1024;
+let LONG = 1024;
+
+shrinkable(size => {
+  LONG = size(LONG, 40);
+});
 
 /** Multiplier of the polynomial; odd, so it has an inverse modulo 2^32. */
 export const RADIX = R1;

@@ -6,6 +6,7 @@
  *
  * @module
  */
+import { shrinkable } from '../../thresholds.js';
 import { assert } from '../assert.js';
 import type { CollectionType } from './collection.js';
 import { HASH_TYPE, HashValue } from './hash-value.js';
@@ -164,7 +165,11 @@ function* withDeadlines(
 }
 
 /** Number of expired fields that a walk skips before it pauses. */
-const PASSED_AT_ONCE = 4096;
+let PASSED_AT_ONCE = 4096;
+
+shrinkable(size => {
+  PASSED_AT_ONCE = size(PASSED_AT_ONCE, 2);
+});
 
 /** Read-only view of a hash without its expired fields that were not removed yet. To find a field by position, the view counts through all fields. */
 class LivingFields extends HashValue {

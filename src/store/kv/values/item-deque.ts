@@ -4,9 +4,14 @@
  *
  * @module
  */
+import { shrinkable } from '../../thresholds.js';
 
 /** Number of items in every block except the first and the last, which may have fewer. */
-const BLOCK_SIZE = 128;
+let BLOCK_SIZE = 128;
+
+shrinkable(size => {
+  BLOCK_SIZE = size(BLOCK_SIZE, 2);
+});
 
 interface Block {
   readonly items: string[];

@@ -6,14 +6,21 @@
  *
  * @module
  */
+import { shrinkable } from '../../thresholds.js';
 import { assert } from '../assert.js';
 import { TextMap } from './text-map.js';
 
-const BLOCK_SIZE = 64;
+let BLOCK_SIZE = 64;
 /** Number of names at which a shrinking block is merged with a neighbour, if both fit into half a block. */
-const SPARSE = BLOCK_SIZE / 8;
+let SPARSE = BLOCK_SIZE / 8;
 /** Number of names up to which a linear search is as fast as an index. */
-const UNINDEXED = 16;
+let UNINDEXED = 16;
+
+shrinkable(size => {
+  BLOCK_SIZE = size(BLOCK_SIZE, 4);
+  SPARSE = size(SPARSE, 1);
+  UNINDEXED = size(UNINDEXED, 2);
+});
 
 interface Block<V> {
   names: string[];

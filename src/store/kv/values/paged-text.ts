@@ -9,6 +9,7 @@
  *
  * @module
  */
+import { shrinkable } from '../../thresholds.js';
 import { hashText, RADIX } from './content-hash.js';
 
 /** A string or a `PagedText`. */
@@ -33,10 +34,14 @@ export const patched = (text: string, patches: readonly Patch[]): string =>
     text,
   );
 
-const PAGE_BYTES = 2048;
+let PAGE_BYTES = 2048;
 const scratch = Buffer.alloc(PAGE_BYTES);
 /** All pages of zeros share this string. */
 const ZEROS = scratch.toString('latin1');
+
+shrinkable(size => {
+  PAGE_BYTES = size(PAGE_BYTES, 16);
+});
 
 export class PagedText implements ReadableText {
   /** The only string that keeps its root, so that repeated reads share one copy. */
@@ -129,7 +134,7 @@ export class PagedText implements ReadableText {
 
 /** Returns a page of `size` bytes in its own memory: `page`, then zeros, with `part` at `at`, or at the start if `at` is negative. */
 function pageWith(page: string, size: number, at: number, part: string): string {
-  if (page === '' && part === '' && size === PAGE_BYTES) return ZEROS;
+  if (page === '' && part === '' && size === ZEROS.length) return ZEROS;
   scratch.write(page, 'latin1');
   if (page.length < size) scratch.fill(0, page.length, size);
   if (part !== '') scratch.write(part, Math.max(at, 0), 'latin1');

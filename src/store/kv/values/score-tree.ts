@@ -7,11 +7,17 @@
  *
  * @module
  */
+import { shrinkable } from '../../thresholds.js';
 import { violated } from '../assert.js';
 
 /** Maximum number of entries in a node. A larger node is split; a node with less than a quarter of it is merged with a neighbour. */
-const NODE_MAX = 64;
-const NODE_MIN = NODE_MAX / 4;
+let NODE_MAX = 64;
+let NODE_MIN = NODE_MAX / 4;
+
+shrinkable(size => {
+  NODE_MAX = size(NODE_MAX, 8);
+  NODE_MIN = size(NODE_MIN, 2);
+});
 
 /** Identifies the tree that may change a node in place. */
 type Owner = object;

@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { shrinkable } from '../../thresholds.js';
 import { formatDouble, parseDouble } from '../numbers/double.js';
 import { ChangeLog, type Changes } from './change-log.js';
 import type { Collection, CollectionType, Tracked } from './collection.js';
@@ -13,7 +14,11 @@ import { type Page, TextMap } from './text-map.js';
 
 const SCORE_BYTES = 8;
 /** Number of members that `blocks` returns at a time. */
-const TAKEN_AT_ONCE = 256;
+let TAKEN_AT_ONCE = 256;
+
+shrinkable(size => {
+  TAKEN_AT_ONCE = size(TAKEN_AT_ONCE, 2);
+});
 
 export class SortedSetValue implements Collection {
   readonly type = 'zset';

@@ -6,18 +6,25 @@
  * @module
  */
 
+import { shrinkable } from '../../thresholds.js';
 import { CollisionBucket } from './collision-bucket.js';
 import { hashText, mix } from './content-hash.js';
 import { type TextEntries, TextTable } from './text-table.js';
 
 /** A table with more than `PART_MAX` texts is split. Two halves with at most `PART_MIN` texts together are merged. */
-const PART_CAPACITY = 512;
-const PART_MAX = 0.75 * PART_CAPACITY - 1;
-const PART_MIN = PART_CAPACITY / 4;
+let PART_CAPACITY = 512;
+let PART_MAX = 0.75 * PART_CAPACITY - 1;
+let PART_MIN = PART_CAPACITY / 4;
 /** Maximum number of hash bits that select a table, no matter how many texts have similar hashes. */
 const DEPTH_MAX = 18;
 const HASH_BITS = 32;
 const HASHES = 2 ** HASH_BITS;
+
+shrinkable(size => {
+  PART_CAPACITY = size(PART_CAPACITY, 8);
+  PART_MAX = size(PART_MAX, 5);
+  PART_MIN = size(PART_MIN, 2);
+});
 
 /** Identifies the map that may change a table in place. */
 type Owner = object;

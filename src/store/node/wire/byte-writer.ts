@@ -3,10 +3,17 @@
  *
  * @module
  */
-const INITIAL_BYTES = 4096;
+import { shrinkable } from '../../thresholds.js';
+
+let INITIAL_BYTES = 4096;
 /** Above this size, `take` returns the buffer itself instead of a copy. */
-const HAND_OVER_BYTES = 64 * 1024;
+let HAND_OVER_BYTES = 64 * 1024;
 const HIGH_WORD = 0x1_0000_0000;
+
+shrinkable(size => {
+  INITIAL_BYTES = size(INITIAL_BYTES, 64);
+  HAND_OVER_BYTES = size(HAND_OVER_BYTES, 256);
+});
 
 export class ByteWriter {
   #bytes = new Uint8Array(INITIAL_BYTES);

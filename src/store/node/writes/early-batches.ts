@@ -5,11 +5,17 @@
  *
  * @module
  */
+
 import { predecessorsOf } from '../../kv/batch/predecessors.js';
+import { shrinkable } from '../../thresholds.js';
 import type { Arrival } from './large-batches.js';
 
 /** Beyond this number, the oldest batch enters the log without its predecessors. */
-const MAX_WAITING = 256;
+let MAX_WAITING = 256;
+
+shrinkable(size => {
+  MAX_WAITING = size(MAX_WAITING, 2);
+});
 
 const isBatchOf = (batch: Arrival, { from, epoch }: Arrival, sequence: number): boolean =>
   batch.sequence === sequence && batch.from === from && batch.epoch === epoch;

@@ -9,16 +9,22 @@
  *
  * @module
  */
+
 import type { StateMachine } from '../../kv/state-machine.js';
 import type { Raft } from '../../raft/raft.js';
 import type { RaftId } from '../../raft/types/ids.js';
+import { shrinkable } from '../../thresholds.js';
 import type { RoundTrips } from '../clock/round-trips.js';
 import { type Host, keysMsOf } from '../host.js';
 
 /** Number of full parts that may wait for disks and processors. With more, small batches would wait longer. With fewer, disks would idle. */
 const PARTS_AHEAD = 4;
 /** Number of full parts that may be unapplied, including those that travel. Further parts wait. */
-const MAX_PARTS = 128;
+let MAX_PARTS = 128;
+
+shrinkable(size => {
+  MAX_PARTS = size(MAX_PARTS, 8);
+});
 
 /** A large batch whose last part is not in the log yet. */
 export interface OpenBatch {

@@ -9,6 +9,7 @@
  *
  * @module
  */
+
 import { BATCH_HEADER_BYTES, encodeTimeTick, readHeader, stampTime } from '../../kv/batch/batch.js';
 import { encodePart, PART, PARTS_LEVEL, partOf } from '../../kv/batch/batch-parts.js';
 import { predecessorsOf } from '../../kv/batch/predecessors.js';
@@ -21,6 +22,7 @@ import { EMPTY_DATA, type Entry } from '../../raft/types/entry.js';
 import { RaftError } from '../../raft/types/errors.js';
 import { NONE, type RaftId } from '../../raft/types/ids.js';
 import type { Propose } from '../../raft/types/message.js';
+import { shrinkable } from '../../thresholds.js';
 import type { LogClock } from '../clock/log-clock.js';
 import type { Outbox } from '../messages/outbox.js';
 import { AppendedBatches } from './appended-batches.js';
@@ -31,7 +33,11 @@ import { type OpenBatch, PartWindow, type PartWindowParts } from './part-window.
 import type { DueBatch, Proposals } from './proposals.js';
 
 /** Maximum size of one append step or one Propose message. */
-const STEP_BYTES_MAX = 1024 * 1024;
+let STEP_BYTES_MAX = 1024 * 1024;
+
+shrinkable(size => {
+  STEP_BYTES_MAX = size(STEP_BYTES_MAX, 256);
+});
 
 /** A leader keeps batches for this many append steps until it knows the time. It drops further batches, and their nodes resend them. */
 const EARLY_STEPS_MAX = 16;

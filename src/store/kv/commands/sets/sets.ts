@@ -50,10 +50,13 @@ function srem(context: Context, args: readonly string[]): Reply {
 function smembers(context: Context, args: readonly string[]): Reply | PausingReply {
   const set = context.set(args[0] ?? '');
   if (set === WRONG) return WRONG_TYPE;
-  if (set !== undefined && set.size > LONG_ELEMENTS)
-    return gather(set.frozenTexts(), items => ({ kind: 'set', items }));
-  const members = set === undefined ? [] : set.members();
-  return { kind: 'set', items: context.level === FIRST_LEVEL ? members : inAnswerOrder(members) };
+  const isSorted = context.level > FIRST_LEVEL;
+  const reply = (items: readonly string[]): Reply => ({
+    kind: 'set',
+    items: isSorted ? inAnswerOrder(items) : items,
+  });
+  if (set !== undefined && set.size > LONG_ELEMENTS) return gather(set.frozenTexts(), reply);
+  return reply(set?.members() ?? []);
 }
 
 function sismember(context: Context, args: readonly string[]): Reply {

@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { shrinkable } from '../../../thresholds.js';
 import { parseLooseDouble } from '../../numbers/double.js';
 import { error } from '../../replies/reply.js';
 import type { SortedSetValue } from '../../values/sorted-set-value.js';
@@ -118,7 +119,11 @@ function lexRank(set: SortedSetValue, score: number, bound: LexBound, end: 0 | 1
 type Test = (member: string) => boolean;
 
 /** Number of members that a search reads at once. */
-const SEARCHED_AT_ONCE = 32;
+let SEARCHED_AT_ONCE = 32;
+
+shrinkable(size => {
+  SEARCHED_AT_ONCE = size(SEARCHED_AT_ONCE, 2);
+});
 
 /**
  * With different scores, the members are not sorted by their texts. Like Redis for a small sorted set, this finds the first member that has entered the

@@ -4,6 +4,7 @@
  * @module
  */
 
+import { shrinkable } from '../../../thresholds.js';
 import type { Command, Context, PausingReply } from '../../execution/command.js';
 import { WRONG } from '../../execution/context.js';
 import { COMMON_SUBSEQUENCE, MAX_LCS_CELLS } from '../../execution/costs.js';
@@ -51,7 +52,11 @@ function parseLcsOptions(args: readonly string[]): LcsOptions | Reply {
 }
 
 /** Number of cells computed in one step, which takes about two milliseconds. */
-const CELLS_IN_A_STEP = 2 ** 18;
+let CELLS_IN_A_STEP = 2 ** 18;
+
+shrinkable(size => {
+  CELLS_IN_A_STEP = size(CELLS_IN_A_STEP, 16);
+});
 
 /** `table[i * (b.length + 1) + j]` is the length of the longest common subsequence of the first i and j characters. */
 function* lengthTable(a: string, b: string): Pausing<Uint32Array> {

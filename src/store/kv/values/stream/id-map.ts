@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { shrinkable } from '../../../thresholds.js';
 import type { StreamId } from './stream-id.js';
 
 interface Block<V> {
@@ -12,7 +13,11 @@ interface Block<V> {
   readonly owner: object;
 }
 
-const BLOCK_SIZE = 128;
+let BLOCK_SIZE = 128;
+
+shrinkable(size => {
+  BLOCK_SIZE = size(BLOCK_SIZE, 4);
+});
 
 export class IdMap<V> {
   #owner: object = {};
