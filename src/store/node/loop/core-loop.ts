@@ -10,13 +10,7 @@ import type { StateMachine } from '../../kv/state-machine.js';
 import type { Raft } from '../../raft/raft.js';
 import type { Entry } from '../../raft/types/entry.js';
 import { RaftError } from '../../raft/types/errors.js';
-import type {
-  HardState,
-  Message,
-  PeerMessage,
-  StorageAppend,
-  StorageApply,
-} from '../../raft/types/message.js';
+import type { HardState, Message, PeerMessage, StorageAppend } from '../../raft/types/message.js';
 import type { Ready } from '../../raft/types/ready.js';
 import type { Snapshot } from '../../raft/types/snapshot.js';
 import type { NodeStorage } from '../../storage/node-storage.js';
@@ -63,11 +57,6 @@ export class CoreLoop {
   readonly #roleChanges: RoleChanges;
   /** Whether the last turn left committed entries to this one. */
   #hasPostponed = false;
-  /**
-   * Committed entries that wait until the term in which the node has learned of their commit is durable. Otherwise a snapshot could carry
-   * them into an earlier term, and the node would acknowledge them to a leader that has other entries.
-   */
-  readonly #awaitingTerm: { readonly term: number; readonly work: StorageApply }[] = [];
 
   constructor(parts: Parts, roleChanges: RoleChanges) {
     this.#parts = parts;
@@ -111,17 +100,17 @@ export class CoreLoop {
    * @throws NodeError `disk-io` if the disk has failed
    */
   storageDone(): void {
-    const { pipeline, tracer, clock, raft, options } = this.#parts;
+    const { pipeline, tracer, clock, raft, snapshots, options } = this.#parts;
     raft.syncTicks = Math.floor(pipeline.syncMs / options.tickMs);
     for (const work of pipeline.takeDurable(clock.tick)) {
       tracer.durable(work);
-      this.#releaseCommitted();
       if (work.snapshot !== null) this.#installed(work.snapshot);
       for (const response of work.responses) {
         tracer.told(response);
         this.#deliver(response);
       }
     }
+    if (raft.term <= pipeline.durableTerm) snapshots.allowUpTo(raft.commitIndex);
     const { failure } = pipeline;
     if (failure !== null) throw new NodeError('disk-io', failure.message, { cause: failure });
   }
@@ -146,7 +135,7 @@ export class CoreLoop {
   }
 
   #route(message: Message): void {
-    const { tracer, pipeline, snapshots, raft, clock } = this.#parts;
+    const { tracer, pipeline, snapshots, applier, clock } = this.#parts;
     switch (message.type) {
       case 'StorageAppend':
         if (message.snapshot !== null) {
@@ -157,8 +146,7 @@ export class CoreLoop {
         pipeline.push(message);
         return;
       case 'StorageApply':
-        this.#awaitingTerm.push({ term: raft.term, work: message });
-        this.#releaseCommitted();
+        applier.push(message);
         return;
       case 'InstallSnapshot':
         snapshots.send(message, clock.tick);
@@ -168,15 +156,6 @@ export class CoreLoop {
         return;
       default:
         this.#deliver(message);
-    }
-  }
-
-  #releaseCommitted(): void {
-    const { pipeline, applier } = this.#parts;
-    const waiting = this.#awaitingTerm;
-    while (waiting[0] !== undefined && waiting[0].term <= pipeline.durableTerm) {
-      applier.push(waiting[0].work);
-      waiting.shift();
     }
   }
 

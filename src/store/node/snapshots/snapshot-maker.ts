@@ -39,6 +39,11 @@ export interface MakerParts {
 type Committed = { readonly error: DiskError | StorageError | null };
 
 export class SnapshotMaker {
+  /**
+   * The last entry of whose commit the node has learned in a durable term. A later snapshot could outlive its term in a power cut. The node
+   * would then acknowledge its entries to a deposed leader that lacks them.
+   */
+  allowedIndex = 0;
   readonly #parts: MakerParts;
   #cursor: SnapshotCursor | null = null;
   #writer: SnapshotFileWriter | null = null;
@@ -54,6 +59,13 @@ export class SnapshotMaker {
   /** Whether a snapshot is being created, from its first byte until it is durable or has failed. */
   get isBusy(): boolean {
     return this.#writer !== null;
+  }
+
+  /** Why no snapshot may begin now, or null. */
+  get obstacle(): string | null {
+    const { machine } = this.#parts;
+    if (machine.isSnapshotting) return 'a backup is copying the state';
+    return machine.lastApplied > this.allowedIndex ? 'the node has not stored its new term yet' : null;
   }
 
   /** Whether the next turn has work to do. */
@@ -74,9 +86,9 @@ export class SnapshotMaker {
   begin(): void {
     if (this.isBusy) return;
     const { storage, machine, configuration } = this.#parts;
-    if (machine.isSnapshotting) {
-      for (const done of this.#waiting.splice(0))
-        done(controlFailed('refused', 'a backup is copying the state'));
+    const { obstacle } = this;
+    if (obstacle !== null) {
+      for (const done of this.#waiting.splice(0)) done(controlFailed('refused', obstacle));
       return;
     }
     const { lastApplied: index, lastTerm: term } = machine;

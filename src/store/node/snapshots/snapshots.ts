@@ -108,6 +108,12 @@ export class Snapshots {
       failed: error => this.#creationFailed(error),
       damaged: index => parts.phases.foundDamage(index),
     });
+    this.allowUpTo(parts.raft.commitIndex);
+  }
+
+  /** Call this with the commit index whenever the current term is durable. */
+  allowUpTo(index: number): void {
+    this.#maker.allowedIndex = index;
   }
 
   /** Number of snapshots that are being sent to followers. */
@@ -414,8 +420,7 @@ export class Snapshots {
     if (this.#maker.isBusy || this.#inbox.installing !== null || machine.isWithinEntry) return false;
     // A node that differs keeps its last snapshot and its log, from which a start may restore the right data.
     if (this.#nowTick < this.#notBeforeTick || !this.#parts.phases.allows('copy')) return false;
-    // A backup is copying the state.
-    if (machine.isSnapshotting) return false;
+    if (this.#maker.obstacle !== null) return false;
     if (this.#failure !== null || this.#room.isUsedUp(applier.bytesSinceSnapshot)) return true;
     const steps = applier.stepsSinceSnapshot - options.limits.snapshotSteps;
     if (steps > 0 && steps > REPLAY_STEPS_A_BYTE * machine.byteSize) return true;

@@ -18,7 +18,7 @@ for (const trouble of ['frozen', 'full'] as const) {
     else b.disk.becomes('full');
     b.receive(c, { type: 'CommitHint', term: term + 2, index, logTerm: term });
     b.disk.becomes('ok');
-    b.control({ kind: 'snapshot' });
+    assert.equal([b.value('n'), b.control({ kind: 'snapshot' }).state], ['1', 'refused']);
     b.restart();
     assert.equal([b.driver.term, b.status.raft.commit], [term, index - 1]);
   });
@@ -42,6 +42,16 @@ test('a node takes a snapshot only from a leader whose term it has stored', () =
   assert.equal([c.driver.term, c.value('n')], [b.driver.term, null]);
   script.heal();
   script.until(() => c.value('n') === '5', 10 * ELECTION_MS);
+});
+
+test('a node that cannot store its new term may still make a snapshot of earlier commits', () => {
+  const { script, a, b, c } = withLeader();
+  a.write('incr n');
+  script.until(() => c.value('n') === '1');
+  c.disk.becomes('full');
+  script.elect(b);
+  c.disk.becomes('ok');
+  assert.is(c.control({ kind: 'snapshot' }).state, 'done');
 });
 
 test.run();
