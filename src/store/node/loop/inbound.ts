@@ -45,6 +45,7 @@ type Parts = Pick<
   | 'applier'
   | 'snapshots'
   | 'pipeline'
+  | 'membership'
   | 'proposer'
   | 'resender'
   | 'logClock'
@@ -160,6 +161,9 @@ export class Inbound {
         this.#core.step(message);
         return;
       case 'AppendEntriesReply':
+        this.#core.step(message);
+        this.#parts.membership.acknowledged(message, this.#parts.clock.tick);
+        return;
       case 'HeartbeatReply':
       case 'ReadIndexReply':
         this.#core.step(message);

@@ -24,6 +24,7 @@ import type { Raft } from '../../raft/raft.js';
 import type { ConfChange, ConfChangeOperation } from '../../raft/types/conf-change.js';
 import { RaftError } from '../../raft/types/errors.js';
 import type { RaftId } from '../../raft/types/ids.js';
+import type { AppendEntriesReply } from '../../raft/types/message.js';
 import type { ConfState } from '../../raft/types/snapshot.js';
 import {
   type ControlDone,
@@ -90,8 +91,12 @@ export class Membership {
   readonly #host: Host;
   readonly #machine: Machine;
   readonly #pending: PendingChange[] = [];
-  /** Commit index at the last heartbeat of this leader. A learner whose log has passed this index keeps up. */
+  /** Commit index at the last heartbeat of this leader. */
   #commitSeen = Number.POSITIVE_INFINITY;
+  /** The same, one heartbeat earlier. A learner whose log has reached this index keeps up. */
+  #caughtUpIndex = Number.POSITIVE_INFINITY;
+  /** The entry that each learner must store for its promotion. Its old acknowledgements do not show that it still works. */
+  readonly #trialIndexes = new Map<RaftId, number>();
   /** A leader gives no answer until it has applied the entry at this index. It appends that entry if no client does. */
   #confirmingIndex = 0;
   /** Followers track this too, because the next leader may have to finish the promotion. */
@@ -386,6 +391,7 @@ export class Membership {
     const { id, lastIndex } = this.#raft;
     const before = this.#configuration;
     this.#configuration = configuration;
+    this.#trialIndexes.clear();
     this.#host.event(votersEvent(configuration));
     if (membersOf(before).has(id) && !membersOf(configuration).has(id)) this.#host.removed();
     this.#confirmingIndex = lastIndex + 1;
@@ -411,12 +417,13 @@ export class Membership {
     // A transfer drops the entry that leaves joint consensus. The core proposes it again after the next applied entry.
     const { configuration, appliedIndex, lastIndex } = this.#raft;
     if (configuration.outgoing.length > 0 && appliedIndex === lastIndex) appendEmptyEntry(this.#raft);
-    this.#promoteLearner(nowTick);
+    this.#beginTrials();
     this.#spareFormerSelves();
   }
 
   /** Ends all requests, because this node is no longer the leader. The next leader may still complete proposed changes. */
   abandon(): void {
+    this.#trialIndexes.clear();
     this.#commitSeen = Number.POSITIVE_INFINITY;
     for (const change of this.#pending.splice(0)) {
       if (change.step !== undefined) change.done(controlFailed('timeout', 'leadership was lost'));
@@ -453,29 +460,38 @@ export class Membership {
     for (const { id } of replicating) if (id !== raft.id && isReplaced(id)) raft.reportUnreachable(id);
   }
 
-  #promoteLearner(nowTick: number): void {
+  /** Appends an entry for each learner that has caught up. */
+  #beginTrials(): void {
+    const raft = this.#raft;
     // The commit index of a new leader may be far behind until it has committed an entry.
-    if (this.#machine.lastTerm !== this.#raft.term) return;
-    const caughtUp = this.#commitSeen;
-    this.#commitSeen = this.#raft.commitIndex;
-    if (this.#pending.length > 0 || this.#raft.role !== 'leader') return;
-    const { configuration } = this.#raft;
-    if (configuration.learners.length === 0 || configuration.outgoing.length > 0) return;
-    for (const progress of this.#raft.status().progress) {
-      if (!progress.isLearner || !progress.recentActive || progress.state !== 'replicate') continue;
-      if (progress.match < caughtUp) continue;
-      const { id } = progress;
-      if (!this.#isListed({ kind: 'add-voter', id })) continue;
-      // A later incarnation replaces this one, whose files are lost.
-      const mayVote = (now: ConfState): boolean =>
-        now.learners.includes(id) && idsOfNode(now, nodeOf(id)).every(other => other <= id);
-      if (!mayVote(configuration)) continue;
-      const operations = (now: ConfState): readonly ConfChangeOperation[] | null =>
-        mayVote(now) ? promotion(now, id) : null;
-      const deadlineTick = nowTick + 1000;
-      this.#enqueue({ operations, done: () => {}, deadlineTick, index: 0 });
+    if (this.#machine.lastTerm !== raft.term) return;
+    this.#caughtUpIndex = this.#commitSeen;
+    this.#commitSeen = raft.commitIndex;
+    if (this.#pending.length > 0 || raft.role !== 'leader' || raft.configuration.learners.length === 0)
       return;
+    for (const { id, state, match } of raft.status().progress) {
+      if (state !== 'replicate' || match < this.#caughtUpIndex || this.#trialIndexes.has(id)) continue;
+      if (this.#mayVote(id) && appendEmptyEntry(raft)) this.#trialIndexes.set(id, raft.lastIndex);
     }
+  }
+
+  /** Promotes a learner that has stored the entry of its trial, and still keeps up. */
+  acknowledged({ from: id, term, index, reject }: AppendEntriesReply, nowTick: number): void {
+    const trialIndex = this.#trialIndexes.get(id);
+    if (trialIndex === undefined || index < trialIndex || reject || term !== this.#raft.term) return;
+    this.#trialIndexes.delete(id);
+    if (index < this.#caughtUpIndex || this.#pending.length > 0) return;
+    const operations = (now: ConfState): readonly ConfChangeOperation[] | null =>
+      this.#mayVote(id) ? promotion(now, id) : null;
+    this.#enqueue({ operations, done: () => {}, deadlineTick: nowTick + 1000, index: 0 });
+  }
+
+  #mayVote(id: RaftId): boolean {
+    const { configuration } = this.#raft;
+    if (!configuration.learners.includes(id) || configuration.outgoing.length > 0) return false;
+    // A later incarnation replaces this one, whose files are lost.
+    const isNewest = idsOfNode(configuration, nodeOf(id)).every(other => other <= id);
+    return isNewest && this.#isListed({ kind: 'add-voter', id });
   }
 }
 

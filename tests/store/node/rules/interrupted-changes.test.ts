@@ -31,7 +31,7 @@ test('an idle cluster that has grown needs only a majority of its new voters aft
 test('a promotion is reported and answered only when an entry after it is committed', () => {
   const { script, a, d } = withLeader();
   script.ended(a.control(add(d)));
-  script.hold({ where: acknowledges(a.driver.lastIndex + 2) });
+  script.hold({ where: acknowledges(a.driver.lastIndex + 3) });
   script.until(() => a.status.raft.voters.length === 4);
   const again = a.control(add(d));
   assert.equal([again.state, a.status.raft.promoting], ['waiting', [3]]);
@@ -43,7 +43,7 @@ test('joint consensus ends although a failed transfer has dropped the entry that
   const { script, a, b, c } = withLeader();
   c.replaceDisk();
   script.ended(a.control(add(c, 1)));
-  const promotion = a.driver.lastIndex + 1;
+  const promotion = a.driver.lastIndex + 2;
   const replies = script.hold({ where: acknowledges(promotion) });
   script.drop({ type: 'TimeoutNow' });
   script.until(() => a.driver.lastIndex === promotion);
@@ -67,7 +67,7 @@ test('a demoted voter with the longer log tells the candidate that it needs no v
 test('a new voter with the longer log hears of its promotion from the candidates that it rejects', () => {
   const { script, a, b, c, d } = withLeader();
   script.ended(a.control(add(d)));
-  const promotion = a.driver.lastIndex + 1;
+  const promotion = a.driver.lastIndex + 2;
   const replies = script.hold({ where: acknowledges(promotion) });
   script.until(() => [b, c, d].every(({ driver }) => driver.lastIndex === promotion));
   for (const to of [b, c]) script.drop({ to, type: 'AppendEntries' });
@@ -138,7 +138,7 @@ test('the promotion of a learner does not remove a later incarnation of its node
 test('a follower whose torn write has kept only the confirming entry stores the commit before it acknowledges', () => {
   const { script, a, b, c } = withLeader({ voters: 2 });
   script.ended(a.control(add(c)));
-  const promotion = a.driver.lastIndex + 1;
+  const promotion = a.driver.lastIndex + 2;
   const knowsOfCommit = (message: NodeMessage) => 'commit' in message && message.commit >= promotion;
   script.drop({ to: c, where: knowsOfCommit });
   const toB = script.drop({ to: b, where: knowsOfCommit });
@@ -162,6 +162,21 @@ for (const [voters, state] of [
     assert.is(script.ended(a.control({ kind: 'remove', node: b.node, force: true })).state, state);
     if (state === 'done')
       electAfterPowerCut(script, ...script.nodes.filter(node => node !== b).slice(-(voters + 1) / 2));
+  });
+}
+
+for (const trouble of ['has died', 'has a full disk']) {
+  test(`a learner that has caught up and then ${trouble} gets no vote until it works again`, () => {
+    const { script, a, b } = withLeader({ voters: 1 });
+    script.ended(a.control(add(b)));
+    script.until(() => b.storage.lastIndex() === a.driver.lastIndex);
+    if (trouble === 'has died') b.crash();
+    else b.disk.becomes('full');
+    script.advance(3 * ELECTION_MS);
+    assert.equal([a.status.raft.learners, script.ended(a.write('incr n')).state], [[1], 'done']);
+    b.disk.becomes('ok');
+    b.restart();
+    script.until(() => a.status.raft.voters.length === 2);
   });
 }
 
