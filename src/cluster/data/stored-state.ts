@@ -92,6 +92,8 @@ export function storedState(path: string, options: ReplayOptions = {}): StoredSt
   const directory = DataDirectory.salvaged(path);
   const found: Found[] = [];
   const problems: string[] = [];
+  if (directory.nodes.every(({ isRemoved }) => isRemoved))
+    problems.push('this host has no member of the cluster. Use the directory of another host');
   for (const record of directory.nodes.filter(({ isRemoved }) => !isRemoved)) {
     const { membership, diagnosis } = examineNode(directory, record);
     if (membership === null) problems.push(`node ${record.node}: ${diagnosis.message}`);
