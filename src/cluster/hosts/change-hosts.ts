@@ -21,22 +21,21 @@ import { leaderSoon, removeNode } from '../runtime/membership.js';
 import type { HostGroup } from './host-group.js';
 import { listRequest, nextHostList, readdressedList } from './next-host-list.js';
 
+const membersOn = ({ roster }: ClusterRuntime, name: string | null): readonly number[] =>
+  roster.residences.filter(({ host, isRemoved }) => host === name && !isRemoved).map(({ node }) => node);
+
 /** @throws ControlError, with the code `timeout` if nodes were removed before the failure, because a refusal changes nothing */
 export async function changeHosts(
   runtime: ClusterRuntime,
   group: HostGroup,
   change: HostChange,
 ): Promise<HostList> {
-  const members = (): readonly number[] =>
-    runtime.roster.residences
-      .filter(({ host, isRemoved }) => host === change.remove && !isRemoved)
-      .map(({ node }) => node);
-  const before = members();
+  const before = membersOn(runtime, change.remove);
   try {
     return await carryOut(runtime, group, change);
   } catch (error) {
     if (change.keepsData === true) await runtime.reopen(before);
-    const removed = before.filter(node => !members().includes(node));
+    const removed = before.filter(node => !membersOn(runtime, change.remove).includes(node));
     if (
       change.keepsData === true ||
       removed.length === 0 ||
@@ -152,7 +151,8 @@ async function removeNodes(
   const losses: string[] = [];
   for (const node of inOrder) {
     try {
-      if (!runtime.roster.get(node).record.isRemoved) await removeNode(runtime, node, force);
+      // Another command may have given the node to a new host meanwhile.
+      if (membersOn(runtime, host).includes(node)) await removeNode(runtime, node, force);
     } catch (error) {
       const hasNeverJoined = codeOf(error) === 'bad-node';
       if (codeOf(error) === 'unresolved-pops') losses.push(messageOf(error));

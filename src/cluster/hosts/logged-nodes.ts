@@ -10,7 +10,7 @@ import { type HostList, listedNode } from '../../store/kv/host-list.js';
 import type { ControlRequest } from '../../store/node/control.js';
 import { nodeIndex } from '../../store/node/peer-id.js';
 import { ControlError } from '../common/rpc/control-error.js';
-import { askLeader, CHANGE_TIME_LIMIT_MS, RETRY_MS } from '../runtime/ask-leader.js';
+import { askLeader, CHANGE_TIME_LIMIT_MS, RETRY_MS, UNKNOWN } from '../runtime/ask-leader.js';
 import type { ClusterRuntime } from '../runtime/cluster-runtime.js';
 import { GrantedNodes } from '../runtime/granted-nodes.js';
 import { handOver } from '../runtime/leadership.js';
@@ -79,11 +79,20 @@ export class LoggedNodes implements NodeList {
       throw new ControlError('refused', `another command has changed node ${node} meanwhile`);
   }
 
-  async remove(node: number, force: boolean): Promise<void> {
-    await this.commit(base => {
-      if (listedNode(this.#parts.cluster.list, node)?.isRemoved === true) return null;
+  removalOf(node: number, force: boolean): () => Promise<void> {
+    const { cluster } = this.#parts;
+    const meant = listedNode(cluster.baseList, node)?.incarnation;
+    const change = (base: HostList): ListRequest | null => {
+      if (listedNode(cluster.list, node)?.isRemoved === true) return null;
+      // An earlier try may have removed the node, and another host may have added it again.
+      if (listedNode(base, node)?.incarnation !== meant)
+        throw new ControlError(
+          'timeout',
+          `${UNKNOWN}node ${node} was added again or rebuilt meanwhile, and the new member stays`,
+        );
       return removalRequest(base, node, force);
-    });
+    };
+    return () => this.commit(change);
   }
 
   /**

@@ -82,7 +82,7 @@ async function startNewMember(runtime: ClusterRuntime, node: number): Promise<vo
   } catch (error) {
     await runtime.supervisor.remove(node);
     if (nodeList === null) runtime.roster.remove(node);
-    else await nodeList.remove(node, true);
+    else await nodeList.removalOf(node, true)();
     throw error;
   }
   runtime.spreadAddresses();
@@ -122,6 +122,9 @@ async function leaveGroup(
   node: number,
   force: boolean,
 ): Promise<readonly UnresolvedPop[]> {
+  const remove =
+    runtime.others?.nodeList?.removalOf(node, force) ??
+    (() => askLeader(runtime, { kind: 'remove', node: nodeIndex(node), force, demotes: !force }));
   for (let attempt = 0; attempt < HANDOVER_ATTEMPTS; attempt++) {
     await leaderSoon(runtime);
     // The removal repeats this check. But a node that stays must not lose its leadership and its clients first.
@@ -129,7 +132,9 @@ async function leaveGroup(
     if (!force || isLastVoter) await checkRemoval(runtime, node);
     if ((await leaderSoon(runtime)) === node && !(await handOver(runtime, node))) continue;
     try {
-      return await drainAndRemove(runtime, node, force);
+      const pops = await drainForRemoval(runtime, node, force);
+      await remove();
+      return pops;
     } catch (error) {
       await runtime.reopen([node]);
       if (codeOf(error) !== 'refused' || runtime.view.leader() !== node) throw error;
@@ -141,7 +146,7 @@ async function leaveGroup(
   );
 }
 
-async function drainAndRemove(
+async function drainForRemoval(
   runtime: ClusterRuntime,
   node: number,
   force: boolean,
@@ -152,10 +157,6 @@ async function drainAndRemove(
     const remedy = `Repair its links, or accept the loss with "remove ${node} force"`;
     throw new ControlError('refused', `node ${node} stays: it has ${unresolvedPopsText(pops)}. ${remedy}`);
   }
-  const nodeList = runtime.others?.nodeList ?? null;
-  if (nodeList === null)
-    await askLeader(runtime, { kind: 'remove', node: nodeIndex(node), force, demotes: !force });
-  else await nodeList.remove(node, force);
   return pops;
 }
 
@@ -231,7 +232,7 @@ async function join(runtime: ClusterRuntime, node: number): Promise<boolean> {
   const isOver = (status: ClusterStatus): boolean =>
     hasEnded() || (votes(status, node) && (leadingRaft(status)?.applied ?? 0) >= index);
   if (!(await whileCatchingUp(() => runtime.status(), node, isOver))) {
-    const message = `outcome unknown: node ${node} has come no closer to the leader for ${STALL_LIMIT_MS / 1000} s. It stays a learner, and votes once it has caught up`;
+    const message = `outcome unknown: node ${node} has come no closer to the leader for ${STALL_LIMIT_MS / 1000} s. A learner gets its vote once it has caught up`;
     throw new ControlError('timeout', message);
   }
   // The leader may be a new one. It answers when a majority of the voters has stored the commit of the promotion.

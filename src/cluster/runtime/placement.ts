@@ -86,6 +86,6 @@ export interface OtherHosts {
 export interface NodeList {
   /** Gives the node a new incarnation on this host. */
   add(node: number): Promise<void>;
-  /** Removes the node from the list and from the Raft group. */
-  remove(node: number, force: boolean): Promise<void>;
+  /** Returns a function that removes the node from the list and from the Raft group. That function spares a later incarnation. */
+  removalOf(node: number, force: boolean): () => Promise<void>;
 }

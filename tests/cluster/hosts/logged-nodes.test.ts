@@ -94,14 +94,14 @@ timedTest('an addition fails if a later list has taken the grant away', async ()
 
 timedTest('a removal sets a list without the node, once', async () => {
   const { nodes, cluster, requests } = setUp();
-  await nodes.remove(1, true);
-  await nodes.remove(1, true);
+  await nodes.removalOf(1, true)();
+  await nodes.removalOf(1, true)();
   const list = changeNode(nodeList('abc', 2), 1, { isRemoved: true });
   assert.deepEqual(
     [requests, cluster.list],
     [[{ kind: 'remove', node: 1, force: true, demotes: false, list }], list],
   );
-  await nodes.remove(7, false);
+  await nodes.removalOf(7, false)();
   assert.equal(requests.length, 2, 'the leader decides about a node that the list lacks');
 });
 
@@ -110,10 +110,10 @@ timedTest(
   async () => {
     const { nodes, cluster, requests, failWith } = setUp();
     failWith(new ControlError('refused', 'no majority'));
-    await assert.rejects(nodes.remove(1, false), { code: 'refused' });
+    await assert.rejects(nodes.removalOf(1, false)(), { code: 'refused' });
     assert.equal(requests.splice(0).length, 1);
     failWith(OUTDATED, () => assert.ok(requests.length < 400));
-    await assert.rejects(nodes.remove(1, false), { code: 'outdated' });
+    await assert.rejects(nodes.removalOf(1, false)(), { code: 'outdated' });
     assert.deepEqual([requests.length, cluster.list], [15_000 / 50 + 2, LIST]);
   },
 );
@@ -122,7 +122,7 @@ timedTest('a host that was dismissed waits for no further reply', async () => {
   const { nodes, cluster, requests, failWith } = setUp();
   const dismiss = (): void => cluster.receiveList(withoutHost(nodeList('abc', 2), 'a'));
   failWith(new ControlError('timeout', 'the link broke'), dismiss);
-  await nodes.remove(1, false);
+  await nodes.removalOf(1, false)();
   assert.equal(requests.length, 1);
 });
 

@@ -1,6 +1,8 @@
 /** Tests the replies to interrupted changes, and how one host follows its log when `cluster.json` says something else. */
 import * as assert from 'node:assert/strict';
 import { test } from 'uvu';
+import { createInterpreter } from '../../../src/cluster/chaos/interpreter.js';
+import { lateReplyTo } from '../../../src/cluster/chaos/open-calls.js';
 import { missingMajorityText } from '../../../src/cluster/control/status/majority-text.js';
 import { DataDirectory } from '../../../src/cluster/data/data-directory.js';
 import { incarnationOf } from '../../../src/store/node/peer-id.js';
@@ -95,6 +97,33 @@ test('a transfer that fails has an unknown outcome', () =>
   Stage.with('one host', 3, async stage => {
     await run(stage, 'filter 0 1 TimeoutNow');
     assert.match(await replyTo(stage, 'transfer 1'), /outcome unknown/);
+  }));
+
+test('a removal that comes late spares the node that another host has added again', () =>
+  Stage.with('a host per node', 3, async stage => {
+    const { runtime } = stage.server.host;
+    const drain = runtime.drain.bind(runtime);
+    const other = stage.machineOf(1).server ?? assert.fail();
+    runtime.drain = async nodes => {
+      for (const line of ['remove 2', 'add 2']) assert.equal((await other.execute(line)).kind, 'done');
+      return stage.server.call(() => drain(nodes));
+    };
+    assert.match(await replyTo(stage, 'remove 2'), /outcome unknown: node 2 was added again/);
+    await checkMembers(stage, [0, 1, 2]);
+  }));
+
+test('a started change that has nothing to do is refused for certain', () =>
+  Stage.with('one host', 3, async stage => {
+    await run(stage, 'remove 2');
+    for (const line of ['add 0', 'remove 2']) {
+      const outcome = stage.server.call(async () => {
+        const interpreter = createInterpreter(stage.server.host.control);
+        return lateReplyTo(await interpreter.execute(`as p start ${line}`, 'gateway'), request =>
+          interpreter.execute(request, 'gateway'),
+        );
+      });
+      assert.equal((await stage.room.time.finish(outcome))?.outcome, 'refused', line);
+    }
   }));
 
 test.run();

@@ -62,7 +62,7 @@ export interface StartedCall {
 }
 
 /** A change that fails with another error may have reached a log. */
-const CERTAIN_FAILURES: readonly unknown[] = ['bad-node', 'bad-value', 'refused', 'unsupported'];
+const CERTAIN_FAILURES: readonly unknown[] = ['bad-node', 'bad-value', 'node-up', 'refused', 'unsupported'];
 /** Longest wait for the thread of a new node, which the next line may want to hit. */
 const NODE_START_MS = 10_000;
 /** A change first asks the nodes for their state, and then sends its request to the leader. Each node answers calls in order. */
@@ -181,7 +181,10 @@ async function outcomeOfChange(
   caller: Caller,
 ): Promise<KvResult> {
   const startedAtMs = performance.now();
-  const hasLeader = context.control.status().leader !== null;
+  const { leader, nodes } = context.control.status();
+  const { kind, node: pick } = change;
+  const wasRemoved =
+    pick.kind === 'node' && nodes.some(({ node, state }) => node === pick.node && state === 'removed');
   try {
     const { text } = await rowOfChange(change).run(change, context, caller);
     return {
@@ -191,7 +194,9 @@ async function outcomeOfChange(
       reply: { type: 'status', value: 'OK' },
     };
   } catch (error) {
-    const hasNotBegun = !hasLeader && change.kind === 'transfer' && codeOf(error) === 'no-leader';
+    const hasNotBegun =
+      (kind === 'transfer' && leader === null && codeOf(error) === 'no-leader') ||
+      (kind === 'remove' && wasRemoved && codeOf(error) === 'node-down');
     const isCertain = hasNotBegun || CERTAIN_FAILURES.includes(codeOf(error));
     if (isCertain) return unsent(messageOf(error));
     // The result has a flag for an unknown outcome, so its text is only the cause.
