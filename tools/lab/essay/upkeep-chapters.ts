@@ -72,7 +72,7 @@ export const UPKEEP_CHAPTERS: readonly RuleChapter[] = [
       setup: PRICE_IS_5,
       steps: [
         {
-          say: 'An operator adds n4. Entry 3 makes it a learner. When it has caught up, entry 5 makes it the fifth member. An empty entry confirms each change.',
+          say: 'An operator adds n4. Entry 3 makes it a learner. When it has caught up, entry 6 makes it the fifth member. An empty entry confirms each change.',
           run: [
             'add 4',
             { until: ({ nodes }) => nodes.length === 5 && nodes.every(({ voters }) => voters === 5) },
