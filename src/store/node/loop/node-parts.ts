@@ -92,7 +92,7 @@ export function assembleParts(
   const phases = new Phases({ raft, host, options });
   const checkpoints = new Checkpoints({ storage, phases, raft, machine, outbox, host, tracer, options });
   const { confState } = storage.initialState();
-  const membership = new Membership(raft, host, machine, confState);
+  const membership = new Membership(raft, host, machine, confState, options.electionTicks);
   const proposals = new Proposals(
     {
       inFlight: limits.proposalsInFlight,

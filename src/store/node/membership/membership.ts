@@ -91,12 +91,9 @@ export class Membership {
   readonly #host: Host;
   readonly #machine: Machine;
   readonly #pending: PendingChange[] = [];
-  /** Commit index at the last heartbeat of this leader. */
-  #commitSeen = Number.POSITIVE_INFINITY;
-  /** The same, one heartbeat earlier. A learner whose log has reached this index keeps up. */
-  #caughtUpIndex = Number.POSITIVE_INFINITY;
-  /** The entry that each learner must store for its promotion. Its old acknowledgements do not show that it still works. */
-  readonly #trialIndexes = new Map<RaftId, number>();
+  readonly #electionTicks: number;
+  /** The open catch-up round of each learner (dissertation 4.2.1). It ends with a new entry, which only a working learner can store. */
+  readonly #rounds = new Map<RaftId, { readonly index: number; readonly deadlineTick: number }>();
   /** A leader gives no answer until it has applied the entry at this index. It appends that entry if no client does. */
   #confirmingIndex = 0;
   /** Followers track this too, because the next leader may have to finish the promotion. */
@@ -104,7 +101,8 @@ export class Membership {
   #configuration: ConfState;
 
   /** `configuration` is the membership at the start. */
-  constructor(raft: Raft, host: Host, machine: Machine, configuration: ConfState) {
+  constructor(raft: Raft, host: Host, machine: Machine, configuration: ConfState, electionTicks: number) {
+    this.#electionTicks = electionTicks;
     this.#machine = machine;
     this.#raft = raft;
     this.#host = host;
@@ -391,7 +389,7 @@ export class Membership {
     const { id, lastIndex } = this.#raft;
     const before = this.#configuration;
     this.#configuration = configuration;
-    this.#trialIndexes.clear();
+    this.#rounds.clear();
     this.#host.event(votersEvent(configuration));
     if (membersOf(before).has(id) && !membersOf(configuration).has(id)) this.#host.removed();
     this.#confirmingIndex = lastIndex + 1;
@@ -417,14 +415,13 @@ export class Membership {
     // A transfer drops the entry that leaves joint consensus. The core proposes it again after the next applied entry.
     const { configuration, appliedIndex, lastIndex } = this.#raft;
     if (configuration.outgoing.length > 0 && appliedIndex === lastIndex) appendEmptyEntry(this.#raft);
-    this.#beginTrials();
+    this.#beginRounds(nowTick);
     this.#spareFormerSelves();
   }
 
   /** Ends all requests, because this node is no longer the leader. The next leader may still complete proposed changes. */
   abandon(): void {
-    this.#trialIndexes.clear();
-    this.#commitSeen = Number.POSITIVE_INFINITY;
+    this.#rounds.clear();
     for (const change of this.#pending.splice(0)) {
       if (change.step !== undefined) change.done(controlFailed('timeout', 'leadership was lost'));
       else change.done(controlFailed('not-leader', 'leadership was lost'));
@@ -460,27 +457,24 @@ export class Membership {
     for (const { id } of replicating) if (id !== raft.id && isReplaced(id)) raft.reportUnreachable(id);
   }
 
-  /** Appends an entry for each learner that has caught up. */
-  #beginTrials(): void {
+  #beginRounds(nowTick: number): void {
     const raft = this.#raft;
-    // The commit index of a new leader may be far behind until it has committed an entry.
-    if (this.#machine.lastTerm !== raft.term) return;
-    this.#caughtUpIndex = this.#commitSeen;
-    this.#commitSeen = raft.commitIndex;
-    if (this.#pending.length > 0 || raft.role !== 'leader' || raft.configuration.learners.length === 0)
-      return;
-    for (const { id, state, match } of raft.status().progress) {
-      if (state !== 'replicate' || match < this.#caughtUpIndex || this.#trialIndexes.has(id)) continue;
-      if (this.#mayVote(id) && appendEmptyEntry(raft)) this.#trialIndexes.set(id, raft.lastIndex);
+    if (raft.configuration.learners.length === 0 || raft.role !== 'leader') return;
+    if (this.#pending.length > 0 || !this.#knowsMembers) return;
+    for (const { id, state } of raft.status().progress) {
+      if (state !== 'replicate' || this.#rounds.has(id) || !this.#mayVote(id)) continue;
+      if (appendEmptyEntry(raft))
+        this.#rounds.set(id, { index: raft.lastIndex, deadlineTick: nowTick + this.#electionTicks });
     }
   }
 
-  /** Promotes a learner that has stored the entry of its trial, and still keeps up. */
+  /** Promotes a learner that has ended its round within an election timeout, or lacks no committed entry. Otherwise the next round follows. */
   acknowledged({ from: id, term, index, reject }: AppendEntriesReply, nowTick: number): void {
-    const trialIndex = this.#trialIndexes.get(id);
-    if (trialIndex === undefined || index < trialIndex || reject || term !== this.#raft.term) return;
-    this.#trialIndexes.delete(id);
-    if (index < this.#caughtUpIndex || this.#pending.length > 0) return;
+    const round = this.#rounds.get(id);
+    if (round === undefined || index < round.index || reject || term !== this.#raft.term) return;
+    this.#rounds.delete(id);
+    const hasCaughtUp = nowTick <= round.deadlineTick || index >= this.#raft.commitIndex;
+    if (!hasCaughtUp || this.#pending.length > 0) return;
     const operations = (now: ConfState): readonly ConfChangeOperation[] | null =>
       this.#mayVote(id) ? promotion(now, id) : null;
     this.#enqueue({ operations, done: () => {}, deadlineTick: nowTick + 1000, index: 0 });
@@ -488,7 +482,7 @@ export class Membership {
 
   #mayVote(id: RaftId): boolean {
     const { configuration } = this.#raft;
-    if (!configuration.learners.includes(id) || configuration.outgoing.length > 0) return false;
+    if (!configuration.learners.includes(id)) return false;
     // A later incarnation replaces this one, whose files are lost.
     const isNewest = idsOfNode(configuration, nodeOf(id)).every(other => other <= id);
     return isNewest && this.#isListed({ kind: 'add-voter', id });

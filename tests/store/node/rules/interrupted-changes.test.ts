@@ -180,4 +180,21 @@ for (const trouble of ['has died', 'has a full disk']) {
   });
 }
 
+for (const [delayMs, voters] of [
+  [2 * HEARTBEAT_MS, 4],
+  [2 * ELECTION_MS, 3],
+] as const) {
+  test(`under load, a learner that is ${delayMs} ms behind gets ${voters === 4 ? 'its' : 'no'} vote`, () => {
+    const { script, a, d } = withLeader();
+    script.delay(delayMs, { to: d });
+    a.control(add(d));
+    times(200, () => {
+      a.write('incr n');
+      script.advance(HEARTBEAT_MS / 2);
+    });
+    assert.is(a.status.raft.voters.length, voters);
+    script.until(() => a.status.raft.voters.length === 4);
+  });
+}
+
 test.run();
