@@ -55,19 +55,22 @@ async function carryOut(runtime: ClusterRuntime, group: HostGroup, change: HostC
   if (group.isDismissed)
     throw new ControlError('refused', `host ${group.self} was removed: ask another host`);
   const first = nextListOf(group, group.baseList, change, roster.residences);
+  const demandSameHost = sameHostCheck(group, change.remove ?? '');
   demandLevel(group, change.keepsData === true ? NODE_LIST_LEVEL : HOST_LIST_LEVEL);
   await leaderSoon(runtime);
   const leaving = roster.residences.filter(({ host }) => host === change.remove).map(({ node }) => node);
   let losses: readonly string[] = [];
   if (change.remove !== null && change.keepsData === true)
     await prepareStop(runtime, group, change.remove, leaving, change.force);
-  else if (change.remove !== null) losses = await removeNodes(runtime, change.remove, leaving, change.force);
+  else if (change.remove !== null)
+    losses = await removeNodes(runtime, change.remove, leaving, change.force, demandSameHost);
   let list = first;
   let isTried = false;
   await group.commit(base => {
-    // The reply to an earlier try may have been lost.
+    // Another host may have made the same change.
     if (isTried && hasSameHosts(base, list)) return null;
     isTried = true;
+    demandSameHost();
     list = nextListOf(group, base, change, roster.residences);
     return list.nodes === undefined
       ? { kind: 'hosts', list, leaving: leaving.map(nodeIndex) }
@@ -77,6 +80,19 @@ async function carryOut(runtime: ClusterRuntime, group: HostGroup, change: HostC
   if (losses.length > 0)
     throw new ControlError('unresolved-pops', `the hosts are changed, but ${losses.join('; ')}`);
   return list;
+}
+
+/** Returns a function that throws once the address belongs to a newer host, which the command must spare. */
+function sameHostCheck(group: HostGroup, name: string): () => void {
+  const meant = hostNamed(group.list, name)?.id;
+  return () => {
+    const host = hostNamed(group.list, name);
+    if (host !== undefined && host.id !== meant)
+      throw new ControlError(
+        'timeout',
+        `${UNKNOWN}host ${name} was added again meanwhile, and the new host stays`,
+      );
+  };
 }
 
 function nextListOf(
@@ -136,6 +152,7 @@ async function removeNodes(
   host: string,
   nodes: readonly number[],
   force: boolean,
+  demandSameHost: () => void,
 ): Promise<readonly string[]> {
   const members = nodes.filter(node => !runtime.roster.get(node).record.isRemoved);
   if (!force)
@@ -150,6 +167,7 @@ async function removeNodes(
   const inOrder = members.toSorted((one, other) => Number(up.includes(one)) - Number(up.includes(other)));
   const losses: string[] = [];
   for (const node of inOrder) {
+    demandSameHost();
     try {
       // Another command may have given the node to a new host meanwhile.
       if (membersOn(runtime, host).includes(node)) await removeNode(runtime, node, force);

@@ -84,7 +84,7 @@ export class LoggedNodes implements NodeList {
     const meant = listedNode(cluster.baseList, node)?.incarnation;
     const change = (base: HostList): ListRequest | null => {
       if (listedNode(cluster.list, node)?.isRemoved === true) return null;
-      // An earlier try may have removed the node, and another host may have added it again.
+      // This command may have been delayed while another host has removed the node and added it again.
       if (listedNode(base, node)?.incarnation !== meant)
         throw new ControlError(
           'timeout',
@@ -96,7 +96,7 @@ export class LoggedNodes implements NodeList {
   }
 
   /**
-   * Commits a change, and computes it again whenever another one has come first. It also serves level 8.
+   * Commits a change, and computes it again whenever another one has certainly come first. It also serves level 8.
    * @param change returns null if the list has the change already
    * @throws ControlError
    */

@@ -42,7 +42,7 @@ export function unknownOutcome(cause: unknown): ControlError {
  * Sends the request to the current leader until one answers it. A change that is already in force counts as success. Resolves with a log
  * index at which it is.
  * @param isNeedless ends the retries
- * @throws ControlError, with the code `timeout` if a change may still take effect
+ * @throws ControlError, with the code `timeout` if a change may take effect or may have done so
  */
 export async function askLeader(
   runtime: Runtime,
@@ -55,6 +55,9 @@ export async function askLeader(
     try {
       return await askLeaderOnce(runtime, request);
     } catch (error) {
+      // The list that has come first may be that of an earlier attempt, or one that builds on it.
+      if (mayBeLogged && codeOf(error) === 'outdated')
+        throw new ControlError('timeout', UNKNOWN + messageOf(error));
       // A leader refuses a change only when it has applied what is left of the earlier attempts.
       if (!isUnanswered(error) && codeOf(error) !== 'no-leader') throw error;
       mayBeLogged ||= isUnanswered(error) && !CHECKS.has(request.kind);

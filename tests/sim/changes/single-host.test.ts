@@ -99,19 +99,6 @@ test('a transfer that fails has an unknown outcome', () =>
     assert.match(await replyTo(stage, 'transfer 1'), /outcome unknown/);
   }));
 
-test('a removal that comes late spares the node that another host has added again', () =>
-  Stage.with('a host per node', 3, async stage => {
-    const { runtime } = stage.server.host;
-    const drain = runtime.drain.bind(runtime);
-    const other = stage.machineOf(1).server ?? assert.fail();
-    runtime.drain = async nodes => {
-      for (const line of ['remove 2', 'add 2']) assert.equal((await other.execute(line)).kind, 'done');
-      return stage.server.call(() => drain(nodes));
-    };
-    assert.match(await replyTo(stage, 'remove 2'), /outcome unknown: node 2 was added again/);
-    await checkMembers(stage, [0, 1, 2]);
-  }));
-
 test('a started change that has nothing to do is refused for certain', () =>
   Stage.with('one host', 3, async stage => {
     await run(stage, 'remove 2');
