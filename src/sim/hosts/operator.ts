@@ -3,8 +3,10 @@
  *
  * @module
  */
+
 import { DataDirectory } from '../../cluster/data/data-directory.js';
 import { type HostList, hostNamed } from '../../store/kv/host-list.js';
+import { nodeIndex, raftIdOf } from '../../store/node/peer-id.js';
 import { pick, sample } from '../random.js';
 import { HostDisk } from './host-disk.js';
 import { LONGEST_FAULT_MS, type Machine, type MachineRoom } from './machine-room.js';
@@ -170,7 +172,9 @@ export class Operator {
     const room = this.#room;
     room.kill(machine);
     const copy = machine.disk.copy();
-    for (const { member } of machine.server?.nodes.values() ?? []) room.checks.harmed.add(member.id);
+    // A server that has just started runs no node yet.
+    for (const { node, incarnation } of copy.read()?.nodes ?? [])
+      room.checks.harmed.add(raftIdOf(nodeIndex(node), incarnation));
     if (room.random.chance(0.6)) await this.loseDisk(machine);
     else await this.settle();
     await this.withoutFaults(async () => {
