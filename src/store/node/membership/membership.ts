@@ -92,8 +92,8 @@ export class Membership {
   readonly #machine: Machine;
   readonly #pending: PendingChange[] = [];
   readonly #electionTicks: number;
-  /** The open catch-up round of each learner (dissertation 4.2.1). It ends with a new entry, which only a working learner can store. */
-  readonly #rounds = new Map<RaftId, { readonly index: number; readonly deadlineTick: number }>();
+  /** The open catch-up round of each learner (dissertation 4.2.1). It ends with an entry that the learner has yet to acknowledge. */
+  readonly #rounds = new Map<RaftId, { readonly index: number; deadlineTick: number }>();
   /** A leader gives no answer until it has applied the entry at this index. It appends that entry if no client does. */
   #confirmingIndex = 0;
   /** Followers track this too, because the next leader may have to finish the promotion. */
@@ -460,11 +460,16 @@ export class Membership {
   #beginRounds(nowTick: number): void {
     const raft = this.#raft;
     if (raft.configuration.learners.length === 0 || raft.role !== 'leader') return;
+    const deadlineTick = nowTick + this.#electionTicks;
+    // The time that the voters need for the entry does not count against the learner.
+    for (const round of this.#rounds.values())
+      if (raft.commitIndex < round.index) round.deadlineTick = deadlineTick;
     if (this.#pending.length > 0 || !this.#knowsMembers) return;
-    for (const { id, state } of raft.status().progress) {
+    for (const { id, state, match } of raft.status().progress) {
       if (state !== 'replicate' || this.#rounds.has(id) || !this.#mayVote(id)) continue;
-      if (appendEmptyEntry(raft))
-        this.#rounds.set(id, { index: raft.lastIndex, deadlineTick: nowTick + this.#electionTicks });
+      // Old acknowledgements do not show that the learner still works.
+      if (match < raft.lastIndex || appendEmptyEntry(raft))
+        this.#rounds.set(id, { index: raft.lastIndex, deadlineTick });
     }
   }
 

@@ -197,4 +197,14 @@ for (const [delayMs, voters] of [
   });
 }
 
+test('two distant learners of an idle cluster do not keep each other behind', () => {
+  const { script, a, d, e } = withLeader();
+  for (const to of [d, e]) {
+    script.delay(1.5 * ELECTION_MS, { to });
+    a.control(add(to));
+    script.advance(3 * HEARTBEAT_MS);
+  }
+  script.until(() => a.status.raft.voters.length === 5);
+});
+
 test.run();
