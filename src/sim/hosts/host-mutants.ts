@@ -131,6 +131,7 @@ export const HOST_MUTANTS: readonly Mutant[] = [
     source: 'version 0.6.0',
     install: patches => {
       let removedAt = 0;
+      const answers = new WeakMap<Membership, (index: number) => void>();
       patches.method(
         Membership,
         'remove',
@@ -138,13 +139,23 @@ export const HOST_MUTANTS: readonly Mutant[] = [
           function (request, rollCall, deadlineTick, done) {
             // A forced removal takes one entry if nobody answers the roll call.
             Object.defineProperties(rollCall, { poll: { value: () => [] }, hasTimedOut: { value: true } });
+            answers.set(this, index => done({ ok: true, index }));
             original.call(this, { ...request, force: true }, rollCall, deadlineTick, result => {
-              if (result.ok) removedAt = result.index;
-              done(result);
+              if (answers.delete(this)) done(result);
             });
           },
       );
-      // No empty entry confirms the removal either.
+      // The leader answers at once, and no empty entry confirms the removal.
+      patches.method(
+        Membership,
+        'changed',
+        original =>
+          function (configuration, index) {
+            original.call(this, configuration, index);
+            answers.get(this)?.(index);
+            if (answers.delete(this)) removedAt = index;
+          },
+      );
       patches.method(
         Raft,
         'propose',

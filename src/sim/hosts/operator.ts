@@ -103,6 +103,7 @@ export class Operator {
     await this.#command(`host readdress ${from} ${to}`, list => hostNamed(list, to) !== undefined);
     room.kill(machine);
     const copy = room.addMachine(from, machine.config, null, machine.disk.copy());
+    copy.isStray = true;
     machine.address = to;
     if (machine === this.sleeper) return;
     await this.settle();

@@ -50,6 +50,8 @@ export interface ServerStart {
   disk: HostDisk;
   /** Whether all nodes of the cluster run here, without `--host`. */
   isSingle?: boolean;
+  /** A second server with the same nodes, which the cluster must shut out. So the judge counts none of its votes and acknowledgements. */
+  isStray?: boolean;
 }
 
 export interface WatchedNode {
@@ -69,6 +71,7 @@ export class Server implements VirtualProcess {
   readonly #checks: HostChecks;
   readonly #disk: HostDisk;
   readonly #hasOneThread: boolean;
+  readonly #isStray: boolean;
   #opened: OpenRuntime | null = null;
   #isStopping = false;
 
@@ -78,6 +81,7 @@ export class Server implements VirtualProcess {
     this.#hasOneThread = time.random.unit() < ONE_THREAD_SHARE;
     this.#checks = checks;
     this.#disk = start.disk;
+    this.#isStray = start.isStray === true;
     start.disk.onSetAside = node => this.#checkEnd(node);
     this.call(() => this.#start(start)).catch((error: unknown) => {
       if (error instanceof DataDirectoryError) this.said.push(error.message);
@@ -203,7 +207,7 @@ export class Server implements VirtualProcess {
         checks.started(member, storage.recovery.epoch);
       },
       started: driver => {
-        checks.watch(member, driver);
+        if (!this.#isStray) checks.watch(member, driver);
         this.nodes.set(node, { member, driver, machine });
       },
       trace: event => {
