@@ -60,6 +60,11 @@ test('a removed node gives no state, however new its log is', async () => {
   assert.throws(() => choice({ node: 0 }), { name: 'NothingStored', code: 'nothing-stored' });
 });
 
+test('a host whose nodes are all removed names the remedy', async () => {
+  (await clusterOf({ log: LOG })).removeNode(0);
+  assert.throws(() => choice({}), /has no member of the cluster\. Use the directory of another host/);
+});
+
 test('the voters are those after the last change in the log, committed or not', async () => {
   await clusterOf({ log: [change('add-voter', 2), change('add-voter', 3)] });
   const { voters, wholeVoters } = storedState(folder.path);
