@@ -207,4 +207,16 @@ test('two distant learners of an idle cluster do not keep each other behind', ()
   script.until(() => a.status.raft.voters.length === 5);
 });
 
+test('under load, a learner that is only a little behind slow voters gets its vote', () => {
+  const { script, a, b, c, d } = withLeader();
+  script.ended(a.control(add(d)));
+  for (const from of [b, c]) script.delay(1.25 * ELECTION_MS, { from, type: 'AppendEntriesReply' });
+  script.delay(1.75 * ELECTION_MS, { from: d, type: 'AppendEntriesReply' });
+  times(200, () => {
+    a.write('incr n');
+    script.advance(HEARTBEAT_MS / 2);
+  });
+  assert.is(a.status.raft.voters.length, 4);
+});
+
 test.run();
