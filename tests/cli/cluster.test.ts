@@ -11,6 +11,7 @@ import * as assert from 'uvu/assert';
 import { connect } from '../../src/base/client/index.js';
 import { shellWord } from '../../src/base/text/shell.js';
 import type { ClusterStatus } from '../../src/contract/status/status.js';
+import { NEWEST_LEVEL } from '../../src/store/kv/level.js';
 import { freePorts } from '../helpers/free-ports.js';
 import { HANG_MS } from '../helpers/hang-limit.js';
 import {
@@ -188,7 +189,10 @@ test('status for people and as JSON', () => {
   const text = good('status');
   assert.match(
     text,
-    /^leader \d · term \d+ · commit \d+ · 5 of 5 up, 3 needed · durable · format level 12$/m,
+    new RegExp(
+      `^leader \\d · term \\d+ · commit \\d+ · 5 of 5 up, 3 needed · durable · format level ${NEWEST_LEVEL}$`,
+      'm',
+    ),
   );
   // A busy machine adds these lines.
   assert.is(text.split('\n').filter(line => !line.includes('starved of CPU')).length, 9, text);

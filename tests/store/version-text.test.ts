@@ -34,15 +34,14 @@ test('the table of levels in the manual names the version that introduced the hi
   );
 });
 
-test("CONTRIBUTING's recipes add nothing to a released format level", () => {
+test("CONTRIBUTING's recipes name no format level, because the next release would freeze it", () => {
   const page = readProjectText(new URL('../../../CONTRIBUTING.md', import.meta.url));
-  const [, first, last] = /a free number from (\d+) to (\d+)/.exec(page) ?? [];
-  const named = [...page.matchAll(/(?:context\.level >=|`level(?:\(\))?` is) (\d+)/g)].map(([, level]) =>
-    Number(level),
-  );
-  const levels = [levelOfOpcode(Number(first)), levelOfOpcode(Number(last)), ...named];
-  assert.ok(first !== undefined && named.length > 0, 'the recipes name their numbers');
-  assert.equal(new Set(levels), new Set([RELEASED_LEVEL + 1]));
+  assert.match(page, 'context.level >= YOUR_LEVEL');
+  assert.not.match(page, /(context\.level >=|`level(\(\))?` (is|has reached)) \d/);
+});
+
+test('an unused opcode belongs to no released format level', () => {
+  assert.is(levelOfOpcode(999), RELEASED_LEVEL + 1);
 });
 
 test('--version prints the version and the highest format level', () => {
