@@ -30,7 +30,7 @@ const RUNNING_INTERVAL_MS = 250;
 
 const LAST_STATUS_MS = 1_000;
 
-export interface LiveClusterHost {
+export interface LiveClusterContext {
   readonly options: Pick<SessionOptions, 'access' | 'traceFile' | 'isProven'>;
   readonly store: StateStore;
   readonly happen: (sessionEvent: SessionEvent, cause: Cause) => void;
@@ -57,7 +57,7 @@ const isPolled = ({ check, flights, replicas, following }: Partial<ActivityViews
 export class LiveCluster {
   readonly activities: Activities;
   readonly #handle: ClusterHandle;
-  readonly #host: LiveClusterHost;
+  readonly #context: LiveClusterContext;
   readonly #captions: CaptionTrace | null;
   readonly #silence = new Silence(seconds =>
     this.#passOn({ kind: 'phase', phase: { kind: 'silent', seconds } }),
@@ -70,10 +70,10 @@ export class LiveCluster {
   /** Time of the status that `readStatus` has returned, until the next snapshot arrives. */
   #readAtMs: number | null = null;
 
-  constructor(handle: ClusterHandle, host: LiveClusterHost) {
+  constructor(handle: ClusterHandle, context: LiveClusterContext) {
     this.#handle = handle;
-    this.#host = host;
-    const { options, store, happen, execute } = host;
+    this.#context = context;
+    const { options, store, happen, execute } = context;
     this.#captions = options.traceFile === null ? null : new CaptionTrace(options.traceFile);
     this.activities = new Activities({
       handle: {
@@ -131,7 +131,7 @@ export class LiveCluster {
     const handle = this.shown;
     const status = await handle.status().catch(() => null);
     if (status === null || handle !== this.shown) return null;
-    const { state } = this.#host.store;
+    const { state } = this.#context.store;
     const newest = (state.present ?? state).live.status;
     if (newest !== null && newest.atMs > status.atMs) return null;
     this.#readAtMs = status.atMs;
@@ -165,23 +165,23 @@ export class LiveCluster {
     const unsubscribe = this.#unsubscribe;
     this.#unsubscribe = this.#handle.subscribe(next => this.#heard(next), RUNNING_INTERVAL_MS);
     unsubscribe();
-    this.#host.serving(this.activities);
+    this.#context.serving(this.activities);
   }
 
   #restLoad(status: ClusterStatus): void {
-    this.activities.load.timeIs(willStandStill(status, this.#host.store.state.jobs));
+    this.activities.load.timeIs(willStandStill(status, this.#context.store.state.jobs));
   }
 
   /** Skips a snapshot that `readStatus` has overtaken. At most one snapshot is on its way at a time. */
   #showSnapshot(status: ClusterStatus): void {
     const isOvertaken = this.#readAtMs !== null && status.atMs <= this.#readAtMs;
     this.#readAtMs = null;
-    if (!isOvertaken) this.#host.happen({ kind: 'status', status }, 'status');
+    if (!isOvertaken) this.#context.happen({ kind: 'status', status }, 'status');
   }
 
   /** Passes on news of the user's own cluster, unless another one is shown. */
   #passOn(sessionEvent: SessionEvent): void {
-    if (this.#guest === null) this.#host.happen(sessionEvent, 'status');
+    if (this.#guest === null) this.#context.happen(sessionEvent, 'status');
   }
 
   #show(changed: Partial<ActivityViews>): void {
@@ -191,12 +191,12 @@ export class LiveCluster {
       this.#guest = { ...this.#guest, home: { ...this.#guest.home, check: changed.check } };
       return;
     }
-    this.#host.happen({ kind: 'activity', changed }, isPolled(changed) ? 'status' : 'input');
+    this.#context.happen({ kind: 'activity', changed }, isPolled(changed) ? 'status' : 'input');
   }
 
   /** Shows another cluster. The user's own cluster keeps running. */
   #visit(handle: ClusterHandle, facts: GuestFacts): void {
-    const { store, happen } = this.#host;
+    const { store, happen } = this.#context;
     this.#guest?.unsubscribe();
     happen({ kind: 'present' }, 'input');
     const home = this.#guest?.home ?? homeOf(store.state);
@@ -206,7 +206,7 @@ export class LiveCluster {
   }
 
   #leave(): void {
-    const { store, happen } = this.#host;
+    const { store, happen } = this.#context;
     const guest = this.#guest;
     if (guest === null) return;
     this.#guest = null;

@@ -18,7 +18,7 @@ import type { SessionEvent } from './state/session-event.js';
 
 type Report = Extract<SessionEvent, { kind: 'answer' | 'late-reply' | 'progress' }>;
 
-export interface CommandHost {
+export interface CommandContext {
   /** Returns the cluster as soon as it is available; null: commands cannot be sent, or not yet. */
   readonly opening: () => Promise<ClusterHandle> | null;
   readonly report: (report: Report) => void;
@@ -36,14 +36,14 @@ const untilAborted = (signal: AbortSignal): Promise<void> =>
   new Promise(resolve => signal.addEventListener('abort', () => resolve(), { once: true }));
 
 export class RunningCommands {
-  readonly #host: CommandHost;
+  readonly #context: CommandContext;
   readonly #cancels = new Map<number, AbortController>();
   #last: Promise<CommandResult | null> = Promise.resolve(null);
   /** The running test of the harness. */
   #test: Promise<unknown> | null = null;
 
-  constructor(host: CommandHost) {
-    this.#host = host;
+  constructor(context: CommandContext) {
+    this.#context = context;
   }
 
   /** @param follows whether the command waits for the reply to the previous one. It is then cancelled together with that one */
@@ -79,14 +79,14 @@ export class RunningCommands {
     // The next key must not act on the speed or the nodes from before this command.
     const action = actionOf(line);
     const needsStatus = result.kind === 'done' && (action?.kind === 'kill' || timeEffectOf(action) !== null);
-    const status = needsStatus ? await this.#host.readStatus?.() : null;
+    const status = needsStatus ? await this.#context.readStatus?.() : null;
     this.#cancels.delete(id);
-    this.#host.report(status == null ? answer : { ...answer, status });
+    this.#context.report(status == null ? answer : { ...answer, status });
     return result;
   }
 
   async #run(id: number, line: string, sender: Sender, signal: AbortSignal): Promise<CommandResult> {
-    const handle = (await this.#host.opening()?.catch(() => null)) ?? null;
+    const handle = (await this.#context.opening()?.catch(() => null)) ?? null;
     if (signal.aborted) return cancelled('cancelled before it was sent');
     if (handle === null)
       return { kind: 'failed', text: 'not sent: the cluster does not run', code: 'no-cluster' };
@@ -99,7 +99,7 @@ export class RunningCommands {
       if (late === null) return;
       // The line's own answer comes first.
       await setImmediate();
-      this.#host.report({ kind: 'late-reply', reply: late, nowMs: Date.now() });
+      this.#context.report({ kind: 'late-reply', reply: late, nowMs: Date.now() });
     });
     const result = await Promise.race([reply, untilAborted(signal)]);
     if (result !== undefined) return result;
@@ -124,10 +124,10 @@ export class RunningCommands {
   ): Promise<CommandResult> {
     if (this.#test !== null) return { kind: 'failed', text: 'a test is running: C cancels it', code: 'busy' };
     const onProgress = (progress: string, takesMs: number): void =>
-      this.#host.report({ kind: 'progress', id, progress, takesMs });
-    const running = this.#host.pauseLoad().then(async resume => {
+      this.#context.report({ kind: 'progress', id, progress, takesMs });
+    const running = this.#context.pauseLoad().then(async resume => {
       const { runTest } = await import('./activities/harness-test.js');
-      return runTest(test, { handle, signal, onProgress, room: this.#host.room }).finally(resume);
+      return runTest(test, { handle, signal, onProgress, room: this.#context.room }).finally(resume);
     });
     this.#test = running;
     return running.finally(() => {

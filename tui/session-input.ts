@@ -10,7 +10,7 @@ import type { SessionEvent } from './state/session-event.js';
 import type { State } from './state/state.js';
 import type { InputEvent, KeyPress } from './terminal/input.js';
 
-interface InputHost {
+interface InputContext {
   readonly happen: (sessionEvent: SessionEvent) => void;
   readonly state: () => Pick<State, 'mode' | 'ranLineMs'>;
   /** Returns milliseconds of a monotonic clock. */
@@ -26,7 +26,7 @@ const textIn = (event: InputEvent): string =>
   event.kind === 'bytes' && event.bytes >= ' ' ? event.bytes : '';
 
 export class SessionInput {
-  readonly #host: InputHost;
+  readonly #context: InputContext;
   readonly #quiet = new QuietInput();
   /** Null until Ink runs. */
   #ink: { readonly keys: KeyStream; readonly app: Pick<MountedApp, 'pointedAt'> } | null = null;
@@ -36,12 +36,13 @@ export class SessionInput {
   /** Whether the last input was part of a paste for certain. */
   #wasPasted = false;
 
-  constructor(host: InputHost) {
-    this.#host = host;
+  constructor(context: InputContext) {
+    this.#context = context;
   }
 
   /** Receives the keys that Ink has decoded. */
-  readonly onKey = (event: KeyPress): void => this.#host.happen({ kind: 'input', event, nowMs: Date.now() });
+  readonly onKey = (event: KeyPress): void =>
+    this.#context.happen({ kind: 'input', event, nowMs: Date.now() });
 
   connect(keys: KeyStream, app: Pick<MountedApp, 'pointedAt'>): void {
     this.#ink = { keys, app };
@@ -49,7 +50,7 @@ export class SessionInput {
   }
 
   take(events: readonly InputEvent[]): void {
-    const { state, now = () => performance.now() } = this.#host;
+    const { state, now = () => performance.now() } = this.#context;
     const isByHand = events.length === 1 && events[0]?.kind !== 'paste' && now() - this.#lastMs >= BY_HAND_MS;
     this.#quiet.heard();
     if (isByHand) this.#endLines();
@@ -78,11 +79,11 @@ export class SessionInput {
 
   /** Ends the time in which keys belong to the next line of a paste. */
   #endLines(): void {
-    this.#host.happen({ kind: 'quiet', wasPasted: this.#wasPasted });
+    this.#context.happen({ kind: 'quiet', wasPasted: this.#wasPasted });
   }
 
   #pass(event: InputEvent): void {
-    const { happen } = this.#host;
+    const { happen } = this.#context;
     const nowMs = Date.now();
     // The first frame already needs the background of the terminal.
     if (event.kind === 'answer') happen({ kind: 'input', event, nowMs });

@@ -8,10 +8,10 @@ import { once } from 'node:events';
 import { setTimeout as delay } from 'node:timers/promises';
 import type { ClusterStatus, RaftStatus } from '../../src/contract/status/status.js';
 import { THIS_BUILD } from '../serve.js';
-import type { Witness } from './witness.js';
+import type { Monitor } from './monitor.js';
 
 export interface Stage {
-  readonly witness: Witness;
+  readonly monitor: Monitor;
   readonly ports: readonly number[];
   readonly leader: number;
   readonly follower: number;
@@ -33,9 +33,9 @@ const simple = (name: string, lines: (stage: Stage) => readonly [begin: string, 
   name,
   run: async stage => {
     const [begin, end] = lines(stage);
-    await stage.witness.chaos(begin);
+    await stage.monitor.chaos(begin);
     await delay(stage.lastsMs);
-    await stage.witness.chaos(end);
+    await stage.monitor.chaos(end);
   },
 });
 
@@ -43,12 +43,12 @@ const raftOf = ({ nodes }: ClusterStatus, node: number | null): RaftStatus | nul
   nodes.find(other => other.node === node)?.raft ?? null;
 
 /** Waits until there is a leader, and every node has applied what is committed now. */
-export async function untilCaughtUp(witness: Witness): Promise<ClusterStatus> {
-  const { commit } = await witness.status();
+export async function untilCaughtUp(monitor: Monitor): Promise<ClusterStatus> {
+  const { commit } = await monitor.status();
   const isThere = (status: ClusterStatus): boolean =>
     status.leader !== null &&
     status.nodes.every(({ state, raft }) => state === 'up' && (raft?.applied ?? 0) >= commit);
-  return witness.until('all nodes to catch up', isThere, RECOVERS_WITHIN_MS);
+  return monitor.until('all nodes to catch up', isThere, RECOVERS_WITHIN_MS);
 }
 
 /** Runs `raftkv backup -` into a pipe that is not read while `held` runs, which begins with the first bytes. */
@@ -76,31 +76,31 @@ async function backUp(port: number, held?: () => Promise<unknown>): Promise<void
  * A follower receives a snapshot over a slow link, and a backup reads a snapshot into a slow pipe. Meanwhile a second backup makes the leader
  * replace that snapshot. The follower must catch up with one transfer.
  */
-async function slowFollower({ witness, ports, leader, follower, slowLinkMs }: Stage): Promise<void> {
+async function slowFollower({ monitor, ports, leader, follower, slowLinkMs }: Stage): Promise<void> {
   const port = ports[leader] ?? 0;
-  await witness.chaos(`kill ${follower}`);
-  const before = await witness.status();
+  await monitor.chaos(`kill ${follower}`);
+  const before = await monitor.status();
   const last = raftOf(before, follower)?.lastIndex ?? 0;
   // The follower's last report may be older than its log, and the leader keeps a tail of its own.
   const needed = Math.max(last, before.commit) + 50;
   // Both other nodes must drop these entries, because either may lead when the follower returns.
   for (const node of ports.keys()) {
-    while (node !== follower && (raftOf(await witness.status(), node)?.firstIndex ?? 0) <= needed) {
+    while (node !== follower && (raftOf(await monitor.status(), node)?.firstIndex ?? 0) <= needed) {
       await delay(1_000);
-      await witness.chaos(`snapshot ${node}`);
+      await monitor.chaos(`snapshot ${node}`);
     }
   }
-  const { installed } = witness;
-  await witness.chaos(`delay * ${follower} ${slowLinkMs}ms`);
-  await witness.chaos(`revive ${follower}`);
+  const { installed } = monitor;
+  await monitor.chaos(`delay * ${follower} ${slowLinkMs}ms`);
+  await monitor.chaos(`revive ${follower}`);
   const isSending = (status: ClusterStatus): boolean =>
-    witness.installed > installed ||
+    monitor.installed > installed ||
     raftOf(status, status.leader)?.progress.some(({ snapshotBytes }) => snapshotBytes !== undefined) === true;
-  await witness.until('the transfer to begin', isSending, RECOVERS_WITHIN_MS);
+  await monitor.until('the transfer to begin', isSending, RECOVERS_WITHIN_MS);
   await backUp(port, () => backUp(port));
-  const { term } = await untilCaughtUp(witness);
-  await witness.chaos('heal');
-  const transfers = witness.installed - installed;
+  const { term } = await untilCaughtUp(monitor);
+  await monitor.chaos('heal');
+  const transfers = monitor.installed - installed;
   if (transfers !== 1 && term === before.term)
     throw new Error(`the follower installed ${transfers} snapshots`);
 }

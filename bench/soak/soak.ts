@@ -15,8 +15,8 @@ import { othersCpuSeconds, usageOf } from '../process-usage.js';
 import { DEFAULT_LOAD, runFill, runProgram } from '../run-load.js';
 import { type Served, serve } from '../serve.js';
 import { FAULTS, type Fault, RECOVERS_WITHIN_MS, untilCaughtUp } from './faults.js';
+import { Monitor } from './monitor.js';
 import { type Room, removedOpenFiles, roomOf } from './room.js';
-import { Witness } from './witness.js';
 
 const NODES = 3;
 const CONNECTIONS = 32;
@@ -76,34 +76,34 @@ export async function soak(
     lifetimeMs: plan.limitMs + 3 * RECOVERS_WITHIN_MS,
     settings: { ...TIMEOUTS, snapshot_entries: plan.snapshotEntries, control_port: controlPort },
   });
-  const witness = new Witness(controlPort, served.ports);
+  const monitor = new Monitor(controlPort, served.ports);
   const samples: Sample[] = [];
   try {
     await fill(plan);
-    witness.start();
+    monitor.start();
     for (let restart = 0; restart < plan.warmUpRestarts * NODES; restart++) {
-      await witness.chaos(`kill ${restart % NODES}`);
-      await witness.chaos(`revive ${restart % NODES}`);
-      await untilCaughtUp(witness);
+      await monitor.chaos(`kill ${restart % NODES}`);
+      await monitor.chaos(`revive ${restart % NODES}`);
+      await untilCaughtUp(monitor);
     }
     const endMs = performance.now() + plan.limitMs;
     for (let round = 1; round <= plan.rounds && performance.now() < endMs; round++) {
       const turn = round / plan.roundsAFault - 1;
       const fault = Number.isInteger(turn) ? (FAULTS[turn % FAULTS.length] ?? null) : null;
-      const sample = await runRound(plan, served, witness, fault);
+      const sample = await runRound(plan, served, monitor, fault);
       if (fault === null && sample.errors > 0)
-        witness.problems.push(`${sample.errors} errors in round ${round}, the first: ${sample.firstError}`);
+        monitor.problems.push(`${sample.errors} errors in round ${round}, the first: ${sample.firstError}`);
       samples.push(sample);
       onSample(sample);
     }
-    await finish(served, witness);
+    await finish(served, monitor);
   } catch (error) {
-    witness.problems.push(messageOf(error));
+    monitor.problems.push(messageOf(error));
   } finally {
-    await witness.stop().catch(() => {});
+    await monitor.stop().catch(() => {});
     await served.stop();
   }
-  return { samples, problems: witness.problems };
+  return { samples, problems: monitor.problems };
 }
 
 async function fill({ port, smallKeys, largeKeys }: SoakPlan): Promise<void> {
@@ -120,7 +120,7 @@ async function fill({ port, smallKeys, largeKeys }: SoakPlan): Promise<void> {
 async function runRound(
   plan: SoakPlan,
   served: Served,
-  witness: Witness,
+  monitor: Monitor,
   fault: Fault | null,
 ): Promise<Sample> {
   const options: SteadyOptions = {
@@ -143,7 +143,7 @@ async function runRound(
     do results.push((await runProgram(STEADY_PROGRAM, options, RECOVERS_WITHIN_MS)) as SteadyResult);
     while (isDisturbed);
   };
-  const disturbed = disturb(plan, served, witness, fault).finally(() => {
+  const disturbed = disturb(plan, served, monitor, fault).finally(() => {
     isDisturbed = false;
   });
   await Promise.all([load(), disturbed]);
@@ -166,26 +166,26 @@ async function runRound(
 async function disturb(
   plan: SoakPlan,
   { ports }: Served,
-  witness: Witness,
+  monitor: Monitor,
   fault: Fault | null,
 ): Promise<void> {
   if (fault === null) return;
   await delay(plan.roundMs / 10);
-  const leader = (await untilCaughtUp(witness)).leader ?? 0;
+  const leader = (await untilCaughtUp(monitor)).leader ?? 0;
   const follower = (leader + 1) % NODES;
-  await fault.run({ witness, ports, leader, follower, lastsMs: plan.faultMs, slowLinkMs: plan.slowLinkMs });
-  await untilCaughtUp(witness);
+  await fault.run({ monitor, ports, leader, follower, lastsMs: plan.faultMs, slowLinkMs: plan.slowLinkMs });
+  await untilCaughtUp(monitor);
 }
 
 /** Checks the cluster at rest, and again after a crash of the whole server. */
-async function finish(served: Served, witness: Witness): Promise<void> {
-  await witness.stop();
-  await witness.until('equal replicas', isConverged, RECOVERS_WITHIN_MS);
-  await witness.until('removed files to be closed', () => removedOpenFiles(served).length === 0, 120_000);
+async function finish(served: Served, monitor: Monitor): Promise<void> {
+  await monitor.stop();
+  await monitor.until('equal replicas', isConverged, RECOVERS_WITHIN_MS);
+  await monitor.until('removed files to be closed', () => removedOpenFiles(served).length === 0, 120_000);
   await served.restart('SIGKILL');
-  witness.start();
-  await witness.stop();
-  const { leader } = await witness.until('equal replicas after the crash', isConverged, RECOVERS_WITHIN_MS);
-  if (!(await witness.count(leader ?? 0))) witness.problems.push('no write after the crash');
-  witness.problems.push(...problemsOf(inspectData(served.dataDirectory)));
+  monitor.start();
+  await monitor.stop();
+  const { leader } = await monitor.until('equal replicas after the crash', isConverged, RECOVERS_WITHIN_MS);
+  if (!(await monitor.count(leader ?? 0))) monitor.problems.push('no write after the crash');
+  monitor.problems.push(...problemsOf(inspectData(served.dataDirectory)));
 }

@@ -5,7 +5,7 @@
  * @module
  */
 import { NodeDriver } from '../../src/store/node/driver.js';
-import type { Host } from '../../src/store/node/host.js';
+import type { Environment } from '../../src/store/node/environment.js';
 import { loadMachine } from '../../src/store/node/load-machine.js';
 import { nodeIndex } from '../../src/store/node/peer-id.js';
 import { openNode, SELF } from './directory.js';
@@ -24,7 +24,7 @@ export interface Recovery {
 /** More entries than the log has, so that no snapshot is taken in between. */
 const NO_SNAPSHOT = 1e9;
 
-const host: Host = {
+const environment: Environment = {
   nowMs: () => Date.now(),
   monotonicMs: () => performance.now(),
   random: () => 0.5,
@@ -63,7 +63,7 @@ export function recover(directory: string): Recovery {
       heartbeatTicks: 10,
       limits: { snapshotLogEntries: NO_SNAPSHOT, snapshotLogBytes: NO_SNAPSHOT },
     },
-    { host, storage, machine },
+    { environment, storage, machine },
   );
   while (machine.lastApplied < commit) driver.turn();
   const recovery: Recovery = {

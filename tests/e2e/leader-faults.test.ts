@@ -82,10 +82,10 @@ faults('writes resume after the leader is killed, and nothing acknowledged is lo
 
 /** Revives a node. The promise resolves when the node has caught up. */
 async function revive(node: number): Promise<void> {
-  const witness = other(node);
-  await ask(witness, 'CHAOS', 'revive', String(node));
+  const observer = other(node);
+  await ask(observer, 'CHAOS', 'revive', String(node));
   await eventually('the revived node to catch up', async () => {
-    const { nodes, commit } = await status(witness);
+    const { nodes, commit } = await status(observer);
     const applied = nodes[node]?.raft?.applied ?? 0;
     return (nodes[node]?.state === 'up' && applied >= commit && commit > 0) || undefined;
   });
@@ -97,15 +97,15 @@ faults(
     const leader = await leaderSeenBy(0);
     const companion = other(leader);
     const majority = [0, 1, 2, 3, 4].filter(node => node !== leader && node !== companion);
-    const witness = majority[0] ?? 0;
-    assert.is(await ask(witness, 'SET', 'register', 'before'), 'OK');
-    await ask(witness, 'CHAOS', `partition ${leader},${companion} | ${majority.join(',')}`);
+    const observer = majority[0] ?? 0;
+    assert.is(await ask(observer, 'SET', 'register', 'before'), 'OK');
+    await ask(observer, 'CHAOS', `partition ${leader},${companion} | ${majority.join(',')}`);
     const minority = await connect({ ...address(leader), timeoutMs: 8_000 });
     const writes = Array.from({ length: 5 }, (_, i) => minority.execute(['SET', 'register', `lost${i}`]));
-    await leaderSeenBy(witness, leader);
+    await leaderSeenBy(observer, leader);
     assert.is(
       await eventually('a write on the other side', () =>
-        ask(witness, 'SET', 'register', 'after').catch(() => undefined),
+        ask(observer, 'SET', 'register', 'after').catch(() => undefined),
       ),
       'OK',
     );
@@ -114,12 +114,12 @@ faults(
     for (const write of await Promise.all(writes))
       assert.is.not(write.kind, 'ok', 'a minority leader acknowledged a write');
     minority.close();
-    await ask(witness, 'CHAOS', 'heal');
+    await ask(observer, 'CHAOS', 'heal');
     await eventually('one history everywhere', async () => {
-      const { nodes } = await status(witness);
+      const { nodes } = await status(observer);
       return haveEqualStates(nodes) ? true : undefined;
     });
-    for (const node of [leader, companion, witness]) assert.is(await ask(node, 'GET', 'register'), 'after');
+    for (const node of [leader, companion, observer]) assert.is(await ask(node, 'GET', 'register'), 'after');
   },
 );
 

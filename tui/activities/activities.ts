@@ -26,14 +26,17 @@ import type { PanelId, Toast } from '../state/state.js';
 import type { ScriptMove, TourMove } from '../state/step.js';
 import { ClientWatch } from './client-watch.js';
 import { FlightWatch } from './flight-watch.js';
-import { FollowWatch, type FollowWatchHost } from './follow-watch.js';
+import { FollowWatch, type FollowWatchContext } from './follow-watch.js';
 import { type GuestOptions, startGuest } from './guest-cluster.js';
-import { LoadControl, type LoadHost } from './load-control.js';
+import { type LoadContext, LoadControl } from './load-control.js';
 import { MessageWatch } from './message-watch.js';
 import { ScriptSession } from './script-session.js';
-import { StoreWatch, type StoreWatchHost } from './store-watch.js';
+import { StoreWatch, type StoreWatchContext } from './store-watch.js';
 
-export interface ActivityHost extends StoreWatchHost, LoadHost, Pick<FollowWatchHost, 'followInterest'> {
+export interface ActivityContext
+  extends StoreWatchContext,
+    LoadContext,
+    Pick<FollowWatchContext, 'followInterest'> {
   /** Shows another cluster until `leave` is called. */
   readonly visit: (guest: ClusterHandle, facts: GuestFacts) => void;
   readonly leave: () => void;
@@ -60,7 +63,7 @@ const TOUR_NODES = 5;
 export class Activities {
   readonly store: StoreWatch;
   readonly load: LoadControl;
-  readonly #host: ActivityHost;
+  readonly #context: ActivityContext;
   #tour: Tour | null = null;
   #script: ScriptSession | null = null;
   readonly #messages: MessageWatch;
@@ -71,18 +74,18 @@ export class Activities {
   /** Settles when the last requested tour is over. */
   #touring: Promise<void> = Promise.resolve();
 
-  constructor(host: ActivityHost) {
-    this.#host = host;
-    this.store = new StoreWatch(host);
-    this.load = new LoadControl(host, () => this.#tour !== null || this.#script !== null);
+  constructor(context: ActivityContext) {
+    this.#context = context;
+    this.store = new StoreWatch(context);
+    this.load = new LoadControl(context, () => this.#tour !== null || this.#script !== null);
     this.#messages = new MessageWatch({
-      read: link => readMessages(host.handle, link),
-      watchedLink: () => host.watchedLink(),
-      show: changed => host.show(changed),
+      read: link => readMessages(context.handle, link),
+      watchedLink: () => context.watchedLink(),
+      show: changed => context.show(changed),
     });
-    this.#clients = new ClientWatch(host);
-    this.#flights = new FlightWatch(host);
-    this.#following = new FollowWatch(host);
+    this.#clients = new ClientWatch(context);
+    this.#flights = new FlightWatch(context);
+    this.#following = new FollowWatch(context);
   }
 
   perform(command: LocalCommand): void {
@@ -95,7 +98,7 @@ export class Activities {
         break;
       case 'load':
         this.load.isChosen = true;
-        if (!this.#host.hasGateway)
+        if (!this.#context.hasGateway)
           this.#note('bad', 'load needs the ports of the nodes: start without --no-gateway');
         else if (this.#guest === null) void this.load.setRate(command.rate);
         else this.#note('bad', 'load runs only on your own cluster');
@@ -110,7 +113,7 @@ export class Activities {
         this.store.perform(command);
         break;
       case 'messages':
-        this.#host.open(command.link);
+        this.#context.open(command.link);
         break;
       case 'goto':
         this.#note('bad', 'goto works only in recordings');
@@ -179,9 +182,9 @@ export class Activities {
       this.#note('bad', 'a script is running already');
       return;
     }
-    const { handle, show } = this.#host;
+    const { handle, show } = this.#context;
     const clients = new ScriptClients(handle, 'tui');
-    const execute = (line: string): Promise<CommandResult> => this.#host.execute(line, clients.sender);
+    const execute = (line: string): Promise<CommandResult> => this.#context.execute(line, clients.sender);
     this.#script = new ScriptSession({ name, script, execute, show: view => show({ script: view }) });
     const resume = await this.load.pause(check => check.view.isApart === true);
     const { state, steps } = await this.#script.run();
@@ -193,14 +196,15 @@ export class Activities {
     const ran = steps.reduce((sum, { runs }) => sum + runs, 0);
     const failed = steps.find(step => step.state === 'failed');
     const way = this.#guest === null ? '' : '; esc returns to your cluster';
-    if (failed === undefined && notes.length > 0) this.#host.showText(`${name}: ${state}, with notes`, notes);
+    if (failed === undefined && notes.length > 0)
+      this.#context.showText(`${name}: ${state}, with notes`, notes);
     if (failed === undefined) this.#note('good', `${name}: ${state}, ${count(ran, 'command')}${way}`);
     else this.#note('bad', `${name}, line ${failed.line}: ${failed.answer}`);
   }
 
   #run(path: string): void {
     try {
-      const script = parseScript(readText(scriptFileOf(path)), { anyMessage: this.#host.isForeign() });
+      const script = parseScript(readText(scriptFileOf(path)), { anyMessage: this.#context.isForeign() });
       if (isShippedScript(path)) void this.#runShipped(path, script);
       else void this.runScript(basename(path), script);
     } catch (error) {
@@ -233,9 +237,9 @@ export class Activities {
     await before?.stop();
     this.store.disconnect();
     this.#note('note', `${count(options.nodes, 'node')} start for ${store} …`);
-    const guest = await startGuest({ ...options, gateway: this.#host.hasGateway });
+    const guest = await startGuest({ ...options, gateway: this.#context.hasGateway });
     this.#guest = guest;
-    this.#host.visit(guest, { nodes: options.nodes, store, panel });
+    this.#context.visit(guest, { nodes: options.nodes, store, panel });
     return guest;
   }
 
@@ -244,7 +248,7 @@ export class Activities {
     const guest = this.#guest;
     this.#guest = null;
     this.store.disconnect();
-    this.#host.leave();
+    this.#context.leave();
     await guest?.stop();
   }
 
@@ -264,13 +268,13 @@ export class Activities {
     const scene = name === null ? null : sceneNamed(name);
     const scenes = scene === null ? SCENES : [scene];
     const tour = new Tour({
-      ...(this.#host.isTraced ? await this.#stageHere() : this.#stageApart()),
+      ...(this.#context.isTraced ? await this.#stageHere() : this.#stageApart()),
       scenes,
       auto: false,
       pauseMs: readingMs,
       asks: true,
       stopsTime: true,
-      show: view => this.#host.show({ tour: view }),
+      show: view => this.#context.show({ tour: view }),
     });
     this.#tour = tour;
     const resume = await this.load.pause(() => true);
@@ -280,7 +284,7 @@ export class Activities {
     this.load.proveIfDue();
     this.#note(...tourResult(reports));
     if (tour.beliefs.length > 0)
-      this.#host.showText('Common mistakes behind your wrong answers', beliefLines(tour.beliefs));
+      this.#context.showText('Common mistakes behind your wrong answers', beliefLines(tour.beliefs));
   }
 
   /**
@@ -299,7 +303,7 @@ export class Activities {
   }
 
   async #stageHere(): Promise<Pick<TourOptions, 'stageFor' | 'leave'>> {
-    const { home, execute } = this.#host;
+    const { home, execute } = this.#context;
     const nodes = (await home.status()).nodes.filter(node => node.state !== 'removed').length;
     const stage = new Stage({ handle: home, execute });
     return {
@@ -313,7 +317,7 @@ export class Activities {
   }
 
   #note(kind: Toast['kind'], text: string): void {
-    this.#host.toast({ kind, line: '', text });
+    this.#context.toast({ kind, line: '', text });
   }
 }
 

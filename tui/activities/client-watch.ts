@@ -11,20 +11,20 @@ import { CLIENTS_QUERY, readClients } from '../state/lists/clients.js';
 
 const LOOK_MS = 500;
 
-export interface ClientWatchHost {
+export interface ClientWatchContext {
   readonly handle: ClusterHandle;
   readonly isShown: (panel: 'clients') => boolean;
   readonly show: (changed: { readonly clients: ClientsView }) => void;
 }
 
 export class ClientWatch {
-  readonly #host: ClientWatchHost;
+  readonly #context: ClientWatchContext;
   readonly #timer: NodeJS.Timeout;
   #view: ClientsView | null = null;
   #isLooking = false;
 
-  constructor(host: ClientWatchHost) {
-    this.#host = host;
+  constructor(context: ClientWatchContext) {
+    this.#context = context;
     this.#timer = setInterval(() => void this.#look(), LOOK_MS);
   }
 
@@ -33,7 +33,7 @@ export class ClientWatch {
   }
 
   async #look(): Promise<void> {
-    const { handle, isShown, show } = this.#host;
+    const { handle, isShown, show } = this.#context;
     if (this.#isLooking || !isShown('clients')) return;
     this.#isLooking = true;
     try {

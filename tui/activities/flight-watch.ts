@@ -11,19 +11,19 @@ import { FLIGHTS_QUERY } from '../state/flights.js';
 
 const LOOK_MS = 150;
 
-export interface FlightWatchHost {
+export interface FlightWatchContext {
   readonly handle: ClusterHandle;
   readonly isRingShown: () => boolean;
   readonly show: (changed: { readonly flights: SeenMessages }) => void;
 }
 
 export class FlightWatch {
-  readonly #host: FlightWatchHost;
+  readonly #context: FlightWatchContext;
   readonly #timer: NodeJS.Timeout;
   #isLooking = false;
 
-  constructor(host: FlightWatchHost) {
-    this.#host = host;
+  constructor(context: FlightWatchContext) {
+    this.#context = context;
     this.#timer = setInterval(() => void this.#look(), LOOK_MS);
   }
 
@@ -32,7 +32,7 @@ export class FlightWatch {
   }
 
   async #look(): Promise<void> {
-    const { handle, isRingShown, show } = this.#host;
+    const { handle, isRingShown, show } = this.#context;
     if (this.#isLooking || !isRingShown()) return;
     this.#isLooking = true;
     try {

@@ -15,7 +15,7 @@ const RESTING_TURNS = 20;
 /** `eager`: the record may change at any moment. `ready`: the next typed command must be recorded. */
 export type FollowInterest = 'eager' | 'ready' | 'none';
 
-export interface FollowWatchHost {
+export interface FollowWatchContext {
   readonly handle: ClusterHandle;
   readonly followInterest: () => FollowInterest;
   readonly show: (changed: { readonly following: Following }) => void;
@@ -29,13 +29,13 @@ async function readFollowing(handle: Pick<ClusterHandle, 'execute'>): Promise<Fo
 }
 
 export class FollowWatch {
-  readonly #host: FollowWatchHost;
+  readonly #context: FollowWatchContext;
   readonly #timer: NodeJS.Timeout;
   #isLooking = false;
   #turnsToRest = 0;
 
-  constructor(host: FollowWatchHost) {
-    this.#host = host;
+  constructor(context: FollowWatchContext) {
+    this.#context = context;
     this.#timer = setInterval(() => void this.#look(), TURN_MS);
   }
 
@@ -44,7 +44,7 @@ export class FollowWatch {
   }
 
   async #look(): Promise<void> {
-    const { handle, followInterest, show } = this.#host;
+    const { handle, followInterest, show } = this.#context;
     const interest = followInterest();
     this.#turnsToRest = interest === 'none' ? 0 : this.#turnsToRest - 1;
     const isDue = interest === 'eager' || (interest === 'ready' && this.#turnsToRest <= 0);

@@ -17,7 +17,7 @@ const NOTED_ANEW_MS = 5 * 60_000;
 const GENTLE_RATE = 4;
 const PREFIX = '~live:';
 
-export interface LoadHost {
+export interface LoadContext {
   /** The user's own cluster, to which this screen belongs. */
   readonly home: ClusterHandle;
   readonly access: ClientAccess;
@@ -34,7 +34,7 @@ export interface LoadHost {
 export class LoadControl {
   /** Whether the user has set the load. The automatic load then does not start. */
   isChosen = false;
-  readonly #host: LoadHost;
+  readonly #context: LoadContext;
   readonly #isPlaying: () => boolean;
   #check: LiveCheck | null = null;
   /** Timer that keeps the cluster recording client calls; null: the recording has not started. */
@@ -45,21 +45,21 @@ export class LoadControl {
   #changing: Promise<void> = Promise.resolve();
 
   /** @param isPlaying whether a tour or a script is running */
-  constructor(host: LoadHost, isPlaying: () => boolean) {
-    this.#host = host;
+  constructor(context: LoadContext, isPlaying: () => boolean) {
+    this.#context = context;
     this.#isPlaying = isPlaying;
   }
 
   /** Starts the automatic load. */
   prove(): void {
     // Start recording calls now, so that the life of each write can be shown later.
-    if (this.#host.isProven && this.#noting === null) {
-      const ask = (): void => void this.#host.home.execute('debug calls', 'tui').catch(() => {});
+    if (this.#context.isProven && this.#noting === null) {
+      const ask = (): void => void this.#context.home.execute('debug calls', 'tui').catch(() => {});
       this.#noting = setInterval(ask, NOTED_ANEW_MS);
       ask();
     }
     this.#isDue = !this.isChosen && this.#isPlaying();
-    if (!this.#isDue && !this.isChosen && this.#host.isProven && this.#check === null)
+    if (!this.#isDue && !this.isChosen && this.#context.isProven && this.#check === null)
       void this.setRate(GENTLE_RATE);
   }
 
@@ -70,7 +70,7 @@ export class LoadControl {
 
   /** Passes a typed call that has just ended to the live check. */
   heard(call: EndedCall, elapsedMs: number): void {
-    if (this.#check === null || !this.#host.isProven) return;
+    if (this.#check === null || !this.#context.isProven) return;
     const command = userCommand(justEnded(call, elapsedMs));
     if (command !== null) this.#check.note(command);
   }
@@ -106,19 +106,19 @@ export class LoadControl {
     this.#check = null;
     if ((await running?.stop()) === false) {
       const text = `the load has stopped, but the cluster has not deleted its last keys, ${PREFIX}*`;
-      this.#host.toast({ kind: 'bad', line: '', text });
+      this.#context.toast({ kind: 'bad', line: '', text });
     }
     if (rate === null) {
-      this.#host.show({ check: null });
+      this.#context.show({ check: null });
       return;
     }
-    const { isProven, commit, home } = this.#host;
+    const { isProven, commit, home } = this.#context;
     const { nodes } = await home.status();
-    const isNumeric = this.#host.isForeign();
+    const isNumeric = this.#context.isForeign();
     this.#check = new LiveCheck(
       {
         nodes: nodes.filter(node => node.state !== 'removed').map(({ host, port }) => ({ host, port })),
-        access: this.#host.access,
+        access: this.#context.access,
         rate,
         prefix: isNumeric ? String(Date.now() % 1e9) : `${PREFIX}${Date.now().toString(36)}`,
         isNumeric,
@@ -126,7 +126,7 @@ export class LoadControl {
         before,
       },
       { commit, isChangedSince: (index, changed) => isChangedSince(home, index, changed) },
-      check => this.#host.show({ check }),
+      check => this.#context.show({ check }),
     );
   }
 

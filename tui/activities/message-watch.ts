@@ -12,7 +12,7 @@ import type { LinkAt } from '../../src/explain/view/selected.js';
 /** Short enough that no message is missed, because the cluster keeps only the last few hundred messages of a link. */
 const LOOK_MS = 250;
 
-export interface MessageWatchHost {
+export interface MessageWatchContext {
   readonly read: (link: LinkAt) => Promise<SeenMessages>;
   readonly watchedLink: () => LinkAt | null;
   readonly show: (changed: { readonly messages: LinkMessages }) => void;
@@ -21,15 +21,15 @@ export interface MessageWatchHost {
 }
 
 export class MessageWatch {
-  readonly #host: MessageWatchHost;
+  readonly #context: MessageWatchContext;
   readonly #timer: NodeJS.Timeout;
   /** Measured only once, so that the shown time of a message does not change. */
   #epochMs: number | null;
   #isLooking = false;
 
-  constructor(host: MessageWatchHost) {
-    this.#host = host;
-    this.#epochMs = host.epochMs ?? null;
+  constructor(context: MessageWatchContext) {
+    this.#context = context;
+    this.#epochMs = context.epochMs ?? null;
     this.#timer = setInterval(() => void this.#look(), LOOK_MS);
   }
 
@@ -38,7 +38,7 @@ export class MessageWatch {
   }
 
   async #look(): Promise<void> {
-    const { read, watchedLink, show } = this.#host;
+    const { read, watchedLink, show } = this.#context;
     const link = watchedLink();
     if (link === null || this.#isLooking) return;
     this.#isLooking = true;

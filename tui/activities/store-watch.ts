@@ -24,7 +24,7 @@ export interface WatchedKeys extends KeyInterest {
   readonly isNeeded: boolean;
 }
 
-export interface StoreWatchHost {
+export interface StoreWatchContext {
   /** The cluster on the screen: the user's own or a guest cluster. */
   readonly handle: ClusterHandle;
   /** Credentials for connections to the ports of the nodes. */
@@ -35,7 +35,7 @@ export interface StoreWatchHost {
 }
 
 export class StoreWatch {
-  readonly #host: StoreWatchHost;
+  readonly #context: StoreWatchContext;
   readonly #sources: KeySources;
   readonly #browser: StoreBrowser;
   readonly #timer: NodeJS.Timeout;
@@ -48,9 +48,9 @@ export class StoreWatch {
   /** Turns since the last change. */
   #turns = 0;
 
-  constructor(host: StoreWatchHost) {
-    this.#host = host;
-    this.#sources = new KeySources(host.handle, host.access);
+  constructor(context: StoreWatchContext) {
+    this.#context = context;
+    this.#sources = new KeySources(context.handle, context.access);
     this.#browser = new StoreBrowser(this.#sources);
     this.#timer = setInterval(() => this.#turn(), TURN_MS);
   }
@@ -77,7 +77,7 @@ export class StoreWatch {
 
   /** Returns the type, size, TTL and content of a key. */
   async readKey(key: string): Promise<readonly string[]> {
-    return this.#browser.read(await this.#host.handle.status(), key);
+    return this.#browser.read(await this.#context.handle.status(), key);
   }
 
   /** Forgets the cluster. The next read searches the cluster that is shown then. */
@@ -93,7 +93,7 @@ export class StoreWatch {
   }
 
   #turn(): void {
-    const watched = this.#host.watchedKeys();
+    const watched = this.#context.watchedKeys();
     if (this.#isLooking || watched === null) return;
     if (!watched.isNeeded && this.#commands === this.#shownCommands) return;
     this.#turns = watched.version === this.#version ? this.#turns + 1 : 0;
@@ -102,7 +102,7 @@ export class StoreWatch {
   }
 
   async #look(): Promise<void> {
-    const { watchedKeys, show } = this.#host;
+    const { watchedKeys, show } = this.#context;
     const watched = watchedKeys();
     if (this.#isLooking || this.#isStopped || watched === null) return;
     const commands = this.#commands;

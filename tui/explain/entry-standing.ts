@@ -49,11 +49,11 @@ function agrees(node: NodeStatus, other: NodeStatus, index: number): boolean | n
 }
 
 function fateOf(node: NodeStatus, index: number, members: readonly NodeStatus[]): Standing['fate'] {
-  const witnesses = members.filter(({ raft }) => (raft?.commit ?? 0) >= index);
-  const answers = witnesses.map(witness => agrees(node, witness, index));
+  const committers = members.filter(({ raft }) => (raft?.commit ?? 0) >= index);
+  const answers = committers.map(committer => agrees(node, committer, index));
   if (answers.includes(true)) return 'committed';
   if (answers.includes(false)) return 'replaced';
-  return witnesses.length === 0 ? 'open' : 'unknown';
+  return committers.length === 0 ? 'open' : 'unknown';
 }
 
 /** Returns null if the node does not report such an entry. */

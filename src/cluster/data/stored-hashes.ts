@@ -65,15 +65,15 @@ export function hashEvidence(directory: DataDirectory): HashEvidence {
   const copies = agreeing.filter(({ node }) =>
     existsSync(join(directory.nodeDirectory(node), COPY_MARK_FILE)),
   );
-  const lacksWitness = copies.length > 0 && agreeing.length - copies.length < 2;
+  const lacksSecondOpinion = copies.length > 0 && agreeing.length - copies.length < 2;
   const tie = files.find(({ differsAt, isOutvoted }) => differsAt !== null && isOutvoted !== true);
-  const tiedAt = lacksWitness ? tie?.differsAt : null;
+  const tiedAt = lacksSecondOpinion ? tie?.differsAt : null;
   const different = new Map<number, number>();
   for (const { node, hashes, differsAt } of files) {
     const index = differsAt ?? tiedAt ?? hashes.find(({ index, hash }) => usual.get(index) !== hash)?.index;
     if (index !== undefined) different.set(node, index);
   }
-  // A node that differs is no witness against the others.
+  // A node that differs does not count against the others.
   return { expected: usualHashes(files.filter(({ node }) => !different.has(node))), different };
 }
 

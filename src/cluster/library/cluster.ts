@@ -219,7 +219,7 @@ export class Cluster extends ClusterActions implements ClusterHandle {
    * const [finding] = await cluster.findings();
    * console.log(finding.text, finding.remedy);
    *
-   * @param calm results of `clients.calls()` for the same program without faults. They show whether a counter counted
+   * @param baseline results of `clients.calls()` for the same program without faults. They show whether a counter counted
    *   one event twice or really had two events to count
    * @throws ControlError `refused` if no calls were recorded
    */

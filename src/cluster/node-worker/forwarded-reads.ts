@@ -18,7 +18,7 @@ import { ByteWriter } from '../../store/kv/bytes/byte-writer.js';
 import { DEFERRED } from '../../store/kv/execution/entry-budget.js';
 import { isErrorReply } from '../../store/kv/replies/reply.js';
 import { readReply, writeReply } from '../../store/kv/replies/reply-codec.js';
-import type { GatewayMessage } from '../../store/node/host.js';
+import type { GatewayMessage } from '../../store/node/environment.js';
 import {
   type BatchId,
   type CommandArguments,

@@ -6,7 +6,7 @@
 
 import type { GatewayCounters } from '../../contract/status/status.js';
 import type { Engine } from '../../store/engine/engine.js';
-import type { GatewayMessage } from '../../store/node/host.js';
+import type { GatewayMessage } from '../../store/node/environment.js';
 import type { ClusterAction, ConnectionAnswer } from '../common/actions/action.js';
 import type { CallReport, NodeClients } from '../control/clients/node-clients.js';
 import type { ClusterHandle } from '../control/handle.js';

@@ -20,7 +20,7 @@ import { setHashKey } from '../../store/kv/store/key-hash.js';
 import type { ControlRequest, ControlResult } from '../../store/node/control.js';
 import { NodeDriver } from '../../store/node/driver.js';
 import type { DriverOptions } from '../../store/node/driver-options.js';
-import type { GatewayMessage, Host } from '../../store/node/host.js';
+import type { Environment, GatewayMessage } from '../../store/node/environment.js';
 import { loadMachine } from '../../store/node/load-machine.js';
 import { nodeIndex, nodeOf, raftIdOf } from '../../store/node/peer-id.js';
 import type { TraceEvent } from '../../store/node/trace/trace.js';
@@ -181,7 +181,7 @@ export class NodeHost {
     const options = rig?.tune(configured) ?? configured;
     this.#loop = new NodeLoop(flags, this.#clock.paced, options.tickMs, options.heartbeatTicks, hooks, time);
     this.#driver = new NodeDriver(options, {
-      host: this.#host(),
+      environment: this.#environment(),
       storage: this.#storage,
       machine: this.#machine,
     });
@@ -393,7 +393,7 @@ export class NodeHost {
   }
 
   /** Environment of the driver. Trace events are written to the file before other nodes or clients can see their effects. */
-  #host(): Host {
+  #environment(): Environment {
     const { node } = this.#spec;
     const { links, rig } = this.#place;
     const trace = this.#trace;

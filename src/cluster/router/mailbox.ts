@@ -15,13 +15,13 @@ import type { NodeFlags } from './node-flags.js';
 export const MAILBOX_LIMITS = { frames: 4_096, bytes: 256 * 1024 * 1024 } as const;
 
 export class Mailbox {
-  readonly #handOver: (frame: Frame) => void;
+  readonly #passOn: (frame: Frame) => void;
   readonly #flags: NodeFlags;
   readonly #link: number;
 
-  /** @param handOver delivers a frame and may keep it; the node counts the frame as consumed when it receives it */
-  constructor(handOver: (frame: Frame) => void, flags: NodeFlags, link = RUNTIME_LINK) {
-    this.#handOver = handOver;
+  /** @param passOn delivers a frame and may keep it; the node counts the frame as consumed when it receives it */
+  constructor(passOn: (frame: Frame) => void, flags: NodeFlags, link = RUNTIME_LINK) {
+    this.#passOn = passOn;
     this.#flags = flags;
     this.#link = link;
   }
@@ -42,7 +42,7 @@ export class Mailbox {
     if (waiting.frames >= MAILBOX_LIMITS.frames) return false;
     if (waiting.frames > 0 && waiting.bytes + bytes > MAILBOX_LIMITS.bytes) return false;
     this.#flags.mailbox.countPosted(this.#link, bytes);
-    this.#handOver(frame);
+    this.#passOn(frame);
     return true;
   }
 }

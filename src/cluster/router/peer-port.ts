@@ -64,9 +64,9 @@ export function peerBehind({ generation, port, outgoing, flags: shared }: PeerPo
   const flags = new NodeFlags(shared);
   const ring = new RingWriter(outgoing);
   const post = postTo(port, directFrame);
-  const handOver = (frame: Frame): void => {
+  const passOn = (frame: Frame): void => {
     if (!ring.write(frame)) post(frame);
     else if (flags.fillRings()) port.postMessage(WAKE_UP);
   };
-  return { generation, mailbox: new Mailbox(handOver, flags, linkFrom(sender)), close: () => port.close() };
+  return { generation, mailbox: new Mailbox(passOn, flags, linkFrom(sender)), close: () => port.close() };
 }

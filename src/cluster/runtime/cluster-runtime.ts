@@ -31,7 +31,7 @@ import { Supervisor } from '../supervisor/supervisor.js';
 import { ClusterTrace } from './cluster-trace.js';
 import { ClusterView } from './cluster-view.js';
 import { DiskWatch } from './disk-watch.js';
-import { Follower } from './follow/follower.js';
+import { Narrator } from './follow/narrator.js';
 import { type ClusterSignal, NodeLauncher } from './node-launcher.js';
 import type { OtherHosts, Placement } from './placement.js';
 import { ProgressWatch } from './progress-watch.js';
@@ -65,7 +65,7 @@ export class ClusterRuntime {
   readonly clients: ClientBoard;
   readonly time: TimeControl;
   /** Null in a cluster of several hosts, where no router sees all messages. */
-  follower: Follower | null;
+  narrator: Narrator | null;
   readonly view: ClusterView;
   readonly disks: DiskWatch;
   /** Nodes whose last change has ended without an `OK`. Its repetition succeeds even if nothing is left to do. */
@@ -152,7 +152,7 @@ export class ClusterRuntime {
       sendToNodes: () => this.#sendPace(),
       sendClocks: () => void this.sendClocks(),
     });
-    this.follower = placement.others === null ? this.#newFollower() : null;
+    this.narrator = placement.others === null ? this.#newNarrator() : null;
     this.#sleeps = new SleepWatch(WATCHED_SLEEP_SHARE * spec.config.electionTimeoutMinMs, time.later);
     this.supervisor = new Supervisor<RunningNode>({
       launch: node => this.#launcher.launch(node),
@@ -211,9 +211,9 @@ export class ClusterRuntime {
   /** Makes a running cluster of one host the first of several. */
   connectTo(others: OtherHosts): void {
     this.#others = others;
-    this.disks.handOver();
-    this.follower?.dispose();
-    this.follower = null;
+    this.disks.passToLinks();
+    this.narrator?.dispose();
+    this.narrator = null;
   }
 
   /**
@@ -310,7 +310,7 @@ export class ClusterRuntime {
   async stop(): Promise<void> {
     this.onChange = null;
     this.clients.faults.dispose();
-    this.follower?.dispose();
+    this.narrator?.dispose();
     this.disks.close();
     this.#progress.close();
     await this.supervisor.stopAll();
@@ -433,8 +433,8 @@ export class ClusterRuntime {
     });
   }
 
-  #newFollower(): Follower {
-    return new Follower({
+  #newNarrator(): Narrator {
+    return new Narrator({
       router: this.router,
       time: this.time,
       now: this.#time.runningMs,

@@ -91,7 +91,7 @@ export class DiskWatch {
   }
 
   /** Passes all that a single host knows to the witness of its new links. */
-  handOver(): void {
+  passToLinks(): void {
     const { supervisor } = this.#runtime;
     const refused = supervisor.nodes.filter(node => this.isRefused(node));
     // A claim also has the entries since its start. Without them, the stored sighting would contradict it.

@@ -18,7 +18,7 @@ import { type SupervisedAction, SupervisedControl } from '../control/supervised-
 import type { RunningNode } from '../supervisor/running-node.js';
 import type { ClusterRuntime } from './cluster-runtime.js';
 import { damageDisk, reviveNode } from './damage-disk.js';
-import type { Follower } from './follow/follower.js';
+import type { Narrator } from './follow/narrator.js';
 import { transferLeadership } from './leadership.js';
 import { addNode, beginRollCall, removeNode } from './membership.js';
 
@@ -93,7 +93,7 @@ export class RuntimeControl extends SupervisedControl {
     const { node, variable } = action;
     if (variable === 'conn_mat') return this.matrix();
     if (variable === 'flights') return this.#runtime.router.latestMessages(MAX_FLIGHTS);
-    if (variable === 'followed') return this.#follower().watch();
+    if (variable === 'followed') return this.#narrator().watch();
     if (variable === 'roll-call') return beginRollCall(this.#runtime, node);
     const [, other] = MESSAGES_VARIABLE.exec(variable) ?? [];
     if (other !== undefined) return this.#messages(node, Number(other));
@@ -102,11 +102,11 @@ export class RuntimeControl extends SupervisedControl {
 
   /** Runs a client command. @throws ControlError if the command was certainly not executed, because no node is available */
   async #kv(action: ClusterAction<'kv'>): Promise<KvResult> {
-    const { supervisor, follower } = this.#runtime;
+    const { supervisor, narrator } = this.#runtime;
     const node = action.node ?? this.#anyNode();
     const process = supervisor.running(node);
     const run = (): Promise<KvResult> => this.#kvIn(process, node, action);
-    return follower === null ? run() : follower.command(node, action.args, run, result => result);
+    return narrator === null ? run() : narrator.command(node, action.args, run, result => result);
   }
 
   async #kvIn(process: RunningNode, node: number, action: ClusterAction<'kv'>): Promise<KvResult> {
@@ -121,7 +121,7 @@ export class RuntimeControl extends SupervisedControl {
 
   /** @throws ControlError if nothing was sent, because the node is not available */
   async #connection(action: ClusterAction<'connection'>): Promise<ConnectionAnswer> {
-    const { supervisor, follower, spec, time } = this.#runtime;
+    const { supervisor, narrator, spec, time } = this.#runtime;
     const { request } = action;
     const node = action.node ?? this.#anyNode();
     const isSingle = request.kind === 'call' && request.mode === 'single';
@@ -133,19 +133,19 @@ export class RuntimeControl extends SupervisedControl {
       const answer = performIn(process, action, LONGEST_TIMER_MS);
       return answerInTime({ node, request, answer }, spec.config.rpcTimeoutMs, time.within.bind(time));
     };
-    if (follower === null || paused !== null || request.kind !== 'call') return run();
-    return follower.command(node, request.args, run, ({ result }) => result);
+    if (narrator === null || paused !== null || request.kind !== 'call') return run();
+    return narrator.command(node, request.args, run, ({ result }) => result);
   }
 
-  #follower(): Follower {
-    const { follower } = this.#runtime;
-    if (follower !== null) return follower;
+  #narrator(): Narrator {
+    const { narrator } = this.#runtime;
+    if (narrator !== null) return narrator;
     throw new ControlError('unsupported', 'a command can be followed only where all nodes run on one host');
   }
 
   async #follow(move: ClusterAction<'follow'>['move']): Promise<ResultOf<'follow'>> {
-    if (move === 'drop') return { kind: 'dropped', text: await this.#follower().drop() };
-    const followed = await this.#follower().next();
+    if (move === 'drop') return { kind: 'dropped', text: await this.#narrator().drop() };
+    const followed = await this.#narrator().next();
     if (followed !== null) return { kind: 'event', followed };
     return this.#runtime.time.step({ kind: 'message', message: null });
   }

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import type { DriverEvent } from '../../store/node/host.js';
+import type { DriverEvent } from '../../store/node/environment.js';
 
 export type ClusterEventKind =
   | 'election'

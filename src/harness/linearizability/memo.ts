@@ -3,7 +3,7 @@
  *
  * Zobrist hashing keeps one running hash instead of an n-bit set. A hash collision can only make the search skip a branch, that is, turn
  * "linearizable" into "not linearizable". So a negative verdict is confirmed with other random numbers (see `search.ts`), while a positive verdict
- * always has a witness.
+ * always comes with a valid order.
  *
  * @module
  */

@@ -94,7 +94,7 @@ async function inPlace<Result>(
     demandEmpty(path);
     removeUnfinished(path);
     const result = await write(join(path, UNFINISHED_RESTORE));
-    handOver(path, made);
+    giveToOwner(path, made);
     moveUp(path);
     isDone = true;
     return result;
@@ -164,7 +164,7 @@ function moveUp(path: string): void {
  *
  * @param made topmost directory that the restore created
  */
-function handOver(path: string, made: string | null): void {
+function giveToOwner(path: string, made: string | null): void {
   if (process.getuid?.() !== 0) return;
   const { uid, gid } = statSync(made === null ? path : dirname(made));
   if (uid === 0) return;

@@ -53,7 +53,7 @@ export class JudgedDrivers {
     this.#watchReads(driver, parts, core);
   }
 
-  #watchWrites(driver: NodeDriver, { raft, tracer, host, options }: NodeParts): void {
+  #watchWrites(driver: NodeDriver, { raft, tracer, environment, options }: NodeParts): void {
     const { judge } = this;
     const open = new Map<BatchId, string>();
     intercept(driver, 'submit', submit => (id, batch) => {
@@ -73,7 +73,7 @@ export class JudgedDrivers {
         judge.accuse(origin, 'wrong-outcome', `has refused a write that entry ${entry.index} executes`);
       this.#fates.set(name, entry.index);
     });
-    intercept(host, 'outcome', answer => outcome => {
+    intercept(environment, 'outcome', answer => outcome => {
       const name = open.get(outcome.id);
       open.delete(outcome.id);
       if (name !== undefined && outcome.kind !== 'unknown') {
@@ -92,7 +92,7 @@ export class JudgedDrivers {
   }
 
   #watchReads(driver: NodeDriver, parts: NodeParts, core: JudgedCore): void {
-    const { raft, host, options } = parts;
+    const { raft, environment, options } = parts;
     const open = new Map<BatchId, ClientRead>();
     // A state that is new enough for one read is new enough for all earlier ones.
     core.onConfirmed = ({ read, confirmedAt }) => {
@@ -111,7 +111,7 @@ export class JudgedDrivers {
       }
       add(id, commands, consistency, ...rest);
     });
-    intercept(host, 'outcome', answer => outcome => {
+    intercept(environment, 'outcome', answer => outcome => {
       const read = open.get(outcome.id);
       open.delete(outcome.id);
       if (read !== undefined && outcome.kind === 'done') this.#answered(parts, read, outcome.index);

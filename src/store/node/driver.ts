@@ -7,7 +7,7 @@
  * written, so that the followers' disks work in parallel with this one. Messages that promise durability are attached to the storage work
  * and leave after it.
  *
- * After any input the host must call `turn()`, and again while it returns true.
+ * After any input the environment must call `turn()`, and again while it returns true.
  *
  * @module
  */
@@ -25,7 +25,7 @@ import type { Comparison, HashCheckpoint } from './apply/checkpoints.js';
 import { KeepAlive } from './apply/keep-alive.js';
 import type { ControlDone, ControlRequest } from './control.js';
 import { type DriverOptions, resolveOptions } from './driver-options.js';
-import type { GatewayMessage } from './host.js';
+import type { GatewayMessage } from './environment.js';
 import { ControlQueue } from './loop/control-queue.js';
 import { CoreLoop } from './loop/core-loop.js';
 import { checkOwnStarts } from './loop/disk-check.js';
@@ -121,7 +121,7 @@ export class NodeDriver {
     return this.role === 'leader' ? 0 : this.#parts.raft.ticksUntilDue;
   }
 
-  /** Number of ticks that the host may report together, because nothing can happen before the last of them. */
+  /** Number of ticks that the environment may report together, because nothing can happen before the last of them. */
   get quietTicks(): number {
     const { raft, proposals, reads, snapshots, transfer, pipeline, proposer, checkpoints } = this.#parts;
     const isBusy =
@@ -136,7 +136,7 @@ export class NodeDriver {
     return isBusy ? Math.min(this.#parts.options.batchTicks, raft.ticksUntilDue) : raft.ticksUntilDue;
   }
 
-  /** Time (`Host.pacedMs`) at which the host must call `turn()` even without input or a due tick. Infinite if no such turn is needed. */
+  /** Time (`Environment.pacedMs`) at which the environment must call `turn()` even without input or a due tick. Infinite if no such turn is needed. */
   get turnDueMs(): number {
     return this.isRunning ? this.#parts.resender.dueMs : Number.POSITIVE_INFINITY;
   }
@@ -207,7 +207,7 @@ export class NodeDriver {
     this.#control.put(request, done);
   }
 
-  /** Does all due work. @returns whether there is more work, so that the host must call it again soon */
+  /** Does all due work. @returns whether there is more work, so that the environment must call it again soon */
   turn(): boolean {
     if (this.#lifecycle === 'running') {
       try {
@@ -448,12 +448,12 @@ export class NodeDriver {
   }
 
   #refusalOfWrite(id: BatchId, bytes: number): Outcome | null {
-    const { options, pipeline, host } = this.#parts;
+    const { options, pipeline, environment } = this.#parts;
     const { batchBytes } = options.limits;
     if (bytes > batchBytes) {
       return refused(id, 'too-large', `a batch of ${bytes} bytes; at most ${batchBytes} are taken`);
     }
-    const problem = host.diskProblem?.() ?? null;
+    const problem = environment.diskProblem?.() ?? null;
     if (problem !== null) return refused(id, 'read-only', problem);
     if (pipeline.isFull) return refused(id, 'read-only', 'the disk of this node is full');
     return this.#refusalOf(id, bytes);
@@ -480,7 +480,7 @@ export class NodeDriver {
         }
         // The other replicas have executed the batch, but the replies of this one may be wrong.
         const isWithheld = outcome.kind === 'done' && !this.allows('reply');
-        this.#parts.host.outcome(isWithheld ? unknown(outcome.id, DIFFERS) : outcome);
+        this.#parts.environment.outcome(isWithheld ? unknown(outcome.id, DIFFERS) : outcome);
       }
     }
   }
@@ -488,7 +488,7 @@ export class NodeDriver {
   #fail(error: Error): void {
     this.#end('faulty', error.message);
     this.#answer();
-    this.#parts.host.fault(error);
+    this.#parts.environment.fault(error);
   }
 
   #end(lifecycle: Lifecycle, why: string): void {

@@ -9,7 +9,7 @@
  * @module
  */
 import type { Raft } from '../raft/raft.js';
-import type { Host } from './host.js';
+import type { Environment } from './environment.js';
 
 export const NODE_PHASES = ['loading', 'serving', 'draining', 'differs'] as const;
 export type NodePhase = (typeof NODE_PHASES)[number];
@@ -32,7 +32,7 @@ export const DIFFERS = 'the data of this node is wrong: use another node until t
 
 interface PhaseParts {
   readonly raft: Raft;
-  readonly host: Pick<Host, 'event'>;
+  readonly environment: Pick<Environment, 'event'>;
   readonly options: { readonly startPhase: NodePhase };
 }
 
@@ -77,7 +77,7 @@ export class Phases {
   foundDamage(index: number): void {
     this.#isDamaged = true;
     this.#changed();
-    this.#parts.host.event({ code: 'data-damaged', index });
+    this.#parts.environment.event({ code: 'data-damaged', index });
   }
 
   /** Called when a snapshot of the leader has replaced the state. */

@@ -90,9 +90,9 @@ function reply(
   return { type, from: state.id, to: request.from, term, reject };
 }
 
-function reportRefusal({ witness }: RaftState, request: RequestVote, reason: RefusalReason): void {
+function reportRefusal({ listener }: RaftState, request: RequestVote, reason: RefusalReason): void {
   const { from: candidate, term, type } = request;
-  witness.decided({ kind: 'vote-refused', candidate, term, isPreVote: type === 'PreVote', reason });
+  listener.decided({ kind: 'vote-refused', candidate, term, isPreVote: type === 'PreVote', reason });
 }
 
 /** Returns whether this node ignores a vote request, including its term. */
@@ -197,10 +197,10 @@ export function countVote(state: RaftState, answer: RequestVoteReply): void {
   }
   if (outcome === 'pending' || (outcome === 'lost' && !state.config.concedes)) return;
   if (outcome === 'lost') {
-    state.witness.decided({ kind: 'defeated' });
+    state.listener.decided({ kind: 'defeated' });
     becomeFollower(state, state.term, NONE);
   } else if (state.role === 'pre-candidate') {
-    state.witness.decided({ kind: 'pre-vote-won' });
+    state.listener.decided({ kind: 'pre-vote-won' });
     requestVotes(state, 'usual');
   } else if (state.tracker.hasReplied(state.id)) {
     // The other votes alone are not enough. A leader whose term is not durable could crash, win the same term again, and write other entries
@@ -208,7 +208,7 @@ export function countVote(state: RaftState, answer: RequestVoteReply): void {
     const votes = state.tracker.grantedVotes;
     becomeLeader(state);
     const firstEntry = { index: state.log.lastIndex, term: state.log.lastTerm };
-    state.witness.decided({ kind: 'elected', votes, firstEntry });
+    state.listener.decided({ kind: 'elected', votes, firstEntry });
     broadcastAppend(state);
   }
 }

@@ -65,12 +65,12 @@ function handleAppend(state: RaftState, given: AppendEntries): void {
   // Only entries that overlap the log can conflict with it.
   const truncation = prevLogIndex < log.lastIndex ? truncationBy(state, message) : null;
   if (log.tryAppend(prevLogIndex, prevLogTerm, entries, message.commit)) {
-    if (truncation !== null) state.witness.decided(truncation);
+    if (truncation !== null) state.listener.decided(truncation);
     accept(state, from, prevLogIndex + entries.length);
     return;
   }
   const previous = { index: prevLogIndex, term: prevLogTerm };
-  state.witness.decided({
+  state.listener.decided({
     kind: 'append-rejected',
     leader: from,
     previous,
@@ -98,7 +98,11 @@ function handleHeartbeat(state: RaftState, message: Heartbeat): void {
 function handleSnapshot(state: RaftState, message: InstallSnapshot): void {
   const isInstalled = install(state, message.snapshot);
   if (isInstalled)
-    state.witness.decided({ kind: 'snapshot-accepted', leader: message.from, index: message.snapshot.index });
+    state.listener.decided({
+      kind: 'snapshot-accepted',
+      leader: message.from,
+      index: message.snapshot.index,
+    });
   accept(state, message.from, isInstalled ? state.log.lastIndex : state.log.committed);
 }
 

@@ -167,17 +167,17 @@ function handleSnapshotStatus(progress: Progress, failed: boolean): void {
 }
 
 /** Reports what the leader has done with the newest entry that a quorum has acknowledged. */
-function reportCommit({ log, tracker, term, witness }: RaftState, previousCommit: number): void {
+function reportCommit({ log, tracker, term, listener }: RaftState, previousCommit: number): void {
   const index = tracker.committedIndex();
   const entryTerm = index > previousCommit ? log.term(index) : undefined;
   if (entryTerm === undefined) return;
   const entry = { index, term: entryTerm };
   if (log.committed === previousCommit) {
-    witness.decided({ kind: 'commit-withheld', entry, term });
+    listener.decided({ kind: 'commit-withheld', entry, term });
     return;
   }
   const acknowledgedBy = tracker.voters.filter(id => (tracker.ackedIndex(id) ?? 0) >= index);
-  witness.decided({ kind: 'committed', entry, previousCommit, acknowledgedBy });
+  listener.decided({ kind: 'committed', entry, previousCommit, acknowledgedBy });
 }
 
 /** Commits the entries that a quorum has and notifies the followers. @returns whether the commit index advanced */
@@ -185,7 +185,7 @@ export function advanceCommit(state: RaftState): boolean {
   const { log, tracker, term } = state;
   const previousCommit = log.committed;
   const isCommitted = log.commitByQuorum(tracker.committedIndex(), term);
-  if (state.witness.watchesRequests) reportCommit(state, previousCommit);
+  if (state.listener.watchesRequests) reportCommit(state, previousCommit);
   if (!isCommitted) return false;
   releaseDeferredReads(state);
   if (state.config.deferCommitNotice) {
@@ -218,8 +218,8 @@ function handleRejection(state: RaftState, progress: Progress, reply: AppendEntr
   sendAppend(state, progress, true);
 }
 
-function reportStepBack({ witness }: RaftState, { id, next }: Progress): void {
-  witness.decided({ kind: 'stepped-back', follower: id, nextIndex: next });
+function reportStepBack({ listener }: RaftState, { id, next }: Progress): void {
+  listener.decided({ kind: 'stepped-back', follower: id, nextIndex: next });
 }
 
 function handleAcceptance(state: RaftState, progress: Progress, index: number): void {

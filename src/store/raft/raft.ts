@@ -27,7 +27,7 @@ import {
   encodeConfChange,
   encodeSimpleConfChange,
 } from './types/conf-change.js';
-import type { Witness } from './types/decision.js';
+import type { DecisionListener } from './types/decision.js';
 import { RaftError } from './types/errors.js';
 import { NONE, type RaftId } from './types/ids.js';
 import type { AppendEntries, Message } from './types/message.js';
@@ -238,8 +238,8 @@ export class Raft {
   }
 
   /** Sets the receiver of this node's decisions and their reasons. */
-  set witness(witness: Witness) {
-    this.#state.witness = witness;
+  set listener(listener: DecisionListener) {
+    this.#state.listener = listener;
   }
 
   /** Starts an election as if the election timer had expired. */

@@ -58,7 +58,7 @@ export function readIndex(state: RaftState, request: ReadRequest): void {
   // Until the leader has committed an entry of its own term, entries that earlier leaders acknowledged may lie above the commit index.
   if (!state.hasCommittedInTerm) {
     state.reads.defer(request);
-    state.witness.decided({ kind: 'read-deferred', context: request.context, term: state.term });
+    state.listener.decided({ kind: 'read-deferred', context: request.context, term: state.term });
   } else if (needsConfirmation(state, request)) ask(state);
 }
 
@@ -89,7 +89,7 @@ export function confirmReads(state: RaftState, reply: HeartbeatReply): void {
     reads.thriftySince = reads.isWaiting ? state.now : null;
   }
   for (const { from, index, context } of confirmed) {
-    if (state.witness.watchesRequests) state.witness.decided({ kind: 'read-confirmed', context });
+    if (state.listener.watchesRequests) state.listener.decided({ kind: 'read-confirmed', context });
     answer(state, from, index, context);
   }
 }

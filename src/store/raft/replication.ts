@@ -57,7 +57,7 @@ function sendSnapshot(state: RaftState, progress: Progress): boolean {
   const snapshot = state.log.snapshot();
   if (snapshot === null) return false;
   progress.becomeSnapshot(snapshot.index);
-  state.witness.decided({ kind: 'snapshot-sent', follower: progress.id, index: snapshot.index });
+  state.listener.decided({ kind: 'snapshot-sent', follower: progress.id, index: snapshot.index });
   const { id, term } = state;
   state.send({ type: 'InstallSnapshot', from: id, to: progress.id, term, snapshot });
   return true;

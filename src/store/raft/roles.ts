@@ -45,7 +45,7 @@ export function becomeFollower(state: RaftState, term: number, leader: RaftId): 
 
 /** Leader: becomes a follower without a leader, in the same term. */
 export function stepDown(state: RaftState, reason: StepDownReason): void {
-  state.witness.decided({ kind: 'stepped-down', term: state.term, reason });
+  state.listener.decided({ kind: 'stepped-down', term: state.term, reason });
   becomeFollower(state, state.term, NONE);
 }
 
@@ -53,8 +53,8 @@ export function stepDown(state: RaftState, reason: StepDownReason): void {
 export function adoptTerm(state: RaftState, { term, from }: Message, leader: RaftId): void {
   if (state.role === 'leader') {
     const reason = { why: 'newer-term', term, from } as const;
-    state.witness.decided({ kind: 'stepped-down', term: state.term, reason });
-  } else if (state.role !== 'follower') state.witness.decided({ kind: 'withdrew', term, from });
+    state.listener.decided({ kind: 'stepped-down', term: state.term, reason });
+  } else if (state.role !== 'follower') state.listener.decided({ kind: 'withdrew', term, from });
   becomeFollower(state, term, leader);
 }
 

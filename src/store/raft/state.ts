@@ -10,7 +10,7 @@ import { ReadOnly } from './read-only.js';
 import type { ChangeContext } from './tracker/changer.js';
 import { Tracker } from './tracker/tracker.js';
 import { assert } from './types/assert.js';
-import { NO_WITNESS } from './types/decision.js';
+import { NO_LISTENER } from './types/decision.js';
 import { NONE, type RaftId } from './types/ids.js';
 import type { HardState, PeerMessage, RequestVote } from './types/message.js';
 import type { ReadState, Role } from './types/ready.js';
@@ -36,7 +36,7 @@ export class RaftState {
   /** Leader: the kind of message that starts the next race. */
   dueRace: 'any' | 'entry' | 'none' = 'none';
   /** Learns why the rules have decided as they have. */
-  witness = NO_WITNESS;
+  listener = NO_LISTENER;
 
   term = 0;
   vote: RaftId = NONE;

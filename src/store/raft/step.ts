@@ -162,7 +162,7 @@ function admitLower(state: RaftState, message: Message): boolean {
   switch (message.type) {
     case 'AppendEntries':
     case 'Heartbeat':
-      state.witness.decided({ kind: 'leader-outdated', leader: message.from, term: state.term });
+      state.listener.decided({ kind: 'leader-outdated', leader: message.from, term: state.term });
       // Voters that reject candidates in a lease prevent a node with a higher term from forcing an election. This reply tells the outdated
       // leader about the higher term.
       if (state.config.checkQuorum || state.config.preVote)

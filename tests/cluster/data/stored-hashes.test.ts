@@ -49,7 +49,7 @@ needsPosix(test, 'it needs the file modes of POSIX')('only the owner can read th
   assert.equal(statSync(file()).mode & 0o777, 0o600);
 });
 
-test('a node differs from its first hash that most nodes do not share, and is no witness then', async () => {
+test('a node differs from its first hash that most nodes do not share, and does not count against the others then', async () => {
   const directory = DataDirectory.open(folder.path, 4);
   for (const node of [0, 1]) await storeHashes(directory, node, { 1: 'a', 2: 'b', 3: 'c' });
   await storeHashes(directory, 2, { 1: 'a', 2: 'x', 3: 'y', 4: 'z' });

@@ -44,7 +44,7 @@ function drawOptions(random: Random): NodeOptions {
       logTailEntries: 1,
       stateHashEvery: 4,
     },
-    host: { random: () => random.unit(), sharesThread: random.chance(0.5) },
+    environment: { random: () => random.unit(), sharesThread: random.chance(0.5) },
   };
 }
 

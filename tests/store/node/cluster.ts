@@ -15,7 +15,7 @@ import type { StateMachine } from '../../../src/store/kv/state-machine.js';
 import type { ControlRequest, ControlResult } from '../../../src/store/node/control.js';
 import { NodeDriver } from '../../../src/store/node/driver.js';
 import type { DriverLimits } from '../../../src/store/node/driver-options.js';
-import type { DriverEvent } from '../../../src/store/node/host.js';
+import type { DriverEvent } from '../../../src/store/node/environment.js';
 import { loadMachine } from '../../../src/store/node/load-machine.js';
 import { nodeIndex, raftIdOf } from '../../../src/store/node/peer-id.js';
 import type { Outcome, ReadConsistency } from '../../../src/store/node/requests/outcome.js';
@@ -38,7 +38,7 @@ export interface ClusterOptions {
   readonly seed?: number;
   readonly limits?: Partial<DriverLimits>;
   readonly leaseReads?: boolean;
-  /** See `Host.sharesThread`. */
+  /** See `Environment.sharesThread`. */
   readonly sharesThread?: boolean;
   /** Initial level of the cluster. Default: the newest. */
   readonly level?: number;
@@ -214,7 +214,7 @@ export class Cluster {
       {
         storage,
         machine,
-        host: {
+        environment: {
           nowMs: () => this.nowMs + target.clockOffsetMs,
           monotonicMs: () => this.nowMs,
           random: this.random,

@@ -8,7 +8,7 @@ import { setFlagsFromString } from 'node:v8';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { resolveOptions } from '../../../src/store/node/driver-options.js';
-import type { Host } from '../../../src/store/node/host.js';
+import type { Environment } from '../../../src/store/node/environment.js';
 import { loadMachine } from '../../../src/store/node/load-machine.js';
 import { assembleParts } from '../../../src/store/node/loop/node-parts.js';
 import { nodeIndex, raftIdOf } from '../../../src/store/node/peer-id.js';
@@ -22,7 +22,7 @@ setFlagsFromString('--no-allow-natives-syntax');
 /** V8 changes how it copies an object after the eighth call of a function. */
 const NODES = 20;
 
-const host: Host = {
+const environment: Environment = {
   nowMs: () => 0,
   monotonicMs: () => 0,
   random: () => 0.5,
@@ -50,7 +50,7 @@ function newParts() {
     electionTicks: 10,
     heartbeatTicks: 2,
   });
-  return assembleParts(options, { host, storage, machine: loadMachine(storage) }, () => {});
+  return assembleParts(options, { environment, storage, machine: loadMachine(storage) }, () => {});
 }
 
 test('the parts, the options and the limits of every node have the hidden classes of the first node', () => {

@@ -1,4 +1,4 @@
-/** Tests that a node that has ended asks its host for no more turns. */
+/** Tests that a node that has ended asks its environment for no more turns. */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { Cluster } from './cluster.js';

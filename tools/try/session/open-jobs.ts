@@ -67,7 +67,7 @@ async function sourceOf(
     return { data };
   }
   if (fence.kind === 'works') return { data, guard: await createFence(fence.perl, server) };
-  return { data, guard: isTrusted ? undefined : await witnessOf(server, fence.reason) };
+  return { data, guard: isTrusted ? undefined : await watchOf(server, fence.reason) };
 }
 
 const PROMISE = 'If the program takes its address only from REDIS_URL or --env, add --program-uses-url';
@@ -80,22 +80,22 @@ async function refuseUnprotected(server: TargetServer, isLocal: boolean, fence: 
       `the program could write to ${printHostPort(server)}, the server of --from, because Redis clients connect to port ${REDIS_PORT} by default; nothing was started. try cannot keep the program away, because ${fence.reason}. ${PROMISE}. Otherwise move that server to another port, or run try in a terminal: it then copies the data, and waits until you stop the server`,
     );
   }
-  const { isReadOnlyReplica } = await import('../proxy/source/source-witness.js');
+  const { isReadOnlyReplica } = await import('../proxy/source/source-watch.js');
   if (fence.kind === 'unsupported' || (await isReadOnlyReplica(server))) return;
   throw new OperationFailed(
     `try cannot keep the program from writing to ${printHostPort(server)}, the server of --from, because ${fence.reason}; nothing was started. ${PROMISE}. Otherwise copy from a read-only replica`,
   );
 }
 
-async function witnessOf(server: TargetServer, reason: string): Promise<SourceGuard | undefined> {
-  const { createWitness } = await import('../proxy/source/source-witness.js');
-  const witness = await createWitness(server);
+async function watchOf(server: TargetServer, reason: string): Promise<SourceGuard | undefined> {
+  const { createWatch } = await import('../proxy/source/source-watch.js');
+  const watch = await createWatch(server);
   const remedy =
-    witness === null
+    watch === null
       ? 'The server refuses INFO, so try cannot even notice a write'
       : 'try stops after a run in which that server has changed';
   printError(
     `warning: try cannot keep the program from connecting to ${printHostPort(server)}, because ${reason}. ${remedy}`,
   );
-  return witness ?? undefined;
+  return watch ?? undefined;
 }

@@ -13,7 +13,7 @@ import { type BlindCheck, BlindChecks, isHistoryCheck } from './blind-checks.js'
 import { drawnFaultsOf, endsFault, startsFault } from './fault-periods.js';
 import { IdleDisks } from './idle-disks.js';
 import { type IdleFault, IdleFaults } from './idle-faults.js';
-import { runScript, type ScriptHost, type ScriptReport, type ScriptStep } from './run-script.js';
+import { runScript, type ScriptContext, type ScriptReport, type ScriptStep } from './run-script.js';
 import { commandsIn, type Script } from './script.js';
 import { ScriptClients, type ScriptReply } from './script-clients.js';
 import { scriptExecutor } from './script-executor.js';
@@ -22,7 +22,7 @@ import { type StepNote, StepNotes } from './step-notes.js';
 
 export type ScriptCluster = Pick<ClusterHandle, 'execute' | 'status'>;
 
-export interface RunOptions extends Partial<Pick<ScriptHost, 'signal' | 'sleep' | 'onBegin' | 'onStep'>> {
+export interface RunOptions extends Partial<Pick<ScriptContext, 'signal' | 'sleep' | 'onBegin' | 'onStep'>> {
   /** Replaces the initial seed of the script. */
   readonly seed?: number | undefined;
   /** Called after each fault and each repair, with the cluster at that moment. */
@@ -177,7 +177,7 @@ function loggedFaultsOf(step: ScriptStep): readonly LoggedFault[] {
   }));
 }
 
-async function clientsOf(execute: ScriptHost['execute']): Promise<ClientsStatus | null> {
+async function clientsOf(execute: ScriptContext['execute']): Promise<ClientsStatus | null> {
   const result = await execute('clients');
   return result.kind === 'done' ? (result.data as ClientsStatus) : null;
 }

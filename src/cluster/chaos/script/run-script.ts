@@ -9,7 +9,7 @@ import { print } from '../language/print.js';
 import type { CommandStatement, Script, Statement } from './script.js';
 import { untilAbort } from './until-abort.js';
 
-export interface ScriptHost {
+export interface ScriptContext {
   /** Ends the current line and the script. */
   readonly signal?: AbortSignal | undefined;
   /** Runs one line of the command language. */
@@ -49,8 +49,8 @@ export interface ScriptReport {
   readonly failure: ScriptStep | null;
 }
 
-export const runScript = async (script: Script, host: ScriptHost): Promise<ScriptReport> => {
-  const run = new ScriptRun(host);
+export const runScript = async (script: Script, context: ScriptContext): Promise<ScriptReport> => {
+  const run = new ScriptRun(context);
   const failure = await run.block(script.statements);
   return {
     ok: failure === null,
@@ -64,21 +64,21 @@ export const runScript = async (script: Script, host: ScriptHost): Promise<Scrip
 class ScriptRun {
   steps = 0;
   expectations = 0;
-  readonly #host: ScriptHost;
+  readonly #context: ScriptContext;
   readonly #startedAt: number;
 
-  constructor(host: ScriptHost) {
-    this.#host = host;
-    this.#startedAt = host.now();
+  constructor(context: ScriptContext) {
+    this.#context = context;
+    this.#startedAt = context.now();
   }
 
   elapsedMs(): number {
-    return this.#host.now() - this.#startedAt;
+    return this.#context.now() - this.#startedAt;
   }
 
   /** Runs statements in order. Returns the step that failed, or null. */
   async block(statements: readonly Statement[]): Promise<ScriptStep | null> {
-    const startedAt = this.#host.now();
+    const startedAt = this.#context.now();
     for (const statement of statements) {
       const failure = await this.#statement(statement, startedAt);
       if (failure !== null) return failure;
@@ -96,7 +96,7 @@ class ScriptRun {
   }
 
   async #command(statement: CommandStatement, blockStartedAt: number): Promise<ScriptStep | null> {
-    const { now, sleep, execute, onBegin, onStep, signal } = this.#host;
+    const { now, sleep, execute, onBegin, onStep, signal } = this.#context;
     const early = (statement.atMs ?? 0) - (now() - blockStartedAt);
     if (early > 0) await sleep(early);
     const { action, text: command } = statement;
@@ -124,7 +124,7 @@ class ScriptRun {
     execute: () => Promise<CommandResult>,
   ): Promise<CommandResult> {
     if (action.kind !== 'wait' || action.jitterMs !== undefined) return execute();
-    await this.#host.sleep(action.durationMs);
+    await this.#context.sleep(action.durationMs);
     return { kind: 'done', text: '' };
   }
 }

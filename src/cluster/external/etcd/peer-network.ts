@@ -305,7 +305,7 @@ export class PeerNetwork {
     for (let position = 0; position < messageCount(frame); position++) {
       const { kind, bytes } = messageAt(frame, position);
       const { message, number } = unseal(bytes);
-      if (kind === SNAPSHOT_KIND && message.length === 0) this.#handOver(number);
+      if (kind === SNAPSHOT_KIND && message.length === 0) this.#passOn(number);
       // Raft tolerates duplicates of every message except a proposal. etcd would execute its command twice, which no real network causes.
       else if (kind !== PROPOSE_KIND || this.#proposals.add(number)) {
         isDelivered = this.#write(from, to, message) && isDelivered;
@@ -333,7 +333,7 @@ export class PeerNetwork {
     return true;
   }
 
-  #handOver(number: number): void {
+  #passOn(number: number): void {
     const exchange = this.#snapshots.get(number);
     if (exchange === undefined) return;
     this.#snapshots.delete(number);

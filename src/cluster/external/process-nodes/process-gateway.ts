@@ -11,7 +11,7 @@ import type { ClusterConfig } from '../../../base/config/cluster-config.js';
 import type { UserAccount } from '../../../base/config/users.js';
 import type { Engine, LeaderHint } from '../../../store/engine/engine.js';
 import type { Limits } from '../../../store/kv/limits.js';
-import type { GatewayMessage } from '../../../store/node/host.js';
+import type { GatewayMessage } from '../../../store/node/environment.js';
 import { nodeIndex, raftIdOf } from '../../../store/node/peer-id.js';
 import type { ClusterAction, ConnectionAnswer, KvResult } from '../../common/actions/action.js';
 import { clientLimits } from '../../common/threads/client-limits.js';

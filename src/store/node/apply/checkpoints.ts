@@ -6,7 +6,7 @@
  * - A cluster with few writes seldom reaches one. So the leader also names an index regularly, and at this *audit* every member sends its hash to all
  *   others. Each node then knows whether it differs itself.
  * - Before a node hands its state to others, it requests an audit at once.
- * - A node that has installed a snapshot only repeats the sender's state. It is no second witness until an audit has confirmed that state.
+ * - A node that has installed a snapshot only repeats the sender's state. Its hash counts as no second opinion until an audit has confirmed that state.
  *
  * @module
  */
@@ -18,7 +18,7 @@ import { NONE, type RaftId } from '../../raft/types/ids.js';
 import type { NodeStorage } from '../../storage/node-storage.js';
 import { type ControlDone, controlFailed } from '../control.js';
 import type { ResolvedOptions } from '../driver-options.js';
-import type { Host } from '../host.js';
+import type { Environment } from '../environment.js';
 import type { Outbox } from '../messages/outbox.js';
 import { membersOf, type NodeIndex, nodeOf } from '../peer-id.js';
 import type { Phases } from '../phase.js';
@@ -88,13 +88,13 @@ class StateHashes<Member extends number> {
   confirms(index: number, member: Member, memberCount: number): boolean {
     const reports = this.#byIndex.get(index);
     const equal = [...(reports?.values() ?? [])].filter(({ hash }) => hash === reports?.get(member)?.hash);
-    return equal.length >= memberCount || 2 * witnessedHashes(equal).length > memberCount;
+    return equal.length >= memberCount || 2 * independentHashes(equal).length > memberCount;
   }
 
   #evaluate(index: number): readonly Member[] {
     const hashes = this.#byIndex.get(index);
     if (hashes === undefined || hashes.size < 2) return [];
-    const usual = usualHash(witnessedHashes([...hashes.values()]));
+    const usual = usualHash(independentHashes([...hashes.values()]));
     const news: Member[] = [];
     for (const [member, { hash }] of hashes) {
       const last = this.#results.get(member);
@@ -110,8 +110,8 @@ class StateHashes<Member extends number> {
   }
 }
 
-/** Returns a hash for each witness. Copies count once together, and only if no other member has their hash. */
-function witnessedHashes(reports: readonly Report[]): readonly string[] {
+/** Returns the hashes that count as independent. Copies count once together, and only if no other member has their hash. */
+function independentHashes(reports: readonly Report[]): readonly string[] {
   const hashes = reports.filter(({ isCopy }) => isCopy !== true).map(({ hash }) => hash);
   for (const { hash } of reports) if (!hashes.includes(hash)) hashes.push(hash);
   return hashes;
@@ -131,7 +131,7 @@ export interface CheckpointParts {
   readonly raft: Raft;
   readonly machine: StateMachine;
   readonly outbox: Outbox;
-  readonly host: Host;
+  readonly environment: Environment;
   readonly tracer: Tracer;
   readonly options: ResolvedOptions;
 }
@@ -297,7 +297,7 @@ export class Checkpoints {
   }
 
   #compare(index: number, member: RaftId, report: Report): void {
-    const { raft, host, storage, options } = this.#parts;
+    const { raft, environment, storage, options } = this.#parts;
     const before = this.comparison;
     const memberCount = membersOf(raft.configuration).size;
     const nodes = this.#hashes.add(index, nodeOf(member), report, memberCount);
@@ -305,7 +305,8 @@ export class Checkpoints {
     if (isAboutCopy && this.#hashes.confirms(index, options.node, memberCount)) storage.copyMark.clear();
     const { comparison } = this;
     if (comparison !== undefined && comparison !== before) this.#compared(comparison);
-    if (nodes.length > 0 && raft.role === 'leader') host.event({ code: 'state-differs', index, nodes });
+    if (nodes.length > 0 && raft.role === 'leader')
+      environment.event({ code: 'state-differs', index, nodes });
   }
 
   #compared(comparison: Comparison): void {

@@ -11,7 +11,7 @@
  */
 import type { Raft } from '../../raft/raft.js';
 import { NONE } from '../../raft/types/ids.js';
-import type { Host } from '../host.js';
+import type { Environment } from '../environment.js';
 import type { Outbox } from '../messages/outbox.js';
 
 /** Number of calls after which a message is due in any case. The clock of nodes that share a thread stands still during a turn. */
@@ -22,7 +22,7 @@ const FIRST_DELAY_MS = 25;
 interface KeepAliveParts {
   readonly raft: Raft;
   readonly outbox: Outbox;
-  readonly host: Pick<Host, 'monotonicMs'>;
+  readonly environment: Pick<Environment, 'monotonicMs'>;
   readonly heartbeatMs: number;
 }
 
@@ -48,8 +48,8 @@ export class KeepAlive {
 
   /** Called every few milliseconds during long work. */
   working(): void {
-    const { host, heartbeatMs, outbox } = this.#parts;
-    const nowMs = host.monotonicMs();
+    const { environment, heartbeatMs, outbox } = this.#parts;
+    const nowMs = environment.monotonicMs();
     if (this.#dueMs === null) {
       this.#startMs = nowMs;
       this.#dueMs = nowMs + Math.min(heartbeatMs / 2, FIRST_DELAY_MS);

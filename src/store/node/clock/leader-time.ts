@@ -8,7 +8,7 @@
  */
 import type { Raft } from '../../raft/raft.js';
 import type { ResolvedOptions } from '../driver-options.js';
-import { type Host, keysMsOf } from '../host.js';
+import { type Environment, keysMsOf } from '../environment.js';
 import type { Outbox } from '../messages/outbox.js';
 import type { ClockReading } from '../wire/messages.js';
 import { queryStamp } from './query-stamps.js';
@@ -18,7 +18,7 @@ const MAX_AGE_MS = 2_000;
 
 interface LeaderTimeParts {
   readonly raft: Raft;
-  readonly host: Host;
+  readonly environment: Environment;
   readonly outbox: Outbox;
   readonly options: Pick<ResolvedOptions, 'tickMs' | 'epoch'>;
 }
@@ -46,22 +46,22 @@ export class LeaderTime {
 
   /** Whether the leader of the current term has replied recently. */
   get isFresh(): boolean {
-    const { raft, host } = this.#parts;
-    return this.#answer?.term === raft.term && keysMsOf(host) - this.#answer.readAtMs <= MAX_AGE_MS;
+    const { raft, environment } = this.#parts;
+    return this.#answer?.term === raft.term && keysMsOf(environment) - this.#answer.readAtMs <= MAX_AGE_MS;
   }
 
   /** Unix time by this node's clock, within the bounds of the leader's last reply. */
   get unixMs(): number {
-    const { host } = this.#parts;
-    if (this.#answer === null) return host.nowMs();
-    const nowMs = keysMsOf(host);
-    return Math.min(Math.max(host.nowMs(), nowMs + this.#answer.lowMs), nowMs + this.#answer.highMs);
+    const { environment } = this.#parts;
+    if (this.#answer === null) return environment.nowMs();
+    const nowMs = keysMsOf(environment);
+    return Math.min(Math.max(environment.nowMs(), nowMs + this.#answer.lowMs), nowMs + this.#answer.highMs);
   }
 
   /** Sends at most one query per tick. */
   ask(): void {
-    const { host, raft, outbox, options } = this.#parts;
-    const nowMs = Math.floor(keysMsOf(host));
+    const { environment, raft, outbox, options } = this.#parts;
+    const nowMs = Math.floor(keysMsOf(environment));
     if (nowMs - this.#askedAtMs < options.tickMs) return;
     this.#askedAtMs = nowMs;
     const askedMs = queryStamp(options.epoch, nowMs);
@@ -70,8 +70,8 @@ export class LeaderTime {
   }
 
   answered({ from, term, askedMs, unixMs }: ClockReading): void {
-    const { host, raft } = this.#parts;
-    const readAtMs = keysMsOf(host);
+    const { environment, raft } = this.#parts;
+    const readAtMs = keysMsOf(environment);
     if (from !== raft.leader || term !== raft.term || unixMs === 0 || readAtMs < askedMs) return;
     this.#answer = { term, readAtMs, lowMs: unixMs - readAtMs, highMs: unixMs + 1 - askedMs };
   }

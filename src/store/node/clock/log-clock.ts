@@ -12,7 +12,7 @@ import type { StateMachine } from '../../kv/state-machine.js';
 import type { Raft } from '../../raft/raft.js';
 import type { RaftId } from '../../raft/types/ids.js';
 import type { ResolvedOptions } from '../driver-options.js';
-import { type Host, keysMsOf } from '../host.js';
+import { type Environment, keysMsOf } from '../environment.js';
 import type { Outbox } from '../messages/outbox.js';
 import type { ClockQuery, ClockReading } from '../wire/messages.js';
 import { LeaderTime } from './leader-time.js';
@@ -89,7 +89,7 @@ interface Reading extends ClockInterval {
 export interface LogClockParts {
   readonly raft: Raft;
   readonly machine: StateMachine;
-  readonly host: Host;
+  readonly environment: Environment;
   readonly outbox: Outbox;
   readonly options: Pick<ResolvedOptions, 'electionTicks' | 'tickMs' | 'epoch'>;
 }
@@ -136,25 +136,25 @@ export class LogClock {
 
   /** Log time in whole milliseconds. While it is not known, it is estimated from Unix time. */
   get nowMs(): number {
-    const { host, machine } = this.#parts;
+    const { environment, machine } = this.#parts;
     const nowMs =
       this.#distanceMs === null
         ? this.leaderTime.unixMs + machine.aheadMs
-        : keysMsOf(host) + this.#distanceMs;
+        : keysMsOf(environment) + this.#distanceMs;
     return Math.max(Math.floor(nowMs), machine.logTimeMs);
   }
 
   /** Unix time according to this node's clock alone. */
   get ownUnixMs(): number {
-    return this.#parts.host.nowMs();
+    return this.#parts.environment.nowMs();
   }
 
   /** Unix time according to the cluster. */
   get unixMs(): number {
-    const { host } = this.#parts;
+    const { environment } = this.#parts;
     return this.#distanceMs === null
       ? this.leaderTime.unixMs
-      : keysMsOf(host) + this.#distanceMs - this.#aheadMs;
+      : keysMsOf(environment) + this.#distanceMs - this.#aheadMs;
   }
 
   /** Called when this node becomes the leader. */
@@ -163,7 +163,7 @@ export class LogClock {
     this.#readings.clear();
     this.#unanswered.clear();
     this.#travelMs.clear();
-    this.#leadsSinceMs = keysMsOf(this.#parts.host);
+    this.#leadsSinceMs = keysMsOf(this.#parts.environment);
     if (this.#leadsSinceMs - this.#reportedAtMs > REPORTED_AGE_MS) this.#distanceMs = null;
     this.#agree();
     this.#ask();
@@ -190,7 +190,7 @@ export class LogClock {
 
   /** Leader: called once per heartbeat interval. */
   beat(): void {
-    const nowMs = keysMsOf(this.#parts.host);
+    const nowMs = keysMsOf(this.#parts.environment);
     this.#agree();
     if (!this.isKnown && nowMs - this.#leadsSinceMs > this.#timeoutMs) this.#giveUp();
     if (this.isKnown) this.#reportedAtMs = nowMs;
@@ -202,12 +202,12 @@ export class LogClock {
    * for the delay.
    */
   asked(query: ClockQuery): void {
-    const { host, raft, outbox } = this.#parts;
+    const { environment, raft, outbox } = this.#parts;
     const unixMs = Math.max(0, Math.floor(this.#readingFor(query)));
     const { from, askedMs } = query;
     outbox.add({ type: 'ClockReading', from: raft.id, to: from, term: raft.term, askedMs, unixMs });
     if (query.logTimeMs === 0 || query.term < raft.term || raft.role === 'leader') return;
-    const nowMs = keysMsOf(host);
+    const nowMs = keysMsOf(environment);
     if (this.isDelayed(query, nowMs)) return;
     this.#reportedAtMs = nowMs;
     this.#distanceMs = query.logTimeMs - nowMs;
@@ -216,8 +216,8 @@ export class LogClock {
 
   /** A leader gives its followers the time of the cluster, or 0 if it does not know that time. Every other reply shows the node's own clock. */
   #readingFor({ term }: ClockQuery): number {
-    const { host, raft } = this.#parts;
-    if (raft.role !== 'leader' || term !== raft.term) return host.nowMs();
+    const { environment, raft } = this.#parts;
+    if (raft.role !== 'leader' || term !== raft.term) return environment.nowMs();
     return this.isKnown ? this.unixMs : 0;
   }
 
@@ -238,8 +238,8 @@ export class LogClock {
   answered(reading: ClockReading): void {
     const { from, term, askedMs, unixMs } = reading;
     if (!this.isKnown) this.leaderTime.answered(reading);
-    const { host, raft } = this.#parts;
-    const readAtMs = keysMsOf(host);
+    const { environment, raft } = this.#parts;
+    const readAtMs = keysMsOf(environment);
     const roundTripMs = readAtMs - askedMs;
     if (raft.role !== 'leader' || roundTripMs < 0 || roundTripMs > MAX_ROUND_TRIP_MS) return;
     // An earlier leader may have replied without a time.
@@ -252,8 +252,8 @@ export class LogClock {
   }
 
   #ask(): void {
-    const { host, raft, outbox, options } = this.#parts;
-    const monotonicMs = keysMsOf(host);
+    const { environment, raft, outbox, options } = this.#parts;
+    const monotonicMs = keysMsOf(environment);
     this.#askedAtMs = monotonicMs;
     const askedMs = queryStamp(options.epoch, Math.floor(monotonicMs));
     for (const to of raft.configuration.voters) {
@@ -272,10 +272,10 @@ export class LogClock {
 
   /** Follows the clocks of a majority, if a majority agrees at present. */
   #agree(): void {
-    const { host, raft } = this.#parts;
+    const { environment, raft } = this.#parts;
     const { voters } = raft.configuration;
-    const nowMs = keysMsOf(host);
-    const ownMs = host.nowMs() - nowMs;
+    const nowMs = keysMsOf(environment);
+    const ownMs = environment.nowMs() - nowMs;
     const intervals: ClockInterval[] = [];
     if (voters.includes(raft.id)) {
       intervals.push({ lowMs: ownMs - TOLERANCE_MS, highMs: ownMs + TOLERANCE_MS });
@@ -303,22 +303,22 @@ export class LogClock {
    * expires too soon. An earlier time would enter the log as an offset, and log time would jump forwards by that offset at the next start.
    */
   #giveUp(): void {
-    const { host, machine } = this.#parts;
-    const nowMs = keysMsOf(host);
+    const { environment, machine } = this.#parts;
+    const nowMs = keysMsOf(environment);
     const others = [...this.#readings.values()].map(({ lowMs, highMs }) => (lowMs + highMs) / 2);
-    const clocks = [host.nowMs() - nowMs, ...others];
+    const clocks = [environment.nowMs() - nowMs, ...others];
     const loggedMs = machine.logTimeMs - machine.aheadMs - nowMs;
     this.#follow(Math.min(Math.max(loggedMs, Math.min(...clocks)), Math.max(...clocks)));
   }
 
   /** @param unixMs Unix time minus this node's monotonic time */
   #follow(unixMs: number): void {
-    const { host, machine } = this.#parts;
+    const { environment, machine } = this.#parts;
     if (this.#distanceMs === null) {
       // An entry of an earlier term may still change the offset.
       if (!this.#hasAppliedTerm) return;
       this.#aheadMs = machine.aheadMs;
-      this.#distanceMs = Math.max(unixMs + this.#aheadMs, machine.logTimeMs - keysMsOf(host));
+      this.#distanceMs = Math.max(unixMs + this.#aheadMs, machine.logTimeMs - keysMsOf(environment));
     }
     const movedMs = unixMs + this.#aheadMs - this.#distanceMs;
     this.#aheadMs -= Math.round(movedMs / STEP_MS) * STEP_MS;

@@ -6,7 +6,7 @@
  */
 import type { Raft } from '../../raft/raft.js';
 import type { RaftId } from '../../raft/types/ids.js';
-import { type Host, keysMsOf } from '../host.js';
+import { type Environment, keysMsOf } from '../environment.js';
 import { type NodeIndex, nodeOf } from '../peer-id.js';
 import type { ClockReading } from '../wire/messages.js';
 
@@ -18,16 +18,16 @@ const MAX_WINDOW_SCALE = 8;
 
 export class RoundTrips {
   readonly #raft: Raft;
-  readonly #host: Host;
+  readonly #environment: Environment;
   readonly #samplesMs = new Map<NodeIndex, readonly number[]>();
 
-  constructor(raft: Raft, host: Host) {
+  constructor(raft: Raft, environment: Environment) {
     this.#raft = raft;
-    this.#host = host;
+    this.#environment = environment;
   }
 
   answered({ from, askedMs }: ClockReading): void {
-    const sampleMs = keysMsOf(this.#host) - askedMs;
+    const sampleMs = keysMsOf(this.#environment) - askedMs;
     if (sampleMs < 0) return;
     const earlier = this.#samplesMs.get(nodeOf(from)) ?? [];
     this.#samplesMs.set(nodeOf(from), [...earlier, sampleMs].slice(-RECENT_SAMPLES));

@@ -9,7 +9,7 @@
  */
 import type { Raft } from '../../raft/raft.js';
 import type { RoundTrips } from '../clock/round-trips.js';
-import { type Host, pacedMsOf } from '../host.js';
+import { type Environment, pacedMsOf } from '../environment.js';
 
 /** A shorter lag is not worth an election, and a busy processor can cause it. */
 const MIN_LAG_MS = 20;
@@ -32,7 +32,7 @@ interface Streak {
 
 interface Parts {
   readonly raft: Raft;
-  readonly host: Host;
+  readonly environment: Environment;
   readonly roundTrips: RoundTrips;
 }
 
@@ -70,21 +70,21 @@ export class DiskLag {
 
   /** Call this in each turn, before the new entries leave. */
   work(): void {
-    const { raft, host } = this.#parts;
+    const { raft, environment } = this.#parts;
     if (raft.role !== 'leader') return;
     const entry = this.#entry;
     if (entry === null) {
       if (raft.lastIndex > this.#afterIndex) this.#timeNewestEntry();
       return;
     }
-    if (raft.storedIndex >= entry.index) this.#stored(entry, pacedMsOf(host));
-    else if (raft.commitIndex >= entry.index) entry.committedMs ??= pacedMsOf(host);
+    if (raft.storedIndex >= entry.index) this.#stored(entry, pacedMsOf(environment));
+    else if (raft.commitIndex >= entry.index) entry.committedMs ??= pacedMsOf(environment);
   }
 
   #timeNewestEntry(): void {
-    const { raft, host } = this.#parts;
+    const { raft, environment } = this.#parts;
     this.#afterIndex = Number.POSITIVE_INFINITY;
-    this.#entry = { index: raft.lastIndex, appendedMs: pacedMsOf(host), committedMs: null };
+    this.#entry = { index: raft.lastIndex, appendedMs: pacedMsOf(environment), committedMs: null };
     // A commit without this node needs a deferred follower, whose wait would count as the time of its disk.
     if (this.#streak !== null) raft.endThrift();
   }

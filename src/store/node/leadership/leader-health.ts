@@ -5,7 +5,7 @@
  */
 import type { Raft } from '../../raft/raft.js';
 import type { ResolvedOptions } from '../driver-options.js';
-import type { Host } from '../host.js';
+import type { Environment } from '../environment.js';
 import { appendEmptyEntry } from '../membership/roll-call.js';
 import { nodeOf } from '../peer-id.js';
 import type { Phases } from '../phase.js';
@@ -17,7 +17,7 @@ const STALL_ELECTIONS = 2;
 
 interface Parts {
   readonly raft: Raft;
-  readonly host: Pick<Host, 'event'>;
+  readonly environment: Pick<Environment, 'event'>;
   readonly options: ResolvedOptions;
   readonly phases: Phases;
   readonly pipeline: { readonly isFull: boolean; stalledTicks(nowTick: number): number };
@@ -35,7 +35,7 @@ export class LeaderHealth {
 
   /** Called once per heartbeat interval. */
   beat(nowTick: number): void {
-    const { options, pipeline, handOver, diskLag, phases, host } = this.#parts;
+    const { options, pipeline, handOver, diskLag, phases, environment } = this.#parts;
     if (nowTick < this.#nextHandOverTick) return;
     if (pipeline.isFull || pipeline.stalledTicks(nowTick) > STALL_ELECTIONS * options.electionTicks) {
       this.ensureUnstoredEntry();
@@ -45,7 +45,7 @@ export class LeaderHealth {
     if (handOver.isPending) return;
     const lagMs = diskLag.takeLagMs();
     if (lagMs === null && !phases.differs) return;
-    if (lagMs !== null) host.event({ code: 'disk-slow', lagMs: Math.round(lagMs) });
+    if (lagMs !== null) environment.event({ code: 'disk-slow', lagMs: Math.round(lagMs) });
     // An attempt holds writes back, so attempts have pauses between them.
     this.#nextHandOverTick = nowTick + 2 * options.electionTicks;
     handOver.start([], () => {});
@@ -63,7 +63,7 @@ export class LeaderHealth {
    * continue. A failed transfer is retried after an election timeout.
    */
   #handOverFromStuckDisk(nowTick: number): void {
-    const { options, raft, host } = this.#parts;
+    const { options, raft, environment } = this.#parts;
     const { configuration, progress } = raft.status();
     const { voters } = configuration;
     const stored = progress.find(({ id }) => id === raft.id)?.match ?? 0;
@@ -74,7 +74,7 @@ export class LeaderHealth {
     // Votes must be written to disk too. Without a majority that can do so, the cluster would have no leader.
     if (target === undefined || able.length * 2 <= voters.length) return;
     this.#nextHandOverTick = nowTick + options.electionTicks;
-    host.event({ code: 'disk-transfer', to: nodeOf(target.id) });
+    environment.event({ code: 'disk-transfer', to: nodeOf(target.id) });
     raft.transferLeadership(target.id);
   }
 }

@@ -16,7 +16,7 @@ import type { Snapshot } from '../../raft/types/snapshot.js';
 import type { NodeStorage } from '../../storage/node-storage.js';
 import type { Applier } from '../apply/applier.js';
 import type { ResolvedOptions } from '../driver-options.js';
-import type { Host } from '../host.js';
+import type { Environment } from '../environment.js';
 import type { Membership } from '../membership/membership.js';
 import type { Outbox } from '../messages/outbox.js';
 import { NodeError } from '../node-error.js';
@@ -32,7 +32,7 @@ const ROUNDS_PER_TURN = 8;
 const PEER_KINDS: ReadonlySet<string> = new Set(MESSAGE_KINDS);
 
 interface Parts {
-  readonly host: Host;
+  readonly environment: Environment;
   readonly machine: StateMachine;
   readonly options: ResolvedOptions;
   readonly clock: { readonly tick: number };
@@ -90,8 +90,8 @@ export class CoreLoop {
    * applies entries for which nobody waits.
    */
   #mayPostpone(): boolean {
-    const { host, raft, proposals, reads } = this.#parts;
-    if (host.sharesThread !== true || this.#hasPostponed || raft.role === 'leader') return false;
+    const { environment, raft, proposals, reads } = this.#parts;
+    if (environment.sharesThread !== true || this.#hasPostponed || raft.role === 'leader') return false;
     return proposals.count === 0 && reads.waiting === 0;
   }
 

@@ -6,7 +6,7 @@
 
 import type { RaftId } from '../../raft/types/ids.js';
 import { ownReading } from '../clock/query-stamps.js';
-import { keysMsOf } from '../host.js';
+import { keysMsOf } from '../environment.js';
 import { NodeError } from '../node-error.js';
 import { nodeOf } from '../peer-id.js';
 import { decodeMessage } from '../wire/codec.js';
@@ -33,7 +33,7 @@ const ROUTINE: ReadonlySet<NodeMessage['type']> = new Set([
 
 type Parts = Pick<
   NodeParts,
-  | 'host'
+  | 'environment'
   | 'machine'
   | 'storage'
   | 'options'
@@ -75,17 +75,17 @@ export class Inbound {
   }
 
   #granted({ type, from, term }: NodeMessage): void {
-    const { watch, raft, host } = this.#parts;
+    const { watch, raft, environment } = this.#parts;
     // A late pre-vote reply does not count as a vote.
     const isVote = type === 'RequestVoteReply';
     if (raft.role !== (isVote ? 'candidate' : 'pre-candidate') || (isVote && term !== raft.term)) return;
     watch.granted(from);
-    if (isVote) host.event({ code: 'vote', voter: nodeOf(from), term });
+    if (isVote) environment.event({ code: 'vote', voter: nodeOf(from), term });
   }
 
   #clockRead(message: ClockReading): void {
     const { options, logClock, roundTrips, resender } = this.#parts;
-    const reading = ownReading(options.epoch, message, keysMsOf(this.#parts.host));
+    const reading = ownReading(options.epoch, message, keysMsOf(this.#parts.environment));
     if (reading === null) return;
     logClock.answered(reading);
     roundTrips.answered(reading);
@@ -178,7 +178,7 @@ export class Inbound {
   #gatewayMessage(message: Publish | PublishReply): void {
     const gatewayMessage = this.#parts.gatewayMessages.receive(message);
     if (gatewayMessage === null) this.dropped += 1;
-    else this.#parts.host.gatewayMessage?.(gatewayMessage);
+    else this.#parts.environment.gatewayMessage?.(gatewayMessage);
   }
 
   #notAppended(message: NodeMessage & { readonly type: 'ProposeRefused' }): void {

@@ -15,7 +15,7 @@ import { LogClock } from '../clock/log-clock.js';
 import { RoundTrips } from '../clock/round-trips.js';
 import type { ResolvedOptions } from '../driver-options.js';
 import { commonVoteDelayTicks } from '../driver-options.js';
-import { type Host, pacedMsOf } from '../host.js';
+import { type Environment, pacedMsOf } from '../environment.js';
 import { DiskLag } from '../leadership/disk-lag.js';
 import { HandOver, Transfer } from '../leadership/hand-over.js';
 import { LeaderHealth } from '../leadership/leader-health.js';
@@ -38,7 +38,7 @@ import { RequestTimeouts } from './request-timeouts.js';
 import { Ticker } from './ticker.js';
 
 export interface DriverParts {
-  readonly host: Host;
+  readonly environment: Environment;
   /** The open storage. No other component may use it. */
   readonly storage: NodeStorage;
   /** State of the newest snapshot in the storage (`loadMachine`), or an empty state. */
@@ -81,18 +81,27 @@ export function assembleParts(
   given: DriverParts,
   finish: (outcome: Outcome) => void,
 ): NodeParts {
-  const { host, storage, machine } = given;
+  const { environment, storage, machine } = given;
   const { node, raftId, epoch, electionTicks, electionTicksMax, heartbeatTicks, limits } = options;
-  const watch = new ElectionWatch(electionTicks, () => host.random(), electionTicksMax);
+  const watch = new ElectionWatch(electionTicks, () => environment.random(), electionTicksMax);
   const raft = createRaft(options, given, watch);
   const decisions = new DecisionLog(epoch);
-  raft.witness = decisions;
-  const outbox = new Outbox(node, host);
+  raft.listener = decisions;
+  const outbox = new Outbox(node, environment);
   const tracer = createTracer(given);
-  const phases = new Phases({ raft, host, options });
-  const checkpoints = new Checkpoints({ storage, phases, raft, machine, outbox, host, tracer, options });
+  const phases = new Phases({ raft, environment, options });
+  const checkpoints = new Checkpoints({
+    storage,
+    phases,
+    raft,
+    machine,
+    outbox,
+    environment,
+    tracer,
+    options,
+  });
   const { confState } = storage.initialState();
-  const membership = new Membership(raft, host, machine, confState, options.electionTicks);
+  const membership = new Membership(raft, environment, machine, confState, options.electionTicks);
   const proposals = new Proposals(
     {
       inFlight: limits.proposalsInFlight,
@@ -112,7 +121,7 @@ export function assembleParts(
       epoch,
       membershipChanged: (configuration, index) => membership.changed(configuration, index),
       applied: index => {
-        if (host.verifiesEntry?.(index) === true) {
+        if (environment.verifiesEntry?.(index) === true) {
           raft.verify();
           machine.verify();
         }
@@ -128,7 +137,7 @@ export function assembleParts(
     },
     confState,
   );
-  const roundTrips = new RoundTrips(raft, host);
+  const roundTrips = new RoundTrips(raft, environment);
   const snapshots = new Snapshots({
     roundTrips,
     phases,
@@ -139,12 +148,12 @@ export function assembleParts(
     applier,
     outbox,
     tracer,
-    host,
+    environment,
     options,
   });
   const isDiskAwaited = (): boolean => raft.countsOnOwnDisk || proposer.hasLargeBatches;
   const pipeline = createPipeline(options, given, { proposals, snapshots }, isDiskAwaited);
-  const logClock = new LogClock({ raft, machine, host, outbox, options });
+  const logClock = new LogClock({ raft, machine, environment, outbox, options });
   const proposer = new Proposer({
     raft,
     proposals,
@@ -153,7 +162,7 @@ export function assembleParts(
     machine,
     applier,
     pipeline,
-    host,
+    environment,
     roundTrips,
     largeBytes: limits.largeBatchBytes,
   });
@@ -165,7 +174,7 @@ export function assembleParts(
     phases,
     raft,
     machine,
-    host,
+    environment,
     logClock,
     proposer,
     options,
@@ -173,8 +182,8 @@ export function assembleParts(
   });
   const transfer = new Transfer();
   const handOver = new HandOver({ raft, clock, options, checkpoints, transfer });
-  const diskLag = new DiskLag({ raft, host, roundTrips });
-  const health = new LeaderHealth({ raft, host, options, phases, pipeline, handOver, diskLag });
+  const diskLag = new DiskLag({ raft, environment, roundTrips });
+  const health = new LeaderHealth({ raft, environment, options, phases, pipeline, handOver, diskLag });
   const timeouts = new RequestTimeouts({
     raft,
     machine,
@@ -191,7 +200,7 @@ export function assembleParts(
   });
   // On Node.js 20, an object that begins with a spread has a hidden class of its own, so no code stays optimized for the next node.
   return {
-    host,
+    environment,
     storage,
     machine,
     options,
@@ -209,7 +218,7 @@ export function assembleParts(
     snapshots,
     pipeline,
     proposer,
-    resender: new Resender({ raft, host, outbox, proposer, proposals, reads, options }),
+    resender: new Resender({ raft, environment, outbox, proposer, proposals, reads, options }),
     logClock,
     roundTrips,
     diskLag,
@@ -268,26 +277,31 @@ function createRaft(
   return new Raft(config, storage);
 }
 
-function createTracer({ host, storage }: DriverParts): Tracer {
+function createTracer({ environment, storage }: DriverParts): Tracer {
   const { hardState } = storage.initialState();
   const start = hardState ?? { term: 0, vote: NONE, commit: 0 };
-  return new Tracer(host.trace, start, storage.lastIndex(), storage.snapshot()?.index ?? 0);
+  return new Tracer(environment.trace, start, storage.lastIndex(), storage.snapshot()?.index ?? 0);
 }
 
 function createPipeline(
   { limits }: ResolvedOptions,
-  { host, storage }: DriverParts,
+  { environment, storage }: DriverParts,
   { proposals, snapshots }: Pick<NodeParts, 'proposals' | 'snapshots'>,
   isAwaited: () => boolean,
 ): AppendPipeline {
   return new AppendPipeline(storage, snapshots, limits.unstoredBytes, {
-    nowMs: () => pacedMsOf(host),
-    wake: () => host.wake(),
+    nowMs: () => pacedMsOf(environment),
+    wake: () => environment.wake(),
     isAwaited,
     full: full => {
-      host.event(full ? { code: 'disk-full', cause: host.diskProblem?.() ?? null } : { code: 'disk-free' });
+      environment.event(
+        full ? { code: 'disk-full', cause: environment.diskProblem?.() ?? null } : { code: 'disk-free' },
+      );
       if (full)
-        proposals.refuseUnexposed('read-only', host.diskProblem?.() ?? 'the disk of this node is full');
+        proposals.refuseUnexposed(
+          'read-only',
+          environment.diskProblem?.() ?? 'the disk of this node is full',
+        );
     },
   });
 }

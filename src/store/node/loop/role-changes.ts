@@ -9,7 +9,7 @@ import type { NodeParts } from './node-parts.js';
 
 type Parts = Pick<
   NodeParts,
-  | 'host'
+  | 'environment'
   | 'machine'
   | 'options'
   | 'clock'
@@ -59,15 +59,15 @@ export class RoleChanges {
   }
 
   #roleChanged(before: Role, role: Role, term: number): void {
-    const { watch, membership, host, decisions } = this.#parts;
+    const { watch, membership, environment, decisions } = this.#parts;
     const isTransfer = watch.isCalled;
     watch.roleChanged();
     if (before === 'leader') {
       membership.abandon();
       // The node may already be in a newer term than the one that it led.
-      host.event({ code: 'step-down', ...decisions.stepDownIn(this.#term) });
+      environment.event({ code: 'step-down', ...decisions.stepDownIn(this.#term) });
     }
-    if (role === 'leader') host.event({ code: 'leader', term });
-    if (role === 'candidate') host.event({ code: 'campaign', term, isTransfer });
+    if (role === 'leader') environment.event({ code: 'leader', term });
+    if (role === 'candidate') environment.event({ code: 'campaign', term, isTransfer });
   }
 }

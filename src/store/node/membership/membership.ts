@@ -33,7 +33,7 @@ import {
   controlFailed,
   type LeavingHost,
 } from '../control.js';
-import type { DriverEvent, Host } from '../host.js';
+import type { DriverEvent, Environment } from '../environment.js';
 import { incarnationOf, membersOf, type NodeIndex, nodeIndex, nodeOf, raftIdOf } from '../peer-id.js';
 import { hostListProblem } from './host-list-check.js';
 import { isMajority, type Leaving, neededText, noMajorityText } from './remaining-majority.js';
@@ -88,7 +88,7 @@ interface PendingChange {
 
 export class Membership {
   readonly #raft: Raft;
-  readonly #host: Host;
+  readonly #environment: Environment;
   readonly #machine: Machine;
   readonly #pending: PendingChange[] = [];
   readonly #electionTicks: number;
@@ -101,11 +101,17 @@ export class Membership {
   #configuration: ConfState;
 
   /** `configuration` is the membership at the start. */
-  constructor(raft: Raft, host: Host, machine: Machine, configuration: ConfState, electionTicks: number) {
+  constructor(
+    raft: Raft,
+    environment: Environment,
+    machine: Machine,
+    configuration: ConfState,
+    electionTicks: number,
+  ) {
     this.#electionTicks = electionTicks;
     this.#machine = machine;
     this.#raft = raft;
-    this.#host = host;
+    this.#environment = environment;
     this.#configuration = configuration;
   }
 
@@ -390,8 +396,8 @@ export class Membership {
     const before = this.#configuration;
     this.#configuration = configuration;
     this.#rounds.clear();
-    this.#host.event(votersEvent(configuration));
-    if (membersOf(before).has(id) && !membersOf(configuration).has(id)) this.#host.removed();
+    this.#environment.event(votersEvent(configuration));
+    if (membersOf(before).has(id) && !membersOf(configuration).has(id)) this.#environment.removed();
     this.#confirmingIndex = lastIndex + 1;
     // A promotion through joint consensus goes on with the change that leaves it.
     if (before.outgoing.length === 0)

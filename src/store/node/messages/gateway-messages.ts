@@ -9,7 +9,7 @@
 
 import type { Raft } from '../../raft/raft.js';
 import type { RaftId } from '../../raft/types/ids.js';
-import type { GatewayMessage } from '../host.js';
+import type { GatewayMessage } from '../environment.js';
 import { membersOf, type NodeIndex, nodeOf } from '../peer-id.js';
 import type { Publish, PublishReply } from '../wire/messages.js';
 import type { Outbox } from './outbox.js';

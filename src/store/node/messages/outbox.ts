@@ -1,11 +1,11 @@
 /**
- * Collects the messages to each peer and passes them to the host as frames, usually one frame per peer and turn.
+ * Collects the messages to each peer and passes them to the environment as frames, usually one frame per peer and turn.
  *
  * @module
  */
 
 import { FRAME_BYTES_MAX } from '../../thresholds.js';
-import type { Host } from '../host.js';
+import type { Environment } from '../environment.js';
 import { type NodeIndex, nodeOf } from '../peer-id.js';
 import { ByteWriter } from '../wire/byte-writer.js';
 import { encodeMessage, kindNumber } from '../wire/codec.js';
@@ -26,26 +26,26 @@ class PendingFrame {
   }
 }
 
-type OutboxHost = Pick<Host, 'send' | 'flush' | 'sharesMemory'>;
+type OutboxEnvironment = Pick<Environment, 'send' | 'flush' | 'sharesMemory'>;
 
 export class Outbox {
   readonly #from: NodeIndex;
-  readonly #host: OutboxHost;
+  readonly #environment: OutboxEnvironment;
   readonly #pending = new Map<NodeIndex, PendingFrame>();
   /** Frames of messages that are not encoded. A peer has a frame either here or in `#pending`, so that its messages keep their order. */
   #plain: MessageFrame[] = [];
   #waiting = false;
-  /** Number of messages passed to the host since the start. */
+  /** Number of messages passed to the environment since the start. */
   sent = 0;
 
-  constructor(from: NodeIndex, host: OutboxHost) {
+  constructor(from: NodeIndex, environment: OutboxEnvironment) {
     this.#from = from;
-    this.#host = host;
+    this.#environment = environment;
   }
 
   add(message: NodeMessage): void {
     const to = nodeOf(message.to);
-    if (this.#host.sharesMemory === true && this.#addPlain(to, message)) return;
+    if (this.#environment.sharesMemory === true && this.#addPlain(to, message)) return;
     let frame = this.#pending.get(to);
     if (frame === undefined) {
       frame = new PendingFrame(to);
@@ -66,7 +66,7 @@ export class Outbox {
     this.#waiting = false;
     this.#sendPlain();
     for (const frame of this.#pending.values()) this.#close(frame);
-    this.#host.flush?.();
+    this.#environment.flush?.();
   }
 
   /** @returns false if the message must be encoded */
@@ -95,7 +95,7 @@ export class Outbox {
     this.#plain = [];
     for (const frame of frames) {
       this.sent += frame.messages.length;
-      this.#host.send(frame);
+      this.#environment.send(frame);
     }
   }
 
@@ -106,7 +106,7 @@ export class Outbox {
     frame.kinds = [];
     frame.ends = [];
     const sent: Frame = { from: this.#from, to: frame.to, kinds, ends, body: frame.body.take() };
-    this.#host.send(quiet !== null && kinds.length === 1 ? { ...sent, quiet } : sent);
+    this.#environment.send(quiet !== null && kinds.length === 1 ? { ...sent, quiet } : sent);
   }
 }
 

@@ -16,7 +16,7 @@ import { NONE } from '../../raft/types/ids.js';
 import type { ReadIndexReply } from '../../raft/types/message.js';
 import { type LogClock, QUERY_LEVEL } from '../clock/log-clock.js';
 import { COMMON_VOTE_DELAY_MS, type ResolvedOptions } from '../driver-options.js';
-import type { Host } from '../host.js';
+import type { Environment } from '../environment.js';
 import { DIFFERS, type Phases } from '../phase.js';
 import type { Exchange } from '../requests/exchange.js';
 import {
@@ -81,7 +81,7 @@ export interface ReadParts {
   readonly phases: Phases;
   readonly raft: Raft;
   readonly machine: StateMachine;
-  readonly host: Host;
+  readonly environment: Environment;
   readonly logClock: LogClock;
   readonly proposer: Proposer;
   readonly proposals: Pick<Proposals, 'has'>;
@@ -171,13 +171,13 @@ export class ReadService {
 
   /** Requests a read index for the waiting reads, if there is a leader. */
   ask(): void {
-    const { raft, host, proposer, logClock } = this.#parts;
+    const { raft, environment, proposer, logClock } = this.#parts;
     this.#wasWindowFull = this.#reads.isWindowFull;
     if (raft.leader === NONE || (raft.role === 'leader' && !logClock.isKnown)) return;
     proposer.passDeadlines(Number.POSITIVE_INFINITY);
     if (!this.#reads.needsContext) return;
     if (this.#lacksTime()) logClock.leaderTime.ask();
-    else raft.readIndex(this.#reads.startContext(host.monotonicMs()));
+    else raft.readIndex(this.#reads.startContext(environment.monotonicMs()));
   }
 
   /** Returns whether a waiting read would have to trust this node's own clock. */
@@ -305,9 +305,9 @@ export class ReadService {
   }
 
   #hasLease(): boolean {
-    const { raft, host, options, logClock } = this.#parts;
+    const { raft, environment, options, logClock } = this.#parts;
     const isReady = options.leaseReads && raft.role === 'leader' && logClock.isKnown;
-    return isReady && !raft.hasGivenUpLease && this.#lease.holds(raft.term, host.monotonicMs());
+    return isReady && !raft.hasGivenUpLease && this.#lease.holds(raft.term, environment.monotonicMs());
   }
 
   #answerInOrder(runnable: readonly PendingRead[]): void {

@@ -21,7 +21,7 @@ import type { Raft } from '../../raft/raft.js';
 import { NONE, type RaftId } from '../../raft/types/ids.js';
 import { queryStamp } from '../clock/query-stamps.js';
 import type { ResolvedOptions } from '../driver-options.js';
-import { type Host, keysMsOf, pacedMsOf } from '../host.js';
+import { type Environment, keysMsOf, pacedMsOf } from '../environment.js';
 import type { Outbox } from '../messages/outbox.js';
 import type { ReadService } from '../reads/read-service.js';
 import type { ClockReading } from '../wire/messages.js';
@@ -42,7 +42,7 @@ const FOLLOWER_PROBES = 3;
 
 export interface ResenderParts {
   readonly raft: Raft;
-  readonly host: Pick<Host, 'monotonicMs' | 'keysMs' | 'pacedMs' | 'addedTravelMs'>;
+  readonly environment: Pick<Environment, 'monotonicMs' | 'keysMs' | 'pacedMs' | 'addedTravelMs'>;
   readonly outbox: Outbox;
   readonly proposer: Proposer;
   readonly proposals: Proposals;
@@ -71,7 +71,7 @@ export class Resender {
     this.#reads = new ResendTimer({ usualMaxMs, maxMs, ...REQUEST_TIMEOUTS });
   }
 
-  /** Time (`Host.pacedMs`) of the next resend. Infinite if nothing waits. */
+  /** Time (`Environment.pacedMs`) of the next resend. Infinite if nothing waits. */
   get dueMs(): number {
     return Math.min(this.#commits.dueMs, this.#writes.dueMs, this.#reads.dueMs, this.#votes.dueMs);
   }
@@ -108,7 +108,7 @@ export class Resender {
   answered(reading: ClockReading): void {
     const probes = this.#probes;
     const wasLossy = probes.isLossy;
-    if (probes.answered(reading, keysMsOf(this.#parts.host))) this.#lossProven(reading.from);
+    if (probes.answered(reading, keysMsOf(this.#parts.environment))) this.#lossProven(reading.from);
     if (!probes.isLossy) return;
     for (const timer of [this.#commits, this.#writes, this.#reads]) {
       // A commit takes one round trip. A follower's request takes a second one, to the leader and back.
@@ -126,12 +126,12 @@ export class Resender {
   }
 
   #resendVoteRequestsIfDue(): void {
-    const { raft, host } = this.#parts;
+    const { raft, environment } = this.#parts;
     if (raft.role === 'follower') {
       this.#votes.stop();
       return;
     }
-    const roundTripMs = this.#probes.roundTripMs + 2 * (host.addedTravelMs?.() ?? 0);
+    const roundTripMs = this.#probes.roundTripMs + 2 * (environment.addedTravelMs?.() ?? 0);
     if (!this.#votes.isDue(this.#nowMs(), raft.campaigns, roundTripMs)) return;
     raft.resendVoteRequests();
     this.#probe();
@@ -139,7 +139,7 @@ export class Resender {
 
   /** In slow motion, a commit waits for two slow messages, and a follower's request for four. */
   #allowForTravel(): void {
-    const travelMs = this.#parts.host.addedTravelMs?.() ?? 0;
+    const travelMs = this.#parts.environment.addedTravelMs?.() ?? 0;
     this.#commits.addedMs = 2 * travelMs;
     this.#writes.addedMs = 4 * travelMs;
     this.#reads.addedMs = 4 * travelMs;
@@ -155,11 +155,11 @@ export class Resender {
   }
 
   #probe(): void {
-    const { raft, host, outbox, options } = this.#parts;
+    const { raft, environment, outbox, options } = this.#parts;
     const { id: from, term } = raft;
     const count = this.#probes.isLossy || raft.role !== 'follower' ? 1 : FOLLOWER_PROBES;
     for (const to of this.#peersToProbe()) {
-      for (const probeMs of this.#probes.start(to, count, keysMsOf(host))) {
+      for (const probeMs of this.#probes.start(to, count, keysMsOf(environment))) {
         const askedMs = queryStamp(options.epoch, probeMs);
         outbox.add({ type: 'ClockQuery', from, to, term, askedMs, logTimeMs: 0, unixMs: 0 });
       }
@@ -179,6 +179,6 @@ export class Resender {
   }
 
   #nowMs(): number {
-    return pacedMsOf(this.#parts.host);
+    return pacedMsOf(this.#parts.environment);
   }
 }

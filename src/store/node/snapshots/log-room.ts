@@ -6,7 +6,7 @@
  * @module
  */
 import type { StateMachine } from '../../kv/state-machine.js';
-import type { Host } from '../host.js';
+import type { Environment } from '../environment.js';
 
 /** Growth of the log between two measurements. */
 const STEP_BYTES = 128 * 1024;
@@ -17,13 +17,13 @@ const TAIL_SHARE = 1 / 8;
 const MIN_SHARE_OF_STATE = 1 / 8;
 
 export class LogRoom {
-  readonly #host: Pick<Host, 'freeBytes'>;
+  readonly #environment: Pick<Environment, 'freeBytes'>;
   readonly #machine: StateMachine;
   #measuredAtBytes = 0;
   #roomBytes = Number.POSITIVE_INFINITY;
 
-  constructor(host: Pick<Host, 'freeBytes'>, machine: StateMachine) {
-    this.#host = host;
+  constructor(environment: Pick<Environment, 'freeBytes'>, machine: StateMachine) {
+    this.#environment = environment;
     this.#machine = machine;
   }
 
@@ -43,6 +43,9 @@ export class LogRoom {
   }
 
   #measure(): number {
-    return Math.max(0, (this.#host.freeBytes?.() ?? Number.POSITIVE_INFINITY) - this.#machine.byteSize);
+    return Math.max(
+      0,
+      (this.#environment.freeBytes?.() ?? Number.POSITIVE_INFINITY) - this.#machine.byteSize,
+    );
   }
 }

@@ -9,7 +9,7 @@ import type { RaftId } from '../../raft/types/ids.js';
 import type { Checkpoints } from '../apply/checkpoints.js';
 import type { RoundTrips } from '../clock/round-trips.js';
 import type { ResolvedOptions } from '../driver-options.js';
-import type { Host } from '../host.js';
+import type { Environment } from '../environment.js';
 import { appendEmptyEntry } from '../membership/roll-call.js';
 import { membersOf, nodeOf } from '../peer-id.js';
 
@@ -20,7 +20,7 @@ export interface SnapshotAuditParts {
   readonly raft: Raft;
   readonly checkpoints: Checkpoints;
   readonly roundTrips: RoundTrips;
-  readonly host: Host;
+  readonly environment: Environment;
   readonly options: ResolvedOptions;
 }
 
@@ -49,13 +49,13 @@ export class SnapshotAudit {
 
   /** Starts an audit if one is needed. The core asks for the snapshot at `index` again after the next heartbeat. */
   allows(to: RaftId, index: number): boolean {
-    const { raft, checkpoints, host } = this.#parts;
+    const { raft, checkpoints, environment } = this.#parts;
     const isTied = checkpoints.comparison?.isTie === true && raft.configuration.voters.length > 1;
     // Only two members besides this node and the receiver can outvote this node.
     const needsAudit = membersOf(raft.configuration).size > 3 && !this.#isAudited(index);
     this.#hasReportedTie &&= isTied;
     if ((!isTied && !needsAudit) || this.#lacksMajority) return true;
-    if (isTied && !this.#hasReportedTie) host.event({ code: 'snapshot-withheld', to: nodeOf(to) });
+    if (isTied && !this.#hasReportedTie) environment.event({ code: 'snapshot-withheld', to: nodeOf(to) });
     this.#hasReportedTie = isTied;
     this.#probeMajority();
     if (needsAudit && !checkpoints.isAwaited) this.#begin(index);

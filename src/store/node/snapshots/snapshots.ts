@@ -14,7 +14,7 @@ import type { SnapshotReader } from '../../storage/snapshot-reader.js';
 import { StorageError } from '../../storage/storage-error.js';
 import type { Applier } from '../apply/applier.js';
 import type { ControlDone } from '../control.js';
-import { pacedMsOf } from '../host.js';
+import { pacedMsOf } from '../environment.js';
 import type { Outbox } from '../messages/outbox.js';
 import { membersOf, nodeOf } from '../peer-id.js';
 import { DIFFERS, type Phases } from '../phase.js';
@@ -86,24 +86,24 @@ export class Snapshots {
 
   constructor(parts: SnapshotParts) {
     this.#parts = parts;
-    const { storage, machine, host, options, applier, tracer } = parts;
+    const { storage, machine, environment, options, applier, tracer } = parts;
     const { limits, electionTicks } = options;
     this.#audit = new SnapshotAudit(parts);
     this.#slowFollowers = new SlowFollowers(electionTicks * GIVE_UP_ELECTIONS);
     this.#forwarders = new Forwarders(parts.raft, electionTicks * FORWARDER_ELECTIONS);
-    this.#room = new LogRoom(host, machine);
-    this.#inbox = new SnapshotInbox(storage, electionTicks * GIVE_UP_ELECTIONS, () => host.wake());
+    this.#room = new LogRoom(environment, machine);
+    this.#inbox = new SnapshotInbox(storage, electionTicks * GIVE_UP_ELECTIONS, () => environment.wake());
     this.#maker = new SnapshotMaker({
       storage,
       machine,
       configuration: () => applier.configuration,
       sliceBytes: limits.snapshotSliceBytes,
       tail: index => this.#tail(index),
-      wake: () => host.wake(),
+      wake: () => environment.wake(),
       made: (index, hash) => {
         this.#failure = null;
         tracer.snapshot(index, hash);
-        host.event({ code: 'snapshot-made', index });
+        environment.event({ code: 'snapshot-made', index });
       },
       failed: error => this.#creationFailed(error),
       damaged: index => parts.phases.foundDamage(index),
@@ -175,7 +175,7 @@ export class Snapshots {
 
   /** Sends the newest snapshot to `message.to`, as the core requested. The message itself is not sent. */
   send(message: InstallSnapshot, nowTick: number): void {
-    const { raft, options, outbox, host } = this.#parts;
+    const { raft, options, outbox, environment } = this.#parts;
     // The node may have lost its leadership later in the same turn. Its chunks would then pass for those of the next leader.
     if (raft.role !== 'leader' || raft.term !== message.term) return;
     this.#endSender(message.to);
@@ -201,7 +201,7 @@ export class Snapshots {
         to: message.to,
         term: raft.term,
         nextNumber: () => raft.term * CHUNK_NUMBERS_PER_TERM + this.#chunkCount++,
-        nowMs: () => pacedMsOf(host),
+        nowMs: () => pacedMsOf(environment),
         send: chunk => outbox.add(chunk),
       },
       reader,
@@ -216,7 +216,7 @@ export class Snapshots {
     this.#senders.set(message.to, sender);
     const { index } = reader.snapshot;
     this.#slowFollowers.receives(message.to, index, nowTick);
-    host.event({ code: 'snapshot-sent', index, to: nodeOf(message.to) });
+    environment.event({ code: 'snapshot-sent', index, to: nodeOf(message.to) });
     this.#pump(sender);
   }
 
@@ -283,7 +283,7 @@ export class Snapshots {
   /** Handles a snapshot that cannot be read: a new one replaces it. */
   #damaged(error: unknown): void {
     if (!(error instanceof StorageError && error.code === 'snapshot-damaged')) throw error;
-    this.#parts.host.event({ code: 'snapshot-damaged', error: error.message });
+    this.#parts.environment.event({ code: 'snapshot-damaged', error: error.message });
     this.#maker.begin();
   }
 
@@ -346,7 +346,7 @@ export class Snapshots {
 
   /** Called when the snapshot is durable: restores the state machine from it. */
   installed(snapshot: Snapshot): void {
-    const { machine, applier, tracer, host } = this.#parts;
+    const { machine, applier, tracer, environment } = this.#parts;
     const state = this.#inbox.installed(snapshot);
     if (state === null) throw new StorageError('snapshot-missing', `no state for index ${snapshot.index}`);
     this.#maker.abandon();
@@ -355,7 +355,7 @@ export class Snapshots {
     this.#parts.phases.rebuilt();
     applier.installed(snapshot.confState, snapshot.index);
     tracer.install(snapshot.index, snapshot.term, machine.hash());
-    host.event({ code: 'snapshot-installed', index: snapshot.index });
+    environment.event({ code: 'snapshot-installed', index: snapshot.index });
     this.#maker.replaced(snapshot.index);
   }
 
@@ -378,7 +378,7 @@ export class Snapshots {
     this.#inbox.abandon();
     if (error instanceof DiskError && error.code === 'disk-full')
       this.#fullAtCommit = this.#parts.raft.commitIndex;
-    this.#parts.host.event({ code: 'snapshot-not-installed', error: error.message });
+    this.#parts.environment.event({ code: 'snapshot-not-installed', error: error.message });
     this.#reply(chunk, 0, true);
   }
 
@@ -452,7 +452,7 @@ export class Snapshots {
     this.#notBeforeTick = this.#nowTick + this.#pauseTicks(RETRY_ELECTIONS, this.#parts.machine.byteSize);
     const isRetry = this.#failure !== null;
     this.#failure = error.message;
-    if (!isRetry) this.#parts.host.event({ code: 'snapshot-not-made', error: error.message });
+    if (!isRetry) this.#parts.environment.event({ code: 'snapshot-not-made', error: error.message });
   }
 }
 

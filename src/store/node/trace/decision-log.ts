@@ -5,10 +5,10 @@
  */
 import type {
   Decision,
+  DecisionListener,
   DecisionOf,
   RefusalReason,
   StepDownReason,
-  Witness,
 } from '../../raft/types/decision.js';
 import { nodeOf } from '../peer-id.js';
 
@@ -64,7 +64,7 @@ function withNodes(decision: Decision): NodeDecision {
   }
 }
 
-export class DecisionLog implements Witness {
+export class DecisionLog implements DecisionListener {
   watchesRequests = false;
   #lastStepDown: DecisionOf<'stepped-down', number> | null = null;
   readonly #epoch: number;

@@ -1,7 +1,7 @@
 /**
  * Trace of a node's actions, one event each. It is complete enough to check every invariant of the store from outside.
  *
- * The host adds the time and the node. The component that notices a crash writes the `crash` event.
+ * The environment adds the time and the node. The component that notices a crash writes the `crash` event.
  *
  * @module
  */

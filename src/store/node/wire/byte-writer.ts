@@ -7,12 +7,12 @@ import { shrinkable } from '../../thresholds.js';
 
 let INITIAL_BYTES = 4096;
 /** Above this size, `take` returns the buffer itself instead of a copy. */
-let HAND_OVER_BYTES = 64 * 1024;
+let NO_COPY_BYTES = 64 * 1024;
 const HIGH_WORD = 0x1_0000_0000;
 
 shrinkable(size => {
   INITIAL_BYTES = size(INITIAL_BYTES, 64);
-  HAND_OVER_BYTES = size(HAND_OVER_BYTES, 256);
+  NO_COPY_BYTES = size(NO_COPY_BYTES, 256);
 });
 
 export class ByteWriter {
@@ -64,7 +64,7 @@ export class ByteWriter {
   take(): Uint8Array<ArrayBuffer> {
     const length = this.#length;
     this.#length = 0;
-    if (length < HAND_OVER_BYTES) return this.#bytes.slice(0, length);
+    if (length < NO_COPY_BYTES) return this.#bytes.slice(0, length);
     const taken = this.#bytes.subarray(0, length);
     this.#bytes = new Uint8Array(INITIAL_BYTES);
     this.#view = new DataView(this.#bytes.buffer);

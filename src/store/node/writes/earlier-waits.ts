@@ -15,7 +15,7 @@ import { DiskError } from '../../storage/disk/disk.js';
 import type { NodeStorage } from '../../storage/node-storage.js';
 import type { Undelivered } from '../../storage/undelivered-file.js';
 import type { ResolvedOptions } from '../driver-options.js';
-import type { Host } from '../host.js';
+import type { Environment } from '../environment.js';
 import type { Phases } from '../phase.js';
 import type { Outcome } from '../requests/outcome.js';
 import type { Proposals } from './proposals.js';
@@ -24,7 +24,7 @@ import type { Proposals } from './proposals.js';
 export const INTERNAL_BATCH = -2;
 
 interface Parts {
-  readonly host: Pick<Host, 'wake'>;
+  readonly environment: Pick<Environment, 'wake'>;
   readonly machine: StateMachine;
   readonly options: ResolvedOptions;
   readonly phases: Phases;
@@ -50,7 +50,7 @@ export class EarlierWaits {
 
   /** Call this once in each turn. */
   proposeIfDue(): void {
-    const { host, machine, options, phases, pipeline, proposals } = this.#parts;
+    const { environment, machine, options, phases, pipeline, proposals } = this.#parts;
     if (this.#hasProposed || pipeline.isFull) return;
     if (this.#toReturn !== null) {
       // The node has stored the list at this level, although it may not have applied the log that far again.
@@ -61,7 +61,7 @@ export class EarlierWaits {
       this.#propose(new BatchBuilder(), machine.level);
     }
     this.#hasProposed = true;
-    host.wake();
+    environment.wake();
   }
 
   /** Takes the outcome of a batch with the id `INTERNAL_BATCH`. */
@@ -73,7 +73,7 @@ export class EarlierWaits {
     }
     this.#toReturn = null;
     this.#parts.proposals.releaseHeld();
-    this.#parts.host.wake();
+    this.#parts.environment.wake();
     // A file that stays does no harm.
     this.#onDisk(() => this.#parts.storage.undelivered.remove());
   }

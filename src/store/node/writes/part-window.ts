@@ -15,7 +15,7 @@ import type { Raft } from '../../raft/raft.js';
 import type { RaftId } from '../../raft/types/ids.js';
 import { shrinkable } from '../../thresholds.js';
 import type { RoundTrips } from '../clock/round-trips.js';
-import { type Host, keysMsOf } from '../host.js';
+import { type Environment, keysMsOf } from '../environment.js';
 
 /** Number of full parts that may wait for disks and processors. With more, small batches would wait longer. With fewer, disks would idle. */
 const PARTS_AHEAD = 4;
@@ -47,7 +47,7 @@ interface Part {
 export interface PartWindowParts {
   readonly raft: Raft;
   readonly machine: StateMachine;
-  readonly host: Host;
+  readonly environment: Environment;
   readonly roundTrips: RoundTrips;
   /** Size above which a batch counts as large. It enters the log in parts of this size. */
   readonly largeBytes: number;
@@ -76,10 +76,10 @@ export class PartWindow {
   }
 
   get hasRoom(): boolean {
-    const { raft, machine, host, largeBytes } = this.#parts;
+    const { raft, machine, environment, largeBytes } = this.#parts;
     if (machine.lastApplied < this.#retryIndex) return false;
     this.releaseApplied();
-    const nowMs = keysMsOf(host);
+    const nowMs = keysMsOf(environment);
     const { commitIndex, storedIndex } = raft;
     let allBytes = 0;
     let waitingBytes = 0;
@@ -99,13 +99,13 @@ export class PartWindow {
 
   /** Records that the newest log entry is the next part of `batch`, which is `open` or a new batch. */
   appended(batch: OpenBatch): void {
-    const { raft, host, roundTrips, largeBytes } = this.#parts;
+    const { raft, environment, roundTrips, largeBytes } = this.#parts;
     const end = Math.min(batch.start + largeBytes, batch.data.length);
     const isLast = end === batch.data.length;
     this.#unapplied.push({
       index: raft.lastIndex,
       bytes: end - batch.start,
-      dueMs: keysMsOf(host) + roundTrips.toMajorityMs,
+      dueMs: keysMsOf(environment) + roundTrips.toMajorityMs,
       completes: isLast ? batch : null,
     });
     this.#open.shift();

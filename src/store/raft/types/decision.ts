@@ -89,10 +89,10 @@ export type DecisionOf<Kind extends Decision['kind'], Member = RaftId> = Extract
 >;
 
 /** Receives the decisions of one core. It must not call the core. */
-export interface Witness {
+export interface DecisionListener {
   /** Whether the core also reports the decisions that every write or read causes: `committed`, `commit-withheld` and `read-confirmed`. */
   readonly watchesRequests: boolean;
   decided(decision: Decision): void;
 }
 
-export const NO_WITNESS: Witness = { watchesRequests: false, decided: () => {} };
+export const NO_LISTENER: DecisionListener = { watchesRequests: false, decided: () => {} };

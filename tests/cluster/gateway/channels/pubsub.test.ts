@@ -260,9 +260,9 @@ test('whoever subscribes at any node hears what is published at any other, and P
 test('ioredis and node-redis (RESP3) hear of a leader’s end and of writes at another node', () =>
   withCluster(false, async (cluster, nodes) => {
     const leader = await cluster.waitForLeader(PATIENTLY);
-    const [witness, other] = nodes.filter((_, node) => node !== leader);
-    assert.ok(witness && other);
-    const ioredis = new Redis({ ...witness, retryStrategy: () => null });
+    const [observer, other] = nodes.filter((_, node) => node !== leader);
+    assert.ok(observer && other);
+    const ioredis = new Redis({ ...observer, retryStrategy: () => null });
     const nodeRedis = createClient({ RESP: 3, socket: { ...other } });
     nodeRedis.on('error', () => undefined);
     await nodeRedis.connect();

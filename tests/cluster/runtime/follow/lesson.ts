@@ -79,7 +79,7 @@ export class Lesson {
     const before = this.#states;
     this.#earlierStates = before;
     await action();
-    // The follower notices a fault or a reply at its next poll.
+    // The narrator notices a fault or a reply at its next poll.
     await sleep(120);
     const previous = this.record;
     const record = await this.#debug<Followed>('followed', 0);

@@ -137,7 +137,7 @@ test('during a script, a leader sends its first heartbeat early, and then one in
   const sentAtMs: number[] = [];
   const { script, a } = new Script({ voters: 2 });
   a.restart({
-    host: {
+    environment: {
       // Each look at the clock during the script takes 5 ms.
       monotonicMs: () => {
         if (a.machine.isWithinEntry) workedMs += 5;

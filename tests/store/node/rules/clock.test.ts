@@ -184,8 +184,8 @@ test('log time continues after the last entry, also if the clock is behind it at
   );
 });
 
-test('log time runs on the clock of the keys if the host has one', () => {
-  const { script, a } = withLeader({ host: { keysMs: () => 0, nowMs: () => HOUR_MS } });
+test('log time runs on the clock of the keys if the environment has one', () => {
+  const { script, a } = withLeader({ environment: { keysMs: () => 0, nowMs: () => HOUR_MS } });
   a.write('set k v px 100');
   script.advance(2000);
   assert.equal(a.read('pttl k').replies, [100]);
@@ -194,7 +194,7 @@ test('log time runs on the clock of the keys if the host has one', () => {
 /** Restarts the node with a monotonic clock that begins at 0, as in a real process. */
 function restartFromZero(script: Script, node: ScriptNode): void {
   const startMs = script.nowMs;
-  node.restart({ host: { monotonicMs: () => script.nowMs - startMs } });
+  node.restart({ environment: { monotonicMs: () => script.nowMs - startMs } });
 }
 
 test('a restarted follower takes no time from a reply to its earlier start', () => {

@@ -136,8 +136,8 @@ test('a disk that becomes full refuses the waiting writes, but none that has eve
   assert.equal([sent.replies, a.value('unsent')], [[1], null]);
 });
 
-test('a problem that the host knows refuses writes with its cause, and reads go on', () => {
-  const { a } = withLeader({ host: { diskProblem: () => 'the volume is gone' } });
+test('a problem that the environment knows refuses writes with its cause, and reads go on', () => {
+  const { a } = withLeader({ environment: { diskProblem: () => 'the volume is gone' } });
   assert.equal(a.write('set k v').outcome, {
     kind: 'refused',
     id: 1,

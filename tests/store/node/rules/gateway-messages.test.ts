@@ -1,7 +1,7 @@
 /** Tests that messages between gateways arrive at most once and in order. */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { GatewayMessage } from '../../../../src/store/node/host.js';
+import type { GatewayMessage } from '../../../../src/store/node/environment.js';
 import { raftIdOf } from '../../../../src/store/node/peer-id.js';
 import { withLeader } from '../script/script.js';
 
@@ -14,7 +14,7 @@ function listening() {
     messages.push(message);
     heard.push(`${message.kind} ${message.number} from ${message.from}`);
   };
-  const { a, b, c } = withLeader({ host: { gatewayMessage } });
+  const { a, b, c } = withLeader({ environment: { gatewayMessage } });
   return { a, b, c, heard, messages };
 }
 

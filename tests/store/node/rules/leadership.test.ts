@@ -1,4 +1,4 @@
-/** Tests elections, transfers and handovers as a node's host and its operator see them. */
+/** Tests elections, transfers and handovers as a node's environment and its operator see them. */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { TICK_MS } from '../cluster.js';
@@ -20,7 +20,7 @@ test('an election names its votes and its cause, and the former leader names the
   assert.equal(b.events('step-down')[0]?.reason, { why: 'no-majority' });
 });
 
-test('the randomness of the host chooses the election timeout, which mixed configs make at least 170 ms', () => {
+test('the randomness of the environment chooses the election timeout, which mixed configs make at least 170 ms', () => {
   const short = { electionTicks: 5, mixedConfigs: true };
   for (const [random, options, timeoutMs] of [
     [0, {}, 200],
@@ -28,7 +28,7 @@ test('the randomness of the host chooses the election timeout, which mixed confi
     [0, short, 170],
     [0.999, short, 210],
   ] as const) {
-    const { script, a } = new Script({ host: { random: () => random }, ...options });
+    const { script, a } = new Script({ environment: { random: () => random }, ...options });
     assert.is(
       script.until(() => a.sent('PreVote').length > 0),
       timeoutMs,

@@ -97,7 +97,7 @@ test('a node that stops refuses each waiting read', () => {
 });
 
 test('a long read ends without further input, or with the stop of its node', () => {
-  const { a } = withLeader({ voters: 1, host: { verifiesEntry: () => false } });
+  const { a } = withLeader({ voters: 1, environment: { verifiesEntry: () => false } });
   a.write(['sadd', 'set', ...times(8 * LONG_ELEMENTS, String)]);
   assert.is(a.read('smembers set').state, 'done');
   a.isPaused = true;

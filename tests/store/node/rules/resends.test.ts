@@ -166,7 +166,7 @@ test('late probes, repeated replies and a silent peer prove no loss', () => {
 
 test('in slow motion, a request gets the time of four messages more', () => {
   const [usualMs = 0] = pausesOfResends(quietPair(), 1);
-  assert.equal(pausesOfResends(quietPair({ host: { addedTravelMs: () => 100 } }), 1), [usualMs + 400]);
+  assert.equal(pausesOfResends(quietPair({ environment: { addedTravelMs: () => 100 } }), 1), [usualMs + 400]);
 });
 
 test('a candidate resends its requests only for a while after a lost probe', () => {
@@ -240,7 +240,7 @@ const SLOWNESS: Readonly<Record<string, (script: Script) => () => void>> = {
 for (const [trouble, begin] of Object.entries(SLOWNESS)) {
   test(`with ${trouble}, resends add less than a quarter to the messages`, () => {
     const messagesOf = (call: string, addedMs: number): number => {
-      const { script, b } = withLeader({ host: { addedTravelMs: () => addedMs } });
+      const { script, b } = withLeader({ environment: { addedTravelMs: () => addedMs } });
       const eachMs = begin(script);
       for (let count = 0; count < 50; count++) {
         const request = call === 'write' ? b.write('incr n') : b.read('get n');
@@ -259,7 +259,7 @@ for (const [trouble, begin] of Object.entries(SLOWNESS)) {
   });
 }
 
-test('a leader resends at the time that it has named to its host, without a tick', () => {
+test('a leader resends at the time that it has named to its environment, without a tick', () => {
   const { script, a } = quietPair();
   const loss = script.drop();
   const write = a.write('incr n');
@@ -271,7 +271,7 @@ test('a leader resends at the time that it has named to its host, without a tick
 
 for (const bytes of [10, 8_000]) {
   test(`all writes of ${bytes} bytes that a cut has lost reach the leader, although their resends have spent the budget`, () => {
-    const { script, b } = withLeader({ host: { verifiesEntry: () => false } });
+    const { script, b } = withLeader({ environment: { verifiesEntry: () => false } });
     for (let round = 0; round < 3; round++) {
       const cut = script.drop({ from: b });
       const writes = times(300, () => b.write(`set k ${'v'.repeat(bytes)}`));

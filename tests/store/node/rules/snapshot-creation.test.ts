@@ -119,7 +119,7 @@ test('after a failed snapshot, the next attempt waits four election timeouts', (
 });
 
 test('a snapshot that has waited for its disk goes on without further input, and the node starts from all of it', () => {
-  const { script, a } = withLeader({ voters: 1, host: { verifiesEntry: () => false } });
+  const { script, a } = withLeader({ voters: 1, environment: { verifiesEntry: () => false } });
   times(24, key => a.write(`setrange key${key} 1000000 v`));
   a.disk.holdSyncs('bulk');
   const request = a.control(SNAPSHOT);
@@ -136,7 +136,7 @@ test('a request is refused while a backup copies the state', () => {
 });
 
 test('data that does not match its hash never replaces the log, and an audit does not clear the node', () => {
-  const { script, a, b } = withLeader({ host: { verifiesEntry: () => false } });
+  const { script, a, b } = withLeader({ environment: { verifiesEntry: () => false } });
   b.write('rpush jobs one');
   script.ended(a.control({ kind: 'audit' }));
   const jobs = b.machine.inspect(0).peek('jobs')?.value;
@@ -182,7 +182,7 @@ test('overwrites never fill a disk that is smaller than one usual segment of the
   const { script, a } = withLeader({
     voters: 1,
     segmentBytes: 16 << 20,
-    host: { freeBytes, verifiesEntry: () => false },
+    environment: { freeBytes, verifiesEntry: () => false },
   });
   for (let count = 0; count < 120; count++) {
     a.write(`set key${count % 4} ${'v'.repeat(50_000)}`);

@@ -375,7 +375,7 @@ test('after a tie, a snapshot leaves only for a majority, and the copy outvotes 
     assert.equal([driver.phase, driver.comparison?.isTie], ['serving', true]);
 });
 
-test('a copy is a witness again once an audit has confirmed it', () => {
+test('the hash of a copy counts again once an audit has confirmed it', () => {
   const { script, a, b, c } = lagging({ limits: AUDITED });
   assertCatchesUp(script);
   script.advance(ELECTION_MS);

@@ -1,5 +1,5 @@
 /**
- * One real driver with its real storage and state machine, as a script sees it. The driver gets a turn only when a host owes it one: after an
+ * One real driver with its real storage and state machine, as a script sees it. The driver gets a turn only when its environment owes it one: after an
  * input, a wake-up, or a turn that has left work. A missing wake-up therefore stalls the node, as it would in production.
  *
  * @module
@@ -14,7 +14,7 @@ import type { StateMachine } from '../../../../src/store/kv/state-machine.js';
 import type { ControlFailure, ControlRequest } from '../../../../src/store/node/control.js';
 import { NodeDriver } from '../../../../src/store/node/driver.js';
 import type { DriverOptions } from '../../../../src/store/node/driver-options.js';
-import type { DriverEvent, Host } from '../../../../src/store/node/host.js';
+import type { DriverEvent, Environment } from '../../../../src/store/node/environment.js';
 import { loadMachine } from '../../../../src/store/node/load-machine.js';
 import { type NodeIndex, nodeOf, raftIdOf } from '../../../../src/store/node/peer-id.js';
 import type { Outcome, ReadConsistency, RefusalCode } from '../../../../src/store/node/requests/outcome.js';
@@ -33,8 +33,8 @@ export interface NodeOptions extends Partial<Omit<DriverOptions, 'node' | 'raftI
   /** `StorageOptions.chance`. */
   readonly chance?: number;
   readonly segmentBytes?: number;
-  /** Replaces members of the host. */
-  readonly host?: Partial<Host>;
+  /** Replaces members of the environment. */
+  readonly environment?: Partial<Environment>;
 }
 
 interface World {
@@ -279,7 +279,7 @@ export class ScriptNode {
       level = NEWEST_LEVEL,
       chance,
       segmentBytes = 64 * 1024,
-      host,
+      environment,
       ...options
     } = { ...this.#world.options, ...given };
     const { node, id: raftId } = this;
@@ -304,12 +304,16 @@ export class ScriptNode {
     const timing = { tickMs: TICK_MS, electionTicks: ELECTION_TICKS, heartbeatTicks: HEARTBEAT_TICKS };
     this.driver = new NodeDriver(
       { node, raftId, epoch: this.epoch, ...timing, ...options },
-      { storage: this.storage, machine: this.machine, host: { ...this.#host(), ...host } },
+      {
+        storage: this.storage,
+        machine: this.machine,
+        environment: { ...this.#environment(), ...environment },
+      },
     );
     this.#isUp = true;
   }
 
-  #host(): Host {
+  #environment(): Environment {
     return {
       nowMs: () => this.#world.nowMs + this.clockOffsetMs,
       monotonicMs: () => this.#world.nowMs,

@@ -46,7 +46,7 @@ export class Bench {
     state.term = term ?? state.log.lastTerm;
     state.vote = raftId(vote ?? 0);
     state.electionTimeout = DRAWN_TICKS;
-    state.witness = { watchesRequests: true, decided: decision => this.decisions.push(decision) };
+    state.listener = { watchesRequests: true, decided: decision => this.decisions.push(decision) };
     this.state = state;
   }
 

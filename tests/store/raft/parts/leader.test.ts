@@ -118,10 +118,10 @@ test('a leader reports each commit once, with the voters that have the entry', (
   ]);
 });
 
-test('a leader reports that it withholds the commit of an older entry, but only to a witness of requests', () => {
+test('a leader reports that it withholds the commit of an older entry, but only to a listener of requests', () => {
   for (const watchesRequests of [true, false]) {
     const bench = leading({ log: [1, 1, 2], commit: 1 });
-    bench.state.witness = { ...bench.state.witness, watchesRequests };
+    bench.state.listener = { ...bench.state.listener, watchesRequests };
     for (const id of [1, 2]) bench.set(id, { match: 2 });
     assert.not.ok(advanceCommit(bench.state));
     const withheld = { kind: 'commit-withheld', entry: { index: 2, term: 1 }, term: 2 };

@@ -127,10 +127,10 @@ test('a catch-up takes the messages with the commit index, and leaves other mess
   assert.equal(routes(node.flush()), ['2: Heartbeat', '3: Heartbeat']);
 });
 
-test('the witness that a driver sets learns the decisions', () => {
+test('the listener that a driver sets learns the decisions', () => {
   const node = leader();
   const kinds: Decision['kind'][] = [];
-  node.core.witness = { watchesRequests: false, decided: ({ kind }) => kinds.push(kind) };
+  node.core.listener = { watchesRequests: false, decided: ({ kind }) => kinds.push(kind) };
   node.step(heartbeat(2, 5));
   assert.equal(kinds, ['stepped-down']);
 });
@@ -155,7 +155,7 @@ test('advance hides no violated invariant', () => {
   const node = new SingleNode({ voters: [1] });
   node.core.campaign();
   node.core.ready();
-  node.core.witness = { watchesRequests: false, decided: () => check(false, 'the witness is broken') };
+  node.core.listener = { watchesRequests: false, decided: () => check(false, 'the listener is broken') };
   assert.is(
     codeOf(() => node.core.advance()),
     'invariant-violated',

@@ -34,9 +34,9 @@ test('an older echo does not take back a newer one, and an echo of nothing confi
   );
 });
 
-test('a confirmed read is not reported to a witness that does not watch requests', () => {
+test('a confirmed read is not reported to a listener that does not watch requests', () => {
   const bench = leading();
-  bench.state.witness = { ...bench.state.witness, watchesRequests: false };
+  bench.state.listener = { ...bench.state.listener, watchesRequests: false };
   read(bench, 'r', NONE);
   confirmReads(bench.state, heartbeatReply(2, 1, 1));
   assert.equal(

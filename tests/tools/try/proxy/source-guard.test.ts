@@ -15,7 +15,7 @@ import {
   isFenceSystem,
 } from '../../../../tools/try/proxy/source/source-fence.js';
 import type { SourceGuard } from '../../../../tools/try/proxy/source/source-guard.js';
-import { createWitness } from '../../../../tools/try/proxy/source/source-witness.js';
+import { createWatch } from '../../../../tools/try/proxy/source/source-watch.js';
 import { MAY_HAVE_USED_SOURCE } from '../../../../tools/try/session/start-problems.js';
 import { freePorts } from '../../../helpers/free-ports.js';
 import { HANG_MS } from '../../../helpers/hang-limit.js';
@@ -152,22 +152,19 @@ test('addresses have one form', () => {
   ]);
 });
 
-(isRedisInstalled(7) ? test : test.skip)(
-  'the witness reports a write, and no read (needs Redis)',
-  async () => {
-    const port = await freePorts(1);
-    const redis = await RedisProcess.start(port, 7);
-    try {
-      await ask(port, 'SET', 'k', '1');
-      const witness = await createWitness(at(port));
-      await run(witness, 'true');
-      await run(witness, ...sends('GET k', port));
-      assert.match(await run(witness, ...sends('SET k 2', port)).then(String, String), 'got 1 connection');
-    } finally {
-      await redis.stop();
-    }
-  },
-);
+(isRedisInstalled(7) ? test : test.skip)('the watch reports a write, and no read (needs Redis)', async () => {
+  const port = await freePorts(1);
+  const redis = await RedisProcess.start(port, 7);
+  try {
+    await ask(port, 'SET', 'k', '1');
+    const watch = await createWatch(at(port));
+    await run(watch, 'true');
+    await run(watch, ...sends('GET k', port));
+    assert.match(await run(watch, ...sends('SET k 2', port)).then(String, String), 'got 1 connection');
+  } finally {
+    await redis.stop();
+  }
+});
 
 /** Returns what `try` prints if it fails. */
 async function failureOfTry(words: readonly string[], env = process.env): Promise<string> {

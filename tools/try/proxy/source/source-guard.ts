@@ -2,7 +2,7 @@
  * Protects the server of `--from` from the program. One of two guards does so:
  *
  * - `source-fence.ts`, on Linux: the kernel stops each connection to the server, whatever language or library makes it.
- * - `source-witness.ts`, elsewhere: the server's own counters show after a run whether the program may have written to it.
+ * - `source-watch.ts`, elsewhere: the server's own counters show after a run whether the program may have written to it.
  *
  * @module
  */
@@ -36,7 +36,7 @@ export interface GuardedRun {
 }
 
 export interface SourceGuard {
-  readonly kind: 'fence' | 'witness';
+  readonly kind: 'fence' | 'watch';
   beginRun(): GuardedRun;
 }
 

@@ -144,7 +144,7 @@ const isSentTwice = (record: ProgramRecord, write: ProgramOperation): boolean =>
 /** The cases in which a correct design may have these two writes. The first row that matches applies. */
 const TOLERABLE: readonly { readonly matches: (pair: WritePair) => boolean; readonly doubt: string }[] = [
   { matches: ({ pairing }) => pairing.kind === 'index', doubt: INDEX },
-  { matches: ({ pairing, isHandedOver }) => pairing.kind === 'ttl' && isHandedOver, doubt: QUEUED },
+  { matches: ({ pairing, isQueuedBetween }) => pairing.kind === 'ttl' && isQueuedBetween, doubt: QUEUED },
   { matches: ({ mayBeUnrelated }) => mayBeUnrelated, doubt: TWO_COUNTERS },
   { matches: ({ keptCalls, completedCalls }) => keptCalls.size === completedCalls.size, doubt: KEPT_LATER },
   { matches: ({ first }) => lacksOrigin(first.call), doubt: NO_SOURCE_LINES },

@@ -24,7 +24,7 @@ export interface WritePair extends SeparateWrites {
   /** Set if the two writes may also be unrelated: both count by 1, and the operation writes something else between them. */
   readonly mayBeUnrelated: boolean;
   /** Set if the id of the first write's key is taken from a queue before the second write, so that a consumer makes the second. */
-  readonly isHandedOver: boolean;
+  readonly isQueuedBetween: boolean;
   /** The first writes of this place whose key the program later leaves without a TTL on purpose. */
   readonly keptCalls: Set<RecordedCall>;
   /** All first writes of this place that got their second write. */
@@ -135,7 +135,7 @@ export const writePairsIn = memoized((events: readonly RecordedEvent[]): readonl
       const countsByOne = isTransfer && step.effects[pairing.first].every(amount => amount === '1');
       const mayBeUnrelated =
         countsByOne && second !== candidates.find(each => each.write.shape !== first.shape);
-      const isHandedOver = rest.slice(0, rest.indexOf(second)).some(each => takesIdOf(step, each));
+      const isQueuedBetween = rest.slice(0, rest.indexOf(second)).some(each => takesIdOf(step, each));
       const source = lineOf(first.call, second.write.call);
       const id = `${pairing.first} ${source ?? first.shape}`;
       if (!pairs.has(id))
@@ -145,7 +145,7 @@ export const writePairsIn = memoized((events: readonly RecordedEvent[]): readonl
           second: second.write,
           source,
           mayBeUnrelated,
-          isHandedOver,
+          isQueuedBetween,
           keptCalls: new Set(),
           completedCalls: new Set(),
         });

@@ -57,22 +57,22 @@ export interface GatewayMessage {
   readonly bytes: Uint8Array;
 }
 
-export interface Host {
+export interface Environment {
   /** Time of the node's own clock in ms since 1970, which may be wrong or jump. The cluster derives Unix time from the clocks of all nodes. */
   nowMs(): number;
   /** Milliseconds of a clock that never goes back. Only differences count. The clock continues while the node is paused or its machine sleeps. */
   monotonicMs(): number;
-  /** Like `monotonicMs`, but slowed down as much as `nowMs` is. Absent if the host slows no clock down. Log time runs at its rate. */
+  /** Like `monotonicMs`, but slowed down as much as `nowMs` is. Absent if the environment slows no clock down. Log time runs at its rate. */
   readonly keysMs?: () => number;
   /** Like `monotonicMs`, but slowed down as much as ticks and messages are. Absent if they are not slowed down. Used only to wait for messages. */
   readonly pacedMs?: () => number;
-  /** Longest time that the host adds to each message at present, so that users can watch it travel. A node does not resend within that time. */
+  /** Longest time that the environment adds to each message at present, so that users can watch it travel. A node does not resend within that time. */
   readonly addedTravelMs?: () => number;
   /** Returns a random number of at least 0 and below 1. */
   random(): number;
-  /** Sends a frame. The host then owns the frame and its buffers. Called before the driver starts to write to the disk. */
+  /** Sends a frame. The environment then owns the frame and its buffers. Called before the driver starts to write to the disk. */
   send(frame: Frame): void;
-  /** If present, the host may hold back frames until this is called. All frames since the last call must then leave. */
+  /** If present, the environment may hold back frames until this is called. All frames since the last call must then leave. */
   readonly flush?: () => void;
   /** Whether frames reach their receivers in the same memory. Most frames then carry messages that were never encoded (`MessageFrame`). */
   readonly sharesMemory?: boolean;
@@ -82,7 +82,7 @@ export interface Host {
   outcome(outcome: Outcome): void;
   /** Delivers a message from another node's gateway, or a reply to a message of this node's gateway. Absent if the node has no gateway. */
   readonly gatewayMessage?: (message: GatewayMessage) => void;
-  /** Returns why the disk must not be written to, if the host knows a reason. The node then rejects writes. */
+  /** Returns why the disk must not be written to, if the environment knows a reason. The node then rejects writes. */
   readonly diskProblem?: () => string | null;
   /** Returns this node's share of the free space on its disk. Infinite or absent if that is unknown. */
   readonly freeBytes?: () => number;
@@ -96,14 +96,14 @@ export interface Host {
   wake(): void;
   /** Called once, when the node has failed and stopped. */
   fault(error: Error): void;
-  /** Called when the node applies its own removal. It answers its peers until the host stops it, because they may not know of the removal yet. */
+  /** Called when the node applies its own removal. It answers its peers until the environment stops it, because they may not know of the removal yet. */
   removed(): void;
 }
 
 /** Reads the clock by which a node waits for messages. */
-export const pacedMsOf = (host: Pick<Host, 'monotonicMs' | 'pacedMs'>): number =>
-  host.pacedMs?.() ?? host.monotonicMs();
+export const pacedMsOf = (environment: Pick<Environment, 'monotonicMs' | 'pacedMs'>): number =>
+  environment.pacedMs?.() ?? environment.monotonicMs();
 
 /** Reads the monotonic clock of log time and of clock queries. A lease must not use it, because it can stand still. */
-export const keysMsOf = (host: Pick<Host, 'monotonicMs' | 'keysMs'>): number =>
-  host.keysMs?.() ?? host.monotonicMs();
+export const keysMsOf = (environment: Pick<Environment, 'monotonicMs' | 'keysMs'>): number =>
+  environment.keysMs?.() ?? environment.monotonicMs();

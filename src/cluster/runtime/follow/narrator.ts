@@ -1,5 +1,5 @@
 /**
- * Follows the newest command of an operator, or an election. While time runs, the follower only records. While time stands still,
+ * Follows the newest command of an operator, or an election. While time runs, the narrator only records. While time stands still,
  * `next` moves the cluster to the next event of what is followed.
  *
  * A step delivers messages that are in flight, without letting time pass. Only if there are none, time passes until the next event.
@@ -25,7 +25,7 @@ import { WriteStory } from './write-story.js';
 /** While time runs, commands are followed only for this long after the last request for the record. */
 const WATCHED_MS = 10_000;
 const POLL_MS = 50;
-/** Time between the nodes for which the follower records after the answer while time runs. A user who steps may come back to the entry. */
+/** Time between the nodes for which the narrator records after the answer while time runs. A user who steps may come back to the entry. */
 const LINGER_MS = 1_000;
 const STEPPED_LINGER_MS = 30_000;
 /** A step lets time pass in slices, and asks the nodes after each slice. */
@@ -36,7 +36,7 @@ const BLOCKED_STEP_LIMIT_MS = 500;
 const WAIT_LIMIT_MS = 60_000;
 const MAX_TEXT_LENGTH = 60;
 
-export interface FollowerParts extends ObservedCluster {
+export interface NarratorParts extends ObservedCluster {
   readonly router: Router;
   readonly time: TimeControl;
   /** Milliseconds of the machine's monotonic clock. */
@@ -57,8 +57,8 @@ function answerOf({ ok, unknown, text, elapsedMs }: KvResult): Answer {
 
 const speedWasSet = (): ControlError => new ControlError('refused', 'the speed was set during the step');
 
-export class Follower {
-  readonly #parts: FollowerParts;
+export class Narrator {
+  readonly #parts: NarratorParts;
   #observer: ClusterObserver;
   #recording: Recording | null = null;
   #watchedUntilMs = Number.NEGATIVE_INFINITY;
@@ -67,12 +67,12 @@ export class Follower {
   /** Steps and updates run one after the other. */
   #queue: Promise<unknown> = Promise.resolve();
 
-  constructor(parts: FollowerParts) {
+  constructor(parts: NarratorParts) {
     this.#parts = parts;
     this.#observer = new ClusterObserver(parts);
   }
 
-  /** Returns the newest record. Also makes the follower record the commands of the next seconds. */
+  /** Returns the newest record. Also makes the narrator record the commands of the next seconds. */
   watch(): Followed | null {
     this.#watchedUntilMs = this.#parts.now() + WATCHED_MS;
     return this.#recording?.view ?? null;

@@ -1,4 +1,4 @@
-/** Tests the contract between a driver and its host: options, ticks, frames, and the end of a node. */
+/** Tests the contract between a driver and its environment: options, ticks, frames, and the end of a node. */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { readHeader } from '../../../../src/store/kv/batch/batch.js';
@@ -112,7 +112,7 @@ for (const sharesMemory of [false, true]) {
     let flushed = 0;
     const { script, a, b } = withLeader();
     b.restart({
-      host: {
+      environment: {
         sharesMemory,
         flush: () => {
           flushed = b.frames.length;
@@ -136,7 +136,7 @@ for (const sharesMemory of [false, true]) {
   });
 
   test(`${kind} frames end after a mebibyte and one message, and a leader does not stamp the bytes of the sender`, () => {
-    const { script, b } = withLeader({ voters: 2, host: { sharesMemory } });
+    const { script, b } = withLeader({ voters: 2, environment: { sharesMemory } });
     const writes = script.together(() => times(16, () => b.write(['set', 'k', 'v'.repeat(200_000)])));
     assert.ok(writes.every(({ state }) => state === 'done'));
     assert.ok(b.frames.every(({ body }) => body.length <= 2 * 2 ** 20));
@@ -144,7 +144,7 @@ for (const sharesMemory of [false, true]) {
   });
 
   test(`a new incarnation acknowledges no ${kind} frame for the former one`, () => {
-    const { script, a, b } = withLeader({ voters: 2, host: { sharesMemory } });
+    const { script, a, b } = withLeader({ voters: 2, environment: { sharesMemory } });
     b.replaceDisk();
     const write = a.write('incr n');
     script.advance(HEARTBEAT_MS);

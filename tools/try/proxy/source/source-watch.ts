@@ -1,5 +1,5 @@
 /**
- * Watches the counters of the server of `--from`, where `source-fence.ts` does not work. The witness prevents no write. It stops `try`
+ * Watches the counters of the server of `--from`, where `source-fence.ts` does not work. The watch prevents no write. It stops `try`
  * after the first run in which the server both got a new connection and changed, so that no later run repeats the harm.
  *
  * @module
@@ -51,7 +51,7 @@ async function readCounters(server: TargetServer): Promise<Counters | null> {
 }
 
 /** Returns null if the server does not show its counters. */
-export async function createWitness(server: TargetServer): Promise<SourceGuard | null> {
+export async function createWatch(server: TargetServer): Promise<SourceGuard | null> {
   const first = await readCounters(server);
   if (first === null) return null;
   const compare = async (before: Counters): Promise<Counters> => {
@@ -70,5 +70,5 @@ export async function createWitness(server: TargetServer): Promise<SourceGuard |
     latest = latest.then(compare);
     await latest;
   };
-  return { kind: 'witness', beginRun: () => ({ end }) };
+  return { kind: 'watch', beginRun: () => ({ end }) };
 }

@@ -19,7 +19,7 @@ const DISK_TROUBLE: ReadonlySet<EventCode | undefined> = new Set([
   'disk-full',
 ]);
 
-export class Witness {
+export class Monitor {
   /** Everything that went wrong so far. */
   readonly problems: string[] = [];
   /** Number of snapshots that followers have installed. */
