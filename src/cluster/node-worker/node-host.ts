@@ -378,14 +378,9 @@ export class NodeHost {
       },
       read: (id, commands, consistency, database, predecessor) => {
         this.#cores?.called(now());
-        const { isReadOnly, role, leader } = this.#driver;
-        const isBehind = isReadOnly && consistency !== 'stale' && role !== 'leader' && leader !== NONE;
-        if (
-          isBehind &&
-          predecessor === undefined &&
-          this.#forwarded.send(id, commands, database, nodeOf(leader))
-        )
-          return;
+        const { readDelegate } = this.#driver;
+        const mustForward = readDelegate !== NONE && consistency !== 'stale' && predecessor === undefined;
+        if (mustForward && this.#forwarded.send(id, commands, database, nodeOf(readDelegate))) return;
         this.#driver.read(id, commands, consistency, database, predecessor);
         this.#loop.called();
       },
@@ -465,6 +460,7 @@ export class NodeHost {
   #work(): boolean {
     this.#disk.look();
     const hasMore = this.#driver.turn();
+    this.#forwardWaitingReads();
     this.#trace?.flush();
     this.#reporter.reportHosts();
     const { leader, term, audited, comparison } = this.#driver;
@@ -485,6 +481,14 @@ export class NodeHost {
     this.#place.links.turnEnded?.();
     this.#place.rig?.turned(hasMore);
     return hasMore;
+  }
+
+  /** Forwards the reads that began before the disk was full, or before the node knew its leader. They would otherwise time out. */
+  #forwardWaitingReads(): void {
+    const { readDelegate } = this.#driver;
+    if (readDelegate === NONE) return;
+    for (const { id, commands, database } of this.#driver.takeReads())
+      this.#forwarded.send(id, commands, database, nodeOf(readDelegate));
   }
 
   readonly #trouble = (isMemoryFull: boolean): HealthProblem | undefined =>
@@ -509,11 +513,11 @@ export class NodeHost {
   /**
    * True if the thread has other work during a disk sync. A leader can serve reads, clients and followers meanwhile,
    * and the majority may sync without the leader. For a follower, or for a leader without followers, an asynchronous
-   * sync only adds a wake-up, unless other nodes share the thread.
+   * sync only adds a wake-up, unless other nodes share the thread, or the sync is so slow that heartbeats need replies meanwhile.
    */
   #hasWorkDuringSync(): boolean {
-    const { role, configuration } = this.#driver;
-    return this.#place.isShared || (role === 'leader' && configuration.voters.length > 1);
+    const { role, configuration, hasSlowDisk } = this.#driver;
+    return this.#place.isShared || hasSlowDisk || (role === 'leader' && configuration.voters.length > 1);
   }
 
   #heardAgoMs(): number | null {

@@ -250,7 +250,8 @@ export class SimulatedNode {
     this.#executedSteps += steps;
     if (workload.observers && steps >= STEPS_A_MS) this.#block(steps / STEPS_A_MS, 0);
     // As after any long turn, the node's timers count only one heartbeat interval.
-    if (blockingSyncs && this.#driver?.role !== 'leader' && this.disk.blockedMs > 0)
+    const isAsync = this.#driver?.role === 'leader' || this.#driver?.hasSlowDisk === true;
+    if (blockingSyncs && !isAsync && this.disk.blockedMs > 0)
       this.#block(this.disk.blockedMs, config?.heartbeatMs ?? 0);
   }
 

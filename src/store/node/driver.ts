@@ -18,7 +18,7 @@ import type { ChannelListener } from '../kv/execution/channel-listener.js';
 import { ORDERED_LEVEL } from '../kv/level.js';
 import { error as errorReply, type Reply } from '../kv/replies/reply.js';
 import type { WaitListener } from '../kv/waiters/wait-records.js';
-import type { RaftId } from '../raft/types/ids.js';
+import { NONE, type RaftId } from '../raft/types/ids.js';
 import type { Role } from '../raft/types/ready.js';
 import type { ConfState } from '../raft/types/snapshot.js';
 import type { Comparison, HashCheckpoint } from './apply/checkpoints.js';
@@ -36,6 +36,7 @@ import type { GatewayMessages } from './messages/gateway-messages.js';
 import { NodeError } from './node-error.js';
 import type { NodeIndex } from './peer-id.js';
 import { type Activity, DIFFERS, type NodePhase } from './phase.js';
+import type { PendingRead } from './reads/reads.js';
 import {
   type BatchId,
   type CommandArguments,
@@ -285,6 +286,24 @@ export class NodeDriver {
   /** Whether the disk is full, so that the node rejects writes. */
   get isReadOnly(): boolean {
     return this.#parts.pipeline.isFull;
+  }
+
+  /** Whether the last fsync has taken so long that the node must answer heartbeats during the next one, or its leader would step down. */
+  get hasSlowDisk(): boolean {
+    const { pipeline, options } = this.#parts;
+    return 2 * pipeline.syncMs > options.electionTicks * options.tickMs;
+  }
+
+  /** The leader that must execute the reads of this node, because this node's disk is full. `NONE` if this node executes them itself. */
+  get readDelegate(): RaftId {
+    const { pipeline, raft } = this.#parts;
+    if (!pipeline.isFull || raft.role === 'leader') return NONE;
+    return raft.leader === NONE ? this.#inbound.outdatedLeader : raft.leader;
+  }
+
+  /** Removes and returns the waiting reads that `readDelegate` may execute. The driver reports no outcome for them. */
+  takeReads(): readonly PendingRead[] {
+    return this.#parts.reads.takeUnordered();
   }
 
   /** Why the last snapshot has failed, so that the log keeps growing. Null if it has succeeded. */

@@ -153,8 +153,25 @@ export function answerVote(state: RaftState, request: RequestVote): void {
     state.vote = request.from;
   } else {
     // The real request follows after the candidate's fsync. An own campaign in that time would split the vote.
-    state.electionDelay = Math.min(2 * state.syncTicks, state.config.electionTicks);
+    state.electionDelay = ticksForVote(state);
   }
+}
+
+/** Limit of the time for a vote, in election timeouts. One hanging fsync thus cannot keep a node from campaigning for long. */
+const VOTE_ELECTIONS_MAX = 4;
+
+/** Returns the time that another node may need to store a vote: it finishes a running fsync, and then does another one. */
+const ticksForVote = ({ syncTicks, config }: RaftState): number =>
+  Math.min(2 * syncTicks, VOTE_ELECTIONS_MAX * config.electionTicks);
+
+/**
+ * Returns the ticks that a node adds to its election timeout while it waits for the result of a vote. The result is 0 unless the disks are
+ * slow. For example, with a timeout of 300 ms and an fsync of 400 ms, each candidate would otherwise give up before its first vote arrives.
+ */
+export function slowVoteTicks(state: RaftState): number {
+  const { role, vote, leader, config } = state;
+  const awaitsResult = vote !== NONE && leader === NONE && role !== 'pre-candidate';
+  return awaitsResult ? Math.max(0, ticksForVote(state) - config.electionTicks) : 0;
 }
 
 /**

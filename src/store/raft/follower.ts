@@ -4,7 +4,7 @@
  *
  * @module
  */
-import { startElection } from './election.js';
+import { slowVoteTicks, startElection } from './election.js';
 import { restoreConfiguration } from './membership.js';
 import type { RaftState } from './state.js';
 import type { Decision } from './types/decision.js';
@@ -149,7 +149,8 @@ export function handleFromLeader(
 export function tickElection(state: RaftState): void {
   if (state.electionElapsed === 0) state.electionDelay = 0;
   state.electionElapsed += 1;
-  const isDue = state.electionElapsed >= state.electionTimeout + state.electionDelay;
+  const delay = Math.max(state.electionDelay, slowVoteTicks(state));
+  const isDue = state.electionElapsed >= state.electionTimeout + delay;
   if (!isDue || !state.isPromotable || state.isBoundByPromise) return;
   state.electionElapsed = 0;
   startElection(state, 'usual');

@@ -232,7 +232,7 @@ export class Raft {
     this.#state.mayCampaign = isAllowed;
   }
 
-  /** Reports how long the last fsync has taken. A wrong value can only delay an election, by at most one timeout. */
+  /** Reports how long the last fsync has taken. A wrong value can only delay an election, by at most four timeouts. */
   set syncTicks(ticks: number) {
     this.#state.syncTicks = ticks;
   }
@@ -257,7 +257,7 @@ export class Raft {
     stepMessage(this.#state, { type: 'ReadIndex', from: id, to: id, term: 0, context });
   }
 
-  /** Asks the leader to transfer leadership to `to`. The attempt lasts for one election timeout, and the leader rejects proposals meanwhile. */
+  /** Asks the leader to transfer leadership to `to`. The attempt lasts for at most two election timeouts, and the leader rejects proposals meanwhile. */
   transferLeadership(to: RaftId): void {
     stepMessage(this.#state, { type: 'TransferLeader', from: to, to: this.#state.id, term: 0 });
   }

@@ -12,6 +12,9 @@ import { NONE } from './types/ids.js';
 
 function sendTimeoutNow(state: RaftState, target: Progress): void {
   state.leaseGivenUp = true;
+  // The target asks for votes only after its fsync, so it gets a whole timeout. If the leader gave up earlier and appended an entry, the
+  // target would depose the leader, and then lose the election with its shorter log.
+  state.electionElapsed = 0;
   state.send({ type: 'TimeoutNow', from: state.id, to: target.id, term: state.term });
 }
 
@@ -20,7 +23,7 @@ export function startTransfer(state: RaftState, target: Progress): void {
   if (target.isLearner || target.id === state.transferee) return;
   state.transferee = NONE;
   if (target.id === state.id) return;
-  // The transfer must succeed within one election timeout.
+  // The target must catch up within one election timeout.
   state.electionElapsed = 0;
   state.transferee = target.id;
   endDeferral(state, target);

@@ -9,16 +9,22 @@ import type { Checkpoints } from '../apply/checkpoints.js';
 import { type ControlDone, type ControlResult, controlFailed } from '../control.js';
 import { RollCall, type RollCallParts } from '../membership/roll-call.js';
 import { type NodeIndex, nodeOf } from '../peer-id.js';
+import type { Successors } from './successors.js';
+
+/** Time limit of a transfer, in election timeouts. The target catches up, stores its term, and collects the votes. */
+export const TRANSFER_ELECTIONS = 3;
 
 interface Parts extends RollCallParts {
   readonly checkpoints: Pick<Checkpoints, 'isOutvoted'>;
   readonly transfer: Transfer;
+  readonly successors: Successors;
 }
 
 interface Request {
   readonly excluded: readonly NodeIndex[];
   readonly rollCall: RollCall;
   readonly term: number;
+  readonly startTick: number;
   readonly done: ControlDone;
 }
 
@@ -37,18 +43,19 @@ export class HandOver {
 
   /** Replaces an earlier handover or transfer. `done` is called when the successor leads. */
   start(excluded: readonly NodeIndex[], done: ControlDone): void {
-    const { raft } = this.#parts;
+    const { raft, clock } = this.#parts;
     this.#fail(controlFailed('refused', 'another handover was asked for'));
     // A transfer to the leader itself ends a transfer in progress, which would drop the entry of the roll call.
     raft.transferLeadership(raft.id);
-    this.#request = { excluded, rollCall: new RollCall(this.#parts), term: raft.term, done };
+    const rollCall = new RollCall(this.#parts);
+    this.#request = { excluded, rollCall, term: raft.term, startTick: clock.tick, done };
   }
 
   /** Call this in each turn. */
   work(): void {
     if (this.#request === null) return;
-    const { raft, checkpoints, transfer, clock, options } = this.#parts;
-    const { excluded, rollCall, term, done } = this.#request;
+    const { raft, checkpoints, transfer, successors, clock, options } = this.#parts;
+    const { excluded, rollCall, term, startTick, done } = this.#request;
     if (raft.role !== 'leader' || raft.term !== term) {
       this.#fail(controlFailed('not-leader', 'leadership was lost'));
       return;
@@ -60,11 +67,15 @@ export class HandOver {
       this.#fail(controlFailed('refused', 'no other voter can take over'));
       return;
     }
-    const successor = rollCall.poll().find(id => candidates.includes(id));
+    const present = rollCall.poll().filter(id => candidates.includes(id));
+    // A voter whose transfer has failed may be the fastest one. The other voters get half an election timeout to answer.
+    const hasWaited = 2 * (clock.tick - startTick) >= options.electionTicks;
+    const eligible = successors.leastTried(hasWaited ? present : candidates);
+    const successor = present.find(id => eligible.includes(id));
     if (successor === undefined) return;
     this.#request = null;
-    transfer.start(successor, clock.tick + 2 * options.electionTicks, done);
-    raft.transferLeadership(successor);
+    transfer.start(successor, clock.tick + TRANSFER_ELECTIONS * options.electionTicks, done);
+    successors.offer(successor);
   }
 
   abandon(why: string): void {

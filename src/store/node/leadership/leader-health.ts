@@ -11,6 +11,7 @@ import { nodeOf } from '../peer-id.js';
 import type { Phases } from '../phase.js';
 import type { DiskLag } from './disk-lag.js';
 import type { HandOver } from './hand-over.js';
+import type { Successors } from './successors.js';
 
 /** A leader transfers its leadership if its disk has finished nothing for this many election timeouts. */
 const STALL_ELECTIONS = 2;
@@ -22,6 +23,7 @@ interface Parts {
   readonly phases: Phases;
   readonly pipeline: { readonly isFull: boolean; stalledTicks(nowTick: number): number };
   readonly handOver: HandOver;
+  readonly successors: Successors;
   readonly diskLag: DiskLag;
 }
 
@@ -60,21 +62,21 @@ export class LeaderHealth {
   /**
    * Transfers leadership, because this leader's disk accepts no writes and clients would get no reply. The transfer needs a
    * majority whose disks have stored entries that this disk has not. If too many disks are full, this node stays the leader, so that reads
-   * continue. A failed transfer is retried after an election timeout.
+   * continue. After an election timeout, the leader retries with the next voter.
    */
   #handOverFromStuckDisk(nowTick: number): void {
-    const { options, raft, environment } = this.#parts;
+    const { options, raft, environment, successors } = this.#parts;
     const { configuration, progress } = raft.status();
     const { voters } = configuration;
     const stored = progress.find(({ id }) => id === raft.id)?.match ?? 0;
     const able = progress
       .filter(one => (one.recentActive || one.isSpared) && voters.includes(one.id) && one.match > stored)
       .sort((a, b) => b.match - a.match);
-    const [target] = able;
+    const [target] = successors.leastTried(able.map(({ id }) => id));
     // Votes must be written to disk too. Without a majority that can do so, the cluster would have no leader.
     if (target === undefined || able.length * 2 <= voters.length) return;
     this.#nextHandOverTick = nowTick + options.electionTicks;
-    environment.event({ code: 'disk-transfer', to: nodeOf(target.id) });
-    raft.transferLeadership(target.id);
+    environment.event({ code: 'disk-transfer', to: nodeOf(target) });
+    successors.offer(target);
   }
 }

@@ -9,7 +9,7 @@ import type { Raft } from '../../raft/raft.js';
 import type { Checkpoints } from '../apply/checkpoints.js';
 import { type ControlDone, type ControlRequest, controlFailed } from '../control.js';
 import type { ResolvedOptions } from '../driver-options.js';
-import type { HandOver, Transfer } from '../leadership/hand-over.js';
+import { type HandOver, TRANSFER_ELECTIONS, type Transfer } from '../leadership/hand-over.js';
 import type { Membership } from '../membership/membership.js';
 import { RollCall } from '../membership/roll-call.js';
 import { type NodeIndex, nodeOf } from '../peer-id.js';
@@ -126,7 +126,7 @@ export class ControlQueue {
     } else if (target === raft.id) {
       done({ ok: true, index: machine.lastApplied });
     } else {
-      transfer.start(target, clock.tick + 2 * options.electionTicks, done);
+      transfer.start(target, clock.tick + TRANSFER_ELECTIONS * options.electionTicks, done);
       raft.transferLeadership(target);
     }
   }

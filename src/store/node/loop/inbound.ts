@@ -4,7 +4,7 @@
  * @module
  */
 
-import type { RaftId } from '../../raft/types/ids.js';
+import { NONE, type RaftId } from '../../raft/types/ids.js';
 import { ownReading } from '../clock/query-stamps.js';
 import { keysMsOf } from '../environment.js';
 import { NodeError } from '../node-error.js';
@@ -58,6 +58,8 @@ export class Inbound {
   readonly #parts: Parts;
   readonly #core: CoreLoop;
   #earlyReads: (NodeMessage & { readonly type: 'ReadIndex' })[] = [];
+  /** The last heartbeat of an earlier term. */
+  #outdatedHeartbeat = { from: NONE, tick: 0 };
   /** Number of messages dropped because they were malformed, not for this member, or from a wrong sender. */
   dropped = 0;
   /** Number of messages that are not routine. While it stays the same, little has changed. */
@@ -66,6 +68,16 @@ export class Inbound {
   constructor(parts: Parts, core: CoreLoop) {
     this.#parts = parts;
     this.#core = core;
+  }
+
+  /**
+   * A leader of an earlier term that still sends heartbeats, or `NONE`. For example, the target of a transfer raises its term, and then
+   * finds its disk full. No other node learns of that term, so the old leader stays in office.
+   */
+  get outdatedLeader(): RaftId {
+    const { clock, options } = this.#parts;
+    const { from, tick } = this.#outdatedHeartbeat;
+    return clock.tick - tick < options.electionTicks ? from : NONE;
   }
 
   take(frame: Frame): void {
@@ -151,6 +163,8 @@ export class Inbound {
         return;
       case 'Heartbeat':
         checkHeartbeat(this.#parts, message);
+        if (message.term < raft.term)
+          this.#outdatedHeartbeat = { from: message.from, tick: this.#parts.clock.tick };
         watch.heard(message.from === raft.leader);
         this.#core.step(message);
         return;
@@ -169,6 +183,8 @@ export class Inbound {
         this.#core.step(message);
         return;
       case 'TimeoutNow':
+        // The node could not store its term, and would depose the leader when it has space again.
+        if (pipeline.isFull) return;
         watch.isCalled = true;
         this.#core.step(message);
         return;

@@ -19,6 +19,7 @@ import { type Environment, pacedMsOf } from '../environment.js';
 import { DiskLag } from '../leadership/disk-lag.js';
 import { HandOver, Transfer } from '../leadership/hand-over.js';
 import { LeaderHealth } from '../leadership/leader-health.js';
+import { Successors } from '../leadership/successors.js';
 import { Membership } from '../membership/membership.js';
 import { GatewayMessages } from '../messages/gateway-messages.js';
 import { Outbox } from '../messages/outbox.js';
@@ -32,7 +33,7 @@ import { DecisionLog } from '../trace/decision-log.js';
 import { Tracer } from '../trace/tracer.js';
 import { Proposals } from '../writes/proposals.js';
 import { Proposer } from '../writes/proposer.js';
-import { AppendPipeline } from './core-loop.js';
+import { AppendPipeline } from './append-pipeline.js';
 import { InputQueue } from './input-queue.js';
 import { RequestTimeouts } from './request-timeouts.js';
 import { Ticker } from './ticker.js';
@@ -181,9 +182,19 @@ export function assembleParts(
     finish,
   });
   const transfer = new Transfer();
-  const handOver = new HandOver({ raft, clock, options, checkpoints, transfer });
+  const successors = new Successors(raft);
+  const handOver = new HandOver({ raft, clock, options, checkpoints, transfer, successors });
   const diskLag = new DiskLag({ raft, environment, roundTrips });
-  const health = new LeaderHealth({ raft, environment, options, phases, pipeline, handOver, diskLag });
+  const health = new LeaderHealth({
+    raft,
+    environment,
+    options,
+    phases,
+    pipeline,
+    handOver,
+    successors,
+    diskLag,
+  });
   const timeouts = new RequestTimeouts({
     raft,
     machine,

@@ -279,6 +279,18 @@ export class ReadService {
       this.#parts.finish(refused(id, 'loading', 'a snapshot has replaced the state that the read needs'));
   }
 
+  /**
+   * Removes and returns the waiting reads of clients, so that another node can execute them. Returns none while a read must run before or
+   * after a write of this node, because the other node would not keep that order.
+   */
+  takeUnordered(): readonly PendingRead[] {
+    const { proposals } = this.#parts;
+    const isOrdered = ({ lastSequence, predecessor }: PendingRead): boolean =>
+      lastSequence < this.#barrier || proposals.has(predecessor);
+    if (this.#reads.count === 0 || this.#held.length > 0 || this.#reads.some(isOrdered)) return [];
+    return this.#reads.takeWhere(({ id }) => id !== LOADING_READ);
+  }
+
   extendDeadlines(): void {
     this.#reads.extendDeadlines();
     for (const read of this.#held) read.deadlineTick += 1;

@@ -175,16 +175,22 @@ export class Reads {
 
   /** Removes and returns the reads whose deadline has passed. */
   tick(nowTick: number): readonly PendingRead[] {
-    return this.#takeWhere(read => read.deadlineTick <= nowTick);
+    return this.takeWhere(read => read.deadlineTick <= nowTick);
   }
 
   /** Removes and returns the reads that arrived before the batch with this sequence number. */
   takeBefore(sequence: number): readonly PendingRead[] {
-    return this.#takeWhere(read => read.lastSequence < sequence);
+    return this.takeWhere(read => read.lastSequence < sequence);
   }
 
-  /** Returns the reads in the order of their arrival. */
-  #takeWhere(isWanted: (read: PendingRead) => boolean): readonly PendingRead[] {
+  /** Returns whether a waiting read passes the test. */
+  some(isWanted: (read: PendingRead) => boolean): boolean {
+    const groups = [...this.#confirmed, ...this.#contexts, { reads: this.#fresh }];
+    return groups.some(({ reads }) => reads.some(isWanted));
+  }
+
+  /** Removes and returns the reads that pass the test, in the order of their arrival. */
+  takeWhere(isWanted: (read: PendingRead) => boolean): readonly PendingRead[] {
     const taken: PendingRead[] = [];
     const keep = (read: PendingRead): boolean => {
       if (!isWanted(read)) return true;

@@ -69,7 +69,7 @@ test('a transfer ends with the next one, or at its deadline if another node has 
   script.elect(c);
   assertAbout(
     script.until(() => statesOf(...transfers) === 'timeout timeout'),
-    2 * ELECTION_MS,
+    3 * ELECTION_MS,
   );
 });
 

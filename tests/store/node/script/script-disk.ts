@@ -62,6 +62,11 @@ export class ScriptDisk extends MemoryDisk {
     return this.#files.syncCount;
   }
 
+  /** Whether a held sync has begun. */
+  get isSyncing(): boolean {
+    return this.#files.heldSyncs.length > 0;
+  }
+
   get openSnapshotFiles(): number {
     return this.#files.open.size;
   }

@@ -1,0 +1,133 @@
+/** Tests what a node keeps and retries while a fault lasts. `tests/sim/endurance` measures the same on whole clusters. */
+import { test } from 'uvu';
+import * as assert from 'uvu/assert';
+import { ELECTION_MS, HEARTBEAT_MS, withLeader } from '../script/script.js';
+import type { ScriptDisk } from '../script/script-disk.js';
+
+const STUCK_DISKS = {
+  full: { begin: (disk: ScriptDisk) => disk.becomes('full'), end: (disk: ScriptDisk) => disk.becomes('ok') },
+  hanging: { begin: (disk: ScriptDisk) => disk.holdSyncs(), end: (disk: ScriptDisk) => disk.releaseSyncs() },
+};
+
+for (const [name, { begin, end }] of Object.entries(STUCK_DISKS)) {
+  test(`a follower with a ${name} disk keeps few replies, and catches up afterwards`, () => {
+    const { script, a, b } = withLeader();
+    begin(b.disk);
+    script.ended(a.write('set k v'));
+    script.advance(HEARTBEAT_MS);
+    const probe = { ...a.lastSent('AppendEntries', b), entries: [] };
+    for (let count = 0; count < 1000; count++) b.receive(a, probe);
+    b.forget();
+    end(b.disk);
+    script.advance(2 * HEARTBEAT_MS);
+    assert.ok(b.sent('AppendEntriesReply').length < 100, `${b.sent('AppendEntriesReply').length} replies`);
+    assert.is(b.value('k'), 'v');
+  });
+
+  test(`a node with a ${name} disk stores the newest of many terms and votes, and tells no vote before that`, () => {
+    const { script, a, b, c } = withLeader();
+    script.drop();
+    begin(b.disk);
+    const request = { type: 'RequestVote', lastLogIndex: 99, lastLogTerm: 4, forced: true } as const;
+    for (let term = 5; term <= 500; term++) b.receive(a, { ...request, term });
+    // This rejection is the newest work, and has no hard state of its own.
+    b.receive(c, { ...request, term: 500 });
+    assert.equal(b.sent('RequestVoteReply'), []);
+    end(b.disk);
+    script.advance(3 * HEARTBEAT_MS);
+    assert.ok(b.sent('RequestVoteReply').length < 100);
+    b.crash();
+    b.restart();
+    assert.equal([b.status.raft.term, b.status.raft.vote], [500, a.node]);
+  });
+}
+
+test('a follower with a full disk accepts a limited number of tiny entries', () => {
+  const { script, a, b } = withLeader();
+  script.drop();
+  b.disk.becomes('full');
+  const { term, lastIndex } = b.driver;
+  for (let index = lastIndex + 1; index < 10_000; index++) {
+    const entries = [{ index, term, type: 'normal', data: new Uint8Array(0) } as const];
+    b.receive(a, {
+      type: 'AppendEntries',
+      term,
+      prevLogIndex: index - 1,
+      prevLogTerm: term,
+      entries,
+      commit: 0,
+    });
+  }
+  assert.is(b.driver.lastIndex, lastIndex + 8192);
+});
+
+test('a leader with a full disk offers its leadership to each voter in turn', () => {
+  for (const deaf of ['b', 'c'] as const) {
+    const script = withLeader();
+    script.drop({ type: 'TimeoutNow', to: script[deaf] });
+    script.a.disk.becomes('full');
+    script.a.write('set k v');
+    script.until(() => script[deaf === 'b' ? 'c' : 'b'].driver.role === 'leader', 2 * ELECTION_MS);
+  }
+});
+
+test('a repeated handover chooses another voter, even if that voter answers later', () => {
+  const { script, a, b, c } = withLeader();
+  script.drop({ type: 'TimeoutNow', to: b });
+  script.delay(20, { from: c });
+  const handOver = () => script.ended(a.control({ kind: 'hand-over', excluded: [] })).state;
+  assert.equal([handOver(), handOver(), c.driver.role], ['timeout', 'done', 'leader']);
+});
+
+test('a repeated handover chooses the same voter if no other voter answers', () => {
+  const { script, a, b, c } = withLeader();
+  script.isolate(c);
+  const loss = script.drop({ type: 'TimeoutNow' });
+  const handOver = () => script.ended(a.control({ kind: 'hand-over', excluded: [] })).state;
+  assert.is(handOver(), 'timeout');
+  loss.end();
+  assert.equal([handOver(), b.driver.role], ['done', 'leader']);
+});
+
+test('the target of a transfer has a whole election timeout for its fsync, however long it has needed to catch up', () => {
+  const { script, a, b } = withLeader();
+  const { term } = a.driver;
+  b.disk.holdSyncs();
+  a.write('set k 1');
+  const transfer = a.control({ kind: 'transfer', to: b.node });
+  for (let sync = 0; sync < 2; sync++) {
+    a.write('set k 2');
+    script.advance(0.8 * ELECTION_MS);
+    b.disk.finishSyncs();
+  }
+  b.disk.releaseSyncs();
+  assert.equal([script.ended(transfer).state, b.driver.role, b.driver.term], ['done', 'leader', term + 1]);
+});
+
+test('a node that knows of its full disk does not campaign for a transfer', () => {
+  const { script, a, b } = withLeader();
+  b.disk.becomes('full');
+  script.ended(a.write('set k v'));
+  script.until(() => b.driver.isReadOnly);
+  b.receive(a, { type: 'TimeoutNow' });
+  assert.equal([b.driver.role, b.driver.term], ['follower', a.driver.term]);
+});
+
+test('three nodes whose fsyncs take one and a half election timeouts replace their leader', () => {
+  const { script, a, b, c } = withLeader();
+  const syncMs = 1.5 * ELECTION_MS;
+  const successor = () => [b, c].find(({ driver }) => driver.role === 'leader');
+  const waitedMs = new Map([b, c].map(node => [node, 0]));
+  for (const node of [b, c]) node.disk.holdSyncs();
+  a.crash();
+  script.until(() => {
+    for (const [node, ms] of waitedMs) {
+      waitedMs.set(node, node.disk.isSyncing && ms < syncMs ? ms + 1 : 0);
+      if (ms === syncMs) node.disk.finishSyncs();
+    }
+    return successor() !== undefined;
+  }, 15 * ELECTION_MS);
+  assert.ok(successor()?.driver.hasSlowDisk);
+});
+
+test.run();
