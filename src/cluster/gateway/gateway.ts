@@ -252,6 +252,10 @@ export class Gateway {
     return clients.length;
   }
 
+  setDiskFull(isFull: boolean): void {
+    this.#services.tracking.setDiskFull(isFull);
+  }
+
   /** The commands of the unresolved pops, and the ids of those that are in the log. */
   get unresolved(): { readonly commands: readonly string[]; readonly waits: readonly number[] } {
     const { waiting } = this.#services;

@@ -23,6 +23,7 @@ export class KeyWatch implements ChangeObserver {
   /** Undefined while no part listens, so that a transaction holds no such events back. */
   published: ChangeObserver['published'];
   called: ChangeObserver['called'];
+  scriptRead: ChangeObserver['scriptRead'];
   recordEnded: ChangeObserver['recordEnded'];
 
   constructor(engine: Watched) {
@@ -78,6 +79,7 @@ export class KeyWatch implements ChangeObserver {
     this.needsOnlyKeys = all.every(each => each.needsOnlyKeys === true);
     this.published = this.#toAll(all.flatMap(({ published }) => published ?? []));
     this.called = this.#toAll(all.flatMap(({ called }) => called ?? []));
+    this.scriptRead = this.#toAll(all.flatMap(({ scriptRead }) => scriptRead ?? []));
     const readers = all.flatMap(({ recordEnded }) => recordEnded ?? []);
     this.recordEnded = readers.length > 1 ? () => readers.filter(read => read()).length > 0 : readers[0];
   }

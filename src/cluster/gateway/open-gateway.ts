@@ -61,6 +61,7 @@ export const openGateway: OpenNodeGateway = async context => {
     drain: (limitMs, graceMs) => gateway.drain(limitMs, graceMs),
     sendReplies: limitMs => gateway.sendReplies(limitMs),
     dismissClients: () => gateway.dismissClients(),
+    setDiskFull: isFull => gateway.setDiskFull(isFull),
     unresolved: () => gateway.unresolved,
     reopen: () => gateway.reopen(),
     close: () => gateway.close(),

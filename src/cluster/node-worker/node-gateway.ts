@@ -32,6 +32,8 @@ export interface NodeGateway {
   sendReplies(limitMs: number): Promise<void>;
   /** Closes the connections of applications after their replies in flight, and returns their number. */
   dismissClients(): number;
+  /** While the disk is full, the gateway lets no client cache a reply. */
+  setDiskFull(isFull: boolean): void;
   /** Returns the commands of the unresolved pops, and the ids of those that are in the log. */
   unresolved(): { readonly commands: readonly string[]; readonly waits: readonly number[] };
   /** Takes work again after `drain`. */

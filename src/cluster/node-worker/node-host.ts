@@ -478,6 +478,7 @@ export class NodeHost {
     else this.#reporter.reportIfDue();
     if (this.#formerLeader.mustDisconnect(this.#driver.role === 'leader', this.#takesWrites))
       this.#dismissClients();
+    this.#gateway?.setDiskFull(this.#driver.isReadOnly);
     this.#place.links.turnEnded?.();
     this.#place.rig?.turned(hasMore);
     return hasMore;

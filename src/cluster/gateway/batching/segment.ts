@@ -10,6 +10,7 @@ import { assert } from '../../../store/kv/assert.js';
 import type { BatchBuilder } from '../../../store/kv/batch/batch-builder.js';
 import { type Command, readingWords } from '../../../store/kv/execution/command.js';
 import type { Reply } from '../../../store/kv/replies/reply.js';
+import type { CachedRead } from '../tracking/tracked-client.js';
 
 /** Encodes a log record that is not a plain command: a transaction, or a command of a session. */
 export type RecordEncoder = (builder: BatchBuilder) => void;
@@ -40,8 +41,8 @@ export class Segment {
   /** Command name first. */
   readonly args: CommandArguments[] = [];
   readonly locals: LocalReply[] = [];
-  /** Keys whose values the client may cache. */
-  readonly reads: string[] = [];
+  /** The commands whose replies the client may cache. */
+  readonly reads: CachedRead[] = [];
   /** The commands inside the transactions of this segment. */
   readonly grouped: StoreCommand[] = [];
   #special: Map<number, RecordEncoder> | null = null;

@@ -208,7 +208,7 @@ function set(
   }
   Object.assign(settings, trial, { original: settings.original ?? { ...settings } });
   idle.setTimeout(settings.idleSeconds);
-  tracking.limitKeys();
+  tracking.shrink();
   return OK;
 }
 

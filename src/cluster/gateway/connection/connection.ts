@@ -20,10 +20,11 @@ import { type Client, type CommandResultReply, type GatewayServices, NO_REPLY } 
 import { UNAUTHENTICATED_PARSER_LIMITS } from '../resp/limits.js';
 import { ProtocolError } from '../resp/protocol-error.js';
 import type { Protocol } from '../resp/writer.js';
+import type { CachedRead } from '../tracking/tracked-client.js';
 import { admit, type ExclusiveCommand } from './admission.js';
+import { cachedReadsOf, consumeCaching } from './cached-reads.js';
 import { ConnectionWatch } from './connection-watch.js';
 import { Input } from './input.js';
-import { keysReadNext } from './keys-read.js';
 import { Output } from './output.js';
 import { Pipeline } from './pipeline.js';
 import { runRead } from './read-once.js';
@@ -76,8 +77,8 @@ export class Connection implements Client {
   readonly #output: Output;
   /** A command that starts after all segments are answered. */
   #held: ExclusiveCommand | null = null;
-  /** Keys that `#held` reads and the client may cache. */
-  #heldReads: readonly string[] = [];
+  /** The reads of `#held` whose replies the client may cache. */
+  #heldReads: readonly CachedRead[] = [];
   /** An error that ends the input after the current segment. The client receives it after the replies to all earlier commands. */
   #failure: Reply | null = null;
   #phase: Phase = 'open';
@@ -333,6 +334,7 @@ export class Connection implements Client {
       return;
     }
     this.state.observer?.settled(outcome);
+    this.#services.tracking.answered(this);
     this.#followSelect(outcome, first);
     const { commands, hasWrite } = segment;
     if (hasWrite && outcome.kind === 'done') {
@@ -556,7 +558,7 @@ export class Connection implements Client {
     if (!this.#pipeline.submit(this.consistency)) return false;
     if (!segment.isRest) this.state.calls += segment.length;
     // This must happen before the batch leaves. Otherwise a change right after the read would be missed.
-    if (segment.reads.length > 0) this.#services.tracking.remember(this, segment.reads);
+    this.#services.tracking.remember(this, segment.reads);
     this.#services.waiting.submitted(segment);
     return true;
   }
@@ -595,15 +597,16 @@ export class Connection implements Client {
       this.#unanswered++;
       if (tap.isOpen) tap.show(state, args);
       args = watch?.faults.takeSubstitute() ?? args;
-      const reads = keysReadNext(state, args, this.#services.table);
+      const reads = cachedReadsOf(state, args, this.#services.table);
       const exclusive = admit(this, segment, args, this.#services);
+      if (exclusive?.command.order === 'inline') this.#runInline(exclusive);
+      consumeCaching(state, args);
       if (exclusive?.command.order === 'exclusive') {
         this.#held = exclusive;
         this.#heldReads = reads;
         return;
       }
-      if (exclusive !== null) this.#runInline(exclusive);
-      for (const key of reads) segment.reads.push(key);
+      for (const read of reads) segment.reads.push(read);
       if (watch?.faults.isInjecting() === true) return;
     }
   }
@@ -650,6 +653,7 @@ export class Connection implements Client {
     }
     this.#answerOne(reply);
     if (this.#heldReads.length > 0) this.#services.tracking.recall(this, this.#heldReads);
+    this.#heldReads = [];
     if (this.state.isOperator) this.#output.release();
     this.#advance();
   }

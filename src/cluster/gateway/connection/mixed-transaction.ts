@@ -49,6 +49,8 @@ export async function executeMixed(
     if (message !== undefined) next++;
     replies.push(await (message === undefined ? other.run() : pubsub.receivers(message)));
   }
+  // A CLIENT CACHING inside the transaction ends with the transaction.
+  if (client.state.tracking !== null) client.state.tracking.isNextNamed = false;
   return replies;
 }
 

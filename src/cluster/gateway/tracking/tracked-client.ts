@@ -5,12 +5,24 @@
  */
 import type { RecordPlace } from '../../../store/engine/engine.js';
 import type { Reply } from '../../../store/kv/replies/reply.js';
+import type { Reader } from './tracked-keys.js';
 
 /**
- * Maximum number of changed keys to hold for a client. Above it, the client must invalidate its whole cache. This limits the memory that a
- * busy client needs.
+ * Maximum number and total length of the changed keys to hold for a client. Above either, the client must invalidate its whole cache. This
+ * limits the memory that a busy client needs.
  */
 const MAX_CHANGES = 4096;
+const MAX_CHANGED_BYTES = 4 * 1024 * 1024;
+
+/** A command whose reply the client may cache. */
+export interface CachedRead {
+  /** The keys that the command names. */
+  readonly keys: readonly string[];
+  /** The `ARGV` of a script, which may read further keys. Null for any other command. */
+  readonly scriptArgs: readonly string[] | null;
+  /** Whether the reply may come from an earlier execution, as after a retry of RAFT.ONCE. */
+  readonly mayBeOld: boolean;
+}
 
 /** The connection of a client that uses client-side caching. */
 export interface CachingClient {
@@ -50,6 +62,9 @@ interface Changers {
 
 export class TrackedClient {
   readonly client: CachingClient;
+  readonly reader: Reader<TrackedClient> = { client: this, keyCount: 0 };
+  /** The script calls of this client that have no outcome yet. */
+  readonly scriptCalls: string[] = [];
   options: TrackingOptions;
   /** Whether the client has sent CLIENT CACHING for the next command or transaction. */
   isNextNamed = false;
@@ -60,6 +75,7 @@ export class TrackedClient {
    * entries changed the key.
    */
   #changes = new Map<string, Changers | null>();
+  #changedBytes = 0;
   #hasLostAll = false;
 
   constructor(client: CachingClient, options: TrackingOptions) {
@@ -81,18 +97,20 @@ export class TrackedClient {
   keyChanged(key: string, place: RecordPlace | null): void {
     if (this.#hasLostAll) return;
     const before = this.#changes.get(key);
+    if (before === undefined) this.#changedBytes += key.length;
     if (place === null || before === null || (before !== undefined && before.index !== place.index)) {
       this.#changes.set(key, null);
     } else {
       const { index, record } = place;
       this.#changes.set(key, { index, first: before?.first ?? record, last: record });
     }
-    if (this.#changes.size > MAX_CHANGES) this.allChanged();
+    if (this.#changes.size > MAX_CHANGES || this.#changedBytes > MAX_CHANGED_BYTES) this.allChanged();
   }
 
   allChanged(): void {
     this.#hasLostAll = true;
     this.#changes = new Map();
+    this.#changedBytes = 0;
   }
 
   /**
@@ -102,7 +120,9 @@ export class TrackedClient {
   wrote(index: number, first: number, count: number): void {
     if (!this.options.noLoop) return;
     for (const [key, by] of this.#changes) {
-      if (by?.index === index && by.first >= first && by.last < first + count) this.#changes.delete(key);
+      if (by?.index !== index || by.first < first || by.last >= first + count) continue;
+      this.#changes.delete(key);
+      this.#changedBytes -= key.length;
     }
   }
 
@@ -111,6 +131,7 @@ export class TrackedClient {
     const keys = this.#hasLostAll ? null : [...this.#changes.keys()];
     this.#hasLostAll = false;
     this.#changes = new Map();
+    this.#changedBytes = 0;
     return keys;
   }
 }

@@ -3,63 +3,42 @@
  *
  * A client must never receive the notification before a reply with the old value. It would otherwise cache the old value forever. The
  * gateway therefore registers a key before it passes the read to the engine, and holds back changes until the client has its replies
- * (`Connection.tellChanges`). A change during a read is always reported, whether or not the reply already shows it.
+ * (`Connection.sendInvalidations`). A change during a read is always reported, whether or not the reply already shows it.
+ *
+ * A script can read keys that its call does not name. The replica reports these keys while it runs the script (`scriptRead`).
  *
  * @module
  */
 import type { RecordPlace } from '../../../store/engine/engine.js';
 import type { ChangeObserver, SkipCause } from '../../../store/kv/store/change-observer.js';
-import type { Settings } from '../config/settings.js';
+import { STEP_ELEMENTS } from '../../../store/thresholds.js';
+import { memoryLimitOf, type Settings } from '../config/settings.js';
 import { type KeyWatch, SKIP_REASONS } from '../key-watch.js';
 import { detached } from '../wire-text.js';
-import { type CachingClient, TrackedClient, type TrackingOptions } from './tracked-client.js';
+import { Prefixes } from './prefixes.js';
+import {
+  type CachedRead,
+  type CachingClient,
+  TrackedClient,
+  type TrackingOptions,
+} from './tracked-client.js';
+import { TrackedKeys } from './tracked-keys.js';
 
-/** Tracks which clients may have cached which keys. */
-class TrackedKeys {
-  /** Client IDs by key. Most keys have only one reader, whose ID is stored without a set. */
-  readonly #readers = new Map<string, number | Set<number>>();
+/** The table may take a share of the data limit, within these bounds. Above that size, the node invalidates the oldest keys. */
+const TABLE_BYTES = { share: 1 / 4, min: 16 * 1024 * 1024, max: 256 * 1024 * 1024 };
+/** Memory that one turn frees in a table that is too large. */
+const STEP_BYTES = 256 * 1024;
+/** V8 hashes a longer string only by its length, so a `Map` needs linear time to find it. The node invalidates such a key after each read. */
+const LONGEST_KEY = 16_383;
 
-  get size(): number {
-    return this.#readers.size;
-  }
+/** A script call is recognized by the first characters of its first keys and arguments. Calls that look alike cause extra invalidations. */
+const CALL_WORDS = 8;
+const CALL_CHARACTERS = 64;
 
-  /** The key that has been tracked longest. */
-  get oldest(): string | undefined {
-    return this.#readers.keys().next().value;
-  }
-
-  has(key: string, client: number): boolean {
-    const readers = this.#readers.get(key);
-    return typeof readers === 'object' ? readers.has(client) : readers === client;
-  }
-
-  readersOf(key: string): Iterable<number> {
-    const readers = this.#readers.get(key);
-    if (readers === undefined) return [];
-    return typeof readers === 'number' ? [readers] : readers;
-  }
-
-  add(key: string, client: number): void {
-    const readers = this.#readers.get(key);
-    if (typeof readers === 'object') readers.add(client);
-    else if (readers === undefined) this.#readers.set(key, client);
-    else if (readers !== client) this.#readers.set(key, new Set([readers, client]));
-  }
-
-  remove(key: string, client: number): void {
-    const readers = this.#readers.get(key);
-    if (typeof readers === 'object') readers.delete(client);
-    if (readers === client || (typeof readers === 'object' && readers.size === 0)) this.#readers.delete(key);
-  }
-
-  forget(key: string): void {
-    this.#readers.delete(key);
-  }
-
-  clear(): void {
-    this.#readers.clear();
-  }
-}
+const callOf = (keys: readonly string[], args: readonly string[]): string =>
+  [...keys.slice(0, CALL_WORDS), ...args.slice(0, CALL_WORDS)]
+    .map(word => word.slice(0, CALL_CHARACTERS))
+    .join(' ');
 
 /** The channel on which a RESP2 client receives the notifications of other clients. */
 const CHANNEL = '__redis__:invalidate';
@@ -75,10 +54,14 @@ export interface TrackingParts {
 export class Tracking implements ChangeObserver {
   readonly #parts: TrackingParts;
   readonly #tracked = new Map<number, TrackedClient>();
-  readonly #keys = new TrackedKeys();
-  readonly #byPrefix = new Map<string, Set<TrackedClient>>();
+  readonly #keys = new TrackedKeys<TrackedClient>();
+  readonly #prefixes = new Prefixes<TrackedClient>();
+  /** The clients that wait for the reply of a script, by `callOf`. */
+  readonly #callers = new Map<string, Set<TrackedClient>>();
   /** Clients that will be notified at the end of this turn. */
   readonly #due = new Set<TrackedClient>();
+  #isShrinkDue = false;
+  #isDiskFull = false;
 
   constructor(parts: TrackingParts) {
     this.#parts = parts;
@@ -98,7 +81,13 @@ export class Tracking implements ChangeObserver {
   }
 
   get prefixCount(): number {
-    return this.#byPrefix.size;
+    return this.#prefixes.size;
+  }
+
+  /** A node with a full disk applies no entries, so it cannot tell when a key changes. Its clients must then cache nothing. */
+  setDiskFull(isFull: boolean): void {
+    if (isFull && !this.#isDiskFull) this.allChanged();
+    this.#isDiskFull = isFull;
   }
 
   /** Starts tracking, or changes the options. New prefixes are added to the existing ones. */
@@ -111,10 +100,7 @@ export class Tracking implements ChangeObserver {
     tracked.isRedirectBroken = false;
     state.tracking = tracked;
     this.#tracked.set(state.id, tracked);
-    for (const prefix of prefixes) {
-      const listeners = this.#byPrefix.get(prefix) ?? new Set();
-      this.#byPrefix.set(prefix, listeners.add(tracked));
-    }
+    for (const prefix of prefixes) this.#prefixes.add(prefix, tracked);
     this.#parts.watch.set(this, true);
   }
 
@@ -124,49 +110,73 @@ export class Tracking implements ChangeObserver {
     state.tracking = null;
     this.#tracked.delete(state.id);
     this.#due.delete(tracking);
-    for (const prefix of tracking.options.prefixes) {
-      const listeners = this.#byPrefix.get(prefix);
-      listeners?.delete(tracking);
-      if (listeners?.size === 0) this.#byPrefix.delete(prefix);
+    this.#forgetScripts(tracking);
+    for (const prefix of tracking.options.prefixes) this.#prefixes.remove(prefix, tracking);
+    this.#keys.depart(tracking.reader);
+    if (this.#tracked.size > 0) {
+      this.#shrinkSoon();
+      return;
     }
-    if (this.#tracked.size > 0) return;
-    this.#keys.clear();
+    this.#keys.clear([]);
     this.#parts.watch.set(this, false);
   }
 
-  /** Registers keys that the client is about to read and may cache. */
-  remember({ state }: CachingClient, keys: readonly string[]): void {
-    for (const key of keys) this.#keys.add(detached(key), state.id);
-    this.limitKeys();
-  }
-
-  /** Invalidates the oldest keys above the limit. */
-  limitKeys(): void {
-    const max = this.#parts.settings.trackedKeys;
-    while (max > 0 && this.#keys.size > max) {
-      const key = this.#keys.oldest ?? '';
-      for (const reader of this.#keys.readersOf(key)) this.#changed(this.#tracked.get(reader), key, null);
-      this.#keys.forget(key);
+  /** Call this before the gateway passes commands of the client to the engine. @param reads those whose replies the client may cache */
+  remember({ state: { tracking } }: CachingClient, reads: readonly CachedRead[]): void {
+    if (tracking === null) return;
+    if (this.#isDiskFull) {
+      this.#allChangedFor(tracking);
+      return;
+    }
+    if (tracking.options.isBroadcast) return;
+    for (const { keys, scriptArgs, mayBeOld } of reads) {
+      if (mayBeOld) this.#allChangedFor(tracking);
+      this.#add(tracking, keys);
+      if (scriptArgs === null) continue;
+      const call = callOf(keys, scriptArgs);
+      this.#callers.set(call, (this.#callers.get(call) ?? new Set()).add(tracking));
+      tracking.scriptCalls.push(call);
     }
   }
 
+  /** Call this when the commands of `remember` have their outcome. */
+  answered({ state: { tracking } }: CachingClient): void {
+    if (tracking !== null) this.#forgetScripts(tracking);
+  }
+
   /**
-   * Called after a command that had to wait has read these keys. The client was notified of changes during the wait before it received the
-   * reply, so it is notified again.
+   * Like `answered`, for a blocking command or a transaction with gateway commands. Invalidates the keys that the table lacks: the client
+   * got their invalidations while it was blocked, or its transaction has only begun the tracking.
    */
-  recall({ state }: CachingClient, keys: readonly string[]): void {
-    const lost = keys.filter(key => !this.#keys.has(key, state.id));
-    for (const key of lost) this.#changed(state.tracking ?? undefined, key, null);
+  recall({ state: { tracking } }: CachingClient, reads: readonly CachedRead[]): void {
+    if (tracking === null) return;
+    // The keys of a script are unknown if the tracking began after the script.
+    if (tracking.scriptCalls.length === 0 && reads.some(({ scriptArgs }) => scriptArgs !== null))
+      this.#allChangedFor(tracking);
+    this.#forgetScripts(tracking);
+    for (const key of reads.flatMap(({ keys }) => keys)) {
+      if (!this.#keys.has(key, tracking.reader)) this.#changed(tracking, key, null);
+    }
+  }
+
+  readonly scriptRead: NonNullable<ChangeObserver['scriptRead']> = (read, keys, args) => {
+    if (this.#callers.size === 0) return;
+    for (const tracked of this.#callers.get(callOf(keys, args)) ?? []) this.#add(tracked, read);
+  };
+
+  /** Invalidates the oldest keys above the limits, and removes the keys of departed clients. A large table takes several turns. */
+  shrink(): void {
+    const keys = this.#keys;
+    keys.sweep(STEP_ELEMENTS);
+    this.#evict(keys.size - STEP_ELEMENTS, keys.bytes - STEP_BYTES);
+    this.#shrinkSoon();
   }
 
   keyChanged(key: string, event: string): void {
     // No client causes an expiry, even if a client's command discovers it.
     const place = event === 'expired' || event === 'hexpired' ? null : this.#parts.place();
-    for (const reader of this.#keys.readersOf(key)) this.#changed(this.#tracked.get(reader), key, place);
-    for (const [prefix, listeners] of this.#byPrefix) {
-      if (!key.startsWith(prefix)) continue;
-      for (const tracked of listeners) this.#changed(tracked, key, place);
-    }
+    for (const { client } of this.#keys.readersOf(key)) this.#changed(client, key, place);
+    if (this.#prefixes.size > 0) this.#prefixes.forEachClientOf(key, each => this.#changed(each, key, place));
   }
 
   /** Closes the tracking connections, and those that receive their invalidations. A client library then empties its cache. */
@@ -179,16 +189,13 @@ export class Tracking implements ChangeObserver {
   }
 
   allChanged(): void {
-    this.#keys.clear();
-    for (const tracked of this.#tracked.values()) {
-      tracked.allChanged();
-      this.#notifySoon(tracked);
-    }
+    const clients = [...this.#tracked.values()];
+    this.#keys.clear(clients.map(({ reader }) => reader));
+    for (const tracked of clients) this.#allChangedFor(tracked);
   }
 
   /** Sends the invalid keys to the client, or to the client that receives its notifications. */
   notify(tracked: TrackedClient): void {
-    const { state } = tracked.client;
     const keys = tracked.takeChanges();
     if (keys === null) {
       this.#send(tracked, null);
@@ -199,15 +206,72 @@ export class Tracking implements ChangeObserver {
       }
     } else {
       for (const key of keys) {
-        this.#keys.remove(key, state.id);
+        this.#keys.remove(key, tracked.reader);
         this.#send(tracked, [key]);
       }
     }
   }
 
-  #changed(tracked: TrackedClient | undefined, key: string, place: RecordPlace | null): void {
-    // The client has disconnected but is still registered as a reader of the key.
-    if (tracked === undefined) return;
+  #add(tracked: TrackedClient, keys: readonly string[]): void {
+    const { size, bytes } = this.#keys;
+    for (const key of keys) {
+      if (key.length > LONGEST_KEY) this.#changed(tracked, detached(key), null);
+      else this.#keys.add(detached(key), tracked.reader);
+    }
+    // A read makes room only for its own keys, also if an operator has just lowered the limit.
+    this.#evict(size, bytes);
+  }
+
+  /** Invalidates the oldest keys until the table is within its limits, but does not go below the given sizes. */
+  #evict(minKeys: number, minBytes: number): void {
+    const keys = this.#keys;
+    const maxKeys = Math.max(this.#maxKeys, minKeys);
+    const maxBytes = Math.max(this.#maxBytes, minBytes);
+    while (keys.size > maxKeys || keys.bytes > maxBytes) {
+      const key = keys.takeOldest();
+      if (key === undefined) return;
+      for (const reader of keys.readersOf(key)) {
+        this.#changed(reader.client, key, null);
+        keys.remove(key, reader);
+      }
+    }
+  }
+
+  get #maxKeys(): number {
+    return this.#parts.settings.trackedKeys || Number.POSITIVE_INFINITY;
+  }
+
+  get #maxBytes(): number {
+    const { share, min, max } = TABLE_BYTES;
+    return Math.min(max, Math.max(min, share * memoryLimitOf(this.#parts.settings) || max));
+  }
+
+  #shrinkSoon(): void {
+    const { needsSweep, size, bytes } = this.#keys;
+    if (this.#isShrinkDue || !(needsSweep || size > this.#maxKeys || bytes > this.#maxBytes)) return;
+    this.#isShrinkDue = true;
+    setImmediate(() => {
+      this.#isShrinkDue = false;
+      this.shrink();
+    });
+  }
+
+  #forgetScripts(tracked: TrackedClient): void {
+    for (const call of tracked.scriptCalls.splice(0)) {
+      const callers = this.#callers.get(call);
+      callers?.delete(tracked);
+      if (callers?.size === 0) this.#callers.delete(call);
+    }
+  }
+
+  #allChangedFor(tracked: TrackedClient): void {
+    tracked.allChanged();
+    this.#notifySoon(tracked);
+  }
+
+  /** @param tracked null if the client has left, but is still in the table */
+  #changed(tracked: TrackedClient | null, key: string, place: RecordPlace | null): void {
+    if (tracked === null) return;
     tracked.keyChanged(key, place);
     this.#notifySoon(tracked);
   }

@@ -30,6 +30,10 @@ export interface ChangeObserver {
   readonly recordEnded?: (() => boolean) | undefined;
   /** A script has called a command. `words` begins with its name, `database` is the database it works on. Every replica reports the call. */
   readonly called?: ((words: readonly string[], database: number) => void) | undefined;
+  /** A script has read the keys `read`. `keys` and `args` are its `KEYS` and `ARGV`. Unlike a change, a read is reported at once. */
+  readonly scriptRead?:
+    | ((read: readonly string[], keys: readonly string[], args: readonly string[]) => void)
+    | undefined;
   /** A limit has stopped a record, and its changes were undone. An observer that has looked at the keys in a pause of the record must look again. */
   readonly undone?: () => void;
   /** The cluster has reached a higher level. */

@@ -75,6 +75,10 @@ export class HeldEvents implements ChangeObserver {
     this.#hold(bytesOf(words), observer => observer.called?.(words, database));
   }
 
+  get scriptRead(): ChangeObserver['scriptRead'] {
+    return this.observer.scriptRead;
+  }
+
   /** Passes all events on, in their order. */
   release(keepAlive: () => void): void {
     if (this.#bytes > HELD_BYTES_MAX) {

@@ -8,6 +8,8 @@ import * as assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Redis } from 'ioredis';
 import { test } from 'uvu';
+import { portOf } from '../../cluster-helpers.js';
+import { bulk, RawClient } from '../helpers.js';
 import { inCluster, type Scene } from '../virtual-scene.js';
 
 const LINK_MS = 20;
@@ -260,6 +262,34 @@ test(
     for (const node of [leader, follower, other])
       assert.equal(await (await connect(node)).publish('news', ''), 1);
   }, SHORT_LOG),
+);
+
+test(
+  'a node with a full disk lets its tracking clients cache nothing, until it has space again',
+  inCluster(async ({ cluster, leader, other, connect }) => {
+    const writer = await connect(leader);
+    const reader = await RawClient.open(await portOf(cluster, other));
+    const hearAfter = async (work: () => unknown): Promise<string> => {
+      reader.received = '';
+      await work();
+      await sleep(SETTLE_MS);
+      return reader.received;
+    };
+    const invalidation = `>2\r\n${bulk('invalidate')}`;
+    const flush = `${invalidation}_\r\n`;
+    await writer.set('key', 'old');
+    reader.command('HELLO', '3');
+    await hearAfter(() => reader.command('CLIENT', 'TRACKING', 'ON'));
+    assert.equal(await hearAfter(() => reader.command('GET', 'key')), bulk('old'));
+    await cluster.execute(`disk ${other} full`);
+    assert.equal(await hearAfter(() => writer.set('key', 'new')), flush);
+    assert.equal(await hearAfter(() => reader.command('GET', 'key')), bulk('new') + flush);
+    await hearAfter(() => cluster.execute(`disk ${other} ok`));
+    const script = "return redis.call('get', ARGV[1])";
+    assert.equal(await hearAfter(() => reader.command('EVAL_RO', script, '0', 'key')), bulk('new'));
+    assert.equal(await hearAfter(() => writer.set('key', 'newer')), `${invalidation}*1\r\n${bulk('key')}`);
+    reader.close();
+  }),
 );
 
 test(

@@ -181,6 +181,126 @@ inMemory('keys above the limit are told as if they had changed, the oldest first
   await isQuiet(reader);
 });
 
+/** Sends the commands, and discards their replies. */
+async function run(client: RawClient, ...lines: string[]): Promise<void> {
+  for (const line of lines) client.command(...line.split(' '));
+  client.command('ECHO', 'end');
+  await until('the replies', () => client.received.includes(bulk('end')));
+  client.received = client.received.slice(client.received.indexOf(bulk('end')) + bulk('end').length);
+}
+
+async function trackedKeys(client: RawClient): Promise<number> {
+  client.command('INFO', 'stats');
+  await until('INFO', () => client.received.endsWith('\r\n\r\n'));
+  const count = Number(/tracking_total_keys:(\d+)/.exec(client.received)?.[1]);
+  client.received = '';
+  return count;
+}
+
+const GET_ARGUMENT = "return(redis.call('get',ARGV[1]))";
+const LIBRARY =
+  "#!lua\tname=l\nredis.register_function{function_name='f',flags={'no-writes'},callback=function(k,a)return(redis.call('get',a[1]))end}";
+const READS: Readonly<Record<string, readonly string[]>> = {
+  'a read-only script that names no key': ['CLIENT TRACKING ON', `EVAL_RO ${GET_ARGUMENT} 0 k`],
+  'a script that names another key': ['CLIENT TRACKING ON NOLOOP', `EVAL ${GET_ARGUMENT} 1 other k`],
+  'a function': [`FUNCTION LOAD ${LIBRARY}`, 'CLIENT TRACKING ON', 'FCALL_RO f 0 k'],
+  'a script in a transaction': ['CLIENT TRACKING ON', 'MULTI', `EVAL ${GET_ARGUMENT} 0 k`, 'EXEC'],
+  'a script beside PING': ['CLIENT TRACKING ON', 'MULTI', 'PING', `EVAL ${GET_ARGUMENT} 0 k`, 'EXEC'],
+  'CACHING YES inside MULTI': ['CLIENT TRACKING ON OPTIN', 'MULTI', 'CLIENT CACHING YES', 'GET k', 'EXEC'],
+  'CACHING YES before MULTI': ['CLIENT TRACKING ON OPTIN', 'CLIENT CACHING YES', 'MULTI', 'GET k', 'EXEC'],
+  'CACHING NO inside MULTI': ['CLIENT TRACKING ON OPTOUT', 'MULTI', 'CLIENT CACHING NO', 'EXEC', 'GET k'],
+  'CACHING NO before DISCARD': [
+    'CLIENT TRACKING ON OPTOUT',
+    'CLIENT CACHING NO',
+    'MULTI',
+    'DISCARD',
+    'GET k',
+  ],
+  'CACHING NO before a refused MULTI': ['CLIENT TRACKING ON OPTOUT', 'CLIENT CACHING NO', 'MULTI x', 'GET k'],
+};
+for (const [name, lines] of Object.entries(READS)) {
+  inMemory(`a read gets its invalidation when the key changes: ${name}`, async () => {
+    const [reader, writer] = [await openClient(), await openClient()];
+    await run(reader, ...lines);
+    await isQuiet(reader);
+    await ask(writer, 'SET k new', '+OK\r\n');
+    await reader.expect(told('k'));
+  });
+}
+
+inMemory('the keys of a script count only for its caller, and only if it caches the reply', async () => {
+  const [reader, other] = [await openClient('OPTIN'), await openClient('OPTIN')];
+  await run(reader, 'CLIENT CACHING YES', `EVAL_RO ${GET_ARGUMENT} 0 k`, `EVAL_RO ${GET_ARGUMENT} 0 l`);
+  await run(other, 'MSET k 1 l 1');
+  await reader.expect(told('k'));
+  await run(other, `EVAL_RO ${GET_ARGUMENT} 0 k`, 'SET k 2');
+  await isQuiet(reader);
+  await isQuiet(other);
+});
+
+inMemory('a read that the node cannot follow is invalidated right after its reply', async () => {
+  const long = 'k'.repeat(20_000);
+  const ways = [
+    [['MULTI', 'CLIENT TRACKING ON', 'GET k', 'EXEC'], told('k')],
+    [['MULTI', 'CLIENT TRACKING ON BCAST', 'GET k', 'EXEC'], told('k')],
+    [['MULTI', 'CLIENT TRACKING ON', `EVAL ${GET_ARGUMENT} 0 k`, 'EXEC'], TOLD_ALL],
+    [['CLIENT TRACKING ON', `RAFT.ONCE 1 1 EVAL ${GET_ARGUMENT} 0 k`], TOLD_ALL],
+    [['CLIENT TRACKING ON', `GET ${long}`], told(long)],
+  ] as const;
+  for (const [lines, invalidation] of ways) {
+    const reader = await openClient();
+    for (const line of lines) reader.command(...line.split(' '));
+    await until(`the invalidation after ${lines[1].slice(0, 40)}`, () =>
+      reader.received.endsWith(invalidation),
+    );
+    reader.close();
+  }
+});
+
+const manyKeys = (count: number, prefix = 'key'): string =>
+  Array.from({ length: count }, (_, at) => `${prefix}${at}`).join(' ');
+
+inMemory('a lower limit takes effect in steps, between which the node serves its clients', async () => {
+  const [reader, operator] = [await openClient('NOLOOP'), await openClient()];
+  await run(reader, `EXISTS ${manyKeys(50_000)}`);
+  operator.command('CONFIG', 'SET', 'tracking-table-max-keys', '10');
+  const counts = [await trackedKeys(operator)];
+  while (counts.at(-1) !== 10) counts.push(await trackedKeys(operator));
+  assert.ok(counts.length > 1, 'the whole table was emptied at once');
+  await until('the last invalidation', () => reader.received.endsWith(told('key49989')));
+});
+
+inMemory('the table has a limit in bytes', async () => {
+  const reader = await openClient();
+  await run(reader, 'CONFIG SET maxmemory 1mb', 'CLIENT TRACKING ON');
+  for (const letter of 'abcd') await run(reader, `EXISTS ${manyKeys(500, letter.repeat(16_000))}`);
+  await run(reader);
+  const count = await trackedKeys(reader);
+  assert.ok(count > 1000 && count * 16_000 <= 16 * 1024 * 1024, `${count} keys`);
+});
+
+inMemory('the keys of a client end with it, although another client still tracks', async () => {
+  const [stays, leaves] = [await openClient('NOLOOP'), await openClient('NOLOOP')];
+  await run(stays, 'GET key0');
+  await run(leaves, `EXISTS ${manyKeys(5000)}`);
+  leaves.close();
+  await until('it has left', () => server.gateway.clientCount === 1);
+  for (let tries = 0; (await trackedKeys(stays)) > 1; tries++) assert.ok(tries < 100, 'the keys stay');
+  await ask(await openClient(), 'SET key0 1', '+OK\r\n');
+  await stays.expect(told('key0'));
+});
+
+inMemory('a client has at most 1000 prefixes, and a refusal keeps the earlier ones', async () => {
+  const prefixes = Array.from({ length: 1000 }, (_, at) => ['PREFIX', `p${at}:`]);
+  const reader = await openClient('BCAST', ...prefixes.flat());
+  const refusal = '-ERR a client can track at most 1000 prefixes, with 1 MiB in all\r\n';
+  await ask(reader, 'CLIENT TRACKING ON BCAST PREFIX q', refusal);
+  await ask(await openClient(), 'MSET q 1 p7:a 1 p777:a 1 p77 1', '+OK\r\n');
+  await reader.expect(told('p777:a') + told('p7:a'));
+  await isQuiet(reader);
+  await ask(await openClient(), `CLIENT TRACKING ON BCAST PREFIX ${'q'.repeat(2 ** 20 + 1)}`, refusal);
+});
+
 inMemory('nobody asks the engine for changes when the last tracked client has left', async () => {
   const { engine } = server;
   let observer: unknown = null;

@@ -24,6 +24,10 @@ const NO_CACHING = error(
 );
 const ONLY_OPTIN = error('ERR CLIENT CACHING YES is only valid when tracking is enabled in OPTIN mode.');
 const ONLY_OPTOUT = error('ERR CLIENT CACHING NO is only valid when tracking is enabled in OPTOUT mode.');
+/** The gateway compares each prefix of a client with all its others, and keeps them until the tracking ends. */
+const MAX_PREFIXES = 1000;
+const MAX_PREFIX_BYTES = 1024 * 1024;
+const TOO_MANY_PREFIXES = error(`ERR a client can track at most ${MAX_PREFIXES} prefixes, with 1 MiB in all`);
 const NO_REPLY = error('ERR this engine does not tell which keys change');
 
 interface Wanted {
@@ -70,7 +74,10 @@ function conflictOf({ flags, prefixes }: Wanted, present: TrackingOptions | unde
   if ((optIn && present?.keeps === 'unless-excluded') || (optOut && present?.keeps === 'chosen')) {
     return OTHER_OPT;
   }
-  return isBroadcast ? overlapOf(prefixes, present?.prefixes ?? []) : null;
+  const all = [...(present?.prefixes ?? []), ...prefixes];
+  const bytes = all.reduce((sum, prefix) => sum + prefix.length, 0);
+  if (all.length > MAX_PREFIXES || bytes > MAX_PREFIX_BYTES) return TOO_MANY_PREFIXES;
+  return overlapOf(prefixes, present?.prefixes ?? []);
 }
 
 /** Returns an error if one prefix contains another, because the client would receive two messages for one key. */

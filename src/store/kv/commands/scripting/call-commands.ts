@@ -136,6 +136,8 @@ export class ScriptCalls implements ScriptCommands {
     // Removing an expired key counts too. It happens on every replica alike.
     this.#hasWritten ||= shared.changeCount !== changeCount;
     this.#report(words);
+    if (command.access === 'read')
+      shared.observer?.scriptRead?.(keysOf(command, args), this.#keys, this.#args);
     // The time to search a value, to match a pattern or to create a value is known only afterwards.
     machine.chargeSteps(weight * (meter.work - measured));
     if (mayAdd)
