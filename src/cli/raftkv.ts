@@ -5,6 +5,7 @@
  */
 
 import { Command } from 'commander';
+import { EXIT_FAILED, EXIT_USAGE } from '../base/console/cli-error.js';
 import { honourNohup } from '../base/system/interrupts.js';
 import { guardOutput } from '../base/text/output.js';
 import { versionText } from '../store/version-text.js';
@@ -13,7 +14,8 @@ import { checkSystem } from './posix-only.js';
 import { runProgram } from './program.js';
 import { isCommand, loadCommands } from './registry.js';
 
-guardOutput('raftkv', process.argv[2] === 'serve');
+// For `check`, status 1 means "not linearizable", so a crash needs another status.
+guardOutput('raftkv', process.argv[2] === 'serve', process.argv[2] === 'check' ? EXIT_USAGE : EXIT_FAILED);
 honourNohup();
 
 const [word, topic] = process.argv.slice(2);

@@ -295,6 +295,53 @@ test('an answer counts in whatever form it was recorded; one that could mean two
   }
 });
 
+test('a set that lists a member twice is a wrong reply', () => {
+  const history = [
+    operation(0, 9, { op: 'sadd', value: ['x', 'y'] }),
+    operation(10, 19, { op: 'smembers', output: ['x', 'y'] }),
+    operation(20, 29, { op: 'smembers', output: ['x', 'x'] }),
+  ];
+  assert.is(checkLinearizable(history).verdict, 'not-linearizable');
+});
+
+/** Every swap needs the one before it, so a proof cannot leave any of them out. */
+function chainWithStaleRead(length: number): readonly Operation[] {
+  const swaps = Array.from({ length }, (_, at) =>
+    operation(at * 10, at * 10 + 5, {
+      op: 'cas',
+      value: [at === 0 ? null : `v${at - 1}`, `v${at}`],
+      output: true,
+    }),
+  );
+  return [...swaps, operation(length * 10, length * 10 + 5, { op: 'get', output: `v${length - 30}` })];
+}
+
+test('after its time limit, the search for a proof returns the calls that it has', () => {
+  const history = chainWithStaleRead(150_000);
+  const [violation] = checkLinearizable(history, { explainMs: 0 }).violations;
+  assert.is(violation?.operations.length, history.length);
+  assert.match(violation?.explanation ?? '', /called get at .* and was told "v149970" at .*$/);
+});
+
+test('a checker that crashes exits with 2, because 1 accuses the store', () => {
+  const check = (env: NodeJS.ProcessEnv, ...words: readonly string[]) =>
+    spawnSync(process.execPath, [RAFTKV, 'check', ...words], {
+      env: { ...process.env, ...env },
+      encoding: 'utf8',
+    });
+  const large = fileOf(chainWithStaleRead(150_000).slice(0, -1));
+  const starved = check({ NODE_OPTIONS: '--max-old-space-size=32' }, large, '--threads', '1');
+  assert.equal([starved.status, starved.stdout], [2, '']);
+  assert.match(starved.stderr, /the checker failed: a thread ran out of memory/);
+  const missing = join(folder, 'missing');
+  const withoutFolder = check({ TMPDIR: missing, TEMP: missing }, fileOf([EDN('3')]), '--json');
+  assert.equal([withoutFolder.status, JSON.parse(withoutFolder.stdout).verdict], [2, 'unusable']);
+  const thrower = 'data:text/javascript,process.once(`beforeExit`,()=>{throw(Error(`planted`))})';
+  const thrown = check({ NODE_OPTIONS: `--import=${thrower}` }, fileOf([put]));
+  assert.is(thrown.status, 2);
+  assert.match(thrown.stderr, /planted/);
+});
+
 test('a swap that failed for another reason than the value says nothing of it', async () => {
   const log = (reason: string): string =>
     `0\t:invoke\t:write\t3\n0\t:ok\t:write\t3\n0\t:invoke\t:cas\t[3 4]\n0\t:fail\t:cas\t[3 4]${reason}\n`;

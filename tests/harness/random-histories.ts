@@ -44,7 +44,7 @@ function registerDraft(random: Random): Draft {
         ...(random(4) === 0 ? {} : { output: random(3) > 0 }),
       };
     case 3:
-      return { op: 'del', ...(random(3) === 0 ? {} : { output: random(2) }) };
+      return { op: 'del', ...(random(3) === 0 ? {} : { output: random(5) % 3 }) };
     case 4:
       return { op: 'append', value, ...(random(2) === 0 ? {} : { output: 1 + random(3) }) };
     case 5:
@@ -90,7 +90,8 @@ function listDraft(random: Random): Draft {
 }
 
 function setDraft(random: Random): Draft {
-  if (random(3) === 0) return { op: 'smembers', output: [...new Set(some(random, 3))] };
+  if (random(3) === 0)
+    return { op: 'smembers', output: random(8) === 0 ? some(random, 3) : [...new Set(some(random, 3))] };
   const value = some(random, 1).concat(ITEMS[random(3)] ?? 'x');
   return { op: 'sadd', value, ...(random(3) === 0 ? {} : { output: random(3) }) };
 }

@@ -28,18 +28,19 @@ const REASONS: Readonly<Record<string, string>> = {
  *
  * @param program name of the program, for this line
  * @param goesOn set for servers, which must continue when the reader of their log ends
+ * @param crashStatus exit status after an internal error, or if the output cannot be written
  */
-export function guardOutput(program: string, goesOn = false): void {
+export function guardOutput(program: string, goesOn = false, crashStatus = EXIT_FAILED): void {
   addSecretsOfArguments(process.argv.slice(2));
   addSecretsOfVariables(Object.entries(process.env).filter(([name]) => name.startsWith('RAFTKV_')));
-  process.on('uncaughtExceptionMonitor', error => reportCrash(program, error));
+  process.on('uncaughtExceptionMonitor', error => reportCrash(program, error, crashStatus));
   process.stderr.on('error', () => undefined);
   process.stdout.on('error', (error: NodeJS.ErrnoException) => {
     if (goesOn) return;
     const code = error.code ?? 'unknown error';
     if (code === 'EPIPE' || code === 'ERR_STREAM_DESTROYED') process.exit(EXIT_CLOSED);
     writeError(`${program}: standard output: ${REASONS[code] ?? `it cannot be written (${code})`}\n`);
-    process.exit(EXIT_FAILED);
+    process.exit(crashStatus);
   });
 }
 
@@ -47,10 +48,10 @@ export function guardOutput(program: string, goesOn = false): void {
  * Node.js would print a line of bundled source code, a stack trace, and any secret that the error quotes. A program with a handler of its
  * own prints the error itself.
  */
-function reportCrash(program: string, error: unknown): void {
+function reportCrash(program: string, error: unknown, status: number): void {
   if (process.listenerCount('uncaughtException') > 0) return;
   writeError(hideSecrets(internalErrorText(program, error)));
-  process.exit(EXIT_FAILED);
+  process.exit(status);
 }
 
 /** Shows the output of another program without the secrets of this process. All other bytes stay as they are. */

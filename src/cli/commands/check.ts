@@ -10,6 +10,7 @@ import { progressLine, SILENT } from '../../base/console/progress-line.js';
 import { print, printError, printJson } from '../../base/console/terminal.js';
 import { onInterrupt } from '../../base/system/interrupts.js';
 import { plainCount } from '../../base/text/count.js';
+import { messageOf, systemErrorText } from '../../base/text/errors.js';
 import { excerpt } from '../../base/text/found.js';
 import { nameOfFile } from '../../base/text/read-text.js';
 import { TextError } from '../../base/text/text-error.js';
@@ -27,6 +28,7 @@ interface CheckFlags {
   readonly json?: true;
   readonly threads?: number;
   readonly initial?: string;
+  readonly verbose?: true;
 }
 
 /** Maximum number of violations that are printed with their operations. For the others only the number is printed. */
@@ -34,13 +36,15 @@ const MAX_SHOWN = 5;
 const MAX_UNDECIDED = 10;
 const CUT_OFF =
   'the history is incomplete, so no verdict on it counts: its test was killed, or the file was cut off';
+const OUT_OF_MEMORY =
+  'a thread ran out of memory; allow more with NODE_OPTIONS=--max-old-space-size=MEGABYTES';
 const STARTS_AT_ZERO =
   'note: a client found the value 0 before any client wrote it. If the keys start at 0, check again with --initial 0.';
 
 export const checkCommand = (): Command =>
   new Command('check')
     .description(
-      'Check whether a recorded history is linearizable, and keeps the guarantees that its test has probed. Exit with 0 for yes, 1 for no, 2 for an unusable file.',
+      'Check whether a recorded history is linearizable, and keeps the guarantees that its test has probed. Exit with 0 for yes, 1 for no, 2 if there is no verdict.',
     )
     .argument('<history>', 'history as JSON lines, or from Jepsen or porcupine; - reads standard input')
     .option('--json', 'print JSON')
@@ -159,10 +163,23 @@ const proofText = ({ violations }: CheckResult): string => {
 /** Reports an unusable history: a damaged line, an unknown operation, or a file that cannot be read. */
 const unusable = (path: string, error: unknown, flags: CheckFlags): void => {
   const known = error instanceof HistoryError || error instanceof ModelError || error instanceof TextError;
-  if (!known) throw error;
+  if (!known) {
+    crashed(path, error, flags);
+    return;
+  }
   const line = error instanceof HistoryError || error instanceof TextError ? error.line || null : null;
   const message = error instanceof TextError ? error.problem : error.message;
   if (flags.json) printJson({ history: path, verdict: 'unusable', line, message });
   printError(`raftkv: ${error instanceof TextError ? error.message : `${nameOfFile(path)}: ${message}`}`);
+  process.exitCode = EXIT_USAGE;
+};
+
+/** Reports a failure of the checker itself. Such a failure says nothing about the history, so it must not exit with 1. */
+const crashed = (path: string, error: unknown, flags: CheckFlags): void => {
+  const isOutOfMemory = (error as NodeJS.ErrnoException | null)?.code === 'ERR_WORKER_OUT_OF_MEMORY';
+  const message = `the checker failed: ${isOutOfMemory ? OUT_OF_MEMORY : (systemErrorText(error) ?? messageOf(error))}`;
+  if (flags.verbose && error instanceof Error) printError(error.stack ?? '');
+  if (flags.json) printJson({ history: path, verdict: 'unusable', line: null, message });
+  printError(`raftkv: ${nameOfFile(path)}: ${message}`);
   process.exitCode = EXIT_USAGE;
 };

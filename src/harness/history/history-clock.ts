@@ -4,6 +4,10 @@
  *
  * @module
  */
+
+/** From this number on, `String` uses an exponent. */
+const FIRST_WITH_EXPONENT = 1e21;
+
 export class HistoryClock {
   #origin: bigint | null;
 
@@ -18,16 +22,17 @@ export class HistoryClock {
    * @param time a number, or its digits as text if a double cannot hold them
    */
   read(time: number | string): number | null {
-    if (typeof time === 'number') {
-      if (!(time >= 0) || time === Number.POSITIVE_INFINITY) return null;
-      if (time <= Number.MAX_SAFE_INTEGER && (this.#origin === null || this.#origin === 0n)) {
-        this.#origin = 0n;
-        return time;
-      }
-    } else if (!/^\d+(\.\d+)?$/.test(time)) return null;
+    if (typeof time === 'string' && !/^\d+(\.\d+)?$/.test(time)) return null;
+    const rounded = Number(time);
+    if (!(rounded >= 0 && rounded < FIRST_WITH_EXPONENT)) return null;
+    if (rounded <= Number.MAX_SAFE_INTEGER && (this.#origin === null || this.#origin === 0n)) {
+      this.#origin = 0n;
+      return rounded;
+    }
+    // The decimal digits count, because a time must be the same as a number and as text. The binary value of 1798850000001000000 is 64 less.
     // Fractions are dropped: no clock measures fractions of a nanosecond since 1970.
-    const whole = BigInt(typeof time === 'number' ? Math.floor(time) : time.replace(/\..*$/, ''));
-    this.#origin ??= whole <= BigInt(Number.MAX_SAFE_INTEGER) ? 0n : whole;
+    const whole = BigInt(rounded < 1 ? 0 : String(time).replace(/\..*$/, ''));
+    this.#origin ??= whole;
     const since = Number(whole - this.#origin);
     return Number.isSafeInteger(since) ? since : null;
   }

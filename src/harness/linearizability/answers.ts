@@ -82,7 +82,9 @@ const KINDS: Readonly<Record<string, Kind>> = {
 /** @throws ModelError if the operation cannot have this output */
 export function withAnswerRead(operation: Operation): Operation {
   const { op, key, ok, output } = operation;
-  if (ok !== true || output === undefined) return operation;
+  if (output === undefined) return operation;
+  // A program that writes every field also records an output, such as "" or 0, for a call without a reply.
+  if (ok !== true) return withoutOutput(operation);
   const kind = Object.hasOwn(KINDS, op) ? KINDS[op] : undefined;
   if (kind === undefined) return operation;
   const answer = kind.read(output);
@@ -92,6 +94,7 @@ export function withAnswerRead(operation: Operation): Operation {
     );
   }
   if (answer.output === output) return operation;
-  const { output: _, ...rest } = operation;
-  return answer.output === undefined ? rest : { ...rest, output: answer.output };
+  return answer.output === undefined ? withoutOutput(operation) : { ...operation, output: answer.output };
 }
+
+const withoutOutput = ({ output: _, ...rest }: Operation): Operation => rest;

@@ -66,6 +66,8 @@ function del(operation: Operation, values: Values): Effect {
       step: state => (state === absent ? state : ILLEGAL),
     };
   }
+  // No state of one key explains another count than 0 or 1.
+  if (output !== undefined && output !== 1) return seeing(null);
   const mustExist = output === 1;
   const step = (state: number): number => (mustExist && state === absent ? ILLEGAL : absent);
   return { pure: false, needs: ANY, produces: absent, signature: `del ${mustExist}`, step };

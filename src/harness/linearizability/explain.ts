@@ -123,13 +123,19 @@ const MAX_TRIED = 60;
 
 /** Returns the first two operations in `order` whose real-time order was the opposite. */
 function turnedRound(order: readonly Operation[]): Contradiction | null {
-  for (const [at, later] of order.entries()) {
-    const ended = order
-      .slice(at + 1)
-      .find(({ ok, returnNs }) => ok === true && returnNs !== null && returnNs < later.callNs);
-    if (ended !== undefined) return { later, ended };
+  const endOf = ({ ok, returnNs }: Operation): number =>
+    ok === true && returnNs !== null ? returnNs : Number.POSITIVE_INFINITY;
+  let firstEndNs = Number.POSITIVE_INFINITY;
+  let laterAt = -1;
+  for (let at = order.length - 1; at >= 0; at -= 1) {
+    const operation = order[at] as Operation;
+    if (firstEndNs < operation.callNs) laterAt = at;
+    firstEndNs = Math.min(firstEndNs, endOf(operation));
   }
-  return null;
+  const later = order[laterAt];
+  if (later === undefined) return null;
+  const ended = order.slice(laterAt + 1).find(operation => endOf(operation) < later.callNs);
+  return ended === undefined ? null : { later, ended };
 }
 
 /**
@@ -140,12 +146,13 @@ function turnedRound(order: readonly Operation[]): Contradiction | null {
  * alone is wrong.
  */
 export function contradictionIn(operations: readonly Operation[], isTimeUp: () => boolean): Reason {
-  const beforeNs = Math.min(...operations.map(({ callNs }) => callNs)) - 1;
+  const beforeNs =
+    operations.reduce((first, { callNs }) => Math.min(first, callNs), Number.POSITIVE_INFINITY) - 1;
   /** Returns an order that explains the replies if the `moved` operations had been called before all others; null if there is none. */
-  const orderWithout = (moved: readonly Operation[]): readonly Operation[] | null => {
+  const orderWithout = (moved: ReadonlySet<Operation>): readonly Operation[] | null => {
     const originals = new Map(
       operations.map(operation => [
-        moved.includes(operation) ? { ...operation, callNs: beforeNs } : operation,
+        moved.has(operation) ? { ...operation, callNs: beforeNs } : operation,
         operation,
       ]),
     );
@@ -154,14 +161,17 @@ export function contradictionIn(operations: readonly Operation[], isTimeUp: () =
     if (verdict !== 'linearizable') return null;
     return order.flatMap(index => originals.get(compiled.operations[index] as Operation) ?? []);
   };
+  // A short proof gets its reason even after the time limit, because its searches take no time.
+  const isOverdue = (): boolean => operations.length > MAX_TRIED && isTimeUp();
   // The latest operation made the history invalid, so the latest ones are tried first.
   const answered = operations.filter(({ ok }) => ok === true).sort((a, b) => b.callNs - a.callNs);
   for (const operation of answered.slice(0, MAX_TRIED)) {
-    const order = orderWithout([operation]);
+    if (isOverdue()) return 'unknown';
+    const order = orderWithout(new Set([operation]));
     const found = order === null ? null : turnedRound(order);
     if (found !== null) return found;
   }
-  const order = orderWithout(operations);
+  const order = orderWithout(new Set(operations));
   if (order === null) return isTimeUp() ? 'unknown' : 'none';
   return turnedRound(order) ?? 'unknown';
 }

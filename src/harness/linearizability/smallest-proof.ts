@@ -50,14 +50,17 @@ function shortestBadPrefix(history: readonly Operation[], isTimeUp: () => boolea
   const returns = history.flatMap(operation => (operation.returnNs === null ? [] : [operation.returnNs]));
   returns.sort((a, b) => a - b);
   let low = 0;
-  let high = returns.length - 1;
+  let high = returns.length;
+  let shortest = history;
   while (low < high && !isTimeUp()) {
     const middle = (low + high) >> 1;
-    if (isBad(prefixUntil(history, returns[middle] ?? 0), isTimeUp)) high = middle;
-    else low = middle + 1;
+    const prefix = prefixUntil(history, returns[middle] ?? 0);
+    if (isBad(prefix, isTimeUp)) {
+      shortest = prefix;
+      high = middle;
+    } else low = middle + 1;
   }
-  const prefix = prefixUntil(history, returns[high] ?? 0);
-  return isBad(prefix, isTimeUp) ? prefix : history;
+  return shortest;
 }
 
 const BLIND_WRITES = new Set(['put', 'set', 'write']);
@@ -93,18 +96,31 @@ const metBy = (operation: Operation): readonly string[] => {
   return READS.has(operation.op) ? [String(operation.output)] : [];
 };
 
+/** Groups writes and swaps by the value that they write. Each group keeps the given order. */
+function byWrittenValue(writes: readonly Operation[]): ReadonlyMap<string, readonly Operation[]> {
+  const groups = new Map<string, Operation[]>();
+  for (const write of writes) {
+    const value = writtenOrMet(write, 1);
+    const group = groups.get(value);
+    if (group === undefined) groups.set(value, [write]);
+    else group.push(write);
+  }
+  return groups;
+}
+
 /** Returns the writes and swaps of `chosen` whose values no remaining operation found. */
 function unseen(chosen: readonly Operation[], all: readonly Operation[]): ReadonlySet<Operation> {
   const left = new Set(chosen);
+  const writers = byWrittenValue(chosen);
   const met = new Set(all.filter(operation => !left.has(operation)).flatMap(metBy));
-  for (;;) {
-    const stay = [...left].filter(operation => met.has(writtenOrMet(operation, 1)));
-    if (stay.length === 0) return left;
-    for (const operation of stay) {
-      left.delete(operation);
-      for (const value of metBy(operation)) met.add(value);
+  // A swap that stays has found a value too. The loop also visits the values that it adds.
+  for (const value of met) {
+    for (const writer of writers.get(value) ?? []) {
+      left.delete(writer);
+      for (const found of metBy(writer)) met.add(found);
     }
   }
+  return left;
 }
 
 /**
@@ -123,21 +139,26 @@ function sinceOverwritten(operations: readonly Operation[], isTimeUp: () => bool
       endOf(other) < write.callNs || other.callNs > endOf(write);
     if (!operations.every(other => isBlind(other) || isBetween(other))) continue;
     const since = operations.filter(other => endOf(other) >= write.callNs);
-    const kept = withSources(since, operations);
+    const kept = withSources(since, operations, isTimeUp);
     if (kept.length < operations.length && isBad(kept, isTimeUp)) return kept;
   }
   return operations;
 }
 
 /** Adds the writes that explain where the values of reads came from. Readers of a proof need them. */
-function withSources(chosen: readonly Operation[], all: readonly Operation[]): readonly Operation[] {
+function withSources(
+  chosen: readonly Operation[],
+  all: readonly Operation[],
+  isTimeUp: () => boolean,
+): readonly Operation[] {
   const kept = new Set(chosen);
   const writes = all.filter(operation => !READS.has(operation.op) && !isRefusedSwap(operation));
-  writes.sort((a, b) => b.callNs - a.callNs);
+  const writers = byWrittenValue(writes.sort((a, b) => b.callNs - a.callNs));
   for (const operation of kept) {
+    if (isTimeUp()) return all;
     for (const value of metBy(operation)) {
-      const sources = writes.filter(
-        write => write !== operation && writtenOrMet(write, 1) === value && write.callNs <= endOf(operation),
+      const sources = (writers.get(value) ?? []).filter(
+        write => write !== operation && write.callNs <= endOf(operation),
       );
       // Plain writes are preferred, because swaps can have their values from each other.
       const blind = sources.filter(({ op }) => BLIND_WRITES.has(op));

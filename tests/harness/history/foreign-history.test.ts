@@ -142,6 +142,27 @@ test('logs of several clients that were joined without sorting are refused', () 
   assert.is(judge([...reader.slice(0, 1), ...writer, late].join('\n')), 'linearizable', 'a small difference');
 });
 
+test('joined logs are also refused if their times count from 1970', () => {
+  const event = (process: number, type: string, second: number): string =>
+    `{:process ${process}, :type :${type}, :f :read, :value nil, :time 179885000${second}000000000}`;
+  const joined = [event(0, 'invoke', 5), event(0, 'ok', 6), event(1, 'invoke', 1), event(1, 'ok', 2)];
+  assert.match(judge(joined.join('\n')), /^line 3: this event is much earlier/);
+});
+
+test('a swap that fails in a log without its values had no effect', () => {
+  const log = (failure: string, read: number): string =>
+    `0 :invoke :write 3\n0 :ok :write 3\n0 :invoke :cas [3 4]\n0 :fail :cas ${failure}\n0 :invoke :read nil\n0 :ok :read ${read}`;
+  assert.is(judge(log(':timed-out', 3), 'log'), 'linearizable');
+  assert.is(judge(log(':timed-out', 4), 'log'), 'not-linearizable');
+});
+
+test('a swap finds the empty text with which a key of porcupine starts', () => {
+  assert.is(
+    judge(edn([0, 'invoke', 'cas', '["k" ["" "a"]]'], [0, 'ok', 'cas', '["k" ["" "a"]]'])),
+    'linearizable',
+  );
+});
+
 test('transactions are refused whatever they are called', () => {
   for (const value of ['[[:r 3 nil]]', '[[:w 3 1] [:append 4 2]]', '[9 [[:r 3 nil]]]'])
     for (const f of ['read', 'write', 'txn'])

@@ -7,6 +7,7 @@
  */
 import { found } from '../../../base/text/found.js';
 import { clientNamed, HistoryError, type Operation } from '../history.js';
+import { HistoryClock } from '../history-clock.js';
 
 export type EventType = 'invoke' | 'ok' | 'fail' | 'info';
 
@@ -27,10 +28,10 @@ export interface HistoryEvent {
   readonly value: EventValue;
   /** Key, if the event has a separate field for it. */
   readonly key: string | null;
-  /** Time in nanoseconds. Null: only the order of the events is known. */
-  readonly timeNs: number | null;
-  /** Set for a failed swap that proves something: the register did not hold the expected value. */
-  readonly isObservation?: boolean;
+  /** The time as recorded: a number, or its digits. Null: only the order of the events is known. */
+  readonly time: number | string | null;
+  /** Set for a line of a log that ends after its value. */
+  readonly lacksError?: boolean;
 }
 
 const NAMES: ReadonlyMap<string, 'get' | 'put' | 'cas' | 'append'> = new Map([
@@ -78,11 +79,13 @@ function formOf(events: readonly HistoryEvent[]): Form {
   const calls = events.filter(({ type, key }) => type === 'invoke' && key === null);
   const isKeyed =
     calls.length > 0 && calls.every(({ f, value }) => isPair(value) && (f !== 'cas' || isPair(value[1])));
-  const contents = isKeyed ? calls.map(({ value }) => (value as Pair)[1]) : [];
-  return {
-    isKeyed,
-    isVersioned: contents.length > 0 && contents.every(value => isPair(value) && value[0] === null),
-  };
+  return { isKeyed, isVersioned: isKeyed && calls.every(hasVersion) };
+}
+
+/** A swap with a version is `[key [nil [old new]]]`. In contrast, `[key [nil 3]]` swaps a missing value for 3. */
+function hasVersion({ f, value }: HistoryEvent): boolean {
+  const [, content] = value as Pair;
+  return isPair(content) && content[0] === null && (f !== 'cas' || isPair(content[1]));
 }
 
 /** Detects the form of the history from its first events, then yields all events with this form. */
@@ -126,10 +129,12 @@ export function* operationsOf(
   let before: HistoryEvent | null = null;
   const written = new Set<Shape>();
   const order = new TimeOrder();
+  const clock = new HistoryClock();
   for (const [recorded, form] of withForm(events)) {
-    order.add(recorded);
+    const time = recorded.time === null ? null : clock.read(recorded.time);
+    if (time !== null) order.add(time, recorded.line);
     // Events with the same time keep their order.
-    nowNs = Math.max(nowNs + 1, recorded.timeNs ?? 0);
+    nowNs = Math.max(nowNs + 1, Math.floor(time ?? 0));
     lines?.set(nowNs, recorded.line);
     const { type, process } = recorded;
     const content = contentOf(recorded, form);
@@ -211,7 +216,10 @@ const withSortedNames = (_name: string, item: unknown): unknown =>
   typeof item === 'object' && item !== null && !Array.isArray(item)
     ? Object.fromEntries(Object.entries(item).sort(([one], [other]) => (one < other ? -1 : 1)))
     : item;
-const registerValue = (value: EventValue): string | null => (value === null ? null : textOf(value));
+
+/** Returns null for a missing value. In porcupine's histories, a key initially holds an empty text, which is a missing value here. */
+const registerValue = (value: EventValue, key: string | null): string | null =>
+  value === null || (value === '' && key !== null) ? null : textOf(value);
 
 /** A call whose reply has not been read yet. */
 interface OpenCall {
@@ -230,13 +238,12 @@ function callOf(event: HistoryEvent, key: string | null, content: EventValue, ca
   const op = NAMES.get(f);
   if (op === 'get') return { op, process, key, value: null, content, callNs };
   if (op === 'put') {
-    // To write null removes the value. In porcupine's histories, a key initially holds an empty text, which is a missing key here.
-    if (content === null || (content === '' && key !== null))
-      return { op: 'del', process, key, value: null, content, callNs };
-    return { op, process, key, value: textOf(content), content, callNs };
+    const value = registerValue(content, key);
+    return { op: value === null ? 'del' : op, process, key, value, content, callNs };
   }
   if (op === 'cas') {
-    if (isPair(content)) return { op, process, key, value: content.map(registerValue), content, callNs };
+    if (isPair(content))
+      return { op, process, key, value: content.map(item => registerValue(item, key)), content, callNs };
     const expected = key === null ? '[old new], or [key [old new]]' : '[old new]';
     throw new HistoryError(line, `cas: expected ${expected}, found ${found(textOf(content))}`);
   }
@@ -273,7 +280,7 @@ function isOtherValue(called: EventValue, reported: EventValue): boolean {
   return !isOk(reported);
 }
 
-const isOk = (reported: EventValue): boolean => /^ok$/i.test(String(reported));
+const isOk = (reported: EventValue): boolean => /^:?ok$/i.test(String(reported));
 
 /**
  * Notices events that are not in the order of their times, for example if the logs of several clients were joined. Small differences are normal,
@@ -285,8 +292,7 @@ class TimeOrder {
   #backNs = 0;
   #line = 0;
 
-  add({ timeNs, line }: HistoryEvent): void {
-    if (timeNs === null) return;
+  add(timeNs: number, line: number): void {
     this.#firstNs = Math.min(this.#firstNs ?? timeNs, timeNs);
     this.#latestNs = Math.max(this.#latestNs, timeNs);
     if (this.#latestNs - timeNs <= this.#backNs) return;
@@ -317,17 +323,19 @@ function operationOf(
 
 function answered(
   call: OpenCall,
-  { type, isObservation }: HistoryEvent,
+  { type, lacksError }: HistoryEvent,
   content: EventValue,
   returnNs: number,
 ): Operation {
   if (type === 'info') return operationOf(call, 'unknown', null);
   if (type === 'fail') {
-    if (isObservation === true) return { ...operationOf(call, true, returnNs), output: false };
+    // In a log, a swap that fails with its two values and without an error has found another value in the register.
+    const hasFoundOther = call.op === 'cas' && lacksError === true && isPair(content);
+    if (hasFoundOther) return { ...operationOf(call, true, returnNs), output: false };
     return operationOf(call, false, returnNs);
   }
   const done = operationOf(call, true, returnNs);
   if (call.op === 'cas') return { ...done, output: true };
   if (call.op !== 'get') return done;
-  return { ...done, output: content === '' && call.key !== null ? null : registerValue(content) };
+  return { ...done, output: registerValue(content, call.key) };
 }

@@ -11,8 +11,11 @@ import { jsonObjects } from './json-objects.js';
 /** The supported formats, detected from the beginning of the file. */
 export type ForeignForm = 'edn' | 'json-events' | 'log';
 
-/** Matches process, type, function and value. Depending on the version of Jepsen, a time, a thread and a logger come before them. */
-const LOG_LINE = /^(?:.*\s)?(\S+)\s+:(invoke|ok|fail|info)\s+:(\S+)(?:\s+(.*))?$/;
+/**
+ * Matches process, type, function and value. Depending on the version of Jepsen, a time, a thread and a logger come before them. The first
+ * match counts, because a value or an error can contain the same words.
+ */
+const LOG_LINE = /(?:^|\s)(\S+)\s+:(invoke|ok|fail|info)\s+:(\S+)(?:\s+(.*))?$/s;
 /** Quick test. Most lines of a log are not operations, and this test skips them cheaply. */
 const MAY_BE_LOG_LINE = /\s:(?:invoke|ok|fail|info)\s/;
 /** Recognises a Jepsen log from its first lines, which only describe the setup. */
@@ -82,7 +85,7 @@ function* ednEvents(pieces: Iterable<string>): Generator<HistoryEvent> {
 function* jsonEvents(pieces: Iterable<string>): Generator<HistoryEvent> {
   for (const { text, line } of jsonObjects(pieces)) {
     const fields = parseJson(text, line);
-    const event = eventOf(name => unmarked(fields[name] ?? null), line, 'key' in fields);
+    const event = eventOf(name => fields[name] ?? null, line, 'key' in fields);
     if (event !== null) yield event;
   }
 }
@@ -105,16 +108,15 @@ const parseJson = (text: string, line: number): Readonly<Record<string, EventVal
   }
 };
 
-/** Removes the colon of a keyword that was written as text. */
-const unmarked = (value: EventValue): EventValue =>
-  typeof value === 'string' ? value.replace(/^:/, '') : value;
+/** Returns the name of a keyword. JSON may have it with its colon, as in `":invoke"`. */
+const nameOf = (keyword: EventValue): string => String(keyword).replace(/^:/, '');
 
 /** The process that injects the faults. It is not a client. */
 const NEMESIS = /^:?nemesis$/;
 
 /** Converts one record to an event. Returns null for events of the nemesis, which is not a client. */
 function eventOf(field: (name: string) => EventValue, line: number, hasKey: boolean): HistoryEvent | null {
-  const type = String(field('type'));
+  const type = nameOf(field('type'));
   const process = field('process');
   if (!isType(type)) throw new HistoryError(line, `expected :type invoke, ok, fail or info, found ${type}`);
   if (process === null) throw new HistoryError(line, 'expected the :process of the call');
@@ -123,11 +125,11 @@ function eventOf(field: (name: string) => EventValue, line: number, hasKey: bool
   return {
     line,
     type,
-    process: String(process),
-    f: String(field('f')),
+    process: nameOf(process),
+    f: nameOf(field('f')),
     value: field('value'),
     key: hasKey ? String(field('key')) : null,
-    timeNs: typeof time === 'number' && Number.isSafeInteger(time) ? time : null,
+    time: typeof time === 'number' || typeof time === 'string' ? time : null,
   };
 }
 
@@ -164,12 +166,7 @@ function logEvent(row: string, line: number): HistoryEvent | null {
   // Other log lines can have the same form. If the process is not a number, only lines with a known operation name belong to clients.
   if (!/^\d+$/.test(process) && (NEMESIS.test(process) || !isCall(f))) return null;
   const [found, rest] = argument === '' ? [null, ''] : logValue(argument, line);
-  const value = plain(found);
-  const event = { line, type, process, f, value, key: null, timeNs: null };
-  // If a reason follows the value, the swap failed for another reason than the value of the register.
-  if (type !== 'fail' || f === 'read' || (Array.isArray(value) && rest !== '')) return event;
-  // A failed swap with its two values proves that the register held another value. Without them, the outcome of the call is unknown.
-  return Array.isArray(value) ? { ...event, isObservation: true } : { ...event, type: 'info' };
+  return { line, type, process, f, value: plain(found), key: null, time: null, lacksError: rest === '' };
 }
 
 /** Returns the value and the text after it. */

@@ -42,11 +42,12 @@ export function setGrowth(history: readonly Operation[]): Growth | null {
   return {
     effectOf: ({ op, ok, value, output }) => {
       if (READS.has(op)) {
-        const size = itemsOf(output).length;
+        const members = itemsOf(output);
+        const { size } = new Set(members);
         const at = rings.findIndex(ring => ring.size >= size);
         const ring = rings[at];
-        const isRing =
-          ring !== undefined && ring.size === size && itemsOf(output).every(item => ring.has(item));
+        const hasDuplicate = size < members.length;
+        const isRing = !hasDuplicate && ring?.size === size && members.every(item => ring.has(item));
         return seeing(isRing ? at * unit + size : null, Math.max(0, at));
       }
       const items = itemsOf(value);
