@@ -130,7 +130,9 @@ const run = async (file: string, given: BackupFlags): Promise<void> => {
   } catch (error) {
     if (!(error instanceof ClientError)) throw error;
     const advice =
-      error.replyCode === 'CLUSTERDOWN' ? '; without a leader, stop the server and use --data' : '';
+      error.replyCode === 'CLUSTERDOWN'
+        ? '; without a leader, stop the server and use --data'
+        : '\nNo backup was written. When that is fixed, run the same command again';
     throw new OperationFailed(error.message.replace(/^ERR /, '') + advice);
   } finally {
     connection?.close();

@@ -9,8 +9,21 @@
  * @module
  */
 
-import { closeSync, existsSync, fstatSync, fsyncSync, openSync, rmSync, writeSync } from 'node:fs';
-import { dirname } from 'node:path';
+import { randomBytes } from 'node:crypto';
+import {
+  closeSync,
+  existsSync,
+  fstatSync,
+  fsyncSync,
+  linkSync,
+  lstatSync,
+  openSync,
+  readdirSync,
+  readSync,
+  rmSync,
+  writeSync,
+} from 'node:fs';
+import { basename, dirname, join } from 'node:path';
 import { codeOf } from '../../base/text/errors.js';
 import { reasonOf } from '../../cluster/data/file-reasons.js';
 import { FIRST_LEVEL, NEWEST_LEVEL } from '../../store/kv/level.js';
@@ -42,13 +55,15 @@ export interface BackupDescription {
 
 const STDOUT = 1;
 const PAUSE_MS = 2;
+/** Matches the temporary file of a backup, such as `night.backup.5f3a09c1.unfinished`. The group is the final name. */
+const TEMPORARY_NAME = /^(.+)\.[0-9a-f]{8}\.unfinished$/s;
 
 export const isStandardOutput = (path: string): boolean => path === '-' || path === '/dev/stdout';
 
 /** @throws BackupFileError `cannot-write` */
 function openNew(file: string, path: string): number {
   try {
-    return openSync(file, 'w', 0o600);
+    return openSync(file, 'wx', 0o600);
   } catch (error) {
     const why = existsSync(dirname(path)) ? reasonOf(error) : `there is no folder ${dirname(path)}`;
     throw new BackupFileError('cannot-write', `backup ${path} cannot be written: ${why}`);
@@ -56,8 +71,9 @@ function openNew(file: string, path: string): number {
 }
 
 /**
- * Writes a backup to a temporary file next to `path`. `finish` syncs this file to disk and renames it to `path`. The path `-` means standard
- * output, where an aborted backup lacks its checksum.
+ * Writes a backup to a temporary file next to `path`. Each writer has a file of its own, so a stalled backup cannot write into its retry.
+ * `finish` syncs this file to disk and gives it the name `path`. The path `-` means standard output, where an aborted backup lacks its
+ * checksum.
  */
 export class BackupFileWriter {
   readonly #path: string;
@@ -71,7 +87,7 @@ export class BackupFileWriter {
   constructor(path: string, { level, ...description }: BackupDescription) {
     if (!isStandardOutput(path)) demandNew(path);
     this.#path = path;
-    this.#temporary = isStandardOutput(path) ? null : `${path}.unfinished`;
+    this.#temporary = isStandardOutput(path) ? null : `${path}.${randomBytes(4).toString('hex')}.unfinished`;
     this.#descriptor = this.#temporary === null ? STDOUT : openNew(this.#temporary, path);
     const text = Buffer.from(JSON.stringify({ format: level, ...description }));
     const head = Buffer.alloc(HEAD_BYTES);
@@ -103,9 +119,9 @@ export class BackupFileWriter {
     if (fstatSync(this.#descriptor).isFile()) fsyncSync(this.#descriptor);
     if (this.#temporary === null) return;
     this.#close();
-    demandNew(this.#path);
-    renameFile(this.#temporary, this.#path);
+    publish(this.#temporary, this.#path);
     syncDirectory(dirname(this.#path));
+    removeAttempts(this.#path);
   }
 
   abort(): void {
@@ -173,7 +189,55 @@ function parseDescription(text: Buffer, path: string): BackupDescription {
 }
 
 function demandNew(path: string): void {
-  if (existsSync(path)) throw new BackupFileError('backup-exists', `${path} exists already`);
+  if (!isTaken(path)) return;
+  const message = `${path} exists already, and a backup never replaces a file: choose another name`;
+  throw new BackupFileError('backup-exists', message);
+}
+
+/** A symbolic link takes its name even if its target is missing. */
+function isTaken(path: string): boolean {
+  try {
+    lstatSync(path);
+    return true;
+  } catch {
+    return false;
+  }
+}
+
+/** Creates a hard link, which fails if the name exists. A rename would replace a file that has appeared since the last check. */
+function publish(temporary: string, path: string): void {
+  try {
+    linkSync(temporary, path);
+  } catch {
+    demandNew(path);
+    // Some file systems, such as FAT, have no hard links.
+    renameFile(temporary, path);
+  }
+  rmSync(temporary, { force: true });
+}
+
+/** Removes the temporary files of killed or stalled backups to `path`. They can never get that name, because it is taken now. */
+function removeAttempts(path: string): void {
+  try {
+    for (const name of readdirSync(dirname(path))) {
+      const file = join(dirname(path), name);
+      if (TEMPORARY_NAME.exec(name)?.[1] === basename(path) && beginsAsBackup(file)) rmSync(file);
+    }
+  } catch {
+    // The backup is complete, even if this user may not list the folder or remove the files of another user.
+  }
+}
+
+function beginsAsBackup(file: string): boolean {
+  if (!lstatSync(file).isFile()) return false;
+  const descriptor = openSync(file, 'r');
+  try {
+    const start = Buffer.alloc(MAGIC.length);
+    const length = readSync(descriptor, start);
+    return start.subarray(0, length).equals(MAGIC.subarray(0, length));
+  } finally {
+    closeSync(descriptor);
+  }
 }
 
 const WRITE_REASONS: Readonly<Record<string, string>> = {
