@@ -4,7 +4,7 @@
  * @module
  */
 
-import { randomUUID } from 'node:crypto';
+import { randomInt, randomUUID } from 'node:crypto';
 import type { ClusterConfig } from '../../base/config/cluster-config.js';
 import { DataDirectory } from '../../cluster/data/data-directory.js';
 import { firstResidences } from '../../cluster/data/residence.js';
@@ -20,6 +20,14 @@ import type { StoreDone } from '../../store/storage/segment-writer.js';
 
 const SLICE_BYTES = 1024 * 1024;
 const FOUNDING_INCARNATION = 0;
+/** Session ids follow the clock from this day on, and reach `LAST_CLOCK_ID` after 69 years. */
+const SESSION_EPOCH_MS = Date.UTC(2026, 0);
+/** No cluster opens this many sessions per millisecond for long. */
+const SESSIONS_PER_MS = 64;
+/** Half of the ids that the sessions of clients can have. */
+const LAST_CLOCK_ID = 2 ** 47;
+const LEAST_JUMP = 2 ** 32;
+const LARGEST_JUMP = 2 ** 36;
 
 /** Host that gets the restored directory, in a cluster of several hosts. */
 export interface RestoredHost {
@@ -45,6 +53,8 @@ export async function foundCluster(
   // These records identify batches from the nodes of the old cluster. The new nodes restart their numbering.
   state.duplicates.load([]);
   state.waiters.clear();
+  const { sessions } = state;
+  sessions.load([...sessions.values()], firstSessionId(sessions.nextId), sessions.useCount);
   state.hosts = null;
   state.level = level;
   const machine = new StateMachine(state);
@@ -52,6 +62,16 @@ export async function foundCluster(
   const members = data.nodes.map(({ node }) => node);
   for (const node of members) await foundNode(data, node, members, machine);
   return members.length;
+}
+
+/**
+ * Returns a session id above all that earlier clusters have given out. A client may still hold an id from after the backup, or from another
+ * restore of it. If a new client got the same id, one of the two would receive the other's replies, and its writes would never run.
+ */
+function firstSessionId(nextInBackup: number): number {
+  const byClock = (Date.now() - SESSION_EPOCH_MS) * SESSIONS_PER_MS;
+  const isClockUsable = byClock > nextInBackup && byClock < LAST_CLOCK_ID;
+  return isClockUsable ? byClock : nextInBackup + randomInt(LEAST_JUMP, LARGEST_JUMP);
 }
 
 /**
