@@ -71,6 +71,8 @@ const run = async (files: readonly string[], flags: RestoreFlags): Promise<void>
     config ?? usualLimits(),
     printError,
   ).catch((error: unknown) => {
+    if (codeOf(error) === 'directory-locked')
+      throw new OperationFailed(`${messageOf(error)}. Wait for it, or end it and run the same command again`);
     if (codeOf(error) !== 'does-not-fit' || config !== null) throw error;
     throw new OperationFailed(`${messageOf(error)}\nName the config of the new cluster with --config.`);
   });

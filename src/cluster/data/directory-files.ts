@@ -62,7 +62,7 @@ export class RealFiles implements DirectoryFiles {
     // A process may have died between the renaming of a file and this sync.
     syncDirectory(this.path);
     if (!existsSync(join(this.path, UNFINISHED_RESTORE))) return;
-    const what = `${this.path} holds a restore that was cut short: run raftkv restore again`;
+    const what = `${this.path} holds a restore that has failed or was cut short: run raftkv restore again. To start without data, delete ${UNFINISHED_RESTORE} in it`;
     throw new DataDirectoryError('no-cluster', what);
   }
 

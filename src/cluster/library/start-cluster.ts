@@ -25,7 +25,7 @@ import { DataDirectory } from '../data/data-directory.js';
 import { DataDirectoryError } from '../data/data-directory-error.js';
 import { RealFiles } from '../data/directory-files.js';
 import { DirectoryLock, DirectoryUnusable } from '../data/directory-lock.js';
-import { removeEmptyMarks, START_EMPTY } from '../data/empty-directory.js';
+import { formerClusterOf, removeEmptyMarks, START_EMPTY } from '../data/empty-directory.js';
 import { clusterFileFault } from '../data/rebuild-cluster-file.js';
 import { restrictPermissions } from '../data/restrict-permissions.js';
 import { storedBytes } from '../data/stored-size.js';
@@ -72,6 +72,7 @@ export async function startClusterIn(startTask: StartTask, options: ClusterOptio
       demandRoom(nodesHere, storedBytes(dataDirectory));
       if (spec.hosts !== null && !needsRepair) await demandNoCopy(dataDirectory, spec.config);
     } else if (spec.hosts === null) {
+      demandNoFormerCluster(dataDirectory);
       const hasRun = options.existsFile !== undefined && existsSync(options.existsFile);
       noticeNoData(dataDirectory, hasRun ? { ...options, mustExist: true } : options);
     } else noticeNoData(dataDirectory, { ...options, host: spec.hosts.self });
@@ -116,6 +117,13 @@ function demandReadable(directory: string): void {
       '. If another user created or restored it, change its owner with chown -R',
     );
   }
+}
+
+/** A single host that has left its cluster has no other host to get data from, so it needs a restore. @throws DataDirectoryError */
+function demandNoFormerCluster(directory: string): void {
+  if (formerClusterOf(directory) === null) return;
+  const message = `there is no cluster in ${directory}, and ${START_EMPTY} names a former one, so a restore has failed or is still to come: run raftkv restore. To start without data, empty the file ${START_EMPTY}`;
+  throw new DataDirectoryError('no-cluster', message);
 }
 
 /**

@@ -10,12 +10,12 @@
  * @module
  */
 
-import { existsSync, lchownSync, readdirSync, rmSync, statSync } from 'node:fs';
+import { existsSync, lchownSync, mkdirSync, readdirSync, rmdirSync, rmSync, statSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { DEFAULT_CONFIG } from '../../base/config/cluster-config.js';
 import { nameOfFile } from '../../base/text/read-text.js';
 import { CLUSTER_FILE } from '../../cluster/data/cluster-file.js';
-import { UNFINISHED_RESTORE } from '../../cluster/data/directory-files.js';
+import { NODE_NAME, UNFINISHED_RESTORE } from '../../cluster/data/directory-files.js';
 import { DirectoryLock, DirectoryUnusable, isLockFile } from '../../cluster/data/directory-lock.js';
 import { formerClusterOf, HEARD_OF_CLUSTER, START_EMPTY } from '../../cluster/data/empty-directory.js';
 import { NEWEST_LEVEL } from '../../store/kv/level.js';
@@ -64,6 +64,9 @@ export async function restoreBackup(
   const path = resolve(directory);
   // Check this first, because reading a large backup takes a while.
   demandEmpty(path);
+  // An empty `start-empty` lets a single host begin anew. After a failed restore, the mark keeps that host from serving an empty store.
+  const staysMarked = home === null && existsSync(join(path, START_EMPTY)) && formerClusterOf(path) === null;
+  if (staysMarked) mkdirSync(join(path, UNFINISHED_RESTORE), { recursive: true, mode: 0o700 });
   return withLoadedBackup(file, async (facts, found) => {
     const level = levelOf(facts, maxLevel);
     const count = home?.config.nodesPerServer ?? nodes ?? facts.backup.nodes;
@@ -76,15 +79,19 @@ export async function restoreBackup(
       home === null ? {} : restoredHosts(home, formerClusterOf(path), facts);
     if (remark !== null) say(remark);
     const founding = { nodes: count, home: home && { ...home, hosts }, level };
-    const members = await inPlace(path, unfinished => found({ ...founding, path: unfinished }));
+    const members = await inPlace(path, staysMarked, unfinished => found({ ...founding, path: unfinished }));
     const otherHosts = hosts.filter(host => host !== home?.host);
     return { ...facts, fit, nodes: members, otherHosts, owner: statSync(join(path, CLUSTER_FILE)).uid };
   });
 }
 
-/** Lets `write` create a cluster in a folder of its own, and then makes it the cluster of `path`. */
+/**
+ * Lets `write` create a cluster in a folder of its own, and then makes it the cluster of `path`.
+ * @param staysMarked whether that folder stays after a failure, without its files
+ */
 async function inPlace<Result>(
   path: string,
+  staysMarked: boolean,
   write: (unfinished: string) => Promise<Result>,
 ): Promise<Result> {
   const made = makeUsable(path);
@@ -100,8 +107,18 @@ async function inPlace<Result>(
     return result;
   } finally {
     if (!isDone) removeUnfinished(path);
+    if (!isDone && !staysMarked) rmSync(join(path, UNFINISHED_RESTORE), { recursive: true, force: true });
     lock.release();
-    if (!isDone && made !== null) rmSync(made, { recursive: true, force: true });
+    if (!isDone && made !== null) removeIfEmpty(path, made);
+  }
+}
+
+/** Removes `path` and its parents up to `topmost`, as far as they are empty. Another restore may have filled them meanwhile. */
+function removeIfEmpty(path: string, topmost: string): void {
+  try {
+    for (let folder = path; folder.length >= topmost.length; folder = dirname(folder)) rmdirSync(folder);
+  } catch {
+    // The folder is in use.
   }
 }
 
@@ -121,28 +138,40 @@ function makeUsable(path: string): string | null {
 /** @throws RestoreError */
 function demandEmpty(path: string): void {
   if (!existsSync(path)) return;
-  const names = readdirSync(path);
-  const isOurs = names.includes(UNFINISHED_RESTORE) && !names.includes(CLUSTER_FILE);
-  const other = names.find(name => !mayBeThere(name) && !(isOurs && isPart(name)));
+  const moved = nodesOfUnfinished(path);
+  const other = readdirSync(path).find(name => !mayBeThere(name) && !moved.includes(name));
   if (other === undefined) return;
   throw new RestoreError(
-    `${path} is not empty (${other}): a backup is restored into a new or empty directory`,
+    `${path} is not empty (${other}): a backup is restored into a new or empty directory. Name another one with --data, or move this one away`,
   );
 }
 
-/** True for files that an empty directory may contain: `lost+found` of the file system, the files of a host without data, and lock files. */
+/** True for files that an empty directory may contain: `lost+found` of the file system, the marks of a host without data, and lock files. */
 const mayBeThere = (name: string): boolean =>
-  name === 'lost+found' || name === START_EMPTY || name === HEARD_OF_CLUSTER || isLockFile(name);
+  ['lost+found', START_EMPTY, HEARD_OF_CLUSTER, UNFINISHED_RESTORE].includes(name) || isLockFile(name);
 
-const isPart = (name: string): boolean => name === UNFINISHED_RESTORE || /^node-\d+$/.test(name);
+/** Returns the names in `restore.unfinished`, which may be missing. */
+function unfinishedNames(path: string): readonly string[] {
+  const unfinished = join(path, UNFINISHED_RESTORE);
+  return existsSync(unfinished) ? readdirSync(unfinished) : [];
+}
 
-/** Removes the files of an earlier restore that was interrupted. */
-function removeUnfinished(path: string): void {
+/**
+ * Returns the node directories that an interrupted restore has already moved up. If `restore.unfinished` is empty, that restore had finished,
+ * and the nodes may have accepted writes since.
+ */
+function nodesOfUnfinished(path: string): readonly string[] {
   const names = readdirSync(path);
-  if (!names.includes(UNFINISHED_RESTORE)) return;
-  // The directory `restore.unfinished` is removed last: without this mark, the other files would look like user data.
-  // If there is a cluster file, the other files are the data of the cluster and stay.
-  const parts = names.includes(CLUSTER_FILE) ? [UNFINISHED_RESTORE] : names.filter(isPart).sort();
+  if (names.includes(CLUSTER_FILE) || unfinishedNames(path).length === 0) return [];
+  return names.filter(name => NODE_NAME.test(name));
+}
+
+/** Removes the files of an interrupted restore. The moved nodes go first, because they would look like user data without the other files. */
+function removeUnfinished(path: string): void {
+  const parts = [
+    ...nodesOfUnfinished(path),
+    ...unfinishedNames(path).map(name => join(UNFINISHED_RESTORE, name)),
+  ];
   for (const name of parts) rmSync(join(path, name), { recursive: true, force: true });
 }
 
