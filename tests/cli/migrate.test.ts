@@ -238,7 +238,10 @@ test('libraries of functions come along; one with another text is replaced only 
     assert.equal(await to.read([['FCALL', 'up', '1', 'n']]), [5]);
     await from.write([['FUNCTION', 'LOAD', 'REPLACE', LIBRARY.replace('incr', 'decr')]]);
     await to.write([['DEL', 'n']]);
-    assert.match((await move(from, to, 'libraries')).librariesLeft ?? '', /Library 'counts' already exists$/);
+    assert.match(
+      await failureOf(move(from, to, 'libraries')),
+      /another function library with the name counts.* --overwrite$/,
+    );
     assert.is((await move(from, to, 'libraries', true)).librariesLeft, null);
     assert.equal(await to.read([['FCALL', 'up', '1', 'n']]), [3]);
     const left = (await move(from, new MemoryStore('elsewhere'), 'elsewhere')).librariesLeft;

@@ -68,7 +68,8 @@ export async function hashOfStore(store: StoreEnd, count: number): Promise<strin
     const keys = repeat(Math.min(BATCH_KEYS, count - from), String).map(
       at => recordOf(from + Number(at)).key,
     );
-    for (const record of await readRecords(store, keys)) digest.update(canonicalOf(record), 'latin1');
+    for (const record of await readRecords(store, keys))
+      digest.update([...canonicalOf(record)].join(''), 'latin1');
   }
   const [size] = await store.read([['DBSIZE']]);
   return `${size} ${digest.digest('hex')}`;

@@ -1,37 +1,69 @@
 /**
- * Stores the progress of a migration in a file, so that an interrupted migration can continue.
+ * Records what a migration writes, so that a later run can tell its own keys in the target from those of others. The file only grows, and
+ * has one JSON value per line:
+ *
+ * ```
+ * {"raftkvMigration":2,"from":"…","to":"…"}    the two stores
+ * {"pid":7,"startedAt":"…","place":"…"}        a run has begun
+ * "…"                                          the fingerprints of a page as base64, durable before the page is written
+ * ```
+ *
+ * Up to 0.10.0, the file was one line of version 1, without fingerprints. A run continues such a file with the other lines.
  *
  * @module
  */
 
-import { closeSync, existsSync, fsyncSync, openSync, readFileSync, rmSync, writeSync } from 'node:fs';
-import { InvalidOperation, OperationFailed } from '../../base/console/cli-error.js';
-import { messageOf } from '../../base/text/errors.js';
-import { renameFile } from '../../store/storage/disk/rename-file.js';
+import {
+  closeSync,
+  constants,
+  fstatSync,
+  fsyncSync,
+  openSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs';
+import { hostname } from 'node:os';
+import { dirname } from 'node:path';
+import { InvalidOperation } from '../../base/console/cli-error.js';
+import { processStart } from '../../base/system/process-table.js';
+import { bootId, pidNamespace } from '../../base/system/this-process.js';
+import { codeOf, messageOf } from '../../base/text/errors.js';
+import { isRunning } from '../../cluster/data/lock-owner.js';
+import { syncDirectory } from '../../store/storage/disk/make-directory.js';
+import { type Fingerprint, Fingerprints } from './fingerprints.js';
+import { MigrationStopped } from './migration-stopped.js';
 
-/** Content of the file. */
-interface Saved {
-  readonly raftkvMigration: 1;
+interface Header {
+  readonly raftkvMigration: 1 | 2;
   readonly from: string;
   readonly to: string;
-  /** Last key copied, as base64. All keys up to it, in byte order, are in the target. */
-  readonly lastKey: string;
-  readonly copied: number;
+  /** Only in version 1: keys that were copied and then removed from the source, as base64. */
   readonly gone?: readonly string[];
 }
 
-export interface MigrationProgress {
-  /** Last key copied, with one character per byte. */
-  readonly lastKey: string;
-  readonly copied: number;
-  /** Keys that were copied and then removed from the source. The next run removes them from the target. */
-  readonly gone?: readonly string[];
+interface Run {
+  readonly pid: number;
+  readonly startedAt: string;
+  /** The machine and the container in which the process id is valid. */
+  readonly place: string;
 }
+
+export interface EarlierRuns {
+  readonly written: Fingerprints;
+  /** Present if an older version has begun the migration. That version has recorded only the keys that the source has deleted. */
+  readonly older?: { readonly gone: ReadonlySet<string> };
+}
+
+const NEWLINE = 0x0a;
 
 export class MigrationCheckpoint {
   readonly #file: string;
   readonly #from: string;
   readonly #to: string;
+  /** Size of the file as this run has last seen it, or null if there was no file. Another size means that another run uses the file. */
+  #size: number | null = null;
 
   constructor(file: string, from: string, to: string) {
     this.#file = file;
@@ -39,73 +71,131 @@ export class MigrationCheckpoint {
     this.#to = to;
   }
 
-  get file(): string {
-    return this.#file;
-  }
-
-  /** Returns null if there was no earlier run. @throws InvalidOperation if the file belongs to another migration or has another format */
-  read(): MigrationProgress | null {
-    if (!existsSync(this.#file)) return null;
-    const saved = jsonIn(this.#file);
-    if (!isSaved(saved)) throw new InvalidOperation(`${this.#file}: expected a checkpoint of raftkv migrate`);
-    const { from, to, lastKey, copied, gone } = saved;
-    if (from !== this.#from || to !== this.#to) {
+  /**
+   * Returns null if there was no earlier run.
+   * @throws InvalidOperation if the file belongs to another migration or has another format, MigrationStopped if its last run is still alive
+   */
+  read(): EarlierRuns | null {
+    const content = this.#content();
+    this.#size = content?.length ?? null;
+    if (content === null || content.length === 0) return null;
+    const [header, ...lines] = valuesIn(content);
+    if (!isHeader(header))
       throw new InvalidOperation(
-        `${this.#file} belongs to the migration from ${from} to ${to}; delete it, or use another --checkpoint`,
+        `${this.#file}: expected a checkpoint of raftkv migrate; use another --checkpoint`,
+      );
+    if (header.from !== this.#from || header.to !== this.#to) {
+      throw new InvalidOperation(
+        `${this.#file} belongs to the migration from ${header.from} to ${header.to}; delete it, or use another --checkpoint`,
       );
     }
-    return { lastKey: decoded(lastKey), copied, ...(gone && { gone: gone.map(decoded) }) };
+    const last = lines.findLast(isRun);
+    if (last !== undefined && isAlive(last)) {
+      throw new MigrationStopped(
+        `process ${last.pid} is still running this migration. Wait for it, or end it and run the same command again`,
+      );
+    }
+    const written = fingerprintsIn(lines);
+    if (header.raftkvMigration === 2) return { written };
+    const gone = (header.gone ?? []).map(text => Buffer.from(text, 'base64').toString('latin1'));
+    return { written, older: { gone: new Set(gone) } };
   }
 
-  /** Writes the file durably. */
-  write({ lastKey, copied, gone }: MigrationProgress): void {
-    const data = {
-      raftkvMigration: 1,
-      from: this.#from,
-      to: this.#to,
-      lastKey: encoded(lastKey),
-      copied,
-      gone: gone?.map(encoded),
-    };
-    const temporary = `${this.#file}.tmp`;
+  /** Returns the fingerprints of all runs, including this one. */
+  written(): Fingerprints {
+    return fingerprintsIn(valuesIn(this.#content() ?? Buffer.alloc(0)));
+  }
+
+  /** Records that this process runs the migration. Call this after `read`. */
+  begin(): void {
+    const header: Header = { raftkvMigration: 2, from: this.#from, to: this.#to };
+    const run: Run = { pid: process.pid, startedAt: processStart(process.pid), place: here() };
+    // A killed run may have left half a line.
+    this.#append(`${this.#size ? '' : JSON.stringify(header)}\n${JSON.stringify(run)}\n`);
+  }
+
+  /** Call this before each write to the target. @throws MigrationStopped if another run has taken over */
+  add(fingerprints: readonly Fingerprint[]): void {
+    this.#append(fingerprints.length === 0 ? '' : `"${Buffer.concat(fingerprints).toString('base64')}"\n`);
+  }
+
+  /** Leaves the file to another run that has taken over. */
+  remove(): void {
+    if (statSync(this.#file, { throwIfNoEntry: false })?.size === this.#size)
+      rmSync(this.#file, { force: true });
+  }
+
+  #content(): Buffer | null {
     try {
-      const file = openSync(temporary, 'w', 0o600);
-      writeSync(file, `${JSON.stringify(data)}\n`);
-      fsyncSync(file);
-      closeSync(file);
-      renameFile(temporary, this.#file);
+      return readFileSync(this.#file);
     } catch (error) {
-      throw new OperationFailed(`the checkpoint: ${messageOf(error)}`);
+      if (codeOf(error) === 'ENOENT') return null;
+      throw new InvalidOperation(`${this.#file}: ${messageOf(error)}; use another --checkpoint`);
     }
   }
 
-  remove(): void {
-    rmSync(this.#file, { force: true });
+  #append(text: string): void {
+    const isNew = this.#size === null;
+    const size = (this.#size ?? 0) + Buffer.byteLength(text);
+    let file: number | undefined;
+    try {
+      file = openSync(this.#file, isNew ? 'ax' : constants.O_WRONLY | constants.O_APPEND, 0o600);
+      if (fstatSync(file).size !== (this.#size ?? 0)) throw this.#takenOver();
+      writeFileSync(file, text);
+      fsyncSync(file);
+      if (fstatSync(file).size !== size) throw this.#takenOver();
+      if (isNew) syncDirectory(dirname(this.#file));
+      this.#size = size;
+    } catch (error) {
+      if (error instanceof MigrationStopped) throw error;
+      if (codeOf(error) === (isNew ? 'EEXIST' : 'ENOENT')) throw this.#takenOver();
+      const other = isNew ? ', or name another file with --checkpoint' : '';
+      throw new MigrationStopped(
+        `the checkpoint cannot be written: ${messageOf(error)}. When that is fixed, run the same command again${other}`,
+      );
+    } finally {
+      if (file !== undefined) closeSync(file);
+    }
+  }
+
+  #takenOver(): MigrationStopped {
+    return new MigrationStopped(
+      `${this.#file} has been changed or removed, probably by another run of this migration. Unless that run succeeds, run the same command again`,
+    );
   }
 }
 
-const encoded = (key: string): string => Buffer.from(key, 'latin1').toString('base64');
-const decoded = (text: string): string => Buffer.from(text, 'base64').toString('latin1');
+const here = (): string => `${hostname()} ${bootId()} ${pidNamespace()}`;
 
-function isSaved(value: unknown): value is Saved {
+/** A run on another machine cannot be checked. If it is alive, it stops at its next page, because the file has changed. */
+const isAlive = (run: Run): boolean =>
+  run.place === here() && run.pid !== process.pid && run.startedAt !== '' && isRunning(run);
+
+/** Returns the value of each line, or null for a torn line. */
+function valuesIn(content: Buffer): unknown[] {
+  const values: unknown[] = [];
+  for (let start = 0; start < content.length; ) {
+    const newline = content.indexOf(NEWLINE, start);
+    const end = newline < 0 ? content.length : newline;
+    try {
+      values.push(JSON.parse(content.toString('utf8', start, end)));
+    } catch {
+      values.push(null);
+    }
+    start = end + 1;
+  }
+  return values;
+}
+
+const fingerprintsIn = (lines: readonly unknown[]): Fingerprints =>
+  new Fingerprints(lines.filter(line => typeof line === 'string').map(line => Buffer.from(line, 'base64')));
+
+function isHeader(value: unknown): value is Header {
   if (typeof value !== 'object' || value === null) return false;
-  const {
-    raftkvMigration,
-    from,
-    to,
-    lastKey,
-    copied,
-    gone = [],
-  } = value as Partial<Record<keyof Saved, unknown>>;
-  const areTexts =
-    Array.isArray(gone) && [from, to, lastKey, ...gone].every(text => typeof text === 'string');
-  return raftkvMigration === 1 && areTexts && Number.isInteger(copied) && Number(copied) >= 0;
+  const { raftkvMigration, from, to, gone = [] } = value as Partial<Record<keyof Header, unknown>>;
+  const areTexts = Array.isArray(gone) && [from, to, ...gone].every(text => typeof text === 'string');
+  return (raftkvMigration === 1 || raftkvMigration === 2) && areTexts;
 }
 
-function jsonIn(file: string): unknown {
-  try {
-    return JSON.parse(readFileSync(file, 'utf8'));
-  } catch {
-    return null;
-  }
-}
+const isRun = (value: unknown): value is Run =>
+  typeof value === 'object' && value !== null && 'pid' in value && Number.isInteger(value.pid);

@@ -38,6 +38,7 @@ export class ClusterEnd implements StoreEnd {
   readonly name: string;
   readonly hasFieldDeadlines: boolean;
   readonly lacksExpireTime: boolean;
+  readonly clockAheadMs: number;
   readonly gaps: readonly string[];
   readonly #masters: readonly Master[];
 
@@ -54,6 +55,7 @@ export class ClusterEnd implements StoreEnd {
     this.name = name;
     this.hasFieldDeadlines = masters.some(({ store }) => store.hasFieldDeadlines === true);
     this.lacksExpireTime = masters.some(({ store }) => store.lacksExpireTime === true);
+    this.clockAheadMs = Math.max(...masters.map(({ store }) => store.clockAheadMs ?? 0));
     this.gaps = [...new Set(masters.flatMap(({ store }) => store.gaps ?? []))];
     this.#masters = masters;
   }

@@ -36,6 +36,7 @@ export async function openEtcd(name: string, options: EtcdOptions): Promise<Stor
 class EtcdEnd implements StoreEnd {
   readonly name: string;
   readonly hasFieldDeadlines = true;
+  readonly wholeKeyLimit = '--max-request-bytes';
   readonly #engine: Engine & { close(): void };
   readonly #waiting = new Map<BatchId, (outcome: Outcome) => void>();
   #lastId = 0;

@@ -3,45 +3,70 @@
  *
  * @module
  */
-import { OperationFailed } from '../../base/console/cli-error.js';
-import { type FieldDeadlines, NO_FIELD_DEADLINES, type StoredRecord, shown } from './moving-key.js';
+import { MigrationStopped } from './migration-stopped.js';
+import { type StoredRecord, shown } from './moving-key.js';
 import type { CommandWords, StoreEnd } from './store-end.js';
 
-/** Maximum number of fields per command. */
+/** A command ends at this number of fields, or when their names reach this size. */
 const MAX_FIELDS = 512;
+const MAX_BYTES = 256 * 1024;
+/** Reply of HPEXPIRETIME for a field that exists and does not expire. */
+const NO_TTL = -1;
 
-/** Returns the expiry times of the fields in each hash. `texts` contains fields and values in turn. */
-export async function readFieldDeadlines(
+/**
+ * Returns the hashes with the expiry times of their fields. A field that has expired since HGETALL is left out, and so is a hash without
+ * other fields.
+ */
+export async function withFieldDeadlines(
   store: StoreEnd,
-  hashes: readonly Pick<StoredRecord, 'key' | 'texts'>[],
-): Promise<readonly FieldDeadlines[]> {
-  const fieldsOf = hashes.map(({ texts }) => texts.filter((_, at) => at % 2 === 0));
-  const answers = await store.read(
-    hashes.map(({ key }, at) => {
-      const fields = fieldsOf[at] ?? [];
-      return ['HPEXPIRETIME', key, 'FIELDS', String(fields.length), ...fields];
-    }),
+  records: readonly StoredRecord[],
+): Promise<StoredRecord[]> {
+  const questions = records.map(({ key, type, texts }) =>
+    type === 'hash'
+      ? fieldCommands(
+          ['HPEXPIRETIME', key],
+          texts.filter((_, at) => at % 2 === 0),
+        )
+      : [],
   );
-  return fieldsOf.map((fields, at) => {
-    const deadlines = answers[at];
-    if (!Array.isArray(deadlines)) return NO_FIELD_DEADLINES;
-    return new Map(
-      fields
-        .map((field, place) => [field, Number(deadlines[place])] as const)
-        .filter(([, deadline]) => deadline > 0),
-    );
+  const answers = (await store.read(questions.flat())).values();
+  return records.flatMap((record, at) => {
+    if (record.type !== 'hash') return [record];
+    const fieldDeadlines = new Map<string, number>();
+    const gone = new Set<string>();
+    for (const [, , , , ...fields] of questions[at] ?? []) {
+      const deadlines = answers.next().value;
+      for (const [place, field] of fields.entries()) {
+        const deadline = Number(Array.isArray(deadlines) ? deadlines[place] : null);
+        if (deadline > 0) fieldDeadlines.set(field, deadline);
+        else if (deadline !== NO_TTL) gone.add(field);
+      }
+    }
+    return withoutEndingFields({ ...record, fieldDeadlines }, gone) ?? [];
   });
 }
 
-/** @throws OperationFailed with the first field whose expiry time the target cannot store */
+/** Returns as many commands as these fields need. Each command is `start`, followed by `FIELDS count field…`. */
+function fieldCommands(start: CommandWords, fields: readonly string[]): CommandWords[] {
+  const commands: CommandWords[] = [];
+  for (let at = 0; at < fields.length; ) {
+    const first = at;
+    for (let bytes = 0; at < fields.length && at - first < MAX_FIELDS && bytes < MAX_BYTES; at++)
+      bytes += fields[at]?.length ?? 0;
+    commands.push([...start, 'FIELDS', String(at - first), ...fields.slice(first, at)]);
+  }
+  return commands;
+}
+
+/** @throws MigrationStopped with the first field whose expiry time the target cannot store */
 export function mustKeepFieldDeadlines(to: StoreEnd, records: readonly StoredRecord[]): void {
   if (to.hasFieldDeadlines === true) return;
   for (const { key, fieldDeadlines } of records) {
     const [field] = fieldDeadlines.keys();
     if (field === undefined) continue;
-    throw new OperationFailed(
+    throw new MigrationStopped(
       `field ${shown(field)} of hash ${shown(key)} has a TTL, ` +
-        `which ${to.name} does not support; remove the TTL with HPERSIST`,
+        `which ${to.name} does not support; remove the TTL with HPERSIST, and run the same command again`,
     );
   }
 }
@@ -53,14 +78,9 @@ export function fieldDeadlineCommands({ key, fieldDeadlines }: StoredRecord): Co
     if (fields === undefined) byDeadline.set(deadlineMs, [field]);
     else fields.push(field);
   }
-  const commands: CommandWords[] = [];
-  for (const [deadlineMs, fields] of byDeadline) {
-    for (let at = 0; at < fields.length; at += MAX_FIELDS) {
-      const some = fields.slice(at, at + MAX_FIELDS);
-      commands.push(['HPEXPIREAT', key, String(deadlineMs), 'FIELDS', String(some.length), ...some]);
-    }
-  }
-  return commands;
+  return [...byDeadline].flatMap(([deadlineMs, fields]) =>
+    fieldCommands(['HPEXPIREAT', key, String(deadlineMs)], fields),
+  );
 }
 
 /** Returns the record without the given fields, which expire soon. Undefined if no field is left. */

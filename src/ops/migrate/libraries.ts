@@ -4,38 +4,72 @@
  * @module
  */
 import { OperationFailed } from '../../base/console/cli-error.js';
-import type { StoreEnd } from './store-end.js';
+import type { EarlierRuns, MigrationCheckpoint } from './checkpoint.js';
+import type { Stores } from './comparison.js';
+import { fingerprintOf } from './fingerprints.js';
+import { MigrationStopped } from './migration-stopped.js';
+import { type Libraries, LibrariesHidden, type StoreEnd } from './store-end.js';
 
 export interface CopiedLibraries {
   /** Names of the libraries that both stores now have. */
   readonly libraries: readonly string[];
-  /** Reason why other libraries were not copied, or null if all were copied. */
+  /** Reason why the libraries were not copied: the source does not show them, or the target has no functions. Null if all were copied. */
   readonly librariesLeft: string | null;
 }
 
-/**
- * Copies the libraries. A library that differs in the target is replaced only with `overwrite`. Libraries that cannot be copied do not stop
- * the migration.
- */
+interface LibraryOptions extends Stores {
+  readonly checkpoint: MigrationCheckpoint;
+  readonly overwrite: boolean;
+}
+
+/** Copies the libraries. A library of the target that no earlier run has loaded is replaced only with `overwrite`. @throws OperationFailed */
 export async function copyLibraries(
-  from: StoreEnd,
-  to: StoreEnd,
-  overwrite: boolean,
+  { from, to, checkpoint, overwrite }: LibraryOptions,
+  earlier: EarlierRuns | null,
 ): Promise<CopiedLibraries> {
-  const libraries: string[] = [];
-  try {
-    const wanted = (await from.libraries?.()) ?? new Map<string, string>();
-    if (wanted.size === 0) return { libraries, librariesLeft: null };
-    if (to.libraries === undefined) throw new OperationFailed(`${to.name} does not support functions`);
-    const present = await to.libraries('all');
-    for (const [name, text] of wanted) {
-      const options = overwrite ? ['REPLACE'] : [];
-      if (present.get(name) !== text) await to.write([['FUNCTION', 'LOAD', ...options, text]]);
-      libraries.push(name);
+  const wanted = await librariesOf(from);
+  if (wanted instanceof LibrariesHidden) return { libraries: [], librariesLeft: wanted.message };
+  const none = { libraries: [], librariesLeft: null };
+  if (wanted.size === 0 && earlier === null) return none;
+  const unsupported = { libraries: [], librariesLeft: `${to.name} does not support functions` };
+  if (to.libraries === undefined) return wanted.size === 0 ? none : unsupported;
+  const anywhere = await librariesOf(to);
+  if (anywhere instanceof LibrariesHidden) {
+    if (wanted.size === 0) return none;
+    throw anywhere;
+  }
+  const everywhere = await to.libraries('all');
+  const isOwn = (name: string, text: string): boolean =>
+    earlier?.written.has(fingerprintOf('library', name, [text])) === true;
+  for (const [name, text] of anywhere) {
+    if (!wanted.has(name) || wanted.get(name) === text || overwrite || isOwn(name, text)) continue;
+    throw new MigrationStopped(
+      `${to.name} has another function library with the name ${name}. To replace it, run the same command with --overwrite`,
+    );
+  }
+  checkpoint.add([...wanted].map(([name, text]) => fingerprintOf('library', name, [text])));
+  for (const [name, text] of everywhere) {
+    if (!wanted.has(name) && isOwn(name, text)) await to.write([['FUNCTION', 'DELETE', name]]);
+  }
+  for (const [name, text] of wanted) {
+    if (everywhere.get(name) === text) continue;
+    try {
+      await to.write([['FUNCTION', 'LOAD', ...(anywhere.has(name) ? ['REPLACE'] : []), text]]);
+    } catch (error) {
+      if (!(error instanceof OperationFailed)) throw error;
+      // Redis has functions from version 7 on.
+      if (/unknown command/.test(error.message)) return unsupported;
+      throw new OperationFailed(`${error.message} (while loading the function library ${name})`);
     }
-    return { libraries, librariesLeft: null };
+  }
+  return { libraries: [...wanted.keys()], librariesLeft: null };
+}
+
+async function librariesOf(store: StoreEnd): Promise<Libraries | LibrariesHidden> {
+  try {
+    return (await store.libraries?.('any')) ?? new Map();
   } catch (error) {
-    if (error instanceof OperationFailed) return { libraries, librariesLeft: error.message };
+    if (error instanceof LibrariesHidden) return error;
     throw error;
   }
 }

@@ -3,284 +3,197 @@
  *
  * @module
  */
-import { createHash } from 'node:crypto';
 import { OperationFailed } from '../../base/console/cli-error.js';
 import type { ProgressLine } from '../../base/console/progress-line.js';
 import { plainCount } from '../../base/text/count.js';
-import { VALUE_TYPES, type ValueType } from '../../store/kv/values/value-types.js';
-import type { MigrationCheckpoint } from './checkpoint.js';
-import { endingFields, mustKeepFieldDeadlines, withoutEndingFields } from './field-deadlines.js';
+import type { EarlierRuns, MigrationCheckpoint } from './checkpoint.js';
+import { type Compared, compareStores, newInSource, type Stores } from './comparison.js';
+import { mustKeepFieldDeadlines } from './field-deadlines.js';
+import { fingerprintsOf } from './fingerprints.js';
 import { type CopiedLibraries, copyLibraries } from './libraries.js';
-import { type StoredRecord, shown } from './moving-key.js';
-import type { StoreEnd } from './store-end.js';
-import { byBytes, canonicalOf, commandsFor, readRecords } from './stored-record.js';
+import { MigrationStopped } from './migration-stopped.js';
+import { shown } from './moving-key.js';
+import { examineTarget, foreignKeys, isOwn } from './own-keys.js';
+import { listKeys, pagesOf, readPage } from './pages.js';
+import type { CommandWords, StoreEnd } from './store-end.js';
+import { commandsFor, isSameRecord } from './stored-record.js';
 
-export interface MigrationOptions {
-  readonly from: StoreEnd;
-  readonly to: StoreEnd;
+export interface MigrationOptions extends Stores {
   readonly checkpoint: MigrationCheckpoint;
   readonly progress: ProgressLine;
   /** Allows a target that already has keys. Keys with the same name are replaced, and the others stay. */
   readonly overwrite: boolean;
 }
 
-export interface MigrationResult extends CopiedLibraries {
-  /** Number of keys that are in both stores and were compared. */
-  readonly keys: number;
-  readonly byType: ReadonlyMap<ValueType, number>;
+export interface MigrationResult extends CopiedLibraries, Pick<Compared, 'keys' | 'byType' | 'sha256'> {
   /** Number of keys copied by an earlier run. */
   readonly resumedAfter: number;
-  /** Hash of all keys, types, values and expiry times. It is the same for both stores. */
-  readonly sha256: string;
   /** Other databases of the source that contain keys. */
   readonly notMoved: readonly number[];
-  /** What the source may have kept back. */
+  /** What the source may have kept back, and what the target has besides. */
   readonly warnings: readonly string[];
 }
 
-const SCAN_COUNT = '1000';
-const MAX_KEYS = 512;
-const FEWEST_KEYS = 8;
-const LARGE_PAGE_BYTES = 4 * 1024 * 1024;
-const SMALL_PAGE_BYTES = 1024 * 1024;
 /** Copying and comparing each count as half of the progress. */
 const HALF = 0.5;
-/** Tolerance for different clocks. A key that expires this soon may be missing in one store only. */
-const EXPIRY_SLACK_MS = 2_000;
-/** A busy server may pause between TIME and PTTL. */
-const PTTL_SLACK_MS = 2_000;
+const DELETED_AT_ONCE = 512;
+/** From this size on, a value is a likely cause of a failed write. */
+const LARGE_BYTES = 1024 * 1024;
 
-/** @throws OperationFailed; copied keys stay, and the checkpoint contains the progress */
+/** @throws MigrationStopped with a cause and a remedy; copied keys stay, and the checkpoint has their fingerprints */
 export async function migrate(options: MigrationOptions): Promise<MigrationResult> {
+  try {
+    return await copyAndCompare(options);
+  } catch (error) {
+    if (!(error instanceof OperationFailed) || error instanceof MigrationStopped) throw error;
+    throw new MigrationStopped(
+      `${error.message}\nThe copy is not complete. When that is fixed, run the same command again`,
+    );
+  }
+}
+
+async function copyAndCompare(options: MigrationOptions): Promise<MigrationResult> {
   const { from, to, checkpoint, progress, overwrite } = options;
   const earlier = checkpoint.read();
   if (earlier === null && !overwrite) await mustBeEmpty(to);
+  checkpoint.begin();
   progress.update(null, `listing the keys of ${from.name}`);
   const keys = await listKeys(from);
-  const left = earlier === null || earlier.copied === 0 ? keys : keys.filter(key => key > earlier.lastKey);
-  // From here on the target may have keys, which must not stop the next run.
-  if (earlier === null) checkpoint.write({ lastKey: '', copied: 0 });
-  if (earlier?.gone?.length) await to.write(earlier.gone.map(key => ['DEL', key]));
-  await copy(options, left, earlier?.copied ?? 0, keys.length);
-  const { hasExpiringFields, ...result } = await verify(options, keys);
+  const known = new Set(keys);
+  const warnings = earlier === null ? [] : await removeStale(options, earlier, known);
+  const resumedAfter = await copy(options, earlier, keys);
+  const { hasExpiringFields, rounded, ...result } = await compareStores(options, keys, count =>
+    progress.update(HALF + (HALF * count) / keys.length, `compared ${count} of ${keys.length} keys`),
+  );
+  // The count comes before the second listing, which names a key that a writer has added.
   const census = await from.census?.();
+  const added = (await listKeys(from)).find(key => !known.has(key));
+  if (added !== undefined) throw newInSource(added);
   if ((census?.lastingKeys ?? 0) > keys.length) {
-    throw new OperationFailed(
-      `${from.name} counts ${plainCount(census?.lastingKeys ?? 0, 'key')} without a TTL, but has listed only ${keys.length}: the others are missing in the target`,
+    throw new MigrationStopped(
+      `${from.name} counts ${plainCount(census?.lastingKeys ?? 0, 'key')} without a TTL, but has listed only ${keys.length}: the others are missing in the target. ` +
+        'Give the user the right ~*, stop all writes to the source, and run the same command again',
     );
   }
-  const warnings = [...(from.gaps ?? []), ...(census?.gaps ?? [])];
+  warnings.push(...(from.gaps ?? []), ...(census?.gaps ?? []));
   if (census?.hasExpiringFields === true && !hasExpiringFields)
     warnings.push('the source counts hash fields with a TTL, but has shown none: their TTLs may be missing');
-  if (!overwrite) await mustHoldNoMore(to, keys);
-  const copied = await copyLibraries(from, to, overwrite);
-  checkpoint.remove();
-  return {
-    ...result,
-    ...copied,
-    resumedAfter: earlier?.copied ?? 0,
-    notMoved: census?.otherDatabases ?? [],
-    warnings,
-  };
-}
-
-/** Thrown if the stores differ at a key. */
-class Difference extends Error {
-  constructor(key: string, what: string) {
-    super(`key ${shown(key)} ${what}`);
-  }
-}
-
-/** Compares the stores, and lists the source again. After a difference, the next run starts from the beginning. */
-async function verify(options: MigrationOptions, keys: readonly string[]): ReturnType<typeof compare> {
-  const { from, checkpoint } = options;
-  try {
-    const result = await compare(options, keys);
-    const known = new Set(keys);
-    const added = (await listKeys(from)).find(key => !known.has(key));
-    if (added !== undefined) throw new Difference(added, 'is new in the source');
-    return result;
-  } catch (error) {
-    if (!(error instanceof Difference)) throw error;
-    const present = new Set(await listKeys(from));
-    checkpoint.write({ lastKey: '', copied: 0, gone: keys.filter(key => !present.has(key)) });
-    throw new OperationFailed(
-      `${error.message}: did another program write meanwhile? Stop it and run the same command again, which copies all keys anew`,
+  if (rounded > 0)
+    warnings.push(
+      `rounded by up to a second: the expiry of ${plainCount(rounded, 'key')}, more than 140,000 years from now`,
     );
-  }
+  const extra = overwrite ? undefined : (await listKeys(to)).find(key => !known.has(key));
+  if (extra !== undefined) throw writerAtTarget(`a key that the source does not have: ${shown(extra)}`);
+  const copied = await copyLibraries(options, earlier);
+  checkpoint.remove();
+  return { ...result, ...copied, resumedAfter, notMoved: census?.otherDatabases ?? [], warnings };
 }
 
 async function mustBeEmpty(to: StoreEnd): Promise<void> {
   const [size] = await to.read([['DBSIZE']]);
   if (Number(size) > 0) {
-    throw new OperationFailed(
+    throw new MigrationStopped(
       `${to.name} already has ${plainCount(Number(size), 'key')}; use --overwrite to write to it anyway`,
     );
   }
 }
 
-/** Returns all keys without duplicates, sorted by their bytes. They are copied in this order. */
-async function listKeys(store: StoreEnd): Promise<string[]> {
-  const keys = new Set<string>();
-  let cursor = '0';
-  do {
-    const [page] = await store.read([['SCAN', cursor, 'COUNT', SCAN_COUNT]]);
-    if (!Array.isArray(page)) throw new OperationFailed(`${store.name}: SCAN returned no list of keys`);
-    const [next, found] = page;
-    cursor = String(next);
-    for (const key of Array.isArray(found) ? found : []) keys.add(String(key));
-  } while (cursor !== '0');
-  return [...keys].sort(byBytes);
-}
+const writerAtTarget = (what: string): MigrationStopped =>
+  new MigrationStopped(
+    `the target has ${what}; another program writes to the target. ` +
+      'Stop that program. To replace keys of the same name and keep the others, run the same command with --overwrite',
+  );
 
-async function copy(
-  { from, to, checkpoint, progress }: MigrationOptions,
-  keys: readonly string[],
-  before: number,
-  total: number,
-): Promise<void> {
-  let copied = before;
-  for await (const page of pagesOf(from, keys)) {
-    const nowMs = Date.now();
-    mustKeepFieldDeadlines(to, page.records);
+/** Checks the target of an earlier run, and deletes the keys that the source has deleted since. Returns warnings. */
+async function removeStale(
+  options: MigrationOptions,
+  earlier: EarlierRuns,
+  keys: ReadonlySet<string>,
+): Promise<string[]> {
+  const { from, to, checkpoint, progress, overwrite } = options;
+  progress.update(null, `checking the keys of ${to.name}`);
+  const { stale, foreign } = await examineTarget(options, earlier, keys, overwrite);
+  if (foreign.length > 0 && !overwrite) throw foreignKeys(options, earlier, foreign);
+  // A Redis without persistence is empty after a restart, and the target then has the only copy.
+  if (keys.size === 0 && stale.length > 0 && !overwrite) {
+    throw new MigrationStopped(
+      `${from.name} is empty now, but an earlier run has copied ${plainCount(stale.length, 'key')} from it. ` +
+        'Nothing was changed. To delete them in the target too, run the same command with --overwrite',
+    );
+  }
+  for (let at = 0; at < stale.length; at += DELETED_AT_ONCE) {
+    checkpoint.add([]);
     await write(
       to,
-      page.records.filter(record => isAlive(record, nowMs)),
+      stale.slice(at, at + DELETED_AT_ONCE).map(key => ['DEL', key]),
     );
-    copied += page.keys.length;
-    checkpoint.write({ lastKey: page.keys.at(-1) ?? '', copied });
-    progress.update((HALF * copied) / Math.max(1, total), `copied ${copied} of ${total} keys`);
   }
+  const [first] = foreign;
+  if (first === undefined) return [];
+  return [
+    `the target keeps ${plainCount(foreign.length, 'key')} that the source does not have, such as ${shown(first)}`,
+  ];
+}
+
+/** Writes each key that the target lacks or has with another value. Returns the number of keys that an earlier run has finished. */
+async function copy(
+  options: MigrationOptions,
+  earlier: EarlierRuns | null,
+  keys: readonly string[],
+): Promise<number> {
+  const { from, to, checkpoint, progress, overwrite } = options;
+  let copied = 0;
+  let finished = 0;
+  for await (const page of pagesOf(from, keys, 'source')) {
+    const records = [...page.records.values()];
+    mustKeepFieldDeadlines(to, records);
+    const fingerprints = records.flatMap(fingerprintsOf).filter(each => earlier?.written.has(each) !== true);
+    const present = await readPage(to, page.keys, 'target');
+    const commands = page.keys.flatMap(key => {
+      const [read, written] = [page.records.get(key), present.records.get(key)];
+      if (read !== undefined && written !== undefined && isSameRecord(read, written)) {
+        finished++;
+        return [];
+      }
+      const isTaken = written !== undefined || present.unreadable.has(key);
+      if (isTaken && !overwrite && (written === undefined || !isOwn(options, earlier, read, written)))
+        throw writerAtTarget(`a key that this migration has not written: ${shown(key)}`);
+      if (read !== undefined) return commandsFor(read);
+      return isTaken ? [['DEL', key]] : [];
+    });
+    checkpoint.add(fingerprints);
+    if (commands.length > 0) await write(to, commands);
+    copied += page.keys.length;
+    progress.update((HALF * copied) / keys.length, `copied ${copied} of ${keys.length} keys`);
+  }
+  return earlier === null ? 0 : finished;
 }
 
 /** A store may close the connection at a value that is too large, so the error names the keys itself. @throws OperationFailed */
-async function write(to: StoreEnd, records: readonly StoredRecord[]): Promise<void> {
-  const commands = records.flatMap(commandsFor);
+async function write(to: StoreEnd, commands: readonly CommandWords[]): Promise<void> {
   try {
     await to.write(commands);
   } catch (error) {
-    if (!(error instanceof OperationFailed)) throw error;
-    let largest = { key: '', bytes: 0 };
-    for (const [, key = '', ...words] of commands) {
-      for (const { length } of words) if (length > largest.bytes) largest = { key, bytes: length };
-    }
-    const range = [...new Set([records[0], records.at(-1)])]
-      .map(record => shown(record?.key ?? ''))
+    if (!(error instanceof OperationFailed) || error instanceof MigrationStopped) throw error;
+    const range = [...new Set([commands[0]?.[1], commands.at(-1)?.[1]])]
+      .map(key => shown(key ?? ''))
       .join(' to ');
-    const size =
-      largest.bytes < SMALL_PAGE_BYTES
-        ? ''
-        : `; key ${shown(largest.key)} has a value of ${largest.bytes} bytes, which max_value_bytes or proto-max-bulk-len of the target must allow`;
-    throw new OperationFailed(`${error.message} (while writing ${range}${size})`);
+    throw new OperationFailed(`${error.message} (while writing ${range}${sizeHint(to, commands)})`);
   }
 }
 
-/** Reads both stores and compares each key. */
-async function compare(
-  { from, to, progress }: MigrationOptions,
-  keys: readonly string[],
-): Promise<Pick<MigrationResult, 'keys' | 'byType' | 'sha256'> & { readonly hasExpiringFields: boolean }> {
-  const digest = createHash('sha256');
-  const byType = new Map<ValueType, number>(VALUE_TYPES.map(type => [type, 0]));
-  let count = 0;
-  let compared = 0;
-  let hasExpiringFields = false;
-  const isExact = from.lacksExpireTime !== true && to.lacksExpireTime !== true;
-  for await (const page of pagesOf(from, keys)) {
-    const theirs = new Map((await readRecords(to, page.keys)).map(record => [record.key, record]));
-    const ours = new Map(page.records.map(record => [record.key, record]));
-    for (const key of page.keys) {
-      const [read, written] = [ours.get(key), theirs.get(key)];
-      const record = sameOnBothSides(key, isExact ? read : withDeadlineOf(written, read), written);
-      if (record === null) continue;
-      byType.set(record.type, (byType.get(record.type) ?? 0) + 1);
-      count++;
-      digest.update(canonicalOf(record), 'latin1');
-    }
-    hasExpiringFields ||= page.records.some(({ fieldDeadlines }) => fieldDeadlines.size > 0);
-    compared += page.keys.length;
-    progress.update(
-      HALF + (HALF * compared) / Math.max(1, keys.length),
-      `compared ${compared} of ${keys.length} keys`,
-    );
+/** Names the largest value with the setting that limits it, or returns nothing if all values are small. */
+function sizeHint({ wholeKeyLimit }: StoreEnd, commands: readonly CommandWords[]): string {
+  const sizes = new Map<string, number>();
+  for (const [, key = '', ...words] of commands) {
+    let bytes = sizes.get(key) ?? 0;
+    for (const { length } of words)
+      bytes = wholeKeyLimit === undefined ? Math.max(bytes, length) : bytes + length;
+    sizes.set(key, bytes);
   }
-  return { keys: count, byType, sha256: digest.digest('hex'), hasExpiringFields };
+  const [key, bytes] = [...sizes].reduce((one, other) => (other[1] > one[1] ? other : one), ['', 0]);
+  const limit = wholeKeyLimit ?? 'max_value_bytes or proto-max-bulk-len';
+  return bytes < LARGE_BYTES
+    ? ''
+    : `; key ${shown(key)} has a value of ${bytes} bytes, which ${limit} of the target must allow`;
 }
-
-/** Gives `read` the expiry of `written`, if both differ only as two readings of PTTL do. */
-function withDeadlineOf(
-  written: StoredRecord | undefined,
-  read: StoredRecord | undefined,
-): StoredRecord | undefined {
-  if (read?.deadlineMs == null || written?.deadlineMs == null) return read;
-  const { deadlineMs } = written;
-  return Math.abs(read.deadlineMs - deadlineMs) <= PTTL_SLACK_MS ? { ...read, deadlineMs } : read;
-}
-
-/** Returns null if the key has expired in at least one store. @throws Difference */
-function sameOnBothSides(
-  key: string,
-  read: StoredRecord | undefined,
-  written: StoredRecord | undefined,
-): StoredRecord | null {
-  const endMs = Date.now() + EXPIRY_SLACK_MS;
-  const ending = endingFields([read, written], endMs);
-  const [ours, theirs] = [read, written].map(record => withoutEndingFields(record, ending));
-  if (ours !== undefined && theirs !== undefined && canonicalOf(ours) === canonicalOf(theirs)) return ours;
-  const isOver = [ours, theirs].every(record => record === undefined || !isAlive(record, endMs));
-  if (isOver) return null;
-  const what =
-    theirs === undefined
-      ? 'is missing in the target'
-      : ours === undefined
-        ? 'is gone from the source'
-        : 'differs';
-  throw new Difference(key, what);
-}
-
-async function mustHoldNoMore(to: StoreEnd, keys: readonly string[]): Promise<void> {
-  const known = new Set(keys);
-  const extra = (await listKeys(to)).find(key => !known.has(key));
-  if (extra !== undefined) {
-    throw new OperationFailed(
-      `the target has a key that the source does not have: ${shown(extra)}; another program writes to the target`,
-    );
-  }
-}
-
-interface Page {
-  readonly keys: readonly string[];
-  readonly records: readonly StoredRecord[];
-}
-
-/** Returns all records of these keys in order. The next page is read while the current one is processed. */
-async function* pagesOf(store: StoreEnd, keys: readonly string[]): AsyncGenerator<Page> {
-  let size = MAX_KEYS / 8;
-  let next = 0;
-  const read = async (): Promise<Page | null> => {
-    const some = keys.slice(next, next + size);
-    if (some.length === 0) return null;
-    next += some.length;
-    const records = await readRecords(store, some);
-    size = sizeAfter(size, records);
-    return { keys: some, records };
-  };
-  let reading = read();
-  for (let page = await reading; page !== null; page = await reading) {
-    reading = read();
-    // The caller handles an error when it awaits the page. If processing fails earlier, this prevents an unhandled rejection.
-    reading.catch(() => undefined);
-    yield page;
-  }
-}
-
-/** Returns the number of keys on the next page, which is smaller if the values are large. */
-function sizeAfter(size: number, records: readonly StoredRecord[]): number {
-  let bytes = 0;
-  for (const { texts } of records) for (const text of texts) bytes += text.length;
-  if (bytes > LARGE_PAGE_BYTES) return Math.max(FEWEST_KEYS, size >> 1);
-  return bytes < SMALL_PAGE_BYTES ? Math.min(MAX_KEYS, size << 1) : size;
-}
-
-const isAlive = ({ deadlineMs }: StoredRecord, nowMs: number): boolean =>
-  deadlineMs === null || deadlineMs > nowMs;

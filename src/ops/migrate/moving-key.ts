@@ -22,6 +22,12 @@ export interface StoredRecord {
   readonly fieldDeadlines: FieldDeadlines;
 }
 
+/** Whether an expiry is more than 140,000 years away. A node of this project rounds such a time, and so does a JavaScript number. */
+export const isFarDeadline = (deadlineMs: number): boolean => deadlineMs > 2 ** 52;
+
+/** Reads an expiry time of Redis. The highest one, 2^63 - 1, would be rounded up to a number that no store accepts. */
+export const deadlineIn = (reply: unknown): number => Math.min(Number(reply), 2 ** 63 - 2048);
+
 /** Formats a key for a message: as text if it is UTF-8, otherwise with escaped bytes. */
 export function shown(key: string): string {
   const text = textOfBytes(key);

@@ -12,7 +12,14 @@ import { InvalidOperation, OperationFailed } from '../../base/console/cli-error.
 import { credentialsFor, credentialsIn } from '../../base/console/store-credentials.js';
 import { withoutPassword } from '../../base/console/without-password.js';
 import { ClusterEnd, type SlotRange, slotRangesOf } from './cluster-end.js';
-import type { Census, CommandWords, Libraries, PlainReply, StoreEnd } from './store-end.js';
+import {
+  type Census,
+  type CommandWords,
+  type Libraries,
+  LibrariesHidden,
+  type PlainReply,
+  type StoreEnd,
+} from './store-end.js';
 
 const CONNECT_TIMEOUT_MS = 5_000;
 /** Timeout of a reply, because a large store may be slow. */
@@ -121,8 +128,10 @@ async function openOne(address: StorePlace): Promise<RedisEnd> {
     const connection = await connect({ ...address, timeoutMs: ANSWER_TIMEOUT_MS, encoding: 'latin1' });
     const path = database === 0 ? '' : `/${database}`;
     try {
+      const askedAtMs = Date.now();
       const survey = await ServerSurvey.of(words => connection.execute(words));
       const store = new RedisEnd(`${scheme}://${host}:${port}${path}`, database, connection, survey);
+      store.clockAheadMs = clockAheadMs(Number(survey.facts.server_time_usec) / 1000, askedAtMs, Date.now());
       // A server refuses only commands that it has. If this user may not read the TTLs of a real key, the copy stops there.
       store.hasFieldDeadlines =
         (await survey.ask('HPEXPIRETIME', NO_HASH, 'FIELDS', '1', 'f').catch(ifMoved)).kind !== 'no';
@@ -138,6 +147,12 @@ async function openOne(address: StorePlace): Promise<RedisEnd> {
   }
 }
 
+/** Returns the least difference of the clocks that explains a time which a server has read during a request. */
+function clockAheadMs(serverMs: number, askedAtMs: number, answeredAtMs: number): number {
+  if (serverMs < askedAtMs) return serverMs - askedAtMs;
+  return serverMs > answeredAtMs ? serverMs - answeredAtMs : 0;
+}
+
 /** A node of a Redis Cluster redirects only commands that it has. */
 function ifMoved(error: unknown): { readonly kind: 'yes' } {
   if (error instanceof ClientError && /^(?:MOVED|ASK|CLUSTERDOWN)$/.test(error.replyCode ?? ''))
@@ -149,6 +164,7 @@ class RedisEnd implements StoreEnd {
   readonly name: string;
   hasFieldDeadlines = false;
   lacksExpireTime = false;
+  clockAheadMs = 0;
   gaps: readonly string[] = [];
   readonly #survey: ServerSurvey;
   readonly #database: number;
@@ -206,7 +222,7 @@ class RedisEnd implements StoreEnd {
   /** Returns no libraries for Redis versions before 7, which do not support them. */
   async libraries(): Promise<Libraries> {
     const { value, gap } = await this.#survey.libraries().catch(this.#fail);
-    if (gap !== null) throw new OperationFailed(`${this.name}: ${gap}`);
+    if (gap !== null) throw new LibrariesHidden(`${this.name}: ${gap}`);
     return new Map(value);
   }
 

@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { OperationFailed } from '../../base/console/cli-error.js';
 
 /** A reply without protocol types. Text has one character per byte, and arrays may be nested. */
 export type PlainReply = string | number | bigint | null | readonly PlainReply[];
@@ -17,6 +18,10 @@ export interface StoreEnd {
   readonly hasFieldDeadlines?: boolean;
   /** Whether the store lacks PEXPIRETIME, as Redis 6 does. An expiry is then computed from TIME and PTTL, and is not exact. */
   readonly lacksExpireTime?: boolean;
+  /** Setting that limits the size of a whole collection. Absent if the store limits only strings and elements. */
+  readonly wholeKeyLimit?: string;
+  /** Time by which the store's clock is ahead of this machine's. Absent if the store does not tell. */
+  readonly clockAheadMs?: number;
   /** Executes read-only commands in order. @throws OperationFailed if one of them fails */
   read(commands: readonly CommandWords[]): Promise<readonly PlainReply[]>;
   /** Executes commands that may be repeated, in order. @throws OperationFailed if one of them may not have been executed */
@@ -25,7 +30,7 @@ export interface StoreEnd {
   readonly gaps?: readonly string[];
   /** Returns the store's own counts, which do not depend on the commands of the copy. Absent if the store has none. */
   census?(): Promise<Census>;
-  /** Returns the function libraries. Absent if the store does not support them. @throws OperationFailed if they cannot be read */
+  /** Returns the function libraries. Absent if the store does not support them. @throws LibrariesHidden, OperationFailed */
   libraries?(on?: 'any' | 'all'): Promise<Libraries>;
   close(): void;
 }
@@ -41,3 +46,6 @@ export interface Census {
 
 /** Source code of the libraries by name. */
 export type Libraries = ReadonlyMap<string, string>;
+
+/** Thrown if a store may have libraries, but does not show them to this user. */
+export class LibrariesHidden extends OperationFailed {}

@@ -7,8 +7,9 @@
 import { OperationFailed } from '../../base/console/cli-error.js';
 import { formatDouble, parseDouble } from '../../store/kv/numbers/double.js';
 import { collectionTypeNamed, type ValueType } from '../../store/kv/values/value-types.js';
-import { fieldDeadlineCommands, readFieldDeadlines } from './field-deadlines.js';
-import { NO_FIELD_DEADLINES, type StoredRecord, shown } from './moving-key.js';
+import { fieldDeadlineCommands, withFieldDeadlines } from './field-deadlines.js';
+import { MigrationStopped } from './migration-stopped.js';
+import { deadlineIn, NO_FIELD_DEADLINES, type StoredRecord, shown } from './moving-key.js';
 import type { CommandWords, PlainReply, StoreEnd } from './store-end.js';
 import { streamCommands, streamTexts } from './stream-parts.js';
 
@@ -16,8 +17,40 @@ import { streamCommands, streamTexts } from './stream-parts.js';
 const MAX_TEXTS = 512;
 const MAX_BYTES = 256 * 1024;
 
-/** Returns the records of existing keys, in the given order. @throws OperationFailed for a type that this project does not support */
-export async function readRecords(store: StoreEnd, keys: readonly string[]): Promise<StoredRecord[]> {
+/** Reply of PEXPIRETIME for a key that does not exist. */
+const NO_KEY = -2;
+
+/**
+ * Returns the records of existing keys, in the given order.
+ * @param unreadable receives the keys whose type or format this project does not support. Without it, such a key is an error
+ * @throws OperationFailed
+ */
+export async function readRecords(
+  store: StoreEnd,
+  keys: readonly string[],
+  unreadable?: Set<string>,
+): Promise<StoredRecord[]> {
+  if (keys.length === 0) return [];
+  try {
+    const records = await readValues(store, keys, (key, error) => {
+      if (unreadable === undefined) throw error;
+      unreadable.add(key);
+    });
+    return store.hasFieldDeadlines === true ? await withFieldDeadlines(store, records) : records;
+  } catch (error) {
+    if (!(error instanceof OperationFailed) || !error.message.startsWith(`${store.name}: WRONGTYPE`))
+      throw error;
+    throw new MigrationStopped(
+      `a key has changed its type: another program writes to ${store.name}. Stop that program, and run the same command again`,
+    );
+  }
+}
+
+async function readValues(
+  store: StoreEnd,
+  keys: readonly string[],
+  onUnreadable: (key: string, error: MigrationStopped) => void,
+): Promise<StoredRecord[]> {
   const asked = await store.read(
     keys.flatMap(key => [
       ['TYPE', key],
@@ -27,29 +60,31 @@ export async function readRecords(store: StoreEnd, keys: readonly string[]): Pro
   const found: { readonly key: string; readonly type: ValueType; readonly deadlineMs: number | null }[] = [];
   for (const [at, key] of keys.entries()) {
     const type = String(asked[2 * at]);
-    const deadline = Number(asked[2 * at + 1]);
-    if (type === 'none') continue;
-    if (!isValueType(type)) {
-      throw new OperationFailed(`${store.name}: key ${shown(key)} is a ${type}, which is not supported`);
+    const deadline = deadlineIn(asked[2 * at + 1]);
+    if (type === 'none' || deadline === NO_KEY) continue;
+    if (isValueType(type)) found.push({ key, type, deadlineMs: deadline < 0 ? null : deadline });
+    else {
+      const what = `${store.name}: key ${shown(key)} is a ${type}, which is not supported`;
+      onUnreadable(
+        key,
+        new MigrationStopped(`${what}. Delete the key there, and run the same command again`),
+      );
     }
-    found.push({ key, type, deadlineMs: deadline < 0 ? null : deadline });
   }
   const values = await store.read(
     found.map(({ key, type }) => collectionTypeNamed(type)?.commands.read(key) ?? ['GET', key]),
   );
-  const records = found.flatMap((record, at) => {
-    const texts = textsOf(record, values[at] ?? null);
-    // The key may have been removed between the two requests.
-    return texts.length === 0 ? [] : [{ ...record, texts, fieldDeadlines: NO_FIELD_DEADLINES }];
+  return found.flatMap((record, at) => {
+    try {
+      const texts = textsOf(record, values[at] ?? null);
+      // The key may have been removed between the two requests.
+      return texts.length === 0 ? [] : [{ ...record, texts, fieldDeadlines: NO_FIELD_DEADLINES }];
+    } catch (error) {
+      if (!(error instanceof MigrationStopped)) throw error;
+      onUnreadable(record.key, error);
+      return [];
+    }
   });
-  if (store.hasFieldDeadlines !== true) return records;
-  const hashes = records.filter(({ type }) => type === 'hash');
-  const deadlines = await readFieldDeadlines(store, hashes);
-  const byKey = new Map(hashes.map(({ key }, at) => [key, deadlines[at] ?? NO_FIELD_DEADLINES]));
-  return records.map(record => ({
-    ...record,
-    fieldDeadlines: byKey.get(record.key) ?? NO_FIELD_DEADLINES,
-  }));
 }
 
 /** Returns commands that create the key regardless of its previous state. They may be repeated. */
@@ -63,15 +98,41 @@ export function commandsFor(record: StoredRecord): CommandWords[] {
   const parts =
     type === 'stream'
       ? streamCommands(key, texts)
-      : partsOf(texts).map(part => collection.commands.add(key, part));
+      : partsOf(lastingFirst(record)).map(part => collection.commands.add(key, part));
   return [['DEL', key], ...parts, ...fieldDeadlineCommands(record), ...expiry];
 }
 
-/** Returns a text that is equal only for equal records. */
-export function canonicalOf({ key, type, texts, deadlineMs, fieldDeadlines }: StoredRecord): string {
+/** Puts the fields with a TTL last. The other fields then form the same parts, whichever fields have expired. */
+function lastingFirst({ texts, fieldDeadlines }: StoredRecord): readonly string[] {
+  if (fieldDeadlines.size === 0) return texts;
+  const expires = (at: number): boolean => fieldDeadlines.has(texts[at - (at % 2)] ?? '');
+  return [...texts.filter((_, at) => !expires(at)), ...texts.filter((_, at) => expires(at))];
+}
+
+/** Returns the texts with the score -0 as 0. Redis keeps the sign in only some versions and encodings, and orders both as equal. */
+export const comparedTexts = ({ type, texts }: StoredRecord): readonly string[] =>
+  type === 'zset' ? texts.map((text, at) => (at % 2 === 1 && text === '-0' ? '0' : text)) : texts;
+
+export function isSameRecord(one: StoredRecord, other: StoredRecord): boolean {
+  const [ours, theirs] = [comparedTexts(one), comparedTexts(other)];
+  return (
+    one.type === other.type &&
+    one.deadlineMs === other.deadlineMs &&
+    ours.length === theirs.length &&
+    ours.every((text, at) => text === theirs[at]) &&
+    one.fieldDeadlines.size === other.fieldDeadlines.size &&
+    [...one.fieldDeadlines].every(([field, deadlineMs]) => other.fieldDeadlines.get(field) === deadlineMs)
+  );
+}
+
+/** Yields a text that is equal only for equal records. It comes in parts, because one string cannot hold a large collection. */
+export function* canonicalOf(record: StoredRecord): Generator<string> {
+  const { key, type, deadlineMs, fieldDeadlines } = record;
   const deadlines = [...fieldDeadlines].map(([field, fieldDeadlineMs]) => `${fieldDeadlineMs} ${field}`);
-  const parts = [key, ...texts, ...deadlines].map(text => `${text.length}:${text}`);
-  return `${type} ${deadlineMs ?? 'never'} ${parts.length} ${parts.join('')}\n`;
+  const texts = [key, ...comparedTexts(record), ...deadlines];
+  yield `${type} ${deadlineMs ?? 'never'} ${texts.length} `;
+  for (const part of partsOf(texts)) yield part.map(text => `${text.length}:${text}`).join('');
+  yield '\n';
 }
 
 const isValueType = (type: string): type is ValueType =>
@@ -106,7 +167,7 @@ function byElement(texts: readonly string[], textsPerElement: number): string[] 
 export const byBytes = (a: string, b: string): number => (a < b ? -1 : a > b ? 1 : 0);
 
 /** Divides texts into parts with an even number of texts, so that no element is split. */
-function partsOf(texts: readonly string[]): string[][] {
+export function partsOf(texts: readonly string[]): string[][] {
   const parts: string[][] = [];
   let part: string[] = [];
   let bytes = 0;

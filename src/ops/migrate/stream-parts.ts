@@ -8,11 +8,11 @@
  *
  * @module
  */
-import { OperationFailed } from '../../base/console/cli-error.js';
 import { dump } from '../../store/kv/rdb/dump.js';
 import { isDump, isRefused, restore } from '../../store/kv/rdb/restore.js';
 import { FIRST_ID, formatId, type StreamId } from '../../store/kv/values/stream/stream-id.js';
 import { StreamValue } from '../../store/kv/values/stream/stream-value.js';
+import { MigrationStopped } from './migration-stopped.js';
 import { shown } from './moving-key.js';
 import type { CommandWords } from './store-end.js';
 
@@ -24,8 +24,8 @@ const HEAD_TEXTS = 4;
 function streamIn(key: string, text: string): StreamValue {
   const value = isDump(text) ? restore(text, null) : null;
   if (value !== null && !isRefused(value) && value instanceof StreamValue) return value;
-  throw new OperationFailed(
-    `DUMP returned the stream ${shown(key)} in an unknown format: a newer version of raftkv may know it`,
+  throw new MigrationStopped(
+    `DUMP returned the stream ${shown(key)} in an unknown format: a newer version of raftkv may know it. Or delete the key in the source, and run the same command again`,
   );
 }
 
@@ -55,6 +55,21 @@ export function streamCommands(key: string, texts: readonly string[]): CommandWo
   }
   commands.push(['XSETID', key, lastId, 'ENTRIESADDED', added, 'MAXDELETEDID', deletedId]);
   return commands;
+}
+
+/** Returns what the commands for a large stream write one after the other: the dump of its groups, and each entry with its id. */
+export function streamPieces(key: string, texts: readonly string[]): (readonly string[])[] {
+  const [dumped = ''] = texts;
+  if (texts.length > 1) {
+    const entries = streamCommands(key, texts).filter(([name]) => name === 'XADD');
+    return [[dumped], ...entries.map(words => words.slice(2))];
+  }
+  // The beginning of a large stream is a small one.
+  const stream = streamIn(key, dumped);
+  return [
+    [dump(withOnlyGroups(stream))],
+    ...Array.from(entriesOf(stream), ([id, fields]) => [formatId(id), ...fields]),
+  ];
 }
 
 function withOnlyGroups(stream: StreamValue): StreamValue {

@@ -1,0 +1,80 @@
+/**
+ * Decides which keys of the target a migration may replace or delete. A checkpoint alone gives no such right, because the address may lead to
+ * another store by now. The value of each key must show that an earlier run has written it.
+ *
+ * @module
+ */
+import { plainCount } from '../../base/text/count.js';
+import type { EarlierRuns } from './checkpoint.js';
+import { commonRecord, type Stores } from './comparison.js';
+import { Fingerprints, fingerprintsOf } from './fingerprints.js';
+import { MigrationStopped } from './migration-stopped.js';
+import { type StoredRecord, shown } from './moving-key.js';
+import { listKeys, pagesOf, readPage } from './pages.js';
+
+/** @param read the key in the source @param written the key in the target */
+export function isOwn(
+  stores: Stores,
+  earlier: EarlierRuns | null,
+  read: StoredRecord | undefined,
+  written: StoredRecord,
+): boolean {
+  const hasExactDeadline = stores.to.lacksExpireTime !== true;
+  if (earlier?.written.covers(written, hasExactDeadline) === true) return true;
+  if (earlier?.older === undefined) return false;
+  // Without fingerprints, a key counts only if the source has all that the key contains.
+  if (commonRecord(stores, read, written) !== 'differs') return true;
+  return read !== undefined && new Fingerprints(fingerprintsOf(read)).covers(written, hasExactDeadline);
+}
+
+export interface TargetKeys {
+  /** Keys that an earlier run has written, and that the source no longer has. */
+  readonly stale: readonly string[];
+  /** Keys that are not known to come from an earlier run. */
+  readonly foreign: readonly string[];
+}
+
+/**
+ * Reads the target of an interrupted migration.
+ * @param keys the keys of the source
+ * @param overwrite whether the keys of the source are replaced anyway, and need not be examined
+ */
+export async function examineTarget(
+  stores: Stores,
+  earlier: EarlierRuns,
+  keys: ReadonlySet<string>,
+  overwrite: boolean,
+): Promise<TargetKeys> {
+  const present = await listKeys(stores.to);
+  const [stale, foreign]: [string[], string[]] = [[], []];
+  const isShared = present.some(key => keys.has(key));
+  const examined = overwrite ? present.filter(key => !keys.has(key)) : present;
+  for await (const { records, unreadable } of pagesOf(stores.to, examined, 'target')) {
+    foreign.push(...unreadable);
+    const unproven = new Set(
+      [...records.values()].filter(record => !isOwn(stores, earlier, undefined, record)),
+    );
+    const asked = [...unproven].map(({ key }) => key).filter(key => keys.has(key));
+    const source = await readPage(stores.from, asked, 'source');
+    for (const [key, record] of records) {
+      // An older version has listed only names. They count if the target also has keys of the source, whose values are checked.
+      const isGone = earlier.older?.gone.has(key) === true && !keys.has(key) && (isShared || overwrite);
+      if (unproven.has(record) && !isGone && !isOwn(stores, earlier, source.records.get(key), record))
+        foreign.push(key);
+      else if (!keys.has(key)) stale.push(key);
+    }
+  }
+  return { stale, foreign };
+}
+
+export function foreignKeys({ to }: Stores, earlier: EarlierRuns, keys: readonly string[]): MigrationStopped {
+  const some = `${to.name} has ${plainCount(keys.length, 'key')}`;
+  const example = `${keys.length > 1 ? 'such as ' : ''}${shown(keys[0] ?? '')}`;
+  return new MigrationStopped(
+    earlier.older === undefined
+      ? `${some} that this migration has not written, ${example}. Another program has written there, or the address leads to another store now. ` +
+          'Nothing was changed. To replace keys of the same name and keep the others, run the same command with --overwrite'
+      : `${some} unlike the source, ${example}, and the checkpoint of an older version does not show who has written there. ` +
+          'Nothing was changed. If the target has only the data of the earlier run, empty it with FLUSHDB, and run the same command again',
+  );
+}
