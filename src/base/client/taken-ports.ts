@@ -27,7 +27,7 @@ const isTaken = ({ code }: NodeJS.ErrnoException): boolean =>
 
 const canListen = (host: string, port: number): Promise<boolean> =>
   new Promise(resolve => {
-    const server = createServer();
+    const server = createServer(socket => socket.destroy());
     // Other errors count as free. The node that opens the port reports them with a better message.
     server.once('error', error => resolve(!isTaken(error)));
     server.listen({ host, port }, () => server.close(() => resolve(true)));
@@ -57,6 +57,14 @@ export async function checkNobodyAccepts(host: string, port: number): Promise<vo
     // A port at which listening fails gets the message of the server that tries.
     if ((await canListen(address, port)) && (await accepts(address, port)))
       throw Object.assign(new Error(`port ${port} is in use by another program`), { code: 'port-in-use' });
+  }
+}
+
+/** Port 0 always passes. @throws Error with the code `port-in-use` */
+export async function checkCanListen({ host, port }: { host: string; port: number }): Promise<void> {
+  for (const address of port === 0 ? [] : await listenAddresses(host)) {
+    if (!(await canListen(address, port)))
+      throw Object.assign(new Error(`port ${port} is in use`), { code: 'port-in-use' });
   }
 }
 

@@ -221,10 +221,11 @@ export class DataDirectory {
     this.storeCache();
   }
 
-  /** Makes the cluster of one host the first host of a cluster that can have several. */
+  /** Makes the cluster of one host the first host of a cluster that can have several. Changes nothing if the write fails. */
   becomeHost(host: string, hosts: HostList): void {
-    this.#content = { ...this.#content, host, elsewhere: [], hosts };
-    this.#store();
+    const content = { ...this.#content, host, elsewhere: [], hosts };
+    this.#files.write(content);
+    this.#content = content;
   }
 
   /** Null if an older version has started the host last. */

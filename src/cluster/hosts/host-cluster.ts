@@ -7,9 +7,11 @@
 
 import { isDeepStrictEqual } from 'node:util';
 import { type ClusterConfig, nodeCountOf } from '../../base/config/cluster-config.js';
+import { messageOf } from '../../base/text/errors.js';
 import { type HostList, hostNamed, type ListedNode, namesOf } from '../../store/kv/host-list.js';
 import { FIRST_LEVEL, HOST_LIST_LEVEL, NODE_LIST_LEVEL } from '../../store/kv/level.js';
-import type { NodeRecord } from '../data/cluster-file.js';
+import { ControlError } from '../common/rpc/control-error.js';
+import { CLUSTER_FILE, type NodeRecord } from '../data/cluster-file.js';
 import { DataDirectory } from '../data/data-directory.js';
 import type { DirectoryFiles } from '../data/directory-files.js';
 import { DiskWitness, type Refusal } from '../data/disk-witness.js';
@@ -158,12 +160,16 @@ export class HostCluster {
     this.#founded = { clusterId, roster };
   }
 
-  /** Call this when other hosts can connect. */
+  /** Call this when other hosts can connect. @throws ControlError if a growing host cannot store its list; it then stays single */
   listen(): void {
     const { self, config, growing } = this.#options;
     if (this.#founded === null) this.#empty.listen();
     if (growing === undefined) return;
-    growing.roster.directory?.becomeHost(self, this.#logged);
+    try {
+      growing.roster.directory?.becomeHost(self, this.#logged);
+    } catch (error) {
+      throw new ControlError('refused', `${self} cannot write ${CLUSTER_FILE}: ${messageOf(error)}`);
+    }
     this.#retryWritesOf(growing.roster.directory);
     growing.roster.directory?.storeServers(config.servers);
     growing.roster.becomeHost(self, () => this.#list);

@@ -52,7 +52,7 @@ export type NotifyHost = (code: 'host-problem' | 'host-removed', text: string) =
 interface GroupOptions {
   /** The running cluster of one host that becomes the first of several. */
   readonly growing?: Placement | undefined;
-  readonly surroundings?: HostSurroundings;
+  readonly surroundings?: HostSurroundings | undefined;
 }
 
 interface Running {
@@ -231,8 +231,13 @@ export class HostGroup implements OtherHosts {
    */
   async join(): Promise<Placement> {
     await this.#links.open();
+    try {
+      this.#cluster.listen();
+    } catch (error) {
+      await this.#links.close();
+      throw error;
+    }
     this.#watchCertificates();
-    this.#cluster.listen();
     await untilFounded(this.#cluster, () => this.#lastRefusal, this.#say);
     this.#sendIdentity();
     const { founded } = this.#cluster;

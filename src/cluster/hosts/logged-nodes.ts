@@ -76,7 +76,7 @@ export class LoggedNodes implements NodeList {
       return listRequest(nextVersion(withNewIncarnation(base, node, self, cluster.instance)));
     });
     if (!cluster.begin(node))
-      throw new ControlError('refused', `another command has changed node ${node} meanwhile`);
+      throw new ControlError('timeout', `${UNKNOWN}another command has changed node ${node} meanwhile`);
   }
 
   removalOf(node: number, force: boolean): () => Promise<void> {

@@ -6,6 +6,7 @@
  */
 
 import { setTimeout as delay } from 'node:timers/promises';
+import { checkCanListen } from '../../base/client/taken-ports.js';
 import { codeOf, messageOf } from '../../base/text/errors.js';
 import type { ClusterStatus } from '../../contract/status/status.js';
 import { isMajority, noMajorityText } from '../../store/node/membership/remaining-majority.js';
@@ -73,6 +74,8 @@ async function noteInterruption<Result>(
 
 async function startNewMember(runtime: ClusterRuntime, node: number): Promise<void> {
   const nodeList = runtime.others?.nodeList ?? null;
+  // The node would find its port in use only after the roster and the list have it.
+  if (runtime.spec.hasGateway) await checkCanListen(runtime.roster.addressOfNew(node));
   const logged = incarnationsIn(leadingRaft(runtime.status()), node);
   if (nodeList === null) runtime.roster.add(node, runtime.roster.nextIncarnation(node, logged));
   else await nodeList.add(node);
@@ -82,7 +85,10 @@ async function startNewMember(runtime: ClusterRuntime, node: number): Promise<vo
   } catch (error) {
     await runtime.supervisor.remove(node);
     if (nodeList === null) runtime.roster.remove(node);
-    else await nodeList.removalOf(node, true)();
+    else
+      await nodeList
+        .removalOf(node, true)()
+        .catch(() => Promise.reject(unknownOutcome(error)));
     throw error;
   }
   runtime.spreadAddresses();

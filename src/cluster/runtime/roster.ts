@@ -172,6 +172,11 @@ export class Roster {
     this.#entries.set(node, { ...resident, record: { ...resident.record, ...change } });
   }
 
+  /** Returns the address that `add` would give the node. */
+  addressOfNew(node: number): Endpoint {
+    return this.#address(node, this.#self ?? this.#founderHost(node));
+  }
+
   /** Adds a new node, or a former node as a new member, to this process. @param incarnation default: the next one */
   add(node: number, incarnation = this.nextIncarnation(node), aside?: AsideReason): void {
     const record = { node, incarnation, hasStarted: false, isRemoved: false };

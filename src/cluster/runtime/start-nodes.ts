@@ -13,7 +13,17 @@ export async function startNodes({ roster, supervisor, disks, others }: Rebuildi
   const local = roster.nodes.filter(node => roster.isLocal(node));
   for (const node of local) if (!isMember(node)) supervisor.enterRemoved(node);
   const members = local.filter(isMember);
-  const starts = await Promise.allSettled(members.map(node => supervisor.start(node)));
+  const start = async (node: number): Promise<void> => {
+    const started = supervisor.start(node);
+    const process = supervisor.process(node);
+    try {
+      await started;
+    } catch (error) {
+      // An operator at another host can kill a node while it starts. That must not end the other nodes.
+      if ((await process?.ended)?.reason !== 'killed') throw error;
+    }
+  };
+  const starts = await Promise.allSettled(members.map(start));
   // On a full disk, a node without a directory fails before it can notice the loss.
   for (const node of members.filter(each => roster.hasLost(each)))
     disks.failed(node, { code: 'meta-missing', message: 'its files are gone' });
@@ -21,8 +31,8 @@ export async function startNodes({ roster, supervisor, disks, others }: Rebuildi
   // The thread of a node that the witness has refused needs a moment to end.
   for (const node of refused) await supervisor.process(node)?.ended;
   const failures = members.flatMap((node, at) => {
-    const start = starts[at];
-    return start?.status === 'rejected' && !refused.includes(node) ? [{ node, error: start.reason }] : [];
+    const result = starts[at];
+    return result?.status === 'rejected' && !refused.includes(node) ? [{ node, error: result.reason }] : [];
   });
   const fatal = failures.find(({ node }) => supervisor.describe(node).state !== 'faulty');
   if (fatal !== undefined) throw fatal.error;

@@ -9,7 +9,10 @@ import type { CommandResult } from '../../cluster/control/handle.js';
 import { DataDirectoryError } from '../../cluster/data/data-directory-error.js';
 import { openGateway } from '../../cluster/gateway/open-gateway.js';
 import { DirectSockets } from '../../cluster/hosts/direct-sockets.js';
+import { grow } from '../../cluster/hosts/grow.js';
+import { GrowingControl } from '../../cluster/hosts/growing-control.js';
 import type { NotifyHost } from '../../cluster/hosts/host-group.js';
+import type { HostSurroundings } from '../../cluster/hosts/host-surroundings.js';
 import { openHost } from '../../cluster/library/open-host.js';
 import {
   drainRuntime,
@@ -40,6 +43,7 @@ import type { HostDisk } from './host-disk.js';
 const SEGMENT_BYTES = 1024;
 /** Share of the starts that behave as with `--threads one`, and have no direct links. */
 const ONE_THREAD_SHARE = 0.2;
+const GROWTH = { isExpected: false, configFile: null, secret: null };
 
 export interface ServerStart {
   address: string;
@@ -125,24 +129,26 @@ export class Server implements VirtualProcess {
     const seed = Math.floor(this.#time.random.unit() * 2 ** 31);
     const spec = { ...SIMULATED_SPEC, nodes: config.nodesPerServer, config, seed, hosts };
     const parts = { notify: this.#notify, execute: this.execute, launchNode: this.#launch, time };
+    const surroundings = disk.surroundings(time.later, this.#time.random);
+    // A single host that has added others starts as one of several.
     this.#opened =
-      isSingle === true
-        ? this.#openSingle({ ...spec, hosts: null })
-        : await openHost(spec, hosts, {
-            ...parts,
-            surroundings: disk.surroundings(time.later, this.#time.random),
-          });
+      isSingle === true && disk.read()?.hosts === undefined
+        ? this.#openSingle({ ...spec, hosts: null }, surroundings)
+        : await openHost(spec, hosts, { ...parts, surroundings });
     this.#opened.runtime.board.onTrouble = ({ text }) => this.said.push(text);
     this.#checks.entered(address, disk.read()?.clusterId ?? '');
     await startRuntime(this.#opened);
     disk.heardOf = null;
   }
 
-  #openSingle(spec: RuntimeSpec): OpenRuntime {
+  #openSingle(spec: RuntimeSpec, surroundings: HostSurroundings): OpenRuntime {
     const placement = openPlacement(spec, { files: this.#disk, witnessDisk: this.#disk.root });
     const runtime = new ClusterRuntime(spec, placement, this.execute, this.#launch, this.#time.ofCluster);
     const local = new RuntimeControl(runtime);
-    return { runtime, local, control: local, group: () => null };
+    const host = { growth: GROWTH, placement, runtime, local, notify: this.#notify, surroundings };
+    // A dynamic import would take real time.
+    const control = new GrowingControl(host, async () => ({ grow }));
+    return { runtime, local, control, group: () => control.group };
   }
 
   readonly #notify: NotifyHost = (code, text) => {

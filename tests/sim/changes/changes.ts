@@ -7,6 +7,8 @@ import { incarnationOf, nodeOf } from '../../../src/store/node/peer-id.js';
 import type { Layout, Stage } from './stage.js';
 
 const MOST_VOTERS = 5;
+/** A new host has as many nodes as the first one. */
+const MOST_VOTERS_BEFORE_GROWTH = 3;
 const NEW_HOST = '127.0.0.9';
 
 export interface Change {
@@ -23,7 +25,9 @@ export interface Change {
   /** The reply to a repetition that finds the change finished. */
   readonly already?: RegExp;
   /** A host that starts when the command has succeeded. */
-  readonly newHost?: { readonly address: string; readonly node: number };
+  readonly newHost?: { readonly address: string; readonly nodes: readonly number[] };
+  /** Whether the sweep interrupts only the steps before the reply, because another change has the later ones. */
+  readonly endsWithReply?: boolean;
   /** What the operator waits for after the command. */
   readonly isFinished?: (stage: Stage) => boolean;
 }
@@ -77,7 +81,7 @@ function changesOf(voters: number): readonly Change[] {
     wanted: upTo(voters),
   };
   const joins = (node: number) => ({
-    newHost: { address: NEW_HOST, node },
+    newHost: { address: NEW_HOST, nodes: [node] },
     isFinished: hasJoined(node),
     wanted: upTo(node + 1),
   });
@@ -119,7 +123,19 @@ function changesOf(voters: number): readonly Change[] {
     { name: 'rebuild', ...one, ...rebuild },
     { name: 'rebuild a host', ...several, ...rebuild },
   ];
-  return [fromOne, fromTwo, fromThree].slice(0, voters).flat();
+  const newNodes = upTo(2 * voters).slice(voters);
+  const grows = {
+    name: 'a single host grows',
+    ...one,
+    line: `host add ${NEW_HOST}`,
+    already: /is a host of the cluster already/,
+    newHost: { address: NEW_HOST, nodes: newNodes },
+    isFinished: (stage: Stage) => newNodes.every(node => hasJoined(node)(stage)),
+    wanted: upTo(2 * voters),
+    endsWithReply: voters > 1,
+  };
+  const changes = [fromOne, fromTwo, fromThree].slice(0, voters).flat();
+  return voters <= MOST_VOTERS_BEFORE_GROWTH ? [...changes, grows] : changes;
 }
 
 export const CHANGES: readonly Change[] = upTo(MOST_VOTERS).flatMap(count => changesOf(count + 1));

@@ -6,6 +6,7 @@
  */
 import * as assert from 'node:assert/strict';
 import { connect } from '../../../src/base/client/connection.js';
+import type { ClusterConfig } from '../../../src/base/config/cluster-config.js';
 import type { CommandResult } from '../../../src/cluster/control/handle.js';
 import { isVoter } from '../../../src/cluster/control/status/votes.js';
 import { PeerCalls } from '../../../src/cluster/hosts/peer-calls.js';
@@ -45,7 +46,8 @@ export class Stage {
   /** Nodes whose messages are lost. */
   isSilent: (node: number) => boolean = () => false;
   hasLoad = false;
-  readonly #homes = new Map<Machine, number>();
+  /** The first nodes of each host. The founder of a cluster of one host is missing. */
+  readonly #homes = new Map<Machine, readonly number[]>();
   readonly #memberships = new Map<number, ReadonlySet<RaftId>>();
   #writes = 0;
 
@@ -56,13 +58,18 @@ export class Stage {
   }
 
   /** Runs `work` with a cluster that node 0 leads, and that has one acknowledged write. */
-  static async with(layout: Layout, voters: number, work: (stage: Stage) => Promise<void>): Promise<void> {
+  static async with(
+    layout: Layout,
+    voters: number,
+    work: (stage: Stage) => Promise<void>,
+    config: Partial<ClusterConfig> = {},
+  ): Promise<void> {
     const stage = new Stage(layout);
     const patches = new Patches();
     stage.#observe(patches);
     try {
       await stage.room.operate(async () => {
-        await stage.#found(voters);
+        await stage.#found(voters, config);
         await work(stage);
         stage.#checkIds();
       });
@@ -71,15 +78,20 @@ export class Stage {
     }
   }
 
-  async #found(voters: number): Promise<void> {
+  async #found(voters: number, config: Partial<ClusterConfig>): Promise<void> {
     const { room } = this;
     const nodes = Array.from({ length: voters }, (_, node) => node);
     const isSingle = this.layout === 'one host';
     const servers = (isSingle ? [0] : nodes).map(node => `127.0.0.${node + 1}`);
     for (const [node, address] of servers.entries()) {
-      const machine = room.addMachine(address, { ...TIMING, servers, nodesPerServer: isSingle ? voters : 1 });
+      const machine = room.addMachine(address, {
+        ...TIMING,
+        servers,
+        nodesPerServer: isSingle ? voters : 1,
+        ...config,
+      });
       machine.isSingle = isSingle;
-      if (!isSingle) this.#homes.set(machine, node);
+      if (!isSingle) this.#homes.set(machine, [node]);
       room.start(machine);
     }
     await room.until(
@@ -166,7 +178,7 @@ export class Stage {
   #hostStep(name: string): void {
     const { machines, time } = this.room;
     const machine = machines.find(({ server }) => server === time.queue.process);
-    this.onStep({ name, isMessage: false, node: (machine && this.#homes.get(machine)) ?? null });
+    this.onStep({ name, isMessage: false, node: (machine && this.#homes.get(machine)?.[0]) ?? null });
   }
 
   #withSlowSyncs(inner: ReturnType<HostDisk['openNode']>, node: number): FaultyDisk {
@@ -209,13 +221,13 @@ export class Stage {
   machineOf(node: number): Machine {
     const { machines } = this.room;
     const running = machines.find(({ server }) => server?.hasEnded === false && server.nodes.has(node));
-    return running ?? machines.findLast(machine => this.#homes.get(machine) === node) ?? this.first;
+    return running ?? machines.findLast(machine => this.#homes.get(machine)?.includes(node)) ?? this.first;
   }
 
   /** Starts a new host, which waits until the cluster has added it. */
-  startHost(address: string, node: number): void {
+  startHost(address: string, nodes: readonly number[]): void {
     const machine = this.room.addMachine(address, this.first.config, this.first.address);
-    this.#homes.set(machine, node);
+    this.#homes.set(machine, nodes);
     this.room.start(machine);
   }
 

@@ -29,6 +29,7 @@ export interface Trial {
 export interface TakenStep extends Step {
   /** Steps of one event have no moment between them at which a node could stop. */
   readonly event: number;
+  readonly isAfterReply: boolean;
 }
 
 function majoritiesOf(
@@ -83,7 +84,9 @@ async function runToStep(
 ): Promise<readonly TakenStep[]> {
   const steps: TakenStep[] = [];
   let event = 0;
-  stage.onStep = taken => steps.push({ ...taken, event }) !== step || fault.kind !== 'lost message';
+  stage.onStep = taken =>
+    steps.push({ ...taken, event, isAfterReply: command.hasSucceeded }) !== step ||
+    fault.kind !== 'lost message';
   await stage.runUntil(() => {
     event++;
     return steps.length >= step || command.isFinished();
@@ -116,12 +119,16 @@ class Command {
     });
   }
 
+  get hasSucceeded(): boolean {
+    return this.#hasSucceeded;
+  }
+
   readonly isFinished = (): boolean => this.#hasSucceeded && (this.#change.isFinished?.(this.#stage) ?? true);
 
   #succeeded(): void {
     const { newHost } = this.#change;
     this.#hasSucceeded = true;
-    if (newHost !== undefined) this.#stage.startHost(newHost.address, newHost.node);
+    if (newHost !== undefined) this.#stage.startHost(newHost.address, newHost.nodes);
   }
 
   /** Waits for the reply, and repeats the command unless it has succeeded. Call this when all nodes are back. */
@@ -151,6 +158,8 @@ class Command {
       [this.#change.voters, 0, 0],
       `"${reply.text}" has left ${voters.length} voters, ${learners.length} learners and ${draining.length} closed nodes`,
     );
+    if (this.#change.layout === 'one host')
+      assert.equal(this.#stage.first.disk.read()?.host, undefined, `"${reply.text}" has converted the host`);
   }
 }
 
@@ -207,7 +216,7 @@ export async function trialsOf(change: Change, hasLoad: boolean): Promise<readon
     fault: { kind: 'none' },
     variant: 0,
   } as const;
-  const steps = await runTrial(whole);
+  const steps = (await runTrial(whole)).filter(step => !(change.endsWithReply && step.isAfterReply));
   const stops = (node: number): readonly Fault[] => [
     { kind: 'crash', node },
     { kind: 'pause', node },
