@@ -11,6 +11,7 @@ const MAY_SKIP: Readonly<Record<string, string>> = {
   // A container may lack these.
   'e2e/damaged-disks.test.js': 'mounting a small file system needs root',
   'e2e/rebuild-space.test.js': 'mounting a small file system needs root',
+  'e2e/endurance/full-volume.long.test.js': 'mounting a small file system needs root',
   'e2e/deployment/hosts.test.js': 'needs network namespaces',
   'e2e/deployment/small-container.long.test.js': 'needs root and control groups for memory',
   // Neither Debian nor conda-forge has this library.

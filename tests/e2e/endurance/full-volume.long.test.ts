@@ -1,0 +1,238 @@
+/**
+ * Holds a really full volume at a former leader for ten minutes, on real threads, under reads and beside clients that misbehave. Checks
+ * progress, memory and the recovery. `RAFTKV_TEST_SECONDS` sets another duration.
+ *
+ * @module
+ */
+import * as assert from 'node:assert/strict';
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { setTimeout as delay } from 'node:timers/promises';
+import { test } from 'uvu';
+import { type ClientConnection, connect, plain } from '../../../src/base/client/index.js';
+import { inspectData, problemsOf } from '../../../src/cluster/data/inspect-data.js';
+import { type Cluster, startCluster } from '../../../src/index.js';
+import { PATIENTLY } from '../../helpers/hang-limit.js';
+import { eventually } from '../../helpers/serve.js';
+import { mountSmallVolume } from '../../helpers/small-volume.js';
+import { type ThreadMemory, Threads } from './thread-memory.js';
+import { CHANGING_PREFIX, CHANNEL, LARGE_KEY, TroublesomeClients } from './troublesome-clients.js';
+
+const FAULT_MS = 1000 * Number(process.env.RAFTKV_TEST_SECONDS ?? 600);
+/** The threads compile their code and fill their caches in this time. */
+const WARM_UP_MS = 15_000;
+const MIB = 1024 * 1024;
+const VOLUME_MB = 48;
+const VICTIM = 0;
+/** Each read at the victim starts a round of heartbeats. Several readers keep the rate up on a busy machine. */
+const READERS = 8;
+const READ_EVERY_MS = 20;
+const WRITE_EVERY_MS = 100;
+const MESSAGE = 'm'.repeat(16 * 1024);
+/** A pause of this length is a stall, also on a busy machine. */
+const STALL_MS = 30_000;
+/** A node closes a stalled reader after a minute. */
+const CLOSES_READERS_MS = 180_000;
+/** What the code and the index of the log may add to a thread. */
+const SLACK_BYTES = 3 * MIB;
+/** What the readers of one node may hold within the stated limits: two subscribers with 32 MiB, and two pipelines with 32 MiB of replies. */
+const READERS_BYTES = 128 * MIB;
+/** A busy machine must not cause elections. */
+const CONFIG = { electionTimeoutMinMs: 2_000, electionTimeoutMaxMs: 3_000, rpcTimeoutMs: 5_000 };
+
+/** A healthy client that repeats its work, and notes the longest time without a success. */
+class Worker {
+  successes = 0;
+  readonly #running: Promise<void>;
+  #longestPauseMs = 0;
+  #succeededAtMs = performance.now();
+  #isStopped = false;
+
+  constructor(port: number, everyMs: number, work: (client: ClientConnection) => Promise<boolean>) {
+    this.#running = this.#run(port, everyMs, work);
+  }
+
+  get longestPauseMs(): number {
+    return Math.max(this.#longestPauseMs, performance.now() - this.#succeededAtMs);
+  }
+
+  async stop(): Promise<void> {
+    this.#isStopped = true;
+    await this.#running;
+  }
+
+  async #run(port: number, everyMs: number, work: (client: ClientConnection) => Promise<boolean>) {
+    let client: ClientConnection | null = null;
+    for (; !this.#isStopped; await delay(everyMs)) {
+      client ??= await connect({ host: '127.0.0.1', port, timeoutMs: STALL_MS }).catch(() => null);
+      if (client !== null && (await work(client))) {
+        this.#longestPauseMs = this.longestPauseMs;
+        this.#succeededAtMs = performance.now();
+        this.successes++;
+      } else {
+        client?.close();
+        client = null;
+      }
+    }
+    client?.close();
+  }
+}
+
+/** Writes a counter at a healthy node, and reads it at the victim. */
+class Load {
+  readonly writer: Worker;
+  readonly readers: readonly Worker[];
+  /** These stay while the other tracking clients come and go. */
+  readonly #trackers: readonly Worker[];
+  acknowledged = 0;
+  staleReads = 0;
+
+  constructor(ports: readonly number[]) {
+    this.writer = new Worker(ports[VICTIM + 1] ?? 0, WRITE_EVERY_MS, client => this.#write(client));
+    this.readers = Array.from(
+      { length: READERS },
+      () => new Worker(ports[VICTIM] ?? 0, READ_EVERY_MS, client => this.#read(client)),
+    );
+    const track = async (client: ClientConnection) =>
+      (await client.execute(['CLIENT', 'TRACKING', 'ON'])).kind === 'ok';
+    this.#trackers = ports.map(port => new Worker(port, 1_000, track));
+  }
+
+  async stop(): Promise<void> {
+    await Promise.all([this.writer, ...this.readers, ...this.#trackers].map(worker => worker.stop()));
+  }
+
+  async #write(client: ClientConnection): Promise<boolean> {
+    const [count] = await Promise.all([
+      client.execute(['INCR', 'counter']),
+      client.execute(['PUBLISH', CHANNEL, MESSAGE]),
+      client.execute(['SET', CHANGING_PREFIX.padEnd(1024, String(this.acknowledged % 10)), '1']),
+    ]);
+    if (count.kind === 'ok') this.acknowledged = Number(plain(count.reply));
+    return count.kind === 'ok';
+  }
+
+  async #read(client: ClientConnection): Promise<boolean> {
+    const least = this.acknowledged;
+    const read = await client.execute(['GET', 'counter']);
+    if (read.kind === 'ok' && Number(plain(read.reply)) < least) this.staleReads++;
+    return read.kind === 'ok';
+  }
+}
+
+const totalOf = ({ heapBytes, bufferBytes }: ThreadMemory): number => heapBytes + bufferBytes;
+const inMib = (bytes: number): string => (bytes / MIB).toFixed(1);
+
+function print(when: string, memory: readonly ThreadMemory[]): void {
+  const each = memory.map(({ heapBytes, bufferBytes }) => `${inMib(heapBytes)}+${inMib(bufferBytes)}`);
+  process.stdout.write(`${when}: MiB of heap and buffers in each thread: ${each.join(', ')}\n`);
+}
+
+/** Returns a text for each thread that has more than `allowedBytes` above its earlier memory. */
+function growths(before: readonly ThreadMemory[], after: readonly ThreadMemory[], allowedBytes: number) {
+  assert.deepEqual(
+    after.map(({ thread }) => thread),
+    before.map(({ thread }) => thread),
+    'a thread has restarted',
+  );
+  return after.flatMap((now, at) => {
+    const bytes = totalOf(now) - totalOf(before[at] ?? now);
+    return bytes > allowedBytes ? [`${now.thread} has grown by ${inMib(bytes)} MiB`] : [];
+  });
+}
+
+async function fillVolume(cluster: Cluster, ballast: string): Promise<void> {
+  assert.throws(() => writeFileSync(ballast, Buffer.alloc(VOLUME_MB * MIB)), /ENOSPC/);
+  // The node may have reserved space for its log.
+  await eventually('the former leader has a full disk', async () => {
+    await cluster.put('filler', MESSAGE.repeat(8)).catch(() => {});
+    const { leader, nodes } = await cluster.status();
+    return (
+      (leader !== null && leader !== VICTIM && nodes[VICTIM]?.health?.state === 'disk-full') || undefined
+    );
+  });
+}
+
+async function endure(cluster: Cluster, threads: Threads, ballast: string): Promise<void> {
+  await eventually('the victim leads', async () => {
+    await cluster.execute(`transfer ${VICTIM}`);
+    return (await cluster.status()).leader === VICTIM || undefined;
+  });
+  assert.ok((await cluster.put(LARGE_KEY, 'v'.repeat(64 * 1024))).ok);
+  const ports = (await cluster.status()).nodes.map(({ port }) => port);
+  const load = new Load(ports);
+  const troublesome = new TroublesomeClients(ports);
+  /** Returns the memory with the troublesome clients, and the memory after they have left. */
+  const runFor = async (name: string, ms: number) => {
+    troublesome.start();
+    await delay(ms);
+    const busy = await threads.measure();
+    troublesome.stop();
+    // A node releases a connection and its subscriptions within its timeouts.
+    await delay(CONFIG.rpcTimeoutMs);
+    const quiet = await threads.measure();
+    print(`${name}, busy`, busy);
+    print(`${name}, quiet`, quiet);
+    return { busy, quiet };
+  };
+  try {
+    await runFor('before the fault', WARM_UP_MS);
+    await fillVolume(cluster, ballast);
+    const short = await runFor('after a tenth of the fault', FAULT_MS / 10);
+    const long = await runFor('after the whole fault', FAULT_MS - FAULT_MS / 10);
+    const { writer, readers } = load;
+    const { nodes } = await cluster.status();
+    const reads = readers.reduce((sum, { successes }) => sum + successes, 0);
+    const closed = nodes.map(({ gateway }) => gateway?.slowReadersClosed ?? 0);
+    process.stdout.write(
+      `${writer.successes} writes, ${reads} reads, ${troublesome.visits} visits, slow readers closed: ${closed}\n`,
+    );
+    assert.ok(short.quiet.length > ports.length, 'the test measures each node and the runtime');
+    assert.equal(nodes[VICTIM]?.health?.state, 'disk-full');
+    if (FAULT_MS >= CLOSES_READERS_MS) assert.ok(Math.min(...closed) > 0, 'a node keeps its stalled readers');
+    assert.deepEqual(growths(short.quiet, long.quiet, SLACK_BYTES), []);
+    assert.deepEqual(growths(short.quiet, long.busy, READERS_BYTES), []);
+
+    rmSync(ballast);
+    const reached = (await cluster.status()).commit;
+    await cluster.waitFor(({ nodes }) => (nodes[VICTIM]?.raft?.applied ?? 0) >= reached, PATIENTLY);
+    const recovered = await runFor('after the recovery', 1_000);
+    assert.deepEqual(growths(short.quiet, recovered.quiet, 2 * SLACK_BYTES), []);
+    for (const { longestPauseMs } of [writer, ...readers])
+      assert.ok(longestPauseMs < STALL_MS, `a healthy client was not served for ${longestPauseMs} ms`);
+    assert.equal(load.staleReads, 0);
+  } finally {
+    troublesome.stop();
+    await load.stop();
+  }
+  for (const line of ['expect converged within 120s', `transfer ${VICTIM}`, 'put after 1']) {
+    const { kind, text } = await cluster.execute(line);
+    assert.equal(kind, 'done', `${line}: ${text}`);
+  }
+  assert.ok(Number((await cluster.get('counter')).value) >= load.acknowledged);
+}
+
+const folder = mkdtempSync(join(tmpdir(), 'raftkv-endurance-'));
+const volume = join(folder, `node-${VICTIM}`);
+mkdirSync(volume);
+const unmount = mountSmallVolume(volume, VOLUME_MB);
+if (unmount === null) rmSync(folder, { recursive: true });
+
+(unmount === null ? test.skip : test)(
+  'a volume that stays full stops no client, and exhausts no thread',
+  async () => {
+    const threads = new Threads();
+    try {
+      const cluster = await startCluster({ nodes: 3, dataDirectory: folder, config: CONFIG });
+      await endure(cluster, threads, join(volume, 'ballast')).finally(() => cluster.stop());
+      assert.deepEqual(problemsOf(inspectData(folder)), []);
+    } finally {
+      threads.close();
+      unmount?.();
+      rmSync(folder, { recursive: true, force: true });
+    }
+  },
+);
+
+test.run();
