@@ -112,7 +112,7 @@ const storeAt = (text: string, store: 'FROM' | 'TO', flags: EtcdAccessFlags): Na
       borrows: async () => ((await wantsWhenAsked(address)) ? PASSWORD_VARIABLE : null),
     };
   }
-  const [, endpoints, prefix] = /^etcd:\/\/([^/?]+)\/?(?:\?prefix=(.*))?$/.exec(text) ?? [];
+  const [, endpoints, prefix] = /^etcd:\/\/((?:https?:\/\/|[^/?])+)\/?(?:\?prefix=(.*))?$/.exec(text) ?? [];
   if (endpoints === undefined) {
     throw new InvalidOperation(
       `expected redis://HOST:PORT or etcd://HOST:PORT,…[?prefix=TEXT], found ${JSON.stringify(withoutPassword(text))}`,

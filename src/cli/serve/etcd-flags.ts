@@ -29,7 +29,7 @@ export const withEtcdAccess = (command: Command): Command =>
       '--etcd-user <name>',
       'user for etcd; password in RAFTKV_ETCD_PASSWORD or RAFTKV_ETCD_PASSWORD_FILE',
     )
-    .option('--etcd-tls', 'encrypt the connections to etcd')
+    .option('--etcd-tls', 'encrypt the connections to etcd, as an endpoint with https:// does')
     .option('--etcd-ca <file>', 'PEM file of the authority that signed etcd’s certificates')
     .option('--etcd-cert <file>', 'client certificate for etcd, with --etcd-key')
     .option('--etcd-key <file>', 'private key of --etcd-cert')
@@ -42,7 +42,7 @@ export const withEtcdAccess = (command: Command): Command =>
 export const ETCD_PASSWORD_VARIABLE = 'RAFTKV_ETCD_PASSWORD';
 
 /**
- * @param endpoints `host:port,host:port`
+ * @param endpoints `host:port,host:port`, each with an optional `http://` or `https://`
  * @param own credentials of this store alone, which take precedence
  * @throws InvalidOperation for invalid flags, OperationFailed for a file that cannot be read
  */
@@ -52,7 +52,7 @@ export const etcdAccessOf = (
   environment: NodeJS.ProcessEnv,
   own: StoreCredentials = {},
 ): EtcdOptions => {
-  const tls = tlsOf(flags, environment);
+  const tls = tlsOf(endpoints, flags, environment);
   const username = own.username ?? flags.etcdUser;
   if (username === undefined && own.password !== undefined) {
     throw new InvalidOperation(
@@ -86,6 +86,15 @@ const endpointsOf = (text: string): readonly string[] => {
   return endpoints;
 };
 
+/** Returns whether an endpoint begins with `https://`. All members then use TLS. @throws InvalidOperation if another begins with `http://` */
+const asksForTls = (endpoints: string): boolean => {
+  const hasScheme = (scheme: string): boolean =>
+    endpoints.split(',').some(part => part.trim().startsWith(scheme));
+  if (!hasScheme('https://')) return false;
+  if (!hasScheme('http://')) return true;
+  throw new InvalidOperation('endpoints of etcd: use either https:// or http:// for all members');
+};
+
 const passwordOf = (environment: NodeJS.ProcessEnv): string => {
   const password =
     environment[ETCD_PASSWORD_VARIABLE] || readPassword(environment.RAFTKV_ETCD_PASSWORD_FILE ?? '');
@@ -96,13 +105,15 @@ const passwordOf = (environment: NodeJS.ProcessEnv): string => {
 };
 
 const tlsOf = (
+  endpoints: string,
   { etcdTls, etcdCa, etcdCert, etcdKey }: EtcdAccessFlags,
   environment: NodeJS.ProcessEnv,
 ): EtcdTls | null => {
   if ((etcdCert === undefined) !== (etcdKey === undefined)) {
     throw new InvalidOperation('--etcd-cert and --etcd-key must be used together');
   }
-  if (etcdTls === undefined && etcdCa === undefined && etcdCert === undefined) return null;
+  const hasTlsFlag = etcdTls !== undefined || etcdCa !== undefined || etcdCert !== undefined;
+  if (!hasTlsFlag && !asksForTls(endpoints)) return null;
   return {
     ca: etcdCa === undefined ? systemAuthorities(environment) : readText(etcdCa),
     ...(etcdCert === undefined ? {} : { cert: readText(etcdCert) }),

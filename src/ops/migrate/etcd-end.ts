@@ -22,7 +22,8 @@ const PARALLEL_BATCHES = 4;
 
 /** @throws OperationFailed if no member with a leader replies */
 export async function openEtcd(name: string, options: EtcdOptions): Promise<StoreEnd> {
-  const engine = new EtcdEngine(options);
+  // Reading the source must not change it, whatever the clock of this machine says.
+  const engine = new EtcdEngine({ ...options, removesExpired: false });
   try {
     await engine.start();
     await engine.untilLed(WAIT_MS);

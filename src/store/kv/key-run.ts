@@ -4,6 +4,7 @@
  *
  * @module
  */
+import type { TakenLock } from './applied-batch.js';
 import { AppliedState } from './applied-state.js';
 import { KvError } from './kv-error.js';
 import type { ScriptLimits } from './limits.js';
@@ -32,6 +33,8 @@ export type KeyChange = { readonly value: Value; readonly deadlineMs: number } |
 export interface KeyRunResult {
   /** One reply for each record of the batch. */
   readonly replies: readonly Reply[];
+  readonly locks: readonly TakenLock[];
+  /** The changed keys, including those that have expired or have lost expired fields. */
   readonly changes: ReadonlyMap<string, KeyChange>;
   /** Keys that the run has created, also if it has removed them again. */
   readonly created: ReadonlySet<string>;
@@ -88,16 +91,21 @@ export class KeyRun {
       keyEvent: (key, event) => event === 'new' && created.add(key),
       allChanged: () => undefined,
     });
-    const { outcome, replies } = this.#machine.apply(this.#state.lastApplied + 1, 0, batch);
+    this.#state.databases.removeDue(Number.POSITIVE_INFINITY);
+    const { outcome, replies, locks = [] } = this.#machine.apply(this.#state.lastApplied + 1, 0, batch);
     if (outcome !== 'applied') throw new KvError('batch-format', `the batch was ${outcome}`);
     const changes = new Map([...changed].map(key => [key, changeOf(this.#state.databases.at(0).get(key))]));
-    return { replies, changes, created };
+    return { replies, locks, changes, created };
   }
 
-  /** Executes a read-only command, command name first. A hash whose fields have all expired counts as missing. */
-  read(words: readonly string[]): Reply {
+  /**
+   * Executes a read-only command, command name first. A hash whose fields have all expired counts as missing.
+   *
+   * @param clockMs time from which TTL counts, if it is later than the time of the run
+   */
+  read(words: readonly string[], clockMs = 0): Reply {
     this.#state.databases.removeDue(Number.POSITIVE_INFINITY);
-    return this.#machine.readWords(words);
+    return this.#machine.readWords(words, clockMs);
   }
 }
 

@@ -22,8 +22,8 @@ interface ServerFiles extends Certificate {
   readonly caFile: string;
 }
 
-const securedBy = ({ certFile, keyFile, caFile }: ServerFiles): readonly string[] => [
-  ...['--cert-file', certFile, '--key-file', keyFile, '--trusted-ca-file', caFile, '--client-cert-auth'],
+const securedBy = ({ certFile, keyFile }: ServerFiles): readonly string[] => [
+  ...['--cert-file', certFile, '--key-file', keyFile],
 ];
 
 export class EtcdMembers {
@@ -63,12 +63,13 @@ export class EtcdMembers {
     });
   }
 
-  /** Starts one member that accepts only clients with a certificate of the authority. `client` has such a certificate. */
-  static async startSecured(server: ServerFiles, client: Certificate): Promise<EtcdMembers> {
+  /** Starts one member with TLS. With `client`, it accepts only clients that have a certificate of the authority, as `client` has. */
+  static async startSecured(server: ServerFiles, client: Certificate | null): Promise<EtcdMembers> {
     const directory = mkdtempSync(join(tmpdir(), 'raftkv-etcd-'));
-    const member = new EtcdMembers(directory, await freePorts(2), server);
+    const flags = client === null ? [] : ['--trusted-ca-file', server.caFile, '--client-cert-auth'];
+    const member = new EtcdMembers(directory, await freePorts(2), server, flags);
     member.revive(0);
-    const tls = { ca: readFileSync(server.caFile, 'utf8'), ...pemOf(client) };
+    const tls = { ca: readFileSync(server.caFile, 'utf8'), ...(client === null ? {} : pemOf(client)) };
     if (await member.#isLedInTime(tls)) return member;
     await member.stop();
     throw new Error('etcd with certificates has no leader');
@@ -94,6 +95,10 @@ export class EtcdMembers {
   /** Restarts a member with its old directory. */
   revive(index: number): void {
     this.#processes[index] = spawn('etcd', [...(this.#commands[index] ?? [])], { stdio: 'ignore' });
+  }
+
+  signal(index: number, name: 'SIGSTOP' | 'SIGCONT'): void {
+    this.#processes[index]?.kill(name);
   }
 
   async kill(index: number): Promise<void> {

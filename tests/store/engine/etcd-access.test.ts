@@ -3,12 +3,16 @@
  *
  * @module
  */
+import { spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import type { AddressInfo } from 'node:net';
+import { dirname } from 'node:path';
 import { createServer } from 'node:tls';
 import { Etcd3, Range } from 'etcd3';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
+import { connect, plain } from '../../../src/base/client/index.js';
+import { etcdAccessOf } from '../../../src/cli/serve/etcd-flags.js';
 import { EtcdClient } from '../../../src/store/engine/etcd/etcd-client.js';
 import { EtcdEngine } from '../../../src/store/engine/etcd/etcd-engine.js';
 import { KeyRange } from '../../../src/store/engine/etcd/key-range.js';
@@ -16,7 +20,7 @@ import { MemberWatch } from '../../../src/store/engine/etcd/member-watch.js';
 import type { EtcdOptions } from '../../../src/store/engine/etcd/options.js';
 import { isErrorReply } from '../../../src/store/kv/replies/reply.js';
 import { HANG_MS } from '../../helpers/hang-limit.js';
-import { eventually, hasProgram } from '../../helpers/serve.js';
+import { eventually, hasProgram, RAFTKV, startServer } from '../../helpers/serve.js';
 import { Authority, pemOf } from '../../helpers/servers/certificates.js';
 import { EtcdMembers, hasEtcd } from '../../helpers/servers/etcd-members.js';
 import { EngineClient, repliesOf } from './engine-client.js';
@@ -25,7 +29,9 @@ const test = suite('access to etcd');
 const withOpenssl = hasProgram('openssl') ? test : test.skip;
 const withEtcd = hasEtcd ? withOpenssl : test.skip;
 
-/** Creates the users. `app` has full access below `allowed/`. */
+const APP = { username: 'app', password: 'app password', prefix: 'allowed/', timeoutMs: HANG_MS };
+
+/** Creates the users. `app` has full access below `allowed/`, and `viewer` may read there. */
 async function enableUsers(
   endpoint: string,
   credentials?: { ca: string; cert: string; key: string },
@@ -48,6 +54,9 @@ async function enableUsers(
   const app = await etcd.user('app').create('app password');
   await (await etcd.role('app').create()).grant({ permission: 'Readwrite', range: Range.prefix('allowed/') });
   await app.addRole('app');
+  const viewer = await etcd.user('viewer').create('viewer password');
+  await (await etcd.role('viewer').create()).grant({ permission: 'Read', range: Range.prefix('allowed/') });
+  await viewer.addRole('viewer');
   await etcd.auth.authEnable({});
   etcd.close();
 }
@@ -95,22 +104,26 @@ withPlainEtcd('members whose status is for root only are known by their answers 
   }
 });
 
-withPlainEtcd('an etcd on this machine is never asked for through a proxy', async () => {
-  const members = await EtcdMembers.start(1);
-  const before = { ...process.env };
-  for (const name of ['http_proxy', 'https_proxy', 'grpc_proxy']) process.env[name] = 'http://127.0.0.1:9';
-  delete process.env.no_proxy;
-  const engine = new EtcdEngine({ endpoints: members.endpoints });
-  try {
-    await engine.start();
-    await engine.untilLed(HANG_MS);
-    assert.equal(repliesOf(await new EngineClient(engine).write('SET k v')).length, 1);
-  } finally {
-    process.env = before;
-    engine.close();
-    await members.stop();
-  }
-});
+withPlainEtcd(
+  'an etcd on this machine is never asked for through a proxy, not for a login either',
+  async () => {
+    const members = await EtcdMembers.start(1);
+    await enableUsers(members.endpoints[0] ?? '');
+    const before = { ...process.env };
+    for (const name of ['http_proxy', 'https_proxy', 'grpc_proxy']) process.env[name] = 'http://127.0.0.1:9';
+    delete process.env.no_proxy;
+    const engine = new EtcdEngine({ endpoints: members.endpoints, ...APP });
+    try {
+      await engine.start();
+      await engine.untilLed(HANG_MS);
+      assert.equal(repliesOf(await new EngineClient(engine).write('SET k v')).length, 1);
+    } finally {
+      process.env = before;
+      engine.close();
+      await members.stop();
+    }
+  },
+);
 
 withEtcd(
   'a user with certificate and password does what its role allows; others are told why not',
@@ -165,6 +178,99 @@ withEtcd(
     }
   },
 );
+
+withPlainEtcd('a user works while authentication is off, and after it is switched on and off', async () => {
+  const members = await EtcdMembers.start(1);
+  const { endpoints } = members;
+  const engine = new EtcdEngine({ endpoints, ...APP });
+  const root = new Etcd3({ hosts: [...endpoints], auth: { username: 'root', password: 'root password' } });
+  try {
+    await engine.start();
+    await engine.untilLed(HANG_MS);
+    const store = new EngineClient(engine);
+    assert.equal(repliesOf(await store.write('INCR n')), [1]);
+    await enableUsers(endpoints[0] ?? '');
+    assert.equal(repliesOf(await store.write('INCR n')), [2]);
+    await root.auth.authDisable({});
+    assert.equal(repliesOf(await store.write('INCR n')), [3]);
+  } finally {
+    root.close();
+    engine.close();
+    await members.stop();
+  }
+});
+
+withPlainEtcd('a user who may only read sees an expired key as missing', async () => {
+  const members = await EtcdMembers.start(1);
+  const { endpoints } = members;
+  await enableUsers(endpoints[0] ?? '');
+  const writer = new EtcdEngine({ endpoints, ...APP });
+  const viewer = new EtcdEngine({ endpoints, ...APP, username: 'viewer', password: 'viewer password' });
+  const { now } = Date;
+  try {
+    repliesOf(await new EngineClient(writer).write('SET k v EX 1000'));
+    Date.now = () => now() + 1_000_000;
+    assert.equal(repliesOf(await new EngineClient(viewer).read(['GET k', 'KEYS *', 'DBSIZE'])), [
+      null,
+      [],
+      1,
+    ]);
+  } finally {
+    Date.now = now;
+    writer.close();
+    viewer.close();
+    await members.stop();
+  }
+});
+
+withEtcd('serve and migrate use TLS for an endpoint with https://, without any other option', async () => {
+  const authority = new Authority();
+  const certificate = authority.issue('server', ['IP:127.0.0.1']);
+  const member = await EtcdMembers.startSecured({ ...certificate, caFile: authority.caFile }, null);
+  const endpoint = `https://${member.endpoints[0]}`;
+  const env = { ...process.env, SSL_CERT_FILE: authority.caFile };
+  try {
+    const server = await startServer(['--engine', 'etcd', '--endpoints', endpoint, '--port', '0'], {
+      environment: env,
+    });
+    try {
+      const port = Number(/^ready: gateway at localhost:(\d+)/m.exec(server.output())?.[1]);
+      const client = await connect({ host: 'localhost', port, timeoutMs: HANG_MS });
+      assert.is(plain(await client.command(['INCR', 'n'])), 1);
+      client.close();
+    } finally {
+      await server.end('SIGTERM');
+    }
+    const stores = [`etcd://${endpoint}`, `etcd://${endpoint}?prefix=copy/`];
+    const { status, stdout, stderr } = spawnSync(process.execPath, [RAFTKV, 'migrate', ...stores], {
+      env,
+      cwd: dirname(authority.caFile),
+      encoding: 'utf8',
+      timeout: HANG_MS,
+    });
+    assert.is(status, 0, stderr);
+    assert.match(stdout, /\b1 key\b/);
+  } finally {
+    await member.stop();
+    authority.remove();
+  }
+});
+
+withPlainEtcd('an endpoint with https:// never falls back to plain text', async () => {
+  const members = await EtcdMembers.start(1);
+  const [endpoint = ''] = members.endpoints;
+  try {
+    for (const endpoints of [`https://${endpoint}`, `${endpoint}, https://${endpoint}`])
+      assert.match(await refusalOf(etcdAccessOf(endpoints, {}, {})), /TLS|SSL|ECONNRESET/);
+    assert.is(await refusalOf(etcdAccessOf(`http://${endpoint}`, {}, {})), 'it got in');
+    assert.throws(
+      () => etcdAccessOf(`http://${endpoint},https://${endpoint}`, {}, {}),
+      /use either https:\/\/ or http:\/\//,
+    );
+  } finally {
+    await members.stop();
+  }
+});
 
 withOpenssl('a certificate must be for the address that is called', async () => {
   const authority = new Authority();

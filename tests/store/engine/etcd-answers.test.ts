@@ -25,8 +25,10 @@ async function opened(engine: EtcdEngine): Promise<EngineClient> {
 withEtcd('a write that etcd has no space for is refused only if it was not executed', async () => {
   const members = await EtcdMembers.start(1, ['--quota-backend-bytes', '400000']);
   const engine = new EtcdEngine({ endpoints: members.endpoints, timeoutMs: HANG_MS });
+  const { now } = Date;
   try {
     const store = await opened(engine);
+    repliesOf(await store.write('SET brief v EX 1000'));
     const seen = { done: 0, refused: 0 };
     for (let round = 0; round < 40; round++) {
       const value = `${round}`.padStart(20_000, '.');
@@ -39,7 +41,11 @@ withEtcd('a write that etcd has no space for is refused only if it was not execu
       assert.is(found === value, isDone, `round ${round}`);
     }
     assert.ok(seen.done > 2 && seen.refused > 2, JSON.stringify(seen));
+    // A full etcd may refuse to remove the expired key, and the read must work anyway.
+    Date.now = () => now() + 1_000_000;
+    assert.equal(repliesOf(await store.read(['GET brief'])), [null]);
   } finally {
+    Date.now = now;
     engine.close();
     await members.stop();
   }

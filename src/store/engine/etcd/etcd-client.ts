@@ -12,16 +12,15 @@ import { checkServerIdentity, type PeerCertificate, rootCertificates } from 'nod
 import { Etcd3, type IOptions } from 'etcd3';
 import { isLoopback } from '../../../base/addresses/listen-addresses.js';
 import { EtcdFailure, failureOf } from './etcd-failure.js';
+import { logIn } from './login.js';
 import type { EtcdOptions, EtcdTls } from './options.js';
 
+/** Replaces an IP address in the TLS handshake. RFC 6066 allows only host names there, and Node rejects an address since version 25 (DEP0123). */
 const SERVER_NAME = 'etcd';
-
-type Connector = (target: unknown, options: Readonly<Record<string, unknown>>, call: unknown) => unknown;
 
 /** Private parts of grpc-js credentials over TLS. */
 interface SecureCredentials {
   verifyOptions: { checkServerIdentity?: (host: string, certificate: PeerCertificate) => Error | undefined };
-  _createSecureConnector: Connector;
 }
 
 interface Insides {
@@ -32,25 +31,14 @@ interface Insides {
 const hostOf = (endpoint: string): string => endpoint.replace(/:\d+$/, '').replace(/^\[(.*)\]$/, '$1');
 
 /**
- * Allows TLS connections to an etcd member that is configured by its IP address. Nothing changes for a host name.
- *
- * gRPC sends the server name in the TLS handshake. RFC 6066 allows only host names there, and Node rejects an address since version 25
- * (DEP0123). This function therefore sends a placeholder name, while the certificate is still checked for the address. Neither etcd3 1.1.2
- * nor @grpc/grpc-js 1.14 has a setting for this that also applies to the login. So the function changes the internal object that creates
- * every connection.
- *
- * @param endpoint `HOST:PORT`
+ * Checks the certificate of a member for its IP address, although the TLS handshake names `SERVER_NAME`. Neither etcd3 1.1.2 nor
+ * @grpc/grpc-js 1.14 has a setting for this.
  */
-function allowAddress(etcd: Etcd3, endpoint: string): void {
-  const host = hostOf(endpoint);
-  if (isIP(host) === 0) return;
+function checkCertificateFor(address: string, etcd: Etcd3): void {
   for (const { channelCredentials } of (etcd as unknown as Insides).pool.hosts) {
-    const connect = channelCredentials._createSecureConnector.bind(channelCredentials);
     channelCredentials.verifyOptions = {
-      checkServerIdentity: (_, certificate) => checkServerIdentity(host, certificate),
+      checkServerIdentity: (_, certificate) => checkServerIdentity(address, certificate),
     };
-    channelCredentials._createSecureConnector = (target, options, call) =>
-      connect(target, { ...options, 'grpc.ssl_target_name_override': SERVER_NAME }, call);
   }
 }
 
@@ -147,19 +135,32 @@ export class EtcdClient {
     }
   }
 
-  /** Sends a call to the current member. If that member does not reply, the next call starts with another member. */
-  async #call<T>(untilMs: number, call: EtcdCall<T>): Promise<T> {
-    const index = this.#current;
+  /**
+   * Sends a call to one member, without a retry.
+   *
+   * @param untilMs deadline on the clock of `performance.now()`
+   */
+  async atMember<T>(index: number, untilMs: number, call: EtcdCall<T>): Promise<T> {
     const member = this.members[index];
     if (member === undefined || this.#closed)
       throw new EtcdFailure('never-sent', 'the engine is stopping', 'stopping');
     try {
       return await call(member, limitOf(untilMs));
     } catch (error) {
+      if (failureOf(error).code === 'token-old') this.#renew(index, member);
+      throw error;
+    }
+  }
+
+  /** Sends a call to the current member. If that member does not reply, the next call starts with another member. */
+  async #call<T>(untilMs: number, call: EtcdCall<T>): Promise<T> {
+    const index = this.#current;
+    try {
+      return await this.atMember(index, untilMs, call);
+    } catch (error) {
       const { code } = failureOf(error);
       const isNoHelp = code === 'never-sent' || code === 'elsewhere' || code === 'unknown';
       if (isNoHelp && this.#current === index) this.#current = (index + 1) % this.members.length;
-      if (code === 'token-old') this.#renew(index, member);
       throw error;
     }
   }
@@ -173,28 +174,29 @@ export class EtcdClient {
   }
 }
 
-export function limitOf(untilMs: number): CallLimit {
+function limitOf(untilMs: number): CallLimit {
   return { deadline: new Date(Date.now() + Math.max(1, untilMs - performance.now())) };
 }
 
 function openMember(endpoint: string, { tls, username, password }: EtcdOptions): Etcd3 {
+  const host = hostOf(endpoint);
+  const hidesAddress = tls !== undefined && isIP(host) !== 0;
   const member = new Etcd3({
     hosts: [tls === undefined ? endpoint : `https://${endpoint}`],
-    // grpc-js uses a proxy even for this machine, unless no_proxy lists it. Other programs do not.
-    grpcOptions: isLoopback(hostOf(endpoint)) ? { ...CHANNEL, 'grpc.enable_http_proxy': 0 } : CHANNEL,
+    grpcOptions: {
+      ...CHANNEL,
+      // grpc-js uses a proxy even for this machine, unless no_proxy lists it. Other programs do not.
+      ...(isLoopback(host) ? { 'grpc.enable_http_proxy': 0 } : {}),
+      ...(hidesAddress ? { 'grpc.ssl_target_name_override': SERVER_NAME } : {}),
+    },
     faultHandling: { host: () => ONCE as unknown as Policy, global: ONCE as unknown as Policy },
-    ...(username === undefined
-      ? {}
-      : {
-          auth: {
-            username,
-            password: password ?? '',
-            callOptions: () => limitOf(performance.now() + ATTEMPT_MS),
-          },
-        }),
     ...(tls === undefined ? {} : { credentials: credentialsOf(tls) }),
   });
-  if (tls !== undefined) allowAddress(member, endpoint);
+  if (hidesAddress) checkCertificateFor(host, member);
+  if (username !== undefined)
+    logIn(member, { name: username, password: password ?? '' }, () =>
+      limitOf(performance.now() + ATTEMPT_MS),
+    );
   return member;
 }
 

@@ -6,9 +6,6 @@
 
 import type { BatchBuilder } from '../../kv/batch/batch-builder.js';
 import { recordsOf } from '../../kv/batch-records.js';
-import { commandNamed } from '../../kv/commands/all-commands.js';
-import { keysOf } from '../../kv/execution/command.js';
-import { KeyRun } from '../../kv/key-run.js';
 import { NEWEST_LEVEL } from '../../kv/level.js';
 import type { Reply } from '../../kv/replies/reply.js';
 import { ScriptHome } from '../../kv/scripts/script-home.js';
@@ -17,27 +14,26 @@ import { KeyLocks } from '../key-locks.js';
 import { type Failure, failureReply, refusal } from '../outcome-replies.js';
 import { EtcdClient } from './etcd-client.js';
 import { EtcdFailure, failureOf } from './etcd-failure.js';
+import { ExpiredKeys } from './expired-keys.js';
+import { ExpirySweeper } from './expiry-sweeper.js';
 import { KeyRange } from './key-range.js';
-import { Keyspace, type ReadPoint } from './keyspace.js';
-import { LoadRunCompare } from './load-run-compare.js';
+import { Keyspace } from './keyspace.js';
+import { LoadRunCompare, type RepliesNow } from './load-run-compare.js';
 import { type MemberState, MemberWatch } from './member-watch.js';
-import { versionToWatch } from './missing-keys.js';
 import { DEFAULT_PREFIX, ETCD_DEFAULTS, type EtcdOptions } from './options.js';
 import { halvesOf, type PlannedStep, stepsOf } from './plan.js';
+import { Reader } from './reader.js';
 import { KeyFetcher } from './stored-key.js';
-import { isAboutAllKeys, refusalOfCommand } from './supported-commands.js';
 
 export class EtcdEngine implements Engine {
   readonly #client: EtcdClient;
   readonly #range: KeyRange;
   readonly #timeoutMs: number;
   readonly #maxOperations: number;
-  readonly #readLimits: EtcdOptions['readLimits'];
-  readonly #fetcher: KeyFetcher;
-  /** Scripts are not stored in etcd. Another gateway, or this one after a restart, replies NOSCRIPT, and the client sends the script again. */
-  readonly #scripts = new ScriptHome();
   readonly #transactions: LoadRunCompare;
   readonly #keyspace: Keyspace;
+  readonly #reader: Reader;
+  readonly #sweeper: ExpirySweeper | null;
   readonly #turns = new KeyLocks();
   readonly #members: MemberWatch;
   #listener: (outcome: Outcome) => void = () => undefined;
@@ -45,19 +41,33 @@ export class EtcdEngine implements Engine {
 
   constructor(options: EtcdOptions) {
     const limits = { ...ETCD_DEFAULTS, ...options };
-    this.#timeoutMs = limits.timeoutMs;
-    this.#maxOperations = limits.maxOperations;
-    this.#readLimits = options.readLimits;
-    this.#client = new EtcdClient(options);
-    this.#range = new KeyRange(options.prefix ?? DEFAULT_PREFIX, options.username !== undefined);
-    this.#fetcher = new KeyFetcher(this.#client, this.#range, limits.maxOperations);
-    this.#transactions = new LoadRunCompare(this.#client, this.#range, this.#fetcher, limits, this.#scripts);
-    this.#keyspace = new Keyspace(this.#client, this.#range);
-    this.#members = new MemberWatch(this.#client, options.endpoints, this.#range.beginningWith(''));
+    const { timeoutMs, maxOperations, readLimits, removesExpired } = limits;
+    const client = new EtcdClient(options);
+    const range = new KeyRange(options.prefix ?? DEFAULT_PREFIX, options.username !== undefined);
+    const members = new MemberWatch(client, options.endpoints, range.beginningWith(''));
+    const fetcher = new KeyFetcher(client, range, maxOperations);
+    const keyspace = new Keyspace(client, range, () => members.omitsLeases);
+    // Scripts are not stored in etcd. Another gateway, or this one after a restart, replies NOSCRIPT, and the client sends the script again.
+    const scripts = new ScriptHome();
+    const expiredKeys = removesExpired ? new ExpiredKeys(client, range, maxOperations) : null;
+    const runOptions = { scripts, readLimits };
+    const reader = new Reader({ range, fetcher, keyspace, expiredKeys, runOptions, timeoutMs });
+    this.#timeoutMs = timeoutMs;
+    this.#maxOperations = maxOperations;
+    this.#client = client;
+    this.#range = range;
+    this.#members = members;
+    this.#keyspace = keyspace;
+    this.#reader = reader;
+    this.#transactions = new LoadRunCompare(client, range, fetcher, limits, scripts);
+    this.#sweeper = removesExpired
+      ? new ExpirySweeper({ keyspace, reader, timeoutMs, term: () => members.term })
+      : null;
   }
 
-  /** Queries the state of all members, and repeats this regularly. */
+  /** Queries the state of all members, and repeats this regularly. Also starts to remove the keys that etcd keeps for too long. */
   start(): Promise<void> {
+    this.#sweeper?.start();
     return this.#members.start();
   }
 
@@ -93,6 +103,7 @@ export class EtcdEngine implements Engine {
 
   /** Cancels all running requests. Their outcome is unknown. */
   close(): void {
+    this.#sweeper?.close();
     this.#members.close();
     this.#client.close();
   }
@@ -118,10 +129,7 @@ export class EtcdEngine implements Engine {
 
   readonly watchVersions = async (keys: readonly string[]): Promise<Reply> => {
     try {
-      const held = keys.filter(key => this.#range.canHold(key));
-      const fetched = await this.#fetcher.fetch(held, 0, false, this.#newest(false).untilMs);
-      const nowMs = Date.now();
-      return keys.map(key => versionToWatch(fetched, key, nowMs));
+      return await this.#reader.versionsOf(keys);
     } catch (error) {
       const { refusal: code, message } = failureOf(error);
       return refusal(code, message);
@@ -167,36 +175,42 @@ export class EtcdEngine implements Engine {
   /** Executes the steps one after the other. Each step has its own outcome, and the first failure ends the batch. */
   async #write(data: Uint8Array): Promise<EngineOutcome> {
     const limits = { range: this.#range, maxOperations: this.#maxOperations };
-    const replies: Reply[] = [];
+    // A lock of an early step may become late while a later step waits, so the replies are taken at the end.
+    const finished: RepliesNow[] = [];
     const steps = stepsOf(recordsOf(data), limits);
     for (let step = steps.shift(); step !== undefined; step = steps.shift()) {
       try {
-        replies.push(...(await this.#execute(data, step)));
+        finished.push(await this.#execute(data, step));
       } catch (error) {
         const failure = failureOf(error);
         if (concernsOneRecord(failure)) {
-          if (step.records.length === 1) replies.push(refusal(failure.refusal, failure.message));
+          if (step.records.length === 1) finished.push(() => [refusal(failure.refusal, failure.message)]);
           else steps.unshift(...halvesOf(step));
           continue;
         }
         const failed = outcomeOf(failure);
         // If the whole batch has the same outcome, return one outcome for it.
-        if (replies.length === 0 && (steps.length === 0 || failed.kind === 'refused')) return failed;
-        replies.push(...step.records.map(() => failureReply(failed)));
+        if (finished.length === 0 && (steps.length === 0 || failed.kind === 'refused')) return failed;
+        const { records } = step;
+        finished.push(() => records.map(() => failureReply(failed)));
         // The client expects the later commands to run after the failed one, so they are not executed.
-        replies.push(...steps.flatMap(({ records }) => records.map(() => NOT_REACHED)));
+        finished.push(() => steps.flatMap(later => later.records.map(() => NOT_REACHED)));
         break;
       }
     }
-    return doneWith(replies);
+    return doneWith(finished.flatMap(replies => replies()));
   }
 
-  async #execute(data: Uint8Array, step: PlannedStep): Promise<readonly Reply[]> {
+  async #execute(data: Uint8Array, step: PlannedStep): Promise<RepliesNow> {
     switch (step.kind) {
       case 'refused':
-        return [refusal('not-offered', step.why)];
-      case 'keyspace':
-        return [await this.#keyspace.execute(step.name, step.args, this.#newest(false))];
+        return () => [refusal('not-offered', step.why)];
+      case 'keyspace': {
+        const replies = step.name.startsWith('flush')
+          ? [await this.#keyspace.flush(step.args, performance.now() + this.#timeoutMs)]
+          : await this.#reader.read([[step.name, ...step.args]], false);
+        return () => replies;
+      }
       case 'transaction':
         return this.#turns.take(step.keys, () => this.#transactions.run(data, step.records));
     }
@@ -204,43 +218,12 @@ export class EtcdEngine implements Engine {
 
   async #read(commands: readonly CommandArguments[], serializable: boolean): Promise<EngineOutcome> {
     try {
-      return doneWith(await this.#readAll(commands, this.#newest(serializable)));
+      return doneWith(await this.#reader.read(commands, serializable));
     } catch (error) {
       // A failed read is always refused with certainty, because it changes nothing.
       const { message, refusal: code } = failureOf(error);
       return { kind: 'refused', code, message };
     }
-  }
-
-  async #readAll(commands: readonly CommandArguments[], moment: ReadPoint): Promise<readonly Reply[]> {
-    const asked = commands.map(([name = '', ...args]) => ({ name, command: commandNamed(name), args }));
-    const keys = new Set<string>();
-    for (const { command, args } of asked) {
-      if (command !== undefined) for (const key of keysOf(command, args)) keys.add(key);
-    }
-    const held = [...keys].filter(key => this.#range.canHold(key));
-    const fetched = await this.#fetcher.fetch(held, 0, moment.serializable, moment.untilMs);
-    const run = new KeyRun([...fetched.keys.values()], {
-      nowMs: Date.now(),
-      lastVersion: fetched.revision,
-      seed: Math.floor(Math.random() * 2 ** 31),
-      scripts: this.#scripts,
-      readLimits: this.#readLimits,
-    });
-    // A serializable read uses the state of one member. A later request may not find the same revision, so it does not ask for that revision.
-    const same = moment.serializable ? moment : { ...moment, revision: fetched.revision };
-    const replies: Reply[] = [];
-    for (const { name, command, args } of asked) {
-      const why = command === undefined ? null : refusalOfCommand({ command, args });
-      if (why !== null) replies.push(refusal('not-offered', why));
-      else if (!isAboutAllKeys({ command, args })) replies.push(run.read([name, ...args]));
-      else replies.push(await this.#keyspace.execute(name.toLowerCase(), args, same));
-    }
-    return replies;
-  }
-
-  #newest(serializable: boolean): ReadPoint {
-    return { revision: 0, serializable, untilMs: performance.now() + this.#timeoutMs };
   }
 }
 

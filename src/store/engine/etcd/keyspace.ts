@@ -10,6 +10,7 @@ import { INVALID_CURSOR, SYNTAX_ERROR } from '../../kv/replies/error-replies.js'
 import { OK, type Reply } from '../../kv/replies/reply.js';
 import { typeOf } from '../../kv/values/value-types.js';
 import type { EtcdClient } from './etcd-client.js';
+import type { Expiry } from './expired-keys.js';
 import type { KeyRange } from './key-range.js';
 import { decodeValue } from './value-format.js';
 
@@ -43,14 +44,29 @@ export class ScanCursors {
   }
 }
 
-/** The state that a command reads, and its deadline. */
-export interface ReadPoint {
+/** The state that a request reads, and its deadline. */
+interface RequestPoint {
   /** etcd revision, or 0 for the newest. */
   readonly revision: number;
   /** Whether to read the state of one member without confirmation by the others. */
   readonly serializable: boolean;
   /** Deadline on the clock of `performance.now()`. */
   readonly untilMs: number;
+}
+
+/** One round of a read. The reader removes the expired keys that the round has met, and then starts another round. */
+export interface ReadPoint extends RequestPoint {
+  /** Keys whose deadline is at most this time count as missing. */
+  readonly nowMs: number;
+  /** Receives each key that a reply leaves out because it has expired. */
+  readonly expiries: Map<string, Expiry>;
+  /** Last key of the page of each SCAN, by its arguments. Later rounds stop there, so that one SCAN removes at most one page of keys. */
+  readonly pageEnds: Map<readonly string[], string>;
+}
+
+export interface KeyDeadline {
+  readonly key: string;
+  readonly deadlineMs: number;
 }
 
 /** Maximum number of attempts to answer KEYS. */
@@ -61,28 +77,61 @@ const PAGE_KEYS = 10_000;
 export class Keyspace {
   readonly #client: EtcdClient;
   readonly #range: KeyRange;
+  readonly #omitsLeases: () => boolean;
   readonly #cursors = new ScanCursors();
 
-  constructor(client: EtcdClient, range: KeyRange) {
+  /** @param omitsLeases whether a member may list keys without their leases */
+  constructor(client: EtcdClient, range: KeyRange, omitsLeases: () => boolean) {
     this.#client = client;
     this.#range = range;
+    this.#omitsLeases = omitsLeases;
   }
 
-  /** @param args arguments without the command name, already checked for their number. @throws EtcdFailure */
-  async execute(name: string, args: readonly string[], moment: ReadPoint): Promise<Reply> {
-    switch (name) {
-      case 'dbsize':
-        return this.#count(moment);
-      case 'keys':
-        return this.#keys(args[0] ?? '', moment);
-      case 'scan':
-        return this.#scan(args, moment);
-      default:
-        return this.#flush(args, moment);
+  /**
+   * Executes DBSIZE, KEYS or SCAN.
+   *
+   * @param args arguments without the command name, already checked for their number
+   * @throws EtcdFailure
+   */
+  read(name: string, args: readonly string[], moment: ReadPoint): Promise<Reply> {
+    if (name === 'keys') return this.#keys(args[0] ?? '', moment);
+    return name === 'scan' ? this.#scan(args, moment) : this.#count(moment);
+  }
+
+  /** Executes FLUSHALL. @throws EtcdFailure, also with code `unknown` */
+  async flush(args: readonly string[], untilMs: number): Promise<Reply> {
+    const mode = (args[0] ?? 'SYNC').toUpperCase();
+    if (args.length > 1 || (mode !== 'SYNC' && mode !== 'ASYNC')) return SYNTAX_ERROR;
+    const all = this.#range.beginningWith('');
+    await this.#client.once(untilMs, (etcd, limit) => etcd.kv.deleteRange(all, limit));
+    return OK;
+  }
+
+  /**
+   * Lists the keys to which a gateway has given a deadline.
+   *
+   * @param timeoutMs timeout of each page
+   * @throws EtcdFailure
+   */
+  async deadlines(timeoutMs: number): Promise<KeyDeadline[]> {
+    const found: KeyDeadline[] = [];
+    let after: string | null = null;
+    for (let more = true; more; ) {
+      const page: IRangeResponse = await this.#list(
+        { ...this.#range.beginningWith('', after), keys_only: true, limit: PAGE_KEYS },
+        { revision: 0, serializable: false, untilMs: performance.now() + timeoutMs },
+      );
+      for (const { key, lease } of page.kvs) {
+        after = this.#range.fromEtcd(key);
+        const deadlineMs = this.#range.leases.deadlineOf(lease);
+        if (deadlineMs !== null) found.push({ key: after, deadlineMs });
+      }
+      more = page.more;
     }
+    return found;
   }
 
-  /** Counts all keys, including expired ones that are not removed yet, as the embedded store does. */
+  /** Counts all keys, including expired ones that are not removed yet, as the embedded store does. No reader has seen such a key gone. */
   async #count(moment: ReadPoint): Promise<Reply> {
     const { count } = await this.#fetch({ ...this.#range.beginningWith(''), count_only: true }, moment);
     return Number(count);
@@ -103,18 +152,17 @@ export class Keyspace {
   async #keysAt(pattern: string, moment: ReadPoint): Promise<Reply> {
     const glob = new Glob(pattern);
     const start = literalStartOf(pattern);
-    const nowMs = Date.now();
     const found: string[] = [];
     let { revision } = moment;
     let after: string | null = null;
     for (let more = true; more; ) {
-      const page: IRangeResponse = await this.#fetch(
+      const page: IRangeResponse = await this.#list(
         { ...this.#range.beginningWith(start, after), keys_only: true, limit: PAGE_KEYS },
         { ...moment, revision },
       );
       for (const entry of page.kvs) {
         const key = this.#range.fromEtcd(entry.key);
-        if (glob.matches(key) && !this.#isDue(entry, nowMs)) found.push(key);
+        if (glob.matches(key) && this.#isAlive(entry, moment)) found.push(key);
         after = key;
       }
       // Later pages read the revision of the first page.
@@ -131,26 +179,31 @@ export class Keyspace {
     if ('kind' in options) return options;
     const after = this.#cursors.find(cursor);
     if (after === undefined) return INVALID_CURSOR;
-    const page = await this.#fetch(
+    const end = moment.pageEnds.get(args);
+    const page = await this.#list(
       {
         ...this.#range.beginningWith('', after),
+        ...(end === undefined ? {} : { range_end: this.#range.toEtcd(`${end}\0`) }),
         keys_only: options.type === null,
         limit: Math.min(options.count, PAGE_KEYS),
       },
       moment,
     );
-    const nowMs = Date.now();
-    const keys = page.kvs.filter(entry => !this.#isDue(entry, nowMs) && this.#isWanted(entry, options));
+    const keys = page.kvs.filter(entry => this.#isWanted(entry, options) && this.#isAlive(entry, moment));
     if (options.glob.refusal !== null) return options.glob.refusal;
-    const last = page.kvs.at(-1);
-    const next = page.more && last !== undefined ? this.#cursors.open(this.#range.fromEtcd(last.key)) : '0';
+    const lastEntry = page.more ? page.kvs.at(-1) : undefined;
+    const last = lastEntry === undefined ? end : this.#range.fromEtcd(lastEntry.key);
+    if (last !== undefined) moment.pageEnds.set(args, last);
+    const next = last === undefined ? '0' : this.#cursors.open(last);
     return [next, keys.map(entry => this.#range.fromEtcd(entry.key))];
   }
 
-  /** Returns whether the key has expired. A lease of another program ends only when etcd removes the key. */
-  #isDue({ lease }: IKeyValue, nowMs: number): boolean {
+  /** Notes the key in `expiries` if it has expired. A lease of another program ends only when etcd removes the key. */
+  #isAlive({ key, lease, mod_revision }: IKeyValue, { nowMs, expiries }: ReadPoint): boolean {
     const deadlineMs = this.#range.leases.deadlineOf(lease);
-    return deadlineMs !== null && deadlineMs <= nowMs;
+    if (deadlineMs === null || deadlineMs > nowMs) return true;
+    expiries.set(this.#range.fromEtcd(key), { version: Number(mod_revision), rest: null });
+    return false;
   }
 
   #isWanted(entry: IKeyValue, { type, glob }: ScanOptions): boolean {
@@ -158,16 +211,30 @@ export class Keyspace {
     return glob.matches(this.#range.fromEtcd(entry.key));
   }
 
-  /** @throws EtcdFailure, also with code `unknown` */
-  async #flush(args: readonly string[], { untilMs }: ReadPoint): Promise<Reply> {
-    const mode = (args[0] ?? 'SYNC').toUpperCase();
-    if (args.length > 1 || (mode !== 'SYNC' && mode !== 'ASYNC')) return SYNTAX_ERROR;
-    const all = this.#range.beginningWith('');
-    await this.#client.once(untilMs, (etcd, limit) => etcd.kv.deleteRange(all, limit));
-    return OK;
+  /**
+   * Fetches a page of keys with their leases. etcd 3.7 answers `keys_only` from its index, which has no leases, unless the keys are sorted by value
+   * (`FastKeysOnly` in server/etcdserver/txn/range.go). A sorted request ignores the limit while it reads, so it asks for just the keys of the page.
+   */
+  async #list(request: IRangeRequest, point: RequestPoint): Promise<IRangeResponse> {
+    const page = await this.#fetch(request, point);
+    const last = page.kvs.at(-1);
+    if (request.keys_only !== true || last === undefined || !this.#omitsLeases()) return page;
+    const { kvs } = await this.#fetch(
+      {
+        ...request,
+        range_end: Buffer.concat([last.key, Buffer.of(0)]),
+        limit: 0,
+        sort_target: 'Value',
+        sort_order: 'Ascend',
+      },
+      point.revision === 0 && !point.serializable
+        ? { ...point, revision: Number(page.header.revision) }
+        : point,
+    );
+    return { ...page, kvs: kvs.sort((a, b) => a.key.compare(b.key)) };
   }
 
-  #fetch(request: IRangeRequest, { revision, serializable, untilMs }: ReadPoint): Promise<IRangeResponse> {
+  #fetch(request: IRangeRequest, { revision, serializable, untilMs }: RequestPoint): Promise<IRangeResponse> {
     return this.#client.repeatably(untilMs, (etcd, limit) =>
       etcd.kv.range({ ...request, revision, serializable }, limit),
     );

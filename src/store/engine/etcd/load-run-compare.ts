@@ -7,6 +7,7 @@
 import type { ICompare, IRequestOp, ITxnRequest, ITxnResponse } from 'etcd3';
 import { type BatchRecord, batchOf } from '../../kv/batch-records.js';
 import { KeyRun, type KeyRunResult } from '../../kv/key-run.js';
+import { withoutLateLocks } from '../../kv/late-locks.js';
 import type { Reply } from '../../kv/replies/reply.js';
 import type { ScriptHome } from '../../kv/scripts/script-home.js';
 import { NO_DEADLINE } from '../../kv/store/entry.js';
@@ -27,6 +28,8 @@ const MAX_PAUSE_MS = 20;
  * be unknown.
  */
 const MIN_COMMIT_MS = 1_000;
+/** A further attempt keeps the time of the previous one for this long, so that a repeated EXPIRE has the same deadline and needs no new lease. */
+const SAME_STAMP_MS = 100;
 /** Approximate size of an operation without key and value. */
 const OPERATION_BYTES = 64;
 const SEEDS = 2 ** 31;
@@ -47,6 +50,9 @@ interface KeyWrite {
   readonly grantMs: number | null;
 }
 
+/** Returns one reply for each record. Call it just before the replies leave, because a lock gets `-TIMEOUT` if it is late by then. */
+export type RepliesNow = () => readonly Reply[];
+
 export interface TransactionLimits {
   readonly timeoutMs: number;
   readonly maxRequestBytes: number;
@@ -58,7 +64,6 @@ export class LoadRunCompare {
   readonly #fetcher: KeyFetcher;
   readonly #limits: TransactionLimits;
   readonly #scripts: ScriptHome;
-  #lastMs = 0;
   /** Number of transactions that failed because another client had changed a key. */
   conflicts = 0;
 
@@ -77,12 +82,12 @@ export class LoadRunCompare {
   }
 
   /**
-   * Executes records as one transaction and returns one reply for each.
+   * Executes records as one transaction.
    *
    * @param batch the batch that contains the records
    * @throws EtcdFailure; except for `unknown`, the records were certainly not executed and never will be
    */
-  async run(batch: Uint8Array, records: readonly BatchRecord[]): Promise<readonly Reply[]> {
+  async run(batch: Uint8Array, records: readonly BatchRecord[]): Promise<RepliesNow> {
     const history = new History(this.#client, this.#range);
     try {
       return await this.#run(batch, records, history);
@@ -91,17 +96,11 @@ export class LoadRunCompare {
     }
   }
 
-  async #run(
-    batch: Uint8Array,
-    records: readonly BatchRecord[],
-    history: History,
-  ): Promise<readonly Reply[]> {
+  async #run(batch: Uint8Array, records: readonly BatchRecord[], history: History): Promise<RepliesNow> {
     const untilMs = performance.now() + this.#limits.timeoutMs;
     const keys = [...new Set(records.flatMap(record => record.keys))];
-    // All attempts use the same time, so that a repeated EXPIRE has the same deadline and therefore the same lease.
-    const nowMs = this.#now();
-    const stamped = batchOf(batch, records, nowMs);
-    let fetched = await certainly(this.#fetcher.fetch(keys, 0, false, untilMs));
+    let fetched = await certainly(this.#fetcher.fetch(keys, false, untilMs));
+    let { nowMs } = fetched;
     const missing = new MissingKeys(
       this.#fetcher,
       history,
@@ -109,7 +108,8 @@ export class LoadRunCompare {
     );
     for (let attempt = 1; attempt <= MAX_ATTEMPTS && performance.now() < untilMs; attempt++) {
       while (await missing.checkUpTo(fetched.revision, untilMs))
-        fetched = await certainly(this.#fetcher.fetch(keys, 0, false, untilMs));
+        fetched = await certainly(this.#fetcher.fetch(keys, false, untilMs));
+      if (fetched.nowMs - nowMs > SAME_STAMP_MS) nowMs = fetched.nowMs;
       const run = new KeyRun([...fetched.keys.values()], {
         nowMs,
         lastVersion: fetched.revision,
@@ -117,8 +117,7 @@ export class LoadRunCompare {
         seed: Math.floor(Math.random() * SEEDS),
         scripts: this.#scripts,
       });
-      const result = run.execute(stamped);
-      const { replies } = result;
+      const { result, replies } = this.#execute(run, batchOf(batch, records, nowMs), nowMs);
       const writes = writesOf(result, fetched.keys, this.#range.leases, nowMs);
       if (writes.length === 0) return replies;
       await this.#grantLeases(writes, nowMs, untilMs);
@@ -131,11 +130,18 @@ export class LoadRunCompare {
       if (attempt > 1) await pause(Math.min(MAX_PAUSE_MS, attempt));
       fetched = await certainly(
         response === null
-          ? this.#fetcher.fetch(keys, 0, false, untilMs)
+          ? this.#fetcher.fetch(keys, false, untilMs)
           : this.#fetcher.keysIn(response, untilMs),
       );
     }
     throw new EtcdFailure('refused', 'others keep changing these keys; not executed', 'overloaded');
+  }
+
+  #execute(run: KeyRun, batch: Uint8Array, stampMs: number): { result: KeyRunResult; replies: RepliesNow } {
+    const begunMs = this.#fetcher.now();
+    const result = run.execute(batch);
+    const workMs = this.#fetcher.now() - begunMs;
+    return { result, replies: () => withoutLateLocks(result, this.#fetcher.now() - stampMs, workMs) };
   }
 
   /** Removes the traces that a transaction has written, unless their keys were written again. If this fails, their lease removes them. */
@@ -153,12 +159,6 @@ export class LoadRunCompare {
     await Promise.allSettled(
       removals.map(request => this.#client.repeatably(untilMs, (etcd, limit) => etcd.kv.txn(request, limit))),
     );
-  }
-
-  /** Current time, which never goes back. */
-  #now(): number {
-    this.#lastMs = Math.max(this.#lastMs, Date.now());
-    return this.#lastMs;
   }
 
   #transactionOf(keys: readonly string[], fetched: FetchedKeys, writes: readonly KeyWrite[]): ITxnRequest {
@@ -224,7 +224,6 @@ export class LoadRunCompare {
       const keys = writes.map(({ key }) => key);
       const now = await this.#fetcher.fetch(
         keys,
-        0,
         false,
         Math.max(untilMs, performance.now() + MIN_COMMIT_MS),
       );

@@ -5,7 +5,7 @@
  */
 
 import { alarmsIn } from './alarms.js';
-import { type EtcdClient, limitOf } from './etcd-client.js';
+import type { EtcdCall, EtcdClient } from './etcd-client.js';
 import { failureOf } from './etcd-failure.js';
 import type { ByteRange } from './key-range.js';
 
@@ -34,7 +34,7 @@ export class MemberWatch {
   readonly #client: EtcdClient;
   readonly #endpoints: readonly string[];
   readonly #keys: ByteRange;
-  /** Whether this user may not query the status. etcd reports it only to root since 3.4.42, 3.5.28 and 3.6.0. */
+  /** Whether this user may not query the status. Only root may in etcd 3.4.42 and later 3.4, in 3.5.28 to 3.5.31, and in 3.6.0 to 3.6.11. */
   #isForRoot = false;
   #timer: NodeJS.Timeout | null = null;
   #closed = false;
@@ -55,6 +55,19 @@ export class MemberWatch {
   /** Whether any member knows a leader. */
   get hasLeader(): boolean {
     return this.states.some(state => state.reachable && state.leader !== '0');
+  }
+
+  /** The highest Raft term that a member reports, or 0 if no member replies. */
+  get term(): number {
+    return Math.max(0, ...this.states.map(state => (state.reachable ? state.term : 0)));
+  }
+
+  /** Whether a member runs etcd 3.7 or later, which lists keys without their leases. */
+  get omitsLeases(): boolean {
+    return this.states.some(state => {
+      const [major = 0, minor = 0] = state.reachable ? state.version.split('.').map(Number) : [];
+      return major > 3 || (major === 3 && minor >= 7);
+    });
   }
 
   /** Short explanation for an operator why there is no leader, according to the members. */
@@ -89,13 +102,17 @@ export class MemberWatch {
     this.onAlarms();
   }
 
+  #ask<T>(index: number, call: EtcdCall<T>): Promise<T> {
+    return this.#client.atMember(index, performance.now() + TIMEOUT_MS, call);
+  }
+
   /** Returns the last known alarms if no request is due, or if etcd refuses it. */
   async #listAlarms(index: number): Promise<readonly string[]> {
     if (performance.now() - this.#listedAtMs < ALARM_LIST_INTERVAL_MS) return this.alarms;
     this.#listedAtMs = performance.now();
-    const listed = await this.#client.members[index]?.maintenance
-      .alarm({ action: 'Get' }, limitOf(performance.now() + TIMEOUT_MS))
-      .catch(() => undefined);
+    const listed = await this.#ask(index, (etcd, limit) =>
+      etcd.maintenance.alarm({ action: 'Get' }, limit),
+    ).catch(() => undefined);
     return listed === undefined
       ? this.alarms
       : [...new Set(listed.alarms.map(({ alarm }) => alarm.toUpperCase()))];
@@ -105,10 +122,7 @@ export class MemberWatch {
   async #stateOf(endpoint: string, index: number, errors: string[]): Promise<MemberState> {
     if (this.#isForRoot) return this.#stateByReading(endpoint, index);
     try {
-      const status = await this.#client.members[index]?.maintenance.status(
-        limitOf(performance.now() + TIMEOUT_MS),
-      );
-      if (status === undefined) return { endpoint, reachable: false, why: 'not a member' };
+      const status = await this.#ask(index, (etcd, limit) => etcd.maintenance.status(limit));
       errors.push(...status.errors);
       return {
         endpoint,
@@ -131,11 +145,7 @@ export class MemberWatch {
   async #stateByReading(endpoint: string, index: number): Promise<MemberState> {
     try {
       const request = { ...this.#keys, limit: 1, keys_only: true };
-      const found = await this.#client.members[index]?.kv.range(
-        request,
-        limitOf(performance.now() + TIMEOUT_MS),
-      );
-      if (found === undefined) return { endpoint, reachable: false, why: 'not a member' };
+      const found = await this.#ask(index, (etcd, limit) => etcd.kv.range(request, limit));
       const { member_id: member, raft_term: term } = found.header;
       const unknown = { version: '?', leader: '?', raftIndex: 0 };
       return { endpoint, reachable: true, member, term: Number(term), ...unknown };

@@ -29,6 +29,8 @@ export interface EtcdOptions {
   readonly maxRequestBytes?: number;
   /** Limits of read-only scripts. Default: `DEFAULT_SCRIPT_LIMITS`. */
   readonly readLimits?: ScriptLimits;
+  /** Whether the engine removes expired keys from etcd on its own and for reads. If false, reads only hide them. Default true. */
+  readonly removesExpired?: boolean;
 }
 
 export const DEFAULT_PREFIX = 'raftkv/';
@@ -37,4 +39,5 @@ export const ETCD_DEFAULTS = {
   timeoutMs: 5_000,
   maxOperations: 128,
   maxRequestBytes: 1_572_864,
+  removesExpired: true,
 } as const;

@@ -25,15 +25,25 @@ export interface FetchedKeys {
   readonly revision: number;
   /** Keys that exist. */
   readonly keys: ReadonlyMap<string, StoredKey>;
+  /** Time at which the read had ended, in ms since 1970. */
+  readonly nowMs: number;
 }
 
 /** Number of read transactions that run in parallel for one batch. */
 const PARALLEL_READS = 4;
+/** Number of other programs' leases that are looked up in parallel. */
+const PARALLEL_LEASES = 32;
+/**
+ * etcd rounds the remaining time of a lease down to seconds. With this addition, TTL shows the same number, and a key in the last second of its
+ * lease is still alive. Its owner may yet renew the lease.
+ */
+const ROUNDED_OFF_MS = 499;
 
 export class KeyFetcher {
   readonly #client: EtcdClient;
   readonly #range: KeyRange;
   readonly #maxOperations: number;
+  #lastMs = 0;
 
   constructor(client: EtcdClient, range: KeyRange, maxOperations: number) {
     this.#client = client;
@@ -41,32 +51,28 @@ export class KeyFetcher {
     this.#maxOperations = maxOperations;
   }
 
-  /** Fetches any number of keys as they were at one revision. `revision` 0 means the newest. */
-  async fetch(
-    wanted: readonly string[],
-    revision: number,
-    serializable: boolean,
-    untilMs: number,
-  ): Promise<FetchedKeys> {
-    const first = await this.#fetchSome(
-      wanted.slice(0, this.#maxOperations),
-      revision,
-      serializable,
-      untilMs,
-    );
-    const keys = new Map(first.keys);
+  /** Current time in ms since 1970, which never goes back. */
+  now(): number {
+    this.#lastMs = Math.max(this.#lastMs, Date.now());
+    return this.#lastMs;
+  }
+
+  /** Fetches any number of keys as they are at the newest revision. */
+  async fetch(wanted: readonly string[], serializable: boolean, untilMs: number): Promise<FetchedKeys> {
+    const first = await this.#fetchSome(wanted.slice(0, this.#maxOperations), 0, serializable, untilMs);
+    const revision = Number(first.header.revision);
+    const responses = [first];
     const step = this.#maxOperations * PARALLEL_READS;
     for (let at = this.#maxOperations; at < wanted.length; at += step) {
       const parts: string[][] = [];
       for (let from = at; from < Math.min(at + step, wanted.length); from += this.#maxOperations) {
         parts.push(wanted.slice(from, from + this.#maxOperations));
       }
-      const fetched = await Promise.all(
-        parts.map(part => this.#fetchSome(part, first.revision, serializable, untilMs)),
+      responses.push(
+        ...(await Promise.all(parts.map(part => this.#fetchSome(part, revision, serializable, untilMs)))),
       );
-      for (const part of fetched) for (const [key, stored] of part.keys) keys.set(key, stored);
     }
-    return { revision: first.revision, keys };
+    return this.#decode(responses.flatMap(entriesIn), revision, untilMs);
   }
 
   /** Returns whether one of these keys was written at its revision. */
@@ -96,52 +102,54 @@ export class KeyFetcher {
   }
 
   /** Returns the keys from the responses to `requestsFor`. */
-  async keysIn(response: ITxnResponse, untilMs: number): Promise<FetchedKeys> {
-    const keys = new Map<string, StoredKey>();
-    for (const { response_range } of response.responses as readonly Partial<IResponseOp>[]) {
-      for (const found of response_range?.kvs ?? []) {
-        const stored = await this.#storedKey(found, untilMs);
-        keys.set(stored.key, stored);
-      }
-    }
-    return { revision: Number(response.header.revision), keys };
+  keysIn(response: ITxnResponse, untilMs: number): Promise<FetchedKeys> {
+    return this.#decode(entriesIn(response), Number(response.header.revision), untilMs);
   }
 
-  async #fetchSome(
+  #fetchSome(
     wanted: readonly string[],
     revision: number,
     serializable: boolean,
     untilMs: number,
-  ): Promise<FetchedKeys> {
+  ): Promise<ITxnResponse> {
     const success = this.requestsFor(wanted, revision, serializable);
     // A transaction without reads would be answered by one member with its own, possibly outdated state. So a count is added.
     if (success.length === 0 && !serializable)
       success.push({ request_range: { ...this.#range.beginningWith(''), count_only: true } });
-    const response = await this.#client.repeatably(untilMs, (etcd, limit) => etcd.kv.txn({ success }, limit));
-    const fetched = await this.keysIn(response, untilMs);
-    return revision === 0 ? fetched : { ...fetched, revision };
+    return this.#client.repeatably(untilMs, (etcd, limit) => etcd.kv.txn({ success }, limit));
   }
 
-  async #storedKey(found: IKeyValue, untilMs: number): Promise<StoredKey> {
-    const { lease } = found;
-    const deadlineMs =
-      lease === NO_LEASE
-        ? NO_DEADLINE
-        : (this.#range.leases.deadlineOf(lease) ?? (await this.#deadlineOfForeign(lease, untilMs)));
-    return {
-      key: this.#range.fromEtcd(found.key),
-      value: decodeValue(found.value),
-      deadlineMs,
-      version: Number(found.mod_revision),
-      lease,
-    };
+  async #decode(entries: readonly IKeyValue[], revision: number, untilMs: number): Promise<FetchedKeys> {
+    const foreignTtls = await this.#ttlsOfForeignLeases(entries, untilMs);
+    const nowMs = this.now();
+    const keys = new Map<string, StoredKey>();
+    for (const { key: etcdKey, value, lease, mod_revision } of entries) {
+      const key = this.#range.fromEtcd(etcdKey);
+      const ttlMs = foreignTtls.get(lease);
+      const deadlineMs =
+        ttlMs === undefined ? (this.#range.leases.deadlineOf(lease) ?? NO_DEADLINE) : nowMs + ttlMs;
+      keys.set(key, { key, value: decodeValue(value), deadlineMs, version: Number(mod_revision), lease });
+    }
+    return { revision, keys, nowMs };
   }
 
-  /** Returns the deadline for a lease of another program, from the remaining seconds that etcd reports. */
-  async #deadlineOfForeign(lease: string, untilMs: number): Promise<number> {
-    const { TTL } = await this.#client.repeatably(untilMs, (etcd, limit) =>
-      etcd.leaseClient.leaseTimeToLive({ ID: lease }, limit),
+  /** Returns the remaining time in ms of each lease that belongs to another program. Only etcd ends such a lease, so the time is above 0. */
+  async #ttlsOfForeignLeases(entries: readonly IKeyValue[], untilMs: number): Promise<Map<string, number>> {
+    const foreign = [...new Set(entries.map(({ lease }) => lease))].filter(
+      lease => lease !== NO_LEASE && this.#range.leases.deadlineOf(lease) === null,
     );
-    return Date.now() + Math.max(0, Number(TTL)) * 1000;
+    const ttls = new Map<string, number>();
+    const lookUp = async (ID: string): Promise<void> => {
+      const { TTL } = await this.#client.repeatably(untilMs, (etcd, limit) =>
+        etcd.leaseClient.leaseTimeToLive({ ID }, limit),
+      );
+      ttls.set(ID, Math.max(0, Number(TTL)) * 1000 + ROUNDED_OFF_MS);
+    };
+    for (let at = 0; at < foreign.length; at += PARALLEL_LEASES)
+      await Promise.all(foreign.slice(at, at + PARALLEL_LEASES).map(lookUp));
+    return ttls;
   }
 }
+
+const entriesIn = ({ responses }: ITxnResponse): IKeyValue[] =>
+  (responses as readonly Partial<IResponseOp>[]).flatMap(({ response_range }) => response_range?.kvs ?? []);

@@ -1,5 +1,5 @@
 /**
- * Recognises a record that does nothing but take locks. Only the reply of such a record may be withheld if it is late (`node/apply/applier.ts`).
+ * Recognises a record that does nothing but take locks. Only the reply of such a record may be withheld if it is late (`../late-locks.ts`).
  * None of this is part of the state.
  *
  * @module

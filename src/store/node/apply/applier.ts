@@ -9,7 +9,8 @@ import { assert } from '../../kv/assert.js';
 import { describeBatch } from '../../kv/describe-batch.js';
 import { parseHostList } from '../../kv/host-list.js';
 import { KvError } from '../../kv/kv-error.js';
-import { error, type Reply } from '../../kv/replies/reply.js';
+import { withoutLateLocks } from '../../kv/late-locks.js';
+import type { Reply } from '../../kv/replies/reply.js';
 import type { StateMachine } from '../../kv/state-machine.js';
 import type { Raft } from '../../raft/raft.js';
 import { decodeConfChange } from '../../raft/types/conf-change.js';
@@ -78,32 +79,6 @@ function commandNamesOf(data: Uint8Array): string {
   if (batch?.isPart === true) return 'the end of a large batch';
   const names = new Set(batch?.commands.map(([name = '']) => name.toUpperCase()));
   return [...names, ...(batch === null || batch.more === 0 ? [] : ['…'])].join(', ');
-}
-
-/** Shorter delays are within the accuracy of the clocks. */
-const LATE_MS = 500;
-
-const LOCK_LATE = error('TIMEOUT outcome unknown: half of the TTL had passed before the reply');
-
-/**
- * Keeps a node from granting a lock that has expired, or nearly, before its reply. A stall or an election can delay a commit by seconds, and two
- * clients would then hold the same lock. A new stamp cannot help: the entry is committed, and other clients may have seen the lock.
- *
- * A record that has also done other work keeps its reply (`kv/execution/record-locks.ts`). The reply may hold the only copy of a popped job.
- *
- * Both times count from the stamp of the batch. As in Redis, the work of a script or transaction may use up its own lock, so a single record
- * counts only the time before it.
- */
-function withoutLateLocks(
-  { replies, locks = [] }: AppliedBatch,
-  begunMs: number,
-  endedMs: number,
-): readonly Reply[] {
-  const waitedMs = replies.length === 1 ? begunMs : endedMs;
-  if (waitedMs < LATE_MS) return replies;
-  const checked = [...replies];
-  for (const { record, ttlMs } of locks) if (waitedMs > ttlMs / 2) checked[record] = LOCK_LATE;
-  return checked;
 }
 
 export interface ApplierParts {
@@ -218,8 +193,8 @@ export class Applier {
   #repliesOf(batch: AppliedBatch): readonly Reply[] {
     if (batch.locks === undefined) return batch.replies;
     this.holdsLock = true;
-    const stampMs = this.#parts.machine.logTimeMs;
-    return withoutLateLocks(batch, this.#begunAtMs - stampMs, this.#parts.logTimeMs() - stampMs);
+    const nowMs = this.#parts.logTimeMs();
+    return withoutLateLocks(batch, nowMs - this.#parts.machine.logTimeMs, nowMs - this.#begunAtMs);
   }
 
   /** Applies one entry. @returns the part of the budget that the entry used */
