@@ -16,6 +16,7 @@ import { PIPELINE } from './scenes/pipeline.js';
 import { RESULT } from './scenes/result.js';
 import { RETIRED_CHECKS } from './scenes/retired.js';
 import { SESSION } from './scenes/session.js';
+import { SHORT_LOCK } from './scenes/short-lock.js';
 import { LIMIT, PAIR, WATCH } from './scenes/transactions.js';
 import { TTL } from './scenes/ttl.js';
 import type { StoreTraits } from './store-traits.js';
@@ -62,6 +63,8 @@ export const SCENES: readonly SceneEntry[] = [
   conversation('expiry'),
   conversation('client-cache'),
   conversation('blocked-clients'),
+  // Redis has no rule for late locks, and the simulator checks that rule at the nodes.
+  { name: 'short-lock', workload: 'locks', scene: SHORT_LOCK, atOnce: 4, stores: ['gateway'] },
 ];
 
 export const scenesFor = (

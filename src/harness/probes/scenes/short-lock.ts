@@ -1,0 +1,45 @@
+/**
+ * A client takes a lock with a short TTL. The store must not grant the lock after it has expired, for example during a stall.
+ *
+ * A reply may also be late because the test itself was slow. So a witness asks the same node for its time while the client waits. The answers show
+ * by the node's own clock until when the node had not replied.
+ *
+ * @module
+ */
+import type { Findings } from '../../guarantees/findings.js';
+import type { Probe } from '../probe.js';
+import { endNs, listOf, type ProbeCalls, type Scene } from '../scene.js';
+
+/** A granted lock has half of this time left, which is the slack for its reply. */
+const TTL_MS = 1_000;
+const POLL_MS = 50;
+
+async function play(probe: Probe): Promise<void> {
+  const lock = probe.key('lock');
+  const holder = await probe.open();
+  const witness = await probe.open(holder.node);
+  const taken = holder.transact('take', [
+    ['SET', lock, 1, 'NX', 'PX', TTL_MS],
+    ['PEXPIRETIME', lock],
+  ]);
+  const isWaiting = (): Promise<boolean> =>
+    Promise.race([taken.then(() => false), probe.site.sleep(POLL_MS).then(() => true)]);
+  while (await isWaiting()) await witness.call('time', ['TIME']);
+}
+
+function check(calls: ProbeCalls, findings: Findings): void {
+  const [taken] = calls.answered('take');
+  if (taken === undefined || !calls.trustsClocks) return;
+  const [reply, deadlineMs] = listOf(taken.output);
+  // The last answer may have overtaken the reply, so the one before it counts.
+  const time = calls
+    .answered('time')
+    .filter(each => endNs(each) < endNs(taken))
+    .at(-2);
+  if (reply !== 'OK' || time === undefined) return;
+  const [seconds, microseconds] = listOf(time.output);
+  if (Number(seconds) * 1000 + Number(microseconds) / 1000 > Number(deadlineMs))
+    findings.accuse('locks', 'A client got a lock that had already expired.', [taken, time]);
+}
+
+export const SHORT_LOCK: Scene = { play, check };
