@@ -25,6 +25,7 @@ jobs:
             rest,
             node-24,
             node-versions,
+            etcd-3.5,
             bare,
             wine,
             speed,
