@@ -22,7 +22,9 @@ const call = (step: string, output: readonly string[], callMs: number, returnMs:
 
 /** The lock expires at 1 s, and its reply arrives at 3 s. The witness gets the node's time at each of `seconds`. */
 function isAccused(seconds: readonly number[], trustsClocks = true): boolean {
-  const times = seconds.map(at => call('time', [`${Math.floor(at)}`, `${(at % 1) * 1e6}`], at * 1000, at * 1000 + 1));
+  const times = seconds.map(at =>
+    call('time', [`${Math.floor(at)}`, `${(at % 1) * 1e6}`], at * 1000, at * 1000 + 1),
+  );
   let hasAccused = false;
   const findings = { accuse: () => (hasAccused = true) } as unknown as Findings;
   SHORT_LOCK.check(new ProbeCalls([call('take', ['OK', '1000'], 0, 3000), ...times], trustsClocks), findings);

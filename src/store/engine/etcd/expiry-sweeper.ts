@@ -11,7 +11,8 @@ import type { Reader } from './reader.js';
 const INTERVAL_MS = 1_000;
 /** The sweeper leaves a key for this time after its deadline, as its lease does. */
 const SLACK_MS = 1_000;
-const KEYS_AT_ONCE = 128;
+/** The sweeper fetches the keys with their values, which may be large. */
+const KEYS_AT_ONCE = 32;
 
 interface SweeperParts {
   readonly keyspace: Keyspace;
