@@ -198,6 +198,15 @@ backups('a restore that was cut short is no cluster, and the next one clears it 
   assert.equal(readdirSync(data).sort(), ['cluster.json', 'node-0']);
 });
 
+backups('the empty mark of a finished restore does not allow the next one to delete the nodes', async () => {
+  const data = join(folder, 'finished');
+  await restoreBackup(file, data, 1);
+  mkdirSync(join(data, 'restore.unfinished'));
+  rmSync(join(data, 'cluster.json'));
+  assert.match(await failureOf(data), /is not empty \(node-0\)/);
+  assert.ok(existsSync(join(data, 'node-0', 'meta')));
+});
+
 backups('a damaged backup is refused wherever the damage is, and no directory is left behind', async () => {
   const whole = readFileSync(file);
   const data = join(folder, 'from-damaged');

@@ -73,6 +73,10 @@ const run = async (files: readonly string[], flags: RestoreFlags): Promise<void>
   ).catch((error: unknown) => {
     if (codeOf(error) === 'directory-locked')
       throw new OperationFailed(`${messageOf(error)}. Wait for it, or end it and run the same command again`);
+    if (codeOf(error) === 'backup-damaged')
+      throw new OperationFailed(
+        `${messageOf(error)}\nNothing was restored. Copy the file again, or use another backup.`,
+      );
     if (codeOf(error) !== 'does-not-fit' || config !== null) throw error;
     throw new OperationFailed(`${messageOf(error)}\nName the config of the new cluster with --config.`);
   });

@@ -6,6 +6,7 @@
 
 import { OperationFailed } from '../../base/console/cli-error.js';
 import type { BatchId, Engine, Outcome } from '../../store/engine/engine.js';
+import { MAX_DEADLINE_MS } from '../../store/engine/etcd/deadline-lease.js';
 import { EtcdEngine } from '../../store/engine/etcd/etcd-engine.js';
 import { EtcdFailure } from '../../store/engine/etcd/etcd-failure.js';
 import type { EtcdOptions } from '../../store/engine/etcd/options.js';
@@ -37,6 +38,7 @@ export async function openEtcd(name: string, options: EtcdOptions): Promise<Stor
 class EtcdEnd implements StoreEnd {
   readonly name: string;
   readonly hasFieldDeadlines = true;
+  readonly lastDeadlineMs = MAX_DEADLINE_MS;
   readonly wholeKeyLimit = '--max-request-bytes';
   readonly #engine: Engine & { close(): void };
   readonly #waiting = new Map<BatchId, (outcome: Outcome) => void>();

@@ -12,7 +12,7 @@ import { mustKeepFieldDeadlines } from './field-deadlines.js';
 import { fingerprintsOf } from './fingerprints.js';
 import { type CopiedLibraries, copyLibraries } from './libraries.js';
 import { MigrationStopped } from './migration-stopped.js';
-import { shown } from './moving-key.js';
+import { type StoredRecord, shown } from './moving-key.js';
 import { examineTarget, foreignKeys, isOwn } from './own-keys.js';
 import { listKeys, pagesOf, readPage } from './pages.js';
 import type { CommandWords, StoreEnd } from './store-end.js';
@@ -146,6 +146,7 @@ async function copy(
   let finished = 0;
   for await (const page of pagesOf(from, keys, 'source')) {
     const records = [...page.records.values()];
+    mustKeepDeadlines(to, records);
     mustKeepFieldDeadlines(to, records);
     const fingerprints = records.flatMap(fingerprintsOf).filter(each => earlier?.written.has(each) !== true);
     const present = await readPage(to, page.keys, 'target');
@@ -167,6 +168,17 @@ async function copy(
     progress.update((HALF * copied) / keys.length, `copied ${copied} of ${keys.length} keys`);
   }
   return earlier === null ? 0 : finished;
+}
+
+function mustKeepDeadlines(
+  { name, lastDeadlineMs = Infinity }: StoreEnd,
+  records: readonly StoredRecord[],
+): void {
+  const late = records.find(({ deadlineMs }) => (deadlineMs ?? 0) > lastDeadlineMs);
+  if (late === undefined) return;
+  throw new MigrationStopped(
+    `key ${shown(late.key)} expires after the year ${new Date(lastDeadlineMs).getUTCFullYear()}, which ${name} cannot store; remove the TTL with PERSIST, and run the same command again`,
+  );
 }
 
 /** A store may close the connection at a value that is too large, so the error names the keys itself. @throws OperationFailed */

@@ -26,7 +26,7 @@ export interface StoredRecord {
 export const isFarDeadline = (deadlineMs: number): boolean => deadlineMs > 2 ** 52;
 
 /** Reads an expiry time of Redis. The highest one, 2^63 - 1, would be rounded up to a number that no store accepts. */
-export const deadlineIn = (reply: unknown): number => Math.min(Number(reply), 2 ** 63 - 2048);
+export const deadlineIn = (reply: unknown): number => Math.min(Number(reply), 2 ** 63 - 1024);
 
 /** Formats a key for a message: as text if it is UTF-8, otherwise with escaped bytes. */
 export function shown(key: string): string {

@@ -179,6 +179,7 @@ class RedisEnd implements StoreEnd {
 
   async read(commands: readonly CommandWords[]): Promise<readonly PlainReply[]> {
     try {
+      this.#connection.cork();
       return await Promise.all(
         commands.map(words =>
           this.#reply(words).catch((error: unknown) => {

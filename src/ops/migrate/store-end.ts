@@ -20,6 +20,8 @@ export interface StoreEnd {
   readonly lacksExpireTime?: boolean;
   /** Setting that limits the size of a whole collection. Absent if the store limits only strings and elements. */
   readonly wholeKeyLimit?: string;
+  /** Latest expiry time that the store can keep. Absent if it keeps all. */
+  readonly lastDeadlineMs?: number;
   /** Time by which the store's clock is ahead of this machine's. Absent if the store does not tell. */
   readonly clockAheadMs?: number;
   /** Executes read-only commands in order. @throws OperationFailed if one of them fails */
