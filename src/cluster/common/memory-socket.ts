@@ -3,9 +3,11 @@
  *
  * @module
  */
+
 import { EventEmitter } from 'node:events';
 import type { Socket } from 'node:net';
 import type { HostPort } from '../../base/addresses/host-port.js';
+import { Fifo } from './fifo.js';
 
 export type { Socket };
 
@@ -40,7 +42,7 @@ export class MemorySocket extends EventEmitter {
   #other: MemorySocket | null = null;
   #isPaused = false;
   #hasReadEnd = false;
-  readonly #unread: Arrival[] = [];
+  readonly #unread = new Fifo<Arrival>();
   readonly #unsent: Buffer[] = [];
 
   constructor(settings: SocketSettings) {

@@ -54,6 +54,8 @@ export class ClientState {
     pattern: new Set<string>(),
     shard: new Set<string>(),
   };
+  /** Total length of the names in `subscriptions`. */
+  subscribedBytes = 0;
 
   constructor(id: number, address: string, localAddress: string, user: UserAccount | null, nowMs: number) {
     this.id = id;

@@ -27,12 +27,15 @@ A pipeline that contains a write goes through the log as a whole.
 const TAIL = `
 ## Client-side caching
 
-\`CLIENT TRACKING\` sends an invalidation when the client's node applies a change. This can be after a writer at another node has its reply, and on an isolated node after the node is back. The node sends additional invalidations for a key that
-changes during a read, for every key that a script names, and, with \`NOLOOP\`, for some changes by the client itself. It invalidates a key of 16 KiB or more right after the read, and so the keys of a transaction that turns tracking on.
+\`CLIENT TRACKING\` sends an invalidation when the client's node applies a change, possibly after the writer has its reply. An isolated node sends it when it is back. These keys get additional invalidations:
 
-The client has to forget all keys after \`SWAPDB\`, after more than 4096 changes at once, after a read or script in \`RAFT.ONCE\`, and after each read while the node's disk is full. A node that installs a snapshot disconnects its tracking clients.
+- a key that changes during a read, that a script names, or that has 16 KiB or more;
+- the keys of a transaction that turns tracking on;
+- with \`NOLOOP\`, some changes by the client itself;
+- the oldest keys above \`tracking-table-max-keys\`, or above a quarter of the data limit (16 to 256 MiB);
+- all keys after \`SWAPDB\`, 4096 changes at once, a read in \`RAFT.ONCE\`, or a read while the disk is full.
 
-The node invalidates the oldest keys above \`tracking-table-max-keys\`, or above a quarter of the data limit (16 to 256 MiB). A client can have 1000 prefixes.
+A client can have 1000 prefixes.
 
 ## Events
 

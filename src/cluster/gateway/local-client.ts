@@ -28,12 +28,13 @@ interface PendingCall {
 const CONFIRMATION = /^[ps]?(?:un)?subscribe$/;
 const MESSAGE = /^(?:[ps]?message|invalidate)$/;
 /** With more messages that nobody has fetched, the connection closes, like that of any slow subscriber. */
-const MAX_UNFETCHED = 100_000;
+const MAX_UNFETCHED = { messages: 100_000, bytes: 128 * 1024 * 1024 };
 
 export class LocalClient implements CallObserver {
   readonly #socket: Socket;
   readonly #pending: PendingCall[] = [];
   readonly #messages: string[] = [];
+  #messageBytes = 0;
   /** Whether messages arrive as plain arrays, as they do for a subscriber in RESP2. */
   #isListening = false;
   #wake = (): void => {};
@@ -74,6 +75,7 @@ export class LocalClient implements CallObserver {
       await new Promise<void>(resolve => {
         this.#wake = resolve;
       });
+    this.#messageBytes = 0;
     return this.#messages.splice(0);
   }
 
@@ -115,9 +117,13 @@ export class LocalClient implements CallObserver {
 
   /** @param payload the text of a message, or the keys of an invalidation */
   #keepMessage(payload: Reply): void {
-    for (const text of isArrayReply(payload) ? payload : [payload])
-      if (typeof text === 'string') this.#messages.push(text);
-    if (this.#messages.length > MAX_UNFETCHED) this.close();
+    for (const text of isArrayReply(payload) ? payload : [payload]) {
+      if (typeof text !== 'string') continue;
+      this.#messages.push(text);
+      this.#messageBytes += text.length;
+    }
+    if (this.#messages.length > MAX_UNFETCHED.messages || this.#messageBytes > MAX_UNFETCHED.bytes)
+      this.close();
     this.#wake();
   }
 }

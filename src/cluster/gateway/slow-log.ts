@@ -5,6 +5,7 @@
  * @module
  */
 
+import { Fifo } from '../common/fifo.js';
 import type { Segment } from './batching/segment.js';
 import type { ClientState } from './client-state.js';
 import { detached } from './wire-text.js';
@@ -24,7 +25,7 @@ const MAX_WORDS = 32;
 const MAX_WORD_CHARACTERS = 128;
 
 export class SlowLog {
-  #entries: SlowCommand[] = [];
+  readonly #entries = new Fifo<SlowCommand>();
   #nextId = 0;
 
   get length(): number {
@@ -33,16 +34,16 @@ export class SlowLog {
 
   /** Returns the newest entries first. */
   newest(count: number): readonly SlowCommand[] {
-    return this.#entries.slice(0, count);
+    return this.#entries.toArray().reverse().slice(0, count);
   }
 
   clear(): void {
-    this.#entries = [];
+    this.#entries.clear();
   }
 
   /** @param maxEntries maximum length of the log; the oldest entries beyond it are dropped */
   add(segment: Segment, client: ClientState, elapsedMs: number, maxEntries: number): void {
-    this.#entries.unshift({
+    this.#entries.push({
       id: this.#nextId++,
       atSeconds: Math.floor(Date.now() / 1000),
       elapsedMicros: Math.round(elapsedMs * 1000),
@@ -50,7 +51,7 @@ export class SlowLog {
       address: client.address,
       clientName: client.name,
     });
-    if (this.#entries.length > maxEntries) this.#entries.length = maxEntries;
+    while (this.#entries.length > maxEntries) this.#entries.shift();
   }
 }
 

@@ -297,7 +297,7 @@ export class HostGroup implements OtherHosts {
     this.#running = { nodes, runtime, control, publisher, faults, direct, starved };
     // The command that has removed this host may run here, and its reply must leave first.
     void this.#dismissed.then(async text => {
-      await control.inTurn(() => delay(LAST_REPLY_MS));
+      await control.inTurn(() => delay(LAST_REPLY_MS)).catch(() => {});
       this.#notifyHost('host-removed', text);
     });
     roster.onChange = node => this.#onResidence(node);

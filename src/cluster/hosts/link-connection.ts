@@ -40,6 +40,8 @@ export const DEFAULT_QUEUED_BYTES: QueuedBytes = {
   log: 128 * 1024 * 1024,
   bulk: 128 * 1024 * 1024,
 };
+/** Maximum number of frames that join the queue while the socket takes nothing. Further frames are lost, because each needs memory besides its bytes. */
+const MAX_STUCK_FRAMES = 32_768;
 /** Writes below this size are copied into one buffer, because several small writes cost more than copying. */
 const JOIN_BELOW_BYTES = 16 * 1024;
 /**
@@ -93,6 +95,9 @@ export class LinkConnection<Identity extends Greeting = HostIdentity> {
   #isClosed = false;
   #isCorked = false;
   #packingBytes = 0;
+  /** Number of frames since the socket has last taken data, and the unsent bytes before the last of them. */
+  #stuckFrames = 0;
+  #unsentBytes = 0;
   /**
    * Number of consecutive checks without new data. The timeout counts checks instead of elapsed time: if the thread was
    * blocked, data that arrived in the meantime is still waiting to be read.
@@ -159,6 +164,9 @@ export class LinkConnection<Identity extends Greeting = HostIdentity> {
     const queued = this.socket.writableLength + this.#packingBytes;
     if (bytes > MAX_PAYLOAD_BYTES || (queued > 0 && queued + bytes > this.#options.queuedBytes[this.#lane]))
       return false;
+    if (queued === 0 || this.socket.writableLength < this.#unsentBytes) this.#stuckFrames = 0;
+    this.#unsentBytes = this.socket.writableLength;
+    if (++this.#stuckFrames > MAX_STUCK_FRAMES || this.#packing.waiting >= MAX_STUCK_FRAMES) return false;
     const isPacked = this.#lane === 'bulk' && bytes >= COMPRESS_FROM_BYTES;
     if (!isPacked && this.#packing.waiting === 0) {
       const header = encodeHeader(type, bytes);
@@ -321,7 +329,7 @@ export class LinkConnection<Identity extends Greeting = HostIdentity> {
     if (!this.socket.isPaused()) this.#silentLooks++;
     if (this.#silentLooks > times.silenceMs / lookIntervalMs(times)) {
       this.close(new LinkError('silent', `nothing came for ${times.silenceMs} ms`));
-    } else if (performance.now() - this.#saidAtMs >= times.keepAliveMs) {
+    } else if (performance.now() - this.#saidAtMs >= times.keepAliveMs && this.socket.writableLength === 0) {
       this.#write(encodeHeader('keep-alive', 0));
     }
   }

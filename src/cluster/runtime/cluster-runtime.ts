@@ -55,6 +55,8 @@ import { TimeControl } from './time-control.js';
 const WATCHED_SLEEP_SHARE = 0.8;
 /** The router's random numbers must not be those of a node. */
 const ROUTER_SEED_PART = 0xffff;
+/** Above this number of waiting changes of the members, the runtime refuses further ones. Without a leader, each waits for its timeout. */
+const MAX_WAITING_CHANGES = 256;
 
 export class ClusterRuntime {
   readonly spec: RuntimeSpec;
@@ -78,6 +80,7 @@ export class ClusterRuntime {
   readonly #logTimes = new LogTimes();
   /** Membership changes run one after the other. */
   #membership: Promise<unknown> = Promise.resolve();
+  #waitingChanges = 0;
   #others: OtherHosts | null;
   readonly trace: ClusterTrace | null;
   readonly #sleeps: SleepWatch;
@@ -231,8 +234,12 @@ export class ClusterRuntime {
 
   /** Runs a change of the membership after the earlier ones. */
   inTurn<Result>(action: () => Promise<Result>): Promise<Result> {
+    if (this.#waitingChanges >= MAX_WAITING_CHANGES)
+      return Promise.reject(new ControlError('refused', 'too many membership changes at once'));
+    this.#waitingChanges++;
     const result = asControlError(this.#membership.then(action));
-    this.#membership = result.catch(() => {});
+    const onEnd = (): void => void this.#waitingChanges--;
+    this.#membership = result.then(onEnd, onEnd);
     return result;
   }
 

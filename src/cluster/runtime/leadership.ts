@@ -59,21 +59,36 @@ async function untilClose(runtime: ClusterRuntime, node: number): Promise<void> 
   await whileCatchingUp(() => runtime.status(), node, isOver, stallLimitMs);
 }
 
-/** Asks `leader` to hand over, and returns whether it did. */
+/** Asks `leader` to hand over, and returns whether it did. After a failed transfer, the leader chooses another voter. */
 export async function handOver(
   runtime: ClusterRuntime,
   leader: number,
   leaving: readonly number[] = [],
 ): Promise<boolean> {
+  for (let attempt = 1; ; attempt++) {
+    const outcome = await tryHandOver(runtime, leader, leaving);
+    const mayRetry = outcome === 'target-failed' && runtime.view.leader() === leader;
+    if (!mayRetry || attempt === HANDOVER_ATTEMPTS) return outcome === 'handed-over';
+  }
+}
+
+/** `nothing-to-do`: the node does not lead, or no other voter can take over. */
+type HandOverOutcome = 'handed-over' | 'target-failed' | 'nothing-to-do';
+
+async function tryHandOver(
+  runtime: ClusterRuntime,
+  leader: number,
+  leaving: readonly number[],
+): Promise<HandOverOutcome> {
   // The leader does not know these phases of other nodes.
   const unfit = runtime.status().nodes.filter(({ phase }) => phase === 'differs' || phase === 'draining');
   const excluded = [...leaving, ...unfit.map(({ node }) => node)].map(nodeIndex);
   try {
     await runtime.ask(leader, { kind: 'hand-over', excluded });
-    return true;
+    return 'handed-over';
   } catch (error) {
     if (codeOf(error) === null) throw error;
-    return false;
+    return codeOf(error) === 'timeout' ? 'target-failed' : 'nothing-to-do';
   }
 }
 
@@ -95,14 +110,16 @@ export async function leaveLeadership(runtime: ClusterRuntime): Promise<void> {
   };
   for (let attempt = 0; attempt < HANDOVER_ATTEMPTS && !isPointless(); attempt++) {
     const running = supervisor.nodes.filter(node => supervisor.describe(node).state === 'up');
-    let outcome: 'pending' | 'handed-over' | 'nothing-to-do' = 'pending';
-    void Promise.all(running.map(node => handOver(runtime, node, local).catch(() => false))).then(results => {
-      outcome = results.includes(true) ? 'handed-over' : 'nothing-to-do';
+    let outcome = 'pending' as HandOverOutcome | 'pending';
+    const tries = running.map(node =>
+      tryHandOver(runtime, node, local).catch(() => 'nothing-to-do' as const),
+    );
+    void Promise.all(tries).then(outcomes => {
+      outcome = outcomes.find(each => each !== 'nothing-to-do') ?? 'nothing-to-do';
     });
     // After a handover, the host waits until its status and its log show the new leader.
-    const isOver = (): boolean =>
-      outcome === 'nothing-to-do' || (outcome === 'handed-over' && isLedElsewhere());
+    const isOver = (): boolean => (outcome === 'handed-over' ? isLedElsewhere() : outcome !== 'pending');
     await waitUntil('the handover', () => isOver() || isPointless(), HANDOVER_LIMIT_MS).catch(() => {});
-    if (outcome !== 'pending') return;
+    if (outcome === 'handed-over' || outcome === 'nothing-to-do') return;
   }
 }

@@ -46,6 +46,8 @@ export class SingleHostMembers {
   #cancelLook: (() => void) | null = null;
   #isClosed = false;
   #lastProblem = '';
+  /** Each failure moves on to the next repair, so that one which always fails holds up no other. */
+  #failures = 0;
 
   constructor(runtime: RebuildingHost, later: ClusterTime['later']) {
     this.#runtime = runtime;
@@ -68,10 +70,12 @@ export class SingleHostMembers {
     try {
       // A running command makes the roster differ too, so the comparison waits for its turn.
       await runtime.inTurn(async () => {
-        const [repair] = runtime.roster.nodes.flatMap(node => this.#repairsAfter(node));
+        const repairs = runtime.roster.nodes.flatMap(node => this.#repairsAfter(node));
+        const repair = repairs[this.#failures % repairs.length];
         if (repair !== undefined) await this.#carryOut(repair);
       });
     } catch (error) {
+      this.#failures++;
       const message = `the nodes cannot follow the members in the log: ${messageOf(error)}`;
       if (!this.#isClosed && message !== this.#lastProblem)
         runtime.board.event(null, { code: 'host-problem', message });

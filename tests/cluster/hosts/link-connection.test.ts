@@ -398,6 +398,18 @@ test(
 );
 
 test(
+  'a socket that takes nothing gets a limited number of small frames',
+  inMemory(() => {
+    const { connection, socket } = opened();
+    socket.writableLength = 100;
+    const taken = Array.from({ length: 40_000 }, () => connection.send('notice', Buffer.alloc(1)));
+    assert.is(taken.filter(Boolean).length, 32_768);
+    socket.writableLength = 50;
+    assert.is(connection.send('notice', Buffer.alloc(1)), true);
+  }),
+);
+
+test(
   'no frame is larger than 256 MiB',
   inMemory(() => {
     const { connection } = opened();

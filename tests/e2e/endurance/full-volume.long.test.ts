@@ -34,12 +34,19 @@ const MESSAGE = 'm'.repeat(16 * 1024);
 const STALL_MS = 30_000;
 /** A node closes a stalled reader after a minute. */
 const CLOSES_READERS_MS = 180_000;
-/** What the code and the index of the log may add to a thread. */
-const SLACK_BYTES = 3 * MIB;
+/** What a thread may add once, for compiled code and for buffers that it reuses. */
+const SLACK_BYTES = 8 * MIB;
+/** A thread that adds this much in each half of the fault has a leak. */
+const LEAK_BYTES = 2 * MIB;
 /** What the readers of one node may hold within the stated limits: two subscribers with 32 MiB, and two pipelines with 32 MiB of replies. */
 const READERS_BYTES = 128 * MIB;
-/** A busy machine must not cause elections. */
-const CONFIG = { electionTimeoutMinMs: 2_000, electionTimeoutMaxMs: 3_000, rpcTimeoutMs: 5_000 };
+/** A busy machine must not cause elections. Frequent heartbeats make a leak for each message show within minutes. */
+const CONFIG = {
+  heartbeatMs: 10,
+  electionTimeoutMinMs: 2_000,
+  electionTimeoutMaxMs: 3_000,
+  rpcTimeoutMs: 5_000,
+};
 
 /** A healthy client that repeats its work, and notes the longest time without a success. */
 class Worker {
@@ -125,21 +132,22 @@ const totalOf = ({ heapBytes, bufferBytes }: ThreadMemory): number => heapBytes 
 const inMib = (bytes: number): string => (bytes / MIB).toFixed(1);
 
 function print(when: string, memory: readonly ThreadMemory[]): void {
-  const each = memory.map(({ heapBytes, bufferBytes }) => `${inMib(heapBytes)}+${inMib(bufferBytes)}`);
-  process.stdout.write(`${when}: MiB of heap and buffers in each thread: ${each.join(', ')}\n`);
+  const each = memory.map(
+    ({ thread, heapBytes, bufferBytes }) => `${thread} ${inMib(heapBytes)}+${inMib(bufferBytes)}`,
+  );
+  process.stdout.write(`${when}: MiB of heap+buffers: ${each.join(', ')}\n`);
 }
 
-/** Returns a text for each thread that has more than `allowedBytes` above its earlier memory. */
+/** Returns the threads that have more than `allowedBytes` above their earlier memory. */
 function growths(before: readonly ThreadMemory[], after: readonly ThreadMemory[], allowedBytes: number) {
   assert.deepEqual(
     after.map(({ thread }) => thread),
     before.map(({ thread }) => thread),
     'a thread has restarted',
   );
-  return after.flatMap((now, at) => {
-    const bytes = totalOf(now) - totalOf(before[at] ?? now);
-    return bytes > allowedBytes ? [`${now.thread} has grown by ${inMib(bytes)} MiB`] : [];
-  });
+  return after
+    .filter((now, at) => totalOf(now) - totalOf(before[at] ?? now) > allowedBytes)
+    .map(({ thread }) => thread);
 }
 
 async function fillVolume(cluster: Cluster, ballast: string): Promise<void> {
@@ -180,7 +188,8 @@ async function endure(cluster: Cluster, threads: Threads, ballast: string): Prom
     await runFor('before the fault', WARM_UP_MS);
     await fillVolume(cluster, ballast);
     const short = await runFor('after a tenth of the fault', FAULT_MS / 10);
-    const long = await runFor('after the whole fault', FAULT_MS - FAULT_MS / 10);
+    const half = await runFor('in the middle of the rest', 0.45 * FAULT_MS);
+    const long = await runFor('after the whole fault', 0.45 * FAULT_MS);
     const { writer, readers } = load;
     const { nodes } = await cluster.status();
     const reads = readers.reduce((sum, { successes }) => sum + successes, 0);
@@ -191,6 +200,9 @@ async function endure(cluster: Cluster, threads: Threads, ballast: string): Prom
     assert.ok(short.quiet.length > ports.length, 'the test measures each node and the runtime');
     assert.equal(nodes[VICTIM]?.health?.state, 'disk-full');
     if (FAULT_MS >= CLOSES_READERS_MS) assert.ok(Math.min(...closed) > 0, 'a node keeps its stalled readers');
+    const grownFirst = growths(short.quiet, half.quiet, LEAK_BYTES);
+    const leaking = growths(half.quiet, long.quiet, LEAK_BYTES).filter(thread => grownFirst.includes(thread));
+    assert.deepEqual(leaking, []);
     assert.deepEqual(growths(short.quiet, long.quiet, SLACK_BYTES), []);
     assert.deepEqual(growths(short.quiet, long.busy, READERS_BYTES), []);
 
@@ -198,7 +210,7 @@ async function endure(cluster: Cluster, threads: Threads, ballast: string): Prom
     const reached = (await cluster.status()).commit;
     await cluster.waitFor(({ nodes }) => (nodes[VICTIM]?.raft?.applied ?? 0) >= reached, PATIENTLY);
     const recovered = await runFor('after the recovery', 1_000);
-    assert.deepEqual(growths(short.quiet, recovered.quiet, 2 * SLACK_BYTES), []);
+    assert.deepEqual(growths(short.quiet, recovered.quiet, SLACK_BYTES), []);
     for (const { longestPauseMs } of [writer, ...readers])
       assert.ok(longestPauseMs < STALL_MS, `a healthy client was not served for ${longestPauseMs} ms`);
     assert.equal(load.staleReads, 0);

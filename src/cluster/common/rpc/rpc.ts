@@ -50,7 +50,7 @@ export class RemoteError extends Error {
   }
 }
 
-const MAX_UNANSWERED_CALLS = 4_096;
+export const MAX_UNANSWERED_CALLS = 4_096;
 
 /** Methods that can be called from another thread. Arguments and results must be plain data, and results may also be promises. */
 export type Callable<Api> = { [Method in keyof Api]: (...args: never[]) => unknown };

@@ -14,8 +14,13 @@ import type {
 } from '../../../contract/calls/recorded-call.js';
 import type { CallReport } from './node-clients.js';
 
-/** Maximum number of recorded events. Later events are dropped. */
+/** Maximum number of recorded events, and approximate size of their arguments and replies. Later events are dropped. */
 const MAX_EVENTS = 500_000;
+const MAX_BYTES = 512 * 1024 * 1024;
+const BYTES_OF_A_LENGTH = 8;
+
+const bytesOf = ({ args, lengths }: RecordedCall): number =>
+  args.reduce((sum, arg) => sum + arg.length, BYTES_OF_A_LENGTH * lengths.length);
 
 /** State for one run of a node. */
 interface NodeRun {
@@ -31,6 +36,8 @@ export class CallRecorder {
   #events: RecordedEvent[] = [];
   readonly #runs = new Map<number, NodeRun>();
   #lastConnection = 0;
+  #bytes = 0;
+  #isFull = false;
 
   /** @param onFull called once per record when the limit is reached */
   constructor(onFull: () => void) {
@@ -44,6 +51,8 @@ export class CallRecorder {
   begin(): void {
     this.isOn = true;
     this.#events = [];
+    this.#bytes = 0;
+    this.#isFull = false;
     this.#runs.clear();
   }
 
@@ -91,15 +100,19 @@ export class CallRecorder {
         const asked = place === undefined ? undefined : this.#events[place];
         if (place === undefined || asked?.kind !== 'call') return;
         this.#events[place] = { ...asked, ...report.ending } satisfies RecordedCall;
+        // The record has the reply as data and as text.
+        this.#bytes += 2 * (report.ending.told?.length ?? 0);
         return;
       }
     }
   }
 
   #add(event: RecordedEvent): boolean {
-    if (this.#events.length >= MAX_EVENTS) return false;
+    if (this.#isFull) return false;
     this.#events.push(event);
-    if (this.#events.length === MAX_EVENTS) this.#onFull();
+    if (event.kind === 'call') this.#bytes += bytesOf(event);
+    this.#isFull = this.#events.length >= MAX_EVENTS || this.#bytes >= MAX_BYTES;
+    if (this.#isFull) this.#onFull();
     return true;
   }
 }

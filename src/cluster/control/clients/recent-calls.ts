@@ -83,7 +83,7 @@ export class RecentCalls {
         const id = ++this.#lastId;
         open.set(report.call, id);
         this.#calls.set(id, { ...report.event, id, isOpen: true });
-        this.#forget(this.#calls, MAX_CALLS);
+        this.#calls.delete(id - MAX_CALLS);
       } else if (report.kind === 'told') {
         const id = open.get(report.call);
         open.delete(report.call);
@@ -138,11 +138,7 @@ export class RecentCalls {
 
   #keepNotable(call: RecentCall): void {
     this.#notable.set(call.id, call);
-    this.#forget(this.#notable, MAX_NOTABLE);
-  }
-
-  #forget(calls: Map<number, RecentCall>, max: number): void {
-    const [oldest] = calls.keys();
-    if (calls.size > max && oldest !== undefined) calls.delete(oldest);
+    const [oldest] = this.#notable.keys();
+    if (this.#notable.size > MAX_NOTABLE && oldest !== undefined) this.#notable.delete(oldest);
   }
 }

@@ -66,6 +66,12 @@ shrinkable(size => {
 /** Number of batches in flight if they wait for a processor: long reads, and all batches of an engine that has no log. */
 const BUSY_DEPTH = 3;
 
+/**
+ * A connection has one segment that waits for its batch. This many more may wait, such as those of clients that have left. The gateway
+ * refuses further commands as overloaded.
+ */
+const MAX_EXTRA_SEGMENTS = 16_384;
+
 /** A batch is late after this share of the request timeout. */
 const LATE_SHARE = 1 / 4;
 
@@ -128,7 +134,8 @@ export class Batches {
   /** Queues a segment for execution. Returns false if too much is in flight; in that case no command of the segment is executed. */
   submit(submitter: Submitter, urgency: Urgency = 'now'): boolean {
     const { segment } = submitter;
-    if (this.#bytes > this.#settings.limits.inFlightBytes) return false;
+    const { inFlightBytes, clients } = this.#settings.limits;
+    if (this.#bytes > inFlightBytes || this.#waitingSegments >= clients + MAX_EXTRA_SEGMENTS) return false;
     this.#bytes += segment.bytes;
     if (isSuccessor(submitter)) this.#successors++;
     segment.submittedAtMs = performance.now();
@@ -153,6 +160,12 @@ export class Batches {
   beforeNextBatch(resume: () => void, sinceMs: number): void {
     this.#waitingForBatch.add(resume);
     this.#awaitInterval(sinceMs);
+  }
+
+  get #waitingSegments(): number {
+    let count = 0;
+    for (const { lane } of this.#ways) count += lane.waiting.length;
+    return count;
   }
 
   get #lastSequence(): number | null {

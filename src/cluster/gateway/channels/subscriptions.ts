@@ -20,6 +20,7 @@ export interface Subscriber {
   readonly state: {
     readonly user: { readonly role: UserRole } | null;
     readonly subscriptions: Readonly<Record<SubscriptionKind, Set<string>>>;
+    subscribedBytes: number;
   };
   readonly hasEnded: boolean;
   /** Writes a message outside the order of the replies. Returns false if the client reads too slowly. */
@@ -91,6 +92,7 @@ export class Subscriptions {
     const own = subscriber.state.subscriptions[kind];
     if (own.has(name)) return;
     own.add(name);
+    subscriber.state.subscribedBytes += name.length;
     let audience = this.#audiences[kind].get(name);
     if (audience === undefined) {
       audience = { glob: kind === 'pattern' ? new Glob(name) : null, spans: new Map(), staying: 0 };
@@ -104,6 +106,7 @@ export class Subscriptions {
   /** The client receives messages until `remove`, because this node may lag behind a PUBLISH that has counted the client. */
   unsubscribe(subscriber: Subscriber, kind: SubscriptionKind, name: string, section: number): void {
     const wasSubscribed = subscriber.state.subscriptions[kind].delete(name);
+    if (wasSubscribed) subscriber.state.subscribedBytes -= name.length;
     const audience = this.#audiences[kind].get(name);
     const span = audience?.spans.get(subscriber);
     if (!wasSubscribed || audience === undefined || span === undefined) return;

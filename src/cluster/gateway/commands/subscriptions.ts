@@ -23,6 +23,10 @@ const MAX_SUBSCRIPTIONS: Readonly<Record<SubscriptionKind, number>> = {
   shard: 1_000_000,
 };
 
+/** Maximum total length of the names to which one connection subscribes. Every node keeps these names. */
+const MAX_SUBSCRIBED_BYTES = 128 * 1024 * 1024;
+const NAMES_TOO_LONG = error('ERR the subscriptions of a client can have at most 128 MiB of names');
+
 const NO_KEY_EVENTS = error('ERR this engine does not tell which keys change');
 
 const VERBS = {
@@ -45,6 +49,8 @@ function refusalToJoin(
   if (state.subscriptions[kind].size + names.length > MAX_SUBSCRIPTIONS[kind]) {
     return error(`ERR more than ${MAX_SUBSCRIPTIONS[kind]} subscriptions by ${word.toUpperCase()}`);
   }
+  if (names.reduce((sum, name) => sum + name.length, state.subscribedBytes) > MAX_SUBSCRIBED_BYTES)
+    return NAMES_TOO_LONG;
   return names.every(name => pubsub.carries(name)) ? phaseRefusal(engine) : NO_KEY_EVENTS;
 }
 
@@ -155,7 +161,7 @@ export const SUBSCRIPTION_COMMANDS: readonly GatewayCommand[] = [
     arity: -2,
     summary: 'Subscribes to channels',
     difference:
-      'Also delivers keyspace events and cluster events. A subscriber that reads too slowly, or would miss a message, is disconnected.',
+      'Also delivers keyspace events and cluster events. A subscriber that reads too slowly, or would miss a message, is disconnected. At most 128 MiB of names per connection.',
     run: changeBy('subscribe'),
   },
   {

@@ -129,6 +129,9 @@ export class Connection implements Client {
       this.#phase = 'closed';
       services.metrics.heldInputBytes -= this.#heldBytes;
       this.#heldBytes = 0;
+      // A segment in flight keeps this connection alive, and no limit counts its input any more.
+      this.#input.discard();
+      state.transaction = null;
       this.#output.close();
       this.#notifyEnd();
       state.place?.leave();

@@ -6,6 +6,7 @@
  */
 
 import { shrinkable } from '../../../store/thresholds.js';
+import { Fifo } from '../../common/fifo.js';
 import type { ParserLimits } from '../resp/limits.js';
 import { RequestParser } from '../resp/parser.js';
 
@@ -20,7 +21,7 @@ shrinkable(size => {
 export class Input {
   readonly #parser: RequestParser;
   readonly #limitBytes: number;
-  readonly #chunks: Buffer[] = [];
+  readonly #chunks = new Fifo<Buffer>();
   #waitingBytes = 0;
 
   constructor(parserLimits: ParserLimits, limitBytes: number) {
@@ -43,22 +44,22 @@ export class Input {
 
   push(chunk: Buffer): void {
     const chunks = this.#chunks;
-    const last = chunks.length > MAX_WAITING_CHUNKS ? chunks.at(-1) : undefined;
+    const last = chunks.length > MAX_WAITING_CHUNKS ? chunks.last : undefined;
     if (last === undefined || last.length + chunk.length > JOINED_CHUNK_BYTES) chunks.push(chunk);
-    else chunks[chunks.length - 1] = Buffer.concat([last, chunk]);
+    else chunks.replaceLast(Buffer.concat([last, chunk]));
     this.#waitingBytes += chunk.length;
   }
 
   /** Drops the input that is not parsed yet. */
   discard(): void {
-    this.#chunks.length = 0;
+    this.#chunks.clear();
     this.#waitingBytes = 0;
   }
 
   /** Copies the unparsed part of the last chunk, because the caller is about to reuse its memory. */
   own(): void {
-    const last = this.#chunks.pop();
-    if (last !== undefined) this.#chunks.push(Buffer.from(last));
+    const { last } = this.#chunks;
+    if (last !== undefined) this.#chunks.replaceLast(Buffer.from(last));
   }
 
   /**

@@ -3,6 +3,7 @@
  *
  * @module
  */
+import { Fifo } from '../../common/fifo.js';
 import type { LineFaults } from './client-faults.js';
 
 /** A fault that delays a single reply. */
@@ -19,11 +20,13 @@ interface Piece {
 
 /** Interval at which a slow connection sends data, in milliseconds. */
 const STEP_MS = 50;
+/** Above this number of waiting pieces, further text joins the last piece. That piece then leaves when its newest text is due. */
+const MAX_PIECES = 4096;
 
 export class Line {
   readonly #send: (text: string) => void;
   readonly #onEmpty: () => void;
-  readonly #pieces: Piece[] = [];
+  readonly #pieces = new Fifo<Piece>();
   #faults: LineFaults;
   #length = 0;
   /** Time until which a slow connection is busy with data that was already sent. */
@@ -49,7 +52,7 @@ export class Line {
   /** Changes the faults. The change also applies to waiting data, so no data waits for a fault that has ended. */
   set(faults: LineFaults, isSet: (fault: number) => boolean): void {
     this.#faults = faults;
-    for (const piece of this.#pieces) {
+    for (const piece of this.#pieces.toArray()) {
       if (piece.lateness !== null && !isSet(piece.lateness.fault)) piece.lateness = null;
     }
     this.#move();
@@ -57,14 +60,21 @@ export class Line {
 
   write(text: string, lateness: Lateness | null = null): void {
     if (text === '') return;
-    this.#pieces.push({ text, writtenAtMs: performance.now(), lateness });
+    const pieces = this.#pieces;
+    const last = pieces.length >= MAX_PIECES ? pieces.last : undefined;
+    const writtenAtMs = performance.now();
+    if (last === undefined) pieces.push({ text, writtenAtMs, lateness });
+    else pieces.replaceLast({ text: last.text + text, writtenAtMs, lateness: lateness ?? last.lateness });
     this.#length += text.length;
     this.#move();
   }
 
   /** Sends all waiting data immediately. */
   release(): void {
-    const text = this.#pieces.map(piece => piece.text).join('');
+    const text = this.#pieces
+      .toArray()
+      .map(piece => piece.text)
+      .join('');
     this.close();
     if (text !== '') this.#send(text);
   }
@@ -73,14 +83,14 @@ export class Line {
   close(): void {
     if (this.#timer !== null) clearTimeout(this.#timer);
     this.#timer = null;
-    this.#pieces.length = 0;
+    this.#pieces.clear();
     this.#length = 0;
   }
 
   #move(): void {
     if (this.#timer !== null) clearTimeout(this.#timer);
     this.#timer = null;
-    for (let piece = this.#pieces[0]; piece !== undefined; piece = this.#pieces[0]) {
+    for (let piece = this.#pieces.first; piece !== undefined; piece = this.#pieces.first) {
       if (this.#faults.isSilent) return;
       const dueMs = piece.writtenAtMs + this.#faults.delayMs + (piece.lateness?.delayMs ?? 0);
       const waitMs = Math.max(dueMs, this.#freeAtMs) - performance.now();

@@ -8,8 +8,10 @@
 import {
   type Callable,
   describeError,
+  MAX_UNANSWERED_CALLS,
   RemoteError,
   type RpcClient,
+  RpcOverloaded,
   RpcTimeout,
 } from '../../common/rpc/rpc.js';
 import type { SetTimer } from '../../router/message-tap.js';
@@ -39,6 +41,9 @@ export class DirectCalls<Api extends Callable<Api>> implements Pick<RpcClient<Ap
   ): Promise<Awaited<ReturnType<Api[Method]>>> {
     return new Promise((resolve, reject) => {
       if (this.#ended !== null) return reject(this.#ended);
+      // A call stays in this queue after its timeout, as it does in the port of a thread.
+      if (this.#isHeld && this.#waiting.length >= MAX_UNANSWERED_CALLS)
+        return reject(new RpcOverloaded(this.#peer));
       const settle = (): void => {
         cancelLimit();
         this.#pending.delete(fail);

@@ -175,6 +175,19 @@ test('a listener that does not read is disconnected; the others go on', async ()
   deaf.close();
 });
 
+test('the names of the subscriptions of a client have a limit in bytes', async () => {
+  const ask = async (command: string, letter: string, end: string): Promise<void> => {
+    listener.command(command, letter.repeat(8 * 1024 * 1024));
+    await until(`${command} ${letter}`, () => listener.received.endsWith(end));
+    listener.received = '';
+  };
+  for (const [at, letter] of [...'abcdefghijklmnop'].entries())
+    await ask('SUBSCRIBE', letter, `:${at + 1}\r\n`);
+  await ask('SSUBSCRIBE', 'q', 'at most 128 MiB of names\r\n');
+  await ask('UNSUBSCRIBE', 'a', ':15\r\n');
+  await ask('SUBSCRIBE', 'q', ':16\r\n');
+});
+
 test('events of the cluster are for admins, and begin when one begins to listen', async () => {
   await server.gateway.close();
   const events: ClusterEvent[] = [{ sequence: 1, atMs: 1, kind: 'leader', node: 0, text: 'before' }];
