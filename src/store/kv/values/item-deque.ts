@@ -21,8 +21,12 @@ interface Block {
 
 export class ItemDeque {
   #owner: object = {};
-  /** The blocks in order. No block is empty. */
-  #blocks: Block[] = [];
+  /**
+   * The blocks in order, from `#start` on. No block is empty. The free places before them spare `shift` and `unshift`, which would move all blocks
+   * of a long list.
+   */
+  #blocks: (Block | undefined)[] = [];
+  #start = 0;
   #length = 0;
 
   get length(): number {
@@ -31,26 +35,27 @@ export class ItemDeque {
 
   /** Returns undefined outside the sequence. */
   at(position: number): string | undefined {
-    const first = this.#blocks[0]?.items;
+    const first = this.#blocks[this.#start]?.items;
     if (first === undefined || position < first.length) return first?.[position];
     const rest = position - first.length;
-    return this.#blocks[1 + Math.floor(rest / BLOCK_SIZE)]?.items[rest % BLOCK_SIZE];
+    return this.#blocks[this.#start + 1 + Math.floor(rest / BLOCK_SIZE)]?.items[rest % BLOCK_SIZE];
   }
 
   /** Replaces the item at `position`, which must exist. */
   replaceAt(position: number, item: string): void {
-    const first = this.#blocks[0]?.items.length ?? 0;
+    const first = this.#blocks[this.#start]?.items.length ?? 0;
     const rest = position - first;
-    if (rest < 0) this.#own(0)[position] = item;
-    else this.#own(1 + Math.floor(rest / BLOCK_SIZE))[rest % BLOCK_SIZE] = item;
+    if (rest < 0) this.#own(this.#start)[position] = item;
+    else this.#own(this.#start + 1 + Math.floor(rest / BLOCK_SIZE))[rest % BLOCK_SIZE] = item;
   }
 
   pushHead(item: string): void {
     this.#length++;
-    const first = this.#blocks[0];
+    const first = this.#blocks[this.#start];
     if (first === undefined || first.items.length === BLOCK_SIZE) {
-      this.#blocks.unshift({ items: [item], owner: this.#owner });
-    } else this.#own(0).unshift(item);
+      if (this.#start === 0) this.#moveBlocksTo(1 + (this.#blocks.length >> 2));
+      this.#blocks[--this.#start] = { items: [item], owner: this.#owner };
+    } else this.#own(this.#start).unshift(item);
   }
 
   pushTail(item: string): void {
@@ -65,9 +70,12 @@ export class ItemDeque {
   popHead(): string | undefined {
     if (this.#length === 0) return undefined;
     this.#length--;
-    const items = this.#own(0);
+    const items = this.#own(this.#start);
     const item = items.shift();
-    if (items.length === 0) this.#blocks.shift();
+    if (items.length === 0) {
+      this.#blocks[this.#start++] = undefined;
+      this.#dropFreePlaces();
+    }
     return item;
   }
 
@@ -77,23 +85,38 @@ export class ItemDeque {
     this.#length--;
     const items = this.#own(this.#blocks.length - 1);
     const item = items.pop();
-    if (items.length === 0) this.#blocks.pop();
+    if (items.length === 0) {
+      this.#blocks.pop();
+      this.#dropFreePlaces();
+    }
     return item;
   }
 
   /** Returns the items as they are at the time of the call, even if the sequence changes during the iteration. */
   frozen(): Generator<string, undefined> {
     this.#owner = {};
-    return itemsOf(this.#blocks.slice());
+    return itemsOf(this.#blocks.slice(this.#start));
   }
 
   /** Returns an independent copy. */
   copy(): ItemDeque {
     this.#owner = {};
     const copy = new ItemDeque();
-    copy.#blocks = this.#blocks.slice();
+    copy.#blocks = this.#blocks.slice(this.#start);
     copy.#length = this.#length;
     return copy;
+  }
+
+  /** Drops the free places once they outnumber the blocks. */
+  #dropFreePlaces(): void {
+    if (2 * this.#start > this.#blocks.length) this.#moveBlocksTo(0);
+  }
+
+  #moveBlocksTo(start: number): void {
+    this.#blocks = new Array<Block | undefined>(start)
+      .fill(undefined)
+      .concat(this.#blocks.slice(this.#start));
+    this.#start = start;
   }
 
   /** Returns the items of a block for a change. Copies them first if another deque shares them. */
@@ -107,6 +130,6 @@ export class ItemDeque {
   }
 }
 
-function* itemsOf(blocks: readonly Block[]): Generator<string, undefined> {
-  for (const { items } of blocks) yield* items;
+function* itemsOf(blocks: readonly (Block | undefined)[]): Generator<string, undefined> {
+  for (const block of blocks) yield* block?.items ?? [];
 }
