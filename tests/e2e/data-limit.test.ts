@@ -54,6 +54,9 @@ const dataBytes = async (): Promise<number> =>
   Math.max(...(await cluster.status()).nodes.map(node => node.dataBytes));
 
 limits('at the limit what adds is refused, reads and deletes go on, and after deletes it ends', async () => {
+  const session = await at(0, 'RAFT.SESSION');
+  const pay = ['RAFT.ONCE', session, '1', 'INCRBY', 'balance', '5'];
+  assert.is(await at(0, ...pay), '5');
   const count = await fill('key');
   const used = await eventually('the report', async () => {
     const bytes = await dataBytes();
@@ -69,10 +72,11 @@ limits('at the limit what adds is refused, reads and deletes go on, and after de
     ['LPUSH', 'list', 'y'],
     ['HSET', 'hash', 'f', 'y'],
     ['SADD', 'set', 'y'],
-    ['RAFT.ONCE', '1', '1', 'SET', 'a', 'y'],
+    ['RAFT.ONCE', session, '2', 'SET', 'a', 'y'],
   ]) {
     assert.match(await at(0, ...command), /^failed: OOM/, command.join(' '));
   }
+  assert.is(await at(1, ...pay), '5', 'a retry gets the first result');
   assert.match((await cluster.command(['incr', 'counter'])).text, /limit/);
   const transaction = await connect({ host: '127.0.0.1', port: ports[0] ?? 0, timeoutMs: HANG_MS });
   await transaction.command(['MULTI']);
@@ -158,5 +162,23 @@ limits(
     }
   },
 );
+
+limits('scripts that begin with a change end at the reserve, before the heap is full', async () => {
+  const small = await startCluster({ nodes: 1, maxHeapMb: 96, config: PATIENT });
+  const script =
+    "redis.call('expire', 'session', 9999) for i = 1, 300 do redis.call('hsetex', ARGV[1] .. i, 'ex', 9999, 'fields', 1, 'f', i) end";
+  try {
+    await small.put('session', '1');
+    let calls = 0;
+    const add = () => small.command(['EVAL', script, '0', `user:${calls++}:`]);
+    let result = await add();
+    while (result.ok) result = await add();
+    assert.match(result.text, /OOM .*data_limit_mb/);
+    assert.is((await small.delete('user:0:1')).ok, true);
+    assert.is((await small.status()).nodes[0]?.restarts, 0);
+  } finally {
+    await small.stop();
+  }
+});
 
 limits.run();

@@ -19,7 +19,7 @@ import type { NodeStart } from '../data/node-start.js';
 import type { RemoteRun, SocketSettings, SocketTls } from '../router/node-sockets.js';
 import type { CallReport, NodeClients, SharedClientFault } from './clients/node-clients.js';
 import type { CommandResult } from './handle.js';
-import type { NodeReport } from './status/node-report.js';
+import type { DataRoom, NodeReport } from './status/node-report.js';
 
 export interface NodeAddress {
   readonly node: number;
@@ -31,6 +31,8 @@ export interface NodeAddress {
   readonly canServe?: boolean;
   /** True if the node cannot hold more data. All other nodes then reject more data too, because each node holds all of it. */
   readonly isFull?: true;
+  /** From the last report of the node, also if it is down. */
+  readonly room?: DataRoom;
 }
 
 export type DiskSpec =

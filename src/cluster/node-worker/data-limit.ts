@@ -9,7 +9,9 @@
 import { getHeapStatistics } from 'node:v8';
 import type { ClusterConfig } from '../../base/config/cluster-config.js';
 import type { MemoryPlan } from '../common/threads/memory-plan.js';
+import type { DataRoom } from '../control/status/node-report.js';
 import { BASE_BYTES, LiveMemory } from './live-memory.js';
+import { MeasuredLimit, SHARE_TO_END } from './measured-limit.js';
 import { processMemory } from './process-memory.js';
 
 const MIB = 1024 * 1024;
@@ -19,11 +21,6 @@ const MIB = 1024 * 1024;
  * until it is written.
  */
 const SHARE_FOR_DATA = 0.4;
-/**
- * Fraction of a memory-based limit below which writes are accepted again. Garbage collections change the measured
- * memory, so without this gap the node would alternate between accepting and rejecting writes.
- */
-const SHARE_TO_END = 0.95;
 
 /** Returns the share of memory with which a node that uses `usedBytes` stays below the default limit. */
 export const memoryForData = (usedBytes: number): number =>
@@ -35,6 +32,8 @@ interface Measure {
   /** Limit in bytes. 0: no limit. */
   readonly bytes: number;
   readonly limit: string;
+  /** Absent if the limit does not depend on measured memory. */
+  readonly room?: () => DataRoom;
   /** Stops the measurement. */
   readonly close?: () => void;
 }
@@ -63,6 +62,12 @@ export class DataLimit {
     return isReached;
   }
 
+  /** Undefined if there is no limit. */
+  get room(): DataRoom | undefined {
+    const { bytes, room } = this.#measure;
+    return bytes === 0 ? undefined : (room?.() ?? { limitBytes: bytes });
+  }
+
   close(): void {
     this.#measure.close?.();
   }
@@ -82,11 +87,15 @@ export class DataLimit {
 
 const NO_LIMIT = new DataLimit({ isReached: () => false, bytes: 0, limit: 'none' });
 
-/** @param countedBytes current size of all keys and values in bytes */
+/**
+ * @param countedBytes current size of all keys and values in bytes
+ * @param isCurrent whether the node has caught up with the cluster
+ */
 export function dataLimitOf(
   setting: ClusterConfig['dataLimitMb'],
   { shareMb, processMb, heapMb }: MemoryPlan,
   countedBytes: () => number,
+  isCurrent: () => boolean = () => true,
 ): DataLimit {
   if (setting === 0) return NO_LIMIT;
   if (setting !== 'auto') {
@@ -104,12 +113,15 @@ export function dataLimitOf(
   const memory = new LiveMemory(countedBytes);
   const whole = processMemory(processMb * MIB);
   const limit = `${Math.round(limitBytes / MIB)} MiB of this node's memory`;
-  let isReached = false;
+  const measured = new MeasuredLimit(Math.round(limitBytes), {
+    countedBytes,
+    usesAtLeast: bytes => memory.isAtLeast(bytes),
+    isProcessFull: () => whole.isFull,
+    isCurrent,
+  });
   return new DataLimit({
-    isReached: () => {
-      isReached = memory.isAtLeast(isReached ? SHARE_TO_END * limitBytes : limitBytes);
-      return isReached || whole.isFull;
-    },
+    isReached: () => measured.isReached(),
+    room: () => measured.room(),
     bytes: Math.round(limitBytes),
     limit,
     close: () => memory.close(),

@@ -12,7 +12,7 @@ import { commandNamed } from '../../store/kv/commands/all-commands.js';
 import type { Command } from '../../store/kv/execution/command.js';
 import { mayGrow } from '../../store/kv/growth.js';
 import { levelRefusal } from '../../store/kv/level.js';
-import type { Limits } from '../../store/kv/limits.js';
+import { type DataLimit, type Limits, NO_DATA_LIMIT } from '../../store/kv/limits.js';
 import { DATA_FULL, unknownCommand } from '../../store/kv/replies/error-replies.js';
 import { type ErrorReply, isErrorReply, type Reply } from '../../store/kv/replies/reply.js';
 import type { KvResult } from '../common/actions/action.js';
@@ -23,16 +23,14 @@ type Settle = (outcome: Outcome) => void;
 export class KvCalls {
   readonly #engine: Engine;
   readonly #limits: Limits;
-  readonly #isDataFull: () => boolean;
-  readonly #dataLimitBytes: number;
+  readonly #dataLimit: () => DataLimit;
   readonly #waiting = new Map<BatchId, Settle>();
   #lastId = 0;
 
-  constructor(engine: Engine, limits: Limits, isDataFull: () => boolean, dataLimitBytes = 0) {
-    this.#dataLimitBytes = dataLimitBytes;
+  constructor(engine: Engine, limits: Limits, dataLimit: () => DataLimit = () => NO_DATA_LIMIT) {
     this.#engine = engine;
     this.#limits = limits;
-    this.#isDataFull = isDataFull;
+    this.#dataLimit = dataLimit;
     engine.onOutcome(outcome => {
       this.#waiting.get(outcome.id)?.(outcome);
       this.#waiting.delete(outcome.id);
@@ -60,7 +58,7 @@ export class KvCalls {
         return;
       }
       const batch = new BatchBuilder(this.#limits);
-      batch.dataLimit = { bytes: this.#dataLimitBytes, isFull: this.#isDataFull() };
+      batch.dataLimit = this.#dataLimit();
       appendCommand(batch, command, args);
       this.#engine.submit(id, batch);
     });
@@ -71,7 +69,7 @@ export class KvCalls {
   }
 
   #sizeRefusal(command: Command, args: readonly string[]): ErrorReply | null {
-    return this.#isDataFull() && mayGrow(command, args, this.#engine.level()) ? DATA_FULL : null;
+    return this.#dataLimit().isFull && mayGrow(command, args, this.#engine.level()) ? DATA_FULL : null;
   }
 }
 

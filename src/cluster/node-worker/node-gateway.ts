@@ -6,6 +6,7 @@
 
 import type { GatewayCounters } from '../../contract/status/status.js';
 import type { Engine } from '../../store/engine/engine.js';
+import type { DataLimit } from '../../store/kv/limits.js';
 import type { GatewayMessage } from '../../store/node/environment.js';
 import type { ClusterAction, ConnectionAnswer } from '../common/actions/action.js';
 import type { CallReport, NodeClients } from '../control/clients/node-clients.js';
@@ -68,7 +69,9 @@ export interface GatewayContext {
   readonly backups: BackupSource;
   /** True if the store has reached its data limit, so that no data may be added. */
   readonly isDataFull: () => boolean;
-  /** Data limit in bytes. 0: no limit. */
+  /** Returns the limit of the node with the least room, for the header of a batch. */
+  readonly clusterLimit: () => DataLimit;
+  /** Data limit of this node in bytes. 0: no limit. */
   readonly dataLimitBytes: number;
   /** Current size of all keys and values in bytes. */
   readonly dataBytes: () => number;

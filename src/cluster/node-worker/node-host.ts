@@ -37,6 +37,7 @@ import { freeBytesAt } from '../data/disk-space.js';
 import { nodeStartOf } from '../data/node-start.js';
 import { DRAINED_LIMIT_MS } from '../runtime/request-time-limit.js';
 import { Backups } from './backups.js';
+import { ClusterLimit } from './cluster-limit.js';
 import { type DataLimit, dataLimitOf } from './data-limit.js';
 import { driverSettings, nodeTiming } from './driver-settings.js';
 import { FormerLeader } from './former-leader.js';
@@ -90,6 +91,7 @@ export class NodeHost {
   readonly #storage: NodeStorage;
   readonly #machine: StateMachine;
   readonly #dataLimit: DataLimit;
+  readonly #clusterLimit: ClusterLimit;
   readonly #backups: Backups;
   readonly #hashes: HashKeeper;
   readonly #cores: IdleCores | null;
@@ -102,7 +104,6 @@ export class NodeHost {
   readonly #reporter: NodeReporter;
   /** Shared with the gateway and updated in place. */
   readonly #addresses: NodeAddress[];
-  #isOtherFull = false;
   #gateway: NodeGateway | null = null;
   #cancelWakeUp: () => void = () => {};
   /** The last draining. Null while the node takes work from clients. */
@@ -191,7 +192,11 @@ export class NodeHost {
       place.emit({ kind: 'event', detail: { code: 'cores-sleep', message: why } }),
     );
     const { dataLimitMb } = spec.config;
-    this.#dataLimit = dataLimitOf(dataLimitMb, spec.memory, () => this.#machine.byteSize);
+    const countedBytes = (): number => this.#machine.byteSize;
+    const isCurrent = (): boolean => this.#driver.phase === 'serving';
+    this.#dataLimit = dataLimitOf(dataLimitMb, spec.memory, countedBytes, isCurrent);
+    this.#clusterLimit = new ClusterLimit(this.#dataLimit, countedBytes);
+    this.#setAddresses(spec.addresses);
     const parts = { driver: this.#driver, machine: this.#machine, disk: this.#disk, now };
     this.#engines = nodeEngines({
       trouble: () => this.#trouble(this.#dataLimit.isReached),
@@ -218,11 +223,8 @@ export class NodeHost {
       readIndex: () => this.#forwarded.index,
       now,
     });
-    this.#kv = new KvCalls(
-      this.#engines.open(),
-      clientLimits(spec.config),
-      () => this.#isDataFull(),
-      this.#dataLimit.bytes,
+    this.#kv = new KvCalls(this.#engines.open(), clientLimits(spec.config), () =>
+      this.#clusterLimit.forBatch(),
     );
     this.#reporter = new NodeReporter({
       place,
@@ -246,7 +248,8 @@ export class NodeHost {
       others: this.#others(),
       reportCalls: reports => this.#place.emit({ kind: 'calls', reports }),
       backups: this.#backups,
-      isDataFull: () => this.#isDataFull(),
+      isDataFull: () => this.#clusterLimit.isReached,
+      clusterLimit: () => this.#clusterLimit.forBatch(),
       dataLimitBytes: this.#dataLimit.bytes,
       dataBytes: () => this.#machine.byteSize,
       report: text => this.#place.emit({ kind: 'event', detail: { code: 'gateway-problem', message: text } }),
@@ -536,15 +539,9 @@ export class NodeHost {
     return nowMs + (dueMs - this.#place.time.runningMs()) * this.#clock.paced.rate;
   }
 
-  /** True if this node or any other running node has reached its data limit. */
-  #isDataFull(): boolean {
-    return this.#isOtherFull || this.#dataLimit.isReached;
-  }
-
   #setAddresses(addresses: readonly NodeAddress[]): void {
     this.#addresses.splice(0, this.#addresses.length, ...addresses);
-    const others = addresses.filter(({ node }) => node !== this.#spec.node);
-    this.#isOtherFull = others.some(({ isUp, isFull }) => isUp === true && isFull === true);
+    this.#clusterLimit.setOthers(addresses.filter(({ node }) => node !== this.#spec.node));
   }
 
   async #control(request: ControlRequest): Promise<ControlResult> {

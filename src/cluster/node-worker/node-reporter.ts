@@ -158,6 +158,7 @@ export class NodeReporter {
     const { engines, now, dataLimit, trouble, timerLag } = this.#parts;
     const gateway = this.#parts.gateway();
     const problem = trouble(dataLimit.isReached);
+    const { room } = dataLimit;
     const timerLagMs = timerLag.lagMs;
     const { snapshotError } = this.#driver;
     const mark = this.#currentMark();
@@ -188,6 +189,7 @@ export class NodeReporter {
       writeLatency: engines.writeLatency.take(),
       ...(gateway !== null && { gateway: gateway.counters() }),
       ...(dataLimit.isReached && { isFull: true }),
+      ...(room !== undefined && { room }),
       ...(timerLagMs !== undefined && { timerLagMs }),
       ...(snapshotError !== null && { snapshotError }),
       ...(problem !== undefined && { trouble: problem }),

@@ -132,12 +132,16 @@ export class ClusterView {
     return this.#cluster.roster.nodes
       .map(node => this.#cluster.roster.get(node))
       .filter(({ record }) => !record.isRemoved)
-      .map(({ address }) => ({
-        ...address,
-        isUp: known.has(address.node) && this.#facts(address.node).state === 'up',
-        canServe: serving.includes(address.node),
-        ...(this.#cluster.board.lastReport(address.node)?.isFull === true ? { isFull: true } : {}),
-      }));
+      .map(({ address }) => {
+        const { isFull, room } = this.#cluster.board.lastReport(address.node) ?? {};
+        return {
+          ...address,
+          isUp: known.has(address.node) && this.#facts(address.node).state === 'up',
+          canServe: serving.includes(address.node),
+          ...(isFull === true && { isFull }),
+          ...(room !== undefined && { room }),
+        };
+      });
   }
 
   #facts(node: number): NodeFacts {

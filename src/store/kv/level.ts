@@ -42,6 +42,10 @@ export const READ_TIME_LEVEL = 12;
 export const COPY_MARK_LEVEL = 12;
 /** Level from which a script in a full store may begin with a move between lists. */
 export const FULL_MOVE_LEVEL = 12;
+/** Level from which the data limit counts all parts of the data (`store/memory-bytes.ts`), and no command adds data beyond the reserve. */
+export const DATA_COST_LEVEL = 13;
+/** Level from which the state machine, not the gateway, refuses RAFT.ONCE in a full store. Only the state machine can recognize a retry. */
+export const FULL_ONCE_LEVEL = 13;
 
 /** First opcodes of the later levels. Lower opcodes, and the oldest `RAFT.…` commands, belong to the first level. */
 const FIRST_OPCODE_OF_SECOND_LEVEL = 200;

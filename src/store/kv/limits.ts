@@ -29,6 +29,8 @@ export interface DataLimit {
   readonly bytes: number;
   /** Whether the node rejected new data at that time. It may have measured more than the size of the data, or know of another node that is full. */
   readonly isFull: boolean;
+  /** Whether a node has measured that it has no memory left for the reserve above the limit. Levels below `DATA_COST_LEVEL` ignore this. */
+  readonly isReserveSpent?: true;
 }
 
 export const NO_DATA_LIMIT: DataLimit = { bytes: 0, isFull: false };

@@ -22,15 +22,18 @@ import { STRING_COMMANDS } from './commands/strings/strings.js';
 import { chargeWork } from './execution/charging.js';
 import type { Context } from './execution/command.js';
 import { type Command, hasRightArity, isGrowing, type PausingReply } from './execution/command.js';
+import { belowCeiling, growthCeiling } from './execution/growth-ceiling.js';
 import { level5Refusal } from './execution/level-5-refusals.js';
 import { firstStep, isSteps } from './execution/steps.js';
+import { mayGrow } from './growth.js';
 import { KvError } from './kv-error.js';
+import { FULL_ONCE_LEVEL } from './level.js';
 import { NOT_LOOKED_AT } from './lookahead.js';
 import { addIntegers, parseInteger } from './numbers/integer.js';
 import { LONG_ELEMENTS } from './pausing.js';
 import { putPairs, removeKeys } from './plain-keys.js';
 import type { ExecutionProgress } from './progress.js';
-import { transactionAborted, WRONG_TYPE, wrongArity } from './replies/error-replies.js';
+import { DATA_FULL, transactionAborted, WRONG_TYPE, wrongArity } from './replies/error-replies.js';
 import { isLimitError } from './replies/limit-errors.js';
 import { type ErrorReply, NIL, NULL_ARRAY, OK, type Reply } from './replies/reply.js';
 import { KEPT_DEADLINE } from './store/store.js';
@@ -184,19 +187,22 @@ export class Records {
     this.#atWork = { name: command.name, args };
     this.#machine.progress.atCommand(command.opcode);
     if (!context.isAtomic)
-      return level5Refusal(context, command, args, isInGroup) ?? this.#run(command, args);
+      return level5Refusal(context, command, args, isInGroup) ?? this.#run(command, args, null);
+    const ceiling = growthCeiling(context, command);
     const { amplifies, repeats } = command.cost;
-    const mayStopLate = command.family === 'scripting' || repeats === true;
+    const mayStopLate = command.family === 'scripting' || repeats === true || ceiling !== null;
     if (isInGroup || !(mayStopLate || amplifies))
-      return refusalOf(context, command, args, isInGroup) ?? this.#run(command, args);
+      return refusalOf(context, command, args, isInGroup) ?? this.#run(command, args, ceiling);
     this.#open(mayStopLate);
-    const begun = refusalOf(context, command, args, false) ?? this.#run(command, args);
+    const begun = refusalOf(context, command, args, false) ?? this.#run(command, args, ceiling);
     return isSteps(begun) ? this.#closedLater(begun) : this.#closed(begun);
   }
 
-  #run(command: Command, args: readonly string[]): Reply | PausingReply {
-    const begun = (command.begin ?? command.execute)(this.#state.context, args);
-    return isSteps(begun) ? this.#countedLater(begun, command) : this.#counted(begun, command);
+  #run(command: Command, args: readonly string[], ceiling: number | null): Reply | PausingReply {
+    const { context } = this.#state;
+    const begun = (command.begin ?? command.execute)(context, args);
+    if (isSteps(begun)) return this.#countedLater(begun, command, ceiling);
+    return this.#counted(belowCeiling(context, ceiling, begun), command);
   }
 
   /** Starts a record that has limits of its own. */
@@ -230,8 +236,9 @@ export class Records {
     return context.budget.counted(reply, command?.access === 'write' && databases.shared.undo === null);
   }
 
-  *#countedLater(steps: PausingReply, command: Command): PausingReply {
-    return this.#counted(yield* steps, command);
+  *#countedLater(steps: PausingReply, command: Command, ceiling: number | null): PausingReply {
+    const reply = yield* steps;
+    return this.#counted(belowCeiling(this.#state.context, ceiling, reply), command);
   }
 
   get #atWork(): AtWork {
@@ -315,11 +322,14 @@ export class Records {
     const session = sessions.use(id, databases.shared.nowMs);
     const kept = session === undefined ? undefined : sessions.resultOf(session, sequence);
     const isNew = session !== undefined && kept === undefined;
-    const reply = yield* this.#executeCommandOrGroup(reader.u16(), reader, isNew);
+    const opcode = reader.u16();
+    const isRefused = isNew && lacksRoomForOnce(context, opcode, reader);
+    const reply = yield* this.#executeCommandOrGroup(opcode, reader, isNew && !isRefused);
     assert(databases.shared.undo === null, 'a session keeps only the result of a record that has ended');
     if (session === undefined) return NO_SESSION;
     if (kept === 'forgotten') return RESULT_FORGOTTEN;
     if (kept !== undefined) return kept.reply;
+    if (isRefused) return DATA_FULL;
     // The record was not executed, so a retry with the same number must execute it.
     if (context.isAtomic && isLimitError(reply)) return reply;
     sessions.keep(session, sequence, reply);
@@ -391,6 +401,19 @@ function refusalOf(
 ): ErrorReply | null {
   const mayAdd = command.cost.amplifies === true && isGrowing(command, args);
   return (mayAdd ? context.budget.growthRefusal(isInGroup) : null) ?? chargeWork(context, command, args);
+}
+
+/** Whether a full store refuses the first attempt of RAFT.ONCE. `reader` is at the words of the command, and stays there. */
+function lacksRoomForOnce({ level, budget }: Context, opcode: number, reader: ByteReader): boolean {
+  if (level < FULL_ONCE_LEVEL) return false;
+  // The session would keep the result, and results are data too.
+  if (budget.isReserveSpent) return true;
+  const command = budget.wasFull && !isGroup(opcode) ? commandOfOpcode(opcode) : undefined;
+  if (command === undefined) return false;
+  const start = reader.position;
+  const args = reader.texts();
+  reader.moveTo(start);
+  return mayGrow(command, args, level);
 }
 
 function skipCommands(reader: ByteReader, count: number): void {

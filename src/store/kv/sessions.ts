@@ -11,7 +11,7 @@
  *
  * @module
  */
-import { isArrayReply, type Reply, replySize } from './replies/reply.js';
+import { isArrayReply, type Reply, replyOverhead, replySize } from './replies/reply.js';
 import { hashText, mix, mixNumber } from './values/content-hash.js';
 
 /**
@@ -63,6 +63,9 @@ export const MAX_SESSIONS = 16_384;
 export const MAX_RESULTS_PER_SESSION = 128;
 export const MAX_RESULT_BYTES_PER_SESSION = 1024 * 1024;
 const MAX_RESULT_BYTES = 64 * 1024 * 1024;
+/** Measured memory in bytes of a session and of a result, beyond the size of the replies. */
+const SESSION_OVERHEAD = 170;
+const RESULT_OVERHEAD = 90;
 /** The ids of held sessions begin here. */
 const FIRST_HELD_ID = 2 ** 48;
 
@@ -72,6 +75,8 @@ export interface SessionResult {
   readonly sequence: number;
   readonly reply: Reply;
   readonly bytes: number;
+  /** Memory beyond `bytes`. */
+  readonly extraBytes: number;
   readonly hash: number;
 }
 
@@ -87,7 +92,9 @@ export interface Session {
   results: SessionResult[];
   /** Sum of the hashes of `results`, modulo 2^32. */
   resultsHash: number;
+  /** Sums of the same fields of `results`. */
   bytes: number;
+  extraBytes: number;
   /** Id of the last snapshot that contains this session's state or began before the session was opened. */
   capturedBy: number;
 }
@@ -104,6 +111,7 @@ export class Sessions {
   #nextId = 1;
   #useCount = 0;
   #bytes = 0;
+  #extraBytes = 0;
   /** The part of `#bytes` in held sessions. */
   #heldBytes = 0;
   #hash = 0;
@@ -125,6 +133,11 @@ export class Sessions {
     return this.#bytes;
   }
 
+  /** The memory that `byteSize` leaves out. */
+  get extraBytes(): number {
+    return this.#extraBytes;
+  }
+
   get hash(): number {
     return mixNumber(mixNumber(this.#hash, this.#nextId), this.#useCount);
   }
@@ -141,6 +154,7 @@ export class Sessions {
       results: [],
       resultsHash: 0,
       bytes: 0,
+      extraBytes: 0,
       capturedBy: this.#capture?.id ?? 0,
     };
     this.#byId.set(id, session);
@@ -188,6 +202,7 @@ export class Sessions {
     insert(session.results, result);
     session.resultsHash = (session.resultsHash + result.hash) | 0;
     session.bytes += result.bytes;
+    session.extraBytes += result.extraBytes;
     while (
       session.results.length > MAX_RESULTS_PER_SESSION ||
       (!isHeld(session) && session.bytes > MAX_RESULT_BYTES_PER_SESSION && session.results.length > 1)
@@ -241,6 +256,7 @@ export class Sessions {
   load(sessions: readonly Session[], nextId: number, useCount: number): void {
     this.#byId.clear();
     this.#bytes = 0;
+    this.#extraBytes = 0;
     this.#heldBytes = 0;
     this.#hash = 0;
     for (const session of sessions.toSorted((a, b) => a.usedOrdinal - b.usedOrdinal)) {
@@ -277,6 +293,7 @@ export class Sessions {
 
   #account(session: Session, sign: 1 | -1): void {
     this.#bytes += sign * session.bytes;
+    this.#extraBytes += sign * (SESSION_OVERHEAD + session.extraBytes);
     if (isHeld(session)) this.#heldBytes += sign * session.bytes;
     this.#hash = (this.#hash + sign * hashSession(session)) | 0;
   }
@@ -284,7 +301,13 @@ export class Sessions {
 
 export function sessionResult(sequence: number, reply: Reply): SessionResult {
   const hash = mixNumber(hashReply(reply), sequence);
-  return { sequence, reply, bytes: replySize(reply), hash };
+  return {
+    sequence,
+    reply,
+    bytes: replySize(reply),
+    extraBytes: RESULT_OVERHEAD + replyOverhead(reply),
+    hash,
+  };
 }
 
 export function hashOfResults(results: readonly SessionResult[]): number {
@@ -305,6 +328,7 @@ function forgetOldest(session: Session): void {
   session.resultsHash = (session.resultsHash - oldest.hash) | 0;
   session.floor = oldest.sequence;
   session.bytes -= oldest.bytes;
+  session.extraBytes -= oldest.extraBytes;
 }
 
 function hashSession(session: Session): number {

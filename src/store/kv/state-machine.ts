@@ -164,7 +164,7 @@ export class StateMachine {
 
   /** Memory in bytes of keys and values including their overhead, loaded scripts and stored session results. */
   get byteSize(): number {
-    return this.#state.context.dataBytes;
+    return this.#state.context.dataBytesAt(this.#state.level);
   }
 
   /** Difference between log time and Unix time in ms (log time minus Unix time). */
@@ -402,6 +402,8 @@ export class StateMachine {
     waiters.dispatcher.serve();
     this.#open = new OpenEntry(this.#state, this.#records, batch);
     const { budget, scripts } = context;
+    // The budget notes the size of the data, which depends on the level.
+    context.level = header.level;
     budget.begin(
       header.level < BOUNDED_LEVEL ? null : readDataLimit(data),
       hasParity ? LONG_WORK_STEPS : ENTRY_STEPS,

@@ -6,12 +6,23 @@
 import type { HealthProblem } from '../../../contract/status/node-health.js';
 import type { NodeFigures, RaftStatus } from '../../../contract/status/status.js';
 
+/** How much data a node can hold, in bytes as the store counts them. */
+export interface DataRoom {
+  readonly limitBytes: number;
+  /** Size of the data at which the measured memory of the node became full. Absent if it is not full. */
+  readonly fullAtBytes?: number;
+  /** True if the data have grown further since then, and the node has no memory for more. */
+  readonly isReserveSpent?: true;
+}
+
 /** A node sends this report several times per second. */
 export interface NodeReport extends NodeFigures {
   /** Null if the node does not report its Raft state. */
   readonly raft: RaftStatus | null;
   /** True if the node cannot store more data. Absent if there is room. */
   readonly isFull?: true;
+  /** Absent if the node has no data limit, or runs a version before 0.11. */
+  readonly room?: DataRoom;
   /** Reason why the node rejects writes. Absent if it is healthy. */
   readonly trouble?: HealthProblem;
   /** Latencies of writes since the last report. Null if there were no writes. */
@@ -20,4 +31,4 @@ export interface NodeReport extends NodeFigures {
 
 /** Returns a text that changes with everything in a report on which the addresses of the members depend. */
 export const addressMarkOf = (report: NodeReport | null): string =>
-  `${report?.isFull} ${report?.phase} ${report?.raft?.leader} ${report?.raft?.term} ${report?.raft?.voters}`;
+  `${report?.isFull} ${JSON.stringify(report?.room)} ${report?.phase} ${report?.raft?.leader} ${report?.raft?.term} ${report?.raft?.voters}`;

@@ -141,7 +141,7 @@ export class ProcessGateway {
     const { clientFaults, recordsCalls } = board.forNewNode;
     gateway.clients.setClientFaults(clientFaults);
     gateway.clients.recordCalls(recordsCalls);
-    const kv = new KvCalls(operator, this.#sizes(), () => false);
+    const kv = new KvCalls(operator, this.#sizes());
     this.#open = {
       gateway,
       engine,

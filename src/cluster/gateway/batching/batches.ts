@@ -19,7 +19,7 @@ import { BatchBuilder } from '../../../store/kv/batch/batch-builder.js';
 import { DEFERRED } from '../../../store/kv/execution/entry-budget.js';
 import type { Reply } from '../../../store/kv/replies/reply.js';
 import { shrinkable } from '../../../store/thresholds.js';
-import { fullnessOf, memoryLimitOf, type Settings } from '../config/settings.js';
+import { batchLimitOf, type Settings } from '../config/settings.js';
 import type { GatewayMetrics } from '../metrics/metrics.js';
 import { BATCH_INTERVAL_MS, FULL_BATCH_BYTES, Lane } from './lane.js';
 import { LongCommands, ScriptBackoff } from './long-commands.js';
@@ -292,7 +292,7 @@ export class Batches {
 
   #submitBuilt(batch: BatchInFlight): void {
     const builder = this.#builder;
-    builder.dataLimit = { bytes: memoryLimitOf(this.#settings), isFull: fullnessOf(this.#settings) !== null };
+    builder.dataLimit = batchLimitOf(this.#settings);
     for (const { predecessors } of batch.submitters) {
       if (predecessors == null) continue;
       if (predecessors.sequence > 0) builder.follow(predecessors.sequence);

@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { DEFAULT_LIMITS, type Limits } from '../../../store/kv/limits.js';
+import { type DataLimit, DEFAULT_LIMITS, type Limits } from '../../../store/kv/limits.js';
 import type { CallReport } from '../../control/clients/node-clients.js';
 import type { BackupSource } from '../../node-worker/backups.js';
 import type { OtherGateways } from '../../node-worker/node-gateway.js';
@@ -125,6 +125,8 @@ export interface GatewayOptions {
    * full.
    */
   readonly isDataFull?: () => boolean;
+  /** Returns the limit of the node with the least room. Default: the limit of this node. */
+  readonly clusterLimit?: () => DataLimit;
   /** Size limit of the store. Default: 0, no limit. */
   readonly dataLimitBytes?: number;
   /** Returns the size of all keys and values. Default: 0, unknown. */

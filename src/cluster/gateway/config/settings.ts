@@ -3,6 +3,7 @@
  *
  * @module
  */
+import type { DataLimit } from '../../../store/kv/limits.js';
 import { DATA_FULL, OVER_MAXMEMORY } from '../../../store/kv/replies/error-replies.js';
 import type { ErrorReply } from '../../../store/kv/replies/reply.js';
 import { ALL_EVENTS, parseEventClasses } from './key-events.js';
@@ -56,6 +57,7 @@ export interface Settings {
   /** Size limit of the data, from the config or from the memory of the node; 0 means no limit. */
   readonly dataLimitBytes: number;
   readonly isDataFull: () => boolean;
+  readonly clusterLimit: () => DataLimit;
   readonly dataBytes: () => number;
   /** The settings before the first `CONFIG SET`; null if there was none. */
   original: Readonly<Settings> | null;
@@ -72,6 +74,14 @@ export const memoryLimitOf = ({ maxMemoryBytes, dataLimitBytes }: Settings): num
 export function fullnessOf({ isDataFull, maxMemoryBytes, dataBytes }: Settings): ErrorReply | null {
   if (isDataFull()) return DATA_FULL;
   return maxMemoryBytes > 0 && dataBytes() >= maxMemoryBytes ? OVER_MAXMEMORY : null;
+}
+
+/** Returns the limit that the replicas apply to a batch of this gateway. */
+export function batchLimitOf({ clusterLimit, maxMemoryBytes, dataBytes }: Settings): DataLimit {
+  const limit = clusterLimit();
+  if (maxMemoryBytes === 0) return limit;
+  const bytes = Math.min(maxMemoryBytes, limit.bytes || maxMemoryBytes);
+  return { ...limit, bytes, isFull: limit.isFull || dataBytes() >= maxMemoryBytes };
 }
 
 /** Undoes every `CONFIG SET`. */
@@ -102,6 +112,9 @@ export function settingsOf(options: GatewayOptions): Settings {
     announcedHost: options.announcedHost ?? '',
     minReplicas: 0,
     dataLimitBytes: options.dataLimitBytes ?? 0,
+    clusterLimit:
+      options.clusterLimit ??
+      (() => ({ bytes: options.dataLimitBytes ?? 0, isFull: options.isDataFull?.() ?? false })),
     trackedKeys: 1_000_000,
     kept: new Map(),
     keyEvents: parseEventClasses(ALL_EVENTS) ?? new Set(),

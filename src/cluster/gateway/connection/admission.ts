@@ -235,13 +235,18 @@ function isFull(transaction: Transaction, bytes: number, { settings }: GatewaySe
 const adds = (command: Command, args: CommandArguments, { engine }: GatewayServices): boolean =>
   mayGrow(command, args.slice(1), engine.level());
 
-/** Checks the number of arguments, the role, the sizes and, with redirection, whether this node is the right one for the command. */
+/**
+ * Checks the number of arguments, the role, the sizes and, with redirection, whether this node is the right one for the command.
+ *
+ * @param checksRoom false if the state machine checks the data limit itself
+ */
 function storeRefusal(
   client: Client,
   command: Command,
   args: CommandArguments,
   bytes: number,
   gateway: GatewayServices,
+  checksRoom = true,
 ): ErrorReply | null {
   if (!hasRightArity(command, args.length - 1)) return wrongArity(command.name);
   const tooNew = levelRefusal(command, gateway.engine);
@@ -255,7 +260,7 @@ function storeRefusal(
     const tooLong = checkCommand(command, args.slice(1), limits.sizes);
     if (tooLong !== null) return tooLong;
   }
-  if (command.access === 'write') {
+  if (checksRoom && command.access === 'write') {
     const full = fullnessOf(gateway.settings);
     if (full !== null && adds(command, args, gateway)) return full;
   }
@@ -343,7 +348,7 @@ function admitOnce(
       ? error('ERR RAFT.ONCE is not allowed in a transaction')
       : (checkCommand(once, words, gateway.settings.limits.sizes) ??
         (inner?.kind === 'store'
-          ? storeRefusal(client, inner.command, args.slice(3), bytes, gateway)
+          ? storeRefusal(client, inner.command, args.slice(3), bytes, gateway, adds(once, args, gateway))
           : null));
   if (refused !== null) {
     refuse(client, segment, refused);

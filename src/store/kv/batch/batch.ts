@@ -27,6 +27,7 @@ import { KvError } from '../kv-error.js';
 import {
   ATOMIC_LEVEL,
   BOUNDED_LEVEL,
+  DATA_COST_LEVEL,
   FIRST_LEVEL,
   NEWEST_LEVEL,
   ORDERED_LEVEL,
@@ -50,6 +51,8 @@ const FULL = 0x80;
 export const STAMP_BITS = 0x60;
 /** Bit in the same byte, from level 10 on (`predecessors.ts`). */
 export const HAS_PREDECESSORS = 0x10;
+/** Bit in the same byte, from level 13 on: `DataLimit.isReserveSpent`. */
+const RESERVE_SPENT = 0x08;
 const DATA_LIMIT_AT = 3;
 export const COUNT_AT = 4;
 export const ORIGIN_AT = 8;
@@ -135,17 +138,20 @@ function readScriptLimits(view: DataView, level: number): ScriptLimits {
 const mibOf = (code: number): number => (code < 16 ? code : (16 + (code & 15)) << ((code >> 4) - 1));
 
 /** Writes the data limit into a batch that has its level. The limit is rounded up to whole MiB, and above 32 MiB by at most a sixteenth. */
-export function writeDataLimit(data: Uint8Array, { bytes, isFull }: DataLimit): void {
+export function writeDataLimit(data: Uint8Array, { bytes, isFull, isReserveSpent }: DataLimit): void {
   if (levelOf(data) < BOUNDED_LEVEL) return;
   let code = 0;
   for (let bit = 128; bit > 0; bit >>= 1) if (mibOf(code + bit - 1) * MIB < bytes) code += bit;
   data[DATA_LIMIT_AT] = code;
-  data[PART_AT] = isFull ? FULL : 0;
+  data[PART_AT] = ((isFull ? FULL : 0) | (isReserveSpent ? RESERVE_SPENT : 0)) & flagBitsOf(data);
 }
 
 export function readDataLimit(data: Uint8Array): DataLimit {
   if (levelOf(data) < BOUNDED_LEVEL) return NO_DATA_LIMIT;
-  return { bytes: mibOf(data[DATA_LIMIT_AT] ?? 0) * MIB, isFull: ((data[PART_AT] ?? 0) & FULL) !== 0 };
+  const flags = (data[PART_AT] ?? 0) & flagBitsOf(data);
+  const bytes = mibOf(data[DATA_LIMIT_AT] ?? 0) * MIB;
+  const isFull = (flags & FULL) !== 0;
+  return (flags & RESERVE_SPENT) === 0 ? { bytes, isFull } : { bytes, isFull, isReserveSpent: true };
 }
 
 /** Writes the log time into the batch. Only the leader does this, before the entry is in any log. */
@@ -156,6 +162,7 @@ export function stampTime(data: Uint8Array, timeMs: number): void {
 /** Returns the bits in the byte of the part that are flags at the level of the batch. */
 export function flagBitsOf(data: Uint8Array): number {
   const level = levelOf(data);
+  if (level >= DATA_COST_LEVEL) return FULL | STAMP_BITS | HAS_PREDECESSORS | RESERVE_SPENT;
   if (level >= ORDERED_LEVEL) return FULL | STAMP_BITS | HAS_PREDECESSORS;
   return level < UNIX_TIME_LEVEL ? FULL : FULL | STAMP_BITS;
 }

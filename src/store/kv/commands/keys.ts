@@ -8,7 +8,7 @@ import type { Begin, Command, Context, PausingReply } from '../execution/command
 import { BY_ARGUMENTS, COPYING, MEMORY_ESTIMATE, RENAMING, sizedBelowLevel4 } from '../execution/costs.js';
 import { ALL_KEYS, ONE_KEY, TWO_KEYS } from '../execution/key-places.js';
 import { firstStep, inSteps } from '../execution/steps.js';
-import { FIRST_LEVEL } from '../level.js';
+import { DATA_COST_LEVEL, FIRST_LEVEL } from '../level.js';
 import { parseInteger } from '../numbers/integer.js';
 import { LONG_ELEMENTS, STEP_ELEMENTS } from '../pausing.js';
 import {
@@ -22,7 +22,7 @@ import {
 } from '../replies/error-replies.js';
 import { type ErrorReply, error, NIL, OK, type Reply, simple } from '../replies/reply.js';
 import { type Entry, NO_DEADLINE } from '../store/entry.js';
-import { DEADLINE_OVERHEAD, KEY_OVERHEAD, memoryOfValue } from '../store/memory-bytes.js';
+import { DEADLINE_OVERHEAD, extraMemoryOfValue, KEY_OVERHEAD, memoryOfValue } from '../store/memory-bytes.js';
 import { copyOf, typeOf, VALUE_TYPES, type Value } from '../values/value-types.js';
 import { databaseIn } from './databases.js';
 import { changeInSteps, WORDS_CHANGED_IN_A_STEP } from './many-words.js';
@@ -195,7 +195,8 @@ function memory(context: Context, args: readonly string[]): Reply {
   if (entry === undefined) return NIL;
   if (context.level === FIRST_LEVEL) return firstEstimate(entry);
   const deadline = entry.deadlineMs === NO_DEADLINE ? 0 : DEADLINE_OVERHEAD;
-  return KEY_OVERHEAD + deadline + key.length + memoryOfValue(entry.value);
+  const extra = context.level >= DATA_COST_LEVEL ? extraMemoryOfValue(entry.value) : 0;
+  return KEY_OVERHEAD + deadline + key.length + memoryOfValue(entry.value) + extra;
 }
 
 const reads = { access: 'read', family: 'generic' } as const;
@@ -270,7 +271,7 @@ export const KEY_COMMANDS: readonly Command[] = [
     arity: 3,
     cost: RENAMING,
     keyFlags: 'RW access delete|OW update',
-    growth: 'never',
+    growth: 'incidental',
     events: ['rename_to'],
     removalEvent: 'rename_from',
     keys: TWO_KEYS,
@@ -284,7 +285,7 @@ export const KEY_COMMANDS: readonly Command[] = [
     arity: 3,
     cost: RENAMING,
     keyFlags: 'RW access delete|OW insert',
-    growth: 'never',
+    growth: 'incidental',
     events: ['rename_to'],
     removalEvent: 'rename_from',
     keys: TWO_KEYS,

@@ -83,10 +83,11 @@ export interface Command extends Usage {
   /** Name of the read-only variant, which runs when a call names no destination key. */
   readonly reading?: string;
   /**
-   * Whether the command can add data: a full store rejects such a command. `never`: the command adds no data. A list: only these subcommands add
-   * data. Default: every call counts as adding data, even a call that makes a value shorter, as in Redis.
+   * Whether the command can add data: a full store rejects such a command. `never`: the command adds at most a TTL. `incidental`: the command
+   * may use the reserve of a full store (`growth-ceiling.ts`). A list: only these subcommands add data.
+   * Default: every call counts as adding data, even a call that makes a value shorter, as in Redis.
    */
-  readonly growth?: 'never' | readonly string[];
+  readonly growth?: 'never' | 'incidental' | readonly string[];
   /** Keyspace events published for a changed key. Default: the name of the command. */
   readonly events?: readonly string[] | EventsOfCall;
   /** Keyspace event published for a key that the command removes. Default: `del`. */
@@ -193,6 +194,6 @@ export function hasRightArity({ arity }: Pick<Command, 'arity'>, argumentCount: 
 
 /** Whether the row of the command says that this call may add data. `args` excludes the command name. */
 export function isGrowing({ access, growth }: Command, args: readonly string[]): boolean {
-  if (access === 'read' || growth === 'never') return false;
+  if (access === 'read' || growth === 'never' || growth === 'incidental') return false;
   return growth === undefined || growth.includes(args[0]?.toLowerCase() ?? '');
 }

@@ -5,7 +5,14 @@
  */
 
 import { Glob } from '../glob.js';
-import { ATOMIC_LEVEL, BOUNDED_LEVEL, levelOfOpcode, NEWEST_LEVEL, UNIX_TIME_LEVEL } from '../level.js';
+import {
+  ATOMIC_LEVEL,
+  BOUNDED_LEVEL,
+  DATA_COST_LEVEL,
+  levelOfOpcode,
+  NEWEST_LEVEL,
+  UNIX_TIME_LEVEL,
+} from '../level.js';
 import { DEFAULT_SCRIPT_LIMITS, MAX_NAME_BYTES, type ScriptLimits } from '../limits.js';
 import type { Pausing } from '../pausing.js';
 import type { LoadedScripts } from '../scripts/loaded-scripts.js';
@@ -97,7 +104,15 @@ export class CommandContext<Row extends { readonly opcode: number }> {
 
   /** Memory in bytes of keys and values including their overhead, loaded scripts and stored session results. */
   get dataBytes(): number {
-    return this.databases.byteSize + this.sessions.byteSize + this.scripts.byteSize;
+    return this.dataBytesAt(this.level);
+  }
+
+  /** Returns `dataBytes` as a format level counts it. */
+  dataBytesAt(level: number): number {
+    const { databases, sessions, scripts } = this;
+    const bytes = databases.byteSize + sessions.byteSize + scripts.byteSize;
+    if (level < DATA_COST_LEVEL) return bytes;
+    return bytes + databases.extraBytes + sessions.extraBytes + scripts.extraBytes;
   }
 
   /** Limit on the bytes that one command may collect from other keys. */

@@ -52,6 +52,8 @@ const RECORD_TOO_LONG = limitError('ERR its commands take too long together, sen
 /** Returns the most bytes that one command may collect from data of `dataBytes`. A command can name the same key many times. */
 export const maxResultBytes = (dataBytes: number): number => dataBytes + SPARE_REPLY_BYTES;
 
+const reserveOf = (limitBytes: number): number => Math.max(MIN_RESERVE_BYTES, limitBytes / 4);
+
 export class EntryBudget {
   meter = new WorkMeter();
   readonly #dataBytes: () => number;
@@ -111,6 +113,12 @@ export class EntryBudget {
     return this.#limit.isFull;
   }
 
+  /** Whether the data have filled the limit and its reserve. */
+  get isReserveSpent(): boolean {
+    const { bytes, isReserveSpent = false } = this.#limit;
+    return isReserveSpent || (bytes > 0 && this.#dataBytes() >= bytes + reserveOf(bytes));
+  }
+
   get maxEvalTextBytes(): number {
     return EVAL_TEXTS_SHARE * (this.#limit.bytes || UNLIMITED_GROWTH_BYTES);
   }
@@ -131,8 +139,9 @@ export class EntryBudget {
    * @param mayUseReserve whether the command belongs to a transaction, or to a script that has already written
    */
   growthRefusal(mayUseReserve: boolean): ErrorReply | null {
+    if (this.#limit.isReserveSpent) return DATA_FULL;
     const limitBytes = this.#limit.bytes || this.#recordDataBytes + UNLIMITED_GROWTH_BYTES;
-    const reserve = mayUseReserve ? Math.max(MIN_RESERVE_BYTES, limitBytes / 4) : 0;
+    const reserve = mayUseReserve ? reserveOf(limitBytes) : 0;
     if (this.#dataBytes() < limitBytes + reserve) return null;
     if (this.#limit.bytes > 0) return DATA_FULL;
     return this.#isInRecord ? ADDS_TOO_MUCH : TOO_MUCH_AT_ONCE;

@@ -8,6 +8,8 @@ import { sha1 } from './sha1.js';
 
 /** Maximum number of scripts that were stored by EVAL instead of SCRIPT LOAD. Beyond it, the oldest one is removed, as in Redis 7.4 and later. */
 const MAX_PASSING_SCRIPTS = 500;
+/** Measured memory in bytes beyond the characters of texts and names. */
+const OVERHEAD = { script: 180, library: 400, function: 110 } as const;
 
 export interface LoadedScript {
   readonly text: string;
@@ -37,12 +39,21 @@ export class LoadedScripts {
   readonly #libraries = new Map<string, LoadedLibrary>();
   /** Library of each function, by the function's name in lower case, because calls ignore case. */
   readonly #owners = new Map<string, LoadedLibrary>();
-  #passing = 0;
+  /** The scripts that EVAL has stored, in the same order. An eviction need not pass the others, whose number has no limit. */
+  readonly #passing = new Map<string, LoadedScript>();
   #passingBytes = 0;
   #byteSize = 0;
+  /** Null after a change. */
+  #hash: number | null = null;
 
   get byteSize(): number {
     return this.#byteSize;
+  }
+
+  /** The memory that `byteSize` leaves out. */
+  get extraBytes(): number {
+    const libraries = OVERHEAD.library * this.#libraries.size + OVERHEAD.function * this.#owners.size;
+    return OVERHEAD.script * this.#scripts.size + libraries;
   }
 
   get isEmpty(): boolean {
@@ -51,6 +62,11 @@ export class LoadedScripts {
 
   /** Hash of all scripts and libraries, including their order. */
   hash(): number {
+    this.#hash ??= this.#computeHash();
+    return this.#hash;
+  }
+
+  #computeHash(): number {
     let hash = 0;
     for (const [name, { isKept }] of this.#scripts) hash = mix(mix(hash, hashText(name)), isKept ? 1 : 2);
     for (const { name, text } of this.#libraries.values())
@@ -67,20 +83,23 @@ export class LoadedScripts {
     const present = this.#scripts.get(name);
     if (present !== undefined && (present.isKept || !isKept)) return;
     if (present !== undefined) this.#remove(name, present);
-    this.#scripts.set(name, { text, isKept });
+    const script = { text, isKept };
+    this.#scripts.set(name, script);
+    this.#hash = null;
     this.#byteSize += text.length + name.length;
     if (isKept) return;
-    this.#passing++;
+    this.#passing.set(name, script);
     this.#passingBytes += text.length + name.length;
     this.evict(Number.POSITIVE_INFINITY);
   }
 
   /** Removes the oldest scripts that EVAL has stored, until the others take at most `maxBytes`. */
   evict(maxBytes: number): void {
-    const hasRoom = (): boolean => this.#passing <= MAX_PASSING_SCRIPTS && this.#passingBytes <= maxBytes;
+    const hasRoom = (): boolean =>
+      this.#passing.size <= MAX_PASSING_SCRIPTS && this.#passingBytes <= maxBytes;
     if (hasRoom()) return;
-    for (const [oldest, script] of this.#scripts) {
-      if (!script.isKept) this.#remove(oldest, script);
+    for (const [oldest, script] of this.#passing) {
+      this.#remove(oldest, script);
       if (hasRoom()) return;
     }
   }
@@ -118,6 +137,7 @@ export class LoadedScripts {
     this.#libraries.set(library.name, library);
     for (const name of library.functions) this.#owners.set(name.toLowerCase(), library);
     this.#byteSize += bytesOf(library);
+    this.#hash = null;
   }
 
   deleteLibrary(name: string): boolean {
@@ -125,6 +145,7 @@ export class LoadedScripts {
     if (library === undefined) return false;
     for (const each of library.functions) this.#owners.delete(each.toLowerCase());
     this.#byteSize -= bytesOf(library);
+    this.#hash = null;
     return this.#libraries.delete(name);
   }
 
@@ -144,9 +165,10 @@ export class LoadedScripts {
 
   #remove(name: string, { text, isKept }: LoadedScript): void {
     this.#scripts.delete(name);
+    this.#hash = null;
     this.#byteSize -= text.length + name.length;
     if (isKept) return;
-    this.#passing--;
+    this.#passing.delete(name);
     this.#passingBytes -= text.length + name.length;
   }
 }

@@ -208,12 +208,14 @@ export function readSession(input: ByteReader): Session {
   const count = input.u32();
   const results = [];
   let bytes = 0;
+  let extraBytes = 0;
   for (let i = 0; i < count; i++) {
     const sequence = input.f64();
     const result = sessionResult(sequence, readReply(input));
     bytes += result.bytes;
+    extraBytes += result.extraBytes;
     results.push(result);
   }
   const resultsHash = hashOfResults(results);
-  return { id, usedAtMs, usedOrdinal, floor, results, resultsHash, bytes, capturedBy: 0 };
+  return { id, usedAtMs, usedOrdinal, floor, results, resultsHash, bytes, extraBytes, capturedBy: 0 };
 }

@@ -93,6 +93,7 @@ export class Databases {
     for (const [number, store] of this.#stores.entries()) {
       assert(store === undefined || store.database === number, 'a database knows its number');
       store?.table.verify(this.shared.changeCount);
+      store?.fields.verify(store.table);
     }
     this.shared.watchVersions.verify(this.#hasEntry);
   }
@@ -106,6 +107,11 @@ export class Databases {
 
   get byteSize(): number {
     return this.#sum(store => store.byteSize);
+  }
+
+  /** The memory that `byteSize` leaves out (`extraMemoryOfValue`). */
+  get extraBytes(): number {
+    return this.#sum(store => store.extraBytes);
   }
 
   /** Number of keys with a deadline. */

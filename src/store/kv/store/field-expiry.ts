@@ -3,15 +3,18 @@
  *
  * @module
  */
+import { assert } from '../assert.js';
 import { ExpiringHash } from '../values/expiring-hash.js';
 import { SortedSetValue } from '../values/sorted-set-value.js';
 import type { Value } from '../values/value-types.js';
 import type { Entry } from './entry.js';
+import type { KeyTable } from './key-table.js';
 import type { Shared } from './shared.js';
 import { isUnixDeadline } from './unix-deadline.js';
 
 /** Redis's name of the keyspace event for expired fields. */
 const FIELDS_EXPIRED = 'hexpired';
+const EARLIEST_DEADLINE = 'the index has the earliest deadline of each hash';
 
 /** The part of a store that removes expired fields. */
 interface FieldOwner {
@@ -25,7 +28,7 @@ interface FieldOwner {
 export class FieldExpiry {
   readonly #store: FieldOwner;
   readonly #shared: Shared;
-  /** Keys of hashes, scored by the earliest deadline of their fields. A score may be earlier than the current deadline. */
+  /** Keys of hashes, scored by the earliest deadline of their fields. A snapshot omits this index, so it must follow from the keys alone. */
   #keys = new SortedSetValue();
 
   constructor(store: FieldOwner, shared: Shared) {
@@ -33,7 +36,7 @@ export class FieldExpiry {
     this.#shared = shared;
   }
 
-  /** Log time in ms at which the next field may expire, or null. */
+  /** Log time in ms at which the next field expires, or null. */
   get nextDeadlineMs(): number | null {
     return this.#keys.size === 0 ? null : (this.#keys.at([0])[0]?.[1] ?? null);
   }
@@ -46,6 +49,19 @@ export class FieldExpiry {
   /** Number of hashes that have fields with a TTL. */
   get size(): number {
     return this.#keys.size;
+  }
+
+  /** Checks that the index equals the one that a snapshot of `table` would give. @throws KvError `invariant-violated` */
+  verify(table: KeyTable): void {
+    let count = 0;
+    for (let slot = 0; slot < table.slots.length; slot++) {
+      const ref = table.slots.get(slot);
+      const value = table.pagesOf(ref) === null ? table.objectOf(ref) : null;
+      if (!(value instanceof ExpiringHash) || !value.isExpiring) continue;
+      assert(this.nextDeadlineOf(table.keyOf(ref)) === value.nextDeadlineMs, EARLIEST_DEADLINE);
+      count++;
+    }
+    assert(this.size === count, 'the index has only hashes with deadlines');
   }
 
   /** Returns the hashes that have fields with a TTL. */
@@ -91,13 +107,10 @@ export class FieldExpiry {
       if (deadlineMs > nowMs) break;
       const entry = this.#store.peek(key);
       const hash = entry?.value;
-      if (entry === undefined || !(hash instanceof ExpiringHash) || hash.nextDeadlineMs !== deadlineMs) {
-        // The hash no longer has this deadline, so sort the hash in again by its current one. A replica restored from a snapshot does not know old
-        // deadlines, and fields must expire in the same order on every replica.
-        this.watch(key, hash ?? '');
-        continue;
-      }
+      // A key that has expired as a whole takes its fields with it.
+      if (entry === undefined || !(hash instanceof ExpiringHash)) break;
       const fields = hash.dueFields(nowMs, limit - removed);
+      assert(fields.length > 0, EARLIEST_DEADLINE);
       this.remove(entry, fields);
       removed += fields.length;
     }
@@ -111,7 +124,6 @@ export class FieldExpiry {
     this.notifyAs(FIELDS_EXPIRED, () => {
       this.#store.beforeChange(entry);
       for (const field of fields) value.delete(field);
-      this.watch(entry.key, value);
       this.#store.afterElementsChange(entry);
     });
   }

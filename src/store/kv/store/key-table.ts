@@ -13,7 +13,7 @@ import { EntryLog, NO_REF, OBJECT } from './entry-log.js';
 import { ExpiryHeap } from './expiry-heap.js';
 import { IntList } from './int-list.js';
 import { KeyIndex } from './key-index.js';
-import { memoryOfValue } from './memory-bytes.js';
+import { extraMemoryOfValue, memoryOfValue } from './memory-bytes.js';
 import { Objects } from './objects.js';
 import { SlotSet } from './slot-set.js';
 import { StoreHash } from './store-hash.js';
@@ -41,6 +41,8 @@ export class KeyTable {
   moments: readonly { keep(slot: number): void }[] = [];
   /** Size of all keys and values as `memoryOfValue` measures it. */
   contentBytes = 0;
+  /** Sum of `extraMemoryOfValue` over all values. */
+  extraBytes = 0;
 
   /** Memory of the table in bytes, without the objects. */
   get memoryBytes(): number {
@@ -52,6 +54,7 @@ export class KeyTable {
   verify(changeCount: number): void {
     const { log, index, slots, expiry } = this;
     let contentBytes = 0;
+    let extraBytes = 0;
     let objects = 0;
     let deadlines = 0;
     for (let slot = 0; slot < slots.length; slot++) {
@@ -73,12 +76,14 @@ export class KeyTable {
       if (collection !== null)
         assert(collection.size > 0 || collection.type === 'stream', 'only a stream can be empty');
       if (log.heapPlaceOf(ref) >= 0) deadlines++;
-      contentBytes += this.contentBytesOf(ref);
+      contentBytes += log.keyBytes(ref) + memoryOfValue(this.valueOf(ref));
+      extraBytes += extraMemoryOfValue(collection ?? '');
     }
     assert(index.size === slots.length, 'the index has only the entries of the slots');
     assert(this.objects.size === objects, 'each object belongs to one entry');
     assert(expiry.size === deadlines, 'each deadline belongs to one entry');
     assert(this.contentBytes === contentBytes, 'the table counts the bytes of its entries');
+    assert(this.extraBytes === extraBytes, 'the table counts the extra bytes of its entries');
     expiry.verify();
   }
 
@@ -111,22 +116,28 @@ export class KeyTable {
     return textOf(log.chunkOf(ref).bytes, start, start + log.valueBytes(ref));
   }
 
-  /** Size of the key and its value as `memoryOfValue` measures it. */
-  contentBytesOf(ref: number): number {
+  /** Adds the size of the key and its value to the totals, or subtracts it. */
+  countBytes(ref: number, sign: 1 | -1): void {
     const bytes = this.log.contentBytes(ref);
-    return bytes >= 0 ? bytes : memoryOfValue(this.objects.get(this.log.objectOf(ref))) - bytes - 1;
+    if (bytes >= 0) {
+      this.contentBytes += sign * bytes;
+      return;
+    }
+    const value = this.objects.get(this.log.objectOf(ref));
+    this.contentBytes += sign * (memoryOfValue(value) - bytes - 1);
+    this.extraBytes += sign * extraMemoryOfValue(value);
   }
 
   /** Adds the entry, with its current version, to the total size and to the hash. */
   count(ref: number): void {
-    this.contentBytes += this.contentBytesOf(ref);
+    this.countBytes(ref, 1);
     this.hash.count(ref, this.log.versionOf(ref));
   }
 
   /** Subtracts the entry from the total size and from the hash. */
   uncount(ref: number): void {
     this.hash.uncount(ref);
-    this.contentBytes -= this.contentBytesOf(ref);
+    this.countBytes(ref, -1);
   }
 
   /** Deadline of the entry in log time, or 0 if it does not expire. */

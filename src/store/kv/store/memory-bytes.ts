@@ -1,8 +1,11 @@
 /**
  * Estimates the memory that keys and values use on a node, including their overhead.
  *
+ * Replicas must agree on these figures, so a released figure never changes. From `DATA_COST_LEVEL` on, the store adds `extraMemoryOfValue`.
+ *
  * @module
  */
+import { ExpiringHash } from '../values/expiring-hash.js';
 import type { CollectionName, Value } from '../values/value-types.js';
 
 /** Overhead of a key in bytes: header and padding of the entry, its slot and its place in the index. */
@@ -24,4 +27,14 @@ export function memoryOfValue(value: Value): number {
   if (typeof value === 'string') return value.length;
   const [collection, element] = OVERHEADS[value.type];
   return value.byteSize + collection + element * value.size;
+}
+
+/** The deadlines of a hash are a collection of their own, and the hash has a place in `FieldExpiry`. */
+const FIELD_DEADLINES_OVERHEAD = 1150;
+
+/** Returns the memory that `memoryOfValue` leaves out. The result is negative where that estimate is too high. */
+export function extraMemoryOfValue(value: Value): number {
+  if (typeof value === 'string') return 0;
+  if (value.type === 'stream') return value.memoryBytes - memoryOfValue(value);
+  return value instanceof ExpiringHash && value.isExpiring ? FIELD_DEADLINES_OVERHEAD : 0;
 }

@@ -8,6 +8,7 @@
  */
 
 import { APPENDED_BYTES_MAX, INLINE_BYTES_MAX } from '../../thresholds.js';
+import { compacted } from '../values/appended-text.js';
 import { hashText } from '../values/content-hash.js';
 import type { ListEnd } from '../values/list-edit.js';
 import { PagedText, type Patch, patched, type ReadableText } from '../values/paged-text.js';
@@ -68,6 +69,11 @@ export class Store {
   /** Memory in bytes of keys and values including their overhead, without memory that `tidy` will free. */
   get byteSize(): number {
     return this.#table.contentBytes + KEY_OVERHEAD * this.size + DEADLINE_OVERHEAD * this.volatileCount;
+  }
+
+  /** The memory that `byteSize` leaves out (`extraMemoryOfValue`). */
+  get extraBytes(): number {
+    return this.#table.extraBytes;
   }
 
   /** Hash over all entries. The time depends on the number of changes since the last call. */
@@ -335,7 +341,7 @@ export class Store {
     const { log } = this.#table;
     const isHashed = (log.flagsOf(ref) & HASHED) !== 0;
     const hash = log.valueHashOf(ref);
-    const moved = this.#table.setObject(ref, this.#knownHash(entry), longer);
+    const moved = this.#table.setObject(ref, this.#knownHash(entry), compacted(longer, suffix));
     if (isHashed) log.setValueHash(moved, hashText(suffix, hash));
     this.#afterChange(moved);
   }
@@ -489,7 +495,11 @@ export class Store {
 
   /** Call this after the collection of `entry` was changed. */
   afterChange(entry: EntryHead): void {
-    this.#afterChange(this.#refOf(entry));
+    const ref = this.#refOf(entry);
+    const value = this.fields.size > 0 ? this.#collectionOf(ref) : null;
+    // Any change of a hash can remove its earliest deadline, for example HDEL or HSET.
+    if (value?.type === 'hash') this.fields.watch(entry.key, value);
+    this.#afterChange(ref);
   }
 
   /** Reports an event to the observer that the change of the key itself does not show. */
@@ -640,7 +650,7 @@ export class Store {
   #afterChange(ref: number): void {
     const table = this.#table;
     const lastChange = table.log.setVersion(ref, ++this.#shared.changeCount);
-    table.contentBytes += table.contentBytesOf(ref);
+    table.countBytes(ref, 1);
     table.hash.count(ref, lastChange);
     const { observer, waited, cause, args } = this.#shared;
     const collection = waited === null ? null : this.#collectionOf(ref);

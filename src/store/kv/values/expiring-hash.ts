@@ -16,10 +16,12 @@ import { SortedSetValue } from './sorted-set-value.js';
 const DEADLINE_OVERHEAD = 82;
 /** Text that stands for "no deadline" in `texts`. */
 const NEVER = '';
+/** All hashes without deadlines share this set, so that they take no more memory than a `HashValue`. It stays empty. */
+const NO_DEADLINES = new SortedSetValue();
 
 export class ExpiringHash extends HashValue {
   /** Deadlines by field. */
-  #deadlines = new SortedSetValue();
+  #deadlines = NO_DEADLINES;
 
   /** Returns an independent copy of `hash`. */
   static of(hash: HashValue): ExpiringHash {
@@ -81,6 +83,7 @@ export class ExpiringHash extends HashValue {
   /** Sets the deadline of an existing field. */
   expire(field: string, deadlineMs: number): void {
     const before = this.changes === null ? undefined : this.deadlineOf(field);
+    if (!this.isExpiring) this.#deadlines = new SortedSetValue();
     this.#deadlines.set(field, deadlineMs);
     this.#logDeadline(field, before);
   }
@@ -90,6 +93,7 @@ export class ExpiringHash extends HashValue {
     const before = this.isExpiring ? this.deadlineOf(field) : undefined;
     if (before === undefined) return false;
     this.#deadlines.delete(field);
+    if (!this.isExpiring) this.#deadlines = NO_DEADLINES;
     this.#logDeadline(field, before);
     return true;
   }
@@ -124,7 +128,7 @@ export class ExpiringHash extends HashValue {
 
   override copy(): ExpiringHash {
     const hash = this.copyTo(new ExpiringHash());
-    hash.#deadlines = this.#deadlines.copy();
+    if (this.isExpiring) hash.#deadlines = this.#deadlines.copy();
     return hash;
   }
 

@@ -13,6 +13,8 @@ import { ByteWriter } from '../bytes/byte-writer.js';
 import { commandOfOpcode } from '../commands/all-commands.js';
 import { OPCODE_RETURN, WAIT_OPCODES } from '../commands/log-commands.js';
 import type { Context } from '../execution/command.js';
+import { growthCeiling } from '../execution/growth-ceiling.js';
+import { DATA_FULL } from '../replies/error-replies.js';
 import { isErrorReply, OK, type Reply } from '../replies/reply.js';
 import { hashBytes } from '../values/content-hash.js';
 import { Dispatcher } from './dispatcher.js';
@@ -187,6 +189,7 @@ export class Waiters {
     if (opcode === WAIT_OPCODES.release) return OK;
     const isNew = opcode === WAIT_OPCODES.wait && id > room.floor && !room.used.has(id);
     if (id > room.floor) room.used.add(id);
+    if (isNew && this.#lacksRoom(words)) return statusReply({ kind: 'taken', reply: DATA_FULL });
     if (isNew) this.#begin(room, id, database, words);
     const wait = room.waits.get(id);
     if (wait === undefined) return statusReply({ kind: 'gone' });
@@ -212,6 +215,12 @@ export class Waiters {
     const room: Room = { origin, epoch, floor: 0, used: new Set(), silentSinceMs: null, waits: new Map() };
     this.#rooms.set(origin % NODES, room);
     return room;
+  }
+
+  /** Whether the store has no room for a wait such as XREADGROUP. Nothing could undo the command once it has added a consumer. */
+  #lacksRoom(words: readonly string[]): boolean {
+    const command = commandOfOpcode(Number(words[WORD.opcode]));
+    return command !== undefined && growthCeiling(this.#context, command) !== null;
   }
 
   #begin(room: Room, id: number, database: number, words: readonly string[]): void {

@@ -214,7 +214,7 @@ export const FIELD_VALUE_COMMANDS: readonly Command[] = [
     opcode: 610,
     arity: -5,
     cost: { ...FIELD_EXPIRY, repeats: true },
-    growth: 'never',
+    growth: 'incidental',
     summary: 'Returns the values of fields and changes their TTL',
     ...inSteps(hgetex),
   },

@@ -9,6 +9,7 @@ import { callSteps, growthSteps, weightOf } from '../../execution/charging.js';
 import type { Context } from '../../execution/command.js';
 import { type Command, hasRightArity, isGrowing, keysOf } from '../../execution/command.js';
 import { executeAlive } from '../../execution/execute-alive.js';
+import { belowCeiling, growthCeiling } from '../../execution/growth-ceiling.js';
 import { FULL_MOVE_LEVEL, PUBSUB_LEVEL } from '../../level.js';
 import { DEFAULT_LIMITS, keyTooLong, valueTooLong } from '../../limits.js';
 import { DATA_FULL, wrongArity } from '../../replies/error-replies.js';
@@ -132,7 +133,9 @@ export class ScriptCalls implements ScriptCommands {
     const { meter } = context;
     meter.work += steps;
     const measured = meter.work;
-    const reply = executeAlive(context, command, command.access === 'write' ? this.#toStore(args) : args);
+    const ceiling = growthCeiling(context, command);
+    const result = executeAlive(context, command, command.access === 'write' ? this.#toStore(args) : args);
+    const reply = belowCeiling(context, ceiling, result);
     // Removing an expired key counts too. It happens on every replica alike.
     this.#hasWritten ||= shared.changeCount !== changeCount;
     this.#report(words);

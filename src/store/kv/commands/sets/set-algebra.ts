@@ -291,7 +291,7 @@ export const SET_ALGEBRA_COMMANDS: readonly Command[] = [
     arity: 4,
     cost: BY_ARGUMENTS,
     keyFlags: 'RW access delete|RW insert',
-    growth: 'never',
+    growth: 'incidental',
     events: SMOVE_EVENTS,
     keys: TWO_KEYS,
     summary: 'Moves a member from a set to another',

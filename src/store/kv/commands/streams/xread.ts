@@ -243,7 +243,7 @@ export const STREAM_READ_COMMANDS: readonly Command[] = [
     arity: -7,
     cost: STREAM_WRITE,
     keyFlags: 'RO access',
-    growth: 'never',
+    growth: 'incidental',
     events: [],
     access: 'write',
     family: 'stream',

@@ -45,6 +45,8 @@ interface Saved {
 }
 
 const PENDING_BYTES = 32;
+/** Measured memory in bytes of a group, of a consumer that has received entries, and of a pending entry. */
+const OVERHEAD = { group: 550, consumer: 450, pending: 130 } as const;
 
 export class ConsumerGroup {
   /** Entries above this id were not delivered yet. */
@@ -71,6 +73,12 @@ export class ConsumerGroup {
 
   get byteSize(): number {
     return this.#nameBytes + PENDING_BYTES * this.pending.size;
+  }
+
+  /** Estimated memory in bytes. */
+  get memoryBytes(): number {
+    const consumers = this.#nameBytes + OVERHEAD.consumer * this.#consumers.size;
+    return OVERHEAD.group + consumers + OVERHEAD.pending * this.pending.size;
   }
 
   get consumerCount(): number {

@@ -20,6 +20,8 @@ export interface StreamEntry {
 /** Default values of Redis 7.0 for `stream-node-max-bytes` and `stream-node-max-entries`. */
 const MAX_BYTES = 4096;
 const MAX_ENTRIES = 100;
+/** Measured memory in bytes of a node, an entry and a text, without the characters of the texts. */
+const OVERHEAD = { node: 600, entry: 140, text: 30 } as const;
 
 export class StreamNode {
   /** Entries sorted by id. The first one may be deleted. */
@@ -32,12 +34,14 @@ export class StreamNode {
   #liveCount = 0;
   #contentHash: number;
   #byteSize = 0;
+  #memoryBytes: number;
   /** Size in bytes of the same listpack in Redis, without the two counters at its start. */
   #listpackBytes: number;
 
   constructor(firstId: StreamId, names: readonly string[]) {
     this.firstId = firstId;
     this.names = names;
+    this.#memoryBytes = OVERHEAD.node + memoryOfTexts(names);
     // The boundaries between nodes determine what a later trim removes, so they are part of the content.
     this.#contentHash = textsHash(mix(5, hashText(firstId)), names);
     this.#listpackBytes =
@@ -53,9 +57,14 @@ export class StreamNode {
     return this.#contentHash;
   }
 
-  /** Size in bytes as it counts for the memory of the store. */
+  /** Size of the ids, names and values in bytes. */
   get byteSize(): number {
     return this.#byteSize;
+  }
+
+  /** Estimated memory in bytes. A deleted entry keeps its memory. */
+  get memoryBytes(): number {
+    return this.#memoryBytes;
   }
 
   get deletedCount(): number {
@@ -81,6 +90,7 @@ export class StreamNode {
     this.#listpackBytes += this.#entryBytes(entry, isSame);
     this.#contentHash = (this.#contentHash + entryHash(entry)) | 0;
     this.#byteSize += entrySize(entry);
+    this.#memoryBytes += OVERHEAD.entry + memoryOfTexts(values) + (isSame ? 0 : memoryOfTexts(names));
   }
 
   /**
@@ -101,6 +111,7 @@ export class StreamNode {
     copy.#liveCount = this.#liveCount;
     copy.#contentHash = this.#contentHash;
     copy.#byteSize = this.#byteSize;
+    copy.#memoryBytes = this.#memoryBytes;
     copy.#listpackBytes = this.#listpackBytes;
     return copy;
   }
@@ -137,6 +148,12 @@ function entrySize({ values, names }: StreamEntry): number {
   for (const value of values) size += value.length;
   for (const name of names) size += name.length;
   return size;
+}
+
+function memoryOfTexts(texts: readonly string[]): number {
+  let bytes = 0;
+  for (const text of texts) bytes += OVERHEAD.text + text.length;
+  return bytes;
 }
 
 const entryHash = ({ id, names, values, isDeleted }: StreamEntry): number =>

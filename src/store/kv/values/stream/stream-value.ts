@@ -18,6 +18,9 @@ export interface Trim {
   readonly limit: number;
 }
 
+/** Measured memory of an empty stream in bytes. */
+const STREAM_OVERHEAD = 520;
+
 export class StreamValue implements Collection {
   readonly type = 'stream';
   /** Nodes by the id of the first entry that was ever added to them. */
@@ -35,6 +38,7 @@ export class StreamValue implements Collection {
   #size = 0;
   #entriesHash = 0;
   #entriesBytes = 0;
+  #nodesMemoryBytes = 0;
   /** While changes are tracked: each changed node as it was, or undefined if it is new. */
   #savedNodes: Map<StreamId, StreamNode | undefined> | null = null;
 
@@ -57,6 +61,13 @@ export class StreamValue implements Collection {
   get byteSize(): number {
     let bytes = this.#entriesBytes;
     for (const [name, group] of this.#groups) bytes += name.length + group.byteSize;
+    return bytes;
+  }
+
+  /** Estimated memory in bytes. */
+  get memoryBytes(): number {
+    let bytes = STREAM_OVERHEAD + this.#nodesMemoryBytes;
+    for (const [name, group] of this.#groups) bytes += name.length + group.memoryBytes;
     return bytes;
   }
 
@@ -86,12 +97,14 @@ export class StreamValue implements Collection {
     this.#newestGroup = group;
   }
 
-  /** The group that was set last, or undefined if none was set. */
+  /** The group that was set last, while the stream is read from its pieces. */
   get newestGroup(): ConsumerGroup | undefined {
     return this.#newestGroup;
   }
 
   removeGroup(name: string): boolean {
+    // This reference would keep all consumers and pending entries of a removed group in memory.
+    this.#newestGroup = undefined;
     return this.#groups.delete(name);
   }
 
@@ -224,6 +237,7 @@ export class StreamValue implements Collection {
         this.#savedNodes = null;
         this.#restoreNodes(nodes);
         this.#groups.clear();
+        this.#newestGroup = undefined;
         for (const [name, group] of groups) this.setGroup(name, group.undo());
         return Object.assign(this, { lastId, maxDeletedId, entriesAdded });
       },
@@ -265,6 +279,7 @@ export class StreamValue implements Collection {
     copy.#size = this.#size;
     copy.#entriesHash = this.#entriesHash;
     copy.#entriesBytes = this.#entriesBytes;
+    copy.#nodesMemoryBytes = this.#nodesMemoryBytes;
     return copy;
   }
 
@@ -339,10 +354,11 @@ export class StreamValue implements Collection {
    *
    * @param sign -1 subtracts a node that is removed or about to change
    */
-  #count({ liveCount, contentHash, byteSize }: StreamNode, sign: 1 | -1): void {
+  #count({ liveCount, contentHash, byteSize, memoryBytes }: StreamNode, sign: 1 | -1): void {
     this.#size += sign * liveCount;
     this.#entriesHash = (this.#entriesHash + sign * contentHash) | 0;
     this.#entriesBytes += sign * byteSize;
+    this.#nodesMemoryBytes += sign * memoryBytes;
   }
 
   #findFirst(): void {
