@@ -1,0 +1,22 @@
+/**
+ * Compares the results of this version at one format level with their pin.
+ *
+ * @module
+ */
+import * as assert from 'uvu/assert';
+import { Replica } from '../replica.js';
+import { firstDifference, pinOf, readPins, readSections } from './pins.js';
+
+const sections = readSections();
+
+export function checkLevel(level: number): void {
+  const pinned = readPins()[level];
+  assert.ok(pinned !== undefined, `format level ${level} has no pin: run "npm run pins"`);
+  const found = pinOf(sections, level, new Replica(undefined, level).machine);
+  if (found.digest === pinned.digest) return;
+  assert.unreachable(
+    `format level ${level} gives other results, so replicas of two versions would differ. The difference begins in these commands:\n` +
+      `${firstDifference(sections, level, found, pinned)}\n` +
+      'Follow "Add to a format" in CONTRIBUTING.md. Run "npm run pins" only if you have opened this format level for the next release.',
+  );
+}

@@ -1,0 +1,22 @@
+/**
+ * Tests that the newest format level keeps its results, because it may be released already.
+ *
+ * @module
+ */
+import { test } from 'uvu';
+import * as assert from 'uvu/assert';
+import { COMMANDS } from '../../../../src/store/kv/commands/all-commands.js';
+import { NEWEST_LEVEL } from '../../../../src/store/kv/level.js';
+import { checkLevel } from './check-level.js';
+import { readSections } from './pins.js';
+
+test('the newest format level gives its pinned replies and state hashes', () => checkLevel(NEWEST_LEVEL));
+
+test('the recorded log has every command', () => {
+  const records = readSections().flatMap(({ entries }) => entries.flatMap(entry => entry.records));
+  const names = new Set(records.flatMap(({ commands }) => commands.map(([name]) => name?.toLowerCase())));
+  const missing = COMMANDS.map(({ name }) => name).filter(name => name !== 'raft.once' && !names.has(name));
+  assert.equal(missing, [], 'run "npm run pins"');
+});
+
+test.run();
