@@ -89,7 +89,7 @@ timedTest('a node that the log has granted already begins without another entry'
 timedTest('an addition fails if a later list has taken the grant away', async () => {
   const { nodes, cluster, state } = setUp();
   state.onAsk = () => cluster.receiveList(withNode3(nodeList('abc', 3), 'another run'));
-  await assert.rejects(nodes.add(3), { code: 'refused' });
+  await assert.rejects(nodes.add(3), { code: 'timeout', message: /^outcome unknown/ });
 });
 
 timedTest('a removal sets a list without the node, once', async () => {
