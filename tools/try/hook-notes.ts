@@ -94,6 +94,8 @@ type ErrorNote =
   /** An `error` listener of a client has printed this text. */
   | { readonly logged: string }
   | { readonly closedEarly: NotedLine }
+  /** This line has closed a client, or has called `process.exit`. */
+  | { readonly ending: NotedLine }
   | {
       readonly uncaught: string;
       readonly isErrorEvent: boolean;

@@ -46,6 +46,8 @@ export interface HookReport {
   readonly hasStrandedCall?: boolean;
   /** Whether the processes that have made calls have all ended with `process.exit`. */
   readonly hasCalledExit?: boolean;
+  /** The lines of the program that have closed a client or called `process.exit`, in order, as `file:line`. */
+  readonly endings?: readonly string[];
   /** Whether a process still runs, but has nothing left that could end its wait for a call. */
   readonly isStuck?: boolean;
   readonly floating?: readonly FloatingPromise[];
@@ -181,6 +183,7 @@ export function hookReportIn(
       loggedByListeners: notes.flatMap(note => ('logged' in note ? note.logged : [])),
       hasStrandedCall: unsettled.some(note => note.isStranded && note.unsettled.file !== undefined),
       hasCalledExit: exits.length > 0 && exits.every(note => !note.isIdleAtExit),
+      endings: notes.flatMap(note => ('ending' in note ? (sourceOf(note.ending) ?? []) : [])),
       isStuck: notes.findLast(note => 'isStuck' in note)?.isStuck === true,
       failedWith: failure === undefined ? null : seenCall(failure),
       uncaught: uncaughtIn(notes, isOfTest),

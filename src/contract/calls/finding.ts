@@ -38,7 +38,7 @@ import type { RecordedCall } from './recorded-call.js';
  * - `check-failed`: the program failed, although each of its calls got a result.
  * - `other-data`: the program retried a call and passed its checks, but left other data than without faults.
  * - `error-swallowed`: a call failed, the program went on as if it had not, and failed for the missing data.
- * - `ended-early`: the program ended without an error before its last call, with fewer writes than without faults.
+ * - `ended-early`: the program ended without an error, with fewer writes than without faults.
  * - `error-passed-on`: a call failed, and the program failed without a retry.
  * - `flaky`: the program also fails without faults.
  */

@@ -100,7 +100,13 @@ function wrapClosing(prototype, names) {
   for (const name of names)
     wrap(prototype, name, (client, args, original) => {
       errors.noteClosing(client);
+      errors.noteEnding();
       return holds.closeAfterHolds(() => original(...args));
+    });
+  for (const name of ['quit', 'QUIT'])
+    wrap(prototype, name, (_client, args, original) => {
+      errors.noteEnding();
+      return original(...args);
     });
 }
 

@@ -135,6 +135,14 @@ function noteClosing(client) {
   calls.state.write({ closedEarly });
 }
 
+/** Call this where the program closes a client or exits. A program that runs to its end passes the same line under a fault. */
+function noteEnding() {
+  if (!calls.hasCalls()) return;
+  /** @type {{ file?: string, line?: number, libraryLine?: string }} */
+  const ending = calls.sourceLine();
+  calls.state.write({ ending });
+}
+
 /** @param {boolean} isStranded whether the event loop is empty */
 function noteUnsettled(isStranded = false) {
   for (const unsettled of calls.unsettledCalls()) calls.state.write({ unsettled, isStranded });
@@ -197,6 +205,7 @@ function watchProcess() {
   process.on('exit', () => {
     noteUnsettled(isIdle);
     if (calls.hasCalls()) calls.state.write({ isIdleAtExit: isIdle });
+    noteEnding();
   });
   process.on('uncaughtExceptionMonitor', error => {
     if (error === lastErrorEvent) return;
@@ -229,6 +238,7 @@ module.exports = {
   logging,
   noteClient,
   noteClosing,
+  noteEnding,
   noteFailure,
   noteListener,
   noteRejection,

@@ -14,8 +14,9 @@ import { commandText } from './findings/describe.js';
 import { isCache } from './findings/designs/cache.js';
 import { isExecuted, operationsIn, type ProgramOperation } from './findings/operation.js';
 import { settleUnknown } from './findings/unknown-outcomes.js';
-import { includesLastCall, withDifference } from './first-difference.js';
+import { withDifference } from './first-difference.js';
 import { differencesOf, hasUsualLines, outcomeOf } from './outcome.js';
+import { hasStoppedBeforeEnd, includesLastCall } from './program-end.js';
 import { inconclusive, isProof, type Ruling } from './rules.js';
 import { hasFailed, type ObservedRun, type Runs, recordOf } from './run.js';
 
@@ -24,6 +25,9 @@ const REMEDY =
 
 const LEFT_TO_LIBRARY =
   'only writes that a library makes by itself are missing, and the program may not need them';
+
+const MAY_HAVE_FINISHED =
+  'the program may have run to its end, and may need fewer writes after an error or a cache hit';
 
 type WriteFilter = (write: ProgramOperation) => boolean;
 
@@ -102,7 +106,8 @@ export function ruleOnEarlyEnd(run: ObservedRun, baselines: readonly ObservedRun
   // A program may exit as soon as it has its result, while a library still has calls to make.
   if (run.hookReport?.hasCalledExit === true && lacksOnlyLibraryWrites(failed, isNeeded))
     return { rule: 'tolerable-state', finding: { ...finding, doubt: LEFT_TO_LIBRARY } };
-  return { rule: 'ended-early', finding };
+  if (hasStoppedBeforeEnd(failed)) return { rule: 'ended-early', finding };
+  return { rule: 'tolerable-state', finding: { ...finding, doubt: MAY_HAVE_FINISHED } };
 }
 
 /** Returns whether the program has ended early. That is a proof if it happens again. */

@@ -62,12 +62,3 @@ export function withDifference(finding: Finding, failed: FailedRun): Finding {
   const text = `${finding.text}. The first difference: ${difference}`;
   return { ...finding, text, difference, harm: `${difference}: ${exitText(failed.run.end)}` };
 }
-
-/** Whether these requests include the last call of the run without faults, as often as that run has made it. */
-export function includesLastCall(requests: readonly ProgramOperation[], { usual }: FailedRun): boolean {
-  const linesOf = (all: readonly ProgramOperation[]): readonly string[] =>
-    all.flatMap(({ call, shape }) => (call.isFixture === true ? [] : (call.source ?? shape)));
-  const whole = linesOf(usual.at(-1) ?? []);
-  const timesIn = (lines: readonly string[]): number => lines.filter(line => line === whole.at(-1)).length;
-  return timesIn(linesOf(requests)) >= timesIn(whole);
-}

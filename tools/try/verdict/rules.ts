@@ -30,7 +30,7 @@ export const RULES = {
   'call-never-settled': { level: 'proof', basis: 'hook' },
   /** A program that is no test suite has repeatedly failed its own check or hung. */
   'program-failed': { level: 'proof', basis: 'program' },
-  /** Such a program has stopped before its last call, with fewer writes than without faults, and has reported no error. */
+  /** Such a program has stopped before its end, with fewer writes than without faults, and has reported no error. */
   'ended-early': { level: 'proof', basis: 'program' },
   /** The data is in a state that some designs tolerate and others do not. */
   'tolerable-state': { level: 'risk', basis: 'record' },

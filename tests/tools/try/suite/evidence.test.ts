@@ -81,6 +81,34 @@ redis.on('error', error => console.error('redis:', error.message));
   });
 });
 
+test('a silent program that handles an error and reaches its last line gets a risk, however it ends', async () => {
+  const program = (
+    ending: string,
+  ): string => `const redis = new (require('ioredis'))(process.env.REDIS_URL, { retryStrategy: null });
+redis.on('error', () => {});
+(async () => {
+  try {
+    await redis.sadd('names', 'ann');
+    await redis.sadd('names', 'bob');
+  } catch {}
+  ${ending};
+})();`;
+  for (const ending of ['redis.disconnect()', 'redis.quit().catch(() => {})', 'process.exit(0)']) {
+    const files = {
+      'main.js': program(ending),
+      'a.chaos': 'nodes 1\nclients break before reply of next sadd\n',
+    };
+    await inProject(files, async project => {
+      const { verdict, findings } = await project.try('--quiet --script a.chaos', '"$NODE" main.js');
+      assert.equal(
+        [verdict, findings[0]?.kind, findings[0]?.rule],
+        ['pass', 'ended-early', 'tolerable-state'],
+        ending,
+      );
+    });
+  }
+});
+
 test('--search-time ends a search whose program hangs, after the decisive faults', () => {
   const program = `const redis = new (require('ioredis'))(process.env.REDIS_URL).on('error', () => {});
 redis.once('reconnecting', () => setInterval(() => {}, 1000));

@@ -26,12 +26,49 @@ function proofsOf(underFault: () => Ran): readonly string[] {
   return judged(program, [FAULT]).findings.flatMap(({ status, rule }) => (status === 'risk' ? [] : rule));
 }
 
-test('a program that stops with fewer writes fails, whether it prints nothing or its usual lines', () => {
-  for (const output of ['', 'saved 0'])
-    assert.equal(
-      proofsOf(() => [stopped(), { output }]),
-      ['ended-early'],
-    );
+test('a program that stops at the failed call fails if its last line is missing', () => {
+  assert.equal(
+    proofsOf(() => [stopped(), { output: '' }]),
+    ['ended-early'],
+  );
+});
+
+type End = NonNullable<Ran[1]>;
+
+function rulesFor(usual: End, record: () => Recording, end: End): readonly string[] {
+  const program: Program = faults => (faults === '' ? [saving(NAMES), usual] : [record(), end]);
+  const { findings } = judged(program, [FAULT]);
+  return findings.flatMap(({ rule, finding }) => (finding.kind === 'ended-early' ? rule : []));
+}
+
+const endingAt = (...endings: readonly string[]): End => ({ hookReport: { ...NOTHING_SEEN, endings } });
+const skippedOne = (): Recording => saving(NAMES.slice(1), stopped().opened(10, 2), 2);
+
+test('a program with fewer writes gets a risk if it has reached its end, or may have', () => {
+  const risk = ['tolerable-state'];
+  assert.equal(rulesFor({ output: 'saved 3' }, stopped, { output: 'saved 0' }), risk);
+  assert.equal(rulesFor({}, stopped, {}), risk);
+  assert.equal(rulesFor({ output: 'saved 3' }, stopped, { hasReturned: true }), risk);
+  assert.equal(rulesFor(endingAt('main.js:9'), stopped, endingAt('main.js:9')), risk);
+  const closesIfOpen = { ...endingAt('main.js:9'), output: 'saved 3' };
+  assert.equal(rulesFor(closesIfOpen, stopped, { ...endingAt(), output: 'saved 0' }), risk);
+});
+
+test('a loop that skips an item after an error, and prints a line for each other item, gets a risk', () => {
+  const lines = (count: number): End => ({
+    output: NAMES.slice(0, count)
+      .map((_, at) => `saved ${at}\n`)
+      .join(''),
+  });
+  const skippedLast = (): Recording =>
+    saving(NAMES.slice(0, 2)).lost(60, 'sadd users eve', { outcome: 'not-executed' }).closed(60, 1);
+  for (const record of [skippedOne, skippedLast])
+    assert.equal(rulesFor(lines(3), record, lines(2)), ['tolerable-state']);
+});
+
+test('a silent program fails if it never reaches the line that ends it without faults', () => {
+  assert.equal(rulesFor(endingAt('main.js:9'), stopped, endingAt()), ['ended-early']);
+  assert.equal(rulesFor(endingAt('main.js:9'), stopped, endingAt('main.js:2')), ['ended-early']);
 });
 
 test('any other line counts as the report of an error, unless an error listener has only logged it', () => {
@@ -87,7 +124,7 @@ test('an early end that does not repeat is undecided', () => {
   let runs = 0;
   const retried = (): Recording => saving(NAMES, stopped().opened(10, 2), 2);
   assert.equal(
-    proofsOf(() => [runs++ === 0 ? stopped() : retried(), { output: 'saved 3' }]),
+    proofsOf(() => (runs++ === 0 ? [stopped(), { output: '' }] : [retried(), { output: 'saved 3' }])),
     ['inconclusive'],
   );
 });
