@@ -15,6 +15,7 @@ import { isLong } from '../../../helpers/long-form.js';
 import { Random } from '../../../store/kv/random/random.js';
 import { isRedisInstalled, RedisProcess } from '../../../store/kv/redis-process.js';
 import { withCluster } from '../../cluster-helpers.js';
+import { compareReplies } from './differences.js';
 import { familiesFor, type RedisVersion } from './table-data.js';
 import { type Played, TwoStores } from './two-stores.js';
 
@@ -63,6 +64,24 @@ test('the conversations draw every command on data', () => {
   );
 });
 
+test('an abort is excused only after a known difference on a key that the client watches', () => {
+  const judge = (...lines: readonly string[]): string =>
+    compareReplies(['EXEC'], ['OK'], null, {
+      version: 7,
+      elapsedMs: 0,
+      hasSubscriberLeft: false,
+      earlier: [...lines, 'multi', 'exec'].map(line => `${line} `),
+    });
+  for (const change of ['setbit a 1 1', 'xack a g 1-1', 'set a 1 pxat 1']) {
+    assert.is(judge('watch b a', change), 'diverged', change);
+    assert.is(judge(change), 'wrong');
+    assert.is(judge('watch b', change), 'wrong');
+    assert.is(judge(change, 'watch a'), 'wrong');
+    for (const end of ['unwatch', 'exec', 'discard', 'reset'])
+      assert.is(judge('watch a', change, end), 'wrong');
+  }
+});
+
 for (const version of [7, 8] as const) {
   withRedis(version)(`three nodes answer as Redis ${version} does`, () =>
     withCluster({ threads: 'one', config: { rpcTimeoutMs: HANG_MS } }, async cluster => {
@@ -78,7 +97,7 @@ for (const version of [7, 8] as const) {
           process.stdout.write(
             `${complete} of ${played.length} conversations complete, with ${names.size} commands\n`,
           );
-          assert.ok(complete >= 0.8 * played.length && names.size >= 120);
+          assert.ok(complete >= 0.95 * played.length && names.size >= 120);
         }
       });
     }),

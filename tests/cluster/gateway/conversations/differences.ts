@@ -19,7 +19,7 @@ export interface Situation {
   /** Age of the conversation. */
   readonly elapsedMs: number;
   readonly hasSubscriberLeft: boolean;
-  /** The commands of the conversation so far, as `lineOf` gives them. */
+  /** The commands of the conversation so far, as `lineOf` gives them. It has no queued commands, and `WATCH_COMMANDS` only of this client. */
   readonly earlier: readonly string[];
 }
 
@@ -58,6 +58,9 @@ function textOf(reply: DecodedReply): string {
 }
 
 export const isError = (reply: DecodedReply): boolean => kindOf(reply) === 'error';
+export const isQueued = (reply: DecodedReply): boolean => textOf(reply) === 'QUEUED';
+/** In contrast, an EXEC that replies `EXECABORT` has ended its transaction. */
+export const isRejected = (reply: DecodedReply): boolean => isError(reply) && textOf(reply).startsWith('ERR');
 const isNil = (reply: DecodedReply): boolean => reply === null || kindOf(reply) === 'null-array';
 const hasRun = ({ earlier }: Situation, lines: RegExp): boolean => earlier.some(line => lines.test(line));
 
@@ -66,6 +69,22 @@ export const lineOf = (command: Command): string => `${command.join(' ').toLower
 
 /** Redis caches the result of PFCOUNT in the bytes of the string. That write also aborts transactions and invalidates the key. */
 export const hasCachedCount = (situation: Situation): boolean => hasRun(situation, /^pfcount /);
+
+/** The commands that begin or end the watches of a client. */
+export const WATCH_COMMANDS = /^(watch|unwatch|exec|discard|reset) /;
+
+/** Whether one of these commands has named a key while the client watched it. The last earlier command is the client's EXEC. */
+function hasRunOnWatchedKey({ earlier }: Situation, lines: RegExp): boolean {
+  const before = earlier.slice(0, -1);
+  const lastEnd = before.findLastIndex(line => WATCH_COMMANDS.test(line) && !line.startsWith('watch '));
+  const watched: string[] = [];
+  for (const line of before.slice(lastEnd + 1)) {
+    const args = line.trimEnd().split(' ').slice(1);
+    if (line.startsWith('watch ')) watched.push(...args);
+    else if (lines.test(line) && args.some(word => watched.includes(word))) return true;
+  }
+  return false;
+}
 
 const withoutCache = (reply: DecodedReply): string => textOf(reply).slice(0, 8) + textOf(reply).slice(16);
 
@@ -133,14 +152,16 @@ const DIFFERENCES: readonly Difference[] = [
     diverges: (redis, here, situation) =>
       Array.isArray(redis) &&
       isNil(here) &&
-      hasRun(situation, /^x(group|readgroup|ack|claim|autoclaim|setid)| [ep]xat 1(000)? /),
+      hasRunOnWatchedKey(situation, /^x(group|readgroup|ack|claim|autoclaim|setid)| [ep]xat 1(000)? /),
   },
   {
     whyHarmless:
       'Only this store counts a SETBIT that changes no bit, or a BITFIELD whose writes all overflow, as a change.',
     commands: /^exec $/,
     diverges: (redis, here, situation) =>
-      Array.isArray(redis) && isNil(here) && hasRun(situation, /^setbit |^bitfield .* overflow fail /),
+      Array.isArray(redis) &&
+      isNil(here) &&
+      hasRunOnWatchedKey(situation, /^setbit |^bitfield .* overflow fail /),
   },
   {
     whyHarmless: 'Both stores reject a malformed write in a read-only script. Each names another reason.',
@@ -154,8 +175,7 @@ const DIFFERENCES: readonly Difference[] = [
     whyHarmless:
       'Only a malformed command meets this. Redis rejects it while queueing, and this store in the reply of EXEC.',
     commands: /^(xgroup|xinfo|script|function|object) /,
-    diverges: (redis, here) =>
-      textOf(here) === 'QUEUED' && /^ERR (wrong number|unknown subcommand)/.test(textOf(redis)),
+    diverges: (redis, here) => isQueued(here) && /^ERR (wrong number|unknown subcommand)/.test(textOf(redis)),
   },
   {
     whyHarmless:

@@ -19,9 +19,13 @@ import {
   endsAtStore,
   endsAtWake,
   hasCachedCount,
+  isError,
+  isQueued,
+  isRejected,
   lineOf,
   needsCurrentNode,
   type Situation,
+  WATCH_COMMANDS,
 } from './differences.js';
 import { JudgedClient } from './judged-client.js';
 import type { RedisVersion } from './table-data.js';
@@ -55,7 +59,8 @@ export class RedisJudge implements ConversationJudge {
   readonly #startMs = performance.now();
   #expected: readonly DecodedReply[] = [];
   #nodeWithLeaver: number | undefined;
-  readonly #lines: string[] = [];
+  /** `owner` is set for a command that begins or ends the watches of a client. */
+  readonly #lines: { readonly line: string; readonly owner: JudgedClient | undefined }[] = [];
   #hasSubscriberLeft = false;
 
   constructor(options: JudgeOptions) {
@@ -148,14 +153,15 @@ export class RedisJudge implements ConversationJudge {
       const { queued } = client;
       if (name === 'EXEC' && Array.isArray(redis) && Array.isArray(here) && here.length === redis.length) {
         for (const [each, inner] of queued?.entries() ?? []) {
-          this.#compare(inner, redis[each], here[each]);
+          this.#compare(inner, redis[each], here[each], client);
           client.executed(inner, here[each]);
         }
-      } else this.#compare(command, redis, here);
+        this.#lines.push({ line: lineOf(command), owner: client });
+      } else this.#compare(command, redis, here, client);
       if (queued === null) client.executed(command, here);
       if (name === 'MULTI') client.queued ??= [];
       else if (name === 'EXEC' || name === 'DISCARD') client.queued = null;
-      else queued?.push(command);
+      else if (!isError(redis)) queued?.push(command);
     }
   }
 
@@ -171,11 +177,14 @@ export class RedisJudge implements ConversationJudge {
     }
   }
 
-  #compare(command: Command, redis: DecodedReply, here: DecodedReply): void {
+  #compare(command: Command, redis: DecodedReply, here: DecodedReply, client?: JudgedClient): void {
     if (this.state === 'over') return;
     this.compared.add(command[0]?.toLowerCase() ?? '').add(calledBy(command)[0]?.toLowerCase() ?? '');
-    this.#lines.push(lineOf(calledBy(command)));
-    const result = compareReplies(command, redis, here, this.#situation());
+    const line = lineOf(calledBy(command));
+    const isOfWatch = WATCH_COMMANDS.test(line);
+    if (!isQueued(redis) && !(isOfWatch && isRejected(redis)))
+      this.#lines.push({ line, owner: isOfWatch ? client : undefined });
+    const result = compareReplies(command, redis, here, this.#situation(client));
     if (result === 'diverged') this.hasDiverged = true;
     else if (result === 'wrong')
       this.finding = `${show(command)}\n  redis: ${show(redis)}\n  here:  ${show(here)}`;
@@ -183,12 +192,14 @@ export class RedisJudge implements ConversationJudge {
       this.hasDiverged ||= this.#redis.isBlocked(number) && endsAtStore(wait, command, redis);
   }
 
-  #situation(): Situation {
+  #situation(client?: JudgedClient): Situation {
     return {
       version: this.#options.version,
       elapsedMs: performance.now() - this.#startMs,
       hasSubscriberLeft: this.#hasSubscriberLeft,
-      earlier: this.#lines,
+      earlier: this.#lines
+        .filter(({ owner }) => owner === undefined || owner === client)
+        .map(({ line }) => line),
     };
   }
 }
