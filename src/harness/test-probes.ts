@@ -88,8 +88,9 @@ export class TestProbes {
     if (this.#plan !== null && this.hasScenes) this.#runner ??= new ProbeRunner(this.#plan);
   }
 
-  /** Adds many conversations to the probes, until `isOver`. */
+  /** Adds many conversations and large races to the probes, until `isOver`. */
   async converse(isOver: () => boolean): Promise<void> {
+    this.#runner?.race(this.maxConversations, isOver);
     await this.#runner?.converse(this.maxConversations, isOver);
   }
 

@@ -52,6 +52,8 @@ const MAX_CLIENTS = 4;
 const MIN_MOVES = 6;
 const MAX_MOVES = 26;
 const MAX_AGENDA = 8;
+/** The chance that a client sends a command in the wrong state, after it has changed the state of its connection. */
+const MISUSE_SHARE = 0.15;
 
 interface Client {
   readonly number: number;
@@ -362,11 +364,13 @@ export class Conversation {
   readonly #watch: Move = key => {
     this.#prepare(key);
     const client = this.#watchOnly(key);
+    if (this.#chance(MISUSE_SHARE)) this.#misuse(client, key);
     const steps = [
       () => this.#change(this.#chance(0.85) ? key : this.#anyKey()),
       () => {
         if (this.#canSpeak(client) && !client.isInTransaction && this.#chance(0.2))
           this.#send(client, this.#random.pick([['UNWATCH'], ['WATCH', this.#anyKey()]]));
+        if (this.#chance(MISUSE_SHARE)) this.#misuse(client, key);
         this.#commit(client, key);
       },
     ];
@@ -382,6 +386,7 @@ export class Conversation {
     const client = this.#speaker(each => !each.isInTransaction);
     this.#send(client, ['MULTI'], ...this.#mayDisturb([this.#writeCommand(key)], key));
     client.isInTransaction = true;
+    if (this.#chance(MISUSE_SHARE)) this.#misuse(client, key);
     this.#plan(
       () => this.#random.pick([this.#audit, this.#change])(key),
       () => this.#commit(client, key),
@@ -399,12 +404,13 @@ export class Conversation {
     if (this.#chance(0.4)) this.#plan(() => this.#audit(key));
   }
 
-  /** Adds to a transaction a command that the store rejects at once, one that fails in EXEC, or one that must not block there. */
+  /** Adds to a transaction a command that the store rejects at once, one that fails in EXEC, a misplaced one, or one that must not block there. */
   #mayDisturb(commands: readonly Command[], key: string): readonly Command[] {
-    if (!this.#chance(0.18)) return commands;
+    if (!this.#chance(0.25)) return commands;
     const odd = this.#random.pick<Command>([
       [this.#random.pick(['GET', 'SET', 'DEL'])],
       ['LSET', key, '99', 'x'],
+      this.#misplacedInTransaction(key),
       ...(this.topics.has('blocking') ? [this.#popCommand(key, '0')] : []),
     ]);
     return this.#insert(commands, odd);
@@ -412,7 +418,7 @@ export class Conversation {
 
   // Subscriptions
 
-  readonly #subscribe: Move = () => {
+  readonly #subscribe: Move = key => {
     const isFree = (each: Client): boolean => !each.isInTransaction && !this.#isBlocked(each.number);
     const client = this.#chance(0.7) ? this.#random.any(this.#clients.filter(isFree)) : undefined;
     const subscriber = client ?? this.#speaker(each => isFree(each) && each.subscriptions.length === 0);
@@ -424,6 +430,7 @@ export class Conversation {
     const names = this.#chance(0.25) ? [anyName(), anyName()] : [anyName()];
     this.#send(subscriber, [`${kind}SUBSCRIBE`, ...names]);
     subscriber.subscriptions = [...subscriber.subscriptions, ...names.map(name => [kind, name] as const)];
+    if (this.#chance(MISUSE_SHARE)) this.#misuse(subscriber, key);
     const publish = (): void => this.#publish('');
     if (this.#chance(0.6)) this.#plan(publish);
     else this.#plan(() => this.#visit(kind, names), publish, publish);
@@ -605,6 +612,24 @@ export class Conversation {
   }
 
   // Connections
+
+  /**
+   * Sends a command that does not fit the state of its connection. The store must reject it without any effect: a stray DISCARD keeps the
+   * watched keys, a second MULTI keeps the queue, and a write of a subscriber changes no key.
+   */
+  #misuse(client: Client, key: string): void {
+    if (!this.#clients.includes(client) || this.#isBlocked(client.number)) return;
+    if (client.protocol === 2 && client.subscriptions.length > 0) {
+      this.#send(client, this.#random.pick([this.#fillCommand(key), this.#removeCommand(key)]));
+      this.#plan(() => this.#audit(key));
+    } else if (client.isInTransaction) this.#send(client, this.#misplacedInTransaction(key));
+    else if (this.#isKnown(['MULTI'])) this.#send(client, [this.#random.pick(['EXEC', 'DISCARD'])]);
+  }
+
+  /** The store rejects MULTI and WATCH. It queues UNWATCH, which therefore comes too late to save the transaction. */
+  #misplacedInTransaction(key: string): Command {
+    return this.#random.pick<Command>([['MULTI'], ['WATCH', key], ['UNWATCH']]);
+  }
 
   readonly #leave: Move = key => {
     const client = this.#random.any(this.#clients);

@@ -5,6 +5,8 @@
  */
 import { CONVERSATION_SCENE } from '../conversations/recording.js';
 import type { AnyWorkloadName, ProbeWorkloadName } from '../workloads/workload-names.js';
+import { RACE_SCENE } from './races/check-race.js';
+import { SMALL_RACE } from './races/race-scenes.js';
 import type { Scene } from './scene.js';
 import { DELETED, LEAVER, TAIL } from './scenes/blocked.js';
 import { CACHE } from './scenes/cache.js';
@@ -65,6 +67,7 @@ export const SCENES: readonly SceneEntry[] = [
   conversation('blocked-clients'),
   // Redis has no rule for late locks, and the simulator checks that rule at the nodes.
   { name: 'short-lock', workload: 'locks', scene: SHORT_LOCK, atOnce: 4, stores: ['gateway'] },
+  { name: RACE_SCENE, workload: 'locks', scene: SMALL_RACE, rarity: 3 },
 ];
 
 export const scenesFor = (

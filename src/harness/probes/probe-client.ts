@@ -80,6 +80,25 @@ export class ProbeClient {
     return (await this.call(null, words)).ok === true;
   }
 
+  /** Sends unrecorded commands in one write, and resolves with their outcomes. Without a connection, it resolves with null. */
+  pipeline(commands: readonly Words[]): Promise<readonly CommandOutcome[] | null> {
+    const connection = this.#connection;
+    if (connection === null || connection.closed) return Promise.resolve(null);
+    if (commands.length === 0) return Promise.resolve([]);
+    const outcomes: CommandOutcome[] = [];
+    this.#inFlight++;
+    connection.cork();
+    return new Promise(resolve => {
+      const take = (outcome: CommandOutcome): void => {
+        if (outcome.kind === 'unknown') this.dedicate();
+        if (outcomes.push(outcome) < commands.length) return;
+        this.#inFlight--;
+        resolve(outcomes);
+      };
+      for (const words of commands) connection.submit(words, take);
+    });
+  }
+
   /** Sends MULTI, the commands and EXEC at once, and records them as one call. */
   transact(step: string | null, commands: readonly Words[], value?: Value): Promise<Operation> {
     return this.#transact(step, commands, value, unknownIfPartial);

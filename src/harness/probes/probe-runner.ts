@@ -11,6 +11,8 @@ import { type Connect, ConnectionPool } from './connection-pool.js';
 import { Crowd } from './crowd.js';
 import { Pacer } from './pacer.js';
 import { Probe, type ProbeSite } from './probe.js';
+import { RACE_SCENE } from './races/check-race.js';
+import { LargeRaces } from './races/race-scenes.js';
 
 export interface ProbeOptions extends Omit<ProbeSite, 'pool' | 'isStopping'> {
   readonly seed: number;
@@ -37,6 +39,9 @@ const UNPACED_PROBES = 3;
 /** Keeps the random numbers apart from those of the load's clients. */
 const FIRST_STREAM = 0x4000_0000;
 const FIRST_CROWD_STREAM = 0x5000_0000;
+const FIRST_RACE_STREAM = 0x6000_0000;
+/** A race needs connections and time too, so one large race runs for every 16 conversations that may run at once. */
+const CONVERSATIONS_PER_RACE = 16;
 /** Without it, a short outage would end more conversations than a store plays in seconds. */
 const REST_AFTER_FAILURE_MS = 500;
 const CROWD_STEP_MS = 10;
@@ -49,7 +54,8 @@ export class ProbeRunner {
   readonly #loops: Promise<unknown>;
   readonly #pacer: Pacer | null;
   #crowd: Crowd | null = null;
-  readonly #conversations: Promise<void>[] = [];
+  /** The conversations of the crowd, and the loops of the large races. */
+  readonly #tasks: Promise<void>[] = [];
   /** Set when the grace is over. The conversations of the crowd then take no further turn. */
   #isOverdue = false;
   #running = 0;
@@ -91,11 +97,18 @@ export class ProbeRunner {
           if (writeMs === null) await this.#rest(REST_AFTER_FAILURE_MS);
           crowd.leave(writeMs);
         });
-        // `stop` reports the error.
-        played.catch(() => undefined);
-        this.#conversations.push(played);
+        this.#keep(played);
       }
     }
+  }
+
+  /** Starts large races, which run until `isOver`. */
+  race(maxConversations: number, isOver: () => boolean): void {
+    const { workloads, store } = this.#options;
+    if (!scenesFor(workloads, store.kind).some(({ name }) => name === RACE_SCENE)) return;
+    const races = new LargeRaces();
+    for (let lane = 0; lane < maxConversations / CONVERSATIONS_PER_RACE; lane++)
+      this.#keep(this.#repeatRaces(races, lane, isOver));
   }
 
   /** Starts no further probe. Resolves when all calls are recorded. */
@@ -109,7 +122,24 @@ export class ProbeRunner {
       graceMs > 0 && (this.#crowd?.running ?? 0) > 0 && signal?.aborted !== true;
     for (let ms = 0; ms < pool.timeoutMs && isAwaited(); ms += STEP_MS) await sleep(STEP_MS);
     pool.close();
-    await Promise.all([this.#loops, ...this.#conversations]);
+    await Promise.all([this.#loops, ...this.#tasks]);
+  }
+
+  #keep(task: Promise<void>): void {
+    // `stop` reports the error.
+    task.catch(() => undefined);
+    this.#tasks.push(task);
+  }
+
+  async #repeatRaces(races: LargeRaces, lane: number, isOver: () => boolean): Promise<void> {
+    const { seed, prefix, nowNs } = this.#options;
+    const random = new LoadRandom(seed, FIRST_RACE_STREAM + lane);
+    while (!isOver() && !this.#isStopping) {
+      const probe = new Probe(RACE_SCENE, `${prefix}:${RACE_SCENE}:${races.started}`, this.#site, random);
+      const startNs = nowNs();
+      if ((await this.#play(races.next(), probe)) === null) await this.#rest(REST_AFTER_FAILURE_MS);
+      races.ended((nowNs() - startNs) / 1e6);
+    }
   }
 
   /** Returns the duration of the probe's last write, or null if a key may remain. */

@@ -52,9 +52,14 @@ export class Probe {
     return this.site.nodes > 1 || this.site.store.kind === 'other';
   }
 
-  /** Returns the name of a key or a channel. All keys of a probe have one hash tag. */
+  /** All keys of a probe have one hash tag. */
+  get keyPrefix(): string {
+    return `{${this.name}}:`;
+  }
+
+  /** Returns the name of a key or a channel. */
   key(name: string): string {
-    const key = `{${this.name}}:${name}`;
+    const key = this.keyPrefix + name;
     this.storeKeys.add(key);
     return key;
   }

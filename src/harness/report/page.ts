@@ -13,6 +13,7 @@ import { namedProofs, verdictCells } from '../guarantees/verdict-text.js';
 import { clientText, READS } from '../history/history.js';
 import { intervalsOf, operationText } from '../history/picture.js';
 import { lengthOf } from '../load/measure.js';
+import { isRace } from '../probes/races/check-race.js';
 import {
   callsPerSecond,
   lackTexts,
@@ -39,7 +40,7 @@ function violationsHtml(violations: readonly Violation[]): string {
 }
 
 function violationHtml({ key, operations, explanation }: Violation): string {
-  if (isConversation({ operations }))
+  if (isConversation({ operations }) || isRace({ operations }))
     return `<article class="violation"><h3>Key ${escapeHtml(key)}</h3><pre>${escapeHtml(explanation)}</pre></article>`;
   const [summary = ''] = explanation.split('\n', 1);
   const shown = operations.slice(-MAX_ROWS);

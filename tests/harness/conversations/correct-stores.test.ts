@@ -1,4 +1,4 @@
-/** Conversations accuse no correct store: 20,000 for each in the long form. In every tenth round, the store and the clients stall again and again. */
+/** Conversations and races accuse no correct store: 20,000 conversations for each in the long form. In every tenth round, the store and the clients stall again and again. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
@@ -9,6 +9,9 @@ import { GUARANTEE_NAMES } from '../../../src/harness/guarantees/guarantees.js';
 import { SCENES, type SceneEntry } from '../../../src/harness/probes/all-scenes.js';
 import { ConnectionPool } from '../../../src/harness/probes/connection-pool.js';
 import { Probe, type ProbeSite } from '../../../src/harness/probes/probe.js';
+import { checkRace, RACE_SCENE } from '../../../src/harness/probes/races/check-race.js';
+import { playRace } from '../../../src/harness/probes/races/play-race.js';
+import { RACES } from '../../../src/harness/probes/races/race-table.js';
 import { ProbeCalls } from '../../../src/harness/probes/scene.js';
 import { RAFTKV, type StoreTraits } from '../../../src/harness/probes/store-traits.js';
 import { DEFAULT_WORKLOADS } from '../../../src/harness/workloads/workload-names.js';
@@ -21,6 +24,7 @@ import { isRedisInstalled, RedisProcess } from '../../store/kv/redis-process.js'
 const ROUNDS = isLong ? 20 : 1;
 const PER_ROUND = isLong ? 1_000 : 60;
 const AT_ONCE = isLong ? 60 : 20;
+const RACE_WIDTH = 4;
 const CONVERSATIONS = SCENES.filter(({ name }) => name === 'conversation');
 /** All rounds share the ports, because a reservation lasts until the process ends. */
 const PORT = await freePorts(3);
@@ -97,7 +101,21 @@ async function playRound(
       scene.check(new ProbeCalls(probe.operations, true), findings);
     }
   };
-  await Promise.all(Array.from({ length: AT_ONCE }, playSome)).finally(() => pool.close());
+  const rows = RACES.entries();
+  const raceSome = async (): Promise<void> => {
+    for (const [at, race] of rows) {
+      const probe = new Probe(RACE_SCENE, `race-${at}`, site, new LoadRandom(firstSeed + at));
+      await playRace(probe, race, RACE_WIDTH);
+      await probe.end();
+      assert.ok(
+        probe.operations.some(({ op }) => op.endsWith('at-once')),
+        `${race.command} has failed`,
+      );
+      checkRace(new ProbeCalls(probe.operations, true), findings);
+    }
+  };
+  const clients = Array.from({ length: AT_ONCE }, () => playSome().then(raceSome));
+  await Promise.all(clients).finally(() => pool.close());
 }
 
 async function assertInnocent(store: Store, firstSeed: number, isLimited: boolean): Promise<void> {

@@ -87,6 +87,30 @@ const runningAfterError: Tamper = ({ toStore, toClient }) => {
   };
 };
 
+/** Sends a further command before one that the store must reject, and hides its reply. */
+const withSideEffect =
+  (effectOf: (words: Words, isInTransaction: boolean) => Words | null): Plant =>
+  () =>
+  ({ toStore, toClient }) => {
+    let isInTransaction = false;
+    let hidden = 0;
+    return {
+      request: words => {
+        const effect = effectOf(words, isInTransaction);
+        if (/^(MULTI|EXEC|DISCARD|RESET)$/.test(words[0] ?? '')) isInTransaction = words[0] === 'MULTI';
+        if (effect !== null) {
+          hidden++;
+          toStore(effect);
+        }
+        toStore(words);
+      },
+      reply: frame => {
+        if (hidden > 0 && frame === '+OK\r\n') hidden--;
+        else toClient(frame);
+      },
+    };
+  };
+
 const LIES: readonly (readonly [string, GuaranteeName, AnyWorkloadName, Plant])[] = [
   [
     'a push wakes no blocked client',
@@ -122,6 +146,20 @@ const LIES: readonly (readonly [string, GuaranteeName, AnyWorkloadName, Plant])[
     'linearizability',
     'transactions',
     rewriting(/^EVAL\S* .* (GET|LLEN|HGETALL|SMEMBERS) \S+$/, words => words.with(-1, 'nothing')),
+  ],
+  [
+    'DISCARD without MULTI ends the watches',
+    'isolation',
+    'transactions',
+    withSideEffect(([name], isInTransaction) =>
+      name === 'DISCARD' && !isInTransaction ? ['UNWATCH'] : null,
+    ),
+  ],
+  [
+    'a second MULTI begins a new transaction',
+    'isolation',
+    'transactions',
+    withSideEffect(([name], isInTransaction) => (name === 'MULTI' && isInTransaction ? ['DISCARD'] : null)),
   ],
   ['the first message is lost', 'no-message-gap', 'messages', () => losingFirstMessage],
   ['one unsubscriber ends the channel for all', 'no-message-gap', 'messages', endingChannelForAll],

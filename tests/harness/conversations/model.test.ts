@@ -232,4 +232,20 @@ test('the probes that only version 0.8.0 plays are still judged', () => {
   assert.equal(brokenIn(judgeHistory([{ ...pop, op: 'probe/line/pop' }]).guarantees), []);
 });
 
+test('a command in the wrong state of a connection must fail, and must change nothing', () => {
+  const error = '{"error":"ERR wrong state"}';
+  const watched = ['1 WATCH a -> "OK"', `1 DISCARD; EXEC -> ${error}, ${error}`, '2 SET a 1 -> "OK"'];
+  assert.is(broken(...watched, '1 MULTI; UNWATCH; EXEC -> "OK", "QUEUED", null'), '');
+  assert.is(broken(...watched, '1 MULTI; UNWATCH; EXEC -> "OK", "QUEUED", ["OK"]'), 'isolation');
+  assert.is(broken('1 EXEC -> []'), 'isolation');
+  const nested = `1 MULTI; INCR a; MULTI; EXEC -> "OK", "QUEUED", ${error}`;
+  assert.is(broken(`${nested}, [1]`, '2 GET a -> "1"'), '');
+  assert.is(broken(`${nested}, []`), 'isolation');
+  assert.is(broken(`${nested}, {"error":"EXECABORT"}`, '2 GET a -> null'), '');
+  assert.is(broken(`${nested}, {"error":"EXECABORT"}`, '2 GET a -> "1"'), 'linearizability');
+  const subscribed = '1 SUBSCRIBE news -> ["subscribe","news",1]';
+  assert.is(broken(subscribed, `1 SET a 1 -> ${error}`, '2 GET a -> null'), '');
+  assert.is(broken(subscribed, `1 SET a 1 -> ${error}`, '2 GET a -> "1"'), 'linearizability');
+});
+
 test.run();

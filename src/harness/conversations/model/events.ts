@@ -100,9 +100,10 @@ function send(step: Step, speaker: Speaker, commands: readonly Command[], replie
       const error = replies.find(isError);
       if (error !== undefined) throw new UnexpectedError(error, command[0]);
       check(step, command, changeSubscriptions(step, client, command, replies), replies);
-    } else if (client.queued !== null && command[0] !== 'EXEC' && command[0] !== 'DISCARD') {
+    } else if (isMisplaced(client, command)) checkRejection(client, command, actual);
+    else if (client.queued !== null && command[0] !== 'EXEC' && command[0] !== 'DISCARD') {
       // Conversations leave out the key of a command to cause this error.
-      const isMalformed = command.length === 1;
+      const isMalformed = command.length === 1 && command[0] !== 'UNWATCH';
       client.queued.push(command);
       client.hasQueueError ||= isMalformed;
       check(step, command, isMalformed ? { error: 'ERR' } : 'QUEUED', actual);
@@ -116,7 +117,35 @@ function send(step: Step, speaker: Speaker, commands: readonly Command[], replie
   }
 }
 
+/** In RESP2, a subscriber may send no commands on data. */
+const isListening = ({ protocol, subscriptions }: Client): boolean =>
+  protocol === 2 && subscriptions.length > 0;
+
+/** Whether the command does not fit the state of its connection. */
+function isMisplaced(client: Client, [name]: Command): boolean {
+  if (isListening(client)) return name !== 'RESET';
+  return client.queued === null
+    ? name === 'EXEC' || name === 'DISCARD'
+    : name === 'MULTI' || name === 'WATCH';
+}
+
+/** A misplaced command changes nothing, so later replies show any effect that it has had. */
+function checkRejection(client: Client, command: Command, actual: Reply | undefined): void {
+  const rejection = { error: 'ERR' };
+  client.hasMisplacedCommand = client.queued !== null;
+  if (matches(rejection, actual, command[0])) return;
+  // A store harms nobody if it executes the commands of a subscriber.
+  if (isListening(client)) throw new Unsure();
+  throw new Contradiction({
+    guarantee: 'isolation',
+    rule: `The store accepted ${command[0]} ${client.queued === null ? 'outside' : 'inside'} a transaction.`,
+    expected: replyText(rejection),
+    actual: replyText(actual),
+  });
+}
+
 function endTransaction(client: Client): void {
+  client.hasMisplacedCommand = false;
   client.queued = null;
   client.hasQueueError = false;
   client.watched.clear();
@@ -124,10 +153,10 @@ function endTransaction(client: Client): void {
 }
 
 function execute(step: Step, speaker: Speaker, actual: Reply | undefined): void {
-  const { queued, hasQueueError, conflict, watched } = speaker.client;
+  const { hasQueueError, hasMisplacedCommand, conflict, watched } = speaker.client;
+  const queued = speaker.client.queued ?? [];
   step.world.hasCommittedWatch ||= watched.size > 0 && isList(actual);
   endTransaction(speaker.client);
-  if (queued === null) throw new Unsure();
   const contradiction = (rule: string, expected: Expected): Contradiction =>
     new Contradiction({
       guarantee: 'isolation',
@@ -140,6 +169,7 @@ function execute(step: Step, speaker: Speaker, actual: Reply | undefined): void 
     if (actual === null || matches(abort, actual, 'EXEC')) return;
     throw contradiction('A transaction ran although one of its commands was rejected.', abort);
   }
+  if (hasMisplacedCommand && isError(actual) && actual.error.startsWith('EXECABORT')) return;
   if (isError(actual)) throw new UnexpectedError(actual, 'EXEC');
   // An aborted transaction is harmless, whatever its cause.
   if (actual === null) {
@@ -179,7 +209,10 @@ function run(
   if (name === 'PUBLISH' || name === 'SPUBLISH')
     return publish(step, client, [name, ...args], actual, hasWrite);
   if (BLOCKING_POPS.has(name)) return popAtOnce(step, { database: client.database, command })?.reply ?? null;
-  if (name === 'HELLO') return isError(actual) ? null : (actual ?? null);
+  if (name === 'HELLO') {
+    client.protocol = 3;
+    return isError(actual) ? null : (actual ?? null);
+  }
   if (name === 'RESET') {
     step.world.departed.push(client);
     step.world.clients.set(number, { ...newClient(client.node), deliveries: client.deliveries });

@@ -18,10 +18,13 @@ export interface Delivery {
 
 export interface Client {
   readonly node: number;
+  protocol: 2 | 3;
   database: string;
   /** Null outside a transaction. */
   queued: Command[] | null;
   hasQueueError: boolean;
+  /** Whether the store has rejected a MULTI or WATCH inside this transaction. Valkey then aborts the transaction, and Redis does not. */
+  hasMisplacedCommand: boolean;
   /** Slots, see `slotOf`. */
   readonly watched: Set<string>;
   /** A watched key that has changed. */
@@ -84,9 +87,11 @@ export const emptyWorld = (): World => ({
 
 export const newClient = (node: number): Client => ({
   node,
+  protocol: 2,
   database: '0',
   queued: null,
   hasQueueError: false,
+  hasMisplacedCommand: false,
   watched: new Set(),
   conflict: null,
   tracking: null,

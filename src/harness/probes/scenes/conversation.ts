@@ -44,10 +44,9 @@ function topicsAt({ store, workloads }: ProbeSite): readonly Topic[] {
 }
 
 async function play(probe: Probe, focus: readonly Topic[]): Promise<void> {
-  const { site, random, knowsNodes, name: key } = probe;
+  const { site, random, knowsNodes, name: key, keyPrefix: prefix } = probe;
   const { nodes, store, pool, isStopping } = site;
   const isRaftkv = store.kind === 'raftkv';
-  const prefix = `{${key}}:`;
   const protocols = store.hasResp3 ? ([3, 3, 2] as const) : ([2] as const);
   const conversation = new Conversation({
     random,

@@ -1,0 +1,80 @@
+/**
+ * Checks the calls of a race. Clients that send their commands at once must get the replies of one of the two runs in turn. For example,
+ * two `DEL` in turn return 1 and 0, so 1 and 1 is wrong. The check needs no model of the commands.
+ *
+ * @module
+ */
+import { isDeepStrictEqual } from 'node:util';
+import type { Findings } from '../../guarantees/findings.js';
+import { type Operation, stepOf } from '../../history/history.js';
+import { endNs, listOf, type ProbeCalls } from '../scene.js';
+import { TTL_MS } from './race-table.js';
+
+export const RACE_SCENE = 'race';
+
+const RULE =
+  'Two clients sent their commands at once, and got other replies than these commands get in turn.';
+
+const TITLES: Readonly<Record<string, string>> = {
+  'in-turn': 'in turn',
+  'set-up': 'on fresh keys',
+  'at-once': 'at once',
+};
+
+/** Whether the race fits the run in turn in which `earlier` has come first. A reply of a client is followed by the replies of its reads. */
+function fits(inTurn: Operation, setUp: Operation, earlier: Operation, later: Operation): boolean {
+  const [ofSetUp = [], ofEarlier = [], ofLater = []] = [setUp, earlier, later].map(({ output }) =>
+    listOf(output),
+  );
+  const usual = listOf(inTurn.output);
+  const usualOfLater = usual.slice(ofSetUp.length + ofEarlier.length);
+  // A read of the earlier client may come before or after the command of the later client.
+  const isPossible = (reply: string, at: number): boolean =>
+    reply === usual[ofSetUp.length + at] || (at > 0 && reply === usualOfLater[at]);
+  return (
+    isDeepStrictEqual(ofSetUp, usual.slice(0, ofSetUp.length)) &&
+    ofEarlier.every(isPossible) &&
+    isDeepStrictEqual(ofLater, usualOfLater)
+  );
+}
+
+function proofLine(operation: Operation): string {
+  const { client, node, callNs, value, output } = operation;
+  const replies = listOf(output);
+  const calls = listOf(value).map((line, at) => `${line} → ${replies[at]}`);
+  const who = `client ${client} at node ${node}, ${TITLES[stepOf(operation)]}`;
+  return `  ${(callNs / 1e9).toFixed(3)} s  ${who}: ${calls.join('; ')}`;
+}
+
+export const isRace = ({ operations }: { readonly operations: readonly Operation[] }): boolean =>
+  operations[0]?.op.startsWith(`probe/${RACE_SCENE}/`) === true;
+
+function mayHaveExpired({ all, trustsClocks }: ProbeCalls): boolean {
+  const hasTtl = listOf(all[0]?.value).some(line => line.startsWith('TTL '));
+  const startNs = all[0]?.callNs ?? 0;
+  return hasTtl && (!trustsClocks || all.some(call => endNs(call) - startNs > (TTL_MS / 2) * 1e6));
+}
+
+export function checkRace(calls: ProbeCalls, findings: Findings): void {
+  const [forward, backward] = calls.answered('in-turn');
+  if (forward === undefined || backward === undefined) return;
+  if (mayHaveExpired(calls)) return;
+  const [firsts = [], seconds = []] = [1, 2].map(number =>
+    calls.answered('at-once').filter(({ client }) => client === number),
+  );
+  for (const [at, setUp] of calls.answered('set-up').entries()) {
+    const [first, second] = [firsts[at], seconds[at]];
+    if (first === undefined || second === undefined) return;
+    if (fits(forward, setUp, first, second) || fits(backward, setUp, second, first)) {
+      findings.count('linearizability');
+      continue;
+    }
+    const { key } = setUp;
+    const operations = [forward, backward, setUp, first, second].filter(
+      ({ value }) => listOf(value).length > 0,
+    );
+    const explanation = [`key ${JSON.stringify(key)}: ${RULE}`, ...operations.map(proofLine)].join('\n');
+    findings.add('linearizability', { key, operations, explanation });
+    return;
+  }
+}

@@ -1,0 +1,185 @@
+/** Plays each row of the table of races against a cluster in virtual time, behind a proxy that lies in one way. */
+import { test } from 'uvu';
+import * as assert from 'uvu/assert';
+import { connect } from '../../src/base/client/connection.js';
+import { LoadRandom } from '../../src/base/load-random.js';
+import { LOCAL_CONFIG } from '../../src/cluster/library/cluster-options.js';
+import type { GuaranteeVerdict } from '../../src/harness/guarantees/guarantees.js';
+import { formatOperation, type Operation, parseHistory } from '../../src/harness/history/history.js';
+import { runNote } from '../../src/harness/history/run-notes.js';
+import { judgeHistory } from '../../src/harness/judge.js';
+import { pause } from '../../src/harness/pause.js';
+import { ConnectionPool } from '../../src/harness/probes/connection-pool.js';
+import { Probe } from '../../src/harness/probes/probe.js';
+import { RACE_SCENE } from '../../src/harness/probes/races/check-race.js';
+import { playRace } from '../../src/harness/probes/races/play-race.js';
+import { RACES, type Race } from '../../src/harness/probes/races/race-table.js';
+import { RAFTKV } from '../../src/harness/probes/store-traits.js';
+import { withSimulatedCluster } from '../../src/sim/cluster/simulated-cluster.js';
+import { faultlessPlan } from '../../src/sim/scenarios/scenario.js';
+import { openProxy, type Tamper, type Words } from './guarantees/breaking-proxy.js';
+
+const WIDTH = 3;
+const nameOf = ({ command }: Race): string => command.split(' ')[0] ?? '';
+
+/** Returns the verdict on the saved history of each race. */
+function verdictsOn(
+  races: readonly Race[],
+  lie: (race: Race) => Tamper,
+  notes: readonly Operation[] = [],
+): Promise<readonly GuaranteeVerdict[]> {
+  const plan = faultlessPlan({ seed: 1, nodes: 1, config: LOCAL_CONFIG, workload: { clients: 0 } });
+  return withSimulatedCluster({ plan }, async ({ underTest }) => {
+    const verdicts: GuaranteeVerdict[] = [];
+    for (const [at, race] of races.entries()) {
+      const { port } = await openProxy(underTest.nodes[0]?.port ?? 0, lie(race));
+      const pool = new ConnectionPool(
+        (_, timeoutMs) => connect({ host: '127.0.0.1', port, timeoutMs }),
+        1_000,
+      );
+      const nowNs = (): number => Math.round(performance.now() * 1e6);
+      const site = {
+        nodes: 1,
+        store: RAFTKV,
+        workloads: [],
+        pool,
+        sleep: pause,
+        nowNs,
+        isStopping: () => false,
+      };
+      const probe = new Probe(RACE_SCENE, `race${at}`, site, new LoadRandom(at));
+      await playRace(probe, race, WIDTH);
+      await probe.end();
+      pool.close();
+      const saved = parseHistory([...notes, ...probe.operations].map(formatOperation).join('\n'));
+      verdicts.push(...judgeHistory(saved).guarantees.filter(each => each.guarantee === 'linearizability'));
+    }
+    return verdicts;
+  });
+}
+
+async function assertAll(
+  status: GuaranteeVerdict['status'],
+  races: readonly Race[],
+  lie: (race: Race) => Tamper,
+) {
+  const verdicts = await verdictsOn(races, lie);
+  assert.ok(races.length > 0);
+  assert.equal(
+    races.filter((_, at) => verdicts[at]?.status !== status).map(({ command }) => command),
+    [],
+  );
+}
+
+type Forge = (frame: string) => string;
+
+/** `intercept` gets the race's command with the name of its set of keys, and may replace the command and its reply. */
+function intercepting(
+  race: Race,
+  intercept: (words: Words, keySet: string) => { readonly sent?: Words; readonly forge?: Forge },
+): Tamper {
+  const { length } = race.command.split(' ');
+  return ({ toStore, toClient }) => {
+    const forges: (Forge | undefined)[] = [];
+    return {
+      request: words => {
+        const keySet = /\}:(\w+):/.exec(words.join(' '))?.[1] ?? '';
+        const isRacing = words[0] === nameOf(race) && words.length === length;
+        const { sent = words, forge } = isRacing ? intercept(words, keySet) : {};
+        forges.push(forge);
+        toStore(sent);
+      },
+      reply: frame => toClient(forges.shift()?.(frame) ?? frame),
+    };
+  };
+}
+
+test('a correct store wins every race', () => assertAll('held', RACES, () => () => ({})));
+
+/** The second client gets the reply of the first, as if both had looked at the key before either changed it. */
+function withoutLock(race: Race): Tamper {
+  const firstReplies = new Map<string, string>();
+  return intercepting(race, (_, keySet) => ({
+    forge: frame => {
+      const first = firstReplies.get(keySet);
+      if (!firstReplies.delete(keySet) && !keySet.startsWith('turn')) firstReplies.set(keySet, frame);
+      return first ?? frame;
+    },
+  }));
+}
+
+const WINNERS = [
+  ...[
+    'DEL',
+    'UNLINK',
+    'RENAMENX',
+    'COPY',
+    'PERSIST',
+    'SETNX',
+    'MSETNX',
+    'GETDEL',
+    'GETSET',
+    'INCR',
+    'SETBIT',
+  ],
+  ...['LPOP', 'LMPOP', 'LMOVE', 'LREM', 'HSETNX', 'HDEL', 'SADD', 'SREM', 'SPOP', 'SMOVE', 'ZADD', 'ZREM'],
+  ...['ZPOPMIN', 'ZMPOP', 'PFADD', 'XDEL', 'XACK'],
+];
+
+test('two winners of one command break linearizability', () => {
+  const races = RACES.filter(race => WINNERS.includes(nameOf(race)));
+  assert.is(new Set(races.map(nameOf)).size, WINNERS.length);
+  return assertAll('broken', races, withoutLock);
+});
+
+test('the proof shows the replies in turn and at once', async () => {
+  const [verdict] = await verdictsOn(RACES.slice(0, 1), withoutLock);
+  const proof = verdict?.status === 'broken' ? (verdict.proofs[0]?.explanation ?? '') : '';
+  assert.match(proof, 'in turn: SET k 0 → "OK"; DEL k → 1; EXISTS k → 0; DEL k → 0; EXISTS k → 0\n');
+  assert.match(
+    proof,
+    /client 1 at node 0, at once: DEL k → 1; .*\n.*client 2 at node 0, at once: DEL k → 1; /,
+  );
+});
+
+/** For the last set of keys, the store executes nothing, and repeats a reply that it has given for the set before. */
+function dropping(race: Race): Tamper {
+  return wire => {
+    let usual = '';
+    return intercepting(race, (words, keySet) => {
+      const isSetUp = race.setUp.includes(words.join(' ').replace(/\{.*?\}:\w+:/g, ''));
+      if (isSetUp) return {};
+      if (keySet === String(WIDTH - 1)) return { sent: ['PING'], forge: () => usual.replace('}:1:', '}:2:') };
+      return {
+        forge: frame => {
+          usual = frame;
+          return frame;
+        },
+      };
+    })(wire);
+  };
+}
+
+test('every race notices a write that the store acknowledges and drops', () =>
+  assertAll('broken', RACES, dropping));
+
+test('a race with a TTL proves nothing after the user has set the clocks', async () => {
+  const races = RACES.filter(race => ['DEL', 'PERSIST'].includes(nameOf(race))).slice(-2);
+  const verdicts = await verdictsOn(races, withoutLock, [runNote('clocks', [])]);
+  assert.equal(
+    verdicts.map(({ status }) => status),
+    ['broken', 'not-tested'],
+  );
+});
+
+const FAILURES = ['-ERR unknown command', '-CLUSTERDOWN no leader', '-TIMEOUT no reply', '-OOM no memory'];
+
+test('a failed command gives no verdict, whether or not the store has executed it', async () => {
+  for (const failure of FAILURES)
+    for (const failing of ['turn1', '1'])
+      await assertAll('not-tested', RACES.slice(0, 1), race =>
+        intercepting(race, (_, keySet) => (keySet === failing ? { forge: () => `${failure}\r\n` } : {})),
+      );
+});
+
+test.run();
