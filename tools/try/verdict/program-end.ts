@@ -54,8 +54,10 @@ function madePlacesOf({ run, requests }: FailedRun): readonly string[] {
   return [...placesOf(requests), ...unsent.flatMap(({ source }) => source ?? [])];
 }
 
+const hasStrandedCall = ({ hookReport }: ObservedRun): boolean => hookReport?.hasStrandedCall === true;
+
 export function hasStoppedBeforeEnd(failed: FailedRun): boolean {
-  const { run, usual, givenUp } = failed;
+  const { run, baselines, usual, givenUp } = failed;
   const lastLine = lastLineIn(failed);
   if (run.end.hasReturned === true || lastLine === 'printed') return false;
 
@@ -66,11 +68,14 @@ export function hasStoppedBeforeEnd(failed: FailedRun): boolean {
   // A program may close its client only if that client is still open, so a skipped ending needs a second sign.
   if (hasSkippedEnding(failed)) return lastLine === 'missing' || !hasMadeLastCall;
   if (hasMadeLastCall) return false;
+  if (hasStrandedCall(run) && !baselines.some(hasStrandedCall)) return true;
 
-  // The process has exited in the middle of its calls.
-  if ((run.hookReport?.unsettled.length ?? 0) > 0) return true;
-  if (givenUp === undefined || lastLine !== 'missing') return false;
+  // Any other sign counts only if the failed call is the last one that the program has made.
+  if (givenUp === undefined) return false;
+  const place = placeOf(givenUp);
+  if (made.at(-1) !== place || failed.after(givenUp).length > 0) return false;
+  const hasExitedDuringCall = run.hookReport?.unsettled.some(({ id }) => id === givenUp.call.origin?.id);
   // A loop that skips its last item after an error makes no further call either.
-  const isLastOfLoop = countIn(usualPlaces, placeOf(givenUp)) > 1 && isAsUsual(placeOf(givenUp));
-  return !isLastOfLoop && made.at(-1) === placeOf(givenUp) && failed.after(givenUp).length === 0;
+  const isLastOfLoop = countIn(usualPlaces, place) > 1 && isAsUsual(place);
+  return hasExitedDuringCall === true || (lastLine === 'missing' && !isLastOfLoop);
 }

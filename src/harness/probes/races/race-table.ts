@@ -46,13 +46,7 @@ export const RACES: readonly Race[] = [
   ...races(
     ['SET k 0'],
     ['TTL k'],
-    [
-      'EXPIRE k 600 NX',
-      'EXPIRE k 600',
-      'PEXPIRE k 600000',
-      'EXPIREAT k 1',
-      'GETEX k EX 600',
-    ],
+    ['EXPIRE k 600 NX', 'EXPIRE k 600', 'PEXPIRE k 600000', 'EXPIREAT k 1', 'GETEX k EX 600'],
   ),
   ...races(['SET k 0 EX 600'], ['TTL k'], ['PERSIST k']),
   ...races([], ['GET k', 'TTL k'], ['SET k $ NX EX 600', 'SETEX k 600 $', 'PSETEX k 600000 $']),
