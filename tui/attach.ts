@@ -121,8 +121,10 @@ class AttachedCluster implements ClusterHandle {
     const outcome = await executeRemotely(control, line).finally(() => this.#idle.push(control));
     if (outcome.kind === 'result') return outcome.result;
     const text = outcome.error.message.replace(/^ERR /, '');
-    const isUnknown = outcome.kind === 'unknown';
-    return { kind: 'failed', text: isUnknown ? `outcome unknown: ${text}` : text, code: outcome.error.code };
+    const { code } = outcome.error;
+    return outcome.kind === 'unknown'
+      ? { kind: 'failed', text: `outcome unknown: ${text}`, code, isUnanswered: true }
+      : { kind: 'failed', text, code };
   }
 
   async status(): Promise<ClusterStatus> {

@@ -4,6 +4,7 @@
  * @module
  */
 import { isForeign } from '../src/explain/view/status-facts.js';
+import type { WantedFates } from './activities/fate-watch.js';
 import type { FollowInterest } from './activities/follow-watch.js';
 import type { WatchedKeys } from './activities/store-watch.js';
 import { isShown } from './layout/screen-layout.js';
@@ -12,6 +13,7 @@ import { isStopped } from './state/following.js';
 import { selectedKey } from './state/lists/key-list.js';
 import { isOverview } from './state/overview.js';
 import type { State } from './state/state.js';
+import { openFateIds } from './state/write-fates.js';
 
 export function watchedKeysOf(state: State): WatchedKeys | null {
   const { tour, replicas, jobs, events, mode, phase, following } = state;
@@ -36,4 +38,13 @@ export function followInterestOf(state: State): FollowInterest {
   const isExpected = write !== null || following?.record?.isOver === false;
   if (isStopped(state) || isExpected) return 'eager';
   return isOverview(state) || following === null ? 'ready' : 'none';
+}
+
+export function wantedFatesOf(state: State): WantedFates | null {
+  const { live, events } = state.present ?? state;
+  const ids = openFateIds(events);
+  const isWaiting = state.jobs.some(({ isKeyCommand }) => isKeyCommand === true);
+  if (live.status === null || isForeign(live.status) || (ids.length === 0 && !isWaiting)) return null;
+  const members = live.status.nodes.filter(({ state }) => state !== 'removed');
+  return { ids, nodes: [...new Map(members.map(({ host, node }) => [host, node])).values()] };
 }

@@ -10,11 +10,11 @@ import type { ClusterStatus } from '../src/contract/status/status.js';
 import { isForeign, isServing } from '../src/explain/view/status-facts.js';
 import { Activities } from './activities/activities.js';
 import { CaptionTrace } from './activities/replay/caption-trace.js';
-import { followInterestOf, watchedKeysOf } from './interests.js';
+import { followInterestOf, wantedFatesOf, watchedKeysOf } from './interests.js';
 import { isShown } from './layout/screen-layout.js';
 import type { SessionOptions } from './session-options.js';
 import { Silence } from './silence.js';
-import { willStandStill } from './state/expected-speed.js';
+import { expectedTime, willStandStill } from './state/expected-speed.js';
 import { hasSingleFlights, isRingShown } from './state/flights.js';
 import { type GuestFacts, type Home, homeOf, withGuest } from './state/guest.js';
 import { openMessages, watchedLink } from './state/lists/message-list.js';
@@ -97,6 +97,8 @@ export class LiveCluster {
         hasSingleFlights(store.state) || (isRingShown(store.state) && isShown(store.state, 'links')),
       watchedKeys: () => watchedKeysOf(store.state),
       followInterest: () => followInterestOf(store.state),
+      wantedFates: () => wantedFatesOf(store.state),
+      showFates: polled => happen({ kind: 'fates', polled, nowMs: Date.now() }, 'status'),
       isShown: panel => isShown(store.state, panel),
       watchedLink: () => watchedLink(store.state),
       open: link => store.set(openMessages(store.state, link), 'input'),
@@ -169,7 +171,8 @@ export class LiveCluster {
   }
 
   #restLoad(status: ClusterStatus): void {
-    this.activities.load.timeIs(willStandStill(status, this.#context.store.state.jobs));
+    const { jobs } = this.#context.store.state;
+    this.activities.load.timeIs(willStandStill(status, jobs) || expectedTime(status, jobs).speed < 1);
   }
 
   /** Skips a snapshot that `readStatus` has overtaken. At most one snapshot is on its way at a time. */

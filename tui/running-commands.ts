@@ -32,6 +32,13 @@ export interface CommandContext {
 
 const cancelled = (text: string): CommandResult => ({ kind: 'failed', text, code: 'cancelled' });
 
+const CANCELLED_LATE: CommandResult = {
+  kind: 'failed',
+  text: 'outcome unknown: cancelled after it was sent, so it may still take effect',
+  code: 'cancelled',
+  isUnanswered: true,
+};
+
 const untilAborted = (signal: AbortSignal): Promise<void> =>
   new Promise(resolve => signal.addEventListener('abort', () => resolve(), { once: true }));
 
@@ -99,7 +106,7 @@ export class RunningCommands {
       if (late === null) return;
       // The line's own answer comes first.
       await setImmediate();
-      this.#context.report({ kind: 'late-reply', reply: late, nowMs: Date.now() });
+      this.#context.report({ kind: 'late-reply', id, reply: late, nowMs: Date.now() });
     });
     const result = await Promise.race([reply, untilAborted(signal)]);
     if (result !== undefined) return result;
@@ -112,7 +119,7 @@ export class RunningCommands {
       case 'expect':
         return cancelled('cancelled');
       default:
-        return cancelled('outcome unknown: cancelled after it was sent, so it may still take effect');
+        return CANCELLED_LATE;
     }
   }
 

@@ -17,11 +17,12 @@ import type { EntryAt } from '../src/explain/view/selected.js';
 import { leaderKills } from '../src/explain/view/status-facts.js';
 import { ACTIONS } from './actions/actions.js';
 import { askIfAttached } from './actions/attached-keys.js';
-import { callsKey } from './actions/calls-input.js';
+import { callsKey, takeCalls } from './actions/calls-input.js';
 import { filterKey } from './actions/filter-input.js';
 import { helpKey } from './actions/help-input.js';
 import { menuKey } from './actions/menu-input.js';
 import { mouseInput } from './actions/mouse-input.js';
+import { withFreshExplanation } from './actions/open-explanation.js';
 import {
   isTypedAhead,
   pasteText,
@@ -42,9 +43,11 @@ import {
   addClusterEvents,
   addCommand,
   answerCommand,
+  type CommandOutcome,
   removeLine,
   selectLines,
   shownLine,
+  withFate,
 } from './state/event-lines.js';
 import {
   isOlder,
@@ -66,6 +69,7 @@ import type { Activities, Phase, State, Toast } from './state/state.js';
 import { only, type Surroundings, type Transition } from './state/step.js';
 import { newStep, type StepMessages, withMessages } from './state/step-messages.js';
 import { forgetFailed } from './state/undo.js';
+import { withFates } from './state/write-fates.js';
 import { withReplayAt } from './state/write-replay.js';
 import type { TerminalAnswer } from './terminal/answers.js';
 import type { KeyPress } from './terminal/input.js';
@@ -230,6 +234,14 @@ function entryIndex(result: CommandResult): number | null {
   return typeof index === 'number' ? index : null;
 }
 
+function outcomeOf(result: CommandResult): CommandOutcome {
+  if (result.kind === 'invalid') return 'failed';
+  if (result.kind === 'failed')
+    return result.code === 'unknown' || result.isUnanswered ? 'unknown' : 'failed';
+  // `try` succeeds also if its write has got no reply.
+  return result.hasFailed && result.fate?.outcome.kind === 'unknown' ? 'unknown' : 'done';
+}
+
 /** Cells of the result line that the command and the latency need. */
 const REPLY_MARGIN = 20;
 
@@ -248,11 +260,11 @@ function takeAnswer(state: State, sessionEvent: Extract<SessionEvent, { kind: 'a
   const toast: Toast = { kind: isDone ? 'good' : 'bad', line: shownLine(line), text: answer, ...short };
   const index = entryIndex(result);
   const stepped = recordIn(result);
-  const events = answerCommand(state.events, id, isDone ? 'done' : 'failed', answer, {
-    lines,
-    elapsedMs,
-    index,
-  });
+  const outcome = outcomeOf(result);
+  const replied = answerCommand(state.events, id, outcome, answer, { lines, elapsedMs, index });
+  // A line that was cancelled keeps the fate that it has got while it waited.
+  const keepsFate = result.kind === 'invalid' || (result.kind === 'failed' && result.isUnanswered);
+  const events = keepsFate ? replied : withFate(replied, id, result.fate);
   const answered: State = {
     ...(line === NEXT_EVENT && stepped === null ? withoutFinishedRecord(state) : state),
     events: stepped === null ? events : removeLine(events, id),
@@ -283,12 +295,19 @@ function takeAnswer(state: State, sessionEvent: Extract<SessionEvent, { kind: 'a
 }
 
 /** Gives the reply to an open call a line of its own in the events. A short list fits into that line. */
-function takeLateReply(state: State, { reply, nowMs }: Extract<SessionEvent, { kind: 'late-reply' }>): State {
+function takeLateReply(
+  state: State,
+  { id, reply, nowMs }: Extract<SessionEvent, { kind: 'late-reply' }>,
+): State {
   const line = replyHeading(reply);
   const text = shownLine(reply.text.replace(/\n */g, ' '));
   const isDone = reply.outcome === 'done';
-  const added = addCommand(state.events, line, nowMs);
-  const events = answerCommand(added, state.events.nextId, isDone ? 'done' : 'failed', text);
+  const { nextId } = state.events;
+  const outcome = reply.outcome === 'refused' ? 'failed' : reply.outcome;
+  const added = answerCommand(addCommand(state.events, line, nowMs), nextId, outcome, text);
+  // The line that has started the call is done only if the call is.
+  const started = isDone ? added : answerCommand(added, id, outcome, text);
+  const events = withFate(withFate(started, id, reply.fate), nextId, reply.fate);
   return { ...state, events, toast: { kind: isDone ? 'good' : 'bad', line, text } };
 }
 
@@ -302,6 +321,14 @@ function takeReply(state: State, answer: Extract<SessionEvent, { kind: 'answer' 
   return isEnd
     ? only({ ...answered, waitingSteps: [] })
     : sendWaitingStep(answered, job.startedMs + Math.round(elapsedMs));
+}
+
+/** The selection stays on its line if the user has scrolled back. */
+function takeFates(state: State, { polled, nowMs }: Extract<SessionEvent, { kind: 'fates' }>): State {
+  const events = withFates(state.events, polled, nowMs);
+  if (events === state.events) return state;
+  const added = selectLines(events.lines, state.query).filter(({ id }) => id >= state.events.nextId).length;
+  return { ...state, events, eventScroll: state.eventScroll === 0 ? 0 : state.eventScroll + added };
 }
 
 /** Adds the details of an entry to the window that requested them. The window may have been closed or replaced in the meantime. */
@@ -404,6 +431,7 @@ const OF_THE_CLUSTER: ReadonlySet<SessionEvent['kind']> = new Set([
   'status',
   'answer',
   'late-reply',
+  'fates',
   'phase',
   'activity',
 ]);
@@ -428,9 +456,11 @@ export function update(state: State, sessionEvent: SessionEvent, language: Comma
     case 'status':
       return only(takeStatus(state, sessionEvent.status));
     case 'answer':
-      return takeReply(state, sessionEvent);
+      return withFreshExplanation(state, takeReply(state, sessionEvent));
     case 'late-reply':
-      return only(takeLateReply(state, sessionEvent));
+      return withFreshExplanation(state, only(takeLateReply(state, sessionEvent)));
+    case 'fates':
+      return withFreshExplanation(state, only(takeFates(state, sessionEvent)));
     case 'size':
       return only({
         ...state,
@@ -467,10 +497,8 @@ export function update(state: State, sessionEvent: SessionEvent, language: Comma
       return only(takeActivity(state, sessionEvent.changed));
     case 'key':
       return only(takeKey(state, sessionEvent.key, sessionEvent.lines));
-    case 'calls': {
-      const { mode } = state;
-      return only(mode.kind === 'calls' ? { ...state, mode: { ...mode, calls: sessionEvent.calls } } : state);
-    }
+    case 'calls':
+      return only(takeCalls(state, sessionEvent.calls));
     case 'life':
       return only(takeLife(state, sessionEvent.life, sessionEvent.lines));
     case 'text': {

@@ -89,6 +89,11 @@ export class User {
     return this.#happen({ kind: 'key', key, lines });
   }
 
+  /** Passes any event to the program. */
+  learns(event: SessionEvent): this {
+    return this.#happen(event);
+  }
+
   effects(): readonly Effect[] {
     return this.#effects.splice(0);
   }

@@ -4,8 +4,11 @@
  * @module
  */
 import { COMMANDS, isCommandName } from '../../src/cluster/chaos/language/command-table.js';
+import { UNNAMED } from '../../src/cluster/chaos/language/execution/session-clients.js';
+import type { RecentCall } from '../../src/cluster/control/clients/recent-calls.js';
 import { explainEvent } from '../explain/explain-event.js';
 import type { EventLine } from '../state/event-lines.js';
+import { actionOf, isKeyCommand } from '../state/jobs.js';
 import { inCommandLanguage } from '../state/prompt/redis-lines.js';
 import type { State } from '../state/state.js';
 import { type ActionHandler, only, type Transition } from '../state/step.js';
@@ -14,6 +17,8 @@ import { movedBy } from './list-keys.js';
 import { openExplanation } from './open-explanation.js';
 
 const MAX_OWN_CALLS = 50;
+/** A line with `start` can end before its call has reached the node. */
+const START_MARGIN_MS = 50;
 
 /** Returns the commands on keys that the user has typed, newest first. */
 const ownCalls = ({ events }: State): readonly EventLine[] =>
@@ -24,7 +29,23 @@ const ownCalls = ({ events }: State): readonly EventLine[] =>
 
 function isOnKeys(line: string): boolean {
   const name = /\S+/.exec(inCommandLanguage(line))?.[0].toLowerCase() ?? '';
-  return isCommandName(name) && COMMANDS[name].group === 'KV';
+  return (isCommandName(name) && COMMANDS[name].group === 'KV') || isKeyCommand(actionOf(line));
+}
+
+/** The cluster also lists the typed commands, as calls of its own clients. It lists the outcome that the client saw, and not the fate. */
+function isTyped({ clientName, atMs }: RecentCall, line: EventLine): boolean {
+  const action = actionOf(line.text);
+  const name = (action?.kind === 'call' ? action.client : null) ?? UNNAMED;
+  const endMs = line.atMs + (line.reply?.elapsedMs ?? Number.POSITIVE_INFINITY) + START_MARGIN_MS;
+  return clientName === name && atMs >= line.atMs && atMs <= endMs;
+}
+
+/** Adds the calls of the other clients to the open window. */
+export function takeCalls(state: State, calls: readonly RecentCall[]): State {
+  const { mode } = state;
+  if (mode.kind !== 'calls') return state;
+  const others = calls.filter(call => !mode.own?.some(line => isTyped(call, line)));
+  return { ...state, mode: { ...mode, calls: others } };
 }
 
 export const openCalls: ActionHandler = state => ({

@@ -25,6 +25,7 @@ import type { LocalCommand } from '../state/local-command.js';
 import type { PanelId, Toast } from '../state/state.js';
 import type { ScriptMove, TourMove } from '../state/step.js';
 import { ClientWatch } from './client-watch.js';
+import { FateWatch, type FateWatchContext } from './fate-watch.js';
 import { FlightWatch } from './flight-watch.js';
 import { FollowWatch, type FollowWatchContext } from './follow-watch.js';
 import { type GuestOptions, startGuest } from './guest-cluster.js';
@@ -36,6 +37,7 @@ import { StoreWatch, type StoreWatchContext } from './store-watch.js';
 export interface ActivityContext
   extends StoreWatchContext,
     LoadContext,
+    Omit<FateWatchContext, 'handle'>,
     Pick<FollowWatchContext, 'followInterest'> {
   /** Shows another cluster until `leave` is called. */
   readonly visit: (guest: ClusterHandle, facts: GuestFacts) => void;
@@ -70,6 +72,7 @@ export class Activities {
   readonly #clients: ClientWatch;
   readonly #flights: FlightWatch;
   readonly #following: FollowWatch;
+  readonly #fates: FateWatch;
   #guest: Cluster | null = null;
   /** Settles when the last requested tour is over. */
   #touring: Promise<void> = Promise.resolve();
@@ -86,6 +89,7 @@ export class Activities {
     this.#clients = new ClientWatch(context);
     this.#flights = new FlightWatch(context);
     this.#following = new FollowWatch(context);
+    this.#fates = new FateWatch(context);
   }
 
   perform(command: LocalCommand): void {
@@ -170,6 +174,7 @@ export class Activities {
     this.#clients.stop();
     this.#flights.stop();
     this.#following.stop();
+    this.#fates.stop();
     this.moveTour('stop');
     this.moveScript('stop');
     this.store.stop();

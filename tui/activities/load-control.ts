@@ -75,9 +75,9 @@ export class LoadControl {
     if (command !== null) this.#check.note(command);
   }
 
-  /** The automatic load rests while time stands still, so that the logs get only the user's writes. */
-  timeIs(isStopped: boolean): void {
-    this.#check?.rest(isStopped && !this.isChosen);
+  /** The automatic load rests while time is slow or stands still, so that the user sees only own writes and elections. */
+  timeIs(isSlow: boolean): void {
+    this.#check?.rest(isSlow && !this.isChosen);
   }
 
   /** Pauses the load while it would disturb a tour or script. @returns a function that resumes the load */

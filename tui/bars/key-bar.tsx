@@ -6,6 +6,7 @@ import { useAppState, useTheme } from '../hooks/use-app-state.js';
 import { CHANGING_ACTIONS, footerBindings, type KeyBinding } from '../keys/keys.js';
 import { isOverview } from '../state/overview.js';
 import type { Mode, State } from '../state/state.js';
+import { hasTroubledWrite } from '../state/write-fates.js';
 
 /** The key as shown, its action, and the key that a click on the hint presses. */
 type Hint = readonly [shown: string, word: string, press: string];
@@ -62,6 +63,9 @@ const FIRST_HINTS: readonly Hint[] = [
   ['u', 'undo', 'u'],
 ];
 
+/** Comes first after a write that has not succeeded. */
+const FATE_HINT: Hint = ['L', 'fate of your write', 'L'];
+
 const hasFirstHints = (state: State): boolean =>
   isOverview(state) &&
   state.focus === 'nodes' &&
@@ -84,6 +88,11 @@ export function KeyBar() {
   const bindings = (typing === undefined ? footerBindings(state) : []).filter(
     ({ action }) => !state.facts.isReadOnly || !CHANGING_ACTIONS.includes(action),
   );
+  const usual = hasFirstHints(state)
+    ? FIRST_HINTS
+    : bindings.filter(({ action }) => action !== 'quit').map(hintOf);
+  const hasFateHint = state.mode.kind === 'panels' && hasTroubledWrite(state.events, state.nowMs);
+  const hints = typing ?? (hasFateHint ? [FATE_HINT, ...usual.filter(([name]) => name !== 'L')] : usual);
   const show = ([name, does, press]: Hint) => (
     <KeyHint
       key={name}
@@ -96,12 +105,7 @@ export function KeyBar() {
   return (
     <Box height={1} flexShrink={0} paddingX={1} columnGap={2}>
       <FitRow flexGrow={1} flexBasis={0} columnGap={2}>
-        {(
-          typing ??
-          (hasFirstHints(state)
-            ? FIRST_HINTS
-            : bindings.filter(({ action }) => action !== 'quit').map(hintOf))
-        ).map(show)}
+        {hints.map(show)}
       </FitRow>
       {bindings
         .filter(({ action }) => action === 'quit')

@@ -11,8 +11,8 @@ import type { LossDetail } from '../../src/contract/status/event-detail.js';
 import type { ClusterStatus } from '../../src/contract/status/status.js';
 import type { Explanation } from '../../src/explain/texts/explanation.js';
 import { reportsLog, votingOf } from '../../src/explain/texts/voting.js';
-import { changeOf } from '../state/command-changes.js';
 import { type EventLine, kindName } from '../state/event-lines.js';
+import { fateLines } from './explain-write.js';
 
 function who(node: number | null): string {
   return node === null ? 'the cluster' : `n${node}`;
@@ -64,7 +64,7 @@ const stepDownCause = ({ detail }: EventLine): string =>
 
 const LOSS_REASONS: Readonly<Record<string, string>> = {
   filter: 'the link does not let this kind of message pass',
-  overflow: 'the link held too many messages and dropped the oldest',
+  overflow: 'the link held too many messages and dropped the newest',
   'mailbox-full': 'the inbox of the receiver was full',
 };
 
@@ -129,6 +129,7 @@ function meaning(line: EventLine, status: ClusterStatus): string {
       return 'A command from another source: a client, a script, or another terminal.';
     case 'step':
       return 'One step of the command or election that you follow while time stands still.';
+    case 'fate':
     case 'you':
       return 'A command from this terminal: you typed or pasted it, or pressed its key.';
   }
@@ -169,23 +170,56 @@ function faultText({ detail, node }: EventLine): string {
   return 'An injected fault, or its effect.';
 }
 
-export function explainEvent(line: EventLine, status: ClusterStatus): Explanation {
-  const outcome = line.outcome === null ? 'no answer yet' : line.outcome;
-  const answer = line.kind === 'you' ? [`${outcome}: ${line.answer}`] : [];
-  const { reply } = line;
+/** Says what has become of a write. Returns no lines for any other command. */
+function writeLines({ isWrite, outcome, fate }: EventLine, status: ClusterStatus): readonly string[] {
+  if (fate !== undefined) return fateLines(fate, status);
+  if (!isWrite || outcome === 'done') return [];
+  if (outcome === null) return ['The write waits for its reply.'];
+  if (outcome === 'failed')
+    return [
+      'Failed for certain: unlike a write without a reply, this one cannot take effect later.',
+      'A node refuses a write before any log has it, for example while the node knows no leader. A leader that is cut off from the majority steps down after an election timeout, and then refuses writes too.',
+    ];
+  return [
+    'Still unknown: the write may or may not take effect. Its node has not said how to find it in the logs. Read the key to learn more.',
+  ];
+}
+
+/** Returns the variable that says when the nodes have stored the entry of a write; null: no entry is known. */
+function timesVariable({ isWrite, fate, reply }: EventLine): string | null {
+  const entry = fate?.outcome.kind === 'committed' ? fate.outcome.entry : null;
+  if (entry !== null) return `times:${entry.index}:${entry.term}`;
+  // An older server reports no fate. The index of a read is that of an earlier write.
+  return reply?.index != null && isWrite ? `times:${reply.index}` : null;
+}
+
+function explainCommand(line: EventLine, status: ClusterStatus): Explanation {
+  const { id, text, atMs, sentAtMs = atMs, outcome, answer, reply } = line;
+  const answered = outcome === 'unknown' ? `The client was told: ${answer}` : `${outcome}: ${answer}`;
   const whole = reply !== undefined && reply.lines.length > 1 ? ['', ...reply.lines] : [];
-  // The index of a read is that of an earlier write.
-  const isWrite = reply?.index != null && changeOf(line.text) !== 'nothing';
+  const ofWrite = writeLines(line, status);
+  const life = timesVariable(line);
+  const isReplied = reply?.index != null;
+  return {
+    title: `${clockTime(atMs)} ${kindName(line.kind)}`,
+    lines: [
+      text,
+      outcome === null ? 'no answer yet' : answered,
+      ...whole,
+      '',
+      ...(ofWrite.length === 0 ? [meaning(line, status)] : ofWrite),
+    ],
+    command: id,
+    ...(life === null ? {} : { life, sinceMs: sentAtMs }),
+    ...(life !== null && isReplied ? { repliedAtMs: atMs + Math.floor(reply.elapsedMs) } : {}),
+  };
+}
+
+export function explainEvent(line: EventLine, status: ClusterStatus): Explanation {
+  if (line.kind === 'you' || line.kind === 'fate') return explainCommand(line, status);
   const subject = line.node === null ? '' : `n${line.node} `;
   return {
     title: `${clockTime(line.atMs)} ${kindName(line.kind)}`,
-    lines: [`${subject}${line.text}`, ...answer, ...whole, '', meaning(line, status)],
-    ...(isWrite
-      ? {
-          life: `times:${reply.index}`,
-          sinceMs: line.atMs,
-          repliedAtMs: line.atMs + Math.floor(reply.elapsedMs),
-        }
-      : {}),
+    lines: [`${subject}${line.text}`, '', meaning(line, status)],
   };
 }

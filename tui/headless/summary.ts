@@ -36,13 +36,14 @@ export function summaryOf(state: State, ranMs: number): readonly string[] {
   if (status === null) return ['raftkv-tui: stopped before the cluster was up'];
   const commands = events.lines.filter(line => line.kind === 'you');
   const failed = commands.filter(line => line.outcome === 'failed').length;
+  const unanswered = commands.filter(line => line.outcome === 'unknown').length;
   const crashes = status.nodes.reduce((sum, node) => sum + node.restarts, 0);
   const leader = status.leader === null ? 'no leader' : `leader n${status.leader}`;
   const entries = count(status.commit, 'entry', 'entries');
   return [
     `raftkv: ${count(status.nodes.length, 'node')} for ${duration(ranMs)}, ${facts.store}, seed ${status.seed}`,
     `  term ${status.term}, ${leader}, ${entries} committed, ${count(crashes, 'restart')} of nodes`,
-    `  ${count(commands.length, 'command')} from here, ${failed} failed`,
+    `  ${count(commands.length, 'command')} from here, ${failed} failed${unanswered === 0 ? '' : `, ${unanswered} without a certain reply`}`,
     ...(facts.isAttached ? remainingFaults(status, state.columns) : []),
     ...scriptFailure(state),
   ];

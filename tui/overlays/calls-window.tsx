@@ -2,21 +2,27 @@ import { clockTime, latency } from '../../src/base/display/format.js';
 import { printable } from '../../src/base/display/text.js';
 import { callColumns, callLine } from '../../src/cluster/chaos/call-life.js';
 import { isNotable } from '../../src/cluster/control/clients/recent-calls.js';
-import { useTheme } from '../hooks/use-app-state.js';
+import { useAppState, useTheme } from '../hooks/use-app-state.js';
 import { FRAME_HEIGHT } from '../layout/frame-size.js';
 import { windowStart } from '../layout/window-start.js';
 import { type Row, span } from '../pictures/rows.js';
+import { outcomeWord } from '../state/event-lines.js';
 import type { OverlayProps } from './overlay-props.js';
 import { ScrollWindow } from './scroll-window.js';
 
 /** The user's own calls, then those of clients, slow and unanswered ones first. */
 export function CallsWindow({ mode: { calls, own = [], at }, area }: OverlayProps<'calls'>) {
   const { glyphs } = useTheme();
+  const { events } = useAppState();
   const lines = [
-    ...own.map(({ atMs, reply, outcome, text }) => {
+    ...own.map(listed => {
+      // The list keeps its rows, but each row follows its command.
+      const line = events.lines.find(({ id }) => id === listed.id) ?? listed;
+      const { atMs, reply, outcome, fate, text } = line;
+      const node = fate === undefined ? '' : `n${fate.origin}`;
       const took = reply === undefined ? 'waits' : latency(reply.elapsedMs);
       return {
-        text: callColumns(['you', clockTime(atMs), '', took, outcome ?? '', text]),
+        text: callColumns(['you', clockTime(atMs), node, took, outcomeWord(line), text]),
         isMarked: outcome !== 'done',
       };
     }),

@@ -3,17 +3,19 @@ import { memo } from 'react';
 import { clockTime } from '../../src/base/display/format.js';
 import { printable, wrap } from '../../src/base/display/text.js';
 import type { Followed } from '../../src/cluster/common/actions/followed.js';
+import type { WriteFate } from '../../src/cluster/common/actions/write-fate.js';
 import { Cell } from '../components/cell.js';
 import { Clickable } from '../components/clickable.js';
 import { Panel } from '../components/panel.js';
 import { Picture } from '../components/picture.js';
 import { SelectionMark } from '../components/selection-mark.js';
+import { shortFate } from '../explain/explain-write.js';
 import { useAppState, useTheme } from '../hooks/use-app-state.js';
 import { usePanel } from '../hooks/use-panel.js';
 import { Spans } from '../ink-workarounds/spans.js';
 import { listedRecord, stepLines } from '../layout/step-lines.js';
 import { windowStart } from '../layout/window-start.js';
-import { beforeReply, type Row, span } from '../pictures/rows.js';
+import { beforeReply, fitRow, type Row, rowWidth, type Span, span } from '../pictures/rows.js';
 import { type EventLine, type EventLineKind, kindName, selectLines } from '../state/event-lines.js';
 import type { Glyphs, StyleName } from '../theme/theme.js';
 
@@ -32,6 +34,7 @@ const KIND_STYLES: Readonly<Record<EventLineKind, StyleName>> = {
   alarm: 'bad',
   you: 'bold',
   step: 'plain',
+  fate: 'bold',
 };
 
 /** Minimum widths of a panel that shows milliseconds, and the kind of each event. */
@@ -45,6 +48,19 @@ const MARK_WIDTH = 4;
 /** More of a reply than this never fits into a row. */
 const MAX_ANSWER_LENGTH = 2_000;
 
+/** If the row is too short, the fate is one word. The command gives way to that word. */
+function fateRow(command: Span, fate: WriteFate, { ok, failed, unknown }: Glyphs, room: number): Row {
+  const looks = {
+    committed: [ok, 'good'],
+    replaced: [failed, 'bad'],
+    unknown: [unknown, 'warning'],
+  } as const;
+  const [mark, style] = looks[fate.outcome.kind];
+  const fits = rowWidth([command]) + MARK_WIDTH + shortFate(fate).length <= room;
+  const told = span(`  ${mark} ${fits ? shortFate(fate) : fate.outcome.kind}`, style);
+  return [...fitRow([command], Math.max(0, room - rowWidth([told]))), told];
+}
+
 /** If the row is too short, the reply is shown without its position in the log and its latency. */
 function outcomeOf(
   { kind, text: command, outcome, answer, reply }: EventLine,
@@ -56,14 +72,19 @@ function outcomeOf(
   ).slice(0, MAX_ANSWER_LENGTH);
   if (outcome === 'done') return [span(`  ${glyphs.ok} ${text}`, 'good')];
   if (outcome === 'failed') return [span(`  ${glyphs.failed} ${text}`, 'bad')];
+  if (outcome === 'unknown') return [span(`  ${glyphs.unknown} ${text}`, 'warning')];
   return kind === 'you' ? [span(` ${glyphs.starting}`, 'dim')] : [];
 }
 
-const textOf = (line: EventLine, glyphs: Glyphs, room: number): Row =>
-  beforeReply(span(line.text, KIND_STYLES[line.kind]), outcomeOf(line, glyphs, room), room);
+function textOf(line: EventLine, glyphs: Glyphs, room: number): Row {
+  const text = span(line.text, KIND_STYLES[line.kind]);
+  return line.outcome === 'unknown' && line.fate !== undefined
+    ? fateRow(text, line.fate, glyphs, room)
+    : beforeReply(text, outcomeOf(line, glyphs, room), room);
+}
 
 const sourceOf = ({ kind, node }: EventLine): string =>
-  kind === 'you' ? 'you' : node === null ? '' : `n${node}`;
+  kind === 'you' || kind === 'fate' ? 'you' : node === null ? '' : `n${node}`;
 
 const timeWidth = (width: number): number => (width >= EXACT_WIDTH ? 12 : 8);
 

@@ -23,6 +23,7 @@ import { followedCopies } from '../state/following.js';
 import { listedNodes } from '../state/lists/node-list.js';
 import { entryCursor } from '../state/lists/selection.js';
 import { activityOf } from '../state/samples.js';
+import { ownEntries } from '../state/write-fates.js';
 
 /** Width of the selection mark, the name, the role glyph, and a space. */
 const LABEL_WIDTH = 7;
@@ -52,6 +53,11 @@ function StandardError({ node }: { readonly node: NodeStatus | undefined }) {
   );
 }
 
+function legendOf(isWide: boolean, mark: string | null): string {
+  if (mark !== null) return isWide ? `digit = term, ${mark} = your write` : `${mark} your write`;
+  return isWide ? 'one cell per entry, digit = term' : 'digit = term';
+}
+
 function Logs({ status }: { readonly status: ClusterStatus }) {
   const state = useAppState();
   const theme = useTheme();
@@ -61,12 +67,15 @@ function Logs({ status }: { readonly status: ClusterStatus }) {
   const hasRemarks = width >= MIN_REMARKED_WIDTH;
   const room = width - LABEL_WIDTH - (hasRemarks ? REMARK_WIDTH : 0);
   const isBoxed = !theme.ascii && width + FRAME_WIDTH >= MIN_TALL_WIDTH && height > BOX_SIZE * nodes.length;
-  const marked = followedCopies(state).map(({ entry }) => entry);
-  const picture = new LogPicture({ status, theme, cursor, marked, width: room, isBoxed });
+  // During the steps, the mark belongs to the followed write alone.
+  const followed = followedCopies(state).map(({ entry }) => entry);
+  const marked = followed.length > 0 ? followed : ownEntries(state.events);
+  const hasLoad = state.check !== null;
+  const picture = new LogPicture({ status, theme, cursor, marked, hasLoad, width: room, isBoxed });
   const at = nodes.findIndex(({ node }) => node === state.node);
   const start = windowStart(at, nodes.length, height - 1);
   const isCut = nodes.length >= height;
-  const legend = width >= MIN_EXPLAINED_WIDTH ? 'one cell per entry, digit = term' : 'digit = term';
+  const legend = legendOf(width >= MIN_EXPLAINED_WIDTH, marked.length > 0 ? theme.glyphs.entry : null);
   return (
     <Panel
       about={cursor === null && !isCut ? legend : ''}

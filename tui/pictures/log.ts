@@ -19,6 +19,9 @@ const TERM_STYLES: readonly StyleName[] = ['term0', 'term1', 'term2', 'term3', '
 /** Width and height of an entry that is drawn as a box. */
 export const BOX_SIZE = 3;
 const FOLD_WIDTH = 3;
+/** One marked entry stays in view for each so many entries that fit into a row, and at least two. */
+const ENTRIES_PER_PIN = 10;
+const NEWEST_OF_A_LOAD = 8;
 /** Number of cells between two numbers of the scale. */
 const TICK = 10;
 
@@ -53,8 +56,10 @@ interface LogOptions {
   readonly status: ClusterStatus;
   readonly theme: Theme;
   readonly cursor: EntryAt | null;
-  /** The entries that contain the followed write. */
+  /** The entries of the user's writes. The first ones stay in view. */
   readonly marked: readonly EntryPosition[];
+  /** Whether a load appends entries all the time. Its older entries are then folded. */
+  readonly hasLoad: boolean;
   readonly width: number;
   /** Whether entries are boxes, as in the Raft paper. */
   readonly isBoxed: boolean;
@@ -66,16 +71,28 @@ export class LogPicture {
   readonly #entryWidth: number;
 
   constructor(options: LogOptions) {
-    const { status, cursor, marked, width, isBoxed } = options;
+    const { status, cursor, marked, hasLoad, width, isBoxed } = options;
     this.#options = options;
     this.#entryWidth = isBoxed ? BOX_SIZE : 1;
     const logs = status.nodes.flatMap(({ raft, state }) =>
       raft === null || state === 'removed' ? [] : [outlineOf(raft)],
     );
-    const pinned = marked.map(({ index }) => index);
+    const isInALog = ({ index, term }: EntryPosition): boolean =>
+      status.nodes.some(node => termAt(node, index) === term);
+    const maxPinned = Math.max(2, Math.floor(width / this.#entryWidth / ENTRIES_PER_PIN));
+    const pinned = marked
+      .filter(isInALog)
+      .slice(0, maxPinned)
+      .map(({ index }) => index);
     // The number of a marked entry needs room to the right of the entry.
-    const spare = marked.length === 0 ? 0 : String(Math.max(...pinned)).length;
-    const room = { width: width - spare, pinned, foldWidth: FOLD_WIDTH, widthOf: () => this.#entryWidth };
+    const spare = pinned.length === 0 ? 0 : String(Math.max(...pinned)).length;
+    const room = {
+      width: width - spare,
+      pinned,
+      foldWidth: FOLD_WIDTH,
+      widthOf: () => this.#entryWidth,
+      ...(hasLoad ? { maxNewest: NEWEST_OF_A_LOAD } : {}),
+    };
     const usual = logColumns(logs, room);
     // The columns stay as they are while the cursor moves within them.
     const isInView = cursor === null || usual.some(one => one.kind === 'entry' && one.index === cursor.index);

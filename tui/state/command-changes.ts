@@ -8,11 +8,13 @@ import { READ_COMMANDS, WRITE_COMMANDS } from '../../src/base/command-names.js';
 import {
   COMMANDS,
   isCommandName,
+  type PlainAction,
   rowOf,
   withoutTry,
 } from '../../src/cluster/chaos/language/command-table.js';
 import { type Change, DATA, OTHER } from '../../src/cluster/chaos/language/commands/command-row.js';
 import { parseQuietly } from '../../src/cluster/chaos/local-files.js';
+import { isKeyCommand } from './jobs.js';
 
 /** True for a form that only reads, of a command that otherwise changes something. */
 function isReadingForm(line: string): boolean {
@@ -31,4 +33,16 @@ export function changeOf(line: string): Change {
   const redis = /^(?:n\d+>\s*|redis\s+)?(\S*)/.exec(text)?.[1]?.toLowerCase() ?? '';
   if (READ_COMMANDS.includes(redis) || /^(?:echo|info|ping|role|time)$/.test(redis)) return 'nothing';
   return WRITE_COMMANDS.includes(redis) ? DATA : OTHER;
+}
+
+/** Whether the action sends a key command that may write. `EXEC` does, but `SELECT` does not. */
+export function mayWrite(action: PlainAction | null): boolean {
+  if (action === null || !isKeyCommand(action)) return false;
+  const sent = action.kind === 'via' ? action.action : action;
+  const [name] = sent.kind === 'call' ? sent.words : sent.kind === 'redis' ? sent.args : [sent.kind];
+  return (
+    typeof name !== 'string' ||
+    name.toLowerCase() === 'exec' ||
+    changeOf(`${name.toLowerCase()} key`) === DATA
+  );
 }

@@ -8,6 +8,7 @@ import { count } from '../../src/base/display/format.js';
 import { printable } from '../../src/base/display/text.js';
 import { maskLogin } from '../../src/base/text/secrets.js';
 import type { Followed } from '../../src/cluster/common/actions/followed.js';
+import type { WriteFate } from '../../src/cluster/common/actions/write-fate.js';
 import { commandText, eventOf, eventText, lossText } from '../../src/cluster/common/events/event-text.js';
 import { detailOf } from '../../src/cluster/control/old-texts.js';
 import type { EventDetail, LossDetail } from '../../src/contract/status/event-detail.js';
@@ -86,7 +87,11 @@ function countMembers(lines: EventLine[], { node, text }: ClusterEvent): boolean
   return true;
 }
 
-export type EventLineKind = ClusterEventKind | 'you' | 'step';
+/** `fate`: a typed write without a reply was committed or replaced. */
+export type EventLineKind = ClusterEventKind | 'you' | 'step' | 'fate';
+
+/** `unknown`: the command has got no certain reply, so it may still take effect. */
+export type CommandOutcome = 'done' | 'failed' | 'unknown';
 
 /** Names for kinds whose internal name would be misleading. For example, the first start of a node is also reported as `restart`. */
 const KIND_NAMES: Partial<Record<EventLineKind, string>> = { you: 'command', restart: 'start' };
@@ -110,11 +115,17 @@ export interface EventLine {
   /** What an event of the cluster reports, if that is known. */
   readonly detail?: EventDetail;
   /** Result of a command of this terminal; null while it runs, and for reports. */
-  readonly outcome: 'done' | 'failed' | null;
+  readonly outcome: CommandOutcome | null;
   /** Reply to a command of this terminal, in one line. */
   readonly answer: string;
   /** The reply to a command of this terminal with all its lines. */
   readonly reply?: Reply;
+  /** Set for a command of this terminal that may write keys. */
+  readonly isWrite?: true;
+  /** For a write of this terminal: what the nodes know about it. */
+  readonly fate?: WriteFate;
+  /** For the line of a fate: the time at which the write was sent. */
+  readonly sentAtMs?: number;
   /** For a lost message: the number of later losses for the same reason, on any link. */
   readonly laterLosses?: number;
   /** For the first start of a cluster: the number of nodes that started after this one. */
@@ -277,14 +288,19 @@ export function shownLine(line: string): string {
 }
 
 /** Adds the line of a command that was just sent. Its id is the `nextId` of the given events. */
-export function addCommand(events: EventLines, line: string, atMs: number, echo?: string): EventLines {
+export function addCommand(
+  events: EventLines,
+  line: string,
+  atMs: number,
+  marks: Pick<EventLine, 'echo' | 'isWrite'> = {},
+): EventLines {
   const added: EventLine = {
     id: events.nextId,
     atMs,
     kind: 'you',
     node: null,
     text: shownLine(line),
-    ...(echo === undefined ? {} : { echo }),
+    ...marks,
     outcome: null,
     answer: '',
   };
@@ -294,7 +310,7 @@ export function addCommand(events: EventLines, line: string, atMs: number, echo?
 export function answerCommand(
   events: EventLines,
   id: number,
-  outcome: 'done' | 'failed',
+  outcome: CommandOutcome,
   answer: string,
   reply?: Reply,
 ): EventLines {
@@ -305,6 +321,30 @@ export function answerCommand(
   );
   return { ...events, lines };
 }
+
+/** Sets the fate of a line's write, or removes it. */
+export function withFate(events: EventLines, id: number, fate: WriteFate | undefined): EventLines {
+  const lines = events.lines.map(line => {
+    if (line.id !== id) return line;
+    const { fate: _before, ...rest } = line;
+    return fate === undefined ? rest : { ...rest, fate };
+  });
+  return { ...events, lines };
+}
+
+/** Repeats the line of a write at the end, because the events of an election have usually pushed it out of view. */
+export function addFateLine(
+  events: EventLines,
+  { echo: _echo, isWrite: _isWrite, ...write }: EventLine,
+  atMs: number,
+): EventLines {
+  const added: EventLine = { ...write, id: events.nextId, atMs, sentAtMs: write.atMs, kind: 'fate' };
+  return { ...events, lines: keep([...events.lines, added]), nextId: events.nextId + 1 };
+}
+
+/** Returns the outcome of a command in one word. For a write without a reply, that is its fate. */
+export const outcomeWord = ({ outcome, fate }: EventLine): string =>
+  outcome === 'unknown' && fate !== undefined ? fate.outcome.kind : (outcome ?? '');
 
 export const removeLine = (events: EventLines, id: number): EventLines => ({
   ...events,
@@ -340,7 +380,7 @@ type EventFilter = (typeof EVENT_FILTERS)[number];
 const FILTER_KINDS: Readonly<Record<Exclude<EventFilter, 'all'>, readonly EventLineKind[]>> = {
   elections: ['election', 'leader', 'step-down', 'vote', 'membership'],
   faults: ['crash', 'restart', 'fault', 'snapshot'],
-  commands: ['you', 'step', 'command', 'kv'],
+  commands: ['you', 'step', 'fate', 'command', 'kv'],
   trouble: ['crash', 'alarm', 'step-down'],
 };
 
@@ -353,7 +393,7 @@ export interface EventQuery {
 }
 
 function lineText(line: EventLine): string {
-  return `${line.node === null ? '' : `n${line.node} `}${kindName(line.kind)} ${line.text} ${line.answer}`;
+  return `${line.node === null ? '' : `n${line.node} `}${kindName(line.kind)} ${line.text} ${line.answer} ${line.fate?.outcome.kind ?? ''}`;
 }
 
 export function selectLines(lines: readonly EventLine[], query: EventQuery): readonly EventLine[] {
@@ -362,7 +402,8 @@ export function selectLines(lines: readonly EventLine[], query: EventQuery): rea
   return lines.filter(line => {
     if (query.filter !== 'all') {
       const isWanted = FILTER_KINDS[query.filter].includes(line.kind);
-      if (!isWanted && !(query.filter === 'trouble' && line.outcome === 'failed')) return false;
+      const isTrouble = line.outcome === 'failed' || line.outcome === 'unknown';
+      if (!isWanted && !(query.filter === 'trouble' && isTrouble)) return false;
     }
     return (query.node === null || line.node === query.node) && keeps(lineText(line));
   });

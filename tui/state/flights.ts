@@ -31,6 +31,9 @@ const USUAL_MS = 300;
 /** Maximum share of the path for a message that has not arrived yet. */
 const MAX_PROGRESS = 0.85;
 
+/** The messages that carry the requests of clients to the leader, and their replies. */
+const OF_CLIENTS = /^(?:Propose|ReadIndex)/;
+
 /** Whether the ring of messages is shown instead of the matrix: in the tour or while time runs slowly, unless the user uses the matrix. */
 export const isRingShown = (state: State): boolean => !isOverview(state) && replacesMatrix(state);
 
@@ -51,9 +54,13 @@ const replacesMatrix = ({ status, focus, metric, replay, filters, tour }: State)
  * Returns the messages to draw. While time is stopped, this is only the last delivered message, so that each step shows
  * one arrow. The tour keeps the messages of its step on top of the heartbeats.
  */
-export function flightsOf({ flights, status, tour, stepMessages }: State): readonly Flight[] {
+export function flightsOf({ flights, status, tour, stepMessages, check }: State): readonly Flight[] {
   if (flights === null || status === null) return [];
-  if (tour === null) return recentFlights(flights, status);
+  if (tour === null) {
+    // Without a leader, the nodes repeat the requests of a load so often that they would hide the votes.
+    const hidesRequests = check !== null && status.leader === null && !standsStill(status);
+    return recentFlights(flights, status).filter(({ kind }) => !hidesRequests || !OF_CLIENTS.test(kind));
+  }
   const heartbeats = standsStill(status)
     ? []
     : recentFlights(flights, status).filter(({ kind }) => kind.startsWith('Heartbeat'));

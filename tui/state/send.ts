@@ -7,7 +7,7 @@
 import { maskLogin } from '../../src/base/text/secrets.js';
 import { print } from '../../src/cluster/chaos/language/print.js';
 import { MAX_COMMAND_CHARACTERS } from '../../src/cluster/common/events/event-text.js';
-import { changeOf } from './command-changes.js';
+import { changeOf, mayWrite } from './command-changes.js';
 import { addCommand, shownLine } from './event-lines.js';
 import { timeEffectOf, willStandStill } from './expected-speed.js';
 import { withoutFinishedRecord } from './following.js';
@@ -64,7 +64,10 @@ export function send(state: State, lines: readonly string[], nowMs: number, foll
     const setsSpeed = timeEffect?.kind === 'speed' || timeEffect?.kind === 'resume';
     next = {
       ...withoutFinishedRecord(next),
-      events: addCommand(next.events, line, nowMs, echo),
+      events: addCommand(next.events, line, nowMs, {
+        ...(echo === undefined ? {} : { echo }),
+        ...(mayWrite(action) ? { isWrite: true } : {}),
+      }),
       jobs: [...next.jobs, job],
       waitingSteps: setsSpeed ? [] : next.waitingSteps,
       eventScroll: 0,

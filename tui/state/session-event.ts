@@ -18,6 +18,7 @@ import type { EventLines } from './event-lines.js';
 import type { Picture } from './picture.js';
 import type { Pointed } from './pointed.js';
 import type { Activities, Phase, ReplayPosition, Toast } from './state.js';
+import type { PolledFates } from './write-fates.js';
 
 export type SessionEvent =
   | {
@@ -41,8 +42,9 @@ export type SessionEvent =
       /** A status that was read after the reply. The screen takes both at once, so it never shows the reply beside an older cluster. */
       readonly status?: ClusterStatus;
     }
-  /** A call that `start` has left open has its outcome. */
-  | { readonly kind: 'late-reply'; readonly reply: LateReply; readonly nowMs: number }
+  /** A call that `start` has left open has its outcome. `id` is that of the line that has started the call. */
+  | { readonly kind: 'late-reply'; readonly id: number; readonly reply: LateReply; readonly nowMs: number }
+  | { readonly kind: 'fates'; readonly polled: PolledFates; readonly nowMs: number }
   | { readonly kind: 'size'; readonly columns: number; readonly rows: number }
   /** The terminal has lost its contents. */
   | { readonly kind: 'repaint' }

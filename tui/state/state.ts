@@ -149,6 +149,8 @@ export type Mode =
       readonly fromPrompt: boolean;
       /** Set for the result of a test, whose verdict has a colour. */
       readonly isResult?: true;
+      /** The id of the explained line of a command. The window follows its reply and its fate. */
+      readonly command?: number;
       /** The explained entry. Its content is added when it arrives. */
       readonly entry?: EntryAt;
       /** The shown key. Its content is added when it arrives. */

@@ -8,6 +8,7 @@
  */
 
 import { maskLogin } from '../../base/text/secrets.js';
+import { TYPED_LINE_LENGTH, type WriteFate } from '../common/actions/write-fate.js';
 import { MAX_COMMAND_CHARACTERS } from '../common/events/event-text.js';
 import { ControlError } from '../common/rpc/control-error.js';
 import type { ClusterControl } from '../control/cluster-control.js';
@@ -72,6 +73,7 @@ interface LineCaller extends Caller {
   readonly origin: Origin;
   readonly notes: string[];
   call: EndedCall | null;
+  fate: WriteFate | undefined;
 }
 
 class LineInterpreter implements Interpreter {
@@ -85,7 +87,9 @@ class LineInterpreter implements Interpreter {
       recorder: this.#recorder,
       runUnlogged: async line => {
         const action = parse(line, { nodes: control.matrix().length });
-        return action === null ? { text: '' } : this.#run(action, this.#callerOf(originOf('api', false)));
+        return action === null
+          ? { text: '' }
+          : this.#run(action, this.#callerOf(originOf('api', false), line));
       },
       execute: async line => {
         const { kind, text } = await this.execute(line);
@@ -103,7 +107,7 @@ class LineInterpreter implements Interpreter {
       return { kind: 'done', text: '' };
     }
     try {
-      const caller = this.#callerOf(origin, remote?.sender.isClientOld);
+      const caller = this.#callerOf(origin, line, remote?.sender.isClientOld);
       const call = callOfReplyRequest(line);
       return await (call === null ? this.#execute(line, caller) : replyOf(call, caller));
     } catch (error) {
@@ -118,7 +122,7 @@ class LineInterpreter implements Interpreter {
   }
 
   /** @throws ControlError `refused` if there are too many owners */
-  #callerOf(origin: Origin, isClientOld = false): LineCaller {
+  #callerOf(origin: Origin, line: string, isClientOld = false): LineCaller {
     const isClient = origin.source === 'script' || origin.source === 'tui';
     const caller: LineCaller = {
       origin,
@@ -126,10 +130,13 @@ class LineInterpreter implements Interpreter {
       role: isClient ? 'client' : 'operator',
       clients: this.#context.owners.clientsOf(origin.owner, isClient),
       notes: [],
+      typedLine: origin.source === 'tui' ? line.slice(0, TYPED_LINE_LENGTH) : undefined,
       call: null,
+      fate: undefined,
       note: text => caller.notes.push(text),
-      onCall: call => {
+      onCall: (call, fate) => {
         caller.call = call;
+        caller.fate = fate;
       },
     };
     return caller;
@@ -157,10 +164,9 @@ class LineInterpreter implements Interpreter {
     this.#note(action, result, isOverGateway ? 'gateway' : source);
     if (action.kind === 'record-stop' && result.kind === 'done' && isOverGateway)
       return { ...result, text: recordingText(result.data as Recording) };
-    const { call } = caller;
-    return isOwnUi && call !== null && result.kind !== 'invalid' && !opensCall(action)
-      ? { ...result, call }
-      : result;
+    const { call, fate } = caller;
+    if (call === null || result.kind === 'invalid' || opensCall(action)) return result;
+    return { ...result, ...(isOwnUi && { call }), ...(fate !== undefined && { fate }) };
   }
 
   /** A single command keeps the clients of the earlier ones, unless it only looks at the cluster as a monitor does. */

@@ -6,10 +6,11 @@
  */
 import type { RecordedReply } from '../../contract/calls/recorded-reply.js';
 import type { ClusterStatus } from '../../contract/status/status.js';
+import type { WriteFate } from '../common/actions/write-fate.js';
 
 /**
  * Result of one line of the command language. `invalid`: the line had a wrong syntax or invalid values, and nothing was
- * changed.
+ * changed. Only the terminal UI gets the `fate` of its writes.
  */
 export type CommandResult =
   /** `hasFailed`: the command after `try` failed, and the script continues. `note`: what limits the result; the text ends with it. */
@@ -20,6 +21,7 @@ export type CommandResult =
       readonly hasFailed?: true;
       readonly note?: string;
       readonly call?: EndedCall;
+      readonly fate?: WriteFate;
     }
   /** `isUndecided`: an expectation has too little evidence, and none against it. */
   | {
@@ -27,7 +29,10 @@ export type CommandResult =
       readonly text: string;
       readonly code: string;
       readonly isUndecided?: true;
+      /** The line was sent, but its result has not arrived. */
+      readonly isUnanswered?: true;
       readonly call?: EndedCall;
+      readonly fate?: WriteFate;
     }
   /** `reason` is the text without its heading. */
   | { readonly kind: 'invalid'; readonly text: string; readonly reason?: string };

@@ -356,6 +356,10 @@ export class HostGroup implements OtherHosts {
     return this.callHost(this.#hostOf(action.node), operation, args, timeLimitMs);
   }
 
+  read(node: number, variable: string, timeLimitMs: number): Promise<unknown> {
+    return this.performThere({ kind: 'debug', node, variable }, timeLimitMs);
+  }
+
   /** @throws ControlError */
   async callHost(
     host: string,

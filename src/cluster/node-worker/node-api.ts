@@ -48,6 +48,7 @@ const RUNTIME_VARIABLES = [
   'messages:NODE',
   'flights',
   'followed',
+  'fates',
   'roll-call',
   'calls',
   'call:ID',

@@ -188,6 +188,11 @@ export class Router {
       .sort((one, other) => one.message.dueMs - other.message.dueMs);
   }
 
+  /** Returns the messages that wait on the links from a node, also on clogged links. */
+  queuedFrom(node: number): readonly QueuedMessage[] {
+    return (this.#links[node] ?? []).flatMap(link => link.queue.messages);
+  }
+
   /** Delivers a held message now. The messages before it on its link arrive first. */
   deliverHeld({ from, to, message }: HeldMessage): void {
     const link = this.#link(from, to);

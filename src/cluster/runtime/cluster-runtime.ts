@@ -32,6 +32,7 @@ import { ClusterTrace } from './cluster-trace.js';
 import { ClusterView } from './cluster-view.js';
 import { DiskWatch } from './disk-watch.js';
 import { Narrator } from './follow/narrator.js';
+import { WriteFates } from './follow/write-fates.js';
 import { type ClusterSignal, NodeLauncher } from './node-launcher.js';
 import type { OtherHosts, Placement } from './placement.js';
 import { ProgressWatch } from './progress-watch.js';
@@ -47,6 +48,9 @@ import type { Roster } from './roster.js';
 import type { RuntimeSpec, UnresolvedPop } from './runtime-protocol.js';
 import { startNodes } from './start-nodes.js';
 import { TimeControl } from './time-control.js';
+
+/** A node that does not report a variable within this time counts as silent. */
+const VARIABLE_LIMIT_MS = 2_000;
 
 /**
  * Longer sleeps of nodes are ended by the `SleepWatch` of this thread. The value is a fraction of the shortest election
@@ -68,6 +72,7 @@ export class ClusterRuntime {
   readonly time: TimeControl;
   /** Null in a cluster of several hosts, where no router sees all messages. */
   narrator: Narrator | null;
+  readonly fates: WriteFates;
   readonly view: ClusterView;
   readonly disks: DiskWatch;
   /** Nodes whose last change has ended without an `OK`. Its repetition succeeds even if nothing is left to do. */
@@ -124,9 +129,9 @@ export class ClusterRuntime {
       seed: spec.seed,
       gateways: () => this.#gateways(),
       checkNode: node => void this.roster.get(node),
-      entryTimes: index => ({
+      entryTimes: (index, term) => ({
         leader: this.view.leader(),
-        entry: index === 0 ? null : this.#logTimes.of(index),
+        entry: index === 0 ? null : this.#logTimes.of(index, term),
       }),
       emit: (node, detail) => this.board.event(node, detail),
     });
@@ -156,6 +161,13 @@ export class ClusterRuntime {
       sendClocks: () => void this.sendClocks(),
     });
     this.narrator = placement.others === null ? this.#newNarrator() : null;
+    this.fates = new WriteFates({
+      router: this.router,
+      status: () => this.view.status(),
+      read: (node, variable) => this.#readVariable(node, variable),
+      later: time.later,
+      now: time.runningMs,
+    });
     this.#sleeps = new SleepWatch(WATCHED_SLEEP_SHARE * spec.config.electionTimeoutMinMs, time.later);
     this.supervisor = new Supervisor<RunningNode>({
       launch: node => this.#launcher.launch(node),
@@ -318,6 +330,7 @@ export class ClusterRuntime {
     this.onChange = null;
     this.clients.faults.dispose();
     this.narrator?.dispose();
+    this.fates.dispose();
     this.disks.close();
     this.#progress.close();
     await this.supervisor.stopAll();
@@ -438,6 +451,13 @@ export class ClusterRuntime {
       },
       later: this.#time.later,
     });
+  }
+
+  async #readVariable(node: number, variable: string): Promise<unknown> {
+    if (this.#others !== null && !this.roster.isLocal(node))
+      return this.#others.read(node, variable, VARIABLE_LIMIT_MS);
+    const { rpc } = this.supervisor.running(node);
+    return rpc.call('perform', [{ kind: 'debug', node, variable }], VARIABLE_LIMIT_MS);
   }
 
   #newNarrator(): Narrator {

@@ -76,6 +76,8 @@ export interface OtherHosts {
   link(from: number, to: number): LinkStatus | null;
   /** Sends a request to a node. Resolves with the log index of the request. @throws ControlError */
   ask(node: number, request: ControlRequest): Promise<number>;
+  /** Reads a `debug` variable of a node. @throws ControlError */
+  read(node: number, variable: string, timeLimitMs: number): Promise<unknown>;
   /** Lets a node finish its clients' work before its removal. Resolves with its unresolved pops. @throws ControlError */
   drain(node: number): Promise<readonly UnresolvedPop[]>;
   /** Lets a drained node serve again. @throws ControlError */

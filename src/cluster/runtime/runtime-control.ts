@@ -94,6 +94,7 @@ export class RuntimeControl extends SupervisedControl {
     if (variable === 'conn_mat') return this.matrix();
     if (variable === 'flights') return this.#runtime.router.latestMessages(MAX_FLIGHTS);
     if (variable === 'followed') return this.#narrator().watch();
+    if (variable === 'fates') return this.#runtime.fates.list();
     if (variable === 'roll-call') return beginRollCall(this.#runtime, node);
     const [, other] = MESSAGES_VARIABLE.exec(variable) ?? [];
     if (other !== undefined) return this.#messages(node, Number(other));
@@ -121,7 +122,7 @@ export class RuntimeControl extends SupervisedControl {
 
   /** @throws ControlError if nothing was sent, because the node is not available */
   async #connection(action: ClusterAction<'connection'>): Promise<ConnectionAnswer> {
-    const { supervisor, narrator, spec, time } = this.#runtime;
+    const { supervisor, narrator, fates, spec, time } = this.#runtime;
     const { request } = action;
     const node = action.node ?? this.#anyNode();
     const isSingle = request.kind === 'call' && request.mode === 'single';
@@ -133,8 +134,10 @@ export class RuntimeControl extends SupervisedControl {
       const answer = performIn(process, action, LONGEST_TIMER_MS);
       return answerInTime({ node, request, answer }, spec.config.rpcTimeoutMs, time.within.bind(time));
     };
-    if (narrator === null || paused !== null || request.kind !== 'call') return run();
-    return narrator.command(node, request.args, run, ({ result }) => result);
+    if (paused !== null || request.kind !== 'call') return run();
+    const { args, typedLine } = request;
+    const tracked = typedLine === undefined ? run : () => fates.command({ node, process }, typedLine, run);
+    return narrator === null ? tracked() : narrator.command(node, args, tracked, ({ result }) => result);
   }
 
   #narrator(): Narrator {

@@ -216,7 +216,7 @@ function lossReason({ fate, from, to, kind }: SeenMessage, link: LinkStatus | un
     case 'filter':
       return `It was dropped: the link filters ${kind}.`;
     case 'overflow':
-      return 'It was lost: the link held too many messages and dropped the oldest.';
+      return 'It was lost: the link held too many messages and dropped the newest.';
     case 'node-down':
       return `It was lost: n${to} was down.`;
     case 'mailbox-full':

@@ -11,6 +11,8 @@ export interface Explanation {
   readonly title: string;
   /** One paragraph for each item. An empty item is a blank line. */
   readonly lines: readonly string[];
+  /** The id of the explained line of a command. */
+  readonly command?: number;
   /** The explained log entry. */
   readonly entry?: EntryAt;
   /** The explained key of the store, as bytes. */

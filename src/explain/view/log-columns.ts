@@ -27,6 +27,8 @@ export interface LogRoom {
   readonly widthOf?: (index: number) => number;
   /** Indexes that get a column before all others. They may lie after the end of all logs. */
   readonly pinned?: readonly number[];
+  /** Set if most entries say nothing, such as those of a load. Only this many of the newest ones are then shown for their own sake. */
+  readonly maxNewest?: number;
 }
 
 /** Number of entries on each side of a difference that are shown before older history. */
@@ -60,7 +62,10 @@ export function logColumns(logs: readonly LogOutline[], room: LogRoom): readonly
 }
 
 /** Yields lists of indexes. The caller leaves a list at the first index that does not fit. */
-function* byImportance(logs: readonly LogOutline[], { pinned = [] }: LogRoom): Generator<Iterable<number>> {
+function* byImportance(
+  logs: readonly LogOutline[],
+  { pinned = [], maxNewest }: LogRoom,
+): Generator<Iterable<number>> {
   const filled = logs.filter(({ last }) => last > 0);
   const newest = Math.max(0, ...filled.map(({ last }) => last));
   const oldest = Math.min(newest, ...filled.map(({ first }) => first));
@@ -83,7 +88,11 @@ function* byImportance(logs: readonly LogOutline[], { pinned = [] }: LogRoom): G
   for (let distance = 1; distance <= CONTEXT; distance++) {
     yield* alone([...pinned, ...places].flatMap(index => [index - distance, index + distance]));
   }
-  yield downFrom(newest, oldest);
+  if (maxNewest === undefined) yield downFrom(newest, oldest);
+  else {
+    yield downFrom(newest, Math.max(oldest, newest - maxNewest + 1));
+    yield* alone(termStarts.flatMap(index => [index, index - 1]));
+  }
 }
 
 function* downFrom(high: number, low: number): Generator<number> {

@@ -45,6 +45,7 @@ import {
   refused,
   unknown,
 } from './requests/outcome.js';
+import { batchQueriesIn, reportBatches } from './status/batch-report.js';
 import { describeVariable } from './status/debug.js';
 import { type DriverStatus, describeDriver } from './status/driver-status.js';
 import {
@@ -391,6 +392,8 @@ export class NodeDriver {
 
   /** Returns a variable of the node as a value that can be written as JSON, or undefined if no variable has this name. */
   debug(variable: string): unknown {
+    const queries = batchQueriesIn(variable);
+    if (queries !== null) return reportBatches(this.#parts, queries);
     const { raft, storage, machine } = this.#parts;
     return describeVariable(variable, raft, storage, machine, () => this.status());
   }

@@ -18,6 +18,7 @@ import './node-texts.js';
 import './entry-texts.js';
 import './message-texts.js';
 import './event-texts.js';
+import './write-texts.js';
 import './program-texts.js';
 import './client-texts.js';
 import { has, said, say, withNode } from './said.js';

@@ -101,7 +101,7 @@ test('what was lost, held, late or doubled says so, by what the link does now', 
   has(text({ fate: 'filter' }), 'the link filters Heartbeat');
   has(text({ fate: 'node-down' }), 'n3 was down');
   has(text({ fate: 'mailbox-full' }), 'the inbox of n3 was full');
-  has(text({ fate: 'overflow' }), 'dropped the oldest');
+  has(text({ fate: 'overflow' }), 'dropped the newest');
   has(text({ fate: 'held' }), 'It is on its way.', 'There is no reply yet');
   has(text({ copies: 2, settledAtMs: 6 }), 'delivered 2 times, 5.0 ms after it was sent');
   const underFaults = (change: Partial<SeenMessage>, faults: object, speed = 1): string => {

@@ -12,6 +12,7 @@ import type { LinkFaults, MessageName } from '../../../contract/link-faults.js';
 import type { HostList } from '../../../store/kv/host-list.js';
 import type { ControlRequest } from '../../../store/node/control.js';
 import type { Followed } from './followed.js';
+import type { WriteFate } from './write-fate.js';
 
 export type DiskFault =
   | { readonly kind: 'ok' | 'full' | 'eio' }
@@ -68,6 +69,8 @@ export interface KvResult {
   readonly index: number | null;
   readonly term: number | null;
   readonly elapsedMs: number;
+  /** Only for a write with a `typedLine` that its node has not refused. */
+  readonly fate?: WriteFate;
 }
 
 /** A command on the connection of a client that the cluster itself runs, such as the client of a script. */
@@ -79,6 +82,8 @@ export interface CallRequest {
   readonly opensAs: string | null;
   /** `single`: the connection closes after the reply. `open`: the client never gives up. */
   readonly mode: 'single' | 'awaited' | 'open';
+  /** The beginning of the line that a user has typed. The host of the node then tracks the fate of the write. */
+  readonly typedLine?: string | undefined;
 }
 
 /** `listen` waits for the next messages of a subscriber, or for the end of its connection. */

@@ -35,7 +35,7 @@ export interface ClientBoardOptions extends Omit<FaultListOptions, 'onExpired'> 
   /** @throws ControlError `bad-node` if there is no such node */
   readonly checkNode: (node: number) => void;
   /** Returns the current leader and the times of a log entry. */
-  readonly entryTimes?: (index: number) => Pick<CallLife, 'entry' | 'leader'>;
+  readonly entryTimes?: (index: number, term?: number) => Pick<CallLife, 'entry' | 'leader'>;
   /** Adds a line to the event log. */
   readonly emit: (node: number | null, detail: EventDetail) => void;
 }
@@ -145,8 +145,8 @@ export class ClientBoard implements ClientsControl {
     return { call, repeats: this.#recent.repeatsOf(call), ...this.#entryTimes(call.index ?? 0) };
   }
 
-  async entryTimes(index: number): Promise<EntryTimes | null> {
-    return this.#entryTimes(index).entry;
+  async entryTimes(index: number, term?: number): Promise<EntryTimes | null> {
+    return this.#entryTimes(index, term).entry;
   }
 
   /** Keeps the list of recent calls active. The first request makes the gateways report calls. */

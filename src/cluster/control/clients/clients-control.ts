@@ -28,5 +28,5 @@ export interface ClientsControl {
   /** Returns null if the call is not known (any more). */
   life?(id: number): Promise<CallLife | null>;
   /** Returns which nodes have a log entry, and since when. */
-  entryTimes?(index: number): Promise<EntryTimes | null>;
+  entryTimes?(index: number, term?: number): Promise<EntryTimes | null>;
 }

@@ -9,6 +9,7 @@ import type { RaftStatus } from '../../../contract/status/status.js';
 interface Growth {
   readonly atMs: number;
   readonly last: number;
+  readonly lastTerm: number;
   readonly commit: number;
   readonly isLeader: boolean;
 }
@@ -36,21 +37,23 @@ export class LogTimes {
     if (raft === null) return;
     const growths = this.#nodes.get(node) ?? [];
     this.#nodes.set(node, growths);
-    const { lastIndex: last, commit, role } = raft;
+    const { lastIndex: last, lastTerm, commit, role } = raft;
     const before = growths.at(-1);
-    if (before?.last === last && before.commit === commit) return;
-    growths.push({ atMs, last, commit, isLeader: role === 'leader' });
+    if (before?.last === last && before.lastTerm === lastTerm && before.commit === commit) return;
+    growths.push({ atMs, last, lastTerm, commit, isLeader: role === 'leader' });
     if (growths.length > MAX_GROWTHS) growths.splice(0, MAX_GROWTHS / 10);
   }
 
-  of(index: number): EntryTimes {
+  /** @param term the term of the entry, if it is known. A log that ends in an earlier term has another entry at this index */
+  of(index: number, term = 0): EntryTimes {
+    const hasEntry = ({ last, lastTerm }: Growth): boolean => last >= index && lastTerm >= term;
     const stored: { node: number; atMs: number | null }[] = [];
     let committedAtMs: number | null = null;
     let led: { readonly node: number; readonly atMs: number } | null = null;
     for (const [node, growths] of this.#nodes) {
-      const had = growths.findIndex(({ last }) => last >= index);
+      const had = growths.findIndex(hasEntry);
       if (had >= 0) stored.push({ node, atMs: had === 0 ? null : (growths[had]?.atMs ?? null) });
-      const lead = growths.findIndex(({ last, isLeader }) => isLeader && last >= index);
+      const lead = growths.findIndex(growth => growth.isLeader && hasEntry(growth));
       const leadAtMs = lead > 0 ? growths[lead]?.atMs : undefined;
       if (leadAtMs !== undefined && leadAtMs < (led?.atMs ?? Number.POSITIVE_INFINITY))
         led = { node, atMs: leadAtMs };

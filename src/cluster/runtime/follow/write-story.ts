@@ -4,11 +4,8 @@
  *
  * @module
  */
-import {
-  type BatchIdentity,
-  isBatch,
-  type ObservationQuery,
-} from '../../../store/node/status/observation.js';
+import type { BatchIdentity } from '../../../store/node/apply/executed-batches.js';
+import { isBatch, type ObservationQuery } from '../../../store/node/status/observation.js';
 import type { EntryPosition } from '../../../store/raft/types/decision.js';
 import type { Milestone, WriteProgress } from '../../common/actions/followed.js';
 import type { Fact, FollowedMessage, MessagePurpose } from '../../common/reasons/fact.js';

@@ -22,6 +22,7 @@ import { PAUSE_STEPS } from '../../thresholds.js';
 import { NodeError } from '../node-error.js';
 import type { Tracer } from '../trace/tracer.js';
 import type { Proposals } from '../writes/proposals.js';
+import { ExecutedBatches } from './executed-batches.js';
 
 /** Returned by `apply` instead of a share of the budget: the entry is not finished, and the queue passes it again later. */
 const UNFINISHED = -1;
@@ -98,6 +99,7 @@ export interface ApplierParts {
 }
 
 export class Applier {
+  readonly executed: ExecutedBatches;
   readonly #parts: ApplierParts;
   readonly #queue = new ApplyQueue();
   /** Membership at the last applied index. */
@@ -117,6 +119,7 @@ export class Applier {
     this.#parts = parts;
     this.#configuration = configuration;
     this.#membershipIndex = parts.machine.lastApplied;
+    this.executed = new ExecutedBatches({ index: parts.machine.lastApplied, term: parts.machine.lastTerm });
   }
 
   get configuration(): ConfState {
@@ -210,6 +213,7 @@ export class Applier {
     this.#bytes += entry.data.length;
     if (batch.outcome === 'postponed') this.#parts.postponed(entry);
     tracer.apply(entry, batch);
+    this.executed.add(entry, batch);
     if (isChange) {
       const change = decodeConfChange(entry);
       if (change.context !== undefined)

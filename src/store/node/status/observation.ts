@@ -8,16 +8,10 @@ import { PART, partOf } from '../../kv/batch/batch-parts.js';
 import type { EntryPosition } from '../../raft/types/decision.js';
 import type { Role } from '../../raft/types/ready.js';
 import type { NodeStorage } from '../../storage/node-storage.js';
+import type { BatchIdentity } from '../apply/executed-batches.js';
 import type { NodeParts } from '../loop/node-parts.js';
 import type { ReadProgress } from '../reads/reads.js';
 import type { DecisionMark, NodeDecision } from '../trace/decision-log.js';
-
-/** Identifies a batch in every message and every log. */
-export interface BatchIdentity {
-  readonly origin: number;
-  readonly epoch: number;
-  readonly sequence: number;
-}
 
 /** The newest requests that a node has accepted from its clients. */
 export interface NewestRequests {
@@ -68,7 +62,7 @@ export function isBatch(data: Uint8Array, { origin, epoch, sequence }: BatchIden
 }
 
 /** A large batch is split into parts. Its first part has its header, and its last part executes it. */
-function entriesWith(
+export function entriesWith(
   storage: NodeStorage,
   batch: BatchIdentity,
   fromIndex: number,

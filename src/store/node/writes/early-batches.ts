@@ -29,6 +29,10 @@ export class EarlyBatches {
     this.#isInLog = isInLog;
   }
 
+  get isEmpty(): boolean {
+    return this.#waiting.length === 0;
+  }
+
   /** Returns the batches that may enter the log now, each after its predecessors. Keeps the others. */
   inOrder(arrivals: readonly Arrival[]): readonly Arrival[] {
     const ready: Arrival[] = [];

@@ -183,6 +183,11 @@ export class Proposer {
     return this.#ownLargeWaits || this.#large.count > 0 || this.#window.open !== undefined;
   }
 
+  /** Leader: whether it has received batches that are not in its log yet. */
+  get holdsBatches(): boolean {
+    return this.#arrivals.length > 0 || this.isWaiting || this.hasLargeBatches || !this.#early.isEmpty;
+  }
+
   /** Whether batches wait that the next turn can append or send. */
   get hasWork(): boolean {
     const { raft, logClock, proposals } = this.#parts;

@@ -7,6 +7,7 @@
 import { codeOf, messageOf } from '../../../../base/text/errors.js';
 import type { KvResult } from '../../../common/actions/action.js';
 import { unanswered, unsent } from '../../../common/actions/unanswered.js';
+import type { WriteFate } from '../../../common/actions/write-fate.js';
 import { ControlError } from '../../../common/rpc/control-error.js';
 import { ArgumentReader } from '../argument-reader.js';
 import type { CommandAnswer, ExecutionContext } from '../execution/execution-context.js';
@@ -46,11 +47,13 @@ export interface StartAction {
 export interface CallOutcome {
   readonly outcome: 'done' | 'refused' | 'unknown';
   readonly text: string;
+  readonly fate?: WriteFate;
 }
 
 export const callOutcomeOf = (result: KvResult): CallOutcome => ({
   outcome: result.ok ? 'done' : result.unknown ? 'unknown' : 'refused',
   text: outcomeText(result),
+  ...(result.fate !== undefined && { fate: result.fate }),
 });
 
 /** The `data` of a line with `start`: the outcome if it is known already, or else the number by which the owner can wait for it. */

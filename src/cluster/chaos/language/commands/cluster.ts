@@ -145,11 +145,11 @@ export const CLUSTER_COMMANDS = {
 
 const SHOWN = 50;
 const CALL = /^call:(\d{1,12})$/;
-const TIMES = /^times:(\d{1,15})$/;
+const TIMES = /^times:(\d{1,15})(?::(\d{1,15}))?$/;
 
 /**
  * The `debug` variables about client calls. `debug calls` lists the latest calls, `debug call:ID` shows the life of one call,
- * and `debug times:INDEX` shows which nodes store a log entry. Returns undefined if the variable is not one of these.
+ * and `debug times:INDEX[:TERM]` shows which nodes store a log entry. Returns undefined if the variable is not one of these.
  *
  * @throws ControlError
  */
@@ -157,8 +157,8 @@ async function recentCalls(
   variable: string,
   clients: ClientsControl,
 ): Promise<RecentList | CallLife | EntryTimes | null | undefined> {
-  const [, index] = TIMES.exec(variable) ?? [];
-  if (index !== undefined) return (await clients.entryTimes?.(Number(index))) ?? null;
+  const [, index, term = 0] = TIMES.exec(variable) ?? [];
+  if (index !== undefined) return (await clients.entryTimes?.(Number(index), Number(term))) ?? null;
   const [, id] = CALL.exec(variable) ?? [];
   if (variable !== 'calls' && id === undefined) return undefined;
   if (clients.recent === undefined || clients.life === undefined)

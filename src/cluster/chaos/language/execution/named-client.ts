@@ -24,6 +24,7 @@ export interface NamedCall {
   /** Null: the node of the last call, while that node runs. */
   readonly node: number | null;
   readonly mode: CallRequest['mode'];
+  readonly typedLine: CallRequest['typedLine'];
   /** Receives a loss that does not stop the command. */
   readonly note: (text: string) => void;
 }
@@ -88,7 +89,7 @@ export class NamedClient {
 
   /** @throws ControlError if the command was not sent */
   async call(call: NamedCall): Promise<ConnectionAnswer> {
-    const { args, mode } = call;
+    const { args, mode, typedLine } = call;
     if (commandOf(args) === 'client reply' && /^(?:off|skip)$/i.test(args[2] ?? ''))
       throw new ControlError(
         'refused',
@@ -99,14 +100,15 @@ export class NamedClient {
     const node = call.node ?? this.#usualNode();
     this.#node = node;
     if (known?.node === node && !known.isLost) {
-      const answer = await this.#send(known, { kind: 'call', args, opensAs: null, mode });
+      const answer = await this.#send(known, { kind: 'call', args, opensAs: null, mode, typedLine });
       if (answer.result !== undefined || this.#closings !== closings) return answer;
     }
     // Another open call has connected meanwhile.
     if (this.#connection !== known) return this.call(call);
     if (known !== null) this.#leave(known, node, call);
     this.#connection = { id: this.#newId(), node, isLost: false, isListening: false, modes: new Map() };
-    return this.#send(this.#connection, { kind: 'call', args, opensAs: bytesOfText(this.#name), mode });
+    const opensAs = bytesOfText(this.#name);
+    return this.#send(this.#connection, { kind: 'call', args, opensAs, mode, typedLine });
   }
 
   /** Closes the connection. No call that is open now connects again. */

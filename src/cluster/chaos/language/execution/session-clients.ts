@@ -6,6 +6,7 @@
 import { codeOf, messageOf } from '../../../../base/text/errors.js';
 import type { ConnectionAnswer, KvResult } from '../../../common/actions/action.js';
 import { unanswered, unsent } from '../../../common/actions/unanswered.js';
+import type { WriteFate } from '../../../common/actions/write-fate.js';
 import { ControlError } from '../../../common/rpc/control-error.js';
 import type { ClusterControl } from '../../../control/cluster-control.js';
 import type { EndedCall } from '../../../control/handle.js';
@@ -22,10 +23,12 @@ export interface Caller {
   readonly clients: SessionClients;
   /** Whether the owner has used the named client of the line before, perhaps at another server. */
   readonly isClientOld: boolean;
+  /** The beginning of the line, if a user of the terminal UI has typed it. */
+  readonly typedLine: string | undefined;
   /** Receives what limits the result of the line. */
   readonly note: (text: string) => void;
   /** Receives the key command of the line, when it has its outcome. */
-  readonly onCall: (call: EndedCall) => void;
+  readonly onCall: (call: EndedCall, fate: WriteFate | undefined) => void;
 }
 
 export interface Call {
@@ -199,14 +202,18 @@ export class SessionClients {
     const logEnd = this.#shared.log?.begin({ client: name ?? UNNAMED, node, args, isPlain }, this);
     const end = (result: KvResult, atNode: number | null): KvResult => {
       logEnd?.(result, atNode);
-      const { ok, unknown, reply = null } = result;
-      caller.onCall({ args, node: atNode, isPlain, mayBeStale, outcome: unknown ? null : { ok, reply } });
+      const { ok, unknown, reply = null, fate } = result;
+      caller.onCall(
+        { args, node: atNode, isPlain, mayBeStale, outcome: unknown ? null : { ok, reply } },
+        fate,
+      );
       return result;
     };
     const id = String(client === null ? this.#shared.nextId() : 0);
+    const { note, typedLine } = caller;
     const work =
-      client?.call({ args, node, mode: isOpen ? 'open' : 'awaited', note: caller.note }) ??
-      this.#callOnce(id, args, node, caller.role);
+      client?.call({ args, node, mode: isOpen ? 'open' : 'awaited', note, typedLine }) ??
+      this.#callOnce(id, args, node, caller);
     const close = (reason: string): Promise<unknown> => client?.close(reason) ?? this.#closeAnywhere(id);
     try {
       const answer = await this.whileOwned<Answer>(work, { isAwaited: !isOpen, close });
@@ -223,16 +230,21 @@ export class SessionClients {
     id: string,
     args: readonly string[],
     node: number | null,
-    role: Caller['role'],
+    { role, typedLine }: Caller,
   ): Promise<Answer> {
-    const answer = role === 'client' ? await this.#callAsClient(id, args, node) : null;
+    const answer = role === 'client' ? await this.#callAsClient(id, args, node, typedLine) : null;
     return answer ?? { node, result: await this.#shared.control.perform({ kind: 'kv', node, args }) };
   }
 
   /** Returns null if the node cannot run clients: a Redis server behind the proxy, or a host of an older version. */
-  async #callAsClient(id: string, args: readonly string[], node: number | null): Promise<Answer | null> {
+  async #callAsClient(
+    id: string,
+    args: readonly string[],
+    node: number | null,
+    typedLine: Caller['typedLine'],
+  ): Promise<Answer | null> {
     const { control } = this.#shared;
-    const request = { kind: 'call', args, opensAs: UNNAMED, mode: 'single' } as const;
+    const request = { kind: 'call', args, opensAs: UNNAMED, mode: 'single', typedLine } as const;
     try {
       const answer = await control.perform({ kind: 'connection', node, id, request });
       if (answer.result?.unknown === true) void askConnection(control, { node: answer.node, id }, 'close');

@@ -1,0 +1,166 @@
+/**
+ * Asks the nodes what has become of the writes that users of the terminal UI have sent to the nodes of this host.
+ *
+ * The queries begin before the reply, because a node that is killed can no longer say which entry it has appended.
+ *
+ * @module
+ */
+import type { ClusterStatus } from '../../../contract/status/status.js';
+import type { BatchIdentity } from '../../../store/node/apply/executed-batches.js';
+import { type BatchReport, batchesVariable } from '../../../store/node/status/batch-report.js';
+import { isBatch } from '../../../store/node/status/observation.js';
+import { decodeMessage } from '../../../store/node/wire/codec.js';
+import { MESSAGE_KINDS } from '../../../store/node/wire/frame.js';
+import type { ConnectionAnswer } from '../../common/actions/action.js';
+import { isFinal, type ListedFate } from '../../common/actions/write-fate.js';
+import type { Timers } from '../../common/time/cluster-time.js';
+import type { Router } from '../../router/router.js';
+import type { RunningNode } from '../../supervisor/running-node.js';
+import { type NodeEvidence, WriteEvidence } from './write-evidence.js';
+
+/** A further write replaces the oldest one, and one with a final fate first. */
+const MAX_WRITES = 200;
+/** Most writes have their reply before the first query. */
+const FIRST_QUERY_MS = 10;
+/** The pause between two queries doubles up to this time. */
+const LONGEST_PAUSE_MS = 250;
+/** The queries stop if nobody has sent a write or read the fates for this long. */
+const WATCHED_MS = 30 * 60_000;
+
+export interface WriteFatesParts {
+  readonly router: Router;
+  readonly status: () => ClusterStatus;
+  /** Reads a `debug` variable of a node on any host. Rejects if the node does not reply. */
+  readonly read: (node: number, variable: string) => Promise<unknown>;
+  readonly later: Timers['later'];
+  readonly now: () => number;
+}
+
+interface TrackedWrite {
+  readonly evidence: WriteEvidence;
+  waitingLine: string | null;
+}
+
+export class WriteFates {
+  readonly #parts: WriteFatesParts;
+  readonly #writes: TrackedWrite[] = [];
+  #serial = 0;
+  #watchedUntilMs = 0;
+  #pauseMs = FIRST_QUERY_MS;
+  #cancelQuery: (() => void) | null = null;
+  #isAsking = false;
+  #isDisposed = false;
+
+  constructor(parts: WriteFatesParts) {
+    this.#parts = parts;
+  }
+
+  list(): readonly ListedFate[] {
+    this.#watchedUntilMs = this.#parts.now() + WATCHED_MS;
+    if (this.#cancelQuery === null) this.#askLater();
+    return this.#writes.map(({ evidence, waitingLine }) => ({ fate: evidence.fate, waitingLine }));
+  }
+
+  /** Runs a typed command. If it is a write, its result gets its fate so far. `run` must send the command to the node at once. */
+  async command(
+    origin: { readonly node: number; readonly process: RunningNode },
+    line: string,
+    run: () => Promise<ConnectionAnswer>,
+  ): Promise<ConnectionAnswer> {
+    const { commit, startedAtMs } = this.#parts.status();
+    const running = run();
+    const tracked = origin.process.rpc.call('operatorRequest', []).then(
+      request => {
+        if (request?.kind !== 'write') return null;
+        const id = [startedAtMs, origin.node, this.#serial++].join('.');
+        return this.#add(new WriteEvidence(id, origin.node, request.batch, commit), line);
+      },
+      () => null,
+    );
+    const [answer, write] = await Promise.all([running, tracked]);
+    if (write === null) return answer;
+    write.waitingLine = null;
+    const { result } = answer;
+    if (result?.index != null && result.term !== null)
+      write.evidence.executedIn({ index: result.index, term: result.term });
+    else if (result === undefined || !(result.ok || result.unknown)) {
+      this.#remove(write);
+      return answer;
+    }
+    return { ...answer, result: { ...result, fate: write.evidence.fate } };
+  }
+
+  dispose(): void {
+    this.#isDisposed = true;
+    this.#cancelQuery?.();
+  }
+
+  #add(evidence: WriteEvidence, waitingLine: string): TrackedWrite {
+    const writes = this.#writes;
+    const oldest = writes.find(one => isFinal(one.evidence.fate)) ?? writes[0];
+    if (writes.length >= MAX_WRITES && oldest !== undefined) this.#remove(oldest);
+    const write = { evidence, waitingLine };
+    writes.push(write);
+    this.#watchedUntilMs = this.#parts.now() + WATCHED_MS;
+    this.#pauseMs = FIRST_QUERY_MS;
+    this.#askLater();
+    return write;
+  }
+
+  #remove(write: TrackedWrite): void {
+    const at = this.#writes.indexOf(write);
+    if (at >= 0) this.#writes.splice(at, 1);
+  }
+
+  #askLater(): void {
+    if (this.#isDisposed || this.#isAsking) return;
+    this.#cancelQuery?.();
+    this.#cancelQuery = this.#parts.later(() => void this.#ask(), this.#pauseMs);
+  }
+
+  async #ask(): Promise<void> {
+    this.#cancelQuery = null;
+    const open = this.#writes.map(({ evidence }) => evidence).filter(({ fate }) => !isFinal(fate));
+    if (open.length === 0 || this.#parts.now() > this.#watchedUntilMs) return;
+    this.#pauseMs = Math.min(LONGEST_PAUSE_MS, 2 * this.#pauseMs);
+    this.#isAsking = true;
+    try {
+      await this.#askAbout(open);
+    } finally {
+      this.#isAsking = false;
+    }
+    this.#askLater();
+  }
+
+  async #askAbout(writes: readonly WriteEvidence[]): Promise<void> {
+    const { status, read } = this.#parts;
+    const { nodes, quorum, leader } = status();
+    const asked = writes.map(write => ({ write, query: write.query }));
+    const variable = batchesVariable(asked.map(({ query }) => query));
+    const replies = new Map<number, BatchReport>();
+    const ask = async (node: number): Promise<void> => {
+      replies.set(node, (await read(node, variable)) as BatchReport);
+    };
+    await Promise.allSettled(nodes.filter(({ state }) => state === 'up').map(({ node }) => ask(node)));
+    const members = nodes.filter(({ state }) => state !== 'removed').map(({ node }) => node);
+    const voters = nodes[leader ?? -1]?.raft?.voters ?? [];
+    const hasMajority = voters.filter(node => replies.has(node)).length >= quorum;
+    for (const [at, { write, query }] of asked.entries()) {
+      const reports = new Map<number, NodeEvidence>();
+      for (const [node, { batches, ...report }] of replies)
+        if (batches[at] !== undefined) reports.set(node, { ...report, ...batches[at] });
+      const { origin } = write.fate;
+      const isOriginAlive = ['up', 'paused'].includes(nodes[origin]?.state ?? '');
+      const isInFlight = this.#isInFlight(origin, query);
+      write.learn({ query, reports, members, hasMajority, isOriginAlive, isInFlight });
+    }
+  }
+
+  #isInFlight(origin: number, batch: BatchIdentity): boolean {
+    return this.#parts.router.queuedFrom(origin).some(({ kind, bytes }) => {
+      if (MESSAGE_KINDS[kind] !== 'Propose') return false;
+      const message = decodeMessage(kind, bytes);
+      return message.type === 'Propose' && message.entries.some(({ data }) => isBatch(data, batch));
+    });
+  }
+}
