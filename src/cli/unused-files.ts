@@ -9,7 +9,7 @@ import { resolve } from 'node:path';
 import { isLoopback } from '../base/addresses/listen-addresses.js';
 import { type Endpoint, endpointsOf } from '../base/config/cluster-config.js';
 import { ConfigError } from '../base/config/config-error.js';
-import { loadConfig } from '../base/config/load-config.js';
+import { loadConfig, loadMatrix } from '../base/config/load-config.js';
 import { print, printError } from '../base/console/terminal.js';
 import { isFile } from '../base/system/search-path.js';
 import { type TestFlags, wantsScreen } from './test-flags.js';
@@ -42,6 +42,15 @@ async function listeningPort(): Promise<number | null> {
   }
 }
 
+function mayLoseMessages(): boolean {
+  try {
+    return loadMatrix(MATRIX).some(row => row.some(loss => loss > 0));
+  } catch (error) {
+    if (error instanceof ConfigError) return true;
+    throw error;
+  }
+}
+
 async function runningNotes(): Promise<readonly string[]> {
   const port = isFile(CONFIG) ? await listeningPort() : null;
   const running = `The cluster of ${CONFIG} seems to run on port ${port}, but this test starts its own. To test the running one, pass --config ${CONFIG}`;
@@ -57,7 +66,8 @@ export async function unusedFileNotes(
   if (namesTarget(flags)) {
     const isOwnCluster = flags.config !== undefined && resolve(flags.config) === resolve(CONFIG);
     const note = `This test does not load the file ${MATRIX}: the running cluster keeps its own. To replace it, run: raftkv chaos ${CONFIG} upload ${MATRIX}`;
-    return isMatrixUnused && isOwnCluster ? [note] : [];
+    // The screen of the result lists the losses that the cluster has.
+    return isMatrixUnused && isOwnCluster && (!wantsScreen(flags) || mayLoseMessages()) ? [note] : [];
   }
   const isConfigUnused =
     isFile(CONFIG) && flags.clusterConfig === undefined && varied?.includes('config') !== true;

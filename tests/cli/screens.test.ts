@@ -66,31 +66,31 @@ const assertShows = (screen: string, patterns: readonly RegExp[]): void => {
   for (const pattern of patterns) assert.match(screen, pattern, `${pattern}\n${screen}`);
 };
 
-const SPEEDS = [
-  /^Reads +[\d,]+\/s +p50 +[\d.]+ ms +p99 +[\d.]+ ms( +GET in the speed phase)?$/m,
-  /^Writes +[\d,]+\/s +p50 /m,
+const ANSWERS = [
+  /^Calls +[\d,]+ acknowledged, /m,
+  /^Speed +[\d,]+ reads\/s \(median [\d.,]+ ms\), [\d,]+ writes\/s /m,
+  /^Writes lost +none/m,
+  /^Linearizable +yes/m,
+  /^Guarantees +\d+ more held, \d+ had no evidence/m,
 ];
 
 test('test static shows what ran, how fast, and what held', async () => {
   assertShows(await wholeScreenOf(`test static --seconds 1 --nodes 3 --threads one ${PATIENT}`), [
     /^Note: config\.txt and matrix are not used/m,
-    /^test static: 3 nodes of its own, in memory, 1 client$/m,
+    /^test static: 3 nodes of its own, in memory, 1 client, seed \d+$/m,
     /^ +calls\/s │/m,
     /^Faults +none/m,
-    ...SPEEDS,
-    /^Held +.*durability/m,
-    /^Not tested +.*\d+ guarantees that need --workload all$/m,
+    ...ANSWERS,
     /^PASS\nprompt>$/m,
   ]);
 });
 
 test('concurrent-test dynamic marks its faults, and has the lines that the README shows', async () => {
   const screen = await wholeScreenOf(`concurrent-test dynamic --seconds 3 --nodes 3 ${PATIENT}`);
-  assertShows(screen, [/^ +faults │ *━/m, /^Faults +\d+: [a-z]/m, ...SPEEDS, /^PASS\nprompt>$/m]);
-  const [shown = ''] = /^\$ npx raftkv concurrent-test .*?^```/ms.exec(readProjectText('README.md')) ?? [];
+  assertShows(screen, [/^ +faults │ *━/m, /^Faults +\d+: [a-z]/m, ...ANSWERS, /^PASS\nprompt>$/m]);
+  const [shown = ''] = /^\$ npx raftkv test .*?^```/ms.exec(readProjectText('README.md')) ?? [];
   assert.not.match(shown, '…');
-  const labelsOf = (text: string) =>
-    text.match(/^(?!Errors|Not tested)[A-Z][a-z ]{10} (?=.)|calls\/s|faults │/gm);
+  const labelsOf = (text: string) => text.match(/^(?!Already set)[A-Z][a-z ]{13} (?=\S)|calls\/s|faults │/gm);
   assert.equal(labelsOf(shown), labelsOf(screen));
 });
 

@@ -35,7 +35,7 @@ const passed: TestResult = {
   })),
 };
 
-test('a pass fits the screen and names each guarantee, whatever its faults, errors and table', () => {
+test('a pass fits the screen and has at most 70 words below the timeline, whatever its faults, errors and table', () => {
   const table = { title: 'Leader killed', columns: ['round', 'gap ms'], rows: times(30, at => [at, 250]) };
   const ofKills = { ...passed, table, faults: result.faults };
   const long = { ...description, store: '10 nodes of its own, in memory', clients: 100, seed: 2 ** 32 - 1 };
@@ -59,15 +59,45 @@ test('a pass fits the screen and names each guarantee, whatever its faults, erro
   };
   assert.match(
     resultScreen(long, withPhases, [], SIZE).join('\n'),
-    /^Reads +12,346\/s +p50 1.25 ms .* speed phase$/m,
+    /^Speed +12,346 reads\/s \(median 1.3 ms\), 12,346 writes\/s/m,
   );
-  for (const each of [passed, ofKills, withPhases]) {
+  const broken = { ...withPhases, startingFaults: times(90, at => `drop ${at}→0 0.2`) };
+  for (const each of [passed, ofKills, withPhases, broken]) {
     const lines = resultScreen(long, each, [['Report', 'report/report.html']], SIZE);
     const text = lines.join('\n');
     assert.ok(lines.length <= SIZE.rows && lines.every(line => line.length <= SIZE.columns), text);
-    for (const name of GUARANTEE_NAMES) assert.match(text, name);
+    const below = lines.slice(lines.findIndex(line => line.includes('└')) + 1).join('\n');
+    assert.ok(below.trim().split(/\s+/).length <= 70, below);
+    assert.match(
+      below,
+      /^Writes lost +none.*\nLinearizable +yes.*\nGuarantees +15 more held, 2 had no evidence/m,
+    );
+    assert.not.match(text, /conversations|probes|unpredictable/);
     assert.not.match(text, '\x1b');
   }
+});
+
+test('an answer says yes only with evidence, and a failure names each broken guarantee and reason', () => {
+  const textOf = (change: Partial<TestResult>): string =>
+    resultScreen(description, { ...passed, ...change }, [], SIZE).join('\n');
+  const untested = GUARANTEE_NAMES.map(
+    guarantee => ({ guarantee, status: 'not-tested', reason: 'no case' }) as const,
+  );
+  assert.match(
+    textOf({ guarantees: untested }),
+    /Writes lost +not tested: no case\nLinearizable +not tested/,
+  );
+  const check = { ...passed.check, verdict: 'undecided' } as const;
+  assert.match(
+    textOf({ ok: false, isUndecided: true, reasons: ['too few replies'], check, unreadKeys: ['k'] }),
+    /Writes lost +unknown: 1 key.*Linearizable +unknown.*UNDECIDED: too few replies/s,
+  );
+  const guarantees = GUARANTEE_NAMES.map(
+    guarantee => ({ guarantee, status: 'broken', violations: 1, proofs: [] }) as const,
+  );
+  const failed = textOf({ ok: false, reasons: ['broken'], guarantees });
+  assert.match(failed, /Writes lost +YES.*Linearizable +NO.*0 more held, 17 broken/s);
+  for (const name of GUARANTEE_NAMES) assert.match(failed, name);
 });
 
 test('a failure ends with its shortest proof, and a long proof keeps its rule and its last call', () => {
