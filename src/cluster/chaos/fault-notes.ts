@@ -6,6 +6,7 @@
 import { hasFault, isPassable, LINK_FAULT_NAMES, PERFECT_LINK } from '../../contract/link-faults.js';
 import type { ClusterStatus } from '../../contract/status/status.js';
 import { effectiveAction, type PlainAction, rowOf } from './language/command-table.js';
+import { nextNode } from './language/commands/cluster.js';
 import type { CommandAnswer, ExecutionContext } from './language/execution/execution-context.js';
 import { isMember } from './language/execution/resolve-nodes.js';
 import type { Caller } from './language/execution/session-clients.js';
@@ -25,15 +26,16 @@ export async function runWithFaultNotes(
       note(`\`${change.line}\` had ended before this fault: a \`delay\` before it makes it last longer`);
     clients.startedChange = null;
   }
+  const effective = effectiveAction(action);
+  const next = effective.kind === 'add' ? nextNode(context) : 0;
   const answer = await row.run(action, context, caller);
   // A script that has checked the outcome aims no later fault at the change.
   if ('condition' in action && action.condition.kind === 'reply' && change?.hasEnded() === true)
     clients.startedChange = null;
   if (row.change === 'links' && startsFault(action) && control.matrix().length === 1)
     note('a single node has no links, and a node that is added later does not get this fault');
-  const effective = effectiveAction(action);
-  if (effective.kind === 'add' && effective.node.kind === 'node') {
-    const escaped = escapedFaultNote(effective.node.node, control.status());
+  if (effective.kind === 'add' && (effective.node === null || effective.node.kind === 'node')) {
+    const escaped = escapedFaultNote(effective.node?.node ?? next, control.status());
     if (escaped !== null) note(escaped);
   }
   return answer;

@@ -13,6 +13,7 @@ import type { Action } from '../language/command-table.js';
 import { effectiveAction, isCommandName } from '../language/command-table.js';
 import { parseTokens, wordsOf } from '../language/parse.js';
 import { remarkOn, remarkOnNames } from '../language/remark.js';
+import type { NodePick } from '../language/selector.js';
 import { CommandSyntaxError } from '../language/syntax-error.js';
 import type { Token } from '../language/tokenizer.js';
 import { isOneTypoAway } from '../language/typo.js';
@@ -275,12 +276,19 @@ class ScriptParser {
     }
   }
 
+  /** Lets the later lines name the new node. Inside `repeat`, an `add` without a number adds one node each time. */
+  #countAdded(pick: NodePick | null): void {
+    if (pick?.kind === 'node') this.#added = Math.max(this.#added, pick.node + 1);
+    if (pick !== null) return;
+    const times = this.#blocks.reduce((product, block) => product * block.times, 1);
+    this.#added = (this.#parseContext().nodes ?? 0) + times;
+  }
+
   #add(tokens: readonly Token[], source: SourceLine, atMs: number | null): void {
     const action = this.#parseAndName(tokens);
     this.#hasCommands ||= action.kind !== 'seed';
     const plain = effectiveAction(action);
-    if (plain.kind === 'add' && plain.node.kind === 'node')
-      this.#added = Math.max(this.#added, plain.node.node + 1);
+    if (plain.kind === 'add') this.#countAdded(plain.node);
     const remark =
       remarkOn(tokens.map(({ text }) => text).join(' ')) ?? remarkOnNames(tokens, action, this.#names);
     this.#blocks.at(-1)?.body.push({

@@ -396,7 +396,9 @@ export class Membership {
     const before = this.#configuration;
     this.#configuration = configuration;
     this.#rounds.clear();
-    this.#environment.event(votersEvent(configuration));
+    // A new node also applies the changes from before it joined, and those are no news.
+    if (membersOf(before).has(id) || membersOf(configuration).has(id))
+      this.#environment.event(votersEvent(configuration));
     if (membersOf(before).has(id) && !membersOf(configuration).has(id)) this.#environment.removed();
     this.#confirmingIndex = lastIndex + 1;
     // A promotion through joint consensus goes on with the change that leaves it.

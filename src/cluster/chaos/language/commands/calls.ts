@@ -17,7 +17,7 @@ import { quoteBytes, words } from '../quote.js';
 import { type NodePick, printPick, readPick } from '../selector.js';
 import { tokenize } from '../tokenizer.js';
 import { lenientWord, printWord, readWord, type Word } from '../word.js';
-import { CLUSTER_COMMANDS } from './cluster.js';
+import { type AddAction, CLUSTER_COMMANDS, nextNode } from './cluster.js';
 import { type CommandRow, command, DATA, OTHER, takesLong } from './command-row.js';
 import { type KvAction, kvArguments, outcomeText, parseKvCommand, runAwaited } from './kv.js';
 
@@ -34,7 +34,7 @@ export interface CallAction {
 
 const CHANGES = ['transfer', 'add', 'remove'] as const;
 
-type ClusterChange = Picked<'transfer'> | Picked<'add'> | Picked<'remove'>;
+type ClusterChange = Picked<'transfer'> | AddAction | Picked<'remove'>;
 
 /** A change of the leader or of the members, during which the next lines run. */
 export interface StartAction {
@@ -160,6 +160,7 @@ async function runStart(
 ): Promise<CommandAnswer> {
   const { clients, role } = caller;
   const { leader } = context.control.status();
+  const added = addedBy(change, context);
   const begun = clients.track(client, async () => {
     const work = outcomeOfChange(change, context, caller).then(result => ({ result }));
     // The cluster cannot take a change back.
@@ -170,7 +171,7 @@ async function runStart(
     change.kind === 'transfer' && ![null, leader].includes(context.control.status().leader);
   const hasEnded = (): boolean => begun.result !== null || hasMoved();
   if (role === 'client') clients.startedChange = { line: rowOfChange(change).print(change), hasEnded };
-  const answer = await leaveOpen(client, begun, untilStarted(change, begun, context), caller);
+  const answer = await leaveOpen(client, begun, untilStarted(added, begun, context), caller);
   // A single command has no later line that would show the failure.
   if (role === 'operator' && client === null && begun.result?.ok === false)
     throw new ControlError(begun.result.unknown ? 'timeout' : 'refused', outcomeText(begun.result));
@@ -187,7 +188,7 @@ async function outcomeOfChange(
   const { leader, nodes } = context.control.status();
   const { kind, node: pick } = change;
   const wasRemoved =
-    pick.kind === 'node' && nodes.some(({ node, state }) => node === pick.node && state === 'removed');
+    pick?.kind === 'node' && nodes.some(({ node, state }) => node === pick.node && state === 'removed');
   try {
     const { text } = await rowOfChange(change).run(change, context, caller);
     return {
@@ -207,18 +208,20 @@ async function outcomeOfChange(
   }
 }
 
+/** Returns the node that the change starts; null: none, or only a variable names it. */
+function addedBy({ kind, node: pick }: ClusterChange, context: ExecutionContext): number | null {
+  if (pick === null) return nextNode(context);
+  return kind === 'add' && pick.kind === 'node' ? pick.node : null;
+}
+
 /** Waits until the change has reached the nodes. It lets no further time pass, because a whole change may take only 2 ms. */
-async function untilStarted(
-  { kind, node: pick }: ClusterChange,
-  call: BegunCall,
-  context: ExecutionContext,
-): Promise<void> {
-  if (kind !== 'add' || pick.kind !== 'node') {
+async function untilStarted(added: number | null, call: BegunCall, context: ExecutionContext): Promise<void> {
+  if (added === null) {
     for (let round = 0; round < CALLS_TO_BEGIN; round++) await context.control.clients.status();
     return;
   }
   const isUp = (): boolean =>
-    context.control.status().nodes.some(({ node, state }) => node === pick.node && state === 'up');
+    context.control.status().nodes.some(({ node, state }) => node === added && state === 'up');
   const endMs = context.now() + NODE_START_MS;
   while (call.result === null && !isUp() && context.now() < endMs) await context.sleep(1);
 }

@@ -8,8 +8,11 @@ import { ControlError } from '../../../common/rpc/control-error.js';
 import type { ClientsControl } from '../../../control/clients/clients-control.js';
 import type { CallLife, RecentList } from '../../../control/clients/recent-calls.js';
 import type { EntryTimes } from '../../../control/status/log-times.js';
+import { isVoter } from '../../../control/status/votes.js';
 import { statusText } from '../../status-text.js';
 import { ArgumentReader } from '../argument-reader.js';
+import type { ExecutionContext } from '../execution/execution-context.js';
+import { awaitFreshStatus } from '../execution/fresh-status.js';
 import { leaderOf, type Picked, resolvePick } from '../execution/resolve-nodes.js';
 import { quoteText, words } from '../quote.js';
 import { type NodePick, printPick, readPick } from '../selector.js';
@@ -24,24 +27,50 @@ const readAnyNode = (reader: ArgumentReader): NodePick => {
   return readPick(new ArgumentReader([token], names === undefined ? {} : { names }));
 };
 
+/** `node` is null for the next new number. */
+export type AddAction = Omit<Picked<'add'>, 'node'> & { readonly node: NodePick | null };
+
+/** Returns the number that `add` gives to a new node. It never reuses the number of a removed node. */
+export const nextNode = ({ control }: ExecutionContext): number =>
+  Math.max(...control.status().nodes.map(({ node }) => node)) + 1;
+
+/** After this time, `add` ends although the new voter has not heard of its promotion, for example over a cut link. */
+const PROMOTION_LIMIT_MS = 5_000;
+const PROMOTION_INTERVAL_MS = 10;
+
+/** The leader reports the promotion first. The next line of a script must also find it in the report of the node itself. */
+async function untilItVotes(added: number, context: ExecutionContext): Promise<void> {
+  const isLearning = (): boolean => {
+    const status = context.control.status();
+    return status.nodes.some(one => one.node === added && one.state === 'up' && !isVoter(status, one));
+  };
+  const endMs = context.now() + PROMOTION_LIMIT_MS;
+  while (isLearning() && context.now() < endMs) {
+    await awaitFreshStatus(context);
+    if (isLearning()) await context.sleep(PROMOTION_INTERVAL_MS);
+  }
+}
+
 export const CLUSTER_COMMANDS = {
-  add: command<Picked<'add'>>({
+  add: command<AddAction>({
     group: 'cluster',
-    forms: ['NODE [HOST]'],
-    summary: 'Adds a node to the cluster. HOST is the host that runs the node.',
-    examples: ['add 5', 'add 5 10.0.0.3'],
+    forms: ['[NODE [HOST]]'],
+    summary: 'Adds a node, by default with the next new number. HOST runs the node.',
+    examples: ['add', 'add 5', 'add 5 10.0.0.3'],
     change: MEMBERS,
     parse: reader => ({
       kind: 'add',
-      node: readAnyNode(reader),
+      node: reader.atEnd ? null : readAnyNode(reader),
       host: reader.atEnd ? null : reader.text('a server of the config'),
     }),
-    print: ({ node, host }) => words('add', printPick(node), host === null ? '' : quoteText(host)),
+    print: ({ node, host }) =>
+      words('add', node === null ? '' : printPick(node), host === null ? '' : quoteText(host)),
     run: async (action, context) => {
       // The node may not exist yet, so its number is not checked against the existing nodes.
-      const { node: pick } = action;
+      const pick = action.node ?? { kind: 'node', node: nextNode(context) };
       const node = pick.kind === 'node' ? pick.node : resolvePick(pick, context, () => true);
       await context.control.perform({ ...action, node });
+      await untilItVotes(node, context);
       return { text: `node ${node} is a member` };
     },
     logs: { add: 'command' },

@@ -87,6 +87,10 @@ const withStoppedTime = (seen: string, { control }: ExecutionContext): string =>
     ? `${seen}, and time stands still`
     : seen;
 
+/** The other conditions concern only the calls and the variables of the session. */
+const readsStatus = (condition: Condition): boolean =>
+  !isOfHistory(condition) && !['reply', 'messages', 'variable'].includes(condition.kind);
+
 /** Default timeout of `wait until`. */
 const DEFAULT_WITHIN_MS = 30_000;
 const LAST_ITEM = 1_000_000;
@@ -151,7 +155,7 @@ async function store(
       data: value.kind === 'name' && /^\d{1,15}$/.test(bytes) ? Number(bytes) : bytes,
     };
   }
-  if (value.kind === 'measure') await awaitFreshStatus(context);
+  if (value.kind !== 'node') await awaitFreshStatus(context);
   const number =
     value.kind === 'measure' ? context.control.status()[value.measure] : resolvePick(value, context);
   context.setName(name, String(number));
@@ -207,6 +211,7 @@ export const SESSION_COMMANDS = {
         return { text: `waited ${printDuration(action.durationMs + Math.round(addedMs))}` };
       }
       const { condition, withinMs } = action;
+      if (readsStatus(condition)) await awaitFreshStatus(context);
       const result = await pollFor(condition, withinMs, 'holds', context, caller);
       if (result.holds) return { text: `${result.seen} after ${Math.round(result.elapsedMs)} ms` };
       const wanted = `${printCondition(condition)} within ${printDuration(withinMs)}`;
@@ -243,9 +248,7 @@ export const SESSION_COMMANDS = {
     },
     print: ({ condition, limit }) => words('expect', printCondition(condition), printLimit(limit)),
     run: async ({ condition, limit }, context, caller) => {
-      const readsLogs =
-        condition.kind === 'compare' ? condition.measure !== 'up' : condition.kind === 'converged';
-      if (readsLogs) await awaitFreshStatus(context);
+      if (readsStatus(condition)) await awaitFreshStatus(context);
       const {
         holds,
         seen,
