@@ -163,11 +163,9 @@ Next: the entry from n1 to n2.
 | \`◆\` | This node has stored the write. |
 | \`✓\` | This node has applied the write. |
 
-The steps skip heartbeats and the commands of other clients. [The built-in load](#the-built-in-load) pauses meanwhile.
+The steps skip heartbeats and the commands of other clients. [The built-in load](#the-built-in-load) pauses while time is stopped or slow.
 
-A write can still commit after its client has timed out. So you can keep stepping until all reachable nodes have applied the write, or until no log has the write any more.
-
-The steps also give the reason for a decision, for example why a node refuses a vote or overwrites an entry.
+The steps go on after the client's timeout, because the write can still commit. They also say why a node refuses a vote or overwrites an entry.
 
 Between two steps, you can interfere:
 
@@ -195,13 +193,19 @@ Steps work only if all nodes run on one machine.
 
 At full speed, a write is too fast to watch. So after you type a write, the Nodes panel replays its messages in slow motion, and says \`replay\` in its corner. A lost message ends at a \`✕\`. The values below the nodes are not replayed: they are always the current ones.
 
-\`%\` slows the whole cluster down, and \`*\` speeds it up again. In a slowed cluster, the Nodes panel shows each message as it travels.
+\`%\` slows the cluster down, so that the Nodes panel shows each message as it travels. \`*\` speeds it up again.
 
-### After a write
+### The fate of a write
 
-Select a write in the Events panel and press Enter. A window says which nodes stored the write, and when it was committed.
+Press Enter on a write in the Events panel, or in the list of \`L\`. The window follows the cluster:
 
-\`L\` lists recent Redis commands: first those that you typed, then those of other clients, with slow and unanswered ones on top. In a shell, \`raftkv status --calls\` prints the clients' commands. The cluster records other clients' commands only from the first time that you ask for this list. It stops ten minutes after you last asked.
+| fate | evidence from the nodes |
+|---|---|
+| \`committed\` | A node has executed the write. The window names its entry, also if the write was resent. |
+| \`replaced\` | A later term is committed without the write, and no node still sends it. |
+| \`unknown\` | Neither is proved yet. The window names the logs that hold the write, and the reason. |
+
+\`L\` lists your Redis commands, then those of other clients, with slow and unanswered ones on top. In a shell, \`raftkv status --calls\` prints the clients' commands. The cluster records them for ten minutes after each such request.
 
 ## Type commands
 
@@ -298,10 +302,10 @@ ${panelTable()}
 | Links | \`6\` or \`.6\` | The link loses 60 % of its messages. |
 | Links | \`✕\` \`≡\` | The link is cut, or \`:clog\` holds its messages back. |
 | Links | \`d\` \`f\` | The link has a delay, or any other fault. |
-| Log | \`…\` | Entries that the panel leaves out, because the logs do not differ there. |
+| Log | \`…\` | Entries that the panel leaves out, such as those of the load. |
 | Log | \`·\` | An entry that a snapshot has replaced. |
 | Log | an entry in inverse video | The node does not know that the entry is committed. |
-| Log | \`◆\` | The write that you follow. |
+| Log | \`◆\` | Your write. |
 | Log | an entry in the colour of errors | The leader will replace this entry. |
 
 Each node reports its status separately. So a panel can show two nodes as they were at slightly different moments.

@@ -32,6 +32,7 @@ import {
   withRefusalTold,
 } from './actions/prompt-input.js';
 import { ignoreKey } from './actions/questions.js';
+import { endWord, strayLetter } from './actions/stray-words.js';
 import { sendWaitingStep } from './actions/time-actions.js';
 import { explainEntry } from './explain/explain-entry.js';
 import { bindingOf } from './keys/keys.js';
@@ -119,8 +120,11 @@ function keyPressed(state: State, key: KeyPress, around: Surroundings): Transiti
     case 'help':
       return helpKey(state, state.mode, key) ?? boundKey(state, key, around);
     case 'panels':
-      return withoutOldAnswer(state, at =>
-        askIfAttached(at, ownKey(at, key, around) ?? boundKey(at, key, around)),
+      return withoutOldAnswer(
+        state,
+        at =>
+          strayLetter(at, key, around) ??
+          askIfAttached(at, ownKey(at, key, around) ?? boundKey(at, key, around)),
       );
     case 'confirm':
     case 'offer':
@@ -161,7 +165,7 @@ function leaveTour(state: State, key: KeyPress): State {
 }
 
 const press = (state: State, key: KeyPress, around: Surroundings): Transition =>
-  actNow(leaveTour(state, key), at => keyPressed(at, key, around));
+  actNow(leaveTour(endWord(state, key), key), at => keyPressed(at, key, around));
 
 /** What is meant as keys if it is all that followed a line: one character, or controls, which spell no command. */
 const KEYS_AHEAD = /^(?:.|[PKCHV.jk]+)$/;

@@ -317,6 +317,8 @@ export interface State extends Picture, Activities {
   readonly refusedLines: number;
   /** When the user pressed `0` in the links panel, which may be the beginning of `0.6`. */
   readonly zeroKeyMs: number | null;
+  /** When the user last typed a letter of a word in the panels; null: no word is being typed. */
+  readonly strayWordMs: number | null;
   /** Steps whose keys were pressed before the previous step had finished, oldest first. */
   readonly waitingSteps: readonly StepKind[];
   readonly toast: Toast | null;
@@ -405,6 +407,7 @@ export function initialState({
     ranLineMs: null,
     refusedLines: 0,
     zeroKeyMs: null,
+    strayWordMs: null,
     waitingSteps: [],
     toast: null,
     jobs: [],
