@@ -62,6 +62,15 @@ test('typed commands, and the keys of an own cluster, need no answer', () => {
   assert.equal(new User().press('x').sent(), ['kill 0']);
 });
 
+test('a command without the colon causes no fault in an own cluster, and the next key works again', () => {
+  const user = new User().press(...'get', 'space', ...'greeting', 'enter');
+  assert.equal(user.sent(), []);
+  assert.match(user.screen(), 'to type a command, press : first');
+  assert.equal(user.type('set greeting hello').sent(), ['snapshot 0']);
+  assert.equal(user.press('K').sent(), ['kill leader']);
+  assert.equal(user.press('e', 'escape', 'H').sent(), ['heal']);
+});
+
 test('r revives the leader that K has killed, also before the status shows the kill', () => {
   const user = new User({ leader: 2, down: [0] }).press('K').answered({ kind: 'done', text: '' });
   assert.equal(
