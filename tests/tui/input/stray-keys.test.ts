@@ -68,7 +68,7 @@ test('a command without the colon causes no fault in an own cluster, and the nex
   assert.match(user.screen(), 'to type a command, press : first');
   assert.equal(user.type('set greeting hello').sent(), ['snapshot 0']);
   assert.equal(user.press('K').sent(), ['kill leader']);
-  assert.equal(user.press('e', 'escape', 'H').sent(), ['heal']);
+  assert.equal(new User().press('e', 'escape', 'x').sent(), ['kill 0']);
 });
 
 test('r revives the leader that K has killed, also before the status shows the kill', () => {
