@@ -23,7 +23,7 @@ export interface StoredRecord {
 }
 
 /** Whether an expiry is more than 140,000 years away. A node of this project rounds such a time, and so does a JavaScript number. */
-export const isFarDeadline = (deadlineMs: number): boolean => deadlineMs > 2 ** 52;
+export const isFarDeadline = (deadlineMs: number): boolean => deadlineMs >= 2 ** 52;
 
 /** Reads an expiry time of Redis. The highest one, 2^63 - 1, would be rounded up to a number that no store accepts. */
 export const deadlineIn = (reply: unknown): number => Math.min(Number(reply), 2 ** 63 - 1024);

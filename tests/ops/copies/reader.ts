@@ -80,7 +80,7 @@ export class Reader {
     if (type === 'none' || !isLasting(deadline)) return null;
     const value = await this.#value(String(type), key);
     // The manual allows a second of rounding for an expiry that is more than 140,000 years away.
-    const expiry = Number(deadline) > 2 ** 52 ? Number(deadline).toPrecision(9) : deadline;
+    const expiry = Number(deadline) >= 2 ** 52 ? Number(deadline).toPrecision(9) : deadline;
     return value.length === 0 ? null : JSON.stringify([type, expiry, value]);
   }
 
