@@ -4,9 +4,15 @@ import { type ChildProcess, execFile, spawn } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { connect, plain } from '../../../src/base/client/index.js';
+import type { Operation } from '../../../src/harness/history/history.js';
+import { judgeHistory } from '../../../src/harness/judge.js';
+import { MAX_CONVERSATIONS } from '../../../src/harness/probes/crowd.js';
+import { ProbeRunner } from '../../../src/harness/probes/probe-runner.js';
+import { RAFTKV as TRAITS } from '../../../src/harness/probes/store-traits.js';
 import type { TestResult } from '../../../src/harness/test-run.js';
 import { DEFAULT_WORKLOADS } from '../../../src/harness/workloads/workload-names.js';
 import { freePorts } from '../../helpers/free-ports.js';
@@ -90,6 +96,39 @@ test('a reply that its command cannot have is a FAIL', async () => {
     reply: frame => toClient(frame.startsWith(':') ? '+1.5\r\n' : frame),
   }));
   assert.match(reasons.join(), /a reply that its command cannot have .*must return an integer/);
+});
+
+test('large races grow until they meet a wrong reply that comes once in hundreds of calls', async () => {
+  let calls = 0;
+  let widest = 0;
+  const proxy = await openProxy(port, ({ toStore }) => ({
+    request: words => {
+      const place = Number(/:race:\d+\}:(\d+):k$/.exec(words[1] ?? '')?.[1] ?? -1);
+      widest = Math.max(widest, place + 1);
+      const lies = words[0] === 'INCR' && place >= 0 && ++calls === 200;
+      toStore(lies ? words.with(0, 'DECR') : words);
+    },
+  }));
+  const history: Operation[] = [];
+  const runner = new ProbeRunner({
+    ...{ seed: 1, prefix: 'large', nodes: 1, workloads: ['locks'], timeoutMs: HANG_MS, pauseMs: HANG_MS },
+    store: { ...TRAITS, kind: 'other' },
+    connect: (_, timeoutMs) => connect({ host: '127.0.0.1', port: proxy.port, timeoutMs }),
+    sleep,
+    nowNs: () => Math.round(performance.now() * 1e6),
+    record: operation => history.push(operation),
+  });
+  runner.race(MAX_CONVERSATIONS, () => calls >= 200);
+  try {
+    await eventually('the wrong reply', async () => (calls >= 200 ? true : undefined));
+  } finally {
+    await runner.stop(HANG_MS);
+    proxy.close();
+  }
+  const proofs = judgeHistory(history).check.violations.map(({ explanation }) => explanation);
+  assert.is(proofs.length, 1);
+  assert.match(proofs[0] ?? '', /at once: INCR k → (-1|0);/);
+  assert.ok(widest > 2);
 });
 
 if (hasProgram('redis-server')) test.run();
