@@ -53,6 +53,7 @@ export function functionCommand(context: Context, [subcommand = '', ...args]: re
         return error('ERR FUNCTION FLUSH only supports SYNC|ASYNC option');
       }
       context.scripts.clearLibraries();
+      context.scriptHome.forgetLibraries();
       return OK;
     case 'list':
       return list(context, args);

@@ -100,6 +100,7 @@ function script(context: Context, [subcommand = '', ...args]: readonly string[])
         return error('ERR SCRIPT FLUSH only support SYNC|ASYNC option');
       }
       context.scripts.clearScripts();
+      context.scriptHome.forgetScripts();
       return OK;
     case 'kill':
       return args.length === 0 ? NONE_RUNS : wrongArity('script|kill');

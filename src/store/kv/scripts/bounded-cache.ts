@@ -21,11 +21,13 @@ export class BoundedCache<Value> {
   /** @param valueBytes estimated memory of `value` */
   set(text: string, value: Value, valueBytes: number): void {
     const bytes = text.length + valueBytes;
-    if (this.#values.size >= MAX_ENTRIES || this.#bytes + bytes > MAX_BYTES) {
-      this.#values.clear();
-      this.#bytes = 0;
-    }
+    if (this.#values.size >= MAX_ENTRIES || this.#bytes + bytes > MAX_BYTES) this.clear();
     this.#values.set(text, value);
     this.#bytes += bytes;
+  }
+
+  clear(): void {
+    this.#values.clear();
+    this.#bytes = 0;
   }
 }

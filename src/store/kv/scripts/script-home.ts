@@ -11,6 +11,16 @@ export class ScriptHome {
   #runner: ScriptRunner | null = null;
   #legacyRunner: ScriptRunner | null = null;
 
+  /** Frees the compiled scripts. They are only a cache, so an undo need not restore them. */
+  forgetScripts(): void {
+    this.#runner?.forgetScripts();
+  }
+
+  /** Like `forgetScripts`, for libraries. */
+  forgetLibraries(): void {
+    this.#runner?.forgetLibraries();
+  }
+
   /** A runner is created when its first script arrives. Legacy runs leave state in their runner, so no other script may use that one. */
   runner(isLegacy: boolean): ScriptRunner {
     if (isLegacy) {

@@ -122,6 +122,17 @@ export class ScriptRunner {
     interpreter.protectGlobals();
   }
 
+  /** Frees the memory of compiled scripts. */
+  forgetScripts(): void {
+    this.#compiled.clear();
+    this.#names.clear();
+  }
+
+  /** Frees the memory of compiled libraries. */
+  forgetLibraries(): void {
+    this.#compiledLibraries.clear();
+  }
+
   /** Returns null if the text compiles, otherwise Redis's error reply. */
   check(text: string): Reply {
     const compiled = this.#compile(text, SCRIPT_CHUNK);

@@ -55,6 +55,9 @@ const consumers = (at: number): string =>
 const results = (session: number): string =>
   Array.from({ length: 10 }, (_, at) => `raft.once ${session} ${at + 1} getset k ${text(at)}`).join(';');
 
+const library = (at: number): string =>
+  `#!lua name=l${at}\nredis.register_function('f${at}', function() end)`;
+
 function filled(shape: (step: number) => string): Replica {
   const replica = new Replica();
   for (let step = 0; replica.machine.byteSize < COUNTED_BYTES && step < MAX_STEPS; step++) {
@@ -97,8 +100,6 @@ for (const [name, shape] of Object.entries(SHAPES)) {
 
 test('the store counts the memory of scripts and functions', async () => {
   const source = new Replica();
-  const library = (at: number): string =>
-    `#!lua name=l${at}\nredis.register_function('f${at}', function() end)`;
   for (let at = 0; at < 1500; at++)
     source.runAll([
       ['script', 'load', `return ${at}`],
@@ -111,6 +112,20 @@ test('the store counts the memory of scripts and functions', async () => {
     return replica;
   });
   assert.ok(factor > MIN_FACTOR && factor < MAX_FACTOR, `${factor.toFixed(2)} bytes per counted byte`);
+});
+
+test('SCRIPT FLUSH and FUNCTION FLUSH free the compiled code too', () => {
+  const replica = new Replica();
+  const padding = `--${'x'.repeat(100_000)}`;
+  for (const [flush, load] of [
+    ['script', (at: number) => ['eval', `return ${at} ${padding}`, '0']],
+    ['function', (at: number) => ['function', 'load', `${library(at)} ${padding}`]],
+  ] as const) {
+    for (let at = 0; at < 40; at++) replica.run(...load(at));
+    const before = heapBytes();
+    replica.run(flush, 'flush');
+    assert.ok(before - heapBytes() > 30 * padding.length, flush);
+  }
 });
 
 test.run();
