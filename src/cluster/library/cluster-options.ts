@@ -171,7 +171,10 @@ export function resolveOptions(options: ClusterOptions): RuntimeSpec {
       options.users ??
       loadUsers(config, {}, message => notify(options, noticeOf(null, { code: 'users-file', message }))),
     firstDatabase: options.firstDatabase ?? 0,
-    memory: options.maxHeapMb === undefined ? memory : { ...memory, heapMb: options.maxHeapMb * nodesOfHeap },
+    memory:
+      options.maxHeapMb === undefined
+        ? memory
+        : { ...memory, heapMb: options.maxHeapMb * nodesOfHeap, spareHeapMb: 0 },
     nodeEntry: (options.testNodeEntry ?? NODE_ENTRY).href,
     threads,
     hosts,

@@ -9,9 +9,9 @@ import { codeRange } from '../../base/system/address-space.js';
 import { THREAD_STACK_MB } from '../../store/lua/machine.js';
 import type { MemoryPlan } from '../common/threads/memory-plan.js';
 
-/** A thread that needs more than `heapMb` ends. */
-export const limitsOfNodes = ({ heapMb, youngMb }: MemoryPlan): ResourceLimits => ({
-  maxOldGenerationSizeMb: heapMb,
+/** A thread that needs more heap ends. */
+export const limitsOfNodes = ({ heapMb, spareHeapMb, youngMb }: MemoryPlan): ResourceLimits => ({
+  maxOldGenerationSizeMb: heapMb + spareHeapMb,
   maxYoungGenerationSizeMb: youngMb,
   stackSizeMb: THREAD_STACK_MB,
   ...codeRange(),

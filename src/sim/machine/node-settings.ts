@@ -58,7 +58,7 @@ function configOf({ tickMs, electionTicks, heartbeatTicks = 1, ...plan }: Plan):
 
 /** What all simulated runtimes have in common. */
 export const SIMULATED_SPEC: Omit<RuntimeSpec, 'nodes' | 'config' | 'seed'> = {
-  memory: { processMb: 0, shareMb: 0, heapMb: 0, youngMb: 0 },
+  memory: { processMb: 0, shareMb: 0, heapMb: 0, spareHeapMb: 0, youngMb: 0 },
   dataDirectory: null,
   traceFile: null,
   matrix: null,

@@ -19,7 +19,10 @@ const GREEDY = [
 
 test('a node with the smallest heap rejects data and greedy scripts, and does not crash', async () => {
   const spec = resolveOptions({ nodes: 1, config: { rpcTimeoutMs: 120_000 } });
-  const cluster = await openCluster({ ...spec, memory: { ...spec.memory, shareMb: 256, heapMb: 256 } }, {});
+  const cluster = await openCluster(
+    { ...spec, memory: { ...spec.memory, shareMb: 256, heapMb: 256, spareHeapMb: 0 } },
+    {},
+  );
   const redis = new Redis((await cluster.status()).nodes[0]?.port ?? 0, { maxRetriesPerRequest: 0 });
   const errorOf = (script: string, argument = 0): Promise<string> =>
     redis.eval(script, 0, argument).then(() => '', String);

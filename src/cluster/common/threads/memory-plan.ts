@@ -10,8 +10,10 @@ export interface MemoryPlan {
   readonly processMb: number;
   /** Share of each thread. */
   readonly shareMb: number;
-  /** Maximum heap size of each thread. A node that exceeds it crashes and is restarted. */
+  /** Heap size of each thread. */
   readonly heapMb: number;
+  /** Further heap for a node that receives a snapshot. A node that exceeds both crashes and is restarted. */
+  readonly spareHeapMb: number;
   /** Part of the heap for new objects. */
   readonly youngMb: number;
 }
@@ -21,6 +23,11 @@ export const SHARE_FOR_NODES = 0.75;
 /** Default heap limit. A single node may use more than its share while the other nodes need less. */
 const USUAL_HEAP_MB = 2_048;
 const MIN_HEAP_MB = 256;
+/**
+ * Least heap per share. Data that have filled the reserve of the data limit take half of the share, and a node that receives a snapshot holds
+ * them twice for a moment. With a smaller heap, such a node would crash at every attempt to catch up.
+ */
+const HEAP_PER_SHARE = 1.25;
 /** A young generation above the default size avoids garbage collections on the data path (measured). */
 const YOUNG_MB = 32;
 const MIN_YOUNG_MB = 4;
@@ -42,11 +49,13 @@ export function planMemory(nodes: number, allowed: AllowedMemory = allowedMemory
   const processMb = Math.floor(allowed.bytes / MIB);
   const forNodes = processMb * SHARE_FOR_NODES;
   const shareMb = Math.floor(forNodes / nodes);
+  // If the heap limit is high, the engine lets the heap grow to several times the size of the live data.
+  const heapMb = Math.max(MIN_HEAP_MB, Math.min(USUAL_HEAP_MB, Math.floor(forNodes)), shareMb);
   return {
     processMb,
     shareMb,
-    // If the heap limit is high, the engine lets the heap grow to several times the size of the live data.
-    heapMb: Math.max(MIN_HEAP_MB, Math.min(USUAL_HEAP_MB, Math.floor(forNodes)), shareMb),
+    heapMb,
+    spareHeapMb: Math.max(0, Math.floor(HEAP_PER_SHARE * shareMb) - heapMb),
     youngMb: Math.max(MIN_YOUNG_MB, Math.min(YOUNG_MB, Math.floor(shareMb / 8))),
   };
 }

@@ -7,6 +7,7 @@ import { suite } from 'uvu';
 import { allowedMemory } from '../../../../src/base/system/allowed-memory.js';
 import { demandRoom, planMemory } from '../../../../src/cluster/common/threads/memory-plan.js';
 import { storedBytes } from '../../../../src/cluster/data/stored-size.js';
+import { limitsOfNodes } from '../../../../src/cluster/supervisor/node-limits.js';
 
 const MIB = 2 ** 20;
 const MACHINE = 16_384 * MIB;
@@ -62,6 +63,12 @@ plan('every node gets its real share, however small', () => {
   const large = planMemory(3, { bytes: MACHINE, isLimited: false });
   assert.equal(large.shareMb, 4_096);
   assert.equal(large.heapMb, 4_096);
+});
+
+plan('the heap has room for two copies of data that have filled their reserve', () => {
+  const heapOf = (nodes: number, bytes: number): number | undefined =>
+    limitsOfNodes(planMemory(nodes, { bytes, isLimited: true })).maxOldGenerationSizeMb;
+  assert.deepEqual([heapOf(3, MACHINE), heapOf(1, 400 * MIB), heapOf(3, 400 * MIB)], [5_120, 375, 300]);
 });
 
 plan('a process that would be killed before it holds any data does not start', () => {
