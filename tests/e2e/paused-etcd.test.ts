@@ -18,7 +18,7 @@ const MAJORITIES = [
   [2, 0],
 ];
 /** The test goes on after the pauses, so that the harness also has evidence on a busy machine. */
-const LOAD = ['--workload', 'locks,expiry', '--clients', '2', '--seconds', '20'];
+const LOAD = ['--workload', 'locks,expiry', '--clients', '2', '--seconds', '40'];
 
 function concurrentTest(address: string): Promise<{ error: Error | null; output: string }> {
   const args = [RAFTKV, 'concurrent-test', 'static', '--target', `redis://${address}`, ...LOAD];
@@ -45,8 +45,8 @@ function concurrentTest(address: string): Promise<{ error: Error | null; output:
     }
     const { error, output } = await ended;
     assert.is(error, null, output);
-    assert.match(output, /^ {2}locks +held /m);
-    assert.match(output, /^ {2}expiry +held /m);
+    assert.match(output, /^ {2}locks +held /m, output);
+    assert.match(output, /^ {2}expiry +held /m, output);
   } finally {
     etcd.close();
     await server.end('SIGTERM');
