@@ -502,7 +502,7 @@ export function update(state: State, sessionEvent: SessionEvent, language: Comma
     case 'key':
       return only(takeKey(state, sessionEvent.key, sessionEvent.lines));
     case 'calls':
-      return only(takeCalls(state, sessionEvent.calls));
+      return only(takeCalls(state, sessionEvent));
     case 'life':
       return only(takeLife(state, sessionEvent.life, sessionEvent.lines));
     case 'text': {

@@ -71,7 +71,7 @@ const ANSWERS = [
   /^Speed +[\d,]+ reads\/s \(median [\d.,]+ ms\), [\d,]+ writes\/s /m,
   /^Writes lost +none/m,
   /^Linearizable +yes/m,
-  /^Guarantees +\d+ more held, \d+ had no evidence/m,
+  /^Guarantees +\d+ others: \d+ held, \d+ had no evidence/m,
 ];
 
 test('test static shows what ran, how fast, and what held', async () => {
@@ -90,7 +90,7 @@ test('concurrent-test dynamic marks its faults, and has the lines that the READM
   assertShows(screen, [/^ +faults │ *━/m, /^Faults +\d+: [a-z]/m, ...ANSWERS, /^PASS\nprompt>$/m]);
   const [shown = ''] = /^\$ npx raftkv test .*?^```/ms.exec(readProjectText('README.md')) ?? [];
   assert.not.match(shown, '…');
-  const labelsOf = (text: string) => text.match(/^(?!Already set)[A-Z][a-z ]{13} (?=\S)|calls\/s|faults │/gm);
+  const labelsOf = (text: string) => text.match(/^(?!Earlier faults)[A-Z][a-z ]{13} (?=\S)|calls\/s|faults │/gm);
   assert.equal(labelsOf(shown), labelsOf(screen));
 });
 

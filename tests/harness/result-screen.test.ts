@@ -70,7 +70,7 @@ test('a pass fits the screen and has at most 70 words below the timeline, whatev
     assert.ok(below.trim().split(/\s+/).length <= 70, below);
     assert.match(
       below,
-      /^Writes lost +none.*\nLinearizable +yes.*\nGuarantees +15 more held, 2 had no evidence/m,
+      /^Writes lost +none.*\nLinearizable +yes.*\nGuarantees +17 others: 15 held, 2 had no evidence/m,
     );
     assert.not.match(text, /conversations|probes|unpredictable/);
     assert.not.match(text, '\x1b');
@@ -96,7 +96,7 @@ test('an answer says yes only with evidence, and a failure names each broken gua
     guarantee => ({ guarantee, status: 'broken', violations: 1, proofs: [] }) as const,
   );
   const failed = textOf({ ok: false, reasons: ['broken'], guarantees });
-  assert.match(failed, /Writes lost +YES.*Linearizable +NO.*0 more held, 17 broken/s);
+  assert.match(failed, /Writes lost +YES.*Linearizable +NO.*17 others: 0 held, 17 broken/s);
   for (const name of GUARANTEE_NAMES) assert.match(failed, name);
 });
 

@@ -128,6 +128,16 @@ test(
 );
 
 test(
+  'L lists the typed writes also if the cluster cannot list the calls of other clients',
+  inClass(async ({ student }) => {
+    await student.send(WRITE);
+    const { user } = student;
+    user.press('L').learns({ kind: 'calls', calls: [], problem: 'only on one host' });
+    assert.match(user.screen(), /done +set city Porto.*other clients: only on one host/s);
+  }),
+);
+
+test(
   'a write to a minority leader is unknown, then replaced, and an open window follows it',
   inClass(async ({ student, leader, city }) => {
     const line = `n${leader}> ${WRITE}`;

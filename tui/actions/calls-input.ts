@@ -10,6 +10,7 @@ import { explainEvent } from '../explain/explain-event.js';
 import type { EventLine } from '../state/event-lines.js';
 import { actionOf, isKeyCommand } from '../state/jobs.js';
 import { inCommandLanguage } from '../state/prompt/redis-lines.js';
+import type { SessionEvent } from '../state/session-event.js';
 import type { State } from '../state/state.js';
 import { type ActionHandler, only, type Transition } from '../state/step.js';
 import type { KeyPress } from '../terminal/input.js';
@@ -41,11 +42,11 @@ function isTyped({ clientName, atMs }: RecentCall, line: EventLine): boolean {
 }
 
 /** Adds the calls of the other clients to the open window. */
-export function takeCalls(state: State, calls: readonly RecentCall[]): State {
+export function takeCalls(state: State, { calls, problem }: Extract<SessionEvent, { kind: 'calls' }>): State {
   const { mode } = state;
   if (mode.kind !== 'calls') return state;
   const others = calls.filter(call => !mode.own?.some(line => isTyped(call, line)));
-  return { ...state, mode: { ...mode, calls: others } };
+  return { ...state, mode: { ...mode, calls: others, problem } };
 }
 
 export const openCalls: ActionHandler = state => ({

@@ -11,7 +11,7 @@ import type { OverlayProps } from './overlay-props.js';
 import { ScrollWindow } from './scroll-window.js';
 
 /** The user's own calls, then those of clients, slow and unanswered ones first. */
-export function CallsWindow({ mode: { calls, own = [], at }, area }: OverlayProps<'calls'>) {
+export function CallsWindow({ mode: { calls, own = [], at, problem }, area }: OverlayProps<'calls'>) {
   const { glyphs } = useTheme();
   const { events } = useAppState();
   const lines = [
@@ -36,6 +36,6 @@ export function CallsWindow({ mode: { calls, own = [], at }, area }: OverlayProp
   const start = windowStart(at, rows.length, area.height - FRAME_HEIGHT - 1);
   const empty =
     calls === null ? 'reading …' : 'no calls yet from other clients: they are recorded from now on';
-  const note: readonly Row[] = (calls ?? []).length === 0 ? [[span(empty, 'dim')]] : [];
+  const note: readonly Row[] = (calls ?? []).length === 0 ? [[span(problem === undefined ? empty : printable(`other clients: ${problem}`), 'dim')]] : [];
   return <ScrollWindow title="Calls of clients" rows={[head, ...rows.slice(start), ...note]} {...area} />;
 }

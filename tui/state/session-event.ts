@@ -51,8 +51,8 @@ export type SessionEvent =
   | { readonly kind: 'phase'; readonly phase: Phase }
   | { readonly kind: 'toast'; readonly toast: Toast }
   | { readonly kind: 'activity'; readonly changed: Partial<Activities> }
-  /** The last calls of clients have arrived. */
-  | { readonly kind: 'calls'; readonly calls: readonly RecentCall[] }
+  /** The last calls of clients have arrived. `problem`: why the cluster cannot list them. */
+  | { readonly kind: 'calls'; readonly calls: readonly RecentCall[]; readonly problem?: string }
   /** The life of a call or an entry has arrived. */
   | { readonly kind: 'life'; readonly life: string; readonly lines: readonly string[] }
   /** A text to show in a window. */

@@ -135,6 +135,8 @@ export type Mode =
       readonly kind: 'calls';
       readonly own?: readonly EventLine[];
       readonly calls: readonly RecentCall[] | null;
+      /** Why the cluster cannot list the calls of other clients. */
+      readonly problem?: string | undefined;
       readonly at: number;
     }
   /** The menu of scenes and scripts. */

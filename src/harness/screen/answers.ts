@@ -42,7 +42,7 @@ function faultFacts(result: TestResult, maxNamed: number): readonly Fact[] {
   const elections = electionsOf(result) ?? 0;
   return [
     ['Faults', elections === 0 ? during : `${during}; ${count(elections, 'election')}`, 2],
-    ['Already set', listText(startingFaults, '; ', maxNamed), 2],
+    ['Earlier faults', listText(startingFaults, '; ', maxNamed), 2],
   ];
 }
 
@@ -72,7 +72,7 @@ const notTested = (verdict: GuaranteeVerdict | undefined): string =>
 function lostText(result: TestResult): string {
   const { lost, unreadKeys } = result;
   const durability = verdictOn(result, 'durability');
-  if (lost.length > 0) return `${grouped(lost.length)}: acknowledged, but missing at the end`;
+  if (lost.length > 0) return `${count(lost.length, 'acknowledged write')}, missing at the end`;
   if (durability?.status === 'broken') return 'YES: an acknowledged write was missing later';
   if (unreadKeys.length > 0)
     return `unknown: ${count(unreadKeys.length, 'key')} could not be read at the end`;
@@ -94,7 +94,7 @@ function othersText({ guarantees }: TestResult, hasDetails: boolean): string {
   const countOf = (wanted: GuaranteeVerdict['status']): number =>
     others.filter(({ status }) => status === wanted).length;
   const broken = countOf('broken') === 0 ? '' : `, ${countOf('broken')} broken`;
-  const counts = `${countOf('held')} more held${broken}, ${countOf('not-tested')} had no evidence`;
+  const counts = `${others.length} others: ${countOf('held')} held${broken}, ${countOf('not-tested')} had no evidence`;
   return hasDetails ? `${counts} (see --details)` : counts;
 }
 
@@ -122,7 +122,7 @@ export function answersOf(result: TestResult, extras: readonly Fact[], hasDetail
   const rest: readonly Fact[] = [
     ['Calls', callsText(result)],
     ['Speed', speedText(result)],
-    ['Longest stall', millisecondsOf(stallMs)],
+    ['Longest stall', `${millisecondsOf(stallMs)} without success`],
     ['Writes lost', lostText(result)],
     ['Linearizable', linearizableText(result)],
     ['Guarantees', othersText(result, hasDetails)],
