@@ -90,7 +90,8 @@ test('concurrent-test dynamic marks its faults, and has the lines that the READM
   assertShows(screen, [/^ +faults │ *━/m, /^Faults +\d+: [a-z]/m, ...ANSWERS, /^PASS\nprompt>$/m]);
   const [shown = ''] = /^\$ npx raftkv test .*?^```/ms.exec(readProjectText('README.md')) ?? [];
   assert.not.match(shown, '…');
-  const labelsOf = (text: string) => text.match(/^(?!Earlier faults)[A-Z][a-z ]{13} (?=\S)|calls\/s|faults │/gm);
+  const labelsOf = (text: string) =>
+    text.match(/^(?!Faults before)[A-Z][a-z ]{13} (?=\S)|calls\/s|faults │/gm);
   assert.equal(labelsOf(shown), labelsOf(screen));
 });
 

@@ -35,7 +35,9 @@ export async function readDetails(
       return { kind: 'key', key: request.key, lines: (await store?.readKey(request.key)) ?? [NO_CLUSTER] };
     case 'read-calls': {
       const calls = await callsOf(handle);
-      return typeof calls === 'string' ? { kind: 'calls', calls: [], problem: calls } : { kind: 'calls', calls };
+      return typeof calls === 'string'
+        ? { kind: 'calls', calls: [], problem: calls }
+        : { kind: 'calls', calls };
     }
     case 'read-life':
       return { kind: 'life', life: request.life, lines: await lifeOf(handle, request) };

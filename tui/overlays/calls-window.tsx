@@ -36,6 +36,9 @@ export function CallsWindow({ mode: { calls, own = [], at, problem }, area }: Ov
   const start = windowStart(at, rows.length, area.height - FRAME_HEIGHT - 1);
   const empty =
     calls === null ? 'reading …' : 'no calls yet from other clients: they are recorded from now on';
-  const note: readonly Row[] = (calls ?? []).length === 0 ? [[span(problem === undefined ? empty : printable(`other clients: ${problem}`), 'dim')]] : [];
+  const note: readonly Row[] =
+    (calls ?? []).length === 0
+      ? [[span(problem === undefined ? empty : printable(`other clients: ${problem}`), 'dim')]]
+      : [];
   return <ScrollWindow title="Calls of clients" rows={[head, ...rows.slice(start), ...note]} {...area} />;
 }

@@ -42,7 +42,7 @@ function faultFacts(result: TestResult, maxNamed: number): readonly Fact[] {
   const elections = electionsOf(result) ?? 0;
   return [
     ['Faults', elections === 0 ? during : `${during}; ${count(elections, 'election')}`, 2],
-    ['Earlier faults', listText(startingFaults, '; ', maxNamed), 2],
+    ['Faults before', listText(startingFaults, '; ', maxNamed), 2],
   ];
 }
 
