@@ -46,9 +46,16 @@ interface ForwardParts {
   readonly settle: (outcome: Outcome) => void;
 }
 
+interface Read {
+  readonly id: BatchId;
+  readonly commands: readonly CommandArguments[];
+  readonly database: number;
+}
+
 interface Question {
   readonly id: BatchId;
   readonly leader: number;
+  readonly isOrdered: boolean;
   readonly cancel: () => void;
 }
 
@@ -66,8 +73,12 @@ export class ForwardedReads {
     parts.engine.onOutcome(outcome => this.#answer(outcome));
   }
 
-  /** Returns false if the node has stopped. */
-  send(id: BatchId, commands: readonly CommandArguments[], database: number, leader: number): boolean {
+  /**
+   * Returns false if the node has stopped.
+   *
+   * @param isOrdered whether the gateway may send later commands of the same connection before this read has its outcome
+   */
+  send({ id, commands, database }: Read, leader: number, isOrdered = false): boolean {
     const { others, later, timeoutMs } = this.#parts;
     const texts = [
       String(leader),
@@ -83,9 +94,18 @@ export class ForwardedReads {
     this.#asked.set(reported.number, {
       id,
       leader,
+      isOrdered,
       cancel: later(() => this.#finish(reported.number, null), timeoutMs),
     });
     return true;
+  }
+
+  /**
+   * Refuses the open reads that later commands could overtake. Call this when those commands begin to take another way. For example, the disk
+   * has space again, the node accepts a SET, and the leader applies that SET before it executes an earlier GET of the same connection.
+   */
+  refuseOrdered(): void {
+    for (const [number, { isOrdered }] of this.#asked) if (isOrdered) this.#finish(number, null);
   }
 
   /** Returns false if the message is for the gateway. */

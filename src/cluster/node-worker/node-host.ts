@@ -115,6 +115,8 @@ export class NodeHost {
   /** Leader and term that were last written to the node's shared flags. */
   #followed: RaftId = NONE;
   #followedTerm = 0;
+  /** `NodeDriver.readDelegate` after the last turn. */
+  #readDelegate: RaftId = NONE;
 
   /** Recovers the node from its disk. @throws any problem that storage finds */
   constructor(place: NodePlace) {
@@ -383,7 +385,7 @@ export class NodeHost {
         this.#cores?.called(now());
         const { readDelegate } = this.#driver;
         const mustForward = readDelegate !== NONE && consistency !== 'stale' && predecessor === undefined;
-        if (mustForward && this.#forwarded.send(id, commands, database, nodeOf(readDelegate))) return;
+        if (mustForward && this.#forwarded.send({ id, commands, database }, nodeOf(readDelegate))) return;
         this.#driver.read(id, commands, consistency, database, predecessor);
         this.#loop.called();
       },
@@ -490,9 +492,10 @@ export class NodeHost {
   /** Forwards the reads that began before the disk was full, or before the node knew its leader. They would otherwise time out. */
   #forwardWaitingReads(): void {
     const { readDelegate } = this.#driver;
+    if (readDelegate !== this.#readDelegate) this.#forwarded.refuseOrdered();
+    this.#readDelegate = readDelegate;
     if (readDelegate === NONE) return;
-    for (const { id, commands, database } of this.#driver.takeReads())
-      this.#forwarded.send(id, commands, database, nodeOf(readDelegate));
+    for (const read of this.#driver.takeReads()) this.#forwarded.send(read, nodeOf(readDelegate), true);
   }
 
   readonly #trouble = (isMemoryFull: boolean): HealthProblem | undefined =>

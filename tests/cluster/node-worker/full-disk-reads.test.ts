@@ -59,6 +59,37 @@ test(
 );
 
 test(
+  'a read that the leader has taken over never sees a later write of its connection',
+  inCluster(async scene => {
+    const { leader, follower, other, connect } = scene;
+    const [writer, reader] = [await connect(leader), await connect(follower)];
+    await sleep(500);
+    await run(scene, `clog ${leader} ${follower}`, `disk ${follower} full`);
+    await writer.set('k', 'earlier');
+    await run(scene, `clog ${follower} ${leader}`);
+    const read = reader.get('k').catch(() => 'earlier');
+    await sleep(5);
+    // The follower finds its disk full, and forwards the read. The disk has space again before the read arrives.
+    await run(scene, `clog ${leader} ${follower} off`);
+    await sleep(5);
+    await run(scene, `disk ${follower} ok`);
+    await sleep(120);
+    const write = reader.set('k', 'later');
+    await sleep(5);
+    // The leader confirms the read and commits the write in one turn.
+    await run(
+      scene,
+      `clog ${leader} ${follower}`,
+      `clog ${other} ${leader}`,
+      `clog ${follower} ${leader} off`,
+    );
+    await sleep(20);
+    await run(scene, 'heal');
+    assert.deepEqual([await read, await write], ['earlier', 'OK']);
+  }),
+);
+
+test(
   'the target of a transfer answers reads after it has failed to store its term',
   inCluster(async scene => {
     const { leader, follower, connect } = scene;
