@@ -161,8 +161,17 @@ export function answerVote(state: RaftState, request: RequestVote): void {
 const VOTE_ELECTIONS_MAX = 4;
 
 /** Returns the time that another node may need to store a vote: it finishes a running fsync, and then does another one. */
-const ticksForVote = ({ syncTicks, config }: RaftState): number =>
-  Math.min(2 * syncTicks, VOTE_ELECTIONS_MAX * config.electionTicks);
+const ticksForVote = ({ syncTicks, lateVoteTicks, config }: RaftState): number =>
+  Math.min(Math.max(2 * syncTicks, lateVoteTicks), VOTE_ELECTIONS_MAX * config.electionTicks);
+
+/**
+ * Pre-candidate: notes a vote for the election that this node has given up. The next election waits that long. Otherwise a node with a fast
+ * disk would never get the vote of a slow one, and its requests would keep the slow node from campaigning.
+ */
+export function noteLateVote(state: RaftState, answer: RequestVoteReply): void {
+  if (!answer.reject && answer.from !== state.id && state.askedAt !== null)
+    state.lateVoteTicks = state.now - state.askedAt;
+}
 
 /**
  * Returns the ticks that a node adds to its election timeout while it waits for the result of a vote. The result is 0 unless the disks are
@@ -209,7 +218,10 @@ export function countVote(state: RaftState, answer: RequestVoteReply): void {
   const outcome = state.tracker.recordVote(answer.from, !answer.reject);
   if (hasBecomeDurable && holdsVoteRequests(state)) {
     // The voters get a whole timeout for their own fsync.
-    if (state.role === 'candidate') state.electionElapsed = 0;
+    if (state.role === 'candidate') {
+      state.electionElapsed = 0;
+      state.askedAt = state.now;
+    }
     sendVoteRequests(state);
   }
   if (outcome === 'pending' || (outcome === 'lost' && !state.config.concedes)) return;

@@ -79,6 +79,7 @@ export function becomeLeader(state: RaftState): void {
   reset(state, state.term);
   state.role = 'leader';
   state.leader = state.id;
+  state.lateVoteTicks = 0;
   const { self } = state.tracker;
   assert(self !== undefined, 'a leader is a member when it is elected');
   self.becomeReplicate();

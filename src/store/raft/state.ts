@@ -52,6 +52,10 @@ export class RaftState {
   electionDelay = 0;
   /** Duration of this node's last fsync. It stands in for that of the other nodes. */
   syncTicks = 0;
+  /** Tick at which the vote requests of this node's last election have left. Null before its first election. */
+  askedAt: number | null = null;
+  /** Ticks after which a vote has arrived too late for that election. 0 if this node has known a leader since then. */
+  lateVoteTicks = 0;
 
   /** Ticks since this node started. */
   now = 0;
@@ -97,6 +101,7 @@ export class RaftState {
   renewPromise(leader: RaftId): void {
     this.#promisedUntil = this.now + this.config.votesAfterTicks;
     this.promisedTo = leader;
+    this.lateVoteTicks = 0;
   }
 
   /**

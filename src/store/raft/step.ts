@@ -4,7 +4,14 @@
  *
  * @module
  */
-import { answerVote, countVote, ignoresCandidate, refuseVote, startElection } from './election.js';
+import {
+  answerVote,
+  countVote,
+  ignoresCandidate,
+  noteLateVote,
+  refuseVote,
+  startElection,
+} from './election.js';
 import { handleFromLeader, stepFollower } from './follower.js';
 import { stepLeader } from './leader.js';
 import { entriesBytes } from './log/entry-size.js';
@@ -54,6 +61,7 @@ function stepCandidate(state: RaftState, message: Message): void {
       throw new RaftError('proposal-dropped');
     case 'RequestVoteReply':
       if (state.role === 'candidate') countVote(state, message);
+      else noteLateVote(state, message);
       return;
     case 'PreVoteReply':
       // A granted pre-vote repeats the term of its request.

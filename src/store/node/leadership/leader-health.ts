@@ -66,6 +66,8 @@ export class LeaderHealth {
    */
   #handOverFromStuckDisk(nowTick: number): void {
     const { options, raft, environment, successors } = this.#parts;
+    // The target may still be storing its term. A second target would campaign in the same term, and split the vote.
+    if (raft.isTransferring) return;
     const { configuration, progress } = raft.status();
     const { voters } = configuration;
     const stored = progress.find(({ id }) => id === raft.id)?.match ?? 0;

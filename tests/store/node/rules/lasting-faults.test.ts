@@ -71,6 +71,23 @@ test('a leader with a full disk offers its leadership to each voter in turn', ()
   }
 });
 
+test('a leader with a hanging disk makes no second offer while the first target has time to store its term', () => {
+  const { script, a, b, c } = withLeader();
+  const { term } = a.driver;
+  a.disk.holdSyncs();
+  a.write('set k 1');
+  script.advance(HEARTBEAT_MS);
+  for (const node of [b, c]) node.disk.holdSyncs();
+  a.write('set k 2');
+  script.until(() => a.events('disk-transfer').length > 0);
+  script.advance(0.8 * ELECTION_MS);
+  c.disk.releaseSyncs();
+  b.disk.finishSyncs();
+  script.advance(0.6 * ELECTION_MS);
+  b.disk.releaseSyncs();
+  assert.equal([b.driver.role, b.driver.term], ['leader', term + 1]);
+});
+
 test('a repeated handover chooses another voter, even if that voter answers later', () => {
   const { script, a, b, c } = withLeader();
   script.drop({ type: 'TimeoutNow', to: b });
@@ -113,21 +130,22 @@ test('a node that knows of its full disk does not campaign for a transfer', () =
   assert.equal([b.driver.role, b.driver.term], ['follower', a.driver.term]);
 });
 
-test('three nodes whose fsyncs take one and a half election timeouts replace their leader', () => {
-  const { script, a, b, c } = withLeader();
-  const syncMs = 1.5 * ELECTION_MS;
-  const successor = () => [b, c].find(({ driver }) => driver.role === 'leader');
-  const waitedMs = new Map([b, c].map(node => [node, 0]));
-  for (const node of [b, c]) node.disk.holdSyncs();
-  a.crash();
-  script.until(() => {
-    for (const [node, ms] of waitedMs) {
-      waitedMs.set(node, node.disk.isSyncing && ms < syncMs ? ms + 1 : 0);
-      if (ms === syncMs) node.disk.finishSyncs();
-    }
-    return successor() !== undefined;
-  }, 15 * ELECTION_MS);
-  assert.ok(successor()?.driver.hasSlowDisk);
-});
+for (const slow of [['b', 'c'], ['b'], ['c']] as const) {
+  test(`the leader is replaced if the fsyncs of ${slow.join(' and ')} take one and a half election timeouts`, () => {
+    const { script, a, b, c } = withLeader();
+    const syncMs = 1.5 * ELECTION_MS;
+    const waitedMs = new Map(slow.map(name => [script[name], 0]));
+    for (const node of waitedMs.keys()) node.disk.holdSyncs();
+    a.crash();
+    script.until(() => {
+      for (const [node, ms] of waitedMs) {
+        waitedMs.set(node, node.disk.isSyncing && ms < syncMs ? ms + 1 : 0);
+        if (ms === syncMs) node.disk.finishSyncs();
+      }
+      return [b, c].some(({ driver }) => driver.role === 'leader');
+    }, 15 * ELECTION_MS);
+    for (const node of waitedMs.keys()) assert.ok(node.driver.hasSlowDisk);
+  });
+}
 
 test.run();
