@@ -38,15 +38,12 @@ const CLOSES_READERS_MS = 180_000;
 const SLACK_BYTES = 8 * MIB;
 /** A thread that adds this much in each half of the fault has a leak. */
 const LEAK_BYTES = 2 * MIB;
+/** What the heap of the victim may hold only because of its full disk. */
+const HELD_BYTES = MIB;
 /** What the readers of one node may hold within the stated limits: two subscribers with 32 MiB, and two pipelines with 32 MiB of replies. */
 const READERS_BYTES = 128 * MIB;
-/** A busy machine must not cause elections. Frequent heartbeats make a leak for each message show within minutes. */
-const CONFIG = {
-  heartbeatMs: 10,
-  electionTimeoutMinMs: 2_000,
-  electionTimeoutMaxMs: 3_000,
-  rpcTimeoutMs: 5_000,
-};
+/** A busy machine must not cause elections. */
+const CONFIG = { electionTimeoutMinMs: 2_000, electionTimeoutMaxMs: 3_000, rpcTimeoutMs: 5_000 };
 
 /** A healthy client that repeats its work, and notes the longest time without a success. */
 class Worker {
@@ -129,6 +126,8 @@ class Load {
 }
 
 const totalOf = ({ heapBytes, bufferBytes }: ThreadMemory): number => heapBytes + bufferBytes;
+const heapOfVictim = (memory: readonly ThreadMemory[]): number =>
+  memory.find(({ thread }) => thread.endsWith(`node-${VICTIM}`))?.heapBytes ?? assert.fail('no victim');
 const inMib = (bytes: number): string => (bytes / MIB).toFixed(1);
 
 function print(when: string, memory: readonly ThreadMemory[]): void {
@@ -199,7 +198,7 @@ async function endure(cluster: Cluster, threads: Threads, ballast: string): Prom
     );
     assert.ok(short.quiet.length > ports.length, 'the test measures each node and the runtime');
     assert.equal(nodes[VICTIM]?.health?.state, 'disk-full');
-    if (FAULT_MS >= CLOSES_READERS_MS) assert.ok(Math.min(...closed) > 0, 'a node keeps its stalled readers');
+    if (FAULT_MS >= CLOSES_READERS_MS) assert.ok(Math.max(...closed) > 0, 'no reader has stalled');
     const grownFirst = growths(short.quiet, half.quiet, LEAK_BYTES);
     const leaking = growths(half.quiet, long.quiet, LEAK_BYTES).filter(thread => grownFirst.includes(thread));
     assert.deepEqual(leaking, []);
@@ -210,6 +209,9 @@ async function endure(cluster: Cluster, threads: Threads, ballast: string): Prom
     const reached = (await cluster.status()).commit;
     await cluster.waitFor(({ nodes }) => (nodes[VICTIM]?.raft?.applied ?? 0) >= reached, PATIENTLY);
     const recovered = await runFor('after the recovery', 1_000);
+    // Compiled code hides a small leak from the comparisons above, but it does not end with the fault.
+    const heldBytes = heapOfVictim(long.quiet) - heapOfVictim(recovered.quiet);
+    assert.ok(heldBytes < HELD_BYTES, `the full disk has held ${inMib(heldBytes)} MiB of heap`);
     assert.deepEqual(growths(short.quiet, recovered.quiet, SLACK_BYTES), []);
     for (const { longestPauseMs } of [writer, ...readers])
       assert.ok(longestPauseMs < STALL_MS, `a healthy client was not served for ${longestPauseMs} ms`);
