@@ -178,8 +178,9 @@ export function noteLateVote(state: RaftState, answer: RequestVoteReply): void {
  * slow. For example, with a timeout of 300 ms and an fsync of 400 ms, each candidate would otherwise give up before its first vote arrives.
  */
 export function slowVoteTicks(state: RaftState): number {
-  const { role, vote, leader, config } = state;
-  const awaitsResult = vote !== NONE && leader === NONE && role !== 'pre-candidate';
+  const { role, term, vote, leader, log, config } = state;
+  // An entry of this term shows that its election is over. A leader that has stepped down has such an entry.
+  const awaitsResult = vote !== NONE && leader === NONE && role !== 'pre-candidate' && log.lastTerm < term;
   return awaitsResult ? Math.max(0, ticksForVote(state) - config.electionTicks) : 0;
 }
 

@@ -181,4 +181,17 @@ for (const slow of [['b', 'c'], ['b'], ['c']] as const) {
   });
 }
 
+test('one slow fsync does not delay the campaign of a leader that has stepped down', () => {
+  const { script, a, b, c } = withLeader();
+  c.crash();
+  const loss = script.isolate(b);
+  a.disk.holdSyncs();
+  a.write('set k v');
+  script.advance(1.5 * ELECTION_MS);
+  a.disk.releaseSyncs();
+  script.until(() => a.driver.role !== 'leader');
+  loss.end();
+  script.until(() => a.driver.role === 'leader', 2 * ELECTION_MS);
+});
+
 test.run();
