@@ -92,7 +92,7 @@ export class Judge {
   }
 }
 
-export const needsWorkload = (workload: string): string => `needs --workload ${workload}`;
+const needsWorkload = (workload: string): string => `needs --workload ${workload}`;
 
 /** The checker leaves out the probes, but a conversation can also prove that the store is not linearizable. */
 function withProbeProofs(check: CheckResult, verdicts: readonly GuaranteeVerdict[]): CheckResult {

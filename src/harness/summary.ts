@@ -89,7 +89,7 @@ export function readCounts(check: CheckResult, { readsByKey }: Measurements): Re
   return counts;
 }
 
-export const millisecondsText = (value: number): string => (value < 10 ? value.toFixed(2) : value.toFixed(0));
+const millisecondsText = (value: number): string => (value < 10 ? value.toFixed(2) : value.toFixed(0));
 
 export function tableText({ title, columns, rows }: ExperimentTable): string {
   const cells = [columns, ...rows.map(row => row.map(String))];

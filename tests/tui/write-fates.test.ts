@@ -32,9 +32,8 @@ class Student {
   /** Types a line, and does not wait for its reply. */
   send(line: string): Promise<unknown> {
     const effects = this.user.press(':').type(line).press('enter').press().effects();
-    return Promise.all(
-      effects.map(effect => effect.kind === 'execute' && this.#commands.execute(effect.id, effect.line)),
-    );
+    const sent = effects.filter(effect => effect.kind === 'execute');
+    return Promise.all(sent.map(effect => this.#commands.execute(effect.id, effect.line)));
   }
 
   async run(...lines: readonly string[]): Promise<void> {
