@@ -40,6 +40,8 @@ const SLACK_BYTES = 8 * MIB;
 const LEAK_BYTES = 2 * MIB;
 /** What the heap of the victim may hold only because of its full disk. */
 const HELD_BYTES = MIB;
+/** The victim may go on accepting entries, up to 64 MiB. Each of them may keep this much memory. */
+const UNSTORED = { maxBytes: 128 * MIB, entryBytes: 2 * MESSAGE.length, entryHeapBytes: 1024 };
 /** What the readers of one node may hold within the stated limits: two subscribers with 32 MiB, and two pipelines with 32 MiB of replies. */
 const READERS_BYTES = 128 * MIB;
 /** A busy machine must not cause elections. */
@@ -125,9 +127,21 @@ class Load {
   }
 }
 
+interface Sample {
+  readonly threads: readonly ThreadMemory[];
+  /** Number of entries that the victim has accepted, but not applied. */
+  readonly unstoredEntries: number;
+}
+
+async function sample(cluster: Cluster, threads: Threads): Promise<Sample> {
+  const measured = await threads.measure();
+  const { lastIndex = 0, applied = 0 } = (await cluster.status()).nodes[VICTIM]?.raft ?? {};
+  return { threads: measured, unstoredEntries: lastIndex - applied };
+}
+
 const totalOf = ({ heapBytes, bufferBytes }: ThreadMemory): number => heapBytes + bufferBytes;
-const heapOfVictim = (memory: readonly ThreadMemory[]): number =>
-  memory.find(({ thread }) => thread.endsWith(`node-${VICTIM}`))?.heapBytes ?? assert.fail('no victim');
+const isVictim = ({ thread }: ThreadMemory): boolean => thread.endsWith(`node-${VICTIM}`);
+const heapOfVictim = ({ threads }: Sample): number => threads.find(isVictim)?.heapBytes ?? assert.fail();
 const inMib = (bytes: number): string => (bytes / MIB).toFixed(1);
 
 function print(when: string, memory: readonly ThreadMemory[]): void {
@@ -138,27 +152,31 @@ function print(when: string, memory: readonly ThreadMemory[]): void {
 }
 
 /** Returns the threads that have more than `allowedBytes` above their earlier memory. */
-function growths(before: readonly ThreadMemory[], after: readonly ThreadMemory[], allowedBytes: number) {
+function growths(before: Sample, after: Sample, allowedBytes: number) {
   assert.deepEqual(
-    after.map(({ thread }) => thread),
-    before.map(({ thread }) => thread),
+    after.threads.map(({ thread }) => thread),
+    before.threads.map(({ thread }) => thread),
     'a thread has restarted',
   );
-  return after
-    .filter((now, at) => totalOf(now) - totalOf(before[at] ?? now) > allowedBytes)
-    .map(({ thread }) => thread);
+  const accepted = Math.max(0, after.unstoredEntries - before.unstoredEntries);
+  const unstoredBytes = Math.min(UNSTORED.maxBytes, accepted * UNSTORED.entryBytes);
+  const hasGrown = (now: ThreadMemory, at: number): boolean =>
+    totalOf(now) - totalOf(before.threads[at] ?? now) > allowedBytes + (isVictim(now) ? unstoredBytes : 0);
+  return after.threads.filter(hasGrown).map(({ thread }) => thread);
 }
 
 async function fillVolume(cluster: Cluster, ballast: string): Promise<void> {
   assert.throws(() => writeFileSync(ballast, Buffer.alloc(VOLUME_MB * MIB)), /ENOSPC/);
-  // The node may have reserved space for its log.
-  await eventually('the former leader has a full disk', async () => {
-    await cluster.put('filler', MESSAGE.repeat(8)).catch(() => {});
-    const { leader, nodes } = await cluster.status();
-    return (
-      (leader !== null && leader !== VICTIM && nodes[VICTIM]?.health?.state === 'disk-full') || undefined
-    );
+  // The node may have reserved space for its log. Further fillers would make each probe of the next leader as large as it can be.
+  await eventually('the disk is full', async () => {
+    await cluster.put('filler', MESSAGE.repeat(4)).catch(() => {});
+    return (await cluster.status()).nodes[VICTIM]?.health?.state === 'disk-full' || undefined;
   });
+  await cluster.waitFor(
+    ({ leader, nodes }) =>
+      leader !== null && leader !== VICTIM && nodes[VICTIM]?.health?.state === 'disk-full',
+    PATIENTLY,
+  );
 }
 
 async function endure(cluster: Cluster, threads: Threads, ballast: string): Promise<void> {
@@ -174,13 +192,13 @@ async function endure(cluster: Cluster, threads: Threads, ballast: string): Prom
   const runFor = async (name: string, ms: number) => {
     troublesome.start();
     await delay(ms);
-    const busy = await threads.measure();
+    const busy = await sample(cluster, threads);
     troublesome.stop();
     // A node releases a connection and its subscriptions within its timeouts.
     await delay(CONFIG.rpcTimeoutMs);
-    const quiet = await threads.measure();
-    print(`${name}, busy`, busy);
-    print(`${name}, quiet`, quiet);
+    const quiet = await sample(cluster, threads);
+    print(`${name}, busy`, busy.threads);
+    print(`${name}, quiet`, quiet.threads);
     return { busy, quiet };
   };
   try {
@@ -196,7 +214,7 @@ async function endure(cluster: Cluster, threads: Threads, ballast: string): Prom
     process.stdout.write(
       `${writer.successes} writes, ${reads} reads, ${troublesome.visits} visits, slow readers closed: ${closed}\n`,
     );
-    assert.ok(short.quiet.length > ports.length, 'the test measures each node and the runtime');
+    assert.ok(short.quiet.threads.length > ports.length, 'the test measures each node and the runtime');
     assert.equal(nodes[VICTIM]?.health?.state, 'disk-full');
     if (FAULT_MS >= CLOSES_READERS_MS) assert.ok(Math.max(...closed) > 0, 'no reader has stalled');
     const grownFirst = growths(short.quiet, half.quiet, LEAK_BYTES);
@@ -211,7 +229,8 @@ async function endure(cluster: Cluster, threads: Threads, ballast: string): Prom
     const recovered = await runFor('after the recovery', 1_000);
     // Compiled code hides a small leak from the comparisons above, but it does not end with the fault.
     const heldBytes = heapOfVictim(long.quiet) - heapOfVictim(recovered.quiet);
-    assert.ok(heldBytes < HELD_BYTES, `the full disk has held ${inMib(heldBytes)} MiB of heap`);
+    const allowedBytes = HELD_BYTES + long.quiet.unstoredEntries * UNSTORED.entryHeapBytes;
+    assert.ok(heldBytes < allowedBytes, `the full disk has held ${inMib(heldBytes)} MiB of heap`);
     assert.deepEqual(growths(short.quiet, recovered.quiet, SLACK_BYTES), []);
     for (const { longestPauseMs } of [writer, ...readers])
       assert.ok(longestPauseMs < STALL_MS, `a healthy client was not served for ${longestPauseMs} ms`);
