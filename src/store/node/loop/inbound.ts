@@ -5,7 +5,6 @@
  */
 
 import { NONE, type RaftId } from '../../raft/types/ids.js';
-import type { AppendEntries } from '../../raft/types/message.js';
 import { ownReading } from '../clock/query-stamps.js';
 import { keysMsOf } from '../environment.js';
 import { NodeError } from '../node-error.js';
@@ -160,7 +159,7 @@ export class Inbound {
         // Drops the message; the leader retries. Otherwise the work that waits for the disk could grow without limit.
         if (message.entries.length > 0 && pipeline.isBehind) return;
         watch.heard(message.from === raft.leader);
-        this.#core.step(withOwnNewEntries(message, raft.lastIndex));
+        this.#core.step(message);
         return;
       case 'Heartbeat':
         checkHeartbeat(this.#parts, message);
@@ -273,20 +272,4 @@ function decodeAt(frame: Frame, kind: number, start: number, end: number): NodeM
 function isFrom(frame: Frame, message: NodeMessage): boolean {
   if (message.type === 'TransferLeader' || message.type === 'ReadIndex') return message.from > 0;
   return nodeOf(message.from) === frame.from;
-}
-
-/**
- * Copies the new entries of a message that repeats known ones. An entry is a view of its frame, and keeps the whole frame in memory.
- *
- * For example, a follower with a full disk answers no probe. Each probe then repeats all entries of the previous one, and adds a few.
- */
-function withOwnNewEntries(message: AppendEntries, lastIndex: number): AppendEntries {
-  const { prevLogIndex, entries } = message;
-  if (prevLogIndex >= lastIndex || prevLogIndex + entries.length <= lastIndex) return message;
-  return {
-    ...message,
-    entries: entries.map(entry =>
-      entry.index > lastIndex ? { ...entry, data: new Uint8Array(entry.data) } : entry,
-    ),
-  };
 }

@@ -1,7 +1,6 @@
 /** Tests what a node keeps and retries while a fault lasts. `tests/sim/endurance` measures the same on whole clusters. */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { collectGarbage } from '../../../../src/base/system/collect-garbage.js';
 import { ELECTION_MS, HEARTBEAT_MS, withLeader } from '../script/script.js';
 import type { ScriptDisk } from '../script/script-disk.js';
 
@@ -42,38 +41,6 @@ for (const [name, { begin, end }] of Object.entries(STUCK_DISKS)) {
     assert.equal([b.status.raft.term, b.status.raft.vote], [500, a.node]);
   });
 }
-
-test('a follower with a full disk keeps the new entries of each probe, but not the repeated ones', () => {
-  const { script, a, b } = withLeader();
-  script.drop();
-  b.disk.becomes('full');
-  const { term, lastIndex } = b.driver;
-  const bufferBytes = (): number => {
-    // V8 frees buffers in the background, and the second collection waits for that.
-    collectGarbage();
-    collectGarbage();
-    return process.memoryUsage().arrayBuffers;
-  };
-  const before = bufferBytes();
-  const data = new Uint8Array(8 * 1024);
-  const probe = {
-    type: 'AppendEntries',
-    term,
-    prevLogIndex: lastIndex,
-    prevLogTerm: term,
-    commit: 0,
-  } as const;
-  const entries = Array.from(
-    { length: 100 },
-    (_, at) => ({ index: lastIndex + 1 + at, term, type: 'normal', data }) as const,
-  );
-  for (let count = 1; count <= entries.length; count++)
-    b.receive(a, { ...probe, entries: entries.slice(0, count) });
-  b.forget();
-  const grownBytes = bufferBytes() - before;
-  assert.is(b.driver.lastIndex, lastIndex + entries.length);
-  assert.ok(grownBytes < 10 * entries.length * data.length, `${grownBytes} bytes`);
-});
 
 test('a follower with a full disk accepts a limited number of tiny entries', () => {
   const { script, a, b } = withLeader();
