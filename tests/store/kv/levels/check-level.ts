@@ -4,15 +4,14 @@
  * @module
  */
 import * as assert from 'uvu/assert';
-import { Replica } from '../replica.js';
-import { firstDifference, pinOf, readPins, readSections } from './pins.js';
+import { firstDifference, pinOf, readPins, readSections, THIS_VERSION } from './pins.js';
 
 const sections = readSections();
 
 export function checkLevel(level: number): void {
   const pinned = readPins()[level];
   assert.ok(pinned !== undefined, `format level ${level} has no pin: run "npm run pins"`);
-  const found = pinOf(sections, level, new Replica(undefined, level).machine);
+  const found = pinOf(sections, level, THIS_VERSION);
   if (found.digest === pinned.digest) return;
   assert.unreachable(
     `format level ${level} gives other results, so replicas of two versions would differ. The difference begins in these commands:\n` +

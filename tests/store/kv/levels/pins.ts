@@ -9,9 +9,10 @@
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { gunzipSync } from 'node:zlib';
+import { AppliedState } from '../../../../src/store/kv/applied-state.js';
 import { ByteWriter } from '../../../../src/store/kv/bytes/byte-writer.js';
 import { writeReply } from '../../../../src/store/kv/replies/reply-codec.js';
-import type { StateMachine } from '../../../../src/store/kv/state-machine.js';
+import { StateMachine } from '../../../../src/store/kv/state-machine.js';
 import { type PlannedEntry, PlannedLog } from '../random/planned-log.js';
 
 export interface Section {
@@ -20,13 +21,19 @@ export interface Section {
 }
 
 export interface Pin {
-  /** SHA-256 of all batches, replies, state hashes and sizes of the data. */
+  /** SHA-256 of all batches, replies and state hashes. The size of the data and the steps of the commands count too, because limits compare them. */
   readonly digest: string;
   /** One character for every `ENTRIES_PER_MARK` entries, to find the first difference. */
   readonly marks: string;
 }
 
-export type Machine = Pick<StateMachine, 'apply' | 'hash' | 'lastApplied' | 'byteSize'>;
+/** The classes of one version. */
+export interface Version {
+  readonly AppliedState: typeof AppliedState;
+  readonly StateMachine: typeof StateMachine;
+}
+
+export const THIS_VERSION: Version = { AppliedState, StateMachine };
 
 const FOLDER = new URL('../../../../../tests/store/kv/levels/', import.meta.url);
 export const LOG_FILE = new URL('log.json.gz', FOLDER);
@@ -44,7 +51,10 @@ const entriesAt = (sections: readonly Section[], level: number): readonly Planne
   sections.filter(({ fromLevel }) => fromLevel <= level).flatMap(({ entries }) => entries);
 
 /** Plays the log on an empty state machine. */
-export function pinOf(sections: readonly Section[], level: number, machine: Machine): Pin {
+export function pinOf(sections: readonly Section[], level: number, version: Version): Pin {
+  const state = new version.AppliedState();
+  state.level = level;
+  const machine = new version.StateMachine(state);
   const log = new PlannedLog(level);
   const out = new ByteWriter(BUFFER_BYTES, BUFFER_BYTES);
   const all = createHash('sha256');
@@ -54,7 +64,8 @@ export function pinOf(sections: readonly Section[], level: number, machine: Mach
     log.play(entry, data => {
       out.bytes(data, 0, data.length);
       const { outcome, replies } = machine.apply(machine.lastApplied + 1, entry.term, data);
-      writeReply(out, [outcome, replies, machine.hash(), machine.byteSize]);
+      const { totalSteps } = state.context.budget.meter;
+      writeReply(out, [outcome, replies, machine.hash(), machine.byteSize, totalSteps]);
       return replies;
     });
     if ((number + 1) % ENTRIES_PER_MARK !== 0 && number + 1 < entries.length) continue;

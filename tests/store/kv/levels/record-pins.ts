@@ -8,15 +8,22 @@ import { existsSync, writeFileSync } from 'node:fs';
 import { pathToFileURL } from 'node:url';
 import { gzipSync } from 'node:zlib';
 import { SAMPLES, sampleData, sampleWords } from '../../../../bench/loads/command-samples.js';
-import type { AppliedState } from '../../../../src/store/kv/applied-state.js';
 import { FIRST_LEVEL, NEWEST_LEVEL } from '../../../../src/store/kv/level.js';
 import { releasedBuild } from '../../../helpers/released-build.js';
 import { RELEASED_LEVEL, RELEASES } from '../../../helpers/releases.js';
 import { AGREED_COMMANDS } from '../agreed-commands.js';
-import type { PlannedEntry } from '../random/planned-log.js';
+import type { PlannedEntry, PlannedRecord } from '../random/planned-log.js';
 import { isAdmitted, plainEntry, randomLog } from '../random/random-log.js';
-import { Replica } from '../replica.js';
-import { LOG_FILE, type Machine, PINS_FILE, type Pin, pinOf, readSections, type Section } from './pins.js';
+import {
+  LOG_FILE,
+  PINS_FILE,
+  type Pin,
+  pinOf,
+  readSections,
+  type Section,
+  THIS_VERSION,
+  type Version,
+} from './pins.js';
 
 const FIRST_ROUNDS = 3;
 
@@ -31,11 +38,30 @@ function newSamples(sections: readonly Section[]): PlannedEntry[] {
   return commands.length === 0 ? [] : [['flushall'], ...sampleData(120), ...commands].map(plainEntry);
 }
 
+/** Returns entries that exceed the bounds on expiries per entry, results per session, and scripts that EVAL has stored. */
+function boundEntries(): PlannedEntry[] {
+  const many = (count: number, record: (at: number) => PlannedRecord): PlannedEntry => ({
+    ...plainEntry([]),
+    records: Array.from({ length: count }, (_, at) => record(at)),
+  });
+  const counting = many(140, at => ({ commands: [['incr', 'n']], once: [1, 1 + at] }));
+  return [
+    plainEntry(['raft.session']),
+    counting,
+    counting,
+    many(1100, at => ({ commands: [['psetex', `k${at}`, '1', '']] })),
+    plainEntry(['dbsize']),
+    many(510, at => ({ commands: [['eval', `--${at}`, '0']] })),
+    plainEntry(['script', 'flush']),
+  ];
+}
+
 /** Returns the sections of the released format levels. They are generated only once. */
 function releasedSections(): readonly Section[] {
   if (existsSync(LOG_FILE)) return readSections().filter(({ fromLevel }) => fromLevel <= RELEASED_LEVEL);
   const cases = Object.values(AGREED_COMMANDS).flatMap(commands => [['flushall'], ...commands]);
   const entries = [
+    ...boundEntries(),
     ...newSamples([]),
     ...cases.filter(isAdmitted).map(plainEntry),
     ...randomLog(1, FIRST_ROUNDS),
@@ -43,29 +69,25 @@ function releasedSections(): readonly Section[] {
   return [{ fromLevel: FIRST_LEVEL, entries }];
 }
 
-/** Returns a function that creates a state machine of the last release. */
-async function releasedMachines(): Promise<(level: number) => Machine> {
+async function lastRelease(): Promise<Version> {
   const { commit = '' } = RELEASES.at(-1) ?? {};
   const main = releasedBuild(commit);
   if (main === null)
     throw new Error(`the history does not reach back to ${commit}: run "git fetch --unshallow"`);
-  const load = (file: string): Promise<unknown> =>
-    import(new URL(`../store/kv/${file}`, pathToFileURL(main)).href);
-  const states = (await load('applied-state.js')) as { readonly AppliedState: typeof AppliedState };
-  const machines = (await load('state-machine.js')) as {
-    readonly StateMachine: new (state: AppliedState) => Machine;
-  };
-  return level => new machines.StateMachine(Object.assign(new states.AppliedState(), { level }));
+  const load = async (file: string): Promise<Version> =>
+    (await import(new URL(`../store/kv/${file}`, pathToFileURL(main)).href)) as Version;
+  const { AppliedState } = await load('applied-state.js');
+  const { StateMachine } = await load('state-machine.js');
+  return { AppliedState, StateMachine };
 }
 
 const released = releasedSections();
 const added = NEWEST_LEVEL > RELEASED_LEVEL ? newSamples(released) : [];
 const sections = added.length === 0 ? released : [...released, { fromLevel: NEWEST_LEVEL, entries: added }];
-const releasedMachine = await releasedMachines();
+const release = await lastRelease();
 const pins: Record<number, Pin> = {};
 for (let level = FIRST_LEVEL; level <= NEWEST_LEVEL; level++) {
-  const machine = level <= RELEASED_LEVEL ? releasedMachine(level) : new Replica(undefined, level).machine;
-  pins[level] = pinOf(sections, level, machine);
+  pins[level] = pinOf(sections, level, level <= RELEASED_LEVEL ? release : THIS_VERSION);
 }
 writeFileSync(LOG_FILE, gzipSync(JSON.stringify(sections), { level: 9 }));
 writeFileSync(PINS_FILE, `${JSON.stringify(pins, null, 2)}\n`);
