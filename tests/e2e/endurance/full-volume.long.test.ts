@@ -258,7 +258,11 @@ if (unmount === null) rmSync(folder, { recursive: true });
     const threads = new Threads();
     try {
       const cluster = await startCluster({ nodes: 3, dataDirectory: folder, config: CONFIG });
-      await endure(cluster, threads, join(volume, 'ballast')).finally(() => cluster.stop());
+      try {
+        await endure(cluster, threads, join(volume, 'ballast'));
+      } finally {
+        await cluster.stop();
+      }
       assert.deepEqual(problemsOf(inspectData(folder)), []);
     } finally {
       threads.close();
