@@ -139,7 +139,9 @@ async function sample(cluster: Cluster, threads: Threads): Promise<Sample> {
   return { threads: measured, unstoredEntries: lastIndex - applied };
 }
 
-const totalOf = ({ heapBytes, bufferBytes }: ThreadMemory): number => heapBytes + bufferBytes;
+/** Heap and buffers count apart, because a leader under load has one or two buffers of 1 MiB in use at any moment. */
+const growthOf = (before: ThreadMemory, now: ThreadMemory): number =>
+  Math.max(now.heapBytes - before.heapBytes, now.bufferBytes - before.bufferBytes);
 const isVictim = ({ thread }: ThreadMemory): boolean => thread.endsWith(`node-${VICTIM}`);
 const heapOfVictim = ({ threads }: Sample): number => threads.find(isVictim)?.heapBytes ?? assert.fail();
 const inMib = (bytes: number): string => (bytes / MIB).toFixed(1);
@@ -161,7 +163,7 @@ function growths(before: Sample, after: Sample, allowedBytes: number) {
   const accepted = Math.max(0, after.unstoredEntries - before.unstoredEntries);
   const unstoredBytes = Math.min(UNSTORED.maxBytes, accepted * UNSTORED.entryBytes);
   const hasGrown = (now: ThreadMemory, at: number): boolean =>
-    totalOf(now) - totalOf(before.threads[at] ?? now) > allowedBytes + (isVictim(now) ? unstoredBytes : 0);
+    growthOf(before.threads[at] ?? now, now) > allowedBytes + (isVictim(now) ? unstoredBytes : 0);
   return after.threads.filter(hasGrown).map(({ thread }) => thread);
 }
 
