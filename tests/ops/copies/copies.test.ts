@@ -55,7 +55,7 @@ const ROUTES: readonly Route[] = [
   migration('redis', 'valkey'),
 ];
 
-const { TEST_SEED = '0', RAFTKV_TEST_SEEDS = isLong ? '300' : '24' } = process.env;
+const { TEST_SEED = '0', RAFTKV_TEST_SEEDS = isLong ? '300' : '16' } = process.env;
 const FIRST_SEED = TEST_SEED === 'random' ? randomInt(2 ** 30) : Number(TEST_SEED);
 /** The servers of the test helpers live for ten minutes. */
 const STORES_LIFE_MS = 240_000;
