@@ -83,7 +83,7 @@ export class RunningCommands {
     const startMs = performance.now();
     const result = await this.#run(id, line, sender, cancel.signal);
     const answer = { kind: 'answer', id, line, result, elapsedMs: performance.now() - startMs } as const;
-    // The next key must not act on the speed or the nodes from before this command.
+    // After a kill or a change of the speed, read the status before showing the reply. Otherwise the next key would act on the old state.
     const action = actionOf(line);
     const needsStatus = result.kind === 'done' && (action?.kind === 'kill' || timeEffectOf(action) !== null);
     const status = needsStatus ? await this.#context.readStatus?.() : null;
@@ -104,7 +104,7 @@ export class RunningCommands {
     void reply.then(async result => {
       const late = await lateReplyTo(result, request => handle.execute(request, sender));
       if (late === null) return;
-      // The line's own answer comes first.
+      // Let the screen show the answer to the `start` line before the late reply of its call.
       await setImmediate();
       this.#context.report({ kind: 'late-reply', id, reply: late, nowMs: Date.now() });
     });

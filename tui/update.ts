@@ -167,7 +167,10 @@ function leaveTour(state: State, key: KeyPress): State {
 const press = (state: State, key: KeyPress, around: Surroundings): Transition =>
   actNow(leaveTour(endWord(state, key), key), at => keyPressed(at, key, around));
 
-/** What is meant as keys if it is all that followed a line: one character, or controls, which spell no command. */
+/**
+ * Input directly after a line that counts as key presses, not as the next command: one character, or keys such as `K` and `.` that spell no
+ * command.
+ */
 const KEYS_AHEAD = /^(?:.|[PKCHV.jk]+)$/;
 
 /** Ends the time in which keys belong to the next line. On a busy machine, keys may have arrived together with Enter. */
@@ -309,7 +312,7 @@ function takeLateReply(
   const { nextId } = state.events;
   const outcome = reply.outcome === 'refused' ? 'failed' : reply.outcome;
   const added = answerCommand(addCommand(state.events, line, nowMs), nextId, outcome, text);
-  // The line that has started the call is done only if the call is.
+  // If the call has failed or has no reply, the line with its `start` shows that outcome too.
   const started = isDone ? added : answerCommand(added, id, outcome, text);
   const events = withFate(withFate(started, id, reply.fate), nextId, reply.fate);
   return { ...state, events, toast: { kind: isDone ? 'good' : 'bad', line, text } };

@@ -48,7 +48,7 @@ const MARK_WIDTH = 4;
 /** More of a reply than this never fits into a row. */
 const MAX_ANSWER_LENGTH = 2_000;
 
-/** If the row is too short, the fate is one word. The command gives way to that word. */
+/** Returns the row of a write with its fate. In a short row, the fate shrinks to one word, and the command is cut to make room for it. */
 function fateRow(command: Span, fate: WriteFate, { ok, failed, unknown }: Glyphs, room: number): Row {
   const looks = {
     committed: [ok, 'good'],

@@ -67,7 +67,7 @@ function Logs({ status }: { readonly status: ClusterStatus }) {
   const hasRemarks = width >= MIN_REMARKED_WIDTH;
   const room = width - LABEL_WIDTH - (hasRemarks ? REMARK_WIDTH : 0);
   const isBoxed = !theme.ascii && width + FRAME_WIDTH >= MIN_TALL_WIDTH && height > BOX_SIZE * nodes.length;
-  // During the steps, the mark belongs to the followed write alone.
+  // While the user steps through a write, mark only that write's entries. Otherwise mark those of all typed writes.
   const followed = followedCopies(state).map(({ entry }) => entry);
   const marked = followed.length > 0 ? followed : ownEntries(state.events);
   const hasLoad = state.check !== null;

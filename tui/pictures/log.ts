@@ -19,7 +19,7 @@ const TERM_STYLES: readonly StyleName[] = ['term0', 'term1', 'term2', 'term3', '
 /** Width and height of an entry that is drawn as a box. */
 export const BOX_SIZE = 3;
 const FOLD_WIDTH = 3;
-/** One marked entry stays in view for each so many entries that fit into a row, and at least two. */
+/** Limits the marked entries that stay in view: one for this many entries that fit into a row, and at least two. */
 const ENTRIES_PER_PIN = 10;
 const NEWEST_OF_A_LOAD = 8;
 /** Number of cells between two numbers of the scale. */

@@ -53,7 +53,10 @@ const untracked = (fate: WriteFate): WriteFate => ({
   silent: [],
 });
 
-/** Only its reply names the fate of a line. Until then, the line takes the first waiting write with the same text. */
+/**
+ * Finds the fate of a line that still waits for its reply. Only the reply carries the id of the fate, so until then the line takes the
+ * first waiting write with the same text.
+ */
 function waitingFateOf(line: EventLine, unclaimed: ListedFate[]): WriteFate | undefined {
   if (line.kind !== 'you' || line.outcome !== null) return undefined;
   const sent = inCommandLanguage(line.text);
@@ -72,7 +75,7 @@ export function withFates(events: EventLines, { listed, missing }: PolledFates, 
   const newestOf = (line: EventLine): WriteFate | undefined => {
     const { fate } = line;
     if (fate === undefined) return waitingFateOf(line, unclaimed);
-    // A reply can overtake a request that was sent before it.
+    // Keep a final fate. The write's reply may have overtaken an earlier request for the fates, whose answer is then outdated.
     if (isFinal(fate)) return fate;
     return missing.includes(fate.id) ? untracked(fate) : byId.get(fate.id);
   };

@@ -1,5 +1,6 @@
 /**
- * Adds a note to a line if a fault misses what the lines around it suggest: a started change, or an added node.
+ * Warns if a fault does not hit what the script probably means. For example, `start transfer 2` may have finished before the next line
+ * kills a node. Or a node that `add` creates is not cut off by an earlier partition.
  *
  * @module
  */
@@ -29,7 +30,7 @@ export async function runWithFaultNotes(
   const effective = effectiveAction(action);
   const next = effective.kind === 'add' ? nextNode(context) : 0;
   const answer = await row.run(action, context, caller);
-  // A script that has checked the outcome aims no later fault at the change.
+  // The script has checked the outcome of the started change. So later faults are not meant to interrupt that change, and get no note.
   if ('condition' in action && action.condition.kind === 'reply' && change?.hasEnded() === true)
     clients.startedChange = null;
   if (row.change === 'links' && startsFault(action) && control.matrix().length === 1)

@@ -169,7 +169,10 @@ class LineInterpreter implements Interpreter {
     return { ...result, ...(isOwnUi && { call }), ...(fate !== undefined && { fate }) };
   }
 
-  /** A single command keeps the clients of the earlier ones, unless it only looks at the cluster as a monitor does. */
+  /**
+   * A command from `raftkv chaos` or `CHAOS` keeps the named clients of earlier such commands open. A command that only shows the cluster,
+   * such as `status`, does not, or a monitor would keep them open forever.
+   */
   #withLease(action: Action, caller: LineCaller): Promise<CommandResult> {
     const { owner } = caller.origin;
     const plain = withoutTry(action);

@@ -59,7 +59,7 @@ export class RealFiles implements DirectoryFiles {
 
   create(): void {
     makeDataDirectory(this.path);
-    // A process may have died between the renaming of a file and this sync.
+    // The previous process may have died after it renamed a file, and before it synced the directory. Make that rename durable now.
     syncDirectory(this.path);
     if (!existsSync(join(this.path, UNFINISHED_RESTORE))) return;
     const what = `${this.path} holds a restore that has failed or was cut short: run raftkv restore again. To start without data, delete ${UNFINISHED_RESTORE} in it`;

@@ -1,9 +1,13 @@
 /**
- * Decides whether the disks of this host's nodes can be trusted. An older copy of a whole disk is consistent in itself, so only others can
- * expose it.
+ * Decides whether the disks of this host's nodes can be trusted. The files of a reverted disk agree with each other, so only another host
+ * can detect the revert.
  *
- * Each host remembers the last start of every node that it has seen, and how far that node has applied the log. Hosts tell each other in
- * their greeting, before any message of a node. A host refuses its own node if a sighting contradicts the node's disk.
+ * A *claim* is what a node finds on its own disk. A *sighting* is what a host remembers of a node: the node's last start, and how far the
+ * node has applied the log. Hosts exchange both in their greeting, before any message of a node. A host refuses its own node if a sighting
+ * contradicts the node's claim.
+ *
+ * For example, host A has seen node 2 apply entry 900. Host B is then reverted to an image in which the log of node 2 ends at entry 700.
+ * When A greets B, B refuses node 2, because that node has forgotten entries that it has acknowledged.
  *
  * A sighting names only what was durable on that disk. So a crash or a power cut never leads to a refusal, and no node waits for a witness.
  *
@@ -36,7 +40,7 @@ export interface Refusal {
   readonly message: string;
 }
 
-/** A start that was found outdated. All later starts on the same files are outdated too, also while the witness is down. */
+/** Records that a node has started on outdated files. Later starts on these files are refused too, even if the host that noticed it is down. */
 interface Verdict {
   readonly id: RaftId;
   readonly epoch: number;
@@ -113,7 +117,7 @@ export class DiskWitness {
     const claim = this.#claims.get(node);
     this.#claims.delete(node);
     this.#refused.add(id);
-    // Each start finds damage again by itself.
+    // Only outdated files need a stored verdict. The node detects damaged files again at each start.
     if (refusal.code === 'disk-outdated' && claim?.id === id) {
       this.#verdicts.set(node, { id, epoch: claim.epoch, message: refusal.message });
       this.#store(true);
@@ -152,7 +156,7 @@ export class DiskWitness {
     }
   }
 
-  /** A claim never replaces the sighting that contradicts it. */
+  /** Stores the claims as sightings. Skips a claim that contradicts the stored sighting, because that sighting is the evidence of a revert. */
   #record(claims: readonly Claim[]): void {
     let hasChanged = false;
     let hasNewStart = false;
@@ -186,7 +190,8 @@ export class DiskWitness {
 
 function contradicts({ epoch, applied }: Sighting, claim: Claim): boolean {
   if (isUnknownEpoch(claim, epoch)) return true;
-  // A running start goes back only if a virtual machine is reverted together with its memory.
+  // If the sighting is of the node's current start, the entries that the node has applied since then count too. Such a sighting can be
+  // ahead of the claim only if a virtual machine was reverted together with its memory.
   const stored = epoch === claim.epoch ? Math.max(claim.lastIndex, claim.applied) : claim.lastIndex;
   return applied > stored;
 }

@@ -61,7 +61,8 @@ export function hashEvidence(directory: DataDirectory): HashEvidence {
     .map(({ node }) => ({ node, ...readStoredHashes(directory.nodeDirectory(node)) }));
   const agreeing = files.filter(({ differsAt }) => differsAt === null);
   const usual = usualHashes(agreeing);
-  // A node and its copies agree while the other side of a tie is down. That does not decide the tie.
+  // A node that has installed a snapshot only repeats the sender's state, so its hash is no second opinion. For example, nodes 0 and 1
+  // differ. Node 1 stops, and node 2 gets a snapshot from node 0. That nodes 0 and 2 now agree does not show that they are right.
   const copies = agreeing.filter(({ node }) =>
     existsSync(join(directory.nodeDirectory(node), COPY_MARK_FILE)),
   );
@@ -73,7 +74,7 @@ export function hashEvidence(directory: DataDirectory): HashEvidence {
     const index = differsAt ?? tiedAt ?? hashes.find(({ index, hash }) => usual.get(index) !== hash)?.index;
     if (index !== undefined) different.set(node, index);
   }
-  // A node that differs does not count against the others.
+  // Take the expected hashes only from the nodes that do not differ.
   return { expected: usualHashes(files.filter(({ node }) => !different.has(node))), different };
 }
 

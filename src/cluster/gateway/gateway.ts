@@ -43,7 +43,10 @@ import { MissingKeyObserver } from './watched-keys.js';
 
 const TOO_MANY_CLIENTS = '-ERR max number of clients reached\r\n';
 const DRAIN_POLL_MS = 5;
-/** Time that a draining node gives the log to remove its idle blocked clients. They lose no element, so a node without a leader stops soon. */
+/**
+ * Longest time for which a draining node waits until the log has removed its idle blocked clients. These clients have taken no element, so
+ * giving up loses nothing. The time is short, so that a node without a leader stops soon.
+ */
 const DEPARTURE_MS = 250;
 
 export class Gateway {
@@ -221,7 +224,7 @@ export class Gateway {
     for (const connection of this.#connections.values()) connection.drain();
     waiting.drain();
     const departureEndMs = performance.now() + DEPARTURE_MS;
-    // An operator's command may be the one that waits for this draining.
+    // Do not wait for the replies of operators. An operator's `remove` may have started this draining, and replies only after it.
     const isBusy = (): boolean =>
       waiting.unresolved.length > 0 ||
       (waiting.hasLoggedWaits && performance.now() < departureEndMs) ||
@@ -346,7 +349,7 @@ export class Gateway {
       this.#metrics.rejectedConnections++;
       socket.on('error', () => socket.destroy());
       socket.end(TOO_MANY_CLIENTS, () => socket.destroy());
-      // The system has taken the reply. A burst of refused clients must not hold descriptors until the next turn.
+      // Close at once if the system has taken the reply. Otherwise a burst of refused clients would hold descriptors until the next turn.
       if (descriptorOf(socket) >= 0 && socket.writableLength === 0) socket.destroy();
       return null;
     }

@@ -20,7 +20,7 @@ export class KeyWatch implements ChangeObserver {
   /** False if the engine does not report key changes. */
   readonly isOffered: boolean;
   needsOnlyKeys = false;
-  /** Undefined while no part listens, so that a transaction holds no such events back. */
+  /** These callbacks are undefined while nobody listens. The store then need not buffer their events until the end of a transaction. */
   published: ChangeObserver['published'];
   called: ChangeObserver['called'];
   scriptRead: ChangeObserver['scriptRead'];

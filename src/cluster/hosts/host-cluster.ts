@@ -130,7 +130,7 @@ export class HostCluster {
     this.#founded = { clusterId: directory.clusterId, roster };
     for (const node of this.#lost) say?.(awaitsRebuildText(node, 'lost', this.#level >= NODE_LIST_LEVEL));
     this.#storeFirstList();
-    // A crash may have come between the list and its nodes.
+    // The host may have crashed after it stored a list, and before it added or removed the nodes of that list.
     this.#followList();
     const names = namesOf(this.#list);
     if (names.join() === config.servers.join()) return;
@@ -283,7 +283,10 @@ export class HostCluster {
     return this.#unrun.filter(listed => this.#isGiven(listed)).map(({ node }) => node);
   }
 
-  /** An incarnation begins empty only once. If its files are refused later in the same run, it may have voted, and needs a successor. */
+  /**
+   * Whether the list allows this run of the server to start the node empty. The permission holds only once. If the node's new files are
+   * refused later in the same run, the node may have voted, so it needs another incarnation.
+   */
   #isGiven({ node, incarnation, instance }: ListedNode): boolean {
     const hasBegun =
       this.isRefused(node) && this.#founded?.roster.get(node).record.incarnation === incarnation;
@@ -330,14 +333,17 @@ export class HostCluster {
   /** Returns the list that this host proposes if it has the leader, or null if the log lacks nothing. */
   dueList(): HostList | null {
     const base = this.baseList;
-    // Version 0 is not in the log.
+    // The founders' list has version 0 and is not in the log yet, so it is always due.
     const isDue = base.nodes !== undefined && (base !== this.#logged || base.version === 0);
     return isDue && this.#dismissal === null ? nextVersion(base) : null;
   }
 
   /**
-   * Returns the request that this host sends if it has the leader. A cache that is ahead of the leader's log is wrong, and other hosts may
-   * have copied it. So the list of the log gets a still higher version. The leader refuses that if its log has a newer list after all.
+   * Returns the request that this host sends if it has the leader.
+   *
+   * The request also corrects a wrong `cluster.json`. For example, the file has version 7 of the list, but the log has only version 5.
+   * Other hosts may have copied version 7, so this host proposes the log's list again as version 8. The leader refuses that request if its
+   * log has a newer list than version 5 after all.
    */
   dueRequest(): ReturnType<typeof listRequest> | null {
     const applied = this.#applied;
@@ -377,7 +383,7 @@ export class HostCluster {
     const roster = this.#founded?.roster;
     const ownId = hostNamed(this.#list, self)?.id;
     const hasNodes = list.nodes !== undefined;
-    // This host may have moved while its list had no nodes yet.
+    // The first list with nodes may have an old address of this host, because the host may have moved while the log had no such list.
     const isFirst = hasNodes && this.#logged.nodes === undefined;
     const ownMoves = movesBetween(list, this.#list).filter(({ id }) => id === ownId);
     const moves = validMoves(list, isFirst ? ownMoves : this.#moves);
@@ -438,7 +444,7 @@ export class HostCluster {
   #replaceList(list: HostList, moves: readonly HostMove[]): void {
     const before = this.#list;
     this.#setList(list, moves);
-    // Ids mean nothing before the host knows its cluster.
+    // A host that does not know its cluster yet compares hosts by name, because host ids are unique only within one cluster.
     const isKept = (name: string, id: number): boolean =>
       this.#founded === null
         ? hostNamed(this.#list, name) !== undefined
@@ -460,7 +466,10 @@ export class HostCluster {
     else followNodes(roster, this.#list, this.#options.self);
   }
 
-  /** From level 8 on, the config of a host may already name the hosts of a change that this host has missed. */
+  /**
+   * Stores the list of hosts if the data directory has none. From format level 8 on, a later start must not take the list from the config,
+   * which may already name the hosts of a change that this host has missed.
+   */
   #storeFirstList(): void {
     const directory = this.#founded?.roster.directory;
     if (directory?.hosts === null && this.#level >= HOST_LIST_LEVEL) directory.storeHosts(this.#logged);

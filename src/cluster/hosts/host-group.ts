@@ -76,7 +76,10 @@ export class HostGroup implements OtherHosts {
   readonly #links: HostLinks;
   readonly #say: (text: string) => void;
   #remote: RemoteNodes | null = null;
-  /** Identities that have arrived before the last lane of their link was open. The greeting on that lane is older. */
+  /**
+   * Identities that a host has sent before all lanes of its link were open. They are newer than the greeting with which the link comes up,
+   * so `#onUp` applies them after that greeting.
+   */
   readonly #earlyIdentities = new Map<string, HostIdentity>();
   readonly #unknownNotices = new Set<string>();
   #lastRefusal = 'no member has answered';
@@ -449,7 +452,8 @@ export class HostGroup implements OtherHosts {
     const newer = this.#earlyIdentities.get(host);
     this.#earlyIdentities.delete(host);
     if (newer?.instance === identity.instance) this.#cluster.receive(newer);
-    // The greeting of this host may be older than the list that it has just taken, and lack its requests.
+    // A host that has not started yet sends its identity again. It may just have adopted the peer's list, and its greeting then lacks its
+    // requests for new incarnations.
     if (this.#running === null) this.#sendIdentity();
     else this.#welcome(host);
   }
@@ -510,7 +514,7 @@ export class HostGroup implements OtherHosts {
     const runs = supervisor.nodes.includes(node) && supervisor.describe(node).state !== 'removed';
     if (isOver && runs) void supervisor.remove(node);
     runtime.spreadAddresses();
-    // The host of a removed member no longer keeps the cluster at its level.
+    // The format level may rise now, because a host without members no longer holds it back.
     this.#cluster.rise();
     this.#sendIdentity();
   }

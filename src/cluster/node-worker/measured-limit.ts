@@ -14,7 +14,10 @@ export const SHARE_TO_END = 0.95;
 /** Measured memory above the limit at which the reserve ends: twice the counted reserve, for data that the store underestimates. */
 const MAX_EXCESS_SHARE = 0.5;
 const MIN_EXCESS_BYTES = 32 * 1024 * 1024;
-/** With less growth, something else has taken the memory, such as a snapshot that the node receives. Workers may go on then. */
+/**
+ * The reserve counts as spent only if the data have grown this much since the node became full. With less growth, something else has taken
+ * the memory, such as a snapshot that the node receives, and scripts may go on removing jobs.
+ */
 const MIN_GROWTH_BYTES = 1024 * 1024;
 
 export interface MemorySigns {

@@ -403,7 +403,7 @@ export class NodeHost {
     };
     return {
       nowMs: () => this.#clock.nowMs() + this.#passed.wallMs,
-      // Ticks ignore the time that a test has skipped, because no node was silent during that time.
+      // Add the time that a test has skipped. Only ticks ignore that time, because the nodes would take it for silence and start elections.
       monotonicMs: () => this.#clock.monotonicMs() + this.#passed.monotonicMs,
       keysMs: () => this.#clock.keysMs() + this.#passed.monotonicMs,
       pacedMs: () => this.#clock.paced.monotonicMs(),
@@ -439,7 +439,7 @@ export class NodeHost {
     };
   }
 
-  /** The nodes of a host share its disk, and make their snapshots at about the same time. */
+  /** Returns this node's share of the free disk space. The nodes of a host share its disk, and take their snapshots at about the same time. */
   #freeBytes(): number {
     const { disk, node } = this.#spec;
     if (disk.kind !== 'real' || this.#place.rig !== undefined) return Number.POSITIVE_INFINITY;
@@ -478,7 +478,7 @@ export class NodeHost {
       this.#followedTerm = term;
       this.#place.flags.follow(leader, term);
     }
-    // The report of a new leader ends a failover, so it does not wait.
+    // Report a new leader at once, because the failover lasts until the runtime knows that leader.
     if (isStopped || (isNewReign && leader !== NONE)) this.#reporter.report();
     else this.#reporter.reportIfDue();
     if (this.#formerLeader.mustDisconnect(this.#driver.role === 'leader', this.#takesWrites))
@@ -506,7 +506,7 @@ export class NodeHost {
       isMemoryFull,
     });
 
-  /** Only the runtime knows whether the node is stalled. It says so in the node's address. */
+  /** Whether a client's write can succeed at this node. Only the runtime can tell that the node is stalled; it then clears `canServe`. */
   readonly #takesWrites = (): boolean =>
     this.#driver.leader !== NONE &&
     !isDiskProblem(this.#trouble(false)) &&
@@ -567,7 +567,7 @@ export class NodeHost {
 
   async #reopen(gateway: NodeGateway): Promise<void> {
     const drained = this.#drained;
-    // The port closes only in the course of the draining.
+    // The draining closes the port. Wait for its end, or it could close the port that was just reopened.
     await drained;
     if (drained === null || drained !== this.#drained || this.#hasEnded || !this.#driver.isRunning) return;
     this.#drained = null;
@@ -584,12 +584,13 @@ export class NodeHost {
   }
 
   async #storeUnresolved(gateway: NodeGateway): ReturnType<NodeApi['storeUnresolved']> {
-    // No result can reach a client between these two statements, or after them.
+    // List the unresolved pops and close the connections without an `await` in between. Otherwise a client could still receive a listed
+    // element, and the next start would put that element back as a duplicate.
     const { commands, waits } = gateway.unresolved();
     const closed = this.#endWork();
     const isWritten = waits.length > 0 && this.#driver.keepUndelivered(waits);
     await closed;
-    // A disk in memory ends with the process, and pops from below level 8 have no id.
+    // The pops survive the stop only on a real disk, and only if each has an id. A pop from below format level 8 has none.
     const isStored = isWritten && this.#spec.disk.kind === 'real' && waits.length === commands.length;
     return { commands, isStored };
   }

@@ -188,7 +188,7 @@ export class NodeLoop {
     if (passed < 1) return;
     const { starvation } = this.#hooks;
     const lateMs = nowMs - Math.max(this.#tickDueMs(), this.#plannedAtMs);
-    // After a quiet heartbeat, the node sleeps longer than planned on purpose.
+    // A node that has heard a heartbeat without waking has slept longer on purpose. That delay is no sign of a starved processor.
     if (heardAgoMs === null && this.#clock.rate > 0) starvation?.onLate(lateMs / this.#clock.rate);
     const ticks = ticksToTake({
       untilElection: starvation?.ticksUntilElection() ?? 0,

@@ -15,7 +15,7 @@ import { CLUSTER_FILE } from '../data/cluster-file.js';
 interface Expected {
   readonly inode: number;
   size: number;
-  /** Stays true, because a file that grows again lacks the same bytes. */
+  /** Never reset: a truncated file that grows to its old size again still lacks the bytes that were cut off. */
   isTruncated: boolean;
 }
 
@@ -87,7 +87,10 @@ class WatchedFile extends ForwardingFile {
     this.#expected = expected;
   }
 
-  /** The log can then take back a rejected write as on a full disk, and the node stays up with its data in memory. */
+  /**
+   * Returns at least the expected size, also after another program has truncated the file. The log can then roll a rejected write back as
+   * on a full disk, and the node stays up with its data in memory.
+   */
   override size(): number {
     return Math.max(super.size(), this.#expected.size);
   }

@@ -110,7 +110,8 @@ export class RouterLink {
     const passing: PackedMessage[] = [];
     for (let position = 0; position < messageCount(frame); position++) {
       const message = messageAt(frame, position);
-      // Released messages may have been due later. Nothing has to wait for them.
+      // If the link holds nothing, forget the due time of its last message. That message may have been released early, and new messages
+      // need not wait for its original time.
       if (this.queue.length === 0) this.#inOrderDueMs = 0;
       const fate = this.decide(message.kind, nowMs, random, travelMs);
       if (typeof fate === 'string') {

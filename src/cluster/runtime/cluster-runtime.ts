@@ -75,7 +75,7 @@ export class ClusterRuntime {
   readonly fates: WriteFates;
   readonly view: ClusterView;
   readonly disks: DiskWatch;
-  /** Nodes whose last change has ended without an `OK`. Its repetition succeeds even if nothing is left to do. */
+  /** Nodes whose last `add` or `remove` has ended without an `OK`. Repeating that command succeeds even if nothing is left to do. */
   readonly interrupted = new Set<number>();
   /** Called for every report of a node in this process. */
   onReport: (node: number, report: NodeReport) => void = () => {};

@@ -94,7 +94,8 @@ export class DiskWatch {
   passToLinks(): void {
     const { supervisor } = this.#runtime;
     const refused = supervisor.nodes.filter(node => this.isRefused(node));
-    // A claim also has the entries since its start. Without them, the stored sighting would contradict it.
+    // Pass the claims, which include the entries that each node has applied since its start. The start alone would be older than the stored
+    // sighting, and the node would be refused as reverted.
     const starts = this.#mayRevert ? this.#single?.witness.testimony().claims : this.#starts.values();
     this.close();
     this.#single = null;

@@ -80,7 +80,7 @@ async function tryHandOver(
   leader: number,
   leaving: readonly number[],
 ): Promise<HandOverOutcome> {
-  // The leader does not know these phases of other nodes.
+  // Exclude the nodes that have wrong data or are draining. Only the runtime knows these phases; the leader does not.
   const unfit = runtime.status().nodes.filter(({ phase }) => phase === 'differs' || phase === 'draining');
   const excluded = [...leaving, ...unfit.map(({ node }) => node)].map(nodeIndex);
   try {

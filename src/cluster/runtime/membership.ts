@@ -74,7 +74,7 @@ async function noteInterruption<Result>(
 
 async function startNewMember(runtime: ClusterRuntime, node: number): Promise<void> {
   const nodeList = runtime.others?.nodeList ?? null;
-  // The node would find its port in use only after the roster and the list have it.
+  // Check the port first. The node itself would notice a taken port only after the roster and the list of hosts had recorded the node.
   if (runtime.spec.hasGateway) await checkCanListen(runtime.roster.addressOfNew(node));
   const logged = incarnationsIn(leadingRaft(runtime.status()), node);
   if (nodeList === null) runtime.roster.add(node, runtime.roster.nextIncarnation(node, logged));

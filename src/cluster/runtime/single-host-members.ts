@@ -68,7 +68,7 @@ export class SingleHostMembers {
   async #look(): Promise<void> {
     const runtime = this.#runtime;
     try {
-      // A running command makes the roster differ too, so the comparison waits for its turn.
+      // Wait until no `add` or `remove` runs. During such a command, the roster differs from the log without needing a repair.
       await runtime.inTurn(async () => {
         const repairs = runtime.roster.nodes.flatMap(node => this.#repairsAfter(node));
         const repair = repairs[this.#failures % repairs.length];

@@ -24,7 +24,8 @@ export async function startNodes({ roster, supervisor, disks, others }: Rebuildi
     }
   };
   const starts = await Promise.allSettled(members.map(start));
-  // On a full disk, a node without a directory fails before it can notice the loss.
+  // Report lost files here, so that the node gets rebuilt. On a full disk, a node cannot create its directory, and fails before it can
+  // notice the loss itself.
   for (const node of members.filter(each => roster.hasLost(each)))
     disks.failed(node, { code: 'meta-missing', message: 'its files are gone' });
   const refused = members.filter(node => disks.isRefused(node));

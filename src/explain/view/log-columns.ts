@@ -27,7 +27,7 @@ export interface LogRoom {
   readonly widthOf?: (index: number) => number;
   /** Indexes that get a column before all others. They may lie after the end of all logs. */
   readonly pinned?: readonly number[];
-  /** Set if most entries say nothing, such as those of a load. Only this many of the newest ones are then shown for their own sake. */
+  /** Set while a background load fills the log. Older entries than this many then get a column only for a reason, such as a difference. */
   readonly maxNewest?: number;
 }
 

@@ -66,7 +66,7 @@ function del(operation: Operation, values: Values): Effect {
       step: state => (state === absent ? state : ILLEGAL),
     };
   }
-  // No state of one key explains another count than 0 or 1.
+  // Deleting one key returns 0 or 1. Any other count is illegal in every state.
   if (output !== undefined && output !== 1) return seeing(null);
   const mustExist = output === 1;
   const step = (state: number): number => (mustExist && state === absent ? ILLEGAL : absent);

@@ -113,7 +113,8 @@ function unseen(chosen: readonly Operation[], all: readonly Operation[]): Readon
   const left = new Set(chosen);
   const writers = byWrittenValue(chosen);
   const met = new Set(all.filter(operation => !left.has(operation)).flatMap(metBy));
-  // A swap that stays has found a value too. The loop also visits the values that it adds.
+  // Keep the writer of each value that a remaining operation has read. If that writer is a compare-and-set, it has read a value too, whose
+  // writer must stay as well. The loop also visits the values that it adds to the set.
   for (const value of met) {
     for (const writer of writers.get(value) ?? []) {
       left.delete(writer);
@@ -160,7 +161,7 @@ function withSources(
       const sources = (writers.get(value) ?? []).filter(
         write => write !== operation && write.callNs <= endOf(operation),
       );
-      // Plain writes are preferred, because swaps can have their values from each other.
+      // Prefer a plain write as the source. Two compare-and-sets could each name the other, and leave the value's origin unexplained.
       const blind = sources.filter(({ op }) => BLIND_WRITES.has(op));
       const [latest] = blind.length > 0 ? blind : sources;
       if (latest !== undefined && !blind.some(source => kept.has(source))) kept.add(latest);

@@ -42,7 +42,7 @@ const FIRST_CROWD_STREAM = 0x5000_0000;
 const FIRST_RACE_STREAM = 0x6000_0000;
 /** A race needs connections and time too, so one large race runs for every 16 conversations that may run at once. */
 const CONVERSATIONS_PER_RACE = 16;
-/** Without it, a short outage would end more conversations than a store plays in seconds. */
+/** Pause after a failure. Without it, a short outage would fail more conversations than a healthy store completes in several seconds. */
 const REST_AFTER_FAILURE_MS = 500;
 const CROWD_STEP_MS = 10;
 
@@ -56,7 +56,7 @@ export class ProbeRunner {
   #crowd: Crowd | null = null;
   /** The conversations of the crowd, and the loops of the large races. */
   readonly #tasks: Promise<void>[] = [];
-  /** Set when the grace is over. The conversations of the crowd then take no further turn. */
+  /** Set when the grace period after the end of the test is over. The running conversations then send no further command. */
   #isOverdue = false;
   #running = 0;
   #isStopping = false;

@@ -14,7 +14,7 @@ import type { TestResult } from '../test-run.js';
 /** A label and its text. A list is cut after `maxLines` if the screen is tight. */
 export type Fact = readonly [label: string, text: string, maxLines?: number];
 
-/** A passed test names fewer faults if its answers and its verdict would have more words. */
+/** Maximum number of words in the answers and the verdict of a passed test. To stay within it, the screen names fewer faults. */
 const MAX_WORDS = 70;
 const MAX_NAMED_FAULTS = 12;
 /** These guarantees have lines of their own. */
@@ -134,7 +134,7 @@ export function answersOf(result: TestResult, extras: readonly Fact[], hasDetail
   ];
   for (let maxNamed = MAX_NAMED_FAULTS; ; maxNamed--) {
     const facts = [...faultFacts(result, maxNamed), ...rest].filter(([, text]) => text !== '');
-    // The verdict is one more word.
+    // The comparison is strict, because the line `PASS` adds one word.
     if (!result.ok || wordsIn(facts) < MAX_WORDS || maxNamed === 1) return facts;
   }
 }

@@ -22,7 +22,7 @@ const SLICE_BYTES = 1024 * 1024;
 const FOUNDING_INCARNATION = 0;
 /** Session ids follow the clock from this day on, and reach `LAST_CLOCK_ID` after 69 years. */
 const SESSION_EPOCH_MS = Date.UTC(2026, 0);
-/** No cluster opens this many sessions per millisecond for long. */
+/** Session ids that a restore skips for each millisecond of the clock. No cluster opens sessions at this rate for long. */
 const SESSIONS_PER_MS = 64;
 /** Half of the ids that the sessions of clients can have. */
 const LAST_CLOCK_ID = 2 ** 47;

@@ -64,7 +64,8 @@ export async function restoreBackup(
   const path = resolve(directory);
   // Check this first, because reading a large backup takes a while.
   demandEmpty(path);
-  // An empty `start-empty` lets a single host begin anew. After a failed restore, the mark keeps that host from serving an empty store.
+  // An empty file `start-empty` lets a single host start without data. Leave the folder `restore.unfinished` behind after a failure, so
+  // that such a host refuses to start, and does not serve an empty store.
   const staysMarked = home === null && existsSync(join(path, START_EMPTY)) && formerClusterOf(path) === null;
   if (staysMarked) mkdirSync(join(path, UNFINISHED_RESTORE), { recursive: true, mode: 0o700 });
   return withLoadedBackup(file, async (facts, found) => {

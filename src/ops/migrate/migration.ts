@@ -65,7 +65,7 @@ async function copyAndCompare(options: MigrationOptions): Promise<MigrationResul
   const { hasExpiringFields, rounded, ...result } = await compareStores(options, keys, count =>
     progress.update(HALF + (HALF * count) / keys.length, `compared ${count} of ${keys.length} keys`),
   );
-  // The count comes before the second listing, which names a key that a writer has added.
+  // Count the source's keys before listing them again. If a writer has added a key, the listing then finds it, and the error can name it.
   const census = await from.census?.();
   const added = (await listKeys(from)).find(key => !known.has(key));
   if (added !== undefined) throw newInSource(added);
@@ -114,7 +114,8 @@ async function removeStale(
   progress.update(null, `checking the keys of ${to.name}`);
   const { stale, foreign } = await examineTarget(options, earlier, keys, overwrite);
   if (foreign.length > 0 && !overwrite) throw foreignKeys(options, earlier, foreign);
-  // A Redis without persistence is empty after a restart, and the target then has the only copy.
+  // Do not delete the target's keys because the source is empty. A Redis without persistence may have restarted, and the target then has
+  // the only copy.
   if (keys.size === 0 && stale.length > 0 && !overwrite) {
     throw new MigrationStopped(
       `${from.name} is empty now, but an earlier run has copied ${plainCount(stale.length, 'key')} from it. ` +

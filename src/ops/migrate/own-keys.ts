@@ -22,7 +22,7 @@ export function isOwn(
   const hasExactDeadline = stores.to.lacksExpireTime !== true;
   if (earlier?.written.covers(written, hasExactDeadline) === true) return true;
   if (earlier?.older === undefined) return false;
-  // Without fingerprints, a key counts only if the source has all that the key contains.
+  // An older version has recorded no fingerprints. Its key counts as copied only if all of the key's content is also in the source.
   if (commonRecord(stores, read, written) !== 'differs') return true;
   return read !== undefined && new Fingerprints(fingerprintsOf(read)).covers(written, hasExactDeadline);
 }
@@ -57,7 +57,8 @@ export async function examineTarget(
     const asked = [...unproven].map(({ key }) => key).filter(key => keys.has(key));
     const source = await readPage(stores.from, asked, 'source');
     for (const [key, record] of records) {
-      // An older version has listed only names. They count if the target also has keys of the source, whose values are checked.
+      // An older checkpoint lists only the names of keys that the source has deleted. A name alone does not prove that this is the same
+      // target. So trust the list only if the target also shares keys with the source, whose values are checked, or with `overwrite`.
       const isGone = earlier.older?.gone.has(key) === true && !keys.has(key) && (isShared || overwrite);
       if (unproven.has(record) && !isGone && !isOwn(stores, earlier, source.records.get(key), record))
         foreign.push(key);

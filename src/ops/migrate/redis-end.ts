@@ -132,7 +132,8 @@ async function openOne(address: StorePlace): Promise<RedisEnd> {
       const survey = await ServerSurvey.of(words => connection.execute(words));
       const store = new RedisEnd(`${scheme}://${host}:${port}${path}`, database, connection, survey);
       store.clockAheadMs = clockAheadMs(Number(survey.facts.server_time_usec) / 1000, askedAtMs, Date.now());
-      // A server refuses only commands that it has. If this user may not read the TTLs of a real key, the copy stops there.
+      // Test whether the server has HPEXPIRETIME. A refusal for lack of permission proves that it has. The copy then fails at the first
+      // hash, instead of silently dropping the TTLs of its fields.
       store.hasFieldDeadlines =
         (await survey.ask('HPEXPIRETIME', NO_HASH, 'FIELDS', '1', 'f').catch(ifMoved)).kind !== 'no';
       store.lacksExpireTime = (await survey.ask('PEXPIRETIME', NO_HASH).catch(ifMoved)).kind === 'no';
@@ -147,13 +148,16 @@ async function openOne(address: StorePlace): Promise<RedisEnd> {
   }
 }
 
-/** Returns the least difference of the clocks that explains a time which a server has read during a request. */
+/**
+ * Returns how far the server's clock is at least ahead of this machine's; negative if it is behind. The server has read `serverMs` between
+ * `askedAtMs` and `answeredAtMs`, so a time within that range gives 0.
+ */
 function clockAheadMs(serverMs: number, askedAtMs: number, answeredAtMs: number): number {
   if (serverMs < askedAtMs) return serverMs - askedAtMs;
   return serverMs > answeredAtMs ? serverMs - answeredAtMs : 0;
 }
 
-/** A node of a Redis Cluster redirects only commands that it has. */
+/** Takes a redirection as proof that the server has the command, because a node of a Redis Cluster rejects unknown commands first. */
 function ifMoved(error: unknown): { readonly kind: 'yes' } {
   if (error instanceof ClientError && /^(?:MOVED|ASK|CLUSTERDOWN)$/.test(error.replyCode ?? ''))
     return { kind: 'yes' };

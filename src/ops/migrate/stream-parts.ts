@@ -64,7 +64,7 @@ export function streamPieces(key: string, texts: readonly string[]): (readonly s
     const entries = streamCommands(key, texts).filter(([name]) => name === 'XADD');
     return [[dumped], ...entries.map(words => words.slice(2))];
   }
-  // The beginning of a large stream is a small one.
+  // Split a small stream in the same way. An interrupted copy of a large stream may have left only a small one, whose parts must match.
   const stream = streamIn(key, dumped);
   return [
     [dump(withOnlyGroups(stream))],

@@ -16,9 +16,9 @@ import type { Records } from './records.js';
 import type { Reply } from './replies/reply.js';
 import { mixNumber } from './values/content-hash.js';
 
-/** Steps of Lua in the time between two pauses of a long command. */
+/** Work is measured in Lua steps. A long command is charged this many steps for each slice between two of its pauses. */
 const STEPS_OF_A_SLICE = 200_000;
-/** Steps of Lua in the time of a command that finishes at once. Thousands of such commands in one batch also take long. */
+/** Lua steps that a short command is charged. Thousands of short commands in one batch also take long. */
 const STEPS_OF_A_RECORD = 200;
 
 /** A well-formed batch whose parts have all arrived. */
@@ -101,7 +101,8 @@ export class OpenEntry {
 
   get #isFull(): boolean {
     const { context } = this.#state;
-    // Another store executes the records of a batch in several runs, so no run may leave some of them for later.
+    // A partial store, as in the etcd engine, executes a batch in several runs. It must not defer the rest of a run, because the next run
+    // would overtake those records.
     return context.isAtomic && !context.isPartial && context.budget.isFull;
   }
 

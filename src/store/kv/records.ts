@@ -175,7 +175,8 @@ export class Records {
   *#beginLater(command: Command, reader: ByteReader, isInGroup: boolean): PausingReply {
     const { context } = this.#state;
     const args = yield* reader.manyTexts();
-    // Below level 6, such a script got all steps or the rest of its transaction's steps, depending on whether the node had just paused.
+    // A script with this many arguments gets the full limits, even below format level 6, where a transaction's scripts share their steps.
+    // Version 0.2.0 gave it either all steps or the remaining ones, depending on whether the node had just paused.
     context.scriptLimits = context.entryScriptLimits;
     const begun = this.#beginCommand(command, args, isInGroup);
     return isSteps(begun) ? yield* this.#pausing(begun, this.#atWork) : begun;

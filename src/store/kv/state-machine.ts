@@ -172,7 +172,7 @@ export class StateMachine {
     return this.#state.databases.shared.aheadMs;
   }
 
-  /** A batch with the other parity is postponed. */
+  /** A bit that flips after each entry with long work. The machine postpones a batch whose stamp has the other value (`fresh-stamps.ts`). */
   get parity(): Parity {
     return this.#state.parity;
   }
@@ -364,7 +364,8 @@ export class StateMachine {
     const header = this.#readHead(data, view);
     const parity = parityOf(data);
     const hasParity = parity !== null;
-    // If this is the last part of a batch, the earlier parts stay until it returns.
+    // Postpone a batch that was stamped before long work (`fresh-stamps.ts`). If the entry is the last part of a large batch, the machine
+    // keeps the earlier parts until the leader appends this part again.
     if (hasParity && parity !== this.parity) return POSTPONED;
     if (partOf(data) === PART.none) return this.#begin({ header, data, view, hasParity }, pauseSteps);
     const whole = this.#state.parts.add(term, data);
@@ -402,7 +403,7 @@ export class StateMachine {
     waiters.dispatcher.serve();
     this.#open = new OpenEntry(this.#state, this.#records, batch);
     const { budget, scripts } = context;
-    // The budget notes the size of the data, which depends on the level.
+    // Set the level first. The budget reads the size of the data, and each format level counts that size differently.
     context.level = header.level;
     budget.begin(
       header.level < BOUNDED_LEVEL ? null : readDataLimit(data),
@@ -426,7 +427,8 @@ export class StateMachine {
     try {
       open.execute(pauseSteps);
     } finally {
-      // An exception names its entry itself, and other nodes of this thread go on.
+      // Clear the mark of the running entry also after an exception. The exception names its entry, and the thread goes on with other
+      // nodes.
       this.progress.atEntry(0);
     }
     if (open.hasPublished) this.lastPublishIndex = this.#state.lastApplied;
@@ -545,7 +547,7 @@ export class StateMachine {
     const { shared } = databases;
     const { timeMs } = header;
     if (waiters.dispatcher.size > 0) {
-      // No blocking command draws random numbers.
+      // The seed is arbitrary, because no blocking command draws random numbers.
       enterBatch(this.#state, header, 1);
       waiters.dispatcher.rescueExpiring(timeMs);
     }

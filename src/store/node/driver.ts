@@ -427,8 +427,8 @@ export class NodeDriver {
     let ticks = inputs.takeTicks();
     this.#parts.proposals.beginTurn(ticks);
     reads.beginTurn(ticks);
-    // The ticks that passed come before the messages. Only the tick at which a timeout ends comes after them, since a message may restart that
-    // timeout.
+    // Count the elapsed ticks before the messages, except from the tick at which a timeout ends. For example, a follower wakes up at its
+    // election timeout, and a heartbeat waits in its queue. The heartbeat must restart the timer before that tick starts an election.
     if (inputs.depth > 0) {
       for (let due = raft.ticksUntilDue; due > 1 && ticks > 0; due--, ticks--) ticker.tick(this.#roleChanges);
     }
@@ -458,7 +458,8 @@ export class NodeDriver {
     const mayReply = phases.allows('reply');
     const hasLostData = this.#mayReply && !mayReply;
     this.#mayReply = mayReply;
-    // Blocked clients and subscribers would otherwise wait for news that this node no longer gives.
+    // The node has found that its data is wrong, and reports no more changes. Wake its blocked clients and subscribers, which would
+    // otherwise wait forever.
     if (hasLostData) machine.wakeAll('wrong-data');
   }
 
@@ -500,7 +501,7 @@ export class NodeDriver {
           this.#earlierWaits.settle(outcome);
           continue;
         }
-        // The other replicas have executed the batch, but the replies of this one may be wrong.
+        // A node with wrong data reports `unknown`. The batch was executed, but this node's replies to it may be wrong.
         const isWithheld = outcome.kind === 'done' && !this.allows('reply');
         this.#parts.environment.outcome(isWithheld ? unknown(outcome.id, DIFFERS) : outcome);
       }

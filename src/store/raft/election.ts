@@ -152,12 +152,13 @@ export function answerVote(state: RaftState, request: RequestVote): void {
     state.electionElapsed = 0;
     state.vote = request.from;
   } else {
-    // The real request follows after the candidate's fsync. An own campaign in that time would split the vote.
+    // The candidate sends its real vote request only after it has stored its term. Wait that much longer, because a campaign of this node
+    // meanwhile would split the vote.
     state.electionDelay = ticksForVote(state);
   }
 }
 
-/** Limit of the time for a vote, in election timeouts. One hanging fsync thus cannot keep a node from campaigning for long. */
+/** Longest time that a node waits for a vote, in election timeouts. So one hanging fsync cannot keep the node from campaigning for long. */
 const VOTE_ELECTIONS_MAX = 4;
 
 /** Returns the time that another node may need to store a vote: it finishes a running fsync, and then does another one. */
@@ -185,8 +186,11 @@ export function slowVoteTicks(state: RaftState): number {
 }
 
 /**
- * A node that should not lead has rejected a candidate whose log is shorter. If the majority needs this node's vote, no other node can
- * win. So this node campaigns after the others have had two election timeouts. Its driver hands over once another node has the log.
+ * Lets a node campaign that should not lead, such as one with wrong data, if no other node can win.
+ *
+ * For example, one of three nodes is down, and this node has a longer log than the third. It must reject the third node, which cannot win
+ * without its vote. So this node campaigns after the others have had two election timeouts. Its driver transfers the leadership once
+ * another node has the log.
  */
 function campaignAsLastResort(state: RaftState): void {
   const haveOthersFailed = state.electionElapsed >= 2 * state.config.electionTicks;

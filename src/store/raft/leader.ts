@@ -224,7 +224,7 @@ function reportStepBack({ listener }: RaftState, { id, next }: Progress): void {
 
 function handleAcceptance(state: RaftState, progress: Progress, index: number): void {
   const isNews = progress.advanceTo(index);
-  // An acknowledgement without news still ends a probe, because a probe may confirm exactly the index that was already known.
+  // Ignore an acknowledgement of known entries, unless it answers a probe. A probe may confirm exactly the index that the leader knew.
   if (!isNews && !(progress.state === 'probe' && progress.match === index)) return;
   progress.waitingSince = state.now;
   adjustFlow(state, progress, index);

@@ -140,8 +140,8 @@ export class Raft {
   }
 
   /**
-   * Returns whether progress depends on this node's own log becoming durable. This is false for a leader that has stored all committed
-   * entries, if no other voter has acknowledged a later one. Its own disk alone then commits nothing.
+   * Returns whether the end of this node's running fsync can let the cluster make progress. That is false for a leader that has stored all
+   * committed entries, if no other voter has acknowledged a later one. Its own copy of a new entry is then no majority.
    */
   get countsOnOwnDisk(): boolean {
     const { role, log, tracker, id } = this.#state;

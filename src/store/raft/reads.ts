@@ -55,7 +55,9 @@ export function readIndex(state: RaftState, request: ReadRequest): void {
     ask(state);
     return;
   }
-  // Until the leader has committed an entry of its own term, entries that earlier leaders acknowledged may lie above the commit index.
+  // A new leader serves no read until it has committed an entry of its own term. For example, the old leader has committed entry 7 and
+  // replied to its client, but has crashed before it told the followers. The new leader has entry 7, but its commit index is 6, so a read
+  // at that index would miss an acknowledged write.
   if (!state.hasCommittedInTerm) {
     state.reads.defer(request);
     state.listener.decided({ kind: 'read-deferred', context: request.context, term: state.term });

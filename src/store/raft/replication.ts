@@ -16,7 +16,10 @@ import { NONE, type RaftId } from './types/ids.js';
 import type { AppendEntriesReply } from './types/message.js';
 
 const NO_ENTRIES: readonly Entry[] = [];
-/** Each reply to a heartbeat repeats a probe, and each read causes a heartbeat. So a probe with more payload leaves its entries out. */
+/**
+ * Largest payload of a probe. Above it, the leader probes without entries. Each read causes a heartbeat, and each heartbeat reply makes the
+ * leader repeat the probe, so a large probe would be sent many times.
+ */
 const PROBE_BYTES = 1024;
 
 /** Checks the error code, because the storage has its own error classes. */
@@ -30,7 +33,7 @@ function entriesFrom(
   to: number,
   maxBytes: number,
 ): readonly Entry[] | undefined {
-  // Each reply of a member that waits for a snapshot comes here, and an error is expensive.
+  // Detect compacted entries without the cost of an exception. This runs for every reply of a member that waits for a snapshot.
   if (from < Math.min(to, log.firstIndex)) return undefined;
   try {
     return log.entries(from, to, maxBytes);
@@ -95,7 +98,7 @@ export function sendAppend(state: RaftState, progress: Progress, allowEmpty: boo
   return true;
 }
 
-/** Whether a probe would carry more than `PROBE_BYTES`. The published core, without `repeatBytes`, sends the entries all the same. */
+/** Whether a probe would carry more than `PROBE_BYTES`. Always false without `repeatBytes`: as in etcd, a probe then carries its entries. */
 function lacksMuch(state: RaftState, { next }: Progress): boolean {
   if (state.config.repeatBytes === 0) return false;
   const end = state.log.lastIndex + 1;
@@ -103,7 +106,10 @@ function lacksMuch(state: RaftState, { next }: Progress): boolean {
   return entries !== undefined && (next + entries.length < end || payloadBytes(entries) > PROBE_BYTES);
 }
 
-/** The entries follow when the member has accepted the probe. They may take long, so the leader sends no copies up to `catchUpTo`. */
+/**
+ * Probes without entries, which follow when the member has accepted the probe. A large backlog takes long to arrive, and would look lost.
+ * So the leader resends nothing until the member has reached `catchUpTo`.
+ */
 function sendEmptyProbe(state: RaftState, progress: Progress): boolean {
   if (!send(state, progress.id, progress.next - 1, NO_ENTRIES)) return sendSnapshot(state, progress);
   progress.flowPaused = true;
@@ -122,7 +128,8 @@ function sendRepeating(state: RaftState, progress: Progress): boolean {
   if (progress.state !== 'replicate' || inflights.count === 0) return false;
   if (inflights.bytes > config.repeatBytes || progress.isCatchingUp) return false;
   if (budget.isSpent) {
-    // This message counts too, so that a loss is forgotten as soon with a spent budget as with a full one.
+    // `repeats` counts the messages for which the leader still assumes a lossy link. Count this message although it repeats nothing, so
+    // that a spent budget does not prolong that time.
     progress.repeats -= 1;
     return false;
   }
@@ -181,8 +188,9 @@ const isOverdue = ({ config, now }: RaftState, { inflights, waitingSince }: Prog
   inflights.count > 0 && now - waitingSince >= config.electionTicks;
 
 /**
- * Whether the unacknowledged entries look like an outage of the member, and not like single lost messages. Under loss and during a catch-up,
- * entries are often many or old, so only both together count.
+ * Whether the member seems to have been down or cut off, instead of having lost single messages. There are two signs: many unacknowledged
+ * bytes, and an overdue acknowledgement. Normally one sign is enough. On a lossy link and during a catch-up, each sign alone is common, so
+ * both must hold.
  */
 function hasBeenAway(state: RaftState, progress: Progress): boolean {
   const { inflights, repeats, isCatchingUp } = progress;
@@ -201,7 +209,8 @@ export function stepBack(state: RaftState, progress: Progress, reply: AppendEntr
   const { budget, inflights } = progress;
   const isAway = hasBeenAway(state, progress);
   if (!isAway && progress.hasHandled(reply.index)) return false;
-  // A rejection that is not new may be older than the last repair, whose entries are then still on their way.
+  // Only a rejection that proves a new loss refills the resend budget. Any other may have left before the leader's last resend, whose
+  // entries are then still in flight.
   const isNew = reply.index > progress.match && budget.refill(reply.index, progress.next);
   if (isAway || budget.isSpent) return progress.backUp(reply.index, reply.hintIndex);
   if (!isNew) budget.spend(inflights.bytes);
@@ -227,7 +236,7 @@ function resendTo(state: RaftState, progress: Progress): void {
       sendMissing(state, progress);
       return;
     case 'snapshot':
-      // The sender of the snapshot finds its own losses.
+      // The snapshot transfer resends its lost chunks itself.
       return;
   }
 }

@@ -48,13 +48,13 @@ export class RaftState {
   heartbeatElapsed = 0;
   /** Random election timeout in ticks, drawn again at each change of role. */
   electionTimeout = 0;
-  /** Ticks that are added to the running timeout, because a node with this node's pre-vote may still be storing its term. */
+  /** Ticks that extend the running election timeout after this node has granted a pre-vote. The candidate needs them to store its term. */
   electionDelay = 0;
-  /** Duration of this node's last fsync. It stands in for that of the other nodes. */
+  /** Duration of this node's last fsync, in ticks. The node assumes that the fsyncs of other nodes take as long. */
   syncTicks = 0;
   /** Tick at which the vote requests of this node's last election have left. Null before its first election. */
   askedAt: number | null = null;
-  /** Ticks after which a vote has arrived too late for that election. 0 if this node has known a leader since then. */
+  /** Ticks from `askedAt` to a vote that arrived after this node had given up that election. 0 if it has known a leader since then. */
   lateVoteTicks = 0;
 
   /** Ticks since this node started. */
@@ -107,6 +107,9 @@ export class RaftState {
   /**
    * Whether a leader's lease may rely on this node (dissertation 6.4.1). The node then neither votes nor campaigns, in any term. Only a
    * leadership transfer is exempt, because the leader gives up its lease first.
+   *
+   * For example, n1 answers a heartbeat of the leader n0, which then serves reads alone for the time of its lease. If n1 voted for n2
+   * within that time, n2 could commit a write that the reads of n0 miss.
    */
   get isBoundByPromise(): boolean {
     return this.now < this.#promisedUntil;

@@ -171,8 +171,9 @@ function admitLower(state: RaftState, message: Message): boolean {
     case 'AppendEntries':
     case 'Heartbeat':
       state.listener.decided({ kind: 'leader-outdated', leader: message.from, term: state.term });
-      // Voters that reject candidates in a lease prevent a node with a higher term from forcing an election. This reply tells the outdated
-      // leader about the higher term.
+      // Tell the outdated leader about the higher term. For example, this node has raised its term while it was cut off. It now ignores the
+      // leader's messages, and the other voters ignore its vote requests because they still hear their leader. Without this reply, it could
+      // never rejoin. With it, the leader steps down, and the next election brings all nodes into one term.
       if (state.config.checkQuorum || state.config.preVote)
         state.sendAfterAppend(currentTerm(state, message));
       break;

@@ -206,8 +206,11 @@ export class WriteAheadLog {
   }
 
   /**
-   * Returns whether the batch needs a sync. The acknowledgement of an entry also promises the commit index that came with it, and one sync
-   * covers both. So a commit index needs a sync of its own only for recovered entries, whose write may have torn before that index.
+   * Returns whether the batch needs a sync. Entries, a snapshot marker, a new term and a vote do.
+   *
+   * A commit index alone normally does not: an acknowledgement promises only the commit index that came with its entries, and one sync
+   * covers both. Entries that were recovered at the start are the exception. A crash may have kept them and lost the commit index behind
+   * them, so that index must become durable before the node acknowledges them again.
    */
   #promisesMore(batch: LogBatch): boolean {
     if (batch.entries.length > 0 || batch.marker !== null) return true;

@@ -69,7 +69,8 @@ export function planAroundRetry(
     .filter(call => call.isWrite && !own.includes(call.event.connection) && sharesKey(call, lost));
   const rival = rivals.find(call => wordsOf(call) !== wordsOf(lost));
   if (rival === undefined) return [];
-  // The first fault takes the lost call, so the second does not count it.
+  // The run has two faults: one loses the reply, and this one holds the retry. A call that the first fault hits is not counted by the
+  // second. For example, if the third SET loses its reply, the retry is the fourth SET of the run, but the third one that the hold counts.
   const { pattern } = narrowAddress(retry, calls);
   const place = callsMatching(pattern, calls).indexOf(lost) + 1;
   const until = { name: rival.main.name, key: keyPatternOf(rival) };

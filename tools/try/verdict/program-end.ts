@@ -65,7 +65,8 @@ export function hasStoppedBeforeEnd(failed: FailedRun): boolean {
   const isAsUsual = (place: string | undefined): boolean =>
     countIn(made, place) >= countIn(usualPlaces, place);
   const hasMadeLastCall = isAsUsual(usualPlaces.at(-1));
-  // A program may close its client only if that client is still open, so a skipped ending needs a second sign.
+  // The program has skipped its usual `quit` or `process.exit`. That alone proves no early end, because a program may close its client only
+  // while the client is still open. So its last line of output or its last call must be missing too.
   if (hasSkippedEnding(failed)) return lastLine === 'missing' || !hasMadeLastCall;
   if (hasMadeLastCall) return false;
   if (hasStrandedCall(run) && !baselines.some(hasStrandedCall)) return true;
@@ -75,7 +76,8 @@ export function hasStoppedBeforeEnd(failed: FailedRun): boolean {
   const place = placeOf(givenUp);
   if (made.at(-1) !== place || failed.after(givenUp).length > 0) return false;
   const hasExitedDuringCall = run.hookReport?.unsettled.some(({ id }) => id === givenUp.call.origin?.id);
-  // A loop that skips its last item after an error makes no further call either.
+  // A missing last line proves nothing if the failed call was the last one of a loop. A program that handles the error and skips this item
+  // also makes no further call.
   const isLastOfLoop = countIn(usualPlaces, place) > 1 && isAsUsual(place);
   return hasExitedDuringCall === true || (lastLine === 'missing' && !isLastOfLoop);
 }

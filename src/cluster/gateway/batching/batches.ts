@@ -108,8 +108,10 @@ export class Batches {
   /** Number of unsettled writes that follow another write. */
   #successors = 0;
   /**
-   * Whether a write has failed or was deferred while such writes were in flight. The store defers their whole batches, and so the successors of
-   * every segment in those batches. That ends only because no new successor leaves meanwhile.
+   * True from the failure or deferral of a write until no successor is in flight. The gateway sends no new successor meanwhile.
+   *
+   * The store defers a whole batch if one of its predecessors has not run. That batch also holds the writes of other connections, whose
+   * successors are then deferred too. With a steady supply of new successors, this chain would never end.
    */
   #isRecovering = false;
   #bytes = 0;

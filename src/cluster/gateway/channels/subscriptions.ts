@@ -103,7 +103,10 @@ export class Subscriptions {
     audience.staying++;
   }
 
-  /** The client receives messages until `remove`, because this node may lag behind a PUBLISH that has counted the client. */
+  /**
+   * Begins to end a subscription. The client still receives messages until `remove`: this node may not have applied a PUBLISH yet whose
+   * reply has counted the client as a receiver.
+   */
   unsubscribe(subscriber: Subscriber, kind: SubscriptionKind, name: string, section: number): void {
     const wasSubscribed = subscriber.state.subscriptions[kind].delete(name);
     if (wasSubscribed) subscriber.state.subscribedBytes -= name.length;

@@ -129,7 +129,7 @@ export class Connection implements Client {
       this.#phase = 'closed';
       services.metrics.heldInputBytes -= this.#heldBytes;
       this.#heldBytes = 0;
-      // A segment in flight keeps this connection alive, and no limit counts its input any more.
+      // Free the input now. A segment in flight keeps this closed connection in memory, but the input limit no longer counts its buffer.
       this.#input.discard();
       state.transaction = null;
       this.#output.close();
@@ -233,7 +233,7 @@ export class Connection implements Client {
   }
 
   push(items: readonly Reply[], span?: Span): boolean {
-    // The client is not too slow: a fault withholds all data from it.
+    // A client fault has cut this client off, so drop the message. Returning false would disconnect the client as a slow reader.
     if (this.#isLost) return true;
     const isOpen = this.#phase === 'open' || this.#output.isWithheld;
     if (this.#socket.destroyed || !isOpen || !this.#output.push(items, span)) return false;
@@ -458,13 +458,19 @@ export class Connection implements Client {
     return isWrite !== undefined && this.#services.pause.holds(isWrite);
   }
 
-  /** A client that has closed its side may be gone. A command that waits could take an element much later, which nobody would receive. */
+  /**
+   * Closes the connection after its replies, without executing the remaining commands. The client has closed its side, and may be gone. A
+   * queued BLPOP could otherwise take an element much later, which nobody would receive.
+   */
   #dropRest(): void {
     this.#activity = 'idle';
     this.endAfterReply();
   }
 
-  /** Whether CLIENT PAUSE holds the next command. The store's commands also wait for confirmations, so that PUBLISH follows UNSUBSCRIBE. */
+  /**
+   * Whether the next command must wait because of CLIENT PAUSE. A command of the store also waits until earlier changes of subscriptions
+   * are confirmed, so that a pipelined PUBLISH takes effect after the UNSUBSCRIBE before it.
+   */
   #mustPause(): boolean {
     const isWrite = this.#isWriteNext;
     const isHeld = isWrite !== undefined && (this.#output.isWithheld || this.#services.pause.holds(isWrite));
@@ -588,7 +594,7 @@ export class Connection implements Client {
         return;
       }
       if (args === null) return;
-      // A slice this short is a copy. A longer slice would keep the whole input chunk in memory.
+      // V8 copies a slice of this length. A longer slice would point into the input chunk, and keep the whole chunk in memory.
       state.lastCommand = (args[0] ?? '').slice(0, SHOWN_NAME_CHARACTERS);
       const collected = segment.length;
       if (watch !== null && !watch.faults.admits(args)) {

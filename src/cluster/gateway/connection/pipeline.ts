@@ -183,7 +183,12 @@ export class Pipeline {
     };
   }
 
-  /** A read waits only for the last write before it. If that write fails or is deferred, the read may run before an older write. */
+  /**
+   * Whether a read has its outcome while an earlier write of the connection has none.
+   *
+   * A read waits only for the last write before it. For example, a client pipelines `SET a`, `SET b` and `GET a`. If `SET b` fails or is
+   * deferred, the read stops waiting, and may run before `SET a`.
+   */
   isEarlyRead(flight: Flight): boolean {
     if (flight.segment.hasWrite || flight.outcome?.kind !== 'done') return false;
     for (const earlier of this.#queue) {

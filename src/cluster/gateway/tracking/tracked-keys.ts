@@ -35,7 +35,10 @@ export class TrackedKeys<Client> {
     return this.#readers.size;
   }
 
-  /** Whether `sweep` has work. A sweep begins when half of the entries belong to departed clients, so these entries pay for it. */
+  /**
+   * Whether `sweep` has work. A sweep begins only when half of the entries belong to departed clients, so it takes constant time for each
+   * entry that it removes.
+   */
   get needsSweep(): boolean {
     return this.#sweep !== null || 2 * this.#entriesOfDeparted > this.#entries;
   }

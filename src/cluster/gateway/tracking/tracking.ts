@@ -218,7 +218,7 @@ export class Tracking implements ChangeObserver {
       if (key.length > LONGEST_KEY) this.#changed(tracked, detached(key), null);
       else this.#keys.add(detached(key), tracked.reader);
     }
-    // A read makes room only for its own keys, also if an operator has just lowered the limit.
+    // Evict only as much as this read has added. If an operator has just lowered the limit, later turns evict the rest.
     this.#evict(size, bytes);
   }
 

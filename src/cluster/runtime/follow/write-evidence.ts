@@ -93,7 +93,7 @@ export class WriteEvidence {
     for (const node of this.#held.keys()) if (!members.includes(node)) this.#held.delete(node);
     for (const [node, { copies, appliedTerm }] of reports) {
       this.#held.set(node, copies);
-      // This copy was committed. If the replicas have skipped it, it still was not replaced.
+      // Forget a copy whose entry was committed. The replicas may have skipped that entry, but it must not count as replaced.
       const committed = { index: query.index, term: appliedTerm ?? 0 };
       this.#copies = this.#copies.filter(copy => !isSame(copy, committed));
       this.#copies.push(...copies.filter(copy => !this.#copies.some(known => isSame(known, copy))));
@@ -130,7 +130,8 @@ export class WriteEvidence {
   #doubt(reports: readonly NodeEvidence[], sending: Doubt | null): Doubt | null {
     const checked = this.#checked;
     if (reports.some(({ applied }) => applied.index > checked.index)) return 'forgotten';
-    // Terms never decrease along a log, so no entry of an earlier term can follow a committed entry.
+    // A copy is certainly lost only if a committed entry of a later term exists. Terms never decrease along a log, so the copy can never be
+    // committed after that entry.
     if (this.#copies.some(({ term }) => term >= checked.term)) return 'uncommitted';
     if (sending !== null) return sending;
     if (this.#horizon === null || !isAtOrAfter(checked, this.#horizon)) return 'unconfirmed';
@@ -138,7 +139,10 @@ export class WriteEvidence {
   }
 }
 
-/** A leader of a later term would have the vote of a node that has replied, so that node would report the later term. */
+/**
+ * Returns the end of the newest leader's log, or null if that end is not certain. A majority must have replied: a leader of a still later
+ * term would have the vote of one of these nodes, which would then report that term.
+ */
 function endOfNewestLeader({ reports, hasMajority }: Round): EntryPosition | null {
   const all = [...reports.values()];
   const term = Math.max(...all.map(report => report.term));

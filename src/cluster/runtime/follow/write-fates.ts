@@ -18,7 +18,7 @@ import type { Router } from '../../router/router.js';
 import type { RunningNode } from '../../supervisor/running-node.js';
 import { type NodeEvidence, WriteEvidence } from './write-evidence.js';
 
-/** A further write replaces the oldest one, and one with a final fate first. */
+/** Maximum number of tracked writes. A further write replaces the oldest one with a final fate, or else the oldest of all. */
 const MAX_WRITES = 200;
 /** Most writes have their reply before the first query. */
 const FIRST_QUERY_MS = 10;

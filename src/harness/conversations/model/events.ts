@@ -129,12 +129,15 @@ function isMisplaced(client: Client, [name]: Command): boolean {
     : name === 'MULTI' || name === 'WATCH';
 }
 
-/** A misplaced command changes nothing, so later replies show any effect that it has had. */
+/**
+ * Checks that the store has rejected a misplaced command. The model leaves its state unchanged, so if the command had an effect anyway, a
+ * later reply contradicts the model.
+ */
 function checkRejection(client: Client, command: Command, actual: Reply | undefined): void {
   const rejection = { error: 'ERR' };
   client.hasMisplacedCommand = client.queued !== null;
   if (matches(rejection, actual, command[0])) return;
-  // A store harms nobody if it executes the commands of a subscriber.
+  // A store that executes a subscriber's command breaks no guarantee. But the model no longer knows the state, so the conversation ends.
   if (isListening(client)) throw new Unsure();
   throw new Contradiction({
     guarantee: 'isolation',

@@ -21,7 +21,10 @@ const TITLES: Readonly<Record<string, string>> = {
   'at-once': 'at once',
 };
 
-/** Whether the race fits the run in turn in which `earlier` has come first. A reply of a client is followed by the replies of its reads. */
+/**
+ * Whether the replies of the race equal those of the sequential run `inTurn`, in which the client `earlier` came first. Each client's
+ * output has the reply of its command, followed by the replies of its reads.
+ */
 function fits(inTurn: Operation, setUp: Operation, earlier: Operation, later: Operation): boolean {
   const [ofSetUp = [], ofEarlier = [], ofLater = []] = [setUp, earlier, later].map(({ output }) =>
     listOf(output),

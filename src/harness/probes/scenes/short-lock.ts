@@ -1,8 +1,8 @@
 /**
  * A client takes a lock with a short TTL. The store must not grant the lock after it has expired, for example during a stall.
  *
- * A reply may also be late because the test itself was slow. So a witness asks the same node for its time while the client waits. The answers show
- * by the node's own clock until when the node had not replied.
+ * A reply may also be late because the test itself was slow. So a second client sends TIME to the same node while the first one waits. If
+ * the node answers with a time after the lock's deadline, and grants the lock later still, it has granted an expired lock.
  *
  * @module
  */
@@ -10,7 +10,7 @@ import type { Findings } from '../../guarantees/findings.js';
 import type { Probe } from '../probe.js';
 import { endNs, listOf, type ProbeCalls, type Scene } from '../scene.js';
 
-/** A granted lock has half of this time left, which is the slack for its reply. */
+/** A correct store grants a lock only while half of its TTL is left. That half is the tolerance for the delivery of the reply. */
 const TTL_MS = 1_000;
 const POLL_MS = 50;
 
@@ -31,7 +31,7 @@ function check(calls: ProbeCalls, findings: Findings): void {
   const [taken] = calls.answered('take');
   if (taken === undefined || !calls.trustsClocks) return;
   const [reply, deadlineMs] = listOf(taken.output);
-  // The last answer may have overtaken the reply, so the one before it counts.
+  // Use the second to last reply of TIME. The last one may have left the node after the lock's reply, and only arrived earlier.
   const time = calls
     .answered('time')
     .filter(each => endNs(each) < endNs(taken))

@@ -131,7 +131,10 @@ export class Keyspace {
     return found;
   }
 
-  /** Counts all keys, including expired ones that are not removed yet, as the embedded store does. No reader has seen such a key gone. */
+  /**
+   * Counts all keys, including expired ones that are not removed yet, as the embedded store does. That contradicts no earlier reply,
+   * because a read removes an expired key before it reports the key as missing.
+   */
   async #count(moment: ReadPoint): Promise<Reply> {
     const { count } = await this.#fetch({ ...this.#range.beginningWith(''), count_only: true }, moment);
     return Number(count);

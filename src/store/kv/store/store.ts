@@ -190,7 +190,7 @@ export class Store {
 
   /** Like `versionOf`, but marks a missing key, which then has a negative version. */
   watch(key: string): number {
-    // An expired entry must go first, because a write would replace it without creating a key.
+    // Remove an expired entry first. Otherwise a later write would overwrite that entry, and the mark would miss that the key was created.
     return this.headForWrite(key) === undefined
       ? this.#shared.watchVersions.mark(this.database, key)
       : this.versionOf(key);
@@ -425,7 +425,10 @@ export class Store {
     if (waited !== null && this.#collectionOf(ref) !== null) waited.deleted(this, this.#table.keyOf(ref));
   }
 
-  /** Returns null for a string. The flag `OBJECT` would not do for the state: a snapshot can change how a replica stores a string. */
+  /**
+   * Returns the collection of an entry, or null for a string. The flag `OBJECT` cannot decide that: one replica may store a string as an
+   * object, while another has loaded the same string inline from a snapshot.
+   */
   #collectionOf(ref: number): CollectionValue | null {
     if (this.#table.pagesOf(ref) !== null) return null;
     const value = this.#table.objectOf(ref);

@@ -6,7 +6,7 @@
  */
 import { ownText } from '../bytes/latin1.js';
 
-/** The pair of a longer suffix takes less memory than the suffix itself. */
+/** Suffixes of at least this length need no copy, because V8's pair of references then takes less memory than the suffix itself. */
 const SHORT_SUFFIX_BYTES = 64;
 /** A string is copied at most 2 ** 6 times while its length doubles, so the copies take linear time. */
 const COPIES_LOG2 = 6;

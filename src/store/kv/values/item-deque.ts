@@ -22,8 +22,8 @@ interface Block {
 export class ItemDeque {
   #owner: object = {};
   /**
-   * The blocks in order, from `#start` on. No block is empty. The free places before them spare `shift` and `unshift`, which would move all blocks
-   * of a long list.
+   * The blocks in order, from `#start` on. No block is empty. The array has free places before `#start`, so that a change at the head needs
+   * no `shift` or `unshift`, which would move all blocks of a long list.
    */
   #blocks: (Block | undefined)[] = [];
   #start = 0;

@@ -217,7 +217,10 @@ export class Waiters {
     return room;
   }
 
-  /** Whether the store has no room for a wait such as XREADGROUP. Nothing could undo the command once it has added a consumer. */
+  /**
+   * Whether a full store must refuse a blocking command that can add data, such as XREADGROUP. The store checks that in advance, because it
+   * cannot undo a blocking command that has created a consumer.
+   */
   #lacksRoom(words: readonly string[]): boolean {
     const command = commandOfOpcode(Number(words[WORD.opcode]));
     return command !== undefined && growthCeiling(this.#context, command) !== null;

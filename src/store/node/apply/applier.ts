@@ -175,7 +175,8 @@ export class Applier {
       if (this.#parts.proposals.count > 0) this.#begunAtMs = this.#parts.logTimeMs();
       const batch = type === 'normal' ? data : EMPTY_DATA;
       if (!this.#parts.hasReadBarrier()) return machine.apply(index, term, batch, PAUSE_STEPS);
-      // The machine pauses before the first record. Keys have then expired by the time of the batch.
+      // A budget of 0 pauses the machine before the first record. The reads that must precede this batch run in that pause, when the keys
+      // that are due at the batch's time have already expired.
       const begun = machine.apply(index, term, batch, 0);
       if (begun.outcome !== 'paused') return begun;
       const { header } = begun;

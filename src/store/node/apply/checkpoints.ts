@@ -110,7 +110,11 @@ class StateHashes<Member extends number> {
   }
 }
 
-/** Returns the hashes that count as independent. Copies count once together, and only if no other member has their hash. */
+/**
+ * Returns the hashes that count as independent opinions. A *copy* is a node whose state came from a snapshot of another node. Copies with
+ * the same hash count as one, and not at all if a node that is no copy has that hash. For example, if node 0 has the hash A, its copy has A
+ * too, and node 1 has B, the result is the tie [A, B].
+ */
 function independentHashes(reports: readonly Report[]): readonly string[] {
   const hashes = reports.filter(({ isCopy }) => isCopy !== true).map(({ hash }) => hash);
   for (const { hash } of reports) if (!hashes.includes(hash)) hashes.push(hash);

@@ -221,7 +221,10 @@ export class LogClock {
     return this.isKnown ? this.unixMs : 0;
   }
 
-  /** Returns whether the query shows a time so early that the rates of the two clocks cannot explain it. Call this once for each query. */
+  /**
+   * Returns whether the leader's clock query was delayed on its way: its time is further behind than clock drift can explain. Call this
+   * once for each query.
+   */
   isDelayed({ term, logTimeMs, unixMs }: ClockQuery, nowMs: number): boolean {
     const rounds = Math.min(Math.max((logTimeMs - this.#heardMs) / ROUND_MS, 1), 2);
     // Each leader counts only its own queries.

@@ -85,7 +85,8 @@ export class DiskLag {
     const { raft, environment } = this.#parts;
     this.#afterIndex = Number.POSITIVE_INFINITY;
     this.#entry = { index: raft.lastIndex, appendedMs: pacedMsOf(environment), committedMs: null };
-    // A commit without this node needs a deferred follower, whose wait would count as the time of its disk.
+    // Send the timed entry to all followers at once. A commit without this node needs a follower that the leader normally defers
+    // (`thrift.ts`), and that delay would be mistaken for a slow disk of the follower.
     if (this.#streak !== null) raft.endThrift();
   }
 

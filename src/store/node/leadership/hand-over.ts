@@ -45,7 +45,8 @@ export class HandOver {
   start(excluded: readonly NodeIndex[], done: ControlDone): void {
     const { raft, clock } = this.#parts;
     this.#fail(controlFailed('refused', 'another handover was asked for'));
-    // A transfer to the leader itself ends a transfer in progress, which would drop the entry of the roll call.
+    // Cancel a transfer in progress by naming the leader itself as the target. During a transfer, the leader rejects all proposals, and so
+    // would drop the entry of the roll call.
     raft.transferLeadership(raft.id);
     const rollCall = new RollCall(this.#parts);
     this.#request = { excluded, rollCall, term: raft.term, startTick: clock.tick, done };

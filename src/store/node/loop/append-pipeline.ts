@@ -87,7 +87,7 @@ export class AppendPipeline {
     return this.#failure;
   }
 
-  /** A follower that needs a snapshot gets no entries, so only the snapshot can find its disk full. */
+  /** Whether the log or a received snapshot has found the disk full. A follower that needs a snapshot writes no entries meanwhile. */
   get isFull(): boolean {
     return this.#isFull || this.#snapshots.lacksSpace;
   }

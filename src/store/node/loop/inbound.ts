@@ -116,7 +116,8 @@ export class Inbound {
         this.#notAppended(message);
         return;
       case 'SnapshotChunk':
-        // The file becomes durable beside the log, and must not overtake the term. A heartbeat brings the term, and the leader retries.
+        // Accept a chunk only when the sender's term is durable here. The snapshot is a file of its own, so a crash could otherwise leave a
+        // snapshot of a later term than the stored one. A heartbeat delivers the term, and the leader then resends the chunk.
         if (message.term <= pipeline.durableTerm) snapshots.receiveChunk(message);
         return;
       case 'SnapshotChunkReply':
@@ -126,7 +127,7 @@ export class Inbound {
         checkpoints.receive(message);
         return;
       case 'Removed':
-        // The sender may be a deposed leader that has never heard of this node.
+        // Ignore the claim that this node was removed. The sender may be a deposed leader that has never heard of this node.
         return;
       case 'CommitHint':
         raft.learnCommit(message);
@@ -183,7 +184,8 @@ export class Inbound {
         this.#core.step(message);
         return;
       case 'TimeoutNow':
-        // The node could not store its term, and would depose the leader when it has space again.
+        // A node with a full disk ignores the transfer. It would raise its term without being able to store it, and that term would depose
+        // the leader once the disk has space again.
         if (pipeline.isFull) return;
         watch.isCalled = true;
         this.#core.step(message);
@@ -221,8 +223,11 @@ export class Inbound {
   }
 
   /**
-   * Tells a peer that this node's membership is committed (`raft/commit-hint.ts`). The peer may count other voters: it has asked a node
-   * without a vote, or it rejects this candidate and may never campaign itself.
+   * Tells a peer that this node's membership is committed (`raft/commit-hint.ts`). There are two signs that the peer has an older
+   * membership: it asks this node for a vote although this node is no voter, or it rejects this node's candidacy.
+   *
+   * For example, a peer has the entry that promotes it, but does not know that the entry is committed. It takes itself for a learner and
+   * never campaigns. If its log is the longest, it also rejects every candidate, so nobody wins until it gets this hint.
    */
   #hintCommit(to: RaftId): void {
     const { raft, outbox, applier } = this.#parts;

@@ -396,12 +396,12 @@ export class Membership {
     const before = this.#configuration;
     this.#configuration = configuration;
     this.#rounds.clear();
-    // A new node also applies the changes from before it joined, and those are no news.
+    // Report only changes in which this node is a member. A new node also applies the changes from before it joined, which are old news.
     if (membersOf(before).has(id) || membersOf(configuration).has(id))
       this.#environment.event(votersEvent(configuration));
     if (membersOf(before).has(id) && !membersOf(configuration).has(id)) this.#environment.removed();
     this.#confirmingIndex = lastIndex + 1;
-    // A promotion through joint consensus goes on with the change that leaves it.
+    // Joint consensus takes two changes. Keep the list of promoted voters during the second one, which only leaves the joint state.
     if (before.outgoing.length === 0)
       this.#promoting = configuration.voters.filter(voter => !before.voters.includes(voter));
     const change = this.#pending[0];

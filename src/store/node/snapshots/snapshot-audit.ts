@@ -51,7 +51,7 @@ export class SnapshotAudit {
   allows(to: RaftId, index: number): boolean {
     const { raft, checkpoints, environment } = this.#parts;
     const isTied = checkpoints.comparison?.isTie === true && raft.configuration.voters.length > 1;
-    // Only two members besides this node and the receiver can outvote this node.
+    // An audit needs at least four members. Only then can two members, besides this node and the receiver, outvote this node's hash.
     const needsAudit = membersOf(raft.configuration).size > 3 && !this.#isAudited(index);
     this.#hasReportedTie &&= isTied;
     if ((!isTied && !needsAudit) || this.#lacksMajority) return true;

@@ -53,7 +53,8 @@ export class EarlierWaits {
     const { environment, machine, options, phases, pipeline, proposals } = this.#parts;
     if (this.#hasProposed || pipeline.isFull) return;
     if (this.#toReturn !== null) {
-      // The node has stored the list at this level, although it may not have applied the log that far again.
+      // Use at least `RETURN_LEVEL`. The cluster had reached that level when the node stored the list, but the restarted node may not have
+      // replayed its log that far yet.
       proposals.holdAllBut(this.#propose(returnBatch(this.#toReturn), Math.max(machine.level, RETURN_LEVEL)));
     } else {
       if (!phases.isLoaded || !machine.hasWaitsBefore({ origin: options.raftId, epoch: options.epoch }))

@@ -77,7 +77,7 @@ export class Proposer {
   #awaitsWork = false;
   /** Last append of this node as leader, with its time stamp. */
   #stamped = { term: 0, index: 0, timeMs: 0 };
-  /** Last entry that can be postponed. */
+  /** The last entry with batches of clients, and the parity of its stamp. Only such entries can be postponed (`fresh-stamps.ts`). */
   #ofClients: Position & { readonly parity: Parity } = { term: 0, index: 0, parity: 0 };
   /** Last log record of the difference between log time and Unix time. */
   #clockRecord = { term: 0, index: 0, aheadMs: 0 };
@@ -124,7 +124,8 @@ export class Proposer {
     const { raft, machine } = this.#parts;
     if (raft.role !== 'leader') return false;
     const isReplaying = machine.lastTerm !== raft.term && this.#parts.applier.hasWork;
-    // Batches that will be postponed go first. Otherwise they could land behind new long work again and again.
+    // Hold new batches back while the log has batches that the replicas will postpone. Otherwise a new long script could overtake them each
+    // time, and they would be postponed again and again.
     const hasStale = this.#ofClients.parity !== machine.parity && this.#isUnderWay(this.#ofClients);
     return machine.isWithinEntry || isReplaying || hasStale;
   }
@@ -311,7 +312,8 @@ export class Proposer {
   }
 
   #hasRoomForLarge(): boolean {
-    // The first part of the next batch would discard the parts of a postponed one.
+    // Begin no large batch while batches are postponed. One of them may be a last part, and a new first part would make the replicas
+    // discard the earlier parts of that batch.
     return this.#postponed.length === 0 && this.#window.hasRoom;
   }
 
@@ -358,7 +360,7 @@ export class Proposer {
     if (batches.length > 0 && !this.#appendOfClients(batches)) return;
     this.#postponed = [];
     if (batches.some(data => partOf(data) === PART.last)) this.#window.closeUntilApplied();
-    // A part does not name the node that waits for it.
+    // A postponed part does not tell which node's clients wait for it, so every voter gets the commit index at once.
     for (const member of raft.configuration.voters) if (member !== raft.id) raft.awaitsCommit(member);
   }
 

@@ -135,7 +135,8 @@ export class RaftLog {
    */
   tryAppend(prevIndex: number, prevTerm: number, entries: readonly Entry[], leaderCommit: number): boolean {
     if (!this.matches(prevIndex, prevTerm)) return false;
-    // Entries that the log already has stay, and so do the entries behind them. A delayed message must not truncate the log.
+    // Truncate only at a real conflict. For example, a message with entry 5 is delayed, and a later one delivers entries 5 to 7. When the
+    // first message arrives, entries 6 and 7 must stay: the follower has acknowledged them, and the leader may have committed them.
     let known = 0;
     for (const entry of entries) {
       if (!this.matches(entry.index, entry.term)) break;
@@ -166,9 +167,11 @@ export class RaftLog {
   }
 
   /**
-   * Call this at a start. Commits every membership change but the last, because a leader appends a change only after it has applied the
-   * previous one. A torn write can keep these entries and lose the commit index behind them. The node would then count the voters of two
-   * changes ago, whose majority need not overlap with the current one.
+   * Call this at a start. Commits every membership change in the log but the last. That is safe, because a leader appends a change only
+   * after it has applied the previous one.
+   *
+   * A torn write can keep these entries and lose the commit index behind them. For example, the voters change from {1,2,3} to {1,2,3,4} and
+   * then to {1,2,3,4,5}. A node that has applied neither change would take {1,2} for a majority, while {3,4,5} elect another leader.
    */
   commitSupersededChanges(): void {
     this.commitTo(this.changesBetween(this.committed, this.lastIndex).at(-2) ?? 0);
@@ -187,7 +190,11 @@ export class RaftLog {
 
   /**
    * Commits up to `index` if that entry has the leader's current term. Entries of earlier terms are never committed by counting replicas
-   * (paper 5.4.2).
+   * (paper 5.4.2 and Figure 8).
+   *
+   * For example, the leader of term 4 copies entry 2 of term 2 to a majority, and crashes. A node whose entry 2 is of term 3 can still win
+   * the next election, because its last term is higher, and then overwrites that entry everywhere. Once a majority also has an entry of
+   * term 4, that node can no longer win.
    */
   commitByQuorum(index: number, term: number): boolean {
     if (index <= this.committed || !this.matches(index, term)) return false;
@@ -334,6 +341,9 @@ export class Unstable {
   /**
    * Records that the storage has the entry `index` with `term`. The call is ignored if that entry was replaced since (same index, other
    * term) or is no longer in the unstable part.
+   *
+   * For example, the disk is writing entry 7 of term 2 when a new leader replaces it with entry 7 of term 3. The end of the first write
+   * says nothing about the new entry.
    */
   stableTo(index: number, term: number): void {
     if (index < this.offset || this.term(index) !== term) return;

@@ -20,7 +20,10 @@ const LINE = /^\+\d+\.\d+ \[(\d+) (.*?)\] (?=")/;
 /** After this time without the expected line, the output no longer counts as complete. */
 const SILENCE_LIMIT_MS = 30_000;
 const MODULE_CLIENT = /^(?:\?:0)?$/;
-/** Above this number, waiting calls of modules count as those of another client. */
+/**
+ * MONITOR names no client for the calls that a Redis module makes, so the proxy queues them until a later line shows whose they are. If the
+ * queue exceeds this length, the proxy reports its calls as those of another client, and not of the program.
+ */
 const MAX_MODULE_CALLS = 100_000;
 /** While nobody waits for the output, the proxy reads it at this interval, which saves a system call for each command. */
 const READ_EVERY_MS = 5;

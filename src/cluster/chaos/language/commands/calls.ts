@@ -163,7 +163,7 @@ async function runStart(
   const added = addedBy(change, context);
   const begun = clients.track(client, async () => {
     const work = outcomeOfChange(change, context, caller).then(result => ({ result }));
-    // The cluster cannot take a change back.
+    // There is nothing to close if the owner ends first, because the cluster cannot cancel a change.
     return (await clients.whileOwned(work, { isAwaited: false, close: async () => {} })).result;
   });
   // A transfer notices its own end a little later than the status does.
@@ -172,7 +172,7 @@ async function runStart(
   const hasEnded = (): boolean => begun.result !== null || hasMoved();
   if (role === 'client') clients.startedChange = { line: rowOfChange(change).print(change), hasEnded };
   const answer = await leaveOpen(client, begun, untilStarted(added, begun, context), caller);
-  // A single command has no later line that would show the failure.
+  // Report an immediate failure now. Unlike a script, `raftkv chaos start …` has no later line that could show it.
   if (role === 'operator' && client === null && begun.result?.ok === false)
     throw new ControlError(begun.result.unknown ? 'timeout' : 'refused', outcomeText(begun.result));
   return answer;

@@ -25,7 +25,7 @@ export interface NamedCall {
   readonly node: number | null;
   readonly mode: CallRequest['mode'];
   readonly typedLine: CallRequest['typedLine'];
-  /** Receives a loss that does not stop the command. */
+  /** Receives a warning that the client has lost some state of its connection, if the command is sent anyway. */
   readonly note: (text: string) => void;
 }
 

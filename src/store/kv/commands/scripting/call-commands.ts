@@ -136,7 +136,7 @@ export class ScriptCalls implements ScriptCommands {
     const ceiling = growthCeiling(context, command);
     const result = executeAlive(context, command, command.access === 'write' ? this.#toStore(args) : args);
     const reply = belowCeiling(context, ceiling, result);
-    // Removing an expired key counts too. It happens on every replica alike.
+    // A script also counts as having written if its command has only removed an expired key. All replicas agree on that.
     this.#hasWritten ||= shared.changeCount !== changeCount;
     this.#report(words);
     if (command.access === 'read')
