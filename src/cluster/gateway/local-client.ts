@@ -91,7 +91,7 @@ export class LocalClient implements CallObserver {
     if (this.#onlyCall !== undefined) this.#onlyCall.outcome = outcome;
   }
 
-  /** The gateway reports on segments, so a report identifies a call only if no other is open. */
+  /** The open call, if there is exactly one. The gateway reports outcomes per segment, so it is otherwise unclear which call one is for. */
   get #onlyCall(): PendingCall | undefined {
     return this.#pending.length === 1 ? this.#pending[0] : undefined;
   }
@@ -107,7 +107,7 @@ export class LocalClient implements CallObserver {
     }
     if (CONFIRMATION.test(kind) && (mayBePush || kind === awaited)) {
       this.#isListening = !isPush && Number(items[2]) > 0;
-      // Each channel is confirmed, and the first confirmation has answered the call.
+      // `SUBSCRIBE a b` gets two confirmations. The first one has answered the call, so skip the others.
       if (kind !== awaited) return;
     } else if (isPush) return;
     if (awaited === 'reset') this.#isListening = false;

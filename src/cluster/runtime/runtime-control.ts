@@ -24,7 +24,7 @@ import { addNode, beginRollCall, removeNode } from './membership.js';
 
 /** Maximum number of messages to return for an animation. More arrows at once would be unreadable. */
 const MAX_FLIGHTS = 60;
-/** Timeout for a node that hangs, in the time between the nodes. The node's own timeout is shorter. */
+/** Timeout for a node that hangs. It slows down with the cluster's time. The node's own timeout is shorter. */
 const KV_TIME_LIMIT_MS = 30_000;
 /** `messages:3` requests the messages between the given node and node 3. */
 const MESSAGES_VARIABLE = /^messages:(\d{1,3})$/;
@@ -126,7 +126,7 @@ export class RuntimeControl extends SupervisedControl {
     const { request } = action;
     const node = action.node ?? this.#anyNode();
     const isSingle = request.kind === 'call' && request.mode === 'single';
-    // A client that keeps its connection cannot know that its node is paused.
+    // A client with a lasting connection also sends to a paused node and waits, as a real client would.
     const paused =
       !isSingle && supervisor.describe(node).state === 'paused' ? supervisor.process(node) : null;
     const process = paused ?? supervisor.running(node);

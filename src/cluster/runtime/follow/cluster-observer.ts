@@ -60,7 +60,7 @@ export function majorityOf({
 export class ClusterObserver {
   readonly #cluster: ObservedCluster;
   readonly #reports = new Map<number, Observation>();
-  /** The decisions that no moment has had yet, by their JSON. */
+  /** The decisions since the last call of `takeMoment`, by their JSON. */
   readonly #decisions = new Map<string, Decided>();
 
   constructor(cluster: ObservedCluster) {
@@ -98,7 +98,7 @@ export class ClusterObserver {
   }
 
   #addDecision(node: number, decision: NodeDecision): void {
-    // Nodes share a fact only if they have reacted to the same message in the same way.
+    // Merge the decisions of several nodes only if they are the same reaction to one sender, such as votes for one candidate.
     const isReaction = 'candidate' in decision || 'leader' in decision;
     const key = JSON.stringify([decision, isReaction ? null : node]);
     const nodes = new Set([...(this.#decisions.get(key)?.nodes ?? []), node]);

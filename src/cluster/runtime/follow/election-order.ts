@@ -7,7 +7,7 @@
 import type { Fact } from '../../common/reasons/fact.js';
 import type { Moment, Passage } from './story.js';
 
-/** The position of a cause that an earlier step has covered. `findIndex` returns it too. */
+/** Sorts a fact first if the message that has caused it belongs to an earlier step. Equals the result of a failed `findIndex`. */
 const EARLIER = -1;
 
 type Message = Passage['message'];

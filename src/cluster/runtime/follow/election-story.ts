@@ -103,7 +103,7 @@ export class ElectionStory implements Story {
     const isAlike = (other: Message): boolean =>
       isReply(first) ? isReply(other) : other.purpose === first.purpose;
     const wave = inFlight.filter(other => isAlike(other) && candidateOf(other) === candidateOf(first));
-    // The screen names the first message, and one to a dead node says little.
+    // Put messages to running nodes first, because the screen describes the step by its first message.
     const isRunning = ({ to }: Message): number => Number(this.#moment.running.includes(to));
     return wave.sort((one, other) => isRunning(other) - isRunning(one));
   }

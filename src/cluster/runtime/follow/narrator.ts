@@ -25,7 +25,7 @@ import { WriteStory } from './write-story.js';
 /** While time runs, commands are followed only for this long after the last request for the record. */
 const WATCHED_MS = 10_000;
 const POLL_MS = 50;
-/** Time between the nodes for which the narrator records after the answer while time runs. A user who steps may come back to the entry. */
+/** Cluster time for which the narrator keeps recording after the reply. It is longer for a user who steps, and may return to the entry. */
 const LINGER_MS = 1_000;
 const STEPPED_LINGER_MS = 30_000;
 /** A step lets time pass in slices, and asks the nodes after each slice. */

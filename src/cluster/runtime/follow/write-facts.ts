@@ -48,7 +48,7 @@ export function awaitsCommit({ moment, progress: { entry, isCommitted } }: Write
   );
 }
 
-/** A log has the first entry of a term if it ends in that term. */
+/** Returns the nodes that have the first entry of a term. Every log that ends in that term has it. */
 export const holdersOfFirst = (moment: Moment, { term }: EntryPosition): readonly number[] =>
   nodesWhere(moment, ({ lastEntry }) => lastEntry.term === term);
 

@@ -255,7 +255,7 @@ export class WriteStory implements Story {
     return !holdersOfFirst(this.#told.moment, firstEntry).includes(node);
   }
 
-  /** Of an election, the story tells only the refusals that the logs decide. */
+  /** Returns the new votes that were refused because the candidate's log is behind. No other part of an election affects the write. */
   #refusalFacts(): readonly Fact[] {
     return decided(this.#now.moment, 'vote-refused').filter(refusal => {
       const key = `${refusal.candidate} ${refusal.term}`;
@@ -271,7 +271,7 @@ export class WriteStory implements Story {
     if (taken !== undefined && !copies.some(({ storedBy }) => storedBy.includes(taken.to)))
       return [{ kind: 'not-appended', node: taken.to, stall: this.#now.moment.stalls.get(taken.to) ?? null }];
     const [forward] = withPurpose([...sent, ...lost], 'forward');
-    // A later loss has its own fact.
+    // A retry that was lost is reported as a lost message, and not as another forward.
     if (forward === undefined || (forward.fate === 'lost' && this.#wasForwarded)) return [];
     const isRetry = this.#wasForwarded || this.#knownEntries.length > 0;
     this.#wasForwarded = true;

@@ -64,7 +64,7 @@ export class KvFailure extends Error {
   }
 }
 
-/** Decides only a hint. The command table would bring the whole store into every program that parses a line. */
+/** Guesses whether a command blocks, for a hint only. Importing the command table would load the whole store just to parse a line. */
 const isBlocking = ([name = '', ...args]: readonly string[]): boolean =>
   /^b(?:[lr]pop|lmove|rpoplpush|zpopm(?:in|ax)|[lz]mpop)$/i.test(name) ||
   (/^xread/i.test(name) && args.some(word => /^block$/i.test(word)));
