@@ -177,10 +177,13 @@ export class RaftLog {
     this.commitTo(this.changesBetween(this.committed, this.lastIndex).at(-2) ?? 0);
   }
 
-  /** Returns the indexes of the membership changes after `after`, up to and including `last`. */
+  /**
+   * Returns the indexes of the membership changes after `after`, up to and including `last`. Skips compacted entries, whose changes have
+   * taken effect. `applied` moves only after a whole batch of entries, so a snapshot within that batch can compact entries beyond `applied`.
+   */
   changesBetween(after: number, last: number): readonly number[] {
     const indexes: number[] = [];
-    for (let from = after + 1; from <= last; ) {
+    for (let from = Math.max(after + 1, this.firstIndex); from <= last; ) {
       const entries = this.entries(from, last + 1, SCAN_BYTES);
       for (const { type, index } of entries) if (type !== 'normal') indexes.push(index);
       from += entries.length;

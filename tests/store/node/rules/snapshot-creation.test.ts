@@ -2,7 +2,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { ListValue } from '../../../../src/store/kv/values/list-value.js';
-import { ELECTION_MS, type Script, withLeader } from '../script/script.js';
+import { ELECTION_MS, HEARTBEAT_MS, type Script, withLeader } from '../script/script.js';
 import type { NodeOptions } from '../script/script-node.js';
 import { assertAbout, LONG_SCRIPT, longTransaction, statesOf, times } from '../script/steps.js';
 
@@ -190,6 +190,27 @@ test('overwrites never fill a disk that is smaller than one usual segment of the
   }
   assert.ok(a.events('snapshot-made').length < 30);
   assert.is(keysAfterCrash(script), 4);
+});
+
+test('a node can campaign after a snapshot has compacted a part of the entries that it is still applying', () => {
+  const { script, a, b } = withLeader({ limits: { applyCommandsPerTurn: 1, logTailEntries: 1 } });
+  for (let value = 1; value <= 200; value++) a.write(`set k ${value}`);
+  script.advance(2 * HEARTBEAT_MS);
+  b.isPaused = true;
+  b.restart();
+  for (let turn = 0; turn < 20; turn++) b.turn();
+  const snapshot = b.control(SNAPSHOT);
+  while (snapshot.state === 'waiting') b.turn();
+  const { firstIndex, appliedIndex } = b.driver.inspect().raft;
+  assert.ok(
+    firstIndex > appliedIndex + 1,
+    `the log begins at ${firstIndex}, and the core has applied ${appliedIndex}`,
+  );
+  b.control({ kind: 'campaign' });
+  b.turn();
+  assert.is(b.driver.role, 'pre-candidate');
+  b.resume();
+  script.until(() => b.value('k') === '200');
 });
 
 test.run();
