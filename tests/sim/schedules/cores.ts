@@ -6,7 +6,7 @@
 import { pick, type Random } from '../../../src/sim/random.js';
 import { type ConfChange, type Message, raftId } from '../../../src/store/raft/index.js';
 import { Cluster, type ClusterNode } from '../../store/raft/cluster.js';
-import type { Parcel, Subject } from './schedule.js';
+import type { Parcel, Subject } from './subject.js';
 
 function drawCluster(random: Random): Cluster {
   const size = pick(random, [3, 3, 4, 5]);
@@ -14,8 +14,11 @@ function drawCluster(random: Random): Cluster {
   return new Cluster({
     size,
     voters: [1, 2, 3, 4, 5].slice(0, pick(random, [1, 2, 3, size, size, size])),
+    startsEmpty: random.chance(0.7),
     drawElectionTimeout: () => 10 + random.below(10),
     heartbeatTicks: 2,
+    batchTicks: pick(random, [1, 1, 2]),
+    concedes: random.chance(0.8),
     preVote: random.chance(0.6),
     checkQuorum,
     votesAfterTicks: checkQuorum && random.chance(0.5) ? 10 : 0,
@@ -27,6 +30,7 @@ function drawCluster(random: Random): Cluster {
     thriftyBytes: checkQuorum ? pick(random, [0, 20, 20]) : 0,
     maxSizePerMessageBytes: pick(random, [1, 1000]),
     maxInflightMessages: pick(random, [2, 256]),
+    maxUncommittedBytes: pick(random, [20, 100_000, 100_000]),
     maxCommittedBytesPerReady: pick(random, [1, 1000]),
   });
 }
@@ -46,36 +50,30 @@ function compact({ storage, core }: ClusterNode): void {
     storage.compactTo(storage.available);
 }
 
+/** Delivers a message as a host does, which passes a quiet heartbeat to the core without a step. */
+function receiveAsHost(cluster: Cluster, node: ClusterNode, message: Message): void {
+  const isQuiet = message.type === 'Heartbeat' && message.quiet === true;
+  if (!isQuiet || !node.core.onLeaderContact(message.from, message.term)) cluster.step(node, message);
+}
+
 function actionsOn(cluster: Cluster, random: Random): ((node: ClusterNode, leader: ClusterNode) => void)[] {
-  let count = 0;
   const restart = (node: ClusterNode): void => {
     if (random.chance(0.5)) node.crash();
     else node.tear(pick(random, [0, 1, 2, 100, 100]));
     node.restart();
   };
   return [
-    (_, leader) => {
-      // A probe leaves long entries out.
-      for (let left = pick(random, [1, 1, 4]); left > 0; left--)
-        cluster.propose(leader, `v${count++}`.padEnd(random.chance(0.1) ? 1100 : 0));
-    },
-    (...nodes) => pick(random, nodes).core.readIndex(`r${count++}`),
-    node => {
-      for (const { core } of cluster.nodes) core.forgetLeader();
-      node.core.campaign();
-    },
     restart,
     () => cluster.nodes.filter(({ appendWork }) => appendWork.length > 0).forEach(restart),
     (_, leader) => restart(leader),
     (node, leader) => leader.core.transferLeadership(node.id),
-    (_, leader) => cluster.proposeConfChange(leader, drawChange(random, cluster.nodes.length)),
     ({ core }) => {
       for (let ticks = random.below(22); ticks > 0; ticks--) core.tick();
     },
-    (...nodes) => compact(pick(random, nodes)),
     (node, leader) => leader.core.reportUnreachable(node.id),
     (node, leader) => {
-      leader.core.resend();
+      // Many resends spend the budget for copies.
+      for (let left = pick(random, [1, 1, 1, 40]); left > 0; left--) leader.core.resend();
       leader.core.resendTo(node.id);
       node.core.resendVoteRequests();
     },
@@ -89,6 +87,16 @@ function actionsOn(cluster: Cluster, random: Random): ((node: ClusterNode, leade
     ({ core }) => {
       core.mayCampaign = random.chance(0.7);
     },
+    // A node that reports a slow fsync waits longer for votes.
+    ({ core }) => {
+      core.syncTicks = pick(random, [0, 3, 8]);
+    },
+    (_, leader) => {
+      for (const message of leader.core.takeCatchUp()) {
+        leader.judged.sent(message);
+        cluster.inFlight.push(message);
+      }
+    },
   ];
 }
 
@@ -97,20 +105,39 @@ export function drawCores(random: Random): Subject {
   const nodeAt = (node: number): ClusterNode => cluster.node(node + 1);
   // Otherwise one write has the effects of several messages.
   const writesEachMessage = random.chance(0.5);
+  const skipsQuietHeartbeats = random.chance(0.3);
   const compactionChance = pick(random, [0, 0, 0.1, 1]);
+  let count = 0;
   const parcelOf = (message: Message): Parcel => ({
     from: message.from - 1,
     to: message.to - 1,
     deliver: () => {
       const receiver = cluster.node(message.to);
-      cluster.step(receiver, message);
+      if (skipsQuietHeartbeats) receiveAsHost(cluster, receiver, message);
+      else cluster.step(receiver, message);
       if (writesEachMessage) cluster.pump(receiver);
+      // A driver reports a snapshot once it has arrived, before it is durable.
+      if (message.type === 'InstallSnapshot' && random.chance(0.5))
+        cluster.node(message.from).core.reportSnapshot(message.to, true);
     },
   });
   return {
     judge: cluster.judge,
     size: cluster.nodes.length,
     actions: actionsOn(cluster, random).map(action => (node, leader) => action(nodeAt(node), nodeAt(leader))),
+    // Progress needs the driver, which for example retries snapshots and sends commit hints.
+    recovery: null,
+    idOf: node => nodeAt(node).id,
+    // A probe leaves long entries out.
+    write: node => cluster.propose(nodeAt(node), `v${count++}`.padEnd(random.chance(0.1) ? 1100 : 0)),
+    read: node => nodeAt(node).core.readIndex(`r${count++}`),
+    changeMembers: (_, leader) =>
+      cluster.proposeConfChange(nodeAt(leader), drawChange(random, cluster.nodes.length)),
+    campaign: node => {
+      for (const { core } of cluster.nodes) core.forgetLeader();
+      nodeAt(node).core.campaign();
+    },
+    compact: node => compact(nodeAt(node)),
     leads: node => nodeAt(node).core.role === 'leader',
     tick: () => {
       for (const node of cluster.nodes) cluster.tick(node);

@@ -9,11 +9,12 @@ import type { Judge } from '../../../src/sim/judge/judge.js';
 import { JudgedDrivers } from '../../../src/sim/judge/judged-drivers.js';
 import { pick, type Random } from '../../../src/sim/random.js';
 import { incarnationOf, nodeIndex, raftIdOf } from '../../../src/store/node/peer-id.js';
+import type { TraceEvent } from '../../../src/store/node/trace/trace.js';
 import type { Frame } from '../../../src/store/node/wire/frame.js';
 import type { RaftId } from '../../../src/store/raft/types/ids.js';
 import type { FileUse } from '../../../src/store/storage/disk/disk.js';
 import { batchOf, type NodeOptions, type Request, ScriptNode } from '../../store/node/script/script-node.js';
-import type { Action, Frozen, Parcel, Subject } from './schedule.js';
+import type { Action, Frozen, Parcel, Recovery, Subject } from './subject.js';
 
 const TICK_MS = 50;
 /** The fastest clock that a lease must tolerate. */
@@ -30,12 +31,16 @@ function drawOptions(random: Random): NodeOptions {
     preVote: random.chance(0.7),
     checkQuorum: leaseReads || random.chance(0.7),
     lazyCommitNotice: random.chance(0.7),
+    batchTicks: pick(random, [1, 1, 2]),
     segmentBytes: pick(random, [1024, 8192]),
     limits: {
       messageBytes: pick(random, [1, 10_000]),
       largeBatchBytes: pick(random, [300, 10_000]),
       applyCommandsPerTurn: pick(random, [1, 4096]),
       unappliedBytes: pick(random, [1, 10_000]),
+      unstoredBytes: pick(random, [500, 100_000, 100_000]),
+      uncommittedBytes: pick(random, [1000, 100_000, 100_000]),
+      inflightMessages: pick(random, [2, 256, 256]),
       readContextsInFlight: pick(random, [2, 256]),
       proposalTimeoutTicks: pick(random, [8, 60]),
       snapshotLogEntries: pick(random, [4, 12, 1000]),
@@ -44,13 +49,25 @@ function drawOptions(random: Random): NodeOptions {
       logTailEntries: 1,
       stateHashEvery: 4,
     },
-    environment: { random: () => random.unit(), sharesThread: random.chance(0.5) },
+    environment: {
+      random: () => random.unit(),
+      sharesThread: random.chance(0.5),
+      sharesMemory: random.chance(0.5),
+    },
   };
+}
+
+/** Returns how much an event invites a power cut. A cut after each own vote or own snapshot would allow no leader. */
+function weightOf(event: TraceEvent, self: RaftId): number {
+  if (event.ev === 'vote') return event.for === self ? 0.1 : 1;
+  if (event.ev === 'install') return 0.5;
+  return event.ev === 'snapshot' ? 0.1 : 0;
 }
 
 export class Drivers implements Subject {
   readonly size: number;
   readonly actions: readonly Action[];
+  readonly recovery: Recovery | null;
   readonly founders: readonly RaftId[];
   readonly options: NodeOptions;
   nowMs = 1_000_000_000;
@@ -65,9 +82,14 @@ export class Drivers implements Subject {
   /** Chance that a leader gets a read in each tick. Only frequent reads meet the end of a lease. */
   readonly #readChance: number;
   /** Chance that a node loses power just after a vote or a snapshot, before a later sync can hide a missing one. */
-  readonly #crashChance: number;
+  #crashChance: number;
   /** If only the log freezes, snapshots overtake it. */
   readonly #frozenFiles: readonly FileUse[];
+  /** Number of rounds that a sync takes while the disks are slow. 12 rounds can outlast an election timeout. */
+  readonly #slowSyncRounds: number;
+  /** By node: the rounds for which its slow sync has been running. */
+  readonly #syncRounds: number[] = [];
+  #areDisksSlow = false;
   #count = 0;
   #ticks = 0;
   #violation: Violation | null = null;
@@ -76,11 +98,12 @@ export class Drivers implements Subject {
     this.#random = random;
     this.size = pick(random, [3, 3, 4, 5]);
     const nodes = Array.from({ length: this.size }, (_, node) => nodeIndex(node));
-    this.founders = nodes.slice(0, pick(random, [1, 2, 3, 3, 5, 5])).map(node => raftIdOf(node));
+    this.founders = nodes.slice(0, pick(random, [1, 2, 3, 3, 3, 5, 5, 5])).map(node => raftIdOf(node));
     this.options = drawOptions(random);
     this.#readChance = pick(random, [0, 0.3, 1]);
-    this.#crashChance = pick(random, [0, 0, 0.3]);
+    this.#crashChance = pick(random, [0, 0.3, 1]);
     this.#frozenFiles = random.chance(0.5) ? ['log'] : ['log', 'bulk'];
+    this.#slowSyncRounds = pick(random, [0, 0, 3, 12]);
     this.#judged = new JudgedDrivers(this.founders, (kind, message) => {
       this.#violation = new Violation(kind, 0, message);
     });
@@ -88,15 +111,41 @@ export class Drivers implements Subject {
     this.#fastNodes = this.#nodes.filter(() => random.chance(0.5));
     for (const { driver } of this.#nodes) this.#judged.watch(driver);
     this.actions = this.#actions().map(action => (node, leader) => action(this.#at(node), this.#at(leader)));
+    // Only experiments turn these rules off. Without them, a single node can depose each leader.
+    this.recovery = this.options.preVote && this.options.checkQuorum ? this.#recovery() : null;
   }
 
   get judge(): Judge {
     return this.#judged.judge;
   }
 
+  idOf(node: number): RaftId {
+    return this.#at(node).id;
+  }
+
   leads(node: number): boolean {
     const { role, isRunning } = this.#at(node).driver;
     return isRunning && role === 'leader';
+  }
+
+  write(node: number): void {
+    this.#write(this.#at(node));
+  }
+
+  read(node: number): void {
+    this.#read(this.#at(node));
+  }
+
+  changeMembers(node: number, leader: number): void {
+    this.#change(this.#at(node), this.#at(leader));
+  }
+
+  campaign(node: number): void {
+    this.#at(node).control({ kind: 'campaign' });
+  }
+
+  compact(node: number): void {
+    this.#at(node).control({ kind: 'snapshot' });
   }
 
   tick(): void {
@@ -115,12 +164,15 @@ export class Drivers implements Subject {
     this.#runTurns(node);
     node.isPaused = thread;
     if (disk) for (const use of this.#frozenFiles) node.disk.holdSyncs(use);
+    else if (this.#areDisksSlow) this.#syncSlowly(node);
     else if (this.#random.chance(0.3)) node.disk.finishSyncs();
     else node.disk.releaseSyncs();
     for (const event of node.trace) this.#replicas.observe(index, event);
-    const hasStored = node.trace.some(({ ev }) => ev === 'vote' || ev === 'install' || ev === 'snapshot');
+    const losesPower = node.trace.some(event =>
+      this.#random.chance(this.#crashChance * weightOf(event, node.id)),
+    );
     node.forget();
-    if (hasStored && this.#random.chance(this.#crashChance)) this.#restart(node);
+    if (losesPower) this.#restart(node, pick(this.#random, [0, 0, 0, 0.7]));
     this.#checkReplies();
     return this.#sent.splice(0);
   }
@@ -136,6 +188,25 @@ export class Drivers implements Subject {
   /** The schedule decides when a node runs. */
   settle(): void {}
 
+  #syncSlowly({ node, disk }: ScriptNode): void {
+    disk.holdSyncs();
+    const rounds = disk.isSyncing ? (this.#syncRounds[node] ?? 0) + 1 : 0;
+    this.#syncRounds[node] = rounds % this.#slowSyncRounds;
+    if (rounds === this.#slowSyncRounds) disk.finishSyncs();
+  }
+
+  #recovery(): Recovery {
+    return {
+      begin: faulty => {
+        this.#crashChance = 0;
+        for (const { node, disk } of this.#nodes)
+          disk.becomes(faulty.includes(node) && this.#random.chance(0.5) ? 'full' : 'ok');
+      },
+      writeMark: node => this.#at(node).write('set mark 1'),
+      hasMark: node => this.#at(node).value('mark') === '1',
+    };
+  }
+
   #runTurns(node: ScriptNode): void {
     try {
       for (let turns = pick(this.#random, [1, MAX_TURNS]); turns > 0 && node.isTurnDue; turns--) node.turn();
@@ -148,9 +219,6 @@ export class Drivers implements Subject {
   #actions(): ((node: ScriptNode, leader: ScriptNode) => void)[] {
     const random = this.#random;
     return [
-      (...nodes) => this.#write(pick(random, nodes)),
-      (...nodes) => this.#read(pick(random, nodes)),
-      node => node.control({ kind: 'campaign' }),
       () => {
         for (const node of this.#nodes) this.#read(node);
       },
@@ -163,13 +231,18 @@ export class Drivers implements Subject {
         leader.control(
           random.chance(0.7) ? { kind: 'transfer', to: node } : { kind: 'hand-over', excluded: [] },
         ),
-      (node, leader) => this.#change(node, leader),
-      (...nodes) => pick(random, nodes).control({ kind: 'snapshot' }),
       node => {
         for (const { disk } of this.#nodes) disk.becomes('ok');
         if (random.chance(0.5)) node.disk.becomes('full');
       },
       (_, leader) => leader.driver.missedHeartbeat(),
+      () => {
+        this.#areDisksSlow = this.#slowSyncRounds > 0 && !this.#areDisksSlow;
+      },
+      // Several candidates compete in one term.
+      () => {
+        for (const node of this.#nodes) if (random.chance(0.7)) node.control({ kind: 'campaign' });
+      },
     ];
   }
 
@@ -195,8 +268,8 @@ export class Drivers implements Subject {
     }
   }
 
-  #restart(node: ScriptNode): void {
-    const share = pick(this.#random, [0, 0.7, 1]);
+  /** @param share the share of the unsynced sectors that the disk keeps */
+  #restart(node: ScriptNode, share = pick(this.#random, [0, 0.7, 1])): void {
     node.disk.becomes('ok');
     node.disk.crash({ keeps: () => this.#random.chance(share) });
     node.restart();

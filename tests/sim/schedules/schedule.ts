@@ -4,72 +4,40 @@
  *
  * @module
  */
-import type { Judge } from '../../../src/sim/judge/judge.js';
 import { pick, type Random } from '../../../src/sim/random.js';
+import { isQuorum } from '../../../src/sim/spec/log.js';
+import { demandProgress } from './ending.js';
+import { Rounds } from './rounds.js';
+import type { Action, Frozen, Subject } from './subject.js';
 
 const PHASES = 60;
+/** A schedule has fewer phases if its actions take many rounds. */
+const MAX_ROUNDS = 400;
 /** The lengths of the phases of one schedule. */
 const ROUNDS = [
   [0, 1, 1, 2],
   [0, 1, 2, 3, 8],
   [1, 4, 8],
 ];
-/** Beyond this number, the oldest messages are lost. */
-const MAX_IN_FLIGHT = 300;
-
-/** Nodes are numbered from 0. `leader` is any node that takes itself for the leader. */
-export type Action = (node: number, leader: number) => void;
-
-export interface Parcel {
-  readonly from: number;
-  readonly to: number;
-  readonly deliver: () => void;
-}
-
-export interface Frozen {
-  readonly disk: boolean;
-  /** The node applies no entries, or does not run at all. */
-  readonly thread: boolean;
-}
-
-export interface Subject {
-  readonly judge: Judge;
-  readonly size: number;
-  /** Each schedule has the first three. */
-  readonly actions: readonly Action[];
-  leads(node: number): boolean;
-  /** Lets a tick pass. */
-  tick(): void;
-  /** Lets the node do all its work, and returns what it has sent. */
-  work(node: number, frozen: Frozen): readonly Parcel[];
-}
+/** The longest election timeout, and the rounds of one election. */
+const ELECTION_TICKS = 26;
 
 export class Schedule {
   readonly #subject: Subject;
   readonly #random: Random;
-  readonly #nodes: readonly number[];
-  readonly #frozen: Frozen[];
-  /** By sender and receiver. */
-  readonly #isHeld: boolean[][];
-  readonly #delivered: Parcel[] = [];
-  #inFlight: Parcel[] = [];
+  readonly #rounds: Rounds;
 
   constructor(subject: Subject, random: Random) {
     this.#subject = subject;
     this.#random = random;
-    this.#nodes = Array.from({ length: subject.size }, (_, node) => node);
-    this.#frozen = this.#nodes.map(() => ({ disk: false, thread: false }));
-    this.#isHeld = this.#nodes.map(() => []);
+    this.#rounds = new Rounds(subject, random);
   }
 
   /** @throws Violation, or the error of a node */
   play(): void {
     const random = this.#random;
-    const subject = this.#subject;
-    const actions = [...subject.actions, this.#repeat, this.#isolate, this.#wait, this.#lose, this.#heal];
-    // Each schedule prefers other actions and faults (swarm testing).
-    const menu = actions.flatMap(action => Array<Action>(pick(random, [0, 1, 1, 4])).fill(action));
-    menu.push(...subject.actions.slice(0, 3), this.#wait);
+    const rounds = this.#rounds;
+    const menu = this.#drawMenu();
     const shares = {
       disk: pick(random, [0, 0.15, 0.4]),
       thread: pick(random, [0, 0, 0.2]),
@@ -79,70 +47,167 @@ export class Schedule {
     const lengths = pick(random, ROUNDS);
     let node = 0;
     let action = pick(random, menu);
-    this.#passTicks(24);
-    for (let phase = 0; phase < PHASES; phase++) {
+    rounds.passTicks(24);
+    rounds.echoChance = pick(random, [0, 0, 0.1, 0.5]);
+    rounds.delayChance = pick(random, [0, 0, 0.3]);
+    for (let phase = 0; phase < PHASES && rounds.count < MAX_ROUNDS; phase++) {
       this.#freeze(shares, churn);
-      if (random.chance(0.5)) node = pick(random, this.#nodes);
+      if (random.chance(0.5)) node = pick(random, rounds.nodes);
       if (random.chance(0.75)) action = pick(random, menu);
-      const leaders = this.#nodes.filter(each => subject.leads(each));
+      const leaders = this.#leaders();
       if (leaders.length === 0 && random.chance(0.3)) this.#wait();
       else action(node, leaders.length === 0 ? node : pick(random, leaders));
-      for (let rounds = pick(random, lengths); rounds > 0; rounds--) this.#round();
+      rounds.run(pick(random, lengths));
     }
+    demandProgress(this.#subject, rounds, random);
+  }
+
+  /** Each schedule prefers other actions and faults (swarm testing). */
+  #drawMenu(): readonly Action[] {
+    const random = this.#random;
+    const subject = this.#subject;
+    const basic: Action[] = [
+      (node, leader) => subject.write(random.chance(0.7) ? leader : node),
+      (node, leader) => subject.read(pick(random, [node, leader])),
+      node => subject.campaign(node),
+      this.#wait,
+    ];
+    const all: Action[] = [
+      ...basic,
+      ...subject.actions,
+      (node, leader) => subject.changeMembers(node, leader),
+      (node, leader) => subject.compact(pick(random, [node, leader])),
+      node => this.#rounds.repeatTo(node),
+      () => this.#rounds.loseAll(),
+      (_, leader) => this.#burst(leader, pick(random, [4, 12])),
+      this.#isolate,
+      this.#overthrow,
+      this.#lag,
+      this.#outrun,
+      this.#heal,
+    ];
+    const drawn = all.flatMap(action => Array<Action>(pick(random, [0, 1, 1, 4])).fill(action));
+    // Some schedules consist mostly of leader changes.
+    const favorite = Array<Action>(pick(random, [0, 4, 16])).fill(
+      pick(random, [this.#overthrow, this.#overthrow, this.#lag]),
+    );
+    return [...basic, ...drawn, ...favorite];
+  }
+
+  #leaders(): readonly number[] {
+    return this.#rounds.nodes.filter(node => this.#subject.leads(node));
   }
 
   #freeze({ disk, thread, link }: Record<keyof Frozen | 'link', number>, churn: number): void {
     const random = this.#random;
-    for (const [node, links] of this.#isHeld.entries()) {
+    const rounds = this.#rounds;
+    for (const node of rounds.nodes) {
       if (random.chance(churn))
-        this.#frozen[node] = { disk: random.chance(disk), thread: random.chance(thread) };
-      for (const to of this.#nodes) if (random.chance(churn)) links[to] = random.chance(link);
+        rounds.frozen[node] = { disk: random.chance(disk), thread: random.chance(thread) };
+      for (const to of rounds.nodes)
+        if (random.chance(churn)) rounds.link(node, to).isHeld = random.chance(link);
     }
   }
 
-  #round(): void {
-    const parcels = this.#inFlight.slice(-MAX_IN_FLIGHT);
-    this.#inFlight = [];
-    for (const parcel of parcels) {
-      if (this.#isHeld[parcel.from]?.[parcel.to] === true) this.#inFlight.push(parcel);
-      else {
-        this.#delivered.push(parcel);
-        if (!this.#random.chance(0.02)) parcel.deliver();
-      }
-    }
-    for (const [node, frozen] of this.#frozen.entries())
-      this.#inFlight.push(...this.#subject.work(node, frozen));
-  }
-
-  #passTicks(count: number): void {
-    for (let tick = 0; tick < count; tick++) {
-      this.#subject.tick();
-      this.#round();
+  /** Submits writes, all at once or one in each round. */
+  #burst(node: number, count: number): void {
+    const roundsBetween = pick(this.#random, [0, 0, 1]);
+    for (let left = count; left > 0; left--) {
+      this.#subject.write(node);
+      this.#rounds.run(roundsBetween);
     }
   }
 
-  readonly #wait = (): void => this.#passTicks(pick(this.#random, [1, 2, 5, 9, 14]));
-
-  readonly #lose = (): void => {
-    this.#inFlight = [];
-  };
+  readonly #wait = (): void => this.#rounds.passTicks(pick(this.#random, [1, 2, 5, 9, 14]));
 
   /** Lets all nodes work, except that this one's disk is frozen. */
   readonly #heal: Action = node => {
-    for (const links of this.#isHeld) links.fill(false);
-    this.#frozen.fill({ disk: false, thread: false });
-    this.#frozen[node] = { disk: true, thread: false };
-  };
-
-  readonly #repeat: Action = node => {
-    const old = this.#delivered.slice(-pick(this.#random, [20, 100, 1000])).filter(({ to }) => to === node);
-    for (const parcel of old) if (this.#random.chance(0.5)) parcel.deliver();
+    this.#rounds.heal();
+    this.#rounds.frozen[node] = { disk: true, thread: false };
   };
 
   /** Cuts the leader off, together with the node, and often lets its lease run out. */
   readonly #isolate: Action = (...side) => {
-    for (const [from, links] of this.#isHeld.entries())
-      for (const to of this.#nodes) links[to] = side.includes(from) !== side.includes(to);
-    if (this.#random.chance(0.5)) this.#passTicks(12);
+    this.#rounds.cutOff(side);
+    if (this.#random.chance(0.5)) this.#rounds.passTicks(12);
   };
+
+  /**
+   * Makes the logs diverge. The leader is cut off and gets requests, and the other nodes elect a successor. The successor may then commit
+   * entries of its own and compact them, so that the old leader needs a snapshot.
+   */
+  readonly #overthrow: Action = (node, leader) => {
+    const random = this.#random;
+    const rounds = this.#rounds;
+    const side = [[node, leader], [leader]].find(each => this.#haveQuorumWithout(each));
+    if (side === undefined) return;
+    if (random.chance(0.8)) rounds.heal();
+    rounds.cutOff(side);
+    if (random.chance(0.3)) this.#subject.changeMembers(node, leader);
+    this.#burst(leader, pick(random, [1, 4, 12]));
+    const successor = this.#awaitLeaderOutside(side);
+    if (successor === undefined) return;
+    if (random.chance(0.6)) {
+      this.#burst(successor, pick(random, [1, 2, 4]));
+      rounds.run(6);
+      if (random.chance(0.7)) this.#subject.compact(successor);
+      rounds.run(2);
+    }
+    if (random.chance(0.7)) rounds.loseHeld();
+    if (random.chance(0.3)) return;
+    rounds.cutOff([]);
+    rounds.passTicks(pick(random, [0, 4, 10]));
+  };
+
+  /** Lets the node's disk or thread fall behind while the leader works. The node then tries to replace the leader. */
+  readonly #lag: Action = (node, leader) => {
+    const random = this.#random;
+    const rounds = this.#rounds;
+    const subject = this.#subject;
+    const isDisk = random.chance(0.5);
+    const changesMembers = random.chance(0.6);
+    rounds.heal();
+    rounds.frozen[node] = { disk: isDisk, thread: !isDisk };
+    for (let left = pick(random, [1, 2, 3]); left > 0; left--) {
+      if (changesMembers) subject.changeMembers(pick(random, rounds.nodes), leader);
+      else this.#burst(leader, pick(random, [1, 4]));
+      rounds.run(left > 1 ? 4 : 2);
+    }
+    if (random.chance(0.25)) this.#outrun(node, leader);
+    if (random.chance(0.7)) rounds.cutOff([leader]);
+    subject.campaign(node);
+    rounds.run(pick(random, [0, 6, 6]));
+  };
+
+  /** The node misses entries that the leader compacts. The snapshot then meets the node's unfinished work, and often a frozen disk. */
+  readonly #outrun: Action = (node, leader) => {
+    const random = this.#random;
+    const rounds = this.#rounds;
+    rounds.cutOff([node]);
+    this.#burst(leader, 3);
+    rounds.run(4);
+    this.#subject.compact(leader);
+    rounds.run(2);
+    rounds.loseHeld();
+    rounds.cutOff([]);
+    const disk = random.chance(0.6);
+    rounds.frozen[node] = { disk, thread: rounds.frozen[node]?.thread === true };
+    rounds.passTicks(8);
+    rounds.frozen[node] = { disk, thread: false };
+  };
+
+  #haveQuorumWithout(side: readonly number[]): boolean {
+    const subject = this.#subject;
+    const others = this.#rounds.nodes.filter(node => !side.includes(node)).map(node => subject.idOf(node));
+    return isQuorum(subject.judge.world.committed.members, id => others.includes(id));
+  }
+
+  #awaitLeaderOutside(side: readonly number[]): number | undefined {
+    for (let tick = 0; tick < ELECTION_TICKS; tick++) {
+      this.#rounds.passTicks(1);
+      const leader = this.#leaders().find(node => !side.includes(node));
+      if (leader !== undefined) return leader;
+    }
+    return undefined;
+  }
 }

@@ -2,30 +2,57 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { isExpected } from '../../../src/sim/mutants/expected-kinds.js';
-import { withMutant } from '../../../src/sim/mutants/mutant.js';
+import { Patches, withMutant } from '../../../src/sim/mutants/mutant.js';
 import { mutantNamed } from '../../../src/sim/mutants/mutants.js';
+import { Snapshots } from '../../../src/store/node/snapshots/snapshots.js';
 import { inLongForm } from '../../helpers/long-form.js';
 import { MUTANTS_OF_SCHEDULES, RARE_MUTANTS } from './mutants.js';
 import { play, SUBJECT_NAMES, type SubjectName } from './play.js';
+import { RARE_STATES, type RareState, watchRareStates } from './rare-states.js';
 
 const COUNTS = { cores: 1000, drivers: 100 };
 const HUNTED = { cores: 60_000, drivers: 1000 };
 
+function assertRulesKept(subject: SubjectName): void {
+  const count = COUNTS[subject];
+  const sums = { entries: 0, changes: 0, leaders: 0 };
+  for (let seed = 1; seed <= count; seed++) {
+    const { violation, world } = play(subject, seed);
+    assert.is(violation, null, `seed ${seed}: ${violation?.message}`);
+    sums.entries += world.committed.index;
+    sums.changes += world.committed.changes;
+    sums.leaders += world.leaders.filter(Boolean).length;
+  }
+  const isBusy = sums.entries > 5 * count && sums.changes > count / 2 && sums.leaders > 2 * count;
+  assert.ok(isBusy, `too little happens: ${JSON.stringify(sums)}`);
+}
+
 for (const subject of SUBJECT_NAMES) {
-  test(`${subject} keep all rules`, () => {
-    const count = COUNTS[subject];
-    const sums = { entries: 0, changes: 0, leaders: 0 };
-    for (let seed = 1; seed <= count; seed++) {
-      const { violation, world } = play(subject, seed);
-      assert.is(violation, null, `seed ${seed}: ${violation?.message}`);
-      sums.entries += world.committed.index;
-      sums.changes += world.committed.changes;
-      sums.leaders += world.leaders.filter(Boolean).length;
+  test(`${subject} keep all rules, and reach the rare states`, () => {
+    const missing = new Set<RareState>(RARE_STATES[subject]);
+    const patches = new Patches();
+    watchRareStates(patches, state => missing.delete(state));
+    try {
+      assertRulesKept(subject);
+    } finally {
+      patches.undo();
     }
-    const isBusy = sums.entries > 5 * count && sums.changes > count / 2 && sums.leaders > 2 * count;
-    assert.ok(isBusy, `too little happens: ${JSON.stringify(sums)}`);
+    assert.equal([...missing], []);
   });
 }
+
+test('the ending reports a healthy voter that never catches up', () => {
+  const patches = new Patches();
+  patches.method(Snapshots, 'receiveChunk', () => () => {});
+  try {
+    let violation = null;
+    for (let seed = 1; seed <= COUNTS.drivers && violation === null; seed++)
+      violation = play('drivers', seed).violation;
+    assert.is(violation?.kind, 'no-progress');
+  } finally {
+    patches.undo();
+  }
+});
 
 async function assertCaught(subject: SubjectName, name: string): Promise<void> {
   const mutant = mutantNamed(name);

@@ -35,10 +35,12 @@ export interface ClusterOptions extends Partial<Omit<RaftConfig, 'id' | 'applied
   readonly size: number;
   /** Initial voters. Default: all nodes. */
   readonly voters?: readonly number[];
+  /** Whether all nodes start with an empty log and know the initial voters, as drivers do. */
+  readonly startsEmpty?: boolean;
 }
 
-/** All nodes start from a snapshot at index 1. New nodes therefore need a snapshot to learn the members. */
-const BOOT = { index: 1, term: 0 };
+/** By default, the voters start from a snapshot at index 1. New nodes therefore need a snapshot to learn the members. */
+const BOOT_TERM = 0;
 
 export class ClusterNode {
   readonly id: RaftId;
@@ -52,11 +54,12 @@ export class ClusterNode {
   readonly #settings: Omit<RaftConfig, 'id' | 'applied'>;
 
   constructor(id: RaftId, settings: Omit<RaftConfig, 'id' | 'applied'>, judge: Judge) {
-    const { voters } = judge.world.committed.members;
+    const { index, term, members } = judge.world.first;
     this.id = id;
     this.judged = new JudgedMember(judge, id);
     this.#settings = settings;
-    if (voters.includes(id)) this.storage.start({ ...BOOT, confState: confState(voters) });
+    if (index === 0 || members.voters.includes(id))
+      this.storage.start({ index, term, confState: confState(members.voters) });
     this.core = this.#newCore();
   }
 
@@ -106,7 +109,7 @@ export class Cluster {
   readonly judge: Judge;
 
   constructor(options: ClusterOptions) {
-    const { size, voters, ...rest } = options;
+    const { size, voters, startsEmpty = false, ...rest } = options;
     const all = Array.from({ length: size }, (_, at) => at + 1);
     let draws = 0;
     const settings = {
@@ -117,8 +120,9 @@ export class Cluster {
       asyncStorageWrites: true,
       ...rest,
     };
+    const empty = Log.empty({ voters: voters ?? all, outgoing: [] });
     this.judge = new Judge({
-      log: Log.empty({ voters: voters ?? all, outgoing: [] }).with(BOOT.term, ''),
+      log: startsEmpty ? empty : empty.with(BOOT_TERM, ''),
       nameOf: id => `node ${id}`,
       fail: (kind, message) => {
         throw new Violation(kind, 0, message);
