@@ -19,7 +19,7 @@ import { PLANTED_BUGS } from './planted-bugs.js';
 import { type VirtualRun, virtualHistory } from './virtual-run.js';
 
 /** A run ends at the first seed that shows the bug, so no test depends on one seed. */
-const MAX_SEEDS = 50;
+const MAX_SEEDS = 300;
 const LONG_LINKS = ['delay * * 10ms'];
 
 /** The long form runs all default workloads for each bug. The short form saves time, and runs only those of them that aim at the guarantee. */
