@@ -78,6 +78,10 @@ async function backUp(trial: Trial, { reader, port }: Store, data: DataMaker): P
   const failed = retry.code === 0 ? last : retry;
   if (failed.code !== null)
     await followRemedy(trial, failed, {
+      'stall was too long': {
+        said: /no answer from .*\n.* run the same command again/,
+        isTrue: () => failed === last,
+      },
       'backup exists': { said: /exists already.*: choose another name/, isTrue: () => true },
     });
   if (retry.code === 0) return { file, contents: [after] };
