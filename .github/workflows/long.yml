@@ -37,6 +37,8 @@ jobs:
             changes-1,
             changes-2,
             changes-3,
+            endurance-1,
+            endurance-2,
           ]
     runs-on: ubuntu-latest
     timeout-minutes: 120

@@ -91,6 +91,13 @@ export class EventQueue {
     return true;
   }
 
+  /** Frees the cancelled events, as Node.js does at once. They otherwise stay until their time. */
+  dropCancelled(): void {
+    const pending = this.#heap.splice(0).filter(event => !isVoid(event));
+    // A sorted array is a heap.
+    for (const event of pending.sort((a, b) => (isBefore(a, b) ? -1 : 1))) this.#heap.push(event);
+  }
+
   #removeFirst(): void {
     const heap = this.#heap;
     const last = heap.pop() as ScheduledEvent;

@@ -399,7 +399,7 @@ export class NodeHost {
     const trace = this.#trace;
     const traceEvent = (event: TraceEvent): void => {
       trace?.add(node, event);
-      rig?.trace(event);
+      rig?.trace?.(event);
     };
     return {
       nowMs: () => this.#clock.nowMs() + this.#passed.wallMs,
@@ -427,7 +427,7 @@ export class NodeHost {
       },
       freeBytes: () => this.#freeBytes(),
       diskProblem: () => (this.#disk.lacksFiles ? healthOf('data-missing').cause : null),
-      trace: trace === null && rig === undefined ? null : traceEvent,
+      trace: trace === null && rig?.trace == null ? null : traceEvent,
       ...(rig !== undefined && { verifiesEntry: rig.verifiesEntry }),
       event: detail => this.#place.emit({ kind: 'event', detail }),
       wake: () => this.#loop.wake(),

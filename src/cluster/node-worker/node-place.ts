@@ -36,7 +36,7 @@ export interface NodeRig {
   readonly tune: (options: DriverOptions) => DriverOptions;
   readonly recovered: (storage: NodeStorage, machine: StateMachine) => void;
   readonly started: (driver: NodeDriver, loop: NodeLoop) => void;
-  readonly trace: (event: TraceEvent) => void;
+  readonly trace: ((event: TraceEvent) => void) | null;
   readonly verifiesEntry: (index: number) => boolean;
   readonly turned: (hasMore: boolean) => void;
 }

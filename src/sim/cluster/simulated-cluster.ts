@@ -11,13 +11,11 @@ import { seriesRunnerOf } from '../../cluster/chaos/script/series-runner.js';
 import type { ConnectInThread } from '../../harness/cluster-under-test.js';
 import { ScriptWorkload } from '../../harness/script-workload.js';
 import type { CellCluster } from '../../harness/series/cell-run.js';
-import { Machine } from '../machine/machine.js';
+import { Machine, type MachineOptions } from '../machine/machine.js';
 import type { Plan } from '../plan/plan.js';
 
-export interface SimulatedSpec {
+export interface SimulatedSpec extends Pick<MachineOptions, 'traceFile' | 'checksEntries'> {
   readonly plan: Plan;
-  /** File to which all events are appended. */
-  readonly traceFile?: string | undefined;
 }
 
 interface SimulatedCluster {
@@ -42,10 +40,13 @@ async function electFirstLeader({ underTest: { controls }, machine }: SimulatedC
  * must not wait for anything outside, such as another thread or an `import()`.
  */
 export function withSimulatedCluster<Result>(
-  { plan, traceFile }: SimulatedSpec,
+  { plan, ...options }: SimulatedSpec,
   work: (cluster: SimulatedCluster) => Promise<Result>,
 ): Promise<Result> {
-  const machine: Machine = new Machine(plan, { traceFile, execute: line => handle.execute(line, 'gateway') });
+  const machine: Machine = new Machine(plan, {
+    ...options,
+    execute: line => handle.execute(line, 'gateway'),
+  });
   const { runtime, control, time } = machine;
   const members = () =>
     runtime.roster.addresses.filter(({ node }) => !runtime.roster.get(node).record.isRemoved);

@@ -34,6 +34,8 @@ export interface MachineOptions {
   readonly nextRound?: NextRound;
   /** False lets a run go on after a step that breaks a rule, so that its damage shows. Default true. */
   readonly judgesSteps?: boolean;
+  /** False turns off the checks of each entry, which remember the whole run, so that a run can measure the memory of the nodes. Default true. */
+  readonly checksEntries?: boolean;
   /** File to which the runtime and the nodes append all events. */
   readonly traceFile?: string | undefined;
   /** Runs the `CHAOS` commands of clients. */
@@ -75,14 +77,22 @@ export class Machine {
   readonly #replicas: Replicas;
   readonly #drivers: JudgedDrivers;
   readonly #listeners: NodeListener[];
+  readonly #checksEntries: boolean;
 
   constructor(
     plan: Plan,
-    { nextRound, traceFile, judgesSteps = true, execute = NO_INTERPRETER }: MachineOptions = {},
+    {
+      nextRound,
+      traceFile,
+      checksEntries = true,
+      judgesSteps = checksEntries,
+      execute = NO_INTERPRETER,
+    }: MachineOptions = {},
   ) {
     const time = new VirtualTime(plan.seed, nextRound);
     this.plan = plan;
     this.time = time;
+    this.#checksEntries = checksEntries;
     time.sockets.splitWrites(plan.network.split ?? 0, randomFor(plan.seed, 'network', 1));
     this.network = new Network(
       plan.network,
@@ -151,8 +161,10 @@ export class Machine {
 
   #node(index: number): SimulatedNode {
     const { plan, time, coverage } = this;
-    while (this.#nodes.length <= index)
-      this.#nodes.push(new SimulatedNode(this.#nodes.length, { plan, time, coverage, tell: this.#tell }));
+    while (this.#nodes.length <= index) {
+      const parts = { plan, time, coverage, tell: this.#tell, checksEntries: this.#checksEntries };
+      this.#nodes.push(new SimulatedNode(this.#nodes.length, parts));
+    }
     return this.#nodes[index] as SimulatedNode;
   }
 

@@ -81,6 +81,10 @@ export class SimulatedDisk {
     return this.#faulty;
   }
 
+  get allocatedBytes(): number {
+    return this.#memory.allocatedBytes;
+  }
+
   /** Time until the syncs that have begun are done. */
   get blockedMs(): number {
     return Math.max(0, this.#lastSyncMs - this.#queue.nowMs);

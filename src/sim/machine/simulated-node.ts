@@ -55,6 +55,8 @@ export interface NodeParts {
   readonly time: VirtualTime;
   readonly coverage: SimulationCoverage;
   readonly tell: (call: (listener: NodeListener) => void) => void;
+  /** Whether the node traces its events, and verifies its state after entries. */
+  readonly checksEntries: boolean;
 }
 
 /** Duration of a turn that leaves work for the next turn. */
@@ -213,7 +215,7 @@ export class SimulatedNode {
   }
 
   #rig(): NodeRig {
-    const { plan, tell } = this.#parts;
+    const { plan, tell, checksEntries } = this.#parts;
     return {
       disk: this.disk.files,
       segmentBytes: SEGMENT_BYTES,
@@ -230,10 +232,10 @@ export class SimulatedNode {
         this.#loop = loop;
         tell(listener => listener.created?.(this, driver));
       },
-      trace: event => tell(listener => listener.traced?.(this, event)),
+      trace: checksEntries ? event => tell(listener => listener.traced?.(this, event)) : null,
       verifiesEntry: entry => {
         const size = (this.#machine?.keyCount ?? 0) + (this.#machine?.waiterCount ?? 0);
-        return entry % Math.ceil((size + 1) / SMALL_STATE) === 0;
+        return checksEntries && entry % Math.ceil((size + 1) / SMALL_STATE) === 0;
       },
       turned: hasMore => {
         this.#hasMore = hasMore;

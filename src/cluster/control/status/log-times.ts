@@ -5,6 +5,7 @@
  * @module
  */
 import type { RaftStatus } from '../../../contract/status/status.js';
+import { shrinkable } from '../../../store/thresholds.js';
 
 interface Growth {
   readonly atMs: number;
@@ -28,7 +29,11 @@ export interface EntryTimes {
   readonly leader: number | null;
 }
 
-const MAX_GROWTHS = 3_000;
+let MAX_GROWTHS = 3_000;
+
+shrinkable(size => {
+  MAX_GROWTHS = size(MAX_GROWTHS, 20);
+});
 
 export class LogTimes {
   readonly #nodes = new Map<number, Growth[]>();

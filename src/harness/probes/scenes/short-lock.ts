@@ -17,14 +17,14 @@ const POLL_MS = 50;
 async function play(probe: Probe): Promise<void> {
   const lock = probe.key('lock');
   const holder = await probe.open();
-  const witness = await probe.open(holder.node);
+  const observer = await probe.open(holder.node);
   const taken = holder.transact('take', [
     ['SET', lock, 1, 'NX', 'PX', TTL_MS],
     ['PEXPIRETIME', lock],
   ]);
   const isWaiting = (): Promise<boolean> =>
     Promise.race([taken.then(() => false), probe.site.sleep(POLL_MS).then(() => true)]);
-  while (await isWaiting()) await witness.call('time', ['TIME']);
+  while (await isWaiting()) await observer.call('time', ['TIME']);
 }
 
 function check(calls: ProbeCalls, findings: Findings): void {

@@ -3,12 +3,17 @@
  *
  * @module
  */
+import { shrinkable } from '../../thresholds.js';
 
 /** Estimated memory of a compiled token. */
 export const TOKEN_BYTES = 256;
 
-const MAX_ENTRIES = 1000;
+let MAX_ENTRIES = 1000;
 const MAX_BYTES = 32 * 1024 * 1024;
+
+shrinkable(size => {
+  MAX_ENTRIES = size(MAX_ENTRIES, 4);
+});
 
 export class BoundedCache<Value> {
   readonly #values = new Map<string, Value>();

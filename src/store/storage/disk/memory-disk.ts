@@ -17,6 +17,10 @@ class GrowableBytes {
     return this.#size;
   }
 
+  get capacity(): number {
+    return this.#bytes.length;
+  }
+
   read(target: Uint8Array, position: number): number {
     const length = Math.max(0, Math.min(target.length, this.#size - position));
     target.set(this.#bytes.subarray(position, position + length));
@@ -113,6 +117,12 @@ export class MemoryDisk implements Disk {
   #names = new Map<string, Inode>();
   #durableNames = new Map<string, Inode>();
   #nameChanges: NameChange[] = [];
+
+  /** Memory that the contents of the files take. On a real disk, they would take none. */
+  get allocatedBytes(): number {
+    const inodes = new Set([...this.#names.values(), ...this.#durableNames.values()]);
+    return [...inodes].reduce((sum, { content, durable }) => sum + content.capacity + durable.capacity, 0);
+  }
 
   list(): readonly string[] {
     return [...this.#names.keys()].sort();

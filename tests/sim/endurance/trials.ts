@@ -1,0 +1,38 @@
+/**
+ * All trials of the endurance sweep.
+ *
+ * @module
+ */
+import { FAULTS, FULL_STORE, NO_FAULT } from './faults.js';
+import { type Habit, NEW_NAMES, READS, VISITS, WRITES } from './habits.js';
+import type { Load, Trial } from './trial.js';
+import { LEADER, VICTIMS } from './victims.js';
+
+const LOADS: readonly Load[] = [
+  { name: 'idle', habits: [], everyMs: 0, times: 0, writesNothing: true },
+  { name: 'under reads', habits: READS, everyMs: 220, times: 4, writesNothing: true },
+  { name: 'under writes', habits: [...WRITES, ...VISITS, ...WRITES], everyMs: 275, times: 2 },
+];
+
+/** Without a fault, a habit runs alone and often, so that a leak of a few words for each name shows. */
+const loadOf = (habit: Habit): Load => ({
+  name: `with ${habit.name}`,
+  habits: [habit],
+  everyMs: 1_100,
+  times: 20,
+});
+
+export const TRIALS: readonly Omit<Trial, 'seed'>[] = [
+  ...[...READS, ...WRITES, ...VISITS, ...NEW_NAMES].map(habit => ({
+    fault: NO_FAULT,
+    victim: LEADER,
+    load: loadOf(habit),
+  })),
+  ...LOADS.flatMap(load => [
+    ...[NO_FAULT, FULL_STORE].map(fault => ({ fault, victim: LEADER, load })),
+    ...VICTIMS.flatMap(victim => FAULTS.map(fault => ({ fault, victim, load }))),
+  ]),
+];
+
+export const nameOf = ({ fault, victim, load }: Omit<Trial, 'seed'>): string =>
+  `${fault.name}, at ${victim.name}, ${load.name}`;
