@@ -3,7 +3,7 @@
  *
  * @module
  */
-import { nodeOf } from '../../../src/store/node/peer-id.js';
+import { nodeIndex, nodeOf, raftIdOf } from '../../../src/store/node/peer-id.js';
 import type { Scene } from './scene.js';
 
 export interface Victim {
@@ -58,9 +58,9 @@ export const VICTIMS: readonly Victim[] = [
       for (let key = 0; key < 60; key++) await run(`put ballast${key} ${'x'.repeat(200)}`);
       await run('snapshot 0');
       release();
-      const { raftId } = machine.group.nodes[1] ?? {};
+      const receiver = raftIdOf(nodeIndex(1));
       const hasChunk = () =>
-        (leaderOf(scene)?.inspect().snapshots.transferTo(raftId!)?.acknowledged ?? 0) > 0;
+        (leaderOf(scene)?.inspect().snapshots.transferTo(receiver)?.acknowledged ?? 0) > 0;
       await until(hasChunk, 'no snapshot travels', { everyMs: 0.2 });
     },
   },
