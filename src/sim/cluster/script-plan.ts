@@ -4,7 +4,7 @@ import { faultlessPlan } from '../scenarios/scenario.js';
 import { LINK_MS, ROUTER_MS } from './series-model.js';
 
 /** The nodes have the ticks of real ones. Each message takes a random time, so that another seed gives another order of events. */
-export function scriptPlan({ nodes, config }: ScriptFile, seed: number): Plan {
+export function scriptPlan({ nodes, config }: Pick<ScriptFile, 'nodes' | 'config'>, seed: number): Plan {
   return faultlessPlan({
     seed,
     nodes,

@@ -31,10 +31,10 @@ class Caller {
 
   /** Pipelines the groups of commands behind the earlier ones. Returns no outcomes if the node accepts no connection. */
   async call(groups: readonly (readonly string[])[]): Promise<readonly CommandOutcome[]> {
-    if (this.#connection?.closed !== false) {
+    if (!this.#isConnected()) {
       const opened = await this.#open();
       opened?.listen(() => {});
-      if (this.#connection?.closed === false) opened?.close();
+      if (this.#isConnected()) opened?.close();
       else this.#connection = opened;
     }
     const connection = this.#connection;
@@ -44,6 +44,10 @@ class Caller {
 
   close(): void {
     this.#connection?.close();
+  }
+
+  #isConnected(): boolean {
+    return this.#connection?.closed === false;
   }
 }
 

@@ -21,7 +21,9 @@ if (TEST_SEED === 'random') process.stdout.write(`TEST_SEED=${seed}\n`);
 
 const chosen = TRIALS.filter(trial => new RegExp(RAFTKV_SWEEP_ONLY).test(nameOf(trial)));
 for (const trial of chosen.filter((_, at) => at % every === first - 1))
-  test(nameOf(trial), () => runTrial({ ...trial, seed }));
+  test(nameOf(trial), async () => {
+    await runTrial({ ...trial, seed });
+  });
 
 /** Demands that a trial passes, and that it fails with the bug. */
 async function assertFinds(name: string, failure: RegExp, plant: (patches: Patches) => void): Promise<void> {
