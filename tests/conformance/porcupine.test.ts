@@ -58,8 +58,12 @@ histories('an unknown outcome may show late, or never, and its process may go on
   assert.is(verdictOf(parseJepsenLog(jepsen(...swap, ...read.slice(0, 2)))), 'linearizable', 'no answer');
   const failed = [...swap, '1 :fail :cas [1 2]'];
   assert.is(verdictOf(parseJepsenLog(jepsen(...failed))), 'not-linearizable', 'it held 1');
-  const late = [...swap, '1 :fail :cas :timed-out', ...read.slice(0, 2)];
-  assert.is(verdictOf(parseJepsenLog(jepsen(...late))), 'linearizable', 'not an observation');
+  const refused = [...swap, '1 :fail :cas :timed-out'];
+  assert.is(verdictOf(parseJepsenLog(jepsen(...refused))), 'linearizable', 'not an observation');
+  const dirty = [...refused, ...read.slice(0, 2)];
+  assert.is(verdictOf(parseJepsenLog(jepsen(...dirty))), 'not-linearizable', 'a failure has no effect');
+  const late = [...swap, '1 :info :cas :timed-out', ...read.slice(0, 2)];
+  assert.is(verdictOf(parseJepsenLog(jepsen(...late))), 'linearizable', 'an unknown outcome');
 });
 
 histories('a history in which nobody calls anything is linearizable', () => {
