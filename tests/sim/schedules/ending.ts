@@ -1,5 +1,5 @@
 /**
- * Ends a hostile schedule: a majority is healed, and each of its voters must apply a new write. The other nodes keep a lasting fault.
+ * Ends a hostile schedule: a majority is healed, and each of its voters must apply a new write. The other nodes may get a lasting fault.
  *
  * @module
  */
