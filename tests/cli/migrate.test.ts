@@ -244,8 +244,10 @@ test('libraries of functions come along; one with another text is replaced only 
     );
     assert.is((await move(from, to, 'libraries', true)).librariesLeft, null);
     assert.equal(await to.read([['FCALL', 'up', '1', 'n']]), [3]);
-    const left = (await move(from, new MemoryStore('elsewhere'), 'elsewhere')).librariesLeft;
-    assert.is(left, 'elsewhere does not support functions');
+    assert.match(
+      await failureOf(move(from, new MemoryStore('elsewhere'), 'elsewhere')),
+      /^elsewhere does not support functions, but .*: counts\. .* --skip-functions$/,
+    );
   } finally {
     from.close();
     to.close();
@@ -376,6 +378,8 @@ test('bad input is one clear line', async () => {
       InvalidOperation,
       /^endpoints of etcd: expected HOST:PORT, found "h"$/,
     ],
+    ['https://h:1', 'etcd://h:1', InvalidOperation, /; for etcd, put etcd:\/\/ in front of it$/],
+    ['etcd://h:1?prefix=100%', 'etcd://h:1', InvalidOperation, /write a percent sign as %25$/],
     ['etcd://h:1', 'etcd://h:1', InvalidOperation, /^FROM and TO are the same store$/],
   ] as const) {
     try {

@@ -26,6 +26,7 @@ import {
 interface MigrateFlags extends EtcdAccessFlags {
   readonly checkpoint?: string;
   readonly overwrite?: true;
+  readonly skipFunctions?: true;
   readonly json?: true;
 }
 
@@ -39,6 +40,7 @@ export const migrateCommand = (): Command =>
       .argument('<to>', 'empty store to write')
       .option('--overwrite', 'accept a target with keys, and replace keys of the same name')
       .option('--checkpoint <file>', 'file for the progress, so that the same command can continue later')
+      .option('--skip-functions', 'copy only the keys, and no function libraries')
       .option('--json', 'print JSON'),
   )
     .addHelpText(
@@ -46,6 +48,7 @@ export const migrateCommand = (): Command =>
       '\nStores:' +
         '\n  redis://HOST:PORT[/DATABASE]              a cluster of this project, Redis or Valkey' +
         '\n  etcd://HOST:PORT,HOST:PORT[?prefix=TEXT]  etcd' +
+        '\n  rediss://…, etcd://https://…              the same with TLS' +
         '\n\nPasswords: RAFTKV_FROM_USER with RAFTKV_FROM_PASSWORD or RAFTKV_FROM_PASSWORD_FILE,' +
         '\nand the same variables with RAFTKV_TO_ for the other store.',
     )
@@ -67,8 +70,8 @@ const run = async (from: string, to: string, flags: MigrateFlags): Promise<void>
       source.name,
       target.name,
     );
-    const overwrite = flags.overwrite === true;
-    const result = await migrate({ from: source, to: target, checkpoint, progress, overwrite });
+    const choices = { overwrite: flags.overwrite === true, skipsFunctions: flags.skipFunctions === true };
+    const result = await migrate({ from: source, to: target, checkpoint, progress, ...choices });
     progress.end();
     const seconds = (performance.now() - startedAt) / 1000;
     for (const warning of result.warnings) printError(`warning: ${warning}`);
@@ -114,11 +117,12 @@ const storeAt = (text: string, store: 'FROM' | 'TO', flags: EtcdAccessFlags): Na
   }
   const [, endpoints, prefix] = /^etcd:\/\/((?:https?:\/\/|[^/?])+)\/?(?:\?prefix=(.*))?$/.exec(text) ?? [];
   if (endpoints === undefined) {
+    const hint = /^https?:\/\//.test(text) ? '; for etcd, put etcd:// in front of it' : '';
     throw new InvalidOperation(
-      `expected redis://HOST:PORT or etcd://HOST:PORT,…[?prefix=TEXT], found ${JSON.stringify(withoutPassword(text))}`,
+      `expected redis://HOST:PORT or etcd://HOST:PORT,…[?prefix=TEXT], found ${JSON.stringify(withoutPassword(text))}${hint}`,
     );
   }
-  const etcdPrefix = prefix === undefined ? {} : { etcdPrefix: decodeURIComponent(prefix) };
+  const etcdPrefix = prefix === undefined ? {} : { etcdPrefix: decodedPrefix(prefix) };
   const own = credentialsFor(store, process.env);
   const options = etcdAccessOf(endpoints, { ...flags, ...etcdPrefix }, process.env, own);
   return {
@@ -127,6 +131,15 @@ const storeAt = (text: string, store: 'FROM' | 'TO', flags: EtcdAccessFlags): Na
     borrows: async () =>
       options.password === undefined || own.password !== undefined ? null : ETCD_PASSWORD_VARIABLE,
   };
+};
+
+/** @throws InvalidOperation */
+const decodedPrefix = (text: string): string => {
+  try {
+    return decodeURIComponent(text);
+  } catch {
+    throw new InvalidOperation(`prefix ${JSON.stringify(text)}: write a percent sign as %25`);
+  }
 };
 
 /** Name of the checkpoint file in the current directory. Each pair of stores has its own. */

@@ -15,31 +15,44 @@ import { appendCommand } from '../../store/kv/admission.js';
 import { BatchBuilder } from '../../store/kv/batch/batch-builder.js';
 import { commandNamed } from '../../store/kv/commands/all-commands.js';
 import { isArrayReply, pairsOf, type Reply } from '../../store/kv/replies/reply.js';
-import type { CommandWords, PlainReply, StoreEnd } from './store-end.js';
+import { type CommandWords, type PlainReply, type StoreEnd, ValueTooLarge } from './store-end.js';
 
 const WAIT_MS = 10_000;
+/** Timeout of one transaction. A page of a migration is far larger than the request of a client, and nobody waits for its reply. */
+const TRANSACTION_TIMEOUT_MS = 30_000;
+/** Matches the replies of the engine, of etcd and of gRPC to a request above their limit. */
+const TOO_LARGE = /etcd takes up to|request is too large|message larger than max/;
 /** Number of batches that are written in parallel, because etcd is limited by latency. */
 const PARALLEL_BATCHES = 4;
 
 /** @throws OperationFailed if no member with a leader replies */
 export async function openEtcd(name: string, options: EtcdOptions): Promise<StoreEnd> {
   // Reading the source must not change it, whatever the clock of this machine says.
-  const engine = new EtcdEngine({ ...options, removesExpired: false });
+  const engine = new EtcdEngine({ timeoutMs: TRANSACTION_TIMEOUT_MS, ...options, removesExpired: false });
   try {
     await engine.start();
     await engine.untilLed(WAIT_MS);
     return new EtcdEnd(name, engine);
   } catch (error) {
     engine.close();
-    throw error instanceof EtcdFailure ? new OperationFailed(error.message) : error;
+    if (!(error instanceof EtcdFailure)) throw error;
+    throw new OperationFailed(`${error.message}\n${connectionAdvice(options, error.message)}`);
   }
+}
+
+/** A client cannot tell a wrong address from a wrong choice about TLS, so the advice names both. */
+function connectionAdvice({ tls }: EtcdOptions, failure: string): string {
+  if (tls === undefined) return 'Check that etcd runs at this address. If etcd uses TLS, add --etcd-tls';
+  if (/self.signed|unable to (?:verify|get)/.test(failure))
+    return 'Name the authority that has signed the certificate of etcd with --etcd-ca FILE';
+  return 'Check that etcd runs at this address and uses TLS. If etcd requires a client certificate, add --etcd-cert and --etcd-key';
 }
 
 class EtcdEnd implements StoreEnd {
   readonly name: string;
   readonly hasFieldDeadlines = true;
   readonly lastDeadlineMs = MAX_DEADLINE_MS;
-  readonly wholeKeyLimit = '--max-request-bytes';
+  readonly wholeKeyLimit = '1.5 MiB, or the --max-request-bytes of etcd if that is lower';
   readonly #engine: Engine & { close(): void };
   readonly #waiting = new Map<BatchId, (outcome: Outcome) => void>();
   #lastId = 0;
@@ -96,8 +109,10 @@ class EtcdEnd implements StoreEnd {
         return reply.items.map(item => this.#plain(item));
       case 'named':
         return pairsOf(reply.items).map(pair => this.#plain(pair));
-      case 'error':
-        throw new OperationFailed(`${this.name}: ${reply.text.replace(/^ERR /, '')}`);
+      case 'error': {
+        const message = `${this.name}: ${reply.text.replace(/^ERR /, '')}`;
+        throw TOO_LARGE.test(reply.text) ? new ValueTooLarge(message) : new OperationFailed(message);
+      }
       case 'simple':
       case 'verbatim':
       case 'decimal':

@@ -13,26 +13,51 @@ import { type Libraries, LibrariesHidden, type StoreEnd } from './store-end.js';
 export interface CopiedLibraries {
   /** Names of the libraries that both stores now have. */
   readonly libraries: readonly string[];
-  /** Reason why the libraries were not copied: the source does not show them, or the target has no functions. Null if all were copied. */
+  /** Reason why no libraries were copied: the user has left them out, or the source hides whether it has any. Null if all were copied. */
   readonly librariesLeft: string | null;
 }
 
 interface LibraryOptions extends Stores {
   readonly checkpoint: MigrationCheckpoint;
   readonly overwrite: boolean;
+  readonly skipsFunctions?: boolean;
+}
+
+const KEYS_ONLY = 'To copy only the keys, run the same command with --skip-functions';
+
+const unsupported = (to: StoreEnd, wanted: Libraries): MigrationStopped =>
+  new MigrationStopped(
+    `${to.name} does not support functions, but the source has function libraries: ${[...wanted.keys()].join(', ')}. ${KEYS_ONLY}`,
+  );
+
+/** Refuses a migration whose libraries are known to be left behind, before it writes a key. @throws OperationFailed */
+export async function mustKeepLibraries(options: LibraryOptions): Promise<void> {
+  if (options.skipsFunctions !== true) await librariesToCopy(options);
+}
+
+/** Returns `LibrariesHidden` only if the source does not tell whether it has libraries. @throws OperationFailed */
+async function librariesToCopy({ from, to }: Stores): Promise<Libraries | LibrariesHidden> {
+  const wanted = await librariesOf(from);
+  if (!(wanted instanceof LibrariesHidden)) {
+    if (wanted.size > 0 && to.libraries === undefined) throw unsupported(to, wanted);
+  } else if (wanted.hasSome) {
+    throw new MigrationStopped(
+      `the source has function libraries, but hides them: ${wanted.message}. When that is fixed, run the same command again. ${KEYS_ONLY}`,
+    );
+  }
+  return wanted;
 }
 
 /** Copies the libraries. A library of the target that no earlier run has loaded is replaced only with `overwrite`. @throws OperationFailed */
 export async function copyLibraries(
-  { from, to, checkpoint, overwrite }: LibraryOptions,
+  { from, to, checkpoint, overwrite, skipsFunctions }: LibraryOptions,
   earlier: EarlierRuns | null,
 ): Promise<CopiedLibraries> {
-  const wanted = await librariesOf(from);
+  if (skipsFunctions === true) return { libraries: [], librariesLeft: '--skip-functions leaves them out' };
+  const wanted = await librariesToCopy({ from, to });
   if (wanted instanceof LibrariesHidden) return { libraries: [], librariesLeft: wanted.message };
   const none = { libraries: [], librariesLeft: null };
-  if (wanted.size === 0 && earlier === null) return none;
-  const unsupported = { libraries: [], librariesLeft: `${to.name} does not support functions` };
-  if (to.libraries === undefined) return wanted.size === 0 ? none : unsupported;
+  if (to.libraries === undefined || (wanted.size === 0 && earlier === null)) return none;
   const anywhere = await librariesOf(to);
   if (anywhere instanceof LibrariesHidden) {
     if (wanted.size === 0) return none;
@@ -58,7 +83,7 @@ export async function copyLibraries(
     } catch (error) {
       if (!(error instanceof OperationFailed)) throw error;
       // Redis has functions from version 7 on.
-      if (/unknown command/.test(error.message)) return unsupported;
+      if (/unknown command/.test(error.message)) throw unsupported(to, wanted);
       throw new OperationFailed(`${error.message} (while loading the function library ${name})`);
     }
   }

@@ -10,12 +10,12 @@ import type { EarlierRuns, MigrationCheckpoint } from './checkpoint.js';
 import { type Compared, compareStores, newInSource, type Stores } from './comparison.js';
 import { mustKeepFieldDeadlines } from './field-deadlines.js';
 import { fingerprintsOf } from './fingerprints.js';
-import { type CopiedLibraries, copyLibraries } from './libraries.js';
+import { type CopiedLibraries, copyLibraries, mustKeepLibraries } from './libraries.js';
 import { MigrationStopped } from './migration-stopped.js';
 import { type StoredRecord, shown } from './moving-key.js';
 import { examineTarget, foreignKeys, isOwn } from './own-keys.js';
 import { listKeys, pagesOf, readPage } from './pages.js';
-import type { CommandWords, StoreEnd } from './store-end.js';
+import { type CommandWords, ConnectionClosed, type StoreEnd, ValueTooLarge } from './store-end.js';
 import { commandsFor, isSameRecord } from './stored-record.js';
 
 export interface MigrationOptions extends Stores {
@@ -23,6 +23,8 @@ export interface MigrationOptions extends Stores {
   readonly progress: ProgressLine;
   /** Allows a target that already has keys. Keys with the same name are replaced, and the others stay. */
   readonly overwrite: boolean;
+  /** Copies only the keys, and leaves the function libraries of both stores alone. */
+  readonly skipsFunctions?: boolean;
 }
 
 export interface MigrationResult extends CopiedLibraries, Pick<Compared, 'keys' | 'byType' | 'sha256'> {
@@ -37,7 +39,7 @@ export interface MigrationResult extends CopiedLibraries, Pick<Compared, 'keys' 
 /** Copying and comparing each count as half of the progress. */
 const HALF = 0.5;
 const DELETED_AT_ONCE = 512;
-/** From this size on, a value is a likely cause of a failed write. */
+/** From this size on, a value is a likely cause of a closed connection. */
 const LARGE_BYTES = 1024 * 1024;
 
 /** @throws MigrationStopped with a cause and a remedy; copied keys stay, and the checkpoint has their fingerprints */
@@ -56,6 +58,7 @@ async function copyAndCompare(options: MigrationOptions): Promise<MigrationResul
   const { from, to, checkpoint, progress, overwrite } = options;
   const earlier = checkpoint.read();
   if (earlier === null && !overwrite) await mustBeEmpty(to);
+  await mustKeepLibraries(options);
   checkpoint.begin();
   progress.update(null, `listing the keys of ${from.name}`);
   const keys = await listKeys(from);
@@ -191,12 +194,27 @@ async function write(to: StoreEnd, commands: readonly CommandWords[]): Promise<v
     const range = [...new Set([commands[0]?.[1], commands.at(-1)?.[1]])]
       .map(key => shown(key ?? ''))
       .join(' to ');
-    throw new OperationFailed(`${error.message} (while writing ${range}${sizeHint(to, commands)})`);
+    throw new OperationFailed(`${error.message} (while writing ${range}${sizeHint(to, commands, error)})`);
   }
 }
 
-/** Names the largest value with the setting that limits it, or returns nothing if all values are small. */
-function sizeHint({ wholeKeyLimit }: StoreEnd, commands: readonly CommandWords[]): string {
+/** Names the largest value with its limit. Returns nothing if the size cannot be the cause, as after a timeout. */
+function sizeHint(to: StoreEnd, commands: readonly CommandWords[], failure: OperationFailed): string {
+  const [key, bytes] = largestValue(to, commands);
+  const value = `key ${shown(key)} has a value of ${bytes} bytes`;
+  const hint =
+    to.wholeKeyLimit === undefined
+      ? `${value}, which max_value_bytes or proto-max-bulk-len of the target must allow`
+      : `${value}, and the limit for a key with its value is ${to.wholeKeyLimit}: shorten or delete that key in the source`;
+  if (failure instanceof ValueTooLarge) return `; ${hint}`;
+  const mayBeCause = failure instanceof ConnectionClosed && bytes >= LARGE_BYTES;
+  return mayBeCause ? `; either the target has stopped, or a value is too large: ${hint}` : '';
+}
+
+function largestValue(
+  { wholeKeyLimit }: StoreEnd,
+  commands: readonly CommandWords[],
+): readonly [key: string, bytes: number] {
   const sizes = new Map<string, number>();
   for (const [, key = '', ...words] of commands) {
     let bytes = sizes.get(key) ?? 0;
@@ -204,9 +222,5 @@ function sizeHint({ wholeKeyLimit }: StoreEnd, commands: readonly CommandWords[]
       bytes = wholeKeyLimit === undefined ? Math.max(bytes, length) : bytes + length;
     sizes.set(key, bytes);
   }
-  const [key, bytes] = [...sizes].reduce((one, other) => (other[1] > one[1] ? other : one), ['', 0]);
-  const limit = wholeKeyLimit ?? 'max_value_bytes or proto-max-bulk-len';
-  return bytes < LARGE_BYTES
-    ? ''
-    : `; key ${shown(key)} has a value of ${bytes} bytes, which ${limit} of the target must allow`;
+  return [...sizes].reduce((one, other) => (other[1] > one[1] ? other : one), ['', 0]);
 }

@@ -15,10 +15,12 @@ import { ClusterEnd, type SlotRange, slotRangesOf } from './cluster-end.js';
 import {
   type Census,
   type CommandWords,
+  ConnectionClosed,
   type Libraries,
   LibrariesHidden,
   type PlainReply,
   type StoreEnd,
+  ValueTooLarge,
 } from './store-end.js';
 
 const CONNECT_TIMEOUT_MS = 5_000;
@@ -29,6 +31,8 @@ const WRITES_AT_ONCE = 4096;
 const DEFAULT_PORT = 6379;
 /** Key for a test whether a command works. Some versions list a command that they reject. */
 const NO_HASH = 'raftkv migrate: no such hash';
+/** Matches the replies of Redis and of this project to a string or element above their limit. */
+const TOO_LARGE = /invalid bulk length|value of \d+ bytes exceeds the limit/;
 
 /** Address of a store and the credentials for it. */
 export interface RedisAddress extends Omit<ConnectOptions, 'timeoutMs' | 'encoding'> {
@@ -227,8 +231,11 @@ class RedisEnd implements StoreEnd {
   /** Returns no libraries for Redis versions before 7, which do not support them. */
   async libraries(): Promise<Libraries> {
     const { value, gap } = await this.#survey.libraries().catch(this.#fail);
-    if (gap !== null) throw new LibrariesHidden(`${this.name}: ${gap}`);
-    return new Map(value);
+    if (gap === null) return new Map(value);
+    // INFO of Redis and Valkey counts the libraries, even for a user who may not list them.
+    const count = Number(this.#survey.facts.number_of_libraries);
+    if (count === 0) return new Map();
+    throw new LibrariesHidden(`${this.name}: ${gap}`, count > 0);
   }
 
   readonly #fail = (error: unknown): never => {
@@ -260,7 +267,9 @@ class RedisEnd implements StoreEnd {
 
 function failureOf(error: unknown, name?: string): unknown {
   if (!(error instanceof ClientError)) return error;
-  return new OperationFailed(`${name === undefined ? '' : `${name}: `}${error.message.replace(/^ERR /, '')}`);
+  const message = `${name === undefined ? '' : `${name}: `}${error.message.replace(/^ERR /, '')}`;
+  if (error.code === 'closed') return new ConnectionClosed(message);
+  return TOO_LARGE.test(error.message) ? new ValueTooLarge(message) : new OperationFailed(message);
 }
 
 /**

@@ -18,7 +18,7 @@ export interface StoreEnd {
   readonly hasFieldDeadlines?: boolean;
   /** Whether the store lacks PEXPIRETIME, as Redis 6 does. An expiry is then computed from TIME and PTTL, and is not exact. */
   readonly lacksExpireTime?: boolean;
-  /** Setting that limits the size of a whole collection. Absent if the store limits only strings and elements. */
+  /** What limits the size of a whole collection. Absent if the store limits only strings and elements. */
   readonly wholeKeyLimit?: string;
   /** Latest expiry time that the store can keep. Absent if it keeps all. */
   readonly lastDeadlineMs?: number;
@@ -50,4 +50,18 @@ export interface Census {
 export type Libraries = ReadonlyMap<string, string>;
 
 /** Thrown if a store may have libraries, but does not show them to this user. */
-export class LibrariesHidden extends OperationFailed {}
+export class LibrariesHidden extends OperationFailed {
+  /** Whether the store counts at least one library. False if the store hides that number too. */
+  readonly hasSome: boolean;
+
+  constructor(message: string, hasSome: boolean) {
+    super(message);
+    this.hasSome = hasSome;
+  }
+}
+
+/** Thrown if a store has rejected a write because of the size of a value. */
+export class ValueTooLarge extends OperationFailed {}
+
+/** Thrown if the connection has ended before a reply. The store may have stopped, but Redis also disconnects at a value that is too large. */
+export class ConnectionClosed extends OperationFailed {}

@@ -145,7 +145,7 @@ export class MigrateRoute {
         },
       },
       'value is too large': {
-        said: /key "too large" has a value of \d+ bytes, which .* of the target must allow.*\n.* run the same command again/,
+        said: /key "too large" has a value of \d+ bytes, (?:which .* of the target must allow|.* delete that key in the source).*\n.* run the same command again/,
         isTrue: () => this.#hasTooLarge,
         follow: async () => {
           await this.#from.reader.call('DEL', 'too large');
