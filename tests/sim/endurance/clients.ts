@@ -8,7 +8,8 @@ import { plain } from '../../../src/base/client/index.js';
 import type { Machine } from '../../../src/sim/machine/machine.js';
 import type { Habit } from './habits.js';
 
-const CALL_TIMEOUT_MS = 3_000;
+/** A socket of the simulator notices the end of its client only after all input, so clients with pipelines must not give up early. */
+const TIMEOUTS_MS = { habit: 600_000, probe: 3_000 };
 /** A client that leaves stays this long, so that it leaves before, during or after its commands. */
 const VISIT_MS = [0.1, 1, 3, 30];
 
@@ -18,15 +19,18 @@ const wordsOf = (line: string): string[] => line.split(' ').map(word => word.rep
 export interface Pace {
   readonly everyMs: number;
   readonly times: number;
+  /** Number of connections to each node. They take turns, and one that still waits for replies skips its turn. */
+  readonly connections: number;
 }
 
 /** A connection to one node, which opens again after a failure. */
 class Caller {
+  isBusy = false;
   readonly #open: () => Promise<ClientConnection | null>;
   #connection: ClientConnection | null = null;
 
-  constructor(machine: Machine, node: number) {
-    this.#open = () => machine.connect(node, CALL_TIMEOUT_MS);
+  constructor(machine: Machine, node: number, timeoutMs: number) {
+    this.#open = () => machine.connect(node, timeoutMs);
   }
 
   /** Pipelines the groups of commands behind the earlier ones. Returns no outcomes if the node accepts no connection. */
@@ -39,7 +43,10 @@ class Caller {
     }
     const connection = this.#connection;
     if (connection === null) return [];
-    return (await Promise.all(groups.map(lines => send(connection, lines)))).flat();
+    this.isBusy = true;
+    const outcomes = await Promise.all(groups.map(lines => send(connection, lines)));
+    this.isBusy = false;
+    return outcomes.flat();
   }
 
   close(): void {
@@ -66,6 +73,8 @@ async function send(
 export class Clients {
   /** The first error that a habit has met. */
   firstError: string | null = null;
+  /** While this is set, the clients keep their connections, but begin no habit. */
+  isResting = false;
   readonly #machine: Machine;
   readonly #callers = new Map<string, Caller>();
   /** For each watched service, the time since which it has not worked. */
@@ -79,13 +88,18 @@ export class Clients {
     this.#machine = machine;
   }
 
-  /** Performs the habits at a node in turn, each `times` at once. The load goes on while earlier calls wait. */
-  repeat(habits: readonly Habit[], node: number, { everyMs, times }: Pace): void {
+  /** Performs the habits at a node in turn, each `times` at once. */
+  repeat(habits: readonly Habit[], node: number, { everyMs, times, connections }: Pace): void {
     let turn = 0;
-    this.#every(everyMs, () => this.perform(habits[turn++ % habits.length] as Habit, node, times));
+    let calls = 0;
+    this.#every(everyMs, async () => {
+      if (this.isResting) return;
+      const habit = habits[turn++ % habits.length] as Habit;
+      return this.perform(habit, node, times, habit.leaves ? 0 : calls++ % connections);
+    });
   }
 
-  async perform(habit: Habit, node: number, times: number): Promise<void> {
+  async perform(habit: Habit, node: number, times: number, connection = 0): Promise<void> {
     const numbers = Array.from({ length: times }, () => this.#names++);
     // Names of one length keep the size of a full table constant.
     const linesOf = (number: number) => habit.lines(`name${String(number).padStart(7, '0')}`);
@@ -93,7 +107,9 @@ export class Clients {
       await Promise.all(numbers.map(number => this.#visit(linesOf(number), node, number)));
       return;
     }
-    for (const outcome of await this.#callerOf(node, habit.name).call(numbers.map(linesOf)))
+    const caller = this.#callerOf(node, `connection ${connection}`, TIMEOUTS_MS.habit);
+    if (caller.isBusy) return;
+    for (const outcome of await caller.call(numbers.map(linesOf)))
       if (outcome.kind !== 'ok' && !habit.fails)
         this.firstError ??= `${habit.name}: ${outcome.error.message}`;
   }
@@ -116,6 +132,11 @@ export class Clients {
     return this.#longestOutage;
   }
 
+  /** Whether a habit waits for its replies. */
+  get isBusy(): boolean {
+    return [...this.#callers].some(([key, { isBusy }]) => isBusy && key.includes('connection'));
+  }
+
   stop(): void {
     for (const timer of this.#timers) clearInterval(timer);
     for (const caller of this.#callers.values()) caller.close();
@@ -125,9 +146,9 @@ export class Clients {
     this.#timers.push(setInterval(() => void work().catch(this.#machine.failWith), everyMs));
   }
 
-  #callerOf(node: number, purpose: string): Caller {
+  #callerOf(node: number, purpose: string, timeoutMs: number): Caller {
     const key = `${node} ${purpose}`;
-    const caller = this.#callers.get(key) ?? new Caller(this.#machine, node);
+    const caller = this.#callers.get(key) ?? new Caller(this.#machine, node, timeoutMs);
     this.#callers.set(key, caller);
     return caller;
   }
@@ -144,7 +165,7 @@ export class Clients {
     const service = `${command} at n${node}`;
     const earlier = this.#acknowledged;
     if (!this.#failingSince.has(service)) this.#failingSince.set(service, this.#machine.time.now());
-    const [outcome] = await this.#callerOf(node, command).call([[command]]);
+    const [outcome] = await this.#callerOf(node, command, TIMEOUTS_MS.probe).call([[command]]);
     if (outcome?.kind !== 'ok') return false;
     this.#noteOutage(service);
     this.#failingSince.delete(service);

@@ -143,9 +143,13 @@ function hold(trial: Trial, periodsMs: readonly number[], measure: () => Memory)
       await time.sleep(periodMs - WATCH_MS / 2);
       await Promise.all(services.map(([command, node]) => clients.insist(command, node, RESUME_MS)));
       assertProgress();
-      // All clients call at each multiple of `WATCH_MS`. Just before that, few calls are in flight.
+      // Calls in flight take memory too. So the habits end first, and the measurement comes just before the next round of the watchers.
+      clients.isResting = true;
+      for (let waitedMs = 0; clients.isBusy && waitedMs < 2 * RESUME_MS; waitedMs += 100)
+        await time.sleep(100);
       await time.sleep(WATCH_MS - ((time.now() - startMs + 1) % WATCH_MS));
       usages.push(usageOf(machine, measure));
+      clients.isResting = false;
     }
     const { firstError } = clients;
     clients.stop();

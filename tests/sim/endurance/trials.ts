@@ -9,9 +9,9 @@ import type { Load, Trial } from './trial.js';
 import { LEADER, VICTIMS } from './victims.js';
 
 const LOADS: readonly Load[] = [
-  { name: 'idle', habits: [], everyMs: 0, times: 0, writesNothing: true },
-  { name: 'under reads', habits: READS, everyMs: 220, times: 4, writesNothing: true },
-  { name: 'under writes', habits: [...WRITES, ...VISITS, ...WRITES], everyMs: 275, times: 2 },
+  { name: 'idle', habits: [], everyMs: 0, times: 0, connections: 0, writesNothing: true },
+  { name: 'under reads', habits: READS, everyMs: 220, times: 4, connections: 8, writesNothing: true },
+  { name: 'under writes', habits: [...WRITES, ...VISITS, ...WRITES], everyMs: 275, times: 2, connections: 8 },
 ];
 
 /** Without a fault, a habit runs alone and often, so that a leak of a few words for each name shows. */
@@ -20,6 +20,7 @@ const loadOf = (habit: Habit): Load => ({
   habits: [habit],
   everyMs: 1_100,
   times: 20,
+  connections: 1,
 });
 
 export const TRIALS: readonly Omit<Trial, 'seed'>[] = [
