@@ -133,7 +133,7 @@ test('the replay of a write shows only what the logs have', () =>
     await play(
       lone,
       'Zed',
-      new RegExp(`n${lone} (?:forwards it to n${leader}, but it is lost|has sent it to no leader)`),
+      new RegExp(`n${lone} (?:forwards it to n${leader}, but it is lost|has not sent it to any leader)`),
     );
     assert.equal(await logsWith(stage, 'Zed'), []);
     await cluster.execute(`partition ${leader},${other}`);

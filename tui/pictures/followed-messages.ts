@@ -123,7 +123,7 @@ function stageText({ record, stage, share }: ReplayMoment, messages: readonly Fo
     case 'request': {
       const isHeld = share === 1 && record.messages.length === 0 && write.entry === null;
       return isHeld
-        ? `n${subject.origin} has sent it to no leader`
+        ? `n${subject.origin} has not sent it to any leader`
         : `n${subject.origin} gets ${storedText(subject.command)}`;
     }
     case 'forward':
