@@ -92,6 +92,10 @@ test('an answer says yes only with evidence, and a failure names each broken gua
     textOf({ ok: false, isUndecided: true, reasons: ['too few replies'], check, unreadKeys: ['k'] }),
     /Writes lost +unknown: 1 key.*Linearizable +unknown.*UNDECIDED: too few replies/s,
   );
+  assert.match(
+    textOf({ ok: false, reasons: result.reasons, check: result.check }),
+    /Writes lost +none missing at the end, but a later write can hide a loss\nLinearizable +NO/,
+  );
   const guarantees = GUARANTEE_NAMES.map(
     guarantee => ({ guarantee, status: 'broken', violations: 1, proofs: [] }) as const,
   );

@@ -76,7 +76,11 @@ function lostText(result: TestResult): string {
   if (durability?.status === 'broken') return 'YES: an acknowledged write was missing later';
   if (unreadKeys.length > 0)
     return `unknown: ${count(unreadKeys.length, 'key')} could not be read at the end`;
-  return durability?.status === 'held' ? 'none that was acknowledged' : notTested(durability);
+  if (durability?.status !== 'held') return notTested(durability);
+  // If the store drops `put a` and then stores `put b`, the final read is right. Only a read between the two shows the loss.
+  return result.check.violations.every(isConversation)
+    ? 'none that was acknowledged'
+    : 'none missing at the end, but a later write can hide a loss';
 }
 
 function linearizableText(result: TestResult): string {
