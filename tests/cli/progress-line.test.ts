@@ -28,6 +28,15 @@ test('on a terminal: a bar, the time left, drawn over, taken away at the end', (
   assert.is(written[1], ERASED);
 });
 
+test('on a terminal, the update after a removed line is never too soon', () => {
+  const { written, stream: terminal } = stream(true);
+  const line = progressLine(terminal, () => 0);
+  line.update(1, 'load');
+  line.end();
+  line.update(null, 'checking');
+  assert.is(written.at(-1), `${ERASED} checking`);
+});
+
 test('elsewhere: no control characters, a line every ten seconds', () => {
   const { written, stream: pipe } = stream(false);
   let now = 0;

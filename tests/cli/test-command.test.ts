@@ -1,5 +1,5 @@
 /** Tests short runs of `raftkv test` and `raftkv concurrent-test`: verdict, exit code, files and counters. */
-import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Command } from 'commander';
@@ -37,6 +37,13 @@ test('a dynamic test passes, and leaves report, summary and a history that check
   assert.equal(JSON.parse(readFileSync(join(report, 'summary.json'), 'utf8')).seed, 6);
   assert.match(readFileSync(join(report, 'report.html'), 'utf8'), /^<!doctype html>/);
   assert.is(raftkv('check', join(report, 'history.jsonl')).code, 0);
+});
+
+test('the help of `check` shows a line of a history that `check` accepts', () => {
+  const [line = ''] = /\{.*\}/s.exec(raftkv('check', '--help').stdout) ?? [];
+  const history = join(folder, 'from-help.jsonl');
+  writeFileSync(history, line.replace(/\s+/g, ' '));
+  assert.match(raftkv('check', history).stdout, 'linearizable (1 operation');
 });
 
 test('a sequential test prints its counters', () => {

@@ -9,7 +9,7 @@ import { printableLine, textFor } from '../text/printable.js';
 export interface ProgressLine {
   /** @param share progress from 0 to 1, or null if the end is not known */
   update(share: number | null, text: string): void;
-  /** Removes the line. */
+  /** Removes the line. A terminal then shows the next update at once. */
   end(): void;
 }
 
@@ -49,7 +49,9 @@ export const progressLine = (stream: NodeJS.WriteStream, now = () => performance
       drawn = true;
     },
     end: () => {
-      if (drawn) stream.write('\r\x1b[2K');
+      if (!drawn) return;
+      stream.write('\r\x1b[2K');
+      lastAt = Number.NEGATIVE_INFINITY;
     },
   };
 };

@@ -46,7 +46,10 @@ export const checkCommand = (): Command =>
     .description(
       'Check whether a recorded history is linearizable, and keeps the guarantees that its test has probed. Exit with 0 for yes, 1 for no, 2 if there is no verdict.',
     )
-    .argument('<history>', 'history as JSON lines, or from Jepsen or porcupine; - reads standard input')
+    .argument(
+      '<history>',
+      'history from Jepsen or porcupine, or as JSON lines like {"client": 1, "op": "put", "key": "a", "value": "x", "ok": true, "call_ns": 0, "return_ns": 5}; a get has "output" instead of "value"; - reads standard input',
+    )
     .option('--json', 'print JSON')
     .option('--initial <value>', 'value of every key at the start, such as 0 (default: the keys are absent)')
     .option('--threads <count>', 'number of threads (default: one per processor)', wholeNumber(1, 64))

@@ -337,6 +337,10 @@ const testStore = async (
       signal,
       cleanUp: target.livesOn,
       onProgress: now => progress.update(Math.min(1, now.elapsedMs / durationMs), progressText(now)),
+      onLoadEnd: async () => {
+        progress.end();
+        if (process.stderr.isTTY) progress.update(null, AFTER_LOAD);
+      },
     } satisfies TestOptions);
     const runIt = () => experimentOf(experiment, testRun, flags, workloads, durationMs);
     const result = await (target.guard?.watch(testRun, runIt) ?? runIt());
@@ -401,6 +405,9 @@ const filesOf = (flags: TestFlags): { readonly history: string; remove(): void }
   writeOutputFile(history, '');
   return { history, remove: () => rmSync(folder, { recursive: true, force: true }) };
 };
+
+/** Replaces the full bar, because these steps can take longer than the load. */
+const AFTER_LOAD = 'The load has ended. Reading every key and checking the replies …';
 
 const progressText = ({ phase, counts }: TestProgress): string =>
   `${phase}: ${counts.ok} acknowledged, ${counts.failed} refused, ${counts.unknown} unknown`;
