@@ -118,7 +118,7 @@ test('--plain reads commands as lines and prints what happens, without escape co
   assert.match(stdout, /leads in term \d+/);
   assert.match(stdout, '\nOK\n');
   assert.match(stdout, '\n"a b"\n');
-  assert.match(stdout, /^Held +linearizability/m);
+  assert.match(stdout, /^Linearizable +yes/m);
   assert.match(stdout, 'expected scene NAME: election');
   assert.match(stdout, 'failed: Invalid operation');
 });
@@ -132,7 +132,7 @@ test('--exec runs a test of the harness between other commands', async () => {
     .map(line => JSON.parse(line) as { line: string; text: string });
   assert.is(code, 0, stdout);
   assert.is(steps[1]?.line, 'concurrent-test --seconds 1 --rate 200');
-  assert.match(steps[1]?.text ?? '', /^Held +linearizability/m);
+  assert.match(steps[1]?.text ?? '', /^Linearizable +yes/m);
   assert.is(steps[2]?.text, '"1"');
 });
 
