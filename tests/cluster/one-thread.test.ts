@@ -87,7 +87,8 @@ oneThread('a killed node cuts its clients, waiting ones too, and closes its port
     waiting.on('error', () => {});
     waiting.write('BLPOP jobs 0\r\n');
     await cluster.waitFor(({ nodes }) => nodes[killed]?.clients === 1, { ...PATIENTLY, what: 'the client' });
-    const cut = once(waiting, 'close');
+    // `once` would reject if the kill resets the connection, which happens if the node has not read the command yet.
+    const cut = new Promise(resolve => waiting.once('close', resolve));
     await cluster.kill(killed);
     await cut;
     assert.equal(await ask(port, 'PING', HANG_MS), null);
