@@ -118,7 +118,7 @@ test('a failure ends with what broke, its shortest proof and the command', async
     const line = `test static --seconds 1 ${PATIENT} --target redis://127.0.0.1:${proxy.port}`;
     const screen = await screenOf(line);
     const [, proof = '', again = ''] =
-      /^FAIL: .*?broken: .*?\n\n(.*?)\n\nagain with: (.*)\nprompt>$/ms.exec(screen) ?? [];
+      /^FAIL: .*?broken:\s.*?\n\n(.*?)\n\nagain with: (.*)\nprompt>$/ms.exec(screen) ?? [];
     assert.equal(proof.match(/(?<=^ {2}client \d+ at node 0 called )\w+/gm), ['put', 'get'], screen);
     assert.is(again.replace(/\s/g, '').replace(/\d+$/, ''), `raftkv ${line} --seed`.replace(/\s/g, ''));
   } finally {
