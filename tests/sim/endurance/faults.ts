@@ -66,6 +66,8 @@ const flapping = (lines: string, remedy: string, traits: Traits = {}): Fault => 
 
 const hangingFsync: Fault = {
   name: 'the fsync hangs',
+  // The victim may receive one snapshot after the short time, and keeps that second state until its sync ends.
+  queueBytes: 320 * 1024,
   begin: async ({ machine }, victim) => {
     const disk = machine.group.nodes[victim]?.disk;
     disk?.setSyncMs(Number.POSITIVE_INFINITY);

@@ -10,8 +10,9 @@
 
 import { assert } from '../../kv/assert.js';
 import { WAIT_OPCODES } from '../../kv/commands/log-commands.js';
-import { NULL_ARRAY, type Reply } from '../../kv/replies/reply.js';
+import { error, NULL_ARRAY, type Reply } from '../../kv/replies/reply.js';
 import { statusOf, type WaitListener, type WaitStatus } from '../../kv/waiters/wait-records.js';
+import { shrinkable } from '../../thresholds.js';
 import {
   type Answer,
   type BlockedRequest,
@@ -34,6 +35,20 @@ import type { SubmitResult, Urgency, WaitingStore } from './waiting-store.js';
 
 /** Time after which delivered results are released by a record of their own, unless another record has carried them. */
 const RELEASE_MS = 1000;
+
+/**
+ * A wait outlives its client until the log has confirmed its end. With this many such waits whose records fail, the node refuses new waits.
+ * Otherwise clients that reconnect would fill the memory of a node whose writes time out, for example because its disk hangs.
+ */
+let ORPHANS_MAX = 1024;
+
+shrinkable(size => {
+  ORPHANS_MAX = size(ORPHANS_MAX, 16);
+});
+
+const TOO_MANY_ORPHANS = error(
+  'CLUSTERDOWN this node cannot write to the log, and accepts no more blocking commands',
+);
 
 interface BlockedClient {
   readonly state: 'blocked';
@@ -100,6 +115,8 @@ export class LoggedRoom implements WaitListener {
   readonly #waiters = new Map<number, Waiter>();
   /** The waits that may have taken an element, and that the end of the node has left without an outcome. */
   readonly #abandoned: Waiter[] = [];
+  /** The waits whose client is gone, and whose record has failed since then. */
+  readonly #orphans = new Set<Waiter>();
   /** For each database, the waits that are in the log and have no result. */
   readonly #idle = new Map<WaitingStore, ClientsByKey<Waiter>>();
   /** Ids of the waits whose first record may still be on its way, in ascending order. */
@@ -154,7 +171,8 @@ export class LoggedRoom implements WaitListener {
     };
     this.#waiters.set(waiter.id, waiter);
     this.#beginning.add(waiter.id);
-    if (this.#expectsElement(waiter)) this.#advance(waiter);
+    if (this.#orphans.size >= ORPHANS_MAX) store.soon(() => this.#finish(waiter, TOO_MANY_ORPHANS));
+    else if (this.#expectsElement(waiter)) this.#advance(waiter);
     else this.#timeouts.begin(timeoutMs, () => this.#advance(waiter));
     return {
       isSettled: () => waiter.failures > 0 || isSettled(waiter),
@@ -291,6 +309,7 @@ export class LoggedRoom implements WaitListener {
   }
 
   #failed(waiter: Waiter, record: Sending, result: Exclude<SubmitResult, { readonly kind: 'reply' }>): void {
+    if (waiter.client.state === 'gone') this.#orphans.add(waiter);
     if (result.kind === 'unknown')
       waiter.state = stateAfter(waiter.state, record.canTake ? 'claim-unknown' : 'unknown');
     if (record.isWoken) waiter.state = stateAfter(waiter.state, 'woken');
@@ -366,6 +385,7 @@ export class LoggedRoom implements WaitListener {
     if (waiter.sender.state === 'pausing') waiter.sender.cancel();
     waiter.state = 'over';
     this.#waiters.delete(waiter.id);
+    this.#orphans.delete(waiter);
     this.#idleIn(waiter.store).delete(waiter);
     this.#beginning.delete(waiter.id);
     this.#finish(waiter, reply);
