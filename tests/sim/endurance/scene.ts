@@ -23,6 +23,7 @@ const LIMITS = {
   inflightMessages: 16,
   unstoredBytes: 8192,
   uncommittedBytes: 8192,
+  logTailBytes: 64 * 1024,
   largeBatchBytes: 2048,
   snapshotChunkBytes: 2048,
   snapshotChunksInFlight: 2,
