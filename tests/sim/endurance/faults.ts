@@ -88,6 +88,8 @@ const DISKS = [
 /** A link holds 8,192 messages, and the victim has up to four links in one direction. */
 const CLOGGED = { queueBytes: 4 * 8192 * 800 };
 const BLOCKS = { blocksAtLeader: true } as const;
+/** A new leader that commits nothing keeps up to 65,536 requests for a read index. A trial adds about 1,000. */
+const COMMITS_NOTHING = { ...BLOCKS, queueBytes: 1000 * 150 };
 
 const LINKS = [
   scripted('isolate NODE', 'heal'),
@@ -100,8 +102,8 @@ const LINKS = [
   scripted('loss NODE * 0.4; loss * NODE 0.4', 'heal'),
   scripted('delay NODE * 2s; delay * NODE 2s', 'heal'),
   scripted('duplicate NODE * 0.5; reorder * NODE 0.5', 'heal'),
-  scripted('filter NODE * AppendEntries; filter * NODE AppendEntries', 'heal', BLOCKS),
-  scripted('filter NODE * AppendEntriesReply; filter * NODE AppendEntriesReply', 'heal', BLOCKS),
+  scripted('filter NODE * AppendEntries; filter * NODE AppendEntries', 'heal', COMMITS_NOTHING),
+  scripted('filter NODE * AppendEntriesReply; filter * NODE AppendEntriesReply', 'heal', COMMITS_NOTHING),
   scripted('filter NODE * Propose; filter * NODE ReadIndexReply', 'heal'),
   scripted('filter NODE * SnapshotChunkReply; filter * NODE TimeoutNow', 'heal'),
 ];
