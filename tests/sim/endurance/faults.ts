@@ -64,10 +64,12 @@ const flapping = (lines: string, remedy: string, traits: Traits = {}): Fault => 
   ...traits,
 });
 
+/** The victim may receive one snapshot after the short time, and keeps that second state until its sync ends. */
+const HOLDS_SNAPSHOT = { queueBytes: 320 * 1024 };
+
 const hangingFsync: Fault = {
   name: 'the fsync hangs',
-  // The victim may receive one snapshot after the short time, and keeps that second state until its sync ends.
-  queueBytes: 320 * 1024,
+  ...HOLDS_SNAPSHOT,
   begin: async ({ machine }, victim) => {
     const disk = machine.group.nodes[victim]?.disk;
     disk?.setSyncMs(Number.POSITIVE_INFINITY);
@@ -81,7 +83,7 @@ const DISKS = [
   scripted('disk NODE full; restart NODE', 'disk NODE ok', { servesReads: true }),
   hangingFsync,
   scripted('disk NODE slow 200', 'disk NODE ok'),
-  scripted('disk NODE slow 3000', 'disk NODE ok'),
+  scripted('disk NODE slow 3000', 'disk NODE ok', HOLDS_SNAPSHOT),
   scripted('disk NODE eio', 'disk NODE ok; try revive NODE'),
 ];
 
