@@ -71,9 +71,10 @@ export class SnapshotInbox {
     }
     if (receiver.offset < chunk.totalBytes) return { kind: 'offset', offset: receiver.offset };
     incoming.finishing = true;
+    // The callback must not keep `incoming`. While the disk hangs, each newer snapshot would otherwise leave a whole state in memory.
     receiver.finish(error => {
-      if (this.#incoming !== incoming) return;
-      incoming.finished = { error };
+      if (this.#incoming?.receiver !== receiver) return;
+      this.#incoming.finished = { error };
       this.#wake();
     });
     return { kind: 'wait' };
