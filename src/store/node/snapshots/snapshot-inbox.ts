@@ -25,7 +25,7 @@ interface Incoming {
   chunk: SnapshotChunk;
   touchedTick: number;
   finishing: boolean;
-  /** Result of the sync. It belongs to the transfer, so that a discarded or replaced snapshot is never installed. */
+  /** Result of the sync. It belongs to the transfer, so that a discarded snapshot is never installed. */
   finished: { readonly error: Error | null } | null;
 }
 
@@ -54,9 +54,9 @@ export class SnapshotInbox {
 
   /** @throws DiskError, after the partial snapshot was discarded */
   take(chunk: SnapshotChunk, nowTick: number): ChunkResult {
-    if (this.#installing !== null) return { kind: 'wait' };
+    // No newer snapshot replaces a complete one. While the disk hangs, each of them would otherwise leave an open file and its buffers.
+    if (this.#installing !== null || this.#incoming?.finishing) return { kind: 'wait' };
     const incoming = this.#incomingFor(chunk, nowTick);
-    if (incoming.finishing) return { kind: 'wait' };
     incoming.chunk = chunk;
     incoming.touchedTick = nowTick;
     const { receiver, restorer } = incoming;
@@ -71,10 +71,8 @@ export class SnapshotInbox {
     }
     if (receiver.offset < chunk.totalBytes) return { kind: 'offset', offset: receiver.offset };
     incoming.finishing = true;
-    // The callback must not keep `incoming`. While the disk hangs, each newer snapshot would otherwise leave a whole state in memory.
     receiver.finish(error => {
-      if (this.#incoming?.receiver !== receiver) return;
-      this.#incoming.finished = { error };
+      incoming.finished = { error };
       this.#wake();
     });
     return { kind: 'wait' };

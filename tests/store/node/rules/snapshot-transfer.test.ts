@@ -423,7 +423,7 @@ test('only a window of chunks is in flight, and a lost chunk is repaired without
   assert.is(c.status.keys, 10);
 });
 
-test('a snapshot that a newer one replaces before or after its sync is never installed', () => {
+test('a newer snapshot waits until a complete one is installed, and opens no file meanwhile', () => {
   for (const isSynced of [false, true]) {
     const { script, a, c, whole } = byHand();
     script.ended(a.write('del key0'));
@@ -431,15 +431,19 @@ test('a snapshot that a newer one replaces before or after its sync is never ins
     const newer = snapshotOf(a);
     c.disk.holdSyncs('bulk');
     c.receive(a, whole);
+    const files = c.disk.list();
+    c.receive(a, newer);
+    assert.equal(c.disk.list(), files);
     script.together(() => {
       if (isSynced) c.disk.releaseSyncs();
       c.receive(a, { ...newer, bytes: newer.bytes.slice(0, 100) });
     });
     c.disk.releaseSyncs();
+    assert.equal([c.status.raft.snapshotIndex, c.status.keys], [whole.snapshot.index, 10]);
     c.receive(a, newer);
     assert.equal(
       [c.events('snapshot-installed').length, c.events('snapshot-not-installed'), c.status.keys],
-      [1, [], 9],
+      [2, [], 9],
     );
   }
 });
