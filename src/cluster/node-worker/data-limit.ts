@@ -115,7 +115,7 @@ export function dataLimitOf(
   const limit = `${Math.round(limitBytes / MIB)} MiB of this node's memory`;
   const measured = new MeasuredLimit(Math.round(limitBytes), {
     countedBytes,
-    usesAtLeast: bytes => memory.isAtLeast(bytes),
+    usesAtLeast: (bytes, counted) => memory.isAtLeast(bytes, counted),
     isProcessFull: () => whole.isFull,
     isCurrent,
   });

@@ -34,8 +34,8 @@ export class LiveMemory {
     this.#observer.disconnect();
   }
 
-  isAtLeast(bytes: number): boolean {
-    const added = this.#countedBytes() - this.#counted;
+  isAtLeast(bytes: number, counted: number): boolean {
+    const added = counted - this.#counted;
     // The estimate can be too high. So the limit only counts as reached if the total memory in use, including garbage,
     // is also above it.
     return this.#bytes + added * this.#factor >= bytes && inUse() >= bytes;

@@ -22,8 +22,8 @@ const MIN_GROWTH_BYTES = 1024 * 1024;
 
 export interface MemorySigns {
   readonly countedBytes: () => number;
-  /** Whether the live objects of the node take at least `bytes`. */
-  readonly usesAtLeast: (bytes: number) => boolean;
+  /** Whether the live objects of the node take at least `bytes`. `counted` is the current result of `countedBytes`. */
+  readonly usesAtLeast: (bytes: number, counted: number) => boolean;
   readonly isProcessFull: () => boolean;
   /** False while the node catches up: its counted size is not that of the cluster then. */
   readonly isCurrent: () => boolean;
@@ -45,7 +45,7 @@ export class MeasuredLimit {
     const threshold = this.#isNodeFull ? SHARE_TO_END * this.#bytes : this.#bytes;
     const counted = countedBytes();
     // Copies of a value share their memory, but only until the node restarts from a snapshot. So the counted size must fit too.
-    this.#isNodeFull = counted >= threshold || usesAtLeast(threshold);
+    this.#isNodeFull = counted >= threshold || usesAtLeast(threshold, counted);
     const isReached = this.#isNodeFull || isProcessFull();
     this.#fullAtBytes = isReached && isCurrent() ? (this.#fullAtBytes ?? counted) : null;
     return isReached;
@@ -58,7 +58,8 @@ export class MeasuredLimit {
     if (fullAtBytes === null) return { limitBytes };
     const { countedBytes, usesAtLeast } = this.#signs;
     const maxBytes = limitBytes + Math.max(MIN_EXCESS_BYTES, MAX_EXCESS_SHARE * limitBytes);
-    const isSpent = countedBytes() >= fullAtBytes + MIN_GROWTH_BYTES && usesAtLeast(maxBytes);
+    const counted = countedBytes();
+    const isSpent = counted >= fullAtBytes + MIN_GROWTH_BYTES && usesAtLeast(maxBytes, counted);
     return isSpent ? { limitBytes, fullAtBytes, isReserveSpent: true } : { limitBytes, fullAtBytes };
   }
 }

@@ -128,14 +128,11 @@ export class Raft {
   /** Number of ticks until the next tick that may have an effect: a heartbeat, a quorum check or an election. At least 1. */
   get ticksUntilDue(): number {
     const { role, config, heartbeatElapsed, electionElapsed, electionTimeout, reads, now } = this.#state;
+    if (role !== 'leader') return Math.max(1, electionTimeout - electionElapsed);
+    const due = Math.min(config.heartbeatTicks - heartbeatElapsed, config.electionTicks - electionElapsed);
     const owesSomething =
       notifiesCommitOnTick(this.#state) || hasDeferredEntries(this.#state) || reads.thriftySince !== null;
-    const due =
-      role === 'leader'
-        ? Math.min(config.heartbeatTicks - heartbeatElapsed, config.electionTicks - electionElapsed)
-        : electionTimeout - electionElapsed;
-    const untilBatch =
-      role === 'leader' && owesSomething ? config.batchTicks - (now % config.batchTicks) : due;
+    const untilBatch = owesSomething ? config.batchTicks - (now % config.batchTicks) : due;
     return Math.max(1, Math.min(due, untilBatch));
   }
 
