@@ -16,6 +16,7 @@ import { busyText, coresInUse } from './busy-machine.js';
 import { endChildrenWithProgram } from './child.js';
 import type { BenchFlags, LoadKind } from './flags.js';
 import { benchBuild } from './modes/build.js';
+import { benchCalls } from './modes/calls.js';
 import { benchChecker } from './modes/checker.js';
 import { benchCommands } from './modes/commands.js';
 import { benchCompare } from './modes/compare.js';
@@ -29,6 +30,7 @@ import { benchHosts } from './modes/hosts.js';
 import { benchIdle } from './modes/idle.js';
 import { benchIdleLog } from './modes/idle-log.js';
 import { benchLab } from './modes/lab.js';
+import { benchLatency } from './modes/latency.js';
 import { benchLimits } from './modes/limits.js';
 import { benchMemory } from './modes/memory.js';
 import { benchModel } from './modes/model.js';
@@ -81,6 +83,8 @@ const MODES: Readonly<Record<string, (flags: BenchFlags) => Promise<void>>> = {
   commands: benchCommands,
   disks: benchDisks,
   fresh: benchFresh,
+  calls: benchCalls,
+  latency: benchLatency,
   giants: benchGiants,
   growth: benchGrowth,
   hosts: benchHosts,

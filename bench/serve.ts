@@ -28,6 +28,8 @@ export interface ServeOptions {
   readonly lifetimeMs?: number;
   /** Path of `src/cli/main.js` in another build of the program. */
   readonly program?: string;
+  /** Another Node.js than the one that runs the benchmark. */
+  readonly node?: string;
 }
 
 export interface Served {
@@ -86,7 +88,7 @@ export async function serve(options: ServeOptions): Promise<Served> {
   const program = options.program ?? THIS_BUILD;
   const start = (): Promise<Child> =>
     startChild({
-      command: process.execPath,
+      command: options.node ?? process.execPath,
       args: [program, 'serve', config, ...place, '--matrix', matrix],
       readyText: /^ready/m,
       readyWithinMs: READY_WITHIN_MS,

@@ -1,6 +1,6 @@
 /**
  * Measures the cluster that users start: five new, durable nodes in one process with the shipped settings, beside five new members of etcd.
- * The first round of a start is cold, and the fifth is warm.
+ * The first round of a start is cold, and the third is warm.
  *
  * @module
  */
@@ -10,12 +10,12 @@ import { versionNumberOf } from '../peers/peer.js';
 import { writeIntoReadme } from '../readme.js';
 import { keepResult, say } from '../results.js';
 import { thousands } from '../statistics/spread.js';
-import { type FreshStore, measureFreshStart, type StoreRounds } from '../stores/fresh-start.js';
+import { type FreshStore, measureFreshStart, NODE_20, type StoreRounds } from '../stores/fresh-start.js';
 import { figureTable, freshReadmeLines, type Row, ratiosOf } from '../stores/tables.js';
 
 const NODES = 5;
 const STARTS = 3;
-const ROUNDS = 5;
+const ROUNDS = 3;
 const WRITES_PER_ROUND = 6_000;
 const QUICK_WRITES_PER_ROUND = 200;
 
@@ -45,8 +45,7 @@ async function measureStarts(stores: readonly FreshStore[], flags: BenchFlags): 
     say(`start ${start + 1} of ${starts}`);
     const order = start % 2 === 0 ? stores : stores.toReversed();
     for (const one of await measureFreshStart({ ...common, stores: order, nodes: NODES, rounds: ROUNDS })) {
-      const shown = one.store === 'etcd' ? one.rounds.filter((_, at) => at % (ROUNDS - 1) === 0) : one.rounds;
-      say(`  ${one.store}: ${shown.map(({ perSecond }) => `${thousands(perSecond)}/s`).join(', ')}`);
+      say(`  ${one.store}: ${one.rounds.map(({ perSecond }) => `${thousands(perSecond)}/s`).join(', ')}`);
       measured.push(one);
     }
   }
@@ -55,13 +54,15 @@ async function measureStarts(stores: readonly FreshStore[], flags: BenchFlags): 
 
 export async function benchFresh(flags: BenchFlags): Promise<void> {
   const etcd = flags.against.includes('etcd') ? versionNumberOf('etcd') : undefined;
-  if (flags.readme && (etcd === undefined || flags.build !== null || flags.quick))
-    throw new Error('--readme needs etcd, and takes neither --build nor --quick');
+  const hasNode20 = versionNumberOf(NODE_20) !== undefined;
+  if (flags.readme && (etcd === undefined || !hasNode20 || flags.build !== null || flags.quick))
+    throw new Error(`--readme needs etcd and ${NODE_20} on the PATH, and takes neither --build nor --quick`);
   // The stores that a ratio compares with `process` run next to it.
   const stores: readonly FreshStore[] = [
     ...(etcd === undefined ? [] : (['etcd'] as const)),
     'process',
     ...(flags.build === null ? [] : (['otherProcess'] as const)),
+    ...(hasNode20 ? (['node20'] as const) : []),
     'oneThread',
   ];
   const rows = rowsOf(stores, await measureStarts(stores, flags));
@@ -70,6 +71,6 @@ export async function benchFresh(flags: BenchFlags): Promise<void> {
   const figures = `${describeMachine()} etcd ${etcd ?? 'absent'}.\n\n${figureTable(rows)}`;
   process.stdout.write(flags.json ? `${JSON.stringify(rows)}\n` : `${figures}\n\n${ratios.table()}\n`);
   if (flags.readme && writeIntoReadme('fresh', `${figures}\n\n${ratios.figures()}`))
-    writeIntoReadme('fresh-speed', freshReadmeLines(rows), 0);
+    writeIntoReadme('fresh-speed', freshReadmeLines(rows, etcd ?? ''), 0);
   say(`kept in ${keepResult('fresh', { etcd, rows })}`);
 }

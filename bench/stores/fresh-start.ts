@@ -13,10 +13,10 @@ import { measureRound, type Round } from './round.js';
 const CLIENTS = 20;
 const ROUND_WITHIN_MS = 300_000;
 const PORTS_PER_STORE = 10;
-/** Pipelines shorten the rounds of etcd that no table shows. */
-const HURRIED_PIPELINE = 16;
+/** The program that runs the store `node20`. */
+export const NODE_20 = 'node-20';
 
-export type FreshStore = 'process' | 'oneThread' | 'otherProcess' | 'etcd';
+export type FreshStore = 'process' | 'oneThread' | 'node20' | 'otherProcess' | 'etcd';
 
 export interface FreshStart {
   /** In the order of their turns in the first round. */
@@ -52,6 +52,7 @@ async function startCluster(store: FreshStore, port: number, { nodes, build }: F
     portStart: port,
     program: programOf(store === 'otherProcess' ? build : null),
     ...(store === 'oneThread' && { threads: 'one' }),
+    ...(store === 'node20' && { node: NODE_20 }),
   });
   return { pids: [pid], ports, stop };
 }
@@ -62,7 +63,6 @@ function write(
   round: number,
   start: FreshStart,
 ): Promise<Round> {
-  const isHurried = store === 'etcd' && round > 0 && round < start.rounds - 1;
   return measureRound(`${store}, round ${round + 1}`, pids, {
     ...DEFAULT_LOAD,
     protocol: store === 'etcd' ? 'grpc' : 'resp',
@@ -70,7 +70,7 @@ function write(
     command: 'fill',
     keys: start.writesPerRound,
     connections: CLIENTS,
-    pipeline: isHurried ? HURRIED_PIPELINE : 1,
+    pipeline: 1,
     warmupMs: 0,
     durationMs: ROUND_WITHIN_MS,
   });

@@ -23,6 +23,7 @@ const STORE_TITLES = {
   redis: 'Redis',
   process: 'raftkv, one process',
   oneThread: 'raftkv, `--threads one`',
+  node20: 'raftkv, Node.js 20',
   otherHosts: 'other build, three hosts',
   otherProcess: 'other build, one process',
 } as const;
@@ -89,8 +90,10 @@ const RATIOS: readonly Ratio[] = [
   ['writes', 'cpuMicroseconds', 'hosts', 'process', 1.25],
   ['single', 'p50Ms', 'hosts', 'etcd', 1],
   ['distant', 'p50Ms', 'hosts', 'etcd', 1],
-  ['cold', 'perSecond', 'process', 'etcd', 1],
-  ['warm', 'perSecond', 'process', 'etcd', 2.5],
+  ['cold', 'perSecond', 'process', 'etcd', 1.1],
+  ['warm', 'perSecond', 'process', 'etcd', 1.9],
+  ['cold', 'perSecond', 'node20', 'etcd', 0.8],
+  ['warm', 'perSecond', 'node20', 'etcd', 1.6],
   ['warm', 'cpuMicroseconds', 'process', 'oneThread'],
   ...(['writes', 'single', 'cold', 'warm'] as const).flatMap(load =>
     (['perSecond', 'cpuMicroseconds'] as const).flatMap((figure): Ratio[] => [
@@ -122,17 +125,20 @@ export function ratiosOf(rows: readonly Row[]): Targets {
   return targets;
 }
 
-export function freshReadmeLines(rows: readonly Row[]): string {
-  const line = (title: string, load: LoadName): string => {
-    const rates = (['process', 'oneThread', 'etcd'] as const).map(
-      store => `${thousands(spreadOf(valuesOf(rows, load, store, 'perSecond')).median)}/s`,
+/** @param etcd its version */
+export function freshReadmeLines(rows: readonly Row[], etcd: string): string {
+  const line = (title: string, store: StoreName): string => {
+    const rates = (['cold', 'warm'] as const).map(
+      load => `${thousands(spreadOf(valuesOf(rows, load, store, 'perSecond')).median)}/s`,
     );
     return `| ${title} | ${rates.join(' | ')} |`;
   };
   return [
-    '| | raftkv | with `--threads one` | etcd |',
-    '|---|---|---|---|',
-    line('the first 6,000 writes', 'cold'),
-    line('after 24,000 writes', 'warm'),
+    '| | the first 6,000 writes | after 12,000 writes |',
+    '|---|---|---|',
+    line(`raftkv on Node.js ${Number.parseInt(process.versions.node, 10)}`, 'process'),
+    line('the same with `--threads one`', 'oneThread'),
+    line('raftkv on Node.js 20', 'node20'),
+    line(`etcd ${etcd}`, 'etcd'),
   ].join('\n');
 }

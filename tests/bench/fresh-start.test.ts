@@ -11,7 +11,7 @@ import { type Row, ratiosOf } from '../../bench/stores/tables.js';
 import { freePorts } from '../helpers/free-ports.js';
 import { hasProgram } from '../helpers/serve.js';
 
-/** The writes divide neither by the clients nor by the length of a pipeline. */
+/** The writes do not divide by the clients. */
 const START = { nodes: 3, rounds: 3, writesPerRound: 333, build: null } as const;
 
 async function writesOf(store: FreshStore): Promise<readonly number[] | undefined> {
@@ -40,8 +40,8 @@ test('a ratio compares the figures of the same start, and the goal applies to th
     row('warm', 'etcd', [1_000, 1_000, 2_000]),
   ]);
   assert.equal(ratios.table().split('\n').slice(2), [
-    '| throughput of cold writes: raftkv, one process ÷ etcd | 0.90 (0.50–1.10) |  | ≥ 1 ✗ |',
-    '| throughput of warm writes: raftkv, one process ÷ etcd | 2.60 (1.00–3.00) |  | ≥ 2.50 ✓ |',
+    '| throughput of cold writes: raftkv, one process ÷ etcd | 0.90 (0.50–1.10) |  | ≥ 1.10 ✗ |',
+    '| throughput of warm writes: raftkv, one process ÷ etcd | 2.60 (1.00–3.00) |  | ≥ 1.90 ✓ |',
   ]);
 });
 
