@@ -17,6 +17,7 @@ const SITUATIONS: Readonly<Record<string, (plan: Plan) => boolean>> = {
   observers: ({ workload }) => workload.observers === true,
   'every type': ({ workload }) => workload.everyType,
   'lease reads': ({ leaseReads }) => leaseReads === true,
+  'shared rounds': ({ sharesRounds }) => sharesRounds === true,
   redirection: ({ settings }) => settings?.followerWrites === 'redirect',
   'no cluster commands': ({ settings }) => settings?.clusterEnabled === 'no',
   'restarts after disk errors': ({ settings }) => settings?.afterDiskError === 'restart',

@@ -37,6 +37,8 @@ test('what older programs do not know makes them refuse the plan, and nothing el
   assert.is(versionWith({ scripts: false, takers: 2 }), 2);
   assert.is(versionWith({ names: ['locks'] }), 3);
   assert.is(JSON.parse(formatPlan({ plan: drawPlan(1), mutant: null })).version, 4);
+  const sharing = formatPlan({ plan: { ...plan, sharesRounds: true }, mutant: null });
+  assert.equal([JSON.parse(sharing).version, parsePlan(sharing).plan.sharesRounds], [5, true]);
 });
 
 test('what is wrong in a plan is named', () => {

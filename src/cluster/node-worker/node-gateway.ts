@@ -71,6 +71,8 @@ export interface GatewayContext {
   readonly isDataFull: () => boolean;
   /** Returns the limit of the node with the least room, for the header of a batch. */
   readonly clusterLimit: () => DataLimit;
+  /** Whether writes wait for each other at present, because that saves processor time. */
+  readonly sharesRounds: () => boolean;
   /** Data limit of this node in bytes. 0: no limit. */
   readonly dataLimitBytes: number;
   /** Current size of all keys and values in bytes. */

@@ -54,6 +54,7 @@ import type { NodeGateway, OpenNodeGateway, OtherGateways } from './node-gateway
 import { type LoopHooks, NodeLoop } from './node-loop.js';
 import type { NodePlace } from './node-place.js';
 import { NodeReporter } from './node-reporter.js';
+import { RoundSharing } from './round-sharing.js';
 
 /**
  * Sets a random hash key. Clients choose their keys, and without a secret hash key they could cause collisions on
@@ -100,6 +101,7 @@ export class NodeHost {
   readonly #kv: KvCalls;
   readonly #forwarded: ForwardedReads;
   readonly #formerLeader: FormerLeader;
+  readonly #sharing: RoundSharing;
   readonly #loop: NodeLoop;
   readonly #reporter: NodeReporter;
   /** Shared with the gateway and updated in place. */
@@ -128,6 +130,7 @@ export class NodeHost {
     this.#trace = openTrace(place);
     this.#messages = this.#trace === null ? null : new MessageTrace(this.#trace, spec.node, this.#pace);
     this.#addresses = [...spec.addresses];
+    this.#sharing = new RoundSharing(place, this.#addresses);
     this.#clock = new NodeClock(spec.clock, this.#pace, time);
     this.#formerLeader = new FormerLeader(spec.config.electionTimeoutMaxMs, () =>
       this.#clock.paced.monotonicMs(),
@@ -252,6 +255,7 @@ export class NodeHost {
       backups: this.#backups,
       isDataFull: () => this.#clusterLimit.isReached,
       clusterLimit: () => this.#clusterLimit.forBatch(),
+      sharesRounds: this.#sharing.isOn,
       dataLimitBytes: this.#dataLimit.bytes,
       dataBytes: () => this.#machine.byteSize,
       report: text => this.#place.emit({ kind: 'event', detail: { code: 'gateway-problem', message: text } }),
@@ -413,6 +417,7 @@ export class NodeHost {
       // The trace reads the bytes of every message.
       sharesMemory: this.#place.isShared && trace === null,
       sharesThread: this.#place.isShared,
+      sharesRounds: this.#sharing.isOn,
       send: frame => links.send(this.#messages?.sent(frame) ?? frame),
       flush: () => {
         trace?.flush();

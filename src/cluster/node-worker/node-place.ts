@@ -5,6 +5,7 @@
  * @module
  */
 
+import type { ProcessorLoad } from '../../base/system/processor-load.js';
 import type { StateMachine } from '../../store/kv/state-machine.js';
 import type { NodeDriver } from '../../store/node/driver.js';
 import type { DriverOptions } from '../../store/node/driver-options.js';
@@ -30,6 +31,8 @@ export interface NodeRig {
   readonly chance?: number;
   /** Whether the node behaves as with `--threads one`. */
   readonly isShared: boolean;
+  /** Replaces the decision of `RoundSharing`, so that writes also wait during faults. */
+  readonly sharesRounds: (nowMs: number) => boolean;
   /** Gives the node direct links to the nodes of other hosts. */
   readonly openSockets?: OpenNodeSockets | undefined;
   /** Changes settings that no config has. Small limits make rare paths frequent. */
@@ -48,6 +51,8 @@ export interface NodePlace {
   readonly time: ClusterTime;
   /** True if other nodes run in the same thread, so the node must not block it. */
   readonly isShared: boolean;
+  /** Present only if the node has its own thread. */
+  readonly load?: Pick<ProcessorLoad, 'wasLimit'>;
   /** Memory for the `Progress` of the state machine. Default: that of `flags`. */
   readonly progress?: Float64Array;
   /** Gives the node's new disk the memory that an earlier node has left here. */

@@ -33,6 +33,12 @@ export class Forwarder {
     for (const peer of this.#peers.splice(0)) peer?.close?.();
   }
 
+  /** Whether `peer` runs in this process, and its links with `own` have no fault. */
+  isDirect(own: number, peer: number): boolean {
+    const isConnected = this.#peers[peer]?.generation === this.#table.receiver(own, peer);
+    return isConnected && this.#table.receiver(peer, own) !== null;
+  }
+
   /**
    * Delivers a frame directly.
    * @returns false if the frame must go through the router's thread. This includes frames for a full mailbox, because

@@ -206,6 +206,7 @@ export class Server implements VirtualProcess {
       isShared: this.#hasOneThread,
       openSockets: this.#hasOneThread ? undefined : parts => new DirectSockets(parts),
       tune: options => options,
+      sharesRounds: () => false,
       verifiesEntry: () => false,
       recovered: (storage, recovered) => {
         machine = recovered;

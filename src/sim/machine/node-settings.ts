@@ -42,6 +42,9 @@ const hasLargeValues = ({ workload }: Plan): boolean => workloadsOf(workload).in
 /** Large values would take thousands of turns each. */
 export const isShrunk = (plan: Plan): boolean => plan.smallThresholds === true && !hasLargeValues(plan);
 
+/** With `sharesRounds`, the processors count as the limit in four fifths of each second. The rest tries the change between both states. */
+export const isBusyAt = (nowMs: number): boolean => nowMs % 1000 < 800;
+
 function configOf({ tickMs, electionTicks, heartbeatTicks = 1, ...plan }: Plan): ClusterConfig {
   return {
     ...DEFAULT_CONFIG,

@@ -27,7 +27,7 @@ import { StorageError } from '../../store/storage/storage-error.js';
 import type { SimulationCoverage } from '../coverage.js';
 import type { Plan } from '../plan/plan.js';
 import { exponential, type Random, randomFor } from '../random.js';
-import { driverOptionsOf } from './node-settings.js';
+import { driverOptionsOf, isBusyAt } from './node-settings.js';
 import { SEGMENT_BYTES, SimulatedDisk } from './simulated-disk.js';
 import type { VirtualTime } from './virtual-time.js';
 
@@ -220,6 +220,7 @@ export class SimulatedNode {
       disk: this.disk.files,
       segmentBytes: SEGMENT_BYTES,
       isShared: !plan.network.encoded,
+      sharesRounds: nowMs => plan.sharesRounds === true && isBusyAt(nowMs),
       tune: options => driverOptionsOf(plan, options),
       recovered: (storage, machine) => {
         this.#machine = machine;

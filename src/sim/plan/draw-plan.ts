@@ -110,6 +110,7 @@ export function drawPlan(seed: number, options: PlanOptions = {}): Plan {
     electionTicks: drawElectionTicks(random),
     ...config,
     ...(randomFor(seed, 'plan', 5).chance(0.5) && { smallThresholds: true }),
+    ...(randomFor(seed, 'plan', 6).chance(0.3) && { sharesRounds: true }),
     safetyMs,
     network: {
       encoded: random.chance(0.5),

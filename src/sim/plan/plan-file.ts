@@ -28,13 +28,14 @@ export class PlanFileError extends Error {
 }
 
 /** Returns the oldest version that supports everything in the plan. Older programs reject the file because of this number. */
-function versionOf({ workload, network, settings, faults }: Plan): number {
+function versionOf({ workload, network, settings, faults, sharesRounds }: Plan): number {
+  if (sharesRounds !== undefined) return 5;
   if (settings !== undefined || network.split !== undefined || faults.some(fault => 'hangs' in fault))
     return 4;
   if (network.bytesPerMs !== undefined || workload.names !== undefined) return 3;
   return workload.scripts || workload.takers > 0 ? 2 : 1;
 }
-const NEWEST_VERSION = 4;
+const NEWEST_VERSION = 5;
 /** Maximum number of faults, enough for a run of several hours. Many more at the same time would look like a cluster that makes no progress. */
 const MAX_FAULTS = 10_000;
 /** A raft id has one byte for the node. */
@@ -79,6 +80,7 @@ export function parsePlan(text: string): PlanFile {
       : {}),
     ...(root.has('leaseReads') ? { leaseReads: root.flag('leaseReads') } : {}),
     ...(root.has('smallThresholds') && { smallThresholds: root.flag('smallThresholds') }),
+    ...(root.has('sharesRounds') && { sharesRounds: root.flag('sharesRounds') }),
     ...(root.has('settings') && { settings: settingsOf(root.fields('settings')) }),
     safetyMs: root.number('safetyMs'),
     network: networkOf(root.fields('network')),

@@ -130,6 +130,8 @@ export interface Plan {
   readonly leaseReads?: boolean;
   /** Whether small data take the paths of large data (`machine/node-settings.ts`). */
   readonly smallThresholds?: boolean;
+  /** Whether writes wait for each other most of the time, as they do while the processors are the limit. */
+  readonly sharesRounds?: boolean;
   /** Default: those of the default config. */
   readonly settings?: PlanSettings;
   /** For scripts and series: the config of a real node, which replaces the ticks and limits of the plan. Plan files do not have it. */

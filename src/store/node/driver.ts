@@ -140,7 +140,8 @@ export class NodeDriver {
 
   /** Time (`Environment.pacedMs`) at which the environment must call `turn()` even without input or a due tick. Infinite if no such turn is needed. */
   get turnDueMs(): number {
-    return this.isRunning ? this.#parts.resender.dueMs : Number.POSITIVE_INFINITY;
+    const { resender, proposer } = this.#parts;
+    return this.isRunning ? Math.min(resender.dueMs, proposer.dueMs) : Number.POSITIVE_INFINITY;
   }
 
   /** Takes the batch from the builder and leaves the builder empty. */

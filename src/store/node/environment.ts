@@ -78,6 +78,8 @@ export interface Environment {
   readonly sharesMemory?: boolean;
   /** Whether other nodes wait while this node works. A follower then replies to its leader one turn before it applies what is committed. */
   readonly sharesThread?: boolean;
+  /** Whether the leader lets batches wait for each other, because that saves processor time (`writes/rounds.ts`). Absent: never. */
+  readonly sharesRounds?: () => boolean;
   /** Called exactly once for each batch that `submit` or `read` accepted, but never during those calls. */
   outcome(outcome: Outcome): void;
   /** Delivers a message from another node's gateway, or a reply to a message of this node's gateway. Absent if the node has no gateway. */

@@ -2,6 +2,7 @@
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import {
+  BATCH_INTERVAL_MS,
   FULL_BATCH_BYTES,
   FULL_IN_FLIGHT_BYTES,
   LARGE_BATCH_BYTES,
@@ -30,6 +31,29 @@ rules('nothing leaves when nothing waits; with nothing under way whatever waits 
   assert.is(lane.mayLeave(DEPTH), false);
   lane.add({ segment: { bytes: 1 } });
   assert.is(lane.mayLeave(DEPTH), true);
+});
+
+rules('a small batch expects the clients that were just answered, but only for one interval', () => {
+  const lane = laneWith(1);
+  lane.answered(2, 100);
+  lane.add({ segment: { bytes: 1 } });
+  assert.equal([lane.expectsMore(100), lane.expectsMore(100 + BATCH_INTERVAL_MS)], [true, false]);
+  lane.add({ segment: { bytes: 1 } });
+  assert.is(lane.expectsMore(100), false);
+});
+
+rules('a single client, many segments, a large segment and a later batch expect nobody', () => {
+  const after = (answered: number, ...sizes: readonly number[]) => {
+    const lane = laneWith();
+    lane.answered(answered, 100);
+    for (const bytes of sizes) lane.add({ segment: { bytes } });
+    return lane;
+  };
+  const later = after(3, 1);
+  leave(later);
+  later.add({ segment: { bytes: 1 } });
+  const lanes = [after(1, 1), after(50, ...new Array<number>(8).fill(1)), after(2, LARGE_BATCH_BYTES), later];
+  for (const lane of lanes) assert.is(lane.expectsMore(100), false);
 });
 
 rules('beside a small batch another one leaves when it is as large', () => {

@@ -51,6 +51,7 @@ export async function inScene<Result>(
   const plan = {
     ...scriptPlan({ nodes, config: { ...CONFIG, dataLimitMb } }, seed),
     syncMs: 1,
+    sharesRounds: true,
     driverSettings: { limits: LIMITS },
   };
   setSmallThresholds(true);

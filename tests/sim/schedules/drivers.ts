@@ -53,6 +53,7 @@ function drawOptions(random: Random): NodeOptions {
       random: () => random.unit(),
       sharesThread: random.chance(0.5),
       sharesMemory: random.chance(0.5),
+      ...(random.chance(0.3) && { sharesRounds: () => true }),
     },
   };
 }

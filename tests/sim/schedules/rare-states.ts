@@ -1,10 +1,11 @@
 /**
- * Counts the rare states that schedules must reach. A schedule passes just as well if it no longer reaches them, so only these counts show
  * Notices the rare states that schedules must reach. A schedule that no longer reaches them would still pass.
+ *
  * @module
  */
 import type { Patches } from '../../../src/sim/mutants/mutant.js';
 import { AppendPipeline } from '../../../src/store/node/loop/append-pipeline.js';
+import { Rounds } from '../../../src/store/node/writes/rounds.js';
 import { slowVoteTicks } from '../../../src/store/raft/election.js';
 import { type Message, Raft, type RaftId } from '../../../src/store/raft/index.js';
 
@@ -16,7 +17,12 @@ const OF_BOTH = [
 
 export const RARE_STATES = {
   cores: [...OF_BOTH, 'snapshot overtakes an unstored snapshot', 'snapshot overtakes an unapplied change'],
-  drivers: [...OF_BOTH, 'long queue drops a reply', 'disk is too far behind for more entries'],
+  drivers: [
+    ...OF_BOTH,
+    'long queue drops a reply',
+    'disk is too far behind for more entries',
+    'batch waits for a round',
+  ],
 } as const;
 
 export type RareState = (typeof RARE_STATES)[keyof typeof RARE_STATES][number];
@@ -107,9 +113,23 @@ function watchPipelines(patches: Patches, reach: Reach): void {
   );
 }
 
+function watchRounds(patches: Patches, reach: Reach): void {
+  patches.method(
+    Rounds,
+    'holds',
+    holds =>
+      function (own, arrivals) {
+        const isHeld = holds.call(this, own, arrivals);
+        if (isHeld) reach('batch waits for a round');
+        return isHeld;
+      },
+  );
+}
+
 /** Calls `reach` whenever a node is in a rare state, until the patches are undone. */
 export function watchRareStates(patches: Patches, reach: Reach): void {
   watchMessages(patches, reach);
   watchTicksAndChanges(patches, reach);
   watchPipelines(patches, reach);
+  watchRounds(patches, reach);
 }

@@ -230,6 +230,10 @@ export class Batches {
     for (const way of this.#ways) {
       const { lane, isAlone } = way;
       if (lane.waiting.length === 0) continue;
+      if (way === this.#writes && lane.expectsMore(nowMs) && this.#settings.sharesRounds()) {
+        this.#awaitInterval(lane.answeredAtMs);
+        continue;
+      }
       const depth = this.#depthOf(way);
       const isDue = isAlone || nowMs - lane.leftAtMs >= BATCH_INTERVAL_MS;
       while (isAlone ? lane.hasRoom(depth) : lane.mayLeave(depth, isDue)) {
@@ -356,6 +360,7 @@ export class Batches {
     const { lane, isWrite } = batch.way;
     const nowMs = performance.now();
     lane.arrive(batch.bytes, nowMs - batch.leftAtMs >= this.#lateMs);
+    lane.answered(batch.submitters.length, nowMs);
     this.#bytes -= batch.bytes;
     if (isWrite && this.#successors > 0) this.#countSuccessors(batch, outcome);
     let first = 0;

@@ -4,6 +4,8 @@
  * Every batch has a fixed cost at every node, and a segment that waits a little shares that cost with others. So while batches are in flight, the
  * next one waits until it is as large as all of them together. The wait ends `BATCH_INTERVAL_MS` after the previous batch has left.
  *
+ * While writes share rounds, a small batch also waits for the clients that were just answered, for at most the same interval.
+ *
  * @module
  */
 import { shrinkable } from '../../../store/thresholds.js';
@@ -25,6 +27,9 @@ export let FULL_BATCH_BYTES = 240 * 1024;
 export let FULL_IN_FLIGHT_BYTES = 3 * 1024 * 1024;
 const MAX_WINDOW_BYTES = 32 * 1024 * 1024;
 
+/** A batch of this many segments waits for no further client. */
+const ENOUGH_SEGMENTS = 8;
+
 shrinkable(size => {
   LARGE_BATCH_BYTES = size(LARGE_BATCH_BYTES, 64);
   FULL_BATCH_BYTES = size(FULL_BATCH_BYTES, 120);
@@ -40,6 +45,10 @@ export class Lane<T extends Sized> {
   waiting: T[] = [];
   /** Time at which the last batch has left. */
   leftAtMs = Number.NEGATIVE_INFINITY;
+  /** Time at which the last batch was answered. */
+  answeredAtMs = Number.NEGATIVE_INFINITY;
+  /** Number of segments that will wait if all clients of that batch call again. */
+  #expected = 0;
   #waitingBytes = 0;
   #batches = 0;
   #bytes = 0;
@@ -80,9 +89,22 @@ export class Lane<T extends Sized> {
     return this.#waitingBytes * (isLarge ? 2 : 1) >= this.#bytes;
   }
 
+  /** Whether the next batch is small, and more clients will probably call at once. */
+  expectsMore(nowMs: number): boolean {
+    const isSmall = this.waiting.length < this.#expected && this.#waitingBytes < LARGE_BATCH_BYTES;
+    return isSmall && nowMs - this.answeredAtMs < BATCH_INTERVAL_MS;
+  }
+
+  /** Called when the clients of a batch get their replies. */
+  answered(segments: number, nowMs: number): void {
+    this.#expected = Math.min(ENOUGH_SEGMENTS, this.waiting.length + segments);
+    this.answeredAtMs = nowMs;
+  }
+
   /** Called when a batch is sent. `rest` contains the segments that continue to wait. */
   leave(rest: T[], bytes: number): void {
     this.waiting = rest;
+    this.#expected = 0;
     this.#waitingBytes -= bytes;
     this.#batches++;
     this.#bytes += bytes;

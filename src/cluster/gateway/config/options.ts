@@ -127,6 +127,8 @@ export interface GatewayOptions {
   readonly isDataFull?: () => boolean;
   /** Returns the limit of the node with the least room. Default: the limit of this node. */
   readonly clusterLimit?: () => DataLimit;
+  /** Whether a small batch of writes waits for the clients that were just answered. Default: never. */
+  readonly sharesRounds?: () => boolean;
   /** Size limit of the store. Default: 0, no limit. */
   readonly dataLimitBytes?: number;
   /** Returns the size of all keys and values. Default: 0, unknown. */

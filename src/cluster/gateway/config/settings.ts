@@ -58,6 +58,7 @@ export interface Settings {
   readonly dataLimitBytes: number;
   readonly isDataFull: () => boolean;
   readonly clusterLimit: () => DataLimit;
+  readonly sharesRounds: () => boolean;
   readonly dataBytes: () => number;
   /** The settings before the first `CONFIG SET`; null if there was none. */
   original: Readonly<Settings> | null;
@@ -112,6 +113,7 @@ export function settingsOf(options: GatewayOptions): Settings {
     announcedHost: options.announcedHost ?? '',
     minReplicas: 0,
     dataLimitBytes: options.dataLimitBytes ?? 0,
+    sharesRounds: options.sharesRounds ?? (() => false),
     clusterLimit:
       options.clusterLimit ??
       (() => ({ bytes: options.dataLimitBytes ?? 0, isFull: options.isDataFull?.() ?? false })),

@@ -31,6 +31,7 @@ import { ExpiryBacklog } from './expiry-backlog.js';
 import { type Arrival, LargeBatches } from './large-batches.js';
 import { type OpenBatch, PartWindow, type PartWindowParts } from './part-window.js';
 import type { DueBatch, Proposals } from './proposals.js';
+import { Rounds } from './rounds.js';
 
 /** Maximum size of one append step or one Propose message. */
 let STEP_BYTES_MAX = 1024 * 1024;
@@ -67,6 +68,7 @@ export class Proposer {
       this.#parts.machine.hasApplied(from, epoch, sequence),
   );
   readonly #large = new LargeBatches();
+  readonly #rounds: Rounds;
   #lastWindow: PartWindow;
   /** The log has not accepted the last part that was due. The next tick retries it. */
   #isHeldBack = false;
@@ -89,6 +91,7 @@ export class Proposer {
   constructor(parts: ProposerParts) {
     this.#parts = parts;
     this.#expired = new ExpiryBacklog(parts.raft, parts.machine);
+    this.#rounds = new Rounds(parts);
     this.#lastWindow = new PartWindow(parts);
   }
 
@@ -135,6 +138,11 @@ export class Proposer {
     return this.#awaitsWork || this.#postponed.length > 0;
   }
 
+  /** Time (`Environment.pacedMs`) at which batches stop waiting for a larger round. Infinite if none wait. */
+  get dueMs(): number {
+    return this.#rounds.dueMs;
+  }
+
   /** Called once per turn: appends all waiting batches to this node's log, sends them to the leader, or leaves them waiting. */
   propose(nowTick: number): void {
     const { raft, proposals, logClock, machine } = this.#parts;
@@ -143,6 +151,7 @@ export class Proposer {
     const isIdle = arrivals.length === 0 && proposals.count === 0 && this.#large.count === 0;
     this.#awaitsWork = false;
     this.#ownLargeWaits = false;
+    this.#rounds.beginTurn();
     if (isIdle && this.#window.open === undefined && this.#postponed.length === 0) return;
     this.#awaitsWork = this.isWorking;
     if (this.#awaitsWork) return;
@@ -150,13 +159,17 @@ export class Proposer {
       this.#arrivals = groupsOf(arrivals).slice(0, EARLY_STEPS_MAX).flat();
       return;
     }
-    this.#arrivals = [];
     if (machine.lastTerm === raft.term) proposals.termApplied();
     const own = proposals.toSend(nowTick);
-    if (raft.role === 'leader' && !this.#isClosed()) {
+    const mayAppend = raft.role === 'leader' && !this.#isClosed();
+    const mayWait = mayAppend && !this.hasLargeBatches && this.#postponed.length === 0;
+    if (mayWait && this.#rounds.holds(own, arrivals)) return;
+    this.#arrivals = [];
+    if (mayAppend) {
       this.#recordClock();
       this.#appendPostponed();
       this.#appendBatches(own, this.#withoutCopies(this.#early.inOrder(arrivals)), nowTick);
+      this.#rounds.begun(own, arrivals);
       return;
     }
     for (const arrival of arrivals) this.#refuse(arrival);
