@@ -42,6 +42,13 @@ rules('a small batch expects the clients that were just answered, but only for o
   assert.is(lane.expectsMore(100), false);
 });
 
+rules('further answers do not prolong the wait for clients', () => {
+  const lane = laneWith(1);
+  lane.answered(1, 100);
+  lane.answered(1, 101.5);
+  assert.is(lane.expectsMore(100 + BATCH_INTERVAL_MS), false);
+});
+
 rules('a single client, many segments, a large segment and a later batch expect nobody', () => {
   const after = (answered: number, ...sizes: readonly number[]) => {
     const lane = laneWith();

@@ -360,7 +360,7 @@ export class Batches {
     const { lane, isWrite } = batch.way;
     const nowMs = performance.now();
     lane.arrive(batch.bytes, nowMs - batch.leftAtMs >= this.#lateMs);
-    lane.answered(batch.submitters.length, nowMs);
+    lane.answered(batch.submitters.filter(({ isPipelined }) => isPipelined !== true).length, nowMs);
     this.#bytes -= batch.bytes;
     if (isWrite && this.#successors > 0) this.#countSuccessors(batch, outcome);
     let first = 0;

@@ -45,7 +45,7 @@ export class Lane<T extends Sized> {
   waiting: T[] = [];
   /** Time at which the last batch has left. */
   leftAtMs = Number.NEGATIVE_INFINITY;
-  /** Time at which the last batch was answered. */
+  /** Time of the answer with which the wait for clients has begun. */
   answeredAtMs = Number.NEGATIVE_INFINITY;
   /** Number of segments that will wait if all clients of that batch call again. */
   #expected = 0;
@@ -95,10 +95,11 @@ export class Lane<T extends Sized> {
     return isSmall && nowMs - this.answeredAtMs < BATCH_INTERVAL_MS;
   }
 
-  /** Called when the clients of a batch get their replies. */
+  /** Called when a batch is answered. @param segments those of its segments whose clients have waited for the reply */
   answered(segments: number, nowMs: number): void {
+    // A later answer must not prolong a wait that has begun.
+    if (this.#expected === 0 || this.waiting.length === 0) this.answeredAtMs = nowMs;
     this.#expected = Math.min(ENOUGH_SEGMENTS, this.waiting.length + segments);
-    this.answeredAtMs = nowMs;
   }
 
   /** Called when a batch is sent. `rest` contains the segments that continue to wait. */

@@ -2,7 +2,9 @@
  * Leader: lets the batches of several nodes share one round of messages and syncs (`Environment.sharesRounds`).
  *
  * **The next round waits for a batch from each node of the last round.** Those nodes answer their clients after the commit, and busy clients
- * write again at once. If all batches come from one node, no round ever waits. A wait equals a late message, so no rule of safety depends on it.
+ * write again at once. The wait for a single node ends with the commit, so a client that writes to one node after the other never waits.
+ *
+ * A wait equals a late message, so no rule of safety depends on it.
  *
  * @module
  */
@@ -29,7 +31,7 @@ interface RoundParts {
 export class Rounds {
   readonly #parts: RoundParts;
   /** The nodes whose batches were in the last round. */
-  #origins: readonly RaftId[] = [];
+  #origins: RaftId[] = [];
   /** Index of the last entry of that round. Infinite after its commit. */
   #openIndex = Number.POSITIVE_INFINITY;
   #untilMs = 0;
@@ -50,7 +52,8 @@ export class Rounds {
     this.#isHolding = false;
     if (raft.commitIndex < this.#openIndex) return;
     this.#openIndex = Number.POSITIVE_INFINITY;
-    this.#untilMs = Math.min(this.#untilMs, pacedMsOf(environment) + AFTER_COMMIT_MS);
+    if (this.#origins.length === 1) this.#origins = [];
+    else this.#untilMs = Math.min(this.#untilMs, pacedMsOf(environment) + AFTER_COMMIT_MS);
   }
 
   /** Returns whether these batches must wait for more. */
@@ -60,7 +63,9 @@ export class Rounds {
       id === raft.id ? own.length > 0 : arrivals.some(({ from }) => from === id);
     const bytes = bytesOf(own) + bytesOf(arrivals);
     if (bytes === 0 || bytes >= ENOUGH_BYTES || this.#origins.every(hasBatch)) return false;
-    this.#isHolding = pacedMsOf(environment) + TIMER_SLACK_MS < this.#untilMs;
+    const isInTime = pacedMsOf(environment) + TIMER_SLACK_MS < this.#untilMs;
+    // Ask the environment again, because the clock of this node may stand still.
+    this.#isHolding = isInTime && environment.sharesRounds?.() === true;
     return this.#isHolding;
   }
 
@@ -68,12 +73,10 @@ export class Rounds {
   begun(own: readonly DueBatch[], arrivals: readonly Arrival[]): void {
     const { raft, environment } = this.#parts;
     if (own.length === 0 && arrivals.length === 0) return;
-    if (environment.sharesRounds?.() !== true) {
-      this.#origins = [];
-      return;
-    }
-    const senders = arrivals.map(({ from }) => from);
-    this.#origins = own.length > 0 ? [raft.id, ...senders] : senders;
+    this.#origins = [];
+    if (environment.sharesRounds?.() !== true) return;
+    if (own.length > 0) this.#origins.push(raft.id);
+    for (const { from } of arrivals) if (!this.#origins.includes(from)) this.#origins.push(from);
     this.#openIndex = raft.lastIndex;
     this.#untilMs = pacedMsOf(environment) + AFTER_BEGIN_MS;
   }

@@ -68,6 +68,21 @@ test('the batches of a single node never wait, even without a commit', () => {
   assert.is(a.driver.lastIndex, lastIndex + 3);
 });
 
+test('a client that writes to one node after the other never waits', () => {
+  const { a, b, c } = sharing();
+  assert.is(statesOf(...[a, b, c, b].map(node => node.write('incr n'))), 'done done done done');
+});
+
+test('the wait ends with the sharing, even if no time passes', () => {
+  let isOn = true;
+  const { a, b } = afterRound(() => isOn);
+  const write = b.write('incr n');
+  assert.is(write.state, 'waiting');
+  isOn = false;
+  a.wake();
+  assert.is(write.state, 'done');
+});
+
 test('a round leaves when it has enough bytes', () => {
   const { b } = afterRound();
   const writes = times(2, () => b.write(`set k ${'v'.repeat(7000)}`));
