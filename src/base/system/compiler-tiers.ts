@@ -7,6 +7,7 @@
  *
  * @module
  */
+import { availableParallelism } from 'node:os';
 import { setFlagsFromString } from 'node:v8';
 
 /** Node.js 20 and 22 run without Maglev. A later version than these may not know the flags, and V8 would then print an error. */
@@ -20,8 +21,9 @@ const FLAGS = [
   '--no-maglev-destroy-on-background',
 ];
 
-/** Call this before the first thread starts. */
-export function tuneCompilers(): void {
+/** Call this before the first of the busy `threads` starts. With a core for each of them, TurboFan delays nobody, and nothing changes. */
+export function tuneCompilers(threads: number): void {
+  if (threads <= availableParallelism()) return;
   const version = Number.parseInt(process.versions.node, 10);
   if (version < VERSIONS.first || version > VERSIONS.last) return;
   for (const flag of FLAGS) setFlagsFromString(flag);
