@@ -12,7 +12,7 @@ import { LocalClients } from './local-clients.js';
 
 export const openGateway: OpenNodeGateway = async context => {
   const { engine, spec, addresses, admin, others, reportCalls, backups, report } = context;
-  const { isDataFull, clusterLimit, sharesRounds, dataLimitBytes, dataBytes } = context;
+  const { isDataFull, clusterLimit, sharing, dataLimitBytes, dataBytes } = context;
   const own = spec.addresses.find(({ node }) => node === spec.node);
   const { announceHost, maxClients, followerWrites, clusterEnabled, reads } = spec.config;
   const tls = tlsOptionsOf(spec.config);
@@ -39,7 +39,7 @@ export const openGateway: OpenNodeGateway = async context => {
       backups,
       isDataFull,
       clusterLimit,
-      sharesRounds,
+      sharing,
       dataLimitBytes,
       dataBytes,
       notify: report,

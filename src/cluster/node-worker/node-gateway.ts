@@ -56,6 +56,13 @@ export interface OtherGateways {
   listen(listener: (message: GatewayMessage) => void): void;
 }
 
+/** The decision whether writes wait for each other, so that they share a round of messages and syncs. */
+export interface Sharing {
+  isOn(): boolean;
+  /** @param isPrompt whether the client has called right after its last reply */
+  countCall(isPrompt: boolean): void;
+}
+
 export interface GatewayContext {
   readonly engine: Engine;
   readonly spec: NodeSpec;
@@ -71,8 +78,7 @@ export interface GatewayContext {
   readonly isDataFull: () => boolean;
   /** Returns the limit of the node with the least room, for the header of a batch. */
   readonly clusterLimit: () => DataLimit;
-  /** Whether writes wait for each other at present, because that saves processor time. */
-  readonly sharesRounds: () => boolean;
+  readonly sharing: Sharing;
   /** Data limit of this node in bytes. 0: no limit. */
   readonly dataLimitBytes: number;
   /** Current size of all keys and values in bytes. */

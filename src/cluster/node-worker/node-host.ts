@@ -255,7 +255,7 @@ export class NodeHost {
       backups: this.#backups,
       isDataFull: () => this.#clusterLimit.isReached,
       clusterLimit: () => this.#clusterLimit.forBatch(),
-      sharesRounds: this.#sharing.isOn,
+      sharing: this.#sharing,
       dataLimitBytes: this.#dataLimit.bytes,
       dataBytes: () => this.#machine.byteSize,
       report: text => this.#place.emit({ kind: 'event', detail: { code: 'gateway-problem', message: text } }),

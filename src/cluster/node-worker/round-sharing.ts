@@ -1,8 +1,11 @@
 /**
  * Decides whether writes wait for each other, so that they share a round of messages and syncs.
  *
- * A write may wait for the processors, but not for the network. So writes wait only while the processors are the limit, and while each
- * running node is behind a healthy link within this process.
+ * Writes wait only while all of these hold:
+ *
+ * - The processors are the limit. Otherwise a wait saves nothing that matters.
+ * - Each running node is behind a healthy link within this process, because no write may wait for the network.
+ * - The clients of this node call again right after each reply. At a fixed rate, a write would wait for calls that do not come.
  *
  * @module
  */
@@ -11,12 +14,17 @@ import type { NodePlace } from './node-place.js';
 
 /** A decision holds for this long. */
 const WINDOW_MS = 100;
+/** Share of the calls that must follow a reply at once. */
+const PROMPT_SHARE = 1 / 2;
 
 export class RoundSharing {
   readonly #place: Pick<NodePlace, 'spec' | 'links' | 'time' | 'load' | 'rig'>;
   readonly #addresses: readonly NodeAddress[];
   #decidedAtMs = Number.NEGATIVE_INFINITY;
   #isOn = false;
+  /** Calls of clients since the last decision. */
+  #calls = 0;
+  #promptCalls = 0;
 
   /** @param addresses updated in place */
   constructor(place: NodePlace, addresses: readonly NodeAddress[]) {
@@ -24,11 +32,18 @@ export class RoundSharing {
     this.#addresses = addresses;
   }
 
+  countCall(isPrompt: boolean): void {
+    this.#calls++;
+    if (isPrompt) this.#promptCalls++;
+  }
+
   readonly isOn = (): boolean => {
     const nowMs = this.#place.time.runningMs();
     if (nowMs - this.#decidedAtMs >= WINDOW_MS) {
       this.#decidedAtMs = nowMs;
       this.#isOn = this.#decide(nowMs);
+      this.#calls = 0;
+      this.#promptCalls = 0;
     }
     return this.#isOn;
   };
@@ -37,6 +52,7 @@ export class RoundSharing {
     const { spec, links, load, rig } = this.#place;
     if (rig !== undefined) return rig.sharesRounds(nowMs);
     const others = this.#addresses.filter(({ node, isUp }) => node !== spec.node && isUp !== false);
-    return load?.wasLimit(nowMs) === true && others.every(({ node }) => links.isDirect?.(node) === true);
+    const isBusy = load?.wasLimit(nowMs) === true && this.#promptCalls > PROMPT_SHARE * this.#calls;
+    return isBusy && others.every(({ node }) => links.isDirect?.(node) === true);
   }
 }

@@ -20,7 +20,7 @@ function busyNode() {
     link(peer);
     forwarder.connect(peer, { generation: 1 } as Peer);
   }
-  const state = { nowMs: 0, isBusy: true };
+  const state = { nowMs: 0, isBusy: true, promptCalls: 10 };
   const addresses = [0, 1, 2].map(node => ({ node, isUp: true }) as NodeAddress);
   const place = {
     spec: { node: 0 },
@@ -30,6 +30,7 @@ function busyNode() {
   };
   const sharing = new RoundSharing(place as unknown as NodePlace, addresses);
   const decide = (): boolean => {
+    for (let call = 0; call < 10; call++) sharing.countCall(call < state.promptCalls);
     state.nowMs += 100;
     return sharing.isOn();
   };
@@ -41,6 +42,15 @@ test('writes wait only while the processors are the limit', () => {
   assert.is(decide(), true);
   state.isBusy = false;
   assert.is(decide(), false);
+});
+
+test('writes wait only while most calls follow a reply at once', () => {
+  const { state, decide } = busyNode();
+  const decisions = [6, 5, 10].map(promptCalls => {
+    state.promptCalls = promptCalls;
+    return decide();
+  });
+  assert.equal(decisions, [true, false, true]);
 });
 
 test('no write waits while a link has a fault in either direction', () => {

@@ -78,6 +78,9 @@ const LATE_SHARE = 1 / 4;
 /** Longest time for which a segment waits for the next command. It outlasts the pause between two jobs of a busy queue. */
 const HOLD_MS = 5;
 
+/** A client calls promptly if it pauses for at most this share of the time that its last call has taken. */
+const PROMPT_PAUSE_SHARE = 1 / 2;
+
 const wayOf = (given: Partial<Way> & Pick<Way, 'isWrite'>): Way => ({
   lane: new Lane(),
   isAlone: false,
@@ -141,6 +144,7 @@ export class Batches {
     this.#bytes += segment.bytes;
     if (isSuccessor(submitter)) this.#successors++;
     segment.submittedAtMs = performance.now();
+    this.#settings.sharing?.countCall(segment.submittedAtMs <= (submitter.promptUntilMs ?? 0));
     if (urgency === 'with-next' && this.#writes.lane.waiting.length === 0) {
       this.#held.push(submitter);
       this.#holdTimer ??= setTimeout(() => this.#queueHeld(), HOLD_MS);
@@ -230,7 +234,7 @@ export class Batches {
     for (const way of this.#ways) {
       const { lane, isAlone } = way;
       if (lane.waiting.length === 0) continue;
-      if (way === this.#writes && lane.expectsMore(nowMs) && this.#settings.sharesRounds()) {
+      if (way === this.#writes && lane.expectsMore(nowMs) && this.#settings.sharing?.isOn() === true) {
         this.#awaitInterval(lane.answeredAtMs);
         continue;
       }
@@ -380,6 +384,7 @@ export class Batches {
       this.#metrics.settled(outcome.kind, isWrite, count, elapsedMs);
       this.#countCommands(submitter.segment, outcome, first, elapsedMs);
       if (isWrite && outcome.kind === 'done') this.#long.learn(submitter.segment, outcome.replies, first);
+      submitter.promptUntilMs = nowMs + PROMPT_PAUSE_SHARE * elapsedMs;
       submitter.settle(outcome, first, elapsedMs);
       first += submitted;
     }

@@ -22,6 +22,8 @@ export interface Receipt {
 }
 
 export interface Submitter {
+  /** Set with each outcome. A submission until this time follows the reply promptly. */
+  promptUntilMs?: number;
   readonly segment: Segment;
   readonly consistency: ReadConsistency;
   readonly predecessors?: Predecessors | null;

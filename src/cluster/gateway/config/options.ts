@@ -3,10 +3,11 @@
  *
  * @module
  */
+
 import { type DataLimit, DEFAULT_LIMITS, type Limits } from '../../../store/kv/limits.js';
 import type { CallReport } from '../../control/clients/node-clients.js';
 import type { BackupSource } from '../../node-worker/backups.js';
-import type { OtherGateways } from '../../node-worker/node-gateway.js';
+import type { OtherGateways, Sharing } from '../../node-worker/node-gateway.js';
 import { DEFAULT_PARSER_LIMITS, type ParserLimits } from '../resp/limits.js';
 import type { TlsOptions } from './tls.js';
 import type { UserAccount } from './users.js';
@@ -127,8 +128,8 @@ export interface GatewayOptions {
   readonly isDataFull?: () => boolean;
   /** Returns the limit of the node with the least room. Default: the limit of this node. */
   readonly clusterLimit?: () => DataLimit;
-  /** Whether a small batch of writes waits for the clients that were just answered. Default: never. */
-  readonly sharesRounds?: () => boolean;
+  /** Decides whether a small batch of writes waits for the clients that were just answered. Default: no batch waits. */
+  readonly sharing?: Sharing;
   /** Size limit of the store. Default: 0, no limit. */
   readonly dataLimitBytes?: number;
   /** Returns the size of all keys and values. Default: 0, unknown. */

@@ -3,9 +3,11 @@
  *
  * @module
  */
+
 import type { DataLimit } from '../../../store/kv/limits.js';
 import { DATA_FULL, OVER_MAXMEMORY } from '../../../store/kv/replies/error-replies.js';
 import type { ErrorReply } from '../../../store/kv/replies/reply.js';
+import type { Sharing } from '../../node-worker/node-gateway.js';
 import { ALL_EVENTS, parseEventClasses } from './key-events.js';
 import {
   DEFAULT_GATEWAY_LIMITS,
@@ -58,7 +60,7 @@ export interface Settings {
   readonly dataLimitBytes: number;
   readonly isDataFull: () => boolean;
   readonly clusterLimit: () => DataLimit;
-  readonly sharesRounds: () => boolean;
+  readonly sharing: Sharing | null;
   readonly dataBytes: () => number;
   /** The settings before the first `CONFIG SET`; null if there was none. */
   original: Readonly<Settings> | null;
@@ -113,7 +115,7 @@ export function settingsOf(options: GatewayOptions): Settings {
     announcedHost: options.announcedHost ?? '',
     minReplicas: 0,
     dataLimitBytes: options.dataLimitBytes ?? 0,
-    sharesRounds: options.sharesRounds ?? (() => false),
+    sharing: options.sharing ?? null,
     clusterLimit:
       options.clusterLimit ??
       (() => ({ bytes: options.dataLimitBytes ?? 0, isFull: options.isDataFull?.() ?? false })),

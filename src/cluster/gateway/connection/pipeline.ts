@@ -43,6 +43,7 @@ class Flight implements Submitter {
   consistency: ReadConsistency = 'linearizable';
   predecessors: Predecessors | null = null;
   isPipelined = false;
+  promptUntilMs = 0;
   /** Undefined while the segment waits for its batch. */
   receipt: Receipt | null | undefined;
   outcome: Outcome | null = null;
