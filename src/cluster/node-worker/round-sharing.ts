@@ -15,7 +15,7 @@ import type { NodePlace } from './node-place.js';
 /** A decision holds for this long. */
 const WINDOW_MS = 100;
 /** Share of the calls that must follow a reply at once. */
-const PROMPT_SHARE = 1 / 2;
+const PROMPT_SHARE = 3 / 4;
 
 export class RoundSharing {
   readonly #place: Pick<NodePlace, 'spec' | 'links' | 'time' | 'load' | 'rig'>;

@@ -46,7 +46,7 @@ test('writes wait only while the processors are the limit', () => {
 
 test('writes wait only while most calls follow a reply at once', () => {
   const { state, decide } = busyNode();
-  const decisions = [6, 5, 10].map(promptCalls => {
+  const decisions = [8, 7, 10].map(promptCalls => {
     state.promptCalls = promptCalls;
     return decide();
   });
