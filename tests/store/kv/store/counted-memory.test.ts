@@ -77,24 +77,18 @@ async function factorOf(make: () => Replica): Promise<number> {
   const held = [make().machine];
   const countedBytes = held[0]?.byteSize ?? 0;
   const before = heapBytes();
-  let isFreed = false;
-  const registry = new FinalizationRegistry(() => {
-    isFreed = true;
+  held.pop();
+  // The optimizing compiler can hold any part of the replica for a while.
+  return eventually(`the replica frees more than ${MIN_FACTOR} bytes per counted byte`, async () => {
+    const factor = (before - heapBytes()) / countedBytes;
+    return factor > MIN_FACTOR ? factor : undefined;
   });
-  registry.register(held.pop() ?? {}, null, registry);
-  // The optimizing compiler can hold an object for a while.
-  await eventually('the replica is freed', async () => {
-    collectGarbage();
-    return isFreed || undefined;
-  });
-  registry.unregister(registry);
-  return (before - heapBytes()) / countedBytes;
 }
 
 for (const [name, shape] of Object.entries(SHAPES)) {
   test(`the store counts the memory of ${name}`, async () => {
     const factor = await factorOf(() => filled(shape));
-    assert.ok(factor > MIN_FACTOR && factor < MAX_FACTOR, `${factor.toFixed(2)} bytes per counted byte`);
+    assert.ok(factor < MAX_FACTOR, `${factor.toFixed(2)} bytes per counted byte`);
   });
 }
 
@@ -111,7 +105,7 @@ test('the store counts the memory of scripts and functions', async () => {
     replica.restore(takeChunks(source.machine, 64 * 1024));
     return replica;
   });
-  assert.ok(factor > MIN_FACTOR && factor < MAX_FACTOR, `${factor.toFixed(2)} bytes per counted byte`);
+  assert.ok(factor < MAX_FACTOR, `${factor.toFixed(2)} bytes per counted byte`);
 });
 
 test('SCRIPT FLUSH and FUNCTION FLUSH free the compiled code too', () => {
