@@ -228,13 +228,13 @@ const DIFFERENCES: readonly Difference[] = [
   },
   {
     whyHarmless:
-      'Like Redis 7.0, this store sorts an empty string as 0. SORT with GET and STORE creates such strings.',
+      'Like Redis 7.0, this store sorts an empty string as 0. SORT with GET and STORE also creates such strings.',
     commands: /^sort(_ro)? /,
     version: 8,
     diverges: (redis, here, situation) =>
       textOf(redis).includes('converted into double') &&
       !isError(here) &&
-      hasRun(situation, /^sort .* get .* store /),
+      (itemsOf(here)?.includes('') === true || hasRun(situation, /^sort .* get .* store /)),
   },
   {
     whyHarmless: 'Like Redis 7.0, this store creates no consumer for a claim that gets no entry.',

@@ -75,6 +75,13 @@ function each(names: string, step: Step, holds: (node: number) => boolean): bool
 const endsAt = ({ log }: NodeState, index: number, term: number): boolean =>
   log.at(-1)?.index === index && log.at(-1)?.term === term;
 
+/** Whether the node has won its election with a log that ended at this entry. */
+const wonWith = (state: NodeState, index: number, term: number): boolean =>
+  state.role === 'leader' &&
+  term < state.term &&
+  has(state, index, term) &&
+  has(state, index + 1, state.term);
+
 const ledBefore = (step: Step, node: number): boolean =>
   atEitherEnd(step, node, ({ role }) => role === 'leader');
 
@@ -258,7 +265,9 @@ const ELECTION_CHECKS: readonly Check[] = [
     ({ who, node, index, term, otherIndex, otherTerm }, step) =>
       (term > otherTerm || (term === otherTerm && index > otherIndex)) &&
       atEitherEnd(step, node, state => endsAt(state, otherIndex, otherTerm)) &&
-      each(who, step, one => atEitherEnd(step, one, state => endsAt(state, index, term))),
+      each(who, step, one =>
+        atEitherEnd(step, one, state => endsAt(state, index, term) || wonWith(state, index, term)),
+      ),
   ],
   [
     'has voted',
