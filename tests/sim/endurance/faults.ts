@@ -67,6 +67,9 @@ const flapping = (lines: string, remedy: string, traits: Traits = {}): Fault => 
 /** The victim may receive one snapshot after the short time, and keeps that second state until its sync ends. */
 const HOLDS_SNAPSHOT = { queueBytes: 320 * 1024 };
 
+/** Each call at the victim times out, and its slow log needs about two minutes to reach its 128 entries. */
+const FILLS_SLOW_LOG = { queueBytes: 128 * 1024 };
+
 const hangingFsync: Fault = {
   name: 'the fsync hangs',
   ...HOLDS_SNAPSHOT,
@@ -106,7 +109,7 @@ const LINKS = [
   scripted('duplicate NODE * 0.5; reorder * NODE 0.5', 'heal'),
   scripted('filter NODE * AppendEntries; filter * NODE AppendEntries', 'heal', COMMITS_NOTHING),
   scripted('filter NODE * AppendEntriesReply; filter * NODE AppendEntriesReply', 'heal', COMMITS_NOTHING),
-  scripted('filter NODE * Propose; filter * NODE ReadIndexReply', 'heal'),
+  scripted('filter NODE * Propose; filter * NODE ReadIndexReply', 'heal', FILLS_SLOW_LOG),
   scripted('filter NODE * SnapshotChunkReply; filter * NODE TimeoutNow', 'heal'),
 ];
 
