@@ -313,6 +313,7 @@ function createPipeline(
           'read-only',
           environment.diskProblem?.() ?? 'the disk of this node is full',
         );
+      else snapshots.spaceReturned();
     },
   });
 }

@@ -148,6 +148,14 @@ export class Snapshots {
     return this.#fullAtCommit === this.#parts.raft.commitIndex;
   }
 
+  /**
+   * Ends the pause after a failed snapshot. A node that catches up could otherwise fill its disk with entries during that pause, and no
+   * snapshot would ever fit again.
+   */
+  spaceReturned(): void {
+    this.#notBeforeTick = 0;
+  }
+
   request(done: ControlDone): void {
     if (this.#inbox.installing !== null)
       done({ ok: false, code: 'refused', message: 'a snapshot is being installed' });
