@@ -102,7 +102,11 @@ export function benchLatency(flags: BenchFlags): Promise<void> {
     const own = await serve({ ...common, portStart: flags.port });
     try {
       const earlier = await serve({ ...common, portStart: flags.port + NODES, program: programOf(folder) });
-      await compare(own, earlier, flags).finally(() => earlier.stop());
+      try {
+        await compare(own, earlier, flags);
+      } finally {
+        await earlier.stop();
+      }
     } finally {
       await own.stop();
     }

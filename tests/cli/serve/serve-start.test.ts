@@ -45,6 +45,14 @@ test('serve refuses a folder of Redis and leaves it unchanged, unless it has sta
   assert.is(await (await serveThere()).end('SIGTERM'), 0);
 });
 
+test('a new cluster elects its leader without waiting for an election timeout', async () => {
+  const patient = workspace(3, PORT + 5, ['election_timeout_start: 900', 'election_timeout_end: 1000']);
+  const server = await startServer([patient.config, '--memory']);
+  await server.end('SIGKILL');
+  patient.remove();
+  assert.match(server.output(), /^ready: .*leader/m);
+});
+
 test('servers that look for free ports at the same time find different ones', async () => {
   const shared = workspace(1, FREE_PORTS);
   const starts = [1, 2, 3].map(() => startServer([shared.config, '--memory', '--port', 'auto']));
