@@ -46,11 +46,12 @@ test('serve refuses a folder of Redis and leaves it unchanged, unless it has sta
 });
 
 test('a new cluster elects its leader without waiting for an election timeout', async () => {
-  const patient = workspace(3, PORT + 5, ['election_timeout_start: 900', 'election_timeout_end: 1000']);
+  const patient = workspace(3, PORT + 5, ['election_timeout_start: 59', 'election_timeout_end: 60']);
   const server = await startServer([patient.config, '--memory']);
   await server.end('SIGKILL');
   patient.remove();
-  assert.match(server.output(), /^ready: .*leader/m);
+  const [, seconds] = /^ready: .*leader.* after ([\d.]+) s/m.exec(server.output()) ?? [];
+  assert.ok(Number(seconds) < 59, server.output());
 });
 
 test('servers that look for free ports at the same time find different ones', async () => {

@@ -29,8 +29,16 @@ shrinkable(size => {
   QUEUE_MAX = size(QUEUE_MAX, 64);
 });
 
+/**
+ * A follower's entries in memory may take this share of the free space, or `MIN_UNSTORED_BYTES`. A larger piece of work might never fit on
+ * the disk, although a snapshot between two smaller pieces would make room for both.
+ */
+const SHARE_OF_FREE_SPACE = 1 / 4;
+const MIN_UNSTORED_BYTES = 1024 * 1024;
+
 interface AppendObserver {
   readonly nowMs: () => number;
+  readonly freeBytes: () => number;
   /** Called when work became durable, or failed, outside `pump`. */
   readonly wake: () => void;
   /** Returns false if nothing depends on more work becoming durable. The driver may then notice it with the next event. */
@@ -62,6 +70,8 @@ export class AppendPipeline {
   #saidFull = false;
   #isPumping = false;
   #unstoredBytes = 0;
+  /** Size of the entries that were admitted in this turn, and are not in the queue yet. */
+  #admittedBytes = 0;
   #progressTick = 0;
   /** Time that the last entries or the last term have taken to become durable. */
   syncMs = 0;
@@ -100,6 +110,15 @@ export class AppendPipeline {
   /** Whether so much work waits for the disk that the node should accept no more. */
   get isBehind(): boolean {
     return this.#unstoredBytes > this.#bytesMax || this.#length >= QUEUE_MAX;
+  }
+
+  /** Follower: returns whether the node may accept these entries of its leader, and counts them if so. */
+  admit(entries: readonly Entry[]): boolean {
+    if (this.isBehind) return false;
+    const bytes = this.#unstoredBytes + this.#admittedBytes;
+    if (bytes >= MIN_UNSTORED_BYTES && bytes > SHARE_OF_FREE_SPACE * this.#observer.freeBytes()) return false;
+    for (const { data } of entries) this.#admittedBytes += data.length;
+    return true;
   }
 
   get #length(): number {
@@ -160,6 +179,7 @@ export class AppendPipeline {
 
   /** Passes waiting work to the disk. This may block. */
   pump(): void {
+    this.#admittedBytes = 0;
     this.#isPumping = true;
     while (this.#failure === null && !this.#isFull) {
       const work = this.#waiting.shift();

@@ -158,7 +158,7 @@ export class Inbound {
       case 'AppendEntries':
         checkHistory(this.#parts, message);
         // Drops the message; the leader retries. Otherwise the work that waits for the disk could grow without limit.
-        if (message.entries.length > 0 && pipeline.isBehind) return;
+        if (message.entries.length > 0 && !pipeline.admit(message.entries)) return;
         watch.heard(message.from === raft.leader);
         this.#core.step(message);
         return;

@@ -302,6 +302,7 @@ function createPipeline(
 ): AppendPipeline {
   return new AppendPipeline(storage, snapshots, limits.unstoredBytes, {
     nowMs: () => pacedMsOf(environment),
+    freeBytes: () => environment.freeBytes?.() ?? Number.POSITIVE_INFINITY,
     wake: () => environment.wake(),
     isAwaited,
     full: full => {

@@ -42,6 +42,20 @@ for (const [name, { begin, end }] of Object.entries(STUCK_DISKS)) {
   });
 }
 
+test('a follower takes its backlog in pieces that fit on its small disk', () => {
+  const { script, a, b } = withLeader({ environment: { freeBytes: () => 2_000_000 } });
+  const backlog = script.hold({ to: b });
+  for (let count = 0; count < 30; count++) script.ended(a.write(`set k${count % 2} ${'v'.repeat(100_000)}`));
+  b.isPaused = true;
+  const { lastIndex } = b.driver;
+  backlog.end();
+  b.turn();
+  const taken = b.driver.lastIndex - lastIndex;
+  assert.ok(taken > 0 && taken <= 20, `${taken} entries at once`);
+  b.resume();
+  script.until(() => b.driver.appliedIndex === a.driver.lastIndex);
+});
+
 test('a follower with a full disk accepts a limited number of tiny entries', () => {
   const { script, a, b } = withLeader();
   script.drop();
