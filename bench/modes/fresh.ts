@@ -71,6 +71,6 @@ export async function benchFresh(flags: BenchFlags): Promise<void> {
   const figures = `${describeMachine()} etcd ${etcd ?? 'absent'}.\n\n${figureTable(rows)}`;
   process.stdout.write(flags.json ? `${JSON.stringify(rows)}\n` : `${figures}\n\n${ratios.table()}\n`);
   if (flags.readme && writeIntoReadme('fresh', `${figures}\n\n${ratios.figures()}`))
-    writeIntoReadme('fresh-speed', freshReadmeLines(rows, etcd ?? ''), 0);
+    writeIntoReadme('fresh-speed', freshReadmeLines(rows), 0);
   say(`kept in ${keepResult('fresh', { etcd, rows })}`);
 }

@@ -125,8 +125,7 @@ export function ratiosOf(rows: readonly Row[]): Targets {
   return targets;
 }
 
-/** @param etcd its version */
-export function freshReadmeLines(rows: readonly Row[], etcd: string): string {
+export function freshReadmeLines(rows: readonly Row[]): string {
   const line = (title: string, store: StoreName): string => {
     const rates = (['cold', 'warm'] as const).map(
       load => `${thousands(spreadOf(valuesOf(rows, load, store, 'perSecond')).median)}/s`,
@@ -139,6 +138,6 @@ export function freshReadmeLines(rows: readonly Row[], etcd: string): string {
     line(`raftkv on Node.js ${Number.parseInt(process.versions.node, 10)}`, 'process'),
     line('the same with `--threads one`', 'oneThread'),
     line('raftkv on Node.js 20', 'node20'),
-    line(`etcd ${etcd}`, 'etcd'),
+    line('etcd', 'etcd'),
   ].join('\n');
 }
