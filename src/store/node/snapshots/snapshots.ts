@@ -149,11 +149,12 @@ export class Snapshots {
   }
 
   /**
-   * Ends the pause after a failed snapshot. A node that catches up could otherwise fill its disk with entries during that pause, and no
-   * snapshot would ever fit again.
+   * Ends the pause after a failed snapshot, if a snapshot fits now. A node that catches up could otherwise fill its disk with entries during
+   * that pause, and no snapshot would ever fit again.
    */
   spaceReturned(): void {
-    this.#notBeforeTick = 0;
+    const { environment, machine } = this.#parts;
+    if ((environment.freeBytes?.() ?? Number.POSITIVE_INFINITY) >= machine.byteSize) this.#notBeforeTick = 0;
   }
 
   request(done: ControlDone): void {

@@ -171,18 +171,21 @@ test('a node retries a failed snapshot without further writes, and reports the f
   assert.is(a.driver.snapshotError, null);
 });
 
-test('a follower repeats a failed snapshot as soon as its disk has space, before its backlog can take that space', () => {
-  const { script, a, b } = withLeader();
-  script.ended(a.write('set k 1'));
-  script.advance(HEARTBEAT_MS);
-  b.disk.becomes('full');
-  script.ended(a.write('set k 2'));
-  script.advance(HEARTBEAT_MS);
-  assert.equal([b.control(SNAPSHOT).state, b.driver.isReadOnly], ['refused', true]);
-  b.disk.becomes('ok');
-  script.until(() => !b.driver.isReadOnly);
-  script.advance(HEARTBEAT_MS);
-  assert.is(b.events('snapshot-made').length, 1);
+test('a follower repeats a failed snapshot as soon as one fits, before its backlog can take that space', () => {
+  const snapshotsWith = (freeBytes: number): number => {
+    const { script, a, b } = withLeader({ environment: { freeBytes: () => freeBytes } });
+    script.ended(a.write('set k 1'));
+    script.advance(HEARTBEAT_MS);
+    b.disk.becomes('full');
+    script.ended(a.write('set k 2'));
+    script.advance(HEARTBEAT_MS);
+    assert.equal([b.control(SNAPSHOT).state, b.driver.isReadOnly], ['refused', true]);
+    b.disk.becomes('ok');
+    script.until(() => !b.driver.isReadOnly);
+    script.advance(HEARTBEAT_MS);
+    return b.events('snapshot-made').length;
+  };
+  assert.equal([snapshotsWith(1_000_000), snapshotsWith(1)], [1, 0]);
 });
 
 test('overwrites never fill a disk that is smaller than one usual segment of the log', () => {
