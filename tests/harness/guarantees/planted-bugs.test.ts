@@ -68,6 +68,18 @@ test('the wrong clock of a node that has just started breaks no guarantee', asyn
   assert.equal(brokenIn(judgeHistory(history).guarantees), []);
 });
 
+test('a subscription that begins late at a node that has just started breaks no guarantee', async () => {
+  const history = await virtualHistory({
+    seed: 594,
+    faults: FAULT_KINDS,
+    faultIntervalMs: 600,
+    load: { probePauseMs: 900, rate: 20, clients: 2 },
+    setUp: ['delay * * 5ms'],
+  });
+  assert.ok(history.some(call => stepOf(call) === 'subscribe'));
+  assert.equal(brokenIn(judgeHistory(history).guarantees), []);
+});
+
 for (const { name, breaks, plant } of PLANTED_BUGS)
   test(`${breaks} is broken if ${name}`, () => assertCaught(breaks, { tamper: plant() }));
 

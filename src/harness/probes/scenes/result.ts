@@ -29,6 +29,8 @@ async function play(probe: Probe): Promise<void> {
     client.note('message', words.at(-1));
   });
   const isHasty = arrivalMs !== null && probe.chance(0.7);
+  // A node that has just started begins a subscription late. Its first linearizable read ends that phase.
+  if (isHasty && !(await reader.prepare(['GET', key]))) return;
   const isRenewed = !isHasty && probe.chance(0.5) && (await client.prepare(['SUBSCRIBE', key]));
   const work = async (): Promise<Operation> => {
     await probe.dawdle(isHasty ? writeMs / 2 : 4 * writeMs + 4);
