@@ -137,7 +137,7 @@ inLongForm(test)(
       assert.ok((await page.evaluate<number>(font)) >= 12, name);
     }
     const rows = await page.locator('.chosen [role=row]').allTextContents();
-    assert.match(rows[0] ?? '', /1–4567$/);
+    assert.match(rows[0] ?? '', /1–89101112$/);
     assert.match(rows[1] ?? '', /drop n3.*drop n4.*price=9$/);
     assert.equal(browser.noises, []);
     await page.close();

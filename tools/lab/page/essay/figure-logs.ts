@@ -1,6 +1,7 @@
 /**
  * Shows the logs of a figure as in figure 6 of the paper: every entry with its term and its command. The columns are those of the whole story, so
- * nothing moves while it plays. Only a story with too many entries folds its first ones, once, when it needs their room.
+ * nothing moves while it plays. Only a story with too many entries folds its first ones when it needs their room: once, or more
+ * often on a phone.
  *
  * @module
  */
@@ -21,6 +22,13 @@ const PADDING_EM = 0.65;
 const FOLD_EM = 2;
 /** In a wider table, the text would be too small on a phone. */
 const WIDEST_EM = 28;
+const PHONE = '(max-width: 700px)';
+
+/** The entries up to `folded` share one column, and those up to `last` have their own. */
+interface IndexRange {
+  readonly folded: number;
+  readonly last: number;
+}
 
 interface Extra {
   readonly part: Part;
@@ -52,9 +60,9 @@ export class FigureLogs {
   readonly #extras: readonly Extra[];
   /** The width of each column of entries, from index 1. */
   #widths: readonly number[] = [];
-  /** The number of entries that fit before any is folded, and the number that is folded after that. */
-  #fitting = 0;
-  #foldable = 0;
+  /** The figure shows the first of these ranges that reaches the end of each log. */
+  #earlyRanges: readonly IndexRange[] = [];
+  #lastRange: IndexRange = { folded: 0, last: 0 };
   #shown: LiveView | null = null;
 
   constructor(legend: readonly Part[], rows: number) {
@@ -79,12 +87,22 @@ export class FigureLogs {
     this.#widths = Array.from(widths, width => width ?? SHORTEST_EM);
     const all = widths.length;
     const isTooWide = (folded: number, last: number): boolean => sum(this.#columns(folded, last)) > WIDEST_EM;
-    this.#foldable = 0;
-    while (this.#foldable < all && isTooWide(this.#foldable, all) && isSettled(this.#foldable + 1, views))
-      this.#foldable += 1;
-    this.#fitting = all;
-    while (this.#fitting > this.#foldable && isTooWide(0, this.#fitting)) this.#fitting -= 1;
-    const ems = Math.max(sum(this.#columns(0, this.#fitting)), sum(this.#columns(this.#foldable, all)));
+    let foldable = 0;
+    while (foldable < all && isTooWide(foldable, all) && isSettled(foldable + 1, views)) foldable += 1;
+    const isPhone = matchMedia(PHONE).matches;
+    const ranges: IndexRange[] = [];
+    for (let folded = 0; folded < foldable; ) {
+      const shortest = isPhone ? folded + 1 : foldable;
+      let last = all;
+      while (last > shortest && isTooWide(folded, last)) last -= 1;
+      ranges.push({ folded, last });
+      folded = last;
+    }
+    this.#earlyRanges = ranges;
+    this.#lastRange = { folded: foldable, last: all };
+    const ems = Math.max(
+      ...[...ranges, this.#lastRange].map(({ folded, last }) => sum(this.#columns(folded, last))),
+    );
     this.#grid.style.setProperty('--ems', String(ems));
   }
 
@@ -101,8 +119,8 @@ export class FigureLogs {
   show(view: LiveView): void {
     if (view === this.#shown) return;
     this.#shown = view;
-    const isLong = view.nodes.some(({ last }) => last > this.#fitting);
-    const [folded, last] = isLong ? [this.#foldable, this.#widths.length] : [0, this.#fitting];
+    const hasRoom = (range: IndexRange): boolean => view.nodes.every(node => node.last <= range.last);
+    const { folded, last } = this.#earlyRanges.find(hasRoom) ?? this.#lastRange;
     const indexes = Array.from({ length: last - folded }, (_, at) => folded + at + 1);
     this.#grid.style.gridTemplateColumns = this.#columns(folded, last)
       .map(width => `${width}em`)
