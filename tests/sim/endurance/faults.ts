@@ -68,7 +68,7 @@ const flapping = (lines: string, remedy: string, traits: Traits = {}): Fault => 
 const HOLDS_SNAPSHOT = { queueBytes: 320 * 1024 };
 
 /** Each call at the victim times out, and its slow log needs about two minutes to reach its 128 entries. */
-const FILLS_SLOW_LOG = { queueBytes: 128 * 1024 };
+const FILLS_SLOW_LOG = { queueBytes: 64 * 1024 };
 
 const hangingFsync: Fault = {
   name: 'the fsync hangs',
@@ -110,7 +110,7 @@ const LINKS = [
   scripted('filter NODE * AppendEntries; filter * NODE AppendEntries', 'heal', COMMITS_NOTHING),
   scripted('filter NODE * AppendEntriesReply; filter * NODE AppendEntriesReply', 'heal', COMMITS_NOTHING),
   scripted('filter NODE * Propose; filter * NODE ReadIndexReply', 'heal', FILLS_SLOW_LOG),
-  scripted('filter NODE * SnapshotChunkReply; filter * NODE TimeoutNow', 'heal'),
+  scripted('filter NODE * SnapshotChunkReply; filter * NODE TimeoutNow', 'heal', FILLS_SLOW_LOG),
 ];
 
 const CLOCKS = [

@@ -121,6 +121,8 @@ export class MemoryDisk implements Disk {
   /** Memory that the contents of the files take. On a real disk, they would take none. */
   get allocatedBytes(): number {
     const inodes = new Set([...this.#names.values(), ...this.#durableNames.values()]);
+    // A crash can restore a removed file until the directory is synced.
+    for (const change of this.#nameChanges) if (change.kind === 'create') inodes.add(change.inode);
     return [...inodes].reduce((sum, { content, durable }) => sum + content.capacity + durable.capacity, 0);
   }
 
