@@ -70,9 +70,6 @@ const HOLDS_SNAPSHOT = { queueBytes: 320 * 1024 };
 /** Each call at the victim times out, and its slow log needs about two minutes to reach its 128 entries. */
 const FILLS_SLOW_LOG = { queueBytes: 64 * 1024 };
 
-/** A victim that has received a snapshot also writes its first own snapshot late, and keeps one block of that file. */
-const FILLS_SLOW_LOG_AND_BLOCK = { queueBytes: 128 * 1024 };
-
 const hangingFsync: Fault = {
   name: 'the fsync hangs',
   ...HOLDS_SNAPSHOT,
@@ -112,7 +109,7 @@ const LINKS = [
   scripted('duplicate NODE * 0.5; reorder * NODE 0.5', 'heal'),
   scripted('filter NODE * AppendEntries; filter * NODE AppendEntries', 'heal', COMMITS_NOTHING),
   scripted('filter NODE * AppendEntriesReply; filter * NODE AppendEntriesReply', 'heal', COMMITS_NOTHING),
-  scripted('filter NODE * Propose; filter * NODE ReadIndexReply', 'heal', FILLS_SLOW_LOG_AND_BLOCK),
+  scripted('filter NODE * Propose; filter * NODE ReadIndexReply', 'heal', FILLS_SLOW_LOG),
   scripted('filter NODE * SnapshotChunkReply; filter * NODE TimeoutNow', 'heal', FILLS_SLOW_LOG),
 ];
 

@@ -180,7 +180,7 @@ async function holdLong(trial: Trial, measure: () => Memory) {
 export async function runTrial(trial: Trial) {
   const short = await hold(trial, [SHORT_MS], () => new Map());
   const long = await holdLong(trial, estimateMemory);
-  const allowedBytes = NOISE_BYTES + (trial.fault.queueBytes ?? 0);
+  const allowedBytes = NOISE_BYTES + (trial.fault.queueBytes ?? 0) + (trial.victim.lateBytes ?? 0);
   const { bytes, text } =
     long.growth.bytes > allowedBytes ? (await holdLong(trial, measureMemory)).growth : long.growth;
   assert.ok(
