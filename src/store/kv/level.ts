@@ -13,7 +13,7 @@ import { type ErrorReply, error } from './replies/reply.js';
 
 export const FIRST_LEVEL = 1;
 /** Newest level that this build supports. */
-export const NEWEST_LEVEL = 13;
+export const NEWEST_LEVEL = 14;
 /** Level from which the time and the memory that a command may take are limited, and scripts leave no state behind. */
 export const BOUNDED_LEVEL = 5;
 /** Level from which a record that a limit stops is undone, and a full entry defers its remaining records. */
@@ -58,8 +58,8 @@ const FIRST_OPCODE_OF_EIGHTH_LEVEL = 901;
 const FIRST_OPCODE_OF_NINTH_LEVEL = 920;
 const FIRST_OPCODE_OF_TENTH_LEVEL = 921;
 const FIRST_OPCODE_OF_ELEVENTH_LEVEL = 924;
-/** The twelfth level added no command. */
-const FIRST_OPCODE_OF_THIRTEENTH_LEVEL = 925;
+/** The twelfth and the thirteenth level added no command. */
+const FIRST_OPCODE_OF_FOURTEENTH_LEVEL = 925;
 const OLDEST_RAFT_OPCODES: ReadonlySet<number> = new Set([1000, 1001]);
 
 /** Returns the level from which a command may be in the log. */
@@ -73,7 +73,7 @@ export function levelOfOpcode(opcode: number): number {
   if (opcode < FIRST_OPCODE_OF_NINTH_LEVEL) return 8;
   if (opcode < FIRST_OPCODE_OF_TENTH_LEVEL) return 9;
   if (opcode < FIRST_OPCODE_OF_ELEVENTH_LEVEL) return 10;
-  return opcode < FIRST_OPCODE_OF_THIRTEENTH_LEVEL ? 11 : 13;
+  return opcode < FIRST_OPCODE_OF_FOURTEENTH_LEVEL ? 11 : 14;
 }
 
 /** Returns null if the store has reached the level that the command needs, otherwise the error reply. */
