@@ -1,13 +1,10 @@
 /**
  * A client for the whole cluster. If a command was certainly not executed, the client retries it at the next node.
  *
- * With `exactlyOnce`, each write carries a session id and a sequence number. The client can then also retry a write with an unknown outcome, and the
- * write still takes effect only once.
- *
  * @module
  */
 import { setTimeout as delay } from 'node:timers/promises';
-import { GATEWAY_COMMANDS, READ_COMMANDS } from '../command-names.js';
+import { READ_COMMANDS } from '../command-names.js';
 import { ClientError } from './client-error.js';
 import {
   type ClientConnection,
@@ -22,11 +19,7 @@ import type { ClientReply } from './reply.js';
 import type { ClientArgument } from './request.js';
 
 const READS: ReadonlySet<string> = new Set([...READ_COMMANDS, 'ping', 'echo']);
-const WITHOUT_SESSION: ReadonlySet<string> = new Set([...READS, ...GATEWAY_COMMANDS, 'raft.session']);
 const HARMLESS_RAFT_COMMANDS: ReadonlySet<string> = new Set(['status', 'leader', 'debug']);
-
-/** Returns false for commands that only read or do not use the store. A client can send them again after an unknown outcome. */
-export const needsSession = (name: string): boolean => !WITHOUT_SESSION.has(name.toLowerCase());
 
 /** Returns whether the command changes nothing, however often it is executed. */
 function isRead([name = '', action = '']: readonly ClientArgument[]): boolean {
@@ -41,15 +34,12 @@ export interface ClusterClientOptions extends Omit<ConnectOptions, 'host' | 'por
   readonly deadlineMs?: number;
   /** Pause in milliseconds after all nodes have rejected the command once; default 50. */
   readonly retryDelayMs?: number;
-  readonly exactlyOnce?: boolean;
 }
 
 export class ClusterClient {
   readonly #options: ClusterClientOptions;
   readonly #connections = new Map<string, Promise<ClientConnection>>();
   #current = 0;
-  #session: Promise<bigint> | null = null;
-  #lastSequence = 0n;
   #closed = false;
 
   constructor(options: ClusterClientOptions) {
@@ -70,8 +60,24 @@ export class ClusterClient {
 
   /** Runs a command at the first node that accepts it. Never rejects. */
   async execute(args: readonly ClientArgument[]): Promise<CommandOutcome> {
-    const once = this.#options.exactlyOnce === true && needsSession(String(args[0] ?? ''));
-    return once ? this.#executeOnce(args) : this.#execute(args, isRead(args), this.#deadline());
+    const deadline = performance.now() + (this.#options.deadlineMs ?? 3 * this.#options.timeoutMs);
+    let mayHaveHappened = false;
+    for (let attempt = 1; ; attempt++) {
+      const outcome = await this.#attempt(args);
+      if (outcome.kind === 'ok') return outcome;
+      if (outcome.kind === 'unknown') mayHaveHappened = true;
+      const { error } = outcome;
+      // Later commands go to another node too, because a node that did not reply usually stays silent.
+      const hasMoved = this.#follow(error);
+      if (!hasMoved && isNodesFault(outcome))
+        this.#current = (this.#current + 1) % this.#options.nodes.length;
+      const again = outcome.kind === 'unknown' ? isRead(args) : passes(error);
+      if (!again || this.#closed || performance.now() >= deadline) {
+        return mayHaveHappened ? { kind: 'unknown', error: uncertain(error) } : outcome;
+      }
+      const isRoundOver = !hasMoved && attempt % this.#options.nodes.length === 0;
+      if (isRoundOver) await delay(this.#options.retryDelayMs ?? 50);
+    }
   }
 
   close(): void {
@@ -83,67 +89,6 @@ export class ClusterClient {
       );
     }
     this.#connections.clear();
-  }
-
-  #deadline(): number {
-    return performance.now() + (this.#options.deadlineMs ?? 3 * this.#options.timeoutMs);
-  }
-
-  async #executeOnce(args: readonly ClientArgument[]): Promise<CommandOutcome> {
-    const deadline = this.#deadline();
-    for (;;) {
-      let session: bigint;
-      try {
-        session = await this.#openSession(deadline);
-      } catch (error) {
-        return { kind: 'failed', error: asClientError(error) };
-      }
-      const sequence = ++this.#lastSequence;
-      const outcome = await this.#execute(['RAFT.ONCE', session, sequence, ...args], true, deadline);
-      const sessionIsGone = outcome.kind === 'failed' && outcome.error.replyCode === 'NOSESSION';
-      if (!sessionIsGone || performance.now() >= deadline) return outcome;
-      this.#session = null;
-    }
-  }
-
-  #openSession(deadline: number): Promise<bigint> {
-    if (this.#session === null) {
-      const opening = this.#execute(['RAFT.SESSION'], true, deadline).then(outcome => {
-        if (outcome.kind !== 'ok') throw certainly(outcome.error);
-        if (outcome.reply.kind !== 'integer') throw new ClientError('protocol', 'a session has a number');
-        return outcome.reply.value;
-      });
-      this.#session = opening;
-      opening.catch(() => {
-        if (this.#session === opening) this.#session = null;
-      });
-    }
-    return this.#session;
-  }
-
-  /** @param repeatable whether the command may be sent again if its outcome is unknown */
-  async #execute(
-    args: readonly ClientArgument[],
-    repeatable: boolean,
-    deadline: number,
-  ): Promise<CommandOutcome> {
-    let mayHaveHappened = false;
-    for (let attempt = 1; ; attempt++) {
-      const outcome = await this.#attempt(args);
-      if (outcome.kind === 'ok') return outcome;
-      if (outcome.kind === 'unknown') mayHaveHappened = true;
-      const { error } = outcome;
-      // Later commands go to another node too, because a node that did not reply usually stays silent.
-      const hasMoved = this.#follow(error);
-      if (!hasMoved && isNodesFault(outcome))
-        this.#current = (this.#current + 1) % this.#options.nodes.length;
-      const again = outcome.kind === 'unknown' ? repeatable : passes(error);
-      if (!again || this.#closed || performance.now() >= deadline) {
-        return mayHaveHappened ? { kind: 'unknown', error: uncertain(error) } : outcome;
-      }
-      const isRoundOver = !hasMoved && attempt % this.#options.nodes.length === 0;
-      if (isRoundOver) await delay(this.#options.retryDelayMs ?? 50);
-    }
   }
 
   async #attempt(args: readonly ClientArgument[]): Promise<CommandOutcome> {
@@ -196,10 +141,6 @@ export class ClusterClient {
 
 const asClientError = (error: unknown): ClientError =>
   error instanceof ClientError ? error : new ClientError('unreachable', String(error));
-
-/** If the session could not be opened, the command itself was never sent. */
-const certainly = (error: ClientError): ClientError =>
-  error.certain ? error : new ClientError('not-connected', `no session: ${error.message}`);
 
 /** An earlier attempt may have had an effect, even if the last attempt certainly had none. */
 const uncertain = (error: ClientError): ClientError =>

@@ -1,5 +1,5 @@
 /**
- * Tests the cluster client. It tries other nodes when a retry is safe, and executes each write exactly once.
+ * Tests the cluster client. It tries other nodes when a retry is safe.
  *
  * @module
  */
@@ -7,9 +7,8 @@ import { once } from 'node:events';
 import { type AddressInfo, createServer } from 'node:net';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { ClusterClient, needsSession } from '../../../src/base/client/cluster-client.js';
+import { ClusterClient } from '../../../src/base/client/cluster-client.js';
 import { plain } from '../../../src/base/client/reply.js';
-import { COMMAND_TABLE } from '../../../src/cluster/gateway/commands/lookup.js';
 import { startGateway, type TestGateway } from '../../cluster/gateway/helpers.js';
 import { HANG_MS } from '../../helpers/hang-limit.js';
 
@@ -61,7 +60,7 @@ test('it follows MOVED, and waits for a leader until its deadline', async () => 
   client.close();
 });
 
-test('without exactlyOnce an unknown outcome is not retried', async () => {
+test('a write with an unknown outcome is not retried', async () => {
   const server = await start();
   server.engine.mode = { kind: 'lose' };
   const client = new ClusterClient({ nodes: [addressOf(server)], timeoutMs: HANG_MS });
@@ -89,71 +88,12 @@ test('a node that is silent is left: the next command goes to another one', asyn
 
 test('an error of the command itself is not retried', async () => {
   const server = await start();
-  const client = new ClusterClient({ nodes: [addressOf(server)], timeoutMs: HANG_MS, exactlyOnce: true });
+  const client = new ClusterClient({ nodes: [addressOf(server)], timeoutMs: HANG_MS });
   await client.command(['SET', 'text', 'x']);
   const outcome = await client.execute(['INCR', 'text']);
   assert.is(outcome.kind, 'failed');
   assert.match(outcome.kind === 'failed' ? outcome.error.message : '', /not an integer/);
   client.close();
-});
-
-test('with exactlyOnce tokens are written exactly once though outcomes are lost and connections die', async () => {
-  const server = await start();
-  let sent = 0;
-  let lost = 0;
-  let turn = 0;
-  const chaos = setInterval(() => {
-    turn++;
-    server.engine.mode =
-      turn % 3 === 0
-        ? { kind: 'lose' }
-        : turn % 3 === 1
-          ? { kind: 'execute' }
-          : { kind: 'refuse', code: 'no-leader' };
-  }, 3);
-  const client = new ClusterClient({
-    nodes: [addressOf(server), addressOf(server)],
-    timeoutMs: HANG_MS,
-    deadlineMs: HANG_MS,
-    retryDelayMs: 1,
-    exactlyOnce: true,
-  });
-  const workers = Array.from({ length: 8 }, async (_, worker) => {
-    for (let at = 0; at < 60 || server.gateway.metrics().unknown === 0; at++) {
-      sent++;
-      const outcome = await client.execute(['APPEND', 'tokens', `<${worker}.${at}>`]);
-      if (outcome.kind !== 'ok') lost++;
-    }
-  });
-  await Promise.all(workers);
-  clearInterval(chaos);
-  const text = String(server.engine.machine.readWords(['GET', 'tokens']));
-  const tokens = text.match(/<\d+\.\d+>/g) ?? [];
-  assert.is(lost, 0);
-  assert.is(new Set(tokens).size, sent);
-  assert.is(tokens.length, sent);
-  assert.ok(server.gateway.metrics().unknown > 0, 'no outcome was lost');
-  client.close();
-});
-
-test('a session that the cluster forgot is replaced when nothing was executed', async () => {
-  const server = await start();
-  const client = new ClusterClient({ nodes: [addressOf(server)], timeoutMs: HANG_MS, exactlyOnce: true });
-  await client.command(['INCR', 'n']);
-  assert.is(plain(await client.command(['RAFT.SESSION', 'CLOSE', '1'])), 'OK');
-  assert.is(plain(await client.command(['INCR', 'n'])), 2);
-  client.close();
-});
-
-test('every command that writes is written once, and no other is', () => {
-  const mistaken = COMMAND_TABLE.all.filter(({ kind, command }) => {
-    const writes = kind === 'store' && command.access === 'write' && command.name !== 'raft.session';
-    return needsSession(command.name) !== writes;
-  });
-  assert.equal(
-    mistaken.map(({ command }) => command.name),
-    [],
-  );
 });
 
 test.run();

@@ -150,13 +150,12 @@ export function callFacts(words: readonly string[]): string {
 }
 
 /**
- * Returns what is known of a command by its name: COMMAND INFO, whether faults accept the name, and whether its client needs a session.
+ * Returns what is known of a command by its name: COMMAND INFO, whether faults accept the name, and whether it has subcommands.
  */
-export function nameFacts(name: string, needsSession: (name: string) => boolean): string {
+export function nameFacts(name: string): string {
   return [
     infoFacts(name),
     isRedisCommand(name) ? 'known to faults' : 'not for faults',
     hasSubcommands(name) ? 'subcommands' : '-',
-    needsSession(name) ? 'session' : 'no session',
   ].join(' | ');
 }

@@ -15,6 +15,7 @@ import { plain } from '../../../src/base/client/reply.js';
 import { HANG_MS, PATIENTLY } from '../../helpers/hang-limit.js';
 import { eventually } from '../../helpers/serve.js';
 import type { FaultyProxy } from '../../helpers/servers/faulty-proxy.js';
+import { openSession } from '../../helpers/session-client.js';
 import { withTorment } from './torment.js';
 
 const SECONDS = Number(process.env.CONTRACT_SECONDS ?? 3);
@@ -145,7 +146,7 @@ test('exactly once through the client: the count of increments is exact, and eve
     let increments = 0;
     const tokens: string[] = [];
     const workers = Array.from({ length: 6 }, async (_, worker) => {
-      const client = new ClusterClient({ nodes, timeoutMs: 1000, deadlineMs: HANG_MS, exactlyOnce: true });
+      const client = await openSession(nodes);
       for (let at = 0; !over; at++) {
         const token = `<${worker}.${at}>`;
         await client.command(['APPEND', keyOf(token), token]);

@@ -8,7 +8,6 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { needsSession } from '../../../src/base/client/cluster-client.js';
 import { readProjectText } from '../../helpers/project-text.js';
 import { callFacts, nameFacts, scriptCost } from './command-facts.js';
 
@@ -65,7 +64,7 @@ function corrected(fact: Fact): string {
 test('COMMAND, events, costs, limits and the lists of clients are those of the release', () => {
   const changed = FACTS.flatMap(fact => {
     const { subject, isCall } = fact;
-    const today = isCall ? callFacts(subject.split(' ')) : nameFacts(subject, needsSession);
+    const today = isCall ? callFacts(subject.split(' ')) : nameFacts(subject);
     return today === corrected(fact) ? [] : [`${subject}: ${today}, expected ${corrected(fact)}`];
   });
   assert.equal(changed, []);

@@ -12,6 +12,7 @@ import { plain } from '../../../../src/base/client/reply.js';
 import type { Cluster } from '../../../../src/index.js';
 import { HANG_MS, PATIENTLY } from '../../../helpers/hang-limit.js';
 import { inLongForm } from '../../../helpers/long-form.js';
+import { openSession } from '../../../helpers/session-client.js';
 import { withCluster } from '../cluster.js';
 
 const test = suite('failover');
@@ -111,7 +112,7 @@ inLongForm(test)('the client increments exactly as often as it was told, and wri
     let increments = 0;
     const tokens: string[] = [];
     const workers = Array.from({ length: 6 }, async (_, worker) => {
-      const client = new ClusterClient({ nodes, timeoutMs: 1000, deadlineMs: HANG_MS, exactlyOnce: true });
+      const client = await openSession(nodes);
       for (let at = 0; !isOver; at++) {
         const token = `<${worker}.${at}>`;
         await client.command(['APPEND', 'tokens', token]);
