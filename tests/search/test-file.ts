@@ -1,0 +1,31 @@
+/**
+ * Makes a search of test files that draw their inputs from `TEST_SEED` (`helpers/test-seed.ts`).
+ *
+ * @module
+ */
+import { join } from 'node:path';
+import { HANG_MS } from '../helpers/hang-limit.js';
+import type { Result } from '../runner/result.js';
+import { runInProcess } from '../runner/test-process.js';
+import { oneAfterTheOther } from '../runner/test-queue.js';
+import { type Row, sweepOf, Unavailable } from './search.js';
+
+const ROOT = join(import.meta.dirname, '..');
+
+async function runFile(path: string, seed: number): Promise<void> {
+  process.env.TEST_SEED = String(seed);
+  const { verdict, skipped, output } = await new Promise<Result>(resolve => {
+    void runInProcess(ROOT, oneAfterTheOther([`${path}.test.js`]), 3 * HANG_MS, resolve);
+  });
+  if (verdict !== '') throw new Error(`${path}: ${verdict}\n${output}`);
+  // The tests that did run may not be the ones that use the seed.
+  if (skipped > 0) throw new Unavailable(/^skipped: (.*)/m.exec(output)?.[1] ?? `${path} skips a test here`);
+}
+
+/** @param path as in `tests/tiers.txt` */
+export const testFile =
+  (path: string): Row['load'] =>
+  async () => ({ run: seed => runFile(path, seed) });
+
+/** Each file is one case of a sweep. */
+export const testFiles = (paths: readonly string[]) => sweepOf(paths, path => path, runFile);
