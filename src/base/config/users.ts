@@ -47,14 +47,39 @@ function meantBy(written: string): MeantSecret {
     : { text, former: written, because: 'the comment is not part of the password' };
 }
 
-/** Returns the password in the first line. If the file begins with comments, returns the one in the first line after them. */
-function meantByLines(lines: readonly string[]): MeantSecret {
+/** Returns the index of the line with the password: the first line, or the first one after the comments with which the file begins. */
+function passwordIndexOf(lines: readonly string[]): number {
   const first = (lines[0] ?? '').trimEnd();
   // A password can begin with `#`, but then it rarely contains spaces, is a plain word, or begins a block of such lines.
   const isComment =
     /^\s*#(.*\s|[a-z#=*_:-]*$)/i.test(first) || (first.startsWith('#') && lines[1]?.startsWith('#') === true);
-  const below = isComment ? lines.find(line => /^\s*[^\s#]/.test(line)) : undefined;
-  return below === undefined ? meantBy(first) : asWritten(meantBy(below.trimEnd()).text);
+  const below = lines.findIndex(line => /^\s*[^\s#]/.test(line) && !ACCEPT.test(line));
+  return isComment ? Math.max(0, below) : 0;
+}
+
+const ACCEPT = /^\s*accept:\s*/;
+/** A template leaves such quotes for a variable without a value. */
+const EMPTY = /^\s*(?:["'“”„‘’]\s*["'“”‘’](?:\s+#.*)?)?$/;
+/** Matches `#` before several words, or before one plain word. Another text after `#` is probably a generated password. */
+const COMMENT = /^#(?:.*\s|[#=*_-]*\p{L}{0,12}:?$)/u;
+
+/**
+ * Interprets a password that a server will accept, in whichever file it stands.
+ *
+ * @throws ConfigError if the text only stands in the place of a password
+ */
+function checkedPassword(written: string, file: string, line: number, warn: Warn): MeantSecret {
+  const password = meantBy(written);
+  const beginsAsComment = written.trimStart().startsWith('#');
+  if (EMPTY.test(written)) throw new ConfigError('bad-config', file, line, IS_EMPTY);
+  if (beginsAsComment && COMMENT.test(password.text.trim())) {
+    const problem = 'expected a password, found a comment; write a password that begins with # in quotes';
+    throw new ConfigError('bad-config', file, line, problem);
+  }
+  addSecret(password.text);
+  if (beginsAsComment) warn(`${file}:${line}: ${LIKE_COMMENT}`);
+  if (TYPOGRAPHIC_QUOTE.test(password.text)) warn(`${file}:${line}: ${TYPOGRAPHIC}`);
+  return password;
 }
 
 /** Returns the digest after `sha256:` in lower case, or null if the text is not a digest. */
@@ -84,33 +109,70 @@ type Warn = (text: string) => void;
 const DEFAULT_USER = 'default';
 export const PASSWORD_VARIABLE = 'RAFTKV_PASSWORD';
 
-/** @throws ConfigError if a file is missing or invalid, or if the environment contains the password of another user */
+/** The admin `default`, if its password stands outside `users_file`. */
+interface GivenAdmin {
+  readonly account: UserAccount;
+  readonly source: typeof PASSWORD_VARIABLE | 'RAFTKV_PASSWORD_FILE' | 'password_file';
+}
+
+/** @throws ConfigError if a file is missing or invalid, if a password is empty, or if a user would get two roles */
 export function loadUsers(
   config: Pick<ClusterConfig, 'passwordFile' | 'usersFile'>,
   environment: NodeJS.ProcessEnv = {},
   warn: Warn = () => undefined,
 ): readonly UserAccount[] {
   const { usersFile, passwordFile } = config;
-  const users = usersFile === '' ? [] : parseUsers(readSecret(usersFile), usersFile, warn);
-  const password = givenPassword(environment, warn) ?? readMeant(passwordFile, warn);
-  if (password === null) return users;
-  const file = environment[PASSWORD_VARIABLE] ? '' : environment.RAFTKV_PASSWORD_FILE || passwordFile;
-  const otherSha256 = readAcceptedSecrets(file).map(text => digestOf(addSecret(meantBy(text).text)));
-  const others = otherSha256.length === 0 ? {} : { otherSha256 };
-  const admin: UserAccount = { name: DEFAULT_USER, role: 'admin', ...digestsOf(password), ...others };
-  return [admin, ...users.filter(({ name }) => name !== DEFAULT_USER)];
+  const admin = adminOfEnvironment(environment, warn) ?? adminOfFile(passwordFile, 'password_file', warn);
+  const users = usersFile === '' ? [] : parseUsers(readSecret(usersFile), usersFile, admin, warn);
+  return admin === null ? users : [admin.account, ...users.filter(({ name }) => name !== DEFAULT_USER)];
 }
 
-/** Reads the password from the environment. Clients use the same variables for any user, but for a server they must belong to the admin. */
-function givenPassword(environment: NodeJS.ProcessEnv, warn: Warn): MeantSecret | null {
-  const { RAFTKV_USER: user = '', RAFTKV_PASSWORD_FILE: file = '' } = environment;
-  const given = environment[PASSWORD_VARIABLE] || null;
-  const password = given === null ? readMeant(file, warn) : { text: given, former: null, because: '' };
-  if (password === null || user === '' || user === DEFAULT_USER) return password;
-  const problem =
-    `a server uses the password in the environment for its admin ${DEFAULT_USER}, but this one belongs to ${user}: ` +
-    `start it without RAFTKV_USER, ${PASSWORD_VARIABLE} and RAFTKV_PASSWORD_FILE; define users in users_file`;
-  throw new ConfigError('bad-config', 'RAFTKV_USER', 0, problem);
+/** Clients use the same variables for any user, but for a server they must belong to the admin. */
+function adminOfEnvironment(environment: NodeJS.ProcessEnv, warn: Warn): GivenAdmin | null {
+  const {
+    RAFTKV_USER: user = '',
+    RAFTKV_PASSWORD_FILE: file = '',
+    [PASSWORD_VARIABLE]: given = '',
+  } = environment;
+  if (given === '' && file === '') return null;
+  if (user !== '' && user !== DEFAULT_USER) {
+    const problem =
+      `a server uses the password in the environment for its admin ${DEFAULT_USER}, but this one belongs to ${user}: ` +
+      `start it without RAFTKV_USER, ${PASSWORD_VARIABLE} and RAFTKV_PASSWORD_FILE; define users in users_file`;
+    throw new ConfigError('bad-config', 'RAFTKV_USER', 0, problem);
+  }
+  if (given === '') return adminOfFile(file, 'RAFTKV_PASSWORD_FILE', warn);
+  if (EMPTY.test(given)) throw new ConfigError('bad-config', PASSWORD_VARIABLE, 0, IS_EMPTY);
+  const account = { name: DEFAULT_USER, role: 'admin', passwordSha256: digestOf(given) } as const;
+  return { account, source: PASSWORD_VARIABLE };
+}
+
+function adminOfFile(file: string, source: GivenAdmin['source'], warn: Warn): GivenAdmin | null {
+  if (file === '') return null;
+  const lines = linesOf(file);
+  const index = passwordIndexOf(lines);
+  const meant = checkedPassword((lines[index] ?? '').trimEnd(), file, index + 1, warn);
+  // The versions that took a line as written read only the first one.
+  const password = index === 0 ? meant : asWritten(meant.text);
+  if (password.former !== null) warn(warningOf(`${file}:1`, password));
+  const otherSha256 = acceptedIn(lines).map(({ text, line }) =>
+    digestOf(checkedPassword(text, file, line, warn).text),
+  );
+  const others = otherSha256.length === 0 ? {} : { otherSha256 };
+  return { account: { name: DEFAULT_USER, role: 'admin', ...digestsOf(password), ...others }, source };
+}
+
+/** Returns the problem if this user's password would log in as the admin, although the user has a lower role. */
+function roleConflict(
+  { name, role, passwordSha256 }: UserAccount,
+  { account, source }: GivenAdmin,
+): string | null {
+  if (role === 'admin') return null;
+  if (name === DEFAULT_USER)
+    return `${name} is ${role} here, but ${source} makes this user an admin: start the server without ${source}, or delete this line`;
+  // A server inherits the variables that a shell exports for its clients.
+  if (source === 'password_file' || passwordSha256 !== account.passwordSha256) return null;
+  return `${name} is ${role} here, but ${source} gives the same password to the admin ${DEFAULT_USER}: start the server without ${source}`;
 }
 
 /**
@@ -130,9 +192,14 @@ export function readPassword(file: string): string | null {
  * @throws ConfigError
  */
 export function readAcceptedSecrets(file: string): readonly string[] {
-  const laterLines = file === '' ? [] : linesOf(file).slice(1);
-  return laterLines.flatMap(line => addSecret(/^accept:\s*(\S.*)/.exec(line.trim())?.[1]) ?? []);
+  return file === '' ? [] : acceptedIn(linesOf(file)).map(({ text }) => addSecret(text));
 }
+
+const acceptedIn = (lines: readonly string[]): readonly { readonly text: string; readonly line: number }[] =>
+  lines.flatMap((raw, index) => {
+    const text = index > 0 && ACCEPT.test(raw) ? raw.replace(ACCEPT, '').trimEnd() : '';
+    return text === '' ? [] : [{ text, line: index + 1 }];
+  });
 
 /** @throws ConfigError if the first line is empty */
 function linesOf(file: string): readonly string[] {
@@ -142,23 +209,16 @@ function linesOf(file: string): readonly string[] {
   return lines;
 }
 
-/** Returns the password in a file without enclosing quotes and comments. @throws ConfigError */
-export const readMeantPassword = (file: string): string | null => readMeant(file)?.text ?? null;
-
-function readMeant(file: string, warn: Warn = () => undefined): MeantSecret | null {
+/** Returns the password that a client sends. A server of an earlier version may accept one that `loadUsers` refuses. @throws ConfigError */
+export function readMeantPassword(file: string): string | null {
   if (file === '') return null;
   const lines = linesOf(file);
-  const password = meantByLines(lines);
-  addSecret(password.text);
-  if (password.former !== null) warn(warningOf(`${file}:1`, password));
-  if (password.text.trimStart().startsWith('#') && lines[0]?.startsWith(password.text) === true)
-    warn(`${file}:1: ${LIKE_COMMENT}`);
-  if (TYPOGRAPHIC_QUOTE.test(password.text)) warn(`${file}:1: ${TYPOGRAPHIC}`);
-  return password;
+  return addSecret(meantBy((lines[passwordIndexOf(lines)] ?? '').trimEnd()).text);
 }
 
+const IS_EMPTY = 'expected a password, found an empty one';
 const LIKE_COMMENT =
-  'this line looks like a comment, but it is the password of the admin; write a real password on the first line, in quotes if it begins with #';
+  'this line looks like a comment, but the text from # on is a password; write a password that begins with # in quotes';
 const TYPOGRAPHIC = 'the typographic quotes are part of the password';
 /** Matches the output of `sha256sum`, and other ways to name the algorithm than `sha256:`. */
 const PLAIN_DIGEST = /^(sha-?256\s*[:=]?\s*)?[0-9a-f]{64}$/i;
@@ -166,12 +226,19 @@ const PLAIN_DIGEST = /^(sha-?256\s*[:=]?\s*)?[0-9a-f]{64}$/i;
 const warningOf = (place: string, { because }: MeantSecret): string =>
   `${place}: ${because}; the line exactly as written works, too, as in earlier versions (docs/operate/security.md explains how to prevent this)`;
 
-function parseUsers(text: string, file: string, warn: Warn): readonly UserAccount[] {
+function parseUsers(
+  text: string,
+  file: string,
+  admin: GivenAdmin | null,
+  warn: Warn,
+): readonly UserAccount[] {
   const users: UserAccount[] = [];
   for (const [index, raw] of text.split('\n').entries()) {
     const line = raw.trim();
     if (line === '' || line.startsWith('#')) continue;
     const user = parseUser(line, file, index + 1, warn);
+    const conflict = admin === null ? null : roleConflict(user, admin);
+    if (conflict !== null) throw new ConfigError('bad-config', file, index + 1, conflict);
     const first = users.find(({ name }) => name === user.name);
     if (first === undefined) {
       users.push(user);
@@ -196,9 +263,15 @@ function parseUser(line: string, file: string, number: number, warn: Warn): User
     const expected = `expected «name role password» with a role of ${ROLES.join(', ')}`;
     throw new ConfigError('bad-config', file, number, expected);
   }
-  const password = meantBy(written);
-  addSecret(password.text);
+  const password = checkedPassword(written, file, number, warn);
   const digest = digestIn(password.text);
+  if (digest === digestOf('') || digest === digestOf('\n'))
+    throw new ConfigError(
+      'bad-config',
+      file,
+      number,
+      'expected a password, found the digest of an empty one',
+    );
   if (digest === null && /^sha256:/i.test(password.text) && written.startsWith('sha256:'))
     throw new ConfigError('bad-config', file, number, 'expected sha256: and 64 hexadecimal digits');
   // Earlier versions also read this form as a digest, so there is no second interpretation.
@@ -209,7 +282,6 @@ function parseUser(line: string, file: string, number: number, warn: Warn): User
     return { name, role, passwordSha256: digest, formerSha256: digestOf(written) };
   }
   if (password.former !== null) warn(warningOf(`${file}:${number}`, password));
-  if (TYPOGRAPHIC_QUOTE.test(password.text)) warn(`${file}:${number}: ${TYPOGRAPHIC}`);
   if (digest === null && PLAIN_DIGEST.test(password.text))
     warn(
       `${file}:${number}: this text is the password itself; a digest is written sha256: and its 64 digits`,

@@ -62,7 +62,7 @@ test('the environment wins over the password file, and both over a default in th
   const passwordFile = fileOf('password', 'from file\r\nsecond line\n');
   const users = loadUsers({ passwordFile, usersFile: '' });
   assert.equal(users, [{ name: 'default', role: 'admin', passwordSha256: sha256('from file') }]);
-  const usersFile = fileOf('users', `# who\n\ndefault read-only a\nann read-write  two words\n`);
+  const usersFile = fileOf('users', `# who\n\ndefault admin a\nann read-write  two words\n`);
   assert.equal(loadUsers({ passwordFile, usersFile }, { RAFTKV_PASSWORD: 'from environment' }), [
     { name: 'default', role: 'admin', passwordSha256: sha256('from environment') },
     { name: 'ann', role: 'read-write', passwordSha256: sha256('two words') },
@@ -210,7 +210,7 @@ test('a digest without its mark, and typographic quotes, are passwords as they a
 });
 
 test('a password may have the marks of comments and quotes within it', () => {
-  const written = ['a#b', '#start', 'it"s', '"', '\'a"', '""'];
+  const written = ['a#b', 'it"s', '"', '\'a"', '""a', "''#1"];
   const { passwords, said } = letIn(written.map((text, at) => `u${at} admin ${text}`).join('\n'), written);
   assert.equal(
     passwords,
@@ -250,7 +250,7 @@ test('a comment that serves as the password or as the link secret gets a warning
     loadUsers({ passwordFile: fileOf('commented', text), usersFile: '' }, {}, line => warnings.push(line));
     return warnings.join();
   };
-  for (const text of ['# fill this in\n', '#\n# later\n', '#TODO1\nreal\n'])
+  for (const text of ['#7fQ!\n', '#TODO1\nreal\n'])
     assert.match(warningsOf(text), /commented:1: this line looks like a comment/, text);
   for (const text of ['# of the admin\nreal\n', '"#real"\n', '# of the admin\n"#real"\n'])
     assert.not.match(warningsOf(text), /looks like a comment/, text);
@@ -259,6 +259,72 @@ test('a comment that serves as the password or as the link secret gets a warning
   const secret = loadLinkSecret({ linkSecretFile }, {}, line => warnings.push(line));
   assert.is(secret, '# the secret of the links', 'hosts of earlier versions still link');
   assert.match(warnings.join(), /link:1: this line looks like a comment/);
+});
+
+/** The places of a password: the setting, the file's text, and the line. */
+const placesOf = (written: string) =>
+  [
+    ['usersFile', `# who\ndefault admin ${written}\n`, 2],
+    ['usersFile', `default admin other-1\r\ndefault admin ${written}\r\n`, 2],
+    ['passwordFile', `${written}\n`, 1],
+    ['passwordFile', `${written}\naccept: other-1\n`, 1],
+    ['passwordFile', `# admin\nother-1\naccept: ${written}\n`, 3],
+  ] as const;
+
+test('a placeholder is refused with its line, wherever it stands', () => {
+  for (const written of [
+    '# fill in',
+    '#TODO',
+    '#',
+    '####',
+    '#to do',
+    '# a # b',
+    '""',
+    "''",
+    '" "',
+    '“”',
+    '"" # "x"',
+  ])
+    for (const [key, text, line] of placesOf(written)) {
+      const load = () => loadUsers({ ...DEFAULT_CONFIG, [key]: fileOf('slip', text) });
+      assert.throws(load, new RegExp(`slip:${line}: expected a password, found`), text);
+    }
+  assert.match(errorOf(`ann admin sha256:${sha256('')}`).message, /bad:1: .* an empty one/);
+  assert.throws(() => loadUsers(DEFAULT_CONFIG, { RAFTKV_PASSWORD: '""' }), /RAFTKV_PASSWORD: .* empty/);
+  const RAFTKV_PASSWORD_FILE = fileOf('slip', '# admin\n""\n');
+  assert.throws(() => loadUsers(DEFAULT_CONFIG, { RAFTKV_PASSWORD_FILE }), /slip:2: .* empty/);
+});
+
+test('a real password with # or quotes logs in, wherever it stands', () => {
+  const forms = [
+    ['a#b'],
+    ['#7fQ!'],
+    ['#horse-battery'],
+    ['it"s'],
+    ['"# a b"', '# a b'],
+    [`'""'`, '""'],
+    ['#7fQ! # May', '#7fQ!'],
+  ];
+  for (const [written = '', password = written] of forms)
+    for (const [key, text] of placesOf(written)) {
+      const users = new Users(loadUsers({ ...DEFAULT_CONFIG, [key]: fileOf('real', text) }));
+      assert.is(users.logIn('default', password)?.role, 'admin', text);
+    }
+  assert.ok(new Users(loadUsers(DEFAULT_CONFIG, { RAFTKV_PASSWORD: '# a' })).logIn('default', '# a'));
+});
+
+test('no second source turns a lower role into an admin', () => {
+  const file = fileOf('given', 'reader-1\n');
+  const load = (name: string, passwordFile: string, environment: NodeJS.ProcessEnv) => () =>
+    loadUsers(
+      { passwordFile, usersFile: fileOf('roles', `ops admin ops-1\n${name} read-only reader-1\n`) },
+      environment,
+    );
+  for (const name of ['default', 'ann'])
+    for (const environment of [{ RAFTKV_PASSWORD: 'reader-1' }, { RAFTKV_PASSWORD_FILE: file }])
+      assert.throws(load(name, '', environment), /roles:2: \w+ is read-only here, but RAFTKV_PASSWORD/);
+  assert.throws(load('default', file, {}), /roles:2: default is read-only here, but password_file/);
+  assert.is(load('ann', '', { RAFTKV_PASSWORD: 'ops-1' })().length, 3);
 });
 
 test.run();
