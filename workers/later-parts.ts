@@ -22,5 +22,5 @@ type ControlPortSpec = Parameters<typeof import('../src/cluster/gateway/control-
 /** Loaded while the nodes start, and only if there is a control port. */
 export const controlPortOpener =
   (spec: ControlPortSpec): OpenControlPort =>
-  async (admin, say) =>
-    (await import('../src/cluster/gateway/control-port.js')).openControlPort(spec, admin, say);
+  async (admin, say, tls) =>
+    (await import('../src/cluster/gateway/control-port.js')).openControlPort(spec, admin, say, tls);

@@ -69,6 +69,7 @@ async function openOwnNodes(
     control,
     interpreter,
     feed: new StatusFeed(statusPort, () => runtime.status()),
+    enableTls: certificates => runtime.enableTls(certificates),
     start: () => runtime.start(),
     setWatched: () => {},
     stop: () => runtime.stop(),

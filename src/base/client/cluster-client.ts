@@ -62,16 +62,19 @@ export class ClusterClient {
   async execute(args: readonly ClientArgument[]): Promise<CommandOutcome> {
     const deadline = performance.now() + (this.#options.deadlineMs ?? 3 * this.#options.timeoutMs);
     let mayHaveHappened = false;
+    const untrusted = new Set<number>();
     for (let attempt = 1; ; attempt++) {
+      const tried = this.#current;
       const outcome = await this.#attempt(args);
       if (outcome.kind === 'ok') return outcome;
       if (outcome.kind === 'unknown') mayHaveHappened = true;
       const { error } = outcome;
       // Later commands go to another node too, because a node that did not reply usually stays silent.
       const hasMoved = this.#follow(error);
-      if (!hasMoved && isNodesFault(outcome))
-        this.#current = (this.#current + 1) % this.#options.nodes.length;
-      const again = outcome.kind === 'unknown' ? isRead(args) : passes(error);
+      if (!hasMoved && isNodesFault(outcome)) this.#current = (tried + 1) % this.#options.nodes.length;
+      if (error.code === 'untrusted') untrusted.add(tried);
+      const mayTrustOther = error.code === 'untrusted' && untrusted.size < this.#options.nodes.length;
+      const again = outcome.kind === 'unknown' ? isRead(args) : mayTrustOther || passes(error);
       if (!again || this.#closed || performance.now() >= deadline) {
         return mayHaveHappened ? { kind: 'unknown', error: uncertain(error) } : outcome;
       }

@@ -296,6 +296,6 @@ export function passes(error: ClientError): boolean {
   return error.replyCode === null || PASSING_REFUSALS.has(error.replyCode);
 }
 
-/** Returns whether another node may be able to reply. */
+/** Returns whether another node may be able to reply. Each host has its own certificate. */
 export const isNodesFault = ({ kind, error }: Exclude<CommandOutcome, { kind: 'ok' }>): boolean =>
-  kind === 'unknown' || passes(error);
+  kind === 'unknown' || error.code === 'untrusted' || passes(error);

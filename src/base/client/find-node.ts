@@ -38,7 +38,7 @@ const ROUND_PAUSE_MS = 50;
 /**
  * Resolves with the first reply.
  *
- * @throws ClientError: immediately if all nodes refuse the connection, or if the error would be the same at every node, such as a wrong password.
+ * @throws ClientError: immediately if all nodes refuse the connection or have a certificate error, or if the error would be the same at every node, such as a wrong password.
  * After a timeout: the most informative error
  */
 export async function findNode(options: FindOptions): Promise<FoundNode> {
@@ -70,7 +70,7 @@ export async function findNode(options: FindOptions): Promise<FoundNode> {
           await Promise.race([ask(node), pause(WAIT_TIMEOUT_MS, over.signal)]);
         }
       }
-      if (nodes.every(node => failures.get(node)?.code === 'refused')) break;
+      if (nodes.every(node => ['refused', 'untrusted'].includes(failures.get(node)?.code ?? ''))) break;
       await pause(ROUND_PAUSE_MS, over.signal);
     }
     const [answer = mostInformative(nodes, failures, withinMs)] = answers;
@@ -100,14 +100,14 @@ async function askOnce(
   }
 }
 
-/** Returns the most informative error: an error reply first, then a node that does not reply, then a node that refuses the connection. */
+/** Returns the most informative error: an error reply first, then a certificate error, then a node that does not reply, then a node that refuses the connection. */
 function mostInformative(
   nodes: readonly NodeAddress[],
   failures: ReadonlyMap<NodeAddress, ClientError>,
   withinMs: number,
 ): ClientError {
   const known = nodes.flatMap(node => failures.get(node) ?? []);
-  const said = known.find(({ code }) => code === 'reply');
+  const said = known.find(({ code }) => code === 'reply') ?? known.find(({ code }) => code === 'untrusted');
   if (said !== undefined) return said;
   const silent = nodes.find(node => !failures.has(node));
   if (silent === undefined && known[0] !== undefined) return known[0];

@@ -7,8 +7,9 @@
 import type { ClusterConfig } from '../../base/config/cluster-config.js';
 import type { UserAccount } from '../../base/config/users.js';
 import { OperationFailed } from '../../base/console/cli-error.js';
+import { CertificateHolder } from '../../cluster/common/certificates/certificate-holder.js';
+import { gatewayUse } from '../../cluster/common/certificates/certificate-uses.js';
 import { clientLimits } from '../../cluster/common/threads/client-limits.js';
-import { tlsOptionsOf } from '../../cluster/gateway/config/tls.js';
 import { Gateway } from '../../cluster/gateway/gateway.js';
 import { EtcdEngine } from '../../store/engine/etcd/etcd-engine.js';
 import { EtcdFailure } from '../../store/engine/etcd/etcd-failure.js';
@@ -53,8 +54,13 @@ const REQUEST_MARGIN_BYTES = 4 * 1024;
 
 /** @throws OperationFailed if etcd has no leader in time, GatewayError if the gateway cannot listen */
 export async function openEtcdGateway(options: EtcdGatewayOptions): Promise<EtcdGateway> {
+  const { config, host, report = () => {} } = options;
+  const certificates = config.tlsCertFile === '' ? null : new CertificateHolder(gatewayUse(config, host));
   const engine = new EtcdEngine({ ...options.etcd, readLimits: clientLimits(options.config).script });
-  const gateway = new Gateway(gatewayOptions(options), engine);
+  const gateway = new Gateway(
+    { ...gatewayOptions(options), ...(certificates !== null && { tls: certificates.shared }) },
+    engine,
+  );
   engine.onAlarms(() => options.report?.(alarmsText(engine.alarms)));
   try {
     await engine.start();
@@ -64,12 +70,14 @@ export async function openEtcdGateway(options: EtcdGatewayOptions): Promise<Etcd
     engine.close();
     throw error instanceof EtcdFailure ? new OperationFailed(error.message) : error;
   }
+  await certificates?.watch(report);
   engine.setGateway({ node: 0, host: options.host, port: gateway.port });
   return {
     port: gateway.port,
     engine,
     gateway,
     close: async () => {
+      certificates?.close();
       await gateway.close();
       engine.close();
     },
@@ -79,14 +87,12 @@ export async function openEtcdGateway(options: EtcdGatewayOptions): Promise<Etcd
 function gatewayOptions({ etcd, host, port, config, users, report }: EtcdGatewayOptions) {
   const { maxClients, maxValueBytes } = config;
   const maxBytes = (etcd.maxRequestBytes ?? ETCD_DEFAULTS.maxRequestBytes) - REQUEST_MARGIN_BYTES;
-  const tls = tlsOptionsOf(config);
   return {
     node: 0,
     host,
     port,
     nodes: [{ node: 0, host, port }],
     users,
-    ...(tls === null ? {} : { tls }),
     ...(report === undefined ? {} : { notify: report }),
     limits: {
       clients: maxClients,

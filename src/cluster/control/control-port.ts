@@ -3,6 +3,7 @@
  *
  * @module
  */
+import type { SharedCertificates } from '../common/certificates/shared-certificates.js';
 import type { ClusterHandle } from './handle.js';
 
 export interface ControlPort {
@@ -13,4 +14,5 @@ export interface ControlPort {
 export type OpenControlPort = (
   admin: Pick<ClusterHandle, 'execute' | 'status'>,
   say: (text: string) => void,
+  tls: SharedCertificates | null,
 ) => Promise<ControlPort>;

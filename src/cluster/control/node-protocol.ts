@@ -15,6 +15,7 @@ import type { Observation, ObservationQuery } from '../../store/node/status/obse
 import type { RaftId } from '../../store/raft/types/ids.js';
 import type { SharedFileChange, SharedFiles } from '../../store/storage/disk/shared-memory-disk.js';
 import type { ClusterAction, DiskFault } from '../common/actions/action.js';
+import type { CertificateState } from '../common/certificates/shared-certificates.js';
 import type { MemoryPlan } from '../common/threads/memory-plan.js';
 import type { NodeStart } from '../data/node-start.js';
 import type { RemoteRun, SocketSettings, SocketTls } from '../router/node-sockets.js';
@@ -60,6 +61,8 @@ export interface NodeSpec {
   readonly hasGateway: boolean;
   /** User accounts for the gateway. If there are none, clients need no password. */
   readonly users: readonly UserAccount[];
+  /** Absent: clients connect without TLS. */
+  readonly certificates?: CertificateState;
   /** The database in which clients begin. Default: 0. */
   readonly firstDatabase?: number;
   readonly addresses: readonly NodeAddress[];
@@ -140,6 +143,8 @@ export interface NodeApi extends NodeLifecycle, NodeClients {
   listenForNodes(settings: SocketSettings): Promise<number | null>;
   setRemoteRuns(runs: readonly RemoteRun[]): void;
   renewLinkCertificates(tls: SocketTls): void;
+  /** Updates `NodeSpec.certificates`. */
+  setCertificates(state: CertificateState): void;
   /** Updates `NodeSpec.allowedLevel`. */
   allowLevel(level: number): void;
   /** Membership changes, leadership transfers and snapshots. The first two only work on the leader. */

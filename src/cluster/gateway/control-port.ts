@@ -5,12 +5,13 @@
  *
  * @module
  */
+
 import { controlEndpointsOf } from '../../base/config/cluster-config.js';
 import type { Engine, Outcome } from '../../store/engine/engine.js';
 import { NEWEST_LEVEL } from '../../store/kv/level.js';
+import type { SharedCertificates } from '../common/certificates/shared-certificates.js';
 import type { ControlPort } from '../control/control-port.js';
 import type { RuntimeSpec } from '../runtime/runtime-protocol.js';
-import { tlsOptionsOf } from './config/tls.js';
 import { Gateway } from './gateway.js';
 import type { GatewayAdmin } from './gateway-command.js';
 
@@ -26,18 +27,19 @@ export async function openControlPort(
   spec: RuntimeSpec,
   admin: GatewayAdmin,
   say: (text: string) => void,
+  tls: SharedCertificates | null,
 ): Promise<ControlPort> {
   let isClosed = false;
   let timer: NodeJS.Timeout | null = null;
   const report = (text: string): void => say(`control port: ${text}`);
-  let gateway = createGateway(spec, admin, report);
+  let gateway = createGateway(spec, admin, report, tls);
   const open = async (onFailure: (text: string) => void): Promise<void> => {
     try {
       await gateway.listen();
       if (isClosed) await gateway.close();
     } catch (error) {
       onFailure(`no control port: ${error instanceof Error ? error.message : error}`);
-      gateway = createGateway(spec, admin, report);
+      gateway = createGateway(spec, admin, report, tls);
       if (!isClosed) timer = setTimeout(() => void open(() => {}), RETRY_MS);
     }
   };
@@ -55,10 +57,10 @@ function createGateway(
   { config, users, hosts }: RuntimeSpec,
   admin: GatewayAdmin,
   report: (text: string) => void,
+  tls: SharedCertificates | null,
 ): Gateway {
   const [own] = controlEndpointsOf(hosts === null ? config : { ...config, servers: [hosts.self] });
   if (own === undefined) throw new RangeError('the config has no control port');
-  const tls = tlsOptionsOf(config);
   const options = {
     node: 0,
     ...own,

@@ -5,10 +5,9 @@
  */
 
 /**
- * `port-in-use`: another program uses the port `port`. `unprotected`: a password is required outside loopback. `bad-certificate`: a file of
- * the TLS configuration cannot be used.
+ * `port-in-use`: another program uses the port `port`. `unprotected`: a password is required outside loopback.
  */
-export type GatewayErrorCode = 'port-in-use' | 'cannot-listen' | 'unprotected' | 'bad-certificate';
+export type GatewayErrorCode = 'port-in-use' | 'cannot-listen' | 'unprotected';
 
 export class GatewayError extends Error {
   override readonly name = 'GatewayError';

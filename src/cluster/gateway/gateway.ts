@@ -78,7 +78,6 @@ export class Gateway {
       mayKeep: socket => this.#hasClientDescriptor(socket),
       accept: socket => this.accept(socket),
       metrics: this.#metrics,
-      notify: report,
     });
     this.#watch = new KeyWatch(engine);
     this.#batches = new Batches(engine, this.#settings, this.#metrics, options.requestTimeoutMs);
@@ -150,7 +149,7 @@ export class Gateway {
 
   /**
    * @param takesAnyPort whether a free port may replace a port that is in use
-   * @throws GatewayError `port-in-use`, `cannot-listen`, `unprotected`, `bad-certificate`
+   * @throws GatewayError `port-in-use`, `cannot-listen`, `unprotected`
    */
   async listen(takesAnyPort = false): Promise<void> {
     const { host, port, users } = this.#settings;

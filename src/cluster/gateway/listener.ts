@@ -3,17 +3,12 @@
  *
  * @module
  */
+
 import { createServer, type Server, type ServerOpts, type Socket } from 'node:net';
 import { createServer as createTlsServer, Server as TlsServer } from 'node:tls';
 import { listenAddresses } from '../../base/addresses/listen-addresses.js';
+import type { SharedCertificates, TlsMaterial } from '../common/certificates/shared-certificates.js';
 import { descriptorOf } from './client-descriptors.js';
-import {
-  CertificateWatch,
-  gatewayHandshakeProblem,
-  readTlsMaterial,
-  type TlsMaterial,
-  type TlsOptions,
-} from './config/tls.js';
 import { GatewayError } from './gateway-error.js';
 import type { GatewayMetrics } from './metrics/metrics.js';
 
@@ -24,7 +19,7 @@ const MAX_HANDSHAKES = 512;
 
 export interface ListenerOptions {
   /** Null: connections are not encrypted. */
-  readonly tls: TlsOptions | null;
+  readonly tls: SharedCertificates | null;
   readonly maxClients: number;
   /** Returns false for a connection that has taken a reserved file descriptor. */
   readonly mayKeep?: (socket: Socket) => boolean;
@@ -33,8 +28,6 @@ export interface ListenerOptions {
     GatewayMetrics,
     'rejectedConnections' | 'tlsFailures' | 'tlsReloads' | 'tlsReloadFailures'
   >;
-  /** Reports messages to the operator of the server. */
-  readonly notify: (text: string) => void;
 }
 
 /** A port that is free at one address of a host may be in use at another. */
@@ -45,7 +38,7 @@ export class Listener {
   readonly #servers: Server[] = [];
   /** Raw sockets of all TLS connections, including those that have not finished the handshake. */
   readonly #encrypted = new Set<Socket>();
-  #certificates: CertificateWatch | null = null;
+  #unsubscribe: (() => void) | undefined;
   /** One promise for each server that no longer listens. */
   readonly #closed: Promise<void>[] = [];
 
@@ -58,7 +51,7 @@ export class Listener {
    *
    * @param port 0 selects any free port
    * @param takesAnyPort whether a free port may replace a port that is in use
-   * @throws GatewayError `port-in-use`, `cannot-listen`, `bad-certificate`
+   * @throws GatewayError `port-in-use`, `cannot-listen`
    */
   async listen(host: string, port: number, takesAnyPort = false): Promise<number> {
     for (let attempt = 1; ; attempt++) {
@@ -73,12 +66,10 @@ export class Listener {
   }
 
   async #listenOnAll(host: string, port: number): Promise<number> {
-    const { tls } = this.#options;
-    const material = tls === null ? null : readTlsMaterial(tls);
     const failures: GatewayError[] = [];
     let chosen = port;
     for (const address of await listenAddresses(host)) {
-      const opened = await this.#listenOn(address, chosen, material);
+      const opened = await this.#listenOn(address, chosen);
       if (typeof opened === 'number') chosen = opened;
       else failures.push(opened);
     }
@@ -87,7 +78,7 @@ export class Listener {
     const failure = failures.find(({ code }) => code === 'port-in-use') ?? failures[0];
     if (failure !== undefined && (this.#servers.length === 0 || failure.code === 'port-in-use'))
       throw failure;
-    if (tls !== null && material !== null) this.#watchCertificates(tls, material, host);
+    if (this.#options.tls !== null) this.#follow(this.#options.tls);
     return chosen;
   }
 
@@ -103,15 +94,15 @@ export class Listener {
 
   /** Stops listening. Resolves when all accepted connections are closed, which is up to the caller. */
   async close(): Promise<void> {
-    this.#certificates?.close();
+    this.#unsubscribe?.();
     this.stopAccepting();
     for (const raw of this.#encrypted) raw.destroy();
     await Promise.all(this.#closed);
   }
 
   /** Returns the port, or the error if the gateway cannot listen. */
-  #listenOn(host: string, port: number, material: TlsMaterial | null): Promise<number | GatewayError> {
-    const server = this.#createServer(material);
+  #listenOn(host: string, port: number): Promise<number | GatewayError> {
+    const server = this.#createServer(this.#options.tls?.state.material ?? null);
     return new Promise(resolve => {
       server.once('error', (error: NodeJS.ErrnoException) => {
         const inUse = error.code === 'EADDRINUSE';
@@ -151,19 +142,19 @@ export class Listener {
     return server;
   }
 
-  #watchCertificates(options: TlsOptions, material: TlsMaterial, host: string): void {
-    const { metrics, notify } = this.#options;
-    this.#certificates?.close();
-    this.#certificates = new CertificateWatch(options, material, {
-      tryOut: (renewed, current) => gatewayHandshakeProblem(renewed, current, host),
-      onChange: changed => {
-        metrics.tlsReloads++;
-        for (const server of this.#servers) {
-          if (server instanceof TlsServer) server.setSecureContext(changed);
-        }
-      },
-      onFailure: () => metrics.tlsReloadFailures++,
-      report: notify,
-    });
+  /** Gives each renewal to new connections. Open connections keep their certificates. */
+  #follow(certificates: SharedCertificates): void {
+    const { metrics } = this.#options;
+    const update = (isRenewal: boolean): void => {
+      const { material, reloads, reloadFailures } = certificates.state;
+      metrics.tlsReloads = reloads;
+      metrics.tlsReloadFailures = reloadFailures;
+      if (!isRenewal) return;
+      for (const server of this.#servers) if (server instanceof TlsServer) server.setSecureContext(material);
+    };
+    this.#unsubscribe?.();
+    this.#unsubscribe = certificates.subscribe(update);
+    // A renewal may have arrived while the ports were opening.
+    update(true);
   }
 }

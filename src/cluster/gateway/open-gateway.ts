@@ -4,9 +4,9 @@
  * @module
  */
 
+import { SharedCertificates } from '../common/certificates/shared-certificates.js';
 import { clientLimits } from '../common/threads/client-limits.js';
 import type { OpenNodeGateway } from '../node-worker/node-gateway.js';
-import { tlsOptionsOf } from './config/tls.js';
 import { Gateway } from './gateway.js';
 import { LocalClients } from './local-clients.js';
 
@@ -15,7 +15,7 @@ export const openGateway: OpenNodeGateway = async context => {
   const { isDataFull, clusterLimit, sharing, dataLimitBytes, dataBytes } = context;
   const own = spec.addresses.find(({ node }) => node === spec.node);
   const { announceHost, maxClients, followerWrites, clusterEnabled, reads } = spec.config;
-  const tls = tlsOptionsOf(spec.config);
+  const tls = spec.certificates === undefined ? null : new SharedCertificates(spec.certificates);
   const gateway = new Gateway(
     {
       node: spec.node,
@@ -63,6 +63,7 @@ export const openGateway: OpenNodeGateway = async context => {
     drain: (limitMs, graceMs) => gateway.drain(limitMs, graceMs),
     sendReplies: limitMs => gateway.sendReplies(limitMs),
     dismissClients: () => gateway.dismissClients(),
+    setCertificates: state => tls?.set(state),
     setDiskFull: isFull => gateway.setDiskFull(isFull),
     unresolved: () => gateway.unresolved,
     reopen: () => gateway.reopen(),

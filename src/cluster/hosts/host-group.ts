@@ -12,6 +12,8 @@ import { type HostList, namesOf } from '../../store/kv/host-list.js';
 import { HOST_LIST_LEVEL, NODE_LIST_LEVEL } from '../../store/kv/level.js';
 import type { ControlRequest } from '../../store/node/control.js';
 import type { Frame } from '../../store/node/wire/frame.js';
+import { CertificateHolder } from '../common/certificates/certificate-holder.js';
+import { linkUse } from '../common/certificates/certificate-uses.js';
 import { ControlError } from '../common/rpc/control-error.js';
 import { asControlError } from '../common/rpc/control-failure.js';
 import type { NodeFacts } from '../control/status/status-board.js';
@@ -33,7 +35,6 @@ import type { HostReport } from './host-report.js';
 import { type HostSurroundings, realSurroundings } from './host-surroundings.js';
 import { dismissalText, untilFounded } from './host-texts.js';
 import type { HostIdentity } from './identity.js';
-import { LinkCertificates } from './link-certificates.js';
 import { type LinkSecurity, type LinkTls, linkSecurity } from './link-security.js';
 import { LoggedNodes } from './logged-nodes.js';
 import { callOf, type NodeAction } from './node-calls.js';
@@ -71,7 +72,7 @@ export class HostGroup implements OtherHosts {
   readonly #cluster: HostCluster;
   #security: LinkSecurity;
   readonly #tlsFiles: HostsSpec['tls'];
-  #certificates: LinkCertificates | null = null;
+  #certificates: CertificateHolder<LinkTls> | null = null;
   readonly #book = new AddressBook();
   readonly #links: HostLinks;
   readonly #say: (text: string) => void;
@@ -154,10 +155,12 @@ export class HostGroup implements OtherHosts {
   #watchCertificates(): void {
     const { tls } = this.#security;
     if (this.#tlsFiles === null || tls === null) return;
-    this.#certificates = new LinkCertificates(this.#self, this.#tlsFiles, tls, {
-      onChange: renewed => this.#renew(renewed),
-      say: this.#say,
+    this.#certificates = new CertificateHolder(linkUse(this.#tlsFiles, this.#self), tls);
+    const { shared } = this.#certificates;
+    shared.subscribe(isRenewal => {
+      if (isRenewal) this.#renew(shared.state.material);
     });
+    void this.#certificates.watch(this.#say);
   }
 
   #renew(tls: LinkTls): void {
@@ -224,7 +227,9 @@ export class HostGroup implements OtherHosts {
     return {
       hosts,
       control: controlEndpointsOf({ ...this.#config, servers }),
-      ...(this.#certificates !== null && { linkCertificateExpiresAtMs: this.#certificates.expiresAtMs }),
+      ...(this.#certificates !== null && {
+        linkCertificateExpiresAtMs: this.#certificates.shared.state.expiresAtMs,
+      }),
     };
   }
 

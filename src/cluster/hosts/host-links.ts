@@ -70,6 +70,8 @@ interface HostLinksOptions {
   readonly book?: AddressBook;
 }
 
+type ProbeMarks = Pick<HostIdentity, 'isCallback'>;
+
 const PROBE_INTERVAL_MS = 1_000;
 /** Time for which the link to a removed host stays open, so that the last replies and the new list reach that host. */
 const FAREWELL_MS = 500;
@@ -223,14 +225,14 @@ export class HostLinks {
     for (const seed of this.#options.seeds ?? []) this.#probe(seed);
   }
 
-  #probe(address: HostAddress): void {
+  #probe(address: HostAddress, marks: ProbeMarks = {}): void {
     const { host } = address;
     if (this.#probed.has(host) || this.#options.mayProbe?.() !== true) return;
     this.#probed.add(host);
     const onEnd = (): void => void this.#probed.delete(host);
     this.#connect(
       address,
-      socket => this.#strangers.add(this.#connection(socket, 'prober', 'urgent', host, onEnd)),
+      socket => this.#strangers.add(this.#connection(socket, 'prober', 'urgent', host, onEnd, marks)),
       error => {
         // The status already shows that a member is down.
         if (error.code !== 'unreachable' || !this.#peers.has(host)) this.#refusals.add(host, error);
@@ -326,6 +328,7 @@ export class HostLinks {
     lane: Lane | null,
     peerName: string,
     onClosed: () => void,
+    marks: ProbeMarks = {},
   ): LinkConnection {
     const { security, identity, versions } = this.#options;
     const { times = DEFAULT_LINK_TIMES, queuedBytes = DEFAULT_QUEUED_BYTES } = this.#options;
@@ -338,7 +341,7 @@ export class HostLinks {
       secret: security.secret,
       acceptedSecrets: security.acceptedSecrets ?? [],
       versions,
-      ownIdentity: role === 'prober' ? () => ({ ...identity(), isProbe: true }) : identity,
+      ownIdentity: role === 'prober' ? () => ({ ...identity(), isProbe: true, ...marks }) : identity,
       decodeIdentity,
       check: (claim, connection) =>
         this.#check(claim, connection, role === 'dialer' ? peerName : null, role === 'listener'),
@@ -374,8 +377,11 @@ export class HostLinks {
     isListener: boolean,
   ): LinkError | null {
     const wrongName = certificateRefusal(connection.socket, claim.host);
-    if (wrongName === null) this.#hear(claim);
-    if (wrongName === null && !isListener && claim.isProbe === true) return null;
+    if (wrongName !== null) return wrongName;
+    if (!isListener || this.#isProvenHost(claim)) this.#hear(claim);
+    else if (claim.isCallback !== true && claim.host !== this.#options.self.host)
+      this.#probe({ host: claim.host, port: this.#options.self.port }, { isCallback: true });
+    if (!isListener && claim.isProbe === true) return null;
     const refusal = refusalOf(claim, {
       own: this.#options.identity(),
       formerClusterId: this.#options.formerClusterId ?? null,
@@ -386,7 +392,15 @@ export class HostLinks {
     if (dialled !== null && dialled !== claim.host) {
       return new LinkError('host-claimed', `it says that it is ${claim.host}, not ${dialled}`);
     }
-    return wrongName;
+    return null;
+  }
+
+  /**
+   * Whether the sender of an incoming greeting is certainly a host. A certificate alone does not prove that, because its authority may sign
+   * clients too. A name outside the list may still be a host that was added or has moved, so this host calls it back at its link port.
+   */
+  #isProvenHost({ host }: HostIdentity): boolean {
+    return this.#tls === null || this.#options.security.secret.length > 0 || this.#peers.has(host);
   }
 
   #hear(greeting: HostIdentity): void {

@@ -50,6 +50,8 @@ export interface HostIdentity {
   readonly comparesOrders?: true;
   /** Set if the connection only exchanges the greetings, and then ends. */
   readonly isProbe?: true;
+  /** Set if this probe checks the sender of a greeting. It gets no callback in turn. */
+  readonly isCallback?: true;
 }
 
 const TIMES = ' × ';

@@ -7,10 +7,10 @@
 
 import { createHmac, timingSafeEqual } from 'node:crypto';
 import { connect, isIP, type LookupFunction, type Socket } from 'node:net';
-import { checkServerIdentity, createSecureContext, TLSSocket, connect as tlsConnect } from 'node:tls';
+import { checkServerIdentity, TLSSocket, connect as tlsConnect } from 'node:tls';
 import { isLoopback } from '../../base/addresses/listen-addresses.js';
-import { readCertificates, readPrivateKey } from '../../base/config/pem-files.js';
 import { messageOf } from '../../base/text/errors.js';
+import { readMutualTls } from '../common/certificates/certificate-files.js';
 import type { LinkTlsFiles } from '../runtime/hosts-spec.js';
 import type { Addresses } from './address-book.js';
 import { LinkError } from './link-error.js';
@@ -72,12 +72,9 @@ export function linkSecurity(
   };
 }
 
-function readTls({ certFile, keyFile, caFile }: LinkTlsFiles): LinkTls {
+function readTls(files: LinkTlsFiles): LinkTls {
   try {
-    const cert = readCertificates(certFile);
-    const tls = { cert, key: readPrivateKey(keyFile, cert), ca: readCertificates(caFile) };
-    createSecureContext(tls);
-    return tls;
+    return readMutualTls(files);
   } catch (error) {
     throw new LinkSecurityError('bad-certificate', `certificates of the host links: ${messageOf(error)}`);
   }
@@ -96,7 +93,8 @@ export function dial(tls: LinkTls | null, host: string, port: number, addresses:
   const target = first === undefined ? { host, port } : { host, port, lookup };
   if (tls === null) return connect(target);
   const name = isIP(host) === 0 ? { servername: host } : {};
-  return tlsConnect({ ...target, ...name, ...tls, minVersion: 'TLSv1.2' });
+  // The default of `rejectUnauthorized` depends on the variable NODE_TLS_REJECT_UNAUTHORIZED.
+  return tlsConnect({ ...target, ...name, ...tls, minVersion: 'TLSv1.2', rejectUnauthorized: true });
 }
 
 /**

@@ -69,8 +69,11 @@ export class LinkListener {
       tls === null
         ? createServer(onSocket)
         : createTlsServer({ ...tls, ...certified, handshakeTimeout: greetingMs }, onSocket);
-    server.on('tlsClientError', (error: NodeJS.ErrnoException, socket: Socket) => {
-      onRefusal(socket.remoteAddress ?? 'a stranger', handshakeError(error));
+    const addresses = new WeakMap<Socket, string | undefined>();
+    server.on('connection', (raw: Socket) => addresses.set(raw, raw.remoteAddress));
+    server.on('tlsClientError', (error: NodeJS.ErrnoException, socket: RefusedSocket) => {
+      const address = socket.remoteAddress ?? (socket._parent && addresses.get(socket._parent));
+      onRefusal(address ?? 'a stranger', handshakeError(error, socket));
       socket.destroy();
     });
     server.maxConnections = MAX_STRANGERS + LANES.length * MAX_CONFIG_NODES;
@@ -95,9 +98,26 @@ export class LinkListener {
   }
 }
 
-function handshakeError({ code, message }: NodeJS.ErrnoException): LinkError {
+/**
+ * Node.js destroys the socket of a refused certificate, and then reports only "socket hang up". The socket has lost its address by then, but
+ * still has the reason and its raw socket.
+ */
+interface RefusedSocket extends Socket {
+  readonly authorizationError?: string | null;
+  readonly _parent?: Socket | null;
+}
+
+function handshakeError(
+  { code, message }: NodeJS.ErrnoException,
+  { authorizationError }: RefusedSocket,
+): LinkError {
   if (code === 'ERR_TLS_HANDSHAKE_TIMEOUT') return new LinkError('silent', 'it did not finish the handshake');
-  return new LinkError('wrong-certificate', `its certificate is refused: ${message}`);
+  if (code === 'ECONNRESET' && !authorizationError)
+    return new LinkError(
+      'unreachable',
+      'it hung up during the handshake, perhaps because it refuses the certificate of this host',
+    );
+  return new LinkError('wrong-certificate', `its certificate is refused: ${authorizationError ?? message}`);
 }
 
 interface DialEvents {

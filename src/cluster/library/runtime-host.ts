@@ -7,6 +7,8 @@
 import { controlEndpointsOf } from '../../base/config/cluster-config.js';
 import { addSecret } from '../../base/text/secrets.js';
 import type { ActionKind } from '../common/actions/action.js';
+import type { CertificateHolder } from '../common/certificates/certificate-holder.js';
+import type { SharedCertificates } from '../common/certificates/shared-certificates.js';
 import { noticeOf } from '../common/events/event-text.js';
 import { exposeRpc } from '../common/rpc/rpc.js';
 import type { ClusterControl } from '../control/cluster-control.js';
@@ -45,6 +47,8 @@ export interface HostedCluster {
   readonly control: ClusterControl;
   readonly interpreter: Interpreter;
   readonly feed: StatusFeed;
+  /** Called before `start` if the client ports use TLS. */
+  enableTls(certificates: SharedCertificates): void;
   start(): Promise<void>;
   /** Sets whether a client watches the status stream. */
   setWatched(isWatched: boolean): void;
@@ -62,6 +66,7 @@ export function exposeCluster(
   for (const secret of secrets) addSecret(secret);
   let opened: HostedCluster | null = null;
   let registry: ControlPort | null = null;
+  let certificates: CertificateHolder | null = null;
   const cluster = (): HostedCluster => {
     if (opened === null) throw new Error('the cluster is not started');
     return opened;
@@ -71,7 +76,10 @@ export function exposeCluster(
   exposeRpc<RuntimeApi>(
     {
       async start() {
+        certificates = await holdCertificates(spec);
         opened = await open();
+        if (certificates !== null) opened.enableTls(certificates.shared);
+        await certificates?.watch(message => control().note({ code: 'gateway-problem', message }));
         await opened.start();
         if (controlEndpointsOf(spec.config).length === 0) return;
         const { interpreter } = opened;
@@ -79,14 +87,16 @@ export function exposeCluster(
           execute: (line: string) => interpreter.execute(line, 'gateway'),
           status: async () => control().status(),
         };
-        registry = await openControlPort(admin, message => {
+        const say = (message: string): void => {
           const detail = { code: 'control-port', message } as const;
           control().note(detail);
           statusPort.postMessage({ notice: noticeOf(null, detail) });
-        });
+        };
+        registry = await openControlPort(admin, say, certificates?.shared ?? null);
       },
       async stop() {
         opened?.feed.watch(null);
+        certificates?.close();
         await registry?.close();
         await opened?.interpreter.close();
         const unresolved = (await opened?.drain?.()) ?? [];
@@ -110,6 +120,18 @@ export function exposeCluster(
   );
 }
 
+/** Reads the certificates of the client ports. Null: these ports do not use TLS. @throws CertificateError */
+async function holdCertificates({
+  config,
+  hosts,
+}: RuntimeWorkerData['spec']): Promise<CertificateHolder | null> {
+  if (config.tlsCertFile === '') return null;
+  // Loaded only when needed, so that a cluster without TLS starts faster.
+  const { CertificateHolder } = await import('../common/certificates/certificate-holder.js');
+  const { gatewayUse } = await import('../common/certificates/certificate-uses.js');
+  return new CertificateHolder(gatewayUse(config, hosts?.self ?? config.servers[0] ?? 'localhost'));
+}
+
 async function openCluster(
   data: RuntimeWorkerData,
   createInterpreter: CreateInterpreter,
@@ -127,6 +149,7 @@ async function openCluster(
     control,
     interpreter,
     feed: new StatusFeed(statusPort, () => runtime.status()),
+    enableTls: certificates => runtime.enableTls(certificates),
     start: () => startRuntime(opened),
     setWatched: isWatched => runtime.setWatched(isWatched),
     drain: () => drainRuntime(opened),

@@ -29,6 +29,7 @@ export interface NodeApiParts {
   readonly sockets: NodeSockets | undefined;
   readonly connection: NodeGateway['connection'];
   readonly clients: NodeClients;
+  readonly setCertificates: NodeGateway['setCertificates'];
   /** Whether frames were sent to the node that it has not received yet. */
   readonly hasWaitingFrames: () => boolean;
   readonly reportNow: () => void;
@@ -127,6 +128,7 @@ export function nodeApi(parts: NodeApiParts): NodeApi {
     setRemoteRuns: runs => parts.sockets?.setRemoteRuns(runs),
     sendReplies: parts.sendReplies,
     renewLinkCertificates: tls => parts.sockets?.renew(tls),
+    setCertificates: parts.setCertificates,
     allowLevel: level => driver.allowLevel(level),
     control,
     setClientFaults: faults => clients.setClientFaults(faults),

@@ -9,6 +9,7 @@ import type { Engine } from '../../store/engine/engine.js';
 import type { DataLimit } from '../../store/kv/limits.js';
 import type { GatewayMessage } from '../../store/node/environment.js';
 import type { ClusterAction, ConnectionAnswer } from '../common/actions/action.js';
+import type { CertificateState } from '../common/certificates/shared-certificates.js';
 import type { CallReport, NodeClients } from '../control/clients/node-clients.js';
 import type { ClusterHandle } from '../control/handle.js';
 import type { NodeAddress, NodeSpec } from '../control/node-protocol.js';
@@ -25,6 +26,7 @@ export interface NodeGateway {
     action: ClusterAction<'connection'>,
     onSent?: (isWrite: boolean) => void,
   ) => Promise<ConnectionAnswer>;
+  readonly setCertificates: (state: CertificateState) => void;
   /** While true, clients can connect, but the node neither reads their commands nor replies. */
   hold(isHeld: boolean): void;
   /** Takes no new work, and waits up to `limitMs` for the work in flight. Resolves with the commands of the unresolved pops. */

@@ -279,6 +279,7 @@ export class NodeHost {
         sockets: this.#place.links.sockets,
         connection: gateway.connection,
         clients: gateway.clients,
+        setCertificates: gateway.setCertificates,
         reportNow: () => this.#reporter.report(),
         hasWaitingFrames: () => this.#place.flags.mailbox.waiting().frames > 0,
         control: request => this.#control(request),

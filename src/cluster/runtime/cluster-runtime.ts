@@ -9,6 +9,7 @@ import { deriveSeed } from '../../base/random.js';
 import type { ClusterStatus } from '../../contract/status/status.js';
 import type { ControlFailure, ControlRequest } from '../../store/node/control.js';
 import { applySharedChange } from '../../store/storage/disk/shared-memory-disk.js';
+import type { SharedCertificates } from '../common/certificates/shared-certificates.js';
 import { ControlError, type ControlErrorCode } from '../common/rpc/control-error.js';
 import { asControlError } from '../common/rpc/control-failure.js';
 import { type ClusterTime, MACHINE_TIME } from '../common/time/cluster-time.js';
@@ -387,7 +388,19 @@ export class ClusterRuntime {
 
   status(): ClusterStatus {
     const clientFaults = this.clients.faults.status();
-    return clientFaults.length === 0 ? this.view.status() : { ...this.view.status(), clientFaults };
+    const status = clientFaults.length === 0 ? this.view.status() : { ...this.view.status(), clientFaults };
+    const { certificates } = this.#launcher;
+    return certificates === null
+      ? status
+      : { ...status, certificateExpiresAtMs: certificates.state.expiresAtMs };
+  }
+
+  /** Gives the gateways these certificates, and each renewal. Call this before `start`. */
+  enableTls(certificates: SharedCertificates): void {
+    this.#launcher.certificates = certificates;
+    certificates.subscribe(() =>
+      this.#sendToNodes(({ rpc }) => rpc.call('setCertificates', [certificates.state])),
+    );
   }
 
   /** Sends the addresses and states of all nodes to every running node, if they have changed. */

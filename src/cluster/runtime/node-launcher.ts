@@ -5,6 +5,7 @@
  */
 
 import { deriveSeed } from '../../base/random.js';
+import type { SharedCertificates } from '../common/certificates/shared-certificates.js';
 import type { ClientBoard } from '../control/clients/client-board.js';
 import type { NodeAddress, NodeClusterApi, NodeSignal, NodeSpec } from '../control/node-protocol.js';
 import type { StatusBoard } from '../control/status/status-board.js';
@@ -56,6 +57,8 @@ export class NodeLauncher {
   allowedLevel: number;
   /** True while a client watches the status. */
   isWatched = false;
+  /** Null: clients connect without TLS. */
+  certificates: SharedCertificates | null = null;
   readonly #parts: LauncherParts;
   #lastGeneration: Generation = 0;
   /** Running nodes that are connected to each other. */
@@ -125,6 +128,7 @@ export class NodeLauncher {
       config: this.#parts.spec.config,
       hasGateway: this.#parts.spec.hasGateway,
       users: this.#parts.spec.users,
+      ...(this.certificates !== null && { certificates: this.certificates.state }),
       firstDatabase: this.#parts.spec.firstDatabase ?? 0,
       addresses: this.#parts.addresses(),
       disk: this.#parts.roster.disk(node),

@@ -165,6 +165,8 @@ export interface ClusterStatus {
   readonly hosts?: readonly HostStatus[];
   /** Time at which the certificate of this host's links expires, in milliseconds since the epoch. Absent without such a certificate. */
   readonly linkCertificateExpiresAtMs?: number;
+  /** The same for the certificate of this host's client ports. */
+  readonly certificateExpiresAtMs?: number;
   /** Clusters with the same link secret whose hosts have just greeted this host. Absent if there are none. */
   readonly otherClusters?: readonly OtherCluster[];
   readonly nodes: readonly NodeStatus[];

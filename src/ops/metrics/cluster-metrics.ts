@@ -220,14 +220,16 @@ export function clusterMetrics(status: ClusterStatus, host?: string): Promise<st
     labelNames: ['host'],
   });
   for (const { name, isReached } of status.hosts ?? []) recordReached({ host: name }, isReached ? 1 : 0);
-  const expiry = new Gauge({
-    name: 'raftkv_link_certificate_expiry_timestamp_seconds',
-    help: 'Unix time at which the certificate of this host’s links, or its authority, expires',
-    registers,
-  });
-  // The default sample of 0 would look like an expired certificate.
-  if (status.linkCertificateExpiresAtMs === undefined) expiry.remove();
-  else expiry.set(status.linkCertificateExpiresAtMs / 1000);
+  for (const [name, owner, atMs] of [
+    ['raftkv_link_certificate_expiry_timestamp_seconds', 'links', status.linkCertificateExpiresAtMs],
+    ['raftkv_tls_certificate_expiry_timestamp_seconds', 'client ports', status.certificateExpiresAtMs],
+  ] as const) {
+    const help = `Unix time at which the certificate of this host’s ${owner}, or its authority, expires`;
+    const expiry = new Gauge({ name, help, registers });
+    // The default sample of 0 would look like an expired certificate.
+    if (atMs === undefined) expiry.remove();
+    else expiry.set(atMs / 1000);
+  }
   const gone = new Set(status.nodes.filter(node => hasLeftWithHost(status, node)).map(({ node }) => node));
   const links = status.links.filter(({ from, to }) => from !== to && own.has(from) && !gone.has(to));
   for (const { name, help, read } of LINK_METRICS) {

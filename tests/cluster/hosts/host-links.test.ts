@@ -17,7 +17,7 @@ import { MESSAGE_KINDS, type MessageKind } from '../../../src/store/node/wire/fr
 import { freePorts } from '../../helpers/free-ports.js';
 import { eventually, hasProgram } from '../../helpers/serve.js';
 import { Authority, pemOf } from '../../helpers/servers/certificates.js';
-import { A, B, frameOf, LinkedHost, withHosts } from './hosts-harness.js';
+import { A, B, frameOf, LinkedHost, type TestHostOptions, withHosts } from './hosts-harness.js';
 
 const PORT = await freePorts(10);
 const MIB = 1024 * 1024;
@@ -190,5 +190,67 @@ withOpenssl(
     }
   },
 );
+
+withOpenssl(
+  'both ends refuse another authority and name the peer, whatever the environment says',
+  async () => {
+    const [authority, other] = [new Authority(), new Authority('other')];
+    const hosts = [A, B].map(host => ({ host, port: PORT + 5 }));
+    const certified = (host: string, by: Authority): LinkedHost => {
+      const tls = { ...pemOf(by.issue(host, [`IP:${host}`])), ca: authority.ca };
+      return new LinkedHost({ host, hosts, security: { secret: Buffer.alloc(0), tls } });
+    };
+    process.env.NODE_TLS_REJECT_UNAUTHORIZED = '0';
+    try {
+      for (const [name, peer] of [
+        [A, B],
+        [B, A],
+      ] as const) {
+        const own = certified(name, authority);
+        await withHosts([own, certified(peer, other)], () =>
+          until('a refusal', () => own.ups + own.logged('wrong-certificate').length > 0),
+        );
+        assert.match(own.log.join(), /with 127[\d.]+: its certificate is refused: unable.to.verify/i);
+        assert.is(own.heard.size, 0);
+      }
+    } finally {
+      delete process.env.NODE_TLS_REJECT_UNAUTHORIZED;
+      authority.remove();
+      other.remove();
+    }
+  },
+);
+
+withOpenssl('without a secret, a name outside the list is heard only if it answers as a host', async () => {
+  const authority = new Authority();
+  const port = PORT + 6;
+  const certified = (host: string, hosts: TestHostOptions['hosts'], purpose?: 'clientAuth'): LinkedHost => {
+    const tls = { ...pemOf(authority.issue(host, [`IP:${host}`], 2, purpose)), ca: authority.ca };
+    return new LinkedHost({ host, hosts, mayProbe: true, security: { secret: Buffer.alloc(0), tls } });
+  };
+  try {
+    for (const [ownPort, purpose, failure] of [
+      [port, 'clientAuth', 'wrong-certificate'],
+      [port + 1, undefined, 'unreachable'],
+      [port, undefined, 'none'],
+    ] as const) {
+      const member = certified(B, [{ host: B, port }]);
+      const outsider = certified(
+        A,
+        [
+          { host: A, port: ownPort },
+          { host: B, port },
+        ],
+        purpose,
+      );
+      await withHosts([member, outsider], () =>
+        until('the callback', () => member.heard.size + member.logged(failure, A).length > 0),
+      );
+      assert.equal([...member.heard], failure === 'none' ? [A] : []);
+    }
+  } finally {
+    authority.remove();
+  }
+});
 
 test.run();

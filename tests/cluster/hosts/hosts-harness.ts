@@ -27,6 +27,7 @@ export interface TestHostOptions {
   readonly times?: Partial<LinkTimes>;
   readonly queuedBytes?: QueuedBytes;
   readonly book?: AddressBook;
+  readonly mayProbe?: boolean;
 }
 
 export class LinkedHost {
@@ -34,6 +35,8 @@ export class LinkedHost {
   readonly links: HostLinks;
   readonly log: string[] = [];
   readonly frames: Frame[] = [];
+  /** Senders of the greetings that this host has believed. */
+  readonly heard = new Set<string>();
   ups = 0;
   downs = 0;
 
@@ -51,7 +54,9 @@ export class LinkedHost {
       ...(book === undefined ? {} : { book }),
       identity: () => own,
       versions: () => ({ newest: NEWEST_LEVEL, oldest: NEWEST_LEVEL }),
+      mayProbe: () => options.mayProbe === true,
       events: {
+        onGreeting: greeting => this.heard.add(greeting.host),
         onUp: () => this.ups++,
         onDown: () => this.downs++,
         onFrame: (_from, frame) => this.frames.push(frame),

@@ -1,14 +1,15 @@
 /** @module Tests the renewal of the certificates between hosts, and the warning before their expiry. */
+
 import * as assert from 'node:assert/strict';
 import { X509Certificate } from 'node:crypto';
 import { copyFileSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'uvu';
-import { gatewayHandshakeProblem } from '../../../src/cluster/gateway/config/tls.js';
-import { LinkCertificates } from '../../../src/cluster/hosts/link-certificates.js';
+import { CertificateHolder } from '../../../src/cluster/common/certificates/certificate-holder.js';
+import { linkUse } from '../../../src/cluster/common/certificates/certificate-uses.js';
 import { clusterMetrics } from '../../../src/ops/metrics/cluster-metrics.js';
 import { eventually, hasProgram } from '../../helpers/serve.js';
-import { Authority, pemOf } from '../../helpers/servers/certificates.js';
+import { Authority } from '../../helpers/servers/certificates.js';
 import { putSurely } from '../cluster-helpers.js';
 import { A, B, C, Hosts } from './real-hosts.js';
 
@@ -63,14 +64,9 @@ withOpenssl('the warning names the file that expires first, and bad files replac
   const authority = new Authority();
   const own = authority.issue('host', [`IP:${A}`], 365);
   const said: string[] = [];
-  let changes = 0;
-  const certificates = new LinkCertificates(
-    A,
-    { ...own, caFile: authority.caFile },
-    { ...pemOf(own), ca: authority.ca },
-    { onChange: () => changes++, say: text => void said.push(text) },
-    10,
-  );
+  const certificates = new CertificateHolder(linkUse({ ...own, caFile: authority.caFile }, A));
+  await certificates.watch(text => said.push(text), 10);
+  const changes = (): number => certificates.shared.state.reloads;
   try {
     writeFileSync(own.keyFile, 'no key');
     await until('the complaint', () =>
@@ -78,7 +74,7 @@ withOpenssl('the warning names the file that expires first, and bad files replac
     );
     authority.issue('host', [`IP:${A}`], -1);
     await until('the second complaint', () => said.some(text => /stays in use: .* expired on/.test(text)));
-    assert.deepEqual([changes, certificates.expiresAtMs], [0, endOf(authority.caFile)]);
+    assert.deepEqual([changes(), certificates.shared.state.expiresAtMs], [0, endOf(authority.caFile)]);
     // OpenSSL gives the authority 30 days.
     assert.equal(said.filter(text => text.includes('ca.pem expires on')).length, 1);
   } finally {
@@ -92,15 +88,9 @@ withOpenssl('a host adopts only files with which it could link to itself', async
   const names = [`IP:${A}`];
   const own = authority.issue('host', names);
   const said: string[] = [];
-  let changes = 0;
-  const events = { onChange: () => changes++, say: (text: string) => void said.push(text) };
-  const certificates = new LinkCertificates(
-    A,
-    { ...own, caFile: authority.caFile },
-    { ...pemOf(own), ca: authority.ca },
-    events,
-    10,
-  );
+  const certificates = new CertificateHolder(linkUse({ ...own, caFile: authority.caFile }, A));
+  await certificates.watch(text => said.push(text), 10);
+  const changes = (): number => certificates.shared.state.reloads;
   try {
     for (const [reason, renew] of [
       [/client certificate: INVALID_PURPOSE/, () => authority.issue('host', names, 2, 'serverAuth')],
@@ -109,28 +99,13 @@ withOpenssl('a host adopts only files with which it could link to itself', async
       [/self.signed/, () => authority.selfSigned('host', names)],
     ] as const) {
       renew();
-      await until(String(reason), () => changes > 0 || said.some(text => reason.test(text)));
-      assert.equal(changes, 0);
+      await until(String(reason), () => changes() > 0 || said.some(text => reason.test(text)));
+      assert.equal(changes(), 0);
     }
     authority.issue('host', names);
-    await until('the renewal', () => changes === 1);
+    await until('the renewal', () => changes() === 1);
   } finally {
     certificates.close();
-    authority.remove();
-  }
-});
-
-withOpenssl('the certificate of a gateway must allow servers, and keep the name of its host', async () => {
-  const authority = new Authority();
-  try {
-    const named = pemOf(authority.issue('named', [`IP:${A}`], 2, 'serverAuth'));
-    const unnamed = pemOf(authority.issue('unnamed', ['DNS:store.example']));
-    const ofClient = pemOf(authority.issue('client', [`IP:${A}`], 2, 'clientAuth'));
-    assert.equal(await gatewayHandshakeProblem(named, named, A), null);
-    assert.equal(await gatewayHandshakeProblem(unnamed, unnamed, A), null);
-    assert.match(String(await gatewayHandshakeProblem(unnamed, named, A)), /does not match/);
-    assert.match(String(await gatewayHandshakeProblem(ofClient, named, A)), /purpose/);
-  } finally {
     authority.remove();
   }
 });

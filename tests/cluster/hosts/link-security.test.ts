@@ -92,7 +92,7 @@ test(
     dial(null, A, 7000);
     dial(TLS, A, 7000);
     dial(TLS, 'localhost', 7000);
-    const secure = { port: 7000, ...TLS, minVersion: 'TLSv1.2' };
+    const secure = { port: 7000, ...TLS, minVersion: 'TLSv1.2', rejectUnauthorized: true };
     assert.equal(
       network.takeDials().map(({ options, socket }) => [socket instanceof PlayedTlsSocket, options]),
       [

@@ -32,8 +32,21 @@ export class Authority {
   readonly caFile = this.#file('ca.pem');
   readonly #keyFile = this.#file('ca.key');
 
-  constructor() {
-    openssl('req', '-x509', ...KEY, '-keyout', this.#keyFile, '-out', this.caFile, '-subj', '/CN=authority');
+  /** @param parent makes this authority an intermediate one */
+  constructor(name = 'authority', parent?: Authority) {
+    const signer = parent === undefined ? [] : ['-CA', parent.caFile, '-CAkey', parent.#keyFile];
+    openssl(
+      'req',
+      '-x509',
+      ...KEY,
+      ...signer,
+      '-keyout',
+      this.#keyFile,
+      '-out',
+      this.caFile,
+      '-subj',
+      `/CN=${name}`,
+    );
   }
 
   get ca(): string {

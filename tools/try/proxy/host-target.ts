@@ -49,6 +49,7 @@ async function openTarget(
     control,
     interpreter,
     feed: new StatusFeed(statusPort, () => runtime.status()),
+    enableTls: certificates => runtime.proxy.enableTls(certificates),
     start: () => runtime.start(),
     setWatched: () => {},
     stop: () => runtime.stop(),

@@ -3,12 +3,13 @@
  *
  * @module
  */
+
 import type { Socket } from 'node:net';
+import type { SharedCertificates } from '../../../src/cluster/common/certificates/shared-certificates.js';
 import type { NodeClients } from '../../../src/cluster/control/clients/node-clients.js';
 import { ClientRegistry } from '../../../src/cluster/gateway/client-registry.js';
 import { COMMAND_TABLE } from '../../../src/cluster/gateway/commands/lookup.js';
 import { DEFAULT_GATEWAY_LIMITS } from '../../../src/cluster/gateway/config/options.js';
-import type { TlsOptions } from '../../../src/cluster/gateway/config/tls.js';
 import { type UserAccount, Users } from '../../../src/cluster/gateway/config/users.js';
 import { ClientFaults } from '../../../src/cluster/gateway/faults/client-faults.js';
 import type { GatewayAdmin } from '../../../src/cluster/gateway/gateway-command.js';
@@ -34,8 +35,6 @@ export interface ProxyOptions {
   /** 0 selects any free port. */
   readonly port: number;
   readonly maxClients: number;
-  /** Null: clients connect without encryption. */
-  readonly tls: TlsOptions | null;
   readonly reportCalls: ReportCalls;
   /** Reports messages to the operator of the server. */
   readonly report: (text: string) => void;
@@ -58,6 +57,7 @@ export class ProxyServer {
   readonly #services: ProxyServices;
   readonly #connections = new Map<number, ProxyConnection>();
   readonly #metrics = new GatewayMetrics();
+  #certificates: SharedCertificates | null = null;
   #listener: Listener | null = null;
   #lastClient = 0;
   /** Number of commands of the clients that have disconnected. */
@@ -108,15 +108,19 @@ export class ProxyServer {
     return [...this.#connections.values()].reduce((sum, { state }) => sum + state.calls, this.#pastCalls);
   }
 
-  /** Opens the port, also again after `close`. @throws GatewayError `port-in-use`, `cannot-listen`, `bad-certificate` */
+  /** Call this before `listen` to accept only TLS. */
+  enableTls(certificates: SharedCertificates): void {
+    this.#certificates = certificates;
+  }
+
+  /** Opens the port, also again after `close`. @throws GatewayError `port-in-use`, `cannot-listen` */
   async listen(): Promise<void> {
-    const { host, tls, maxClients, report } = this.#options;
+    const { host, maxClients } = this.#options;
     this.#listener = new Listener({
-      tls,
+      tls: this.#certificates,
       maxClients,
       accept: socket => this.#accept(socket),
       metrics: this.#metrics,
-      notify: report,
     });
     this.#port = await this.#listener.listen(host, this.#port);
   }

@@ -19,7 +19,6 @@ import type { ClusterHandle } from '../../../src/cluster/control/handle.js';
 import type { NodeReport } from '../../../src/cluster/control/status/node-report.js';
 import { StatusBoard } from '../../../src/cluster/control/status/status-board.js';
 import { COMMAND_TABLE } from '../../../src/cluster/gateway/commands/lookup.js';
-import { tlsOptionsOf } from '../../../src/cluster/gateway/config/tls.js';
 import { recordedReply } from '../../../src/contract/calls/recorded-reply.js';
 import type { ClusterStatus, NodeState, RaftStatus } from '../../../src/contract/status/status.js';
 import { simple } from '../../../src/store/kv/replies/reply.js';
@@ -133,7 +132,6 @@ export class TargetRuntime {
       host,
       port: config.portStart,
       maxClients: config.maxClients,
-      tls: tlsOptionsOf(config),
       reportCalls: reports => this.clients.receive(0, this.#restarts, reports),
       report: message => this.board.event(0, { code: 'gateway-problem', message }),
       admin: { ...admin, status: async () => this.status() },

@@ -36,6 +36,7 @@ async function openEtcd(
     control,
     interpreter,
     feed: new StatusFeed(statusPort, () => runtime.status()),
+    enableTls: certificates => runtime.enableTls(certificates),
     start: () => runtime.start(),
     setWatched: () => {},
     stop: () => runtime.stop(),

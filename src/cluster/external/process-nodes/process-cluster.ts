@@ -10,6 +10,7 @@ import { controlEndpointsOf, endpointsOf } from '../../../base/config/cluster-co
 import { Watchdog } from '../../../base/system/watchdog.js';
 import type { ClusterStatus } from '../../../contract/status/status.js';
 import type { ClusterAction, ConnectionAnswer, KvResult } from '../../common/actions/action.js';
+import type { SharedCertificates } from '../../common/certificates/shared-certificates.js';
 import { ControlError } from '../../common/rpc/control-error.js';
 import { MACHINE_TIME } from '../../common/time/cluster-time.js';
 import { ClientBoard } from '../../control/clients/client-board.js';
@@ -107,6 +108,11 @@ export abstract class ProcessCluster<Process extends SupervisedProcess> {
       now: Date.now,
       onEvent: (node, event) => this.#onEvent(node, event),
     });
+  }
+
+  /** Call this before the start. */
+  enableTls(certificates: SharedCertificates): void {
+    for (const gateway of this.gateways) gateway.certificates = certificates;
   }
 
   /** Starts the process of a node. */

@@ -14,6 +14,7 @@ import type { Limits } from '../../../store/kv/limits.js';
 import type { GatewayMessage } from '../../../store/node/environment.js';
 import { nodeIndex, raftIdOf } from '../../../store/node/peer-id.js';
 import type { ClusterAction, ConnectionAnswer, KvResult } from '../../common/actions/action.js';
+import type { SharedCertificates } from '../../common/certificates/shared-certificates.js';
 import { clientLimits } from '../../common/threads/client-limits.js';
 import type { ClientBoard, RunningGateway } from '../../control/clients/client-board.js';
 import { answerInTime } from '../../control/clients/client-timeout.js';
@@ -21,7 +22,6 @@ import { runningGateway } from '../../control/clients/running-gateway.js';
 import type { ClusterHandle } from '../../control/handle.js';
 import type { NodeAddress } from '../../control/node-protocol.js';
 import type { NodeReport } from '../../control/status/node-report.js';
-import { tlsOptionsOf } from '../../gateway/config/tls.js';
 import { Gateway } from '../../gateway/gateway.js';
 import { LocalClients } from '../../gateway/local-clients.js';
 import { KvCalls } from '../../node-worker/kv-calls.js';
@@ -104,6 +104,8 @@ interface OpenedGateway {
 }
 
 export class ProcessGateway {
+  /** Null: clients connect without TLS. */
+  certificates: SharedCertificates | null = null;
   readonly #options: ProcessGatewayOptions;
   #open: OpenedGateway | null = null;
   #lastGeneration = 0;
@@ -215,7 +217,7 @@ export class ProcessGateway {
 
   #gatewayOptions(generation: number): ConstructorParameters<typeof Gateway>[0] {
     const { config, users, addresses, hub, board, node, report } = this.#options;
-    const tls = tlsOptionsOf(config);
+    const tls = this.certificates;
     return {
       ...this.#address(),
       nodes: addresses,

@@ -5,11 +5,11 @@
  */
 
 import { type DataLimit, DEFAULT_LIMITS, type Limits } from '../../../store/kv/limits.js';
+import type { SharedCertificates } from '../../common/certificates/shared-certificates.js';
 import type { CallReport } from '../../control/clients/node-clients.js';
 import type { BackupSource } from '../../node-worker/backups.js';
 import type { OtherGateways, Sharing } from '../../node-worker/node-gateway.js';
 import { DEFAULT_PARSER_LIMITS, type ParserLimits } from '../resp/limits.js';
-import type { TlsOptions } from './tls.js';
 import type { UserAccount } from './users.js';
 
 /** Sizes are in bytes unless the name says otherwise. Each limit describes what happens above it. */
@@ -108,7 +108,7 @@ export interface GatewayOptions {
   /** Default: no users. The gateway then requires no password and listens only on loopback addresses. */
   readonly users?: readonly UserAccount[];
   /** Default: connections are not encrypted. */
-  readonly tls?: TlsOptions;
+  readonly tls?: SharedCertificates;
   /** Set for the control port, whose `nodes` are empty: the number of nodes in the cluster. */
   readonly controlledNodes?: number;
   readonly limits?: Partial<GatewayLimits>;
@@ -134,6 +134,6 @@ export interface GatewayOptions {
   readonly dataLimitBytes?: number;
   /** Returns the size of all keys and values. Default: 0, unknown. */
   readonly dataBytes?: () => number;
-  /** Called with messages for the operator, such as wrong passwords and unusable certificates. Default: the messages are dropped. */
+  /** Called with messages for the operator, such as wrong passwords. Default: the messages are dropped. */
   readonly notify?: (text: string) => void;
 }

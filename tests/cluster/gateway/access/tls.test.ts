@@ -3,6 +3,7 @@
  *
  * @module
  */
+
 import { execFile } from 'node:child_process';
 import { copyFileSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -13,8 +14,10 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { ClientError } from '../../../../src/base/client/client-error.js';
 import { type ClientTls, connect } from '../../../../src/base/client/connection.js';
+import { ClusterClient, findNode } from '../../../../src/base/client/index.js';
 import { plain } from '../../../../src/base/client/reply.js';
-import type { TlsOptions } from '../../../../src/cluster/gateway/config/tls.js';
+import { CertificateHolder } from '../../../../src/cluster/common/certificates/certificate-holder.js';
+import { gatewayUse } from '../../../../src/cluster/common/certificates/certificate-uses.js';
 import { HANG_MS } from '../../../helpers/hang-limit.js';
 import { hasProgram } from '../../../helpers/serve.js';
 import { Authority, type Certificate, pemOf } from '../../../helpers/servers/certificates.js';
@@ -35,15 +38,27 @@ test.before(() => {
 });
 test.after(() => authority?.remove());
 
+type Files = Partial<Certificate> & { readonly clientCaFile?: string };
+
+async function hold({ certFile = good.certFile, keyFile = good.keyFile, clientCaFile = '' }: Files) {
+  const config = { tlsCertFile: certFile, tlsKeyFile: keyFile, tlsCaFile: clientCaFile };
+  return new CertificateHolder(
+    gatewayUse({ ...config, tlsClients: clientCaFile === '' ? 'any' : 'certified' }, '127.0.0.1'),
+  );
+}
+
 async function withTls(
-  options: Partial<TlsOptions>,
+  files: Files,
   use: (server: TestGateway) => Promise<void>,
   notify: (text: string) => void = () => {},
 ): Promise<void> {
-  const server = await startGateway({ tls: { ...good, clientCaFile: null, ...options }, notify });
+  const holder = await hold(files);
+  await holder.watch(notify, 10);
+  const server = await startGateway({ tls: holder.shared });
   try {
     await use(server);
   } finally {
+    holder.close();
     await server.gateway.close();
   }
 }
@@ -134,7 +149,7 @@ check(
       copyFileSync(certificate.certFile, live.certFile);
     };
     install(authority.issue('old', HOSTS, -1));
-    return withTls({ ...live, reloadIntervalMs: 10 }, async ({ port }) => {
+    return withTls(live, async ({ port }) => {
       const { ca } = authority;
       assert.is(await ping(port, { ca }), 'untrusted');
       install(good);
@@ -167,13 +182,13 @@ check('an expired certificate does not replace a valid one, which is told once',
   const told: string[] = [];
   install(good);
   return withTls(
-    { ...live, reloadIntervalMs: 10 },
+    live,
     async ({ port }) => {
       const { ca } = authority;
       install(authority.issue('expired-later', HOSTS, -1));
       await until('it is told', () => told.length > 0);
       assert.is(await ping(port, { ca }), 'PONG');
-      assert.match(told.join('\n'), /^the certificate before stays in use: .*dated.pem expired on .* GMT$/);
+      assert.match(told.join('\n'), /: the certificate before stays in use: .*dated.pem expired on .* GMT$/);
       install(authority.issue('renewed', HOSTS));
       const info = await connect({ host: '127.0.0.1', port, timeoutMs: HANG_MS, tls: { ca } });
       await eventually(async () =>
@@ -182,7 +197,7 @@ check('an expired certificate does not replace a valid one, which is told once',
       info.close();
       assert.is(told.length, 1);
     },
-    text => told.push(text),
+    text => /stays in use/.test(text) && told.push(text),
   );
 });
 
@@ -196,10 +211,10 @@ async function eventually(probe: () => Promise<boolean>): Promise<void> {
 check('files that do not fit keep the gateway from starting', async () => {
   const other = authority.issue('misfit', HOSTS);
   for (const tls of [
-    { certFile: good.certFile, keyFile: other.keyFile, clientCaFile: null },
-    { certFile: '/none', keyFile: good.keyFile, clientCaFile: null },
+    { certFile: good.certFile, keyFile: other.keyFile },
+    { certFile: '/none', keyFile: good.keyFile },
   ]) {
-    const refused = await startGateway({ tls }).catch((error: unknown) => error);
+    const refused = await hold(tls).catch((error: unknown) => error);
     assert.ok(refused instanceof Error && 'code' in refused && refused.code === 'bad-certificate');
     assert.not.match(refused.message, /BEGIN/);
   }
@@ -212,9 +227,7 @@ check(
     const empty = join(folder, 'empty.pem');
     writeFileSync(empty, '');
     const refusal = async (tls: object): Promise<string> => {
-      const error = await startGateway({ tls: { ...good, clientCaFile: null, ...tls } }).catch(
-        (cause: unknown) => cause,
-      );
+      const error = await hold(tls).catch((cause: unknown) => cause);
       return error instanceof Error ? error.message : 'started';
     };
     try {
@@ -244,7 +257,7 @@ check(
 
 check('a reader that never reads is cut off behind TLS as well', async () => {
   const limits = { outputHighBytes: 64 * 1024, outputStallMs: 50 };
-  const server = await startGateway({ tls: { ...good, clientCaFile: null }, limits });
+  const server = await startGateway({ tls: (await hold({})).shared, limits });
   const socket = connectTls({ host: '127.0.0.1', port: server.port, ca: authority.ca });
   socket.on('error', () => undefined);
   await new Promise(resolve => socket.once('secureConnect', resolve));
@@ -268,6 +281,25 @@ checkCli('redis-cli --tls is served with the authority and refused without', () 
     );
     assert.match(String(refused), /certificate verify failed|self.signed|unable to get/i);
   }),
+);
+
+check('clients try the next node after a certificate error, and give up if all have one', () =>
+  withTls(authority.issue('lapsed', HOSTS, -1), bad =>
+    withTls({}, async ({ port }) => {
+      const nodes = [bad.port, port].map(port => ({ host: '127.0.0.1', port }));
+      const repliesWith = async (tls: ClientTls) => {
+        const client = new ClusterClient({ nodes, tls, timeoutMs: 100 * HANG_MS });
+        const question = ['SET', 'k', 'v'];
+        const found = findNode({ nodes, tls, question, withinMs: 100 * HANG_MS }).then(({ reply }) => reply);
+        const replies = [found, client.command(question), client.command(question)];
+        return Promise.all(replies.map(reply => reply.then(plain, error => error.code))).finally(() =>
+          client.close(),
+        );
+      };
+      assert.equal(await repliesWith({ ca: authority.ca }), ['OK', 'OK', 'OK']);
+      assert.equal(await repliesWith({}), ['untrusted', 'untrusted', 'untrusted']);
+    }),
+  ),
 );
 
 test.run();

@@ -30,7 +30,6 @@ export async function openProxy(port: number, options: Partial<ProxyOptions> = {
     host: '127.0.0.1',
     port: 0,
     maxClients: DEFAULT_GATEWAY_LIMITS.clients,
-    tls: null,
     reportCalls: () => undefined,
     report: () => undefined,
     footprint: null,

@@ -37,7 +37,7 @@ export async function handshakeProblem(
       .emit('connection', serverEnd);
   });
   const connected = new Promise<void>((resolve, reject) => {
-    connect({ ...client, socket: clientEnd }, resolve).on('error', reject);
+    connect({ ...client, socket: clientEnd, rejectUnauthorized: true }, resolve).on('error', reject);
   });
   try {
     await Promise.all([accepted, connected]);

@@ -1,0 +1,127 @@
+/**
+ * What the client ports and the links between hosts each demand of their certificates.
+ *
+ * @module
+ */
+import { X509Certificate } from 'node:crypto';
+import {
+  type ConnectionOptions,
+  checkServerIdentity,
+  createSecureContext,
+  type SecureContext,
+} from 'node:tls';
+import type { ClusterConfig } from '../../../base/config/cluster-config.js';
+import { systemAuthorities } from '../../../base/config/system-authorities.js';
+import {
+  authoritiesOf,
+  type CertificateFiles,
+  certificatesIn,
+  datesProblem,
+  readKeyPair,
+  readMutualTls,
+} from './certificate-files.js';
+import type { TlsMaterial } from './shared-certificates.js';
+import { handshakeProblem } from './trial-handshake.js';
+
+export interface CertificateUse<Material extends TlsMaterial = TlsMaterial> {
+  readonly kind: 'client ports' | 'host links';
+  readonly files: CertificateFiles;
+  /** @throws CertificateError */
+  read(): Material;
+  /** Resolves with the reason why peers would refuse the material, or with null. @param current what they accept now, if anything */
+  tryOut(material: Material, current: Material | null): Promise<string | null>;
+  /** Resolves with a warning if only some peers would refuse the material. */
+  doubt?(material: Material): Promise<string | null>;
+}
+
+/**
+ * Resolves with the reason why the material should not serve, or with null.
+ *
+ * @param current the material that it would replace
+ */
+export async function certificateProblem<Material extends TlsMaterial>(
+  use: CertificateUse<Material>,
+  material: Material,
+  current: Material | null = null,
+): Promise<string | null> {
+  // Files with invalid dates are no standard. For example, an expired authority of the clients must not block a renewal.
+  const isCurrentBad = current !== null && datesProblem(use.files, current) !== null;
+  const dates = isCurrentBad ? null : datesProblem(use.files, material);
+  if (dates !== null) return dates;
+  const refusal = await use.tryOut(material, isCurrentBad ? null : current);
+  return refusal === null ? null : `${use.files.certFile} fails a handshake: ${refusal}`;
+}
+
+/** @param host name under which the other hosts know this one */
+export const linkUse = (files: CertificateFiles, host: string): CertificateUse<Required<TlsMaterial>> => ({
+  kind: 'host links',
+  files,
+  read: () => readMutualTls(files),
+  // A host both dials and accepts links.
+  tryOut: tls => handshakeProblem({ ...tls, requestCert: true }, { ...tls, host }),
+});
+
+type TlsConfig = Pick<ClusterConfig, 'tlsCertFile' | 'tlsKeyFile' | 'tlsCaFile' | 'tlsClients'>;
+
+/** @param config must have `tls_cert` */
+export function gatewayUse(config: TlsConfig, host: string): CertificateUse {
+  const files = { certFile: config.tlsCertFile, keyFile: config.tlsKeyFile, caFile: config.tlsCaFile };
+  return {
+    kind: 'client ports',
+    files,
+    read: () => (config.tlsClients === 'certified' ? readMutualTls(files) : readKeyPair(files)),
+    tryOut: (material, current) => tryAsClient(material, current, authoritiesOf(files, material), host),
+    async doubt(material) {
+      const { cert, key } = material;
+      const ca = authoritiesOf(files, material);
+      const refusal = ca === '' ? null : await handshakeProblem({ cert, key }, { ca, host });
+      return (
+        refusal &&
+        `a client that connects to ${host} and trusts only ${files.caFile} refuses ${files.certFile}: ${refusal}`
+      );
+    },
+  };
+}
+
+/** Parsing the authorities of the system is slow, and the holder retries refused files at each check. */
+let systemContext: SecureContext | null = null;
+
+/**
+ * The server knows neither all authorities of its clients, nor the names that they use. So it demands the name `host` only if the current
+ * certificate has it. A chain of an unknown authority passes if it is valid in itself, and does not seem to lack an intermediate.
+ */
+async function tryAsClient(
+  { cert, key }: TlsMaterial,
+  current: TlsMaterial | null,
+  ca: string,
+  host: string,
+): Promise<string | null> {
+  const isNamed =
+    current !== null &&
+    checkServerIdentity(host, new X509Certificate(current.cert).toLegacyObject()) === undefined;
+  const tryWith = (trust: ConnectionOptions): Promise<string | null> =>
+    handshakeProblem(
+      { cert, key },
+      { ...trust, checkServerIdentity: (_, peer) => (isNamed ? checkServerIdentity(host, peer) : undefined) },
+    );
+  if (ca !== '' && (await tryWith({ ca })) === null) return null;
+  const chain = certificatesIn(cert);
+  const anchors = chain.filter((one, at) => at > 0 || chain.length === 1 || isRoot(one));
+  const problem =
+    (await tryWith({ ca: anchors.map(String), allowPartialTrustChain: true })) ??
+    missingIssuer(chain, certificatesIn(current?.cert ?? ''));
+  if (problem === null) return null;
+  systemContext ??= createSecureContext({ ca: systemAuthorities() });
+  return (await tryWith({ secureContext: systemContext })) === null ? null : problem;
+}
+
+const isRoot = ({ subject, issuer }: X509Certificate): boolean => subject === issuer;
+
+/** A chain that has no root, and is shorter than the current one, has probably lost an intermediate. */
+function missingIssuer(
+  chain: readonly X509Certificate[],
+  current: readonly X509Certificate[],
+): string | null {
+  if (chain.some(isRoot) || chain.length >= current.filter(one => !isRoot(one)).length) return null;
+  return `an intermediate certificate seems to be missing; append the certificate of ${chain.at(-1)?.issuer.replaceAll('\n', ', ')} to the file`;
+}
